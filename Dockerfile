@@ -19,6 +19,6 @@ USER holdfast
 WORKDIR /app
 ENV HOLDFAST_DATA=/data NODE_OPTIONS=--import=/app/tools/bundles.mjs
 VOLUME /data
-EXPOSE 8080
+EXPOSE 8080 9000
 ENTRYPOINT ["/bin/node"]
 CMD ["packages/supervisor/src/main.ts"]

@@ -1,5 +1,6 @@
 # To try Holdfast out (README.md): a container for each of three masters, four nodes and two gateways.
 # The page is at http://127.0.0.1:8080 and http://127.0.0.1:8081. Kill any container, and watch the Admin page.
+# S3 is at the ports 9000 and 9001.
 name: holdfast
 
 x-image: &image
@@ -32,6 +33,7 @@ x-master: &master
 x-gateway: &gateway
   <<: *settings
   HOLDFAST_HOST: 0.0.0.0
+  HOLDFAST_S3_PORT: "9000"
   HOLDFAST_ADDRESSES_FILE: /keys/addresses.json
   HOLDFAST_CACHE_DIRECTORY: /data/cache
 
@@ -80,17 +82,23 @@ services:
   gateway-1:
     <<: *role
     command: packages/gateway/src/main.ts --name gateway-1 --run-directory /data
-    environment: { <<: *gateway, HOLDFAST_PUBLIC_URL: *first-url }
+    environment:
+      <<: *gateway
+      HOLDFAST_PUBLIC_URL: *first-url
+      HOLDFAST_S3_PUBLIC_URL: http://127.0.0.1:${HOLDFAST_S3_PORT:-9000}
     volumes: ["gateway-1:/data", "keys:/keys:ro"]
     networks: [inner, default]
-    ports: ["127.0.0.1:${HOLDFAST_PORT:-8080}:8080"]
+    ports: ["127.0.0.1:${HOLDFAST_PORT:-8080}:8080", "127.0.0.1:${HOLDFAST_S3_PORT:-9000}:9000"]
   gateway-2:
     <<: *role
     command: packages/gateway/src/main.ts --name gateway-2
-    environment: { <<: *gateway, HOLDFAST_PUBLIC_URL: *second-url }
+    environment:
+      <<: *gateway
+      HOLDFAST_PUBLIC_URL: *second-url
+      HOLDFAST_S3_PUBLIC_URL: http://127.0.0.1:${HOLDFAST_SECOND_S3_PORT:-9001}
     volumes: ["gateway-2:/data", "keys:/keys:ro"]
     networks: [inner, default]
-    ports: ["127.0.0.1:${HOLDFAST_SECOND_PORT:-8081}:8080"]
+    ports: ["127.0.0.1:${HOLDFAST_SECOND_PORT:-8081}:8080", "127.0.0.1:${HOLDFAST_SECOND_S3_PORT:-9001}:9000"]
 
   # Makes the cluster's keys at the first start, and ends.
   keys:

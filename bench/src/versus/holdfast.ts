@@ -132,7 +132,8 @@ async function launch(
 ): Promise<Server> {
   const own = {
     HOLDFAST_DATA: path.join(place.folder, "data"),
-    // Earlier builds ignore the variable, but would refuse the flag.
+    // Earlier builds ignore the variables, but would refuse the flags.
+    HOLDFAST_S3_PORT: "0",
     ...(hasProcesses ? { HOLDFAST_PROCESSES: "true" } : {}),
     // The launcher then ends with this process.
     npm_lifecycle_event: "start",

@@ -21,6 +21,13 @@ export const gatewaySettings = defineSettings({
     max: 65_535,
     help: "Port to listen on; 0 takes a free one.",
   },
+  s3Port: { type: "integer", unit: "port", default: 0, min: 0, max: 65_535, help: "Port for S3; 0 = none." },
+  s3PortOptional: { type: "boolean", default: false, help: "Go on without S3 if that port can't be used." },
+  s3PublicUrl: {
+    type: "text",
+    default: "",
+    help: "Address S3 programs use, such as https://s3.example.org behind a proxy; empty = the page's host with that port.",
+  },
   masters: { type: "list", help: "host:port of every master, with commas." },
   addressesFile: {
     type: "text",

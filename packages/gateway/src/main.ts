@@ -1,7 +1,8 @@
 import { readFile } from "node:fs/promises";
 import { availableParallelism } from "node:os";
 import { resolve } from "node:path";
-import { HoldfastError } from "@holdfast/base";
+import { HoldfastError, isHoldfastError } from "@holdfast/base";
+import type { Logger } from "@holdfast/observability";
 import { createJsonLogger, createMetrics, measureEventLoopDelay } from "@holdfast/observability/node";
 import { createGrpcNetwork } from "@holdfast/rpc/node";
 import {
@@ -26,8 +27,9 @@ import type { Gateway } from "./build-gateway.ts";
 import { gatewaySettings, type GatewaySettings } from "./config.ts";
 import { defaultGatewayConfig, type GatewayConfig } from "./gateway-config.ts";
 import { defaultHttpConfig, type HttpConfig } from "./http/http-config.ts";
-import { startHttpServer } from "./http/http-server.ts";
+import { startHttpServer, type HttpHandler, type HttpServer } from "./http/http-server.ts";
 import { linkTo, parsePublicUrl } from "./http/public-address.ts";
+import { parseS3PublicUrl, type S3Listener } from "./http/s3-endpoint.ts";
 import { openTls } from "./http/tls/open-tls.ts";
 import { openMessageTransports } from "./messages/node/message-transports.ts";
 import { createHttpHandlers } from "./mounts.ts";
@@ -64,6 +66,7 @@ function httpConfigOf(values: GatewaySettings): HttpConfig {
     host: values.host,
     port: values.port,
     publicAddress: parsePublicUrl(values.publicUrl),
+    s3PublicUrl: parseS3PublicUrl(values.s3PublicUrl),
     trustedProxies: values.trustedProxies,
     webDirectory: resolve(values.webDirectory),
   };
@@ -100,6 +103,23 @@ function pageUrlOf({ host, port }: GatewaySettings, { publicAddress, tls }: Http
   return `${tls === undefined ? "http" : "https"}://${shownHost(host)}:${port}`;
 }
 
+/** Serves S3 with the host, certificate and limits of the page. Undefined = S3 is off. Errors: precondition. */
+async function startS3Server(
+  { s3Port: port, s3PortOptional }: GatewaySettings,
+  http: HttpConfig,
+  handler: HttpHandler,
+  logger: Logger,
+): Promise<HttpServer | undefined> {
+  if (port === 0) return undefined;
+  try {
+    return await startHttpServer({ ...http, port }, handler, "--s3-port");
+  } catch (thrown) {
+    if (!s3PortOptional || !isHoldfastError(thrown, "precondition")) throw thrown;
+    logger.warn("gateway.s3_off", { port, advice: "The port is taken. Choose another with --s3-port." });
+    return undefined;
+  }
+}
+
 /** The gateway. Without `--processes` the supervisor runs it in its own process. */
 export const program = defineProgram({
   name: "holdfast-gateway",
@@ -130,6 +150,7 @@ export const program = defineProgram({
     });
     cleanup.defer(() => network.close());
     const plainHttp = httpConfigOf(values);
+    let s3Listener: S3Listener | undefined;
     const tls = await openTls(values, plainHttp, ports);
     // These stop side by side, because the server waits for streams that only the gateway's stop ends.
     const parts: { stop(): Promise<void> }[] = tls === undefined ? [] : [tls];
@@ -153,6 +174,7 @@ export const program = defineProgram({
       ...(thumbnails === undefined ? {} : { thumbnails }),
       network,
       addresses: () => addresses,
+      s3Listener: () => s3Listener,
       passwordHasher,
       setupLink: setupLinkOf(values, http),
       ...(values.runDirectory === "" ? {} : { outboxFile: createOutboxFile(resolve(values.runDirectory)) }),
@@ -165,10 +187,15 @@ export const program = defineProgram({
     cleanup.defer(measureEventLoopDelay(metrics));
     isReceiving = gateway.isReceiving;
     const handlers = createHttpHandlers(gateway, http, ports);
+    // S3 first, so that it listens once /readyz answers.
+    const s3 = await startS3Server(values, http, handlers.s3, logger);
+    const servers = s3 === undefined ? [] : [s3];
+    parts.push(...servers);
+    s3Listener = s3 && { port: values.s3Port, isSecure: tls !== undefined, publicUrl: http.s3PublicUrl };
     const server = await startHttpServer(http, handlers.drive);
     parts.push(server);
-    tls?.keepRenewed(server);
-    logger.info("gateway.listening", { address: server.address });
+    tls?.keepRenewed(server, ...servers);
+    logger.info("gateway.listening", { address: server.address, s3Address: s3?.address ?? "" });
     const running = cleanup.move();
     return { stop: () => running.disposeAsync() };
   },

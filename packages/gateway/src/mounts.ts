@@ -28,6 +28,8 @@ export function createHttpHandlers(
     ["/", withWebDavParent(gateway, createPageMount(gateway, config, deps))],
   ];
   const serving = createServing(config, { ...deps, onFailure: () => gateway.failures.noteFailure() });
-  const hostNames = config.publicAddress === undefined ? [] : [new URL(config.publicAddress.origin).hostname];
+  const hostNames = [config.publicAddress?.origin ?? "", config.s3PublicUrl].flatMap(
+    (url) => URL.parse(url)?.hostname ?? [],
+  );
   return { drive: serveMounts(mounts, serving), s3: servePort(createS3Mount(gateway, hostNames), serving) };
 }

@@ -14,7 +14,7 @@ import { readMachineState } from "./machine/machine-file.ts";
 import { resolveSettings, type GivenSettings } from "./machine/resolve-settings.ts";
 import { startMachine, type ClusterOptions, type RunningMachine } from "./machine/start-machine.ts";
 import { explainNotReady } from "./not-ready.ts";
-import { requireOwnAddress, requirePort } from "./ports.ts";
+import { chooseS3Port, requireOwnAddress, requirePort } from "./ports.ts";
 import { probeGateway } from "./probe-gateway.ts";
 import { repairFiles } from "./protected-files.ts";
 import { refuseLostMasters, restoreBackup } from "./restore.ts";
@@ -23,6 +23,8 @@ import type { ClusterSettings } from "./settings.ts";
 export interface LocalCluster {
   /** URL for users, such as "http://127.0.0.1:8080"; undefined if this machine has no gateway. */
   readonly origin: string | undefined;
+  /** URL for S3 programs; undefined if this machine does not serve S3. */
+  readonly s3Endpoint: string | undefined;
   /** Resolves when an administrator has removed this machine. */
   readonly removed: Promise<void>;
   /** With `--https private`: the certificate that devices have to trust, in PEM. */
@@ -68,9 +70,12 @@ export async function startCluster(asked: GivenSettings, options: ClusterOptions
   const { moreData, replication, chunkservers } = data.settings;
   if (isFirstStart && moreData.length === 0)
     options.report(sentencesOf(describeOneDisk(Math.min(replication, chunkservers))));
+  if (machine.roles.gateway !== undefined && data.settings.s3Port !== asked.values.s3Port)
+    options.report(`Port ${asked.values.s3Port} is taken, so S3 is off. Choose another port with --s3-port.`);
   const running = cleanup.move();
   return {
     origin: machine.roles.gateway === undefined ? undefined : urls.shown,
+    s3Endpoint: machine.roles.gateway === undefined || urls.s3 === "" ? undefined : urls.s3,
     removed: machine.reporter.removed.promise,
     siteAuthority: trust?.isOk === true ? trust.text : undefined,
     setupLink: () => readText(path.join(data.runPath, "setup-url")),
@@ -96,6 +101,7 @@ async function openData(
     await requirePort(settings.port, settings.host);
   if (settings.httpPort !== 0 || settings.https === "acme")
     await requirePort(settings.httpPort || 80, settings.host, "--http-port");
+  const s3Port = await chooseS3Port(settings, asked.given.s3Port !== undefined);
   await requireOwnAddress(settings.advertiseHost);
   const masters = Number(settings.masters);
   const data = await claimDataDirectory(dataPath, { masters, chunkSizeBytes: settings.chunkSizeBytes }, async () => {
@@ -105,7 +111,10 @@ async function openData(
     const keyFile = settings.restoreKeyFile === "" ? "" : path.resolve(callerDirectory, settings.restoreKeyFile);
     return restoreBackup(dataPath, { backupPath, keyFile, masters, host: settings.advertiseHost, report });
   });
-  return { ...data, settings: token === undefined ? settings : await resolveSettings(asked, dataPath) };
+  return {
+    ...data,
+    settings: { ...(token === undefined ? settings : await resolveSettings(asked, dataPath)), s3Port },
+  };
 }
 
 /** Ends processes of a previous supervisor that was killed. They would still use the ports and the data. */

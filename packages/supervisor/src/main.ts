@@ -116,6 +116,8 @@ async function main(): Promise<number> {
       `No way to send ${missing} is set (docs/operations/messages.md): codes and links wait in the outbox, npx holdfast admin outbox.`,
     );
   }
+  if (cluster.s3Endpoint !== undefined)
+    output.write(`S3 is at ${cluster.s3Endpoint} (make a key: npx holdfast s3-key create NAME)\n`);
   output.write(`Holdfast is ready: ${cluster.origin ?? "this machine has joined; the page is served by others."}\n`);
   if (!stopWanted.aborted) await Promise.race([once(stopWanted, "abort"), cluster.removed]);
   report("Stopping ...");

@@ -1,6 +1,7 @@
 import { randomInt } from "node:crypto";
 import { createServer } from "node:net";
 import { HoldfastError } from "@holdfast/base";
+import type { ClusterSettings } from "./settings.ts";
 
 /** Tries to listen on a port. Returns the port, or the system's error code. */
 async function probePort(port: number, host: string): Promise<{ readonly port: number } | { readonly code: string }> {
@@ -31,6 +32,25 @@ export async function requirePort(port: number, host: string, flag = "--port"): 
     "precondition",
     `Port ${port} on ${host} cannot be used: ${reason}. Nothing was started. Choose another with ${flag}.`,
   );
+}
+
+/**
+ * The port on which S3 is to listen; 0 if it is off, or the default can't be used. Errors: `precondition` if a port that
+ * was asked for can't be used.
+ */
+export async function chooseS3Port(
+  { s3Port, port, httpPort, host }: Pick<ClusterSettings, "s3Port" | "port" | "httpPort" | "host">,
+  isAskedFor: boolean,
+): Promise<number> {
+  if (s3Port === 0) return 0;
+  const isOwn = s3Port === port || s3Port === httpPort;
+  if (!isAskedFor) return !isOwn && "port" in (await probePort(s3Port, host)) ? s3Port : 0;
+  if (isOwn) {
+    const message = `S3 needs a port of its own, and the page has ${s3Port}. Nothing was started. Choose another with --s3-port.`;
+    throw new HoldfastError("precondition", message);
+  }
+  await requirePort(s3Port, host, "--s3-port");
+  return s3Port;
 }
 
 /** Whether this machine can listen on `host`. */

@@ -85,6 +85,9 @@ const gatewaySettings = {
   },
 } as const satisfies SettingsTable;
 
+/** The port that S3 programs expect. A start goes on without S3 if it is taken and was not asked for. */
+const usualS3Port = 9000;
+
 const role = { type: "choice", choices: ["auto", "yes", "no"], default: "auto" } as const;
 
 /** Settings of `npm start`, as flags after `npm start --` or as environment variables. */
@@ -98,6 +101,14 @@ export const clusterSettings = defineSettings({
     default: 8080,
     help: "the gateway's port",
   },
+  s3Port: {
+    type: "integer",
+    unit: "TCP port",
+    min: 0,
+    max: 65_535,
+    default: usualS3Port,
+    help: "the gateway's port for S3; 0 = none",
+  },
   host: { type: "text", default: "127.0.0.1", help: "the address the gateway listens on" },
   data: {
     type: "text",
@@ -109,6 +120,11 @@ export const clusterSettings = defineSettings({
     type: "text",
     default: "",
     help: "address people use, such as https://drive.example.org behind a proxy (docs/operations/reverse-proxy.md)",
+  },
+  s3PublicUrl: {
+    type: "text",
+    default: "",
+    help: "address S3 programs use, such as https://s3.example.org behind a proxy",
   },
   trustedProxies: {
     type: "list",
@@ -245,12 +261,24 @@ export type ClusterSettings = SettingsOf<typeof clusterSettings.table>;
 
 /** The flags that are passed on to the gateway. Relative paths of files begin at `directory`. */
 export function gatewayFlags(settings: ClusterSettings, directory: string): readonly string[] {
-  return Object.keys(gatewaySettings).flatMap((key) => {
+  const passed = Object.keys(gatewaySettings).flatMap((key) => {
     const value = String(settings[key as keyof typeof gatewaySettings]);
     if (value === "") return [];
     const isPath = key.endsWith("File") || key.startsWith("tls");
     return [flagOf(key), isPath ? path.resolve(directory, value) : value];
   });
+  const { s3Port, s3PublicUrl } = settings;
+  // Another cluster that starts at the same time may take the usual port after it was found free.
+  const isOptional = s3Port === usualS3Port;
+  return [
+    ...passed,
+    "--s3-port",
+    String(s3Port),
+    "--s3-port-optional",
+    String(isOptional),
+    "--s3-public-url",
+    s3PublicUrl,
+  ];
 }
 
 /** What can't be sent with these settings: "e-mail or SMS", one of them, or nothing. */

@@ -47,10 +47,11 @@ function isDead(name: string, { problems }: GetOverviewResponse): boolean {
 }
 
 test.skipIf(missing !== undefined)("the steps of compose/README.md", { timeout: 900_000 }, async () => {
-  const [port, secondPort] = await freePorts(2);
+  const [port, secondPort, s3Port, secondS3Port] = await freePorts(4);
   const compose = (words: string): Promise<string> =>
     runCommand([
       ...["env", `HOLDFAST_IMAGE=${image}`, `HOLDFAST_PORT=${port}`, `HOLDFAST_SECOND_PORT=${secondPort}`],
+      ...[`HOLDFAST_S3_PORT=${s3Port}`, `HOLDFAST_SECOND_S3_PORT=${secondS3Port}`],
       ...[...program, "--project-directory", folder, "--project-name", `hf${process.pid}x0`, ...words.split(" ")],
     ]);
   await runCommand([path.join(folder, "make-image.sh"), image]);

@@ -24,6 +24,8 @@ export interface LocalClusterOptions {
   /** An existing data directory; default: a new temporary one. */
   readonly dataPath?: string;
   readonly port?: number;
+  /** Default: a free one. */
+  readonly s3Port?: number;
   /** Additional flags of `npm start`. */
   readonly flags?: readonly string[];
   /** Starts without an account, to test the set-up link. */
@@ -35,6 +37,9 @@ export interface LocalClusterOptions {
 export interface LocalCluster {
   readonly origin: string;
   readonly port: number;
+  /** Such as "http://127.0.0.1:10123". */
+  readonly s3Endpoint: string;
+  readonly s3Port: number;
   readonly dataPath: string;
   /** The output of the supervisor. */
   output(): string;
@@ -58,8 +63,9 @@ export interface LocalCluster {
 export async function startLocalCluster(options: LocalClusterOptions = {}): Promise<LocalCluster> {
   const dataPath = options.dataPath ?? (await mkdtemp(path.join(tmpdir(), "holdfast-cluster-")));
   const port = options.port ?? (await freePort());
+  const s3Port = options.s3Port ?? (await freePort());
   const environment = { HOLDFAST_BASE_PORT: String(await clusterBasePort()), ...options.environment };
-  const started = runSupervisor({ ...options, dataPath, port, environment });
+  const started = runSupervisor({ ...options, dataPath, port, s3Port, environment });
   const origin = `http://127.0.0.1:${port}`;
   const { child } = started;
   try {
@@ -84,6 +90,8 @@ export async function startLocalCluster(options: LocalClusterOptions = {}): Prom
   return {
     origin,
     port,
+    s3Endpoint: `http://127.0.0.1:${s3Port}`,
+    s3Port,
     dataPath,
     output: started.output,
     pid,
@@ -130,7 +138,7 @@ export interface StartedSupervisor {
   output(): string;
 }
 
-/** Starts the supervisor as the launcher does. */
+/** Starts the supervisor as the launcher does. Without `s3Port` it serves no S3. */
 export function runSupervisor(
   options: LocalClusterOptions & { readonly dataPath: string; readonly port: number },
 ): StartedSupervisor {
@@ -138,6 +146,7 @@ export function runSupervisor(
     options.isWithoutUser === true
       ? {}
       : { DFS_DEFAULT_USER_EMAIL: testUser.email, DFS_DEFAULT_USER_PASSWORD: testUser.password };
+  const s3 = { HOLDFAST_S3_PORT: String(options.s3Port ?? 0) };
   const child = spawn(
     process.execPath,
     [
@@ -149,7 +158,7 @@ export function runSupervisor(
     {
       cwd: root,
       stdio: ["ignore", "pipe", "pipe"],
-      env: { ...bulkOptions.environment, ...process.env, ...account, ...options.environment },
+      env: { ...bulkOptions.environment, ...process.env, ...account, ...s3, ...options.environment },
     },
   );
   let output = "";

@@ -37,7 +37,12 @@ class NpmStart {
       stdio: ["ignore", "pipe", "pipe"],
       // A separate process group, as a shell creates for each command.
       detached: true,
-      env: { ...process.env, DFS_DEFAULT_USER_EMAIL: email, DFS_DEFAULT_USER_PASSWORD: password },
+      env: {
+        ...process.env,
+        HOLDFAST_S3_PORT: "0",
+        DFS_DEFAULT_USER_EMAIL: email,
+        DFS_DEFAULT_USER_PASSWORD: password,
+      },
     });
     const started = new NpmStart(child, dataPath);
     cleanups.push(() => started.#cleanUp());

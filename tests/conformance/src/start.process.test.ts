@@ -53,6 +53,8 @@ describe("npm start refuses with a reason", () => {
     expect(output).toContain(
       `Port ${port} on 127.0.0.1 cannot be used: another program is listening on it. Nothing was started.`,
     );
+    const forS3 = await refusal(path.join(folder, "data"), await freePort(), ["--s3-port", String(port)]);
+    expect(forS3).toEqual({ code: 1, output: expect.stringContaining("Choose another with --s3-port.") });
   });
 
   it("a data directory with other files, and does not change it", async () => {
@@ -164,9 +166,11 @@ async function expectMetricsByRole(cluster: LocalCluster): Promise<void> {
 }
 
 describe("npm start", () => {
-  it("offers a one-time set-up link when there is no account", async () => {
+  it("offers a one-time set-up link when there is no account, and serves S3", async () => {
     const cluster = await started({ isWithoutUser: true, flags: smallestCluster });
     expect(cluster.output()).toMatch(/link works once\): http:\/\/127\.0\.0\.1:\d+\/setup\?token=\S{20,}/);
+    expect(cluster.output()).toContain(`S3 is at ${cluster.s3Endpoint} `);
+    expect(await (await fetch(cluster.s3Endpoint)).text()).toContain("<Code>AccessDenied</Code>");
   });
 
   it("refuses a second instance, shows its status, stops cleanly, and opens its data with and without --processes", async () => {

@@ -8,6 +8,8 @@ export interface HttpConfig {
   readonly port: number;
   /** URL for users, if configured. */
   readonly publicAddress: PublicAddress | undefined;
+  /** Origin for S3 programs; empty if it is not configured. */
+  readonly s3PublicUrl: string;
   /** Addresses and networks of proxies whose `Forwarded` headers are trusted. */
   readonly trustedProxies: readonly string[];
   /** Set if the gateway itself uses TLS. `authority` is the certificate that people have to trust first, in PEM. */
@@ -37,6 +39,7 @@ export const defaultHttpConfig = {
   host: "127.0.0.1",
   port: 8080,
   publicAddress: undefined,
+  s3PublicUrl: "",
   trustedProxies: [],
   tls: undefined,
   idleTimeoutMs: 60_000,

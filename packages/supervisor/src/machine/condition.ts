@@ -16,16 +16,21 @@ import type { Roles } from "./roles.ts";
 const keyFilesCheckMs = 10_000;
 const certificateCheckMs = 10_000;
 
-/** The gateway's URL for this machine's supervisor (`own`), and for people (`shown`). */
-export function gatewayUrls({ https, tlsCertificate, host, port, publicUrl, advertiseHost }: ClusterSettings): {
+/** The gateway's URL for this machine's supervisor (`own`), for people (`shown`), and for S3 programs (empty = S3 is off). */
+export function gatewayUrls(settings: ClusterSettings): {
   readonly own: string;
   readonly shown: string;
+  readonly s3: string;
 } {
+  const { https, tlsCertificate, host, port, publicUrl, advertiseHost, s3Port, s3PublicUrl } = settings;
   const scheme = https === "off" && tlsCertificate === "" ? "http" : "https";
   const isAdvertised = ["0.0.0.0", "::"].includes(host) && advertiseHost !== "127.0.0.1";
+  const shown =
+    publicUrl.replace(/\/+$/, "") || `${scheme}://${shownHost(isAdvertised ? advertiseHost : host)}:${port}`;
   return {
     own: `${scheme}://${joinAddress(host, port)}`,
-    shown: publicUrl.replace(/\/+$/, "") || `${scheme}://${shownHost(isAdvertised ? advertiseHost : host)}:${port}`,
+    shown,
+    s3: s3Port === 0 ? "" : s3PublicUrl.replace(/\/+$/, "") || `${scheme}://${URL.parse(shown)?.hostname}:${s3Port}`,
   };
 }
 

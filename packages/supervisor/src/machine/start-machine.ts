@@ -75,8 +75,8 @@ export async function startMachine(
   const portRegistry = await openPortRegistry(path.join(data.runPath, "ports.json"), {
     basePort: settings.basePort === 0 ? undefined : settings.basePort,
     hosts: [...new Set(["127.0.0.1", settings.advertiseHost])],
-    // Nothing listens on the gateway's port yet, so it must be excluded explicitly.
-    reserved: [settings.port, settings.httpPort],
+    // Nothing listens on the gateway's ports yet, so they must be excluded explicitly.
+    reserved: [settings.port, settings.s3Port, settings.httpPort],
     published: Object.fromEntries(own.map(({ id, address }) => [`master-${id}`, splitAddress(address).port])),
   });
   const hasAuthority = state.isFirst || existsSync(path.join(dataPath, "authority.pem"));

@@ -135,7 +135,7 @@ export class MachineCluster implements CheckedCluster {
     const launcher = spawn(process.execPath, [launcherScript, "start", ...words], {
       stdio: ["ignore", "pipe", "pipe"],
       // As under npm, the launcher then ends with this process.
-      env: { ...process.env, ...account, npm_lifecycle_event: "start" },
+      env: { ...process.env, ...account, HOLDFAST_S3_PORT: "0", npm_lifecycle_event: "start" },
     });
     this.#launcher = launcher;
     const startsAt = this.#output.length;

@@ -13,8 +13,8 @@ import { trustDocuments } from "./trust-page.ts";
 export interface Tls {
   /** The certificate to start with. */
   readonly config: NonNullable<HttpConfig["tls"]>;
-  /** Gives the server every later certificate. Open connections keep theirs. */
-  keepRenewed(server: HttpServer): void;
+  /** Gives the servers every later certificate. Open connections keep theirs. */
+  keepRenewed(...servers: readonly HttpServer[]): void;
   stop(): Promise<void>;
 }
 
@@ -42,8 +42,9 @@ export async function openTls(
   let stopFollowing = async (): Promise<void> => undefined;
   return {
     config: { ...first, authority },
-    keepRenewed(server) {
-      stopFollowing = followCertificate(source, first, server.useCertificate, ports);
+    keepRenewed(...servers) {
+      const use: HttpServer["useCertificate"] = (next) => servers.forEach((server) => server.useCertificate(next));
+      stopFollowing = followCertificate(source, first, use, ports);
     },
     async stop() {
       await stopFollowing();
