@@ -36,6 +36,7 @@ export function refuseFor(kind: ErrorKind, reason: ErrorReason | undefined, mess
   return refused({ ...refuse(kind, message).error, reason });
 }
 
+/** The refusal when there is no object at a key. */
 export const noSuchKey = refuseFor("notFound", "NoSuchKey", "The key does not exist.");
 const noSuchBucket = refuseFor("notFound", "NoSuchBucket", "The bucket does not exist.");
 
