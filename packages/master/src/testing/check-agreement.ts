@@ -17,6 +17,7 @@ import {
   versionTable,
 } from "../domain/files/entries/state.ts";
 import { readVersion } from "../domain/files/entries/versions.ts";
+import { childrenByKeySet } from "../domain/files/objects/state.ts";
 import { unfinishedTable, uploadPartTable, uploadTable } from "../domain/files/uploads/state.ts";
 import { trashSumsTable, type SumsRecord } from "../domain/files/usage/state.ts";
 import { addSums, noSums, sumsOf } from "../domain/files/usage/sums.ts";
@@ -35,6 +36,7 @@ const ownerIds = [1, 2, 3, 4];
 
 /** Checks that all tables about files are consistent: folders, paths, sums, uploads and chunks. */
 export function checkAgreement(world: DomainWorld): void {
+  checkObjects(world);
   const entries = new Map<number, EntryRecord>();
   for (const key of rows(world, entryTable.tag)) {
     const [entryId] = parseTableKey(entryTable, key);
@@ -204,4 +206,15 @@ export function versionIdsOf(world: DomainWorld): readonly number[] {
 /** Keys of a table, in order. */
 export function rows(world: DomainWorld, tag: number): readonly Uint8Array[] {
   return world.view.rowsOf(tag).map(([key]) => key);
+}
+
+/** No implied folder is empty, and a folder that S3 has made has its children in the order of keys too. */
+function checkObjects(world: DomainWorld): void {
+  for (const key of rows(world, entryTable.tag)) {
+    const [entryId] = parseTableKey(entryTable, key);
+    const entry = world.tables.get(entryTable, [entryId]);
+    if (entry?.isImplied === true) expect(entry.childCount).toBeGreaterThan(0);
+    if (entry?.hasKeyIndex === true)
+      expect(orderedCount(world.tables, childrenByKeySet(entryId))).toBe(entry.childCount);
+  }
 }

@@ -50,6 +50,7 @@ export const operation: fc.Arbitrary<Operation> = fc.noBias(
       ...["start", "part", "part", "part", "commit", "commit", "abort", "continue"],
       ...["copy", "copy", "overwrite", "overwrite", "restoreVersion", "keepVersion", "purgeVersion"],
       ...["attributes", "attributes", "saveAnew", "saveAnew", "backUp", "chunks", "purge", "continue"],
+      ...["bucket", "putObject", "putObject", "putObject", "deleteObjects"],
     ),
     user: fc.integer({ min: 1, max: 2 }),
     pick: fc.nat(1000),
@@ -142,11 +143,27 @@ export function commandOf(
     case "commit":
     case "abort":
       return uploadCommandOf({ tables, written }, { what, user: userId, pick, other, name, conflict }, parentId);
+    case "bucket":
+    case "putObject":
+    case "deleteObjects":
+      return objectCommandOf({ tables, written }, { what, user: userId, pick, other, name, conflict });
     case "copy":
       return { kind: "copyEntry", ...transfer };
     default:
       return versionCommandOf({ tables, written }, { what, user: userId, pick, other, name, conflict });
   }
+}
+
+function objectCommandOf({ written }: Stage, { what, user: userId, pick, name }: Operation): DomainCommand {
+  const bucket = "bucket";
+  const keys = [name, `d/${name}`, `d/e/${name}`, "d/e\u0301", "d/e/f", "d/"];
+  if (what === "bucket") return { kind: "createBucket", userId, bucket };
+  if (what === "deleteObjects")
+    return { kind: what, userId, bucket, objects: keys.slice(pick % 3).map((key) => ({ key })) };
+  const object = { bucket, key: keys[pick % keys.length] ?? "", etag: "etag", metadata: new Uint8Array(0) };
+  return commitFile(
+    object.key.endsWith("/") ? { userId, object } : { userId, object, sizeBytes: 9, chunks: written(9) },
+  );
 }
 
 function uploadCommandOf(
