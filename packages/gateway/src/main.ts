@@ -191,7 +191,8 @@ export const program = defineProgram({
     const s3 = await startS3Server(values, http, handlers.s3, logger);
     const servers = s3 === undefined ? [] : [s3];
     parts.push(...servers);
-    s3Listener = s3 && { port: values.s3Port, isSecure: tls !== undefined, publicUrl: http.s3PublicUrl };
+    if (s3 !== undefined)
+      s3Listener = { port: values.s3Port, isSecure: tls !== undefined, publicUrl: http.s3PublicUrl };
     const server = await startHttpServer(http, handlers.drive);
     parts.push(server);
     tls?.keepRenewed(server, ...servers);

@@ -56,7 +56,7 @@ test("a key gives its secret and a limited caller, is no app password, and is us
 });
 
 test.each(["ended", "disabled", "expired"])("a cached key gives no access at once: %s", async (how) => {
-  const { advanceDate, caller, elsewhere, find, gateway, key } = await withKey();
+  const { advanceDate, caller, elsewhere, find, gateway, key, masters, settle } = await withKey();
   const { userId } = caller;
   expect(await find()).toBeDefined();
   if (how === "expired") await advanceDate(hourMs);
@@ -70,6 +70,8 @@ test.each(["ended", "disabled", "expired"])("a cached key gives no access at onc
   }
   expect(gateway.s3Keys.cached(key.accessKeyId)).toBeUndefined();
   expect(await find()).toBeUndefined();
+  const { keys } = await settle(masters.queries.listAllS3Keys(create(ListAllS3KeysRequestSchema)));
+  expect(keys).toHaveLength(how === "ended" ? 0 : 1);
 });
 
 test("unknown ids cost the leader few questions, and don't shut out other addresses", async () => {
