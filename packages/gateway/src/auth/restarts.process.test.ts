@@ -3,16 +3,19 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { createClient } from "@connectrpc/connect";
 import { createConnectTransport } from "@connectrpc/connect-node";
+import { DeviceService } from "@holdfast/proto/devices/v1/devices";
 import { SecurityService, SessionService } from "@holdfast/proto/drive/v1/drive";
 import { TOTP } from "otpauth";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { CommandLine } from "../../../../tests/conformance/src/command-line.ts";
 import { type LocalCluster, startLocalCluster, testUser } from "../../../../tests/conformance/src/local-cluster.ts";
+import { S3Client, type S3Credentials } from "../testing/s3-client.ts";
 
 let dataPath: string;
 let cluster: LocalCluster;
 /** The authenticator app of the only administrator. */
 let app: TOTP;
+let s3Key: S3Credentials;
 
 const transport = () => createConnectTransport({ baseUrl: cluster.origin, httpVersion: "1.1" });
 const sessions = () => createClient(SessionService, transport());
@@ -31,6 +34,7 @@ beforeAll(async () => {
     flags: ["--small", "--recover-account", "nobody@example.org"],
   });
   const options = { headers: { Authorization: `Bearer ${(await signIn()).token}` } };
+  s3Key = await createClient(DeviceService, transport()).createS3Key({ name: "restic" }, options);
   const security = createClient(SecurityService, transport());
   const { secret } = await security.prepareAuthenticator({}, options);
   app = new TOTP({ secret });
@@ -45,7 +49,7 @@ test("an account that does not exist gets no recovery link", () => {
   expect(cluster.output()).toContain("There is no account nobody@example.org");
 });
 
-test("an authenticator app works on after the encryption key was changed, and the one before was given up", async () => {
+test("an authenticator app and an S3 key work on after the encryption key was changed, and the one before was given up", async () => {
   const log = (): Promise<string> => readFile(path.join(dataPath, "run/gateway-1.log"), "utf8");
   for (const count of [1, 2]) {
     await new CommandLine(path.join(dataPath, "run")).ok(["admin", "new-encryption-key", "--data", dataPath]);
@@ -59,6 +63,8 @@ test("an authenticator app works on after the encryption key was changed, and th
   const ticket = (await signIn()).secondStep?.ticket ?? "";
   const code = app.generate({ timestamp: Date.now() + 30_000 });
   expect((await sessions().continueSignIn({ ticket, code, way: "authenticator" })).account?.isAdmin).toBe(true);
+  // Only a request with a right signature gets this answer.
+  expect((await new S3Client(cluster.s3Endpoint, s3Key).send("GET", "/b?policy")).outcome).toBe("501 NotImplemented");
 });
 
 test("a recovery link changes nothing until it is used, and then opens the account without its app, once", async () => {

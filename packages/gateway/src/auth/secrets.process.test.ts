@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import type { DescMethod, JsonObject, JsonValue } from "@bufbuild/protobuf";
 import { must, toHex } from "@holdfast/base";
+import { DeviceService } from "@holdfast/proto/devices/v1/devices";
 import { AdminService, SecurityService, SessionService } from "@holdfast/proto/drive/v1/drive";
 import { openLevelStore } from "@holdfast/runtime/node";
 import { TOTP } from "otpauth";
@@ -17,6 +18,7 @@ import {
 } from "../../../../tests/conformance/src/local-cluster.ts";
 import { waitFor } from "../../../../tests/conformance/src/wait-for.ts";
 import { startMailServer, type MailServer } from "../testing/mail-server.ts";
+import { S3Client } from "../testing/s3-client.ts";
 import { certificateFor } from "../testing/self-signed.ts";
 import { requestsNaming } from "../testing/abuse/requests-naming.ts";
 import { parseSeed } from "./authenticator-code.ts";
@@ -30,7 +32,7 @@ const shownOnPurpose = [
 ];
 
 /** Fields of requests and answers that hold secrets; new ones are found by their names. */
-const secretFields = /(password|token|ticket|secret|codes?|link|uri|joinToken)$/i;
+const secretFields = /(password|token|ticket|secret|codes?|link|uri|joinToken|secretAccessKey)$/i;
 
 let cluster: LocalCluster;
 let mailServer: MailServer;
@@ -138,6 +140,13 @@ test("no secret is in clear in any file, log, output or refusal", { timeout: 600
   const app = must((await call(createAppPassword, { name: "camera" }, bobs)).body["password"], "an app password");
   const headers = { Authorization: `Basic ${btoa(`bob:${app}`)}` };
   await fetch(`${cluster.origin}/api/v1/files?name=landmark.txt`, { method: "PUT", body: "a small file", headers });
+  const { accessKeyId = "", secretAccessKey = "" } = (
+    await call(DeviceService.method.createS3Key, { name: "restic" }, bobs)
+  ).body;
+  const s3 = new S3Client(cluster.s3Endpoint, { accessKeyId, secretAccessKey });
+  const refused = await s3.send("GET", "/", { unsignedHeaders: { host: "elsewhere" } });
+  expect(refused.outcome).toBe("403 SignatureDoesNotMatch");
+  told.push(refused.text);
 
   const secret = must((await call(prepareAuthenticator, {}, bobs)).body["secret"], "a seed");
   const shown = (): string => new TOTP({ secret }).generate();
