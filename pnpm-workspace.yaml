@@ -24,6 +24,8 @@ catalog:
   "@connectrpc/connect-node": 2.2.0
   "@connectrpc/connect-web": 2.2.0
   "@fastify/busboy": 3.2.7
+  "@e965/xlsx": 0.20.3
+  "@firecrawl/anydoc-wasm": 0.2.4
   "@grpc/grpc-js": 1.14.7
   "@hyzyla/pdfium": 2.1.13
   "@jsquash/jxl": 1.3.0
@@ -47,6 +49,7 @@ catalog:
   fast-check: 4.10.2
   hash-wasm: 4.13.0
   highlight.js: 11.12.0
+  htmlparser2: 12.0.0
   idb-keyval: 6.3.0
   immer: 11.2.10
   knip: 6.44.2
@@ -68,6 +71,7 @@ catalog:
   oxlint-tsgolint: 7.0.2007
   papaparse: 5.7.2
   playwright-core: 1.65.1
+  postal-mime: 4.2.1
   qrcode: 1.5.4
   react: 19.3.1
   react-dom: 19.3.1
@@ -82,5 +86,6 @@ catalog:
   rolldown: 1.2.19
   vite: 8.3.8
   vitest: 5.1.1
+  word-extractor: 1.0.4
   yauzl: 3.4.0
   zustand: 5.1.0

@@ -69,7 +69,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
   rpc: ["errors", "contract", "binding", "node", "sim"],
   gateway: ["fs", "node", "messages", "auth", "http", "webdav", "sync", "s3", "api"],
   supervisor: ["backups", "machine"],
-  thumbnails: ["core", "node", "decoders"],
+  thumbnails: ["core", "node", "decoders", "readers"],
   web: ["lib", "ui", "features", "app"],
   cli: ["local", "transfer", "admin", "commands"],
 };

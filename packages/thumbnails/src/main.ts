@@ -2,6 +2,7 @@ import { Socket } from "node:net";
 import { reasonOf } from "./core/failure.ts";
 import type { SourceFile } from "./decoders/source-file.ts";
 import { receiveFrames, sendFrame, type Frame, type ToWorker } from "./node/frames.ts";
+import { isDocumentJob, type Wanted } from "./thumbnails.ts";
 
 /**
  * The worker process that decodes files, one at a time. A gateway starts it, talks to it through file descriptor 3,
@@ -66,6 +67,11 @@ function isSpent(): boolean {
   return process.memoryUsage.rss() > reusedBytesMax || process.cpuUsage().user / 1e6 > cpuSecondsMax;
 }
 
+async function work(file: SourceFile, wanted: Wanted): Promise<Uint8Array | undefined> {
+  if (isDocumentJob(wanted)) return (await import("./readers/read.ts")).readDocument(file, wanted);
+  return make(file, wanted);
+}
+
 const { make } = await import("./decoders/make.ts");
 const { DecodeFailure } = await import("./decoders/source-file.ts");
 sendFrame(channel, { kind: "ready" });
@@ -73,7 +79,7 @@ for (;;) {
   const { message } = await nextFrame();
   if (message.kind !== "make") continue;
   try {
-    const made = await make(await open(message.name, message.sizeBytes), message.wanted);
+    const made = await work(await open(message.name, message.sizeBytes), message.wanted);
     const isLast = isSpent();
     if (made === undefined) sendFrame(channel, { kind: "none", isLast });
     else sendFrame(channel, { kind: "made", isLast }, made);

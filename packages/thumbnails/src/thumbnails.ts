@@ -2,7 +2,23 @@ import type { ByteRange } from "./core/byte-plan.ts";
 import type { FailureReason } from "./core/failure.ts";
 
 /** "small" and "large" are WebP pictures of at most 512 or 2048 px; "tags" is a JSON document with metadata. */
-export type Wanted = "small" | "large" | "tags";
+export type PictureJob = "small" | "large" | "tags";
+
+/**
+ * "text" and "ocr" give JSON for `parseDocumentText`: a document's own text, and what tesseract reads in a picture or on
+ * scanned pages. "contents" is JSON that lists a zip, "pages" a PDF by LibreOffice. None of them is written to disk.
+ */
+export type DocumentJob = "text" | "ocr" | "contents" | "pages";
+
+export type Wanted = PictureJob | DocumentJob;
+
+/** Whether a job belongs to the readers of documents. */
+export function isDocumentJob(wanted: Wanted): wanted is DocumentJob {
+  return wanted !== "small" && wanted !== "large" && wanted !== "tags";
+}
+
+/** Which jobs this machine can do. The others give `none`. */
+export type Capabilities = Readonly<Record<DocumentJob, boolean>>;
 
 /** One version of a file. */
 export interface ThumbnailSource {
@@ -16,7 +32,7 @@ export interface ThumbnailSource {
   readonly read: (range: ByteRange, signal: AbortSignal) => AsyncIterable<Uint8Array>;
 }
 
-/** `none`: files of this kind have no thumbnail or no tags. */
+/** `none`: files of this kind have no thumbnail, no tags, no text, and so on. */
 export type Outcome =
   | { readonly kind: "made"; readonly bytes: Uint8Array }
   | { readonly kind: "none" }
@@ -31,8 +47,13 @@ export interface Thumbnails {
   /**
    * Errors: cancelled; tooBusy after a long wait in the queue (try again); notFound if this machine cannot create
    * thumbnails; dataLoss and unavailable if the file cannot be read.
+   *
+   * "background" jobs run one at a time, while nobody waits for a worker, and have no limit on their wait. "ocr" is
+   * always one, and comes after the others.
    */
-  get(source: ThumbnailSource, wanted: Wanted, signal: AbortSignal): Promise<Outcome>;
+  get(source: ThumbnailSource, wanted: Wanted, signal: AbortSignal, priority?: "background"): Promise<Outcome>;
+  /** Looks for optional programs at most every five minutes. */
+  capabilities(): Promise<Capabilities>;
   /** Stops all work and the worker processes. */
   stop(): Promise<void>;
 }
@@ -40,5 +61,6 @@ export interface Thumbnails {
 /** For machines that cannot create thumbnails: no file has one. */
 export const noThumbnails: Thumbnails = {
   get: async () => ({ kind: "none" }),
+  capabilities: async () => ({ text: false, ocr: false, contents: false, pages: false }),
   stop: async () => undefined,
 };

@@ -1,7 +1,7 @@
 /** Replays the apps from the server's address to the first listing and the upload of a photo. */
 import { HoldfastError } from "@holdfast/base";
 import { DeviceService } from "@holdfast/proto/devices/v1/devices";
-import type { Thumbnails } from "@holdfast/thumbnails";
+import { noThumbnails, type Thumbnails } from "@holdfast/thumbnails";
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { callOcs, listAsPhone, userAgents } from "../testing/app-replay.ts";
 import { clientOf, outcomeOf } from "../testing/connect-clients.ts";
@@ -11,12 +11,12 @@ import { SyncAccount } from "../testing/sync-account.ts";
 /** The files that were read for a thumbnail or for tags. */
 const looked: string[] = [];
 const thumbnails: Thumbnails = {
+  ...noThumbnails,
   async get({ name }, wanted) {
     looked.push(name);
     if (!name.endsWith(".jpg")) return { kind: "none" };
     return { kind: "made", bytes: Buffer.from(wanted === "tags" ? '{"widthPx":3000,"heightPx":4000}' : wanted) };
   },
-  stop: async () => undefined,
 };
 
 let edge: HttpGateway;

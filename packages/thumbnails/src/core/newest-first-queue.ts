@@ -17,6 +17,10 @@ export class NewestFirstQueue<T> {
     return this.#waiting.size;
   }
 
+  has(request: T): boolean {
+    return this.#waiting.has(request);
+  }
+
   /** Adds a request, or makes a queued one the newest. Returns the request that was dropped for it, if any. */
   add(request: T): T | undefined {
     this.#waiting.delete(request);

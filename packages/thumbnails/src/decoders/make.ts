@@ -1,5 +1,5 @@
 import { recognise, type FileKind } from "../core/file-kind.ts";
-import type { Wanted } from "../thumbnails.ts";
+import type { PictureJob } from "../thumbnails.ts";
 import { readWhole, type SourceFile } from "./source-file.ts";
 import { openJpeg, openPicture, toWebp } from "./webp.ts";
 
@@ -27,7 +27,7 @@ const decoders: Readonly<Record<FileKind, () => Promise<Decoder>>> = {
 const sidePxBySize = { small: 512, large: 2048 } as const;
 
 /** Creates a thumbnail or reads tags; undefined if files of this kind have none. Errors: those of the decoder. */
-export async function make(file: SourceFile, wanted: Wanted): Promise<Uint8Array | undefined> {
+export async function make(file: SourceFile, wanted: PictureJob): Promise<Uint8Array | undefined> {
   const kind = recognise(file.head, file.name);
   if (kind === undefined) return undefined;
   if (wanted !== "tags") return (await decoders[kind]())(file, sidePxBySize[wanted]);

@@ -4,7 +4,8 @@ import { openPicture, toWebp } from "./webp.ts";
 
 let library: PDFiumLibrary | undefined;
 
-async function openPdf(file: SourceFile): Promise<PDFiumDocument> {
+/** The caller destroys the document. Errors: those of PDFium. */
+export async function openPdf(file: SourceFile): Promise<PDFiumDocument> {
   library ??= await PDFiumLibrary.init();
   return library.loadDocument(await readWhole(file));
 }

@@ -3,15 +3,24 @@ import type { Logger, Metrics } from "@holdfast/observability";
 import type { Clock, Timer, Timers } from "@holdfast/runtime";
 import { outcomeOfRecord, type CacheRecord } from "./cache-record.ts";
 import { rememberedMsByReason } from "../core/failure.ts";
-import { NewestFirstQueue } from "../core/newest-first-queue.ts";
-import type { Outcome, Thumbnails, ThumbnailSource, Wanted } from "../thumbnails.ts";
+import { JobQueue, type Lane } from "../core/job-queue.ts";
+import {
+  isDocumentJob,
+  type Capabilities,
+  type Outcome,
+  type Thumbnails,
+  type ThumbnailSource,
+  type Wanted,
+} from "../thumbnails.ts";
 import type { DiskCache } from "./disk-cache.ts";
+import { findConversionObstacle } from "./libreoffice.ts";
+import { findOcrLanguages } from "./tesseract.ts";
 import { ThumbnailMeter } from "./thumbnail-meter.ts";
 import { tooBusy, ThumbnailRequest } from "./thumbnail-request.ts";
 import { Worker, type WorkerLimits } from "./worker.ts";
 
 export interface MakerLimits extends WorkerLimits {
-  /** Maximum number of busy workers; only one while `isYielding` returns true. */
+  /** Maximum number of workers for pictures and texts that people wait for; only one while `isYielding` returns true. */
   readonly workersMax: number;
   /** Maximum length of the queue; then the oldest request is dropped. */
   readonly waitingMax: number;
@@ -35,30 +44,36 @@ export interface MakerDeps {
 const upkeepIntervalMs = 10_000;
 /** Pause after workers could not be started, for example because a native package does not support this machine. */
 const unavailableMs = 300_000;
+const capabilitiesMs = 300_000;
+/** Long enough for a caller who was told to ask again, and for others who open the same link. */
+const lastPagesMs = 60_000;
 
-/** Creates thumbnails in worker processes, newest request first, and caches them on disk. */
+/** Has jobs done by worker processes. Pictures, tags and all failures are cached on disk; what documents say is not. */
 export class ThumbnailMaker implements Thumbnails {
   readonly #deps: MakerDeps;
   readonly #meter: ThumbnailMeter;
-  readonly #waiting: NewestFirstQueue<ThumbnailRequest>;
+  readonly #queue: JobQueue<ThumbnailRequest>;
   /** Queued and running requests by key. */
   readonly #requests = new Map<string, ThumbnailRequest>();
   readonly #idle: { readonly worker: Worker; readonly sinceMs: number }[] = [];
   readonly #working = new Set<Worker>();
   readonly #stopping = new AbortController();
   readonly #upkeep: Timer;
-  #workCount = 0;
+  #capabilities: { readonly found: Promise<Capabilities>; readonly untilMs: number } | undefined;
+  #lastPages: { readonly key: string; readonly outcome: Outcome; readonly untilMs: number } | undefined;
   #unavailableUntilMs = -Infinity;
 
   constructor(deps: MakerDeps) {
     this.#deps = deps;
     this.#meter = new ThumbnailMeter(deps.metrics);
-    this.#waiting = new NewestFirstQueue(deps.limits.waitingMax);
+    this.#queue = new JobQueue(deps.limits.waitingMax);
     this.#upkeep = deps.timers.every(upkeepIntervalMs, () => this.#keepUp());
   }
 
-  async get(source: ThumbnailSource, wanted: Wanted, signal: AbortSignal): Promise<Outcome> {
+  async get(source: ThumbnailSource, wanted: Wanted, signal: AbortSignal, priority?: "background"): Promise<Outcome> {
+    if ((wanted === "pages" || wanted === "ocr") && !(await this.capabilities())[wanted]) return { kind: "none" };
     const key = `${source.contentKey}-${wanted}`;
+    if (this.#lastPages?.key === key) return this.#lastPages.outcome;
     const record = await this.#deps.cache.read(key, this.#deps.clock.wallMs());
     const known = record === undefined ? undefined : outcomeOfRecord(record, this.#deps.clock.wallMs());
     if (known !== undefined) return known;
@@ -67,15 +82,33 @@ export class ThumbnailMaker implements Thumbnails {
       this.#requests.get(key) ??
       new ThumbnailRequest({ key, source, wanted, onAbandoned: () => this.#forget(request) });
     this.#requests.set(key, request);
-    const oldest = request.isAtWork ? undefined : this.#waiting.add(request);
+    const lane = laneOf(wanted, priority);
+    const oldest = this.#queue.add(request, lane);
     if (oldest !== undefined) {
       this.#requests.delete(oldest.key);
       oldest.reject(tooBusy());
     }
     const { timers, limits } = this.#deps;
-    const answer = request.join(signal, (onExpired) => timers.after(limits.waitMsMax, onExpired));
+    const isPatient = lane === "background" || lane === "ocr";
+    const answer = request.join(signal, (onExpired) =>
+      isPatient ? undefined : timers.after(limits.waitMsMax, onExpired),
+    );
     this.#serve();
     return answer;
+  }
+
+  capabilities(): Promise<Capabilities> {
+    const nowMs = this.#deps.clock.monotonicMs();
+    if (this.#capabilities === undefined || this.#capabilities.untilMs <= nowMs)
+      this.#capabilities = { found: this.#findCapabilities(), untilMs: nowMs + capabilitiesMs };
+    return this.#capabilities.found;
+  }
+
+  async #findCapabilities(): Promise<Capabilities> {
+    const isFirst = this.#capabilities === undefined;
+    const [reason, languages] = await Promise.all([findConversionObstacle(), findOcrLanguages()]);
+    if (isFirst && reason !== undefined) this.#deps.logger.info("thumbnails.no_pages", { reason });
+    return { text: true, contents: true, pages: reason === undefined, ocr: languages.length > 0 };
   }
 
   async stop(): Promise<void> {
@@ -86,25 +119,26 @@ export class ThumbnailMaker implements Thumbnails {
     await Promise.all(workers.map(({ ended }) => ended));
   }
 
-  /** Drops a queued request. A running one continues, because its result is cached. */
+  /** Drops a queued request. A running one continues, so that its result or failure is kept; but OCR takes too long. */
   #forget(request: ThumbnailRequest): void {
-    if (this.#waiting.remove(request)) this.#requests.delete(request.key);
+    if (!this.#queue.remove(request) && request.wanted !== "ocr") return;
+    this.#requests.delete(request.key);
+    request.isCancelled = true;
+    request.worker?.kill();
   }
 
   #serve(): void {
     const workersMax = this.#deps.isYielding() ? 1 : this.#deps.limits.workersMax;
-    while (this.#workCount < workersMax) {
-      const request = this.#waiting.take();
+    for (;;) {
+      const request = this.#queue.start(workersMax);
       if (request === undefined) break;
-      request.isAtWork = true;
-      this.#workCount++;
       void this.#fulfil(request).finally(() => {
-        this.#workCount--;
-        this.#requests.delete(request.key);
+        this.#queue.finish(request);
+        if (!request.isCancelled) this.#requests.delete(request.key);
         this.#serve();
       });
     }
-    this.#meter.waiting(this.#waiting.size);
+    this.#meter.waiting(this.#queue.waitingCount);
   }
 
   /** Never rejects. */
@@ -119,8 +153,7 @@ export class ThumbnailMaker implements Thumbnails {
         this.#deps.logger.info("thumbnails.failed", { reason, detail, wanted: request.wanted });
       }
       this.#meter.outcome(request.wanted, outcome, this.#deps.clock.monotonicMs() - startedMs);
-      const nowMs = this.#deps.clock.wallMs();
-      if (!this.#stopping.signal.aborted) await this.#deps.cache.write(request.key, recordOf(outcome, nowMs), nowMs);
+      if (!this.#stopping.signal.aborted) await this.#remember(request, outcome);
       request.resolve(outcome);
     } catch (thrown) {
       if (isHoldfastError(thrown, "precondition")) {
@@ -131,12 +164,24 @@ export class ThumbnailMaker implements Thumbnails {
     }
   }
 
+  /** What a document says must not outlast its file on this disk. */
+  async #remember({ key, wanted }: ThumbnailRequest, outcome: Outcome): Promise<void> {
+    const { cache, clock } = this.#deps;
+    if (!isDocumentJob(wanted) || outcome.kind === "failed")
+      await cache.write(key, recordOf(outcome, clock.wallMs()), clock.wallMs());
+    else if (wanted === "pages") this.#lastPages = { key, outcome, untilMs: clock.monotonicMs() + lastPagesMs };
+  }
+
   async #make(request: ThumbnailRequest): Promise<Outcome> {
     const { signal } = this.#stopping;
     const worker = await this.#readyWorker(request.source.owner);
     try {
-      return await worker.make(request.source, request.wanted, signal);
+      request.worker = worker;
+      const outcome = request.isCancelled ? undefined : await worker.make(request.source, request.wanted, signal);
+      if (outcome === undefined || request.isCancelled) throw new HoldfastError("cancelled", "The caller gave up.");
+      return outcome;
     } finally {
+      request.worker = undefined;
       this.#working.delete(worker);
       if (worker.isUsable) this.#idle.push({ worker, sinceMs: this.#deps.clock.monotonicMs() });
       if (this.#idle.length > this.#deps.limits.workersMax) this.#idle.shift()?.worker.kill();
@@ -170,9 +215,16 @@ export class ThumbnailMaker implements Thumbnails {
     const { cache, clock, limits } = this.#deps;
     const unusedSinceMs = clock.monotonicMs() - limits.idleMsMax;
     while ((this.#idle[0]?.sinceMs ?? Infinity) < unusedSinceMs) this.#idle.shift()?.worker.kill();
+    if ((this.#lastPages?.untilMs ?? Infinity) <= clock.monotonicMs()) this.#lastPages = undefined;
     void cache.trim();
     this.#meter.cache(cache.usedBytes);
   }
+}
+
+function laneOf(wanted: Wanted, priority: "background" | undefined): Lane {
+  if (wanted === "ocr") return "ocr";
+  if (wanted === "pages") return "conversions";
+  return priority ?? (isDocumentJob(wanted) ? "documents" : "pictures");
 }
 
 function recordOf(outcome: Outcome, nowMs: number): CacheRecord {

@@ -16,12 +16,15 @@ export interface ThumbnailRequestOptions {
   readonly onAbandoned: () => void;
 }
 
-/** A request for one thumbnail. Several callers can wait for its result. */
+/** A request for one job. Several callers can wait for its result. */
 export class ThumbnailRequest {
   readonly key: string;
   readonly source: ThumbnailSource;
   readonly wanted: Wanted;
-  isAtWork = false;
+  /** Set while a worker is at it. */
+  worker: { kill(): void } | undefined;
+  /** Its worker was killed, because nobody wanted the result. */
+  isCancelled = false;
   readonly #onAbandoned: () => void;
   readonly #waiters = new Set<Waiter>();
 
@@ -33,10 +36,10 @@ export class ThumbnailRequest {
   }
 
   /**
-   * Waits for the outcome. `limit` starts this caller's timeout. Errors: cancelled, tooBusy, or the one passed to
+   * Waits for the outcome. `limit` starts this caller's timeout, if any. Errors: cancelled, tooBusy, or the one passed to
    * `reject`.
    */
-  join(signal: AbortSignal, limit: (onExpired: () => void) => Timer): Promise<Outcome> {
+  join(signal: AbortSignal, limit: (onExpired: () => void) => Timer | undefined): Promise<Outcome> {
     return new Promise((resolve, reject) => {
       const leaveWith = (error: HoldfastError): void => {
         waiter.leave();
@@ -49,7 +52,7 @@ export class ThumbnailRequest {
         resolve,
         reject,
         leave: () => {
-          timer.cancel();
+          timer?.cancel();
           signal.removeEventListener("abort", onAbort);
           this.#waiters.delete(waiter);
         },
@@ -77,5 +80,5 @@ export class ThumbnailRequest {
 
 /** The error of a request that waited too long. */
 export function tooBusy(): HoldfastError {
-  return new HoldfastError("tooBusy", "Many thumbnails are being made. Ask again in a moment.");
+  return new HoldfastError("tooBusy", "Many files are being read for previews. Ask again in a moment.");
 }

@@ -6,6 +6,7 @@ import { type FailureReason, isFailureReason } from "../core/failure.ts";
 import type { ByteRange } from "../core/byte-plan.ts";
 import type { Outcome, ThumbnailSource, Wanted } from "../thumbnails.ts";
 import { receiveFrames, sendFrame, type Frame, type FromWorker } from "./frames.ts";
+import { convertedBytesMax } from "./libreoffice.ts";
 import { spawnWorker, type KernelLimits } from "./spawn-worker.ts";
 
 /** A worker that exceeds a limit is killed. */
@@ -19,7 +20,7 @@ export interface WorkerLimits extends KernelLimits {
 }
 
 const usageCheckIntervalMs = 200;
-const answerBytesMax = 16 * 1024 * 1024;
+const answerBytesMax = convertedBytesMax + 1024;
 
 /** A worker process that decodes one file at a time. */
 export class Worker {
@@ -78,7 +79,7 @@ export class Worker {
   }
 
   /**
-   * Creates a thumbnail. Errors: those of reading the source. A crash or an exceeded limit is an outcome, not an error.
+   * Does a job. Errors: those of reading the source. A crash or an exceeded limit is an outcome, not an error.
    */
   async make(source: ThumbnailSource, wanted: Wanted, signal: AbortSignal): Promise<Outcome> {
     const { name, sizeBytes } = source;

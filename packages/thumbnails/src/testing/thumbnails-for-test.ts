@@ -33,7 +33,8 @@ export async function openThumbnailsForTest(options: Partial<ThumbnailsOptions> 
     directory,
     metrics,
     logger,
-    get: (source, wanted, signal) => thumbnails.get(source, wanted, signal),
+    get: (source, wanted, signal, priority) => thumbnails.get(source, wanted, signal, priority),
+    capabilities: () => thumbnails.capabilities(),
     ask: (source, wanted = "small") => thumbnails.get(source, wanted, new AbortController().signal),
     stop: async () => {
       await thumbnails.stop();

@@ -4,6 +4,7 @@ import { startHttpGateway, type HttpGateway } from "../../testing/http-gateway.t
 
 /** A fake that reads the whole file and answers depending on its name. */
 const thumbnails: Thumbnails = {
+  ...noThumbnails,
   async get(source, wanted, signal): Promise<Outcome> {
     let text = `${wanted} `;
     const range = { offsetBytes: 0, lengthBytes: source.sizeBytes };
@@ -11,7 +12,6 @@ const thumbnails: Thumbnails = {
     if (source.name === "damaged.jpg") return { kind: "failed", reason: "damaged" };
     return source.name.endsWith(".jpg") ? { kind: "made", bytes: Buffer.from(text) } : { kind: "none" };
   },
-  stop: async () => undefined,
 };
 
 let edge: HttpGateway;

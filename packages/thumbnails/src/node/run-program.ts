@@ -1,0 +1,29 @@
+import { spawn } from "node:child_process";
+import { buffer } from "node:stream/consumers";
+
+interface Run {
+  readonly input?: Uint8Array;
+  /** Besides PATH. */
+  readonly environment?: Readonly<Record<string, string>>;
+  /** Then it is killed. */
+  readonly timeoutMs?: number;
+}
+
+/** Runs a program to its end. `status` is undefined if it is not installed, or was killed. */
+export async function runProgram(
+  [program = "", ...parameters]: readonly string[],
+  { input, environment, timeoutMs }: Run,
+): Promise<{ readonly status: number | undefined; readonly output: Buffer; readonly errors: string }> {
+  const env = { PATH: process.env["PATH"], ...environment };
+  const child = spawn(program, parameters, { env, timeout: timeoutMs, killSignal: "SIGKILL" });
+  let errors = "";
+  const ended = new Promise<number | undefined>((resolve) => {
+    child.once("error", ({ message }) => resolve(void (errors = message)));
+    child.once("close", (status) => resolve(status ?? undefined));
+  });
+  child.stderr.on("data", (text: Buffer) => (errors = (errors + text.toString()).slice(-300)));
+  // A program that fails does not read all of its input.
+  child.stdin.on("error", () => undefined).end(input);
+  const [status, output] = await Promise.all([ended, buffer(child.stdout)]);
+  return { status, output, errors: errors.trim() };
+}

@@ -1,0 +1,33 @@
+/** Microsoft's container for Office files before 2007, for Outlook's messages, and for newer files with a password. */
+import { CFB } from "@e965/xlsx";
+import { DecodeFailure } from "../decoders/source-file.ts";
+
+/** The streams at the top of a compound file, by their names in lower case. */
+export type Streams = ReadonlyMap<string, Uint8Array>;
+
+interface Container {
+  readonly FullPaths: readonly string[];
+  readonly FileIndex: readonly { readonly content?: ArrayLike<number> }[];
+}
+
+/** What a compound file is; undefined if it is no document. Errors: `DecodeFailure` if it has a password. Source: MS-CFB. */
+export function openCompoundFile(
+  bytes: Uint8Array,
+): { readonly kind: "doc" | "xls" | "ppt" | "msg"; readonly streams: Streams } | undefined {
+  const { FullPaths, FileIndex } = (CFB as { parse(bytes: Buffer): Container }).parse(Buffer.from(bytes));
+  const streams = new Map<string, Uint8Array>();
+  for (const [index, path] of FullPaths.entries()) {
+    const [, name, ...deeper] = path.toLowerCase().split("/");
+    if (name !== undefined && deeper.length === 0) streams.set(name, Uint8Array.from(FileIndex[index]?.content ?? []));
+  }
+  const word = streams.get("worddocument");
+  // The flag `fEncrypted` of MS-DOC 2.5.2, and the `headerToken` of MS-PPT 2.3.2.
+  const isWordLocked = ((word?.[11] ?? 0) & 1) !== 0;
+  const isShowLocked = Buffer.from(streams.get("current user")?.subarray(12, 16) ?? []).toString("hex") === "dfc4d1f3";
+  if (streams.has("encryptedpackage") || isWordLocked || isShowLocked)
+    throw new DecodeFailure("locked", "the document is encrypted");
+  if (word !== undefined) return { kind: "doc", streams };
+  if (streams.has("workbook") || streams.has("book")) return { kind: "xls", streams };
+  if (streams.has("powerpoint document")) return { kind: "ppt", streams };
+  return streams.has("__properties_version1.0") ? { kind: "msg", streams } : undefined;
+}

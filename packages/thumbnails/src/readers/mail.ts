@@ -1,0 +1,41 @@
+import PostalMime, { type Address } from "postal-mime";
+import type { TextCollector } from "../core/document-text.ts";
+import type { SourceFile } from "../decoders/source-file.ts";
+import { fileInMemory } from "../decoders/zip-archive.ts";
+import { readHtml } from "./markup.ts";
+
+/** Writes the text of a mail, or of those in an mbox file. `readEmbedded` gets the attachments. */
+export async function readMail(
+  bytes: Uint8Array,
+  collector: TextCollector,
+  readEmbedded: (file: SourceFile) => Promise<void>,
+): Promise<void> {
+  const whole = Buffer.from(bytes).toString("latin1");
+  const messages = whole.startsWith("From ") ? whole.split(/^From \S+ .*\d{4}.*\r?\n/m) : [whole];
+  for (const message of messages.filter((message) => message !== "")) {
+    if (!collector.wantsMore()) return;
+    const mail = await PostalMime.parse(Buffer.from(message, "latin1"));
+    const { from, to, cc, date, subject } = mail;
+    const headers = { From: namesOf(from && [from]), To: namesOf(to), Cc: namesOf(cc), Date: date, Subject: subject };
+    collector.beginSection("body");
+    for (const [label, value] of Object.entries(headers)) {
+      if (value) collector.write(`${label}: ${value}`);
+      collector.separate("line");
+    }
+    collector.separate("paragraph");
+    // The plain alternative is sometimes only a note that there is HTML.
+    if (mail.html) readHtml(mail.html, collector);
+    else collector.write(mail.text ?? "");
+    for (const { filename, content, related } of mail.attachments) {
+      if (related === true || !collector.wantsMore()) continue;
+      collector.beginSection("attachment", filename ?? "");
+      await readEmbedded(fileInMemory(filename ?? "", Buffer.from(content as ArrayBuffer)));
+    }
+  }
+}
+
+function namesOf(addresses: readonly Address[] = []): string {
+  const nameOf = ({ name, address }: Address): string =>
+    name && address ? `${name} <${address}>` : name || (address ?? "");
+  return addresses.flatMap((address) => (address.group ?? [address]).map(nameOf)).join(", ");
+}

@@ -1,0 +1,83 @@
+import sharp, { type Sharp } from "sharp";
+import { recogniseContainer } from "../core/document-kind.ts";
+import { TextCollector, type DocumentText } from "../core/document-text.ts";
+import { recognise } from "../core/file-kind.ts";
+import { make } from "../decoders/make.ts";
+import { openPdf } from "../decoders/pdf.ts";
+import { readWhole, type SourceFile } from "../decoders/source-file.ts";
+import { openPicture } from "../decoders/webp.ts";
+import { recogniseWords, type RecognisedWord } from "../node/tesseract.ts";
+import { mayBeScan } from "./pdf-text.ts";
+
+/** A4 at about 250 dpi. */
+const sidePxMax = 3000;
+const pdfDpi = 200;
+/** Of 100. Good pages have about 95; photos, and pages on their side, less than 45. */
+const confidenceMin = 60;
+
+/**
+ * The text in a picture, or on the pages of a PDF that have next to none of their own. Undefined for other files.
+ * Once `isTimeUp`, it gives what it has. Errors: those of the decoders and of tesseract.
+ */
+export async function readScans(file: SourceFile, isTimeUp: () => boolean): Promise<DocumentText | undefined> {
+  const container = recogniseContainer(file.head, file.name);
+  if (container !== "pdf" && container !== "picture") return undefined;
+  const collector = new TextCollector(isTimeUp);
+  for await (const { pageNumber, picture } of container === "pdf" ? scannedPages(file) : pictures(file)) {
+    if (!collector.wantsMore()) break;
+    collector.beginSection("page", String(pageNumber));
+    for (const { separator, text } of await readUpright(picture, collector)) {
+      collector.separate(separator);
+      collector.write(text);
+    }
+  }
+  return collector.finish();
+}
+
+interface Scan {
+  readonly pageNumber: number;
+  readonly picture: Sharp;
+}
+
+async function* scannedPages(file: SourceFile): AsyncGenerator<Scan> {
+  const document = await openPdf(file);
+  try {
+    for (let index = 0; index < document.getPageCount(); index++) {
+      const page = document.getPage(index);
+      if (!mayBeScan(page.getText())) continue;
+      const { originalWidth, originalHeight } = page.getOriginalSize();
+      const scale = Math.min(pdfDpi / 72, sidePxMax / Math.max(originalWidth, originalHeight));
+      const { data, width, height } = await page.render({ scale, render: "bitmap" });
+      yield { pageNumber: index + 1, picture: openPicture(data, { raw: { width, height, channels: 4 } }) };
+    }
+  } finally {
+    document.destroy();
+  }
+}
+
+/** A TIFF may have several pages, as faxes do. */
+async function* pictures(file: SourceFile): AsyncGenerator<Scan> {
+  const kind = recognise(file.head, file.name);
+  const bytes = kind === "heif" ? await make(file, "large") : await readWhole(file);
+  if (bytes === undefined) return;
+  const { pages = 1 } = kind === "tiff" ? await sharp(bytes).metadata() : {};
+  for (let page = 0; page < pages; page++)
+    yield { pageNumber: page + 1, picture: openPicture(bytes, { page }).autoOrient() };
+}
+
+/** Tries the other three turns if the words are doubtful, and gives none if they are so in each. */
+async function readUpright(picture: Sharp, collector: TextCollector): Promise<readonly RecognisedWord[]> {
+  const fitted = picture.resize(sidePxMax, sidePxMax, { fit: "inside", withoutEnlargement: true });
+  const grey = await fitted.flatten({ background: "white" }).greyscale().png({ compressionLevel: 1 }).toBuffer();
+  for (const degrees of [0, 180, 90, 270]) {
+    if (degrees !== 0 && !collector.wantsMore()) break;
+    const turned = degrees === 0 ? grey : await sharp(grey).rotate(degrees).png({ compressionLevel: 1 }).toBuffer();
+    const words = await recogniseWords(turned);
+    // Text on its side or head still looks like words. Most photos have none, and cost one try.
+    if (words.length === 0 && degrees === 0) break;
+    const length = words.reduce((sum, { text }) => sum + text.length, 0);
+    const confidence = words.reduce((sum, word) => sum + word.confidence * word.text.length, 0) / length;
+    if (confidence >= confidenceMin && length >= 3) return words;
+  }
+  return [];
+}

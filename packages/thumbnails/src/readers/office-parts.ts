@@ -1,0 +1,67 @@
+/** What Word, Excel and PowerPoint files have in common. Source: ECMA-376, parts 1 and 2. */
+import path from "node:path";
+import { names, textHandler, type TextOutput, type Vocabulary } from "./markup.ts";
+import { resolvePart, type ZippedParts } from "./zipped-parts.ts";
+
+export interface Relationship {
+  readonly id: string;
+  /** The last word of its URI, such as "header". */
+  readonly type: string;
+  readonly path: string;
+}
+
+/** The parts to which a part refers. Those of the whole document are the ones of "". */
+export async function relationshipsOf(parts: ZippedParts, from: string): Promise<readonly Relationship[]> {
+  const list = path.posix.join(path.posix.dirname(from), "_rels", `${path.posix.basename(from)}.rels`);
+  return (await parts.elements(list, "Relationship"))
+    .filter(({ TargetMode }) => TargetMode !== "External")
+    .map(({ Id = "", Type = "", Target = "" }) => ({
+      id: Id,
+      type: path.posix.basename(Type),
+      path: resolvePart(from, Target),
+    }));
+}
+
+/** Second copies for older programs, deleted and moved text, furigana, tab stops, and the formulas of charts. */
+const notShown = names("Fallback del moveFrom rPh rt pPr f");
+
+const office: Vocabulary = {
+  texts: names("t text v"),
+  isSkipped: (name, { type }) => notShown.has(name) || (name === "fld" && type === "slidenum"),
+  paragraphs: names("p tbl comment threadedComment cm ser"),
+  lines: names("br cr tr tx cat val xVal yVal"),
+  cells: names("tc pt"),
+  signs: new Map(Object.entries({ tab: "\t", ptab: "\t", noBreakHyphen: "-" })),
+  collapsesSpace: false,
+};
+
+/** Office writes characters that XML does not allow as `_x000D_`. */
+export function unescapeOffice(text: string): string {
+  return text.replaceAll(/_x([0-9a-f]{4})_/gi, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16)));
+}
+
+/** Writes the text of one part. */
+export async function readPart(parts: ZippedParts, partPath: string): Promise<void> {
+  const { collector } = parts;
+  const output: TextOutput = {
+    // Line breaks between elements, in XML that is indented, are no text.
+    write: (text) => collector.write(/^\s*\n\s*$/.test(text) ? "" : unescapeOffice(text)),
+    separate: (separator) => collector.separate(separator),
+  };
+  await parts.parse(partPath, textHandler(office, output));
+  collector.separate("paragraph");
+}
+
+const attachedTypes = "header footer footnotes endnotes drawing chart chartEx diagramData notesSlide".split(" ");
+attachedTypes.push("comments", "threadedComment");
+
+/** Writes the text of what belongs to a body, sheet or slide: headers, notes, charts, comments. Each part is read once. */
+export async function readAttachedParts(parts: ZippedParts, from: string, seen: Set<string>): Promise<void> {
+  const relationships = await relationshipsOf(parts, from);
+  for (const { path } of attachedTypes.flatMap((wanted) => relationships.filter(({ type }) => type === wanted))) {
+    if (seen.has(path)) continue;
+    seen.add(path);
+    await readPart(parts, path);
+    await readAttachedParts(parts, path, seen);
+  }
+}

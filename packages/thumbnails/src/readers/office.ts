@@ -1,0 +1,50 @@
+import { DecodeFailure, type SourceFile } from "../decoders/source-file.ts";
+import { fileInMemory } from "../decoders/zip-archive.ts";
+import { prefixed } from "./markup.ts";
+import { readAttachedParts, readPart, relationshipsOf } from "./office-parts.ts";
+import type { ZippedParts } from "./zipped-parts.ts";
+
+const embeddedBytesMax = 16 * 1024 * 1024;
+
+/** Writes the text of a Word file. `readEmbedded` gets the HTML, RTF and Word files that it includes as they are. */
+export async function readWordDocument(
+  parts: ZippedParts,
+  main: string,
+  readEmbedded: (file: SourceFile) => Promise<void>,
+): Promise<void> {
+  await readPart(parts, main);
+  for (const { type, path } of await relationshipsOf(parts, main)) {
+    const entry = type === "aFChunk" ? parts.zip.find(path) : undefined;
+    if (entry !== undefined && parts.collector.wantsMore())
+      await readEmbedded(fileInMemory(path, await parts.zip.read(entry, embeddedBytesMax)));
+  }
+  parts.collector.beginSection("notes");
+  await readAttachedParts(parts, main, new Set());
+}
+
+/** Writes the text of a PowerPoint file, in the order of the show. */
+export async function readPresentation(parts: ZippedParts, main: string): Promise<void> {
+  const pathById = new Map((await relationshipsOf(parts, main)).map(({ id, path }) => [id, path]));
+  // Sections list the slides once more, without a relationship.
+  const ids = (await parts.elements(main, "sldId")).flatMap((slide) => prefixed(slide, "id") ?? []);
+  const seen = new Set<string>();
+  for (const [index, id] of ids.entries()) {
+    const path = pathById.get(id);
+    if (path === undefined) continue;
+    parts.collector.beginSection("slide", String(index + 1));
+    await readPart(parts, path);
+    await readAttachedParts(parts, path, seen);
+  }
+}
+
+/** The main part of an Office file, and its program. Undefined for other zips. Errors: `DecodeFailure`. */
+export async function findMainPart(
+  parts: ZippedParts,
+): Promise<{ readonly path: string; readonly kind: "docx" | "xlsx" | "xlsb" | "pptx" } | undefined> {
+  const path = (await relationshipsOf(parts, "")).find(({ type }) => type === "officeDocument")?.path;
+  if (path === undefined) return undefined;
+  if (parts.zip.find(path) === undefined) throw new DecodeFailure("damaged", "the main part is missing");
+  if (/workbook[^/]*\.bin$/i.test(path)) return { path, kind: "xlsb" };
+  if (/^xl\/|workbook/i.test(path)) return { path, kind: "xlsx" };
+  return { path, kind: /^ppt\/|presentation/i.test(path) ? "pptx" : "docx" };
+}

@@ -1,0 +1,86 @@
+import type { Block, Inline } from "@firecrawl/anydoc-wasm";
+import { createDecoder, decodeText } from "@holdfast/text";
+import type { Separator, TextCollector } from "../core/document-text.ts";
+import { DecodeFailure } from "../decoders/source-file.ts";
+import { readInstalledFile } from "../node/installed-file.ts";
+import type { Streams } from "./compound-file.ts";
+import { readHtml } from "./markup.ts";
+
+/** Writes the text of a file of Word 97 to 2003, without what was deleted. Errors: those of the library. */
+export async function readDoc(bytes: Uint8Array, collector: TextCollector): Promise<void> {
+  const { default: WordExtractor } = await import("word-extractor");
+  const document = await new WordExtractor().extract(Buffer.from(bytes));
+  for (const part of [
+    "getBody",
+    "getTextboxes",
+    "getHeaders",
+    "getFootnotes",
+    "getEndnotes",
+    "getAnnotations",
+  ] as const) {
+    if (part === "getHeaders") collector.beginSection("notes");
+    for (const line of document[part]({ filterUnicode: false }).split("\n")) {
+      collector.write(line.trim());
+      collector.separate(line.includes("\t") ? "line" : "paragraph");
+    }
+  }
+}
+
+/** Writes the text of a PPT or RTF file. Errors: those of the library. */
+export async function readWithAnydoc(
+  bytes: Uint8Array,
+  format: "ppt" | "rtf",
+  collector: TextCollector,
+): Promise<void> {
+  const anydoc = await import("@firecrawl/anydoc-wasm");
+  anydoc.initSync({ module: await readInstalledFile("@firecrawl/anydoc-wasm/anydoc_wasm_bg.wasm") });
+  try {
+    const { blocks, notes } = anydoc.toDocument(bytes, format);
+    writeBlocks(blocks, "paragraph", collector);
+    collector.beginSection("notes");
+    for (const note of notes) writeBlocks(note.blocks, "paragraph", collector);
+  } catch (thrown) {
+    const { code, message } = thrown as { readonly code?: string; readonly message: string };
+    throw code === "resourceLimit" ? new DecodeFailure("tooLarge", message) : thrown;
+  }
+}
+
+function writeBlocks(blocks: readonly Block[], separator: Separator, collector: TextCollector): void {
+  for (const { content = [], text = "", blocks: inner = [], list, table } of blocks) {
+    collector.write((textOf(content) + text).trim());
+    writeBlocks(inner, separator, collector);
+    for (const item of list?.items ?? []) writeBlocks(item.blocks, separator === "space" ? "space" : "line", collector);
+    for (const row of table?.grid ?? []) {
+      for (const { cell } of row) {
+        writeBlocks(cell?.blocks ?? [], "space", collector);
+        collector.separate("cell");
+      }
+      collector.separate("line");
+    }
+    collector.separate(separator);
+  }
+}
+
+function textOf(inlines: readonly Inline[]): string {
+  return inlines
+    .map(({ kind, text, content = [] }) => (kind === "lineBreak" ? "\n" : (text ?? textOf(content))))
+    .join("");
+}
+
+/** Writes sender, recipients, subject and body of an Outlook message. Source: MS-OXMSG 2.1.3 and MS-OXPROPS. */
+export async function readOutlookMessage(streams: Streams, collector: TextCollector): Promise<void> {
+  const property = async (id: string): Promise<string> => {
+    const [wide, narrow, binary] = ["001f", "001e", "0102"].map((type) => streams.get(`__substg1.0_${id}${type}`));
+    if (wide !== undefined) return createDecoder("utf-16le").decode(wide).replaceAll("\0", "");
+    return (await decodeText((narrow ?? binary ?? new Uint8Array()).filter((byte) => byte !== 0))) ?? "";
+  };
+  for (const [label, id] of Object.entries({ From: "0c1a", To: "0e04", Cc: "0e03", Subject: "0037" })) {
+    const value = await property(id);
+    if (value !== "") collector.write(`${label}: ${value}`);
+    collector.separate("line");
+  }
+  collector.separate("paragraph");
+  const body = await property("1000");
+  if (body === "") readHtml(await property("1013"), collector);
+  else collector.write(body);
+}

@@ -1,0 +1,30 @@
+import { decodeText } from "@holdfast/text";
+import { recogniseText } from "../core/document-kind.ts";
+import { TextCollector } from "../core/document-text.ts";
+import { DecodeFailure, readWhole, type SourceFile } from "../decoders/source-file.ts";
+import { convertedBytesMax, convertToPdf } from "../node/libreoffice.ts";
+import { openDocument } from "./open-container.ts";
+
+const documentBytesMax = 100 * 1024 * 1024;
+/** LibreOffice knows many more formats. It gets only these, and tells the kinds of OpenDocument apart itself. */
+const converted = new Set(["docx", "xlsx", "xlsb", "pptx", "doc", "xls", "ppt", "rtf", "odt", "fodt"]);
+
+/** An Office, OpenDocument or RTF file as a PDF; undefined for other files. Errors: `DecodeFailure`. */
+export async function makePages(file: SourceFile): Promise<Uint8Array | undefined> {
+  const document = await openDocument(file, new TextCollector(() => false));
+  const isFlat =
+    document.kind === "other" && recogniseText((await decodeText(file.head)) ?? "", "") === "flatOpenDocument";
+  const extension = isFlat ? "fodt" : document.kind.replace("openDocument", "odt");
+  if (!converted.has(extension)) return undefined;
+  if (file.sizeBytes > documentBytesMax) throw new DecodeFailure("tooLarge", "the document is too large to convert");
+  const bytes = "bytes" in document ? document.bytes : await readWhole(file);
+  const pdf = await convertToPdf(bytes, extension);
+  if (pdf === undefined) {
+    // Only its records tell that an old workbook has a password, and SheetJS throws then.
+    if (extension === "xls")
+      await (await import("./workbook.ts")).readBinaryWorkbook(bytes, new TextCollector(() => true));
+    throw new DecodeFailure("unknown", "LibreOffice made no PDF");
+  }
+  if (pdf.length > convertedBytesMax) throw new DecodeFailure("tooLarge", "the PDF is too large");
+  return pdf;
+}

@@ -1,0 +1,89 @@
+import { isUtf8 } from "node:buffer";
+import { decodeText } from "@holdfast/text";
+import { recogniseText } from "../core/document-kind.ts";
+import { TextCollector, textLengthMax, type DocumentText } from "../core/document-text.ts";
+import { readWhole, type SourceFile } from "../decoders/source-file.ts";
+import { readEpub } from "./epub.ts";
+import { createParser, readHtml } from "./markup.ts";
+import { readPresentation, readWordDocument } from "./office.ts";
+import { readDoc, readOutlookMessage, readWithAnydoc } from "./older-formats.ts";
+import { openDocument } from "./open-container.ts";
+import { openDocumentHandler, readOpenDocument } from "./open-document.ts";
+import { declaredEncoding } from "./zipped-parts.ts";
+
+/** So much of a file is read for each kind of text. */
+const bytesMaxByKind = { plain: 4 * textLengthMax, html: 16e6, flatOpenDocument: 32e6, mail: 48e6 } as const;
+/** An attachment of an attachment is read, but nothing deeper. */
+const depthMax = 2;
+
+/**
+ * The text of a document; undefined if files of this kind have none. Once `isTimeUp`, it gives what it has.
+ * Errors: `DecodeFailure`, and those of the libraries.
+ */
+export async function readText(file: SourceFile, isTimeUp: () => boolean): Promise<DocumentText | undefined> {
+  const collector = new TextCollector(isTimeUp);
+  return (await collect(file, collector, 0)) ? collector.finish() : undefined;
+}
+
+/** Returns whether files of this kind have text. Large libraries are loaded when they are first needed. */
+async function collect(file: SourceFile, collector: TextCollector, depth: number): Promise<boolean> {
+  const readEmbedded = (embedded: SourceFile) => collectEmbedded(embedded, collector, depth + 1);
+  const document = await openDocument(file, collector);
+  if (document.kind === "archive") return false;
+  if (document.kind === "other") return collectPlain(file, collector, readEmbedded);
+  if (document.kind === "picture") collector.needsOcr = true;
+  else if (document.kind === "docx") await readWordDocument(document.parts, document.path, readEmbedded);
+  else if (document.kind === "pptx") await readPresentation(document.parts, document.path);
+  else if (document.kind === "xlsx") await (await import("./workbook.ts")).readWorkbook(document.parts, document.path);
+  else if (document.kind === "openDocument") await readOpenDocument(document.parts);
+  else if (document.kind === "epub") await readEpub(document.parts);
+  else if (document.kind === "pdf") await (await import("./pdf-text.ts")).readPdf(file, collector);
+  else if (document.kind === "doc") await readDoc(document.bytes, collector);
+  else if (document.kind === "ppt") await readWithAnydoc(document.bytes, "ppt", collector);
+  else if (document.kind === "msg") await readOutlookMessage(document.streams, collector);
+  else if (document.kind === "rtf") await readWithAnydoc(await readWhole(file), "rtf", collector);
+  else {
+    const bytes = "bytes" in document ? document.bytes : await readWhole(file);
+    await (await import("./workbook.ts")).readBinaryWorkbook(bytes, collector);
+  }
+  return true;
+}
+
+/** A file that can't be read does not cost the text of the document that holds it. */
+async function collectEmbedded(file: SourceFile, collector: TextCollector, depth: number): Promise<void> {
+  const { needsOcr } = collector;
+  collector.isInAttachment = true;
+  try {
+    if (depth <= depthMax) await collect(file, collector, depth);
+    else collector.isTruncated = true;
+  } catch {
+    collector.isTruncated = true;
+  }
+  collector.isInAttachment = depth > 1;
+  collector.needsOcr = needsOcr;
+  collector.separate("paragraph");
+}
+
+async function collectPlain(
+  file: SourceFile,
+  collector: TextCollector,
+  readEmbedded: (file: SourceFile) => Promise<void>,
+): Promise<boolean> {
+  const start = await decodeText(file.head);
+  if (start === undefined) return false;
+  const kind = recogniseText(start, file.name);
+  const bytes = await file.read({ offsetBytes: 0, lengthBytes: bytesMaxByKind[kind] });
+  collector.isTruncated ||= bytes.length < file.sizeBytes;
+  if (kind === "mail") {
+    await (await import("./mail.ts")).readMail(bytes, collector, readEmbedded);
+    return true;
+  }
+  // Many files were converted to UTF-8, and still name their old encoding.
+  const declared = kind === "plain" || isUtf8(bytes) ? undefined : declaredEncoding(bytes);
+  const decoded = bytes.length === file.head.length ? async () => start : () => decodeText(bytes);
+  const text = declared === undefined ? ((await decoded()) ?? start) : new TextDecoder(declared).decode(bytes);
+  if (kind === "html") readHtml(text, collector);
+  else if (kind === "flatOpenDocument") createParser(openDocumentHandler(collector), "xml").end(text);
+  else collector.write(text);
+  return true;
+}

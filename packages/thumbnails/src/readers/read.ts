@@ -1,0 +1,24 @@
+import type { SourceFile } from "../decoders/source-file.ts";
+import type { DocumentJob } from "../thumbnails.ts";
+
+/** Readers stop after half the time for which a worker is killed, and give what they have. */
+const cpuMsMax = 10_000;
+const workMsMax = 60_000;
+
+/** Does a job; undefined if it is not for files of this kind. Errors: `DecodeFailure`, and those of the libraries. */
+export async function readDocument(file: SourceFile, job: DocumentJob): Promise<Uint8Array | undefined> {
+  if (job === "pages") return (await import("./pages.ts")).makePages(file);
+  const [startedMs, usage] = [performance.now(), process.cpuUsage()];
+  const isTimeUp = (): boolean => {
+    const { user, system } = process.cpuUsage(usage);
+    // The time of tesseract is not that of this process.
+    return (user + system) / 1000 > cpuMsMax || (job === "ocr" && performance.now() - startedMs > workMsMax);
+  };
+  const jobs = {
+    text: async () => (await import("./read-text.ts")).readText(file, isTimeUp),
+    ocr: async () => (await import("./ocr.ts")).readScans(file, isTimeUp),
+    contents: async () => (await import("./zip-contents.ts")).listZip(file),
+  };
+  const result = await jobs[job]();
+  return result === undefined ? undefined : new TextEncoder().encode(JSON.stringify(result));
+}

@@ -1,0 +1,42 @@
+import { recogniseContainer } from "../core/document-kind.ts";
+import type { SourceFile } from "../decoders/source-file.ts";
+import { ZipArchive } from "../decoders/zip-archive.ts";
+
+/** What a zip holds, in the order of its directory. */
+interface ZipContents {
+  readonly entries: readonly {
+    /** As the zip has it, so it may be absolute or contain "..". Without a folder's last "/". */
+    readonly path: string;
+    readonly isFolder: boolean;
+    readonly sizeBytes: number;
+    readonly isLocked: boolean;
+    /** Such as "2024-03-05T14:30:00", by the clock of whoever made the zip. Missing if the zip has no valid time. */
+    readonly modifiedAt?: string;
+  }[];
+  /** It holds more than these. */
+  readonly isTruncated: boolean;
+}
+
+const entriesMax = 10_000;
+const pathLengthMax = 1024;
+
+/** Lists a zip by its directory; undefined for other files. Errors: `DecodeFailure`. */
+export async function listZip(file: SourceFile): Promise<ZipContents | undefined> {
+  if (recogniseContainer(file.head, file.name) !== "zip") return undefined;
+  const zip = await ZipArchive.open(file);
+  const entries = zip.entries.slice(0, entriesMax).map(({ path, sizeBytes, isEncrypted, dosTime }) => ({
+    path: path.replace(/\/$/, "").slice(0, pathLengthMax),
+    isFolder: path.endsWith("/"),
+    sizeBytes,
+    isLocked: isEncrypted,
+    ...modifiedAtOf(dosTime),
+  }));
+  return { entries, isTruncated: zip.isTruncated || zip.entries.length > entriesMax };
+}
+
+function modifiedAtOf(dosTime: number): { readonly modifiedAt?: string } {
+  const bits = (shift: number, count: number): number => (dosTime >>> shift) & ((1 << count) - 1);
+  if (bits(21, 4) === 0 || bits(16, 5) === 0) return {};
+  const ms = Date.UTC(1980 + bits(25, 7), bits(21, 4) - 1, bits(16, 5), bits(11, 5), bits(5, 6), bits(0, 5) * 2);
+  return { modifiedAt: new Date(ms).toISOString().slice(0, 19) };
+}

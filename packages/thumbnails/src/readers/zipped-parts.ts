@@ -1,0 +1,68 @@
+import path from "node:path";
+import type { TextCollector } from "../core/document-text.ts";
+import type { ZipArchive } from "../decoders/zip-archive.ts";
+import { createParser, type Attributes, type MarkupHandler } from "./markup.ts";
+
+/** For all parts of a document together. */
+const unpackedBytesMax = 256 * 1024 * 1024;
+
+/** The parts of a document that is a zip of XML files. */
+export class ZippedParts {
+  readonly zip: ZipArchive;
+  readonly collector: TextCollector;
+  #leftBytes = unpackedBytesMax;
+
+  constructor(zip: ZipArchive, collector: TextCollector) {
+    this.zip = zip;
+    this.collector = collector;
+  }
+
+  /** Streams a part to `handler` until a limit is reached. A missing part is empty. Errors: as `ZipArchive.unpack`. */
+  async parse(partPath: string, handler: MarkupHandler, syntax: "xml" | "html" = "xml"): Promise<void> {
+    const entry = this.zip.find(partPath);
+    if (entry === undefined || !this.#mayGoOn()) return;
+    const parser = createParser(handler, syntax);
+    let decoder: InstanceType<typeof TextDecoder> | undefined;
+    for await (const piece of this.zip.unpack(entry)) {
+      if (!this.#mayGoOn()) break;
+      this.#leftBytes -= piece.length;
+      decoder ??= new TextDecoder(declaredEncoding(piece) ?? "utf-8");
+      parser.write(decoder.decode(piece, { stream: true }));
+    }
+    parser.end();
+  }
+
+  /** The attributes of a part's elements of this name, in their order. */
+  async elements(partPath: string, wanted: string): Promise<readonly Attributes[]> {
+    const found: Attributes[] = [];
+    await this.parse(partPath, { open: (name, attributes) => void (name === wanted && found.push(attributes)) });
+    return found;
+  }
+
+  #mayGoOn(): boolean {
+    this.collector.isTruncated ||= this.#leftBytes <= 0;
+    return this.#leftBytes > 0 && this.collector.wantsMore();
+  }
+}
+
+/** The encoding that XML or HTML names at its start, if it is a known one. */
+export function declaredEncoding(bytes: Uint8Array): string | undefined {
+  const start = Buffer.from(bytes.subarray(0, 1024)).toString("latin1");
+  if (start.startsWith("\xff\xfe") || start.startsWith("<\0")) return "utf-16le";
+  if (start.startsWith("\xfe\xff") || start.startsWith("\0<")) return "utf-16be";
+  const label = /<(?:\?xml|meta)\s[^>]*(?:encoding|charset)=["']?([\w-]+)/i.exec(start)?.[1];
+  try {
+    // What could be read as ASCII is not UTF-16, whatever it says.
+    return label === undefined || /^utf-?16/i.test(label) ? undefined : new TextDecoder(label).encoding;
+  } catch {
+    return undefined;
+  }
+}
+
+/** The path in the zip to which a reference in the part `from` leads. */
+export function resolvePart(from: string, reference: string): string {
+  const decoded = reference.replaceAll(/(%[0-9a-f]{2})+/gi, (run) =>
+    Buffer.from(run.replaceAll("%", ""), "hex").toString(),
+  );
+  return path.posix.resolve("/", path.posix.dirname(from), decoded.replaceAll("\\", "/")).slice(1);
+}
