@@ -171,12 +171,13 @@ describe("an app password for one folder", () => {
       await ask(`/files/${outsideFileId}/content`),
       await ask(`/files/${outsideFileId}/thumbnail`),
       await ask(`/files/${outsideFileId}/tags`),
+      await ask(`/files/${outsideFileId}/text`),
       await ask(`/files?parent=${outsideFolderId}&name=x`, { method: "PUT", body: "x" }),
       await ask(`/uploads/${outsideUploadId}/parts/0`, { method: "PUT", body: "x" }),
       (await archive([insideId, outsideFileId], headers)).status,
       (await fetch(edge.origin + owners.address, { headers })).status,
       (await fetch(edge.origin + owners.address, { headers: edge.bearer })).status,
-    ]).toEqual([404, 404, 404, 404, 404, 404, 404, 200]);
+    ]).toEqual([404, 404, 404, 404, 404, 404, 404, 404, 200]);
   });
 
   test("sees its folder as the top, with everything that one can do there", async () => {

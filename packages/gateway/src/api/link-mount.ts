@@ -34,6 +34,10 @@ const allowed: Allowed = {
     GetContent: "transfer",
     GetThumbnail: "transfer",
     GetTags: "transfer",
+    GetText: "transfer",
+    GetPages: "transfer",
+    GetZipContents: "transfer",
+    GetCapabilities: "look",
   },
   uploader: {
     CreateFolder: "transfer",

@@ -11,7 +11,17 @@ interface ThumbnailAnswer {
   readonly caching: string;
 }
 
-/** Answers with a thumbnail or tags, or with 304. If there is none, it sends nothing and returns why. Errors: as `Thumbnails.get`. */
+const contentTypes: Readonly<Record<Wanted, string>> = {
+  small: "image/webp",
+  large: "image/webp",
+  tags: "application/json",
+  text: "application/json",
+  ocr: "application/json",
+  contents: "application/json",
+  pages: "application/pdf",
+};
+
+/** Answers with what a worker made of a file, or with 304. If there is none, it sends nothing and returns why. Errors: as `Thumbnails.get`. */
 export async function answerThumbnail(
   thumbnails: Thumbnails,
   { request, response, scope }: Exchange,
@@ -23,7 +33,7 @@ export async function answerThumbnail(
     return void response.writeHead(304, headers).end();
   const outcome = await thumbnails.get(thumbnailSourceOf(file, scope.requestId), wanted, scope.signal);
   if (outcome.kind !== "made") return outcome;
-  const contentType = wanted === "tags" ? "application/json" : "image/webp";
+  const contentType = contentTypes[wanted];
   response.writeHead(200, { ...headers, "Content-Type": contentType, "Content-Length": outcome.bytes.length });
   return void response.end(request.method === "HEAD" ? undefined : outcome.bytes);
 }

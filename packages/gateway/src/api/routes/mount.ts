@@ -9,7 +9,7 @@ import { postBackup } from "./backup-route.ts";
 import { getContent, getContentByPath } from "./download-route.ts";
 import { getClusterMetrics, getMetricsToken } from "./health-routes.ts";
 import { beginSingleSignOn, endProviderSessions, finishSingleSignOn } from "./single-sign-on-routes.ts";
-import { getTags, getThumbnail } from "./thumbnail-route.ts";
+import { documentRoute, getCapabilities, getTags, getThumbnail } from "./thumbnail-route.ts";
 import { putFile, putPart } from "./upload-routes.ts";
 
 interface Route {
@@ -87,6 +87,34 @@ export const apiRoutes: readonly Route[] = [
     methods: ["GET", "HEAD"],
     pattern: /^\/api\/v1\/files\/([^/]+)\/tags$/,
     serve: getTags,
+  },
+  {
+    name: "GetText",
+    requires: "read",
+    methods: ["GET", "HEAD"],
+    pattern: /^\/api\/v1\/files\/([^/]+)\/text$/,
+    serve: documentRoute("text"),
+  },
+  {
+    name: "GetPages",
+    requires: "read",
+    methods: ["GET", "HEAD"],
+    pattern: /^\/api\/v1\/files\/([^/]+)\/pages$/,
+    serve: documentRoute("pages"),
+  },
+  {
+    name: "GetZipContents",
+    requires: "read",
+    methods: ["GET", "HEAD"],
+    pattern: /^\/api\/v1\/files\/([^/]+)\/contents$/,
+    serve: documentRoute("contents"),
+  },
+  {
+    name: "GetCapabilities",
+    requires: "read",
+    methods: ["GET"],
+    pattern: /^\/api\/v1\/capabilities$/,
+    serve: getCapabilities,
   },
   {
     name: "PostBackup",

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { Outcome, Thumbnails } from "@holdfast/thumbnails";
+import { noThumbnails, type Outcome, type Thumbnails } from "@holdfast/thumbnails";
 import { startHttpGateway, type HttpGateway } from "../../testing/http-gateway.ts";
 
 /** A fake that reads the whole file and answers depending on its name. */
@@ -38,6 +38,17 @@ test("a URL with a version is cached forever, one without is revalidated", async
   expect(await newest.text()).toBe("small two");
   const tag = newest.headers.get("etag") ?? "";
   expect((await ask(id, "", { ...edge.bearer, "If-None-Match": tag })).status).toBe(304);
+});
+
+test("a document's text and a zip's contents are JSON, its pages a PDF, and the gateway says which it can give", async () => {
+  const id = await edge.store("document.jpg", Buffer.from("one"));
+  const get = (path: string) => fetch(`${edge.origin}/api/v1/${path}`, { headers: edge.bearer });
+  const types = { text: "application/json", contents: "application/json", pages: "application/pdf" };
+  for (const [job, type] of Object.entries(types)) {
+    const answer = await get(`files/${id}/${job}`);
+    expect([answer.headers.get("content-type"), await answer.text()]).toEqual([type, `${job} one`]);
+  }
+  expect(await (await get("capabilities")).json()).toEqual({ text: false, ocr: false, contents: false, pages: false });
 });
 
 test("files without a thumbnail, failures, and missing permission", async () => {

@@ -35,6 +35,17 @@ export async function getTags(gateway: Gateway, exchange: Exchange, [entryId = "
   await answer(gateway, exchange, { entryId, wanted: "tags" });
 }
 
+/** `GET|HEAD /api/v1/files/<entryId>/text|pages|contents?version=<id>`: docs/reference/http-api.md has the answers. */
+export function documentRoute(wanted: "text" | "pages" | "contents") {
+  return (gateway: Gateway, exchange: Exchange, [entryId = ""]: readonly string[]): Promise<void> =>
+    answer(gateway, exchange, { entryId, wanted });
+}
+
+/** `GET /api/v1/capabilities`: what this gateway can make of documents. */
+export async function getCapabilities(gateway: Gateway, { response }: Exchange): Promise<void> {
+  sendJson(response, 200, await gateway.thumbnails.capabilities());
+}
+
 async function answer(
   gateway: Gateway,
   exchange: Exchange,

@@ -123,6 +123,14 @@ export const ways: readonly Way[] = [
     allFiles,
     fileRoute(() => "tags"),
   ),
+  ...["text", "pages", "contents"].map((job) =>
+    way(
+      "r",
+      job,
+      allFiles,
+      fileRoute(() => job),
+    ),
+  ),
   way("r", "zip", alive, async ({ asker, entryId }) => {
     const made = await asker.makeZip(entryId);
     return made.address === undefined ? made : asker.send(made.address);
