@@ -45,6 +45,8 @@ export type StatedMetadata = MessageInitShape<typeof ObjectMetadataSchema>;
 
 export interface ObjectInfo extends Omit<ListedObject, "key"> {
   readonly metadata: ObjectMetadata;
+  /** Only of a file that came another way than S3. */
+  readonly modifiedAtMs?: number | undefined;
 }
 
 export interface OpenObject extends ObjectInfo {
@@ -52,7 +54,7 @@ export interface OpenObject extends ObjectInfo {
   readonly file: OpenFile | undefined;
 }
 
-export interface ObjectBody extends Pick<FileBody, "source" | "lengthBytes" | "sha256"> {
+export interface ObjectBody extends Pick<FileBody, "source" | "lengthBytes" | "sha256" | "modifiedAtMs"> {
   /** Called once, when `source` has ended and before anything is visible. If it throws, nothing is stored. */
   readonly describe: () => { readonly etag: string; readonly metadata: StatedMetadata };
 }
@@ -63,6 +65,8 @@ export interface CopyRules {
   /** If given, they replace those of the source. */
   readonly headers?: StatedMetadata["headers"];
   readonly tags?: StatedMetadata["tags"];
+  /** With `headers`: the modification time in the Drive. */
+  readonly modifiedAtMs?: bigint | undefined;
 }
 
 export interface CopiedObject extends Pick<ListedObject, "etag" | "storedAtMs"> {
@@ -175,6 +179,7 @@ export class Bucket {
       sizeBytes: Number(answer.sizeBytes),
       storedAtMs: Number(answer.storedAtMs),
       metadata: fromBinary(ObjectMetadataSchema, answer.metadata),
+      modifiedAtMs: answer.modifiedAtMs === undefined ? undefined : Number(answer.modifiedAtMs),
       file: answer.layout && openLayout(this.#deps, this.#requester, answer.layout),
     };
   }
@@ -209,6 +214,7 @@ export class Bucket {
       target: { ...this.#writeTo(key, rules.conditions), metadata },
       replacesHeaders: headers !== undefined,
       replacesTags: tags !== undefined,
+      modifiedAtMs: rules.modifiedAtMs ?? 0n,
     });
     const { versionId, objectResults } = must(done.outcome, "a copy has an outcome");
     const { etag = "", storedAtMs, checksum } = must(objectResults[0], "a copy has a result");

@@ -30,14 +30,15 @@ export function decideCreateBucket(
   { bucket }: CommandOf<"createBucket">,
   { top, target }: { readonly top: TopFolder; readonly target: Destination },
 ): DecideResult {
+  // Before the name is judged: rclone creates its bucket before each upload.
+  const present = childNamed(tables, top.entryId, bucket)?.entry;
+  if (bucket === top.ownName || present?.kind === entryKind.folder)
+    return refuseFor("nameTaken", "BucketAlreadyOwnedByYou", "You have this bucket already.");
   if (!isBucketName(bucket)) {
     const rule =
       "3 to 63 small letters, digits, dots and hyphens, with a letter or digit at each end and beside each dot";
     return refuseFor("invalidArgument", "InvalidBucketName", `The name of a bucket has ${rule}, and is no IP address.`);
   }
-  const present = childNamed(tables, top.entryId, bucket)?.entry;
-  if (bucket === top.ownName || present?.kind === entryKind.folder)
-    return refuseFor("nameTaken", "BucketAlreadyOwnedByYou", "You have this bucket already.");
   if (present !== undefined)
     return refuseFor("nameTaken", "BucketAlreadyExists", "A file has the name of this bucket.");
   return decideNewFolder(tables, target.folder, bucket, {});

@@ -129,8 +129,9 @@ export function decideCopyObject(
     entry.kind === entryKind.file
       ? contentOf(must(readVersion(tables, entry.versionId), "a file has a version"))
       : noContent;
+  const { modifiedAtMs } = command.replacesHeaders ? command : entry;
   const stored = decideStoreObject(tables, write, context, (now, place) =>
-    decideContent(now, { ...content, ...place, modifiedAtMs: 0 }, context),
+    decideContent(now, { ...content, ...place, modifiedAtMs }, context),
   );
   if (!stored.ok) return stored;
   const objectResults = [{ etag, storedAtMs: context.atMs, checksum: own.checksum }];

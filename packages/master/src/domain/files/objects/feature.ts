@@ -23,7 +23,7 @@ import { decideDeleteBucket, decideDeleteObjects } from "./decide-delete.ts";
 import { decideCopyObject, decideSetObjectTags } from "./decide-store.ts";
 import { decideIndexKeys, evolveKeysIndexed } from "./key-order.ts";
 import { listObjects } from "./list-objects.ts";
-import { metadataOf, storedMetadata, summaryOf } from "./metadata.ts";
+import { foreignModifiedAtMs, metadataOf, storedMetadata, summaryOf } from "./metadata.ts";
 import { bucketSettingsTable } from "./state.ts";
 
 const currentVersion = { versionId: 0n, readsExtents: true };
@@ -159,6 +159,7 @@ export const objectsFeature = [
     answer(tables, { withLayout }, context): GetObjectResponse {
       const { entry } = context.found;
       const { etag, sizeBytes, storedAtMs } = summaryOf(entry);
+      const modifiedAtMs = foreignModifiedAtMs(entry);
       // Not by `create`, which takes several times as long.
       return {
         $typeName: "holdfast.master.v1.GetObjectResponse",
@@ -166,6 +167,7 @@ export const objectsFeature = [
         sizeBytes: BigInt(sizeBytes),
         storedAtMs: BigInt(storedAtMs),
         metadata: metadataOf(tables, entry),
+        modifiedAtMs: modifiedAtMs === undefined ? undefined : BigInt(modifiedAtMs),
         layout:
           withLayout && entry.kind === entryKind.file ? getFileLayout(tables, currentVersion, context) : undefined,
       };

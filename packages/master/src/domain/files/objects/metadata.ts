@@ -25,6 +25,11 @@ export function summaryOf(entry: EntryRecord): Omit<ListedObject, "key"> {
   return { etag: entry.objectEtag ?? `${versionId.toString(16).padStart(32, "0")}-1`, sizeBytes, storedAtMs };
 }
 
+/** The modification time of a file that came another way, if it has one. An object has its own in its metadata. */
+export function foreignModifiedAtMs({ kind, objectEtag, modifiedAtMs }: EntryRecord): number | undefined {
+  return kind === entryKind.file && objectEtag === undefined && modifiedAtMs !== 0 ? modifiedAtMs : undefined;
+}
+
 /** The encoded metadata of a folder, or of a file's current version. */
 export function metadataOf(tables: TableReader, entry: EntryRecord): Uint8Array {
   const isInEntry = entry.kind === entryKind.folder || entry.onlyVersion !== undefined;
