@@ -4,7 +4,7 @@ import type { ByteRange } from "../fs/ports.ts";
 import type { OpenFile } from "../fs/read-file.ts";
 import { evaluateConditions, isRangeWanted } from "./conditional.ts";
 import { sendJson } from "./error-response.ts";
-import { header, type Exchange } from "./exchange.ts";
+import { header, type BareExchange, type Exchange } from "./exchange.ts";
 import { parseRange } from "./range.ts";
 import { endBody, sendBody } from "./send-body.ts";
 
@@ -63,8 +63,9 @@ export async function answerContent(
   else await sendRange(exchange, content, { range, userId });
 }
 
-async function sendRange(
-  { response, scope, readers, checkCallerAgain }: Exchange,
+/** Sends a range of the content as the body. Status and headers are set before. */
+export async function sendRange(
+  { response, scope, readers, checkCallerAgain }: BareExchange & Pick<Exchange, "checkCallerAgain">,
   content: Content,
   { range, userId }: { readonly range: ByteRange; readonly userId: bigint },
 ): Promise<void> {

@@ -10,6 +10,7 @@ const statusByCode = {
   BadDigest: 400,
   BadRequest: 400,
   BucketAlreadyExists: 409,
+  BucketAlreadyOwnedByYou: 409,
   BucketNotEmpty: 409,
   EntityTooLarge: 400,
   EntityTooSmall: 400,
@@ -21,18 +22,17 @@ const statusByCode = {
   InvalidArgument: 400,
   InvalidBucketName: 400,
   InvalidDigest: 400,
-  InvalidPartNumber: 416,
+  InvalidPart: 400,
   InvalidPolicyDocument: 400,
   InvalidRange: 416,
   InvalidRequest: 400,
   InvalidTag: 400,
   InvalidURI: 400,
+  KeySpellingConflict: 409,
   KeyTooLongError: 400,
-  MalformedPOSTRequest: 400,
   MalformedTrailerError: 400,
   MalformedXML: 400,
   MaxMessageLengthExceeded: 400,
-  MaxPostPreDataLengthExceededError: 400,
   MetadataTooLarge: 400,
   NoSuchBucket: 404,
   NoSuchCORSConfiguration: 404,
@@ -101,8 +101,8 @@ const retryHeaders = { "x-amz-retry-after": "1000", "Retry-After": "1" };
 /** Converts anything that was thrown. Unexpected errors become InternalError without details. */
 export function s3ErrorOf(thrown: unknown): S3Error {
   if (thrown instanceof S3Error) return thrown;
-  const { kind, message } = outsideError(thrown);
-  const code = codeByKind[kind];
+  const { kind, reason, message } = outsideError(thrown);
+  const code = reason ?? codeByKind[kind];
   return new S3Error(code, message, code === "SlowDown" ? retryHeaders : {});
 }
 

@@ -3,6 +3,7 @@ import { header, type BareExchange, type IncomingMessage } from "../http/exchang
 import type { PortMount } from "../http/http-handler.ts";
 import { parseAddress, serviceNamesOf } from "./address.ts";
 import { authenticate, claimOf, findKey } from "./authenticate.ts";
+import { allowOrigin } from "./cors.ts";
 import { notImplemented } from "./errors.ts";
 import { headersOf, requireNoCustomerKey, requireObeyed } from "./headers.ts";
 import { operations } from "./operations.ts";
@@ -62,6 +63,7 @@ async function serve(exchange: S3Exchange, operation: Operation | undefined): Pr
   const claim = claimOf(exchange);
   const key = exchange.gateway.s3Keys.cached(claim.accessKeyId) ?? (await findKey(exchange, claim.accessKeyId));
   const request = authenticate(exchange, claim, key);
+  if (request.headers["origin"] !== undefined) await allowOrigin(request);
   if (operation === undefined) throw notImplemented("This operation");
   if (isReading(operation.method)) requireNoCustomerKey(request.headers);
   else requireObeyed(request.headers, operation.obeys);

@@ -1,4 +1,57 @@
+import { createBucket, deleteBucket, getBucketLocation, headBucket, listBuckets } from "./buckets.ts";
+import { writeConditionHeaders } from "./conditions.ts";
+import { deleteBucketCors, getBucketCors, preflight, putBucketCors } from "./cors.ts";
+import { deleteConditionHeaders, deleteObject, deleteObjects } from "./delete-objects.ts";
+import { getObject, getObjectAttributes } from "./get-object.ts";
+import { listObjects, listObjectsV2, listObjectVersions } from "./listing.ts";
+import { postObject } from "./post-object.ts";
+import { copyObject, copySourceHeaders, putObject } from "./put-object.ts";
 import type { Operation } from "./request.ts";
+import {
+  deleteBucketTagging,
+  deleteObjectTagging,
+  getBucketTagging,
+  getObjectTagging,
+  putBucketTagging,
+  putObjectTagging,
+} from "./tagging.ts";
+
+const onBucket = { on: "bucket" } as const;
+const onObject = { on: "object" } as const;
+const onVersion = { on: "object", parameters: ["versionId"] } as const;
+const onPart = { on: "object", parameters: ["versionId", "partNumber"] } as const;
+const ofCopies = [...writeConditionHeaders, ...copySourceHeaders];
 
 /** All of S3 that is served. Any other request gets 501 and changes nothing. */
-export const operations: readonly Operation[] = [];
+export const operations: readonly Operation[] = [
+  { name: "ListBuckets", method: "GET", on: "service", serve: listBuckets },
+
+  { name: "CreateBucket", method: "PUT", ...onBucket, serve: createBucket },
+  { name: "HeadBucket", method: "HEAD", ...onBucket, serve: headBucket },
+  { name: "DeleteBucket", method: "DELETE", ...onBucket, serve: deleteBucket },
+  { name: "GetBucketLocation", method: "GET", ...onBucket, word: "location", serve: getBucketLocation },
+  { name: "GetBucketTagging", method: "GET", ...onBucket, word: "tagging", serve: getBucketTagging },
+  { name: "PutBucketTagging", method: "PUT", ...onBucket, word: "tagging", serve: putBucketTagging },
+  { name: "DeleteBucketTagging", method: "DELETE", ...onBucket, word: "tagging", serve: deleteBucketTagging },
+  { name: "GetBucketCors", method: "GET", ...onBucket, word: "cors", serve: getBucketCors },
+  { name: "PutBucketCors", method: "PUT", ...onBucket, word: "cors", serve: putBucketCors },
+  { name: "DeleteBucketCors", method: "DELETE", ...onBucket, word: "cors", serve: deleteBucketCors },
+  { name: "Preflight", method: "OPTIONS", ...onBucket, serveUnsigned: preflight },
+  { name: "Preflight", method: "OPTIONS", ...onObject, serveUnsigned: preflight },
+
+  { name: "ListObjects", method: "GET", ...onBucket, serve: listObjects },
+  { name: "ListObjectsV2", method: "GET", ...onBucket, word: "list-type", serve: listObjectsV2 },
+  { name: "ListObjectVersions", method: "GET", ...onBucket, word: "versions", serve: listObjectVersions },
+
+  { name: "GetObject", method: "GET", ...onPart, serve: getObject },
+  { name: "HeadObject", method: "HEAD", ...onPart, serve: getObject },
+  { name: "GetObjectAttributes", method: "GET", ...onVersion, word: "attributes", serve: getObjectAttributes },
+  { name: "PutObject", method: "PUT", ...onObject, obeys: writeConditionHeaders, serve: putObject },
+  { name: "PostObject", method: "POST", ...onBucket, serveUnsigned: postObject },
+  { name: "CopyObject", method: "PUT", ...onObject, isCopy: true, obeys: ofCopies, serve: copyObject },
+  { name: "DeleteObject", method: "DELETE", ...onVersion, obeys: deleteConditionHeaders, serve: deleteObject },
+  { name: "DeleteObjects", method: "POST", ...onBucket, word: "delete", serve: deleteObjects },
+  { name: "GetObjectTagging", method: "GET", ...onVersion, word: "tagging", serve: getObjectTagging },
+  { name: "PutObjectTagging", method: "PUT", ...onVersion, word: "tagging", serve: putObjectTagging },
+  { name: "DeleteObjectTagging", method: "DELETE", ...onVersion, word: "tagging", serve: deleteObjectTagging },
+];

@@ -49,6 +49,8 @@ export function createRouter<R extends Route>(
 }
 
 function allows(route: Route, word: string): boolean {
+  // A preflight has the address of the request that it asks about.
+  if (route.method === "OPTIONS") return true;
   if (word === route.word || route.parameters?.includes(word) === true) return true;
   // Browsers and caches add words of their own to what they read.
   if (isReading(route.method)) return !subresources.has(word);

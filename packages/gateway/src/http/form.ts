@@ -1,0 +1,94 @@
+import type { Readable } from "node:stream";
+import type { BusboyInstance } from "@fastify/busboy";
+import { HoldfastError, isHoldfastError } from "@holdfast/base";
+import { bodyOf, header, type BareExchange } from "./exchange.ts";
+
+/** A `multipart/form-data` body up to its field "file". What follows that is ignored. */
+export interface Form {
+  /** In their order, with names as they were sent. */
+  readonly fields: readonly (readonly [name: string, value: string])[];
+  /** Without folders; can be empty. */
+  readonly fileName: string;
+  /** Ends only if the whole form has arrived. Errors: invalidArgument, cancelled. */
+  readonly file: AsyncIterable<Uint8Array>;
+  /** Stops reading. Always call it. */
+  readonly close: () => void;
+}
+
+const fieldsBytesMax = 64 * 1024;
+const partsMax = 256;
+
+/** Reads a form until its file begins. Errors: invalidArgument, tooLarge (the other fields), cancelled. */
+export async function openForm(exchange: BareExchange): Promise<Form> {
+  const parser = await createParser(header(exchange.request, "content-type") ?? "");
+  const opened = Promise.withResolvers<Form>();
+  const ended = Promise.withResolvers<HoldfastError | undefined>();
+  const fields: [string, string][] = [];
+  let file: Readable | undefined;
+  let isStopped = false;
+  let wake = (): void => undefined;
+  const stop = (thrown?: unknown): void => {
+    const error = isHoldfastError(thrown) ? thrown : malformed();
+    isStopped = true;
+    opened.reject(error);
+    ended.resolve(error);
+    file?.destroy();
+    wake();
+  };
+  async function* read(stream: Readable): AsyncGenerator<Uint8Array> {
+    try {
+      yield* stream;
+    } catch (thrown) {
+      stop(thrown);
+    }
+    const error = await ended.promise;
+    if (error !== undefined) throw error;
+  }
+  parser.on("field", (name, value, _isNameCut, isValueCut) => {
+    if (file !== undefined) return;
+    if (isValueCut) stop(tooLarge());
+    else fields.push([name ?? "", value]);
+  });
+  parser.on("file", (_name, stream, fileName) => {
+    file = stream.on("error", stop);
+    opened.resolve({ fields, fileName: fileName ?? "", file: read(stream), close: stop });
+  });
+  parser.on("error", stop).on("partsLimit", () => stop(tooLarge()));
+  parser.on("finish", () => (file === undefined ? stop() : ended.resolve(undefined)));
+  exchange.scope.signal.addEventListener("abort", () => stop());
+  const feed = async (): Promise<void> => {
+    let sizeBytes = 0;
+    for await (const piece of bodyOf(exchange)) {
+      if (!isStopped) await new Promise<void>((resolve) => parser.write(piece, (wake = () => resolve())));
+      if (isStopped) return;
+      if (file === undefined && (sizeBytes += piece.length) > fieldsBytesMax) throw tooLarge();
+    }
+    parser.end();
+  };
+  feed().catch(stop);
+  return opened.promise;
+}
+
+async function createParser(contentType: string): Promise<BusboyInstance> {
+  if (!/^multipart\/form-data\s*;/i.test(contentType)) throw malformed();
+  const { Busboy } = await import("@fastify/busboy");
+  try {
+    return new Busboy({
+      headers: { "content-type": contentType },
+      isPartAFile: (name) => name?.toLowerCase() === "file",
+      limits: { files: 1, parts: partsMax, fieldSize: fieldsBytesMax, headerSize: 4096 },
+    });
+  } catch {
+    throw malformed();
+  }
+}
+
+function malformed(): HoldfastError {
+  const message = 'The body is not complete multipart/form-data with a field "file". Nothing was stored.';
+  return new HoldfastError("invalidArgument", message);
+}
+
+function tooLarge(): HoldfastError {
+  const message = `A form has at most ${partsMax} fields, with ${fieldsBytesMax} bytes before its file. Nothing was stored.`;
+  return new HoldfastError("tooLarge", message);
+}

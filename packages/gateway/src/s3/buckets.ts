@@ -1,0 +1,69 @@
+/** Listing, making and deleting buckets. */
+import { isHoldfastError } from "@holdfast/base";
+import { readWholeBody } from "./body.ts";
+import { notImplemented } from "./errors.ts";
+import { afterOfToken, countOf, ownerXml, tokenOf } from "./listing.ts";
+import type { S3Request } from "./request.ts";
+import { element, field, parseDocument, sendDocument, sendEmpty, timeField } from "./xml.ts";
+
+/** What clients assume without a setting. Signatures for every other region are accepted too. */
+const region = "us-east-1";
+const pageBucketsMax = 10_000;
+
+/** In pages only if the request asks for them. */
+export async function listBuckets({ address: { query }, files, caller, response }: S3Request): Promise<void> {
+  const prefix = query.get("prefix");
+  const after = afterOfToken(query.get("continuation-token") ?? "");
+  const limit = Math.max(1, countOf("max-buckets", query.get("max-buckets"), pageBucketsMax));
+  const all = (await files.listBuckets()).filter(({ name }) => name > after && name.startsWith(prefix ?? ""));
+  const page = all.slice(0, limit);
+  const buckets = page.map(({ name, createdAtMs }) =>
+    element("Bucket", field("Name", name), timeField("CreationDate", createdAtMs)),
+  );
+  sendDocument(
+    response,
+    "ListAllMyBucketsResult",
+    ownerXml(caller, caller.userId),
+    element("Buckets", buckets.join("")),
+    field("ContinuationToken", all.length > limit ? tokenOf(page.at(-1)?.name) : undefined),
+    field("Prefix", prefix),
+  );
+}
+
+/** Succeeds for a bucket that the caller has already, as Amazon does in its first region. */
+export async function createBucket(request: S3Request): Promise<void> {
+  const { address, files, response } = request;
+  const body = await readWholeBody(request, 16_384);
+  const settings = body.length === 0 ? [] : parseDocument(body, "CreateBucketConfiguration").content;
+  for (const setting of settings) {
+    if (typeof setting !== "string" && setting.name !== "LocationConstraint" && setting.content.length > 0)
+      throw notImplemented(`${setting.name} in CreateBucket`);
+  }
+  try {
+    await files.bucket(address.bucket).create();
+  } catch (thrown) {
+    if (!isHoldfastError(thrown) || thrown.reason !== "BucketAlreadyOwnedByYou") throw thrown;
+  }
+  response.setHeader("Location", `/${encodeURIComponent(address.bucket)}`);
+  sendEmpty(response, 200);
+}
+
+/** Errors: NoSuchBucket. */
+export async function headBucket({ address, files, response }: S3Request): Promise<void> {
+  await files.bucket(address.bucket).stat();
+  response.setHeader("x-amz-bucket-region", region);
+  response.setHeader("Content-Length", 0);
+  sendEmpty(response, 200);
+}
+
+/** An empty location means us-east-1. */
+export async function getBucketLocation({ address, files, response }: S3Request): Promise<void> {
+  await files.bucket(address.bucket).stat();
+  sendDocument(response, "LocationConstraint");
+}
+
+/** Errors: BucketNotEmpty. */
+export async function deleteBucket({ address, files, response }: S3Request): Promise<void> {
+  await files.bucket(address.bucket).remove();
+  sendEmpty(response, 204);
+}

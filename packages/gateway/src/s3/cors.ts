@@ -1,0 +1,148 @@
+/** Which pages of other origins may use a bucket. Source: Amazon S3 User Guide, "Using cross-origin resource sharing". */
+import { ignoringKinds } from "@holdfast/base";
+import type { CorsRule } from "@holdfast/proto/model/v1/objects";
+import type { PlainOf } from "@holdfast/proto/plain";
+import type { FileSystem } from "../fs/file-system.ts";
+import type { XmlElement } from "../http/xml-parser.ts";
+import { S3Error } from "./errors.ts";
+import type { S3Exchange, S3Request } from "./request.ts";
+import {
+  childrenNamed,
+  element,
+  field,
+  malformedXml,
+  readDocument,
+  sendDocument,
+  sendEmpty,
+  textOf,
+  textsOf,
+} from "./xml.ts";
+
+type Rule = PlainOf<CorsRule>;
+
+const rulesMax = 100;
+const methods = ["GET", "HEAD", "PUT", "POST", "DELETE"];
+const everything: Rule = {
+  id: "",
+  allowedOrigins: ["*"],
+  allowedMethods: methods,
+  allowedHeaders: ["*"],
+  exposeHeaders: [],
+  maxAgeSeconds: 600,
+};
+
+/** Errors: NoSuchCORSConfiguration. */
+export async function getBucketCors({ address, files, response }: S3Request): Promise<void> {
+  const { corsRules } = (await files.bucket(address.bucket).stat()).settings;
+  if (corsRules.length === 0) throw new S3Error("NoSuchCORSConfiguration", "The bucket has no CORS rules.");
+  const rules = corsRules.map((rule) =>
+    element(
+      "CORSRule",
+      field("ID", rule.id === "" ? undefined : rule.id),
+      ...rule.allowedOrigins.map((origin) => field("AllowedOrigin", origin)),
+      ...rule.allowedMethods.map((method) => field("AllowedMethod", method)),
+      ...rule.allowedHeaders.map((name) => field("AllowedHeader", name)),
+      ...rule.exposeHeaders.map((name) => field("ExposeHeader", name)),
+      field("MaxAgeSeconds", rule.maxAgeSeconds),
+    ),
+  );
+  sendDocument(response, "CORSConfiguration", ...rules);
+}
+
+/** Replaces all rules. */
+export async function putBucketCors(request: S3Request): Promise<void> {
+  const corsRules = childrenNamed(await readDocument(request, "CORSConfiguration"), "CORSRule").map(ruleOf);
+  if (corsRules.length === 0 || corsRules.length > rulesMax) throw malformedXml(`it has 1 to ${rulesMax} rules.`);
+  await request.files.bucket(request.address.bucket).configure({ corsRules });
+  sendEmpty(request.response, 200);
+}
+
+/** Removes all rules. */
+export async function deleteBucketCors({ address, files, response }: S3Request): Promise<void> {
+  await files.bucket(address.bucket).configure({ corsRules: [] });
+  sendEmpty(response, 204);
+}
+
+function ruleOf(rule: XmlElement): Rule {
+  const listed = (name: string, pattern: RegExp): string[] => {
+    const texts = textsOf(rule, name).map((text) => text.trim());
+    const wrong = texts.find((text) => !pattern.test(text));
+    if (wrong === undefined) return texts;
+    throw new S3Error("InvalidRequest", `"${wrong}" is no valid ${name}. Nothing was changed.`);
+  };
+  const withOneStarAtMost = /^[!-)+-~]*(\*[!-)+-~]*)?$/;
+  const allowedOrigins = listed("AllowedOrigin", withOneStarAtMost);
+  const allowedMethods = listed("AllowedMethod", new RegExp(`^(${methods.join("|")})$`));
+  if (allowedOrigins.length === 0 || allowedMethods.length === 0)
+    throw malformedXml("each rule needs an AllowedOrigin and an AllowedMethod.");
+  return {
+    id: textOf(rule, "ID") ?? "",
+    allowedOrigins,
+    allowedMethods,
+    allowedHeaders: listed("AllowedHeader", withOneStarAtMost),
+    exposeHeaders: listed("ExposeHeader", /^[!-~]+$/),
+    maxAgeSeconds: listed("MaxAgeSeconds", /^\d{1,9}$/).map(Number)[0],
+  };
+}
+
+/** Lets the page that has sent a request read the answer, if a rule of the bucket says so. */
+export async function allowOrigin(request: S3Request): Promise<void> {
+  const rules = await rulesOf(request.files, request.address.bucket);
+  applyRules(request, rules, request.request.method ?? "", []);
+}
+
+/**
+ * Answers a browser's question before a request. Bucket names are per account, so only a presigned address says whose rules
+ * count. Any other question is granted, which gives nothing away: the request itself needs a signature, and only its
+ * bucket's rules let the page read the answer.
+ */
+export async function preflight(exchange: S3Exchange): Promise<void> {
+  const { address, headers, gateway, ip, scope } = exchange;
+  const method = headers["access-control-request-method"];
+  if (headers["origin"] === undefined || method === undefined)
+    throw new S3Error("BadRequest", "OPTIONS needs the headers Origin and Access-Control-Request-Method.");
+  const accessKeyId = address.query.get("X-Amz-Credential")?.split("/", 1)[0] ?? address.query.get("AWSAccessKeyId");
+  let rules: readonly Rule[] = [everything];
+  if (accessKeyId !== undefined) {
+    const key = await gateway.s3Keys.find(accessKeyId, ip, scope);
+    rules = key === undefined ? [] : await rulesOf(gateway.files(key.caller, scope), address.bucket);
+  }
+  const names = headers["access-control-request-headers"]?.toLowerCase().match(/[^, ]+/g) ?? [];
+  if (!applyRules(exchange, rules, method, names))
+    throw new S3Error("AccessForbidden", "No CORS rule of the bucket allows this origin, method and headers.");
+  sendEmpty(exchange.response, 200);
+}
+
+async function rulesOf(files: FileSystem, bucket: string): Promise<readonly Rule[]> {
+  const found = bucket === "" ? undefined : await files.bucket(bucket).stat().catch(ignoringKinds("notFound"));
+  return found?.settings.corsRules ?? [];
+}
+
+/** Sets the headers of the first rule that fits; false if none does. Credentials are never allowed: they mean nothing here. */
+function applyRules(
+  { headers, response }: S3Exchange,
+  rules: readonly Rule[],
+  method: string,
+  names: string[],
+): boolean {
+  const { origin = "" } = headers;
+  response.setHeader("Vary", "Origin, Access-Control-Request-Headers, Access-Control-Request-Method");
+  const rule = rules.find(
+    ({ allowedOrigins, allowedMethods, allowedHeaders }) =>
+      allowedMethods.includes(method) &&
+      allowedOrigins.some((pattern) => matches(pattern, origin)) &&
+      names.every((name) => allowedHeaders.some((pattern) => matches(pattern.toLowerCase(), name))),
+  );
+  if (rule === undefined) return false;
+  response.setHeader("Access-Control-Allow-Origin", rule.allowedOrigins.includes("*") ? "*" : origin);
+  response.setHeader("Access-Control-Allow-Methods", rule.allowedMethods.join(", "));
+  if (names.length > 0) response.setHeader("Access-Control-Allow-Headers", names.join(", "));
+  if (rule.exposeHeaders.length > 0) response.setHeader("Access-Control-Expose-Headers", rule.exposeHeaders.join(", "));
+  if (rule.maxAgeSeconds !== undefined) response.setHeader("Access-Control-Max-Age", rule.maxAgeSeconds);
+  return true;
+}
+
+function matches(pattern: string, text: string): boolean {
+  const [start = "", end] = pattern.split("*");
+  return end === undefined ? text === start : text.startsWith(start) && text.slice(start.length).endsWith(end);
+}

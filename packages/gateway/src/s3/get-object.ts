@@ -1,0 +1,155 @@
+/** GetObject, HeadObject and GetObjectAttributes. */
+import type { ObjectInfo, OpenObject } from "../fs/bucket.ts";
+import type { ByteRange } from "../fs/ports.ts";
+import { sendRange } from "../http/answer-content.ts";
+import { contentTypeOf } from "../http/content-type.ts";
+import { parseRange } from "../http/range.ts";
+import { isNotModified, requireNullVersion } from "./conditions.ts";
+import { S3Error } from "./errors.ts";
+import { headerValueOf } from "./headers.ts";
+import { countOf } from "./listing.ts";
+import { contentHeaders, mtimeHeader, setChecksumHeaders } from "./metadata.ts";
+import type { S3Request } from "./request.ts";
+import { element, field, sendDocument } from "./xml.ts";
+
+/** Browsers' viewers for these don't work in a sandbox, and run no script of the file in our origin. */
+const shownWithoutSandbox = /^(application\/pdf|(audio|video)\/[\w.-]+)$/;
+const unbufferedBytesMin = 1024 * 1024;
+const pagePartsMax = 1000;
+
+/** Answers GET and HEAD. */
+export async function getObject(request: S3Request): Promise<void> {
+  const { address, headers, response } = request;
+  requireNullVersion(address.query.get("versionId"));
+  const bucket = request.files.bucket(address.bucket);
+  const isHead = request.request.method === "HEAD";
+  const object: ObjectInfo & Partial<OpenObject> = await (isHead ? bucket.head(address.key) : bucket.open(address.key));
+  const isCached = isNotModified(headers, object);
+  const piece = isCached ? undefined : pieceOf(request, object);
+  setObjectHeaders(request, object);
+  if (isCached) return void response.writeHead(304).end();
+  const { sizeBytes, metadata, file } = object;
+  const { checksum } = metadata;
+  if (headers["x-amz-checksum-mode"]?.toUpperCase() === "ENABLED")
+    setChecksumHeaders(response, checksum && { ...checksum, value: piece?.checksum ?? checksum.value });
+  const range = piece ?? { offsetBytes: 0, lengthBytes: sizeBytes };
+  if (piece !== undefined && piece.lengthBytes > 0) {
+    response.statusCode = 206;
+    response.setHeader(
+      "Content-Range",
+      `bytes ${piece.offsetBytes}-${piece.offsetBytes + piece.lengthBytes - 1}/${sizeBytes}`,
+    );
+  }
+  // Otherwise nginx reads it faster than its client does, onto its disk.
+  if (range.lengthBytes >= unbufferedBytesMin) response.setHeader("X-Accel-Buffering", "no");
+  response.setHeader("Content-Length", range.lengthBytes);
+  // Node spoils the bytes of this one header if it writes the head together with a whole body.
+  if (/[^ -~]/.test(String(response.getHeader("content-disposition")))) response.writeHead(response.statusCode);
+  if (file === undefined || range.lengthBytes === 0) response.end();
+  else await sendRange(request, file, { range, userId: request.caller.userId });
+}
+
+function setObjectHeaders({ address: { key, query }, response }: S3Request, object: ObjectInfo): void {
+  const { headers, tags } = object.metadata;
+  response.setHeader("ETag", `"${object.etag}"`);
+  response.setHeader("Last-Modified", new Date(object.storedAtMs).toUTCString());
+  response.setHeader("Accept-Ranges", "bytes");
+  if (object.modifiedAtMs !== undefined) response.setHeader(mtimeHeader, String(object.modifiedAtMs / 1000));
+  for (const { name, value } of headers) response.setHeader(name, value);
+  if (tags.length > 0) response.setHeader("x-amz-tagging-count", tags.length);
+  if (query.size > 0) {
+    // A page may show a presigned address first and fetch it later.
+    if (!response.hasHeader("vary")) response.setHeader("Vary", "Origin");
+    for (const name of contentHeaders) {
+      const value = query.get(`response-${name}`);
+      if (value !== undefined) response.setHeader(name, headerValueOf(name, value));
+    }
+  }
+  if (!response.hasHeader("content-type"))
+    response.setHeader("content-type", key.endsWith("/") ? "application/x-directory" : contentTypeOf(key));
+  if (shownWithoutSandbox.test(String(response.getHeader("content-type"))))
+    response.removeHeader("Content-Security-Policy");
+}
+
+/** `checksum`: of exactly these bytes; empty if it is not known. */
+type Piece = ByteRange & { readonly checksum: string };
+
+/** The range or the part that is asked for; undefined = the whole object. Errors: InvalidRange, InvalidPart. */
+function pieceOf(request: S3Request, object: ObjectInfo): Piece | undefined {
+  const { range, "if-range": ifRange } = request.headers;
+  const partNumber = request.address.query.get("partNumber");
+  if (partNumber !== undefined) {
+    if (range !== undefined) throw new S3Error("InvalidRequest", "Ask for a range or for a part, not for both.");
+    return partOf(request, object, Number(partNumber));
+  }
+  if (range === undefined) return undefined;
+  if (ifRange !== undefined && ifRange !== `"${object.etag}"`) return undefined;
+  const requested = parseRange(range, object.sizeBytes);
+  if (requested.kind === "whole") return undefined;
+  if (requested.kind === "part") return { ...requested.range, checksum: "" };
+  const headers = { "Content-Range": `bytes */${object.sizeBytes}` };
+  throw new S3Error("InvalidRange", "The range lies outside the object.", headers);
+}
+
+/** Parts count from 1 here, whatever numbers they were uploaded with. */
+function partOf(
+  { response }: S3Request,
+  { metadata: { parts, checksum }, sizeBytes }: ObjectInfo,
+  number: number,
+): Piece {
+  if (parts.length === 0 && number === 1)
+    return { offsetBytes: 0, lengthBytes: sizeBytes, checksum: checksum?.value ?? "" };
+  const part = parts[number - 1];
+  if (part === undefined) throw new S3Error("InvalidPart", "The object has no part with this number.");
+  response.setHeader("x-amz-mp-parts-count", parts.length);
+  const offsetBytes = parts.slice(0, number - 1).reduce((sum, before) => sum + Number(before.sizeBytes), 0);
+  return { offsetBytes, lengthBytes: Number(part.sizeBytes), checksum: part.checksum };
+}
+
+/** Answers with the attributes that `x-amz-object-attributes` names. */
+export async function getObjectAttributes(request: S3Request): Promise<void> {
+  const { address, headers, files, response } = request;
+  requireNullVersion(address.query.get("versionId"));
+  const object = await files.bucket(address.bucket).head(address.key);
+  const { checksum } = object.metadata;
+  // Here a composite checksum lacks the number of its parts.
+  const checksumXml =
+    checksum &&
+    field(`Checksum${checksum.algorithm}`, checksum.value.split("-")[0]) + field("ChecksumType", checksum.type);
+  const attributes = new Map([
+    ["ETag", field("ETag", object.etag)],
+    ["Checksum", checksumXml === undefined ? "" : element("Checksum", checksumXml)],
+    ["ObjectParts", partsXml(request, object)],
+    ["StorageClass", field("StorageClass", "STANDARD")],
+    ["ObjectSize", field("ObjectSize", object.sizeBytes)],
+  ]);
+  const asked = [...new Set((headers["x-amz-object-attributes"] ?? "").split(/ *, */))];
+  if (!asked.every((name) => attributes.has(name)))
+    throw new S3Error("InvalidArgument", `x-amz-object-attributes names some of ${[...attributes.keys()].join(", ")}.`);
+  response.setHeader("Last-Modified", new Date(object.storedAtMs).toUTCString());
+  sendDocument(response, "GetObjectAttributesResponse", ...asked.map((name) => attributes.get(name) ?? ""));
+}
+
+function partsXml({ headers }: S3Request, { metadata: { parts, checksum } }: ObjectInfo): string {
+  if (parts.length === 0) return "";
+  const limit = countOf("x-amz-max-parts", headers["x-amz-max-parts"], pagePartsMax);
+  const marker = countOf("x-amz-part-number-marker", headers["x-amz-part-number-marker"] || "0", 2 ** 31);
+  const later = parts.filter(({ partNumber }) => partNumber > marker);
+  const page = later.slice(0, limit);
+  return element(
+    "ObjectParts",
+    field("PartsCount", parts.length),
+    field("PartNumberMarker", marker),
+    field("NextPartNumberMarker", page.at(-1)?.partNumber),
+    field("MaxParts", limit),
+    field("IsTruncated", later.length > limit),
+    ...page.map((part) =>
+      element(
+        "Part",
+        field("PartNumber", part.partNumber),
+        field("Size", part.sizeBytes),
+        checksum === undefined || part.checksum === "" ? "" : field(`Checksum${checksum.algorithm}`, part.checksum),
+      ),
+    ),
+  );
+}

@@ -1,0 +1,138 @@
+/** The three ways to list a bucket's objects. */
+import type { ObjectPage } from "../fs/bucket.ts";
+import type { Caller } from "../fs/ports.ts";
+import { percentEncoded, percentEncodedPath } from "./address.ts";
+import { S3Error } from "./errors.ts";
+import type { S3Request } from "./request.ts";
+import { element, field, sendDocument, timeField } from "./xml.ts";
+
+const pageKeysMax = 1000;
+
+/** Parses a count, which is at most `countMax`, and that if it is absent. Errors: InvalidArgument. */
+export function countOf(name: string, text: string | undefined, countMax: number): number {
+  if (text === undefined || text === "") return countMax;
+  if (/^\d+$/.test(text)) return Math.min(Number(text), countMax);
+  throw new S3Error("InvalidArgument", `${name} must be a whole number, 0 or more.`);
+}
+
+/** The continuation token for what comes after a name. */
+export function tokenOf(after: string | undefined): string | undefined {
+  return after === undefined ? undefined : Buffer.from(after).toString("base64url");
+}
+
+/** The inverse of `tokenOf`. Errors: InvalidArgument. */
+export function afterOfToken(token: string): string {
+  const after = Buffer.from(token, "base64url").toString();
+  if (tokenOf(after) === token) return after;
+  throw new S3Error("InvalidArgument", "The continuation token is not one that this server has given.");
+}
+
+/** Only the caller's own address is shown. */
+export function ownerXml(caller: Caller, ownerId: bigint): string {
+  return element("Owner", field("ID", ownerId), field("DisplayName", ownerId === caller.userId ? caller.email : ""));
+}
+
+/** What all listings read from their query. */
+export interface ListingQuery {
+  readonly prefix: string;
+  readonly delimiter: string;
+  readonly limit: number;
+  readonly encodingType: "url" | undefined;
+  /** An element with a key, or a piece of one, in the encoding that was asked for. */
+  readonly keyField: (name: string, key: string | undefined) => string;
+}
+
+/** `limitName`: such as "max-keys". Errors: InvalidArgument. */
+export function listingQueryOf({ address: { query } }: S3Request, limitName = "max-keys"): ListingQuery {
+  const encodingType = query.get("encoding-type");
+  if (encodingType !== undefined && encodingType !== "url")
+    throw new S3Error("InvalidArgument", 'The only encoding-type is "url".');
+  return {
+    prefix: query.get("prefix") ?? "",
+    delimiter: query.get("delimiter") ?? "",
+    limit: countOf(limitName, query.get(limitName), pageKeysMax),
+    encodingType,
+    keyField: encodingType === undefined ? field : (name, key) => field(name, key && percentEncodedPath(key)),
+  };
+}
+
+function pageOf({ address, files }: S3Request, { prefix, delimiter, limit }: ListingQuery, after: string) {
+  return files.bucket(address.bucket).list({ prefix, delimiter, limit, after });
+}
+
+/** What the three answers have in common. Each object is an element `name`, which ends with `moreXml`. */
+function pageXml(page: ObjectPage, asked: ListingQuery, { name = "Contents", moreXml = "" }): string {
+  const { keyField } = asked;
+  let xml =
+    field("MaxKeys", asked.limit) +
+    keyField("Delimiter", asked.delimiter === "" ? undefined : asked.delimiter) +
+    field("EncodingType", asked.encodingType) +
+    field("IsTruncated", page.nextAfter !== undefined);
+  const end = `<StorageClass>STANDARD</StorageClass>${moreXml}</${name}>`;
+  for (const { key, etag, sizeBytes, storedAtMs } of page.objects) {
+    const time = timeField("LastModified", storedAtMs);
+    xml += `<${name}>${keyField("Key", key)}${time}<ETag>&quot;${etag}&quot;</ETag><Size>${sizeBytes}</Size>${end}`;
+  }
+  for (const prefix of page.commonPrefixes) xml += element("CommonPrefixes", keyField("Prefix", prefix));
+  return xml;
+}
+
+/** The first version, with markers. */
+export async function listObjects(request: S3Request): Promise<void> {
+  const { address, caller, response } = request;
+  const asked = listingQueryOf(request);
+  const marker = address.query.get("marker") ?? "";
+  const page = await pageOf(request, asked, marker);
+  // Some SDKs decode this one element and boto3 does not, so only what decoding would change is encoded.
+  const prefix = asked.encodingType === undefined ? asked.prefix : asked.prefix.replace(/[%+]/g, percentEncoded);
+  sendDocument(
+    response,
+    "ListBucketResult",
+    field("Name", address.bucket),
+    field("Prefix", prefix),
+    asked.keyField("Marker", marker),
+    asked.keyField("NextMarker", page.nextAfter),
+    pageXml(page, asked, { moreXml: ownerXml(caller, page.ownerId) }),
+  );
+}
+
+/** The second version, with continuation tokens. */
+export async function listObjectsV2(request: S3Request): Promise<void> {
+  const { address, caller, response } = request;
+  const asked = listingQueryOf(request);
+  const token = address.query.get("continuation-token");
+  const startAfter = address.query.get("start-after");
+  const page = await pageOf(request, asked, afterOfToken(token ?? "") || (startAfter ?? ""));
+  const moreXml = address.query.get("fetch-owner") === "true" ? ownerXml(caller, page.ownerId) : "";
+  sendDocument(
+    response,
+    "ListBucketResult",
+    field("Name", address.bucket),
+    asked.keyField("Prefix", asked.prefix),
+    asked.keyField("StartAfter", startAfter),
+    field("ContinuationToken", token),
+    field("NextContinuationToken", tokenOf(page.nextAfter)),
+    field("KeyCount", page.objects.length + page.commonPrefixes.length),
+    pageXml(page, asked, { moreXml }),
+  );
+}
+
+/** Every object has one version, whose id is "null". */
+export async function listObjectVersions(request: S3Request): Promise<void> {
+  const { address, caller, response } = request;
+  const asked = listingQueryOf(request);
+  const marker = address.query.get("key-marker") ?? "";
+  const page = await pageOf(request, asked, marker);
+  const moreXml = field("VersionId", "null") + field("IsLatest", true) + ownerXml(caller, page.ownerId);
+  sendDocument(
+    response,
+    "ListVersionsResult",
+    field("Name", address.bucket),
+    asked.keyField("Prefix", asked.prefix),
+    asked.keyField("KeyMarker", marker),
+    field("VersionIdMarker", address.query.get("version-id-marker") ?? ""),
+    asked.keyField("NextKeyMarker", page.nextAfter),
+    field("NextVersionIdMarker", page.nextAfter && "null"),
+    pageXml(page, asked, { name: "Version", moreXml }),
+  );
+}

@@ -1,0 +1,70 @@
+/** The headers that are kept with an object. */
+import type { ServerResponse } from "../http/exchange.ts";
+import { checksumHeaderOf } from "./checksums.ts";
+import { S3Error } from "./errors.ts";
+import type { S3Headers } from "./headers.ts";
+
+/** A header or a tag. */
+export interface NamedText {
+  readonly name: string;
+  readonly value: string;
+}
+
+/** Those that are kept beside `x-amz-meta-*`. A read can replace each by `response-NAME` in its query. */
+export const contentHeaders = [
+  "cache-control",
+  "content-disposition",
+  "content-encoding",
+  "content-language",
+  "content-type",
+  "expires",
+];
+
+/** In seconds since 1970, with a fraction. rclone and s3fs keep a file's modification time in it. */
+export const mtimeHeader = "x-amz-meta-mtime";
+
+/** Four times what Amazon allows. Clients read 16 KiB of headers. */
+const keptBytesMax = 8192;
+
+/** The headers of a write that its object keeps. Errors: MetadataTooLarge. */
+export function keptHeadersOf(headers: S3Headers): NamedText[] {
+  const kept: NamedText[] = [];
+  let sizeBytes = 0;
+  for (const name in headers) {
+    const isOfUser = name.startsWith("x-amz-meta-");
+    if (!isOfUser && !contentHeaders.includes(name)) continue;
+    const sent = headers[name] ?? "";
+    const value = name === "content-encoding" ? withoutFraming(sent) : sent;
+    if (isOfUser || value !== "") kept.push({ name, value });
+    sizeBytes += name.length + value.length;
+  }
+  if (sizeBytes <= keptBytesMax) return kept;
+  throw new S3Error(
+    "MetadataTooLarge",
+    `An object keeps ${keptBytesMax} bytes of headers at most. Nothing was stored.`,
+  );
+}
+
+function withoutFraming(encodings: string): string {
+  return encodings
+    .split(",")
+    .filter((encoding) => encoding.trim() !== "aws-chunked")
+    .join(",")
+    .trim();
+}
+
+/** The modification time that a write states, in ms since 1970. */
+export function modifiedAtMsOf(headers: S3Headers): bigint | undefined {
+  const [, seconds, fraction = ""] = /^(\d{1,11})(?:\.(\d+))?$/.exec(headers[mtimeHeader] ?? "") ?? [];
+  return seconds === undefined ? undefined : BigInt(seconds + fraction.padEnd(3, "0").slice(0, 3));
+}
+
+/** Sets the headers of a checksum, if there is one. */
+export function setChecksumHeaders(
+  response: ServerResponse,
+  checksum: Readonly<Record<"algorithm" | "value" | "type", string>> | undefined,
+): void {
+  if (checksum === undefined || checksum.value === "") return;
+  response.setHeader(checksumHeaderOf(checksum.algorithm), checksum.value);
+  response.setHeader("x-amz-checksum-type", checksum.type);
+}

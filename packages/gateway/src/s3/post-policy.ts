@@ -1,0 +1,90 @@
+/** What the signer of a form allows. Source: Amazon S3 API Reference, "POST Policy". */
+import { S3Error } from "./errors.ts";
+
+export interface SizeLimits {
+  readonly bytesMin: number;
+  readonly bytesMax: number;
+}
+
+interface FieldCondition {
+  /** In small letters. */
+  readonly name: string;
+  readonly value: string;
+  readonly isPrefix: boolean;
+}
+
+/** They are the signature, or can only make an upload fail. */
+const needNoCondition = /^(policy|signature|awsaccesskeyid|x-amz-signature|x-amz-checksum-.*|x-ignore-.*)$/;
+
+/**
+ * Holds a form's fields, by names in small letters and with "bucket", to its policy in base64. Returns the sizes that the
+ * file may have. Errors: InvalidPolicyDocument, AccessDenied.
+ */
+export function judgePolicy(policy: string, fields: ReadonlyMap<string, string>, nowMs: number): SizeLimits {
+  const { expiresAtMs, conditions } = parsePolicy(policy);
+  const ofFields = conditions.filter((condition) => "name" in condition);
+  const ofSize = conditions.filter((condition) => "bytesMin" in condition);
+  if (nowMs >= expiresAtMs) throw denied("it has expired");
+  for (const condition of ofFields)
+    if (!isMet(condition, fields.get(condition.name) ?? "")) throw denied(`"${condition.name}" fails its condition`);
+  for (const name of fields.keys()) {
+    if (!needNoCondition.test(name) && !ofFields.some((condition) => condition.name === name))
+      throw denied(`it has no condition for "${name}"`);
+  }
+  return {
+    bytesMin: Math.max(0, ...ofSize.map(({ bytesMin }) => bytesMin)),
+    bytesMax: Math.min(...ofSize.map(({ bytesMax }) => bytesMax)),
+  };
+}
+
+function isMet({ name, value, isPrefix }: FieldCondition, sent: string): boolean {
+  if (!isPrefix) return sent === value;
+  // Browsers take the last of several types.
+  return (name === "content-type" ? sent.split(/ *, */) : [sent]).every((one) => one.startsWith(value));
+}
+
+function parsePolicy(policy: string): { expiresAtMs: number; conditions: (FieldCondition | SizeLimits)[] } {
+  let document: { readonly expiration?: unknown; readonly conditions?: unknown } | null;
+  try {
+    document = JSON.parse(Buffer.from(policy, "base64").toString()) as typeof document;
+  } catch {
+    throw invalid("it is not JSON in base64");
+  }
+  const { expiration, conditions } = document ?? {};
+  const isTime = typeof expiration === "string" && /^\d{4}-\d\d-\d\dT[\d:.]+Z$/.test(expiration);
+  const expiresAtMs = isTime ? Date.parse(expiration) : Number.NaN;
+  if (Number.isNaN(expiresAtMs)) throw invalid('it needs an "expiration" such as 2030-01-31T12:00:00Z');
+  if (!Array.isArray(conditions)) throw invalid('it needs a list of "conditions"');
+  return { expiresAtMs, conditions: conditions.map(parseCondition) };
+}
+
+function parseCondition(condition: unknown): FieldCondition | SizeLimits {
+  const [operator, first, second, ...more] = asList(condition);
+  const kind = typeof operator === "string" && more.length === 0 ? operator.toLowerCase() : "";
+  const isSize = (size: unknown): boolean => /^"?\d{1,16}"?$/.test(JSON.stringify(size ?? ""));
+  if (kind === "content-length-range" && isSize(first) && isSize(second))
+    return { bytesMin: Number(first), bytesMax: Number(second) };
+  const isOfField = typeof first === "string" && first.startsWith("$");
+  if (
+    (kind === "eq" || kind === "starts-with") &&
+    isOfField &&
+    (typeof second === "string" || typeof second === "number")
+  )
+    return { name: first.slice(1).toLowerCase(), value: String(second), isPrefix: kind === "starts-with" };
+  throw invalid("one of its conditions is none of eq, starts-with and content-length-range");
+}
+
+/** `{"acl": "private"}` is short for `["eq", "$acl", "private"]`. */
+function asList(condition: unknown): readonly unknown[] {
+  if (Array.isArray(condition)) return condition;
+  if (typeof condition !== "object" || condition === null) return [];
+  return Object.entries(condition).flatMap(([name, value]: [string, unknown]) => ["eq", `$${name}`, value]);
+}
+
+function invalid(reason: string): S3Error {
+  return new S3Error("InvalidPolicyDocument", `The policy can't be used: ${reason}. Nothing was stored.`);
+}
+
+function denied(reason: string): S3Error {
+  return new S3Error("AccessDenied", `The policy does not allow this form: ${reason}. Nothing was stored.`);
+}

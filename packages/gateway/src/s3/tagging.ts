@@ -1,0 +1,88 @@
+/** The tags of objects and buckets. */
+import type { XmlElement } from "../http/xml-parser.ts";
+import { parseQuery } from "./address.ts";
+import { requireNullVersion } from "./conditions.ts";
+import { S3Error } from "./errors.ts";
+import type { S3Headers } from "./headers.ts";
+import type { NamedText } from "./metadata.ts";
+import type { S3Request } from "./request.ts";
+import { childrenNamed, element, field, malformedXml, readDocument, sendDocument, sendEmpty, textOf } from "./xml.ts";
+
+const objectTagsMax = 10;
+const bucketTagsMax = 50;
+const keyLengthMax = 128;
+const valueLengthMax = 256;
+
+/** The tags in `x-amz-tagging`. Errors: InvalidTag, and those of `parseQuery`. */
+export function tagsOfHeader(headers: S3Headers): NamedText[] {
+  const text = headers["x-amz-tagging"];
+  if (text === undefined) return [];
+  const tags = Array.from(parseQuery(text), ([name, value]) => ({ name, value }));
+  return validTags(tags, objectTagsMax);
+}
+
+/** The tags in a document `Tagging`. Errors: InvalidTag, MalformedXML. */
+export function tagsOfDocument(root: XmlElement, countMax = objectTagsMax): NamedText[] {
+  const [set] = childrenNamed(root, "TagSet");
+  if (set === undefined) throw malformedXml("it needs a TagSet.");
+  const tagOf = (tag: XmlElement) => ({ name: textOf(tag, "Key") ?? "", value: textOf(tag, "Value") ?? "" });
+  return validTags(childrenNamed(set, "Tag").map(tagOf), countMax);
+}
+
+function validTags(tags: readonly NamedText[], countMax: number): NamedText[] {
+  const refusal = (rule: string) => new S3Error("InvalidTag", `${rule}. Nothing was changed.`);
+  if (tags.length > countMax) throw refusal(`At most ${countMax} tags are allowed`);
+  if (tags.some(({ name, value }) => name === "" || name.length > keyLengthMax || value.length > valueLengthMax))
+    throw refusal(`A tag has a key of 1 to ${keyLengthMax} characters, and a value of at most ${valueLengthMax}`);
+  if (new Set(tags.map(({ name }) => name)).size < tags.length) throw refusal("Two tags have the same key");
+  return tags.toSorted((a, b) => (a.name < b.name ? -1 : 1));
+}
+
+function sendTags({ response }: S3Request, tags: readonly NamedText[]): void {
+  const elements = tags.map(({ name, value }) => element("Tag", field("Key", name), field("Value", value)));
+  sendDocument(response, "Tagging", element("TagSet", ...elements));
+}
+
+/** An object without tags has an empty set. */
+export async function getObjectTagging(request: S3Request): Promise<void> {
+  const { bucket, key, query } = request.address;
+  requireNullVersion(query.get("versionId"));
+  sendTags(request, (await request.files.bucket(bucket).head(key)).metadata.tags);
+}
+
+/** Replaces all tags. */
+export async function putObjectTagging(request: S3Request): Promise<void> {
+  await setObjectTags(request, tagsOfDocument(await readDocument(request, "Tagging")));
+  sendEmpty(request.response, 200);
+}
+
+/** Removes all tags. */
+export async function deleteObjectTagging(request: S3Request): Promise<void> {
+  await setObjectTags(request, []);
+  sendEmpty(request.response, 204);
+}
+
+function setObjectTags({ address: { bucket, key, query }, files }: S3Request, tags: NamedText[]): Promise<void> {
+  requireNullVersion(query.get("versionId"));
+  return files.bucket(bucket).setTags(key, tags);
+}
+
+/** Errors: NoSuchTagSet. */
+export async function getBucketTagging(request: S3Request): Promise<void> {
+  const { tags } = (await request.files.bucket(request.address.bucket).stat()).settings;
+  if (tags.length === 0) throw new S3Error("NoSuchTagSet", "The bucket has no tags.");
+  sendTags(request, tags);
+}
+
+/** Replaces all tags. */
+export async function putBucketTagging(request: S3Request): Promise<void> {
+  const tags = tagsOfDocument(await readDocument(request, "Tagging"), bucketTagsMax);
+  await request.files.bucket(request.address.bucket).configure({ tags });
+  sendEmpty(request.response, 204);
+}
+
+/** Removes all tags. */
+export async function deleteBucketTagging({ address, files, response }: S3Request): Promise<void> {
+  await files.bucket(address.bucket).configure({ tags: [] });
+  sendEmpty(response, 204);
+}
