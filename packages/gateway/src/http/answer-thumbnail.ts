@@ -1,6 +1,7 @@
 import type { Outcome, Thumbnails, ThumbnailSource, Wanted } from "@holdfast/thumbnails";
 import type { OpenFile } from "../fs/read-file.ts";
 import { evaluateConditions } from "./conditional.ts";
+import { inlinePolicyOf } from "./content-type.ts";
 import { header, type Exchange } from "./exchange.ts";
 
 /** What is wanted of a file that the caller has opened, so that their permission was checked even if it is cached. */
@@ -34,6 +35,7 @@ export async function answerThumbnail(
   const outcome = await thumbnails.get(thumbnailSourceOf(file, scope.requestId), wanted, scope.signal);
   if (outcome.kind !== "made") return outcome;
   const contentType = contentTypes[wanted];
+  if (wanted === "pages") response.setHeader("Content-Security-Policy", inlinePolicyOf(contentType));
   response.writeHead(200, { ...headers, "Content-Type": contentType, "Content-Length": outcome.bytes.length });
   return void response.end(request.method === "HEAD" ? undefined : outcome.bytes);
 }
