@@ -18,7 +18,7 @@ export function openCompoundFile(
   const streams = new Map<string, Uint8Array>();
   for (const [index, path] of FullPaths.entries()) {
     const [, name, ...deeper] = path.toLowerCase().split("/");
-    if (name !== undefined && deeper.length === 0) streams.set(name, Uint8Array.from(FileIndex[index]?.content ?? []));
+    if (name !== undefined && deeper.length === 0) streams.set(name, Buffer.from(FileIndex[index]?.content ?? []));
   }
   const word = streams.get("worddocument");
   // The flag `fEncrypted` of MS-DOC 2.5.2, and the `headerToken` of MS-PPT 2.3.2.

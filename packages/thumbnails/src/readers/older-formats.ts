@@ -1,13 +1,22 @@
 import type { Block, Inline } from "@firecrawl/anydoc-wasm";
 import { createDecoder, decodeText } from "@holdfast/text";
 import type { Separator, TextCollector } from "../core/document-text.ts";
+import { readSlides } from "../core/powerpoint-97.ts";
 import { DecodeFailure } from "../decoders/source-file.ts";
 import { readInstalledFile } from "../node/installed-file.ts";
 import type { Streams } from "./compound-file.ts";
 import { readHtml } from "./markup.ts";
 
-/** Writes the text of a file of Word 97 to 2003, without what was deleted. Errors: those of the library. */
-export async function readDoc(bytes: Uint8Array, collector: TextCollector): Promise<void> {
+/** Writes the text of a DOC file, without what was deleted. Errors: `DecodeFailure`, and those of the library. */
+export async function readDoc(bytes: Uint8Array, streams: Streams, collector: TextCollector): Promise<void> {
+  const writeLines = (text: string): void => {
+    for (const line of text.split(/[\r\n]/)) {
+      collector.write(line.trim());
+      collector.separate(line.includes("\t") ? "line" : "paragraph");
+    }
+  };
+  const stream = Buffer.from(streams.get("worddocument") ?? []);
+  if (stream.readUInt16LE(0) !== 0xa5ec) return writeLines(await textOfWord6(stream));
   const { default: WordExtractor } = await import("word-extractor");
   const document = await new WordExtractor().extract(Buffer.from(bytes));
   for (const part of [
@@ -19,23 +28,42 @@ export async function readDoc(bytes: Uint8Array, collector: TextCollector): Prom
     "getAnnotations",
   ] as const) {
     if (part === "getHeaders") collector.beginSection("notes");
-    for (const line of document[part]({ filterUnicode: false }).split("\n")) {
-      collector.write(line.trim());
-      collector.separate(line.includes("\t") ? "line" : "paragraph");
+    writeLines(document[part]({ filterUnicode: false }));
+  }
+}
+
+/** Word 6 and 95 keep the text in one piece, from `fcMin` to `fcMac`, unless it was saved with "fast save". */
+async function textOfWord6(stream: Buffer): Promise<string> {
+  const isFastSaved = (stream.readUInt16LE(10) & 4) !== 0;
+  const raw = stream.toString("latin1", stream.readUInt32LE(24), stream.readUInt32LE(28));
+  // A field's code is between the bytes 13 and 14 or 15, hexadecimal. 7 ends a cell.
+  // oxlint-disable-next-line no-control-regex
+  const shown = raw.replaceAll(/\x13[^\x13-\x15]*|[\x01-\x06\x08\x0e-\x1f]/g, "").replaceAll("\x07", "\t");
+  const text = isFastSaved ? undefined : await decodeText(Buffer.from(shown, "latin1"));
+  if (text === undefined) throw new DecodeFailure("unknown", "a form of Word before 97");
+  return text;
+}
+
+/** Writes the text of a PPT file. Errors: `DecodeFailure`. */
+export function readPpt(streams: Streams, collector: TextCollector): void {
+  const stream = (name: string): Uint8Array => streams.get(name) ?? new Uint8Array();
+  const slides = readSlides(stream("powerpoint document"), stream("current user"));
+  if (slides === undefined) throw new DecodeFailure("unknown", "a form of PowerPoint before 97");
+  for (const [index, paragraphs] of slides.entries()) {
+    collector.beginSection("slide", String(index + 1));
+    for (const paragraph of paragraphs) {
+      collector.write(paragraph.trim());
+      collector.separate("paragraph");
     }
   }
 }
 
-/** Writes the text of a PPT or RTF file. Errors: those of the library. */
-export async function readWithAnydoc(
-  bytes: Uint8Array,
-  format: "ppt" | "rtf",
-  collector: TextCollector,
-): Promise<void> {
+/** Writes the text of an RTF file. Errors: those of the library. */
+export async function readRtf(bytes: Uint8Array, collector: TextCollector): Promise<void> {
   const anydoc = await import("@firecrawl/anydoc-wasm");
   anydoc.initSync({ module: await readInstalledFile("@firecrawl/anydoc-wasm/anydoc_wasm_bg.wasm") });
   try {
-    const { blocks, notes } = anydoc.toDocument(bytes, format);
+    const { blocks, notes } = anydoc.toDocument(bytes, "rtf");
     writeBlocks(blocks, "paragraph", collector);
     collector.beginSection("notes");
     for (const note of notes) writeBlocks(note.blocks, "paragraph", collector);

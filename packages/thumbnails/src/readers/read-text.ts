@@ -6,7 +6,7 @@ import { readWhole, type SourceFile } from "../decoders/source-file.ts";
 import { readEpub } from "./epub.ts";
 import { createParser, readHtml } from "./markup.ts";
 import { readPresentation, readWordDocument } from "./office.ts";
-import { readDoc, readOutlookMessage, readWithAnydoc } from "./older-formats.ts";
+import { readDoc, readOutlookMessage, readPpt, readRtf } from "./older-formats.ts";
 import { openDocument } from "./open-container.ts";
 import { openDocumentHandler, readOpenDocument } from "./open-document.ts";
 import { declaredEncoding } from "./zipped-parts.ts";
@@ -38,10 +38,10 @@ async function collect(file: SourceFile, collector: TextCollector, depth: number
   else if (document.kind === "openDocument") await readOpenDocument(document.parts);
   else if (document.kind === "epub") await readEpub(document.parts);
   else if (document.kind === "pdf") await (await import("./pdf-text.ts")).readPdf(file, collector);
-  else if (document.kind === "doc") await readDoc(document.bytes, collector);
-  else if (document.kind === "ppt") await readWithAnydoc(document.bytes, "ppt", collector);
+  else if (document.kind === "doc") await readDoc(document.bytes, document.streams, collector);
+  else if (document.kind === "ppt") readPpt(document.streams, collector);
   else if (document.kind === "msg") await readOutlookMessage(document.streams, collector);
-  else if (document.kind === "rtf") await readWithAnydoc(await readWhole(file), "rtf", collector);
+  else if (document.kind === "rtf") await readRtf(await readWhole(file), collector);
   else {
     const bytes = "bytes" in document ? document.bytes : await readWhole(file);
     await (await import("./workbook.ts")).readBinaryWorkbook(bytes, collector);

@@ -1,0 +1,102 @@
+/** The slides of a PPT file. Source: MS-PPT, 2.1.2 for the way to the current records. */
+
+interface PptRecord {
+  readonly type: number;
+  readonly instance: number;
+  readonly isContainer: boolean;
+  readonly body: DataView;
+}
+
+/** A slide or its notes. Placeholders keep their text in the document's list, other shapes in the sheet itself. */
+interface Sheet {
+  readonly id: number;
+  readonly container: PptRecord | undefined;
+  readonly listed: PptRecord[];
+}
+
+const types = { slideAtom: 1007, slidePersist: 1011, chars: 4000, bytes: 4008, slideList: 4080, userEdit: 4085 };
+const depthMax = 32;
+
+/**
+ * The paragraphs of each slide and of its notes, in the order of the show. `stream` is "PowerPoint Document", which
+ * also holds what earlier saves wrote. Undefined for files older than PowerPoint 97. Throws a RangeError for short records.
+ */
+export function readSlides(stream: Uint8Array, currentUser: Uint8Array): readonly (readonly string[])[] | undefined {
+  const view = viewOf(stream);
+  const lastEdit = currentUser.length < 20 ? undefined : recordAt(view, viewOf(currentUser).getUint32(16, true));
+  if (lastEdit?.type !== types.userEdit) return undefined;
+  const offsets = offsetsById(view, lastEdit);
+  const byId = (id: number): PptRecord | undefined => recordAt(view, offsets.get(id) ?? Infinity);
+  const lists = childrenOf(byId(lastEdit.body.getUint32(16, true))).filter(({ type }) => type === types.slideList);
+  const sheetsOf = (instance: number): readonly Sheet[] => {
+    const sheets: Sheet[] = [];
+    for (const record of childrenOf(lists.find((list) => list.instance === instance))) {
+      const { type, body } = record;
+      if (type !== types.slidePersist) sheets.at(-1)?.listed.push(record);
+      else sheets.push({ id: body.getUint32(12, true), container: byId(body.getUint32(0, true)), listed: [] });
+    }
+    return sheets;
+  };
+  const notesById = new Map(sheetsOf(2).map((notes) => [notes.id, notes]));
+  return sheetsOf(0).map((slide) => {
+    const notesId = childrenOf(slide.container)
+      .find(({ type }) => type === types.slideAtom)
+      ?.body.getUint32(16, true);
+    const sheets = [slide, notesById.get(notesId ?? 0) ?? []].flat();
+    const texts = sheets.flatMap(({ listed, container }) => textsIn([...listed, ...childrenOf(container)], 0));
+    // A star stands for a field, such as the number of the slide.
+    return texts.filter((text) => text !== "*").flatMap((text) => text.split("\r"));
+  });
+}
+
+/** Each save appends a directory of the records that it changed, and names the save before it. */
+function offsetsById(view: DataView, lastEdit: PptRecord): ReadonlyMap<number, number> {
+  const offsets = new Map<number, number>();
+  let [edit, editAt]: [PptRecord | undefined, number] = [lastEdit, Infinity];
+  while (edit?.type === types.userEdit) {
+    const directory = recordAt(view, edit.body.getUint32(12, true))?.body ?? viewOf(new Uint8Array());
+    for (let at = 0; at + 4 <= directory.byteLength;) {
+      const head = directory.getUint32(at, true);
+      at += 4;
+      for (let id = head & 0xfffff; id < (head & 0xfffff) + (head >>> 20); id++, at += 4)
+        if (!offsets.has(id)) offsets.set(id, directory.getUint32(at, true));
+    }
+    const beforeAt: number = edit.body.getUint32(8, true);
+    edit = beforeAt > 0 && beforeAt < editAt ? recordAt(view, beforeAt) : undefined;
+    editAt = beforeAt;
+  }
+  return offsets;
+}
+
+function textsIn(records: readonly PptRecord[], depth: number): string[] {
+  return records.flatMap((record) => {
+    const { type, body } = record;
+    if (type !== types.chars && type !== types.bytes)
+      return depth < depthMax ? textsIn(childrenOf(record), depth + 1) : [];
+    const isWide = type === types.chars;
+    const codeAt = (index: number): number => (isWide ? body.getUint16(index * 2, true) : body.getUint8(index));
+    const length = isWide ? body.byteLength >> 1 : body.byteLength;
+    return Array.from({ length }, (_, index) => String.fromCharCode(codeAt(index))).join("");
+  });
+}
+
+function childrenOf(parent: PptRecord | undefined): readonly PptRecord[] {
+  const children: PptRecord[] = [];
+  for (let at = 0; parent?.isContainer === true;) {
+    const child = recordAt(parent.body, at);
+    if (child === undefined) break;
+    children.push(child);
+    at += 8 + child.body.byteLength;
+  }
+  return children;
+}
+
+function recordAt(view: DataView, at: number): PptRecord | undefined {
+  if (at + 8 > view.byteLength) return undefined;
+  const head = view.getUint16(at, true);
+  const lengthBytes = Math.min(view.getUint32(at + 4, true), view.byteLength - at - 8);
+  const body = new DataView(view.buffer, view.byteOffset + at + 8, lengthBytes);
+  return { type: view.getUint16(at + 2, true), instance: head >> 4, isContainer: (head & 15) === 15, body };
+}
+
+const viewOf = (bytes: Uint8Array): DataView => new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
