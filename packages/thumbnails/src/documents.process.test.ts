@@ -1,0 +1,96 @@
+import { once } from "node:events";
+import { mkdtemp, readdir, rm, writeFile } from "node:fs/promises";
+import { createServer, type AddressInfo } from "node:net";
+import path from "node:path";
+import sharp from "sharp";
+import { afterAll, expect, inject, onTestFinished, test, vi } from "vitest";
+import { parseDocumentText, searchableText } from "./core/document-text.ts";
+import { fileInMemory } from "./decoders/zip-archive.ts";
+import { decodePdf } from "./decoders/pdf.ts";
+import { convertToPdf } from "./node/libreoffice.ts";
+import { docxOf, pdfOf, run } from "./testing/documents.ts";
+import { sourceOf } from "./testing/source-of.ts";
+import { openThumbnailsForTest } from "./testing/thumbnails-for-test.ts";
+import type { Wanted } from "./thumbnails.ts";
+
+const thumbnails = await openThumbnailsForTest();
+afterAll(async () => thumbnails.stop());
+const capabilities = await thumbnails.capabilities();
+
+async function made(bytes: Uint8Array, wanted: Wanted): Promise<Uint8Array> {
+  const outcome = await thumbnails.ask(sourceOf("file", bytes), wanted);
+  if (outcome.kind !== "made") throw new Error(JSON.stringify(outcome));
+  return outcome.bytes;
+}
+const textOf = async (bytes: Uint8Array, wanted: Wanted = "text") =>
+  searchableText(parseDocumentText(await made(bytes, wanted)));
+const letter = docxOf(`<w:p>${run("Dear Ada")}</w:p>`);
+
+test("a text is not kept on disk, but a failure is", async () => {
+  expect(await textOf(letter)).toBe("Dear Ada");
+  expect(await readdir(thumbnails.directory)).toEqual([]);
+  const cut = sourceOf("cut.docx", letter.subarray(0, 200));
+  for (let count = 0; count < 2; count++)
+    expect(await thumbnails.ask(cut, "text")).toMatchObject({ kind: "failed", reason: "damaged" });
+  expect(cut.readBytes()).toBe(200);
+});
+
+test.skipIf(!capabilities.pages)("a converter reaches no file and no network, and leaves no process", async () => {
+  const server = createServer((socket) => socket.end()).listen(0, "127.0.0.1");
+  await once(server, "listening");
+  // Not in /tmp, which the sandbox replaces first.
+  const folder = await mkdtemp("/var/tmp/holdfast-");
+  onTestFinished(async () => {
+    server.close();
+    vi.unstubAllEnvs();
+    await rm(folder, { recursive: true });
+  });
+  const program = await mkdtemp(path.join(folder, "program-"));
+  const converter = `#!/bin/bash
+    sleep 600 &
+    exec >document.pdf
+    echo -n "%PDF-$(cat document.doc)"
+    [ -e ${import.meta.filename} ] && echo file
+    (: </dev/tcp/127.0.0.1/${(server.address() as AddressInfo).port}) && echo network
+    touch ${program}/new && echo write
+    mount -t tmpfs tmpfs /dev && echo privileges
+    true`;
+  for (const name of ["soffice", "soffice.bin"]) await writeFile(path.join(program, name), converter, { mode: 0o755 });
+  vi.stubEnv("PATH", `${program}:${process.env["PATH"]}`);
+  // It returns only when every process has closed its pipes.
+  expect(String(await convertToPdf(Buffer.from("words"), "doc"))).toBe("%PDF-words");
+});
+
+// The test before shows the way through the sandbox more cheaply.
+test.skipIf(!capabilities.pages || !inject("isSoak"))("LibreOffice gives the pages of documents only", async () => {
+  const kept = await readdir(thumbnails.directory, { recursive: true });
+  expect(await textOf(await made(letter, "pages"))).toBe("Dear Ada");
+  expect(await thumbnails.ask(sourceOf("a.doc", Buffer.from("words")), "pages")).toEqual({ kind: "none" });
+  expect(await readdir(thumbnails.directory, { recursive: true })).toEqual(kept);
+});
+
+const words = ["The quick brown fox jumps over", "the lazy dog every morning."];
+const scan = async () => sharp(await decodePdf(fileInMemory("", pdfOf(words)), 900));
+
+test.skipIf(!capabilities.ocr)("OCR reads a scan that stands on its head", async () => {
+  expect(await textOf(await (await scan()).rotate(180).png().toBuffer(), "ocr")).toBe(words.join("\n"));
+});
+
+test.skipIf(!capabilities.ocr || !inject("isSoak"))("OCR obeys EXIF, and leaves out pages that have text", async () => {
+  // Orientation 2 is a mirror image, which no turn mends.
+  const little = await (await scan()).flop().withMetadata({ orientation: 2 }).jpeg().toBuffer();
+  const exif = Buffer.from("ffe10022457869660000" + "4d4d002a000000080001011200030000000100020000" + "00000000", "hex");
+  const plain = await (await scan()).flop().jpeg().toBuffer();
+  for (const photo of [little, Buffer.concat([plain.subarray(0, 2), exif, plain.subarray(2)])])
+    expect(await textOf(photo, "ocr")).toBe(words.join("\n"));
+  expect(await textOf(pdfOf([...words, ...words], ["Only a stamp"]), "ocr")).toBe("Only a stamp");
+});
+
+test.skipIf(!capabilities.ocr)("OCR that nobody waits for is stopped, and is no failure of the file", async () => {
+  const source = sourceOf("scan.pdf", pdfOf(["Invoice"]));
+  const gone = new AbortController();
+  const leaving: typeof source = { ...source, read: (range, signal) => (gone.abort(), source.read(range, signal)) };
+  await expect(thumbnails.get(leaving, "ocr", gone.signal)).rejects.toMatchObject({ kind: "cancelled" });
+  expect((await thumbnails.ask(source, "ocr")).kind).toBe("made");
+  expect(source.readBytes()).toBe(2 * source.sizeBytes);
+});

@@ -1,0 +1,46 @@
+import { encodeText, type Encoding } from "@holdfast/text";
+import { expect, test } from "vitest";
+import { fileInMemory } from "../decoders/zip-archive.ts";
+import { zipOf } from "../testing/documents.ts";
+import { listZip } from "./zip-contents.ts";
+
+const list = (zip: Uint8Array) => listZip(fileInMemory("", zip));
+
+test("a zip is listed by its directory alone, also if it has a password", async () => {
+  const zip = zipOf({ "a/": "", "a\\film": Buffer.alloc(5_000_000) }, { flags: 1, isStored: true });
+  const file = fileInMemory("", zip);
+  let readBytes = 0;
+  const contents = await listZip({ ...file, read: (range) => ((readBytes += range.lengthBytes), file.read(range)) });
+  expect(contents).toMatchObject({
+    entries: [
+      { path: "a", isFolder: true },
+      { path: "a/film", isFolder: false, sizeBytes: 5_000_000, isLocked: true, modifiedAt: "2024-03-05T14:30:00" },
+    ],
+    isTruncated: false,
+  });
+  expect(readBytes).toBeLessThan(200_000);
+  expect(await list(zipOf({}))).toEqual({ entries: [], isTruncated: false });
+});
+
+test("names are read in the encoding of the machine that wrote them", async () => {
+  const pathOf = async (name: string) => (await list(zipOf({ [name]: "" })))?.entries[0]?.path;
+  expect(await pathOf("Gr\x94\xe1e f\x81r M\x84rz.txt")).toBe("Größe für März.txt");
+  const names: [Encoding, string][] = [
+    ["utf-8", "Größe 東京.txt"],
+    ["windows-1252", "Größe für März.txt"],
+    ["ibm866", "Документы/Отчет за январь.doc"],
+    ["shift_jis", "新しいフォルダ/会議の資料.xls"],
+    ["gb18030", "新建文件夹/会议记录和工作计划.doc"],
+  ];
+  for (const [encoding, name] of names)
+    expect(await pathOf(Buffer.from(encodeText(name, encoding) ?? []).toString("latin1"))).toBe(name);
+});
+
+test("a long list is cut and says so, whatever number of entries the zip states", async () => {
+  const zip = zipOf(Object.fromEntries(Array.from({ length: 10_001 }, (_, index) => [`f${index}`, ""])), {
+    isStored: true,
+  });
+  zip.writeUInt32LE(0x0004_0004, zip.length - 14);
+  const contents = await list(zip);
+  expect([contents?.entries.length, contents?.isTruncated]).toEqual([10_000, true]);
+});
