@@ -21,3 +21,9 @@ test("a folder's name does not matter", () => {
 test("an extension is in lower case, and a leading dot begins none", () => {
   expect([extensionOf("a.TAR"), extensionOf(".env")]).toEqual(["tar", ""]);
 });
+
+test.each([
+  ["00012.MTS", 9600, "video"],
+  ["news.ts", 50_000_000, "video"],
+  ["index.mts", 9600, "code"],
+])("%s of %i bytes is %s", (name, sizeBytes, kind) => expect(kindOf({ kind: "file", name, sizeBytes })).toBe(kind));

@@ -43,7 +43,7 @@ export {
   makingRoomMessage,
 } from "./errors.ts";
 export type { ErrorKind, ErrorReason, HoldfastErrorDetail } from "./errors.ts";
-export { extensionOf, fileKinds, kindOf, type FileKind } from "./file-kind.ts";
+export { extensionOf, fileKinds, kindOf, mayBeTransportStream, type FileKind } from "./file-kind.ts";
 export { distinctBytesFormat, formatBytes } from "./format-bytes.ts";
 export { closestWords, didYouMean, formatTerms, helpColumns, wrapPieces, wrapText } from "./help-text.ts";
 export { errorFromHttp } from "./http-error.ts";

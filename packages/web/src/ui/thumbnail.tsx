@@ -1,4 +1,4 @@
-import { kindOf, type FileKind } from "@holdfast/base";
+import { kindOf, mayBeTransportStream, type FileKind } from "@holdfast/base";
 import { useEffect, useState, type ReactNode } from "react";
 import { thumbnailUrl, type FileVersion } from "../lib/addresses.ts";
 import { thumbnailState, wantThumbnail, type ThumbnailState } from "../lib/thumbnail-loader.ts";
@@ -24,7 +24,8 @@ export interface Pictured extends FileVersion {
 
 /** Returns the URL of a thumbnail once it is loaded; undefined if there is none. */
 export function useThumbnail(entry: Pictured): string | undefined {
-  const url = entry.sizeBytes > 0 && kindsWithThumbnails.has(kindOf(entry)) ? thumbnailUrl(entry) : undefined;
+  const mayHaveOne = kindsWithThumbnails.has(kindOf(entry)) || mayBeTransportStream(entry);
+  const url = entry.sizeBytes > 0 && mayHaveOne ? thumbnailUrl(entry) : undefined;
   return useThumbnailState(url) === "ready" ? url : undefined;
 }
 
