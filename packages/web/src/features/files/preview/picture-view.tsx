@@ -1,14 +1,14 @@
 import { Minus, Plus } from "lucide-react";
-import { useRef, useState, type PointerEvent, type ReactNode, type WheelEvent } from "react";
+import { useState, type CSSProperties, type ReactNode } from "react";
 import { IconButton } from "../../../ui/button.tsx";
 import { contentUrl, thumbnailUrl } from "../../../lib/addresses.ts";
 import type { DriveEntry } from "../model/entry.ts";
 import { useThumbnail, useThumbnailState } from "../../../ui/thumbnail.tsx";
 import { TypeTile } from "../../../ui/type-tile.tsx";
-import { fields, isWithin, useWindowEvent } from "../../../ui/use-window-event.ts";
 import { NotDecoded } from "./not-decoded.tsx";
 import styles from "./picture-view.module.css";
-import { fitted, movedBy, zoomedBy, type Zoom } from "./zoom.ts";
+import { useTags } from "./use-tags.ts";
+import { useZoom } from "./use-zoom.ts";
 
 /**
  * Shows a picture that can be enlarged; its thumbnail until it is loaded. For formats that the browser does not
@@ -25,18 +25,8 @@ export function PictureView({
   const large = thumbnailUrl(entry, "large");
   const largeState = useThumbnailState(isUnknownHere ? large : undefined);
   const [isReady, setReady] = useState(false);
-  const [zoom, setZoom] = useState<Zoom>(fitted);
+  const { stage, picture, zoom, realScale, zoomBy, toggle, handlers } = useZoom();
   const standIn = useThumbnail(entry);
-  const stage = useRef<HTMLDivElement>(null);
-  const grab = useRef<{ readonly x: number; readonly y: number } | undefined>(undefined);
-
-  useWindowEvent("keydown", (event) => {
-    if (isWithin(event, fields)) return;
-    if (event.key === "+" || event.key === "=") setZoom((known) => zoomedBy(known, 1.5));
-    if (event.key === "-") setZoom((known) => zoomedBy(known, 1 / 1.5));
-    if (event.key === "0") setZoom(fitted);
-  });
-
   if (isUnknownHere && largeState === "none")
     return <NotDecoded entry={entry} otherwise="The picture is in a format that can’t be read here." />;
   const source = !isUnknownHere ? contentUrl(entry, true) : largeState === "ready" ? large : undefined;
@@ -44,37 +34,17 @@ export function PictureView({
     setReady(false);
     setUnknownHere(true);
   };
-  const onWheel = (event: WheelEvent) => {
-    const box = stage.current?.getBoundingClientRect();
-    if (box === undefined) return;
-    const at = { x: event.clientX - box.left - box.width / 2, y: event.clientY - box.top - box.height / 2 };
-    setZoom((known) => zoomedBy(known, event.deltaY < 0 ? 1.2 : 1 / 1.2, at));
-  };
-  const onPointerMove = (event: PointerEvent) => {
-    const { current } = grab;
-    if (current === undefined) return;
-    grab.current = { x: event.clientX, y: event.clientY };
-    setZoom((known) => movedBy(known, event.clientX - current.x, event.clientY - current.y));
-  };
-  const onPointerDown = (event: PointerEvent) => {
-    if (zoom.scale === 1) return;
-    event.currentTarget.setPointerCapture(event.pointerId);
-    grab.current = { x: event.clientX, y: event.clientY };
-  };
   return (
     <div className={styles["view"]}>
-      <div
-        ref={stage}
-        className={`${styles["stage"]} ${zoom.scale > 1 ? styles["large"] : ""}`}
-        onWheel={onWheel}
-        onPointerDown={onPointerDown}
-        onPointerMove={onPointerMove}
-        onPointerUp={() => (grab.current = undefined)}
-        onDoubleClick={() => setZoom((known) => (known.scale === 1 ? zoomedBy(known, 2.5) : fitted))}
-      >
+      <div ref={stage} className={`${styles["stage"]} ${zoom.scale > 1 ? styles["large"] : ""}`} {...handlers}>
         <div
           className={styles["picture"]}
-          style={{ transform: `translate(${zoom.x}px, ${zoom.y}px) scale(${zoom.scale})` }}
+          style={
+            {
+              transform: `translate(${zoom.x}px, ${zoom.y}px) scale(${zoom.scale})`,
+              "--scale": zoom.scale,
+            } as CSSProperties
+          }
         >
           {!isReady &&
             (standIn === undefined ? (
@@ -85,10 +55,11 @@ export function PictureView({
           {source !== undefined && (
             <img
               key={source}
+              ref={picture}
               src={source}
               alt={entry.name}
               draggable={false}
-              className={isReady ? "" : styles["coming"]}
+              className={isReady ? styles["ready"] : styles["coming"]}
               // A damaged picture may load and still have nothing to draw.
               onLoad={(event) => event.currentTarget.decode().then(() => setReady(true), onUndrawable)}
               onError={onUndrawable}
@@ -96,17 +67,33 @@ export function PictureView({
           )}
         </div>
       </div>
+      {isUnknownHere && <Shortfall entry={entry} />}
       <div className={styles["zoom"]} role="group" aria-label="Zoom">
-        <IconButton label="Smaller" shortcut="-" onClick={() => setZoom((known) => zoomedBy(known, 1 / 1.5))}>
+        <IconButton label="Smaller" shortcut="-" onClick={() => zoomBy(1 / 1.5)}>
           <Minus size={18} />
         </IconButton>
-        <button type="button" onClick={() => setZoom(fitted)} title="Fit the picture">
-          {zoom.scale === 1 ? "Fits" : `× ${zoom.scale.toFixed(1)}`}
+        <button type="button" onClick={() => toggle()} title={zoom.scale === 1 ? "Real size" : "Fit the picture"}>
+          {zoom.scale === 1 ? "Fits" : `${Math.round((100 * zoom.scale) / realScale)} %`}
         </button>
-        <IconButton label="Larger" shortcut="+" onClick={() => setZoom((known) => zoomedBy(known, 1.5))}>
+        <IconButton label="Larger" shortcut="+" onClick={() => zoomBy(1.5)}>
           <Plus size={18} />
         </IconButton>
       </div>
     </div>
+  );
+}
+
+/** The longer side of the server's large thumbnail. */
+const convertedPxMax = 2048;
+
+/** Says what a converted picture lacks of its file. */
+function Shortfall({ entry }: { readonly entry: DriveEntry }): ReactNode {
+  const { pageCount = 1, widthPx = 0, heightPx = 0 } = useTags(entry);
+  const isReduced = Math.max(widthPx, heightPx) > convertedPxMax;
+  if (pageCount <= 1 && !isReduced) return null;
+  return (
+    <p className={styles["shortfall"]} role="status">
+      {pageCount > 1 ? `Page 1 of ${pageCount}. Download it to see all.` : "Shown smaller than it is"}
+    </p>
   );
 }

@@ -7,19 +7,35 @@ export interface Zoom {
   readonly y: number;
 }
 
-export const fitted: Zoom = { scale: 1, x: 0, y: 0 };
-
-const scaleMax = 16;
-
-/** Changes the scale so that the point `at`, relative to the centre, does not move. The scale never gets below 1. */
-export function zoomedBy(zoom: Zoom, factor: number, at: { readonly x: number; readonly y: number } = fitted): Zoom {
-  const scale = Math.min(scaleMax, zoom.scale * factor);
-  if (scale <= 1.01) return fitted;
-  const ratio = scale / zoom.scale;
-  return { scale, x: at.x - (at.x - zoom.x) * ratio, y: at.y - (at.y - zoom.y) * ratio };
+interface Point {
+  readonly x: number;
+  readonly y: number;
 }
 
-/** Moves an enlarged picture. */
-export function movedBy(zoom: Zoom, x: number, y: number): Zoom {
-  return zoom.scale === 1 ? zoom : { ...zoom, x: zoom.x + x, y: zoom.y + y };
+/** Sizes in CSS pixels. */
+export interface Fit {
+  /** Of the picture at scale 1. */
+  readonly picture: Point;
+  readonly container: Point;
+  /** The scale at which the picture has its real size. */
+  readonly realScale: number;
+}
+
+export const fitted: Zoom = { scale: 1, x: 0, y: 0 };
+
+/** Changes the scale so that the point `at`, relative to the centre, does not move. The scale never gets below 1. */
+export function zoomedBy(zoom: Zoom, factor: number, fit: Fit, at: Point = fitted): Zoom {
+  const scale = Math.min(Math.max(16, 4 * fit.realScale), zoom.scale * factor);
+  if (scale <= 1.01) return fitted;
+  const ratio = scale / zoom.scale;
+  return movedBy({ scale, x: at.x - (at.x - zoom.x) * ratio, y: at.y - (at.y - zoom.y) * ratio }, fitted, fit);
+}
+
+/** Moves an enlarged picture, as far as it has parts that are out of view. */
+export function movedBy(zoom: Zoom, by: Point, { picture, container }: Fit): Zoom {
+  const along = (axis: "x" | "y") => {
+    const reach = (picture[axis] * zoom.scale - container[axis]) / 2;
+    return reach <= 0 ? 0 : Math.max(-reach, Math.min(reach, zoom[axis] + by[axis]));
+  };
+  return { scale: zoom.scale, x: along("x"), y: along("y") };
 }

@@ -1,0 +1,81 @@
+import { useRef, useState, type MouseEvent, type PointerEvent, type TouchEvent, type WheelEvent } from "react";
+import { fields, isWithin, useWindowEvent } from "../../../ui/use-window-event.ts";
+import { fitted, movedBy, zoomedBy, type Fit, type Zoom } from "./zoom.ts";
+
+const arrowStepPx = 120;
+
+/** Zooms and moves the picture in `stage` by wheel, keys, double click, dragging and pinching. `handlers` go on the stage. */
+export function useZoom() {
+  const stage = useRef<HTMLDivElement>(null);
+  const picture = useRef<HTMLImageElement>(null);
+  const pointers = useRef(new Map<number, { readonly x: number; readonly y: number }>());
+  const [zoom, setZoom] = useState<Zoom>(fitted);
+  const change = (next: (known: Zoom, fit: Fit) => Zoom) => {
+    const fit = fitOf(picture.current);
+    if (fit !== undefined) setZoom((known) => next(known, fit));
+  };
+  const fromCentre = ({ clientX, clientY }: MouseEvent) => {
+    const { left = 0, top = 0, width = 0, height = 0 } = stage.current?.getBoundingClientRect() ?? {};
+    return { x: clientX - left - width / 2, y: clientY - top - height / 2 };
+  };
+  const zoomBy = (factor: number) => change((known, fit) => zoomedBy(known, factor, fit));
+  /** A picture that fits at about its real size is enlarged beyond it. */
+  const toggle = (at?: { readonly x: number; readonly y: number }) =>
+    change((known, fit) => {
+      const top = { x: 0, y: -fit.picture.y / 2 };
+      const isLong = fit.picture.y > 3 * fit.picture.x;
+      const factor = fit.realScale > 1.1 ? fit.realScale : 2.5;
+      return known.scale > 1 ? fitted : zoomedBy(known, factor, fit, at ?? (isLong ? top : fitted));
+    });
+  useWindowEvent(
+    "keydown",
+    (event) => {
+      if (isWithin(event, `${fields}, aside, [role=menu]`) || event.ctrlKey || event.metaKey) return;
+      if (event.key === "+" || event.key === "=") zoomBy(1.5);
+      if (event.key === "-") zoomBy(1 / 1.5);
+      if (event.key === "0") setZoom(fitted);
+      if (event.key === "1") toggle();
+      const y = { ArrowUp: arrowStepPx, ArrowDown: -arrowStepPx }[event.key];
+      if (y !== undefined) change((known, fit) => movedBy(known, { x: 0, y }, fit));
+    },
+    true,
+  );
+  const onPointerMove = (event: PointerEvent) => {
+    const [from, to] = [pointers.current.get(event.pointerId), fromCentre(event)];
+    if (from === undefined) return;
+    pointers.current.set(event.pointerId, to);
+    const [, other] = [...pointers.current].find(([id]) => id !== event.pointerId) ?? [];
+    if (other === undefined) return change((known, fit) => movedBy(known, { x: to.x - from.x, y: to.y - from.y }, fit));
+    const distance = ({ x, y }: typeof to) => Math.max(1, Math.hypot(x - other.x, y - other.y));
+    change((known, fit) => zoomedBy(known, distance(to) / distance(from), fit, other));
+  };
+  const release = (event: PointerEvent) => void pointers.current.delete(event.pointerId);
+  const handlers = {
+    onWheel: (event: WheelEvent) =>
+      change((known, fit) => zoomedBy(known, event.deltaY < 0 ? 1.2 : 1 / 1.2, fit, fromCentre(event))),
+    onDoubleClick: (event: MouseEvent) => toggle(fromCentre(event)),
+    onPointerDown: (event: PointerEvent) => {
+      if (event.button !== 0) return;
+      if (zoom.scale > 1) event.currentTarget.setPointerCapture(event.pointerId);
+      if (zoom.scale > 1 || event.pointerType === "touch") pointers.current.set(event.pointerId, fromCentre(event));
+    },
+    onPointerMove,
+    onPointerUp: release,
+    onPointerCancel: release,
+    // Dragging an enlarged picture is no swipe to the next file.
+    onTouchEnd: (event: TouchEvent) => void (zoom.scale > 1 && event.stopPropagation()),
+  };
+  const realScale = fitOf(picture.current)?.realScale ?? 1;
+  return { stage, picture, zoom, realScale, zoomBy, toggle, handlers };
+}
+
+function fitOf(picture: HTMLImageElement | null): Fit | undefined {
+  if (picture === null || picture.naturalWidth === 0) return undefined;
+  const { offsetWidth: x, offsetHeight: y, naturalWidth, naturalHeight } = picture;
+  return {
+    picture: { x, y },
+    container: { x: picture.parentElement?.offsetWidth ?? x, y: picture.parentElement?.offsetHeight ?? y },
+    // Sizes are rounded, so the longer side is the more exact.
+    realScale: Math.max(naturalWidth, naturalHeight) / Math.max(x, y, 1),
+  };
+}
