@@ -17,6 +17,7 @@ import { FolderPicture } from "./folder-picture.tsx";
 import { LockNote } from "./locks/lock-note.tsx";
 import { formatSize, type DriveEntry } from "./model/entry.ts";
 import { selectedCount } from "./model/selection.ts";
+import { formatPlayingTime } from "./model/playing-time.ts";
 import { formatDayAndTime } from "./model/short-date.ts";
 import { Picture } from "./picture.tsx";
 import { useTags, type Tags } from "./preview/use-tags.ts";
@@ -127,13 +128,6 @@ function folderWords(folder: DriveEntry): string[] {
     fileCount === 0 ? "" : formatItems(fileCount, "file"),
     folderCount === 0 ? "" : formatItems(folderCount, "folder"),
   ].filter(Boolean);
-}
-
-/** "1:24", "1:02:07". */
-function formatPlayingTime(durationMs: number): string {
-  const seconds = Math.round(durationMs / 1000);
-  const parts = [Math.floor(seconds / 3600), Math.floor(seconds / 60) % 60, seconds % 60].slice(seconds < 3600 ? 1 : 0);
-  return parts.map((part, position) => String(part).padStart(position === 0 ? 1 : 2, "0")).join(":");
 }
 
 function Facts({ entry, place, tags }: EntryDetailsProps & { readonly tags: Tags }): ReactNode {

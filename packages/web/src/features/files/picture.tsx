@@ -1,7 +1,9 @@
 import { kindOf, type FileKind } from "@holdfast/base";
 import type { ReactNode } from "react";
 import type { DriveEntry } from "./model/entry.ts";
+import { formatPlayingTime } from "./model/playing-time.ts";
 import styles from "./picture.module.css";
+import { useTags } from "./preview/use-tags.ts";
 import { TextPage } from "./text-page.tsx";
 import { PlayMark, useThumbnail } from "../../ui/thumbnail.tsx";
 import { TypeTile } from "../../ui/type-tile.tsx";
@@ -13,6 +15,8 @@ import { TypeTile } from "../../ui/type-tile.tsx";
 export function Picture({ entry }: { readonly entry: DriveEntry }): ReactNode {
   const url = useThumbnail(entry);
   const kind = kindOf(entry);
+  // Code has no thumbnail, so this ".ts" is a film.
+  const isFilm = kind === "video" || kind === "code";
   if (url === undefined && isShortText(entry, kind))
     return (
       <>
@@ -26,15 +30,11 @@ export function Picture({ entry }: { readonly entry: DriveEntry }): ReactNode {
         <TypeTile entry={entry} className={styles["large"]} />
       </div>
     );
-  if (kind === "picture" || kind === "video")
+  if (kind === "picture" || isFilm)
     return (
       <>
         <img src={url} alt="" draggable={false} className={styles["photo"]} />
-        {kind === "video" && (
-          <span className={styles["moves"]}>
-            <PlayMark />
-          </span>
-        )}
+        {isFilm && <PlayingTime entry={entry} />}
       </>
     );
   return (
@@ -43,6 +43,18 @@ export function Picture({ entry }: { readonly entry: DriveEntry }): ReactNode {
       <img src={url} alt="" draggable={false} className={kind === "music" ? styles["cover"] : styles["page"]} />
       <TypeTile entry={entry} className={styles["badge"]} />
     </>
+  );
+}
+
+function PlayingTime({ entry }: { readonly entry: DriveEntry }): ReactNode {
+  const { durationMs } = useTags(entry);
+  return (
+    <span className={styles["moves"]}>
+      <span>
+        <PlayMark />
+      </span>
+      {durationMs !== undefined && formatPlayingTime(durationMs)}
+    </span>
   );
 }
 

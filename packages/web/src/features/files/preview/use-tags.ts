@@ -1,3 +1,4 @@
+import { mayBeTransportStream } from "@holdfast/base";
 import { tagsUrl } from "../../../lib/addresses.ts";
 import { useQuery } from "../../../lib/query.ts";
 import { isMedia, viewerOf } from "./viewer.ts";
@@ -14,6 +15,9 @@ export interface Tags {
   readonly camera?: string;
   readonly durationMs?: number;
   readonly pageCount?: number;
+  /** For example "hevc" and "ac3". */
+  readonly videoCodec?: string;
+  readonly audioCodec?: string;
 }
 
 /** Loads the tags of a file; empty until loaded, and if there are none. */
@@ -25,7 +29,7 @@ export function useTags(entry: DriveEntry): Tags {
       const answer = await fetch(url, { signal });
       return answer.ok ? ((await answer.json()) as Tags) : {};
     },
-    enabled: isMedia(viewerOf(entry)) || viewerOf(entry) === "pdf",
+    enabled: isMedia(viewerOf(entry)) || viewerOf(entry) === "pdf" || mayBeTransportStream(entry),
     staleTime: Infinity,
   });
   return data;
