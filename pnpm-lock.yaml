@@ -99,6 +99,9 @@ catalogs:
     age-encryption:
       specifier: 0.3.1
       version: 0.3.1
+    diff:
+      specifier: 10.0.1
+      version: 10.0.1
     dompurify:
       specifier: 3.5.1
       version: 3.5.1
@@ -728,6 +731,9 @@ importers:
       '@tanstack/react-router':
         specifier: 'catalog:'
         version: 1.170.46(react-dom@19.3.1(react@19.3.1))(react@19.3.1)
+      diff:
+        specifier: 'catalog:'
+        version: 10.0.1
       dompurify:
         specifier: 'catalog:'
         version: 3.5.1
@@ -2681,6 +2687,9 @@ packages:
   detect-libc@2.1.2:
     resolution: {integrity: sha512-Btj2BOOO83o3WyH59e8MgXsxEQVcarkUOpEYrubB0urwnN10yQ364rsiByU11nZlqWYZm05i/of7io4mzihBtQ==}
     engines: {node: '>=8'}
+
+  diff@10.0.1:
+    resolution: {integrity: sha512-fWUzbsVHDNoW/++dd0s3nrRiidk2uU12VJYV+km5D1KrDmYeBytG2aNcdHQqB/M2dHGBtrKAV2/sFVCvk1392w==}
 
   dijkstrajs@1.0.3:
     resolution: {integrity: sha512-qiSlmBq9+BCdCA/L46dw8Uy93mloxsPSbwnm5yrKn2vMPiy8KyAskTF6zuV/j5BMsmOGZDPs7KjU+mjb670kfA==}
@@ -5408,6 +5417,8 @@ snapshots:
   destroy@1.2.0: {}
 
   detect-libc@2.1.2: {}
+
+  diff@10.0.1: {}
 
   dijkstrajs@1.0.3: {}
 

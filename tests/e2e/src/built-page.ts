@@ -30,7 +30,7 @@ async function buildIfStale(): Promise<void> {
 
 async function newestSourceMs(): Promise<number> {
   let newest = 0;
-  for (const folder of ["src", "public", "build", "../base/src", "../proto/src", "."]) {
+  for (const folder of ["src", "public", "build", "../base/src", "../proto/src", "../text/src", "."]) {
     const items = await readdir(join(webFolder, folder), { recursive: folder !== ".", withFileTypes: true });
     for (const item of items)
       if (item.isFile() && !item.name.includes(".test."))

@@ -1,4 +1,5 @@
-import { lazy, Suspense, type ReactNode } from "react";
+import { lazy, Suspense, useEffect, type ReactNode } from "react";
+import { useSession } from "../features/auth/session.ts";
 import {
   ConfirmDialog,
   NewFolderDialog,
@@ -6,11 +7,13 @@ import {
   RenameDialog,
   ShortcutsDialog,
 } from "../features/files/drive-overlays.tsx";
+import { draftOf } from "../features/files/editor/draft.ts";
+import { NewFileDialog } from "../features/files/editor/new-file-dialog.tsx";
 import { MoveDialog } from "../features/files/move-dialog.tsx";
 import { VersionNameDialog } from "../features/files/versions/version-name-dialog.tsx";
 import { PasswordDialog } from "../features/security/password-dialog.tsx";
 import { MenuHost } from "../ui/menu-host.tsx";
-import { useOverlays } from "../ui/overlay-store.ts";
+import { closeDialog, openDialog, useOverlays } from "../ui/overlay-store.ts";
 import { usePasswordQuestion } from "../ui/password-question.ts";
 import { Toasts } from "../ui/toasts.tsx";
 import { TooltipHost } from "../ui/tooltip-host.tsx";
@@ -21,6 +24,8 @@ export { openAccountMenu } from "./account-menu.ts";
 const VersionViewer = lazy(() =>
   import("../features/files/versions/version-viewer.tsx").then((module) => ({ default: module.VersionViewer })),
 );
+
+const Editor = lazy(() => import("../features/files/editor/editor.tsx").then((module) => ({ default: module.Editor })));
 
 const ShareDialog = lazy(() =>
   import("../features/sharing/share-dialog.tsx").then((module) => ({ default: module.ShareDialog })),
@@ -34,7 +39,9 @@ const TransferDialog = lazy(() =>
 export function Overlays({ rootId }: { readonly rootId: number }): ReactNode {
   const dialog = useOverlays((state) => state.dialog);
   const isAsked = usePasswordQuestion((state) => state.answer !== undefined);
+  const account = useSession((state) => state.signedIn?.email);
   useOtherGateways();
+  useKeptDraft(account, dialog !== undefined);
   return (
     <>
       <MenuHost />
@@ -42,10 +49,14 @@ export function Overlays({ rootId }: { readonly rootId: number }): ReactNode {
       <Toasts />
       {isAsked && <PasswordDialog />}
       {dialog?.kind === "newFolder" && <NewFolderDialog parentId={dialog.parentId} />}
+      {dialog?.kind === "newFile" && <NewFileDialog dialog={dialog} />}
       {dialog?.kind === "rename" && <RenameDialog entryId={dialog.entryId} />}
       {dialog?.kind === "move" && <MoveDialog ids={dialog.ids} fromId={dialog.fromId} rootId={rootId} />}
       {dialog?.kind === "copy" && <MoveDialog ids={dialog.ids} rootId={rootId} />}
       <Suspense fallback={null}>
+        {dialog?.kind === "editor" && account !== undefined && (
+          <Editor account={account} entryId={dialog.entryId} encoding={dialog.encoding} />
+        )}
         {dialog?.kind === "share" && <ShareDialog key={dialog.entryId} entryId={dialog.entryId} />}
         {dialog?.kind === "transfer" && <TransferDialog entryId={dialog.entryId} />}
         {dialog?.kind === "version" && <VersionViewer entryId={dialog.entryId} versionId={dialog.versionId} />}
@@ -56,4 +67,14 @@ export function Overlays({ rootId }: { readonly rootId: number }): ReactNode {
       {dialog?.kind === "shortcuts" && <ShortcutsDialog />}
     </>
   );
+}
+
+/** Brings the editor back if this tab has a text that is not saved: after a reload, or after signing in again. */
+function useKeptDraft(account: string | undefined, isDialogOpen: boolean): void {
+  useEffect(() => {
+    const draft = account === undefined || isDialogOpen ? undefined : draftOf(account);
+    if (draft !== undefined) openDialog({ kind: "editor", entryId: draft.entryId, encoding: draft.format.encoding });
+  }, [account, isDialogOpen]);
+  // Whoever signs in next must not find a dialog of this session.
+  useEffect(() => () => void (useSession.getState().signedIn === undefined && closeDialog()), []);
 }

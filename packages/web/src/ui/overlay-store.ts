@@ -1,3 +1,4 @@
+import type { Encoding } from "@holdfast/text";
 import type { ComponentType } from "react";
 import { create } from "zustand";
 
@@ -29,6 +30,8 @@ export interface OpenMenu {
 /** The dialogs are in a separate chunk that loads later. */
 export type OpenDialog =
   | { readonly kind: "newFolder"; readonly parentId: number }
+  | { readonly kind: "newFile"; readonly parentId: number; readonly extension: "txt" | "md" }
+  | { readonly kind: "editor"; readonly entryId: number; readonly encoding: Encoding }
   | { readonly kind: "rename"; readonly entryId: number }
   | { readonly kind: "move"; readonly ids: readonly number[]; readonly fromId: number }
   | { readonly kind: "copy"; readonly ids: readonly number[] }

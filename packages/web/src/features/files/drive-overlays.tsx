@@ -52,7 +52,8 @@ interface NameDialogProps {
   readonly save: (name: string) => Promise<void>;
 }
 
-function NameDialog({ title, text, verb, entry, save }: NameDialogProps): ReactNode {
+/** Asks for the name of a file or folder. */
+export function NameDialog({ title, text, verb, entry, save }: NameDialogProps): ReactNode {
   const [problem, setProblem] = useState("");
   const input = useRef<HTMLInputElement>(null);
   const { mutate, isPending } = useMutation({
@@ -169,6 +170,7 @@ const shortcuts: readonly (readonly [keys: string, meaning: string, needs?: "acc
   ["Shift + F10", "Menu of the selected items, or of the folder"],
   ["?", "This list of keys"],
   ["← →", "In the viewer: previous and next file"],
+  ["E", "In the viewer: edit a text; Ctrl + S then saves it", "account"],
   ["Space, F", "In the viewer: play or pause, full screen"],
 ];
 

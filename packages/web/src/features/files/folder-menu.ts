@@ -10,6 +10,7 @@ import {
   PencilLine,
   Star,
   StarOff,
+  TextAlignStart,
   UserPlus,
 } from "lucide-react";
 import { isLinkPage } from "../../lib/base-path.ts";
@@ -26,10 +27,13 @@ import { changeSelection, toggleDetails, useSelection } from "./selection-store.
 /** What can be added to a folder. */
 export function newItems(parentId: number): readonly MenuItem[] {
   const target = { parentId, folderName: folderName(parentId) };
+  const newFile = (extension: "txt" | "md") => () => openDialog({ kind: "newFile", parentId, extension });
   return [
     { label: "New folder", icon: FolderPlus, onSelect: () => openDialog({ kind: "newFolder", parentId }) },
     { label: "Upload files", icon: FilePlus2, startsGroup: true, onSelect: () => chooseFiles(target, "files") },
     { label: "Upload folder", icon: FolderUp, onSelect: () => chooseFiles(target, "folder") },
+    { label: "New text file", icon: TextAlignStart, startsGroup: true, onSelect: newFile("txt") },
+    { label: "New Markdown file", icon: TextAlignStart, onSelect: newFile("md") },
   ];
 }
 

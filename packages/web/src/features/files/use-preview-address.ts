@@ -15,7 +15,8 @@ export function usePreviewAddress(): PreviewAddress {
   const { preview: previewId }: { readonly preview?: number } = useSearch({ strict: false });
   const navigate = useNavigate();
   const { history } = useRouter();
-  const isOpenedHere = useRef(false);
+  // The list's place in the history, if the viewer was opened from it. Links in a document add further entries.
+  const listState = useRef<{ readonly __TSR_index: number }>(undefined);
   const isClosing = useRef(false);
   const wantedNext = useRef<number | undefined>(undefined);
   const isOpen = previewId !== undefined;
@@ -26,20 +27,20 @@ export function usePreviewAddress(): PreviewAddress {
         wantedNext.current = id;
         return;
       }
-      if (!isOpen) isOpenedHere.current = true;
+      if (!isOpen) listState.current = history.location.state;
       void navigate({ to: ".", search: (before) => ({ ...before, preview: id }), replace: isOpen });
     },
-    [navigate, isOpen],
+    [history, navigate, isOpen],
   );
   const closePreview = useCallback(() => {
     isClosing.current = true;
-    if (isOpenedHere.current) history.back();
+    if (listState.current) history.go(listState.current.__TSR_index - history.location.state.__TSR_index || -1);
     else void navigate({ to: ".", search: ({ preview: _closed, ...rest }) => rest, replace: true });
   }, [history, navigate]);
   useEffect(() => {
     if (isOpen) return;
     isClosing.current = false;
-    isOpenedHere.current = false;
+    listState.current = undefined;
     const next = wantedNext.current;
     wantedNext.current = undefined;
     if (next !== undefined) openPreview(next);

@@ -1,21 +1,23 @@
 import { Dialog } from "@base-ui/react/dialog";
-import { formatBytes } from "@holdfast/base";
+import { formatBytes, kindOf } from "@holdfast/base";
 import { ArrowLeft, ChevronLeft, ChevronRight } from "lucide-react";
 import { lazy, Suspense, useEffect, useRef, useState, type MouseEvent, type ReactNode, type TouchEvent } from "react";
 import { formatDate } from "../../../lib/format.ts";
 import { failureOf, useQuery } from "../../../lib/query.ts";
 import { drive } from "../../../lib/rpc.ts";
 import { IconButton } from "../../../ui/button.tsx";
+import { useOverlays } from "../../../ui/overlay-store.ts";
 import { recordOpening } from "../download.ts";
 import { storeEntries, useDrive } from "../drive-store.ts";
 import { ListFailure } from "../list-states.tsx";
 import { entryFromWire, type DriveEntry } from "../model/entry.ts";
+import { formatPlayingTime } from "../model/playing-time.ts";
 import { isSelected } from "../model/selection.ts";
 import type { List } from "../row-source.ts";
 import { revealEntry, useSelection } from "../selection-store.ts";
 import { focusTarget } from "../use-list-focus.ts";
 import { SmallThumbnail } from "../../../ui/thumbnail.tsx";
-import { AudioView, VideoView } from "./media-view.tsx";
+import { AudioView } from "./audio-view.tsx";
 import { useNeighbours, useSuccessor, type Neighbours } from "./neighbours.ts";
 import { NotShown } from "./not-shown.tsx";
 import { PdfView } from "./pdf-view.tsx";
@@ -29,6 +31,8 @@ import { unreadableTexts } from "../../../ui/unreadable-badge.tsx";
 const TextView = lazy(() => import("./text-view.tsx").then((module) => ({ default: module.TextView })));
 const MarkdownView = lazy(() => import("./markdown-view.tsx").then((module) => ({ default: module.MarkdownView })));
 const TableView = lazy(() => import("./table-view.tsx").then((module) => ({ default: module.TableView })));
+const VideoView = lazy(() => import("./video-view.tsx").then((module) => ({ default: module.VideoView })));
+const FilmOrCode = lazy(() => import("./film-or-code.tsx").then((module) => ({ default: module.FilmOrCode })));
 const FontView = lazy(() => import("./font-view.tsx").then((module) => ({ default: module.FontView })));
 
 const DetailsPanel = lazy(() => import("../details-panel.tsx").then((module) => ({ default: module.DetailsPanel })));
@@ -41,7 +45,13 @@ interface PreviewProps {
 }
 
 /** Shows a file on top of the list, with the list's actions, and steps through the list's files. */
-export function Preview({ list, openId, onOpen, onClose }: PreviewProps): ReactNode {
+export function Preview(props: PreviewProps): ReactNode {
+  // The editor takes the viewer's place, with its keys and its focus.
+  const isEditing = useOverlays(({ dialog }) => dialog?.kind === "editor");
+  return isEditing ? null : <OpenPreview {...props} />;
+}
+
+function OpenPreview({ list, openId, onOpen, onClose }: PreviewProps): ReactNode {
   const { source } = list;
   const { entry, failure, retry } = useEntry(openId);
   const neighbours = useNeighbours(source, openId);
@@ -110,18 +120,23 @@ export function Preview({ list, openId, onOpen, onClose }: PreviewProps): ReactN
 }
 
 function Summary({ entry }: { readonly entry: DriveEntry }): ReactNode {
-  const { widthPx, heightPx, takenAtMs } = useTags(entry);
+  const { widthPx, heightPx, takenAtMs, durationMs } = useTags(entry);
   const info = [formatBytes(entry.sizeBytes), formatDate(takenAtMs ?? entry.modifiedAtMs)];
   if (widthPx !== undefined && heightPx !== undefined) info.push(`${widthPx} × ${heightPx}`);
+  if (durationMs !== undefined) info.push(formatPlayingTime(durationMs));
   return <p className={styles["info"]}>{info.join(" · ")}</p>;
 }
 
 /** The content of a file in the viewer for its kind. */
 export function Content({ entry }: { readonly entry: DriveEntry }): ReactNode {
   const viewer = viewerOf(entry);
-  if (entry.sizeBytes === 0) return <NotShown entry={entry} reason="It is empty." />;
+  const isText = viewer === "text" || viewer === "markdown" || viewer === "table";
+  if (entry.sizeBytes === 0 && !isText) return <NotShown entry={entry} reason="It is empty." />;
   if (entry.unreadable !== undefined)
     return <NotShown entry={entry} reason={unreadableTexts[entry.unreadable].advice} />;
+  if (/\.m?ts$/i.test(entry.name) && entry.sizeBytes > 0) return <FilmOrCode entry={entry} />;
+  // Such as "LICENSE": its bytes tell whether it is a text.
+  if (viewer === "none" && kindOf(entry) === "other") return <TextView entry={entry} />;
   switch (viewer) {
     case "picture":
     case "converted":

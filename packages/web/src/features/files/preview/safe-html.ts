@@ -4,10 +4,15 @@ import DOMPurify, { type Config } from "dompurify";
 const allowed: Config = {
   USE_PROFILES: { html: true },
   FORBID_TAGS: ["style", "form", "button", "select", "textarea", "audio", "video", "source", "template", "dialog"],
-  FORBID_ATTR: ["style", "id", "name", "srcset", "popover", "popovertarget"],
+  FORBID_ATTR: ["style", "srcset", "background", "usemap", "popover", "popovertarget"],
+  // Puts `anchorPrefix` before ids and names, so that none takes the place of one of the page.
+  SANITIZE_NAMED_PROPS: true,
   ALLOW_DATA_ATTR: false,
   RETURN_DOM_FRAGMENT: true,
 };
+
+/** What the ids and names in sanitised HTML begin with. */
+export const anchorPrefix = "user-content-";
 
 const purifier = DOMPurify(window);
 purifier.addHook("afterSanitizeAttributes", (node) => {
@@ -15,13 +20,18 @@ purifier.addHook("afterSanitizeAttributes", (node) => {
     node.target = "_blank";
     node.rel = "noopener noreferrer";
   }
-  // Remove external pictures, because their server would learn who reads the file. Their alternative text remains.
+  // No picture loads by itself, because its server would learn who reads the file. Its address stays in `data-source`.
   if (node instanceof HTMLImageElement) {
-    if (!node.src.startsWith("data:image/")) node.removeAttribute("src");
+    const source = node.getAttribute("src") ?? "";
+    if (!source.startsWith("data:image/")) {
+      node.removeAttribute("src");
+      node.dataset["source"] = source;
+    }
     node.alt ||= "";
   }
   // The remaining input elements are checkboxes of task lists.
   if (node instanceof HTMLInputElement) {
+    node.type = "checkbox";
     node.disabled = true;
     node.ariaLabel = node.checked ? "Done" : "To do";
   }

@@ -1,25 +1,25 @@
-import Papa from "papaparse";
 import { useMemo, useRef, type ReactNode } from "react";
-import { formatCount } from "../../../lib/format.ts";
+import { formatItems } from "../../../lib/format.ts";
 import { Button } from "../../../ui/button.tsx";
 import { useVisibleLines } from "../../../ui/use-visible-lines.ts";
 import type { DriveEntry } from "../model/entry.ts";
 import { columnsOf } from "./columns.ts";
-import { NotShown } from "./not-shown.tsx";
+import { parseTable } from "./dialect.ts";
 import styles from "./table-view.module.css";
+import { TextFrame } from "./text-frame.tsx";
 import { useText } from "./use-text.ts";
 
 const lineHeightPx = 32;
 
 /** Shows a CSV or TSV file as a table: the first MiB, and more on demand. */
 export function TableView({ entry }: { readonly entry: DriveEntry }): ReactNode {
-  const { pieces, isLoading, failure, readMore } = useText(entry);
-  const rows = useMemo(() => Papa.parse<string[]>(pieces.join(""), { skipEmptyLines: true }).data, [pieces]);
+  const text = useText(entry);
+  const { pieces, isLoading, readMore } = text;
+  const rows = useMemo(() => parseTable(pieces.join("")), [pieces]);
   const columns = useMemo(() => columnsOf(rows), [rows]);
   const scroller = useRef<HTMLDivElement>(null);
   const [head = [], ...body] = useMemo(() => rows, [rows]);
   const { drawn } = useVisibleLines(scroller, { count: body.length, lineHeightPx, spare: 10 });
-  if (failure !== undefined && pieces.length === 0) return <NotShown entry={entry} reason={failure.title} />;
   const template = { gridTemplateColumns: columns.map(({ widthCh }) => `${widthCh}ch`).join(" ") };
   const cells = (row: readonly string[], role: "columnheader" | "cell") =>
     columns.map(({ isNumeric }, column) => (
@@ -28,40 +28,43 @@ export function TableView({ entry }: { readonly entry: DriveEntry }): ReactNode 
       </span>
     ));
   return (
-    <div className={styles["view"]} aria-busy={isLoading}>
-      <div
-        ref={scroller}
-        className={styles["scroller"]}
-        role="table"
-        aria-label={entry.name}
-        aria-rowcount={body.length + 1}
-        tabIndex={0}
-      >
-        <div role="row" className={`${styles["row"]} ${styles["head"]}`} style={template}>
-          {cells(head, "columnheader")}
+    <TextFrame entry={entry} text={text} widthPx={1100}>
+      <div className={styles["view"]} aria-busy={isLoading}>
+        <div
+          ref={scroller}
+          className={styles["scroller"]}
+          role="table"
+          aria-label={entry.name}
+          aria-rowcount={body.length + 1}
+          tabIndex={0}
+        >
+          <div role="row" className={`${styles["row"]} ${styles["head"]}`} style={template}>
+            {cells(head, "columnheader")}
+          </div>
+          <div role="presentation" className={styles["canvas"]} style={{ height: body.length * lineHeightPx }}>
+            {drawn.map((row) => (
+              <div
+                key={row}
+                role="row"
+                aria-rowindex={row + 2}
+                className={styles["row"]}
+                style={{ ...template, transform: `translateY(${row * lineHeightPx}px)` }}
+              >
+                {cells(body[row] ?? [], "cell")}
+              </div>
+            ))}
+          </div>
         </div>
-        <div role="presentation" className={styles["canvas"]} style={{ height: body.length * lineHeightPx }}>
-          {drawn.map((row) => (
-            <div
-              key={row}
-              role="row"
-              aria-rowindex={row + 2}
-              className={styles["row"]}
-              style={{ ...template, transform: `translateY(${row * lineHeightPx}px)` }}
-            >
-              {cells(body[row] ?? [], "cell")}
-            </div>
-          ))}
-        </div>
+        <p className={styles["foot"]}>
+          {formatItems(body.length, "row")}
+          {readMore === undefined ? "" : " so far"}
+          {readMore !== undefined && (
+            <Button onClick={readMore} disabled={isLoading}>
+              {isLoading ? "Reading…" : "Read on"}
+            </Button>
+          )}
+        </p>
       </div>
-      <p className={styles["foot"]}>
-        {formatCount(body.length)} rows{readMore === undefined ? "" : " so far"}
-        {readMore !== undefined && (
-          <Button onClick={readMore} disabled={isLoading}>
-            {isLoading ? "Reading…" : "Read on"}
-          </Button>
-        )}
-      </p>
-    </div>
+    </TextFrame>
   );
 }

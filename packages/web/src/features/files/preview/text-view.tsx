@@ -3,7 +3,7 @@ import { useEffect, useState, type ReactNode } from "react";
 import { Button } from "../../../ui/button.tsx";
 import type { DriveEntry } from "../model/entry.ts";
 import { HtmlView } from "./html-view.tsx";
-import { NotShown } from "./not-shown.tsx";
+import { TextFrame } from "./text-frame.tsx";
 import styles from "./text-view.module.css";
 import { useText } from "./use-text.ts";
 
@@ -12,21 +12,23 @@ const highlightedCharactersMax = 300_000;
 
 /** Shows text or code: the first MiB, and more on demand. */
 export function TextView({ entry }: { readonly entry: DriveEntry }): ReactNode {
-  const { pieces, isLoading, failure, readMore } = useText(entry);
-  if (failure !== undefined && pieces.length === 0) return <NotShown entry={entry} reason={failure.title} />;
+  const text = useText(entry);
+  const { pieces, isLoading, readMore } = text;
   return (
-    <div className={styles["document"]} tabIndex={0} role="region" aria-label={entry.name} aria-busy={isLoading}>
-      <div className={styles["sheet"]}>
-        {pieces.map((piece, position) => (
-          <CodePiece key={position} text={piece} extension={extensionOf(entry.name)} />
-        ))}
-        {readMore !== undefined && (
-          <Button className={styles["more"] ?? ""} onClick={readMore} disabled={isLoading}>
-            {isLoading ? "Reading…" : `Show more of ${formatBytes(entry.sizeBytes)}`}
-          </Button>
-        )}
+    <TextFrame entry={entry} text={text} widthPx={960}>
+      <div className={styles["document"]} tabIndex={0} role="region" aria-label={entry.name} aria-busy={isLoading}>
+        <div className={styles["sheet"]}>
+          {pieces.map((piece, position) => (
+            <CodePiece key={position} text={piece} extension={extensionOf(entry.name)} />
+          ))}
+          {readMore !== undefined && (
+            <Button className={styles["more"] ?? ""} onClick={readMore} disabled={isLoading}>
+              {isLoading ? "Reading…" : `Show more of ${formatBytes(entry.sizeBytes)}`}
+            </Button>
+          )}
+        </div>
       </div>
-    </div>
+    </TextFrame>
   );
 }
 

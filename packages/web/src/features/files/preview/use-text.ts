@@ -1,33 +1,58 @@
-import { contentUrl } from "../../../lib/addresses.ts";
+import { detectEncoding, type Encoding } from "@holdfast/text";
+import { useMemo, useState } from "react";
 import type { Failure } from "../../../lib/failure.ts";
 import { failureOf, useInfiniteQuery } from "../../../lib/query.ts";
 import type { DriveEntry } from "../model/entry.ts";
-import { openText, type TextSource } from "./text-source.ts";
+import { readBytes } from "./read-bytes.ts";
+import { decodePieces } from "./text-pieces.ts";
 
-interface TextPieces {
+const pieceBytes = 1024 * 1024;
+
+/** As much of a text file as is loaded. */
+export interface LoadedText {
   /** In order; each ends with a line break. */
   readonly pieces: readonly string[];
+  /** Recognised or chosen. Undefined until the first piece is there, and if the file is no text. */
+  readonly encoding: Encoding | undefined;
+  readonly chooseEncoding: (encoding: Encoding) => void;
   readonly isLoading: boolean;
   readonly failure: Failure | undefined;
   /** Loads the next piece; undefined at the end of the file. */
   readonly readMore: (() => void) | undefined;
 }
 
-const noPieces: readonly string[] = [];
+interface Piece {
+  readonly bytes: Uint8Array;
+  readonly encoding: Encoding | undefined;
+  /** It would read the same in most encodings, so a later piece decides. */
+  readonly isAscii: boolean;
+}
 
 /** Loads the first MiB of a text file, and more on demand. */
-export function useText(entry: DriveEntry): TextPieces {
-  const url = contentUrl(entry, true);
-  // The source is the cursor. It only goes forward, so no request may be repeated or cancelled.
-  const { data, error, isFetching, hasNextPage, fetchNextPage } = useInfiniteQuery<string, TextSource>({
-    queryKey: ["text", url],
-    queryFn: ({ pageParam }) => pageParam.readMore(),
-    initialPageParam: openText(url, entry.sizeBytes),
-    getNextPageParam: (_last, _all, source) => (source.isAtEnd() ? undefined : source),
+export function useText(entry: DriveEntry): LoadedText {
+  const [chosen, chooseEncoding] = useState<Encoding>();
+  const { data, error, isFetching, hasNextPage, fetchNextPage } = useInfiniteQuery<Piece, number>({
+    queryKey: ["text", entry.id, entry.versionId],
+    queryFn: async ({ pageParam: offsetBytes, signal }) => {
+      const range = { offsetBytes, lengthBytes: pieceBytes };
+      const bytes = entry.sizeBytes === 0 ? new Uint8Array() : await readBytes(entry, range, signal);
+      const encoding = await detectEncoding(bytes);
+      return { bytes, encoding, isAscii: encoding === "utf-8" && bytes.every((byte) => byte < 0x80) };
+    },
+    initialPageParam: 0,
+    getNextPageParam: (_last, { length }) => (length * pieceBytes < entry.sizeBytes ? length * pieceBytes : undefined),
     staleTime: Infinity,
   });
+  const pages = data?.pages;
+  const encoding = chosen ?? pages?.find(({ isAscii }) => !isAscii)?.encoding ?? pages?.[0]?.encoding;
+  const pieces = useMemo(() => {
+    const loaded = pages?.map(({ bytes }) => bytes) ?? [];
+    return encoding === undefined ? [] : decodePieces(loaded, encoding, !hasNextPage);
+  }, [pages, encoding, hasNextPage]);
   return {
-    pieces: data?.pages ?? noPieces,
+    pieces,
+    encoding,
+    chooseEncoding,
     isLoading: isFetching,
     failure: failureOf(error),
     readMore: hasNextPage ? () => void fetchNextPage({ cancelRefetch: false }) : undefined,

@@ -7,35 +7,6 @@ import styles from "./media-view.module.css";
 import { NotDecoded } from "./not-decoded.tsx";
 import { useTags } from "./use-tags.ts";
 
-/** Plays a video with the browser's own controls. */
-export function VideoView({ entry }: { readonly entry: DriveEntry }): ReactNode {
-  const [problem, setProblem] = useState<"unreadable" | "noPicture" | undefined>(undefined);
-  const poster = useThumbnail(entry);
-  if (problem === "unreadable")
-    return <NotDecoded entry={entry} otherwise="This browser cannot play the film. Download it to see it." />;
-  return (
-    <div className={styles["stage"]}>
-      <video
-        src={contentUrl(entry, true)}
-        poster={poster}
-        controls
-        autoPlay
-        playsInline
-        aria-label={entry.name}
-        // Browsers without HEVC play such videos without a picture and report no error.
-        onLoadedData={(event) => setProblem(event.currentTarget.videoWidth === 0 ? "noPicture" : undefined)}
-        onError={() => setProblem("unreadable")}
-      />
-      {problem === "noPicture" && (
-        <p className={styles["note"]} role="status">
-          Only the sound is played: this browser does not know how the picture is coded, most likely HEVC (H.265).
-          Download the film to see it.
-        </p>
-      )}
-    </div>
-  );
-}
-
 /** Plays music, with its cover and its tags. */
 export function AudioView({ entry }: { readonly entry: DriveEntry }): ReactNode {
   const cover = useThumbnail(entry);

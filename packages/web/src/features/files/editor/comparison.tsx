@@ -1,0 +1,73 @@
+import { decodeText } from "@holdfast/text";
+import { structuredPatch } from "diff";
+import type { ReactNode } from "react";
+import { problemOf, useQuery } from "../../../lib/query.ts";
+import { Button } from "../../../ui/button.tsx";
+import { Modal } from "../../../ui/modal.tsx";
+import type { DriveEntry } from "../model/entry.ts";
+import { readBytes } from "../preview/read-bytes.ts";
+import type { Draft } from "./draft.ts";
+import styles from "./editor.module.css";
+import { editedBytesMax } from "./text-file.ts";
+import { parseText } from "./text-format.ts";
+
+/** More differing lines would block the page, and nobody would read them. */
+const differencesMax = 2000;
+
+interface ComparisonProps {
+  readonly draft: Draft;
+  readonly theirs: DriveEntry;
+  readonly onClose: () => void;
+  /** Further buttons. */
+  readonly children: ReactNode;
+}
+
+/** Shows the lines in which a draft and somebody else's version differ. */
+export function Comparison({ draft, theirs, onClose, children }: ComparisonProps): ReactNode {
+  const { data: hunks, error } = useQuery({
+    queryKey: ["comparison", theirs.id, theirs.versionId],
+    queryFn: () => compare(draft, theirs),
+  });
+  const footer = (
+    <>
+      <Button onClick={onClose}>Keep editing</Button>
+      {children}
+    </>
+  );
+  const text = "Lines with − are only in their version, lines with + only in yours.";
+  return (
+    <Modal isWide title="Their version and yours" text={text} onClose={onClose} footer={footer}>
+      <div className={styles["differences"]} tabIndex={0} role="region" aria-label="Differences">
+        {problemOf(error)}
+        {hunks === null && "They are too different to compare here."}
+        {hunks?.length === 0 && "The texts are the same."}
+        {hunks?.map(({ newStart, lines }) => (
+          <div key={newStart}>
+            <b>Line {newStart}</b>
+            {lines.map((line, position) => (
+              <Line key={position} line={line} />
+            ))}
+          </div>
+        ))}
+      </div>
+    </Modal>
+  );
+}
+
+/** A line of a unified diff. Its sign is drawn by the style, so that lines can be copied without it. */
+function Line({ line }: { readonly line: string }): ReactNode {
+  if (line.startsWith("-")) return <del>{line.slice(1)}</del>;
+  if (line.startsWith("+")) return <ins>{line.slice(1)}</ins>;
+  return line.startsWith(" ") && <span>{line.slice(1)}</span>;
+}
+
+/** Null if their version is too large, no text, or too different. */
+async function compare(draft: Draft, theirs: DriveEntry) {
+  const lengthBytes = theirs.sizeBytes;
+  if (lengthBytes > editedBytesMax) return null;
+  const bytes = lengthBytes === 0 ? new Uint8Array() : await readBytes(theirs, { lengthBytes });
+  const text = parseText(bytes, draft.format.encoding)?.text ?? (await decodeText(bytes))?.replaceAll(/\r\n?/g, "\n");
+  if (text === undefined) return null;
+  const options = { context: 2, maxEditLength: differencesMax };
+  return structuredPatch("", "", text, draft.text, "", "", options)?.hunks ?? null;
+}

@@ -1,0 +1,57 @@
+/**
+ * The text in the editor while it is not saved. It is kept in the tab's session storage, so it outlasts a reload and a new
+ * sign-in, and no other tab has it. The editor only closes by saving or discarding it.
+ */
+import type { TextFormat } from "./text-format.ts";
+
+/** A text with all that is needed to save it, also after its file is gone. */
+export interface Draft {
+  readonly entryId: number;
+  readonly parentId: number;
+  readonly name: string;
+  /** The version that the text was made from. */
+  readonly versionId: number;
+  readonly format: TextFormat;
+  readonly text: string;
+  /** Hex. Of a save whose answer did not come; a version with this content is not somebody else's. */
+  readonly sentSha256?: string | undefined;
+}
+
+interface Kept {
+  readonly account: string;
+  readonly draft: Draft;
+}
+
+const storageKey = "holdfast.draft";
+
+let kept = readStorage();
+
+// Also on the sign-in page after the session has ended, where the editor is not shown.
+addEventListener("beforeunload", (event) => {
+  if (kept !== undefined) event.preventDefault();
+});
+
+/** Replaces the tab's draft; undefined erases it. */
+export function keepDraft(account: string, draft: Draft | undefined): void {
+  kept = draft && { account, draft };
+  try {
+    if (kept === undefined) sessionStorage.removeItem(storageKey);
+    else sessionStorage.setItem(storageKey, JSON.stringify(kept));
+  } catch {
+    // The storage is full or forbidden. The draft stays in memory, and the browser asks before a reload.
+  }
+}
+
+/** The tab's draft. That of another account is erased instead. */
+export function draftOf(account: string): Draft | undefined {
+  if (kept !== undefined && kept.account !== account) keepDraft(account, undefined);
+  return kept?.draft;
+}
+
+function readStorage(): Kept | undefined {
+  try {
+    return (JSON.parse(sessionStorage.getItem(storageKey) ?? "null") as Kept | null) ?? undefined;
+  } catch {
+    return undefined;
+  }
+}

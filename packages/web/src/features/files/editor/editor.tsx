@@ -1,0 +1,198 @@
+import { Dialog } from "@base-ui/react/dialog";
+import { encodingNames, type Encoding } from "@holdfast/text";
+import { useRouter } from "@tanstack/react-router";
+import { ArrowLeft } from "lucide-react";
+import { lazy, memo, Suspense, useDeferredValue, useEffect, useEffectEvent, useRef, useState } from "react";
+import type { ReactNode } from "react";
+import { failureOf, useQuery } from "../../../lib/query.ts";
+import { Button, IconButton } from "../../../ui/button.tsx";
+import { Modal } from "../../../ui/modal.tsx";
+import { closeDialog } from "../../../ui/overlay-store.ts";
+import { Switch } from "../../../ui/switch.tsx";
+import { useMedia } from "../../../ui/use-media.ts";
+import { useWindowEvent } from "../../../ui/use-window-event.ts";
+import articleStyles from "../preview/markdown-view.module.css";
+import frameStyles from "../preview/preview.module.css";
+import { viewerOf } from "../preview/viewer.ts";
+import { shortcutOf } from "../use-grid-keyboard.ts";
+import { focusTarget } from "../use-list-focus.ts";
+import { draftOf, type Draft } from "./draft.ts";
+import styles from "./editor.module.css";
+import { openDraft } from "./text-file.ts";
+import { lineEndNames } from "./text-format.ts";
+import { TroubleNote } from "./trouble-note.tsx";
+import { useEditing, type Editing } from "./use-editing.ts";
+
+const Markdown = lazy(() => import("../preview/markdown.tsx").then((module) => ({ default: module.Markdown })));
+
+interface EditorProps {
+  readonly account: string;
+  readonly entryId: number;
+  readonly encoding: Encoding;
+}
+
+/** Edits a text file over the page. It needs neither the list nor the file to stay. A kept draft goes before the file. */
+export function Editor({ account, entryId, encoding }: EditorProps): ReactNode {
+  const [resumed] = useState(() => draftOf(account));
+  const { data: opened = resumed, error } = useQuery({
+    queryKey: ["draft", entryId, encoding],
+    queryFn: () => openDraft(entryId, encoding),
+    enabled: resumed === undefined,
+    staleTime: Infinity,
+  });
+  if (opened !== undefined) return <OpenEditor account={account} opened={opened} isResumed={resumed !== undefined} />;
+  const failure = failureOf(error);
+  if (failure === undefined) return <div className={frameStyles["preview"]} aria-busy />;
+  const footer = <Button onClick={closeDialog}>Close</Button>;
+  return <Modal title="This file can’t be edited here" text={failure.title} onClose={closeDialog} footer={footer} />;
+}
+
+type Layout = "write" | "both" | "preview";
+const layouts = [
+  { value: "write", label: "Write" },
+  { value: "both", label: "Both" },
+  { value: "preview", label: "Preview" },
+] as const;
+
+/** A longer text is not rendered at every key, unless the user asks for it. */
+const previewedCharactersMax = 100_000;
+
+function OpenEditor(props: { readonly account: string; readonly opened: Draft; readonly isResumed: boolean }) {
+  const { account, opened, isResumed } = props;
+  const editing = useEditing(account, opened, isResumed);
+  const { draft, isChanged, isSaving } = editing;
+  const popup = useRef<HTMLDivElement>(null);
+  const leaving = useLeaving(editing);
+  const isMarkdown = viewerOf({ kind: "file", name: draft.name }) === "markdown";
+  const isWide = useMedia("(min-width: 900px)");
+  const [chosen, setLayout] = useState<Layout>(opened.text.length > previewedCharactersMax ? "write" : "both");
+  const layout = !isMarkdown || (chosen === "both" && !isWide) ? "write" : chosen;
+  const save = () => isChanged && editing.save();
+  useWindowEvent(
+    "keydown",
+    (event) => {
+      if (shortcutOf(event) !== "Ctrl+S") return;
+      event.preventDefault();
+      if (!leaving.isAsked) save();
+    },
+    true,
+  );
+  return (
+    <Dialog.Root
+      open
+      disablePointerDismissal
+      onOpenChange={(_, { reason }) => reason === "escape-key" && leaving.ask()}
+    >
+      <Dialog.Portal>
+        <Dialog.Popup
+          ref={popup}
+          className={`${frameStyles["preview"]} ${styles["editor"]}`}
+          initialFocus={() => popup.current?.querySelector("textarea") ?? true}
+          finalFocus={() => focusTarget() ?? true}
+        >
+          <header className={`${frameStyles["head"]} ${styles["head"]}`}>
+            <IconButton label="Close the editor" shortcut="Esc" onClick={leaving.ask}>
+              <ArrowLeft size={20} />
+            </IconButton>
+            <div className={frameStyles["words"]}>
+              <Dialog.Title className={frameStyles["title"] ?? ""}>{draft.name}</Dialog.Title>
+              <p className={frameStyles["info"]}>
+                <span role="status">{isSaving ? "Saving…" : isChanged ? "Not saved" : "Saved"}</span>
+                {` · ${encodingNames[draft.format.encoding]}${draft.format.hasBom ? " with BOM" : ""}`}
+                {` · ${lineEndNames[draft.format.lineEnd]}`}
+              </p>
+            </div>
+            {isMarkdown && (
+              <Switch
+                label="View"
+                value={layout}
+                options={layouts.filter(({ value }) => isWide || value !== "both")}
+                onChange={setLayout}
+              />
+            )}
+            <Button look="primary" aria-keyshortcuts="Control+S" aria-disabled={!isChanged || isSaving} onClick={save}>
+              Save
+            </Button>
+          </header>
+          <TroubleNote editing={editing} isResumed={isResumed && draft.versionId === opened.versionId} />
+          <div className={styles["panes"]} data-layout={layout}>
+            <Field text={opened.text} isProse={isMarkdown || /\.txt$/i.test(draft.name)} onChange={editing.setText} />
+            {layout !== "write" && <Rendered draft={draft} />}
+          </div>
+          {leaving.isAsked && <LeaveDialog editing={editing} onClose={leaving.stay} />}
+        </Dialog.Popup>
+      </Dialog.Portal>
+    </Dialog.Root>
+  );
+}
+
+interface FieldProps {
+  /** Only the first text; the field keeps the later ones, with the browser's own undo. */
+  readonly text: string;
+  readonly isProse: boolean;
+  readonly onChange: (text: string) => void;
+}
+
+const Field = memo(function Field({ text, isProse, onChange }: FieldProps): ReactNode {
+  return (
+    <textarea
+      className={styles["field"]}
+      aria-label="Text"
+      dir="auto"
+      defaultValue={text}
+      spellCheck={isProse && text.length <= previewedCharactersMax}
+      autoCapitalize={isProse ? "sentences" : "off"}
+      autoCorrect={isProse ? "on" : "off"}
+      autoComplete="off"
+      onChange={({ target }) => onChange(target.value)}
+    />
+  );
+});
+
+function Rendered({ draft }: { readonly draft: Draft }): ReactNode {
+  const source = useDeferredValue(draft.text);
+  return (
+    <div className={styles["rendered"]} tabIndex={0} role="region" aria-label="Preview">
+      <div className={articleStyles["article"]}>
+        <Suspense>
+          <Markdown source={source} fileId={draft.entryId} />
+        </Suspense>
+      </div>
+    </div>
+  );
+}
+
+/** Closes the editor when asked, also by the browser's Back; with changes, only after a question. */
+function useLeaving({ isChanged, discard }: Editing) {
+  const [isAsked, setAsked] = useState(false);
+  const ask = () => (isChanged ? setAsked(true) : discard());
+  const onBack = useEffectEvent(ask);
+  const { history } = useRouter();
+  useEffect(() => history.subscribe(({ action }) => action.type !== "REPLACE" && onBack()), [history]);
+  return { isAsked, ask, stay: () => setAsked(false) };
+}
+
+function LeaveDialog({ editing, onClose }: { readonly editing: Editing; readonly onClose: () => void }): ReactNode {
+  const saveButton = useRef<HTMLButtonElement>(null);
+  const save = () => {
+    onClose();
+    editing.save({ closes: true });
+  };
+  return (
+    <Modal
+      title="Save your changes?"
+      text={`${editing.draft.name} has changes that are not saved.`}
+      onClose={onClose}
+      initialFocus={saveButton}
+      footer={
+        <>
+          <Button onClick={editing.discard}>Discard</Button>
+          <Button onClick={onClose}>Keep editing</Button>
+          <Button ref={saveButton} look="primary" onClick={save}>
+            Save and close
+          </Button>
+        </>
+      }
+    />
+  );
+}

@@ -1,0 +1,26 @@
+import { extensionOf } from "@holdfast/base";
+import type { ReactNode } from "react";
+import { openDialog, type OpenDialog } from "../../../ui/overlay-store.ts";
+import { folderName } from "../drag.ts";
+import { NameDialog } from "../drive-overlays.tsx";
+import { revealEntry } from "../selection-store.ts";
+import { putFile } from "./put-file.ts";
+
+/** Makes an empty file and opens it in the editor. */
+export function NewFileDialog({ dialog }: { readonly dialog: Extract<OpenDialog, { kind: "newFile" }> }): ReactNode {
+  const { parentId, extension } = dialog;
+  return (
+    <NameDialog
+      title={extension === "md" ? "New Markdown file" : "New text file"}
+      text={`In ${folderName(parentId)}`}
+      verb="Create file"
+      entry={{ name: `Untitled.${extension}`, kind: "file" }}
+      save={async (typed) => {
+        const name = extensionOf(typed) === "" && !typed.startsWith(".") ? `${typed}.${extension}` : typed;
+        const { entryId } = await putFile({ parentId, name, ifTaken: "fail" }, new Blob());
+        revealEntry(entryId, true);
+        openDialog({ kind: "editor", entryId, encoding: "utf-8" });
+      }}
+    />
+  );
+}

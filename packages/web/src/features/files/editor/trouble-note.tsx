@@ -1,0 +1,74 @@
+import { encodingNames } from "@holdfast/text";
+import { TriangleAlert } from "lucide-react";
+import { lazy, Suspense, useState, type ReactNode } from "react";
+import { Button } from "../../../ui/button.tsx";
+import type { Draft } from "./draft.ts";
+import styles from "./editor.module.css";
+import { formatText, lineEndNames } from "./text-format.ts";
+import type { Editing, Trouble } from "./use-editing.ts";
+
+const Comparison = lazy(() => import("./comparison.tsx").then((module) => ({ default: module.Comparison })));
+
+/** Says why the text was not saved and offers the ways on, or says what one should know before saving. */
+export function TroubleNote(props: { readonly editing: Editing; readonly isResumed: boolean }): ReactNode {
+  const { draft, trouble, isChanged, save } = props.editing;
+  const [isComparing, setComparing] = useState(false);
+  if (trouble === undefined) {
+    const { hasMixedLineEnds, lineEnd } = draft.format;
+    const notes = [
+      props.isResumed && isChanged ? "This is the text that you had not saved." : "",
+      hasMixedLineEnds ? `The file has mixed line ends. Saving makes them all ${lineEndNames[lineEnd]}.` : "",
+    ];
+    return <p className={styles["note"]}>{notes.join(" ").trim()}</p>;
+  }
+  const choose = (options: Parameters<typeof save>[0]) => () => {
+    setComparing(false);
+    save(options);
+    // The button goes away with this note.
+    document.querySelector<HTMLElement>("[role=dialog] textarea")?.focus();
+  };
+  const copy = <Button onClick={choose({ isCopy: true })}>Save as a copy</Button>;
+  const over = trouble.kind === "conflict" && (
+    <Button onClick={choose({ overVersionId: trouble.theirs.versionId })}>Save over it</Button>
+  );
+  return (
+    <div className={styles["trouble"]}>
+      <TriangleAlert size={20} aria-hidden />
+      <p role="alert">{wordsOf(trouble, draft)}</p>
+      <div>
+        {trouble.kind === "conflict" && <Button onClick={() => setComparing(true)}>Compare</Button>}
+        {trouble.kind === "failure" && <Button onClick={choose({})}>Try again</Button>}
+        {trouble.kind === "encoding" ? <Button onClick={choose({ isUtf8: true })}>Save as UTF-8</Button> : copy}
+        {over || <Button onClick={() => download(draft)}>Download</Button>}
+      </div>
+      {isComparing && trouble.kind === "conflict" && (
+        <Suspense>
+          <Comparison draft={draft} theirs={trouble.theirs} onClose={() => setComparing(false)}>
+            {copy}
+            {over}
+          </Comparison>
+        </Suspense>
+      )}
+    </div>
+  );
+}
+
+function wordsOf(trouble: Trouble, { format }: Draft): string {
+  switch (trouble.kind) {
+    case "conflict":
+      return "Not saved: somebody else has saved this file meanwhile. If you save over it, their text stays as an older version.";
+    case "gone":
+      return "Not saved: the file was deleted, or you no longer have access. Your text is still here.";
+    case "encoding":
+      return `Not saved: the text has characters that can’t be written in ${encodingNames[format.encoding]}.`;
+    case "failure":
+      return `Not saved. ${trouble.failure.title.replace(/\.$/, "")}. Your text is still here.`;
+  }
+}
+
+/** Needs no server. */
+function download({ name, text, format }: Draft): void {
+  const href = URL.createObjectURL(new Blob([formatText(text, format) ?? text]));
+  Object.assign(document.createElement("a"), { href, download: name }).click();
+  URL.revokeObjectURL(href);
+}

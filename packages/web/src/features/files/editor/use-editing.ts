@@ -1,0 +1,73 @@
+import { useCallback, useLayoutEffect, useRef, useState } from "react";
+import { explainFailure, type Failure } from "../../../lib/failure.ts";
+import { closeDialog } from "../../../ui/overlay-store.ts";
+import { showToast } from "../../../ui/toast-store.ts";
+import { keepDraft, type Draft } from "./draft.ts";
+import { saveCopy, saveDraft, type Obstacle } from "./text-file.ts";
+
+export type Trouble = Obstacle | { readonly kind: "failure"; readonly failure: Failure };
+
+interface SaveOptions {
+  readonly isCopy?: boolean;
+  /** The user has chosen to save over this version. */
+  readonly overVersionId?: number;
+  /** The user has chosen to change the encoding. */
+  readonly isUtf8?: boolean;
+  readonly closes?: boolean;
+}
+
+/** A text that is being edited. */
+export interface Editing {
+  readonly draft: Draft;
+  readonly isChanged: boolean;
+  readonly isSaving: boolean;
+  /** Why the last save did not happen. */
+  readonly trouble: Trouble | undefined;
+  readonly setText: (text: string) => void;
+  /** Does nothing while a save is running. One may type on meanwhile. */
+  readonly save: (options?: SaveOptions) => void;
+  /** Closes the editor and erases the draft. */
+  readonly discard: () => void;
+}
+
+/** `isResumed`: `opened` is a kept draft, not the file's content. */
+export function useEditing(account: string, opened: Draft, isResumed: boolean): Editing {
+  const [draft, setDraft] = useState(opened);
+  const [savedText, setSavedText] = useState(isResumed ? undefined : opened.text);
+  const [isSaving, setSaving] = useState(false);
+  const [trouble, setTrouble] = useState<Trouble>();
+  // After a save without an answer, the file may have either text.
+  const isChanged = draft.text !== savedText || draft.sentSha256 !== undefined;
+  useLayoutEffect(() => keepDraft(account, isChanged ? draft : undefined), [account, draft, isChanged]);
+  const typed = useRef(opened.text);
+  const setText = useCallback((text: string) => {
+    typed.current = text;
+    setDraft((known) => ({ ...known, text }));
+  }, []);
+  const discard = () => {
+    keepDraft(account, undefined);
+    closeDialog();
+  };
+  const adopt = (next: Draft) => setDraft({ ...next, text: typed.current });
+  const store = async ({ isCopy = false, overVersionId, isUtf8 = false, closes = false }: SaveOptions) => {
+    const format = isUtf8 ? { ...draft.format, encoding: "utf-8" as const } : draft.format;
+    const wanted = { ...draft, format, versionId: overVersionId ?? draft.versionId };
+    adopt(wanted);
+    const outcome = await (isCopy ? saveCopy(wanted) : saveDraft(wanted, adopt));
+    if (outcome.kind !== "saved") return setTrouble(outcome);
+    const { name, parentId, text } = outcome.draft;
+    if (isCopy) showToast(`Saved as ${name}${parentId === draft.parentId ? "" : " in My files"}`);
+    if (closes && typed.current === text) return discard();
+    adopt(outcome.draft);
+    setSavedText(text);
+  };
+  const save = (options: SaveOptions = {}) => {
+    if (isSaving) return;
+    setSaving(true);
+    setTrouble(undefined);
+    void store(options)
+      .catch((thrown: unknown) => setTrouble({ kind: "failure", failure: explainFailure(thrown) }))
+      .finally(() => setSaving(false));
+  };
+  return { draft, isChanged, isSaving, trouble, setText, save, discard };
+}

@@ -1,0 +1,126 @@
+import { useNavigate, useRouter } from "@tanstack/react-router";
+import { marked } from "marked";
+import { useEffectEvent, useLayoutEffect, useMemo, useRef, type ReactNode } from "react";
+import { contentUrl, thumbnailUrl } from "../../../lib/addresses.ts";
+import { explainFailure } from "../../../lib/failure.ts";
+import { useOverlays } from "../../../ui/overlay-store.ts";
+import { showToast } from "../../../ui/toast-store.ts";
+import { entryAddress } from "../entry-link.tsx";
+import { createFileFinder, type FindFile } from "./files-beside.ts";
+import styles from "./markdown-view.module.css";
+import { headingAnchors, targetOf } from "./relative-path.ts";
+import { anchorPrefix, safeFragment } from "./safe-html.ts";
+import { viewerOf } from "./viewer.ts";
+
+/** YAML at the beginning of a file, which static site generators read. */
+const frontMatter = /^---\n([\s\S]*?)\n---\n/;
+
+/** So many pictures of a document are looked up, so many at a time. */
+const picturesMax = 500;
+const lanes = 3;
+
+/** Renders Markdown. Its pictures and links lead to the files beside the file `fileId`; other hosts are never asked. */
+export function Markdown({ source, fileId }: { readonly source: string; readonly fileId: number }): ReactNode {
+  const place = useRef<HTMLDivElement>(null);
+  const findFile = useMemo(() => createFileFinder(fileId), [fileId]);
+  const { history } = useRouter();
+  const follow = useFollowLink(findFile);
+  const onLink = useEffectEvent((path: string, anchor: string, isNewTab: boolean) => follow(path, anchor, isNewTab));
+  useLayoutEffect(() => {
+    const article = place.current;
+    if (article === null) return undefined;
+    const html = marked.parse(source.replace(frontMatter, "```yaml\n$1\n```\n\n"), { gfm: true, async: false });
+    article.replaceChildren(safeFragment(html));
+    nameHeadings(article);
+    for (const link of article.querySelectorAll("a")) connectLink(link, article, onLink);
+    const stopped = new AbortController();
+    showPictures(article, findFile, stopped.signal);
+    const asked = targetOf(history.location.hash);
+    if (asked.kind === "anchor" && asked.anchor !== "") goToAnchor(article, asked.anchor);
+    return () => stopped.abort();
+  }, [source, findFile, history]);
+  return <div ref={place} dir="auto" />;
+}
+
+type FollowLink = (path: string, anchor: string, isNewTab: boolean) => void;
+
+function useFollowLink(findFile: FindFile): FollowLink {
+  const navigate = useNavigate();
+  const follow = async (path: string, hash: string, isNewTab: boolean) => {
+    const entry = await findFile(path);
+    if (entry === undefined) showToast(`“${path}” does not exist, or you have no access`);
+    // The editor and the viewer of versions lie over the page, and stay.
+    else if (isNewTab || useOverlays.getState().dialog !== undefined) window.open(entryAddress(entry));
+    else if (entry.kind === "folder") await navigate({ to: "/f/$folderId", params: { folderId: String(entry.id) } });
+    else await navigate({ to: ".", search: (before) => ({ ...before, preview: entry.id }), hash });
+  };
+  return (...link) =>
+    void follow(...link).catch((thrown: unknown) => showToast(explainFailure(thrown).title, { isError: true }));
+}
+
+function nameHeadings(article: HTMLElement): void {
+  const headings = Array.from(article.querySelectorAll("h1, h2, h3, h4, h5, h6"));
+  const anchors = headingAnchors(headings.map(({ textContent }) => textContent));
+  for (const [position, heading] of headings.entries()) heading.id ||= `${anchorPrefix}${anchors[position]}`;
+}
+
+/** Links to other hosts stay as they are, and open a new tab. */
+function connectLink(link: HTMLAnchorElement, article: HTMLElement, follow: FollowLink): void {
+  const address = link.getAttribute("href");
+  const target = address === null ? undefined : targetOf(address);
+  if (target === undefined || target.kind === "external") return;
+  link.removeAttribute("target");
+  link.href = `#${target.anchor}`;
+  if (target.kind === "file") link.title ||= target.path;
+  const onClick = (event: MouseEvent) => {
+    if (event.button > 1) return;
+    event.preventDefault();
+    if (target.kind === "anchor") goToAnchor(article, target.anchor);
+    else follow(target.path, target.anchor, event.button === 1 || event.ctrlKey || event.metaKey);
+  };
+  link.addEventListener("click", onClick);
+  link.addEventListener("auxclick", onClick);
+}
+
+/** The focus goes along, for keyboards and screen readers. As in HTML, "" and "top" are the beginning. */
+function goToAnchor(article: HTMLElement, anchor: string): void {
+  const name = CSS.escape(anchorPrefix + anchor);
+  const top = anchor === "" || anchor === "top" ? article : null;
+  const element = article.querySelector<HTMLElement>(`[id="${name}" i], [name="${name}" i]`) ?? top;
+  element?.setAttribute("tabindex", "-1");
+  element?.focus({ preventScroll: true });
+  element?.scrollIntoView();
+}
+
+function showPictures(article: HTMLElement, findFile: FindFile, signal: AbortSignal): void {
+  const waiting: (readonly [HTMLImageElement, string])[] = [];
+  for (const picture of article.querySelectorAll<HTMLImageElement>("img[data-source]")) {
+    const address = picture.dataset["source"] ?? "";
+    const target = targetOf(address);
+    if (target.kind === "external") replacePicture(picture, "Picture on another site", address);
+    else if (target.kind === "file" && waiting.length < picturesMax) waiting.push([picture, target.path]);
+    else replacePicture(picture, "Picture not shown");
+  }
+  const lane = async () => {
+    for (let next = waiting.shift(); next !== undefined && !signal.aborted; next = waiting.shift()) {
+      const [picture, path] = next;
+      const entry = await findFile(path).catch(() => undefined);
+      picture.alt ||= path;
+      picture.addEventListener("error", () => replacePicture(picture, "Picture not shown"));
+      if (entry?.kind !== "file") replacePicture(picture, "Picture not found");
+      else picture.src = viewerOf(entry) === "picture" ? contentUrl(entry, true) : thumbnailUrl(entry, "large");
+    }
+  };
+  for (let count = 0; count < lanes; count++) void lane();
+}
+
+/** Puts words in the place of a picture. With an `address` they are a link, unless the picture is within one. */
+function replacePicture(picture: HTMLImageElement, why: string, address = ""): void {
+  const isLink = /^(https?:)?\/\//i.test(address) && picture.closest("a") === null;
+  const words = isLink
+    ? Object.assign(document.createElement("a"), { href: address, target: "_blank", rel: "noopener noreferrer" })
+    : document.createElement("span");
+  words.className = styles["absent"] ?? "";
+  words.textContent = picture.alt === "" ? why : `${why}: ${picture.alt}`;
+  picture.replaceWith(words);
+}

@@ -1,0 +1,17 @@
+import { errorFromHttp, HoldfastError } from "@holdfast/base";
+import { contentUrl, type FileVersion } from "../../../lib/addresses.ts";
+
+/** Reads up to `lengthBytes` of a file that is not empty. Errors: unavailable, and those of the gateway. */
+export async function readBytes(
+  file: FileVersion,
+  { offsetBytes = 0, lengthBytes }: { readonly offsetBytes?: number; readonly lengthBytes: number },
+  signal: AbortSignal | null = null,
+): Promise<Uint8Array> {
+  const headers = { Range: `bytes=${offsetBytes}-${offsetBytes + lengthBytes - 1}` };
+  const broken = (): never => {
+    throw new HoldfastError("unavailable", "The connection broke.");
+  };
+  const answer = await fetch(contentUrl(file, true), { headers, signal }).catch(broken);
+  if (!answer.ok) throw errorFromHttp(answer.status, await answer.text());
+  return new Uint8Array(await answer.arrayBuffer().catch(broken));
+}

@@ -1,0 +1,65 @@
+import { kindOf } from "@holdfast/base";
+import { stemLength } from "../../../lib/format.ts";
+
+interface Named {
+  readonly kind: "folder" | "file";
+  readonly name: string;
+}
+
+/** A file with subtitles for a film. */
+export interface SubtitleFile<File> {
+  readonly file: File;
+  /** For example "German", "English, forced" or "Subtitles". */
+  readonly label: string;
+  /** A BCP 47 tag; empty if the name has none. */
+  readonly language: string;
+}
+
+/** The subtitles of "name.mp4" among the files beside it: "name.srt", "name.de.vtt", "name_eng.forced.srt" and the like. */
+export function subtitlesOf<File extends Named>(film: Named, beside: readonly File[]): SubtitleFile<File>[] {
+  const own = stemOf(film);
+  // "name.part2.srt" belongs to "name.part2.mp4".
+  const longer = beside.filter((file) => kindOf(file) === "video" && stemOf(file).length > own.length).map(stemOf);
+  return beside.flatMap((file) => {
+    const stem = stemOf(file);
+    const belongsTo = (filmStem: string) => stem.startsWith(filmStem) && /^([._-]|$)/.test(stem.slice(filmStem.length));
+    if (file.kind !== "file" || !/\.(srt|vtt)$/i.test(file.name) || !belongsTo(own) || longer.some(belongsTo))
+      return [];
+    const rest = stem.slice(stem.startsWith(film.name.toLowerCase()) ? film.name.length : own.length + 1);
+    const words = rest.split(".").filter(Boolean);
+    const languages = words.map(languageOf);
+    const label = words.map((word, position) => languages[position]?.name ?? word).join(", ");
+    return [{ file, label: label || "Subtitles", language: languages.find(Boolean)?.tag ?? "" }];
+  });
+}
+
+function stemOf({ name }: Named): string {
+  return name.slice(0, stemLength(name)).toLowerCase();
+}
+
+function languageOf(word: string): { readonly tag: string; readonly name: string } | undefined {
+  // "sdh" marks subtitles for the deaf and hard of hearing, not Southern Kurdish.
+  if (word === "sdh" || !/^[a-z]{2,3}([-_]([a-z]{2}|[a-z]{4}))?$/.test(word)) return undefined;
+  const [tag = ""] = Intl.getCanonicalLocales(word.replace("_", "-"));
+  const name = new Intl.DisplayNames("en", { type: "language", fallback: "none" }).of(tag);
+  return name === undefined ? undefined : { tag, name };
+}
+
+const time = String.raw`(?:(\d+):)?(\d{1,2}):(\d{1,2})(?:[,.:](\d{1,3}))?`;
+const timing = new RegExp(String.raw`^[ \t]*(?:\d+[ \t]*\n[ \t]*)?${time}[ \t]*-->[ \t]*${time}.*$`, "gm");
+
+/** WebVTT, the only format that browsers read, from the text of a WebVTT or SubRip file. */
+export function toWebVtt(source: string): string {
+  const text = source.replaceAll(/\r\n?/g, "\n").trimStart();
+  if (text.startsWith("WEBVTT")) return text;
+  const cues = text
+    // Positions such as {\an8}, and a "<" that begins no tag.
+    .replaceAll(/\{\\[^{}\n]*\}/g, "")
+    .replaceAll(/<(?!\/?(?:[biu]|font)\b)/gi, "&lt;")
+    .replaceAll(timing, (_line, ...parts: (string | undefined)[]) => `\n${stamp(parts)} --> ${stamp(parts.slice(4))}`);
+  return `WEBVTT\n\n${cues}`;
+}
+
+function stamp([hours = "", minutes = "", seconds = "", fraction = ""]: readonly (string | undefined)[]): string {
+  return `${[hours, minutes, seconds].map((part) => part.padStart(2, "0")).join(":")}.${fraction.padEnd(3, "0")}`;
+}

@@ -1,0 +1,71 @@
+import { encodingNames, encodings, type Encoding } from "@holdfast/text";
+import { PencilLine } from "lucide-react";
+import type { ReactNode } from "react";
+import { isLinkPage } from "../../../lib/base-path.ts";
+import { Button } from "../../../ui/button.tsx";
+import { openDialog, useOverlays } from "../../../ui/overlay-store.ts";
+import { fields, isWithin, useWindowEvent } from "../../../ui/use-window-event.ts";
+import type { DriveEntry } from "../model/entry.ts";
+import { useMay } from "../permissions.ts";
+import { shortcutOf } from "../use-grid-keyboard.ts";
+import { NotShown } from "./not-shown.tsx";
+import styles from "./text-frame.module.css";
+import type { LoadedText } from "./use-text.ts";
+
+interface TextFrameProps {
+  readonly entry: DriveEntry;
+  readonly text: LoadedText;
+  /** The greatest width of the sheet below the bar. */
+  readonly widthPx: number;
+  readonly children: ReactNode;
+}
+
+/** What text, Markdown and tables have in common: a bar with the encoding and Edit, or the reason why there is no text. */
+export function TextFrame({ entry, text, widthPx, children }: TextFrameProps): ReactNode {
+  const { encoding, chooseEncoding, failure, isLoading, pieces } = text;
+  if (failure !== undefined && pieces.length === 0) return <NotShown entry={entry} reason={failure.title} />;
+  if (encoding === undefined && !isLoading)
+    return <NotShown entry={entry} reason="It is not a text, and there is no viewer for its kind." />;
+  return (
+    <div className={styles["frame"]}>
+      <div className={styles["bar"]} style={{ maxWidth: widthPx }}>
+        {encoding !== undefined && (
+          <>
+            <label className={styles["choice"]}>
+              Encoding
+              <select value={encoding} onChange={({ target }) => chooseEncoding(target.value as Encoding)}>
+                {encodings.map((one) => (
+                  <option key={one} value={one}>
+                    {encodingNames[one]}
+                  </option>
+                ))}
+              </select>
+            </label>
+            <p role="status">{entry.sizeBytes === 0 ? "It is empty." : failure?.title}</p>
+            <EditButton entry={entry} encoding={encoding} />
+          </>
+        )}
+      </div>
+      {children}
+    </div>
+  );
+}
+
+function EditButton({ entry, encoding }: { readonly entry: DriveEntry; readonly encoding: Encoding }): ReactNode {
+  const isVersionShown = useOverlays(({ dialog }) => dialog?.kind === "version");
+  const mayEdit = useMay("edit", entry.id) && !isLinkPage && !isVersionShown && entry.trashedAtMs === 0;
+  const edit = () => openDialog({ kind: "editor", entryId: entry.id, encoding });
+  useWindowEvent("keydown", (event) => {
+    const { menu, dialog } = useOverlays.getState();
+    const isFree = menu === undefined && dialog === undefined && !isWithin(event, `${fields}, aside`);
+    if (mayEdit && isFree && shortcutOf(event).toLowerCase() === "e") edit();
+  });
+  return (
+    mayEdit && (
+      <Button aria-keyshortcuts="E" onClick={edit}>
+        <PencilLine size={18} strokeWidth={1.75} />
+        Edit
+      </Button>
+    )
+  );
+}

@@ -1,0 +1,9 @@
+import { expect, test } from "vitest";
+import { decodePieces } from "./text-pieces.ts";
+
+test("a character or a line that is split between pieces is shown whole, and only once it is whole", () => {
+  const bytes = new TextEncoder().encode("a\r\ngrün\rb");
+  const pieces = [bytes.subarray(0, 6), bytes.subarray(6)];
+  expect(decodePieces(pieces.slice(0, 1), "utf-8", false)).toEqual(["a\n"]);
+  expect(decodePieces(pieces, "utf-8", true)).toEqual(["a\n", "grün\nb"]);
+});

@@ -1,0 +1,43 @@
+import { useEffect, useState } from "react";
+import type { DriveEntry } from "../model/entry.ts";
+import { decodeText } from "@holdfast/text";
+import { entriesAround } from "./files-beside.ts";
+import { subtitlesOf, toWebVtt } from "./subtitles.ts";
+import { readBytes } from "./read-bytes.ts";
+
+const tracksMax = 40;
+const trackBytesMax = 4 * 1024 * 1024;
+
+/** Subtitles that a `<track>` can load. */
+export interface Track {
+  readonly url: string;
+  readonly label: string;
+  readonly language: string;
+}
+
+/** Loads the subtitles beside a film. Empty until they are there, and where the folder can't be read. */
+export function useSubtitles(film: DriveEntry): readonly Track[] {
+  const [tracks, setTracks] = useState<readonly Track[]>([]);
+  const [opened] = useState(film);
+  useEffect(() => {
+    const stopped = new AbortController();
+    const loading = loadTracks(opened, stopped.signal);
+    void loading.then((loaded) => !stopped.signal.aborted && setTracks(loaded));
+    return () => {
+      stopped.abort();
+      void loading.then((loaded) => loaded.forEach(({ url }) => URL.revokeObjectURL(url)));
+    };
+  }, [opened]);
+  return tracks;
+}
+
+async function loadTracks(film: DriveEntry, signal: AbortSignal): Promise<readonly Track[]> {
+  const beside = await entriesAround(film, signal).catch(() => []);
+  const tracks: Track[] = [];
+  for (const { file, label, language } of subtitlesOf(film, beside).slice(0, tracksMax)) {
+    const text = await readBytes(file, { lengthBytes: trackBytesMax }, signal).then(decodeText, () => undefined);
+    if (text === undefined) continue;
+    tracks.push({ url: URL.createObjectURL(new Blob([toWebVtt(text)], { type: "text/vtt" })), label, language });
+  }
+  return tracks;
+}

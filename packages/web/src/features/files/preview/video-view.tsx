@@ -1,0 +1,116 @@
+import { Captions } from "lucide-react";
+import { useEffect, useRef, useState, type ReactNode, type RefObject } from "react";
+import { contentUrl } from "../../../lib/addresses.ts";
+import { useThumbnail } from "../../../ui/thumbnail.tsx";
+import type { DriveEntry } from "../model/entry.ts";
+import styles from "./media-view.module.css";
+import { NotDecoded } from "./not-decoded.tsx";
+import { useSubtitles, type Track } from "./use-subtitles.ts";
+import { useTags } from "./use-tags.ts";
+
+/** By the names in a file's tags. With `type`, a browser can be asked whether it plays the sound. */
+const codecs: Readonly<Record<string, { readonly name: string; readonly type?: string } | undefined>> = {
+  avc: { name: "H.264" },
+  hevc: { name: "HEVC, H.265" },
+  mpeg2video: { name: "MPEG-2" },
+  mpeg4: { name: "MPEG-4" },
+  aac: { name: "AAC", type: "mp4a.40.2" },
+  ac3: { name: "Dolby Digital, AC-3", type: "ac-3" },
+  eac3: { name: "Dolby Digital Plus, E-AC-3", type: "ec-3" },
+  truehd: { name: "Dolby TrueHD", type: "mlpa" },
+  dts: { name: "DTS", type: "dtsc" },
+  alac: { name: "Apple Lossless", type: "alac" },
+};
+
+/** Plays a film with the browser's own controls and the subtitles beside it, and says what the browser leaves out. */
+export function VideoView({ entry }: { readonly entry: DriveEntry }): ReactNode {
+  const video = useRef<HTMLVideoElement>(null);
+  const [isRefused, setRefused] = useState(false);
+  const [hasPicture, setHasPicture] = useState(true);
+  const [isSilent, setSilent] = useState(false);
+  const poster = useThumbnail(entry);
+  const tracks = useSubtitles(entry);
+  const { videoCodec, audioCodec, durationMs } = useTags(entry);
+  if (isRefused)
+    return (
+      <NotDecoded entry={entry} otherwise="This browser cannot play films of this format. Download it to see it." />
+    );
+  const isOnlySound = durationMs !== undefined && videoCodec === undefined && poster === undefined;
+  const lacking = [
+    !hasPicture && !isOnlySound && `the picture${named(videoCodec)}`,
+    audioCodec !== undefined && (isSilent || !mayPlay(audioCodec)) && `the sound${named(audioCodec)}`,
+  ].filter(Boolean);
+  return (
+    <div className={styles["stage"]}>
+      <video
+        ref={video}
+        src={contentUrl(entry, true)}
+        poster={poster}
+        controls
+        autoPlay
+        playsInline
+        aria-label={entry.name}
+        // Browsers leave out a track that they can't decode, and report no error.
+        onLoadedData={({ currentTarget }) => setHasPicture(currentTarget.videoWidth > 0)}
+        onTimeUpdate={({ currentTarget }) => setSilent(hasPlayedNoSound(currentTarget))}
+        onError={({ target, currentTarget }) => target === currentTarget && setRefused(true)}
+      >
+        {tracks.map(({ url, label, language }) => (
+          <track key={url} kind="subtitles" src={url} label={label} srcLang={language} />
+        ))}
+      </video>
+      <div className={styles["below"]}>
+        <p role="status">
+          {lacking.length > 0 &&
+            `This browser cannot play ${lacking.join(" or ")}. Download the film to play it in another program.`}
+        </p>
+        {tracks.length > 0 && <SubtitleChoice video={video} tracks={tracks} />}
+      </div>
+    </div>
+  );
+}
+
+function named(codec: string | undefined): string {
+  return codec === undefined ? "" : ` (${codecs[codec]?.name ?? codec.toUpperCase()})`;
+}
+
+function mayPlay(audioCodec: string): boolean {
+  const type = codecs[audioCodec]?.type;
+  return type === undefined || new Audio().canPlayType(`audio/mp4; codecs="${type}"`) !== "";
+}
+
+/** No standard tells; Chromium and Firefox each have a way. */
+function hasPlayedNoSound(video: HTMLVideoElement & { webkitAudioDecodedByteCount?: number; mozHasAudio?: boolean }) {
+  return video.currentTime > 1 && (video.webkitAudioDecodedByteCount === 0 || video.mozHasAudio === false);
+}
+
+interface SubtitleChoiceProps {
+  readonly video: RefObject<HTMLVideoElement | null>;
+  readonly tracks: readonly Track[];
+}
+
+/** Browsers hide their own choice in a menu; this one follows it. Subtitles that name no language are shown at once. */
+function SubtitleChoice({ video, tracks }: SubtitleChoiceProps): ReactNode {
+  const [shown, setShown] = useState(() => tracks.findIndex(({ language }) => language === ""));
+  useEffect(() => {
+    const own = Array.from(video.current?.querySelectorAll("track") ?? [], ({ track }) => track);
+    for (const [position, track] of own.entries()) track.mode = position === shown ? "showing" : "disabled";
+    const follow = () => setShown(own.findIndex(({ mode }) => mode === "showing"));
+    const list = video.current?.textTracks;
+    list?.addEventListener("change", follow);
+    return () => list?.removeEventListener("change", follow);
+  }, [video, shown]);
+  return (
+    <label className={styles["subtitles"]}>
+      <Captions size={18} aria-hidden />
+      <select aria-label="Subtitles" value={shown} onChange={({ target }) => setShown(Number(target.value))}>
+        <option value={-1}>No subtitles</option>
+        {tracks.map(({ url, label }, position) => (
+          <option key={url} value={position}>
+            {label}
+          </option>
+        ))}
+      </select>
+    </label>
+  );
+}

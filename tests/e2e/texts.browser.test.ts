@@ -1,0 +1,197 @@
+import { readFile } from "node:fs/promises";
+import path from "node:path";
+import { signIn as signInToEdge, type EdgeClient } from "@holdfast/tests-conformance";
+import type { Locator, Page } from "playwright-core";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { axeFindings } from "./src/accessibility.ts";
+import { goWithin, mustSkipBrowser, rowOf, untilFocused, type Visitor } from "./src/browser.ts";
+import { guest, seedAccount, startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
+import { makeLink } from "./src/links.ts";
+
+const russian = "Привет, это список покупок на неделю.";
+
+/** Russian letters and ASCII in Windows-1251. */
+function cyrillic(text: string): Buffer {
+  return Buffer.from(
+    Array.from(text, (letter) => letter.charCodeAt(0)).map((code) => (code > 127 ? code - 0x350 : code)),
+  );
+}
+
+describe.skipIf(mustSkipBrowser("texts"))("texts in the page", () => {
+  let site: ClusterPage;
+  let edge: EdgeClient;
+  let visitor: Visitor;
+  let page: Page;
+  let field: Locator;
+  let folderId: bigint;
+
+  beforeAll(async () => {
+    site = await startClusterPage();
+    edge = await signInToEdge(site.cluster.origin, seedAccount);
+    folderId = await site.makeFolder("Texts");
+    visitor = await site.enter({ path: `/f/${folderId}` });
+    ({ page } = visitor);
+    page.on("dialog", (question) => void question.accept());
+    field = page.getByRole("textbox", { name: "Text" });
+  });
+  afterAll(() => site.stop());
+
+  async function put(name: string, content: string | Buffer, parentId = folderId): Promise<string> {
+    const answer = await edge.put(name, Buffer.from(content), { parentId, conflict: "replace" });
+    return ((await answer.json()) as { entryId: string }).entryId;
+  }
+
+  async function view(name: string, content: string | Buffer): Promise<string> {
+    const id = await put(name, content);
+    await goWithin(page, `/f/${folderId}?preview=${id}`);
+    await page.getByRole("dialog", { name }).waitFor();
+    return id;
+  }
+
+  const press = (name: string) => page.getByRole("button", { name, exact: true }).click();
+  const stored = (name: string) => expect.poll(async () => (await site.read(`/Texts/${name}`))?.toString());
+  const told = (words: string) => page.getByRole("alert").getByText(words).waitFor();
+  const saved = () => page.getByRole("status").getByText("Saved", { exact: true }).waitFor();
+
+  async function type(text: string): Promise<void> {
+    await field.fill(text);
+    await page.keyboard.press("Control+s");
+  }
+
+  async function close(): Promise<void> {
+    await saved();
+    await press("Close the editor");
+    await field.waitFor({ state: "detached" });
+  }
+
+  async function signInAgain({ email, password }: typeof guest): Promise<void> {
+    await page.getByLabel("E-mail").fill(email);
+    await page.getByLabel("Password", { exact: true }).fill(password);
+    await press("Sign in");
+  }
+
+  test("a new file is written, and nothing is lost if somebody else saves, the answer is lost, or it is deleted", async () => {
+    await press("New");
+    await page.getByRole("menuitem", { name: "New Markdown file" }).click();
+    await page.getByLabel("Name of the file").fill("plan");
+    await page.keyboard.press("Enter");
+    await untilFocused(field);
+    await type("# One\n");
+    await page.getByRole("region", { name: "Preview" }).getByRole("heading", { name: "One" }).waitFor();
+    await stored("plan.md").toBe("# One\n");
+    await saved();
+
+    const entryId = BigInt(await put("plan.md", "theirs\n"));
+    await type("mine\n");
+    await told("somebody else has saved");
+    expect(await axeFindings(page)).toEqual([]);
+    await stored("plan.md").toBe("theirs\n");
+    await press("Compare");
+    await page.locator("del", { hasText: "theirs" }).waitFor();
+    await page.getByRole("dialog", { name: "Their version" }).getByRole("button", { name: "Save over it" }).click();
+    await stored("plan.md").toBe("mine\n");
+    await saved();
+
+    // Somebody saves after the page has looked, and before its text arrives.
+    const puts = /\/api\/v1\/files\?/;
+    await page.route(puts, (route) => put("plan.md", "faster\n").then(() => route.continue()), { times: 1 });
+    await type("slower\n");
+    await told("somebody else has saved");
+    await stored("plan.md").toBe("faster\n");
+
+    await page.route(puts, (route) => route.fetch().then(() => route.abort()), { times: 1 });
+    await press("Save over it");
+    await told("cannot be reached");
+    await type("and more\n");
+    await stored("plan.md").toBe("and more\n");
+    await saved();
+
+    await edge.drive.trashEntry({ requestId: "1".repeat(32), entryId });
+    await field.fill("rescued\n");
+    await page.keyboard.press("Escape");
+    await press("Save and close");
+    await told("was deleted");
+    await press("Save as a copy");
+    await stored("plan.md").toBe("rescued\n");
+    await close();
+  });
+
+  test("the encoding is recognised, can be chosen, and stays with the line ends; invalid bytes are not edited", async () => {
+    await view("LIST", cyrillic(`${russian}\r\n`));
+    await page.getByRole("region", { name: "LIST" }).getByText(russian).waitFor();
+    await page.getByLabel("Encoding").selectOption("utf-8");
+    await press("Edit");
+    await page.getByText("a save would damage them").waitFor();
+    await press("Close");
+    await press("Edit");
+    await type("Да\nнет\n");
+    await expect.poll(() => site.read("/Texts/LIST")).toEqual(cyrillic("Да\r\nнет\r\n"));
+    await saved();
+    await type("Да 山\n");
+    await press("Save as UTF-8");
+    await stored("LIST").toBe("Да 山\r\n");
+    await close();
+    await page.getByRole("region", { name: "LIST" }).getByText("Да 山").waitFor();
+  });
+
+  test("a film has the subtitles beside it, also in a long folder, and a .ts is code by its bytes", async () => {
+    const files = Array.from({ length: 250 }, (_, number) => `a${number}`);
+    await Promise.all(files.map((name) => site.makeFolder(name, folderId)));
+    await put("clip.ru.srt", cyrillic(`1\r\n00:00:00,000 --> 00:00:02,000\r\n${russian}\r\n`));
+    await view("clip.webm", await readFile(path.join(import.meta.dirname, "media/clip.webm")));
+    await page.getByLabel("Subtitles").selectOption("Russian");
+    const firstCue = (video: HTMLVideoElement) => (video.textTracks[0]?.cues?.[0] as VTTCue | undefined)?.text;
+    await expect.poll(() => page.locator("video").evaluate(firstCue)).toBe(russian);
+    await view("CODE.MTS", "export {};");
+    await page.getByRole("region", { name: "CODE.MTS" }).getByText("export").waitFor();
+  });
+
+  test("a draft outlasts a reload and the end of the session, and the next person does not get it", async () => {
+    await view("diary.txt", "");
+    await press("Edit");
+    await field.fill("secret");
+    await page.reload();
+    await untilFocused(field);
+    await site.endOtherSessions();
+    await page.keyboard.press("Control+s");
+    await signInAgain(seedAccount);
+    await expect.poll(() => field.inputValue()).toBe("secret");
+    await site.endOtherSessions();
+    await untilFocused(field);
+    await page.keyboard.press("Control+s");
+    await signInAgain(guest);
+    await expect.poll(() => page.evaluate(() => JSON.stringify(sessionStorage))).not.toContain("secret");
+    await expect.poll(() => field.count()).toBe(0);
+    expect(visitor.problems).toEqual([]);
+    edge = await signInToEdge(site.cluster.origin, seedAccount);
+  });
+
+  test("behind a link, Markdown shows pictures and follows links beside it, and can't be edited", async () => {
+    const drawing = `<svg xmlns="http://www.w3.org/2000/svg" width="40" height="30"/>`;
+    const manualId = await site.makeFolder("Manual");
+    await put("a b.svg", drawing, await site.makeFolder("img", manualId));
+    await put("outside.svg", drawing, 0n);
+    await put("other.md", "# Other", manualId);
+    const pictures = "![near](img/a%20b.svg) ![above](../outside.svg) ![far](https://example.org/a.png)";
+    await put(
+      "notes.md",
+      `[down](#the-end) ${pictures}${"\n\nline".repeat(60)}\n\n## The end\n[on](./other.md)`,
+      manualId,
+    );
+    await visitor.leave();
+    ({ page } = await site.enter());
+    await page.goto((await makeLink(page, "Manual")).href);
+    await rowOf(page, "notes.md").dblclick();
+    const near = page.getByAltText("near");
+    await expect.poll(() => near.evaluate((picture: HTMLImageElement) => picture.naturalWidth)).toBe(40);
+    await page.getByText("Picture not found: above").waitFor();
+    await page.getByRole("link", { name: "Picture on another site: far" }).waitFor();
+    await expect.poll(() => page.getByRole("button", { name: "Edit" }).count()).toBe(0);
+    await page.getByRole("link", { name: "down", exact: true }).click();
+    await untilFocused(page.getByRole("heading", { name: "The end" }));
+    await page.getByRole("link", { name: "on", exact: true }).click();
+    await page.getByRole("heading", { name: "Other", exact: true }).waitFor();
+    await page.keyboard.press("Escape");
+    await page.getByRole("dialog").waitFor({ state: "detached" });
+  });
+});
