@@ -126,7 +126,12 @@ export default defineConfig(({ command }) => {
       // All that the first view imports is one chunk, because a single file compresses better. A test in tests/e2e fails
       // if it gets too large.
       rolldownOptions: {
-        output: { codeSplitting: { groups: [{ name: "drive", tags: ["$initial"] }, adminChunk, smallModulesChunk] } },
+        output: {
+          codeSplitting: { groups: [{ name: "drive", tags: ["$initial"] }, adminChunk, smallModulesChunk] },
+          // The first view lists all later files. Their names would take a kB of it.
+          chunkFileNames: "assets/[hash].js",
+          assetFileNames: "assets/[hash][extname]",
+        },
       },
     },
   };
