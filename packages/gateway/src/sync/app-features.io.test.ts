@@ -208,8 +208,10 @@ describe("sharing", () => {
       (await callOcs(ann, `GET apps/files_sharing/api/v1/sharees?search=${encodeURIComponent(text)}`)).data;
     const nobody = { users: [], groups: [], remotes: [], remote_groups: [], emails: [] };
     expect(await find(bob.caller.email.slice(0, -1))).toMatchObject({ ...nobody, exact: nobody });
-    expect(await find(bob.caller.email)).toMatchObject({ exact: { users: [{ value: { shareWith: bob.id } }] } });
-    const { data } = await share({ path: "/Plans", shareType: "0", shareWith: bob.caller.email });
+    const shareWith = bob.caller.email;
+    expect(await find(shareWith)).toMatchObject({ exact: { users: [{ value: { shareWith } }] } });
+    expect((await share({ path: "/Plans", shareType: "0", shareWith: bob.id })).meta.statuscode).toBe(404);
+    const { data } = await share({ path: "/Plans", shareType: "0", shareWith });
     expect(data).toMatchObject({ share_type: 0, share_with: bob.id, permissions: 1, item_type: "folder" });
     expect((await change(data, { permissions: "5" })).meta.statuscode).toBe(400);
     const plans = "/Shared with me/Plans";

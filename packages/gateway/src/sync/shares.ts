@@ -121,9 +121,8 @@ export async function createShare(request: ShareRequest): Promise<OcsValue> {
   if (shareType !== shareTypes.person && shareType !== shareTypes.group)
     throw refusal("You can share with a person or a group that has an account here, or by a link.");
   const role = roleAsked(parameters, isFolder(found.entry)) ?? roles.viewer;
-  const name = parameters.get("shareWith") ?? "";
-  const personId = shareType === shareTypes.person ? /^u([1-9][0-9]{0,14})$/.exec(name)?.[1] : undefined;
-  const granteeId = personId === undefined ? (await sharing.granteeNamed(name))?.id : BigInt(personId);
+  // Not by a person's id: whoever counts through those would learn every address.
+  const granteeId = (await sharing.granteeNamed(parameters.get("shareWith") ?? ""))?.id;
   if (granteeId === undefined)
     throw new HoldfastError("notFound", "Nobody else has an account with this address, and no group has this name.");
   await sharing.setShare(entryId, granteeId, role);
@@ -156,11 +155,11 @@ export async function findSharees({ sharing, parameters }: ShareRequest): Promis
   const grantee = await sharing.granteeNamed(parameters.get("search") ?? "");
   const none = { users: [], groups: [], remotes: [], remote_groups: [], emails: [], circles: [], rooms: [] };
   if (grantee === undefined) return { ...none, exact: none };
-  const { share_type: shareType, share_with: shareWith } = describeGrantee(grantee);
+  const { share_type: shareType } = describeGrantee(grantee);
   const one = {
     label: displayNameOf(grantee),
     shareWithDisplayNameUnique: grantee.email,
-    value: { shareType, shareWith },
+    value: { shareType, shareWith: grantee.email || grantee.name },
   };
   return { ...none, exact: { ...none, [shareType === shareTypes.group ? "groups" : "users"]: [one] } };
 }
