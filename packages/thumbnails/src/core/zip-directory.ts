@@ -28,7 +28,7 @@ const recordHeadBytes = 46;
 const inZip64 = 0xffff_ffff;
 
 /**
- * Reads up to `recordsMax` records; undefined if there is no directory. Other bytes may follow the zip. The number of
+ * Reads up to `recordsMax` records; undefined if there is no directory. Other bytes may surround the zip. The number of
  * records that the zip states is ignored, because some writers let it overflow.
  */
 export function* readZipDirectory(fileBytes: number, recordsMax: number): BytePlan<ZipDirectory | undefined> {
@@ -36,20 +36,25 @@ export function* readZipDirectory(fileBytes: number, recordsMax: number): BytePl
   const tail = viewOf(yield { offsetBytes: tailOffsetBytes, lengthBytes: fileBytes - tailOffsetBytes });
   for (let at = tail.byteLength - endBytes; at >= 0; at--) {
     if (tail.getUint32(at, true) !== 0x06054b50) continue;
+    const endOffsetBytes = tailOffsetBytes + at;
     let [lengthBytes, offsetBytes] = [tail.getUint32(at + 12, true), tail.getUint32(at + 16, true)];
     if (at >= 20 && tail.getUint32(at - 20, true) === 0x07064b50) {
       const end = viewOf(yield { offsetBytes: uint64(tail, at - 12), lengthBytes: 56 });
       if (end.byteLength === 56) [lengthBytes, offsetBytes] = [uint64(end, 40), uint64(end, 48)];
     }
     // The signature can also be a part of the comment.
-    if (offsetBytes + lengthBytes > tailOffsetBytes + at || (lengthBytes === 0 && tailOffsetBytes + at > 76)) continue;
-    const bytes =
-      offsetBytes >= tailOffsetBytes
-        ? bytesOf(tail, offsetBytes - tailOffsetBytes, lengthBytes)
-        : yield { offsetBytes, lengthBytes: Math.min(lengthBytes, directoryBytesMax) };
-    const { records, usedBytes } = parseRecords(viewOf(bytes), recordsMax);
-    if (records.length === 0 && lengthBytes > 0) return undefined;
-    return { records, isTruncated: lengthBytes - usedBytes >= recordHeadBytes };
+    if (offsetBytes + lengthBytes > endOffsetBytes || (lengthBytes === 0 && endOffsetBytes > 76)) continue;
+    // If other bytes were put before the zip, all its offsets are too small by their number.
+    for (const startBytes of new Set([offsetBytes, endOffsetBytes - lengthBytes])) {
+      const bytes =
+        startBytes >= tailOffsetBytes
+          ? bytesOf(tail, startBytes - tailOffsetBytes, lengthBytes)
+          : yield { offsetBytes: startBytes, lengthBytes: Math.min(lengthBytes, directoryBytesMax) };
+      const { records, usedBytes } = parseRecords(viewOf(bytes), recordsMax, startBytes - offsetBytes);
+      if (records.length > 0 || lengthBytes === 0)
+        return { records, isTruncated: lengthBytes - usedBytes >= recordHeadBytes };
+    }
+    return undefined;
   }
   return undefined;
 }
@@ -61,7 +66,11 @@ export function* findZipData({ headerOffsetBytes }: ZipRecord): BytePlan<number 
   return headerOffsetBytes + 30 + header.getUint16(26, true) + header.getUint16(28, true);
 }
 
-function parseRecords(view: DataView, recordsMax: number): { records: ZipRecord[]; usedBytes: number } {
+function parseRecords(
+  view: DataView,
+  recordsMax: number,
+  shiftBytes: number,
+): { records: ZipRecord[]; usedBytes: number } {
   const records: ZipRecord[] = [];
   let at = 0;
   while (records.length < recordsMax && at + recordHeadBytes <= view.byteLength) {
@@ -86,7 +95,7 @@ function parseRecords(view: DataView, recordsMax: number): { records: ZipRecord[
       dosTime: view.getUint32(at + 12, true),
       packedBytes,
       sizeBytes,
-      headerOffsetBytes,
+      headerOffsetBytes: headerOffsetBytes + shiftBytes,
     });
     at = next;
   }

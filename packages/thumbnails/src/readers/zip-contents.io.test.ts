@@ -22,6 +22,12 @@ test("a zip is listed by its directory alone, also if it has a password", async 
   expect(await list(zipOf({}))).toEqual({ entries: [], isTruncated: false });
 });
 
+test("a zip may follow other bytes, and another format under its name is not damaged", async () => {
+  const joined = Buffer.concat([Buffer.alloc(100), zipOf({ a: "words" })]);
+  expect(await listZip(fileInMemory("a.zip", joined))).toMatchObject({ entries: [{ path: "a", sizeBytes: 5 }] });
+  await expect(listZip(fileInMemory("a.zip", Buffer.from("Rar!")))).rejects.toMatchObject({ reason: "unknown" });
+});
+
 test("names are read in the encoding of the machine that wrote them", async () => {
   const pathOf = async (name: string) => (await list(zipOf({ [name]: "" })))?.entries[0]?.path;
   expect(await pathOf("Gr\x94\xe1e f\x81r M\x84rz.txt")).toBe("Größe für März.txt");

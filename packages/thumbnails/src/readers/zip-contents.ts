@@ -1,5 +1,5 @@
 import { recogniseContainer } from "../core/document-kind.ts";
-import type { SourceFile } from "../decoders/source-file.ts";
+import { DecodeFailure, type SourceFile } from "../decoders/source-file.ts";
 import { ZipArchive } from "../decoders/zip-archive.ts";
 
 /** What a zip holds, in the order of its directory. */
@@ -22,8 +22,14 @@ const pathLengthMax = 1024;
 
 /** Lists a zip by its directory; undefined for other files. Errors: `DecodeFailure`. */
 export async function listZip(file: SourceFile): Promise<ZipContents | undefined> {
-  if (recogniseContainer(file.head, file.name) !== "zip") return undefined;
-  const zip = await ZipArchive.open(file);
+  const hasSignature = recogniseContainer(file.head, file.name) === "zip";
+  // A zip that unpacks itself begins with a program, and the last part of a split zip with anything.
+  if (!hasSignature && !/\.(zip|jar)$/i.test(file.name)) return undefined;
+  const zip = await ZipArchive.open(file).catch((thrown: unknown) => {
+    // The first part of a split zip has no directory.
+    const isPart = Buffer.from(file.head.subarray(0, 4)).toString("hex") === "504b0708";
+    throw hasSignature && !isPart ? thrown : new DecodeFailure("unknown", "no zip, or a part of one");
+  });
   const entries = zip.entries.slice(0, entriesMax).map(({ path, sizeBytes, isEncrypted, dosTime }) => ({
     path: path.replace(/\/$/, "").slice(0, pathLengthMax),
     isFolder: path.endsWith("/"),
