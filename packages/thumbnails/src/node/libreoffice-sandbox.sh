@@ -58,6 +58,7 @@ convert() {
     -env:UserInstallation=file:///tmp/profile --headless --norestore --convert-to pdf "document.$1" >&2
 }
 # With 81 it asks to be started again, after it has made its profile.
-convert "$1" || { [ $? = 81 ] && convert "$1"; }
+convert "$1" || case $? in 81) convert "$1" ;; *) exit ;; esac
+[ -e document.pdf ] || exit 0
 # One byte more than libreoffice.ts accepts.
 head -c 50331649 document.pdf

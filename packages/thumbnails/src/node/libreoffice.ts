@@ -1,9 +1,12 @@
 import { fileURLToPath } from "node:url";
+import type { FailureReason } from "../core/failure.ts";
 import { runProgram } from "./run-program.ts";
 
 /** Larger PDFs are cut one byte after this. */
 export const convertedBytesMax = 48 * 1024 * 1024;
 
+/** The kernel sends SIGKILL at the limit of processor time. */
+const killedStatus = 128 + 9;
 const namespaces = ["--user", "--map-root-user", "--mount", "--net", "--ipc", "--pid", "--kill-child"];
 const script = fileURLToPath(new URL("libreoffice-sandbox.sh", import.meta.url));
 const sandbox = ["unshare", ...namespaces, "/bin/sh", script];
@@ -14,8 +17,12 @@ export async function findConversionObstacle(): Promise<string | undefined> {
   return status === 0 ? undefined : errors;
 }
 
-/** A document as a PDF, made without network and without the machine's files. Undefined if LibreOffice gives none. */
-export async function convertToPdf(document: Uint8Array, extension: string): Promise<Uint8Array | undefined> {
+/** A document as a PDF, made without network and without the machine's files; or why there is none. */
+export async function convertToPdf(document: Uint8Array, extension: string): Promise<Uint8Array | FailureReason> {
   const { status, output } = await runProgram([...sandbox, extension], { input: document });
-  return status === 0 && output.toString("latin1", 0, 5) === "%PDF-" ? output : undefined;
+  if (output.length > convertedBytesMax) return "tooLarge";
+  if (status === 0 && output.toString("latin1", 0, 5) === "%PDF-") return output;
+  if (status === killedStatus) return "tookTooLong";
+  // For a file that it can't open, LibreOffice ends with 0, or with 1 in newer versions.
+  return status === 0 || status === 1 ? "unknown" : "crashed";
 }

@@ -2,7 +2,7 @@ import { decodeText } from "@holdfast/text";
 import { recogniseText } from "../core/document-kind.ts";
 import { TextCollector } from "../core/document-text.ts";
 import { DecodeFailure, readWhole, type SourceFile } from "../decoders/source-file.ts";
-import { convertedBytesMax, convertToPdf } from "../node/libreoffice.ts";
+import { convertToPdf } from "../node/libreoffice.ts";
 import { openDocument } from "./open-container.ts";
 
 const documentBytesMax = 100 * 1024 * 1024;
@@ -19,12 +19,9 @@ export async function makePages(file: SourceFile): Promise<Uint8Array | undefine
   if (file.sizeBytes > documentBytesMax) throw new DecodeFailure("tooLarge", "the document is too large to convert");
   const bytes = "bytes" in document ? document.bytes : await readWhole(file);
   const pdf = await convertToPdf(bytes, extension);
-  if (pdf === undefined) {
-    // Only its records tell that an old workbook has a password, and SheetJS throws then.
-    if (extension === "xls")
-      await (await import("./workbook.ts")).readBinaryWorkbook(bytes, new TextCollector(() => true));
-    throw new DecodeFailure("unknown", "LibreOffice made no PDF");
-  }
-  if (pdf.length > convertedBytesMax) throw new DecodeFailure("tooLarge", "the PDF is too large");
-  return pdf;
+  if (typeof pdf !== "string") return pdf;
+  // Only its records tell that an old workbook has a password, and SheetJS throws then.
+  if (pdf === "unknown" && extension === "xls")
+    await (await import("./workbook.ts")).readBinaryWorkbook(bytes, new TextCollector(() => true));
+  throw new DecodeFailure(pdf, "LibreOffice made no PDF");
 }
