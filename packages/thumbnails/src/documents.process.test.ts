@@ -1,6 +1,7 @@
 import { once } from "node:events";
-import { mkdtemp, readdir, rm, writeFile } from "node:fs/promises";
+import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { createServer, type AddressInfo } from "node:net";
+import { tmpdir } from "node:os";
 import path from "node:path";
 import sharp from "sharp";
 import { afterAll, expect, inject, onTestFinished, test, vi } from "vitest";
@@ -8,6 +9,7 @@ import { parseDocumentText, searchableText } from "./core/document-text.ts";
 import { fileInMemory } from "./decoders/zip-archive.ts";
 import { decodePdf } from "./decoders/pdf.ts";
 import { convertToPdf } from "./node/libreoffice.ts";
+import { runProgram } from "./node/run-program.ts";
 import { docxOf, pdfOf, run } from "./testing/documents.ts";
 import { sourceOf } from "./testing/source-of.ts";
 import { openThumbnailsForTest } from "./testing/thumbnails-for-test.ts";
@@ -67,6 +69,17 @@ test.skipIf(!capabilities.pages || !inject("isSoak"))("LibreOffice gives the pag
   expect(await textOf(await made(letter, "pages"))).toBe("Dear Ada");
   expect(await thumbnails.ask(sourceOf("a.doc", Buffer.from("words")), "pages")).toEqual({ kind: "none" });
   expect(await readdir(thumbnails.directory, { recursive: true })).toEqual(kept);
+});
+
+test.skipIf(!capabilities.pages || !inject("isSoak"))("deleted text stays out of DOC files", async () => {
+  const folder = await mkdtemp(path.join(tmpdir(), "holdfast-doc-"));
+  onTestFinished(() => rm(folder, { recursive: true }));
+  const deleted = '<w:del w:id="1" w:author="Ada"><w:r><w:delText>secret</w:delText></w:r></w:del>';
+  await writeFile(path.join(folder, "a.docx"), docxOf(`<w:p>${run("„Lon")}${deleted}${run("don“")}</w:p>`));
+  const command = ["soffice", `-env:UserInstallation=file://${folder}`, "--convert-to", "doc", "--outdir", folder];
+  await runProgram([...command, path.join(folder, "a.docx")], { environment: { HOME: folder } });
+  const doc = await readFile(path.join(folder, "a.doc"));
+  expect([doc.includes("secret", 0, "utf16le"), await textOf(doc)]).toEqual([true, "„London“"]);
 });
 
 const words = ["The quick brown fox jumps over", "the lazy dog every morning."];

@@ -7,7 +7,7 @@ import { openPdf } from "../decoders/pdf.ts";
 import { readWhole, type SourceFile } from "../decoders/source-file.ts";
 import { openPicture } from "../decoders/webp.ts";
 import { recogniseWords, type RecognisedWord } from "../node/tesseract.ts";
-import { mayBeScan } from "./pdf-text.ts";
+import { closePage, mayBeScan } from "./pdf-text.ts";
 
 /** A4 at about 250 dpi. */
 const sidePxMax = 3000;
@@ -44,7 +44,10 @@ async function* scannedPages(file: SourceFile): AsyncGenerator<Scan> {
   try {
     for (let index = 0; index < document.getPageCount(); index++) {
       const page = document.getPage(index);
-      if (!mayBeScan(page.getText())) continue;
+      if (!mayBeScan(page.getText())) {
+        closePage(page);
+        continue;
+      }
       const { originalWidth, originalHeight } = page.getOriginalSize();
       const scale = Math.min(pdfDpi / 72, sidePxMax / Math.max(originalWidth, originalHeight));
       const { data, width, height } = await page.render({ scale, render: "bitmap" });

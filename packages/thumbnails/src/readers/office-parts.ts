@@ -45,15 +45,17 @@ export async function readPart(parts: ZippedParts, partPath: string): Promise<vo
   const { collector } = parts;
   const output: TextOutput = {
     // Line breaks between elements, in XML that is indented, are no text.
-    write: (text) => collector.write(/^\s*\n\s*$/.test(text) ? "" : unescapeOffice(text)),
+    write: (text) => collector.write(text.includes("\n") && text.trim() === "" ? "" : unescapeOffice(text)),
     separate: (separator) => collector.separate(separator),
   };
   await parts.parse(partPath, textHandler(office, output));
   collector.separate("paragraph");
 }
 
-const attachedTypes = "header footer footnotes endnotes drawing chart chartEx diagramData notesSlide".split(" ");
-attachedTypes.push("comments", "threadedComment");
+/** In the order in which they are shown. */
+const attachedTypes = [
+  ...names("header footer footnotes endnotes drawing chart chartEx diagramData notesSlide comments threadedComment"),
+];
 
 /** Writes the text of what belongs to a body, sheet or slide: headers, notes, charts, comments. Each part is read once. */
 export async function readAttachedParts(parts: ZippedParts, from: string, seen: Set<string>): Promise<void> {

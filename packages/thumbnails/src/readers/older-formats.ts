@@ -63,7 +63,7 @@ export async function readRtf(bytes: Uint8Array, collector: TextCollector): Prom
   const anydoc = await import("@firecrawl/anydoc-wasm");
   anydoc.initSync({ module: await readInstalledFile("@firecrawl/anydoc-wasm/anydoc_wasm_bg.wasm") });
   try {
-    const { blocks, notes } = anydoc.toDocument(bytes, "rtf");
+    const { blocks, notes } = anydoc.toDocument(withoutSkips(bytes), "rtf");
     writeBlocks(blocks, "paragraph", collector);
     collector.beginSection("notes");
     for (const note of notes) writeBlocks(note.blocks, "paragraph", collector);
@@ -71,6 +71,16 @@ export async function readRtf(bytes: Uint8Array, collector: TextCollector): Prom
     const { code, message } = thrown as { readonly code?: string; readonly message: string };
     throw code === "resourceLimit" ? new DecodeFailure("tooLarge", message) : thrown;
   }
+}
+
+/**
+ * anydoc skips headers, footers, and the rest of a group after the `\*` that OpenOffice wrote before character styles.
+ * They become unknown control words of the same length, because binary data states its length.
+ */
+function withoutSkips(rtf: Uint8Array): Uint8Array {
+  const skipping = /\\\\|\\(?:header|footer)[lrf]?(?![a-z])|(?<!\{\s{0,8})\\\*(?=\\cs\d)/g;
+  const unknown = (word: string): string => (word === "\\\\" ? word : `\\x${word.slice(2)}`);
+  return Buffer.from(Buffer.from(rtf).toString("latin1").replaceAll(skipping, unknown), "latin1");
 }
 
 function writeBlocks(blocks: readonly Block[], separator: Separator, collector: TextCollector): void {

@@ -1,28 +1,82 @@
+import type { PDFiumPage } from "@hyzyla/pdfium";
 import type { TextCollector } from "../core/document-text.ts";
 import { openPdf } from "../decoders/pdf.ts";
 import type { SourceFile } from "../decoders/source-file.ts";
 
 /** PDFium puts U+FFFE for a hyphen and the line break after it. It leaves other hyphens as they are. */
 const dividedWord = /(?<![\p{L}\p{M}])([\p{L}\p{M}]+)(?:\ufffe|[-\u00ad\u2010]\r?\n)(?=([\p{L}\p{M}]+))/gu;
+const annotationsMax = 1000;
+const annotationBytesMax = 64 * 1024;
+
+/** What the wrapper keeps private. It reads no annotations, and closes a page only after rendering it. Source: fpdf_annot.h. */
+interface PageInternals {
+  readonly pageIdx: number;
+  readonly module: {
+    readonly HEAPU8: Uint8Array;
+    readonly wasmExports: { malloc(sizeBytes: number): number; free(pointer: number): void };
+    _FPDF_ClosePage(page: number): void;
+    _FPDFPage_GetAnnotCount(page: number): number;
+    _FPDFPage_GetAnnot(page: number, index: number): number;
+    _FPDFPage_CloseAnnot(annotation: number): void;
+    _FPDFAnnot_GetValueType(annotation: number, key: number): number;
+    _FPDFAnnot_GetStringValue(annotation: number, key: number, buffer: number, bufferBytes: number): number;
+  };
+}
 
 /** Whether a page has so little text that it may be a scan, perhaps with a page number or a stamp. */
 export function mayBeScan(pageText: string): boolean {
   return pageText.replaceAll(/\s/g, "").length < 50;
 }
 
-/** Writes the text of each page. Errors: those of PDFium. */
+/** Frees a page that was not rendered. */
+export function closePage(page: PDFiumPage): void {
+  const { module, pageIdx } = page as unknown as PageInternals;
+  module._FPDF_ClosePage(pageIdx);
+}
+
+/** Writes the text of each page, then its comments and what was filled into its form. Errors: those of PDFium. */
 export async function readPdf(file: SourceFile, collector: TextCollector): Promise<void> {
   const document = await openPdf(file);
   try {
     for (let index = 0; index < document.getPageCount() && collector.wantsMore(); index++) {
-      const text = document.getPage(index).getText();
+      const page = document.getPage(index);
+      const internals = page as unknown as PageInternals;
+      // A page that can't be loaded does not cost the others.
+      collector.isTruncated ||= internals.pageIdx === 0;
+      if (internals.pageIdx === 0) continue;
+      const text = page.getText();
       collector.needsOcr ||= mayBeScan(text);
       collector.beginSection("page", String(index + 1));
       // Nothing tells "hyphen-ated" from "well-known", so a search finds the halves and the whole.
-      collector.write(text.replaceAll("\ufffe", "-\n").trim());
+      for (const paragraph of [text.replaceAll("\ufffe", "-\n"), ...annotationsOf(internals)]) {
+        collector.write(paragraph.trim());
+        collector.separate("paragraph");
+      }
       for (const [, first, second] of text.matchAll(dividedWord)) collector.addHiddenWord(`${first}${second}`);
+      closePage(page);
     }
   } finally {
     document.destroy();
   }
+}
+
+function annotationsOf({ module, pageIdx }: PageInternals): ReadonlySet<string> {
+  const [keyBytes, stringType] = [16, 3];
+  const keyAt = module.wasmExports.malloc(keyBytes + annotationBytesMax);
+  const valueAt = keyAt + keyBytes;
+  const texts = new Set<string>();
+  for (let index = 0; index < Math.min(module._FPDFPage_GetAnnotCount(pageIdx), annotationsMax); index++) {
+    const annotation = module._FPDFPage_GetAnnot(pageIdx, index);
+    for (const key of ["Contents", "V"]) {
+      module.HEAPU8.set(Buffer.from(`${key}\0`), keyAt);
+      if (module._FPDFAnnot_GetValueType(annotation, keyAt) !== stringType) continue;
+      // The length includes a final zero. A longer value is not written.
+      const lengthBytes = module._FPDFAnnot_GetStringValue(annotation, keyAt, valueAt, annotationBytesMax);
+      if (lengthBytes > 2 && lengthBytes <= annotationBytesMax)
+        texts.add(Buffer.from(module.HEAPU8.subarray(valueAt, valueAt + lengthBytes - 2)).toString("utf16le"));
+    }
+    module._FPDFPage_CloseAnnot(annotation);
+  }
+  module.wasmExports.free(keyAt);
+  return texts;
 }

@@ -127,6 +127,13 @@ test("PDF: a divided word is found whole and in halves, also beside a scanned pa
   expect(await read(pdfOf(lines))).toMatchObject({ needsOcr: false });
 });
 
+test("PDF: Arabic is in the order of reading, and comments and filled fields count", async () => {
+  expect(await sectionsOf(pdfOf([String.raw`\4\3\2\1`]))).toEqual(["page 1|سلام"]);
+  const annotations = "/Annots[<</Subtype/Text/Contents(Check)>><</Subtype/Widget/V(Ada)>><</Subtype/Widget/V/Off>>]";
+  const form = pdfOf(["Name:"]).toString().replace("/Contents", `${annotations}/Contents`);
+  expect(await sectionsOf(form)).toEqual(["page 1|Name:\n\nCheck\n\nAda"]);
+});
+
 test("mail: the HTML body and the attachments, of which a broken one costs nothing else", async () => {
   const attached = (name: string, bytes: Buffer): string =>
     `--x\nContent-Disposition: attachment; filename=${name}\nContent-Transfer-Encoding: base64\nContent-Type: application/octet-stream\n\n${bytes.toString("base64")}\n`;
@@ -148,7 +155,8 @@ test("texts, HTML and RTF are recognised by their content", async () => {
   expect(await sectionsOf('if (head == "%PDF-")\r\n  open();')).toEqual(['body |if (head == "%PDF-")\n  open();']);
   const page = '<!DOCTYPE html><meta charset="koi8-r"><script>no()</script><li>да<li>a\n b<pre>c\n d</pre>';
   expect(await sectionsOf(encodeText(page, "koi8-r") ?? "")).toEqual(["body |да\na b\n\nc\n d"]);
-  expect(await sectionsOf(String.raw`{\rtf1\ansi Gr\'fc{\b n}\par Two}`, "a.doc")).toEqual(["body |Grün\n\nTwo"]);
+  const rtf = String.raw`{\rtf1\ansi{\header Head\par}Gr\'fc{\b\*\cs7 n}\par \\header}`;
+  expect(await sectionsOf(rtf, "a.doc")).toEqual(["body |Head\n\nGrün\n\n\\header"]);
   expect(await read(Buffer.alloc(100, 1), "a.txt")).toBeUndefined();
   expect(await read(zipOf({ "a.txt": "words" }), "a.docx")).toBeUndefined();
 });

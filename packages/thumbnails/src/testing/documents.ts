@@ -61,9 +61,10 @@ export function docxOf(body: string, more: Readonly<Record<string, string>> = {}
 /** A run of text in Word. */
 export const run = (text: string): string => `<w:r><w:t>${text}</w:t></w:r>`;
 
-/** A PDF with a page for each list of lines. Readers reconstruct its missing object table. */
+/** A PDF with a page for each list of lines. The codes 1 to 4 are the letters of سلام. Its object table is missing. */
 export function pdfOf(...pages: (readonly string[])[]): Buffer {
-  const font = "<</Font<</F<</Type/Font/Subtype/Type1/BaseFont/Helvetica>>>>>>";
+  const font =
+    "<</Font<</F<</Type/Font/Subtype/Type1/BaseFont/Helvetica/Encoding<</Differences[1/uni0633/uni0644/uni0627/uni0645]>>>>>>>>";
   const objects = pages.map((lines, index) => {
     const drawn = `BT /F 12 Tf 16 TL 20 150 Td ${lines.map((line) => `(${line})'`).join(" ")} ET`;
     return `${10 + index} 0 obj<</Type/Page/Parent 2 0 R/MediaBox[0 0 400 200]/Resources${font}/Contents ${50 + index} 0 R>>endobj
