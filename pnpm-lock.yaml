@@ -54,6 +54,9 @@ catalogs:
     '@node-rs/crc32':
       specifier: 1.10.8
       version: 1.10.8
+    '@silurus/ooxml':
+      specifier: 0.90.2
+      version: 0.90.2
     '@simplewebauthn/browser':
       specifier: 14.0.0
       version: 14.0.0
@@ -177,6 +180,9 @@ catalogs:
     papaparse:
       specifier: 5.7.2
       version: 5.7.2
+    pdfjs-dist:
+      specifier: 6.5.438
+      version: 6.5.438
     playwright-core:
       specifier: 1.65.1
       version: 1.65.1
@@ -231,6 +237,9 @@ catalogs:
     zustand:
       specifier: 5.1.0
       version: 5.1.0
+
+overrides:
+  pdfjs-dist>@napi-rs/canvas: '-'
 
 importers:
 
@@ -722,6 +731,9 @@ importers:
       '@noble/hashes':
         specifier: 'catalog:'
         version: 2.5.0
+      '@silurus/ooxml':
+        specifier: 'catalog:'
+        version: 0.90.2
       '@simplewebauthn/browser':
         specifier: 'catalog:'
         version: 14.0.0
@@ -755,6 +767,9 @@ importers:
       papaparse:
         specifier: 'catalog:'
         version: 5.7.2
+      pdfjs-dist:
+        specifier: 'catalog:'
+        version: 6.5.438
       qrcode:
         specifier: 'catalog:'
         version: 1.5.4
@@ -786,6 +801,9 @@ importers:
       '@vitejs/plugin-react':
         specifier: 'catalog:'
         version: 6.3.0(vite@8.3.8(@types/node@26.6.6)(jiti@2.7.0)(yaml@2.9.1))
+      rolldown:
+        specifier: 'catalog:'
+        version: 1.2.19
       vite:
         specifier: 'catalog:'
         version: 8.3.8(@types/node@26.6.6)(jiti@2.7.0)(yaml@2.9.1)
@@ -1980,6 +1998,9 @@ packages:
 
   '@scure/base@2.4.0':
     resolution: {integrity: sha512-thZ1TuJwFwBblOhgsjDKvvGirBxNp+wSvY/DR6tJBJOTDhdAAcHJ8Vbr2eFnqaxeca4+t0i9KBf+uHYGWwZORg==}
+
+  '@silurus/ooxml@0.90.2':
+    resolution: {integrity: sha512-rZL7ilRLRPemzVhKa3wbZN2LcU97/xzroY89EfZKVj0zUlEUPd6DOt6MvzS0Zp7437dii0QAfM8b8dr+VS6klA==}
 
   '@simplewebauthn/browser@14.0.0':
     resolution: {integrity: sha512-1odWVqeEBTl7lJ9zMKLEsmTlnyrDO5iRcTvfMKKk1WThUnp/i8JJdffdj2icP+tty159s4PgwE3BiMoEW9NFow==}
@@ -3355,6 +3376,10 @@ packages:
   path-scurry@1.11.1:
     resolution: {integrity: sha512-Xa4Nw17FS9ApQFJ9umLiJS4orGjm7ZzwUrwamcGQuHSzDyth9boKDaycYdDcZDuqYATXw4HFXgaqWTctW/v1HA==}
     engines: {node: '>=16 || 14 >=14.18'}
+
+  pdfjs-dist@6.5.438:
+    resolution: {integrity: sha512-vg8Pw1x+AFKy4AMDvhuWl5cOYV8d698UoEANoFFhc79hqXDnZQqnOXoxw3HG907WHOg1JYOvLhP756boddFxpA==}
+    engines: {node: '>=22.13.0 || >=24'}
 
   pend@1.2.0:
     resolution: {integrity: sha512-F3asv42UuXchdzt+xXqfW1OGlVBe+mxa2mqI0pg5yAHZPvFmY3Y6drSf/GQ1A86WgWEN9Kzh/WrgKa6iGcHXLg==}
@@ -4753,6 +4778,8 @@ snapshots:
 
   '@scure/base@2.4.0': {}
 
+  '@silurus/ooxml@0.90.2': {}
+
   '@simplewebauthn/browser@14.0.0': {}
 
   '@simplewebauthn/server@14.0.3':
@@ -6080,6 +6107,8 @@ snapshots:
     dependencies:
       lru-cache: 10.4.3
       minipass: 7.1.3
+
+  pdfjs-dist@6.5.438: {}
 
   pend@1.2.0: {}
 

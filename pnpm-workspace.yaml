@@ -13,6 +13,9 @@ allowBuilds:
   ssh2: false
   protobufjs: false
 autoInstallPeers: true
+# pdf.js draws with it in Node.js. Here it only runs in browsers.
+overrides:
+  "pdfjs-dist>@napi-rs/canvas": "-"
 catalogMode: strict
 catalog:
   "@axe-core/playwright": 4.14.0
@@ -30,6 +33,7 @@ catalog:
   "@hyzyla/pdfium": 2.1.13
   "@jsquash/jxl": 1.3.0
   "@noble/hashes": 2.5.0
+  "@silurus/ooxml": 0.90.2
   "@simplewebauthn/browser": 14.0.0
   "@simplewebauthn/server": 14.0.3
   "@tanstack/react-query": 5.108.9
@@ -71,6 +75,7 @@ catalog:
   oxlint: 1.94.0
   oxlint-tsgolint: 7.0.2007
   papaparse: 5.7.2
+  pdfjs-dist: 6.5.438
   playwright-core: 1.65.1
   postal-mime: 4.2.1
   qrcode: 1.5.4

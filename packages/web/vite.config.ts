@@ -1,16 +1,27 @@
 import { readdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { brotliCompressSync, constants, gzipSync } from "node:zlib";
+import { promisify } from "node:util";
+import { brotliCompress, constants, gzip } from "node:zlib";
 import { must } from "@holdfast/base";
 import react from "@vitejs/plugin-react";
 import { defineConfig, minifySync, type Plugin } from "vite";
 import type * as development from "./dev/cluster.ts";
 import { adminChunk, adminPreloads, smallModulesChunk, withoutCircles } from "./build/admin-chunk.ts";
+import { documentFrame } from "./build/document-frame.ts";
 import { leanDescriptors } from "./build/lean-descriptors.ts";
 import { withoutJson } from "./build/without-json.ts";
 
-/** Minifies theme.js and writes compressed versions of all text files, which gateways send directly. */
+async function compress(path: string): Promise<void> {
+  const bytes = await readFile(path);
+  // The libraries for documents are megabytes, for which high levels would add seconds to the first start.
+  const level = bytes.length > 1_000_000 ? 5 : 9;
+  await writeFile(`${path}.gz`, await promisify(gzip)(bytes, { level }));
+  const params = { [constants.BROTLI_PARAM_QUALITY]: level };
+  await writeFile(`${path}.br`, await promisify(brotliCompress)(bytes, { params }));
+}
+
+/** Minifies theme.js and writes compressed versions of all text and code, which gateways send directly. */
 function compressed(): Plugin {
   return {
     name: "compressed",
@@ -22,13 +33,9 @@ function compressed(): Plugin {
       // Vite copies public files as they are, and this one is part of every first view.
       const theme = join(directory, "theme.js");
       await writeFile(theme, minifySync(theme, await readFile(theme, "utf8")).code);
-      for (const item of await readdir(directory, { recursive: true, withFileTypes: true })) {
-        if (!item.isFile() || !/\.(js|css|html|svg)$/.test(item.name)) continue;
-        const path = join(item.parentPath, item.name);
-        const bytes = await readFile(path);
-        await writeFile(`${path}.gz`, gzipSync(bytes, { level: 9 }));
-        await writeFile(`${path}.br`, brotliCompressSync(bytes, { params: { [constants.BROTLI_PARAM_QUALITY]: 9 } }));
-      }
+      const items = await readdir(directory, { recursive: true, withFileTypes: true });
+      const wanted = items.filter((item) => item.isFile() && /\.(js|css|html|svg|wasm)$/.test(item.name));
+      await Promise.all(wanted.map((item) => compress(join(item.parentPath, item.name))));
     },
   };
 }
@@ -97,6 +104,7 @@ export default defineConfig(({ command }) => {
       withoutJson(),
       withoutCircles(),
       adminPreloads(),
+      documentFrame(),
       react(),
       compressed(),
       proxied(),

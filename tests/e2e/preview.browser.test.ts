@@ -97,16 +97,7 @@ describe.skipIf(mustSkipBrowser("preview"))("files shown over the list", () => {
       .toBe(40);
     await page.keyboard.press("Escape");
     const paper = await open(page, "paper.pdf");
-    const frame = await (await paper.locator("iframe").elementHandle())?.contentFrame();
-    await frame?.waitForLoadState("load");
-    expect(frame?.url()).toContain("/content?inline=1");
-    // Keys in the frame do not reach the page, so it takes the focus back.
-    await expect
-      .poll(async () => {
-        await paper.locator("iframe").click();
-        return page.locator(":focus > iframe").count();
-      })
-      .toBe(1);
+    await paper.getByRole("group", { name: "Pages and zoom" }).waitFor();
     await page.keyboard.press("Escape");
     const readme = await open(page, "readme.md");
     await readme.getByRole("heading", { name: "Title" }).waitFor();

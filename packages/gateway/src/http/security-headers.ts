@@ -17,6 +17,21 @@ const pagePolicy = [
   "frame-ancestors 'none'",
 ].join("; ");
 
+/** For the frame in which documents are drawn: an opaque origin, and no source that is on a network (ADR 70). */
+const framePolicy = [
+  "sandbox allow-scripts",
+  "default-src 'none'",
+  "script-src 'unsafe-inline' 'wasm-unsafe-eval' blob:",
+  "style-src 'unsafe-inline'",
+  "img-src data: blob:",
+  "font-src data: blob:",
+  "connect-src data: blob:",
+  "worker-src blob:",
+  "base-uri 'none'",
+  "form-action 'none'",
+  "frame-ancestors 'self'",
+].join("; ");
+
 /** Sets the headers of every response. */
 export function setCommonHeaders(
   response: ServerResponse,
@@ -39,4 +54,10 @@ export function setPageHeaders(request: IncomingMessage, response: ServerRespons
   // it as an error.
   if (request.headers["sec-fetch-site"] !== undefined) response.setHeader("Cross-Origin-Opener-Policy", "same-origin");
   response.setHeader("Permissions-Policy", "camera=(), geolocation=(), microphone=(), payment=(), usb=()");
+}
+
+/** Sets the headers of the frame in which the page draws documents. */
+export function setFrameHeaders(response: ServerResponse): void {
+  response.setHeader("Content-Security-Policy", framePolicy);
+  response.setHeader("X-DNS-Prefetch-Control", "off");
 }

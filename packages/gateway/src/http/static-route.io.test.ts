@@ -15,6 +15,7 @@ beforeAll(async () => {
   await writeFile(join(directory, "page/index.html"), "<!doctype html>drive");
   await writeFile(join(directory, "page/assets/app-1a2b.js"), "script()");
   await writeFile(join(directory, "page/assets/app-1a2b.js.gz"), gzipSync("script()"));
+  await writeFile(join(directory, "page/assets/frame.html"), "<!doctype html>frame");
   edge = await startHttpGateway({ http: { webDirectory: join(directory, "page") } });
 });
 afterAll(async () => {
@@ -39,6 +40,14 @@ test("the page answers at every address of the application, under a strict polic
     const secure = await get(path, { Accept: "text/html", "Sec-Fetch-Site": "none" });
     expect(secure.headers.get("cross-origin-opener-policy")).toBe("same-origin");
   }
+});
+
+test("the frame for documents is a sandbox also when it is opened by itself, and may load nothing", async () => {
+  const { headers } = await get("/assets/frame.html");
+  const policy = headers.get("content-security-policy");
+  expect(policy).toMatch(/^sandbox allow-scripts; default-src 'none';.*frame-ancestors 'self'$/);
+  expect(policy).not.toMatch(/-src[^;]*('self'|http|\*)/);
+  expect(headers.get("x-frame-options")).toBeNull();
 });
 
 test("an unknown address is 404: with the page for a browser, with an error for programs and under the API", async () => {

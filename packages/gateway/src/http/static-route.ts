@@ -1,12 +1,13 @@
 import { createReadStream } from "node:fs";
 import { readFile } from "node:fs/promises";
+import { basename } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { HoldfastError, isPagePath } from "@holdfast/base";
 import type { Clock } from "@holdfast/runtime";
 import { evaluateConditions } from "./conditional.ts";
 import { header, type Exchange } from "./exchange.ts";
 import { findPageFile, listPageFiles, type PageFile, type PageFiles } from "./page-files.ts";
-import { setPageHeaders } from "./security-headers.ts";
+import { setFrameHeaders, setPageHeaders } from "./security-headers.ts";
 
 const relistAfterMs = 1000;
 
@@ -78,7 +79,8 @@ function decodedPath(path: string): string {
 
 async function sendPage(exchange: Exchange, file: PageFile, status: 200 | 404): Promise<void> {
   const { request, response } = exchange;
-  setPageHeaders(request, response);
+  if (basename(file.diskPath) === "frame.html") setFrameHeaders(response);
+  else setPageHeaders(request, response);
   response.setHeader("Cache-Control", "no-cache");
   response.setHeader("ETag", file.tag);
   const conditions = { ifMatch: undefined, ifNoneMatch: header(request, "if-none-match"), ifRange: undefined };

@@ -20,7 +20,6 @@ import { SmallThumbnail } from "../../../ui/thumbnail.tsx";
 import { AudioView } from "./audio-view.tsx";
 import { useNeighbours, useSuccessor, type Neighbours } from "./neighbours.ts";
 import { NotShown } from "./not-shown.tsx";
-import { PdfView } from "./pdf-view.tsx";
 import { PictureView } from "./picture-view.tsx";
 import { PreviewActions, useFullScreen, usePreviewKeys } from "./preview-actions.tsx";
 import styles from "./preview.module.css";
@@ -28,6 +27,9 @@ import { useTags } from "./use-tags.ts";
 import { isMedia, viewerOf, whyNotShown } from "./viewer.ts";
 import { unreadableTexts } from "../../../ui/unreadable-badge.tsx";
 
+const DocumentView = lazy(() =>
+  import("./documents/document-view.tsx").then((module) => ({ default: module.DocumentView })),
+);
 const TextView = lazy(() => import("./text-view.tsx").then((module) => ({ default: module.TextView })));
 const MarkdownView = lazy(() => import("./markdown-view.tsx").then((module) => ({ default: module.MarkdownView })));
 const TableView = lazy(() => import("./table-view.tsx").then((module) => ({ default: module.TableView })));
@@ -146,7 +148,8 @@ export function Content({ entry }: { readonly entry: DriveEntry }): ReactNode {
     case "audio":
       return <AudioView entry={entry} />;
     case "pdf":
-      return <PdfView entry={entry} />;
+    case "document":
+      return <DocumentView key={entry.versionId} entry={entry} />;
     case "text":
       return <TextView entry={entry} />;
     case "markdown":

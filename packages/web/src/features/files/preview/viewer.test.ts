@@ -9,7 +9,7 @@ test.each([
   ["evil.html", "text"],
   ["README.md", "markdown"],
   ["prices.csv", "table"],
-  ["prices.xlsx", "none"],
+  ["prices.xlsx", "document"],
   ["song.flac", "audio"],
   ["backup.tar.gz", "none"],
   ["without", "none"],

@@ -7,6 +7,7 @@ export type Viewer =
   | "video"
   | "audio"
   | "pdf"
+  | "document"
   | "text"
   | "markdown"
   | "table"
@@ -26,12 +27,15 @@ export function viewerOf(entry: { readonly kind: "folder" | "file"; readonly nam
       return "audio";
     case "pdf":
       return "pdf";
+    case "document":
+    case "slides":
+      return "document";
     case "text":
       return extension === "md" || extension === "markdown" ? "markdown" : "text";
     case "code":
       return "text";
     case "sheet":
-      return extension === "csv" || extension === "tsv" ? "table" : "none";
+      return extension === "csv" || extension === "tsv" ? "table" : "document";
     case "font":
       return "font";
     default:
@@ -47,10 +51,6 @@ export function isMedia(viewer: Viewer): boolean {
 /** Explains why there is no preview for a file. */
 export function whyNotShown(entry: { readonly kind: "folder" | "file"; readonly name: string }): string {
   switch (kindOf(entry)) {
-    case "document":
-    case "sheet":
-    case "slides":
-      return "Files of office programs open in the program that made them.";
     case "archive":
       return "This is an archive: other files packed into one. It has to be unpacked first.";
     default:

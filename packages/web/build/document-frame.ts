@@ -1,0 +1,105 @@
+/** Builds the files of the frame in which documents are drawn (ADR 70). They are one folder, named by its content. */
+import { createHash } from "node:crypto";
+import { mkdir, readdir, readFile, writeFile } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { build, type Plugin as RolldownPlugin } from "rolldown";
+import type { Plugin } from "vite";
+
+const sources = fileURLToPath(new URL("../src/features/files/preview/documents/frame/", import.meta.url));
+const pdfjs = fileURLToPath(new URL("../node_modules/pdfjs-dist/", import.meta.url));
+const ooxml = fileURLToPath(new URL("../node_modules/@silurus/ooxml/dist/", import.meta.url));
+const folderModule = "virtual:frame-folder";
+
+interface FrameFiles {
+  readonly folder: string;
+  /** By path in the folder. */
+  readonly files: ReadonlyMap<string, string | Buffer>;
+}
+
+/** Writes the folder into `assets/`, and exports its name from `virtual:frame-folder`. `vite dev` builds it once. */
+export function documentFrame(): Plugin {
+  let built: Promise<FrameFiles> | undefined;
+  const frameFiles = () => (built ??= buildFrameFiles());
+  return {
+    name: "document-frame",
+    sharedDuringBuild: true,
+    resolveId: (id) => (id === folderModule ? `\0${id}` : undefined),
+    load: {
+      filter: { id: new RegExp(folderModule) },
+      handler: async () => `export default "${(await frameFiles()).folder}/";`,
+    },
+    async writeBundle({ dir = "dist" }) {
+      // It is built first.
+      if (this.environment.name !== "link") return;
+      const { folder, files } = await frameFiles();
+      for (const [name, content] of files) {
+        const path = join(dir, "assets", folder, name);
+        await mkdir(dirname(path), { recursive: true });
+        await writeFile(path, content);
+      }
+    },
+    configureServer({ middlewares }) {
+      middlewares.use((request, response, next) => {
+        const name = /\/frame-[\da-f]+\/(.+)$/.exec(request.url ?? "")?.[1];
+        if (name === undefined) return next();
+        if (name.endsWith(".html")) response.setHeader("Content-Type", "text/html");
+        frameFiles().then(({ files }) => response.end(files.get(name)), next);
+      });
+    },
+  };
+}
+
+async function buildFrameFiles(): Promise<FrameFiles> {
+  const copied = new Map([
+    ["frame.html", join(sources, "frame.html")],
+    ["math.js", join(ooxml, "mathjax-stix2.js")],
+    ...["docx", "xlsx", "pptx"].map((format) => [`${format}.wasm`, join(ooxml, `${format}_parser_bg.wasm`)] as const),
+  ]);
+  for (const folder of ["cmaps", "standard_fonts", "wasm"])
+    for (const name of (await readdir(join(pdfjs, folder))).sort())
+      // QuickJS would run the scripts in a PDF. The others are for browsers without WebAssembly.
+      if (!/quickjs|nowasm/i.test(name)) copied.set(`${folder}/${name}`, join(pdfjs, folder, name));
+  const files = new Map<string, string | Buffer>();
+  for (const [name, path] of copied) files.set(name, await readFile(path));
+  for (const format of ["docx", "xlsx", "pptx", "pdf"])
+    files.set(`${format}.js`, await bundle(join(sources, `${format}.ts`)));
+  files.set("pdf-worker.js", await bundle(join(pdfjs, "legacy/build/pdf.worker.min.mjs")));
+  const hash = createHash("sha256");
+  for (const [name, content] of files) hash.update(name).update(content);
+  return { folder: `frame-${hash.digest("hex").slice(0, 10)}`, files };
+}
+
+/** One classic script that needs no other: the frame can't load any. */
+async function bundle(input: string): Promise<string> {
+  const { output } = await build({
+    input,
+    write: false,
+    plugins: [rawImports, classicWorkers],
+    // The libraries make addresses of files from it, which they never ask for here.
+    transform: { define: { "import.meta.url": '"https://frame.invalid/"' } },
+    output: { format: "iife", name: "bundle", strict: true, codeSplitting: false, minify: true },
+  });
+  return output[0].code;
+}
+
+/** `import text from "./file?raw"`, as in Vite. */
+const rawImports: RolldownPlugin = {
+  name: "raw-imports",
+  load: {
+    filter: { id: /\?raw$/ },
+    handler: async (id) => ({ code: await readFile(id.slice(0, -"?raw".length), "utf8"), moduleType: "text" }),
+  },
+};
+
+/** Chromium starts no module worker in an opaque origin. Those of @silurus/ooxml run as classic scripts too. */
+const classicWorkers: RolldownPlugin = {
+  name: "classic-workers",
+  transform: {
+    filter: { id: /@silurus/, code: "URL.revokeObjectURL(import.meta.url);" },
+    handler: (code) =>
+      code
+        .replace("URL.revokeObjectURL(import.meta.url);", "'use strict';")
+        .replaceAll('type: "module"', 'type: "classic"'),
+  },
+};

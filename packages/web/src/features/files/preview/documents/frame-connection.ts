@@ -1,0 +1,120 @@
+/** The page's end of the connection to the frame. The frame has no network, so the page fetches code and bytes for it. */
+import { errorFromHttp, HoldfastError } from "@holdfast/base";
+import frameFolder from "virtual:frame-folder";
+import { after } from "../../../../lib/time.ts";
+import { isFrameMessage, type Format, type FrameMessage, type PageMessage, type Start } from "./messages.ts";
+
+const folderUrl = new URL(frameFolder, import.meta.url).href;
+export const frameUrl = `${folderUrl}frame.html`;
+
+/** The most that is held in memory at once: a whole Office file, or one range of a PDF. */
+const readBytesMax = 200_000_000;
+/** Up to this size, one request for a whole PDF is faster than several for its parts. */
+const wholePdfBytesMax = 4_000_000;
+/** How long the frame may work until it shows something. Downloads and waiting for a password don't count. */
+const drawTimeoutMs = 45_000;
+
+/** A file at an address that supports ranges, or one that is here already. */
+export type DocumentSource = { readonly url: string; readonly sizeBytes: number } | Blob;
+
+export type FrameEvent =
+  | Exclude<FrameMessage, { readonly kind: "read" | "asset" }>
+  | { readonly kind: "progress"; readonly fraction: number }
+  | { readonly kind: "error"; readonly thrown: unknown };
+
+interface Options {
+  readonly format: Format;
+  readonly source: DocumentSource;
+  /** Ends all requests and the connection. */
+  readonly signal: AbortSignal;
+  readonly onEvent: (event: FrameEvent) => void;
+}
+
+/** Has a frame that is about to load `frameUrl` draw a document. Returns the function that sends it a message. */
+export function connectFrame(frame: HTMLIFrameElement, options: Options): (message: PageMessage) => void {
+  const { format, signal, onEvent } = options;
+  const { port1: port, port2: framePort } = new MessageChannel();
+  const onError = (thrown: unknown) => void (signal.aborted || onEvent({ kind: "error", thrown }));
+  let { source } = options;
+  let isShown = false;
+  let stopTimer = (): void => undefined;
+  const restartTimer = () => {
+    stopTimer();
+    if (!isShown && !signal.aborted)
+      stopTimer = after(drawTimeoutMs, () => onEvent({ kind: "failed", problem: "tooSlow" }));
+  };
+  const answer = async (id: number, loading: Promise<Blob>) => {
+    stopTimer();
+    const bytes = await (await loading).arrayBuffer();
+    port.postMessage({ kind: "bytes", id, bytes } satisfies PageMessage, [bytes]);
+    restartTimer();
+  };
+  port.addEventListener("message", ({ data }: MessageEvent<unknown>) => {
+    if (!isFrameMessage(data)) return;
+    if (data.kind === "asset") return void answer(data.id, fetchAsset(data.name, signal)).catch(onError);
+    if (data.kind === "read") {
+      if (data.endByte - data.startByte > readBytesMax) return onEvent({ kind: "failed", problem: "tooLarge" });
+      return void answer(data.id, readRange(source, data, signal)).catch(onError);
+    }
+    isShown ||= data.kind === "shown";
+    if (isShown || data.kind === "needsPassword") stopTimer();
+    onEvent(data);
+  });
+  signal.addEventListener("abort", () => {
+    stopTimer();
+    port.close();
+  });
+  const start = async () => {
+    const sizeBytes = source instanceof Blob ? source.size : source.sizeBytes;
+    if (format !== "pdf" && sizeBytes > readBytesMax) return onEvent({ kind: "failed", problem: "tooLarge" });
+    const loaded = new Promise((resolve) => frame.addEventListener("load", resolve, { once: true, signal }));
+    const [script, ready] = await Promise.all([fetchAsset(`${format}.js`, signal), prepare(options), loaded]);
+    source = ready;
+    port.start();
+    // An opaque origin has no name to address it by.
+    frame.contentWindow?.postMessage({ script, sizeBytes } satisfies Start, "*", [framePort]);
+    restartTimer();
+  };
+  start().catch(onError);
+  return (message) => {
+    if (message.kind === "password") restartTimer();
+    port.postMessage(message);
+  };
+}
+
+/** Downloads the file, unless it is better read in ranges. */
+async function prepare({ format, source, signal, onEvent }: Options): Promise<DocumentSource> {
+  if (source instanceof Blob || (format === "pdf" && source.sizeBytes > wholePdfBytesMax)) return source;
+  let loadedBytes = 0;
+  const counter = new TransformStream<Uint8Array, Uint8Array>({
+    transform(part, output) {
+      loadedBytes += part.length;
+      onEvent({ kind: "progress", fraction: loadedBytes / source.sizeBytes });
+      output.enqueue(part);
+    },
+  });
+  const { body } = await fetchOk(source.url, { signal });
+  return new Response(body?.pipeThrough(counter)).blob();
+}
+
+async function readRange(
+  source: DocumentSource,
+  { startByte, endByte }: { readonly startByte: number; readonly endByte: number },
+  signal: AbortSignal,
+): Promise<Blob> {
+  if (source instanceof Blob) return source.slice(startByte, endByte);
+  return (await fetchOk(source.url, { signal, headers: { Range: `bytes=${startByte}-${endByte - 1}` } })).blob();
+}
+
+async function fetchAsset(name: string, signal: AbortSignal): Promise<Blob> {
+  const answer = await fetchOk(folderUrl + name, { signal });
+  return answer.blob();
+}
+
+async function fetchOk(url: string, init: RequestInit): Promise<Response> {
+  const answer = await fetch(url, init).catch((cause: unknown) => {
+    throw new HoldfastError("unavailable", "The server cannot be reached", { cause });
+  });
+  if (!answer.ok) throw errorFromHttp(answer.status, await answer.text());
+  return answer;
+}

@@ -1,0 +1,41 @@
+/** The frame's script for Word files. */
+import { DocxScrollViewer } from "@silurus/ooxml/docx";
+import { desk, loadOffice, officeProblemOf, scrollerIn, zoomOf } from "./office.ts";
+import { onStart } from "./page-connection.ts";
+
+/** On a wide screen, a page that fills the width would show only a few lines. */
+const fittedScaleMax = 1.1;
+
+onStart(async (page, container) => {
+  let report = (): void => undefined;
+  const viewer = await loadOffice(page, "docx", async (file, options) => {
+    container.replaceChildren();
+    const loading = new DocxScrollViewer(container, {
+      ...options,
+      ...desk,
+      progressiveLayout: true,
+      onVisiblePageChange: () => report(),
+      onScaleChange: () => report(),
+      onError: () => page.send({ kind: "incomplete" }),
+    });
+    await loading.load(file);
+    // It would draw a page that says so.
+    if (loading.partFailures.length > 0) throw new Error(loading.partFailures[0]?.message);
+    return loading;
+  });
+  const fit = () => {
+    viewer.fitWidth();
+    viewer.setScale(Math.min(viewer.getScale(), fittedScaleMax));
+  };
+  fit();
+  viewer.scrollToPage(0);
+  report = () =>
+    page.send({
+      kind: "shown",
+      page: viewer.topVisiblePage + 1,
+      pageCount: viewer.pageCount,
+      scale: viewer.getScale(),
+    });
+  report();
+  return { scroller: scrollerIn(container), zoom: zoomOf(viewer, fit), goTo: (to) => viewer.scrollToPage(to - 1) };
+}, officeProblemOf);

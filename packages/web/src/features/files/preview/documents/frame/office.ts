@@ -1,0 +1,77 @@
+/** What Word, Excel and PowerPoint files have in common. @silurus/ooxml draws them. */
+import { chartEx } from "@silurus/ooxml/chart-ex";
+import { math } from "@silurus/ooxml/math";
+import { threeD } from "@silurus/ooxml/three-d";
+import { tiff } from "@silurus/ooxml/tiff";
+import type { Format, Problem, ZoomStep } from "../messages.ts";
+import { scriptUrl, type Page } from "./page-connection.ts";
+import { withoutTrailingBytes } from "./zip-end.ts";
+
+type LoadOptions = Awaited<ReturnType<typeof loadOptions>> & { readonly password?: string };
+
+/** Reads the whole file and gives it to `load`; again with each password that is typed, if it needs one. */
+export async function loadOffice<Loaded>(
+  page: Page,
+  format: Format,
+  load: (file: ArrayBuffer, options: LoadOptions) => Promise<Loaded>,
+): Promise<Loaded> {
+  let options: LoadOptions = await loadOptions(page, format);
+  for (;;) {
+    try {
+      return await load(withoutTrailingBytes(await page.read(0, page.sizeBytes)), options);
+    } catch (thrown) {
+      // Over plain HTTP, browsers have no ciphers.
+      if (!["encrypted", "invalid-password"].includes(codeOf(thrown)) || !isSecureContext) throw thrown;
+      options = { ...options, password: await page.askPassword() };
+    }
+  }
+}
+
+async function loadOptions(page: Page, format: Format) {
+  let mathLoaded: Promise<void> | undefined;
+  // It is 4 MB, so only documents with equations load it.
+  const loadMathJax = () => (mathLoaded ??= scriptUrl(page, "math.js").then(runScript));
+  const mathMLToSvg = (mathMl: string) => loadMathJax().then(() => math.mathMLToSvg(mathMl));
+  const wasmUrl = await dataUrl(await page.asset(`${format}.wasm`));
+  return { wasmUrl, chartEx, threeD, tiff, math: { loadMathJax, mathMLToSvg } };
+}
+
+function runScript(src: string): Promise<void> {
+  return new Promise((resolve) => {
+    document.head.append(Object.assign(document.createElement("script"), { src, onload: () => resolve() }));
+  });
+}
+
+/** The library's worker decodes such an address itself, without a request. */
+function dataUrl(bytes: ArrayBuffer): Promise<string> {
+  return new Promise((resolve) => {
+    const reader = new FileReader();
+    reader.addEventListener("load", () => resolve(reader.result as string));
+    reader.readAsDataURL(new Blob([bytes], { type: "application/wasm" }));
+  });
+}
+
+/** The library is young, so its failure is no proof of damage. The gateway's reader judges that. */
+export function officeProblemOf(thrown: unknown): Problem {
+  const code = codeOf(thrown);
+  if (["encrypted", "unsupported-encryption"].includes(code)) return "locked";
+  return code.endsWith("-limit") ? "tooLarge" : "unknown";
+}
+
+function codeOf(thrown: unknown): string {
+  return thrown instanceof Error && "code" in thrown ? String(thrown.code) : "";
+}
+
+/** Returns the function that zooms one of the library's viewers. */
+export function zoomOf(viewer: { zoomIn(): void; zoomOut(): void }, fit: () => void): (step: ZoomStep) => void {
+  return (step) => (step === "fit" ? fit() : step === "in" ? viewer.zoomIn() : viewer.zoomOut());
+}
+
+/** The element that a viewer of the library scrolls. */
+export function scrollerIn(container: HTMLElement): HTMLElement {
+  const inner = [...container.querySelectorAll("div")];
+  return inner.find((element) => /auto|scroll/.test(element.style.overflow + element.style.overflowY)) ?? container;
+}
+
+/** How pages and slides lie on their ground. The page's controls are over the lower edge. */
+export const desk = { gap: 12, paddingTop: 4, paddingBottom: 64, pageShadow: "var(--lift)", enableTextSelection: true };

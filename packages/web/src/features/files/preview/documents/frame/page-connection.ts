@@ -1,0 +1,147 @@
+/** The frame's end of the connection to the page, and what is the same for all formats: keys, links and theme. */
+import { must } from "@holdfast/base";
+import tokens from "../../../../../ui/tokens.css?raw";
+import {
+  passedKeys,
+  zoomKeys,
+  type FrameMessage,
+  type PageMessage,
+  type Problem,
+  type Start,
+  type ZoomStep,
+} from "../messages.ts";
+import styles from "./frame.css?raw";
+
+/** What the page does for the frame. If it can't, it removes the frame; so nothing here rejects. */
+export interface Page {
+  readonly sizeBytes: number;
+  send(message: FrameMessage): void;
+  /** Bytes of the document, without `endByte`. */
+  read(startByte: number, endByte: number): Promise<ArrayBuffer>;
+  /** A file of the frame's folder. */
+  asset(name: string): Promise<ArrayBuffer>;
+  askPassword(): Promise<string>;
+}
+
+/** A document on screen. */
+export interface Drawn {
+  readonly scroller: HTMLElement;
+  zoom(step: ZoomStep): void;
+  goTo?(page: number): void;
+}
+
+const linePx = 48;
+
+/** Calls `draw` when the page has connected. `problemOf` explains what it throws. */
+export function onStart(
+  draw: (page: Page, container: HTMLDivElement) => Promise<Drawn>,
+  problemOf: (thrown: unknown) => Problem,
+): void {
+  addEventListener("start", (event) => {
+    const { data, ports } = event as MessageEvent<Start>;
+    let drawn: Drawn | undefined;
+    const page = connect(must(ports[0], "the page sends a port"), data.sizeBytes, () => drawn);
+    addStyles(tokens + styles);
+    passLinks(page);
+    addEventListener("keydown", (pressed) => onKey(pressed, page, drawn));
+    draw(page, must(document.querySelector<HTMLDivElement>("#document"), "frame.html has it")).then(
+      (result) => {
+        drawn = result;
+        drawn.scroller.tabIndex = 0;
+      },
+      (thrown: unknown) => {
+        console.warn(thrown);
+        page.send({ kind: "failed", problem: problemOf(thrown) });
+      },
+    );
+  });
+}
+
+/** Adds a style sheet to the frame. */
+export function addStyles(css: string): void {
+  document.head.append(Object.assign(document.createElement("style"), { textContent: css }));
+}
+
+/** Returns an address for a script of the frame's folder. */
+export async function scriptUrl(page: Page, name: string): Promise<string> {
+  return URL.createObjectURL(new Blob([await page.asset(name)], { type: "text/javascript" }));
+}
+
+function connect(port: MessagePort, sizeBytes: number, drawn: () => Drawn | undefined): Page {
+  const waiting = new Map<number, (bytes: ArrayBuffer) => void>();
+  let lastId = 0;
+  let onPassword: ((password: string) => void) | undefined;
+  const send = (message: FrameMessage) => port.postMessage(message);
+  const ask = (request: (id: number) => FrameMessage) =>
+    new Promise<ArrayBuffer>((resolve) => {
+      waiting.set(++lastId, resolve);
+      send(request(lastId));
+    });
+  port.addEventListener("message", ({ data }: MessageEvent<PageMessage>) => {
+    switch (data.kind) {
+      case "bytes":
+        waiting.get(data.id)?.(data.bytes);
+        return void waiting.delete(data.id);
+      case "password":
+        return onPassword?.(data.password);
+      case "theme":
+        return document.documentElement.setAttribute("data-theme", data.theme);
+      case "zoom":
+        return drawn()?.zoom(data.step);
+      case "goTo":
+        return drawn()?.goTo?.(data.page);
+      case "scroll":
+        return scroll(drawn()?.scroller, data.key);
+    }
+  });
+  port.start();
+  return {
+    sizeBytes,
+    send,
+    read: (startByte, endByte) => ask((id) => ({ kind: "read", id, startByte, endByte })),
+    asset: (name) => ask((id) => ({ kind: "asset", id, name })),
+    askPassword: () =>
+      new Promise((resolve) => {
+        onPassword = resolve;
+        send({ kind: "needsPassword" });
+      }),
+  };
+}
+
+/** Does for a key in the page what the browser would do for one in the frame. */
+function scroll(scroller: HTMLElement | undefined, key: string): void {
+  if (scroller === undefined) return;
+  const screenPx = scroller.clientHeight - linePx;
+  const distancesPx: Record<string, number> = {
+    ArrowDown: linePx,
+    ArrowUp: -linePx,
+    PageDown: screenPx,
+    PageUp: -screenPx,
+    End: scroller.scrollHeight,
+    Home: -scroller.scrollHeight,
+  };
+  scroller.scrollBy(0, distancesPx[key] ?? 0);
+}
+
+function onKey(event: KeyboardEvent, page: Page, drawn: Drawn | undefined): void {
+  if (event.defaultPrevented || event.ctrlKey || event.metaKey || event.altKey) return;
+  const step = zoomKeys[event.key];
+  if (step !== undefined) return drawn?.zoom(step);
+  const isWide = drawn !== undefined && drawn.scroller.scrollWidth > drawn.scroller.clientWidth + 1;
+  const isNeededHere = event.key !== "Escape" && (isWide || event.shiftKey);
+  if (passedKeys.includes(event.key) && !isNeededHere) page.send({ kind: "key", key: event.key });
+}
+
+/** The frame may open nothing. The page shows the address and asks. */
+function passLinks(page: Page): void {
+  window.open = (url) => {
+    page.send({ kind: "link", url: String(url) });
+    return null;
+  };
+  addEventListener("click", (event) => {
+    const url = event.target instanceof Element ? event.target.closest("a")?.getAttribute("href") : undefined;
+    if (typeof url !== "string") return;
+    event.preventDefault();
+    page.send({ kind: "link", url });
+  });
+}

@@ -1,0 +1,93 @@
+/** The frame's script for PDF files, drawn by pdf.js. Its "legacy" build is the one for browsers older than a few months. */
+import { AnnotationMode, getDocument, PDFDataRangeTransport, PDFWorker } from "pdfjs-dist/legacy/build/pdf.mjs";
+import type { PDFDocumentProxy } from "pdfjs-dist/legacy/build/pdf.mjs";
+import viewerStyles from "pdfjs-dist/legacy/web/pdf_viewer.css?raw";
+import { EventBus, PDFLinkService, PDFViewer } from "pdfjs-dist/legacy/web/pdf_viewer.mjs";
+import type { ZoomStep } from "../messages.ts";
+import { addStyles, onStart, scriptUrl, type Page } from "./page-connection.ts";
+
+const rangeBytes = 256 * 1024;
+/** 64 MiB for a page. Safari on phones draws nothing on larger canvases. */
+const canvasPixelsMax = 2 ** 24;
+/** pdf.js adds the name of a note's icon to this address, where it becomes the fragment. */
+const noteIcon = `data:image/svg+xml,${encodeURIComponent(
+  '<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 20 20"><path d="M2 2h16v12H9l-4 4v-4H2z" fill="#fd5" stroke="#860"/></svg>',
+)}#`;
+
+// Its pictures, a spinner and the icons of editors, could not be loaded.
+addStyles(viewerStyles.replaceAll(/url\("?images\/[^)]*\)/g, "none"));
+
+onStart(
+  async (page, container) => {
+    const pdf = await openPdf(page);
+    container.append(Object.assign(document.createElement("div"), { className: "pdfViewer" }));
+    const eventBus = new EventBus();
+    const linkService = new PDFLinkService({ eventBus, ignoreDestinationZoom: true });
+    const viewer = new PDFViewer({
+      container,
+      eventBus,
+      linkService,
+      // Forms are shown, but can't be filled in: nothing would save them.
+      annotationMode: AnnotationMode.ENABLE,
+      imageResourcesPath: noteIcon,
+      maxCanvasPixels: canvasPixelsMax,
+      removePageBorders: true,
+    });
+    linkService.setViewer(viewer);
+    linkService.setDocument(pdf);
+    const zoom = (step: ZoomStep) => {
+      if (step === "fit") viewer.currentScaleValue = "auto";
+      else viewer.updateScale({ steps: step === "in" ? 1 : -1 });
+    };
+    const report = () =>
+      page.send({ kind: "shown", page: viewer.currentPageNumber, pageCount: pdf.numPages, scale: viewer.currentScale });
+    eventBus.on("pagesinit", () => zoom("fit"));
+    eventBus.on("updateviewarea", report);
+    eventBus.on("pagerendered", ({ error }: { readonly error: unknown }) => {
+      if (error instanceof Error) page.send({ kind: "incomplete" });
+    });
+    addEventListener("resize", () => void (viewer.currentScaleValue === "auto" && zoom("fit")));
+    zoomByWheel(viewer);
+    viewer.setDocument(pdf);
+    await viewer.firstPagePromise;
+    return { scroller: container, zoom, goTo: (to) => linkService.goToPage(to) };
+  },
+  (thrown) => {
+    if (!(thrown instanceof Error)) return "unknown";
+    if (/encrypt/i.test(thrown.message)) return "locked";
+    return thrown.name === "InvalidPDFException" ? "damaged" : "unknown";
+  },
+);
+
+/** Only the parts that are looked at are read. */
+async function openPdf(page: Page): Promise<PDFDocumentProxy> {
+  const range = new PDFDataRangeTransport(page.sizeBytes, null);
+  range.requestDataRange = (startByte, endByte) =>
+    void page.read(startByte, endByte).then((bytes) => range.onDataRange(startByte, new Uint8Array(bytes)));
+  const folders: Record<string, string> = { cMapUrl: "cmaps", standardFontDataUrl: "standard_fonts", wasmUrl: "wasm" };
+  const task = getDocument({
+    range,
+    rangeChunkSize: rangeBytes,
+    disableAutoFetch: true,
+    disableStream: true,
+    worker: PDFWorker.create({ port: new Worker(await scriptUrl(page, "pdf-worker.js")) }),
+    BinaryDataFactory: class {
+      async fetch({ kind, filename }: { readonly kind: string; readonly filename: string }): Promise<Uint8Array> {
+        return new Uint8Array(await page.asset(`${folders[kind]}/${filename}`));
+      }
+    },
+  });
+  task.onPassword = (tryPassword: (password: string) => void) => void page.askPassword().then(tryPassword);
+  return task.promise;
+}
+
+/** Ctrl and the wheel, which is also what two fingers on a touchpad send. */
+function zoomByWheel(viewer: PDFViewer): void {
+  const onWheel = (event: WheelEvent) => {
+    if (!event.ctrlKey && !event.metaKey) return;
+    event.preventDefault();
+    const scaleFactor = Math.exp(-Math.max(-20, Math.min(20, event.deltaY)) / 100);
+    viewer.updateScale({ scaleFactor, origin: [event.clientX, event.clientY], drawingDelay: 200 });
+  };
+  addEventListener("wheel", onWheel, { passive: false });
+}

@@ -1,0 +1,35 @@
+/** The frame's script for PowerPoint files. */
+import { PptxScrollViewer } from "@silurus/ooxml/pptx";
+import { desk, loadOffice, officeProblemOf, scrollerIn, zoomOf } from "./office.ts";
+import { onStart } from "./page-connection.ts";
+
+onStart(async (page, container) => {
+  let report = (): void => undefined;
+  const viewer = await loadOffice(page, "pptx", async (file, options) => {
+    container.replaceChildren();
+    const loading = new PptxScrollViewer(container, {
+      ...options,
+      ...desk,
+      progressiveLayout: true,
+      hiddenSlideMode: "dim",
+      onVisibleSlideChange: () => report(),
+      onScaleChange: () => report(),
+      onError: () => page.send({ kind: "incomplete" }),
+      onPartFailure: () => page.send({ kind: "incomplete" }),
+    });
+    await loading.load(file);
+    return loading;
+  });
+  const fit = () => viewer.fitPage();
+  fit();
+  viewer.scrollToSlide(0);
+  report = () =>
+    page.send({
+      kind: "shown",
+      page: viewer.topVisibleSlide + 1,
+      pageCount: viewer.slideCount,
+      scale: viewer.getScale(),
+    });
+  report();
+  return { scroller: scrollerIn(container), zoom: zoomOf(viewer, fit), goTo: (to) => viewer.scrollToSlide(to - 1) };
+}, officeProblemOf);

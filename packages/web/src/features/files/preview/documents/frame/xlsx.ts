@@ -1,0 +1,51 @@
+/** The frame's script for Excel files. The library has its own tabs for sheets. */
+import { XlsxViewer, type XlsxSelectionContext } from "@silurus/ooxml/xlsx";
+import { loadOffice, officeProblemOf, scrollerIn, zoomOf } from "./office.ts";
+import { onStart } from "./page-connection.ts";
+
+const spokenCellsMax = 20;
+
+onStart(async (page, container) => {
+  const report = (scale: number) => page.send({ kind: "shown", page: 0, pageCount: 0, scale });
+  // The library copies cells with this, which a sandbox does not have.
+  Object.defineProperty(navigator, "clipboard", { value: { writeText } });
+  const onSelectionContextChange = addSpokenCells();
+  const viewer = await loadOffice(page, "xlsx", async (file, options) => {
+    container.replaceChildren();
+    const loading = new XlsxViewer(container, {
+      ...options,
+      hiddenSheetMode: "skip",
+      showZoomSlider: false,
+      onSelectionContextChange,
+      onScaleChange: report,
+      onError: () => page.send({ kind: "incomplete" }),
+      onPartFailure: () => page.send({ kind: "incomplete" }),
+    });
+    await loading.load(file);
+    return loading;
+  });
+  report(viewer.getScale());
+  return { scroller: scrollerIn(container), zoom: zoomOf(viewer, () => viewer.setScale(1)) };
+}, officeProblemOf);
+
+/** Cells are drawn on a canvas. Returns the function that tells screen readers the selected ones. */
+function addSpokenCells(): (selected: XlsxSelectionContext | null) => void {
+  const status = Object.assign(document.createElement("div"), { className: "spoken", role: "status" });
+  document.body.append(status);
+  return (selected) => {
+    const cells = selected?.kind === "range" ? selected.cells.slice(0, spokenCellsMax) : [];
+    status.textContent = cells
+      .map(({ displayText, address }) => `${displayText}, row ${address.row}, column ${address.col}`)
+      .join("; ");
+  };
+}
+
+function writeText(text: string): Promise<void> {
+  const onCopy = (event: ClipboardEvent) => {
+    event.clipboardData?.setData("text/plain", text);
+    event.preventDefault();
+  };
+  addEventListener("copy", onCopy, { once: true });
+  document.execCommand("copy");
+  return Promise.resolve();
+}

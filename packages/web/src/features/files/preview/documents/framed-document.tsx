@@ -1,0 +1,131 @@
+import { useEffect, useEffectEvent, useLayoutEffect, useRef, useState, type ReactNode, type RefObject } from "react";
+import { explainFailure, type Failure } from "../../../../lib/failure.ts";
+import { useOverlays } from "../../../../ui/overlay-store.ts";
+import { useTheme } from "../../../../ui/theme.ts";
+import { fields, isWithin, useWindowEvent } from "../../../../ui/use-window-event.ts";
+import { ListFailure } from "../../list-states.tsx";
+import type { DriveEntry } from "../../model/entry.ts";
+import { Controls, LinkQuestion, Opening, PasswordForm } from "./document-controls.tsx";
+import styles from "./documents.module.css";
+import { connectFrame, frameUrl, type DocumentSource, type FrameEvent } from "./frame-connection.ts";
+import { zoomKeys, type Format, type PageMessage, type Position, type Problem } from "./messages.ts";
+
+interface Props {
+  readonly entry: DriveEntry;
+  readonly format: Format;
+  /** Read once. */
+  readonly source: DocumentSource;
+  readonly onProblem: (problem: Problem) => void;
+  /** Without it, there is no button for the text. */
+  readonly onText?: () => void;
+}
+
+/** Draws a document in a sandboxed frame, with the page's own controls over it (ADR 70). */
+export function FramedDocument(props: Props): ReactNode {
+  const [failure, setFailure] = useState<Failure>();
+  if (failure !== undefined)
+    return <ListFailure failure={failure} onRetry={() => Promise.resolve(setFailure(undefined))} />;
+  return <Frame {...props} onFailure={setFailure} />;
+}
+
+function Frame(props: Props & { readonly onFailure: (failure: Failure) => void }): ReactNode {
+  const { entry, format, onText } = props;
+  const frame = useRef<HTMLIFrameElement>(null);
+  const [position, setPosition] = useState<Position>();
+  const [fraction, setFraction] = useState<number>();
+  const [password, setPassword] = useState({ isAsked: false, tryCount: 0 });
+  const [link, setLink] = useState<string>();
+  const [isIncomplete, setIncomplete] = useState(false);
+  const send = useFrame(frame, props, (event) => {
+    switch (event.kind) {
+      case "progress":
+        return setFraction(event.fraction < 1 ? event.fraction : undefined);
+      case "shown":
+        return setPosition(event);
+      case "needsPassword":
+        return setPassword((known) => ({ ...known, isAsked: true }));
+      case "incomplete":
+        return setIncomplete(true);
+      case "link":
+        // The address must not change under the pointer.
+        return setLink((shown) => shown ?? event.url);
+      case "key":
+        return pressInPage(frame.current, event.key);
+      case "failed":
+        return props.onProblem(event.problem);
+      case "error":
+        return props.onFailure(explainFailure(event.thrown));
+    }
+  });
+  useDocumentKeys(send);
+  const tryPassword = (typed: string) => {
+    focusViewer(frame.current);
+    setPassword(({ tryCount }) => ({ isAsked: false, tryCount: tryCount + 1 }));
+    send({ kind: "password", password: typed });
+  };
+  const isOpen = position !== undefined;
+  return (
+    <div className={styles["view"]} data-format={format} aria-busy={!isOpen && !password.isAsked}>
+      {isOpen && isIncomplete && <p className={styles["note"]}>Parts of this file could not be drawn.</p>}
+      <iframe ref={frame} src={frameUrl} sandbox="allow-scripts" title={entry.name} inert={!isOpen} />
+      {isOpen && <Controls position={position} format={format} send={send} onText={onText} />}
+      {!isOpen && !password.isAsked && <Opening entry={entry} fraction={fraction} />}
+      {!isOpen && password.isAsked && (
+        <PasswordForm entry={entry} wasWrong={password.tryCount > 0} onSubmit={tryPassword} />
+      )}
+      {link !== undefined && <LinkQuestion url={link} onClose={() => setLink(undefined)} />}
+    </div>
+  );
+}
+
+/** Connects the frame for as long as it is on screen. Returns the function that sends it a message. */
+function useFrame(
+  frame: RefObject<HTMLIFrameElement | null>,
+  { format, source }: Props,
+  onEvent: (event: FrameEvent) => void,
+): (message: PageMessage) => void {
+  const send = useRef<(message: PageMessage) => void>(undefined);
+  const latest = useEffectEvent(onEvent);
+  const [first] = useState({ format, source });
+  useLayoutEffect(() => {
+    if (frame.current === null) return undefined;
+    const stop = new AbortController();
+    send.current = connectFrame(frame.current, { ...first, signal: stop.signal, onEvent: (event) => latest(event) });
+    return () => stop.abort();
+  }, [frame, first]);
+  const theme = useTheme((state) => state.theme);
+  useEffect(() => send.current?.({ kind: "theme", theme }), [theme]);
+  return (message) => send.current?.(message);
+}
+
+/** Scrolls and zooms while the focus is in the page, where the keys for the file's actions work too. */
+function useDocumentKeys(send: (message: PageMessage) => void): void {
+  // Before the elements, because the dialog stops arrow keys.
+  useWindowEvent(
+    "keydown",
+    (event) => {
+      const { key, ctrlKey, metaKey, altKey } = event;
+      const { menu, dialog } = useOverlays.getState();
+      const isCovered = menu !== undefined || (dialog !== undefined && dialog.kind !== "version");
+      if (isCovered || ctrlKey || metaKey || altKey || isWithin(event, `${fields}, aside`)) return;
+      const step = zoomKeys[key];
+      if (step !== undefined) send({ kind: "zoom", step });
+      else if (/^((Arrow|Page)(Up|Down)|Home|End)$/.test(key)) send({ kind: "scroll", key });
+      else return;
+      event.preventDefault();
+    },
+    true,
+  );
+}
+
+/** Repeats a key of the frame in the page, if the frame has the focus. */
+function pressInPage(frame: HTMLIFrameElement | null, key: string): void {
+  if (document.activeElement !== frame) return;
+  focusViewer(frame)?.dispatchEvent(new KeyboardEvent("keydown", { key, bubbles: true, cancelable: true }));
+}
+
+function focusViewer(frame: HTMLIFrameElement | null): HTMLElement | undefined {
+  const viewer = frame?.closest<HTMLElement>("[role=dialog]") ?? undefined;
+  viewer?.focus();
+  return viewer;
+}

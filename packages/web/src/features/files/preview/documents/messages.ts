@@ -1,0 +1,74 @@
+/** What the page and the frame that draws a document say to each other. The page trusts nothing that the frame says. */
+
+/** Each has a script of this name. */
+export type Format = "pdf" | "docx" | "xlsx" | "pptx";
+
+const problems = ["locked", "unknown", "tooLarge", "tooSlow", "damaged"] as const;
+/** Why a document is not shown. */
+export type Problem = (typeof problems)[number];
+
+/** The first message. It comes with the port for all others. */
+export interface Start {
+  readonly script: Blob;
+  readonly sizeBytes: number;
+}
+
+export type ZoomStep = "in" | "out" | "fit";
+
+export type PageMessage =
+  | { readonly kind: "bytes"; readonly id: number; readonly bytes: ArrayBuffer }
+  | { readonly kind: "password"; readonly password: string }
+  | { readonly kind: "theme"; readonly theme: string }
+  | { readonly kind: "zoom"; readonly step: ZoomStep }
+  | { readonly kind: "goTo"; readonly page: number }
+  | { readonly kind: "scroll"; readonly key: string };
+
+/** What is on screen. Pages count from 1; a workbook has none. Scale 1 is the printed size. */
+export interface Position {
+  readonly page: number;
+  readonly pageCount: number;
+  readonly scale: number;
+}
+
+export type FrameMessage =
+  | { readonly kind: "read"; readonly id: number; readonly startByte: number; readonly endByte: number }
+  | { readonly kind: "asset"; readonly id: number; readonly name: string }
+  | ({ readonly kind: "shown" } & Position)
+  | { readonly kind: "needsPassword" }
+  | { readonly kind: "incomplete" }
+  | { readonly kind: "failed"; readonly problem: Problem }
+  | { readonly kind: "key"; readonly key: string }
+  | { readonly kind: "link"; readonly url: string };
+
+/** The keys that the frame may press in the page. None of them changes a file. */
+export const passedKeys: readonly string[] = ["Escape", "ArrowLeft", "ArrowRight"];
+
+export const zoomKeys: Readonly<Record<string, ZoomStep>> = { "+": "in", "=": "in", "-": "out", "0": "fit" };
+
+/** Whether a message is one that the frame may send. */
+export function isFrameMessage(data: unknown): data is FrameMessage {
+  const { kind, id, startByte, endByte, name, page, pageCount, scale, problem, key, url } = Object(data) as Record<
+    string,
+    unknown
+  >;
+  switch (kind) {
+    case "read":
+      return isCount(id) && isCount(startByte) && isCount(endByte) && startByte < endByte;
+    case "asset":
+      return isCount(id) && typeof name === "string" && /^(\w+\/)?[\w-]+\.\w+$/.test(name);
+    case "shown":
+      return isCount(page) && isCount(pageCount) && Number.isFinite(scale);
+    case "failed":
+      return problems.some((known) => known === problem);
+    case "key":
+      return passedKeys.some((known) => known === key);
+    case "link":
+      return typeof url === "string" && /^(https?:\/\/|mailto:|tel:)/i.test(url) && URL.canParse(url);
+    default:
+      return kind === "needsPassword" || kind === "incomplete";
+  }
+}
+
+function isCount(value: unknown): value is number {
+  return Number.isSafeInteger(value) && (value as number) >= 0;
+}

@@ -1,0 +1,137 @@
+import { randomBytes } from "node:crypto";
+import { signIn as signInToEdge } from "@holdfast/tests-conformance";
+import type { Browser } from "playwright-core";
+import { afterAll, beforeAll, describe, expect, inject, test } from "vitest";
+import { guest, startPageCluster } from "../../packages/web/dev/cluster.ts";
+import { axeFindings } from "./src/accessibility.ts";
+import { goWithin, launchBrowser, mustSkipBrowser, openVisitor, rowOf, signIn, type Visitor } from "./src/browser.ts";
+import { ensureBuiltPage } from "./src/built-page.ts";
+import { makeLink } from "./src/links.ts";
+import { letterDocx, lockedPdf, longPdf, pricesXlsx, talkPptx } from "./src/sample-documents.ts";
+
+const host = "drive.lan";
+
+/** One visit under a LAN name, which is no secure context. */
+describe.skipIf(mustSkipBrowser("documents"))("documents in the viewer", () => {
+  let cluster: Awaited<ReturnType<typeof startPageCluster>>;
+  let browser: Browser;
+  let visitor: Visitor;
+
+  beforeAll(async () => {
+    await ensureBuiltPage();
+    cluster = await startPageCluster();
+    browser = await launchBrowser({ localNames: [host] });
+    const edge = await signInToEdge(cluster.origin, guest);
+    const { entry } = await edge.drive.createFolder({ requestId: randomBytes(16).toString("hex"), name: "Papers" });
+    const parentId = entry?.entryId ?? 0n;
+    const files = {
+      "letter.docx": letterDocx,
+      "locked.pdf": lockedPdf("sesame"),
+      "long.pdf": longPdf(),
+      "not-a.pdf": Buffer.from("Something else"),
+      "prices.xlsx": pricesXlsx,
+      "talk.pptx": talkPptx,
+    };
+    for (const [name, bytes] of Object.entries(files))
+      expect((await edge.put(name, bytes, { parentId })).status).toBe(201);
+    visitor = await openVisitor(browser, { url: cluster.origin.replace("127.0.0.1", host) });
+    await signIn(visitor.page, guest);
+    await goWithin(visitor.page, `/f/${parentId}`);
+  });
+  afterAll(async () => {
+    await browser.close();
+    await cluster.stop();
+  });
+
+  const frameOf = (name: string) => visitor.page.frameLocator(`iframe[title="${name}"]:not([inert])`);
+
+  async function open(name: string) {
+    await rowOf(visitor.page, name).dblclick();
+    return frameOf(name);
+  }
+
+  async function close(): Promise<void> {
+    await visitor.page.keyboard.press("Escape");
+    await visitor.page.getByRole("dialog").waitFor({ state: "detached" });
+  }
+
+  test("a Word file is drawn where neither session nor network can be reached; a locked PDF asks", async () => {
+    const { page, problems } = visitor;
+    const letter = await open("letter.docx");
+    await expect.poll(() => letter.locator("#document").textContent(), { timeout: 30_000 }).toMatch(/10[-‑]20.*Moved/);
+    expect(problems).toEqual([]);
+    const reach = async () => ({
+      origin,
+      request: await fetch("/healthz", { mode: "no-cors" }).then(
+        () => "sent",
+        () => "refused",
+      ),
+    });
+    await expect.poll(() => letter.locator("body").evaluate(reach)).toEqual({ origin: "null", request: "refused" });
+    expect(problems.splice(0).join()).toContain("connect-src");
+    await letter.getByText("Shop").click();
+    await page.getByRole("link", { name: "https://shop.example/lamps" }).waitFor();
+    await page.keyboard.press("ArrowRight");
+    const password = page.getByLabel("Password of the file");
+    await password.fill("barley");
+    await password.press("Enter");
+    await page.getByText("That is not its password.").waitFor();
+    await password.fill("sesame");
+    await password.press("Enter");
+    await page.getByLabel("Page, of 2").waitFor();
+    await close();
+  });
+
+  test("all pages of a large PDF can be read, and only what they need is downloaded", async () => {
+    const { page, problems } = visitor;
+    let loadedBytes = 0;
+    page.on("response", (response) => {
+      if (response.url().includes("/content")) loadedBytes += Number(response.headers()["content-length"]);
+    });
+    const paper = await open("long.pdf");
+    await paper.getByText("First").waitFor();
+    await page.keyboard.press("End");
+    await expect.poll(() => page.getByLabel("Page, of 3").inputValue()).toBe("3");
+    await page.getByRole("button", { name: "Previous page" }).click();
+    await paper.getByText("日本").waitFor({ state: "attached" });
+    await paper.getByText("Second").click();
+    expect(loadedBytes).toBeLessThan(1_000_000);
+    expect(problems).toEqual([]);
+    // From inside the frame.
+    await close();
+  });
+
+  test("a workbook opens on a sheet that is not hidden, and its cells are spoken and copied", async () => {
+    const { page } = visitor;
+    const prices = await open("prices.xlsx");
+    await prices.getByRole("button", { name: "Prices" }).waitFor();
+    await expect.poll(() => prices.getByRole("button", { name: "Wages" }).count()).toBe(0);
+    await prices.locator("#document").click({ position: { x: 80, y: 32 } });
+    await prices.getByText("Lamp, row 1, column 1").waitFor({ state: "attached" });
+    await page.keyboard.press("Control+c");
+    await close();
+    const search = page.getByRole("searchbox");
+    await search.evaluate((field) =>
+      field.addEventListener("paste", (event) => {
+        field.dataset["pasted"] = (event as ClipboardEvent).clipboardData?.getData("text/plain");
+        event.preventDefault();
+      }),
+    );
+    await search.press("Control+v");
+    await expect.poll(() => search.getAttribute("data-pasted")).toBe("Lamp");
+  });
+
+  // The first test shows the frame and a zip with a trailing byte more cheaply.
+  if (inject("isSoak"))
+    test("damage is said, and slides are shown behind a link", async () => {
+      const { page } = visitor;
+      await open("not-a.pdf");
+      await page.getByText("It is damaged").waitFor();
+      await close();
+      const { pathname } = await makeLink(page, "talk.pptx");
+      await page.context().clearCookies();
+      await page.goto(pathname);
+      await frameOf("talk.pptx").getByText("Welcome").waitFor();
+      expect(await axeFindings(page)).toEqual([]);
+    });
+});
