@@ -2,24 +2,27 @@ import { randomBytes } from "node:crypto";
 import { signIn as signInToEdge } from "@holdfast/tests-conformance";
 import type { Browser } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, inject, test } from "vitest";
+import { openThumbnailsForTest } from "../../packages/thumbnails/src/testing/thumbnails-for-test.ts";
 import { guest, startPageCluster } from "../../packages/web/dev/cluster.ts";
 import { axeFindings } from "./src/accessibility.ts";
 import { goWithin, launchBrowser, mustSkipBrowser, openVisitor, rowOf, signIn, type Visitor } from "./src/browser.ts";
 import { ensureBuiltPage } from "./src/built-page.ts";
 import { makeLink } from "./src/links.ts";
-import { letterDocx, lockedPdf, longPdf, pricesXlsx, talkPptx } from "./src/sample-documents.ts";
+import { letterDocx, lockedPdf, longPdf, pricesXlsx, talkPptx, zipOf } from "./src/sample-documents.ts";
 
 const host = "drive.lan";
 
 /** One visit under a LAN name, which is no secure context. */
 describe.skipIf(mustSkipBrowser("documents"))("documents in the viewer", () => {
   let cluster: Awaited<ReturnType<typeof startPageCluster>>;
+  let thumbnails: Awaited<ReturnType<typeof openThumbnailsForTest>>;
   let browser: Browser;
   let visitor: Visitor;
 
   beforeAll(async () => {
     await ensureBuiltPage();
-    cluster = await startPageCluster();
+    thumbnails = await openThumbnailsForTest();
+    cluster = await startPageCluster({ thumbnails });
     browser = await launchBrowser({ localNames: [host] });
     const edge = await signInToEdge(cluster.origin, guest);
     const { entry } = await edge.drive.createFolder({ requestId: randomBytes(16).toString("hex"), name: "Papers" });
@@ -31,6 +34,8 @@ describe.skipIf(mustSkipBrowser("documents"))("documents in the viewer", () => {
       "not-a.pdf": Buffer.from("Something else"),
       "prices.xlsx": pricesXlsx,
       "talk.pptx": talkPptx,
+      "trip.eml": Buffer.from("From: ada@example.org\r\nSubject: Trip\r\n\r\nThe ferry leaves at nine."),
+      "trip.zip": zipOf({ "Day 1/harbour.txt": "Boats", "plan.txt": "" }),
     };
     for (const [name, bytes] of Object.entries(files))
       expect((await edge.put(name, bytes, { parentId })).status).toBe(201);
@@ -41,6 +46,7 @@ describe.skipIf(mustSkipBrowser("documents"))("documents in the viewer", () => {
   afterAll(async () => {
     await browser.close();
     await cluster.stop();
+    await thumbnails.stop();
   });
 
   const frameOf = (name: string) => visitor.page.frameLocator(`iframe[title="${name}"]:not([inert])`);
@@ -121,12 +127,23 @@ describe.skipIf(mustSkipBrowser("documents"))("documents in the viewer", () => {
     await expect.poll(() => search.getAttribute("data-pasted")).toBe("Lamp");
   });
 
+  test("a mail is shown as its text, and what a zip holds is listed", async () => {
+    const { page } = visitor;
+    await open("trip.eml");
+    await page.getByText("The ferry leaves at nine.").waitFor();
+    await page.getByText("This is only its text").waitFor();
+    await page.keyboard.press("ArrowRight");
+    await page.getByRole("button", { name: "Day 1" }).click();
+    await page.getByText("harbour.txt").waitFor();
+    await close();
+  });
+
   // The first test shows the frame and a zip with a trailing byte more cheaply.
   if (inject("isSoak"))
     test("damage is said, and slides are shown behind a link", async () => {
       const { page } = visitor;
       await open("not-a.pdf");
-      await page.getByText("It is damaged").waitFor();
+      await page.getByText("The file is damaged").waitFor();
       await close();
       const { pathname } = await makeLink(page, "talk.pptx");
       await page.context().clearCookies();

@@ -58,6 +58,7 @@ const sheetOf = (text: string) =>
 export const pricesXlsx = officeFile("xl/workbook.xml", "spreadsheetml.sheet", {
   "xl/_rels/workbook.xml.rels": relationships(["worksheet", "worksheets/a.xml"], ["worksheet", "worksheets/b.xml"]),
   "xl/workbook.xml": `<workbook xmlns="${schemas}/spreadsheetml/2006/main" xmlns:r="${relation}"><sheets><sheet name="Wages" sheetId="1" state="hidden" r:id="r0"/><sheet name="Prices" sheetId="2" r:id="r1"/></sheets></workbook>`,
+  "xl/styles.xml": `<styleSheet xmlns="${schemas}/spreadsheetml/2006/main"/>`,
   "xl/worksheets/a.xml": sheetOf("Secret"),
   "xl/worksheets/b.xml": sheetOf("Lamp"),
 });

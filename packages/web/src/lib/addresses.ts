@@ -24,3 +24,8 @@ export function thumbnailUrl(entry: FileVersion, size: "small" | "large" = "smal
 export function tagsUrl(entry: FileVersion): string {
   return gatewayUrl(`api/v1/files/${entry.id}/tags?version=${entry.versionId}`);
 }
+
+/** URL of what the gateway reads from a document: its text, its pages as a PDF, or the contents of a zip. */
+export function readingUrl(entry: FileVersion, wanted: "text" | "pages" | "contents"): string {
+  return gatewayUrl(`api/v1/files/${entry.id}/${wanted}?version=${entry.versionId}`);
+}

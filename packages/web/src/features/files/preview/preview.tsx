@@ -30,6 +30,7 @@ import { unreadableTexts } from "../../../ui/unreadable-badge.tsx";
 const DocumentView = lazy(() =>
   import("./documents/document-view.tsx").then((module) => ({ default: module.DocumentView })),
 );
+const ZipView = lazy(() => import("./documents/zip-view.tsx").then((module) => ({ default: module.ZipView })));
 const TextView = lazy(() => import("./text-view.tsx").then((module) => ({ default: module.TextView })));
 const MarkdownView = lazy(() => import("./markdown-view.tsx").then((module) => ({ default: module.MarkdownView })));
 const TableView = lazy(() => import("./table-view.tsx").then((module) => ({ default: module.TableView })));
@@ -150,6 +151,8 @@ export function Content({ entry }: { readonly entry: DriveEntry }): ReactNode {
     case "pdf":
     case "document":
       return <DocumentView key={entry.versionId} entry={entry} />;
+    case "zip":
+      return <ZipView entry={entry} />;
     case "text":
       return <TextView entry={entry} />;
     case "markdown":

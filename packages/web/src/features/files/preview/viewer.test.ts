@@ -10,6 +10,8 @@ test.each([
   ["README.md", "markdown"],
   ["prices.csv", "table"],
   ["prices.xlsx", "document"],
+  ...["docm", "ppsx", "odt", "epub", "eml"].map((ending) => [`paper.${ending}`, "document"]),
+  ["photos.zip", "zip"],
   ["song.flac", "audio"],
   ["backup.tar.gz", "none"],
   ["without", "none"],

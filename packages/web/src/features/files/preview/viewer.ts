@@ -1,4 +1,5 @@
 import { extensionOf, kindOf } from "@holdfast/base";
+import type { Format } from "./documents/messages.ts";
 
 /** `converted`: a picture format that browsers do not support; the server's large thumbnail is shown. */
 export type Viewer =
@@ -8,6 +9,7 @@ export type Viewer =
   | "audio"
   | "pdf"
   | "document"
+  | "zip"
   | "text"
   | "markdown"
   | "table"
@@ -15,6 +17,8 @@ export type Viewer =
   | "none";
 
 const shownByBrowsers = new Set("jpg jpeg png apng gif webp avif svg bmp ico jxl".split(" "));
+/** The gateway reads these, too. */
+const otherDocuments = new Set("eml msg mht mhtml odg ott ots otp fodt fods fodp pps xlt xlsb".split(" "));
 
 export function viewerOf(entry: { readonly kind: "folder" | "file"; readonly name: string }): Viewer {
   const extension = extensionOf(entry.name);
@@ -38,9 +42,20 @@ export function viewerOf(entry: { readonly kind: "folder" | "file"; readonly nam
       return extension === "csv" || extension === "tsv" ? "table" : "document";
     case "font":
       return "font";
+    case "archive":
+      return extension === "zip" || extension === "jar" ? "zip" : "none";
     default:
-      return "none";
+      return drawnFormatOf(entry.name) !== undefined || otherDocuments.has(extension) ? "document" : "none";
   }
+}
+
+/** How the browser itself can draw a document, templates and those with macros too. */
+export function drawnFormatOf(name: string): Format | undefined {
+  const extension = extensionOf(name);
+  if (/^do[ct][xm]$/.test(extension)) return "docx";
+  if (/^xl[st][xm]$/.test(extension)) return "xlsx";
+  if (/^(ppt|pps|pot)[xm]$/.test(extension)) return "pptx";
+  return extension === "pdf" ? "pdf" : undefined;
 }
 
 /** Whether the preview has a dark background. */

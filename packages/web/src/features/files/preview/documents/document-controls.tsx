@@ -65,18 +65,24 @@ export function Controls({ position, format, send, onText }: ControlsProps): Rea
   );
 }
 
-/** `fraction`: how much is downloaded; undefined while that says nothing about the wait. */
-export function Opening({
-  entry,
-  fraction,
-}: {
+interface OpeningProps {
   readonly entry: DriveEntry;
+  /** How much is downloaded; undefined while that says nothing about the wait. */
   readonly fraction?: number | undefined;
-}): ReactNode {
+  readonly onText?: (() => void) | undefined;
+}
+
+/** Stands for a document until it is there. If that takes a while, it offers the text. */
+export function Opening({ entry, fraction, onText }: OpeningProps): ReactNode {
   return (
     <div className={styles["cover"]}>
       <TypeTile entry={entry} className={styles["tile"]} />
       <progress value={fraction} aria-label={`Opening ${entry.name}`} />
+      {onText !== undefined && (
+        <Button look="quiet" className={styles["late"] ?? ""} onClick={onText}>
+          Show only the text
+        </Button>
+      )}
     </div>
   );
 }

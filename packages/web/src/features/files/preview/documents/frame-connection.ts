@@ -41,7 +41,7 @@ export function connectFrame(frame: HTMLIFrameElement, options: Options): (messa
   const restartTimer = () => {
     stopTimer();
     if (!isShown && !signal.aborted)
-      stopTimer = after(drawTimeoutMs, () => onEvent({ kind: "failed", problem: "tooSlow" }));
+      stopTimer = after(drawTimeoutMs, () => onEvent({ kind: "failed", problem: "tookTooLong" }));
   };
   const answer = async (id: number, loading: Promise<Blob>) => {
     stopTimer();

@@ -69,7 +69,7 @@ function Frame(props: Props & { readonly onFailure: (failure: Failure) => void }
       {isOpen && isIncomplete && <p className={styles["note"]}>Parts of this file could not be drawn.</p>}
       <iframe ref={frame} src={frameUrl} sandbox="allow-scripts" title={entry.name} inert={!isOpen} />
       {isOpen && <Controls position={position} format={format} send={send} onText={onText} />}
-      {!isOpen && !password.isAsked && <Opening entry={entry} fraction={fraction} />}
+      {!isOpen && !password.isAsked && <Opening entry={entry} fraction={fraction} onText={onText} />}
       {!isOpen && password.isAsked && (
         <PasswordForm entry={entry} wasWrong={password.tryCount > 0} onSubmit={tryPassword} />
       )}

@@ -3,7 +3,7 @@
 /** Each has a script of this name. */
 export type Format = "pdf" | "docx" | "xlsx" | "pptx";
 
-const problems = ["locked", "unknown", "tooLarge", "tooSlow", "damaged"] as const;
+const problems = ["locked", "unknown", "tooLarge", "tookTooLong", "damaged"] as const;
 /** Why a document is not shown. */
 export type Problem = (typeof problems)[number];
 

@@ -1,0 +1,60 @@
+import { errorFromHttp, HoldfastError } from "@holdfast/base";
+import { readingUrl } from "../../../../lib/addresses.ts";
+import { useQuery } from "../../../../lib/query.ts";
+import { delay } from "../../../../lib/time.ts";
+import type { DriveEntry } from "../../model/entry.ts";
+
+/** The answers of the gateway's readers. docs/reference/http-api.md describes them. */
+interface Readings {
+  readonly text: { readonly sections: readonly TextSection[]; readonly isTruncated: boolean };
+  readonly contents: { readonly entries: readonly ZipEntry[]; readonly isTruncated: boolean };
+  readonly pages: Blob;
+}
+
+export interface TextSection {
+  readonly kind: string;
+  readonly title: string;
+  readonly text: string;
+}
+
+export interface ZipEntry {
+  readonly path: string;
+  readonly isFolder: boolean;
+  readonly sizeBytes: number;
+  readonly isLocked: boolean;
+}
+
+/** Without a value, `refusal` is the gateway's reason for the user; it has none if it does not read such files. */
+interface Reading<Value> {
+  readonly value?: Value;
+  readonly refusal?: string;
+}
+
+/** How often a busy gateway is asked. */
+const attemptsMax = 6;
+
+/** Asks the gateway to read a file. The request ends with the component. */
+export function useReading<Wanted extends keyof Readings>(entry: DriveEntry, wanted: Wanted) {
+  const url = readingUrl(entry, wanted);
+  return useQuery<Reading<Readings[Wanted]>>({
+    queryKey: ["reading", url],
+    staleTime: Infinity,
+    queryFn: async ({ signal }) => {
+      const answer = await fetchPatiently(url, signal);
+      if (answer.ok) return { value: (await (wanted === "pages" ? answer.blob() : answer.json())) as Readings[Wanted] };
+      if (answer.status === 404) return {};
+      if (answer.status === 422) return { refusal: ((await answer.json()) as { message: string }).message };
+      throw errorFromHttp(answer.status, await answer.text());
+    },
+  });
+}
+
+async function fetchPatiently(url: string, signal: AbortSignal): Promise<Response> {
+  for (let attempt = 1; ; attempt++) {
+    const answer = await fetch(url, { signal }).catch((cause: unknown) => {
+      throw new HoldfastError("unavailable", "The server cannot be reached", { cause });
+    });
+    if (answer.status !== 429 || attempt === attemptsMax) return answer;
+    await delay((Number(answer.headers.get("Retry-After")) || 2) * 1000, signal);
+  }
+}

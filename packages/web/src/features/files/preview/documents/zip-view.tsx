@@ -1,0 +1,86 @@
+import { formatBytes } from "@holdfast/base";
+import { ChevronRight, File, Lock } from "lucide-react";
+import { useState, type ReactNode } from "react";
+import { explainFailure } from "../../../../lib/failure.ts";
+import { formatItems } from "../../../../lib/format.ts";
+import { Button } from "../../../../ui/button.tsx";
+import { ListFailure } from "../../list-states.tsx";
+import type { DriveEntry } from "../../model/entry.ts";
+import { NotShown } from "../not-shown.tsx";
+import { Opening } from "./document-controls.tsx";
+import styles from "./documents.module.css";
+import { useReading, type ZipEntry } from "./use-reading.ts";
+import { topFolderOf } from "./zip-tree.ts";
+
+const rowsAtOnce = 500;
+
+/** Lists what a zip holds. Nothing is unpacked. */
+export function ZipView({ entry }: { readonly entry: DriveEntry }): ReactNode {
+  const { data, error, refetch } = useReading(entry, "contents");
+  if (error !== null) return <ListFailure failure={explainFailure(error)} onRetry={refetch} />;
+  if (data === undefined) return <Opening entry={entry} />;
+  if (data.value === undefined)
+    return <NotShown entry={entry} reason={data.refusal ?? "What this archive holds can’t be listed here."} />;
+  const { entries, isTruncated } = data.value;
+  return (
+    <div className={styles["reading"]} tabIndex={0} role="region" aria-label={entry.name}>
+      <p className={styles["note"]}>
+        {isTruncated ? `Only the first ${summaryOf(entries)} are listed.` : `${summaryOf(entries)} when unpacked.`}{" "}
+        Download the zip to open them.
+      </p>
+      <div className={`${styles["sheet"]} ${styles["zip"]}`}>
+        <FolderList entries={entries} isTop />
+      </div>
+    </div>
+  );
+}
+
+function summaryOf(entries: readonly ZipEntry[]): string {
+  const files = entries.filter(({ isFolder }) => !isFolder);
+  return `${formatItems(files.length, "file")}, ${formatBytes(files.reduce((sum, file) => sum + file.sizeBytes, 0))}`;
+}
+
+function FolderList({ entries, isTop }: { readonly entries: readonly ZipEntry[]; readonly isTop?: true }): ReactNode {
+  const [rowCount, setRowCount] = useState(rowsAtOnce);
+  const { folders, files } = topFolderOf(entries);
+  const isAlone = isTop === true && folders.length === 1 && files.length === 0;
+  return (
+    <ul>
+      {folders.slice(0, rowCount).map((folder) => (
+        <Subfolder key={folder.name} {...folder} isOpenAtFirst={isAlone} />
+      ))}
+      {files.slice(0, Math.max(0, rowCount - folders.length)).map(({ path, sizeBytes, isLocked }, position) => (
+        <li key={position} className={styles["row"]}>
+          {isLocked ? <Lock size={16} role="img" aria-label="Locked" /> : <File size={16} />}
+          <bdi>{path}</bdi>
+          <small>{formatBytes(sizeBytes)}</small>
+        </li>
+      ))}
+      {folders.length + files.length > rowCount && (
+        <li>
+          <Button onClick={() => setRowCount(rowCount + rowsAtOnce)}>Show more</Button>
+        </li>
+      )}
+    </ul>
+  );
+}
+
+interface SubfolderProps {
+  readonly name: string;
+  readonly entries: readonly ZipEntry[];
+  readonly isOpenAtFirst: boolean;
+}
+
+function Subfolder({ name, entries, isOpenAtFirst }: SubfolderProps): ReactNode {
+  const [isOpen, setOpen] = useState(isOpenAtFirst);
+  return (
+    <li>
+      <button type="button" className={styles["row"]} aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
+        <ChevronRight size={16} />
+        <bdi>{name}</bdi>
+        <small>{summaryOf(entries)}</small>
+      </button>
+      {isOpen && <FolderList entries={entries} />}
+    </li>
+  );
+}
