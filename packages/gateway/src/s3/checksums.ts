@@ -1,7 +1,7 @@
 /** S3's ten checksums. Source: Amazon S3 User Guide, "Checking object integrity". */
 import { createHash } from "node:crypto";
 import { crc32, crc32c } from "@node-rs/crc32";
-import type { IHasher } from "hash-wasm";
+import type * as HashWasm from "hash-wasm";
 import { S3Error } from "./errors.ts";
 
 /** Computes one checksum. */
@@ -78,8 +78,8 @@ function crcHasher(next: (bytes: Uint8Array, before: number) => number): Hasher 
 const idleInstancesMax = 16;
 
 /** The library is loaded with the first use. Instances are used again, because making one costs more than a small body. */
-function wasmHashers(create: (library: typeof import("hash-wasm")) => Promise<IHasher>): () => Promise<Hasher> {
-  const idle: IHasher[] = [];
+function wasmHashers(create: (library: typeof HashWasm) => Promise<HashWasm.IHasher>): () => Promise<Hasher> {
+  const idle: HashWasm.IHasher[] = [];
   return async () => {
     const instance = (idle.pop() ?? (await create(await import("hash-wasm")))).init();
     return {
