@@ -16,6 +16,7 @@ import {
   type SignedParts,
 } from "./signature.ts";
 
+/** How requests name this version. */
 export const algorithmV4 = "AWS4-HMAC-SHA256";
 
 const sha256OfNothing = hash("sha256", "");

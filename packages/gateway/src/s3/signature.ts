@@ -31,8 +31,10 @@ export interface Payload {
 /** Verifies the next signature within a body, each of which covers the one before. Errors: SignatureDoesNotMatch. */
 export type SignatureChain = (of: "chunk" | "trailer", sha256Hex: string, signature: string) => void;
 
+/** In place of the hash of a body that is not signed. */
 export const unsignedPayload = "UNSIGNED-PAYLOAD";
 
+/** How far the clock of a client may be from ours. */
 export const skewMsMax = 15 * 60_000;
 
 /** Compares in constant time. */
