@@ -31,7 +31,9 @@ catalog:
   "@firecrawl/anydoc-wasm": 0.2.4
   "@grpc/grpc-js": 1.14.7
   "@hyzyla/pdfium": 2.1.13
+  "@imagemagick/magick-wasm": 0.0.43
   "@jsquash/jxl": 1.3.0
+  "@napi-rs/canvas": 1.2.1
   "@noble/hashes": 2.5.0
   "@silurus/ooxml": 0.90.2
   "@simplewebauthn/browser": 14.0.0

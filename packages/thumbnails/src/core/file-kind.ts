@@ -1,9 +1,10 @@
-import { toHex } from "@holdfast/base";
+import { extensionOf, kindOf, toHex } from "@holdfast/base";
 
 /** Each kind has its own decoder. */
 export type FileKind =
   | "jpeg"
   | "picture"
+  | "rarePicture"
   | "avif"
   | "svg"
   | "tiff"
@@ -22,20 +23,54 @@ export const recognisedBytes = 4096;
 
 /**
  * Determines a file's kind from its first bytes; undefined if it cannot have a thumbnail. The name only decides for
- * containers with either sound or video.
+ * containers with either sound or video, and for formats without a signature.
  */
 export function recognise(head: Uint8Array, name: string): FileKind | undefined {
   const hex = toHex(head.subarray(0, signatureBytes));
-  for (const [kind, signature] of signatures) if (signature.test(hex)) return kind;
-  if (hex.startsWith("3026b275")) return /\.wma$/i.test(name) ? "music" : "video";
   const text = latin1(head.subarray(0, recognisedBytes));
+  for (const [kind, signature] of signatures) if (signature.test(hex)) return kind;
+  if (text.startsWith("OggS")) return /\.og[vm]$/i.test(name) ? "video" : "music";
+  if (hex.startsWith("3026b275")) return /\.wma$/i.test(name) ? "music" : "video";
   if (text.slice(4, 8) === "ftyp") return kindByBrands(text);
   // PDF readers accept up to 1 KiB of other data before the signature.
   if (text.slice(0, 1024).includes("%PDF-")) return "pdf";
-  return /^\s*<svg[\s>]/i.test(text.replace(byteOrderMark, "").replace(xmlBeforeRoot, "")) ? "svg" : undefined;
+  if (/^\s*<svg[\s>]/i.test(text.replace(byteOrderMark, "").replace(xmlBeforeRoot, ""))) return "svg";
+  if (magickFormatOf(head, name) !== undefined) return "rarePicture";
+  // ffmpeg recognises many more. A text, such as a playlist or a TypeScript module (.mts), is no film.
+  const isFilm = kindOf({ kind: "file", name }) === "video" || /\.(ts|swf|mjpe?g|h?26[1-6]|hevc|vc1|obu)$/i.test(name);
+  return isFilm && text.includes("\0") ? "video" : undefined;
 }
 
-const signatureBytes = 192;
+/** ImageMagick's name for the format of a picture; undefined for formats that it is not asked to read. */
+export function magickFormatOf(head: Uint8Array, name: string): string | undefined {
+  const hex = toHex(head.subarray(0, signatureBytes));
+  const extension = extensionOf(name);
+  return magickFormats.find(([, signature, extensions]) => signature.test(hex) && extensions?.test(extension) !== false)?.[0];
+}
+
+/** Where a signature is short or missing, the extension must fit too. */
+const magickFormats: readonly (readonly [format: string, signature: RegExp, extensions?: RegExp])[] = [
+  ["BMP", /^424d.{24}(0c|10|28|34|38|40|6c|7c)000000/],
+  ["JP2", /^0000000c6a502020/],
+  ["J2K", /^ff4fff51/],
+  ["ICO", /^00000100/, /^ico$/],
+  ["CUR", /^00000200/, /^cur$/],
+  ["TGA", /^..0[01]0[1239ab]/, /^tga$/],
+  ["PCX", /^0a0[0-5]0[01]/, /^pcx$/],
+  ["PNM", /^50(3[1-7]|[46]6)/, /^p[abfgnp]m$/],
+  ["SGI", /^01da0[01]0[12]/],
+  ["DDS", /^444453207c/],
+  ["EXR", /^762f3101/],
+  ["HDR", /^233f(52414449414e4345|52474245)/],
+  ["QOI", /^716f6966/],
+  ["XCF", /^67696d7020786366/],
+  // These have decoders of their own, which lack some of their forms.
+  ["PSD", /^384250530001/],
+  ["TIFF", /^(49492a00|4d4d002a)/, /^(tiff?|fax|)$/],
+  ["JPEG", /^ffd8ff/],
+];
+
+const signatureBytes = 400;
 
 /** Matched against the first bytes in hex. */
 const signatures: readonly (readonly [FileKind, RegExp])[] = [
@@ -48,12 +83,16 @@ const signatures: readonly (readonly [FileKind, RegExp])[] = [
   ["jpegXl", /^(ff0a|0000000c4a584c20)/],
   ["photoshop", /^38425053000[12]/],
   ["zip", /^504b0304/],
-  // Matroska and WebM, AVI, MPEG program and transport streams, Flash, Ogg with Theora.
-  ["video", /^(1a45dfa3|52494646.{8}41564920|000001b[a3]|47.{374}47|464c5601|4f676753.{48,160}7468656f7261)/],
+  // Matroska and WebM, AVI, MPEG program streams, Flash, Ogg with Theora.
+  ["video", /^(1a45dfa3|52494646.{8}41564920|000001b[a3]|464c5601|4f676753(..){24,190}7468656f7261)/],
+  // Transport streams with packets of 188 bytes, and of 192 as cameras write them.
+  ["video", /^(47.{374}47.{374}47|.{8}47.{382}47.{382}47)/],
+  // RealMedia, MXF, DV, NUT, IVF, Y4M, Windows TV, Motion JPEG 2000.
+  ["video", /^(2e524d46|060e2b34|1f0700[3b]f|6e75742f6d75|444b4946|595556344d504547|b7d80020|0000000c6a50.{28}6d6a7032)/],
   // Old QuickTime files have no `ftyp` and start with one of these boxes.
   ["video", /^.{8}(6d6f6f76|6d646174|77696465|66726565|736b6970|706e6f74)/],
-  // ID3, FLAC, Ogg, WAVE, AIFF, Monkey's Audio, WavPack.
-  ["music", /^(494433|664c6143|4f676753|52494646.{8}57415645|464f524d.{8}4149464[36]|4d414320|7776706b)/],
+  // ID3, FLAC, WAVE, AIFF, Monkey's Audio, WavPack.
+  ["music", /^(494433|664c6143|52494646.{8}57415645|464f524d.{8}4149464[36]|4d414320|7776706b)/],
   // MPEG audio and AAC frames. FF FE is excluded, because it starts UTF-16 text.
   ["music", /^ff(e[2-7]|f[0-9a-d])/],
 ];

@@ -1,12 +1,7 @@
+import { boxesOf, textAt, view, type Box } from "./boxes.ts";
 import type { BytePlan, ByteRange } from "./byte-plan.ts";
 
 const metaBytesMax = 4 * 1024 * 1024;
-
-interface Box {
-  readonly type: string;
-  /** The box without its header. */
-  readonly content: DataView;
-}
 
 /**
  * Finds the parts of a HEIF file that are needed for its embedded thumbnail: everything up to the end of the item
@@ -64,22 +59,4 @@ function extentsOf(table: DataView, wanted: number): readonly ByteRange[] | unde
     if (id === wanted) return isInFile && extents.length > 0 ? extents : undefined;
   }
   return undefined;
-}
-
-function* boxesOf(parent: DataView, startBytes = 0): Generator<Box> {
-  for (let at = startBytes; at + 8 <= parent.byteLength;) {
-    const lengthBytes = parent.getUint32(at);
-    if (lengthBytes < 8 || at + lengthBytes > parent.byteLength) return;
-    const content = new DataView(parent.buffer, parent.byteOffset + at + 8, lengthBytes - 8);
-    yield { type: textAt(parent, at + 4), content };
-    at += lengthBytes;
-  }
-}
-
-function textAt(bytes: DataView, at: number): string {
-  return String.fromCharCode(...[0, 1, 2, 3].map((index) => bytes.getUint8(at + index)));
-}
-
-function view(bytes: Uint8Array): DataView {
-  return new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 }

@@ -1,3 +1,4 @@
+import { view } from "./boxes.ts";
 import type { BytePlan } from "./byte-plan.ts";
 
 /** Fields of a directory by tag. Very long fields and those of other types are omitted. */
@@ -11,7 +12,7 @@ const subDirectories = 330;
 const exifDirectory = 34665;
 
 /** Size of a value by its type. Source: TIFF 6.0, section 2. */
-const bytesByType: Readonly<Record<number, number>> = { 1: 1, 2: 1, 3: 2, 4: 4, 7: 1, 9: 4, 13: 4 };
+const bytesByType: Readonly<Record<number, number>> = { 1: 1, 2: 1, 3: 2, 4: 4, 5: 8, 7: 1, 9: 4, 13: 4 };
 
 /**
  * Reads all directories of a TIFF structure at `startBytes`, including sub-directories. Raw files and EXIF data use it.
@@ -66,12 +67,10 @@ function* readDirectory(
 function valuesOf(value: DataView, type: number, isLittle: boolean): readonly number[] | string {
   const width = bytesByType[type] ?? 1;
   const numbers = Array.from({ length: Math.floor(value.byteLength / width) }, (_, index) => {
+    // A fraction.
+    if (width === 8) return value.getUint32(index * 8, isLittle) / value.getUint32(index * 8 + 4, isLittle);
     if (width === 1) return value.getUint8(index);
     return width === 2 ? value.getUint16(index * 2, isLittle) : value.getUint32(index * 4, isLittle);
   });
   return type === 2 ? String.fromCharCode(...numbers).replace(/\0[^]*$/, "") : numbers;
-}
-
-function view(bytes: Uint8Array): DataView {
-  return new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 }

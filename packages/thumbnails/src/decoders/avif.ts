@@ -1,19 +1,14 @@
-import { tiffOf } from "../core/tiff-file.ts";
-import { namedColourProfile } from "./named-colours.ts";
+import { toWebpInSrgb } from "./named-colours.ts";
 import { readWhole, type SourceFile } from "./source-file.ts";
-import { fitInto, openPicture, toWebp } from "./webp.ts";
+import { openPicture } from "./webp.ts";
 
-/** Decodes AVIF, including colours that are only named by number. */
+/** Decodes AVIF; of an animation, the still picture that it has for programs that don't play it. */
 export async function decodeAvif(file: SourceFile, sidePx: number): Promise<Uint8Array> {
-  const picture = openPicture(await readWhole(file));
-  const colourProfile = await namedColourProfile(file.head);
-  if (colourProfile === undefined || (await picture.metadata()).hasProfile) return toWebp(picture, sidePx);
-  const { data, info } = await fitInto(picture, sidePx).raw().toBuffer({ resolveWithObject: true });
-  const form = { bits: 8, colours: "rgb", isPlanar: false, isPacked: false } as const;
-  const { width: widthPx, height: heightPx, channels } = info;
-  const stripLengthsBytes = [data.length];
-  return toWebp(
-    openPicture(tiffOf({ ...form, widthPx, heightPx, channels, stripLengthsBytes, data, colourProfile })),
-    sidePx,
-  );
+  return toWebpInSrgb(openPicture(asStillAvif(await readWhole(file))), { head: file.head, sidePx });
+}
+
+/** Sharp refuses the brand of animations, although it can read their still picture. */
+export function asStillAvif(bytes: Uint8Array): Uint8Array {
+  if (Buffer.from(bytes.subarray(8, 12)).toString("latin1") !== "avis") return bytes;
+  return Buffer.concat([bytes.subarray(0, 8), Buffer.from("avif"), bytes.subarray(12)]);
 }

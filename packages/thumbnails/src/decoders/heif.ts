@@ -2,9 +2,9 @@ import libheif from "libheif-js/wasm-bundle.js";
 import { reasonOf } from "../core/failure.ts";
 import { findHeifThumbnail } from "../core/heif-thumbnail.ts";
 import { type PixelData, tiffOf } from "../core/tiff-file.ts";
-import { namedColourProfile } from "./named-colours.ts";
+import { toWebpInSrgb } from "./named-colours.ts";
 import { DecodeFailure, runPlan, readWhole, type SourceFile } from "./source-file.ts";
-import { openPicture, toWebp } from "./webp.ts";
+import { openPicture } from "./webp.ts";
 
 /** Constants of heif.h. */
 const rgb = 1;
@@ -16,10 +16,9 @@ const thumbnailSidePxMax = 512;
 
 /** Decodes HEIF, the format of iPhone photos. libheif applies the orientation, so it must not be applied again. */
 export async function decodeHeif(file: SourceFile, sidePx: number): Promise<Uint8Array> {
-  const namedProfile = await namedColourProfile(file.head);
   const embedded = sidePx <= thumbnailSidePxMax ? await decodeThumbnail(file) : undefined;
   const pixels = embedded ?? decode(await readWhole(file), "whole");
-  return toWebp(openPicture(tiffOf({ ...pixels, colourProfile: pixels.colourProfile ?? namedProfile })), sidePx);
+  return toWebpInSrgb(openPicture(tiffOf(pixels)), { head: file.head, sidePx });
 }
 
 /** Decodes the embedded thumbnail. Undefined when there is none, or a broken one, as in the files of Canon cameras. */

@@ -1,15 +1,16 @@
 import { recognise, type FileKind } from "../core/file-kind.ts";
 import type { PictureJob } from "../thumbnails.ts";
-import { readWhole, type SourceFile } from "./source-file.ts";
-import { openJpeg, openPicture, toWebp } from "./webp.ts";
+import { decodeJpeg, decodePicture } from "./picture.ts";
+import type { SourceFile } from "./source-file.ts";
 
 /** Returns a picture whose longer side is at most `sidePx`; undefined if this file has none. */
 type Decoder = (file: SourceFile, sidePx: number) => Promise<Uint8Array | undefined>;
 
 /** Each decoder's library is loaded when it is first needed. */
 const decoders: Readonly<Record<FileKind, () => Promise<Decoder>>> = {
-  jpeg: async () => async (file, sidePx) => toWebp(openJpeg(await readWhole(file)), sidePx),
-  picture: async () => async (file, sidePx) => toWebp(openPicture(await readWhole(file)), sidePx),
+  jpeg: async () => decodeJpeg,
+  picture: async () => decodePicture,
+  rarePicture: async () => (await import("./rare-picture.ts")).decodeRarePicture,
   avif: async () => (await import("./avif.ts")).decodeAvif,
   svg: async () => (await import("./svg.ts")).decodeSvg,
   tiff: async () => (await import("./raw.ts")).decodeTiff,
@@ -24,13 +25,34 @@ const decoders: Readonly<Record<FileKind, () => Promise<Decoder>>> = {
   music: async () => (await import("./music.ts")).decodeMusic,
 };
 
+/** Who gets a file that its own decoder refuses: for rare forms of a format, and animations without a still picture. */
+const secondDecoders: Readonly<Partial<Record<FileKind, FileKind>>> = {
+  jpeg: "rarePicture",
+  tiff: "rarePicture",
+  photoshop: "rarePicture",
+  avif: "heif",
+  heif: "video",
+};
+
+/** Errors: those of the first decoder, which knows the format best. */
+async function decode(file: SourceFile, kind: FileKind, sidePx: number): Promise<Uint8Array | undefined> {
+  try {
+    return await (await decoders[kind]())(file, sidePx);
+  } catch (thrown) {
+    const second = secondDecoders[kind];
+    const picture = second === undefined ? undefined : await decode(file, second, sidePx).catch(() => undefined);
+    if (picture === undefined) throw thrown;
+    return picture;
+  }
+}
+
 const sidePxBySize = { small: 512, large: 2048 } as const;
 
 /** Creates a thumbnail or reads tags; undefined if files of this kind have none. Errors: those of the decoder. */
 export async function make(file: SourceFile, wanted: PictureJob): Promise<Uint8Array | undefined> {
   const kind = recognise(file.head, file.name);
   if (kind === undefined) return undefined;
-  if (wanted !== "tags") return (await decoders[kind]())(file, sidePxBySize[wanted]);
+  if (wanted !== "tags") return decode(file, kind, sidePxBySize[wanted]);
   const { readTags } = await import("./tags.ts");
   const tags = await readTags(file, kind);
   return tags === undefined ? undefined : new TextEncoder().encode(JSON.stringify(tags));

@@ -1,17 +1,16 @@
-import { openPicture } from "./webp.ts";
+import type { Sharp } from "sharp";
+import { convertToSrgb, namedColourSpace, needsConversion } from "../core/colour-space.ts";
+import { fitInto, openPicture, toWebp } from "./webp.ts";
 
-/** Display P3, the colour space of newer phones and screens. Source: ITU-T H.273, table 2. */
-const displayP3 = 12;
-
-/**
- * Returns a colour profile for an AVIF or HEIF file that names its colour space by number. Sharp and libheif ignore the
- * number, which makes such photos look pale. Undefined if no conversion is needed.
- */
-export async function namedColourProfile(head: Uint8Array): Promise<Uint8Array | undefined> {
-  const text = Buffer.from(head.buffer, head.byteOffset, head.length).toString("latin1");
-  const numberAt = text.indexOf("colrnclx") + 8;
-  if (numberAt < 8 || text.charCodeAt(numberAt) * 256 + text.charCodeAt(numberAt + 1) !== displayP3) return undefined;
-  const anything = openPicture(Buffer.alloc(3), { raw: { width: 1, height: 1, channels: 3 } });
-  const { icc } = await openPicture(await anything.withIccProfile("p3").png().toBuffer()).metadata();
-  return icc;
+/** As `toWebp`, for a picture that may name its colours by number in `head`, the start of its file. A profile wins. */
+export async function toWebpInSrgb(
+  picture: Sharp,
+  { head, sidePx }: { readonly head: Uint8Array; readonly sidePx: number },
+): Promise<Uint8Array> {
+  const space = namedColourSpace(Buffer.from(head).toString("latin1"));
+  if (space === undefined || !needsConversion(space) || (await picture.metadata()).hasProfile)
+    return toWebp(picture, sidePx);
+  const { data, info } = await fitInto(picture, sidePx).ensureAlpha().raw().toBuffer({ resolveWithObject: true });
+  convertToSrgb(data, space);
+  return toWebp(openPicture(data, { raw: { width: info.width, height: info.height, channels: 4 } }), sidePx);
 }

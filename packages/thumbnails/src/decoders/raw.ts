@@ -1,6 +1,7 @@
 import { findRawPreview, findScannedPreview, type RawPreview } from "../core/raw-preview.ts";
-import { DecodeFailure, runPlan, readWhole, type SourceFile } from "./source-file.ts";
-import { openJpeg, openPicture, toWebp, turned } from "./webp.ts";
+import { decodePicture } from "./picture.ts";
+import { DecodeFailure, runPlan, type SourceFile } from "./source-file.ts";
+import { openJpeg, toWebp, turned } from "./webp.ts";
 
 /**
  * Decodes TIFF files and raw files based on TIFF. For the latter it uses the embedded preview, because Sharp would use
@@ -8,7 +9,7 @@ import { openJpeg, openPicture, toWebp, turned } from "./webp.ts";
  */
 export async function decodeTiff(file: SourceFile, sidePx: number): Promise<Uint8Array> {
   const preview = await runPlan(file, findRawPreview(file.name));
-  if (preview === "notRaw") return toWebp(openPicture(await readWhole(file)), sidePx);
+  if (preview === "notRaw") return decodePicture(file, sidePx);
   return decodePreview(file, preview, sidePx);
 }
 

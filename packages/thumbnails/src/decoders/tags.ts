@@ -1,33 +1,18 @@
 import { BufferSource, Input, MP3 } from "mediabunny";
 import type { IAudioMetadata } from "music-metadata";
+import type { Metadata } from "sharp";
 import type { FileKind } from "../core/file-kind.ts";
-import { matroskaTitle } from "../core/matroska-title.ts";
-import { takenAt, type TakenAt } from "../core/taken-at.ts";
+import { findRawPreview } from "../core/raw-preview.ts";
+import { numberOf, textsOf, type Tags } from "../core/tags.ts";
+import { takenAt } from "../core/taken-at.ts";
 import { readTiffDirectories, type TiffDirectory } from "../core/tiff-directories.ts";
+import { asStillAvif } from "./avif.ts";
+import { readFilmTags } from "./film-tags.ts";
 import { readSoundTags } from "./music.ts";
 import { runPlan, readWhole, type SourceFile } from "./source-file.ts";
-import { openVideo } from "./video.ts";
 import { openPicture } from "./webp.ts";
 
-/** Metadata of music, pictures, videos and PDFs. Any field can be missing. */
-export interface Tags extends Partial<TakenAt> {
-  readonly title?: string;
-  readonly artist?: string;
-  readonly album?: string;
-  readonly year?: number;
-  readonly trackNumber?: number;
-  readonly durationMs?: number;
-  /** Size after applying the orientation. */
-  readonly widthPx?: number;
-  readonly heightPx?: number;
-  readonly camera?: string;
-  readonly pageCount?: number;
-  /** For example "avc", "hevc", "vp9" or "av1". Browsers play some codecs without a picture and without an error. */
-  readonly videoCodec?: string;
-  readonly audioCodec?: string;
-}
-
-/** More than four hours at usual bitrates. */
+/** Frames and pages are counted in files up to this size: more than four hours of music at usual bitrates. */
 const countedBytesMax = 256 * 1024 * 1024;
 
 /** Undefined for files without metadata. */
@@ -36,8 +21,11 @@ export async function readTags(file: SourceFile, kind: FileKind): Promise<Tags |
     case "music":
       return musicTags(file);
     case "video":
-      return videoTags(file);
+      return readFilmTags(file);
     case "tiff":
+      return tiffTags(file);
+    case "rarePicture":
+      return (await import("./rare-picture.ts")).readRarePictureTags(file);
     case "jpeg":
     case "picture":
     case "avif":
@@ -76,28 +64,23 @@ async function durationOf(
   return new Input({ source: new BufferSource(await readWhole(file)), formats: [MP3] }).computeDuration();
 }
 
-async function videoTags(file: SourceFile): Promise<Tags | undefined> {
-  const input = openVideo(file);
-  if (!(await input.canRead())) return undefined;
-  const [video, audio] = [await input.getPrimaryVideoTrack(), await input.getPrimaryAudioTrack()];
-  const { date, ...texts } = await input.getMetadataTags();
-  return {
-    ...textsOf({ ...texts, title: texts.title ?? new TextDecoder().decode(matroskaTitle(file.head)) }),
-    ...numberOf("durationMs", Math.round((await input.computeDuration()) * 1000)),
-    ...(video === null ? {} : { widthPx: video.displayWidth, heightPx: video.displayHeight }),
-    ...(date === undefined ? {} : { takenAtMs: date.getTime() }),
-    ...codecOf("videoCodec", video),
-    ...codecOf("audioCodec", audio),
-  };
+/** Raw files only contain the size of their previews, so the size is omitted. */
+async function tiffTags(file: SourceFile): Promise<Tags> {
+  const tags = exifTags(await runPlan(file, readTiffDirectories()));
+  if (file.sizeBytes > countedBytesMax || (await runPlan(file, findRawPreview(file.name))) !== "notRaw") return tags;
+  const found = await metadataOf(await readWhole(file)).catch(() => undefined);
+  if (found === undefined) return tags;
+  return { ...tags, widthPx: found.autoOrient.width, heightPx: found.autoOrient.height, pageCount: found.pages ?? 1 };
 }
 
-/** Raw files only contain the size of their previews, so the size is omitted. */
+function metadataOf(bytes: Uint8Array): Promise<Metadata> {
+  return openPicture(bytes, { limitInputPixels: false, failOn: "none" }).metadata();
+}
+
 async function pictureTags(file: SourceFile, kind: FileKind): Promise<Tags> {
-  if (kind === "tiff") return exifTags(await runPlan(file, readTiffDirectories()));
-  const options = { limitInputPixels: false, failOn: "none" } as const;
-  // A JPEG has its metadata at the start.
-  const bytes = kind === "jpeg" ? file.head : await readWhole(file);
-  const { autoOrient, exif } = await openPicture(bytes, options).metadata();
+  // A JPEG has its metadata at the start, and mostly little of it.
+  const atStart = kind === "jpeg" ? await metadataOf(file.head).catch(() => undefined) : undefined;
+  const { autoOrient, exif } = atStart ?? (await metadataOf(asStillAvif(await readWhole(file))));
   const size = { widthPx: autoOrient.width, heightPx: autoOrient.height };
   if (exif === undefined) return size;
   // Some EXIF blocks start with a name, which must be skipped.
@@ -120,19 +103,4 @@ function exifTags(directories: readonly TiffDirectory[]): Tags {
     ...(camera.trim() === "" ? {} : { camera: camera.trim() }),
     ...takenAt({ dateTime: textOf(36867), offset: textOf(36881) }),
   };
-}
-
-function textsOf(tags: { readonly title?: string; readonly artist?: string; readonly album?: string }): Tags {
-  const { title, artist, album } = tags;
-  return Object.fromEntries(
-    Object.entries({ title, artist, album }).filter(([, value]) => value !== undefined && value !== ""),
-  );
-}
-
-function numberOf(name: keyof Tags, value: number | null | undefined): Tags {
-  return value === null || value === undefined || !Number.isFinite(value) ? {} : { [name]: value };
-}
-
-function codecOf(name: "videoCodec" | "audioCodec", track: { readonly codec: string | null } | null): Tags {
-  return track === null || track.codec === null ? {} : { [name]: track.codec };
 }

@@ -1,98 +1,125 @@
-import { toHex } from "@holdfast/base";
 import {
-  ALL_FORMATS,
   BufferTarget,
-  CustomSource,
   type EncodedPacket,
   EncodedPacketSink,
   EncodedVideoPacketSource,
-  Input,
   type InputVideoTrack,
   MkvOutputFormat,
   Output,
 } from "mediabunny";
-import { decodeFrame } from "../node/ffmpeg.ts";
-import { DecodeFailure, type SourceFile } from "./source-file.ts";
+import { convertToSrgb, loggedColourSpace } from "../core/colour-space.ts";
+import { findMovieIndex } from "../core/movie-index.ts";
+import { decodeFrames, type VideoFrame } from "../node/ffmpeg.ts";
+import { openIndexed, streamOf } from "./film-source.ts";
+import { DecodeFailure, runPlan, type SourceFile } from "./source-file.ts";
 import { openPicture, toWebp } from "./webp.ts";
 
-/**
- * Many videos start with black, so the poster is taken later: after a tenth of the video, but at most after this many
- * seconds.
- */
+/** Many films start with black, so the poster is taken after a tenth of the film, but at most after this many seconds. */
 const posterAtSMax = 10;
-/** How many more key frames are tried when that one is dark. */
-const darkFramesMax = 3;
+/** Of 255. Below it a frame shows next to nothing. */
+const brightnessMin = 12;
 
-/**
- * Containers that only ffmpeg can read, with ffmpeg's names. It gets the start of the file and returns the first frame.
- */
-const olderContainers: readonly (readonly [format: string, signature: RegExp])[] = [
-  ["avi", /^52494646.{8}41564920/],
-  ["asf", /^3026b275/],
-  ["flv", /^464c5601/],
-  ["mpeg", /^000001b[a3]/],
-  ["mpegts", /^47/],
-];
-const beginningBytes = 8 * 1024 * 1024;
+/** A frame in sRGB, and what remains to be done with it: a rotation clockwise, then mirroring. */
+interface Poster extends VideoFrame {
+  readonly brightness: number;
+  readonly degrees?: number;
+  readonly isMirrored?: boolean;
+}
 
-/**
- * Returns a frame from near the start of a video. The container is parsed here, so that only its index and one frame
- * are read; ffmpeg decodes that frame. Undefined if ffmpeg is not installed.
- */
+/** Returns a frame of a film that is not dark, if it finds one. Undefined without ffmpeg, and for sound alone. */
 export async function decodeVideo(file: SourceFile, sidePx: number): Promise<Uint8Array | undefined> {
-  const input = openVideo(file);
-  const older = olderContainers.find(([, signature]) => signature.test(toHex(file.head.subarray(0, 16))))?.[0];
-  const track = older === undefined ? await input.getPrimaryVideoTrack() : null;
-  // The codec is too old for our parser, so its frames cannot be found.
-  if (older === undefined && (track === null || track.codec === null)) return undefined;
-  const frame =
-    track === null
-      ? await decodeFrame(await file.read({ offsetBytes: 0, lengthBytes: beginningBytes }), older ?? "")
-      : await decodePoster(track, (await input.computeDuration()) / 10);
-  if (frame === undefined) return undefined;
-  if (frame.length === 0) throw new DecodeFailure("unknown", "ffmpeg cannot decode the video's frame");
-  return toWebp(openPicture(frame), sidePx);
-}
-
-/** Opens a video for reading parts of it. */
-export function openVideo(file: SourceFile): Input {
-  const read = (startBytes: number, endBytes: number): Promise<Uint8Array> =>
-    file.read({ offsetBytes: startBytes, lengthBytes: endBytes - startBytes });
-  return new Input({ source: new CustomSource({ getSize: () => file.sizeBytes, read }), formats: ALL_FORMATS });
-}
-
-/** Decodes the last key frame before a time, or the first of the next ones that is not dark. */
-async function decodePoster(track: InputVideoTrack, atS: number): Promise<Uint8Array | undefined> {
-  const packets = new EncodedPacketSink(track);
-  let packet = (await packets.getKeyPacket(Math.min(atS, posterAtSMax))) ?? (await packets.getFirstPacket());
-  const first = await decodeFrame(await videoOf(track, packet), "matroska");
-  if (!(await isDark(first))) return first;
-  for (let attempt = 0; attempt < darkFramesMax && packet !== null; attempt++) {
-    packet = await packets.getNextKeyPacket(packet);
-    const frame = packet === null ? undefined : await decodeFrame(await videoOf(track, packet), "matroska");
-    if (frame !== undefined && frame.length > 0 && !(await isDark(frame))) return frame;
+  if (await isEncrypted(file)) throw new DecodeFailure("locked", "the film is encrypted");
+  // ffmpeg knows more codecs than mediabunny, and forgives more.
+  let poster = await posterByIndex(file, sidePx).catch(() => undefined);
+  if (poster === undefined || poster.brightness < brightnessMin) {
+    const streamed = await posterOf(streamOf(file), { sidePx });
+    if (streamed === undefined) return undefined;
+    poster = brighter(poster, streamed.poster);
+    if (/DRM protected/.test(streamed.log)) throw new DecodeFailure("locked", "the film is encrypted");
+    if (poster === undefined) return explain(streamed.log);
   }
-  return first;
+  const { pixels, widthPx: width, heightPx: height, degrees = 0, isMirrored = false } = poster;
+  const picture = openPicture(pixels, { raw: { width, height, channels: 4 } }).removeAlpha();
+  // Sharp mirrors before it rotates.
+  return toWebp(picture.flop(isMirrored).rotate(isMirrored ? 360 - degrees : degrees), sidePx);
 }
 
-/** Whether a frame shows next to nothing, as before a film fades in. */
-async function isDark(frame: Uint8Array | undefined): Promise<boolean> {
-  if (frame === undefined || frame.length === 0) return false;
-  const { channels } = await openPicture(frame).stats();
-  return channels.every(({ mean, stdev }) => mean < 20 && stdev < 10);
+/** Whether the index describes an encrypted video track. Source: ISO/IEC 14496-12, 8.12. */
+async function isEncrypted(file: SourceFile): Promise<boolean> {
+  const index = (await runPlan(file, findMovieIndex()))?.index;
+  if (index === undefined) return false;
+  const start = await file.read({ ...index, lengthBytes: Math.min(index.lengthBytes, 65_536) });
+  return /stsd.{12}(encv|drmi)/s.test(Buffer.from(start).toString("latin1"));
 }
 
-/** Returns a Matroska file that contains only this key frame. */
-async function videoOf(track: InputVideoTrack, packet: EncodedPacket | null): Promise<Uint8Array> {
-  const decoderConfig = await track.getDecoderConfig();
-  if (packet === null || track.codec === null || decoderConfig === null)
-    throw new DecodeFailure("unknown", "the video has no frame that can be read");
+/** Throws why ffmpeg gave no frame, unless the file has no video. */
+function explain(log: string): undefined {
+  if (/Stream map .* matches no streams/.test(log)) return undefined;
+  const lastWords = log.trim().split("\n").slice(-3).join(" ");
+  throw new DecodeFailure(/moov atom not found/.test(log) ? "damaged" : "unknown", lastWords);
+}
+
+/** Decodes up to three key frames, until one is not dark. Only the index and these frames are read. */
+async function posterByIndex(file: SourceFile, sidePx: number): Promise<Poster | undefined> {
+  const input = openIndexed(file);
+  const track = await input.getPrimaryVideoTrack();
+  if (track === null) return undefined;
+  const packets = new EncodedPacketSink(track);
+  const durationS = await input.computeDuration();
+  const { num, den } = await track.getPixelAspectRatio();
+  const pixelAspect = num === den ? undefined : `${num}/${den}`;
+  let best: Poster | undefined;
+  let triedS: number | undefined;
+  for (const atS of [Math.min(durationS / 10, posterAtSMax), durationS / 4, durationS / 2]) {
+    const packet = (await packets.getKeyPacket(atS)) ?? (await packets.getFirstPacket());
+    if (packet === null || packet.timestamp === triedS) continue;
+    triedS = packet.timestamp;
+    best = brighter(best, (await posterOf([await filmOf(track, packet)], { sidePx, pixelAspect }))?.poster);
+    if (best === undefined || best.brightness >= brightnessMin) break;
+  }
+  return best && { ...best, degrees: await track.getRotation(), isMirrored: await track.getFlip() };
+}
+
+/** Returns a Matroska file with only this key frame. It has no rotation, because only some versions of ffmpeg heed it. */
+async function filmOf(track: InputVideoTrack, packet: EncodedPacket): Promise<Uint8Array> {
+  const [codec, decoderConfig] = [await track.getCodec(), await track.getDecoderConfig()];
+  if (codec === null || decoderConfig === null) throw new DecodeFailure("unknown", "mediabunny lacks the codec");
   const target = new BufferTarget();
   const output = new Output({ format: new MkvOutputFormat(), target });
-  const source = new EncodedVideoPacketSource(track.codec);
-  output.addVideoTrack(source, { rotation: track.rotation });
+  const source = new EncodedVideoPacketSource(codec);
+  output.addVideoTrack(source);
   await output.start();
   await source.add(packet.clone({ timestamp: 0 }), { decoderConfig });
   await output.finalize();
   return new Uint8Array(target.buffer ?? new ArrayBuffer());
+}
+
+/** Decodes a film until it has faded in, and returns the brightest frame so far. Undefined without ffmpeg. */
+async function posterOf(
+  film: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
+  options: { readonly sidePx: number; readonly pixelAspect?: string | undefined },
+): Promise<{ readonly poster: Poster | undefined; readonly log: string } | undefined> {
+  const found: { poster?: Poster | undefined } = {};
+  const log = await decodeFrames(film, {
+    ...options,
+    onFrame(frame) {
+      const [before, brightness] = [found.poster?.brightness ?? 0, brightnessOf(frame)];
+      found.poster = brighter(found.poster, { ...frame, brightness });
+      return before < brightnessMin || brightness > before * 1.15;
+    },
+  });
+  if (log === undefined) return undefined;
+  if (found.poster !== undefined) convertToSrgb(found.poster.pixels, loggedColourSpace(log));
+  return { poster: found.poster, log };
+}
+
+/** The mean of each pixel's strongest colour. */
+function brightnessOf({ pixels }: VideoFrame): number {
+  let sum = 0;
+  for (let at = 0; at < pixels.length; at += 4) sum += Math.max(pixels[at] ?? 0, pixels[at + 1] ?? 0, pixels[at + 2] ?? 0);
+  return sum / (pixels.length / 4);
+}
+
+function brighter(first: Poster | undefined, second: Poster | undefined): Poster | undefined {
+  return (second?.brightness ?? -1) > (first?.brightness ?? -1) ? second : first;
 }

@@ -25,9 +25,14 @@ export function fitInto(picture: Sharp, sidePx: number): Sharp {
   return picture.autoOrient().resize({ width: sidePx, height: sidePx, fit: "inside", withoutEnlargement: true });
 }
 
+/** The thumbnail of a picture. */
+export function toWebp(picture: Sharp, sidePx: number): Promise<Uint8Array> {
+  return encodeWebp(fitInto(picture, sidePx));
+}
+
 /** Encodes as WebP in sRGB. AVIF would take thirty times as long. */
-export async function toWebp(picture: Sharp, sidePx: number): Promise<Uint8Array> {
-  return fitInto(picture, sidePx).webp({ quality: 78, effort: 2 }).toBuffer();
+export function encodeWebp(picture: Sharp): Promise<Uint8Array> {
+  return picture.webp({ quality: 78, effort: 2 }).toBuffer();
 }
 
 /** By EXIF orientation: mirror horizontally first, then rotate clockwise. */

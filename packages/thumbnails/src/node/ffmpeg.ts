@@ -1,23 +1,124 @@
+/**
+ * Runs ffmpeg and ffprobe on bytes from a pipe. They may use no other protocol, and no format that names other files, such
+ * as a playlist. So a file can't make them read the disk or reach the network.
+ */
 import { spawn } from "node:child_process";
-import { buffer } from "node:stream/consumers";
+import { pipeline } from "node:stream/promises";
+
+/** Containers and bare streams of films. ffmpeg ignores the names that it does not know. */
+const formats =
+  "mov,matroska,avi,asf,flv,live_flv,mpeg,mpegts,ogg,rm,mxf,gxf,lxf,dv,nut,nsv,nuv,wtv,ty,pva,ivf,ivr,swf,vivo,dhav,ifv," +
+  "mlv,r3d,cine,ser,mtv,smjpeg,yuv4mpegpipe,mpegvideo,m4v,h261,h263,h264,hevc,vvc,vc1,av1,obu,dirac,dnxhd,mjpeg,cavsvideo," +
+  "avs2,avs3,flic,bink,smk,roq,4xm,ipmovie,film_cpk,thp,wsvqa,ea,vmd,xmv,psxstr,anm,cdxl,mv,rpl,dxa,pmp,moflex";
+const inputOptions = ["-hide_banner", "-protocol_whitelist", "pipe", "-format_whitelist", formats, "-threads", "1"];
+const logLengthMax = 256 * 1024;
+const reportBytesMax = 16 * 1024 * 1024;
+
+/** A frame as it is displayed, with four bytes a pixel (RGBA). */
+export interface VideoFrame {
+  readonly widthPx: number;
+  readonly heightPx: number;
+  readonly pixels: Uint8Array;
+}
+
+interface FrameOptions {
+  readonly sidePx: number;
+  /** Of the pixels, such as "64/45", if the bytes don't state it. */
+  readonly pixelAspect?: string | undefined;
+  /** Returns whether another frame is wanted. */
+  readonly onFrame: (frame: VideoFrame) => boolean;
+}
 
 /**
- * Decodes the first frame of a video to PNG with ffmpeg, which may not open other files or URLs. Undefined if ffmpeg is
- * not installed; empty if it cannot decode the frame.
+ * Decodes the frames at 0, 0.25, 0.5, 1, 2, 4 ... seconds: upright, deinterlaced and with square pixels. Returns ffmpeg's
+ * log, which names their colours; undefined if ffmpeg is not installed.
  */
-export async function decodeFrame(video: Uint8Array, format: string): Promise<Uint8Array | undefined> {
-  const input = ["-protocol_whitelist", "pipe", "-f", format, "-i", "pipe:0"];
-  const output = ["-frames:v", "1", "-f", "image2pipe", "-c:v", "png", "-compression_level", "1", "pipe:1"];
-  const child = spawn("ffmpeg", ["-v", "error", "-threads", "1", ...input, ...output], {
-    stdio: ["pipe", "pipe", "ignore"],
+export function decodeFrames(
+  film: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
+  { sidePx, pixelAspect, onFrame }: FrameOptions,
+): Promise<string | undefined> {
+  const factor = `min(1,${sidePx}/max(iw*sar,ih))`;
+  const filters = [
+    ...(pixelAspect === undefined ? [] : [`setsar=${pixelAspect}:max=10000`]),
+    "yadif=deint=interlaced",
+    "select='isnan(prev_selected_t)+gte(t-prev_selected_t,max(0.25,prev_selected_t-start_t))'",
+    // One a second, as `-r` says, so that ffmpeg neither repeats nor drops any.
+    "setpts=N/TB",
+    "showinfo=checksum=0",
+    `scale=w='max(1,round(iw*sar*${factor}))':h='max(1,round(ih*${factor}))':flags=bicubic+accurate_rnd+full_chroma_int`,
+  ];
+  const input = ["-nostats", "-timelimit", "15", "-filter_threads", "1", ...inputOptions, "-i", "pipe:0"];
+  // "V" is a video stream that is not a cover.
+  const output = ["-map", "0:V:0", "-vf", filters.join(), "-frames:v", "9", "-pix_fmt", "rgba", "-c:v", "pam"];
+  return run("ffmpeg", [...input, ...output, "-r", "1", "-threads", "1", "-f", "image2pipe", "pipe:1"], film, async (stdout) => {
+    for await (const frame of framesIn(stdout)) if (!onFrame(frame)) return;
   });
-  const isMissing = new Promise<boolean>((resolve) => {
-    child.once("error", () => resolve(true));
-    child.once("spawn", () => resolve(false));
+}
+
+/** Cuts the frames out of ffmpeg's output, each of which is a PAM header and its pixels. */
+async function* framesIn(output: AsyncIterable<Buffer>): AsyncGenerator<VideoFrame> {
+  let parts: Buffer[] = [];
+  let missingBytes = 0;
+  for await (const part of output) {
+    parts.push(part);
+    missingBytes -= part.length;
+    while (missingBytes <= 0) {
+      const held = Buffer.concat(parts);
+      parts = [held];
+      const head = /^P7\nWIDTH (\d+)\nHEIGHT (\d+)\n[^]*?ENDHDR\n/.exec(held.toString("latin1", 0, 256));
+      if (head === null) break;
+      const [widthPx, heightPx, start] = [Number(head[1]), Number(head[2]), head[0].length];
+      const end = start + widthPx * heightPx * 4;
+      missingBytes = end - held.length;
+      if (missingBytes > 0) break;
+      parts = [held.subarray(end)];
+      yield { widthPx, heightPx, pixels: held.subarray(start, end) };
+    }
+  }
+}
+
+/** Returns ffprobe's JSON with these `-show_entries`; undefined if it is not installed or can't read the film. */
+export async function probe(film: AsyncIterable<Uint8Array>, entries: string): Promise<unknown> {
+  const parts: Buffer[] = [];
+  const options = ["-v", "error", ...inputOptions, "-show_entries", entries, "-of", "json=compact=1", "pipe:0"];
+  await run("ffprobe", options, film, async (stdout) => {
+    let lengthBytes = 0;
+    for await (const part of stdout) {
+      parts.push(part);
+      lengthBytes += part.length;
+      if (lengthBytes > reportBytesMax) return;
+    }
   });
-  if (await isMissing) return undefined;
-  // ffmpeg closes its input once it has the frame.
-  child.stdin.on("error", () => undefined);
-  child.stdin.end(video);
-  return buffer(child.stdout);
+  try {
+    return JSON.parse(Buffer.concat(parts).toString());
+  } catch {
+    return undefined;
+  }
+}
+
+/** Ends the program when `readOutput` returns. Returns its log; undefined if it is not installed. */
+async function run(
+  program: string,
+  options: readonly string[],
+  input: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
+  readOutput: (stdout: AsyncIterable<Buffer>) => Promise<void>,
+): Promise<string | undefined> {
+  const child = spawn(program, options);
+  const isMissing = await new Promise<boolean>((resolve) => {
+    child.once("error", () => resolve(true)).once("spawn", () => resolve(false));
+  });
+  if (isMissing) return undefined;
+  let log = "";
+  child.stderr.on("data", (text: Buffer) => (log += log.length < logLengthMax ? text.toString() : ""));
+  const closed = new Promise((resolve) => child.once("close", resolve));
+  // The program closes its input once it has enough.
+  const fed = pipeline(input, child.stdin).catch(() => undefined);
+  try {
+    await readOutput(child.stdout);
+  } finally {
+    child.kill("SIGKILL");
+    // No read of the file may be under way when the worker answers.
+    await Promise.all([closed, fed]);
+  }
+  return log;
 }

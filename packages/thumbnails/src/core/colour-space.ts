@@ -1,0 +1,86 @@
+/**
+ * Converts colours that a film or a picture names by number instead of by a profile. ffmpeg, Sharp and libheif leave such
+ * values as they are, which looks pale. Numbers: ITU-T H.273, tables 2 and 3.
+ */
+export interface ColourSpace {
+  readonly primaries: number;
+  readonly transfer: number;
+}
+
+const [bt2020, displayP3] = [9, 12];
+const [pq, hlg] = [16, 18];
+
+/** From linear light to linear sRGB, row by row. Source: ITU-R BT.2407, 2.2; CSS Color 4. */
+const matrixByPrimaries: Readonly<Record<number, readonly number[]>> = {
+  [bt2020]: [1.6605, -0.5876, -0.0728, -0.1246, 1.1329, -0.0083, -0.0182, -0.1006, 1.1187],
+  [displayP3]: [1.2249, -0.2249, 0, -0.0421, 1.0421, 0, -0.0196, -0.0786, 1.0983],
+};
+
+/** The luminance of white paper in HDR, in cd/m². Source: ITU-R BT.2408. */
+const referenceWhite = 203;
+/** In HDR, what is brighter than this share of white is compressed, so that highlights keep their detail. */
+const knee = 0.75;
+
+/** Whether the values differ visibly from sRGB. */
+export function needsConversion({ primaries, transfer }: ColourSpace): boolean {
+  return primaries in matrixByPrimaries || transfer === pq || transfer === hlg;
+}
+
+/** Reads the box `colr` of AVIF and HEIF, or the chunk `cICP` of PNG, from the start of a file (a character a byte). */
+export function namedColourSpace(head: string): ColourSpace | undefined {
+  const [, primaries, transfer] =
+    (head.startsWith("\x89PNG") ? /\0{3}.cICP(.)(.)/s : /colrnclx\0(.)\0(.)/s).exec(head) ?? [];
+  if (primaries === undefined || transfer === undefined) return undefined;
+  return { primaries: primaries.charCodeAt(0), transfer: transfer.charCodeAt(0) };
+}
+
+/** The same from a line of ffmpeg's filter `showinfo`. */
+export function loggedColourSpace(log: string): ColourSpace {
+  const [, primaries = "", transfer = ""] = /color_primaries:(\S+) color_trc:(\S+)/.exec(log) ?? [];
+  const numbers: Readonly<Record<string, number>> = { bt2020, smpte432: displayP3, smpte2084: pq, "arib-std-b67": hlg };
+  return { primaries: numbers[primaries] ?? 1, transfer: numbers[transfer] ?? 1 };
+}
+
+/** Converts pixels of four bytes (RGBA) to sRGB, in place. */
+export function convertToSrgb(pixels: Uint8Array, space: ColourSpace): void {
+  if (!needsConversion(space)) return;
+  const isHdr = space.transfer === pq || space.transfer === hlg;
+  const light = Float32Array.from({ length: 256 }, (_, value) => lightOf(value / 255, space.transfer));
+  const steps = 4095;
+  const values = Uint8Array.from({ length: steps + 1 }, (_, step) => Math.round(255 * srgbOf(step / steps)));
+  const [rr = 1, rg = 0, rb = 0, gr = 0, gg = 1, gb = 0, br = 0, bg = 0, bb = 1] =
+    matrixByPrimaries[space.primaries] ?? [];
+  const valueOf = (linear: number): number => values[Math.round(Math.min(Math.max(linear, 0), 1) * steps)] ?? 0;
+  for (let at = 0; at < pixels.length; at += 4) {
+    const r = light[pixels[at] ?? 0] ?? 0;
+    const g = light[pixels[at + 1] ?? 0] ?? 0;
+    const b = light[pixels[at + 2] ?? 0] ?? 0;
+    const red = rr * r + rg * g + rb * b;
+    const green = gr * r + gg * g + gb * b;
+    const blue = br * r + bg * g + bb * b;
+    // One factor for all three keeps the hue.
+    const excess = isHdr ? Math.max(red, green, blue) - knee : 0;
+    const factor = excess > 0 ? (knee + ((1 - knee) * excess) / (excess + 1 - knee)) / (knee + excess) : 1;
+    pixels[at] = valueOf(red * factor);
+    pixels[at + 1] = valueOf(green * factor);
+    pixels[at + 2] = valueOf(blue * factor);
+  }
+}
+
+/** The light for a signal from 0 to 1; white is 1. Source: ITU-R BT.2100, tables 4 and 5; IEC 61966-2-1. */
+function lightOf(signal: number, transfer: number): number {
+  if (transfer === pq) {
+    const root = signal ** (1 / 78.84375);
+    return (10_000 / referenceWhite) * (Math.max(root - 0.8359375, 0) / (18.8515625 - 18.6875 * root)) ** 6.277395;
+  }
+  if (transfer === hlg) {
+    const scene = signal <= 0.5 ? signal ** 2 / 3 : (Math.exp((signal - 0.55991073) / 0.17883277) + 0.28466892) / 12;
+    // For a display of 1,000 cd/m². The gamma is applied to each component, as ffmpeg's `zscale` does.
+    return (1000 / referenceWhite) * scene ** 1.2;
+  }
+  return signal <= 0.04045 ? signal / 12.92 : ((signal + 0.055) / 1.055) ** 2.4;
+}
+
+function srgbOf(light: number): number {
+  return light <= 0.0031308 ? 12.92 * light : 1.055 * light ** (1 / 2.4) - 0.055;
+}

@@ -1,0 +1,47 @@
+import { boxesOf, textAt, view } from "./boxes.ts";
+import type { BytePlan, ByteRange } from "./byte-plan.ts";
+
+const boxesMax = 64;
+const indexBytesMax = 32 * 1024 * 1024;
+
+/** Where an MP4 or QuickTime file has its index (the box `moov`), and where its frames begin. */
+export interface MovieLayout {
+  readonly index: ByteRange;
+  /** Undefined if they come after the index. */
+  readonly framesAtBytes: number | undefined;
+}
+
+/** Undefined for other containers, and if there is no index. */
+export function* findMovieIndex(): BytePlan<MovieLayout | undefined> {
+  let framesAtBytes: number | undefined;
+  for (let offsetBytes = 0, count = 0; count < boxesMax; count++) {
+    const head = view(yield { offsetBytes, lengthBytes: 16 });
+    if (head.byteLength < 16 || !/^[\w ]{4}$/.test(textAt(head, 4))) return undefined;
+    const lengthBytes = head.getUint32(0) === 1 ? Number(head.getBigUint64(8)) : head.getUint32(0);
+    if (lengthBytes < 8) return undefined;
+    const type = textAt(head, 4);
+    if (type === "moov")
+      return lengthBytes > indexBytesMax ? undefined : { index: { offsetBytes, lengthBytes }, framesAtBytes };
+    if (type === "mdat") framesAtBytes ??= offsetBytes;
+    offsetBytes += lengthBytes;
+  }
+  return undefined;
+}
+
+/**
+ * Cameras write the index last, but a reader that can't seek needs it first. Returns the index as it must be when it
+ * stands directly before the frames. Source: ISO/IEC 14496-12, 8.7.5.
+ */
+export function indexBeforeFrames(index: Uint8Array): Uint8Array {
+  const moved = Uint8Array.from(index);
+  let parents = [view(moved)];
+  for (const name of ["moov", "trak", "mdia", "minf", "stbl"])
+    parents = parents.flatMap((parent) => [...boxesOf(parent)].flatMap((box) => (box.type === name ? box.content : [])));
+  for (const { type, content } of parents.flatMap((parent) => [...boxesOf(parent)])) {
+    for (let at = 8; type === "stco" && at + 4 <= content.byteLength; at += 4)
+      content.setUint32(at, Math.min(content.getUint32(at) + moved.length, 0xffff_ffff));
+    for (let at = 8; type === "co64" && at + 8 <= content.byteLength; at += 8)
+      content.setBigUint64(at, content.getBigUint64(at) + BigInt(moved.length));
+  }
+  return moved;
+}

@@ -1,0 +1,27 @@
+import { textAt, view } from "./boxes.ts";
+import type { BytePlan } from "./byte-plan.ts";
+import { numbersOf, readTiffDirectories } from "./tiff-directories.ts";
+
+/**
+ * The width of a picture's pixels divided by their height, which is not 1 in faxes and in stills from films. Source: TIFF
+ * 6.0, "XResolution"; JFIF 1.02; PNG, "pHYs".
+ */
+export function* readPixelAspect(): BytePlan<number> {
+  const head = view(yield { offsetBytes: 0, lengthBytes: 65_536 });
+  if (head.byteLength < 20) return 1;
+  if (textAt(head, 6) === "JFIF") return aspectOf(head.getUint16(14), head.getUint16(16));
+  if (/^(II|MM)/.test(textAt(head, 0))) {
+    const [first] = yield* readTiffDirectories();
+    const [across, down] = [282, 283].map((tag) => (first === undefined ? undefined : numbersOf(first, tag)[0]));
+    return aspectOf(across ?? 1, down ?? across ?? 1);
+  }
+  for (let at = 8; textAt(head, 0) === "\x89PNG" && at + 16 <= head.byteLength; at += 12 + head.getUint32(at))
+    if (textAt(head, at + 4) === "pHYs") return aspectOf(head.getUint32(at + 8), head.getUint32(at + 12));
+  return 1;
+}
+
+/** From the pixels per unit. Programs write nonsense there too, so what no device makes counts as square. */
+function aspectOf(across: number, down: number): number {
+  const aspect = down / across;
+  return aspect >= 0.4 && aspect <= 2.5 && Math.abs(aspect - 1) > 0.02 ? aspect : 1;
+}

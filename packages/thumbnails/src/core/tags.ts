@@ -1,0 +1,33 @@
+import type { TakenAt } from "./taken-at.ts";
+
+/** Metadata of music, pictures, videos and PDFs. Any field can be missing. */
+export interface Tags extends Partial<TakenAt> {
+  readonly title?: string;
+  readonly artist?: string;
+  readonly album?: string;
+  readonly year?: number;
+  readonly trackNumber?: number;
+  readonly durationMs?: number;
+  /** Size after applying the orientation. */
+  readonly widthPx?: number;
+  readonly heightPx?: number;
+  readonly camera?: string;
+  readonly pageCount?: number;
+  /** For example "avc", "hevc", "vp9" or "av1". Browsers play some codecs without a picture and without an error. */
+  readonly videoCodec?: string;
+  /** For example "aac", "opus", "ac3" or "dts". */
+  readonly audioCodec?: string;
+}
+
+/** The texts that are not empty. */
+export function textsOf(tags: { readonly title?: string; readonly artist?: string; readonly album?: string }): Tags {
+  const { title, artist, album } = tags;
+  return Object.fromEntries(
+    Object.entries({ title, artist, album }).filter(([, value]) => value !== undefined && value !== ""),
+  );
+}
+
+/** A field, or none if the number is unknown. */
+export function numberOf(name: keyof Tags, value: number | null | undefined): Tags {
+  return value === null || value === undefined || !Number.isFinite(value) ? {} : { [name]: value };
+}

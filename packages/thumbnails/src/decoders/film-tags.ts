@@ -1,0 +1,55 @@
+import { durationMsOfPackets, tagsOfReport, type FilmReport } from "../core/film-report.ts";
+import { matroskaTitle } from "../core/matroska-title.ts";
+import { numberOf, textsOf, type Tags } from "../core/tags.ts";
+import { probe } from "../node/ffmpeg.ts";
+import { openIndexed, piecesOf, streamOf } from "./film-source.ts";
+import type { SourceFile } from "./source-file.ts";
+
+const reportEntries =
+  "format=format_name,duration,bit_rate:format_tags:stream_disposition=attached_pic:stream_side_data=rotation:" +
+  "stream=codec_type,codec_name,width,height,sample_aspect_ratio";
+/** About 2 MB, and whole packets of a transport stream, which have 188 or 192 bytes. */
+const endBytes = 188 * 192 * 56;
+
+/** What mediabunny knows of a film, completed by ffprobe where that is installed. Undefined if neither reads it. */
+export async function readFilmTags(file: SourceFile): Promise<Tags | undefined> {
+  const indexed = await indexedTags(file).catch(() => undefined);
+  const report = (await probe(streamOf(file), reportEntries)) as FilmReport | undefined;
+  if (report?.format === undefined) return indexed;
+  const probed = tagsOfReport(report);
+  const tags = { ...probed, ...indexed, ...numberOf("takenAtMs", probed.takenAtMs) };
+  if (tags.durationMs !== undefined) return tags;
+  return { ...tags, ...numberOf("durationMs", (await measureDurationMs(file, report.format)) || undefined) };
+}
+
+async function indexedTags(file: SourceFile): Promise<Tags> {
+  const input = openIndexed(file);
+  const [video, audio] = [await input.getPrimaryVideoTrack(), await input.getPrimaryAudioTrack()];
+  const { date, ...texts } = await input.getMetadataTags();
+  const [videoCodec, audioCodec] = [await video?.getCodec(), await audio?.getCodec()];
+  return {
+    ...textsOf({ ...texts, title: texts.title ?? new TextDecoder().decode(matroskaTitle(file.head)) }),
+    ...numberOf("durationMs", Math.round((await input.computeDuration()) * 1000) || undefined),
+    ...numberOf("widthPx", await video?.getDisplayWidth()),
+    ...numberOf("heightPx", await video?.getDisplayHeight()),
+    ...numberOf("takenAtMs", date?.getTime()),
+    ...(typeof videoCodec === "string" ? { videoCodec } : {}),
+    ...(typeof audioCodec === "string" ? { audioCodec } : {}),
+  };
+}
+
+/** For containers that don't state their duration. 0 if it would take reading all of a large file. */
+async function measureDurationMs(file: SourceFile, format: NonNullable<FilmReport["format"]>): Promise<number> {
+  const { sizeBytes } = file;
+  // DV has a constant bit rate.
+  if (format.format_name === "dv") return Math.round((sizeBytes * 8000) / Number(format.bit_rate));
+  const isShort = sizeBytes <= 2 * endBytes;
+  // In these, a reader finds the next packet from anywhere, and each has its time.
+  if (!isShort && !/^(mpeg|mpegts|ogg)$/.test(format.format_name ?? "")) return 0;
+  async function* bothEnds(): AsyncGenerator<Uint8Array> {
+    yield* piecesOf(file, 0, isShort ? sizeBytes : endBytes);
+    if (!isShort) yield* piecesOf(file, sizeBytes - endBytes, sizeBytes);
+  }
+  const report = await probe(bothEnds(), "packet=stream_index,pts_time,duration_time");
+  return durationMsOfPackets((report as FilmReport | undefined) ?? {});
+}

@@ -1,0 +1,59 @@
+/**
+ * Pictures that Sharp does not read, by ImageMagick. It runs in WebAssembly without access to files or network, and is
+ * always told the format, so that no file is taken for one of its scripts.
+ */
+import {
+  ColorSpace,
+  CompressionMethod,
+  ImageMagick,
+  initializeImageMagick,
+  MagickFormat,
+  MagickImageInfo,
+  MagickReadSettings,
+} from "@imagemagick/magick-wasm";
+import { magickFormatOf } from "../core/file-kind.ts";
+import type { Tags } from "../core/tags.ts";
+import { readInstalledFile } from "../node/installed-file.ts";
+import { DecodeFailure, readWhole, type SourceFile } from "./source-file.ts";
+import { openPicture, toWebp } from "./webp.ts";
+
+/** ImageMagick holds the whole picture, with several bytes a pixel. */
+const pixelsMax = 64_000_000;
+
+let ready: Promise<void> | undefined;
+
+/** Decodes the first picture in a file; of an icon, the largest. */
+export async function decodeRarePicture(file: SourceFile, sidePx: number): Promise<Uint8Array> {
+  const { bytes, settings, widthPx, heightPx } = await open(file);
+  if (widthPx * heightPx > pixelsMax) throw new DecodeFailure("tooLarge", "the picture has too many pixels");
+  const isIcon = settings.format === MagickFormat.Ico || settings.format === MagickFormat.Cur;
+  if (!isIcon) settings.frameCount = 1;
+  const tiff = ImageMagick.readCollection(bytes, settings, (images) => {
+    const image = images.reduce((best, next) => (next.width >= best.width ? next : best));
+    image.autoOrient();
+    if (Math.max(image.width, image.height) > sidePx) image.resize(sidePx, sidePx);
+    // A profile stays with the picture, and Sharp applies it.
+    if (image.getColorProfile() === null) image.colorSpace = ColorSpace.sRGB;
+    image.depth = 8;
+    image.settings.setDefine("tiff:alpha", "unassociated");
+    image.settings.setDefine("quantum:format", "unsigned");
+    image.settings.compression = CompressionMethod.NoCompression;
+    return image.write(MagickFormat.Tiff, (written) => Uint8Array.from(written));
+  });
+  return toWebp(openPicture(tiff), sidePx);
+}
+
+/** Reads the size without decoding. */
+export async function readRarePictureTags(file: SourceFile): Promise<Tags> {
+  const { widthPx, heightPx } = await open(file);
+  return { widthPx, heightPx };
+}
+
+async function open(file: SourceFile) {
+  const format = magickFormatOf(file.head, file.name) as MagickFormat | undefined;
+  if (format === undefined) throw new DecodeFailure("unknown", "the picture is in no format of ImageMagick");
+  await (ready ??= readInstalledFile("@imagemagick/magick-wasm/magick.wasm").then(initializeImageMagick));
+  const [bytes, settings] = [await readWhole(file), new MagickReadSettings({ format })];
+  const { width: widthPx, height: heightPx } = MagickImageInfo.create(bytes, settings);
+  return { bytes, settings, widthPx, heightPx };
+}
