@@ -237,9 +237,6 @@ catalogs:
     word-extractor:
       specifier: 1.0.4
       version: 1.0.4
-    yauzl:
-      specifier: 3.4.0
-      version: 3.4.0
     zustand:
       specifier: 5.1.0
       version: 5.1.0
@@ -695,9 +692,6 @@ importers:
       word-extractor:
         specifier: 'catalog:'
         version: 1.0.4
-      yauzl:
-        specifier: 'catalog:'
-        version: 3.4.0
 
   packages/trust:
     dependencies:
@@ -4034,10 +4028,6 @@ packages:
   yauzl@2.10.0:
     resolution: {integrity: sha512-p4a9I6X6nu6IhoGmBqAcbJy1mlC4j27vEPZX9F4L4/vZT3Lyq1VkFHw/V/PUcB9Buo+DG3iHkT0x3Qya58zc3g==}
 
-  yauzl@3.4.0:
-    resolution: {integrity: sha512-jIH9yLR9wqr0wOS0TpBvo/g/2UgZH5qePVbjgRliiF0BYvOZyaBknKsF+x9Iht0O6sqgnB93rCICdOZFecJuDw==}
-    engines: {node: '>=12'}
-
   zip-stream@6.0.1:
     resolution: {integrity: sha512-zK7YHHz4ZXpW89AHXUPbQVGKI7uvkd3hzusTdotCg1UxyaVtg0zFJSTfW/Dq5f7OBBVnq6cZIaC8Ti4hb6dtCA==}
     engines: {node: '>= 14'}
@@ -6867,10 +6857,6 @@ snapshots:
     dependencies:
       buffer-crc32: 0.2.13
       fd-slicer: 1.1.0
-
-  yauzl@3.4.0:
-    dependencies:
-      pend: 1.2.0
 
   zip-stream@6.0.1:
     dependencies:

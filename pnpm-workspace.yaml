@@ -95,5 +95,4 @@ catalog:
   vite: 8.3.8
   vitest: 5.1.1
   word-extractor: 1.0.4
-  yauzl: 3.4.0
   zustand: 5.1.0

@@ -4,7 +4,6 @@ import { reasonOf } from "./failure.ts";
 test.each([
   ["locked", "Password required or incorrect password"],
   ["locked", "Unsupported security scheme"],
-  ["locked", "entry is encrypted, and options.decodeFileData !== false"],
   ["tooLarge", "Input image exceeds pixel limit"],
   ["tooMuchMemory", "Array buffer allocation failed"],
   ["damaged", "File not in PDF format or corrupted"],

@@ -33,7 +33,7 @@ const reasonsByWords: readonly (readonly [FailureReason, RegExp])[] = [
   ["tooMuchMemory", /out of memory|allocat/i],
   ["unknown", /unsupported|not (yet )?(supported|implemented|configured)/i],
   ["damaged", /corrupt|truncated|premature end|unexpected (end|eof)|end.of.(stream|file)|not enough data/i],
-  // Checksums and structure, in the words of libpng, libjpeg, zlib, yauzl and libxml2.
+  // Checksums and structure, in the words of libpng, libjpeg, zlib, zip readers and libxml2.
   ["damaged", /crc error|libpng read error|bogus|invalid (jpeg file|distance|block|code)|central directory|xml parse/i],
 ];
 

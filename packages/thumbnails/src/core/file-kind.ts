@@ -15,6 +15,7 @@ export type FileKind =
   | "photoshop"
   | "pdf"
   | "zip"
+  | "lockedOffice"
   | "video"
   | "music";
 
@@ -30,6 +31,7 @@ export function recognise(head: Uint8Array, name: string): FileKind | undefined 
   const text = latin1(head.subarray(0, recognisedBytes));
   for (const [kind, signature] of signatures) if (signature.test(hex)) return kind;
   if (text.startsWith("OggS")) return /\.og[vm]$/i.test(name) ? "video" : "music";
+  if (hex.startsWith("d0cf11e0") && /\.(doc|xls|ppt|pps)[xm]$/i.test(name)) return "lockedOffice";
   if (hex.startsWith("3026b275")) return /\.wma$/i.test(name) ? "music" : "video";
   if (text.slice(4, 8) === "ftyp") return kindByBrands(text);
   // PDF readers accept up to 1 KiB of other data before the signature.

@@ -21,6 +21,7 @@ const decoders: Readonly<Record<FileKind, () => Promise<Decoder>>> = {
   photoshop: async () => (await import("./photoshop.ts")).decodePhotoshop,
   pdf: async () => (await import("./pdf.ts")).decodePdf,
   zip: async () => (await import("./zip.ts")).decodeZip,
+  lockedOffice: async () => (await import("./zip.ts")).refuseLockedOffice,
   video: async () => (await import("./video.ts")).decodeVideo,
   music: async () => (await import("./music.ts")).decodeMusic,
 };

@@ -1,6 +1,6 @@
 import { PDFiumLibrary, type PDFiumDocument } from "@hyzyla/pdfium";
 import { readWhole, type SourceFile } from "./source-file.ts";
-import { openPicture, toWebp } from "./webp.ts";
+import { openPicture, toWebpUnlessBlank } from "./webp.ts";
 
 let library: PDFiumLibrary | undefined;
 
@@ -33,9 +33,7 @@ export async function decodePdf(file: SourceFile, sidePx: number): Promise<Uint8
     const { data, width, height } = await page.render({ scale, render: "bitmap", renderFormFields: true });
     const picture = openPicture(data, { raw: { width, height, channels: 4 } });
     // PDFium silently omits text in Asian fonts that are not embedded. A blank page is no useful thumbnail.
-    const { channels } = await picture.clone().stats();
-    if (channels.every(({ min, max }) => min === max)) return undefined;
-    return await toWebp(picture, sidePx);
+    return await toWebpUnlessBlank(picture, sidePx);
   } finally {
     document.destroy();
   }

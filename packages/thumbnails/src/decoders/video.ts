@@ -1,3 +1,4 @@
+import { toHex } from "@holdfast/base";
 import {
   BufferTarget,
   type EncodedPacket,
@@ -44,10 +45,11 @@ export async function decodeVideo(file: SourceFile, sidePx: number): Promise<Uin
   return toWebp(picture.flop(isMirrored).rotate(isMirrored ? 360 - degrees : degrees), sidePx);
 }
 
-/** Whether the index describes an encrypted video track. Source: ISO/IEC 14496-12, 8.12. */
+/** Whether the header describes an encrypted track. Source: ISO/IEC 14496-12, 8.12; RFC 9559, "ContentEncryption". */
 async function isEncrypted(file: SourceFile): Promise<boolean> {
   const index = (await runPlan(file, findMovieIndex()))?.index;
-  if (index === undefined) return false;
+  if (index === undefined)
+    return /^1a45dfa3(..)*?6d80(..){1,8}6240(..){1,32}5035(..){1,8}47e1/.test(toHex(file.head.subarray(0, 4096)));
   const start = await file.read({ ...index, lengthBytes: Math.min(index.lengthBytes, 65_536) });
   return /stsd.{12}(encv|drmi)/s.test(Buffer.from(start).toString("latin1"));
 }

@@ -30,6 +30,12 @@ export function toWebp(picture: Sharp, sidePx: number): Promise<Uint8Array> {
   return encodeWebp(fitInto(picture, sidePx));
 }
 
+/** The same; undefined if the picture has only one colour, apart from noise. */
+export async function toWebpUnlessBlank(picture: Sharp, sidePx: number): Promise<Uint8Array | undefined> {
+  const { channels } = await picture.clone().stats();
+  return channels.every(({ min, max }) => max - min <= 8) ? undefined : toWebp(picture, sidePx);
+}
+
 /** Encodes as WebP in sRGB. AVIF would take thirty times as long. */
 export function encodeWebp(picture: Sharp): Promise<Uint8Array> {
   return picture.webp({ quality: 78, effort: 2 }).toBuffer();

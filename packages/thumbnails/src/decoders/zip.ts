@@ -1,8 +1,6 @@
-import { Readable } from "node:stream";
-import { buffer } from "node:stream/consumers";
-import { type Entry, fromRandomAccessReaderPromise, RandomAccessReader } from "yauzl";
-import type { SourceFile } from "./source-file.ts";
-import { openPicture, toWebp } from "./webp.ts";
+import { DecodeFailure, readWhole, type SourceFile } from "./source-file.ts";
+import { openPicture, toWebpUnlessBlank } from "./webp.ts";
+import { ZipArchive } from "./zip-archive.ts";
 
 /** Names under which programs store a preview in their zip files, best first. */
 const pictureNames: readonly RegExp[] = [
@@ -20,41 +18,27 @@ const pictureNames: readonly RegExp[] = [
   // E-books, and music albums with a cover.
   /(^|\/)cover\.(jpe?g|png)$/i,
 ];
-const entriesMax = 10_000;
 const pictureBytesMax = 64 * 1024 * 1024;
 
 /**
- * Returns the preview in a document that is a zip file; undefined if it has none. Reads only the directory and the
- * preview.
+ * Returns the preview in a document that is a zip file. An Office file without a usable one is drawn. Undefined for other
+ * zips.
  */
 export async function decodeZip(file: SourceFile, sidePx: number): Promise<Uint8Array | undefined> {
-  const archive = await fromRandomAccessReaderPromise(new PartsReader(file), file.sizeBytes, { autoClose: false });
-  let best: { readonly entry: Entry; readonly rank: number } | undefined;
-  let count = 0;
-  for await (const entry of archive.eachEntry()) {
-    const rank = pictureNames.findIndex((pattern) => pattern.test(entry.fileName));
-    if (rank >= 0 && rank < (best?.rank ?? Infinity)) best = { entry, rank };
-    if (++count >= entriesMax) break;
-  }
-  if (best === undefined || best.entry.uncompressedSize > pictureBytesMax) return undefined;
-  return toWebp(openPicture(await buffer(await archive.openReadStreamPromise(best.entry))), sidePx);
+  const zip = await ZipArchive.open(file);
+  const has = (pattern: RegExp) => zip.entries.find(({ path }) => pattern.test(path));
+  const stored = pictureNames.map(has).find((entry) => entry !== undefined);
+  // Libraries that write Office files copy the white preview of their template.
+  const preview = stored && (async () => toWebpUnlessBlank(openPicture(await zip.read(stored, pictureBytesMax)), sidePx));
+  const main = has(/^(word\/document|xl\/workbook|ppt\/presentation)\d*\.xml$/);
+  if (main === undefined) return preview?.();
+  const folder = main.path.split("/")[0] as "word" | "xl" | "ppt";
+  return (await preview?.().catch(() => undefined)) ?? (await import("./office.ts")).decodeOffice(zip, { folder, sidePx });
 }
 
-class PartsReader extends RandomAccessReader {
-  readonly #file: SourceFile;
-
-  constructor(file: SourceFile) {
-    super();
-    this.#file = file;
-  }
-
-  override _readStreamForRange(startBytes: number, endBytes: number): Readable {
-    const read = (): Promise<Uint8Array> =>
-      this.#file.read({ offsetBytes: startBytes, lengthBytes: endBytes - startBytes });
-    return Readable.from(
-      (async function* () {
-        yield await read();
-      })(),
-    );
-  }
+/** An Office file with a password is no zip, but a compound file with this stream. Source: MS-OFFCRYPTO, 2.3.4.4. */
+export async function refuseLockedOffice(file: SourceFile): Promise<undefined> {
+  if (Buffer.from(await readWhole(file)).includes("EncryptedPackage", 0, "utf16le"))
+    throw new DecodeFailure("locked", "the document is encrypted");
+  return undefined;
 }

@@ -13,7 +13,7 @@ export interface ThumbnailsOptions extends Omit<MakerDeps, "cache" | "limits"> {
 const mebibyte = 1024 * 1024;
 
 const defaultLimits: MakerLimits = {
-  addressBytesMax: 3072 * mebibyte,
+  addressBytesMax: 6144 * mebibyte,
   cpuSecondsMax: 600,
   niceness: 5,
   residentBytesMax: 1024 * mebibyte,

@@ -38,6 +38,8 @@ export function spawnWorker(limits: KernelLimits): ChildProcess {
     ...[packages, installed].map((folder) => `--allow-fs-read=${folder}`),
     "--disable-warning=SecurityWarning",
     "--max-old-space-size=512",
+    // 1 GiB. Otherwise the first library in WebAssembly reserves nearly all address space, and the next gets too little.
+    "--wasm-max-mem-pages=16384",
     script,
   ];
   const numbers = [limits.cpuSecondsMax, Math.floor(limits.addressBytesMax / 1024)].map(String);

@@ -1,0 +1,93 @@
+import { createCanvas, loadImage, type Canvas } from "@napi-rs/canvas";
+import { openDocxDocument, openPptxPresentation, type NodeCanvasFactory } from "@silurus/ooxml/node";
+import { startOfPart } from "../core/office-start.ts";
+import { storedZip } from "./stored-zip.ts";
+import { openPicture, toWebpUnlessBlank } from "./webp.ts";
+import type { ZipArchive, ZipEntry } from "./zip-archive.ts";
+
+const mebibyte = 1024 * 1024;
+const partsMax = 5000;
+const partBytesMax = 64 * mebibyte;
+/** Pictures are left out once the copy has this size. */
+const copyBytesMax = 96 * mebibyte;
+const sheetStartBytes = 2 * mebibyte;
+/** Text is more even when it is drawn larger and then reduced. */
+const drawnSidePxMin = 1024;
+
+const factory = {
+  createCanvas,
+  loadImage: (bytes: ArrayBuffer | Uint8Array) => loadImage(Buffer.from(new Uint8Array(bytes))),
+} as unknown as NodeCanvasFactory;
+
+/** Draws the first page, sheet or slide of an Office file; undefined if that is blank. `folder` is that of its parts. */
+export async function decodeOffice(
+  zip: ZipArchive,
+  { folder, sidePx }: { readonly folder: "word" | "xl" | "ppt"; readonly sidePx: number },
+): Promise<Uint8Array | undefined> {
+  const draw = folder === "xl" ? (await import("./sheet.ts")).drawSheet : folder === "word" ? drawPage : drawSlide;
+  const canvas = await draw(await shortCopyOf(zip), Math.max(sidePx, drawnSidePxMin));
+  if (canvas === undefined) return undefined;
+  const { width, height } = canvas;
+  const { data } = canvas.getContext("2d").getImageData(0, 0, width, height);
+  const picture = openPicture(Buffer.from(data.buffer), { raw: { width, height, channels: 4 } });
+  return toWebpUnlessBlank(picture.flatten({ background: "white" }), sidePx);
+}
+
+async function drawPage(bytes: Uint8Array, sidePx: number): Promise<Canvas> {
+  const document = await openDocxDocument(bytes, { factory });
+  try {
+    const { widthPt, heightPt } = document.pageSize(0);
+    const width = Math.round(sidePx * Math.min(1, widthPt / heightPt));
+    return (await document.renderPage(0, { width, dpr: 1 })) as unknown as Canvas;
+  } finally {
+    await document.close();
+  }
+}
+
+async function drawSlide(bytes: Uint8Array, sidePx: number): Promise<Canvas | undefined> {
+  const show = await openPptxPresentation(bytes);
+  try {
+    const width = Math.round(sidePx * Math.min(1, show.slideWidth / show.slideHeight));
+    for await (const slide of show.slides()) {
+      const canvas = factory.createCanvas(width, Math.max(1, Math.round((width * show.slideHeight) / show.slideWidth)));
+      await show.renderSlide(canvas, slide, { width, dpr: 1, factory });
+      return canvas as unknown as Canvas;
+    }
+    return undefined;
+  } finally {
+    await show.close();
+  }
+}
+
+/**
+ * The same file with only the start of its text and sheets, and without films and sound. So a long file costs little more
+ * than a short one. It is also a clean zip; the renderer refuses one with a byte after its end.
+ */
+async function shortCopyOf(zip: ZipArchive): Promise<Uint8Array> {
+  const isMedium = ({ path }: ZipEntry): boolean => /\/(media|embeddings|fonts)\//i.test(path);
+  const parts = zip.entries.filter(({ path }) => !/(\/|\.(mp[34]|m4[av]|mov|avi|wm[av]|wav|mpe?g))$/i.test(path));
+  // Office numbers the pictures in the order of their use.
+  const media = parts.filter(isMedium).sort((left, right) => left.path.localeCompare(right.path, "en", { numeric: true }));
+  const copy = new Map<string, Uint8Array>();
+  let leftBytes = copyBytesMax;
+  for (const entry of [...parts.filter((part) => !isMedium(part)), ...media].slice(0, partsMax)) {
+    if (leftBytes <= 0) break;
+    const bytes = await shortPartOf(zip, entry);
+    copy.set(entry.path, bytes);
+    leftBytes -= bytes.length;
+  }
+  return storedZip(copy);
+}
+
+async function shortPartOf(zip: ZipArchive, entry: ZipEntry): Promise<Uint8Array> {
+  const shortened = (xml: Uint8Array) => Buffer.from(startOfPart(Buffer.from(xml).toString("latin1")), "latin1");
+  if (/^word\/document\d*\.xml$/i.test(entry.path)) return shortened(await zip.read(entry, partBytesMax));
+  if (!/^xl\/worksheets\/[^/]*\.xml$/i.test(entry.path)) return zip.read(entry, partBytesMax);
+  const pieces: Uint8Array[] = [];
+  let lengthBytes = 0;
+  for await (const piece of zip.unpack(entry)) {
+    pieces.push(piece);
+    if ((lengthBytes += piece.length) >= sheetStartBytes) break;
+  }
+  return shortened(Buffer.concat(pieces));
+}

@@ -1,0 +1,118 @@
+/** Draws the top left of a workbook's first sheet: values, fonts and fills. The library draws sheets only in browsers. */
+import { SSF } from "@e965/xlsx";
+import { createCanvas, type Canvas, type SKRSContext2D } from "@napi-rs/canvas";
+import { materializeXlsxWorkbookIndex, materializeXlsxWorksheet } from "@silurus/ooxml/node";
+
+type Workbook = Awaited<ReturnType<typeof materializeXlsxWorkbookIndex>>;
+type Sheet = Awaited<ReturnType<typeof materializeXlsxWorksheet>>;
+type Cell = Sheet["rows"][number]["cells"][number];
+
+/** The part that is shown, in pixels at a zoom of 100 %. */
+const shown = { widthPx: 560, heightPx: 720 };
+/** Hidden rows and columns have no size, so their number is limited too. */
+const linesMax = 200;
+const sheetsTriedMax = 3;
+const [pxPerPt, pxPerCharacter, paddingPx] = [4 / 3, 7, 3];
+
+/** Undefined if the first visible sheets have no values. */
+export async function drawSheet(bytes: Uint8Array, sidePx: number): Promise<Canvas | undefined> {
+  const workbook = await materializeXlsxWorkbookIndex(bytes);
+  const visible = workbook.workbook.sheets.flatMap(({ visibility }, index) => (visibility === undefined ? index : []));
+  for (const index of visible.slice(0, sheetsTriedMax)) {
+    const sheet = await materializeXlsxWorksheet(bytes, index);
+    const filled = sheet.rows.flatMap(({ cells }) => cells).filter(({ value }) => value.type !== "empty");
+    if (filled.length > 0) return drawCells({ workbook, sheet, filled }, sidePx / shown.heightPx);
+  }
+  return undefined;
+}
+
+interface Drawn {
+  readonly workbook: Workbook;
+  readonly sheet: Sheet;
+  /** The cells that have a value. */
+  readonly filled: readonly Cell[];
+}
+
+function drawCells({ workbook, sheet, filled }: Drawn, scale: number): Canvas {
+  const canvas = createCanvas(Math.round(shown.widthPx * scale), Math.round(shown.heightPx * scale));
+  const pen = canvas.getContext("2d");
+  pen.scale(scale, scale);
+  const firstOf = (side: "col" | "row"): number => filled.reduce((first, cell) => Math.min(first, cell[side]), Infinity);
+  const columns = edgesOf(firstOf("col"), (col) => (sheet.colWidths[col] ?? sheet.defaultColWidth) * pxPerCharacter);
+  const rows = edgesOf(firstOf("row"), (row) => (sheet.rowHeights[row] ?? sheet.defaultRowHeight) * pxPerPt);
+  pen.fillStyle = "#d9d9d9";
+  for (const x of columns.values()) pen.fillRect(x - 0.5, 0, 1, shown.heightPx);
+  for (const y of rows.values()) pen.fillRect(0, y - 0.5, shown.widthPx, 1);
+  const boxOf = ({ col, row }: Cell, endCol = col + 1): Box | undefined => {
+    const [left, top, bottom] = [columns.get(col), rows.get(row), rows.get(row + 1)];
+    if (left === undefined || top === undefined || bottom === undefined) return undefined;
+    return [left, top, (columns.get(endCol) ?? shown.widthPx) - left, bottom - top];
+  };
+  for (const cell of sheet.rows.flatMap(({ cells }) => cells)) {
+    const [box, fill] = [boxOf(cell), workbook.styles.fills[styleOf(workbook, cell)?.fillId ?? 0]];
+    if (box === undefined || fill?.patternType !== "solid" || fill.fgColor === null) continue;
+    pen.fillStyle = fill.fgColor;
+    pen.fillRect(...box);
+  }
+  for (const [index, cell] of filled.entries()) {
+    // A text runs on over empty cells.
+    const next = filled[index + 1];
+    const [box, room] = [boxOf(cell), boxOf(cell, next?.row === cell.row ? next.col : Infinity)];
+    if (box !== undefined && room !== undefined && box[2] > 0) drawValue(pen, { workbook, cell, box, room });
+  }
+  return canvas;
+}
+
+type Box = readonly [left: number, top: number, width: number, height: number];
+
+/** Where each row or column begins, by its number. */
+function edgesOf(first: number, sizePxOf: (line: number) => number): ReadonlyMap<number, number> {
+  const edges = new Map<number, number>();
+  for (let line = first, atPx = 0; edges.size < linesMax; atPx += sizePxOf(line++)) {
+    edges.set(line, atPx);
+    if (atPx > shown.heightPx) break;
+  }
+  return edges;
+}
+
+function styleOf({ styles }: Workbook, cell: Cell) {
+  return styles.cellXfs[cell.styleIndex ?? 0];
+}
+
+function drawValue(
+  pen: SKRSContext2D,
+  { workbook, cell, box, room }: { readonly workbook: Workbook; readonly cell: Cell } & Record<"box" | "room", Box>,
+): void {
+  const style = styleOf(workbook, cell);
+  const font = workbook.styles.fonts[style?.fontId ?? 0];
+  const [left, top, width, height] = box;
+  const text = textOf(workbook, cell).slice(0, 200).replaceAll(/\s+/g, " ");
+  pen.save();
+  pen.beginPath();
+  pen.rect(...room);
+  pen.clip();
+  const weight = `${font?.italic === true ? "italic " : ""}${font?.bold === true ? "bold " : ""}`;
+  pen.font = `${weight}${(font?.size ?? 11) * pxPerPt * 0.9}px Carlito, Arial, "Liberation Sans", "DejaVu Sans", sans-serif`;
+  pen.fillStyle = font?.color ?? "black";
+  pen.textBaseline = "bottom";
+  const align = style?.alignH ?? (cell.value.type === "number" ? "right" : "left");
+  const freePx = Math.max(0, width - 2 * paddingPx - pen.measureText(text).width);
+  pen.fillText(text, left + paddingPx + freePx * (align === "right" ? 1 : align === "center" ? 0.5 : 0), top + height - 2);
+  pen.restore();
+}
+
+function textOf(workbook: Workbook, cell: Cell): string {
+  const { value } = cell;
+  if (value.type === "text") return value.text;
+  if (value.type === "shared") return workbook.sharedStrings[value.si]?.text ?? "";
+  if (value.type === "bool") return value.bool ? "TRUE" : "FALSE";
+  if (value.type !== "number") return value.type === "error" ? value.error : "";
+  const id = styleOf(workbook, cell)?.numFmtId ?? 0;
+  const format = workbook.styles.numFmts.find(({ numFmtId }) => numFmtId === id)?.formatCode ?? id;
+  try {
+    const formats = SSF as { format(format: string | number, value: number, options: object): string };
+    return formats.format(format, value.number, { date1904: workbook.workbook.date1904 });
+  } catch {
+    return String(value.number);
+  }
+}
