@@ -18,8 +18,8 @@ export type FileKind = (typeof fileKinds)[number];
 
 const extensions: Readonly<Partial<Record<FileKind, string>>> = {
   picture:
-    "jpg jpeg jpe png apng gif webp avif svg bmp ico tif tiff heic heif hif jxl jp2 psd dng cr2 cr3 nef arw orf rw2 raf pef srw",
-  video: "mp4 m4v mov mkv webm avi mpg mpeg m2ts ogv wmv flv 3gp",
+    "jpg jpeg jpe png apng gif webp avif svg bmp ico tif tiff heic heif hif jxl jp2 psd dng cr2 cr3 nef arw orf rw2 raf pef srw j2k jpf tga pcx ppm pgm pbm dds exr qoi xcf mpo",
+  video: "mp4 m4v mov mkv webm avi mpg mpeg m2ts ogv wmv flv 3gp 3g2 m2t m2v vob asf rm rmvb mxf dv f4v divx ogm wtv",
   music: "mp3 flac wav ogg oga opus m4a m4b aac aiff aif wma ape",
   document: "doc docx odt rtf pages epub",
   sheet: "xls xlsx ods csv tsv numbers",

@@ -1,5 +1,6 @@
 import { readFile } from "node:fs/promises";
 import path from "node:path";
+import sharp from "sharp";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { quadrants } from "./testing/quadrants.ts";
 import { sourceOf } from "./testing/source-of.ts";
@@ -30,6 +31,22 @@ test("a photo has its displayed size, its camera and its time", async () => {
     takenAtMs: Date.UTC(2024, 4, 1, 10),
     takenAtOffsetMinutes: 120,
   });
+});
+
+test("a JPEG has its tags also behind much metadata", async () => {
+  const photo = await quadrants(64, 48)
+    .withExif({ IFD0: { Model: "One" } })
+    .jpeg()
+    .toBuffer();
+  const comment = Buffer.concat([Buffer.from("fffeea62", "hex"), Buffer.alloc(60_000)]);
+  const bytes = Buffer.concat([photo.subarray(0, 2), comment, comment, photo.subarray(2)]);
+  expect(await tagsOf("a.jpg", bytes)).toEqual({ widthPx: 64, heightPx: 48, camera: "One" });
+});
+
+test("a TIFF has its number of pages", async () => {
+  const pages = { width: 8, height: 18, pageHeight: 6, channels: 3, background: "red" } as const;
+  const bytes = await sharp({ create: pages }).tiff().toBuffer();
+  expect(await tagsOf("a.tif", bytes)).toEqual({ widthPx: 8, heightPx: 6, pageCount: 3 });
 });
 
 test("a song has the full name of the band, and the correct length even if the file does not state it", async () => {

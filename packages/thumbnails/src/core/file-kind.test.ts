@@ -19,6 +19,13 @@ test.each([
   ["svg", "a.svg", bytes('<!DOCTYPE svg [<!ENTITY a "b">]><!----><svg>')],
   ["music", "a.mp3", bytes([0xff, 0xfb, 0x90, 0x64])],
   [undefined, "a.txt", bytes([0xff, 0xfe], "t\0e\0x\0t\0")],
+  ["video", "a.vob", bytes([0, 0, 0, 0])],
+  ["rarePicture", "a", bytes([0, 0, 0, 12], "jP  \r\n")],
+  ["rarePicture", "a.ico", bytes([0, 0, 1, 0, 1, 0])],
+  [undefined, "a.bin", bytes([0, 0, 1, 0, 1, 0])],
+  [undefined, "a.txt", bytes("BMW is a maker of cars")],
+  [undefined, "a.mts", bytes("export const a = 1;")],
+  [undefined, "a.mp4", bytes("#EXTM3U\nother.ts\n")],
   [undefined, "a.html", bytes("<html><svg>")],
   [undefined, "a.jpg", bytes("")],
 ])("%s: %s", (kind, name, head) => {

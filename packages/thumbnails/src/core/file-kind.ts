@@ -39,7 +39,9 @@ export function recognise(head: Uint8Array, name: string): FileKind | undefined 
   if (/^\s*<svg[\s>]/i.test(text.replace(byteOrderMark, "").replace(xmlBeforeRoot, ""))) return "svg";
   if (magickFormatOf(head, name) !== undefined) return "rarePicture";
   // ffmpeg recognises many more. A text, such as a playlist or a TypeScript module (.mts), is no film.
-  const isFilm = kindOf({ kind: "file", name }) === "video" || /\.(ts|swf|mjpe?g|h?26[1-6]|hevc|vc1|obu)$/i.test(name);
+  const isFilm =
+    kindOf({ kind: "file", name }) === "video" ||
+    /\.(m?ts|swf|flc|fli|bik|smk|mjpe?g|h?26[1-6]|hevc|vc1|obu)$/i.test(name);
   return isFilm && text.includes("\0") ? "video" : undefined;
 }
 
@@ -47,7 +49,9 @@ export function recognise(head: Uint8Array, name: string): FileKind | undefined 
 export function magickFormatOf(head: Uint8Array, name: string): string | undefined {
   const hex = toHex(head.subarray(0, signatureBytes));
   const extension = extensionOf(name);
-  return magickFormats.find(([, signature, extensions]) => signature.test(hex) && extensions?.test(extension) !== false)?.[0];
+  return magickFormats.find(
+    ([, signature, extensions]) => signature.test(hex) && extensions?.test(extension) !== false,
+  )?.[0];
 }
 
 /** Where a signature is short or missing, the extension must fit too. */
@@ -90,7 +94,10 @@ const signatures: readonly (readonly [FileKind, RegExp])[] = [
   // Transport streams with packets of 188 bytes, and of 192 as cameras write them.
   ["video", /^(47.{374}47.{374}47|.{8}47.{382}47.{382}47)/],
   // RealMedia, MXF, DV, NUT, IVF, Y4M, Windows TV, Motion JPEG 2000.
-  ["video", /^(2e524d46|060e2b34|1f0700[3b]f|6e75742f6d75|444b4946|595556344d504547|b7d80020|0000000c6a50.{28}6d6a7032)/],
+  [
+    "video",
+    /^(2e524d46|060e2b34|1f0700[3b]f|6e75742f6d75|444b4946|595556344d504547|b7d80020|0000000c6a50.{28}6d6a7032)/,
+  ],
   // Old QuickTime files have no `ftyp` and start with one of these boxes.
   ["video", /^.{8}(6d6f6f76|6d646174|77696465|66726565|736b6970|706e6f74)/],
   // ID3, FLAC, WAVE, AIFF, Monkey's Audio, WavPack.

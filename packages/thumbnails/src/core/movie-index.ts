@@ -36,7 +36,9 @@ export function indexBeforeFrames(index: Uint8Array): Uint8Array {
   const moved = Uint8Array.from(index);
   let parents = [view(moved)];
   for (const name of ["moov", "trak", "mdia", "minf", "stbl"])
-    parents = parents.flatMap((parent) => [...boxesOf(parent)].flatMap((box) => (box.type === name ? box.content : [])));
+    parents = parents.flatMap((parent) =>
+      [...boxesOf(parent)].flatMap((box) => (box.type === name ? box.content : [])),
+    );
   for (const { type, content } of parents.flatMap((parent) => [...boxesOf(parent)])) {
     for (let at = 8; type === "stco" && at + 4 <= content.byteLength; at += 4)
       content.setUint32(at, Math.min(content.getUint32(at) + moved.length, 0xffff_ffff));

@@ -4,12 +4,14 @@ import { numbersOf, readTiffDirectories } from "./tiff-directories.ts";
 
 /**
  * The width of a picture's pixels divided by their height, which is not 1 in faxes and in stills from films. Source: TIFF
- * 6.0, "XResolution"; JFIF 1.02; PNG, "pHYs".
+ * 6.0, "XResolution"; JFIF 1.02; PNG, "pHYs"; BMP, "biXPelsPerMeter".
  */
 export function* readPixelAspect(): BytePlan<number> {
   const head = view(yield { offsetBytes: 0, lengthBytes: 65_536 });
-  if (head.byteLength < 20) return 1;
+  if (head.byteLength < 46) return 1;
   if (textAt(head, 6) === "JFIF") return aspectOf(head.getUint16(14), head.getUint16(16));
+  if (textAt(head, 0).startsWith("BM") && head.getUint32(14, true) >= 40)
+    return aspectOf(head.getUint32(38, true), head.getUint32(42, true));
   if (/^(II|MM)/.test(textAt(head, 0))) {
     const [first] = yield* readTiffDirectories();
     const [across, down] = [282, 283].map((tag) => (first === undefined ? undefined : numbersOf(first, tag)[0]));

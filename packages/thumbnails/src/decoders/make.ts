@@ -31,6 +31,7 @@ const secondDecoders: Readonly<Partial<Record<FileKind, FileKind>>> = {
   jpeg: "rarePicture",
   tiff: "rarePicture",
   photoshop: "rarePicture",
+  rarePicture: "video",
   avif: "heif",
   heif: "video",
 };
@@ -38,7 +39,9 @@ const secondDecoders: Readonly<Partial<Record<FileKind, FileKind>>> = {
 /** Errors: those of the first decoder, which knows the format best. */
 async function decode(file: SourceFile, kind: FileKind, sidePx: number): Promise<Uint8Array | undefined> {
   try {
-    return await (await decoders[kind]())(file, sidePx);
+    return await (
+      await decoders[kind]()
+    )(file, sidePx);
   } catch (thrown) {
     const second = secondDecoders[kind];
     const picture = second === undefined ? undefined : await decode(file, second, sidePx).catch(() => undefined);

@@ -67,7 +67,9 @@ async function shortCopyOf(zip: ZipArchive): Promise<Uint8Array> {
   const isMedium = ({ path }: ZipEntry): boolean => /\/(media|embeddings|fonts)\//i.test(path);
   const parts = zip.entries.filter(({ path }) => !/(\/|\.(mp[34]|m4[av]|mov|avi|wm[av]|wav|mpe?g))$/i.test(path));
   // Office numbers the pictures in the order of their use.
-  const media = parts.filter(isMedium).sort((left, right) => left.path.localeCompare(right.path, "en", { numeric: true }));
+  const media = parts
+    .filter(isMedium)
+    .sort((left, right) => left.path.localeCompare(right.path, "en", { numeric: true }));
   const copy = new Map<string, Uint8Array>();
   let leftBytes = copyBytesMax;
   for (const entry of [...parts.filter((part) => !isMedium(part)), ...media].slice(0, partsMax)) {

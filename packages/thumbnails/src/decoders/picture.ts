@@ -17,7 +17,11 @@ export async function decodePicture(file: SourceFile, sidePx: number): Promise<U
 }
 
 /** Stretches the picture to its true shape. Undefined if its pixels are square already. */
-async function withSquarePixels(file: SourceFile, picture: Sharp, sidePx: number): Promise<Uint8Array | undefined> {
+export async function withSquarePixels(
+  file: SourceFile,
+  picture: Sharp,
+  sidePx: number,
+): Promise<Uint8Array | undefined> {
   const aspect = await runPlan(file, readPixelAspect());
   if (aspect === 1) return undefined;
   const { width, height, orientation = 1 } = await picture.metadata();

@@ -14,6 +14,7 @@ import {
 import { magickFormatOf } from "../core/file-kind.ts";
 import type { Tags } from "../core/tags.ts";
 import { readInstalledFile } from "../node/installed-file.ts";
+import { withSquarePixels } from "./picture.ts";
 import { DecodeFailure, readWhole, type SourceFile } from "./source-file.ts";
 import { openPicture, toWebp } from "./webp.ts";
 
@@ -40,7 +41,8 @@ export async function decodeRarePicture(file: SourceFile, sidePx: number): Promi
     image.settings.compression = CompressionMethod.NoCompression;
     return image.write(MagickFormat.Tiff, (written) => Uint8Array.from(written));
   });
-  return toWebp(openPicture(tiff), sidePx);
+  const picture = openPicture(tiff);
+  return (await withSquarePixels(file, picture, sidePx)) ?? toWebp(picture, sidePx);
 }
 
 /** Reads the size without decoding. */

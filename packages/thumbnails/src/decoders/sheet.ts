@@ -37,7 +37,8 @@ function drawCells({ workbook, sheet, filled }: Drawn, scale: number): Canvas {
   const canvas = createCanvas(Math.round(shown.widthPx * scale), Math.round(shown.heightPx * scale));
   const pen = canvas.getContext("2d");
   pen.scale(scale, scale);
-  const firstOf = (side: "col" | "row"): number => filled.reduce((first, cell) => Math.min(first, cell[side]), Infinity);
+  const firstOf = (side: "col" | "row"): number =>
+    filled.reduce((first, cell) => Math.min(first, cell[side]), Infinity);
   const columns = edgesOf(firstOf("col"), (col) => (sheet.colWidths[col] ?? sheet.defaultColWidth) * pxPerCharacter);
   const rows = edgesOf(firstOf("row"), (row) => (sheet.rowHeights[row] ?? sheet.defaultRowHeight) * pxPerPt);
   pen.fillStyle = "#d9d9d9";
@@ -97,7 +98,11 @@ function drawValue(
   pen.textBaseline = "bottom";
   const align = style?.alignH ?? (cell.value.type === "number" ? "right" : "left");
   const freePx = Math.max(0, width - 2 * paddingPx - pen.measureText(text).width);
-  pen.fillText(text, left + paddingPx + freePx * (align === "right" ? 1 : align === "center" ? 0.5 : 0), top + height - 2);
+  pen.fillText(
+    text,
+    left + paddingPx + freePx * (align === "right" ? 1 : align === "center" ? 0.5 : 0),
+    top + height - 2,
+  );
   pen.restore();
 }
 

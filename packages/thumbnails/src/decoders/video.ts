@@ -17,25 +17,25 @@ import { openPicture, toWebp } from "./webp.ts";
 
 /** Many films start with black, so the poster is taken after a tenth of the film, but at most after this many seconds. */
 const posterAtSMax = 10;
-/** Of 255. Below it a frame shows next to nothing. */
-const brightnessMin = 12;
+/** Below it a frame shows next to nothing, as before a film fades in from black or white. */
+const contrastMin = 12;
 
 /** A frame in sRGB, and what remains to be done with it: a rotation clockwise, then mirroring. */
 interface Poster extends VideoFrame {
-  readonly brightness: number;
+  readonly contrast: number;
   readonly degrees?: number;
   readonly isMirrored?: boolean;
 }
 
-/** Returns a frame of a film that is not dark, if it finds one. Undefined without ffmpeg, and for sound alone. */
+/** Returns a frame of a film that is not blank, if it finds one. Undefined without ffmpeg, and for sound alone. */
 export async function decodeVideo(file: SourceFile, sidePx: number): Promise<Uint8Array | undefined> {
   if (await isEncrypted(file)) throw new DecodeFailure("locked", "the film is encrypted");
   // ffmpeg knows more codecs than mediabunny, and forgives more.
   let poster = await posterByIndex(file, sidePx).catch(() => undefined);
-  if (poster === undefined || poster.brightness < brightnessMin) {
+  if (poster === undefined || poster.contrast < contrastMin) {
     const streamed = await posterOf(streamOf(file), { sidePx });
     if (streamed === undefined) return undefined;
-    poster = brighter(poster, streamed.poster);
+    poster = clearer(poster, streamed.poster);
     if (/DRM protected/.test(streamed.log)) throw new DecodeFailure("locked", "the film is encrypted");
     if (poster === undefined) return explain(streamed.log);
   }
@@ -61,7 +61,7 @@ function explain(log: string): undefined {
   throw new DecodeFailure(/moov atom not found/.test(log) ? "damaged" : "unknown", lastWords);
 }
 
-/** Decodes up to three key frames, until one is not dark. Only the index and these frames are read. */
+/** Decodes up to three key frames, until one is not blank. Only the index and these frames are read. */
 async function posterByIndex(file: SourceFile, sidePx: number): Promise<Poster | undefined> {
   const input = openIndexed(file);
   const track = await input.getPrimaryVideoTrack();
@@ -76,8 +76,8 @@ async function posterByIndex(file: SourceFile, sidePx: number): Promise<Poster |
     const packet = (await packets.getKeyPacket(atS)) ?? (await packets.getFirstPacket());
     if (packet === null || packet.timestamp === triedS) continue;
     triedS = packet.timestamp;
-    best = brighter(best, (await posterOf([await filmOf(track, packet)], { sidePx, pixelAspect }))?.poster);
-    if (best === undefined || best.brightness >= brightnessMin) break;
+    best = clearer(best, (await posterOf([await filmOf(track, packet)], { sidePx, pixelAspect }))?.poster);
+    if (best === undefined || best.contrast >= contrastMin) break;
   }
   return best && { ...best, degrees: await track.getRotation(), isMirrored: await track.getFlip() };
 }
@@ -96,7 +96,7 @@ async function filmOf(track: InputVideoTrack, packet: EncodedPacket): Promise<Ui
   return new Uint8Array(target.buffer ?? new ArrayBuffer());
 }
 
-/** Decodes a film until it has faded in, and returns the brightest frame so far. Undefined without ffmpeg. */
+/** Decodes a film until it has faded in, and returns the clearest frame so far. Undefined without ffmpeg. */
 async function posterOf(
   film: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
   options: { readonly sidePx: number; readonly pixelAspect?: string | undefined },
@@ -105,9 +105,9 @@ async function posterOf(
   const log = await decodeFrames(film, {
     ...options,
     onFrame(frame) {
-      const [before, brightness] = [found.poster?.brightness ?? 0, brightnessOf(frame)];
-      found.poster = brighter(found.poster, { ...frame, brightness });
-      return before < brightnessMin || brightness > before * 1.15;
+      const [before, contrast] = [found.poster?.contrast ?? 0, contrastOf(frame)];
+      found.poster = clearer(found.poster, { ...frame, contrast });
+      return before < contrastMin || contrast > before * 1.15;
     },
   });
   if (log === undefined) return undefined;
@@ -115,13 +115,20 @@ async function posterOf(
   return { poster: found.poster, log };
 }
 
-/** The mean of each pixel's strongest colour. */
-function brightnessOf({ pixels }: VideoFrame): number {
-  let sum = 0;
-  for (let at = 0; at < pixels.length; at += 4) sum += Math.max(pixels[at] ?? 0, pixels[at + 1] ?? 0, pixels[at + 2] ?? 0);
-  return sum / (pixels.length / 4);
+/** The standard deviation of the colour that varies most. Among frames of one colour, the brightest has most. */
+function contrastOf({ pixels }: VideoFrame): number {
+  const count = pixels.length / 4;
+  const contrasts = [0, 1, 2].map((channel) => {
+    let [sum, sumOfSquares] = [0, 0];
+    for (let at = channel; at < pixels.length; at += 4) {
+      sum += pixels[at] ?? 0;
+      sumOfSquares += (pixels[at] ?? 0) ** 2;
+    }
+    return Math.sqrt(Math.max(0, sumOfSquares / count - (sum / count) ** 2)) + sum / count / 255;
+  });
+  return Math.max(...contrasts);
 }
 
-function brighter(first: Poster | undefined, second: Poster | undefined): Poster | undefined {
-  return (second?.brightness ?? -1) > (first?.brightness ?? -1) ? second : first;
+function clearer(first: Poster | undefined, second: Poster | undefined): Poster | undefined {
+  return (second?.contrast ?? -1) > (first?.contrast ?? -1) ? second : first;
 }

@@ -29,11 +29,14 @@ export async function decodeZip(file: SourceFile, sidePx: number): Promise<Uint8
   const has = (pattern: RegExp) => zip.entries.find(({ path }) => pattern.test(path));
   const stored = pictureNames.map(has).find((entry) => entry !== undefined);
   // Libraries that write Office files copy the white preview of their template.
-  const preview = stored && (async () => toWebpUnlessBlank(openPicture(await zip.read(stored, pictureBytesMax)), sidePx));
+  const preview =
+    stored && (async () => toWebpUnlessBlank(openPicture(await zip.read(stored, pictureBytesMax)), sidePx));
   const main = has(/^(word\/document|xl\/workbook|ppt\/presentation)\d*\.xml$/);
   if (main === undefined) return preview?.();
   const folder = main.path.split("/")[0] as "word" | "xl" | "ppt";
-  return (await preview?.().catch(() => undefined)) ?? (await import("./office.ts")).decodeOffice(zip, { folder, sidePx });
+  return (
+    (await preview?.().catch(() => undefined)) ?? (await import("./office.ts")).decodeOffice(zip, { folder, sidePx })
+  );
 }
 
 /** An Office file with a password is no zip, but a compound file with this stream. Source: MS-OFFCRYPTO, 2.3.4.4. */

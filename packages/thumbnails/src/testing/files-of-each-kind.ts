@@ -31,6 +31,9 @@ export const filesOfEachKind: readonly ExampleFile[] = [
   { name: "photo.avif", make: () => quadrants(1200, 900).avif({ effort: 0 }).toBuffer(), ...photo },
   { name: "wide gamut.avif", make: fixture("photo.avif"), ...photo },
   { name: "scan.tiff", make: () => quadrants(1200, 900).tiff({ compression: "lzw" }).toBuffer(), ...photo },
+  { name: "animation.avif", make: avifWithBrandOfAnimations, ...little },
+  { name: "fax.tif", make: () => quadrants(320, 120).tiff({ xres: 8, yres: 4 }).toBuffer(), ...little },
+  { name: "old.bmp", make: bitmap, ...little },
   { name: "photo.heic", make: fixture("photo.heic"), small: "320x240", large: "1200x900" },
   { name: "drawing.jxl", make: fixture("drawing.jxl"), ...photo },
   { name: "layers.psd", make: fixture("layers.psd"), ...little },
@@ -50,6 +53,18 @@ export const films: readonly ExampleFile[] = [
   { name: "dark-start.mp4", make: fixture("dark-start.mp4"), ...little },
   { name: "film.avi", make: fixture("film.avi"), ...little },
 ];
+
+async function avifWithBrandOfAnimations(): Promise<Uint8Array> {
+  return (await quadrants(320, 240).avif({ effort: 0 }).toBuffer()).fill("avis", 8, 12);
+}
+
+/** Rows go from the bottom up, and colours from blue to red: a mirrored picture, backwards. */
+async function bitmap(): Promise<Uint8Array> {
+  const mirrored = sharp(await quadrants(320, 240).png().toBuffer()).flop();
+  const pixels = (await mirrored.removeAlpha().raw().toBuffer()).toReversed();
+  const head = Uint32Array.of(54 + pixels.length, 0, 54, 40, 320, 240, 0x18_0001, 0, 0, 0, 0, 0, 0);
+  return Buffer.concat([Buffer.from("BM"), Buffer.from(head.buffer), pixels]);
+}
 
 const rectangles = [
   ["rgb(220 30 30)", "0 0"],
