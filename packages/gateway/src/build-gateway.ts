@@ -33,11 +33,13 @@ import { SessionCache } from "./auth/session-cache.ts";
 import { createSessions, type Sessions } from "./auth/sessions.ts";
 import { SignInPace } from "./auth/sign-in-pace.ts";
 import { createSingleSignOn, type SignInProvider, type SingleSignOn } from "./auth/single-sign-on/single-sign-on.ts";
+import { EarlyThumbnails } from "./early-thumbnails.ts";
 import { FailureReporter } from "./failure-reporter.ts";
 import { createArchives, type Archives } from "./fs/archive/archives.ts";
 import { ByteBudget } from "./fs/byte-budget.ts";
 import { ChangeFeed } from "./fs/change-feed.ts";
 import { startCompaction } from "./fs/compaction.ts";
+import type { FileSystemDeps } from "./fs/deps.ts";
 import { FileSystem } from "./fs/file-system.ts";
 import type { Caller, FileBytes, Masters, RequestScope } from "./fs/ports.ts";
 import type { GatewayConfig } from "./gateway-config.ts";
@@ -119,7 +121,7 @@ export function assembleGateway(config: GatewayConfig, deps: GatewayDeps): Gatew
     if (message.isReset || message.changes.some(({ change }) => change.case === "node" || change.case === "placement"))
       deps.bytes.dropGrants();
   });
-  const { isTransferring, ...files } = assembleFiles(config, deps, feed);
+  const { isTransferring, early, ...files } = assembleFiles(config, deps, feed);
   const pace = new SignInPace(config.signInPace, clock, isTransferring);
   const { encryptor, ...signIn } = createSignIn(config, deps, cache, pace);
   const readiness = new Readiness(masters, clock);
@@ -167,7 +169,7 @@ export function assembleGateway(config: GatewayConfig, deps: GatewayDeps): Gatew
     async stop() {
       stopping.abort();
       signIn.messages.stop();
-      await thumbnails.stop();
+      await Promise.all([early?.stop(), thumbnails.stop()]);
       statusFeed.stop();
       await feed.stop();
       await Promise.all([accounts, compaction.stop(), emails.stopped(), failures.stop()]);
@@ -227,15 +229,23 @@ function createSignIn(
 /** What reads and writes files, with the limits of its memory. */
 function assembleFiles(
   config: GatewayConfig,
-  { masters, bytes, clock, timers, random, logger }: GatewayDeps,
+  { masters, bytes, clock, timers, random, logger, thumbnails }: GatewayDeps,
   feed: ChangeFeed,
-): Pick<Gateway, "files" | "archives" | "isReceiving"> & { readonly isTransferring: () => boolean } {
+): Pick<Gateway, "files" | "archives" | "isReceiving"> & {
+  readonly isTransferring: () => boolean;
+  readonly early: EarlyThumbnails | undefined;
+} {
   const waiting = { waitingMax: config.uploadsWaitingMax, waitMsMax: config.uploadsWaitMsMax };
   const budget = new ByteBudget({ ...waiting, heldBytesMax: config.uploadsHeldBytesMax }, timers);
   const readBudget = new ByteBudget({ ...waiting, heldBytesMax: config.downloadsHeldBytesMax }, timers);
   const { inlineBytesMax, partSizeBytes, segmentBytes, uploadHeldBytesMax, downloadHeldBytesMax } = config;
   const held = { uploadHeldBytesMax, downloadHeldBytesMax, budget, readBudget };
-  const deps = {
+  const isTransferring = () => budget.heldBytes + readBudget.heldBytes > 0;
+  const files: Gateway["files"] = (caller, scope) => new FileSystem(deps, caller, scope);
+  const early =
+    thumbnails && new EarlyThumbnails({ masters, thumbnails, files, isTransferring, timers, random, logger });
+  const deps: FileSystemDeps = {
+    onStored: (caller, file) => early?.add(caller, file),
     masters,
     bytes,
     feed,
@@ -249,10 +259,11 @@ function assembleFiles(
     ...held,
   };
   return {
-    files: (caller, scope) => new FileSystem(deps, caller, scope),
+    files,
+    early,
     archives: createArchives(deps),
     isReceiving: () => budget.heldBytes > 0,
-    isTransferring: () => budget.heldBytes + readBudget.heldBytes > 0,
+    isTransferring,
   };
 }
 

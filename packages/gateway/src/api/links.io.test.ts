@@ -9,6 +9,7 @@ import { DriveService } from "@holdfast/proto/drive/v1/drive";
 import { GetSealingKeysRequestSchema, GetSealingKeysResponseSchema } from "@holdfast/proto/master/v1/master";
 import { LinkState, type Link } from "@holdfast/proto/model/v1/link";
 import { LinkAdminService, LinkService, type CreateLinkRequestSchema } from "@holdfast/proto/sharing/v1/links";
+import { noThumbnails } from "@holdfast/thumbnails";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { createEncryptor } from "../auth/encryptor.ts";
 import { LinkSecrets } from "../auth/link-secrets.ts";
@@ -28,12 +29,19 @@ let drive: Client<typeof DriveService>;
 const written: string[] = [];
 const eventKinds: string[] = [];
 let folderCount = 0;
+/** The files that the workers were given. */
+const readNames = new Set<string>();
 
 beforeAll(async () => {
   webDirectory = await mkdtemp(join(tmpdir(), "links-"));
   await writeFile(join(webDirectory, "link.html"), '<head><script src="/a.js"></script></head>');
   const logger = { ...silentLogger, info: (...line: unknown[]) => void written.push(JSON.stringify(line)) };
-  edge = await startHttpGateway({ logger, http: { webDirectory, trustedProxies: ["127.0.0.1"] } });
+  const get: typeof noThumbnails.get = async ({ name }, wanted) => {
+    if (wanted === "small") readNames.add(name);
+    return { kind: "none" };
+  };
+  const thumbnails = { ...noThumbnails, get };
+  edge = await startHttpGateway({ logger, thumbnails, http: { webDirectory, trustedProxies: ["127.0.0.1"] } });
   const token = edge.bearer.Authorization.slice("Bearer ".length);
   links = clientOf(edge, LinkService, token);
   admin = clientOf(edge, LinkAdminService, token);
@@ -239,6 +247,12 @@ test("line 18: uploads resume, are their visitor's own, and end at the limit of 
   expect(eventKinds).toContain("uploadGivenUp");
   expect((await ilvo.call("CommitUpload", { uploadId: otherId, sizeBytes: 4 })).status).toBe(404);
   expect(await namesIn(folderId)).toEqual(["a (2).txt", "a.txt"]);
+});
+
+test("a photo that came through an upload-only link gets its thumbnail unasked", async () => {
+  const { link } = await linked({ isUploadOnly: true });
+  await visitorOf(link, { isBrowser: false }).put("dropped.jpg", "photo");
+  await expect.poll(() => [...readNames], { timeout: 20_000 }).toContain("dropped.jpg");
 });
 
 test("line 18: files of every size come through, and their versions say so", async () => {

@@ -2,7 +2,13 @@ import type { Logger } from "@holdfast/observability";
 import type { Clock, Random, Timers } from "@holdfast/runtime";
 import type { ByteBudget } from "./byte-budget.ts";
 import type { ChangeFeed } from "./change-feed.ts";
-import type { FileBytes, Masters } from "./ports.ts";
+import type { Caller, FileBytes, Masters } from "./ports.ts";
+
+/** A file that has just been given content. */
+export interface StoredNote {
+  readonly entryId: bigint;
+  readonly name: string;
+}
 
 /** What all requests for files at one gateway share. */
 export interface FileSystemDeps {
@@ -13,6 +19,8 @@ export interface FileSystemDeps {
   readonly timers: Timers;
   readonly random: Random;
   readonly logger: Logger;
+  /** Called after each upload, by whichever protocol. It must be quick. */
+  readonly onStored: (caller: Caller, file: StoredNote) => void;
   /** Memory for all uploads, and for all downloads. */
   readonly budget: ByteBudget;
   readonly readBudget: ByteBudget;

@@ -47,7 +47,10 @@ export async function answerComparisons(
   for (let questionCount = 0; questionCount <= questionsMax; questionCount++) {
     const done = await send({ ...onBehalfOf(requester.caller, requester.scope), comparison });
     const question = done.outcome?.comparison;
-    if (question === undefined) return done;
+    if (question === undefined) {
+      if (done.outcome !== undefined && done.outcome.versionId !== 0n) deps.onStored(requester.caller, done.outcome);
+      return done;
+    }
     comparison = { ...question, isEqual: await isEqual(deps, requester, question) };
   }
   throw new HoldfastError("tooBusy", "The file keeps changing. Nothing was stored; retry in a moment.");

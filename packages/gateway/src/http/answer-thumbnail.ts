@@ -1,3 +1,4 @@
+import { kindOf } from "@holdfast/base";
 import type { Outcome, Thumbnails, ThumbnailSource, Wanted } from "@holdfast/thumbnails";
 import type { OpenFile } from "../fs/read-file.ts";
 import { evaluateConditions } from "./conditional.ts";
@@ -49,4 +50,10 @@ export function thumbnailSourceOf(file: OpenFile, requestId: string): ThumbnailS
     sizeBytes: file.sizeBytes,
     read: (range, signal) => file.read(range, { requestId, signal }),
   };
+}
+
+/** Whether a thumbnail is likely, by the name. */
+export function mayHaveThumbnail(name: string): boolean {
+  const kind = kindOf({ kind: "file", name });
+  return kind === "picture" || kind === "video" || kind === "pdf" || /\.(docx|xlsx|pptx|od[tsp])$/i.test(name);
 }

@@ -2,7 +2,7 @@
 import { HoldfastError, isHoldfastError, kindOf, parseObject } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import type { Ref } from "../fs/refs.ts";
-import { answerThumbnail, thumbnailSourceOf } from "../http/answer-thumbnail.ts";
+import { answerThumbnail, mayHaveThumbnail, thumbnailSourceOf } from "../http/answer-thumbnail.ts";
 import { header } from "../http/exchange.ts";
 import { placeNamed, placeOf } from "../webdav/addresses.ts";
 import type { DavRequest, LiveProperty, Resource } from "../webdav/dialect.ts";
@@ -13,9 +13,9 @@ import { entryIdOf } from "./properties.ts";
 
 const smallSidePx = 512;
 
-/** Whether a thumbnail is likely, by the name. iOS asks for none otherwise. */
+/** iOS asks for no thumbnail unless this is true. */
 export function hasPreview(entry: Entry): boolean {
-  return !isFolder(entry) && ["picture", "video", "pdf"].includes(kindOf({ kind: "file", name: entry.name }));
+  return !isFolder(entry) && mayHaveThumbnail(entry.name);
 }
 
 /** Answers with the thumbnail of the file that the parameter `fileId` or `file` names. Errors: notFound. */

@@ -1,0 +1,98 @@
+import { isHoldfastError, kindOf, toHex } from "@holdfast/base";
+import { create } from "@bufbuild/protobuf";
+import type { Logger } from "@holdfast/observability";
+import { GetEntryRequestSchema } from "@holdfast/proto/master/v1/master";
+import type { Random, Timers } from "@holdfast/runtime";
+import type { Thumbnails } from "@holdfast/thumbnails";
+import type { StoredNote } from "./fs/deps.ts";
+import type { FileSystem } from "./fs/file-system.ts";
+import type { Caller, Masters, RequestScope } from "./fs/ports.ts";
+import { mayHaveThumbnail, thumbnailSourceOf } from "./http/answer-thumbnail.ts";
+
+interface EarlyThumbnailsDeps {
+  readonly masters: Masters;
+  readonly thumbnails: Thumbnails;
+  readonly files: (caller: Caller, scope: RequestScope) => FileSystem;
+  readonly isTransferring: () => boolean;
+  readonly timers: Timers;
+  readonly random: Random;
+  readonly logger: Logger;
+}
+
+/** Further files get their thumbnails when somebody asks. */
+const waitingMax = 10_000;
+/** Nothing is begun until no file was stored for this long. */
+const quietMs = 1000;
+
+/**
+ * Makes the small thumbnails of files that were stored through this gateway, before anybody asks: one at a time, in the
+ * pauses between transfers, behind the jobs that people wait for. What waits is forgotten when the gateway stops.
+ */
+export class EarlyThumbnails {
+  readonly #deps: EarlyThumbnailsDeps;
+  /** Who stored each file, by its id; oldest first. */
+  readonly #waiting = new Map<bigint, Caller>();
+  readonly #stopping = new AbortController();
+  #working: Promise<void> | undefined;
+  #isQuiet = true;
+
+  constructor(deps: EarlyThumbnailsDeps) {
+    this.#deps = deps;
+  }
+
+  /** Notes a stored file. One whose name promises no thumbnail costs only this call. */
+  add(caller: Caller, { entryId, name }: StoredNote): void {
+    this.#isQuiet = false;
+    if (this.#waiting.size >= waitingMax || !mayHaveThumbnail(name)) return;
+    this.#waiting.set(entryId, caller);
+    this.#working ??= this.#work();
+  }
+
+  async stop(): Promise<void> {
+    this.#stopping.abort();
+    await this.#working;
+  }
+
+  /** Never rejects. */
+  async #work(): Promise<void> {
+    const { timers, logger, isTransferring } = this.#deps;
+    const { signal } = this.#stopping;
+    // The iterator also gives what is added meanwhile.
+    for (const [entryId, caller] of this.#waiting) {
+      try {
+        while (!this.#isQuiet || isTransferring()) {
+          this.#isQuiet = true;
+          await timers.sleep(quietMs, signal);
+        }
+        this.#waiting.delete(entryId);
+        await this.#make(caller, entryId);
+      } catch (thrown) {
+        if (signal.aborted) return;
+        // The file may be gone, or out of reach for now. Whoever asks for its thumbnail learns why.
+        if (!isHoldfastError(thrown)) logger.warn("thumbnails.early_failed", { reason: String(thrown) });
+      }
+    }
+    this.#working = undefined;
+  }
+
+  /** The picture, or why there is none, stays in the cache. */
+  async #make(caller: Caller, entryId: bigint): Promise<void> {
+    const { files, thumbnails, random } = this.#deps;
+    const scope = { requestId: toHex(random.bytes(16)), signal: this.#stopping.signal };
+    const file = await files(await this.#readerOf(caller, entryId, scope), scope).open({ id: entryId });
+    if (file.sizeBytes === 0) return;
+    const source = thumbnailSourceOf(file, scope.requestId);
+    await thumbnails.get(source, "small", scope.signal, "background");
+    // The grid shows how long a film is.
+    if (kindOf({ kind: "file", ...source }) === "video")
+      await thumbnails.get(source, "tags", scope.signal, "background");
+  }
+
+  /** The visitor of an upload link may not read, so the file is read as its owner. Nothing of it goes to the visitor. */
+  async #readerOf({ visitor, ...caller }: Caller, entryId: bigint, scope: RequestScope): Promise<Caller> {
+    if (visitor === undefined) return caller;
+    const asCluster = create(GetEntryRequestSchema, { entryId, principal: {} });
+    const { entry } = await this.#deps.masters.queries.getEntry(asCluster, scope);
+    return { ...caller, userId: entry?.ownerId ?? 0n, access: { ...caller.access, folderId: 0n } };
+  }
+}
