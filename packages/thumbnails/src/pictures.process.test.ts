@@ -75,7 +75,10 @@ test("a HEIC with a broken embedded thumbnail, as Canon cameras write it, is dec
   expect(await see("photo.heic", bytes)).toEqual({ format: "webp", size: "512x384", colours: quadrantColours });
 });
 
-test.each(filesOfEachKind)("$name, damaged: the failure is cached", async ({ name, make }) => {
+// In a BMP, any bytes are pixels.
+const damageable = filesOfEachKind.filter(({ name }) => name !== "old.bmp");
+
+test.each(damageable)("$name, damaged: the failure is cached", async ({ name, make }) => {
   const bytes = new Uint8Array(madeByName.get(name) ?? (await make()));
   // The kind is still recognisable, but the rest is garbage.
   bytes.fill(0x55, 40);

@@ -39,7 +39,7 @@ function drawCells({ workbook, sheet, filled }: Drawn, scale: number): Canvas {
   pen.scale(scale, scale);
   const firstOf = (side: "col" | "row"): number =>
     filled.reduce((first, cell) => Math.min(first, cell[side]), Infinity);
-  const columns = edgesOf(firstOf("col"), (col) => (sheet.colWidths[col] ?? sheet.defaultColWidth) * pxPerCharacter);
+  const columns = edgesOf(firstOf("col"), (col) => widthOf(sheet, col) * pxPerCharacter);
   const rows = edgesOf(firstOf("row"), (row) => (sheet.rowHeights[row] ?? sheet.defaultRowHeight) * pxPerPt);
   pen.fillStyle = "#d9d9d9";
   for (const x of columns.values()) pen.fillRect(x - 0.5, 0, 1, shown.heightPx);
@@ -74,6 +74,13 @@ function edgesOf(first: number, sizePxOf: (line: number) => number): ReadonlyMap
     if (atPx > shown.heightPx) break;
   }
   return edges;
+}
+
+/** In characters. */
+function widthOf({ colWidths, colWidthRanges, defaultColWidth }: Sheet, col: number): number {
+  return (
+    colWidths[col] ?? colWidthRanges?.findLast(({ min, max }) => min <= col && col <= max)?.width ?? defaultColWidth
+  );
 }
 
 function styleOf({ styles }: Workbook, cell: Cell) {
