@@ -11,7 +11,7 @@ import { SegmentedSource } from "./segmented-source.ts";
 import { writeSegments, type OnSegment } from "./write-segments.ts";
 
 /** For larger files, the masters are asked in advance whether they would accept them. */
-const earlyCheckBytesMin = 1024 * 1024;
+export const earlyCheckBytesMin = 1024 * 1024;
 
 /**
  * Writes a file as chunks and commits it: with one command, or as an upload in parts if it is longer than a segment.
@@ -33,7 +33,8 @@ export async function writeChunked(
     commit.chunks = [...written.chunks];
     commit.sha256 = written.sha256;
   };
-  const isWorthACheck = (lengthBytes ?? Infinity) >= earlyCheckBytesMin;
+  // A large object of known length was checked before its body was asked for.
+  const isWorthACheck = lengthBytes === undefined || (lengthBytes >= earlyCheckBytesMin && commit.object === undefined);
   const check = (inner: RequestScope) =>
     requireAcceptable(requester.with(inner), { ...commit, sizeBytes: statedBytes });
   const write = (inner: RequestScope): Promise<void> => writeSegments({ bytes: deps.bytes, source, onSegment }, inner);
@@ -54,8 +55,8 @@ export async function writeChunked(
   }
 }
 
-/** Refuses a file that the masters would refuse after it was sent. Errors: notFound (its folder), quotaExceeded, locked. */
-async function requireAcceptable({ query, caller, scope }: Requester, plannedFile: CommitFile): Promise<void> {
+/** Refuses a file that the masters would refuse after it was sent. Errors: notFound (its folder), quotaExceeded, locked, and those of `ObjectWrite`. */
+export async function requireAcceptable({ query, caller, scope }: Requester, plannedFile: CommitFile): Promise<void> {
   const { parentId, parentPath, createParents } = plannedFile;
   // A visitor may ask nothing about the folder or its owner.
   if (caller.visitor !== undefined) {
@@ -63,9 +64,8 @@ async function requireAcceptable({ query, caller, scope }: Requester, plannedFil
     const left = formatBytes(Number(caller.visitor.uploadBytesLeft));
     throw new HoldfastError("quotaExceeded", `This was not stored, because the link accepts only ${left} more.`);
   }
-  if (plannedFile.object !== undefined) await query("getBucket", { bucket: plannedFile.object.bucket });
-  else if (parentPath === undefined) await query("getEntry", { entryId: parentId });
-  else if (createParents !== true) await query("resolvePath", { path: parentPath });
+  if (parentPath !== undefined && createParents !== true) await query("resolvePath", { path: parentPath });
+  if (parentPath === undefined && plannedFile.object === undefined) await query("getEntry", { entryId: parentId });
   await query("getUsage", { plannedFile, plannedRequestId: ownRequestId(caller, scope.requestId) });
 }
 

@@ -5,7 +5,7 @@ import { peekBytes, requireSha256, sha256Of } from "./incoming-bytes.ts";
 import type { CommandOptions } from "./ports.ts";
 import type { CommandFields, Requester } from "./requester.ts";
 import { answerComparisons } from "./save-content.ts";
-import { writeChunked } from "./write-chunked.ts";
+import { earlyCheckBytesMin, requireAcceptable, writeChunked } from "./write-chunked.ts";
 
 /** Implements `FileSystem.write`: inline, in a pack with other small files, or in chunks of its own. */
 export async function writeFile(
@@ -17,6 +17,9 @@ export async function writeFile(
   const { lengthBytes = 0, modifiedAtMs = 0n, birthAtMs, clientChecksums } = body;
   const command = requester.command("commitFile", { ...target, modifiedAtMs, birthAtMs, clientChecksums });
   const commit = command.value;
+  // Clients of S3 wait for "100 Continue", so after a refusal they send nothing.
+  if (commit.object !== undefined && lengthBytes >= earlyCheckBytesMin)
+    await requireAcceptable(requester, { ...commit, sizeBytes: BigInt(lengthBytes) });
   const { groups } = deps.bytes;
   // A command that makes parents can't share a log entry or a pack with others.
   const isAlone = commit.createParents === true || isDeepKey(commit.object?.key);

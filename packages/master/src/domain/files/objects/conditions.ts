@@ -1,6 +1,9 @@
 import type { ObjectConditions, ObjectWrite } from "@holdfast/proto/model/v1/objects";
 import type { PlainOf } from "@holdfast/proto/plain";
 import type { Refused } from "../../kernel/refusals.ts";
+import type { TableReader } from "../../store/tables.ts";
+import type { Destination } from "../entries/access.ts";
+import { childNamed } from "../entries/children.ts";
 import type { EntryRecord } from "../entries/entry-record.ts";
 import { noSuchKey, refuseFor } from "./access.ts";
 import { summaryOf } from "./metadata.ts";
@@ -16,6 +19,17 @@ export function checkConditions(
   if (object === undefined) return conditions.ifMatch.length > 0 ? noSuchKey : undefined;
   if (areMet(object, conditions)) return undefined;
   return refuseFor("versionConflict", "PreconditionFailed", "The object does not meet a condition of the request.");
+}
+
+/** The same for the `target` of `accessToPut`. */
+export function checkConditionsAt(
+  tables: TableReader,
+  { folder, missingNames, fileName = "" }: Destination,
+  conditions: Conditions | undefined,
+): Refused | undefined {
+  if (conditions === undefined) return undefined;
+  const present = missingNames.length === 0 ? childNamed(tables, folder.entryId, fileName)?.entry : undefined;
+  return checkConditions(present?.isImplied === true ? undefined : present, conditions);
 }
 
 /** An ETag goes before a time, as in RFC 9110, section 13.2.2. */

@@ -13,13 +13,12 @@ import type { TableReader } from "../../store/tables.ts";
 import { contentOf, type VersionContent } from "../content/content.ts";
 import { checkNotLost } from "../content/lost.ts";
 import type { Destination } from "../entries/access.ts";
-import { childNamed } from "../entries/children.ts";
 import { decideContent, type ContentContext } from "../entries/decide-commit.ts";
 import { decideCreateFolder } from "../entries/decide.ts";
 import { entryKind } from "../entries/entry-record.ts";
 import { locateFolder, type LocatedEntry } from "../entries/locate.ts";
 import { readVersion } from "../entries/versions.ts";
-import { checkConditions } from "./conditions.ts";
+import { checkConditions, checkConditionsAt } from "./conditions.ts";
 import { checkMetadata, decodeMetadata, encodeMetadata, metadataOf, storedMetadata, summaryOf } from "./metadata.ts";
 
 /** The fields of a `Content` that say where it goes. */
@@ -45,13 +44,9 @@ export function decideStoreObject(
   context: MayDraft & { readonly target: Destination },
   decideFile: DecideFile,
 ): DecideResult {
-  const { missingNames, fileName = "" } = context.target;
+  const { missingNames } = context.target;
   let parent = context.target.folder;
-  const isLookedUp = write.conditions !== undefined && missingNames.length === 0;
-  const present = isLookedUp ? childNamed(tables, parent.entryId, fileName)?.entry : undefined;
-  const unmet =
-    checkMetadata(write.metadata) ??
-    checkConditions(present?.isImplied === true ? undefined : present, write.conditions);
+  const unmet = checkMetadata(write.metadata) ?? checkConditionsAt(tables, context.target, write.conditions);
   if (unmet !== undefined) return unmet;
   if (missingNames.length === 0) return decideLastName(tables, write, parent, decideFile);
   const draft = createDraft(tables, context);

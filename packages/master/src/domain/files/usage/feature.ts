@@ -38,6 +38,7 @@ import { limitsOf } from "./limits.ts";
 import { largeFilesSet, trashSumsTable } from "./state.ts";
 import { noSums, sumsOf } from "./sums.ts";
 import { accessToPut } from "../objects/access.ts";
+import { checkConditionsAt } from "../objects/conditions.ts";
 
 const largestLimits = { whenZero: 50, max: 200 } as const;
 /** Files or folders read for one answer; those in the trash are read and skipped. */
@@ -78,6 +79,7 @@ function requireQuota(tables: TableReader, request: GetUsageRequest, { account, 
   const parentId = target.missingNames.length === 0 ? target.folder.entryId : 0;
   const file = { ...plainOf(CommitFileSchema, plannedFile), parentId, name: target.fileName ?? plannedFile.name };
   const problem =
+    checkConditionsAt(tables, target, file.object?.conditions) ??
     checkPlannedFile(tables, file, { principal: account, atMs: nowMs }) ??
     checkPlannedQuota(tables, target.folder.ownerId, file, { atMs: nowMs, writer: account });
   if (problem !== undefined) throw queryError(refusalFor(account, problem.error));
@@ -172,12 +174,10 @@ export const usageFeature = [
   defineQuery("getUsage", {
     access: ({ plannedFile: file }) => ({
       account: ownAccount,
-      target: optional(
-        file &&
-          (file.object === undefined
-            ? fileDestination(plainOf(CommitFileSchema, file))
-            : accessToPut(file.object).target),
-      ),
+      target:
+        file?.object === undefined
+          ? optional(file && fileDestination(plainOf(CommitFileSchema, file)))
+          : accessToPut(file.object).target,
     }),
     answer: getUsage,
     files: "none",
