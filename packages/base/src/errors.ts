@@ -35,6 +35,7 @@ export type ErrorKind = (typeof errorKinds)[number];
 const errorReasons = [
   "NoSuchBucket",
   "NoSuchKey",
+  "NoSuchUpload",
   "InvalidBucketName",
   "BucketAlreadyOwnedByYou",
   "BucketAlreadyExists",

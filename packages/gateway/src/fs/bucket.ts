@@ -11,6 +11,7 @@ import {
   toHex,
 } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import type { ListMultipartUploadsResponse } from "@holdfast/proto/master/v1/master";
 import {
   BucketSchema,
   BucketSettingsSchema,
@@ -32,6 +33,7 @@ import { unpackObjects, type ListedObject } from "@holdfast/proto/packed-objects
 import { messageOf, plainOf, type PlainOf } from "@holdfast/proto/plain";
 import type { FileSystemDeps } from "./deps.ts";
 import type { FileBody, StoredFile } from "./file-commit.ts";
+import { MultipartUpload } from "./multipart-upload.ts";
 import { openLayout, type OpenFile } from "./read-file.ts";
 import type { Requester } from "./requester.ts";
 import { saveContent } from "./save-content.ts";
@@ -57,6 +59,11 @@ export interface OpenObject extends ObjectInfo {
 export interface ObjectBody extends Pick<FileBody, "source" | "lengthBytes" | "sha256" | "modifiedAtMs"> {
   /** Called once, when `source` has ended and before anything is visible. If it throws, nothing is stored. */
   readonly describe: () => { readonly etag: string; readonly metadata: StatedMetadata };
+}
+
+/** What is known of an object when its multipart upload begins. */
+export interface PlannedObject extends Pick<FileBody, "modifiedAtMs"> {
+  readonly metadata: StatedMetadata;
 }
 
 export interface CopyRules {
@@ -219,6 +226,26 @@ export class Bucket {
     const { versionId, objectResults } = must(done.outcome, "a copy has an outcome");
     const { etag = "", storedAtMs, checksum } = must(objectResults[0], "a copy has a result");
     return { versionId, etag, storedAtMs: Number(storedAtMs), checksum };
+  }
+
+  /** Begins a multipart upload, and returns its id. Errors: those of `put`; quotaExceeded also for too many uploads. */
+  async createUpload(key: string, planned: PlannedObject): Promise<string> {
+    const { clock, random } = this.#deps;
+    // The time comes first, so that ids sort by age.
+    const uploadId = Math.floor(clock.wallMs()).toString(16).padStart(12, "0") + toHex(random.bytes(10));
+    const object = { ...this.#writeTo(key, undefined), metadata: encodeMetadata(planned.metadata) };
+    const fields = { uploadId, object, modifiedAtMs: planned.modifiedAtMs ?? 0n };
+    return must((await this.#requester.execute("createMultipartUpload", fields)).outcome, "an upload has an id").name;
+  }
+
+  /** A multipart upload, which need not exist. */
+  upload(key: string, uploadId: string): MultipartUpload {
+    return new MultipartUpload(this.#deps, this.#requester, { bucket: this.#name, key, uploadId });
+  }
+
+  /** A page of the caller's own multipart uploads. With `afterUploadId`, also the later ones of the key `after`. */
+  listUploads(options: ListOptions & { readonly afterUploadId?: string } = {}): Promise<ListMultipartUploadsResponse> {
+    return this.#requester.query("listMultipartUploads", { limit: pageKeysMax, ...options, bucket: this.#name });
   }
 
   /** Checks the key here too, so that the masters do not refuse it after a long upload. */

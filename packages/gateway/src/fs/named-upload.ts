@@ -1,22 +1,18 @@
 import { create } from "@bufbuild/protobuf";
-import { ignoringKinds, toHex } from "@holdfast/base";
+import { ignoringKinds } from "@holdfast/base";
 import { CommitFileSchema, type GetUploadResponse, type StoredPiece } from "@holdfast/proto/master/v1/master";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { verifying } from "./client-checksums.ts";
 import type { FileSystemDeps } from "./deps.ts";
 import { entryAfter } from "./entry-after.ts";
-import { placing, type FileBody } from "./file-commit.ts";
-import { writeGuarded } from "./guarded-write.ts";
-import { requireCaller } from "./incoming-bytes.ts";
-import type { RequestScope, WrittenBytes } from "./ports.ts";
+import type { FileBody } from "./file-commit.ts";
 import { boundedRead } from "./read-file.ts";
 import { validName, writeFields, type Target, type WriteRules } from "./refs.ts";
 import type { Requester } from "./requester.ts";
 import { saveContent } from "./save-content.ts";
-import { SegmentedSource } from "./segmented-source.ts";
 import { asCommitted } from "./uploads.ts";
 import { verifiedBytesMax } from "./verify-upload.ts";
-import { writeSegments, type OnSegment } from "./write-segments.ts";
+import { writePiece } from "./write-piece.ts";
 
 /** What a client sends under one number. */
 export interface IncomingPiece extends Pick<FileBody, "source" | "lengthBytes"> {
@@ -77,32 +73,11 @@ export class NamedUpload {
    * Stores a piece, which may be empty. It is listed, and replaces one of its number, only once all of it is durable.
    * Errors: quotaExceeded, tooLarge, noSpace, tooBusy.
    */
-  async storePiece({ number, name, lengthBytes, ...body }: IncomingPiece): Promise<void> {
-    const deps = this.#deps;
-    const writeId = BigInt(`0x1${toHex(deps.random.bytes(6))}`);
-    const piece = { uploadId: await this.#id(), number: BigInt(number), writeId };
-    const store = async (segment: number, written: Pick<WrittenBytes, "chunks" | "sizeBytes">, isLast: boolean) => {
-      const { execute } = this.#requester.with({ requestId: toHex(deps.random.bytes(16)) });
-      const content = { chunks: [...written.chunks], lengthBytes: written.sizeBytes };
-      try {
-        requireCaller(this.#requester.scope.signal);
-        await placing(
-          execute("storeUploadPiece", { ...piece, ...content, segment, pieceName: isLast ? name : undefined }),
-        );
-      } finally {
-        deps.bytes.release(written.chunks);
-      }
-    };
-    let segmentCount = 0;
-    const onSegment: OnSegment = async (segment) => {
-      segmentCount++;
-      await store(segment.number, segment.written, segment.isOnly);
-    };
-    const source = new SegmentedSource(body.source, { segmentBytes: deps.segmentBytes, isHashed: false });
-    const write = (inner: RequestScope) => writeSegments({ bytes: deps.bytes, source, onSegment }, inner);
-    await writeGuarded(deps, { write, lengthBytes }, this.#requester.scope);
-    // Segments become durable in any order, so an empty one closes a long piece.
-    if (segmentCount > 1) await store(segmentCount, { chunks: [], sizeBytes: 0 }, true);
+  async storePiece({ number, name, ...body }: IncomingPiece): Promise<void> {
+    const piece = { uploadId: await this.#id(), number: BigInt(number) };
+    await writePiece(this.#deps, this.#requester, body, ({ execute }, segment, isLast) =>
+      execute("storeUploadPiece", { ...piece, ...segment, pieceName: isLast ? name : undefined }),
+    );
   }
 
   async deletePiece(number: number): Promise<void> {

@@ -14,10 +14,16 @@ export type OnSegment = (segment: {
  * already; at most two are in progress. Stops at the first error.
  */
 export async function writeSegments(
-  parts: { readonly bytes: FileBytes; readonly source: SegmentedSource; readonly onSegment: OnSegment },
+  parts: {
+    readonly bytes: FileBytes;
+    readonly source: SegmentedSource;
+    readonly onSegment: OnSegment;
+    /** Nobody needs the SHA-256 of a segment. */
+    readonly skipsHash?: boolean;
+  },
   scope: RequestScope,
 ): Promise<void> {
-  const { bytes, source, onSegment } = parts;
+  const { bytes, source, onSegment, skipsHash = false } = parts;
   const stop = linkAbort(scope.signal);
   const inner: RequestScope = { ...scope, signal: stop.signal };
   let failure: { readonly thrown: unknown } | undefined;
@@ -25,7 +31,7 @@ export async function writeSegments(
     // Asked when it ends: once it is durable, the next one may have been read to its end.
     const isLast = segment.ended.then(() => source.isExhausted);
     try {
-      const written = await bytes.write(segment.source, inner, { isHashedByCaller: source.isHashed });
+      const written = await bytes.write(segment.source, inner, { isHashedByCaller: skipsHash || source.isHashed });
       await onSegment({ number, isOnly: number === 0 && (await isLast), written });
     } catch (thrown) {
       failure ??= { thrown };

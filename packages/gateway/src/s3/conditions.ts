@@ -38,8 +38,13 @@ export function timeOf(text: string | undefined): number | undefined {
 }
 
 /** Whether the reader has this object already. Errors: PreconditionFailed. Source: RFC 9110 section 13.2.2. */
-export function isNotModified(headers: S3Headers, { etag, storedAtMs }: ObjectInfo): boolean {
-  const { ifMatch, ifNoneMatch, ifModifiedSinceMs = -1, ifUnmodifiedSinceMs = Infinity } = readConditionsOf(headers);
+export function isNotModified(headers: S3Headers, { etag, storedAtMs }: ObjectInfo, prefix = ""): boolean {
+  const {
+    ifMatch,
+    ifNoneMatch,
+    ifModifiedSinceMs = -1,
+    ifUnmodifiedSinceMs = Infinity,
+  } = readConditionsOf(headers, prefix);
   const isAmong = (etags: readonly string[]): boolean => etags.includes(etag) || etags.includes("*");
   const shownMs = storedAtMs - (storedAtMs % 1000);
   if (ifMatch.length > 0 ? !isAmong(ifMatch) : shownMs > ifUnmodifiedSinceMs)

@@ -112,10 +112,8 @@ export async function getObjectAttributes(request: S3Request): Promise<void> {
   requireNullVersion(address.query.get("versionId"));
   const object = await files.bucket(address.bucket).head(address.key);
   const { checksum } = object.metadata;
-  // Here a composite checksum lacks the number of its parts.
   const checksumXml =
-    checksum &&
-    field(`Checksum${checksum.algorithm}`, checksum.value.split("-")[0]) + field("ChecksumType", checksum.type);
+    checksum && field(`Checksum${checksum.algorithm}`, checksum.value) + field("ChecksumType", checksum.type);
   const attributes = new Map([
     ["ETag", field("ETag", object.etag)],
     ["Checksum", checksumXml === undefined ? "" : element("Checksum", checksumXml)],

@@ -1,9 +1,11 @@
 import { createBucket, deleteBucket, getBucketLocation, headBucket, listBuckets } from "./buckets.ts";
+import { completeMultipartUpload } from "./complete-upload.ts";
 import { writeConditionHeaders } from "./conditions.ts";
 import { deleteBucketCors, getBucketCors, preflight, putBucketCors } from "./cors.ts";
 import { deleteConditionHeaders, deleteObject, deleteObjects } from "./delete-objects.ts";
 import { getObject, getObjectAttributes } from "./get-object.ts";
 import { listObjects, listObjectsV2, listObjectVersions } from "./listing.ts";
+import { abortMultipartUpload, createMultipartUpload, listMultipartUploads, listParts } from "./multipart.ts";
 import { postObject } from "./post-object.ts";
 import { copyObject, copySourceHeaders, putObject } from "./put-object.ts";
 import type { Operation } from "./request.ts";
@@ -15,11 +17,15 @@ import {
   putBucketTagging,
   putObjectTagging,
 } from "./tagging.ts";
+import { uploadPart, uploadPartCopy } from "./upload-part.ts";
 
 const onBucket = { on: "bucket" } as const;
 const onObject = { on: "object" } as const;
 const onVersion = { on: "object", parameters: ["versionId"] } as const;
 const onPart = { on: "object", parameters: ["versionId", "partNumber"] } as const;
+const onUpload = { on: "object", word: "uploadId" } as const;
+const toPart = { method: "PUT", ...onUpload, parameters: ["partNumber"] } as const;
+const ofPartCopies = [...copySourceHeaders, "x-amz-copy-source-range"];
 const ofCopies = [...writeConditionHeaders, ...copySourceHeaders];
 
 /** All of S3 that is served. Any other request gets 501 and changes nothing. */
@@ -54,4 +60,18 @@ export const operations: readonly Operation[] = [
   { name: "GetObjectTagging", method: "GET", ...onVersion, word: "tagging", serve: getObjectTagging },
   { name: "PutObjectTagging", method: "PUT", ...onVersion, word: "tagging", serve: putObjectTagging },
   { name: "DeleteObjectTagging", method: "DELETE", ...onVersion, word: "tagging", serve: deleteObjectTagging },
+
+  { name: "CreateMultipartUpload", method: "POST", ...onObject, word: "uploads", serve: createMultipartUpload },
+  { name: "UploadPart", ...toPart, serve: uploadPart },
+  { name: "UploadPartCopy", ...toPart, isCopy: true, obeys: ofPartCopies, serve: uploadPartCopy },
+  {
+    name: "CompleteMultipartUpload",
+    method: "POST",
+    ...onUpload,
+    obeys: writeConditionHeaders,
+    serve: completeMultipartUpload,
+  },
+  { name: "AbortMultipartUpload", method: "DELETE", ...onUpload, serve: abortMultipartUpload },
+  { name: "ListParts", method: "GET", ...onUpload, serve: listParts },
+  { name: "ListMultipartUploads", method: "GET", ...onBucket, word: "uploads", serve: listMultipartUploads },
 ];

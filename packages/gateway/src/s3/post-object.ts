@@ -1,6 +1,6 @@
 /** Uploads by a browser's form. Source: Amazon S3 API Reference, "POST Object". */
 import { openForm, type Form } from "../http/form.ts";
-import { percentEncoded, percentEncodedPath } from "./address.ts";
+import { percentEncoded } from "./address.ts";
 import { authenticate, findKey } from "./authenticate.ts";
 import { verifiedFile } from "./body.ts";
 import { allowOrigin } from "./cors.ts";
@@ -8,7 +8,7 @@ import { S3Error } from "./errors.ts";
 import { headerValueOf, requireObeyed, type S3Headers } from "./headers.ts";
 import { contentHeaders } from "./metadata.ts";
 import { judgePolicy, type SizeLimits } from "./post-policy.ts";
-import { storeObject } from "./put-object.ts";
+import { locationOf, storeObject } from "./put-object.ts";
 import type { S3Exchange } from "./request.ts";
 import { policyClaimV2 } from "./signature-v2.ts";
 import { algorithmV4, policyClaimV4 } from "./signature-v4.ts";
@@ -98,15 +98,14 @@ async function* within(limits: SizeLimits, file: AsyncIterable<Uint8Array>): Asy
 }
 
 function answer(exchange: S3Exchange, fields: Fields, { key, etag }: Readonly<Record<"key" | "etag", string>>): void {
-  const { address, request, headers, response } = exchange;
+  const { address, response } = exchange;
   const redirect = URL.parse(fields.get("success_action_redirect") ?? fields.get("redirect") ?? "");
   if (redirect?.protocol === "https:" || redirect?.protocol === "http:") {
     const result = `bucket=${percentEncoded(address.bucket)}&key=${percentEncoded(key)}&etag=${percentEncoded(etag)}`;
     redirect.search += `${redirect.search === "" ? "" : "&"}${result}`;
     return void response.writeHead(303, { Location: redirect.href, "Content-Length": 0 }).end();
   }
-  const scheme = "encrypted" in request.socket || headers["x-forwarded-proto"] === "https" ? "https" : "http";
-  const location = `${scheme}://${address.host}/${percentEncodedPath(address.isHostStyle ? key : `${address.bucket}/${key}`)}`;
+  const location = locationOf(exchange, key);
   response.setHeader("Location", location);
   const status = fields.get("success_action_status");
   if (status !== "201") return sendEmpty(response, status === "200" ? 200 : 204);

@@ -1,11 +1,11 @@
 /** PutObject and CopyObject. */
-import { parseQuery, percentDecoded, splitPath } from "./address.ts";
+import { parseQuery, percentDecoded, percentEncodedPath, splitPath } from "./address.ts";
 import { openBody, statedChecksumOf, type VerifiedBody } from "./body.ts";
 import { readConditionsOf, requireNullVersion, writeConditionsOf } from "./conditions.ts";
 import { notImplemented, S3Error } from "./errors.ts";
 import type { S3Headers } from "./headers.ts";
 import { keptHeadersOf, modifiedAtMsOf, setChecksumHeaders, type NamedText } from "./metadata.ts";
-import type { S3Request } from "./request.ts";
+import type { S3Exchange, S3Request } from "./request.ts";
 import { tagsOfHeader } from "./tagging.ts";
 import { field, sendDocument, sendEmpty, timeField } from "./xml.ts";
 
@@ -35,6 +35,12 @@ export async function storeObject(request: S3Request, body: VerifiedBody, tags: 
   response.setHeader("ETag", etag);
   setChecksumHeaders(response, wholeChecksum());
   return etag;
+}
+
+/** The address of an object in the request's bucket, in the style of the request. */
+export function locationOf({ address, request, headers }: S3Exchange, key: string): string {
+  const scheme = "encrypted" in request.socket || headers["x-forwarded-proto"] === "https" ? "https" : "http";
+  return `${scheme}://${address.host}/${percentEncodedPath(address.isHostStyle ? key : `${address.bucket}/${key}`)}`;
 }
 
 /** Parses `x-amz-copy-source`. Errors: InvalidArgument, InvalidURI. */

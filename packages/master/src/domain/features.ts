@@ -25,6 +25,7 @@ import { judgeLocks } from "./files/locks/judge.ts";
 import { hasLocks } from "./files/locks/state.ts";
 import { notificationsFeature } from "./files/notifications/feature.ts";
 import { notifyOfEvent } from "./files/notifications/notify.ts";
+import { multipartFeature } from "./files/multipart/feature.ts";
 import { objectsFeature } from "./files/objects/feature.ts";
 import { recentFeature } from "./files/recent/feature.ts";
 import { savingFeature } from "./files/saving/feature.ts";
@@ -75,6 +76,7 @@ const declarations = complete([
   ...linksFeature,
   ...locksFeature,
   ...objectsFeature,
+  ...multipartFeature,
   ...starsFeature,
   ...recentFeature,
   ...activityFeature,

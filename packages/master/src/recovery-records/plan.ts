@@ -129,7 +129,9 @@ function contentEvents(
   { entryId, versionId }: { readonly entryId: number; readonly versionId: number },
 ): readonly DomainEvent[] {
   const chunkIds = record.chunks.map(({ chunkId }) => Number(chunkId));
-  const uploadIds = new Set(chunkIds.flatMap((chunkId) => tables.get(chunkTable, [chunkId])?.holderUploadId || []));
+  // A chunk that an upload only shares with a version does not show that the upload was finished.
+  const rows = chunkIds.map((chunkId) => tables.get(chunkTable, [chunkId]));
+  const uploadIds = new Set(rows.flatMap((row) => (row?.holderVersionId === 0 && row.holderUploadId) || []));
   return [
     ...record.chunks.map(placedEvent),
     {

@@ -164,7 +164,7 @@ function isBelowPurged(entries: ReadonlyMap<number, EntryRecord>, entry: EntryRe
   return parent !== undefined && (parent.isPurged || isBelowPurged(entries, parent));
 }
 
-/** Checks that every chunk is held by exactly the versions or the upload that list it, and is garbage if there is none. */
+/** Checks that every chunk is held by exactly the versions and the upload that list it, and is garbage if there is none. */
 export function checkChunks(world: DomainWorld): void {
   const { tables } = world;
   const named = new Map<number, { holder: number | string; packedBytes: number }[]>();
@@ -184,8 +184,10 @@ export function checkChunks(world: DomainWorld): void {
     const row = tables.get(chunkTable, [chunkId]);
     if (row === undefined) continue;
     const listed = named.get(chunkId) ?? [];
-    const holders =
-      row.holderUploadId === "" ? holdersOf(tables, chunkId).toSorted((a, b) => a - b) : [row.holderUploadId];
+    const holders = [
+      ...holdersOf(tables, chunkId).toSorted((a, b) => a - b),
+      ...(row.holderUploadId === "" ? [] : [row.holderUploadId]),
+    ];
     expect(holders).toEqual(listed.map(({ holder }) => holder));
     expect(row.packedBytes ?? 0).toBe(listed.reduce((sum, { packedBytes }) => sum + packedBytes, 0));
     expect(orderedHas(tables, sparsePacksSet, idKey(chunkId))).toBe(isSparse(row));

@@ -4,6 +4,7 @@ import { activitySampleEvents } from "./sample-activity-events.ts";
 import { fleetSampleEvents } from "./sample-fleet-events.ts";
 import { lockSampleEvents } from "./sample-lock-events.ts";
 import { namedUploadSampleEvents } from "./sample-named-upload-events.ts";
+import { multipartSampleEvents } from "./sample-multipart-events.ts";
 import { objectSampleEvents } from "./sample-object-events.ts";
 import { linkSampleEvents } from "./sample-link-events.ts";
 import { packSampleEvents } from "./sample-pack-events.ts";
@@ -327,6 +328,7 @@ export const sampleEvents: readonly DomainEvent[] = [
   ...namedUploadSampleEvents,
   ...s3KeySampleEvents,
   ...objectSampleEvents,
+  ...multipartSampleEvents,
 ];
 
 /** Name of the file with the encoded event. */

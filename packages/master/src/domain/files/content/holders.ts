@@ -18,7 +18,7 @@ export interface Holding extends Pick<VersionContent, "chunkIds" | "offsetBytes"
 /** Enough for the files of a pack. Further holders go into `furtherHoldersSet`, so that the row stays small. */
 const moreHoldersMax = 127;
 
-const noHolder = { holderUploadId: "", holderEntryId: 0, holderVersionId: 0 } as const;
+const noVersion = { holderEntryId: 0, holderVersionId: 0 } as const;
 
 /** The ids of the versions that hold a chunk, at most `limit`. */
 export function holdersOf(tables: TableReader, chunkId: number, limit = Infinity): readonly number[] {
@@ -71,7 +71,7 @@ export function releaseForVersions(tables: Tables, holdings: readonly Holding[],
       if (row === undefined || row.holderVersionId === 0) continue;
       const holder = removeHolder(tables, { chunkId, row }, holding.versionId);
       changeHolders(tables, chunkId, row, { ...holder, packedBytes: packedBytesAfter(row, holding, -1) });
-      if (holder !== noHolder) continue;
+      if (holder !== noVersion || row.holderUploadId !== "") continue;
       tables.set(garbageTable, [chunkId], { reason: "purged", sinceMs: atMs });
       if (row.compactionId !== undefined) tables.delete(compactedTable, [row.compactionId]);
     }
@@ -85,7 +85,7 @@ function removeHolder(
 ): Partial<ChunkRow> {
   const isFirst = row.holderVersionId === versionId;
   const goneId = isFirst ? holdersOf(tables, chunkId, 2)[1] : versionId;
-  if (goneId === undefined) return noHolder;
+  if (goneId === undefined) return noVersion;
   const left = row.moreHolderIds?.filter((id) => id !== goneId) ?? [];
   if (left.length === (row.moreHolderIds?.length ?? 0))
     orderedRemove(tables, furtherHoldersSet(chunkId), idKey(goneId));
@@ -111,24 +111,24 @@ export function isSparse(row: ChunkRow): boolean {
   return isHeld(row) && row.packedBytes !== undefined && 2 * row.packedBytes < row.lengthBytes;
 }
 
-/** Makes an upload the only holder of chunks that were just placed. */
+/** Lets an upload hold chunks that were just placed, or that versions hold too (ADR 67). A chunk has one upload at most. */
 export function holdForUpload(
   tables: Tables,
   { uploadId, chunkIds }: { readonly uploadId: string; readonly chunkIds: readonly number[] },
 ): void {
   for (const chunkId of chunkIds) {
     const row = must(tables.get(chunkTable, [chunkId]), "a chunk is placed before it is held");
-    changeChunk(tables, chunkId, { ...row, ...noHolder, holderUploadId: uploadId });
+    changeChunk(tables, chunkId, { ...row, holderUploadId: uploadId });
     tables.delete(garbageTable, [chunkId]);
   }
 }
 
-/** Turns an upload's chunks into garbage, except those that a version has taken over. */
+/** Turns an upload's chunks into garbage, except those that a version holds. */
 export function releaseForUpload(tables: Tables, chunkIds: readonly number[], { atMs }: EvolveContext): void {
   for (const chunkId of chunkIds) {
     const row = tables.get(chunkTable, [chunkId]);
     if (row === undefined || row.holderUploadId === "") continue;
-    changeChunk(tables, chunkId, { ...row, ...noHolder });
-    tables.set(garbageTable, [chunkId], { reason: "upload-ended", sinceMs: atMs });
+    changeChunk(tables, chunkId, { ...row, holderUploadId: "" });
+    if (row.holderVersionId === 0) tables.set(garbageTable, [chunkId], { reason: "upload-ended", sinceMs: atMs });
   }
 }

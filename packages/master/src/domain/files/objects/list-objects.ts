@@ -54,7 +54,11 @@ export function* listObjects(
   return page;
 }
 
-function commonPrefixOf(key: string, { prefix, delimiter }: ListObjectsRequest): string | undefined {
+/** The common prefix under which a key that has the prefix is listed; undefined if it is listed itself. */
+export function commonPrefixOf(
+  key: string,
+  { prefix, delimiter }: Pick<ListObjectsRequest, "prefix" | "delimiter">,
+): string | undefined {
   const at = delimiter === "" ? -1 : key.indexOf(delimiter, prefix.length);
   return at < 0 ? undefined : key.slice(0, at + delimiter.length);
 }

@@ -7,10 +7,11 @@ import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { decideChunksWritten } from "../../cluster/chunks/decide.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult } from "../../kernel/decision.ts";
-import type { DomainEvent } from "../../kernel/events.ts";
+import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import { invalid, notFound, refuse, type Refused } from "../../kernel/refusals.ts";
 import { usersTable } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
+import type { VersionContent } from "../content/content.ts";
 import { findFor, type Destination } from "../entries/access.ts";
 import { checksumOf } from "../entries/checksums.ts";
 import {
@@ -39,7 +40,7 @@ import {
   uploadLifetimeMs,
   type UploadContext,
 } from "./decide.ts";
-import { allSegments, completePieces, segmentsOf, totalBytes, type Segment } from "./pieces.ts";
+import { allSegments, completePieces, segmentsOf, totalBytes, type Piece, type Segment } from "./pieces.ts";
 import { unfinishedTable, uploadPieceTable, type UploadRecord } from "./state.ts";
 
 const pieceNameLengthMax = 64;
@@ -105,16 +106,37 @@ function checkUnplacedBytes(tables: TableReader, writer: AccountPrincipal, heldB
   );
 }
 
-/** A segment whose chunks are durable. A complete piece stays until its replacement is complete too. */
+/** A segment whose chunks are durable. */
 export function decideStoreUploadPiece(
   tables: TableReader,
   command: CommandOf<"storeUploadPiece">,
   context: UploadContext,
 ): DecideResult {
-  const { uploadId, number: pieceNumber, writeId, segment, chunks, lengthBytes, pieceName } = command;
   const { upload } = context;
   if (!isOpen(upload, context) || upload.clientName === undefined) return notFound("The upload");
-  const problem = checkSegment(tables, command);
+  return checkSegmentChunks(tables, command) ?? decideSegment(tables, command, { ...context, upload });
+}
+
+/** What is wrong with the chunks of a segment, which may be empty; otherwise undefined. */
+export function checkSegmentChunks(
+  tables: TableReader,
+  segment: Pick<IncomingSegment, "chunks" | "lengthBytes">,
+): Refused | undefined {
+  return segment.chunks.length === 0 && segment.lengthBytes === 0 ? undefined : checkFileChunks(tables, segment);
+}
+
+type IncomingSegment = Omit<CommandOf<"storeUploadPiece">, "kind" | "userId">;
+
+/** Adds a segment, with `fields` in its event. A complete piece stays until its replacement is complete too. */
+export function decideSegment(
+  tables: TableReader,
+  command: IncomingSegment,
+  context: UploadContext & { readonly upload: UploadRecord },
+  fields: Partial<EventOf<"uploadPartStored">> = {},
+): DecideResult {
+  const { uploadId, number: pieceNumber, writeId, segment, chunks, lengthBytes, pieceName } = command;
+  const { upload } = context;
+  const problem = checkSegment(command);
   if (problem !== undefined) return problem;
   const completeId = tables.get(uploadPieceTable, [uploadId, pieceNumber])?.writeId;
   const stored = segmentsOf(tables, uploadId, pieceNumber);
@@ -142,18 +164,18 @@ export function decideStoreUploadPiece(
     writeId,
     segment,
     pieceName,
+    ...fields,
   };
   return ok({ events: [...dropping(uploadId, dropped), ...written.value, added], outcome: {} });
 }
 
-function checkSegment(tables: TableReader, command: CommandOf<"storeUploadPiece">): Refused | undefined {
-  const { number, writeId, pieceName, chunks, lengthBytes } = command;
+function checkSegment({ number, writeId, pieceName }: IncomingSegment): Refused | undefined {
   // Rows store them as optional numbers, which are one higher.
   if (writeId === 0 || Math.max(number, writeId) >= Number.MAX_SAFE_INTEGER)
     return invalid("The number of a piece or of its write is out of range");
   if (pieceName !== undefined && (pieceName.length > pieceNameLengthMax || checkName(pieceName) !== undefined))
     return invalid(`The name of a piece has 1 to ${pieceNameLengthMax} characters, like that of a file`);
-  return chunks.length === 0 && lengthBytes === 0 ? undefined : checkFileChunks(tables, command);
+  return undefined;
 }
 
 /** The refusal if an upload may not get another part, and `moreBytes` with it; otherwise undefined. */
@@ -209,28 +231,47 @@ export function decideCommitNamedUpload(
   const file = named(fileOf(command), context.target);
   const timeError = checkModifiedAt(file.modifiedAtMs);
   if (timeError !== undefined) return invalid(timeError);
-  const stated = new Map(command.pieces.map(({ number, writeId }) => [number, writeId]));
-  const found = { ...upload, uploadId };
-  const pieces = completePieces(tables, found).filter(({ number, writeId }) => stated.get(number) === writeId);
-  if (pieces.length !== command.pieces.length)
+  const { chunks: _none, ...attributes } = file;
+  return decideJoinPieces(tables, { ...upload, uploadId }, command.pieces, (content) => {
+    const { sizeBytes } = content;
+    const wrongBytes = [file.sizeBytes, upload.sizeBytes || sizeBytes].find((one) => one !== sizeBytes);
+    if (wrongBytes !== undefined)
+      return invalid(`The pieces have ${sizeBytes} bytes, but ${wrongBytes} were announced. Send what is missing`);
+    return decideContent(tables, { ...attributes, ...content, parent }, context);
+  });
+}
+
+/** Lets `decideFile` store the stated pieces as one content, and ends the upload. Its other pieces become garbage. */
+export function decideJoinPieces(
+  tables: TableReader,
+  upload: FoundUpload,
+  statedPieces: readonly Pick<Piece, "number" | "writeId">[],
+  decideFile: (content: VersionContent & { readonly startedAtMs: number }) => DecideResult,
+): DecideResult {
+  const { uploadId } = upload;
+  const stated = new Map(statedPieces.map(({ number, writeId }) => [number, writeId]));
+  const pieces = completePieces(tables, upload).filter(({ number, writeId }) => stated.get(number) === writeId);
+  if (pieces.length !== statedPieces.length)
     return refuse("precondition", "A piece of the upload was deleted or replaced meanwhile. No file was stored.");
-  const sizeBytes = totalBytes(pieces);
-  const wrongBytes = [file.sizeBytes, upload.sizeBytes || sizeBytes].find((one) => one !== sizeBytes);
-  if (wrongBytes !== undefined)
-    return invalid(`The pieces have ${sizeBytes} bytes, but ${wrongBytes} were announced. Send what is missing`);
   const segments = pieces.flatMap((piece) => piece.segments);
   const chunkIds = segments.flatMap((segment) => segment.chunkIds);
   if (chunkIds.length > fileChunksMax) return tooLarge();
-  const content = { chunkIds, crc32: checksumOf(segments), sha256: noBytes, inlineContent: noBytes };
-  const { chunks: _none, ...attributes } = file;
-  const startedAtMs = upload.expiresAtMs - uploadLifetimeMs;
-  const committed = decideContent(tables, { ...attributes, ...content, parent, startedAtMs }, context);
+  const inline = segments.find((segment) => segment.inlineContent !== undefined);
+  if (inline !== undefined && segments.length > 1) return invalid("A very small first part must be the only one");
+  const committed = decideFile({
+    sizeBytes: totalBytes(pieces),
+    chunkIds,
+    crc32: checksumOf(segments),
+    sha256: inline?.sha256 ?? noBytes,
+    inlineContent: inline?.inlineContent ?? noBytes,
+    startedAtMs: upload.expiresAtMs - uploadLifetimeMs,
+  });
   if (!committed.ok) return committed;
   const { events, outcome } = committed.value;
   if (outcome.comparison !== undefined) return committed;
   if (outcome.isUnchanged === true) return ok({ events: [...events, discarded(tables, uploadId, upload)], outcome });
   const used = new Set(segments.map(({ part }) => part));
-  const unused = allSegments(tables, found).filter(({ part }) => !used.has(part));
+  const unused = allSegments(tables, upload).filter(({ part }) => !used.has(part));
   const ended: DomainEvent = { kind: "uploadEnded", uploadId, isCommitted: true };
   return ok({ events: [...events, ...dropping(uploadId, unused), ended], outcome });
 }

@@ -28,7 +28,14 @@ import { locate, type LocatedEntry } from "../entries/locate.ts";
 import { nameTaken } from "../entries/lookup.ts";
 import { checkUploadLimit } from "../usage/limits.ts";
 import { checkUnfinishedUploads } from "../usage/quota.ts";
-import { uploadExpirySet, uploadPartTable, uploadTable, type UploadPartRecord, type UploadRecord } from "./state.ts";
+import {
+  hasPieces,
+  uploadExpirySet,
+  uploadPartTable,
+  uploadTable,
+  type UploadPartRecord,
+  type UploadRecord,
+} from "./state.ts";
 import { decideStoreObject } from "../objects/decide-store.ts";
 
 /** Parts of one upload. */
@@ -159,7 +166,7 @@ export function decideStoreUploadPart(
 ): DecideResult {
   const { uploadId, part, chunks, lengthBytes, sha256 } = command;
   const { upload, target } = context;
-  if (!isOpen(upload, context) || upload.clientName !== undefined) return notFound("The upload");
+  if (!isOpen(upload, context) || hasPieces(upload)) return notFound("The upload");
   // One's own folder may come back from the trash before the commit.
   if (target === undefined && locate(tables, upload.parentId)?.ownerId !== upload.ownerId)
     return notFound("The folder");
@@ -205,7 +212,7 @@ export function decideCommitUpload(
 ): DecideResult {
   const { uploadId, sizeBytes, sha256 } = command;
   const { upload, target } = context;
-  if (!isOpen(upload, context) || upload.clientName !== undefined) return notFound("The upload");
+  if (!isOpen(upload, context) || hasPieces(upload)) return notFound("The upload");
   if (target === undefined) return notFound("The folder");
   if (sha256.length !== 0 && sha256.length !== 32) return invalid("A SHA-256 has 32 bytes");
   const parts = collectParts(tables, command, upload);

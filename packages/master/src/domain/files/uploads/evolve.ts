@@ -6,6 +6,7 @@ import type { Tables } from "../../store/tables.ts";
 import { locate } from "../entries/locate.ts";
 import { linkTable } from "../links/state.ts";
 import {
+  multipartUploadTable,
   namedUploadKey,
   namedUploadsSet,
   unfinishedTable,
@@ -22,12 +23,13 @@ import {
 
 /** Adds an upload without parts. */
 export function evolveUploadStarted(tables: Tables, event: EventOf<"uploadStarted">): void {
-  const { kind: _kind, uploadId, ...fields } = event;
+  const { kind: _kind, uploadId, objectWrite, ...fields } = event;
   const isCounted = hasLevel(tables, featureLevels.compactRows);
   const isThroughLink = tables.get(linkTable, [event.ownerId]) !== undefined;
   const receiver = isThroughLink && { receiverId: locate(tables, event.parentId)?.ownerId };
   const upload = { ...fields, ...receiver, partCount: 0, partLimit: 0, storedBytes: 0, isCounted };
-  changeUpload(tables, uploadId, undefined, upload);
+  changeUpload(tables, uploadId, undefined, objectWrite === undefined ? upload : { ...upload, isMultipart: true });
+  if (objectWrite !== undefined) tables.set(multipartUploadTable, [uploadId], { objectWrite });
   orderedInsert(tables, uploadExpirySet, uploadExpiryKey(event.expiresAtMs, uploadId));
   orderedInsert(tables, uploadsOfUserSet(event.ownerId), uploadExpiryKey(event.expiresAtMs, uploadId));
   if (event.clientName !== undefined)
@@ -47,6 +49,8 @@ export function evolveUploadPartStored(tables: Tables, event: EventOf<"uploadPar
     pieceNumber,
     writeId,
     segment,
+    inlineContent: event.inlineContent,
+    isShared: event.isShared,
   });
   addToPiece(tables, event);
   changeUpload(tables, uploadId, upload, {
@@ -61,10 +65,10 @@ export function evolveUploadPartStored(tables: Tables, event: EventOf<"uploadPar
 }
 
 function addToPiece(tables: Tables, event: EventOf<"uploadPartStored">): void {
-  const { uploadId, part, pieceNumber, writeId = 0, pieceName } = event;
+  const { uploadId, part, pieceNumber, writeId = 0, pieceName, storedAtMs, checksumAlgorithm, checksum } = event;
   if (pieceNumber === undefined) return;
   const piece = tables.get(uploadPieceTable, [uploadId, pieceNumber]) ?? { writeId: 0, name: "", parts: [] };
-  const completed = pieceName !== undefined && { writeId, name: pieceName };
+  const completed = pieceName !== undefined && { writeId, name: pieceName, storedAtMs, checksumAlgorithm, checksum };
   tables.set(uploadPieceTable, [uploadId, pieceNumber], { ...piece, ...completed, parts: [...piece.parts, part] });
 }
 
@@ -108,7 +112,7 @@ export function evolveUploadPartDropped(tables: Tables, event: EventOf<"uploadPa
   return stored?.chunkIds ?? [];
 }
 
-/** Removes an upload. Returns the chunks that are not needed any more: none if it was committed. */
+/** Removes an upload. Returns the chunks that it still holds. After a commit these are only the ones that it shared. */
 export function evolveUploadEnded(tables: Tables, event: EventOf<"uploadEnded">): readonly number[] {
   const { uploadId, isCommitted } = event;
   const upload = must(tables.get(uploadTable, [uploadId]), "an upload that ends is there");
@@ -118,9 +122,10 @@ export function evolveUploadEnded(tables: Tables, event: EventOf<"uploadEnded">)
     if (stored === undefined) continue;
     tables.delete(uploadPartTable, [uploadId, part]);
     if (stored.pieceNumber !== undefined) tables.delete(uploadPieceTable, [uploadId, stored.pieceNumber]);
-    if (!isCommitted) for (const chunkId of stored.chunkIds) chunkIds.push(chunkId);
+    if (!isCommitted || stored.isShared === true) for (const chunkId of stored.chunkIds) chunkIds.push(chunkId);
   }
   changeUpload(tables, uploadId, upload, undefined);
+  if (upload.isMultipart === true) tables.delete(multipartUploadTable, [uploadId]);
   orderedRemove(tables, uploadExpirySet, uploadExpiryKey(upload.expiresAtMs, uploadId));
   orderedRemove(tables, uploadsOfUserSet(upload.ownerId), uploadExpiryKey(upload.expiresAtMs, uploadId));
   if (upload.clientName !== undefined)

@@ -1,15 +1,13 @@
 import { must } from "@holdfast/base";
 import type { TableReader } from "../../store/tables.ts";
-import { uploadPartTable, uploadPieceTable, type UploadPartRecord } from "./state.ts";
+import { uploadPartTable, uploadPieceTable, type UploadPartRecord, type UploadPieceRecord } from "./state.ts";
 
 /** A part of a named upload, with its number among the parts. */
 export type Segment = UploadPartRecord & { readonly part: number };
 
 /** See `holdfast.master.v1.StoredPiece`. */
-export interface Piece {
+export interface Piece extends Omit<UploadPieceRecord, "parts"> {
   readonly number: number;
-  readonly writeId: number;
-  readonly name: string;
   readonly lengthBytes: number;
   /** In order. */
   readonly segments: readonly Segment[];
@@ -41,11 +39,11 @@ export function completePieces(
 ): readonly Piece[] {
   const byNumber = Map.groupBy(allSegments(tables, upload), ({ pieceNumber = 0 }) => pieceNumber);
   const pieces = [...byNumber].flatMap(([number, stored]) => {
-    const { writeId, name } = must(tables.get(uploadPieceTable, [upload.uploadId, number]), "a segment has a piece");
+    const piece = must(tables.get(uploadPieceTable, [upload.uploadId, number]), "a segment has a piece");
     const segments = stored
-      .filter((one) => one.writeId === writeId)
+      .filter((one) => one.writeId === piece.writeId)
       .toSorted((one, other) => (one.segment ?? 0) - (other.segment ?? 0));
-    return writeId === 0 ? [] : [{ number, writeId, name, lengthBytes: totalBytes(segments), segments }];
+    return piece.writeId === 0 ? [] : [{ ...piece, number, lengthBytes: totalBytes(segments), segments }];
   });
   return pieces.toSorted((one, other) => one.number - other.number);
 }

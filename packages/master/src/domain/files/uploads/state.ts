@@ -1,6 +1,18 @@
 import { concatBytes, encodeUtf8, fromHex, must } from "@holdfast/base";
 import { idPart, textPart, uint32Part } from "../../store/key-codec.ts";
-import { blob, flag, later, listOf, optionalText, optionalUint, record, text, uint } from "../../store/value-codec.ts";
+import {
+  blob,
+  flag,
+  later,
+  listOf,
+  optionalBlob,
+  optionalFlag,
+  optionalText,
+  optionalUint,
+  record,
+  text,
+  uint,
+} from "../../store/value-codec.ts";
 import { orderedFamily, type OrderedSet } from "../../store/ordered-index.ts";
 import { defineTable } from "../../store/tables.ts";
 import { oldestFirstKey } from "../../store/time-key.ts";
@@ -33,6 +45,13 @@ export interface UploadRecord {
   readonly receiverId?: number | undefined;
   /** See `UploadStarted`. */
   readonly clientName?: string | undefined;
+  /** It has a row in `multipartUploadTable`. `parentId` is its bucket, and `name` its key. */
+  readonly isMultipart?: boolean | undefined;
+}
+
+/** Whether its parts are the segments of pieces. */
+export function hasPieces({ clientName, isMultipart }: UploadRecord): boolean {
+  return clientName !== undefined || isMultipart === true;
 }
 
 /** Uploads; key: upload id, 32 hex digits. */
@@ -57,7 +76,16 @@ export const uploadTable = defineTable({
     appPasswordId: later(optionalUint),
     receiverId: later(optionalUint),
     clientName: later(optionalText),
+    isMultipart: later(optionalFlag),
   }),
+});
+
+/** The encoded `ObjectWrite` of a multipart upload, apart from the row that every part rewrites; key: upload id. */
+export const multipartUploadTable = defineTable({
+  name: "multipartUpload",
+  tag: 0x4d,
+  keyParts: [textPart],
+  value: record<{ readonly objectWrite: Uint8Array }>({ objectWrite: blob }),
 });
 
 /** What unfinished uploads hold. */
@@ -93,6 +121,9 @@ export interface UploadPartRecord {
   readonly pieceNumber?: number | undefined;
   readonly writeId?: number | undefined;
   readonly segment?: number | undefined;
+  /** These two are of multipart uploads; see `UploadPartStored`. */
+  readonly inlineContent?: Uint8Array | undefined;
+  readonly isShared?: boolean | undefined;
 }
 
 /** Parts; key: upload id, part number from 0. */
@@ -108,6 +139,8 @@ export const uploadPartTable = defineTable({
     pieceNumber: later(optionalUint),
     writeId: later(optionalUint),
     segment: later(optionalUint),
+    inlineContent: later(optionalBlob),
+    isShared: later(optionalFlag),
   }),
 });
 
@@ -119,6 +152,10 @@ export interface UploadPieceRecord {
   readonly name: string;
   /** The parts with its segments, and with those of a write that is not complete. Never empty. */
   readonly parts: readonly number[];
+  /** Of the write that was completed, in a multipart upload. */
+  readonly storedAtMs?: number | undefined;
+  readonly checksumAlgorithm?: string | undefined;
+  readonly checksum?: string | undefined;
 }
 
 /** Pieces; key: upload id, the client's number. */
@@ -126,7 +163,14 @@ export const uploadPieceTable = defineTable({
   name: "uploadPiece",
   tag: 0x48,
   keyParts: [textPart, idPart],
-  value: record<UploadPieceRecord>({ writeId: uint, name: text, parts: listOf(uint) }),
+  value: record<UploadPieceRecord>({
+    writeId: uint,
+    name: text,
+    parts: listOf(uint),
+    storedAtMs: later(optionalUint),
+    checksumAlgorithm: later(optionalText),
+    checksum: later(optionalText),
+  }),
 });
 
 /** An account's named uploads; keys by `namedUploadKey`. */

@@ -1,0 +1,62 @@
+import { toHex } from "@holdfast/base";
+import type { FileSystemDeps } from "./deps.ts";
+import { placing, type FileBody } from "./file-commit.ts";
+import { writeGuarded } from "./guarded-write.ts";
+import { requireCaller, requireSha256 } from "./incoming-bytes.ts";
+import type { RequestScope, WrittenBytes } from "./ports.ts";
+import type { Requester } from "./requester.ts";
+import { SegmentedSource } from "./segmented-source.ts";
+import { writeSegments, type OnSegment } from "./write-segments.ts";
+
+/** The fields of the command that stores a segment. See `holdfast.master.v1.StoreUploadPiece`. */
+interface WrittenSegment {
+  readonly writeId: bigint;
+  readonly segment: number;
+  readonly chunks: WrittenBytes["chunks"][number][];
+  readonly lengthBytes: number;
+}
+
+/** Sends the command, through a requester with an id of its own. With the last segment the piece counts. */
+type StoreSegment = (once: Requester, segment: WrittenSegment, isLast: boolean) => ReturnType<Requester["execute"]>;
+
+/** Identifies one attempt to store a piece. */
+export function newWriteId({ random }: FileSystemDeps): bigint {
+  return BigInt(`0x1${toHex(random.bytes(6))}`);
+}
+
+/**
+ * Writes a piece of an upload as segments (ADR 60). The last is stored only after `source` has ended and `sha256` was
+ * verified. Errors: those of the source and of `store`, checksumMismatch, noSpace, tooBusy.
+ */
+export async function writePiece(
+  deps: FileSystemDeps,
+  requester: Requester,
+  { lengthBytes, sha256, ...body }: Pick<FileBody, "source" | "lengthBytes" | "sha256">,
+  store: StoreSegment,
+): Promise<void> {
+  const writeId = newWriteId(deps);
+  const isHashed = sha256 !== undefined && (lengthBytes ?? Infinity) > deps.segmentBytes;
+  const source = new SegmentedSource(body.source, { segmentBytes: deps.segmentBytes, isHashed });
+  const storeWritten = async (segment: number, written: WrittenBytes, isLast: boolean): Promise<void> => {
+    const once = requester.with({ requestId: toHex(deps.random.bytes(16)) });
+    try {
+      if (isLast) requireSha256(sha256, source.sha256() ?? written.sha256);
+      requireCaller(requester.scope.signal);
+      await placing(
+        store(once, { writeId, segment, chunks: [...written.chunks], lengthBytes: written.sizeBytes }, isLast),
+      );
+    } finally {
+      deps.bytes.release(written.chunks);
+    }
+  };
+  let segmentCount = 0;
+  const onSegment: OnSegment = async ({ number, written, isOnly }) => {
+    segmentCount++;
+    await storeWritten(number, written, isOnly);
+  };
+  const parts = { bytes: deps.bytes, source, onSegment, skipsHash: sha256 === undefined };
+  const write = (inner: RequestScope) => writeSegments(parts, inner);
+  await writeGuarded(deps, { write, lengthBytes }, requester.scope);
+  // Segments become durable in any order, so an empty one closes a long piece.
+  if (segmentCount > 1) await storeWritten(segmentCount, { chunks: [], sizeBytes: 0, sha256: new Uint8Array(0) }, true);
+}

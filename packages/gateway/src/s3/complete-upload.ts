@@ -1,0 +1,138 @@
+/** CompleteMultipartUpload: which parts make the object, and its ETag and checksum. */
+import { hash } from "node:crypto";
+import type { UploadedPart } from "@holdfast/proto/model/v1/multipart";
+import { partsMax, type JoinedParts, type UploadedParts } from "../fs/multipart-upload.ts";
+import type { XmlElement } from "../http/xml-parser.ts";
+import { statedChecksumOf } from "./body.ts";
+import { combineCrcs, compositeChecksum, isCrc, parseAlgorithm, type ChecksumAlgorithm } from "./checksums.ts";
+import { writeConditionsOf } from "./conditions.ts";
+import { S3Error } from "./errors.ts";
+import type { S3Headers } from "./headers.ts";
+import { locationOf } from "./put-object.ts";
+import type { S3Request } from "./request.ts";
+import { uploadOf } from "./upload-id.ts";
+import { partNumberOf } from "./upload-part.ts";
+import { childrenNamed, field, malformedXml, readDocument, sendDocument, textOf } from "./xml.ts";
+
+/** Of every part but the last. */
+const partBytesMin = 5 * 2 ** 20;
+const documentLimits = { bytesMax: 4 * 2 ** 20, elementsMax: 8 * partsMax, ignoresChecksums: true };
+
+/** A part as the client names it. */
+interface StatedPart {
+  readonly number: number;
+  readonly etag: string;
+  readonly checksums: readonly { readonly algorithm: string; readonly value: string }[];
+}
+
+/** Makes the object. Conditions are judged at the commit, and a repeat gets the same answer. */
+export async function completeMultipartUpload(request: S3Request): Promise<void> {
+  const { address, headers, response } = request;
+  const { upload } = uploadOf(request);
+  const stated = statedPartsOf(await readDocument(request, "CompleteMultipartUpload", documentLimits));
+  const { etag, checksum } = await upload.complete({
+    identity: stated.map((part) => `${part.number}:${part.etag}`).join(),
+    conditions: writeConditionsOf(headers),
+    join: (uploaded) => join(uploaded, stated, headers),
+  });
+  sendDocument(
+    response,
+    "CompleteMultipartUploadResult",
+    field("Location", locationOf(request, address.key)),
+    field("Bucket", address.bucket),
+    field("Key", address.key),
+    field("ETag", `"${etag}"`),
+    field(`Checksum${checksum?.algorithm}`, checksum?.value),
+    field("ChecksumType", checksum?.type),
+  );
+}
+
+/** A client that has sent a part again may name it again; then the later entry counts. Errors: MalformedXML, InvalidPartOrder. */
+function statedPartsOf(root: XmlElement): StatedPart[] {
+  const parts: StatedPart[] = [];
+  for (const part of childrenNamed(root, "Part")) {
+    const [numberText, etag] = [textOf(part, "PartNumber"), textOf(part, "ETag")];
+    if (numberText === undefined || etag === undefined) throw malformedXml("a Part has a PartNumber and an ETag.");
+    const number = partNumberOf(numberText.trim());
+    const before = parts.at(-1)?.number ?? 0;
+    if (number < before)
+      throw new S3Error("InvalidPartOrder", "The parts must be in ascending order. Nothing was changed.");
+    if (number === before) parts.pop();
+    const checksums = part.content.flatMap((item) => {
+      if (typeof item === "string" || !item.name.startsWith("Checksum")) return [];
+      const value = textOf(part, item.name)?.trim() ?? "";
+      return value === "" ? [] : [{ algorithm: item.name.slice("Checksum".length), value }];
+    });
+    parts.push({ number, etag: etag.replace(/["\s]/g, "").toLowerCase(), checksums });
+  }
+  if (parts.length === 0) throw malformedXml("it names no Part.");
+  return parts;
+}
+
+/** Errors: InvalidPart, EntityTooSmall, InvalidRequest, BadDigest. */
+async function join(uploaded: UploadedParts, stated: readonly StatedPart[], headers: S3Headers): Promise<JoinedParts> {
+  const byNumber = new Map(uploaded.parts.map((part) => [part.number, part]));
+  const parts = stated.map(({ number, etag, checksums }) => {
+    const part = byNumber.get(number);
+    const isOther = (one: StatedPart["checksums"][number]) =>
+      one.algorithm === part?.checksum?.algorithm && one.value !== part.checksum.value;
+    if (part?.etag === etag && !checksums.some(isOther)) return part;
+    throw new S3Error(
+      "InvalidPart",
+      `Part ${number} is missing, or has another ETag or checksum. Nothing was changed.`,
+    );
+  });
+  const short = parts.slice(0, -1).find(({ lengthBytes }) => lengthBytes < partBytesMin);
+  if (short !== undefined)
+    throw new S3Error(
+      "EntityTooSmall",
+      `Part ${short.number} has less than 5 MiB and is not the last. Nothing was changed.`,
+    );
+  const sizeBytes = String(parts.reduce((sum, { lengthBytes }) => sum + lengthBytes, 0n));
+  if (sizeBytes !== (headers["x-amz-mp-object-size"] ?? sizeBytes))
+    throw new S3Error(
+      "InvalidRequest",
+      `The parts have ${sizeBytes} bytes, not x-amz-mp-object-size. Nothing was changed.`,
+    );
+  const md5s = Buffer.from(parts.map(({ etag }) => etag).join(""), "hex");
+  return { parts, etag: `${hash("md5", md5s)}-${parts.length}`, checksum: await checksumOf(parts, uploaded, headers) };
+}
+
+/** The checksum that the upload was created with, or else the one that this request states. */
+async function checksumOf(parts: readonly UploadedPart[], { metadata }: UploadedParts, headers: S3Headers) {
+  const stated = statedChecksumOf(headers);
+  const { value: statedValue } = stated ?? {};
+  const name = metadata.checksum?.algorithm ?? (statedValue === undefined ? undefined : stated?.algorithm);
+  if (name === undefined) return undefined;
+  const algorithm = parseAlgorithm(name);
+  const statedType = headers["x-amz-checksum-type"]?.toUpperCase();
+  const impliedType = isCrc(algorithm) && statedValue?.includes("-") === false ? "FULL_OBJECT" : undefined;
+  const type = metadata.checksum?.type ?? checksumTypeOf(algorithm, statedType ?? impliedType);
+  if (type !== (statedType ?? type) || (statedValue !== undefined && stated?.algorithm !== algorithm))
+    throw new S3Error("BadDigest", `The upload was created for a ${type} ${algorithm} checksum. Nothing was changed.`);
+  const values = parts.map(({ number, checksum, lengthBytes }) => {
+    if (checksum?.algorithm === algorithm) return { value: checksum.value, lengthBytes: Number(lengthBytes) };
+    throw new S3Error(
+      "InvalidRequest",
+      `Part ${number} was sent without a ${algorithm} checksum. Nothing was changed.`,
+    );
+  });
+  const value =
+    type === "FULL_OBJECT" && isCrc(algorithm)
+      ? combineCrcs(algorithm, values)
+      : await compositeChecksum(
+          algorithm,
+          values.map((part) => part.value),
+        );
+  // A composite checksum may be stated without the number of its parts.
+  if (statedValue === undefined || [value, value.split("-")[0]].includes(statedValue))
+    return { algorithm, value, type };
+  throw new S3Error("BadDigest", `The parts do not match the object's ${algorithm}. Nothing was changed.`);
+}
+
+/** The type of a multipart object's checksum, by default S3's. Only a CRC can be combined. Errors: InvalidRequest. */
+export function checksumTypeOf(algorithm: ChecksumAlgorithm, stated: string | undefined): string {
+  const type = stated?.toUpperCase() ?? (algorithm === "CRC64NVME" ? "FULL_OBJECT" : "COMPOSITE");
+  if (type === "FULL_OBJECT" ? isCrc(algorithm) : type === "COMPOSITE" && algorithm !== "CRC64NVME") return type;
+  throw new S3Error("InvalidRequest", `A ${algorithm} checksum can't have the type ${type}. Nothing was changed.`);
+}

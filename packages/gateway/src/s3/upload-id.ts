@@ -1,0 +1,25 @@
+/** The id that clients get ends with the upload's checksum algorithm, so a part can be hashed without asking the masters. */
+import type { MultipartUpload } from "../fs/multipart-upload.ts";
+import { parseAlgorithm, type ChecksumAlgorithm } from "./checksums.ts";
+import type { S3Request } from "./request.ts";
+
+/** The id as clients see it. */
+export function shownUploadId(uploadId: string, algorithm: string | undefined): string {
+  return algorithm === undefined ? uploadId : `${uploadId}-${algorithm}`;
+}
+
+/** The inverse of `shownUploadId`. */
+export function parseUploadId(shown = ""): { readonly uploadId: string; readonly algorithm: string | undefined } {
+  const [, uploadId = shown, algorithm] = /^([\da-f]{32})-(\w+)$/.exec(shown) ?? [];
+  return { uploadId, algorithm };
+}
+
+/** The upload that a request names, and the algorithm of its parts' checksums if it has one. */
+export function uploadOf({ address, files }: S3Request): {
+  readonly upload: MultipartUpload;
+  readonly algorithm: ChecksumAlgorithm | undefined;
+} {
+  const { uploadId, algorithm } = parseUploadId(address.query.get("uploadId"));
+  const upload = files.bucket(address.bucket).upload(address.key, uploadId);
+  return { upload, algorithm: algorithm === undefined ? undefined : parseAlgorithm(algorithm) };
+}

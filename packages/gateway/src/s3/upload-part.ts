@@ -1,0 +1,92 @@
+/** UploadPart and UploadPartCopy. */
+import { partsMax, type PartDigests } from "../fs/multipart-upload.ts";
+import type { ByteRange } from "../fs/ports.ts";
+import { openBody, statedChecksumOf, verifiedFile, type VerifiedBody } from "./body.ts";
+import { checksumHeaderOf, createHasher, type Checksum, type ChecksumAlgorithm } from "./checksums.ts";
+import { isNotModified, requireNullVersion } from "./conditions.ts";
+import { S3Error } from "./errors.ts";
+import { copySourceOf } from "./put-object.ts";
+import type { S3Request } from "./request.ts";
+import { uploadOf } from "./upload-id.ts";
+import { field, sendDocument, sendEmpty, timeField } from "./xml.ts";
+
+/** Parses the number of a part. Errors: InvalidArgument. */
+export function partNumberOf(text = ""): number {
+  const number = /^\d{1,5}$/.test(text) ? Number(text) : 0;
+  if (number >= 1 && number <= partsMax) return number;
+  throw new S3Error("InvalidArgument", `The number of a part is 1 to ${partsMax}. Nothing was changed.`);
+}
+
+/** Stores the body as a part. */
+export async function uploadPart(request: S3Request): Promise<void> {
+  const { address, headers, response } = request;
+  const number = partNumberOf(address.query.get("partNumber"));
+  const { upload, algorithm } = uploadOf(request);
+  const stated = statedChecksumOf(headers)?.algorithm;
+  if (algorithm !== undefined && stated !== undefined && stated !== algorithm)
+    throw new S3Error("InvalidRequest", `The upload has ${algorithm} checksums, not ${stated}. Nothing was stored.`);
+  const body = openBody(request, { algorithm });
+  await upload.storePart(number, { ...body, describe: () => digestsOf(body) });
+  const { etag, checksum } = digestsOf(body);
+  response.setHeader("ETag", `"${etag}"`);
+  if (checksum !== undefined) response.setHeader(checksumHeaderOf(checksum.algorithm), checksum.value);
+  sendEmpty(response, 200);
+}
+
+function digestsOf(body: Pick<VerifiedBody, "digests">): PartDigests {
+  const { md5, checksum } = body.digests();
+  return { etag: md5, checksum };
+}
+
+/** Stores an object, or a range of it, as a part. Whole chunks are shared; other ranges are read and written. */
+export async function uploadPartCopy(request: S3Request): Promise<void> {
+  const { address, headers, files, response, scope, gateway } = request;
+  const number = partNumberOf(address.query.get("partNumber"));
+  const { upload, algorithm } = uploadOf(request);
+  const named = copySourceOf(headers);
+  requireNullVersion(named.versionId);
+  const object = await files.bucket(named.bucket).open(named.key);
+  if (isNotModified(headers, object, "x-amz-copy-source-"))
+    throw new S3Error("PreconditionFailed", "The source does not meet a condition of the request.");
+  const range = copiedRangeOf(headers["x-amz-copy-source-range"], object.sizeBytes);
+  const { file } = object;
+  async function* read(): AsyncGenerator<Uint8Array> {
+    if (file !== undefined) yield* file.read(range, scope);
+  }
+  const isWholeWithMd5 = range.lengthBytes === object.sizeBytes && !object.etag.includes("-");
+  const describeShared = async (standIn: string) => ({
+    etag: isWholeWithMd5 ? object.etag : standIn,
+    checksum: algorithm && (await checksumOfStream(algorithm, read())),
+  });
+  let digests = file && (await upload.sharePart(number, { file, range }, describeShared));
+  if (digests === undefined) {
+    const body = verifiedFile(read(), { "x-amz-checksum-algorithm": algorithm });
+    await upload.storePart(number, { ...body, lengthBytes: range.lengthBytes, describe: () => digestsOf(body) });
+    digests = digestsOf(body);
+  }
+  const { etag, checksum } = digests;
+  sendDocument(
+    response,
+    "CopyPartResult",
+    field("ETag", `"${etag}"`),
+    timeField("LastModified", gateway.clock.wallMs()),
+    field(`Checksum${checksum?.algorithm}`, checksum?.value),
+  );
+}
+
+/** Unlike that of a read, it names both ends and must lie within the object. Errors: InvalidArgument, InvalidRange. */
+function copiedRangeOf(text: string | undefined, sizeBytes: number): ByteRange {
+  if (text === undefined) return { offsetBytes: 0, lengthBytes: sizeBytes };
+  const [first = 1, last = 0] = /^bytes=(\d{1,15})-(\d{1,15})$/.exec(text)?.slice(1).map(Number) ?? [];
+  if (first > last)
+    throw new S3Error("InvalidArgument", "x-amz-copy-source-range must be bytes=first-last. Nothing was stored.");
+  if (last >= sizeBytes)
+    throw new S3Error("InvalidRange", `The source has only ${sizeBytes} bytes. Nothing was stored.`);
+  return { offsetBytes: first, lengthBytes: last - first + 1 };
+}
+
+async function checksumOfStream(algorithm: ChecksumAlgorithm, source: AsyncIterable<Uint8Array>): Promise<Checksum> {
+  const hasher = await createHasher(algorithm);
+  for await (const bytes of source) hasher.update(bytes);
+  return { algorithm, value: hasher.digest() };
+}
