@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import sharp from "sharp";
 import { afterAll, expect, inject, onTestFinished, test, vi } from "vitest";
-import { parseDocumentText, searchableText } from "./core/document-text.ts";
+import { searchableText } from "./core/document-text.ts";
 import { fileInMemory } from "./decoders/zip-archive.ts";
 import { decodePdf } from "./decoders/pdf.ts";
 import { convertToPdf } from "./node/libreoffice.ts";
@@ -13,7 +13,7 @@ import { runProgram } from "./node/run-program.ts";
 import { docxOf, pdfOf, run } from "./testing/documents.ts";
 import { sourceOf } from "./testing/source-of.ts";
 import { openThumbnailsForTest } from "./testing/thumbnails-for-test.ts";
-import type { Wanted } from "./thumbnails.ts";
+import { parseDocumentText, type Wanted } from "./thumbnails.ts";
 
 const thumbnails = await openThumbnailsForTest();
 afterAll(async () => thumbnails.stop());
@@ -89,6 +89,7 @@ test.skipIf(!capabilities.ocr)("OCR reads a scan that stands on its head", async
   expect(await textOf(await (await scan()).rotate(180).png().toBuffer(), "ocr")).toBe(words.join("\n"));
 });
 
+// The test before shows OCR more cheaply.
 test.skipIf(!capabilities.ocr || !inject("isSoak"))("OCR obeys EXIF, and leaves out pages that have text", async () => {
   // Orientation 2 is a mirror image, which no turn mends.
   const little = await (await scan()).flop().withMetadata({ orientation: 2 }).jpeg().toBuffer();
@@ -99,11 +100,14 @@ test.skipIf(!capabilities.ocr || !inject("isSoak"))("OCR obeys EXIF, and leaves 
   expect(await textOf(pdfOf([...words, ...words], ["Only a stamp"]), "ocr")).toBe("Only a stamp");
 });
 
-test.skipIf(!capabilities.ocr)("OCR that nobody waits for is stopped, and is no failure of the file", async () => {
-  const source = sourceOf("scan.pdf", pdfOf(["Invoice"]));
-  const gone = new AbortController();
-  const leaving: typeof source = { ...source, read: (range, signal) => (gone.abort(), source.read(range, signal)) };
-  await expect(thumbnails.get(leaving, "ocr", gone.signal)).rejects.toMatchObject({ kind: "cancelled" });
-  expect((await thumbnails.ask(source, "ocr")).kind).toBe("made");
-  expect(source.readBytes()).toBe(2 * source.sizeBytes);
-});
+test.skipIf(!capabilities.ocr || !inject("isSoak"))(
+  "OCR that nobody waits for is stopped, and is no failure of the file",
+  async () => {
+    const source = sourceOf("scan.pdf", pdfOf(["Invoice"]));
+    const gone = new AbortController();
+    const leaving: typeof source = { ...source, read: (range, signal) => (gone.abort(), source.read(range, signal)) };
+    await expect(thumbnails.get(leaving, "ocr", gone.signal)).rejects.toMatchObject({ kind: "cancelled" });
+    expect((await thumbnails.ask(source, "ocr")).kind).toBe("made");
+    expect(source.readBytes()).toBe(2 * source.sizeBytes);
+  },
+);

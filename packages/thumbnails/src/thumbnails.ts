@@ -1,4 +1,5 @@
 import type { ByteRange } from "./core/byte-plan.ts";
+import type { DocumentText } from "./core/document-text.ts";
 import type { FailureReason } from "./core/failure.ts";
 
 /** "small" and "large" are WebP pictures of at most 512 or 2048 px; "tags" is a JSON document with metadata. */
@@ -15,6 +16,11 @@ export type Wanted = PictureJob | DocumentJob;
 /** Whether a job belongs to the readers of documents. */
 export function isDocumentJob(wanted: Wanted): wanted is DocumentJob {
   return wanted !== "small" && wanted !== "large" && wanted !== "tags";
+}
+
+/** Reads what the jobs "text" and "ocr" have made. Throws if it is no JSON. */
+export function parseDocumentText(bytes: Uint8Array): DocumentText {
+  return JSON.parse(new TextDecoder().decode(bytes)) as DocumentText;
 }
 
 /** Which jobs this machine can do. The others give `none`. */

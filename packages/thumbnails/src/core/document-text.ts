@@ -110,11 +110,6 @@ function printable(text: string): string {
     .toWellFormed();
 }
 
-/** Reads what the jobs "text" and "ocr" have made. Throws if it is no JSON. */
-export function parseDocumentText(bytes: Uint8Array): DocumentText {
-  return JSON.parse(new TextDecoder().decode(bytes)) as DocumentText;
-}
-
 /** All that a search should find in a document, as one text of about `textLengthMax` at most. */
 export function searchableText({ sections, hiddenWords }: DocumentText): string {
   const texts = sections.flatMap(({ kind, title, text }) =>
