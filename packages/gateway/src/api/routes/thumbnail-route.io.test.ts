@@ -1,6 +1,10 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { must } from "@holdfast/base";
+import { LinkService } from "@holdfast/proto/sharing/v1/links";
 import { noThumbnails, type Outcome, type Thumbnails } from "@holdfast/thumbnails";
+import { clientOf } from "../../testing/connect-clients.ts";
 import { startHttpGateway, type HttpGateway } from "../../testing/http-gateway.ts";
+import { visitorOf } from "../../testing/link-visitor.ts";
 
 /** A fake that reads the whole file and answers depending on its name. */
 const thumbnails: Thumbnails = {
@@ -49,6 +53,20 @@ test("a document's text and a zip's contents are JSON, its pages a PDF, and the 
     expect([answer.headers.get("content-type"), await answer.text()]).toEqual([type, `${job} one`]);
   }
   expect(await (await get("capabilities")).json()).toEqual({ text: false, ocr: false, contents: false, pages: false });
+});
+
+test("a link's visitor gets the same for its file, and nothing for another", async () => {
+  const [id, otherId] = [
+    await edge.store("in.jpg", Buffer.from("in")),
+    await edge.store("out.jpg", Buffer.from("out")),
+  ];
+  const links = clientOf(edge, LinkService, edge.bearer.Authorization.slice("Bearer ".length));
+  const visitor = visitorOf(must((await links.createLink({ entryId: BigInt(id) })).link, "a link was made"));
+  for (const job of ["text", "pages", "contents"]) {
+    const head = (entryId: string) => visitor.send(`/api/v1/files/${entryId}/${job}`, { method: "HEAD" });
+    expect([(await head(id)).status, (await head(otherId)).status]).toEqual([200, 404]);
+  }
+  expect(await visitor.status("/api/v1/capabilities")).toBe(200);
 });
 
 test("files without a thumbnail, failures, and missing permission", async () => {
