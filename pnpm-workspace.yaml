@@ -23,6 +23,9 @@ catalog:
   "@bufbuild/buf": 1.75.0
   "@bufbuild/protobuf": 2.17.0
   "@bufbuild/protoc-gen-es": 2.17.0
+  "@codemirror/commands": 6.11.2
+  "@codemirror/search": 6.7.3
+  "@codemirror/view": 6.44.3
   "@connectrpc/connect": 2.2.0
   "@connectrpc/connect-node": 2.2.0
   "@connectrpc/connect-web": 2.2.0
@@ -68,6 +71,7 @@ catalog:
   marked: 18.4.2
   mediabunny: 1.64.0
   mime: 4.1.2
+  mpegts.js: 1.8.2
   music-metadata: 12.1.0
   nodemailer: 10.6.7
   oidc-provider: 9.16.1

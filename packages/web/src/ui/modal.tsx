@@ -25,7 +25,7 @@ export function Modal(props: ModalProps): ReactNode {
   return (
     <Dialog.Root open={!isCovered} onOpenChange={(isOpen) => !isOpen && onClose()}>
       <Dialog.Portal>
-        <Dialog.Backdrop className={styles["backdrop"] ?? ""} />
+        <Dialog.Backdrop forceRender className={styles["backdrop"] ?? ""} />
         <Dialog.Popup
           className={`${styles["dialog"]} ${isWide ? styles["wide"] : ""}`}
           {...(initialFocus === undefined ? {} : { initialFocus })}

@@ -2,6 +2,7 @@
  * The text in the editor while it is not saved. It is kept in the tab's session storage, so it outlasts a reload and a new
  * sign-in, and no other tab has it. The editor only closes by saving or discarding it.
  */
+import { after } from "../../../lib/time.ts";
 import type { TextFormat } from "./text-format.ts";
 
 /** A text with all that is needed to save it, also after its file is gone. */
@@ -24,16 +25,29 @@ interface Kept {
 
 const storageKey = "holdfast.draft";
 
+/** Writing a longer draft at every key would slow the typing. */
+const promptCharactersMax = 100_000;
+const pauseMs = 1000;
+
 let kept = readStorage();
+let cancelWrite: (() => void) | undefined;
 
 // Also on the sign-in page after the session has ended, where the editor is not shown.
 addEventListener("beforeunload", (event) => {
-  if (kept !== undefined) event.preventDefault();
+  if (kept === undefined) return;
+  writeStorage();
+  event.preventDefault();
 });
 
 /** Replaces the tab's draft; undefined erases it. */
 export function keepDraft(account: string, draft: Draft | undefined): void {
   kept = draft && { account, draft };
+  cancelWrite?.();
+  if (draft !== undefined && draft.text.length > promptCharactersMax) cancelWrite = after(pauseMs, writeStorage);
+  else writeStorage();
+}
+
+function writeStorage(): void {
   try {
     if (kept === undefined) sessionStorage.removeItem(storageKey);
     else sessionStorage.setItem(storageKey, JSON.stringify(kept));

@@ -24,6 +24,7 @@ import { TroubleNote } from "./trouble-note.tsx";
 import { useEditing, type Editing } from "./use-editing.ts";
 
 const Markdown = lazy(() => import("../preview/markdown.tsx").then((module) => ({ default: module.Markdown })));
+const LongField = lazy(() => import("./long-field.tsx").then((module) => ({ default: module.LongField })));
 
 interface EditorProps {
   readonly account: string;
@@ -54,8 +55,8 @@ const layouts = [
   { value: "preview", label: "Preview" },
 ] as const;
 
-/** A longer text is not rendered at every key, unless the user asks for it. */
-const previewedCharactersMax = 100_000;
+/** A longer text gets a field that stays quick, and no preview unless the user asks for it. */
+const shortCharactersMax = 100_000;
 
 function OpenEditor(props: { readonly account: string; readonly opened: Draft; readonly isResumed: boolean }) {
   const { account, opened, isResumed } = props;
@@ -65,7 +66,7 @@ function OpenEditor(props: { readonly account: string; readonly opened: Draft; r
   const leaving = useLeaving(editing);
   const isMarkdown = viewerOf({ kind: "file", name: draft.name }) === "markdown";
   const isWide = useMedia("(min-width: 900px)");
-  const [chosen, setLayout] = useState<Layout>(opened.text.length > previewedCharactersMax ? "write" : "both");
+  const [chosen, setLayout] = useState<Layout>(opened.text.length > shortCharactersMax ? "write" : "both");
   const layout = !isMarkdown || (chosen === "both" && !isWide) ? "write" : chosen;
   const save = () => isChanged && editing.save();
   useWindowEvent(
@@ -87,7 +88,7 @@ function OpenEditor(props: { readonly account: string; readonly opened: Draft; r
         <Dialog.Popup
           ref={popup}
           className={`${frameStyles["preview"]} ${styles["editor"]}`}
-          initialFocus={() => popup.current?.querySelector("textarea") ?? true}
+          initialFocus={() => popup.current?.querySelector<HTMLElement>("[aria-label=Text]") ?? true}
           finalFocus={() => focusTarget() ?? true}
         >
           <header className={`${frameStyles["head"]} ${styles["head"]}`}>
@@ -134,13 +135,19 @@ interface FieldProps {
 }
 
 const Field = memo(function Field({ text, isProse, onChange }: FieldProps): ReactNode {
+  if (text.length > shortCharactersMax)
+    return (
+      <Suspense>
+        <LongField text={text} onChange={onChange} />
+      </Suspense>
+    );
   return (
     <textarea
       className={styles["field"]}
       aria-label="Text"
       dir="auto"
       defaultValue={text}
-      spellCheck={isProse && text.length <= previewedCharactersMax}
+      spellCheck={isProse}
       autoCapitalize={isProse ? "sentences" : "off"}
       autoCorrect={isProse ? "on" : "off"}
       autoComplete="off"

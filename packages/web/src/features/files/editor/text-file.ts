@@ -9,7 +9,7 @@ import type { Draft } from "./draft.ts";
 import { putFile } from "./put-file.ts";
 import { formatText, parseText } from "./text-format.ts";
 
-/** A text field gets slow beyond this, and the browser's storage would not hold the draft. */
+/** The browser's storage must hold the draft; it takes about five million characters. */
 export const editedBytesMax = 2_000_000;
 
 /** Why a draft was not saved, apart from errors. */

@@ -25,7 +25,7 @@ export function TroubleNote(props: { readonly editing: Editing; readonly isResum
     setComparing(false);
     save(options);
     // The button goes away with this note.
-    document.querySelector<HTMLElement>("[role=dialog] textarea")?.focus();
+    document.querySelector<HTMLElement>("[role=dialog] [aria-label=Text]")?.focus();
   };
   const copy = <Button onClick={choose({ isCopy: true })}>Save as a copy</Button>;
   const over = trouble.kind === "conflict" && (

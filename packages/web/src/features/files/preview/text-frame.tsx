@@ -1,5 +1,5 @@
 import { encodingNames, encodings, type Encoding } from "@holdfast/text";
-import { PencilLine } from "lucide-react";
+import { SquarePen } from "lucide-react";
 import type { ReactNode } from "react";
 import { isLinkPage } from "../../../lib/base-path.ts";
 import { Button } from "../../../ui/button.tsx";
@@ -63,7 +63,7 @@ function EditButton({ entry, encoding }: { readonly entry: DriveEntry; readonly 
   return (
     mayEdit && (
       <Button aria-keyshortcuts="E" onClick={edit}>
-        <PencilLine size={18} strokeWidth={1.75} />
+        <SquarePen size={18} strokeWidth={1.75} />
         Edit
       </Button>
     )
