@@ -7,6 +7,7 @@ import styles from "./media-view.module.css";
 import { NotDecoded } from "./not-decoded.tsx";
 import { useSubtitles, type Track } from "./use-subtitles.ts";
 import { useTags } from "./use-tags.ts";
+import { useTransportStream } from "./use-transport-stream.ts";
 
 /** By the names in a file's tags. With `type`, a browser can be asked whether it plays the sound. */
 const codecs: Readonly<Record<string, { readonly name: string; readonly type?: string } | undefined>> = {
@@ -31,9 +32,18 @@ export function VideoView({ entry }: { readonly entry: DriveEntry }): ReactNode 
   const poster = useThumbnail(entry);
   const tracks = useSubtitles(entry);
   const { videoCodec, audioCodec, durationMs } = useTags(entry);
-  if (isRefused)
+  const url = contentUrl(entry, true);
+  const isStream = /\.(m|m2)?ts$/i.test(entry.name);
+  // With another picture, such as MPEG-2, the player of streams would wait forever.
+  const isUnplayable = isRefused || (isStream && !["avc", "hevc", undefined].includes(videoCodec));
+  useTransportStream(video, isStream && !isUnplayable ? url : undefined, () => setRefused(true));
+  const format = named(videoCodec, audioCodec);
+  if (isUnplayable)
     return (
-      <NotDecoded entry={entry} otherwise="This browser cannot play films of this format. Download it to see it." />
+      <NotDecoded
+        entry={entry}
+        otherwise={`This browser cannot play films of this format${format}. Download it to see it.`}
+      />
     );
   const isOnlySound = durationMs !== undefined && videoCodec === undefined && poster === undefined;
   const lacking = [
@@ -44,7 +54,7 @@ export function VideoView({ entry }: { readonly entry: DriveEntry }): ReactNode 
     <div className={styles["stage"]}>
       <video
         ref={video}
-        src={contentUrl(entry, true)}
+        src={isStream ? undefined : url}
         poster={poster}
         controls
         autoPlay
@@ -70,8 +80,10 @@ export function VideoView({ entry }: { readonly entry: DriveEntry }): ReactNode 
   );
 }
 
-function named(codec: string | undefined): string {
-  return codec === undefined ? "" : ` (${codecs[codec]?.name ?? codec.toUpperCase()})`;
+/** The known ones in brackets, after a blank. */
+function named(...wanted: readonly (string | undefined)[]): string {
+  const names = wanted.flatMap((codec) => (codec === undefined ? [] : (codecs[codec]?.name ?? codec.toUpperCase())));
+  return names.length === 0 ? "" : ` (${names.join(" with ")})`;
 }
 
 function mayPlay(audioCodec: string): boolean {
