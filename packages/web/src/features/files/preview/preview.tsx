@@ -1,5 +1,5 @@
 import { Dialog } from "@base-ui/react/dialog";
-import { formatBytes, kindOf } from "@holdfast/base";
+import { formatBytes } from "@holdfast/base";
 import { ArrowLeft, ChevronLeft, ChevronRight } from "lucide-react";
 import { lazy, Suspense, useEffect, useRef, useState, type MouseEvent, type ReactNode, type TouchEvent } from "react";
 import { formatDate } from "../../../lib/format.ts";
@@ -24,7 +24,7 @@ import { PictureView } from "./picture-view.tsx";
 import { PreviewActions, useFullScreen, usePreviewKeys } from "./preview-actions.tsx";
 import styles from "./preview.module.css";
 import { useTags } from "./use-tags.ts";
-import { isMedia, viewerOf, whyNotShown } from "./viewer.ts";
+import { isMedia, viewerOf } from "./viewer.ts";
 import { unreadableTexts } from "../../../ui/unreadable-badge.tsx";
 
 const DocumentView = lazy(() =>
@@ -138,8 +138,6 @@ export function Content({ entry }: { readonly entry: DriveEntry }): ReactNode {
   if (entry.unreadable !== undefined)
     return <NotShown entry={entry} reason={unreadableTexts[entry.unreadable].advice} />;
   if (/\.m?ts$/i.test(entry.name) && entry.sizeBytes > 0) return <FilmOrCode entry={entry} />;
-  // Such as "LICENSE": its bytes tell whether it is a text.
-  if (viewer === "none" && kindOf(entry) === "other") return <TextView entry={entry} />;
   switch (viewer) {
     case "picture":
     case "converted":
@@ -162,7 +160,12 @@ export function Content({ entry }: { readonly entry: DriveEntry }): ReactNode {
     case "font":
       return <FontView entry={entry} />;
     case "none":
-      return <NotShown entry={entry} reason={whyNotShown(entry)} />;
+      return (
+        <NotShown
+          entry={entry}
+          reason="This is an archive: other files packed into one. It has to be unpacked first."
+        />
+      );
   }
 }
 

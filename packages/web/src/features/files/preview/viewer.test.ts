@@ -14,5 +14,5 @@ test.each([
   ["photos.zip", "zip"],
   ["song.flac", "audio"],
   ["backup.tar.gz", "none"],
-  ["without", "none"],
+  ["without", "text"],
 ])("%s opens as %s", (name, viewer) => expect(viewerOf({ kind: "file", name })).toBe(viewer));

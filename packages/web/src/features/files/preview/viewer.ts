@@ -45,7 +45,8 @@ export function viewerOf(entry: { readonly kind: "folder" | "file"; readonly nam
     case "archive":
       return extension === "zip" || extension === "jar" ? "zip" : "none";
     default:
-      return drawnFormatOf(entry.name) !== undefined || otherDocuments.has(extension) ? "document" : "none";
+      // Of a file such as "LICENSE", the bytes tell whether it is a text.
+      return drawnFormatOf(entry.name) !== undefined || otherDocuments.has(extension) ? "document" : "text";
   }
 }
 
@@ -61,14 +62,4 @@ export function drawnFormatOf(name: string): Format | undefined {
 /** Whether the preview has a dark background. */
 export function isMedia(viewer: Viewer): boolean {
   return viewer === "picture" || viewer === "converted" || viewer === "video" || viewer === "audio";
-}
-
-/** Explains why there is no preview for a file. */
-export function whyNotShown(entry: { readonly kind: "folder" | "file"; readonly name: string }): string {
-  switch (kindOf(entry)) {
-    case "archive":
-      return "This is an archive: other files packed into one. It has to be unpacked first.";
-    default:
-      return "Browsers have nothing that shows files of this kind.";
-  }
 }
