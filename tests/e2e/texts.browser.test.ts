@@ -1,5 +1,7 @@
+import { randomUUID } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import path from "node:path";
+import { roles } from "@holdfast/base";
 import { signIn as signInToEdge, type EdgeClient } from "@holdfast/tests-conformance";
 import type { Locator, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -106,7 +108,7 @@ describe.skipIf(mustSkipBrowser("texts"))("texts in the page", () => {
     await stored("plan.md").toBe("and more\n");
     await saved();
 
-    await edge.drive.trashEntry({ requestId: "1".repeat(32), entryId });
+    await edge.drive.trashEntry({ requestId: randomUUID(), entryId });
     await field.fill("rescued\n");
     await page.keyboard.press("Escape");
     await press("Save and close");
@@ -164,6 +166,39 @@ describe.skipIf(mustSkipBrowser("texts"))("texts in the page", () => {
     await expect.poll(() => field.count()).toBe(0);
     expect(visitor.problems).toEqual([]);
     edge = await signInToEdge(site.cluster.origin, seedAccount);
+  });
+
+  test("a viewer can't edit; an editor's long text outlasts a lock and the owner's full quota", async () => {
+    const lines = "a line\n".repeat(20_000);
+    const entryId = BigInt(await put("shared.txt", lines));
+    const share = (role: number) =>
+      edge.share.setShares({ requestId: randomUUID(), entryId, granteeNames: [guest.email], role });
+    await share(roles.viewer);
+    await page.goto(`/shared?preview=${entryId}`);
+    await page.getByLabel("Encoding").waitFor();
+    await expect.poll(() => page.getByRole("button", { name: "Edit", exact: true }).count()).toBe(0);
+    await share(roles.editor);
+    await press("Edit");
+    await untilFocused(field);
+    await page.keyboard.insertText("first ");
+
+    const { gateway, scope } = site.cluster;
+    const files = async () => gateway.files(await gateway.sessions.authenticate(edge.token, scope()), scope());
+    const { lock } = await (await files()).locks.lock({ id: entryId });
+    await page.keyboard.press("Control+s");
+    await told("was locked by");
+    await (await files()).locks.unlock({ id: entryId }, lock.token);
+    const { userId = 0n } = (await edge.admin.listUsers({})).users.find(({ email }) => email === edge.email) ?? {};
+    await edge.admin.changeUser({ userId, quotaBytes: 1n });
+    await press("Try again");
+    await page
+      .getByRole("alert")
+      .getByText(/quota|space/)
+      .waitFor();
+    await edge.admin.changeUser({ userId, quotaBytes: 0n });
+    await press("Try again");
+    await close();
+    expect(await (await edge.get(entryId)).text()).toBe(`first ${lines}`);
   });
 
   test("behind a link, Markdown shows pictures and follows links beside it, and can't be edited", async () => {
