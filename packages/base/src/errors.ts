@@ -45,6 +45,9 @@ const errorReasons = [
   "ObjectParentIsFile",
   "KeySpellingConflict",
   "PreconditionFailed",
+  "NoSuchVersion",
+  "InvalidBucketState",
+  "InvalidRequest",
 ] as const;
 
 export type ErrorReason = (typeof errorReasons)[number];

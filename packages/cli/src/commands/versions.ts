@@ -58,6 +58,10 @@ export const versionsLs = defineCommand({
         isCurrent: version.isCurrent,
         isKept: version.isKept,
         name: version.name,
+        ...(version.retainUntilMs !== undefined && {
+          lockedUntil: new Date(Number(version.retainUntilMs)).toISOString(),
+        }),
+        ...(version.hasLegalHold === true && { hasLegalHold: true }),
         ...unreadableField(version),
       })),
       olderBytes,
@@ -67,7 +71,14 @@ export const versionsLs = defineCommand({
       formatBytes(Number(version.sizeBytes)),
       formatTime(Number(version.arrivedAtMs)),
       version.authorEmail || (version.isFromLink === true ? "through a link" : "a removed account"),
-      [version.isCurrent && "current", version.isKept && "pinned", unreadableLabel(version), version.name]
+      [
+        version.isCurrent && "current",
+        version.isKept && "pinned",
+        version.retainUntilMs !== undefined && `locked until ${formatTime(Number(version.retainUntilMs))}`,
+        version.hasLegalHold === true && "legal hold",
+        unreadableLabel(version),
+        version.name,
+      ]
         .filter(Boolean)
         .join(", "),
     ]);

@@ -125,7 +125,7 @@ test("a batch of deletions has a result for each key, also if one is locked", as
   await simulated.settle(Promise.all(objects.map(({ key }) => filesOf().bucket("data").put(key, bodyOf()))));
   await run((files) => files.locks.lock({ path: "/data/d/255" }, {}));
   const results = await inBucket((bucket) => bucket.deleteMany(objects));
-  expect(results.map((error) => error?.kind)).toEqual(
+  expect(results.map((error) => (isHoldfastError(error) ? error.kind : undefined))).toEqual(
     objects.map(({ key }) => (key === "d/255" ? "locked" : undefined)),
   );
   expect(await keys()).toEqual(["d/255"]);

@@ -11,23 +11,27 @@ import {
   toHex,
 } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
-import type { ListMultipartUploadsResponse } from "@holdfast/proto/master/v1/master";
+import type { ListMultipartUploadsResponse, ListObjectVersionsResponse } from "@holdfast/proto/master/v1/master";
 import {
   BucketSchema,
   BucketSettingsSchema,
   NamedValueSchema,
   ObjectConditionsSchema,
+  ObjectLockSchema,
   ObjectMetadataSchema,
   ObjectToDeleteSchema,
   ObjectWriteSchema,
+  VersioningSchema,
   type Bucket as WireBucket,
   type BucketSettings,
   type NamedValue,
   type ObjectChecksum,
   type ObjectConditions as WireConditions,
+  type ObjectLock as WireLock,
   type ObjectMetadata,
   type ObjectResult,
   type ObjectWrite,
+  type Versioning as WireVersioning,
 } from "@holdfast/proto/model/v1/objects";
 import { unpackObjects, type ListedObject } from "@holdfast/proto/packed-objects";
 import { messageOf, plainOf, type PlainOf } from "@holdfast/proto/plain";
@@ -45,8 +49,17 @@ export type ObjectConditions = Partial<PlainOf<WireConditions>>;
 /** Headers, tags, checksum and parts. See `holdfast.model.v1.ObjectMetadata`. */
 export type StatedMetadata = MessageInitShape<typeof ObjectMetadataSchema>;
 
+export type ObjectLock = PlainOf<WireLock>;
+export type Versioning = PlainOf<WireVersioning>;
+
 export interface ObjectInfo extends Omit<ListedObject, "key"> {
   readonly metadata: ObjectMetadata;
+  /** As S3 writes it: digits, or "null". Undefined if the bucket never had versioning. */
+  readonly versionId: string | undefined;
+  /** It has only `versionId` and `storedAtMs`. */
+  readonly isDeleteMarker: boolean;
+  /** Undefined if the bucket does not have Object Lock. */
+  readonly lock: ObjectLock | undefined;
   /** Only of a file that came another way than S3. */
   readonly modifiedAtMs?: number | undefined;
 }
@@ -59,16 +72,19 @@ export interface OpenObject extends ObjectInfo {
 export interface ObjectBody extends Pick<FileBody, "source" | "lengthBytes" | "sha256" | "modifiedAtMs"> {
   /** Called once, when `source` has ended and before anything is visible. If it throws, nothing is stored. */
   readonly describe: () => { readonly etag: string; readonly metadata: StatedMetadata };
+  readonly lock?: ObjectLock | undefined;
 }
 
 /** What is known of an object when its multipart upload begins. */
 export interface PlannedObject extends Pick<FileBody, "modifiedAtMs"> {
   readonly metadata: StatedMetadata;
+  readonly lock?: ObjectLock | undefined;
 }
 
 export interface CopyRules {
   readonly conditions?: ObjectConditions | undefined;
   readonly sourceConditions?: ObjectConditions | undefined;
+  readonly lock?: ObjectLock | undefined;
   /** If given, they replace those of the source. */
   readonly headers?: StatedMetadata["headers"];
   readonly tags?: StatedMetadata["tags"];
@@ -78,12 +94,26 @@ export interface CopyRules {
 
 export interface CopiedObject extends Pick<ListedObject, "etag" | "storedAtMs"> {
   readonly versionId: bigint;
+  /** See `StoredFile`. */
+  readonly isVersioned: boolean;
+  /** See `ObjectInfo.versionId`. */
+  readonly sourceVersionId: string | undefined;
   readonly checksum: ObjectChecksum | undefined;
 }
 
 export interface ObjectToDelete {
   readonly key: string;
   readonly conditions?: ObjectConditions | undefined;
+  /** The version or delete marker to delete permanently. Without it, a versioned bucket gets a delete marker. */
+  readonly versionId?: string | undefined;
+}
+
+/** A refusal, or the id of the delete marker that was added or removed, if any. */
+export type Deletion = HoldfastError | { readonly markerId: string | undefined };
+
+export interface DeleteOptions {
+  /** Obeyed only for the owner, with a key that may delete permanently. */
+  readonly bypassesGovernance?: boolean | undefined;
 }
 
 export interface ListOptions {
@@ -128,16 +158,19 @@ export class Bucket {
   }
 
   /** Errors: invalidArgument (InvalidBucketName), nameTaken (BucketAlreadyOwnedByYou, BucketAlreadyExists). */
-  async create(): Promise<void> {
-    await this.#requester.execute("createBucket", { bucket: this.#name });
+  async create({ hasObjectLock = false } = {}): Promise<void> {
+    await this.#requester.execute("createBucket", { bucket: this.#name, hasObjectLock });
   }
 
   /** The bucket with its settings. */
-  async stat(): Promise<BucketInfo & { readonly settings: BucketSettings }> {
-    const { bucket, settings } = await this.#requester.query("getBucket", { bucket: this.#name });
+  async stat(): Promise<
+    BucketInfo & { readonly settings: BucketSettings; readonly versioning: Versioning | undefined }
+  > {
+    const { bucket, settings, versioning } = await this.#requester.query("getBucket", { bucket: this.#name });
     return {
       ...plainOf(BucketSchema, must(bucket, "a found bucket is in the answer")),
       settings: must(settings, "so are its settings"),
+      versioning: versioning && plainOf(VersioningSchema, versioning),
     };
   }
 
@@ -164,30 +197,77 @@ export class Bucket {
       const { commonPrefixes, nextAfter, ownerId, unindexedFolderId: entryId } = page;
       if (entryId === undefined)
         return { objects: unpackObjects(page.packedObjects), commonPrefixes, nextAfter, ownerId };
-      const step = this.#requester.with({ requestId: toHex(this.#deps.random.bytes(16)) });
-      await step.execute("indexKeys", { entryId }).catch(ignoringKinds("notFound"));
+      await this.#index(entryId);
     }
   }
 
-  /** An object's metadata, with its tags. Errors: notFound (NoSuchKey). */
-  head(key: string): Promise<ObjectInfo> {
-    return this.#get(key, false);
+  /** As `list`, with the versions and delete markers of each key, newest first. */
+  async listVersions(
+    options: ListOptions & { readonly afterVersionId?: string | undefined } = {},
+  ): Promise<ListObjectVersionsResponse> {
+    const request = { ...options, bucket: this.#name, limit: Math.min(options.limit ?? pageKeysMax, pageKeysMax) };
+    for (;;) {
+      const page = await this.#requester.query("listObjectVersions", request);
+      if (page.unindexedFolderId === undefined) return page;
+      await this.#index(page.unindexedFolderId);
+    }
+  }
+
+  async #index(entryId: bigint): Promise<void> {
+    const step = this.#requester.with({ requestId: toHex(this.#deps.random.bytes(16)) });
+    await step.execute("indexKeys", { entryId }).catch(ignoringKinds("notFound"));
+  }
+
+  /** With `hasObjectLock` it sets Object Lock, and otherwise versioning. Errors: denied, precondition (InvalidBucketState). */
+  async setVersioning(versioning: Versioning): Promise<void> {
+    await this.#requester.execute("setVersioning", {
+      bucket: this.#name,
+      versioning: messageOf(VersioningSchema, versioning),
+    });
+  }
+
+  /** With `hasLegalHold` it sets the legal hold, and otherwise the retention. Errors: those of `setTags`, invalidArgument. */
+  async setLock(
+    { key, versionId }: ObjectToDelete,
+    lock: ObjectLock,
+    { bypassesGovernance = false }: DeleteOptions = {},
+  ): Promise<void> {
+    const fields = { bucket: this.#name, key, versionId, bypassesGovernance };
+    await this.#requester.execute("setObjectLock", { ...fields, lock: messageOf(ObjectLockSchema, lock) });
+  }
+
+  /** An object's metadata, with its tags; or a delete marker. Errors: notFound (NoSuchKey, NoSuchVersion). */
+  head(key: string, versionId?: string): Promise<ObjectInfo> {
+    return this.#get({ key, versionId }, false);
   }
 
   /** As `head`, with the content. Errors: notFound (NoSuchKey), dataLoss. */
-  open(key: string): Promise<OpenObject> {
-    return this.#get(key, true);
+  open(key: string, versionId?: string): Promise<OpenObject> {
+    return this.#get({ key, versionId }, true);
   }
 
-  async #get(key: string, withLayout: boolean): Promise<OpenObject> {
-    const answer = await this.#requester.query("getObject", { bucket: this.#name, key, withLayout });
+  async #get({ key, versionId: wanted }: ObjectToDelete, withLayout: boolean): Promise<OpenObject> {
+    const answer = await this.#requester.query("getObject", { bucket: this.#name, key, versionId: wanted, withLayout });
+    const { versionId, layout } = answer;
+    // The file may be below a delete marker, where only S3 finds it.
+    const recheck = (requester: Requester) => requester.query("getObject", { bucket: this.#name, key, versionId });
     return {
       etag: answer.etag,
       sizeBytes: Number(answer.sizeBytes),
       storedAtMs: Number(answer.storedAtMs),
       metadata: fromBinary(ObjectMetadataSchema, answer.metadata),
       modifiedAtMs: answer.modifiedAtMs === undefined ? undefined : Number(answer.modifiedAtMs),
-      file: answer.layout && openLayout(this.#deps, this.#requester, answer.layout),
+      versionId,
+      isDeleteMarker: answer.isDeleteMarker === true,
+      lock: answer.lock && plainOf(ObjectLockSchema, answer.lock),
+      file:
+        layout &&
+        openLayout(
+          this.#deps,
+          this.#requester,
+          layout,
+          versionId === undefined ? {} : { versionId: layout.versionId, recheck },
+        ),
     };
   }
 
@@ -197,7 +277,7 @@ export class Bucket {
    * versionConflict (PreconditionFailed), notFound (NoSuchKey, with `ifMatch`).
    */
   async put(key: string, body: ObjectBody, conditions?: ObjectConditions): Promise<StoredFile> {
-    const object = this.#writeTo(key, conditions);
+    const object = this.#writeTo(key, conditions, body.lock);
     const complete = (): void => {
       const { etag, metadata } = body.describe();
       object.etag = etag;
@@ -208,7 +288,7 @@ export class Bucket {
 
   /** Copies an object to a key of this bucket, without moving a byte. Errors: those of `put` and `head`. */
   async copy(
-    source: { readonly bucket: string; readonly key: string },
+    source: { readonly bucket: string; readonly key: string; readonly versionId?: string | undefined },
     key: string,
     rules: CopyRules = {},
   ): Promise<CopiedObject> {
@@ -217,15 +297,16 @@ export class Bucket {
     const done = await saveContent(this.#deps, this.#requester, "copyObject", {
       sourceBucket: source.bucket,
       sourceKey: source.key,
+      sourceVersionId: source.versionId,
       sourceConditions: conditionsMessage(rules.sourceConditions),
-      target: { ...this.#writeTo(key, rules.conditions), metadata },
+      target: { ...this.#writeTo(key, rules.conditions, rules.lock), metadata },
       replacesHeaders: headers !== undefined,
       replacesTags: tags !== undefined,
       modifiedAtMs: rules.modifiedAtMs ?? 0n,
     });
-    const { versionId, objectResults } = must(done.outcome, "a copy has an outcome");
-    const { etag = "", storedAtMs, checksum } = must(objectResults[0], "a copy has a result");
-    return { versionId, etag, storedAtMs: Number(storedAtMs), checksum };
+    const { versionId, isVersioned = false, objectResults } = must(done.outcome, "a copy has an outcome");
+    const { etag = "", storedAtMs, checksum, sourceVersionId } = must(objectResults[0], "a copy has a result");
+    return { versionId, isVersioned, sourceVersionId, etag, storedAtMs: Number(storedAtMs), checksum };
   }
 
   /** Begins a multipart upload, and returns its id. Errors: those of `put`; quotaExceeded also for too many uploads. */
@@ -233,7 +314,7 @@ export class Bucket {
     const { clock, random } = this.#deps;
     // The time comes first, so that ids sort by age.
     const uploadId = Math.floor(clock.wallMs()).toString(16).padStart(12, "0") + toHex(random.bytes(10));
-    const object = { ...this.#writeTo(key, undefined), metadata: encodeMetadata(planned.metadata) };
+    const object = { ...this.#writeTo(key, undefined, planned.lock), metadata: encodeMetadata(planned.metadata) };
     const fields = { uploadId, object, modifiedAtMs: planned.modifiedAtMs ?? 0n };
     return must((await this.#requester.execute("createMultipartUpload", fields)).outcome, "an upload has an id").name;
   }
@@ -249,34 +330,35 @@ export class Bucket {
   }
 
   /** Checks the key here too, so that the masters do not refuse it after a long upload. */
-  #writeTo(key: string, conditions: ObjectConditions | undefined): ObjectWrite {
+  #writeTo(key: string, conditions: ObjectConditions | undefined, lock?: ObjectLock): ObjectWrite {
     const malformed = checkKey(key);
     if (malformed !== undefined)
       throw new HoldfastError("invalidArgument", `${malformed.message}. Nothing was changed.`, malformed);
     const object = create(ObjectWriteSchema, { bucket: this.#name, key });
     object.conditions = conditionsMessage(conditions);
+    object.lock = lock && messageOf(ObjectLockSchema, lock);
     return object;
   }
 
   /** Replaces the tags of an object. Errors: notFound (NoSuchKey), denied. */
-  async setTags(key: string, tags: readonly PlainOf<NamedValue>[]): Promise<void> {
-    const fields = { bucket: this.#name, key, tags: tags.map((tag) => messageOf(NamedValueSchema, tag)) };
+  async setTags(key: string, tags: readonly PlainOf<NamedValue>[], versionId?: string): Promise<void> {
+    const fields = { bucket: this.#name, key, versionId, tags: tags.map((tag) => messageOf(NamedValueSchema, tag)) };
     await this.#requester.execute("setObjectTags", fields);
   }
 
   /** A missing object counts as deleted, whatever the conditions are. Errors: versionConflict (PreconditionFailed), denied. */
   async delete(key: string, conditions?: ObjectConditions): Promise<void> {
-    const [error] = await this.deleteMany([{ key, conditions }]);
-    if (error !== undefined) throw error;
+    const [result] = await this.deleteMany([{ key, conditions }]);
+    if (result instanceof HoldfastError) throw result;
   }
 
-  /** As `delete` for each, in order and in few log entries. Returns for each its refusal, or undefined if it is gone. */
-  async deleteMany(objects: readonly ObjectToDelete[]): Promise<readonly (HoldfastError | undefined)[]> {
-    const results: (HoldfastError | undefined)[] = [];
+  /** As `delete` for each, in order and in few log entries. */
+  async deleteMany(objects: readonly ObjectToDelete[], options: DeleteOptions = {}): Promise<readonly Deletion[]> {
+    const results: Deletion[] = [];
     for (let count = deletedAtOnceMax; results.length < objects.length;) {
       const some = objects.slice(results.length, results.length + count);
       try {
-        results.push(...(await this.#deleteSome(some, results.length)));
+        results.push(...(await this.#deleteSome(some, results.length, options)));
         count = Math.min(2 * count, deletedAtOnceMax);
       } catch (error) {
         // A lock or a running copy refuses a whole command. Halving finds the key that it is about.
@@ -288,11 +370,17 @@ export class Bucket {
     return results;
   }
 
-  async #deleteSome(some: readonly ObjectToDelete[], offset: number): Promise<readonly (HoldfastError | undefined)[]> {
+  async #deleteSome(
+    some: readonly ObjectToDelete[],
+    offset: number,
+    options: DeleteOptions,
+  ): Promise<readonly Deletion[]> {
     const requestId = hash("sha256", `${this.#requester.scope.requestId}:${offset}:${some.length}`).slice(0, 32);
     const objects = some.map((object) => messageOf(ObjectToDeleteSchema, object));
-    const done = await this.#requester.with({ requestId }).execute("deleteObjects", { bucket: this.#name, objects });
-    return must(done.outcome, "a deletion has an outcome").objectResults.map(errorOf);
+    const done = await this.#requester
+      .with({ requestId })
+      .execute("deleteObjects", { bucket: this.#name, objects, ...options });
+    return must(done.outcome, "a deletion has an outcome").objectResults.map(deletionOf);
   }
 }
 
@@ -304,8 +392,8 @@ function conditionsMessage(conditions: ObjectConditions | undefined): WireCondit
   return conditions && messageOf(ObjectConditionsSchema, conditions);
 }
 
-function errorOf({ errorKind, errorMessage = "", errorReason }: ObjectResult): HoldfastError | undefined {
-  if (errorKind === undefined) return undefined;
+function deletionOf({ errorKind, errorMessage = "", errorReason, markerId }: ObjectResult): Deletion {
+  if (errorKind === undefined) return { markerId };
   const kind = errorKinds.find((one) => one === errorKind) ?? "internal";
   return new HoldfastError(kind, errorMessage, { reason: errorReasonOf(errorReason) });
 }

@@ -31,6 +31,8 @@ export interface StoredFile {
   readonly sha256: Uint8Array;
   /** A file had the name before. */
   readonly isReplaced: boolean;
+  /** It was stored as an S3 object while versioning was enabled, so S3 shows `versionId`. */
+  readonly isVersioned?: boolean | undefined;
   /** Log index of the commit. */
   readonly index: bigint;
 }
@@ -46,6 +48,7 @@ export function storedFileOf(commit: CommitFile, done: ExecuteResponse): StoredF
     sizeBytes: Number(commit.sizeBytes),
     sha256: commit.sha256,
     isReplaced: outcome.isReplaced === true,
+    isVersioned: outcome.isVersioned,
     index: done.index,
   };
 }

@@ -70,6 +70,8 @@ export interface Completion {
 
 export interface CompletedObject extends Omit<JoinedParts, "parts"> {
   readonly versionId: bigint;
+  /** See `StoredFile`. */
+  readonly isVersioned: boolean;
 }
 
 /**
@@ -168,9 +170,9 @@ export class MultipartUpload {
       const fields = { ...(await this.#planCompletion(completion)), uploadId };
       try {
         const done = await saveContent(this.#deps, requester, "completeMultipartUpload", fields);
-        const { versionId, objectResults } = must(done.outcome, "a completion has an outcome");
+        const { versionId, isVersioned = false, objectResults } = must(done.outcome, "a completion has an outcome");
         const { etag = "", checksum } = must(objectResults[0], "a completion has a result");
-        return { versionId, etag, checksum };
+        return { versionId, isVersioned, etag, checksum };
       } catch (thrown) {
         // A late attempt to store a part has replaced it meanwhile, probably with the same bytes.
         if (!isHoldfastError(thrown, "precondition") || attempt === completionAttemptsMax) throw thrown;

@@ -38,15 +38,22 @@ export async function openFile(
   which: { readonly entryId: bigint; readonly path?: string; readonly versionId: bigint },
 ): Promise<OpenFile> {
   const layout = await requester.query("getFileLayout", { readsExtents: true, ...which });
-  return openLayout(deps, requester, layout, which.versionId);
+  return openLayout(deps, requester, layout, { versionId: which.versionId });
 }
 
-/** The file of a layout that the masters have just given. `versionId`: 0 = the current one. Errors: dataLoss. */
+interface LayoutOptions {
+  /** Default: the current one. */
+  readonly versionId?: bigint;
+  /** Asks whether the caller may still read the file. Default: by its entry. */
+  readonly recheck?: (requester: Requester) => Promise<unknown>;
+}
+
+/** The file of a layout that the masters have just given. Errors: dataLoss. */
 export function openLayout(
   deps: FileSystemDeps,
   requester: Requester,
   layout: GetFileLayoutResponse,
-  versionId = 0n,
+  { versionId = 0n, recheck }: LayoutOptions = {},
 ): OpenFile {
   const { caller } = requester;
   const entry = must(layout.entry, "a layout names its file");
@@ -59,7 +66,8 @@ export function openLayout(
   const checkedAtMs = clock.monotonicMs();
   const file = { layout, userId: caller.userId };
   const checkIn = (readScope: RequestScope) => {
-    const ask = () => requester.with(readScope).query("getEntry", { entryId: entry.entryId });
+    const ask = () =>
+      recheck?.(requester.with(readScope)) ?? requester.with(readScope).query("getEntry", { entryId: entry.entryId });
     return isOwn ? checkOfOwner(ask, timers) : ask;
   };
   return {

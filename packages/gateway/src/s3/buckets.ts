@@ -10,6 +10,9 @@ import { element, field, parseDocument, sendDocument, sendEmpty, timeField } fro
 const region = "us-east-1";
 const pageBucketsMax = 10_000;
 
+/** For `Operation.obeys`. */
+export const objectLockHeader = "x-amz-bucket-object-lock-enabled";
+
 /** In pages only if the request asks for them. */
 export async function listBuckets({ address: { query }, files, caller, response }: S3Request): Promise<void> {
   const prefix = query.get("prefix");
@@ -33,6 +36,7 @@ export async function listBuckets({ address: { query }, files, caller, response 
 /** Succeeds for a bucket that the caller has already, as Amazon does in its first region. */
 export async function createBucket(request: S3Request): Promise<void> {
   const { address, files, response } = request;
+  const hasObjectLock = request.headers[objectLockHeader]?.toLowerCase() === "true";
   const body = await readWholeBody(request, 16_384);
   const settings = body.length === 0 ? [] : parseDocument(body, "CreateBucketConfiguration").content;
   for (const setting of settings) {
@@ -40,9 +44,11 @@ export async function createBucket(request: S3Request): Promise<void> {
       throw notImplemented(`${setting.name} in CreateBucket`);
   }
   try {
-    await files.bucket(address.bucket).create();
+    await files.bucket(address.bucket).create({ hasObjectLock });
   } catch (thrown) {
     if (!isHoldfastError(thrown) || thrown.reason !== "BucketAlreadyOwnedByYou") throw thrown;
+    // Success would promise a protection that the bucket lacks.
+    if (hasObjectLock && (await files.bucket(address.bucket).stat()).versioning?.hasObjectLock !== true) throw thrown;
   }
   response.setHeader("Location", `/${encodeURIComponent(address.bucket)}`);
   sendEmpty(response, 200);

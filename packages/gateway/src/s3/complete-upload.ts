@@ -12,6 +12,7 @@ import { locationOf } from "./put-object.ts";
 import type { S3Request } from "./request.ts";
 import { uploadOf } from "./upload-id.ts";
 import { partNumberOf } from "./upload-part.ts";
+import { setNewVersionHeader } from "./versions.ts";
 import { childrenNamed, field, malformedXml, readDocument, sendDocument, textOf } from "./xml.ts";
 
 /** Of every part but the last. */
@@ -30,11 +31,12 @@ export async function completeMultipartUpload(request: S3Request): Promise<void>
   const { address, headers, response } = request;
   const { upload } = uploadOf(request);
   const stated = statedPartsOf(await readDocument(request, "CompleteMultipartUpload", documentLimits));
-  const { etag, checksum } = await upload.complete({
+  const { etag, checksum, ...stored } = await upload.complete({
     identity: stated.map((part) => `${part.number}:${part.etag}`).join(),
     conditions: writeConditionsOf(headers),
     join: (uploaded) => join(uploaded, stated, headers),
   });
+  setNewVersionHeader(response, stored);
   sendDocument(
     response,
     "CompleteMultipartUploadResult",

@@ -51,9 +51,3 @@ export function isNotModified(headers: S3Headers, { etag, storedAtMs }: ObjectIn
     throw new S3Error("PreconditionFailed", "The object does not meet a condition of the request.");
   return ifNoneMatch.length > 0 ? isAmong(ifNoneMatch) : shownMs <= ifModifiedSinceMs;
 }
-
-/** Every object has one version, whose id is "null". Errors: NoSuchVersion. */
-export function requireNullVersion(versionId: string | undefined): void {
-  if (versionId !== undefined && versionId !== "null")
-    throw new S3Error("NoSuchVersion", "The object has no such version. Nothing was changed.");
-}

@@ -1,9 +1,13 @@
 /** DeleteObject and DeleteObjects. */
+import { HoldfastError } from "@holdfast/base";
 import type { ObjectConditions } from "../fs/bucket.ts";
 import type { XmlElement } from "../http/xml-parser.ts";
-import { etagsOf, requireNullVersion, timeOf } from "./conditions.ts";
+import { etagsOf, timeOf } from "./conditions.ts";
 import { notImplemented, S3Error, s3ErrorOf } from "./errors.ts";
+import { headerValueOf } from "./headers.ts";
+import { bypassOf } from "./object-lock.ts";
 import type { S3Request } from "./request.ts";
+import { versionIdOf } from "./versions.ts";
 import { childrenNamed, element, field, malformedXml, readDocument, sendDocument, sendEmpty, textOf } from "./xml.ts";
 
 /** For `Operation.obeys`. */
@@ -13,11 +17,16 @@ const objectsMax = 1000;
 const objectFields = new Set(["Key", "VersionId", "ETag", "Size", "LastModifiedTime"]);
 const documentLimits = { bytesMax: 2 * 1024 * 1024, elementsMax: 8 * objectsMax };
 
-/** A missing object counts as deleted. */
-export async function deleteObject({ address, headers, files, response }: S3Request): Promise<void> {
-  requireNullVersion(address.query.get("versionId"));
+/** A missing object or version counts as deleted. */
+export async function deleteObject(request: S3Request): Promise<void> {
+  const { address, headers, files, response } = request;
   const [etag, size, time] = deleteConditionHeaders.map((name) => headers[name]);
-  await files.bucket(address.bucket).delete(address.key, conditionsOf(etag, size, time));
+  const object = { key: address.key, versionId: versionIdOf(request), conditions: conditionsOf(etag, size, time) };
+  const [result] = await files.bucket(address.bucket).deleteMany([object], bypassOf(headers));
+  if (result instanceof HoldfastError) throw result;
+  const versionId = result?.markerId ?? object.versionId;
+  if (versionId !== undefined) response.setHeader("x-amz-version-id", headerValueOf("x-amz-version-id", versionId));
+  if (result?.markerId !== undefined) response.setHeader("x-amz-delete-marker", "true");
   sendEmpty(response, 204);
 }
 
@@ -27,15 +36,15 @@ export async function deleteObjects(request: S3Request): Promise<void> {
   const objects = childrenNamed(root, "Object").map(objectOf);
   if (objects.length === 0 || objects.length > objectsMax) throw malformedXml(`it names 1 to ${objectsMax} objects.`);
   const isQuiet = textOf(root, "Quiet")?.trim().toLowerCase() === "true";
-  // A version that does not exist counts as deleted too.
-  const present = objects.filter(({ versionId = "null" }) => versionId === "null");
-  const refusals = await request.files.bucket(request.address.bucket).deleteMany(present);
-  const refusalByObject = new Map(present.map((object, position) => [object, refusals[position]]));
-  const results = objects.map((object) => {
+  const deletions = await request.files.bucket(request.address.bucket).deleteMany(objects, bypassOf(request.headers));
+  const results = objects.map((object, position) => {
     const which = field("Key", object.key) + field("VersionId", object.versionId);
-    const refusal = refusalByObject.get(object);
-    if (refusal === undefined) return isQuiet ? "" : element("Deleted", which);
-    const { code, message } = s3ErrorOf(refusal);
+    const result = deletions[position];
+    if (!(result instanceof HoldfastError)) {
+      const marker = result?.markerId && field("DeleteMarker", true) + field("DeleteMarkerVersionId", result.markerId);
+      return isQuiet ? "" : element("Deleted", which, marker ?? "");
+    }
+    const { code, message } = s3ErrorOf(result);
     return element("Error", which, field("Code", code), field("Message", message));
   });
   sendDocument(request.response, "DeleteResult", results.join(""));

@@ -4,12 +4,14 @@ import type { ByteRange } from "../fs/ports.ts";
 import { sendRange } from "../http/answer-content.ts";
 import { contentTypeOf } from "../http/content-type.ts";
 import { parseRange } from "../http/range.ts";
-import { isNotModified, requireNullVersion } from "./conditions.ts";
+import { isNotModified } from "./conditions.ts";
 import { S3Error } from "./errors.ts";
 import { headerValueOf } from "./headers.ts";
 import { countOf } from "./listing.ts";
 import { contentHeaders, mtimeHeader, setChecksumHeaders } from "./metadata.ts";
+import { setLockHeaders } from "./object-lock.ts";
 import type { S3Request } from "./request.ts";
+import { acceptVersion, headVersion, versionIdOf } from "./versions.ts";
 import { element, field, sendDocument } from "./xml.ts";
 
 /** Browsers' viewers for these don't work in a sandbox, and run no script of the file in our origin. */
@@ -20,10 +22,13 @@ const pagePartsMax = 1000;
 /** Answers GET and HEAD. */
 export async function getObject(request: S3Request): Promise<void> {
   const { address, headers, response } = request;
-  requireNullVersion(address.query.get("versionId"));
+  const versionId = versionIdOf(request);
   const bucket = request.files.bucket(address.bucket);
   const isHead = request.request.method === "HEAD";
-  const object: ObjectInfo & Partial<OpenObject> = await (isHead ? bucket.head(address.key) : bucket.open(address.key));
+  const object: ObjectInfo & Partial<OpenObject> = await (isHead
+    ? bucket.head(address.key, versionId)
+    : bucket.open(address.key, versionId));
+  acceptVersion(request, object);
   const isCached = isNotModified(headers, object);
   const piece = isCached ? undefined : pieceOf(request, object);
   setObjectHeaders(request, object);
@@ -57,6 +62,7 @@ function setObjectHeaders({ address: { key, query }, response }: S3Request, obje
   if (object.modifiedAtMs !== undefined) response.setHeader(mtimeHeader, String(object.modifiedAtMs / 1000));
   for (const { name, value } of headers) response.setHeader(name, value);
   if (tags.length > 0) response.setHeader("x-amz-tagging-count", tags.length);
+  if (object.lock !== undefined) setLockHeaders(response, object.lock);
   if (query.size > 0) {
     // A page may show a presigned address first and fetch it later.
     if (!response.hasHeader("vary")) response.setHeader("Vary", "Origin");
@@ -108,9 +114,8 @@ function partOf(
 
 /** Answers with the attributes that `x-amz-object-attributes` names. */
 export async function getObjectAttributes(request: S3Request): Promise<void> {
-  const { address, headers, files, response } = request;
-  requireNullVersion(address.query.get("versionId"));
-  const object = await files.bucket(address.bucket).head(address.key);
+  const { headers, response } = request;
+  const object = await headVersion(request);
   const { checksum } = object.metadata;
   const checksumXml =
     checksum && field(`Checksum${checksum.algorithm}`, checksum.value) + field("ChecksumType", checksum.type);

@@ -44,7 +44,6 @@ const allowedValues = new Map([
   ["x-amz-acl", ["", "private", "bucket-owner-read", "bucket-owner-full-control"]],
   ["x-amz-storage-class", ["", "STANDARD"]],
   ["x-amz-object-ownership", ["BucketOwnerEnforced", "BucketOwnerPreferred"]],
-  ["x-amz-bucket-object-lock-enabled", ["false", "False"]],
   ["x-amz-bucket-namespace", ["global"]],
   ["x-amz-object-lock-legal-hold", ["OFF"]],
   ["x-amz-server-side-encryption-bucket-key-enabled", ["false"]],

@@ -1,4 +1,4 @@
-/** The three ways to list a bucket's objects. */
+/** The two ways to list a bucket's objects. */
 import type { ObjectPage } from "../fs/bucket.ts";
 import type { Caller } from "../fs/ports.ts";
 import { percentEncoded, percentEncodedPath } from "./address.ts";
@@ -60,18 +60,18 @@ function pageOf({ address, files }: S3Request, { prefix, delimiter, limit }: Lis
   return files.bucket(address.bucket).list({ prefix, delimiter, limit, after });
 }
 
-/** What the three answers have in common. Each object is an element `name`, which ends with `moreXml`. */
-function pageXml(page: ObjectPage, asked: ListingQuery, { name = "Contents", moreXml = "" }): string {
+/** What the two answers have in common. The element of each object ends with `moreXml`. */
+function pageXml(page: ObjectPage, asked: ListingQuery, moreXml: string): string {
   const { keyField } = asked;
   let xml =
     field("MaxKeys", asked.limit) +
     keyField("Delimiter", asked.delimiter === "" ? undefined : asked.delimiter) +
     field("EncodingType", asked.encodingType) +
     field("IsTruncated", page.nextAfter !== undefined);
-  const end = `<StorageClass>STANDARD</StorageClass>${moreXml}</${name}>`;
+  const end = `<StorageClass>STANDARD</StorageClass>${moreXml}</Contents>`;
   for (const { key, etag, sizeBytes, storedAtMs } of page.objects) {
     const time = timeField("LastModified", storedAtMs);
-    xml += `<${name}>${keyField("Key", key)}${time}<ETag>&quot;${etag}&quot;</ETag><Size>${sizeBytes}</Size>${end}`;
+    xml += `<Contents>${keyField("Key", key)}${time}<ETag>&quot;${etag}&quot;</ETag><Size>${sizeBytes}</Size>${end}`;
   }
   for (const prefix of page.commonPrefixes) xml += element("CommonPrefixes", keyField("Prefix", prefix));
   return xml;
@@ -92,7 +92,7 @@ export async function listObjects(request: S3Request): Promise<void> {
     field("Prefix", prefix),
     asked.keyField("Marker", marker),
     asked.keyField("NextMarker", page.nextAfter),
-    pageXml(page, asked, { moreXml: ownerXml(caller, page.ownerId) }),
+    pageXml(page, asked, ownerXml(caller, page.ownerId)),
   );
 }
 
@@ -113,26 +113,6 @@ export async function listObjectsV2(request: S3Request): Promise<void> {
     field("ContinuationToken", token),
     field("NextContinuationToken", tokenOf(page.nextAfter)),
     field("KeyCount", page.objects.length + page.commonPrefixes.length),
-    pageXml(page, asked, { moreXml }),
-  );
-}
-
-/** Every object has one version, whose id is "null". */
-export async function listObjectVersions(request: S3Request): Promise<void> {
-  const { address, caller, response } = request;
-  const asked = listingQueryOf(request);
-  const marker = address.query.get("key-marker") ?? "";
-  const page = await pageOf(request, asked, marker);
-  const moreXml = field("VersionId", "null") + field("IsLatest", true) + ownerXml(caller, page.ownerId);
-  sendDocument(
-    response,
-    "ListVersionsResult",
-    field("Name", address.bucket),
-    asked.keyField("Prefix", asked.prefix),
-    asked.keyField("KeyMarker", marker),
-    field("VersionIdMarker", address.query.get("version-id-marker") ?? ""),
-    asked.keyField("NextKeyMarker", page.nextAfter),
-    field("NextVersionIdMarker", page.nextAfter && "null"),
-    pageXml(page, asked, { name: "Version", moreXml }),
+    pageXml(page, asked, moreXml),
   );
 }

@@ -6,6 +6,7 @@ import { S3Error } from "./errors.ts";
 import type { S3Headers } from "./headers.ts";
 import { countOf, listingQueryOf, ownerXml } from "./listing.ts";
 import { keptHeadersOf, modifiedAtMsOf } from "./metadata.ts";
+import { lockOfHeaders } from "./object-lock.ts";
 import type { S3Request } from "./request.ts";
 import { tagsOfHeader } from "./tagging.ts";
 import { parseUploadId, shownUploadId, uploadOf } from "./upload-id.ts";
@@ -19,6 +20,7 @@ export async function createMultipartUpload({ address, headers, files, response 
   const uploadId = await files.bucket(address.bucket).createUpload(address.key, {
     metadata: { headers: keptHeadersOf(headers), tags: tagsOfHeader(headers), checksum },
     modifiedAtMs: modifiedAtMsOf(headers),
+    lock: lockOfHeaders(headers),
   });
   if (checksum !== undefined) {
     response.setHeader("x-amz-checksum-algorithm", checksum.algorithm);

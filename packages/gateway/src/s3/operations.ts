@@ -1,11 +1,20 @@
-import { createBucket, deleteBucket, getBucketLocation, headBucket, listBuckets } from "./buckets.ts";
+import { createBucket, deleteBucket, getBucketLocation, headBucket, listBuckets, objectLockHeader } from "./buckets.ts";
 import { completeMultipartUpload } from "./complete-upload.ts";
 import { writeConditionHeaders } from "./conditions.ts";
 import { deleteBucketCors, getBucketCors, preflight, putBucketCors } from "./cors.ts";
 import { deleteConditionHeaders, deleteObject, deleteObjects } from "./delete-objects.ts";
 import { getObject, getObjectAttributes } from "./get-object.ts";
-import { listObjects, listObjectsV2, listObjectVersions } from "./listing.ts";
+import { listObjects, listObjectsV2 } from "./listing.ts";
 import { abortMultipartUpload, createMultipartUpload, listMultipartUploads, listParts } from "./multipart.ts";
+import {
+  getObjectLegalHold,
+  getObjectLockConfiguration,
+  getObjectRetention,
+  lockHeaders,
+  putObjectLegalHold,
+  putObjectLockConfiguration,
+  putObjectRetention,
+} from "./object-lock.ts";
 import { postObject } from "./post-object.ts";
 import { copyObject, copySourceHeaders, putObject } from "./put-object.ts";
 import type { Operation } from "./request.ts";
@@ -18,21 +27,24 @@ import {
   putObjectTagging,
 } from "./tagging.ts";
 import { uploadPart, uploadPartCopy } from "./upload-part.ts";
+import { getBucketVersioning, listObjectVersions, putBucketVersioning } from "./versions.ts";
 
 const onBucket = { on: "bucket" } as const;
+const onLock = { on: "bucket", word: "object-lock" } as const;
 const onObject = { on: "object" } as const;
 const onVersion = { on: "object", parameters: ["versionId"] } as const;
 const onPart = { on: "object", parameters: ["versionId", "partNumber"] } as const;
 const onUpload = { on: "object", word: "uploadId" } as const;
 const toPart = { method: "PUT", ...onUpload, parameters: ["partNumber"] } as const;
 const ofPartCopies = [...copySourceHeaders, "x-amz-copy-source-range"];
-const ofCopies = [...writeConditionHeaders, ...copySourceHeaders];
+const ofWrites = [...writeConditionHeaders, ...lockHeaders];
+const ofCopies = [...ofWrites, ...copySourceHeaders];
 
 /** All of S3 that is served. Any other request gets 501 and changes nothing. */
 export const operations: readonly Operation[] = [
   { name: "ListBuckets", method: "GET", on: "service", serve: listBuckets },
 
-  { name: "CreateBucket", method: "PUT", ...onBucket, serve: createBucket },
+  { name: "CreateBucket", method: "PUT", ...onBucket, obeys: [objectLockHeader], serve: createBucket },
   { name: "HeadBucket", method: "HEAD", ...onBucket, serve: headBucket },
   { name: "DeleteBucket", method: "DELETE", ...onBucket, serve: deleteBucket },
   { name: "GetBucketLocation", method: "GET", ...onBucket, word: "location", serve: getBucketLocation },
@@ -52,7 +64,7 @@ export const operations: readonly Operation[] = [
   { name: "GetObject", method: "GET", ...onPart, serve: getObject },
   { name: "HeadObject", method: "HEAD", ...onPart, serve: getObject },
   { name: "GetObjectAttributes", method: "GET", ...onVersion, word: "attributes", serve: getObjectAttributes },
-  { name: "PutObject", method: "PUT", ...onObject, obeys: writeConditionHeaders, serve: putObject },
+  { name: "PutObject", method: "PUT", ...onObject, obeys: ofWrites, serve: putObject },
   { name: "PostObject", method: "POST", ...onBucket, serveUnsigned: postObject },
   { name: "CopyObject", method: "PUT", ...onObject, isCopy: true, obeys: ofCopies, serve: copyObject },
   { name: "DeleteObject", method: "DELETE", ...onVersion, obeys: deleteConditionHeaders, serve: deleteObject },
@@ -61,7 +73,14 @@ export const operations: readonly Operation[] = [
   { name: "PutObjectTagging", method: "PUT", ...onVersion, word: "tagging", serve: putObjectTagging },
   { name: "DeleteObjectTagging", method: "DELETE", ...onVersion, word: "tagging", serve: deleteObjectTagging },
 
-  { name: "CreateMultipartUpload", method: "POST", ...onObject, word: "uploads", serve: createMultipartUpload },
+  {
+    name: "CreateMultipartUpload",
+    method: "POST",
+    ...onObject,
+    word: "uploads",
+    obeys: lockHeaders,
+    serve: createMultipartUpload,
+  },
   { name: "UploadPart", ...toPart, serve: uploadPart },
   { name: "UploadPartCopy", ...toPart, isCopy: true, obeys: ofPartCopies, serve: uploadPartCopy },
   {
@@ -74,4 +93,13 @@ export const operations: readonly Operation[] = [
   { name: "AbortMultipartUpload", method: "DELETE", ...onUpload, serve: abortMultipartUpload },
   { name: "ListParts", method: "GET", ...onUpload, serve: listParts },
   { name: "ListMultipartUploads", method: "GET", ...onBucket, word: "uploads", serve: listMultipartUploads },
+
+  { name: "GetBucketVersioning", method: "GET", ...onBucket, word: "versioning", serve: getBucketVersioning },
+  { name: "PutBucketVersioning", method: "PUT", ...onBucket, word: "versioning", serve: putBucketVersioning },
+  { name: "GetObjectLockConfiguration", method: "GET", ...onLock, serve: getObjectLockConfiguration },
+  { name: "PutObjectLockConfiguration", method: "PUT", ...onLock, serve: putObjectLockConfiguration },
+  { name: "GetObjectRetention", method: "GET", ...onVersion, word: "retention", serve: getObjectRetention },
+  { name: "PutObjectRetention", method: "PUT", ...onVersion, word: "retention", serve: putObjectRetention },
+  { name: "GetObjectLegalHold", method: "GET", ...onVersion, word: "legal-hold", serve: getObjectLegalHold },
+  { name: "PutObjectLegalHold", method: "PUT", ...onVersion, word: "legal-hold", serve: putObjectLegalHold },
 ];

@@ -1,12 +1,14 @@
 /** PutObject and CopyObject. */
 import { parseQuery, percentDecoded, percentEncodedPath, splitPath } from "./address.ts";
 import { openBody, statedChecksumOf, type VerifiedBody } from "./body.ts";
-import { readConditionsOf, requireNullVersion, writeConditionsOf } from "./conditions.ts";
+import { readConditionsOf, writeConditionsOf } from "./conditions.ts";
 import { notImplemented, S3Error } from "./errors.ts";
 import type { S3Headers } from "./headers.ts";
 import { keptHeadersOf, modifiedAtMsOf, setChecksumHeaders, type NamedText } from "./metadata.ts";
+import { lockOfHeaders } from "./object-lock.ts";
 import type { S3Exchange, S3Request } from "./request.ts";
 import { tagsOfHeader } from "./tagging.ts";
+import { setNewVersionHeader } from "./versions.ts";
 import { field, sendDocument, sendEmpty, timeField } from "./xml.ts";
 
 /** For `Operation.obeys`. */
@@ -29,10 +31,11 @@ export async function storeObject(request: S3Request, body: VerifiedBody, tags: 
     return checksum && { ...checksum, type: "FULL_OBJECT" };
   };
   const describe = () => ({ etag: body.digests().md5, metadata: { headers: kept, tags, checksum: wholeChecksum() } });
-  const described = { ...body, describe, modifiedAtMs: modifiedAtMsOf(headers) };
-  await files.bucket(address.bucket).put(address.key, described, writeConditionsOf(headers));
+  const described = { ...body, describe, modifiedAtMs: modifiedAtMsOf(headers), lock: lockOfHeaders(headers) };
+  const stored = await files.bucket(address.bucket).put(address.key, described, writeConditionsOf(headers));
   const etag = `"${body.digests().md5}"`;
   response.setHeader("ETag", etag);
+  setNewVersionHeader(response, stored);
   setChecksumHeaders(response, wholeChecksum());
   return etag;
 }
@@ -55,7 +58,6 @@ export function copySourceOf(headers: S3Headers): { bucket: string; key: string;
 export async function copyObject(request: S3Request): Promise<void> {
   const { address, headers, files, response } = request;
   const source = copySourceOf(headers);
-  requireNullVersion(source.versionId);
   const replacesHeaders = isReplaced(headers, "x-amz-metadata-directive");
   const replacesTags = isReplaced(headers, "x-amz-tagging-directive");
   const isOntoItself = source.bucket === address.bucket && source.key === address.key && source.versionId === undefined;
@@ -63,15 +65,19 @@ export async function copyObject(request: S3Request): Promise<void> {
     throw new S3Error("InvalidRequest", "A copy onto itself must replace the metadata. Nothing was changed.");
   const algorithm = statedChecksumOf(headers)?.algorithm;
   if (algorithm !== undefined && headers["x-amz-checksum-algorithm"] !== undefined) {
-    const { checksum } = (await files.bucket(source.bucket).head(source.key)).metadata;
+    const { checksum } = (await files.bucket(source.bucket).head(source.key, source.versionId)).metadata;
     if (checksum?.algorithm !== algorithm) throw notImplemented("A copy with another checksum than its source");
   }
-  const { etag, storedAtMs, checksum } = await files.bucket(address.bucket).copy(source, address.key, {
+  const copied = await files.bucket(address.bucket).copy(source, address.key, {
     conditions: writeConditionsOf(headers),
+    lock: lockOfHeaders(headers),
     sourceConditions: readConditionsOf(headers, "x-amz-copy-source-"),
     ...(replacesHeaders && { headers: keptHeadersOf(headers), modifiedAtMs: modifiedAtMsOf(headers) }),
     ...(replacesTags && { tags: tagsOfHeader(headers) }),
   });
+  const { etag, storedAtMs, checksum, sourceVersionId } = copied;
+  setNewVersionHeader(response, copied);
+  if (sourceVersionId !== undefined) response.setHeader("x-amz-copy-source-version-id", sourceVersionId);
   sendDocument(
     response,
     "CopyObjectResult",

@@ -1,11 +1,11 @@
 /** The tags of objects and buckets. */
 import type { XmlElement } from "../http/xml-parser.ts";
 import { parseQuery } from "./address.ts";
-import { requireNullVersion } from "./conditions.ts";
 import { S3Error } from "./errors.ts";
 import type { S3Headers } from "./headers.ts";
 import type { NamedText } from "./metadata.ts";
 import type { S3Request } from "./request.ts";
+import { headVersion, versionIdOf } from "./versions.ts";
 import { childrenNamed, element, field, malformedXml, readDocument, sendDocument, sendEmpty, textOf } from "./xml.ts";
 
 const objectTagsMax = 10;
@@ -45,9 +45,7 @@ function sendTags({ response }: S3Request, tags: readonly NamedText[]): void {
 
 /** An object without tags has an empty set. */
 export async function getObjectTagging(request: S3Request): Promise<void> {
-  const { bucket, key, query } = request.address;
-  requireNullVersion(query.get("versionId"));
-  sendTags(request, (await request.files.bucket(bucket).head(key)).metadata.tags);
+  sendTags(request, (await headVersion(request)).metadata.tags);
 }
 
 /** Replaces all tags. */
@@ -62,9 +60,9 @@ export async function deleteObjectTagging(request: S3Request): Promise<void> {
   sendEmpty(request.response, 204);
 }
 
-function setObjectTags({ address: { bucket, key, query }, files }: S3Request, tags: NamedText[]): Promise<void> {
-  requireNullVersion(query.get("versionId"));
-  return files.bucket(bucket).setTags(key, tags);
+function setObjectTags(request: S3Request, tags: NamedText[]): Promise<void> {
+  const { bucket, key } = request.address;
+  return request.files.bucket(bucket).setTags(key, tags, versionIdOf(request));
 }
 
 /** Errors: NoSuchTagSet. */

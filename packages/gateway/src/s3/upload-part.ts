@@ -3,7 +3,7 @@ import { partsMax, type PartDigests } from "../fs/multipart-upload.ts";
 import type { ByteRange } from "../fs/ports.ts";
 import { openBody, statedChecksumOf, verifiedFile, type VerifiedBody } from "./body.ts";
 import { checksumHeaderOf, createHasher, type Checksum, type ChecksumAlgorithm } from "./checksums.ts";
-import { isNotModified, requireNullVersion } from "./conditions.ts";
+import { isNotModified } from "./conditions.ts";
 import { S3Error } from "./errors.ts";
 import { copySourceOf } from "./put-object.ts";
 import type { S3Request } from "./request.ts";
@@ -44,8 +44,10 @@ export async function uploadPartCopy(request: S3Request): Promise<void> {
   const number = partNumberOf(address.query.get("partNumber"));
   const { upload, algorithm } = uploadOf(request);
   const named = copySourceOf(headers);
-  requireNullVersion(named.versionId);
-  const object = await files.bucket(named.bucket).open(named.key);
+  const object = await files.bucket(named.bucket).open(named.key, named.versionId);
+  if (object.isDeleteMarker)
+    throw new S3Error(named.versionId === undefined ? "NoSuchKey" : "InvalidRequest", "The source is a delete marker.");
+  if (object.versionId !== undefined) response.setHeader("x-amz-copy-source-version-id", object.versionId);
   if (isNotModified(headers, object, "x-amz-copy-source-"))
     throw new S3Error("PreconditionFailed", "The source does not meet a condition of the request.");
   const range = copiedRangeOf(headers["x-amz-copy-source-range"], object.sizeBytes);

@@ -34,6 +34,8 @@ import { starsFeature } from "./files/stars/feature.ts";
 import { transfersFeature } from "./files/transfers/feature.ts";
 import { uploadsFeature } from "./files/uploads/feature.ts";
 import { usageFeature } from "./files/usage/feature.ts";
+import { versioningFeature } from "./files/versioning/feature.ts";
+import { checkObjectLock, sparingProtected } from "./files/versioning/judge.ts";
 import { versionsFeature } from "./files/versions/feature.ts";
 import { zipFeature } from "./files/zip/feature.ts";
 import { foldersInUse } from "./folders-in-use.ts";
@@ -77,6 +79,7 @@ const declarations = complete([
   ...locksFeature,
   ...objectsFeature,
   ...multipartFeature,
+  ...versioningFeature,
   ...starsFeature,
   ...recentFeature,
   ...activityFeature,
@@ -138,6 +141,8 @@ export function decide(
       ? decideForVisitor(tables, command, { principal, atMs: context.atMs }, byRules)
       : byRules(command);
   if (!decided.ok) return refused(refusalFor(principal, decided.error));
+  const retained = checkObjectLock(tables, decided.value.events, { atMs: context.atMs, evolve });
+  if (retained !== undefined) return retained;
   const judged = hasLocks(tables)
     ? judgeLocks(tables, decided.value, { principal, atMs: context.atMs, rulesOfEvent })
     : decided;
@@ -167,7 +172,7 @@ export function decideStep(
 ): Decision {
   const decision = rules.decide(tables, { ...context, evolve });
   const isTooEarly = decision.events.some((event) => checkSince(tables, rulesOfEvent(event).since) !== undefined);
-  return isTooEarly ? unchanged.value : decision;
+  return isTooEarly ? unchanged.value : sparingProtected(tables, decision, context.atMs);
 }
 
 function checkSince(tables: TableReader, since: Since): Refused | undefined {

@@ -191,12 +191,13 @@ class RecoveryRecordBuilder {
     const ownerId = ownerOf(tables, entry);
     if (this.#lastOwner?.ownerId !== ownerId) this.#lastOwner = { ownerId, row: tables.get(usersTable, [ownerId]) };
     const owner = this.#lastOwner.row;
-    const isTrashed = entry.trashedAtMs > 0;
+    // Records know no delete markers, so a hidden file is in the trash to them.
+    const isTrashed = entry.trashedAtMs > 0 || entry.hiddenKey !== undefined;
     const place = {
       ...emptyRecord,
       entryId: BigInt(entryId),
       revision: BigInt(entry.revision),
-      parentId: BigInt(isTrashed ? entry.originParentId : entry.parentId),
+      parentId: BigInt(entry.trashedAtMs > 0 ? entry.originParentId : entry.parentId),
       name: entry.name,
       isTrashed,
       ownerId: BigInt(ownerId),
@@ -224,7 +225,7 @@ class RecoveryRecordBuilder {
         .slice(0, -1)
         .map(({ name }) => name)
         .reverse(),
-      isInTrash: (above.at(-1) ?? entry).trashedAtMs > 0,
+      isInTrash: isTrashed || (above.at(-1) ?? entry).trashedAtMs > 0,
       versionId: BigInt(entry.versionId),
       olderVersionIds,
       sizeBytes: BigInt(version.sizeBytes),

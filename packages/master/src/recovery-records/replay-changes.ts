@@ -38,7 +38,9 @@ export function* replayMoves(tables: TableReader, tree: RecoveryTree, deletedIds
     const place = must(tree.placeOf(entryId), "a changed entry has a place");
     const [entry] = lineageOf(tables, entryId);
     if (entry === undefined || isRoot(entry) || deletedIds.has(entryId)) continue;
-    if (!isAt(entry, place)) moves.push({ entryId, place });
+    // To the records a file below a delete marker is in the trash, where it would expire.
+    if (place.isTrashed && (entry.hiddenKey ?? entry.protectedUntilMs) !== undefined) continue;
+    if (entry.hiddenKey !== undefined || !isAt(entry, place)) moves.push({ entryId, place });
   }
   // A running copy relies on its source staying as it is.
   if (moves.length + deletedIds.size > 0)

@@ -21,7 +21,9 @@ import { childrenByKeySet } from "../domain/files/objects/state.ts";
 import { unfinishedTable, uploadPartTable, uploadTable } from "../domain/files/uploads/state.ts";
 import { trashSumsTable, type SumsRecord } from "../domain/files/usage/state.ts";
 import { addSums, noSums, sumsOf } from "../domain/files/usage/sums.ts";
+import { hiddenSet } from "../domain/files/versioning/state.ts";
 import { decideIndexVersions, evictableSet, olderVersionsOf } from "../domain/files/versions/eviction-index.ts";
+import { isDispensable } from "../domain/files/versions/retention.ts";
 import { featureLevels, hasLevel } from "../domain/kernel/feature-level.ts";
 import { usageTable } from "../domain/kernel/state.ts";
 import { teamOf } from "../domain/kernel/users.ts";
@@ -58,7 +60,10 @@ export function checkAgreement(world: DomainWorld): void {
 function checkFolders(world: DomainWorld, entries: ReadonlyMap<number, EntryRecord>): void {
   for (const [folderId, folder] of entries) {
     if (folder.kind !== entryKind.folder) continue;
-    const children = [...entries].filter(([, entry]) => entry.parentId === folderId);
+    const children = [...entries].filter(([, entry]) => entry.parentId === folderId && entry.hiddenKey === undefined);
+    expect(folder.hiddenCount ?? 0).toBe(orderedCount(world.tables, hiddenSet(folderId)));
+    const ends = [...entries.values()].map((one) => (one.parentId === folderId ? (one.protectedUntilMs ?? 0) : 0));
+    expect(folder.protectedUntilMs ?? 0).toBe(Math.max(...ends));
     expect(folder.childCount).toBe(children.length);
     const keys = children.map(([entryId, entry]) => childSortKey({ ...entry, entryId }));
     const order = orderedPage(world.tables, childrenSet(folderId), { offset: 0, limit: 1000 });
@@ -115,7 +120,7 @@ function checkEvictionIndex({ tables }: DomainWorld, entries: ReadonlyMap<number
   for (const entryId of entries.keys()) expect(decideIndexVersions(tables, entryId).events).toEqual([]);
   const older = [...entries.values()].flatMap((entry) => olderVersionsOf(tables, entry));
   for (const owner of ownerIds) {
-    const evictable = older.filter(({ ownerId, version }) => ownerId === owner && !version.isKept);
+    const evictable = older.filter(({ ownerId, version }) => ownerId === owner && isDispensable(version));
     expect(orderedCount(tables, evictableSet(owner))).toBe(evictable.length);
   }
 }

@@ -6,7 +6,7 @@ import { readVersion } from "../domain/files/entries/versions.ts";
 import { vacatedNamesTable } from "../domain/files/saving/vacated-names.ts";
 import { uploadTable } from "../domain/files/uploads/state.ts";
 import type { DomainCommand, WrittenChunk } from "../domain/kernel/commands.ts";
-import { readCounter } from "../domain/kernel/state.ts";
+import { nextIds, readCounter } from "../domain/kernel/state.ts";
 import type { TableReader } from "../domain/store/tables.ts";
 import { commitFile, moveEntry, startUpload, testChunkSizeBytes } from "./domain-world.ts";
 import fc from "fast-check";
@@ -50,7 +50,7 @@ export const operation: fc.Arbitrary<Operation> = fc.noBias(
       ...["start", "part", "part", "part", "commit", "commit", "abort", "continue"],
       ...["copy", "copy", "overwrite", "overwrite", "restoreVersion", "keepVersion", "purgeVersion"],
       ...["attributes", "attributes", "saveAnew", "saveAnew", "backUp", "chunks", "purge", "continue"],
-      ...["bucket", "putObject", "putObject", "putObject", "deleteObjects"],
+      ...["bucket", "putObject", "putObject", "putObject", "deleteObjects", "versioning", "deleteVersions"],
     ),
     user: fc.integer({ min: 1, max: 2 }),
     pick: fc.nat(1000),
@@ -146,6 +146,8 @@ export function commandOf(
     case "bucket":
     case "putObject":
     case "deleteObjects":
+    case "versioning":
+    case "deleteVersions":
       return objectCommandOf({ tables, written }, { what, user: userId, pick, other, name, conflict });
     case "copy":
       return { kind: "copyEntry", ...transfer };
@@ -154,10 +156,21 @@ export function commandOf(
   }
 }
 
-function objectCommandOf({ written }: Stage, { what, user: userId, pick, name }: Operation): DomainCommand {
+function objectCommandOf(
+  { tables, written }: Stage,
+  { what, user: userId, pick, other, name }: Operation,
+): DomainCommand {
   const bucket = "bucket";
   const keys = [name, `d/${name}`, `d/e/${name}`, "d/e\u0301", "d/e/f", "d/"];
   if (what === "bucket") return { kind: "createBucket", userId, bucket };
+  if (what === "versioning")
+    return { kind: "setVersioning", userId, bucket, versioning: { isSuspended: pick % 4 === 0 } };
+  if (what === "deleteVersions") {
+    const [nextId = 0] = nextIds(tables, "version");
+    const ids = ["null", ...[1, 2, 3, 4, 5, 6].map((back) => String(nextId - back - (other % 3)))];
+    const objects = keys.flatMap((key) => ids.slice(pick % 2).map((versionId) => ({ key, versionId })));
+    return { kind: "deleteObjects", userId, bucket, objects };
+  }
   if (what === "deleteObjects")
     return { kind: what, userId, bucket, objects: keys.slice(pick % 3).map((key) => ({ key })) };
   const object = { bucket, key: keys[pick % keys.length] ?? "", etag: "etag", metadata: new Uint8Array(0) };

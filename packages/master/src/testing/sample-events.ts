@@ -5,7 +5,7 @@ import { fleetSampleEvents } from "./sample-fleet-events.ts";
 import { lockSampleEvents } from "./sample-lock-events.ts";
 import { namedUploadSampleEvents } from "./sample-named-upload-events.ts";
 import { multipartSampleEvents } from "./sample-multipart-events.ts";
-import { objectSampleEvents } from "./sample-object-events.ts";
+import { objectSampleEvents, versioningSampleEvents } from "./sample-object-events.ts";
 import { linkSampleEvents } from "./sample-link-events.ts";
 import { packSampleEvents } from "./sample-pack-events.ts";
 import { peopleSampleEvents } from "./sample-people-events.ts";
@@ -329,6 +329,7 @@ export const sampleEvents: readonly DomainEvent[] = [
   ...s3KeySampleEvents,
   ...objectSampleEvents,
   ...multipartSampleEvents,
+  ...versioningSampleEvents,
 ];
 
 /** Name of the file with the encoded event. */

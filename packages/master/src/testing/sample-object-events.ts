@@ -25,3 +25,16 @@ export const objectSampleEvents: readonly DomainEvent[] = [
   { kind: "bucketSettingsSet", entryId: 6100, settings: Uint8Array.of(0x0a, 0x03, 0x0a, 0x01, 0x61) },
   { kind: "keysIndexed", entryId: 1, childCount: 1000 },
 ];
+
+const lock = { retentionMode: "GOVERNANCE", retainUntilMs: 1_900_000_000_000, hasLegalHold: true };
+const marker = { bucketId: 6100, key: "e\u0301", markerId: 6103 };
+
+/** Versioning and Object Lock. */
+export const versioningSampleEvents: readonly DomainEvent[] = [
+  { kind: "versioningSet", entryId: 6100, hasObjectLock: true, defaultMode: "COMPLIANCE", defaultDays: 30 },
+  { kind: "versionLockSet", entryId: 6101, versionId: 6101, ...lock, isBypassed: true },
+  { kind: "deleteMarkerAdded", ...marker, isNull: true },
+  { kind: "fileHidden", entryId: 6101, sourceParentId: 6100, ownerId: 1, ...marker },
+  { kind: "deleteMarkerRemoved", ...marker },
+  { kind: "fileRevealed", entryId: 6101, targetParentId: 6100 },
+];

@@ -78,6 +78,8 @@ export const orderedFamily = {
   furtherHolders: 0x20,
   sparsePacks: 0x21,
   childrenByKey: 34,
+  hidden: 37,
+  protectedBelow: 38,
   runningCopies: 0x28,
   evictable: 44,
   evictableByApp: 45,

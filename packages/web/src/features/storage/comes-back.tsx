@@ -71,6 +71,12 @@ export function ComesBack({ usage, olderVersions }: ComesBackProps): ReactNode {
           )}
         </li>
       </ul>
+      {usage.oldVersionsBytes > versionsBytes && (
+        <p>
+          Pinned versions stay. So do the older versions and deleted objects of a versioned S3 bucket: delete them by
+          version id with an S3 client, or delete the bucket’s folder.
+        </p>
+      )}
       {offers !== undefined && <ThinOutDialog offers={offers} onClose={() => setOffers(undefined)} />}
     </section>
   );
@@ -79,7 +85,7 @@ export function ComesBack({ usage, olderVersions }: ComesBackProps): ReactNode {
 function versionsText(totalBytes: number, unpinned: OlderVersions | undefined): string {
   if (unpinned === undefined) return formatBytes(totalBytes);
   if (unpinned.versionCount === 0 && !unpinned.isPartial)
-    return totalBytes === 0 ? "None to delete" : `${formatBytes(totalBytes)}, all pinned`;
+    return totalBytes === 0 ? "None to delete" : `${formatBytes(totalBytes)}, all pinned or in versioned buckets`;
   return offerText(unpinned);
 }
 

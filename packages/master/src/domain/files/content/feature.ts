@@ -5,7 +5,7 @@ import { evolveChunksFreed } from "../versions/evolve.ts";
 import { decideCompactPacks, evolveExtentsMoved } from "./compaction.ts";
 import { countFileReplicas } from "./file-replicas.ts";
 import { releaseForVersions } from "./holders.ts";
-import { getFileLayout } from "./layout.ts";
+import { fileToRead, getFileLayout } from "./layout.ts";
 
 /** Where the bytes of versions are: in chunks of their own, or in packs that small files share. */
 export const contentFeature = [
@@ -31,7 +31,10 @@ export const contentFeature = [
   }),
 
   defineQuery("getFileLayout", {
-    access: ({ entryId, path }) => ({ found: anyEntry("read", idOrPath(entryId, path)), view: ownView }),
+    access: ({ entryId, path, versionId }) => ({
+      found: fileToRead(idOrPath(entryId, path), versionId),
+      view: ownView,
+    }),
     answer: getFileLayout,
     files: "none",
   }),

@@ -1,16 +1,33 @@
-import { HoldfastError } from "@holdfast/base";
+import { HoldfastError, ok } from "@holdfast/base";
 import type { ChunkLayout, GetFileLayoutRequest, GetFileLayoutResponse } from "@holdfast/proto/master/v1/master";
 import { chunkAvailability } from "../../cluster/chunks/availability.ts";
-import type { QueryContext, RankPlaces } from "../../kernel/feature.ts";
+import type { QueryContext, RankPlaces, Resource } from "../../kernel/feature.ts";
 import { absent } from "../../kernel/refusals.ts";
 import { requestInteger } from "../../kernel/request.ts";
 import { clusterTable } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
+import { aliveEntry, anyEntry, type EntryRef } from "../entries/access.ts";
 import { unreadableToWire } from "../entries/entry-message.ts";
 import { entryKind } from "../entries/entry-record.ts";
+import { hiddenIn, type LocatedEntry } from "../entries/locate.ts";
 import { shownEntry, type SeenEntry } from "../entries/shown.ts";
+import { entryTable } from "../entries/state.ts";
 import { modificationTimeOf, readVersion } from "../entries/versions.ts";
 import { extentsOf, type Extent } from "./content.ts";
+
+/**
+ * As `anyEntry` for reading. A download through S3 may have to ask again for the places of a version that is below a delete
+ * marker, so an account that may read the bucket finds that by its two ids.
+ */
+export function fileToRead(ref: EntryRef, versionId: bigint): Resource<LocatedEntry> {
+  return (tables, principal) => {
+    const found = anyEntry("read", ref)(tables, principal);
+    if (found.ok || typeof ref !== "number" || versionId === 0n || principal.kind !== "account") return found;
+    const entry = tables.get(entryTable, [ref]);
+    const bucket = entry?.hiddenKey && aliveEntry("read", entry.parentId)(tables, principal);
+    return entry !== undefined && bucket?.ok === true ? ok(hiddenIn(bucket.value, { entryId: ref, entry })) : found;
+  };
+}
 
 /** Where a version's bytes are. */
 export function getFileLayout(

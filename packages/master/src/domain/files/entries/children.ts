@@ -4,6 +4,8 @@ import { orderedFirstWithPrefix, orderedInsert, orderedRemove } from "../../stor
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
 import { childKey, childrenByKeySet } from "../objects/state.ts";
+import { noteProtection } from "../versioning/protection.ts";
+import { hiddenSet } from "../versioning/state.ts";
 import { childSortKey, childSortPrefixes } from "./collation.ts";
 import type { EntryRecord } from "./entry-record.ts";
 import { childrenSet, childTable, entryTable } from "./state.ts";
@@ -21,6 +23,8 @@ export function childNamed(tables: TableReader, parentId: number, name: string):
 /** Puts an entry, whose row is stored, among the children of its parent. */
 export function attach(tables: Tables, entryId: number, entry: EntryRecord): void {
   const { parentId, name } = entry;
+  noteProtection(tables, parentId, { id: entryId, afterMs: entry.protectedUntilMs });
+  if (entry.hiddenKey !== undefined) return changeHidden(tables, parentId, entry.hiddenKey, 1);
   const children = childrenAlike(tables, parentId, name);
   assert(exactlyNamed(tables, children, name) === undefined, "a name is in a folder once");
   const isCompact = hasLevel(tables, featureLevels.compactRows);
@@ -35,6 +39,8 @@ export function attach(tables: Tables, entryId: number, entry: EntryRecord): voi
 
 /** Takes an entry out of the children of its parent. An implied folder that is emptied becomes kept. */
 export function detach(tables: Tables, entryId: number, entry: EntryRecord, { isRenamed = false } = {}): void {
+  noteProtection(tables, entry.parentId, { id: entryId, beforeMs: entry.protectedUntilMs });
+  if (entry.hiddenKey !== undefined) return changeHidden(tables, entry.parentId, entry.hiddenKey, -1);
   tables.delete(childTable, [entry.parentId, entry.name]);
   const wasThere = orderedRemove(tables, childrenSet(entry.parentId), childSortKey({ ...entry, entryId }));
   assert(wasThere, "a child is in the order of its folder");
@@ -42,6 +48,18 @@ export function detach(tables: Tables, entryId: number, entry: EntryRecord, { is
   if (folder.hasKeyIndex === true) orderedRemove(tables, childrenByKeySet(entry.parentId), childKey(entryId, entry));
   const isImplied = folder.childCount > 1 || isRenamed ? folder.isImplied : undefined;
   tables.set(entryTable, [entry.parentId], { ...folder, childCount: folder.childCount - 1, isImplied });
+}
+
+/** Adds a key to a bucket's `hiddenSet` (1), or removes it (-1). */
+export function changeHidden(tables: Tables, bucketId: number, key: Uint8Array, change: 1 | -1): void {
+  (change > 0 ? orderedInsert : orderedRemove)(tables, hiddenSet(bucketId), key);
+  const bucket = must(tables.get(entryTable, [bucketId]), "a marker's bucket is there");
+  tables.set(entryTable, [bucketId], { ...bucket, hiddenCount: (bucket.hiddenCount ?? 0) + change || undefined });
+}
+
+/** Whether a folder has children, delete markers or hidden files. */
+export function holdsAnything({ childCount, hiddenCount }: EntryRecord): boolean {
+  return childCount > 0 || hiddenCount !== undefined;
 }
 
 /** Notes that an entry from this folder has come into the trash (1), or has left it (-1). */

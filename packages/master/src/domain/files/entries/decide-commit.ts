@@ -29,6 +29,7 @@ import { continuedFile, decideContinuing, dropReplaced } from "../saving/decide.
 import { transience, type MayBeSaving } from "../saving/transient.ts";
 import { checkEntryLimit } from "../usage/limits.ts";
 import { fitsQuota, olderVersionBytes, quotaRefusal } from "../usage/quota.ts";
+import { isVersioningEnabled } from "../versioning/state.ts";
 import { decideRoom } from "../versions/eviction.ts";
 import { pushedOut, recentVersionsMax, withWriterIn } from "../versions/retention.ts";
 import { checkClientChecksums, checksumOf } from "./checksums.ts";
@@ -228,7 +229,9 @@ function pushedOutByTakeover(tables: TableReader, entry: EntryRecord): readonly 
 }
 
 function mayBeResave(tables: TableReader, entry: EntryRecord, sizeBytes: number): boolean {
-  return entry.sizeBytes === sizeBytes && hasLevel(tables, featureLevels.integrity);
+  if (entry.sizeBytes !== sizeBytes || !hasLevel(tables, featureLevels.integrity)) return false;
+  // With versioning every write makes a version, and one that is listed never changes.
+  return !isVersioningEnabled(tables, entry.parentId) && readVersion(tables, entry.versionId)?.listedAs === undefined;
 }
 
 /** The fields of a version that say who stored it, as far as the feature level has them. */
@@ -268,11 +271,13 @@ function decideRoomForVersion(
   { atMs, writer }: SaveContext,
 ): Result<readonly DomainEvent[], Refusal> {
   if (entry.versionCount < recentVersionsMax && (!needsRoom || fitsQuota(tables, ownerId, sizeBytes))) return ok([]);
+  if (isVersioningEnabled(tables, entry.parentId))
+    return needsRoom ? decideRoom(tables, { ownerId, writer, atMs }, sizeBytes) : ok([]);
   const before = [...versionsOf(tables, entry)];
   const current = must(before.at(-1), "a file has a version");
   const { appPasswordId } = authorOf(tables, writer);
   const saved = { ...current, versionId: 0, sizeBytes, createdAtMs: atMs, appPasswordId, contentId: undefined };
-  const all = [...before, saved];
+  const all = [...before, { ...saved, listedAs: undefined }];
   // Masters below feature level 1 can only delete the oldest version.
   const allowed = pushedOut(all).filter((one) => one === all[0] || hasLevel(tables, featureLevels.sharedContent));
   const purges = purgesOfOneBatch(allowed);

@@ -3,9 +3,11 @@ import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult, Decision } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
 import { invalid, refuse } from "../../kernel/refusals.ts";
+import { takeFirst } from "../../kernel/sequences.ts";
 import { orderedCount, orderedPage, orderedRank } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd, newestFirstKey } from "../../store/time-key.ts";
+import { hiddenKind, hiddenSet, parseHiddenKey, type Hidden } from "../versioning/state.ts";
 import { checkEtag } from "./decide.ts";
 import type { EntryRecord } from "./entry-record.ts";
 import type { LocatedEntry } from "./locate.ts";
@@ -26,6 +28,8 @@ import { versionsOf, type Version } from "./versions.ts";
 export const freedAtOnceMax = 16;
 /** Older versions, and chunks that become garbage with them, that one command or step deletes. */
 export const purgeBatchCostMax = 64;
+/** A file with more versions, as versioning makes them, loses its oldest in steps first. */
+const purgedAtOnceMax = 256;
 
 /** Permanently. What is below a folder follows in steps of `decideContinuePurge`. */
 export function decidePurgeEntry(
@@ -90,20 +94,39 @@ export function decideContinuePurge(tables: TableReader, costMax: number): Decis
   }
   for (const entryId of unreachableEntries(tables, left)) {
     const entry = must(tables.get(entryTable, [entryId]), "what lies in a folder or in the trash is there");
+    if (entry.versionCount > purgedAtOnceMax) {
+      const oldest = takeFirst(versionsOf(tables, entry), purgeBatchCostMax);
+      return { events: events.length > 0 ? events : purgesOfOneBatch(oldest), outcome: {} };
+    }
     const { isFreedLater, chunkCount } = weighVersions(versionsOf(tables, entry));
     left -= Math.max(1, entry.versionCount) + (isFreedLater ? 0 : chunkCount);
     if (left < 0 && events.length > 0) break;
     events.push({ kind: "entryPurged", entryId, ownerId: 0, isFreedLater });
   }
-  return { events, outcome: {} };
+  return { events: events.length > 0 ? events : markersOfPurged(tables, costMax), outcome: {} };
+}
+
+/** The removal of the first delete markers of a purged bucket. */
+function markersOfPurged(tables: TableReader, limit: number): readonly DomainEvent[] {
+  const [bucketId = 0] = orderedPage(tables, purgingSet, { offset: 0, limit: 1 }).map(idAtEnd);
+  return firstHidden(tables, bucketId, limit)
+    .filter(({ kind }) => kind !== hiddenKind.file)
+    .map(({ key, markerId }) => ({ kind: "deleteMarkerRemoved", bucketId, key, markerId }));
+}
+
+function firstHidden(tables: TableReader, bucketId: number, limit: number): readonly Hidden[] {
+  return orderedPage(tables, hiddenSet(bucketId), { offset: 0, limit }).map(parseHiddenKey);
 }
 
 /** Children of purged folders, then what lay longest in emptied trashes. */
 function* unreachableEntries(tables: TableReader, limit: number): Generator<number, void, undefined> {
   if (limit <= 0) return;
-  for (const folderKey of orderedPage(tables, purgingSet, { offset: 0, limit }))
+  for (const folderKey of orderedPage(tables, purgingSet, { offset: 0, limit })) {
     for (const childKey of orderedPage(tables, childrenSet(idAtEnd(folderKey)), { offset: 0, limit }))
       yield idAtEnd(childKey);
+    for (const { kind, value } of firstHidden(tables, idAtEnd(folderKey), limit))
+      if (kind === hiddenKind.file) yield value;
+  }
   for (const ownerKey of orderedPage(tables, emptiedSet, { offset: 0, limit })) {
     const ownerId = idAtEnd(ownerKey);
     const trash = trashSet(ownerId);

@@ -9,6 +9,7 @@ import { usersTable } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { removalOf, vacating } from "../saving/decide.ts";
 import type { Destination } from "./access.ts";
+import { holdsAnything } from "./children.ts";
 import type { SaveContext } from "./decide-commit.ts";
 import { checkEtag, chooseName } from "./decide.ts";
 import { entryKind, type EntryRecord } from "./entry-record.ts";
@@ -28,7 +29,7 @@ export function decideTrashEntry(
   if (entry.parentId === 0 && !isReceived) return invalid("A user's root folder can't be put into the trash");
   const unmet = checkEtag(tables, found, command.ifTag);
   if (unmet !== undefined) return unmet;
-  if (command.onlyIfEmpty && entry.childCount > 0)
+  if (command.onlyIfEmpty && holdsAnything(entry))
     return refuse("notEmpty", `The folder "${entry.name}" is not empty.`);
   const step = { writer, atMs, clientId: command.clientId };
   const events = isReceived

@@ -15,7 +15,9 @@ import { readVersion } from "./versions.ts";
 /** The message of an entry. Undefined when it does not exist or is being deleted. */
 export function readWireEntry(tables: TableReader, entryId: number): Entry | undefined {
   const entry = tables.get(entryTable, [entryId]);
-  return entry === undefined || isGone(tables, entry) ? undefined : entryToWire(tables, entryId, entry);
+  return entry === undefined || entry.hiddenKey !== undefined || isGone(tables, entry)
+    ? undefined
+    : entryToWire(tables, entryId, entry);
 }
 
 /** Converts an entry to its message. */

@@ -37,8 +37,18 @@ export function objectFieldsOf({ objectEtag, objectMetadata, storedAtMs, isFromS
   return { objectEtag, objectMetadata, storedAtMs, isFromS3 };
 }
 
+/** What protects a version. See `holdfast.model.v1.ObjectLock`. */
+export interface ObjectLock {
+  readonly retentionMode?: string | undefined;
+  readonly retainUntilMs?: number | undefined;
+  readonly hasLegalHold?: boolean | undefined;
+}
+
+/** The values of `VersionRecord.listedAs`. */
+export const listedAs = { id: 0, null: 1 } as const;
+
 /** One version of a file's content. */
-export interface VersionRecord extends ObjectFields {
+export interface VersionRecord extends ObjectFields, ObjectLock {
   readonly entryId: number;
   readonly sizeBytes: number;
   readonly sha256: Uint8Array;
@@ -64,6 +74,10 @@ export interface VersionRecord extends ObjectFields {
   readonly appPasswordId?: number | undefined;
   /** The same in versions of a file that were restored from each other. The quota counts them once. */
   readonly contentId?: number | undefined;
+  /** Set if a versioned bucket lists it, by its id or as "null" (ADR 66). It is then never deleted automatically. */
+  readonly listedAs?: number | undefined;
+  /** The version before it; known only if versioning was enabled when it was stored. */
+  readonly olderVersionId?: number | undefined;
 }
 
 /**
@@ -125,6 +139,14 @@ export interface EntryRecord extends ObjectFields {
   readonly trashedChildCount?: number | undefined;
   /** It has a row in `bucketSettingsTable`. */
   readonly hasBucketSettings?: boolean | undefined;
+  /** It has a row in `versioningTable`. */
+  readonly hasVersioning?: boolean | undefined;
+  /** Of a bucket: the size of its `hiddenSet`; undefined = none. */
+  readonly hiddenCount?: number | undefined;
+  /** Of a file below a delete marker: its key in the `hiddenSet` of `parentId`. It is not among that folder's children. */
+  readonly hiddenKey?: Uint8Array | undefined;
+  /** When the last Object Lock in or below it ends, which may have passed. See `versioning/protection.ts`. */
+  readonly protectedUntilMs?: number | undefined;
   /** Set while the file's only version has no row of its own. `readVersion` reads both kinds. */
   readonly onlyVersion?: OnlyVersion | undefined;
 }
@@ -181,12 +203,19 @@ const plainCodec = record<Omit<EntryRecord, "onlyVersion">>({
   hasKeyIndex: later(optionalFlag),
   trashedChildCount: later(optionalUint),
   hasBucketSettings: later(optionalFlag),
+  hasVersioning: later(optionalFlag),
+  hiddenCount: later(optionalUint),
+  hiddenKey: later(optionalBlob),
+  protectedUntilMs: later(optionalUint),
 });
 
 type Implied = "childCount" | "versionCount" | "oldestVersionId" | "isPurged" | "treeRevision";
 type OfFolders = "isImplied" | "hasKeyIndex" | "trashedChildCount" | "hasBucketSettings";
+/** A file with one of these has no `onlyVersion`. */
+type OfVersioning = "hasVersioning" | "hiddenCount" | "hiddenKey" | "protectedUntilMs";
 
-interface FileWithVersion extends Omit<EntryRecord, Implied | OfFolders | "changedAtMs" | "onlyVersion">, OnlyVersion {
+interface FileWithVersion
+  extends Omit<EntryRecord, Implied | OfFolders | OfVersioning | "changedAtMs" | "onlyVersion">, OnlyVersion {
   /** Undefined = `createdAtMs`. */
   readonly changedAtMs: number | undefined;
 }

@@ -10,8 +10,9 @@ import { bucketSettingsTable, keyIndexingTable } from "../objects/state.ts";
 import { reindexName, reindexOwner, unindexTrashed } from "../shares/indexes.ts";
 import { trashedByGuestSet } from "../shares/state.ts";
 import { addToFolders, addToTrash, noSums, noteFileSize, sumsOf } from "../usage/sums.ts";
+import { versioningTable } from "../versioning/state.ts";
 import { indexVersion, olderVersionsOf, unindexVersion } from "../versions/eviction-index.ts";
-import { attach, countTrashedChild, detach } from "./children.ts";
+import { attach, countTrashedChild, detach, holdsAnything } from "./children.ts";
 import type { EntryRecord } from "./entry-record.ts";
 import { touchFolders } from "./etags.ts";
 import { isPending, markPending, ownerOf } from "./new-owners.ts";
@@ -50,7 +51,8 @@ export function entryOf(tables: Tables, entryId: number): EntryRecord {
 
 /** Deletes the row of an entry, and those that belong to it. */
 export function deleteEntryRows(tables: Tables, entryId: number): void {
-  const { hasProperties, hasBucketSettings, hasKeyIndex } = entryOf(tables, entryId);
+  const { hasProperties, hasBucketSettings, hasKeyIndex, hasVersioning } = entryOf(tables, entryId);
+  if (hasVersioning === true) tables.delete(versioningTable, [entryId]);
   if (hasProperties === true) tables.delete(propertiesTable, [entryId]);
   if (hasBucketSettings === true) tables.delete(bucketSettingsTable, [entryId]);
   if (hasKeyIndex === true) tables.delete(keyIndexingTable, [entryId]);
@@ -132,7 +134,11 @@ export function evolveEntryTrashed(tables: Tables, event: EventOf<"entryTrashed"
   assert(entry.parentId === event.sourceParentId, "a trashed entry was where the event says");
   const sums = sumsOf(tables, event.entryId, entry);
   addToFolders(tables, entry.parentId, sums, -1);
-  addToTrash(tables, entry.ownerId, sums);
+  addToTrash(
+    tables,
+    entry.ownerId,
+    entry.hiddenKey === undefined ? sums : sumsOf(tables, event.entryId, { ...entry, hiddenKey: undefined }),
+  );
   detach(tables, event.entryId, entry);
   touchFolders(tables, event.sourceParentId, context);
   countTrashedChild(tables, event.sourceParentId, 1);
@@ -146,6 +152,7 @@ export function evolveEntryTrashed(tables: Tables, event: EventOf<"entryTrashed"
     trashedAtMs: Math.max(context.atMs, emptiedThroughMs + 1),
     revision: context.index,
     guestId: event.guestId,
+    hiddenKey: undefined,
   };
   tables.set(entryTable, [event.entryId], trashed);
   if (event.guestId !== undefined) orderedInsert(tables, trashedByGuestSet(event.guestId), idKey(event.entryId));
@@ -200,12 +207,12 @@ export function changeOwner(tables: Tables, entryId: number, entry: EntryRecord,
 
 /** As `changeOwner`, for an entry in a folder that was transferred. What is below it follows in later steps. */
 export function followTransfer(tables: Tables, entryId: number, entry: EntryRecord, ownerId: number): EntryRecord {
-  if (entry.childCount > 0) markPending(tables, entryId);
+  if (holdsAnything(entry)) markPending(tables, entryId);
   return changeOwner(tables, entryId, entry, ownerId);
 }
 
 /** An entry that is about to leave its place, where the steps after a transfer would miss it. The caller stores it. */
-function leavingEntry(tables: Tables, entryId: number): EntryRecord {
+export function leavingEntry(tables: Tables, entryId: number): EntryRecord {
   const entry = entryOf(tables, entryId);
   return isPending(tables, entry) ? followTransfer(tables, entryId, entry, ownerOf(tables, entry)) : entry;
 }

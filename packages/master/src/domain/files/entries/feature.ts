@@ -16,6 +16,7 @@ import { releaseForVersions } from "../content/holders.ts";
 import { decideMoveToOwner } from "../copy/decide.ts";
 import { accessToPut } from "../objects/access.ts";
 import { decideStoreObject } from "../objects/decide-store.ts";
+import { retainArrived } from "../versioning/evolve.ts";
 import { evolveEntryPurged, evolveTrashEmptied } from "../versions/evolve.ts";
 import {
   accessToStore,
@@ -34,6 +35,7 @@ import { decideContinuePurge, decideEmptyTrash, decidePurgeEntry } from "./decid
 import { decideRestoreEntry, decideTrashEntry, restoreTargetOf } from "./decide-trash.ts";
 import { decideCreateFolder, decideIn, named } from "./decide.ts";
 import {
+  entryOf,
   evolveEntryMoved,
   evolveEntryRestored,
   evolveEntryTrashed,
@@ -138,7 +140,11 @@ export const entriesFeature = [
   defineEvent("entryMoved", {
     ...aboutFiles,
     since: "first",
-    evolve: evolveEntryMoved,
+    evolve: (tables, event, context) => {
+      const wasTransient = entryOf(tables, event.entryId).isTransient === true;
+      evolveEntryMoved(tables, event, context);
+      retainArrived(tables, event.entryId, wasTransient ? 0 : event.sourceParentId, context);
+    },
     describe: (event, tables) =>
       event.sourceParentId === event.targetParentId
         ? `"${event.sourceName}" renamed to "${event.targetName}"`

@@ -15,10 +15,10 @@ export interface LocatedEntry extends AccessTarget {
   readonly sharedIds: readonly number[];
 }
 
-/** An entry with the folders above it, whoever may see it. Undefined if it was deleted permanently. */
+/** An entry with the folders above it, whoever may see it. Undefined if it was deleted permanently, or is hidden. */
 export function locate(tables: TableReader, entryId: number): LocatedEntry | undefined {
   const entry = tables.get(entryTable, [entryId]);
-  if (entry === undefined) return undefined;
+  if (entry === undefined || entry.hiddenKey !== undefined) return undefined;
   const ancestorIds: number[] = [];
   const sharedIds = entry.shareCount === undefined ? [] : [entryId];
   let top = entry;
@@ -33,6 +33,14 @@ export function locate(tables: TableReader, entryId: number): LocatedEntry | und
   // The trash of a removed account is hidden until the new owner has adopted it.
   if (isGone(tables, top) || (isInTrash && ownerOf(tables, top) !== top.ownerId)) return undefined;
   return { entryId, entry, ancestorIds, sharedIds, ownerId: top.ownerId, isInTrash, visitorId: entry.visitorId };
+}
+
+/** A hidden file with the folders above it. Who may do something in a bucket may do it to its hidden files. */
+export function hiddenIn(
+  bucket: LocatedEntry,
+  { entryId, entry }: Pick<LocatedEntry, "entryId" | "entry">,
+): LocatedEntry {
+  return { ...bucket, entryId, entry, ancestorIds: [bucket.entryId, ...bucket.ancestorIds] };
 }
 
 /** The folder that an event of a draft has just made, or that a running copy fills. */

@@ -1,7 +1,18 @@
 import { idPart, textPart } from "../../store/key-codec.ts";
 import { orderedFamily, type OrderedSet } from "../../store/ordered-index.ts";
 import { defineTable } from "../../store/tables.ts";
-import { blob, flag, later, listOf, optionalText, optionalUint, record, text, uint } from "../../store/value-codec.ts";
+import {
+  blob,
+  flag,
+  later,
+  listOf,
+  optionalFlag,
+  optionalText,
+  optionalUint,
+  record,
+  text,
+  uint,
+} from "../../store/value-codec.ts";
 import { entryCodec, entryKind, objectFields, type VersionRecord } from "./entry-record.ts";
 
 export { entryKind };
@@ -43,6 +54,11 @@ export const versionTable = defineTable({
     appPasswordId: later(optionalUint),
     contentId: later(optionalUint),
     ...objectFields,
+    listedAs: later(optionalUint),
+    olderVersionId: later(optionalUint),
+    retentionMode: later(optionalText),
+    retainUntilMs: later(optionalUint),
+    hasLegalHold: later(optionalFlag),
   }),
 });
 

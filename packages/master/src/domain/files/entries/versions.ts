@@ -1,5 +1,6 @@
 import { must } from "@holdfast/base";
 import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
+import { findFirst } from "../../kernel/sequences.ts";
 import { nextIds } from "../../kernel/state.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import {
@@ -68,7 +69,8 @@ export function onlyVersionOf(version: VersionRecord): OnlyVersion | undefined {
     chunkIds.length <= 1 &&
     version.inlineContent.length === 0 &&
     (version.objectMetadata?.length ?? 0) <= metadataInEntryBytesMax;
-  const isPlain = version.newerVersionId === 0 && !version.isKept && version.name === "";
+  const isPlain =
+    version.newerVersionId === 0 && !version.isKept && version.name === "" && version.listedAs === undefined;
   return isSmall && isPlain ? { chunkId: chunkIds[0] ?? 0, crc32, offsetBytes, authorId, appPasswordId } : undefined;
 }
 
@@ -112,6 +114,18 @@ export function* versionsOf(tables: TableReader, entry: EntryRecord): Generator<
     yield { ...version, versionId };
     versionId = version.newerVersionId;
   }
+}
+
+/** A version that is known to be there. */
+export function versionWithId(tables: TableReader, versionId: number): Version {
+  return { ...must(readVersion(tables, versionId), "a file's versions form a chain"), versionId };
+}
+
+/** The version before this one, if any. In the long chains that versioning makes, that is one read. */
+export function versionBefore(tables: TableReader, entry: EntryRecord, version: Version): Version | undefined {
+  if (version.versionId === entry.oldestVersionId) return undefined;
+  if (version.olderVersionId !== undefined) return versionWithId(tables, version.olderVersionId);
+  return findFirst(versionsOf(tables, entry), ({ newerVersionId }) => newerVersionId === version.versionId);
 }
 
 /**

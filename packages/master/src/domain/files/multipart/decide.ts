@@ -19,6 +19,7 @@ import { readVersion } from "../entries/versions.ts";
 import { objectAt } from "../objects/access.ts";
 import { decideStoreObject } from "../objects/decide-store.ts";
 import { checkMetadata } from "../objects/metadata.ts";
+import { checkStatedLock } from "../objects/object-lock.ts";
 import { checkSegmentChunks, decideJoinPieces, decideSegment } from "../uploads/decide-named.ts";
 import {
   checkNewUpload,
@@ -49,6 +50,7 @@ export function decideCreateMultipartUpload(
   const refusal =
     checkNewUpload(tables, { uploadId, sizeBytes: 0 }) ??
     checkMetadata(write.metadata) ??
+    checkStatedLock(write.lock ?? {}, atMs) ??
     checkUploadLimit(tables, writer.userId);
   if (refusal !== undefined) return refusal;
   const started: EventOf<"uploadStarted"> = {

@@ -21,11 +21,13 @@ import { childNamed } from "../entries/children.ts";
 import type { EntryRecord } from "../entries/entry-record.ts";
 import type { LocatedEntry } from "../entries/locate.ts";
 import { entryKind, entryTable } from "../entries/state.ts";
+import { versioningIn } from "../versioning/state.ts";
 
 /** Names an object. */
 interface ObjectName {
   readonly bucket: string;
   readonly key: string;
+  readonly lock?: object | undefined;
 }
 
 /** An entry with its id. */
@@ -38,6 +40,8 @@ export function refuseFor(kind: ErrorKind, reason: ErrorReason | undefined, mess
 
 /** The refusal when there is no object at a key. */
 export const noSuchKey = refuseFor("notFound", "NoSuchKey", "The key does not exist.");
+/** The refusal of a retention or a legal hold in a bucket that can't have any. */
+export const noObjectLock = refuseFor("invalidArgument", "InvalidRequest", "The bucket does not have Object Lock.");
 const noSuchBucket = refuseFor("notFound", "NoSuchBucket", "The bucket does not exist.");
 
 /** The folder whose folders are an account's buckets. `ownName` is set if it is a bucket itself. */
@@ -105,21 +109,19 @@ export function objectAt(tables: TableReader, bucketId: number, key: string): Ch
   return (kind === entryKind.folder) === key.endsWith("/") && !isImplied ? child : undefined;
 }
 
-/** An object to which the principal may do this. Errors: those of `bucketNamed`. */
-export function objectNamed(action: Action, { bucket, key }: ObjectName): Resource<LocatedEntry> {
-  return (tables, principal) => {
-    const found = bucketNamed("read", bucket)(tables, principal);
-    if (!found.ok) return found;
-    const object = objectAt(tables, found.value.entryId, key);
-    return object === undefined ? noSuchKey : aliveEntry(action, object.entryId)(tables, principal);
-  };
+/** The last folder on the way to a key, and those that are missing below it. Undefined if a name is taken. */
+export function freeWayTo(tables: TableReader, bucketId: number, key: string) {
+  const { folderId, names, child } = followKey(tables, bucketId, key);
+  return child === undefined ? { folderId, missingNames: names.slice(0, -1) } : undefined;
 }
 
 /** Where an object goes. `missingNames` are spelled as in the key, and `fileName` is in NFC. */
-function objectDestination({ bucket, key }: ObjectName): Resource<Destination> {
+function objectDestination({ bucket, key, lock }: ObjectName): Resource<Destination> {
   return (tables, principal) => {
-    const found = bucketNamed("read", bucket)(tables, principal);
+    // A lock binds the owner, so an editor may not set one.
+    const found = bucketNamed(lock === undefined ? "read" : "share", bucket)(tables, principal);
     if (!found.ok) return found;
+    if (lock !== undefined && versioningIn(tables, found.value.entryId)?.hasObjectLock !== true) return noObjectLock;
     const malformed = checkKey(key);
     if (malformed !== undefined) return refuseFor("invalidArgument", malformed.reason, `${malformed.message}.`);
     const path = followKey(tables, found.value.entryId, key);

@@ -1,6 +1,6 @@
 /** Folders as buckets. */
 import { fromBinary, toBinary } from "@bufbuild/protobuf";
-import { must } from "@holdfast/base";
+import { must, ok } from "@holdfast/base";
 import { BucketSettingsSchema, type Bucket, type BucketSettings } from "@holdfast/proto/model/v1/objects";
 import { messageOf, plainOf, type PlainOf } from "@holdfast/proto/plain";
 import type { CommandOf } from "../../kernel/commands.ts";
@@ -14,6 +14,7 @@ import type { Destination, View } from "../entries/access.ts";
 import { childNamed } from "../entries/children.ts";
 import type { LocatedEntry } from "../entries/locate.ts";
 import { childrenSet, entryKind, entryTable } from "../entries/state.ts";
+import { versioningIn } from "../versioning/state.ts";
 import { refuseFor, type TopFolder } from "./access.ts";
 import { decideNewFolder } from "./decide-store.ts";
 import { bucketSettingsTable } from "./state.ts";
@@ -27,7 +28,7 @@ const firstFileKey = Uint8Array.of(1);
 /** A new bucket needs a name that S3 allows. Folders that exist are buckets whatever their names are. */
 export function decideCreateBucket(
   tables: TableReader,
-  { bucket }: CommandOf<"createBucket">,
+  { bucket, hasObjectLock }: CommandOf<"createBucket">,
   { top, target }: { readonly top: TopFolder; readonly target: Destination },
 ): DecideResult {
   // Before the name is judged: rclone creates its bucket before each upload.
@@ -41,7 +42,17 @@ export function decideCreateBucket(
   }
   if (present !== undefined)
     return refuseFor("nameTaken", "BucketAlreadyExists", "A file has the name of this bucket.");
-  return decideNewFolder(tables, target.folder, bucket, {});
+  const created = decideNewFolder(tables, target.folder, bucket, {});
+  if (!created.ok || hasObjectLock !== true) return created;
+  if (versioningIn(tables, top.entryId) !== undefined)
+    return refuseFor(
+      "precondition",
+      "InvalidBucketState",
+      "A folder above this bucket has versioning, and its settings hold here too.",
+    );
+  const { events, outcome } = created.value;
+  const entryId = must(outcome.entryId, "a folder has an id");
+  return ok({ events: [...events, { kind: "versioningSet", entryId, hasObjectLock }], outcome });
 }
 
 function isBucketName(name: string): boolean {

@@ -1,20 +1,28 @@
 /** Decisions that remove objects, and the implied folders that they leave empty. */
-import { must, ok, type AccountPrincipal } from "@holdfast/base";
+import { checkKey, must, ok, type AccountPrincipal, type Result } from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
-import type { DecideResult } from "../../kernel/decision.ts";
+import type { DecideResult, Refusal } from "../../kernel/decision.ts";
 import { createDraft, type Draft } from "../../kernel/draft.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
 import type { MayDraft, SparesFolders } from "../../kernel/feature.ts";
 import { refuse, type Refused } from "../../kernel/refusals.ts";
+import { findFirst } from "../../kernel/sequences.ts";
+import { nextIds } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { findFor } from "../entries/access.ts";
-import { purgeEvents } from "../entries/decide-purge.ts";
+import { holdsAnything } from "../entries/children.ts";
+import { purgeEvents, versionPurged } from "../entries/decide-purge.ts";
 import { entryKind, type EntryRecord } from "../entries/entry-record.ts";
-import { locateFolder, trashing, type LocatedEntry } from "../entries/locate.ts";
+import { hiddenIn, locateFolder, trashing, type LocatedEntry } from "../entries/locate.ts";
 import { entryTable } from "../entries/state.ts";
 import { versionsOf } from "../entries/versions.ts";
-import { objectAt, refuseFor } from "./access.ts";
+import { checkObjectLock } from "../versioning/judge.ts";
+import { versioningIn } from "../versioning/state.ts";
+import { freeWayTo, refuseFor } from "./access.ts";
 import { checkConditions } from "./conditions.ts";
+import { decideNewFolder } from "./decide-store.ts";
+import { entryAt, findItem, historyOf, idText, keyIn, isLastListed, type Item, type KeyInBucket } from "./history.ts";
+import { isOwnerOf } from "./object-lock.ts";
 
 /** A command takes no further key once it has this many, or changes this many rows. */
 const keysMax = 250;
@@ -28,25 +36,39 @@ interface DeleteContext extends MayDraft, SparesFolders {
 
 interface Deletion extends DeleteContext {
   readonly draft: Draft;
+  /** The writer asks to bypass governance mode, and may. */
+  readonly isBypassing: boolean;
   /** Whether an app password or an upload points at a folder. */
   readonly isInUse: (folderId: number) => boolean;
 }
+
+type ObjectToDelete = CommandOf<"deleteObjects">["objects"][number];
+/** The id of the delete marker that was added or removed, if any. */
+type Deleted = Result<string | undefined, Refusal>;
 
 /** Each key is decided after those before it, and has a result of its own. */
 export function decideDeleteObjects(
   tables: TableReader,
   command: CommandOf<"deleteObjects">,
-  context: DeleteContext,
+  context: DeleteContext & { readonly atMs: number },
 ): DecideResult {
-  const draft = createDraft(tables, context);
-  const deletion = { ...context, draft, isInUse: usesOf(tables, context) };
+  const all = createDraft(tables, context);
+  const isInUse = usesOf(tables, context);
+  const isBypassing = command.bypassesGovernance === true && isOwnerOf(context.bucket, context.writer);
+  const isVersioned = versioningIn(tables, context.bucket.entryId) !== undefined;
   const objectResults = [];
   for (const object of command.objects.slice(0, keysMax)) {
-    if (draft.rowCount() >= rowsMax) break;
-    const error = deleteObject(deletion, object)?.error;
-    objectResults.push({ errorKind: error?.kind, errorMessage: error?.message, errorReason: error?.reason });
+    if (all.rowCount() >= rowsMax) break;
+    // With versions a deletion has several steps, and a later one may be refused.
+    const draft = isVersioned ? createDraft(all.tables, context) : all;
+    let result = deleteObject({ ...context, draft, isInUse, isBypassing }, object);
+    if (isVersioned && result.ok) result = checkObjectLock(all.tables, draft.events, context) ?? result;
+    if (isVersioned && result.ok) all.add(draft.events);
+    const error = result.ok ? undefined : result.error;
+    const markerId = result.ok ? result.value : undefined;
+    objectResults.push({ errorKind: error?.kind, errorMessage: error?.message, errorReason: error?.reason, markerId });
   }
-  return ok({ events: draft.events, outcome: { objectResults } });
+  return ok({ events: all.events, outcome: { objectResults } });
 }
 
 function usesOf(tables: TableReader, { writer, bucket, foldersInUse }: DeleteContext): Deletion["isInUse"] {
@@ -57,30 +79,125 @@ function usesOf(tables: TableReader, { writer, bucket, foldersInUse }: DeleteCon
   };
 }
 
-function deleteObject(
-  deletion: Deletion,
-  { key, conditions }: CommandOf<"deleteObjects">["objects"][number],
-): Refused | undefined {
+function deleteObject(deletion: Deletion, { key, conditions, versionId }: ObjectToDelete): Deleted {
   const { draft, writer, bucket } = deletion;
-  const object = objectAt(draft.tables, bucket.entryId, key);
-  if (object === undefined) return undefined;
-  const { entryId, entry } = object;
-  const found = findFor(draft.tables, writer, "change", entryId);
-  if (found === undefined) return refuse("denied", `Only editors of its folder can delete "${entry.name}".`);
-  const unmet = checkConditions(entry, conditions);
+  const versioning = key.endsWith("/") ? undefined : versioningIn(draft.tables, bucket.entryId);
+  const place = placeOf(deletion, key);
+  const { object } = place;
+  if (versioning === undefined && (object === undefined || (versionId ?? "null") !== "null")) return ok(undefined);
+  const found = object && findFor(draft.tables, writer, "change", object.entryId);
+  if ((object === undefined ? findFor(draft.tables, writer, "add", bucket.entryId) : found) === undefined)
+    return refuse("denied", `Only editors of its folder can delete "${key}".`);
+  if (versioning !== undefined && versionId !== undefined)
+    return deleteVersion(deletion, place, { versionId, conditions });
+  // Below delete markers, conditions are about the newest version.
+  const newest = conditions && findFirst(historyOf(draft.tables, place), (item) => item.entry !== undefined);
+  const unmet = newest && checkConditions(entryAt(newest), conditions);
   if (unmet !== undefined) return unmet;
+  if (versioning !== undefined) return addMarker(deletion, key, versioning.isSuspended === true);
+  const { entryId, entry } = must(found, "a missing object was counted as deleted");
   if (entry.childCount > 0) draft.add([{ kind: "folderMarked", entryId, isImplied: true, objectMetadata: noBytes }]);
-  else removeWithImplied(deletion, found);
+  else removeWithImplied(deletion, locateFolder(draft.tables, entryId));
+  return ok(undefined);
+}
+
+/** A key as the draft has it now. */
+function placeOf({ draft, bucket: { entryId } }: Pick<Deletion, "draft" | "bucket">, key: string): KeyInBucket {
+  return keyIn(
+    draft.tables,
+    { entryId, entry: must(draft.tables.get(entryTable, [entryId]), "the bucket stays") },
+    key,
+  );
+}
+
+/** While versioning is suspended, the marker takes the place of the null version. */
+function addMarker(deletion: Deletion, key: string, isNull: boolean): Deleted {
+  const { draft, bucket } = deletion;
+  if (checkKey(key) !== undefined) return ok(undefined);
+  const former = isNull ? findItem(draft.tables, placeOf(deletion, key), "null") : undefined;
+  if (former !== undefined && mayDelete(deletion, former)) removeItem(deletion, key, former);
+  const [markerId = 0] = nextIds(draft.tables, "version");
+  const marker = { bucketId: bucket.entryId, key, markerId };
+  draft.add([{ kind: "deleteMarkerAdded", ...marker, isNull }]);
+  const { object } = placeOf(deletion, key);
+  if (object !== undefined) {
+    const { entryId, entry } = object;
+    const hidden = { kind: "fileHidden", entryId, sourceParentId: entry.parentId, ownerId: bucket.ownerId } as const;
+    removeWithImplied(deletion, locateFolder(draft.tables, entryId), [{ ...hidden, ...marker }]);
+  }
+  return ok(isNull ? "null" : String(markerId));
+}
+
+function deleteVersion(
+  deletion: Deletion,
+  place: KeyInBucket,
+  { versionId, conditions }: Omit<ObjectToDelete, "key">,
+): Deleted {
+  const item = findItem(deletion.draft.tables, place, versionId);
+  if (item === undefined) return ok(undefined);
+  const unmet = item.entry && checkConditions(entryAt(item), conditions);
+  if (unmet !== undefined) return unmet;
+  if (!mayDelete(deletion, item)) {
+    const needed = "if it is pinned or was not stored through S3, with a key that may delete permanently";
+    return refuse("denied", `Only the owner can delete a version; ${needed}.`);
+  }
+  removeItem(deletion, place.key, item);
+  const refusal = revealNewest(deletion, place.key);
+  return refusal ?? ok(item.entry === undefined ? idText(item) : undefined);
+}
+
+function mayDelete({ writer, bucket }: Pick<Deletion, "writer" | "bucket">, item: Item): boolean {
+  if (item.entry === undefined) return true;
+  const isPlainObject = item.version?.isFromS3 === true && !item.version.isKept;
+  return isOwnerOf(bucket, writer) && (isPlainObject || writer.appPasswordId === undefined);
+}
+
+/** With the last version that S3 shows, the file goes. Older ones that only the Drive shows decide whether to the trash. */
+function removeItem(deletion: Deletion, key: string, item: Item): void {
+  const { draft, bucket } = deletion;
+  if (item.entry === undefined)
+    return draft.add([{ kind: "deleteMarkerRemoved", bucketId: bucket.entryId, key, markerId: item.id }]);
+  const { entryId, entry } = item;
+  const version = must(item.version, "a folder has no versions to delete");
+  const { versionId, retentionMode, hasLegalHold } = version;
+  if (deletion.isBypassing && retentionMode === "GOVERNANCE")
+    draft.add([{ kind: "versionLockSet", entryId, versionId, hasLegalHold, isBypassed: true }]);
+  const isLast = isLastListed(draft.tables, item);
+  if (entry.versionCount > 1) draft.add([versionPurged(version)]);
+  if (!isLast) return;
+  const left = { entryId, entry: must(draft.tables.get(entryTable, [entryId]), "a file outlasts one of its versions") };
+  const found = entry.hiddenKey === undefined ? locateFolder(draft.tables, entryId) : hiddenIn(bucket, left);
+  removeWithImplied(deletion, found, entry.versionCount > 1 ? undefined : purgeEvents(draft.tables, entryId, entry));
+}
+
+/** Puts back a file that has nothing above it any more. It stays hidden if another file or folder is in its way. */
+function revealNewest(deletion: Deletion, key: string): Refused | undefined {
+  const { draft, writer, bucket } = deletion;
+  const newest = findItem(draft.tables, placeOf(deletion, key), undefined);
+  const way = newest?.entry?.hiddenKey && freeWayTo(draft.tables, bucket.entryId, key);
+  if (newest?.entry === undefined || way === undefined) return undefined;
+  let parent = must(findFor(draft.tables, writer, "read", way.folderId), "a folder of a bucket can be read");
+  for (const spelled of way.missingNames) {
+    const created = decideNewFolder(draft.tables, parent, spelled, { isImplied: true });
+    if (!created.ok) return created;
+    draft.add(created.value.events);
+    parent = locateFolder(draft.tables, created.value.outcome.entryId);
+  }
+  draft.add([{ kind: "fileRevealed", entryId: newest.entryId, targetParentId: parent.entryId }]);
   return undefined;
 }
 
-/** An implied folder that somebody has shared or otherwise uses stays, and so becomes kept. */
-function removeWithImplied({ draft, writer, bucket, isInUse }: Deletion, object: LocatedEntry): void {
+/** An implied folder that somebody has shared or otherwise uses stays, and so becomes kept. `events` remove the object. */
+function removeWithImplied(
+  { draft, writer, bucket, isInUse }: Deletion,
+  object: LocatedEntry,
+  events?: readonly DomainEvent[],
+): void {
   for (let found = object; ;) {
     const { parentId } = found.entry;
     const parent = must(draft.tables.get(entryTable, [parentId]), "an object is in a folder");
     const isUsed = found.entry.kind === entryKind.folder && isInUse(found.entryId);
-    draft.add(removalEvents(draft.tables, found, { writer, isUsed }));
+    draft.add((found === object ? events : undefined) ?? removalEvents(draft.tables, found, { writer, isUsed }));
     const isEmptied = parent.isImplied === true && parent.childCount === 1 && parentId !== bucket.entryId;
     if (!isEmptied || hasAdditions(parent) || parent.hasLocks === true || isInUse(parentId)) return;
     found = locateFolder(draft.tables, parentId);
@@ -90,7 +207,7 @@ function removeWithImplied({ draft, writer, bucket, isInUse }: Deletion, object:
 /** Removes an empty bucket. */
 export function decideDeleteBucket(tables: TableReader, _command: unknown, context: DeleteContext): DecideResult {
   const { writer, bucket } = context;
-  if (bucket.entry.childCount > 0) return refuseFor("notEmpty", "BucketNotEmpty", "The bucket is not empty.");
+  if (holdsAnything(bucket.entry)) return refuseFor("notEmpty", "BucketNotEmpty", "The bucket is not empty.");
   const isUsed = usesOf(tables, context)(bucket.entryId);
   return ok({ events: removalEvents(tables, bucket, { writer, isUsed }), outcome: {} });
 }
@@ -114,6 +231,6 @@ function removalEvents(
   return isPermanent ? purgeEvents(tables, entryId, entry) : [trashing(found, writer.userId)];
 }
 
-function hasAdditions({ shareCount, linkCount, hasProperties }: EntryRecord): boolean {
-  return (shareCount ?? linkCount ?? hasProperties) !== undefined;
+function hasAdditions({ shareCount, linkCount, hasProperties, hiddenCount }: EntryRecord): boolean {
+  return (shareCount ?? linkCount ?? hasProperties ?? hiddenCount) !== undefined;
 }

@@ -1,5 +1,5 @@
 /** Decisions that give a key content or tags. */
-import { keyNames, must, normaliseName, ok } from "@holdfast/base";
+import { keyNames, must, normaliseName, ok, type AccountPrincipal } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { ObjectWrite } from "@holdfast/proto/model/v1/objects";
 import type { PlainOf } from "@holdfast/proto/plain";
@@ -13,13 +13,19 @@ import type { TableReader } from "../../store/tables.ts";
 import { contentOf, type VersionContent } from "../content/content.ts";
 import { checkNotLost } from "../content/lost.ts";
 import type { Destination } from "../entries/access.ts";
-import { decideContent, type ContentContext } from "../entries/decide-commit.ts";
+import { decideContent, type ContentContext, type SaveContext } from "../entries/decide-commit.ts";
+import { purgeEvents, versionPurged } from "../entries/decide-purge.ts";
 import { decideCreateFolder } from "../entries/decide.ts";
 import { entryKind } from "../entries/entry-record.ts";
 import { locateFolder, type LocatedEntry } from "../entries/locate.ts";
-import { readVersion } from "../entries/versions.ts";
+import { entryTable } from "../entries/state.ts";
+import { readVersion, versionsOf, type Version } from "../entries/versions.ts";
+import { versioningIn } from "../versioning/state.ts";
+import { bucketNamed } from "./access.ts";
 import { checkConditions, checkConditionsAt } from "./conditions.ts";
+import { findItem, idText, isLastListed, keyIn, type StoredItem } from "./history.ts";
 import { checkMetadata, decodeMetadata, encodeMetadata, metadataOf, storedMetadata, summaryOf } from "./metadata.ts";
+import { checkStatedLock, isOwnerOf } from "./object-lock.ts";
 
 /** The fields of a `Content` that say where it goes. */
 interface ObjectPlace {
@@ -29,6 +35,7 @@ interface ObjectPlace {
 }
 
 type Write = PlainOf<ObjectWrite> & { readonly sizeBytes: number };
+type StoreContext = MayDraft & SaveContext & { readonly target: Destination };
 type DecideFile = (tables: TableReader, place: ObjectPlace) => DecideResult;
 
 const noBytes = new Uint8Array(0);
@@ -41,9 +48,51 @@ const noContent: VersionContent = { sizeBytes: 0, sha256: noBytes, crc32: 0, chu
 export function decideStoreObject(
   tables: TableReader,
   write: Write,
-  context: MayDraft & { readonly target: Destination },
+  context: StoreContext,
   decideFile: DecideFile,
 ): DecideResult {
+  const versioning = versioningIn(tables, context.target.folder.entryId);
+  const stored =
+    (write.lock && checkStatedLock(write.lock, context.atMs)) ?? decideAtKey(tables, write, context, decideFile);
+  if (!stored.ok || versioning === undefined || stored.value.events.length === 0 || write.key.endsWith("/"))
+    return stored;
+  const { events, outcome } = stored.value;
+  if (versioning.isSuspended !== true) return ok({ events, outcome: { ...outcome, isVersioned: true } });
+  const draft = createDraft(tables, context);
+  draft.add(events);
+  const removal = formerNullRemoval({ before: tables, after: draft.tables }, write, context.writer);
+  return ok({ events: [...events, ...removal], outcome });
+}
+
+/** While versioning is suspended, a new object takes the place of the null marker, or of a null version that S3 has stored. */
+function formerNullRemoval(
+  { before, after }: { readonly before: TableReader; readonly after: TableReader },
+  { bucket: name, key }: Write,
+  writer: AccountPrincipal,
+): readonly DomainEvent[] {
+  const bucket = bucketNamed("read", name)(before, writer);
+  const former = bucket.ok ? findItem(before, keyIn(before, bucket.value, key), "null") : undefined;
+  if (!bucket.ok || former === undefined) return [];
+  if (former.entry === undefined)
+    return [{ kind: "deleteMarkerRemoved", bucketId: bucket.value.entryId, key, markerId: former.id }];
+  const { entryId, version } = former;
+  if (version?.isFromS3 !== true || version.isKept || !isOwnerOf(bucket.value, writer)) return [];
+  const entry = must(after.get(entryTable, [entryId]), "a save deletes no file");
+  if (entry.hiddenKey !== undefined) return hiddenVersionRemoval(after, former, version);
+  // The save may have had the same content, or have pushed the version out.
+  return entry.versionId === former.id || readVersion(after, former.id) === undefined ? [] : [versionPurged(version)];
+}
+
+/** A hidden file goes with its last listed version: to the trash if it has older ones that are not S3's to delete. */
+function hiddenVersionRemoval(tables: TableReader, item: StoredItem, version: Version): readonly DomainEvent[] {
+  const { entryId, entry } = item;
+  if (!isLastListed(tables, item)) return [versionPurged(version)];
+  return [...versionsOf(tables, entry)].every(({ isFromS3, isKept }) => isFromS3 === true && !isKept)
+    ? purgeEvents(tables, entryId, entry)
+    : [versionPurged(version), { kind: "entryTrashed", entryId, sourceParentId: entry.parentId }];
+}
+
+function decideAtKey(tables: TableReader, write: Write, context: StoreContext, decideFile: DecideFile): DecideResult {
   const { missingNames } = context.target;
   let parent = context.target.folder;
   const unmet = checkMetadata(write.metadata) ?? checkConditionsAt(tables, context.target, write.conditions);
@@ -71,7 +120,7 @@ function decideLastName(tables: TableReader, write: Write, parent: LocatedEntry,
   };
   return withEvents(decideFile(tables, { parent, name, conflict: ConflictPolicy.REPLACE }), (event) => {
     if (event.kind === "fileCreated" && name !== spelled) return { ...event, spelling: spelled };
-    if (event.kind === "versionCommitted") return { ...event, ...fields, skipsRecent: true };
+    if (event.kind === "versionCommitted") return { ...event, ...fields, ...write.lock, skipsRecent: true };
     return event.kind === "versionResaved" ? { ...event, ...fields } : event;
   });
 }
@@ -108,7 +157,10 @@ function withEvents(result: DecideResult, change: (event: DomainEvent) => Domain
 export function decideCopyObject(
   tables: TableReader,
   command: CommandOf<"copyObject">,
-  context: ContentContext & { readonly source: LocatedEntry; readonly target: Destination },
+  context: ContentContext & {
+    readonly source: LocatedEntry & { readonly item: StoredItem };
+    readonly target: Destination;
+  },
 ): DecideResult {
   const { entry } = context.source;
   const unmet = checkConditions(entry, command.sourceConditions) ?? checkNotLost(tables, entry);
@@ -129,7 +181,8 @@ export function decideCopyObject(
     decideContent(now, { ...content, ...place, modifiedAtMs }, context),
   );
   if (!stored.ok) return stored;
-  const objectResults = [{ etag, storedAtMs: context.atMs, checksum: own.checksum }];
+  const sourceVersionId = versioningIn(tables, entry.parentId) && idText(context.source.item);
+  const objectResults = [{ etag, storedAtMs: context.atMs, checksum: own.checksum, sourceVersionId }];
   return ok({ ...stored.value, outcome: { ...stored.value.outcome, objectResults } });
 }
 

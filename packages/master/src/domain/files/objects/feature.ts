@@ -2,31 +2,61 @@ import { must } from "@holdfast/base";
 import {
   GetBucketResponseSchema,
   ListBucketsResponseSchema,
+  type GetObjectRequest,
   type GetObjectResponse,
 } from "@holdfast/proto/master/v1/master";
+import { ObjectLockSchema } from "@holdfast/proto/model/v1/objects";
 import { messageOf } from "@holdfast/proto/plain";
 import type { EventOf } from "../../kernel/events.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
-import { defineCommand, defineEvent, defineQuery, unannounced } from "../../kernel/feature.ts";
+import { defineCommand, defineEvent, defineQuery, unannounced, type QueryContext } from "../../kernel/feature.ts";
 import { ownAccount } from "../../kernel/resources.ts";
-import type { Tables } from "../../store/tables.ts";
+import type { TableReader, Tables } from "../../store/tables.ts";
 import { getFileLayout } from "../content/layout.ts";
-import { aliveEntry, destination, ownView } from "../entries/access.ts";
+import { aliveEntry, destination, ownView, type View } from "../entries/access.ts";
 import { entryOf } from "../entries/evolve.ts";
 import { entryName } from "../entries/lookup.ts";
-import { entryKind, entryTable } from "../entries/state.ts";
+import { entryTable } from "../entries/state.ts";
 import { readVersion, writeVersion } from "../entries/versions.ts";
-import { accessToPut, bucketNamed, objectNamed, topFolder } from "./access.ts";
+import { versioningIn } from "../versioning/state.ts";
+import { accessToPut, bucketNamed, topFolder } from "./access.ts";
 import { bucketOf, decideCreateBucket, decideSetBucketSettings, listBuckets, settingsOf } from "./buckets.ts";
 import { identifyKey, identifyObject } from "./conditions.ts";
 import { decideDeleteBucket, decideDeleteObjects } from "./decide-delete.ts";
 import { decideCopyObject, decideSetObjectTags } from "./decide-store.ts";
+import { idText, itemNamed, objectNamed, summaryOfItem, type Named } from "./history.ts";
 import { decideIndexKeys, evolveKeysIndexed } from "./key-order.ts";
 import { listObjects } from "./list-objects.ts";
-import { foreignModifiedAtMs, metadataOf, storedMetadata, summaryOf } from "./metadata.ts";
+import { listObjectVersions } from "./list-versions.ts";
+import { foreignModifiedAtMs, metadataOf, storedMetadata } from "./metadata.ts";
+import { decideSetObjectLock, decideSetVersioning } from "./object-lock.ts";
 import { bucketSettingsTable } from "./state.ts";
 
-const currentVersion = { versionId: 0n, readsExtents: true };
+function getObject(
+  tables: TableReader,
+  { withLayout }: GetObjectRequest,
+  context: QueryContext & { readonly named: Named; readonly view: View },
+): GetObjectResponse {
+  const { bucket, item, found } = context.named;
+  const versioning = versioningIn(tables, bucket.entryId);
+  const { etag, sizeBytes, storedAtMs } = summaryOfItem(item);
+  const version = item.entry && item.version;
+  const modifiedAtMs = found && foreignModifiedAtMs(found.entry);
+  const isRead = withLayout && found !== undefined && version !== undefined;
+  // Not by `create`, which takes several times as long.
+  return {
+    $typeName: "holdfast.master.v1.GetObjectResponse",
+    etag,
+    sizeBytes: BigInt(sizeBytes),
+    storedAtMs: BigInt(storedAtMs),
+    modifiedAtMs: modifiedAtMs === undefined ? undefined : BigInt(modifiedAtMs),
+    metadata: found === undefined ? new Uint8Array(0) : metadataOf(tables, found.entry),
+    layout: isRead ? getFileLayout(tables, { versionId: 0n, readsExtents: true }, { ...context, found }) : undefined,
+    versionId: versioning && idText(item),
+    isDeleteMarker: found === undefined || undefined,
+    lock: versioning?.hasObjectLock === true ? messageOf(ObjectLockSchema, version ?? {}) : undefined,
+  };
+}
 
 function evolveFolderMarked(tables: Tables, event: EventOf<"folderMarked">, context: EvolveContext): void {
   tables.set(entryTable, [event.entryId], {
@@ -57,7 +87,7 @@ export const objectsFeature = [
   defineCommand("createBucket", {
     since: "objects",
     onFullDisk: "refuse",
-    identify: ({ bucket }) => [bucket],
+    identify: ({ bucket, hasObjectLock }) => [bucket, hasObjectLock],
     access: () => ({ top: topFolder, target: destination({ path: "/" }) }),
     decide: decideCreateBucket,
   }),
@@ -80,7 +110,7 @@ export const objectsFeature = [
     onFullDisk: "allow",
     identify: ({ bucket, objects }) => [
       bucket,
-      ...objects.flatMap(({ key, conditions }) => identifyKey(key, conditions)),
+      ...objects.flatMap(({ key, conditions, versionId }) => [...identifyKey(key, conditions), versionId]),
     ],
     access: ({ bucket }) => ({ writer: ownAccount, bucket: bucketNamed("read", bucket) }),
     decide: decideDeleteObjects,
@@ -88,23 +118,42 @@ export const objectsFeature = [
   defineCommand("copyObject", {
     since: "objects",
     onFullDisk: "refuse",
-    identify: ({ sourceBucket, sourceKey, target }) => [
+    identify: ({ sourceBucket, sourceKey, sourceVersionId, target }) => [
+      sourceVersionId,
       sourceBucket,
       sourceKey,
       ...(target ? identifyObject(target) : []),
     ],
-    access: ({ sourceBucket, sourceKey, target }) => ({
+    access: ({ sourceBucket, sourceKey, sourceVersionId, target }) => ({
       ...accessToPut(target ?? { bucket: "", key: "" }),
-      source: objectNamed("read", { bucket: sourceBucket, key: sourceKey }),
+      source: objectNamed("read", { bucket: sourceBucket, key: sourceKey, versionId: sourceVersionId }),
     }),
     decide: decideCopyObject,
   }),
   defineCommand("setObjectTags", {
     since: "objects",
     onFullDisk: "refuse",
-    identify: ({ bucket, key }) => [bucket, key],
+    identify: ({ bucket, key, versionId }) => [bucket, key, versionId],
     access: (object) => ({ found: objectNamed("edit", object) }),
     decide: decideSetObjectTags,
+  }),
+  defineCommand("setVersioning", {
+    since: "objects",
+    onFullDisk: "refuse",
+    identify: ({ bucket, versioning }) => [bucket, JSON.stringify(versioning)],
+    access: ({ bucket }) => ({ bucket: bucketNamed("share", bucket) }),
+    decide: decideSetVersioning,
+  }),
+  defineCommand("setObjectLock", {
+    since: "objects",
+    onFullDisk: "allow",
+    identify: ({ bucket, key, versionId, lock }) => [bucket, key, versionId, JSON.stringify(lock)],
+    access: (object) => ({
+      writer: ownAccount,
+      bucket: bucketNamed("share", object.bucket),
+      found: objectNamed("edit", object),
+    }),
+    decide: decideSetObjectLock,
   }),
   // Without it a bucket could not be listed, and so not be emptied.
   defineCommand("indexKeys", {
@@ -151,27 +200,21 @@ export const objectsFeature = [
   defineQuery("getBucket", {
     access: ({ bucket }) => ({ bucket: bucketNamed("read", bucket) }),
     answer: (tables, _request, { bucket }) =>
-      messageOf(GetBucketResponseSchema, { bucket: bucketOf(bucket), settings: settingsOf(tables, bucket) }),
+      messageOf(GetBucketResponseSchema, {
+        bucket: bucketOf(bucket),
+        settings: settingsOf(tables, bucket),
+        versioning: versioningIn(tables, bucket.entryId),
+      }),
     files: "none",
   }),
   defineQuery("getObject", {
-    access: (object) => ({ found: objectNamed("read", object), view: ownView }),
-    answer(tables, { withLayout }, context): GetObjectResponse {
-      const { entry } = context.found;
-      const { etag, sizeBytes, storedAtMs } = summaryOf(entry);
-      const modifiedAtMs = foreignModifiedAtMs(entry);
-      // Not by `create`, which takes several times as long.
-      return {
-        $typeName: "holdfast.master.v1.GetObjectResponse",
-        etag,
-        sizeBytes: BigInt(sizeBytes),
-        storedAtMs: BigInt(storedAtMs),
-        metadata: metadataOf(tables, entry),
-        modifiedAtMs: modifiedAtMs === undefined ? undefined : BigInt(modifiedAtMs),
-        layout:
-          withLayout && entry.kind === entryKind.file ? getFileLayout(tables, currentVersion, context) : undefined,
-      };
-    },
+    access: (object) => ({ named: itemNamed("read", object), view: ownView }),
+    answer: getObject,
+    files: "none",
+  }),
+  defineQuery("listObjectVersions", {
+    access: ({ bucket }) => ({ bucket: bucketNamed("read", bucket) }),
+    answer: listObjectVersions,
     files: "none",
   }),
   defineQuery("listObjects", {

@@ -64,7 +64,7 @@ export function commonPrefixOf(
 }
 
 /** The least key of a page. No key has a control character, so none lies between a text and that text with U+0001. */
-function startOf(request: ListObjectsRequest): Uint8Array {
+export function startOf(request: Pick<ListObjectsRequest, "prefix" | "delimiter" | "after">): Uint8Array {
   const [after = ""] = request.after.split("\0", 1);
   const prefix = encodeUtf8(request.prefix);
   const passed = after.startsWith(request.prefix) ? commonPrefixOf(after, request) : undefined;
@@ -73,6 +73,6 @@ function startOf(request: ListObjectsRequest): Uint8Array {
 }
 
 /** Sorts after all keys with this prefix, because UTF-8 has no byte 0xff. */
-function beyond(prefix: string): Uint8Array {
+export function beyond(prefix: string): Uint8Array {
   return concatBytes([encodeUtf8(prefix), Uint8Array.of(0xff)]);
 }

@@ -9,13 +9,14 @@ import type { DomainEvent } from "../../kernel/events.ts";
 import type { MayDraft } from "../../kernel/feature.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { contentOf } from "../content/content.ts";
-import { childNamed } from "../entries/children.ts";
+import { childNamed, holdsAnything } from "../entries/children.ts";
 import { purgeEvents, versionPurged } from "../entries/decide-purge.ts";
 import { entryKind, type EntryRecord } from "../entries/entry-record.ts";
 import { locate, trashing, type LocatedEntry } from "../entries/locate.ts";
 import { modificationTimeOf, nextFileIds, readVersion } from "../entries/versions.ts";
 import { checkEntryLimit } from "../usage/limits.ts";
 import { fitsQuota } from "../usage/quota.ts";
+import { isVersioningEnabled } from "../versioning/state.ts";
 import { withWriterIn } from "../versions/retention.ts";
 import { isSaving, isTransientName, mayDrop, type MayBeSaving } from "./transient.ts";
 import { formerFile, savePauseMsMax } from "./vacated-names.ts";
@@ -44,7 +45,7 @@ export function removalOf(tables: TableReader, found: LocatedEntry, step: Step):
 
 function isDispensable(tables: TableReader, { entry, ownerId }: LocatedEntry, step: Step): boolean {
   if (!hasNoHistory(entry)) return false;
-  if (entry.kind === entryKind.folder) return entry.childCount === 0;
+  if (entry.kind === entryKind.folder) return !holdsAnything(entry);
   return mayDrop(
     withWriterIn(ownerId, step).writer,
     must(readVersion(tables, entry.versionId), "a file has a version"),
@@ -148,6 +149,7 @@ function outOfBackup(
  */
 export function dropReplaced(tables: TableReader, entry: EntryRecord, step: Step): readonly DomainEvent[] {
   if ((entry.sizeBytes > 0 && entry.isTransient !== true) || !isSaving(tables, step)) return [];
+  if (entry.isTransient !== true && isVersioningEnabled(tables, entry.parentId)) return [];
   const { versionId } = entry;
   const version = { ...must(readVersion(tables, versionId), "a file has a version"), versionId };
   const isPlaceholder = version.authorId === step.writer.userId && step.atMs - version.createdAtMs <= placeholderMsMax;

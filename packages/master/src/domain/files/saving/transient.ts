@@ -8,6 +8,7 @@ import type { AccountPrincipal } from "@holdfast/base";
 import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import type { TableReader } from "../../store/tables.ts";
 import type { VersionRecord } from "../entries/entry-record.ts";
+import { isDispensable } from "../versions/retention.ts";
 
 /** Only decisions ask these lists, and events carry the answer. So the lists may change. */
 const fileNames = anyOf([
@@ -52,5 +53,5 @@ export function transience(
 
 /** Whether a writer, as `withWriterIn` gives them, may delete a version without anybody being asked. */
 export function mayDrop({ appPasswordId }: AccountPrincipal, version: VersionRecord): boolean {
-  return !version.isKept && (appPasswordId === undefined || appPasswordId === version.appPasswordId);
+  return isDispensable(version) && (appPasswordId === undefined || appPasswordId === version.appPasswordId);
 }

@@ -2,7 +2,7 @@
  * A transfer is a move into the root folder of another owner. Access and quota follow from an entry's place, so they are
  * right at once. What is indexed by each entry's `ownerId` follows in steps; `entries/new-owners.ts` keeps track of it.
  */
-import { asAccount, distinctBytesFormat, must, ok } from "@holdfast/base";
+import { asAccount, concatBytes, distinctBytesFormat, must, ok } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { DecideResult, Decision } from "../../kernel/decision.ts";
 import { createDraft } from "../../kernel/draft.ts";
@@ -10,10 +10,12 @@ import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import type { EvolveContext } from "../../kernel/evolve-context.ts";
 import type { MayDraft } from "../../kernel/feature.ts";
 import { refuse, type Refused } from "../../kernel/refusals.ts";
+import { takeFirst } from "../../kernel/sequences.ts";
 import { userName, usersTable } from "../../kernel/users.ts";
 import { orderedPage, orderedPageAfter } from "../../store/ordered-index.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
-import { idAtEnd } from "../../store/time-key.ts";
+import { idAtEnd, idKey } from "../../store/time-key.ts";
+import { holdsAnything } from "../entries/children.ts";
 import { chooseName } from "../entries/decide.ts";
 import { entryKind } from "../entries/entry-record.ts";
 import { changeOwner, entryOf, evolveEntryMoved, followTransfer } from "../entries/evolve.ts";
@@ -31,9 +33,12 @@ import { shareTable } from "../shares/state.ts";
 import { checkEntryLimit } from "../usage/limits.ts";
 import { bytesOverQuota, fitsQuota } from "../usage/quota.ts";
 import { sumsOf } from "../usage/sums.ts";
+import { hiddenAfter, hiddenKeyOf, hiddenKind, type Hidden } from "../versioning/state.ts";
 
 /** Entries and older versions that follow in one batch. Each changes a few rows. */
 const followedAtOnceMax = 100;
+/** Sorts after every key of `childrenSet`. */
+const afterChildren = Uint8Array.of(0xff);
 
 type Terms = Pick<EventOf<"transferOffered">, "userId" | "receiverId" | "keptRole">;
 
@@ -95,7 +100,7 @@ export function evolveEntryTransferred(
   evolveEntryMoved(tables, event, context);
   const entry = changeOwner(tables, entryId, entryOf(tables, entryId), ownerId);
   tables.set(entryTable, [entryId], entry);
-  if (entry.childCount > 0) beginFollowing(tables, entryId, event);
+  if (holdsAnything(entry)) beginFollowing(tables, entryId, event);
 }
 
 /** The next step of following transfers. No events: nothing is left. For a controller. */
@@ -119,16 +124,27 @@ export function decideFollowTransfers(tables: TableReader): Decision {
 export function evolveTransferAdvanced(tables: Tables, { folderId, childCount }: EventOf<"transferAdvanced">): void {
   const keys = pendingChildren(tables, folderId, childCount + 1);
   const ownerId = keys.length === 0 ? 0 : ownerOf(tables, entryOf(tables, folderId));
-  for (const entryId of keys.slice(0, childCount).map(idAtEnd))
+  for (const entryId of keys
+    .slice(0, childCount)
+    .map(idAtEnd)
+    .filter((id) => id !== 0))
     tables.set(entryTable, [entryId], followTransfer(tables, entryId, entryOf(tables, entryId), ownerId));
   const afterKey = keys[childCount - 1];
   if (keys.length <= childCount) unmarkPending(tables, folderId);
   else if (afterKey !== undefined) tables.set(pendingFolderTable, [folderId], { afterKey });
 }
 
-/** None of a folder that was deleted permanently. */
+/**
+ * Keys that end with the ids of a folder's children, and then of its hidden files; for a delete marker the id is 0. None of a
+ * folder that was deleted permanently.
+ */
 function pendingChildren(tables: TableReader, folderId: number, limit: number): readonly Uint8Array[] {
   const { afterKey: key } = must(tables.get(pendingFolderTable, [folderId]), "a pending folder has a row");
   if (tables.get(entryTable, [folderId])?.isPurged !== false) return [];
-  return orderedPageAfter(tables, childrenSet(folderId), { key, limit });
+  const children = orderedPageAfter(tables, childrenSet(folderId), { key, limit });
+  const after = key[0] === afterChildren[0] ? key.subarray(1, -8) : new Uint8Array(0);
+  const hidden = takeFirst(hiddenAfter(tables, folderId, after), limit - children.length);
+  const keyOf = (one: Hidden) =>
+    concatBytes([afterChildren, hiddenKeyOf(one), idKey(one.kind === hiddenKind.file ? one.value : 0)]);
+  return [...children, ...hidden.map(keyOf)];
 }

@@ -27,7 +27,12 @@ export function sumsOf(tables: TableReader, entryId: number, entry: EntryRecord)
   if (entry.kind === entryKind.folder)
     return addSums(tables.get(folderSumsTable, [entryId]) ?? noSums, { folderCount: 1 });
   const oldBytes = entry.versionCount < 2 ? 0 : olderBytesOf([...versionsOf(tables, entry)]);
-  return { fileCount: 1, bytes: entry.sizeBytes, oldBytes, folderCount: 0 };
+  return { ...noSums, ...asCounted(entry, { fileCount: 1, bytes: entry.sizeBytes, oldBytes }) };
+}
+
+/** All versions of a file below a delete marker count as older ones. */
+function asCounted({ hiddenKey }: EntryRecord, sums: Partial<SumsRecord>): Partial<SumsRecord> {
+  return hiddenKey === undefined ? sums : { oldBytes: (sums.bytes ?? 0) + (sums.oldBytes ?? 0) };
 }
 
 /** Changes the totals of a folder, of all folders above it, and of the trash if they are in it. */
@@ -44,8 +49,9 @@ export function addToFolders(tables: Tables, folderId: number, change: Partial<S
 
 /** Changes all totals that include a file. */
 export function addAboveFile(tables: Tables, file: EntryRecord, change: Partial<SumsRecord>, sign: 1 | -1 = 1): void {
+  if (isGone(tables, file)) return;
   if (file.trashedAtMs > 0) addToTrash(tables, file.ownerId, change, sign);
-  else addToFolders(tables, file.parentId, change, sign);
+  else addToFolders(tables, file.parentId, asCounted(file, change), sign);
 }
 
 /** Changes the totals of a user's trash. */

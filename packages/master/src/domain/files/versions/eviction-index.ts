@@ -15,7 +15,7 @@ import { idAtEnd } from "../../store/time-key.ts";
 import type { EntryRecord } from "../entries/entry-record.ts";
 import { entryTable } from "../entries/state.ts";
 import { versionsOf, type Version } from "../entries/versions.ts";
-import { rankOf, versionRank, type DatedVersion, type VersionRank } from "./retention.ts";
+import { isDispensable, rankOf, versionRank, type DatedVersion, type VersionRank } from "./retention.ts";
 
 /**
  * An older version with the one that follows it, which decides its rank. From feature level 3 those that are not pinned
@@ -95,7 +95,7 @@ function placesOf(
   tables: TableReader,
   { ownerId, version, next }: OlderVersion,
 ): readonly { readonly set: OrderedSet; readonly key: Uint8Array }[] {
-  if (version.isKept || !hasLevel(tables, featureLevels.integrity)) return [];
+  if (!isDispensable(version) || !hasLevel(tables, featureLevels.integrity)) return [];
   const rank = rankOf(version, next);
   const key = evictionKey(rank, next.createdAtMs, version.versionId);
   const places = [{ set: evictableSet(ownerId), key }];

@@ -13,7 +13,7 @@ import { versionsOf, type Version } from "../entries/versions.ts";
 import { bytesOverQuota, fitsQuota, olderVersionBytes, quotaRefusal } from "../usage/quota.ts";
 import type { Writer } from "../usage/state.ts";
 import { evictableByAppSet, evictableSet, indexedVersionIds } from "./eviction-index.ts";
-import { protectedMs, rankOf, versionRank } from "./retention.ts";
+import { isDispensable, protectedMs, rankOf, versionRank } from "./retention.ts";
 
 /** Somebody wants to store more in an account, whose older versions may have to give way. */
 export interface RoomRequest {
@@ -144,7 +144,7 @@ function* evictable(tables: TableReader, request: RoomRequest): Generator<Versio
       for (const versionId of indexedVersionIds(tables, set, { rank, replacedBeforeMs }))
         yield { ...must(tables.get(versionTable, [versionId]), "an indexed version is there"), versionId };
     // The version that the save replaces is not in the index yet. It is the youngest of its rank.
-    if (replaced === undefined || saved === undefined || replaced.isKept) continue;
+    if (replaced === undefined || saved === undefined || !isDispensable(replaced)) continue;
     if (isRestricted && replaced.appPasswordId !== appPasswordId) continue;
     if (rank !== lastOfDay && rank === rankOf(replaced, saved)) yield replaced;
   }

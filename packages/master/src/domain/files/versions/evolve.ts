@@ -10,8 +10,8 @@ import type { Holding } from "../content/holders.ts";
 import { isStaged } from "../content/staging.ts";
 import { stagedSet } from "../content/state.ts";
 import { forgetCopy } from "../copy/state.ts";
-import { countTrashedChild, detach } from "../entries/children.ts";
-import type { EntryRecord, VersionRecord } from "../entries/entry-record.ts";
+import { countTrashedChild, detach, holdsAnything } from "../entries/children.ts";
+import { listedAs, type EntryRecord, type ObjectLock, type VersionRecord } from "../entries/entry-record.ts";
 import { touchFolders } from "../entries/etags.ts";
 import { deleteEntryRows, entryOf, stamp } from "../entries/evolve.ts";
 import { isGone } from "../entries/lookup.ts";
@@ -27,15 +27,19 @@ import {
 } from "../entries/state.ts";
 import {
   objectFieldsInEntry,
-  olderBytesOf,
   onlyVersionOf,
   readVersion,
+  versionBefore,
   versionsOf,
+  versionWithId,
   writeVersion,
+  type Version,
 } from "../entries/versions.ts";
 import { unindexPurged } from "../shares/indexes.ts";
 import { folderSumsTable, trashSumsTable } from "../usage/state.ts";
 import { addAboveFile, addToTrash, noteFileSize, sumsOf } from "../usage/sums.ts";
+import { defaultRetention, forgetProtection, noteProtection, protectionEndOf } from "../versioning/protection.ts";
+import { versioningIn } from "../versioning/state.ts";
 import { indexVersion, olderVersionsOf, unindexVersion } from "./eviction-index.ts";
 
 /** Adds a version to a file. The previous one is kept. */
@@ -69,12 +73,15 @@ export function evolveVersionCommitted(
     objectMetadata: event.objectMetadata,
     storedAtMs: event.isFromS3 === true ? dateOf(context) : undefined,
     isFromS3: event.isFromS3,
+    ...versioningFields(tables, entry, event, context),
   };
   const isWithFile = entry.versionCount === 0 && versionId === entryId && version.createdAtMs === entry.createdAtMs;
   const onlyVersion = isWithFile && hasLevel(tables, featureLevels.compactRows) ? onlyVersionOf(version) : undefined;
   if (onlyVersion === undefined) tables.set(versionTable, [versionId], version);
   if (isStaged(version)) orderedInsert(tables, stagedSet, idKey(versionId));
-  const former = entry.versionId === 0 ? undefined : readVersion(tables, entry.versionId);
+  let former = entry.versionId === 0 ? undefined : readVersion(tables, entry.versionId);
+  if (former !== undefined && version.listedAs !== undefined)
+    former = { ...former, listedAs: former.listedAs ?? listedAs.null };
   if (former !== undefined) {
     writeVersion(tables, entry.versionId, { ...former, newerVersionId: versionId });
     indexVersion(tables, { ownerId: entry.ownerId, version: { ...former, versionId: entry.versionId }, next: version });
@@ -99,6 +106,25 @@ export function evolveVersionCommitted(
   addAboveFile(tables, entry, { fileCount: 0, bytes: sizeBytes - entry.sizeBytes, oldBytes });
   noteFileSize(tables, entryId, entry, sizeBytes);
   touchFolders(tables, entry.parentId, context);
+  noteProtection(tables, entryId, { id: versionId, afterMs: protectionEndOf(version) });
+}
+
+/** What a new version gets from the versioning of its folder, by whichever way it comes. Transient files are left out. */
+function versioningFields(
+  tables: Tables,
+  entry: EntryRecord,
+  { retentionMode, retainUntilMs, hasLegalHold, isFromS3 }: EventOf<"versionCommitted">,
+  { atMs }: EvolveContext,
+): Pick<VersionRecord, "listedAs" | "olderVersionId" | keyof ObjectLock> | undefined {
+  const versioning = versioningIn(tables, entry.parentId);
+  if (versioning === undefined || versioning.isSuspended === true) return undefined;
+  if (entry.isTransient === true && isFromS3 !== true) return undefined;
+  return {
+    listedAs: listedAs.id,
+    olderVersionId: entry.versionId || undefined,
+    ...(retentionMode === undefined ? defaultRetention(versioning, atMs) : { retentionMode, retainUntilMs }),
+    hasLegalHold: hasLegalHold === true || undefined,
+  };
 }
 
 /** Gives a file and its current version a new modification time, and perhaps the version to its owner. */
@@ -156,28 +182,56 @@ export function evolveVersionPinned(
   (isKept ? unindexVersion : indexVersion)(tables, older);
 }
 
-/** Deletes an older version of a file. Returns the chunks to release. */
-export function evolveVersionPurged(tables: Tables, event: EventOf<"versionPurged">): readonly Holding[] {
+/** Deletes a version of a file that has others. If it is the current one, the one before follows it. Returns the chunks to release. */
+export function evolveVersionPurged(
+  tables: Tables,
+  event: EventOf<"versionPurged">,
+  context: EvolveContext,
+): readonly Holding[] {
   const { entryId, versionId } = event;
   const entry = entryOf(tables, entryId);
   const { ownerId } = entry;
-  const versions = [...versionsOf(tables, entry)];
-  const position = versions.findIndex((one) => one.versionId === versionId);
-  const version = must(versions[position], "a purged version belongs to its file");
-  const next = must(versions[position + 1], "the current version stays");
-  const previous = versions[position - 1];
-  unindexVersion(tables, { ownerId, version, next });
+  const version = versionWithId(tables, versionId);
+  assert(version.entryId === entryId && entry.versionCount > 1, "a purged version belongs to a file that has others");
+  const next = version.newerVersionId === 0 ? undefined : versionWithId(tables, version.newerVersionId);
+  const previous = versionBefore(tables, entry, version);
+  const isShared =
+    version.contentId !== undefined &&
+    [...versionsOf(tables, entry)].some((one) => one.contentId === version.contentId && one.versionId !== versionId);
+  if (next !== undefined) unindexVersion(tables, { ownerId, version, next });
+  if (next?.olderVersionId !== undefined)
+    tables.set(versionTable, [next.versionId], { ...next, olderVersionId: previous?.versionId });
   if (previous !== undefined) {
-    tables.set(versionTable, [previous.versionId], { ...previous, newerVersionId: next.versionId });
+    tables.set(versionTable, [previous.versionId], { ...previous, newerVersionId: version.newerVersionId });
     unindexVersion(tables, { ownerId, version: previous, next: version });
-    indexVersion(tables, { ownerId, version: previous, next });
+    if (next !== undefined) indexVersion(tables, { ownerId, version: previous, next });
   }
-  const oldestVersionId = previous === undefined ? next.versionId : entry.oldestVersionId;
+  const oldestVersionId = previous === undefined ? version.newerVersionId : entry.oldestVersionId;
   tables.set(entryTable, [entryId], { ...entry, versionCount: entry.versionCount - 1, oldestVersionId });
   addToUsage(tables, ownerId, { files: 0, bytes: -version.sizeBytes });
-  const oldBytes = olderBytesOf(versions) - olderBytesOf(versions.toSpliced(position, 1));
-  addAboveFile(tables, entry, { fileCount: 0, bytes: 0, oldBytes }, -1);
+  if (next === undefined && previous !== undefined) makeCurrent(tables, previous, context);
+  if (!isShared) addAboveFile(tables, entry, { oldBytes: version.sizeBytes }, -1);
+  noteProtection(tables, entryId, { id: versionId, beforeMs: protectionEndOf(version) });
   return forgetVersion(tables, { versionId, version, isFreedLater: event.isFreedLater });
+}
+
+/** The version that was current counts as an older one afterwards. */
+function makeCurrent(tables: Tables, version: Version, context: EvolveContext): void {
+  const { entryId, versionId, sizeBytes, sha256, modifiedAtMs, clientChecksums } = version;
+  const entry = entryOf(tables, entryId);
+  tables.set(entryTable, [entryId], {
+    ...entry,
+    versionId,
+    sizeBytes,
+    sha256,
+    modifiedAtMs,
+    clientChecksums,
+    ...objectFieldsInEntry(version, undefined),
+    ...stamp(context),
+  });
+  addAboveFile(tables, entry, { bytes: sizeBytes - entry.sizeBytes, oldBytes: entry.sizeBytes - sizeBytes });
+  noteFileSize(tables, entryId, entry, sizeBytes);
+  touchFolders(tables, entry.parentId, context);
 }
 
 /** Frees some chunks of a deleted version. Returns these chunks. */
@@ -220,12 +274,12 @@ export function evolveEntryPurged(tables: Tables, event: EventOf<"entryPurged">)
   } else {
     assert(entryOf(tables, entry.parentId).isPurged, "an entry is purged from the trash or from a purged folder");
     detach(tables, entryId, entry);
-    forgetIfEmpty(tables, entry.parentId);
+    forgetIfPurged(tables, entry.parentId);
   }
   if (entry.kind === entryKind.file) return forgetFile(tables, event, entry);
   tables.delete(folderSumsTable, [entryId]);
   forgetCopy(tables, entryId);
-  if (entry.childCount === 0) {
+  if (!holdsAnything(entry)) {
     deleteEntryRows(tables, entryId);
     return [];
   }
@@ -234,8 +288,10 @@ export function evolveEntryPurged(tables: Tables, event: EventOf<"entryPurged">)
   return [];
 }
 
-function forgetIfEmpty(tables: Tables, folderId: number): void {
-  if (entryOf(tables, folderId).childCount > 0) return;
+/** Deletes the row of a purged folder once nothing is left in it. */
+export function forgetIfPurged(tables: Tables, folderId: number): void {
+  const folder = entryOf(tables, folderId);
+  if (!folder.isPurged || holdsAnything(folder)) return;
   deleteEntryRows(tables, folderId);
   orderedRemove(tables, purgingSet, idKey(folderId));
 }
@@ -263,6 +319,7 @@ function forgetFile(
     const version = must(readVersion(tables, versionId), "a file's versions form a chain");
     released.push(...forgetVersion(tables, { versionId, version, isFreedLater }));
     bytes += version.sizeBytes;
+    forgetProtection(tables, entryId, version, versionId);
     versionId = version.newerVersionId;
   }
   deleteEntryRows(tables, entryId);

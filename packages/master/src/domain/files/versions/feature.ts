@@ -111,7 +111,7 @@ function decidePurgeVersion({ entry, version }: FileVersion): DecideResult {
 }
 
 /** A file's versions, newest first. */
-function listVersions(tables: TableReader, entry: EntryRecord): ListVersionsResponse {
+function listVersions(tables: TableReader, entry: EntryRecord, nowMs: number): ListVersionsResponse {
   if (entry.kind !== entryKind.file)
     throw new HoldfastError("invalidArgument", "A folder has no versions; its files do.");
   const all = [...versionsOf(tables, entry)];
@@ -123,6 +123,7 @@ function listVersions(tables: TableReader, entry: EntryRecord): ListVersionsResp
     // In earlier releases only the owner could store a version.
     authorEmail: tables.get(usersTable, [version.authorId ?? entry.ownerId])?.email ?? "",
     isFromLink: (version.appPasswordId ?? 0) > firstVisitorWriterId ? true : undefined,
+    retainUntilMs: (version.retainUntilMs ?? 0) > nowMs ? version.retainUntilMs : undefined,
     isCurrent: version.versionId === entry.versionId,
     isShared: version.versionId !== entry.versionId && !counted.has(version),
     originVersionId: version.contentId === version.versionId ? undefined : version.contentId,
@@ -200,7 +201,8 @@ export const versionsFeature = [
     ...aboutFiles,
     since: "first",
     passesLocks: true,
-    evolve: (tables, event, context) => releaseForVersions(tables, evolveVersionPurged(tables, event), context),
+    evolve: (tables, event, context) =>
+      releaseForVersions(tables, evolveVersionPurged(tables, event, context), context),
     describe: (event, tables) => `An old version of ${entryName(tables, event.entryId)} given up`,
     changes: ({ entryId }) => [{ kind: "entry", entryId }],
     journal: ({ entryId }) => ({ entryId }),
@@ -226,7 +228,7 @@ export const versionsFeature = [
 
   defineQuery("listVersions", {
     access: ({ entryId }) => ({ found: anyEntry("read", idOrPath(entryId)) }),
-    answer: (tables, _request, { found }) => listVersions(tables, found.entry),
+    answer: (tables, _request, { found, nowMs }) => listVersions(tables, found.entry, nowMs),
     files: ({ versions }) => versions,
   }),
 

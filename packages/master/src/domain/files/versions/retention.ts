@@ -2,7 +2,12 @@ import type { AccountPrincipal } from "@holdfast/base";
 import type { Version } from "../entries/versions.ts";
 
 /** What the rules need to know of a version. */
-export type DatedVersion = Pick<Version, "createdAtMs" | "isKept" | "appPasswordId">;
+export type DatedVersion = Pick<Version, "createdAtMs" | "isKept" | "appPasswordId" | "listedAs">;
+
+/** Whether a version may be deleted without anybody being asked: it is not pinned, and no versioned bucket lists it. */
+export function isDispensable({ isKept, listedAs }: DatedVersion): boolean {
+  return !isKept && listedAs === undefined;
+}
 
 const hourMs = 3_600_000;
 const dayMs = 24 * hourMs;
@@ -35,13 +40,14 @@ export function pushedOut<V extends DatedVersion>(versions: readonly V[]): V[] {
   const writerId = versions.at(-1)?.appPasswordId;
   const counted = versions.filter((version, position) => {
     const next = versions[position + 1];
-    return version.appPasswordId === writerId && (next === undefined || !isLastOf(hourMs, version, next));
+    return (
+      version.listedAs === undefined &&
+      version.appPasswordId === writerId &&
+      (next === undefined || !isLastOf(hourMs, version, next))
+    );
   });
   const excessCount = Math.max(0, counted.length - recentVersionsMax);
-  return counted
-    .slice(0, -1)
-    .filter(({ isKept }) => !isKept)
-    .slice(0, excessCount);
+  return counted.slice(0, -1).filter(isDispensable).slice(0, excessCount);
 }
 
 /** Each period is a multiple of the next, so no tier deletes a version that an older tier would want. */
@@ -58,7 +64,7 @@ const tiers = [
 export function thinnedOut<V extends DatedVersion>(versions: readonly V[], nowMs: number): V[] {
   return versions.filter((version, position) => {
     const next = versions[position + 1];
-    if (version.isKept || next === undefined) return false;
+    if (!isDispensable(version) || next === undefined) return false;
     const periodMs = tiers.find(({ ageMs }) => nowMs - next.createdAtMs >= ageMs)?.periodMs;
     return periodMs !== undefined && !isLastOf(periodMs, version, next);
   });

@@ -1,6 +1,6 @@
 import { formatBytes, safeInteger, unreadableReason } from "@holdfast/base";
 import type { Version } from "@holdfast/proto/model/v1/model";
-import { ChevronDown, Download, Ellipsis, Eye, PencilLine, Pin, PinOff, RotateCcw, Trash2 } from "lucide-react";
+import { ChevronDown, Download, Ellipsis, Eye, Lock, PencilLine, Pin, PinOff, RotateCcw, Trash2 } from "lucide-react";
 import { useEffect, useRef, useState, type ReactNode } from "react";
 import { versionUrl } from "../../../lib/addresses.ts";
 import { formatExactDate, formatItems } from "../../../lib/format.ts";
@@ -103,6 +103,12 @@ function VersionItem({ entry, version, all }: VersionItemProps): ReactNode {
               {name === "" ? "Pinned" : `“${name}”`}
             </small>
           )}
+          {lockText(version) !== "" && (
+            <small className={styles["pinned"]}>
+              <Lock size={12} aria-hidden />
+              {lockText(version)}
+            </small>
+          )}
           <UnreadableBadge reason={unreadableReason(version.unreadable)} />
         </span>
       </button>
@@ -117,6 +123,12 @@ function VersionItem({ entry, version, all }: VersionItemProps): ReactNode {
       </IconButton>
     </li>
   );
+}
+
+/** What Object Lock does to a version; empty if nothing. */
+function lockText({ hasLegalHold, retainUntilMs }: Version): string {
+  if (hasLegalHold === true) return "Legal hold";
+  return retainUntilMs === undefined ? "" : `Locked until ${formatExactDate(safeInteger(retainUntilMs))}`;
 }
 
 function show(entry: DriveEntry, { versionId }: Version): void {
@@ -158,6 +170,7 @@ function menuOf(entry: DriveEntry, version: Version, title: string): MenuItem[] 
       onSelect: () => void drive.keepVersion({ ...request(), isKept: !isKept }).catch(showFailure),
     },
     !isCurrent &&
+      lockText(version) === "" &&
       may("purge", entry.id) && {
         label: "Delete…",
         icon: Trash2,

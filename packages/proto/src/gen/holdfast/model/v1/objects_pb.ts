@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/model/v1/objects.proto.
  */
 export const file_holdfast_model_v1_objects: GenFile = /*@__PURE__*/
-  fileDesc("Ch9ob2xkZmFzdC9tb2RlbC92MS9vYmplY3RzLnByb3RvEhFob2xkZmFzdC5tb2RlbC52MSLQAQoOT2JqZWN0TWV0YWRhdGESLgoHaGVhZGVycxgBIAMoCzIdLmhvbGRmYXN0Lm1vZGVsLnYxLk5hbWVkVmFsdWUSKwoEdGFncxgCIAMoCzIdLmhvbGRmYXN0Lm1vZGVsLnYxLk5hbWVkVmFsdWUSMwoIY2hlY2tzdW0YAyABKAsyIS5ob2xkZmFzdC5tb2RlbC52MS5PYmplY3RDaGVja3N1bRIsCgVwYXJ0cxgEIAMoCzIdLmhvbGRmYXN0Lm1vZGVsLnYxLk9iamVjdFBhcnQiKQoKTmFtZWRWYWx1ZRIMCgRuYW1lGAEgASgJEg0KBXZhbHVlGAIgASgJIkAKDk9iamVjdENoZWNrc3VtEhEKCWFsZ29yaXRobRgBIAEoCRINCgV2YWx1ZRgCIAEoCRIMCgR0eXBlGAMgASgJIkcKCk9iamVjdFBhcnQSEwoLcGFydF9udW1iZXIYASABKA0SEgoKc2l6ZV9ieXRlcxgCIAEoBBIQCghjaGVja3N1bRgDIAEoCSKbAgoQT2JqZWN0Q29uZGl0aW9ucxIQCghpZl9tYXRjaBgBIAMoCRIVCg1pZl9ub25lX21hdGNoGAIgAygJEhoKDWlmX3NpemVfYnl0ZXMYAyABKARIAIgBARIeChFpZl9tb2RpZmllZF9hdF9tcxgEIAEoBEgBiAEBEiEKFGlmX21vZGlmaWVkX3NpbmNlX21zGAUgASgESAKIAQESIwoWaWZfdW5tb2RpZmllZF9zaW5jZV9tcxgGIAEoBEgDiAEBQhAKDl9pZl9zaXplX2J5dGVzQhQKEl9pZl9tb2RpZmllZF9hdF9tc0IXChVfaWZfbW9kaWZpZWRfc2luY2VfbXNCGQoXX2lmX3VubW9kaWZpZWRfc2luY2VfbXMigwEKC09iamVjdFdyaXRlEg4KBmJ1Y2tldBgBIAEoCRILCgNrZXkYAiABKAkSDAoEZXRhZxgDIAEoCRIQCghtZXRhZGF0YRgEIAEoDBI3Cgpjb25kaXRpb25zGAUgASgLMiMuaG9sZGZhc3QubW9kZWwudjEuT2JqZWN0Q29uZGl0aW9ucyJuCg5CdWNrZXRTZXR0aW5ncxIrCgR0YWdzGAEgAygLMh0uaG9sZGZhc3QubW9kZWwudjEuTmFtZWRWYWx1ZRIvCgpjb3JzX3J1bGVzGAIgAygLMhsuaG9sZGZhc3QubW9kZWwudjEuQ29yc1J1bGUiqwEKCENvcnNSdWxlEgoKAmlkGAEgASgJEhcKD2FsbG93ZWRfb3JpZ2lucxgCIAMoCRIXCg9hbGxvd2VkX21ldGhvZHMYAyADKAkSFwoPYWxsb3dlZF9oZWFkZXJzGAQgAygJEhYKDmV4cG9zZV9oZWFkZXJzGAUgAygJEhwKD21heF9hZ2Vfc2Vjb25kcxgGIAEoDUgAiAEBQhIKEF9tYXhfYWdlX3NlY29uZHMiUQoGQnVja2V0EgwKBG5hbWUYASABKAkSEAoIZW50cnlfaWQYAiABKAQSEAoIb3duZXJfaWQYAyABKAQSFQoNY3JlYXRlZF9hdF9tcxgEIAEoBCIvCgxDcmVhdGVCdWNrZXQSDwoHdXNlcl9pZBgBIAEoBBIOCgZidWNrZXQYAiABKAkiLwoMRGVsZXRlQnVja2V0Eg8KB3VzZXJfaWQYASABKAQSDgoGYnVja2V0GAIgASgJIp0BChFTZXRCdWNrZXRTZXR0aW5ncxIPCgd1c2VyX2lkGAEgASgEEg4KBmJ1Y2tldBgCIAEoCRIzCghzZXR0aW5ncxgDIAEoCzIhLmhvbGRmYXN0Lm1vZGVsLnYxLkJ1Y2tldFNldHRpbmdzEhUKDXJlcGxhY2VzX3RhZ3MYBCABKAgSGwoTcmVwbGFjZXNfY29yc19ydWxlcxgFIAEoCCJkCg1EZWxldGVPYmplY3RzEg8KB3VzZXJfaWQYASABKAQSDgoGYnVja2V0GAIgASgJEjIKB29iamVjdHMYAyADKAsyIS5ob2xkZmFzdC5tb2RlbC52MS5PYmplY3RUb0RlbGV0ZSJWCg5PYmplY3RUb0RlbGV0ZRILCgNrZXkYASABKAkSNwoKY29uZGl0aW9ucxgCIAEoCzIjLmhvbGRmYXN0Lm1vZGVsLnYxLk9iamVjdENvbmRpdGlvbnMijQIKDE9iamVjdFJlc3VsdBIXCgplcnJvcl9raW5kGAEgASgJSACIAQESGgoNZXJyb3JfbWVzc2FnZRgCIAEoCUgBiAEBEhkKDGVycm9yX3JlYXNvbhgDIAEoCUgCiAEBEhEKBGV0YWcYBCABKAlIA4gBARIZCgxzdG9yZWRfYXRfbXMYBSABKARIBIgBARIzCghjaGVja3N1bRgGIAEoCzIhLmhvbGRmYXN0Lm1vZGVsLnYxLk9iamVjdENoZWNrc3VtQg0KC19lcnJvcl9raW5kQhAKDl9lcnJvcl9tZXNzYWdlQg8KDV9lcnJvcl9yZWFzb25CBwoFX2V0YWdCDwoNX3N0b3JlZF9hdF9tcyKCAgoKQ29weU9iamVjdBIPCgd1c2VyX2lkGAEgASgEEhUKDXNvdXJjZV9idWNrZXQYAiABKAkSEgoKc291cmNlX2tleRgDIAEoCRI+ChFzb3VyY2VfY29uZGl0aW9ucxgEIAEoCzIjLmhvbGRmYXN0Lm1vZGVsLnYxLk9iamVjdENvbmRpdGlvbnMSLgoGdGFyZ2V0GAUgASgLMh4uaG9sZGZhc3QubW9kZWwudjEuT2JqZWN0V3JpdGUSGAoQcmVwbGFjZXNfaGVhZGVycxgGIAEoCBIVCg1yZXBsYWNlc190YWdzGAcgASgIEhcKDm1vZGlmaWVkX2F0X21zGP8EIAEoBCJqCg1TZXRPYmplY3RUYWdzEg8KB3VzZXJfaWQYASABKAQSDgoGYnVja2V0GAIgASgJEgsKA2tleRgDIAEoCRIrCgR0YWdzGAQgAygLMh0uaG9sZGZhc3QubW9kZWwudjEuTmFtZWRWYWx1ZSIuCglJbmRleEtleXMSDwoHdXNlcl9pZBgBIAEoBBIQCghlbnRyeV9pZBgCIAEoBGIGcHJvdG8z");
+  fileDesc("Ch9ob2xkZmFzdC9tb2RlbC92MS9vYmplY3RzLnByb3RvEhFob2xkZmFzdC5tb2RlbC52MSLQAQoOT2JqZWN0TWV0YWRhdGESLgoHaGVhZGVycxgBIAMoCzIdLmhvbGRmYXN0Lm1vZGVsLnYxLk5hbWVkVmFsdWUSKwoEdGFncxgCIAMoCzIdLmhvbGRmYXN0Lm1vZGVsLnYxLk5hbWVkVmFsdWUSMwoIY2hlY2tzdW0YAyABKAsyIS5ob2xkZmFzdC5tb2RlbC52MS5PYmplY3RDaGVja3N1bRIsCgVwYXJ0cxgEIAMoCzIdLmhvbGRmYXN0Lm1vZGVsLnYxLk9iamVjdFBhcnQiKQoKTmFtZWRWYWx1ZRIMCgRuYW1lGAEgASgJEg0KBXZhbHVlGAIgASgJIkAKDk9iamVjdENoZWNrc3VtEhEKCWFsZ29yaXRobRgBIAEoCRINCgV2YWx1ZRgCIAEoCRIMCgR0eXBlGAMgASgJIkcKCk9iamVjdFBhcnQSEwoLcGFydF9udW1iZXIYASABKA0SEgoKc2l6ZV9ieXRlcxgCIAEoBBIQCghjaGVja3N1bRgDIAEoCSKbAgoQT2JqZWN0Q29uZGl0aW9ucxIQCghpZl9tYXRjaBgBIAMoCRIVCg1pZl9ub25lX21hdGNoGAIgAygJEhoKDWlmX3NpemVfYnl0ZXMYAyABKARIAIgBARIeChFpZl9tb2RpZmllZF9hdF9tcxgEIAEoBEgBiAEBEiEKFGlmX21vZGlmaWVkX3NpbmNlX21zGAUgASgESAKIAQESIwoWaWZfdW5tb2RpZmllZF9zaW5jZV9tcxgGIAEoBEgDiAEBQhAKDl9pZl9zaXplX2J5dGVzQhQKEl9pZl9tb2RpZmllZF9hdF9tc0IXChVfaWZfbW9kaWZpZWRfc2luY2VfbXNCGQoXX2lmX3VubW9kaWZpZWRfc2luY2VfbXMisQEKC09iamVjdFdyaXRlEg4KBmJ1Y2tldBgBIAEoCRILCgNrZXkYAiABKAkSDAoEZXRhZxgDIAEoCRIQCghtZXRhZGF0YRgEIAEoDBI3Cgpjb25kaXRpb25zGAUgASgLMiMuaG9sZGZhc3QubW9kZWwudjEuT2JqZWN0Q29uZGl0aW9ucxIsCgRsb2NrGJQFIAEoCzIdLmhvbGRmYXN0Lm1vZGVsLnYxLk9iamVjdExvY2sibgoOQnVja2V0U2V0dGluZ3MSKwoEdGFncxgBIAMoCzIdLmhvbGRmYXN0Lm1vZGVsLnYxLk5hbWVkVmFsdWUSLwoKY29yc19ydWxlcxgCIAMoCzIbLmhvbGRmYXN0Lm1vZGVsLnYxLkNvcnNSdWxlIqsBCghDb3JzUnVsZRIKCgJpZBgBIAEoCRIXCg9hbGxvd2VkX29yaWdpbnMYAiADKAkSFwoPYWxsb3dlZF9tZXRob2RzGAMgAygJEhcKD2FsbG93ZWRfaGVhZGVycxgEIAMoCRIWCg5leHBvc2VfaGVhZGVycxgFIAMoCRIcCg9tYXhfYWdlX3NlY29uZHMYBiABKA1IAIgBAUISChBfbWF4X2FnZV9zZWNvbmRzIlEKBkJ1Y2tldBIMCgRuYW1lGAEgASgJEhAKCGVudHJ5X2lkGAIgASgEEhAKCG93bmVyX2lkGAMgASgEEhUKDWNyZWF0ZWRfYXRfbXMYBCABKAQiYgoMQ3JlYXRlQnVja2V0Eg8KB3VzZXJfaWQYASABKAQSDgoGYnVja2V0GAIgASgJEh0KD2hhc19vYmplY3RfbG9jaxiUBSABKAhIAIgBAUISChBfaGFzX29iamVjdF9sb2NrIi8KDERlbGV0ZUJ1Y2tldBIPCgd1c2VyX2lkGAEgASgEEg4KBmJ1Y2tldBgCIAEoCSKdAQoRU2V0QnVja2V0U2V0dGluZ3MSDwoHdXNlcl9pZBgBIAEoBBIOCgZidWNrZXQYAiABKAkSMwoIc2V0dGluZ3MYAyABKAsyIS5ob2xkZmFzdC5tb2RlbC52MS5CdWNrZXRTZXR0aW5ncxIVCg1yZXBsYWNlc190YWdzGAQgASgIEhsKE3JlcGxhY2VzX2NvcnNfcnVsZXMYBSABKAginwEKDURlbGV0ZU9iamVjdHMSDwoHdXNlcl9pZBgBIAEoBBIOCgZidWNrZXQYAiABKAkSMgoHb2JqZWN0cxgDIAMoCzIhLmhvbGRmYXN0Lm1vZGVsLnYxLk9iamVjdFRvRGVsZXRlEiEKE2J5cGFzc2VzX2dvdmVybmFuY2UYlAUgASgISACIAQFCFgoUX2J5cGFzc2VzX2dvdmVybmFuY2UifwoOT2JqZWN0VG9EZWxldGUSCwoDa2V5GAEgASgJEjcKCmNvbmRpdGlvbnMYAiABKAsyIy5ob2xkZmFzdC5tb2RlbC52MS5PYmplY3RDb25kaXRpb25zEhgKCnZlcnNpb25faWQYlAUgASgJSACIAQFCDQoLX3ZlcnNpb25faWQi6wIKDE9iamVjdFJlc3VsdBIXCgplcnJvcl9raW5kGAEgASgJSACIAQESGgoNZXJyb3JfbWVzc2FnZRgCIAEoCUgBiAEBEhkKDGVycm9yX3JlYXNvbhgDIAEoCUgCiAEBEhEKBGV0YWcYBCABKAlIA4gBARIZCgxzdG9yZWRfYXRfbXMYBSABKARIBIgBARIzCghjaGVja3N1bRgGIAEoCzIhLmhvbGRmYXN0Lm1vZGVsLnYxLk9iamVjdENoZWNrc3VtEhcKCW1hcmtlcl9pZBiUBSABKAlIBYgBARIfChFzb3VyY2VfdmVyc2lvbl9pZBiVBSABKAlIBogBAUINCgtfZXJyb3Jfa2luZEIQCg5fZXJyb3JfbWVzc2FnZUIPCg1fZXJyb3JfcmVhc29uQgcKBV9ldGFnQg8KDV9zdG9yZWRfYXRfbXNCDAoKX21hcmtlcl9pZEIUChJfc291cmNlX3ZlcnNpb25faWQiuQIKCkNvcHlPYmplY3QSDwoHdXNlcl9pZBgBIAEoBBIVCg1zb3VyY2VfYnVja2V0GAIgASgJEhIKCnNvdXJjZV9rZXkYAyABKAkSPgoRc291cmNlX2NvbmRpdGlvbnMYBCABKAsyIy5ob2xkZmFzdC5tb2RlbC52MS5PYmplY3RDb25kaXRpb25zEi4KBnRhcmdldBgFIAEoCzIeLmhvbGRmYXN0Lm1vZGVsLnYxLk9iamVjdFdyaXRlEhgKEHJlcGxhY2VzX2hlYWRlcnMYBiABKAgSFQoNcmVwbGFjZXNfdGFncxgHIAEoCBIXCg5tb2RpZmllZF9hdF9tcxj/BCABKAQSHwoRc291cmNlX3ZlcnNpb25faWQYlAUgASgJSACIAQFCFAoSX3NvdXJjZV92ZXJzaW9uX2lkIpMBCg1TZXRPYmplY3RUYWdzEg8KB3VzZXJfaWQYASABKAQSDgoGYnVja2V0GAIgASgJEgsKA2tleRgDIAEoCRIrCgR0YWdzGAQgAygLMh0uaG9sZGZhc3QubW9kZWwudjEuTmFtZWRWYWx1ZRIYCgp2ZXJzaW9uX2lkGJQFIAEoCUgAiAEBQg0KC192ZXJzaW9uX2lkIi4KCUluZGV4S2V5cxIPCgd1c2VyX2lkGAEgASgEEhAKCGVudHJ5X2lkGAIgASgEIp4BCgpPYmplY3RMb2NrEhsKDnJldGVudGlvbl9tb2RlGAEgASgJSACIAQESHAoPcmV0YWluX3VudGlsX21zGAIgASgESAGIAQESGwoOaGFzX2xlZ2FsX2hvbGQYAyABKAhIAogBAUIRCg9fcmV0ZW50aW9uX21vZGVCEgoQX3JldGFpbl91bnRpbF9tc0IRCg9faGFzX2xlZ2FsX2hvbGQi8AEKClZlcnNpb25pbmcSGQoMaXNfc3VzcGVuZGVkGAEgASgISACIAQESHAoPaGFzX29iamVjdF9sb2NrGAIgASgISAGIAQESGQoMZGVmYXVsdF9tb2RlGAMgASgJSAKIAQESGQoMZGVmYXVsdF9kYXlzGAQgASgNSAOIAQESGgoNZGVmYXVsdF95ZWFycxgFIAEoDUgEiAEBQg8KDV9pc19zdXNwZW5kZWRCEgoQX2hhc19vYmplY3RfbG9ja0IPCg1fZGVmYXVsdF9tb2RlQg8KDV9kZWZhdWx0X2RheXNCEAoOX2RlZmF1bHRfeWVhcnMiYwoNU2V0VmVyc2lvbmluZxIPCgd1c2VyX2lkGAEgASgEEg4KBmJ1Y2tldBgCIAEoCRIxCgp2ZXJzaW9uaW5nGAMgASgLMh0uaG9sZGZhc3QubW9kZWwudjEuVmVyc2lvbmluZyKvAQoNU2V0T2JqZWN0TG9jaxIPCgd1c2VyX2lkGAEgASgEEg4KBmJ1Y2tldBgCIAEoCRILCgNrZXkYAyABKAkSFwoKdmVyc2lvbl9pZBgEIAEoCUgAiAEBEisKBGxvY2sYBSABKAsyHS5ob2xkZmFzdC5tb2RlbC52MS5PYmplY3RMb2NrEhsKE2J5cGFzc2VzX2dvdmVybmFuY2UYBiABKAhCDQoLX3ZlcnNpb25faWQilQEKDUxpc3RlZFZlcnNpb24SCwoDa2V5GAEgASgJEhIKCnZlcnNpb25faWQYAiABKAkSEQoJaXNfbGF0ZXN0GAMgASgIEhgKEGlzX2RlbGV0ZV9tYXJrZXIYBCABKAgSDAoEZXRhZxgFIAEoCRISCgpzaXplX2J5dGVzGAYgASgEEhQKDHN0b3JlZF9hdF9tcxgHIAEoBGIGcHJvdG8z");
 
 /**
  * What is kept with a version besides its ETag. It travels and is stored encoded, in at most 1 MiB.
@@ -229,6 +229,13 @@ export type ObjectWrite = Message<"holdfast.model.v1.ObjectWrite"> & {
    * @generated from field: holdfast.model.v1.ObjectConditions conditions = 5;
    */
   conditions?: ObjectConditions | undefined;
+
+  /**
+   * Only in a bucket with Object Lock. Without a retention the bucket's default holds.
+   *
+   * @generated from field: holdfast.model.v1.ObjectLock lock = 660;
+   */
+  lock?: ObjectLock | undefined;
 };
 
 /**
@@ -357,6 +364,13 @@ export type CreateBucket = Message<"holdfast.model.v1.CreateBucket"> & {
    * @generated from field: string bucket = 2;
    */
   bucket: string;
+
+  /**
+   * With versioning and Object Lock.
+   *
+   * @generated from field: optional bool has_object_lock = 660;
+   */
+  hasObjectLock?: boolean | undefined;
 };
 
 /**
@@ -458,6 +472,13 @@ export type DeleteObjects = Message<"holdfast.model.v1.DeleteObjects"> & {
    * @generated from field: repeated holdfast.model.v1.ObjectToDelete objects = 3;
    */
   objects: ObjectToDelete[];
+
+  /**
+   * Also deletes versions with a retention in governance mode.
+   *
+   * @generated from field: optional bool bypasses_governance = 660;
+   */
+  bypassesGovernance?: boolean | undefined;
 };
 
 /**
@@ -482,6 +503,13 @@ export type ObjectToDelete = Message<"holdfast.model.v1.ObjectToDelete"> & {
    * @generated from field: holdfast.model.v1.ObjectConditions conditions = 2;
    */
   conditions?: ObjectConditions | undefined;
+
+  /**
+   * The version or delete marker that is deleted permanently. Absent: a versioned bucket gets a delete marker.
+   *
+   * @generated from field: optional string version_id = 660;
+   */
+  versionId?: string | undefined;
 };
 
 /**
@@ -530,6 +558,20 @@ export type ObjectResult = Message<"holdfast.model.v1.ObjectResult"> & {
    * @generated from field: holdfast.model.v1.ObjectChecksum checksum = 6;
    */
   checksum?: ObjectChecksum | undefined;
+
+  /**
+   * The delete marker that was added or removed.
+   *
+   * @generated from field: optional string marker_id = 660;
+   */
+  markerId?: string | undefined;
+
+  /**
+   * Of a copy from a versioned bucket.
+   *
+   * @generated from field: optional string source_version_id = 661;
+   */
+  sourceVersionId?: string | undefined;
 };
 
 /**
@@ -592,6 +634,13 @@ export type CopyObject = Message<"holdfast.model.v1.CopyObject"> & {
    * @generated from field: uint64 modified_at_ms = 639;
    */
   modifiedAtMs: bigint;
+
+  /**
+   * As S3 writes it: digits, or "null". Absent = the current version.
+   *
+   * @generated from field: optional string source_version_id = 660;
+   */
+  sourceVersionId?: string | undefined;
 };
 
 /**
@@ -628,6 +677,13 @@ export type SetObjectTags = Message<"holdfast.model.v1.SetObjectTags"> & {
    * @generated from field: repeated holdfast.model.v1.NamedValue tags = 4;
    */
   tags: NamedValue[];
+
+  /**
+   * As S3 writes it: digits, or "null". Absent = the current version.
+   *
+   * @generated from field: optional string version_id = 660;
+   */
+  versionId?: string | undefined;
 };
 
 /**
@@ -662,4 +718,212 @@ export type IndexKeys = Message<"holdfast.model.v1.IndexKeys"> & {
  */
 export const IndexKeysSchema: GenMessage<IndexKeys> = /*@__PURE__*/
   messageDesc(file_holdfast_model_v1_objects, 17);
+
+/**
+ * What protects a version from being deleted (ADR 66).
+ *
+ * @generated from message holdfast.model.v1.ObjectLock
+ */
+export type ObjectLock = Message<"holdfast.model.v1.ObjectLock"> & {
+  /**
+   * "GOVERNANCE" or "COMPLIANCE"; absent = no retention.
+   *
+   * @generated from field: optional string retention_mode = 1;
+   */
+  retentionMode?: string | undefined;
+
+  /**
+   * @generated from field: optional uint64 retain_until_ms = 2;
+   */
+  retainUntilMs?: bigint | undefined;
+
+  /**
+   * @generated from field: optional bool has_legal_hold = 3;
+   */
+  hasLegalHold?: boolean | undefined;
+};
+
+/**
+ * Describes the message holdfast.model.v1.ObjectLock.
+ * Use `create(ObjectLockSchema)` to create a new message.
+ */
+export const ObjectLockSchema: GenMessage<ObjectLock> = /*@__PURE__*/
+  messageDesc(file_holdfast_model_v1_objects, 18);
+
+/**
+ * Versioning and Object Lock of a bucket. Once set, versioning can only be suspended, and Object Lock stays.
+ *
+ * @generated from message holdfast.model.v1.Versioning
+ */
+export type Versioning = Message<"holdfast.model.v1.Versioning"> & {
+  /**
+   * Otherwise it is enabled.
+   *
+   * @generated from field: optional bool is_suspended = 1;
+   */
+  isSuspended?: boolean | undefined;
+
+  /**
+   * @generated from field: optional bool has_object_lock = 2;
+   */
+  hasObjectLock?: boolean | undefined;
+
+  /**
+   * The default retention: a mode as in ObjectLock, and days or years.
+   *
+   * @generated from field: optional string default_mode = 3;
+   */
+  defaultMode?: string | undefined;
+
+  /**
+   * @generated from field: optional uint32 default_days = 4;
+   */
+  defaultDays?: number | undefined;
+
+  /**
+   * @generated from field: optional uint32 default_years = 5;
+   */
+  defaultYears?: number | undefined;
+};
+
+/**
+ * Describes the message holdfast.model.v1.Versioning.
+ * Use `create(VersioningSchema)` to create a new message.
+ */
+export const VersioningSchema: GenMessage<Versioning> = /*@__PURE__*/
+  messageDesc(file_holdfast_model_v1_objects, 19);
+
+/**
+ * With has_object_lock it sets Object Lock, and otherwise versioning. For the bucket's owner or a manager.
+ * Errors: notFound, denied, precondition, invalidArgument.
+ *
+ * @generated from message holdfast.model.v1.SetVersioning
+ */
+export type SetVersioning = Message<"holdfast.model.v1.SetVersioning"> & {
+  /**
+   * The user who makes the request.
+   *
+   * @generated from field: uint64 user_id = 1;
+   */
+  userId: bigint;
+
+  /**
+   * @generated from field: string bucket = 2;
+   */
+  bucket: string;
+
+  /**
+   * @generated from field: holdfast.model.v1.Versioning versioning = 3;
+   */
+  versioning?: Versioning | undefined;
+};
+
+/**
+ * Describes the message holdfast.model.v1.SetVersioning.
+ * Use `create(SetVersioningSchema)` to create a new message.
+ */
+export const SetVersioningSchema: GenMessage<SetVersioning> = /*@__PURE__*/
+  messageDesc(file_holdfast_model_v1_objects, 20);
+
+/**
+ * With has_legal_hold it sets the legal hold of a version, and otherwise its retention. For the bucket's owner or a
+ * manager. Errors: notFound, denied, invalidArgument.
+ *
+ * @generated from message holdfast.model.v1.SetObjectLock
+ */
+export type SetObjectLock = Message<"holdfast.model.v1.SetObjectLock"> & {
+  /**
+   * The user who makes the request.
+   *
+   * @generated from field: uint64 user_id = 1;
+   */
+  userId: bigint;
+
+  /**
+   * @generated from field: string bucket = 2;
+   */
+  bucket: string;
+
+  /**
+   * @generated from field: string key = 3;
+   */
+  key: string;
+
+  /**
+   * See CopyObject.
+   *
+   * @generated from field: optional string version_id = 4;
+   */
+  versionId?: string | undefined;
+
+  /**
+   * @generated from field: holdfast.model.v1.ObjectLock lock = 5;
+   */
+  lock?: ObjectLock | undefined;
+
+  /**
+   * A retention in governance mode may be shortened, removed, or given the other mode.
+   *
+   * @generated from field: bool bypasses_governance = 6;
+   */
+  bypassesGovernance: boolean;
+};
+
+/**
+ * Describes the message holdfast.model.v1.SetObjectLock.
+ * Use `create(SetObjectLockSchema)` to create a new message.
+ */
+export const SetObjectLockSchema: GenMessage<SetObjectLock> = /*@__PURE__*/
+  messageDesc(file_holdfast_model_v1_objects, 21);
+
+/**
+ * A version or a delete marker in a listing.
+ *
+ * @generated from message holdfast.model.v1.ListedVersion
+ */
+export type ListedVersion = Message<"holdfast.model.v1.ListedVersion"> & {
+  /**
+   * @generated from field: string key = 1;
+   */
+  key: string;
+
+  /**
+   * See CopyObject.
+   *
+   * @generated from field: string version_id = 2;
+   */
+  versionId: string;
+
+  /**
+   * @generated from field: bool is_latest = 3;
+   */
+  isLatest: boolean;
+
+  /**
+   * @generated from field: bool is_delete_marker = 4;
+   */
+  isDeleteMarker: boolean;
+
+  /**
+   * @generated from field: string etag = 5;
+   */
+  etag: string;
+
+  /**
+   * @generated from field: uint64 size_bytes = 6;
+   */
+  sizeBytes: bigint;
+
+  /**
+   * @generated from field: uint64 stored_at_ms = 7;
+   */
+  storedAtMs: bigint;
+};
+
+/**
+ * Describes the message holdfast.model.v1.ListedVersion.
+ * Use `create(ListedVersionSchema)` to create a new message.
+ */
+export const ListedVersionSchema: GenMessage<ListedVersion> = /*@__PURE__*/
+  messageDesc(file_holdfast_model_v1_objects, 22);
 

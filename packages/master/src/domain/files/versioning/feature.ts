@@ -1,0 +1,61 @@
+import { aboutFiles, defineEvent, unannounced } from "../../kernel/feature.ts";
+import { entryName } from "../entries/lookup.ts";
+import {
+  evolveFileHidden,
+  evolveFileRevealed,
+  evolveMarkerAdded,
+  evolveMarkerRemoved,
+  evolveVersioningSet,
+  setLock,
+} from "./evolve.ts";
+
+/** What versioning and Object Lock do to files and folders (ADR 66). The commands are those of `objectsFeature`. */
+export const versioningFeature = [
+  defineEvent("versioningSet", {
+    ...unannounced,
+    since: "objects",
+    evolve: evolveVersioningSet,
+    describe: ({ entryId }, tables) => `Versioning or Object Lock of ${entryName(tables, entryId)} changed`,
+  }),
+  defineEvent("versionLockSet", {
+    ...aboutFiles,
+    since: "objects",
+    passesLocks: true,
+    evolve: (tables, event) => setLock(tables, event.versionId, event),
+    describe: ({ entryId, isBypassed }, tables) =>
+      `Object Lock of a version of ${entryName(tables, entryId)} ${isBypassed === true ? "bypassed" : "changed"}`,
+    changes: ({ entryId }) => [{ kind: "entry", entryId }],
+    journal: "none",
+  }),
+  defineEvent("deleteMarkerAdded", {
+    ...unannounced,
+    since: "objects",
+    evolve: evolveMarkerAdded,
+    describe: ({ bucketId }, tables) => `A delete marker added in ${entryName(tables, bucketId)}`,
+  }),
+  defineEvent("deleteMarkerRemoved", {
+    ...unannounced,
+    since: "objects",
+    evolve: evolveMarkerRemoved,
+    describe: ({ bucketId }, tables) => `A delete marker removed in ${entryName(tables, bucketId)}`,
+  }),
+  defineEvent("fileHidden", {
+    ...aboutFiles,
+    since: "objects",
+    evolve: evolveFileHidden,
+    describe: ({ entryId }, tables) => `${entryName(tables, entryId)} hidden by a delete marker`,
+    changes: ({ entryId, sourceParentId, ownerId }) => [
+      { kind: "entry", entryId, sourceParentId },
+      { kind: "entryGone", entryId, ownerId },
+    ],
+    journal: ({ entryId }) => ({ entryId }),
+  }),
+  defineEvent("fileRevealed", {
+    ...aboutFiles,
+    since: "objects",
+    evolve: evolveFileRevealed,
+    describe: ({ entryId }, tables) => `${entryName(tables, entryId)} is no longer hidden by a delete marker`,
+    changes: ({ entryId }) => [{ kind: "entry", entryId, sourceParentId: 0 }],
+    journal: ({ entryId }) => ({ entryId }),
+  }),
+];

@@ -1,0 +1,65 @@
+/**
+ * Until when Object Lock protects an entry. A file has its locked versions in a set, latest end first, and a folder its
+ * protected children. The first of each set is the entry's `protectedUntilMs`, so one row answers for a whole tree.
+ */
+import { concatBytes, must } from "@holdfast/base";
+import {
+  orderedFamily,
+  orderedInsert,
+  orderedPage,
+  orderedRemove,
+  type OrderedSet,
+} from "../../store/ordered-index.ts";
+import type { Tables } from "../../store/tables.ts";
+import { idAtEnd, idKey } from "../../store/time-key.ts";
+import type { ObjectLock } from "../entries/entry-record.ts";
+import { entryTable } from "../entries/state.ts";
+import type { Versioning } from "./state.ts";
+
+/** The end of a legal hold: later than any retention. */
+export const legalHoldEndMs = 2 ** 52;
+const dayMs = 86_400_000;
+
+/** When a version's protection ends; undefined if it has none. */
+export function protectionEndOf({ hasLegalHold, retainUntilMs }: ObjectLock): number | undefined {
+  return hasLegalHold === true ? legalHoldEndMs : retainUntilMs;
+}
+
+/** The retention that a bucket gives to what comes into it now. A year has 365.25 days. */
+export function defaultRetention(versioning: Versioning | undefined, atMs: number): ObjectLock {
+  const { defaultMode: retentionMode, defaultDays = 0, defaultYears = 0 } = versioning ?? {};
+  if (retentionMode === undefined) return {};
+  return { retentionMode, retainUntilMs: atMs + (defaultDays + 365.25 * defaultYears) * dayMs };
+}
+
+/** A version of a file, or a child of a folder, whose protection has another end. Undefined = none. */
+interface Change {
+  readonly id: number;
+  readonly beforeMs?: number | undefined;
+  readonly afterMs?: number | undefined;
+}
+
+/** Notes a change in an entry and in the folders above it. The caller has to read their rows again. */
+export function noteProtection(tables: Tables, entryId: number, { id, beforeMs, afterMs }: Change): void {
+  if (beforeMs === afterMs || entryId === 0) return;
+  const set: OrderedSet = { family: orderedFamily.protectedBelow, group: entryId };
+  if (beforeMs !== undefined) orderedRemove(tables, set, keyOf(beforeMs, id));
+  if (afterMs !== undefined) orderedInsert(tables, set, keyOf(afterMs, id));
+  const [first] = orderedPage(tables, set, { offset: 0, limit: 1 });
+  const protectedUntilMs = first && legalHoldEndMs - idAtEnd(first.subarray(0, 8));
+  const entry = must(tables.get(entryTable, [entryId]), "what is protected is there");
+  if (protectedUntilMs === entry.protectedUntilMs) return;
+  tables.set(entryTable, [entryId], { ...entry, protectedUntilMs });
+  noteProtection(tables, entry.parentId, { id: entryId, beforeMs: entry.protectedUntilMs, afterMs: protectedUntilMs });
+}
+
+/** Removes a version from the set of a file that is being deleted. */
+export function forgetProtection(tables: Tables, entryId: number, version: ObjectLock, versionId: number): void {
+  const endMs = protectionEndOf(version);
+  if (endMs !== undefined)
+    orderedRemove(tables, { family: orderedFamily.protectedBelow, group: entryId }, keyOf(endMs, versionId));
+}
+
+function keyOf(endMs: number, id: number): Uint8Array {
+  return concatBytes([idKey(legalHoldEndMs - endMs), idKey(id)]);
+}
