@@ -31,7 +31,6 @@ const secondDecoders: Readonly<Partial<Record<FileKind, FileKind>>> = {
   jpeg: "rarePicture",
   tiff: "rarePicture",
   photoshop: "rarePicture",
-  rarePicture: "video",
   avif: "heif",
   heif: "video",
 };

@@ -3,6 +3,7 @@
  * always told the format, so that no file is taken for one of its scripts.
  */
 import {
+  Channels,
   ColorSpace,
   CompressionMethod,
   ImageMagick,
@@ -32,6 +33,8 @@ export async function decodeRarePicture(file: SourceFile, sidePx: number): Promi
   const tiff = ImageMagick.readCollection(bytes, settings, (images) => {
     const image = images.reduce((best, next) => (next.width >= best.width ? next : best));
     image.autoOrient();
+    // ImageMagick takes a set bit for black, other programs for white. The header states bits and planes.
+    if (settings.format === MagickFormat.Pcx && bytes[3] === 1 && bytes[65] === 1) image.negate(Channels.RGB);
     if (Math.max(image.width, image.height) > sidePx) image.resize(sidePx, sidePx);
     // A profile stays with the picture, and Sharp applies it.
     if (image.getColorProfile() === null) image.colorSpace = ColorSpace.sRGB;

@@ -5,14 +5,13 @@
 import { spawn } from "node:child_process";
 import { pipeline } from "node:stream/promises";
 
-/** Containers and bare streams of films, and pictures of which ImageMagick lacks forms. ffmpeg ignores the names that it does not know. */
+/** Containers and bare streams of films. ffmpeg ignores the names that it does not know. */
 const formats =
   "mov,matroska,avi,asf,flv,live_flv,mpeg,mpegts,ogg,rm,mxf,gxf,lxf,dv,nut,nsv,nuv,wtv,ty,pva,ivf,ivr,swf,vivo,dhav,ifv," +
   "mlv,r3d,cine,ser,mtv,smjpeg,yuv4mpegpipe,mpegvideo,m4v,h261,h263,h264,hevc,vvc,vc1,av1,obu,dirac,dnxhd,mjpeg,cavsvideo," +
   "avs2,avs3,flic,bink,smk,roq,4xm,ipmovie,film_cpk,thp,wsvqa,ea,vmd,xmv,psxstr,anm,cdxl,mv,rpl,dxa,pmp,moflex,vc1test," +
   "mjpeg_2000,mpjpeg,gif,apng,kux,mxg,nc,sdr2,luodat,lvf,lmlm4,iv8,ingenient,msnwctcp,vividas,ipu,mgsts,dfa,bethsoftvid," +
-  "bfi,bmv,c93,cdg,dsicin,gdv,hnm,idcin,iff,jv,mm,mods,mvi,paf,rl2,sga,siff,smush,tiertexseq,tmv,wc3movie,yop,argo_brp,avs," +
-  "dds_pipe,bmp_pipe";
+  "bfi,bmv,c93,cdg,dsicin,gdv,hnm,idcin,iff,jv,mm,mods,mvi,paf,rl2,sga,siff,smush,tiertexseq,tmv,wc3movie,yop,argo_brp,avs";
 const inputOptions = [
   "-hide_banner",
   "-protocol_whitelist",
