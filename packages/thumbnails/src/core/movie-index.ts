@@ -5,7 +5,7 @@ const boxesMax = 64;
 const indexBytesMax = 32 * 1024 * 1024;
 
 /** Where an MP4 or QuickTime file has its index (the box `moov`), and where its frames begin. */
-export interface MovieLayout {
+interface MovieLayout {
   readonly index: ByteRange;
   /** Undefined if they come after the index. */
   readonly framesAtBytes: number | undefined;

@@ -10,7 +10,7 @@ export function startOfPart(xml: string): string {
   let [blockCount, textLength, lastEnd] = [0, 0, 0];
   for (const match of xml.matchAll(/<(\/?)([\w:.-]+)[^<>]*>/g)) {
     const [tag, slash, name = ""] = match;
-    if (/:t$/.test(open.at(-1) ?? "")) textLength += match.index - lastEnd;
+    if (open.at(-1)?.endsWith(":t") === true) textLength += match.index - lastEnd;
     lastEnd = match.index + tag.length;
     if (slash !== "") open.pop();
     else if (!tag.endsWith("/>")) {
