@@ -177,12 +177,18 @@ test("a large PUT that can't succeed is refused before its body is read", async 
 // The first test shows the same with three parts.
 if (inject("isSoak"))
   test("an object has 10,000 parts with the longest checksums", async () => {
+    simulated = await startSimulatedGateway({}, { chunkSizeBytes: 2 ** 22 });
+    ({ caller: owner } = await simulated.signIn());
+    await inBucket((bucket) => bucket.create());
     const upload = await begin("k");
     const checksum = { algorithm: "SHA512", value: "A".repeat(88), type: "COMPOSITE" };
-    const store = (one: MultipartUpload, number: number) =>
-      one.storePart(number, { ...bodyOf(bytesOf(4100, number)), describe: () => ({ etag: "e".repeat(32), checksum }) });
-    for (let first = 1; first <= 10_000; first += 50)
-      await upload.run((one) => Promise.all(Array.from({ length: 50 }, (_, offset) => store(one, first + offset))));
+    const describe = () => ({ etag: "e".repeat(32), checksum });
+    const store = (one: MultipartUpload, number: number, lengthBytes = 0) =>
+      one.storePart(number, { source: once(new Uint8Array(lengthBytes)), lengthBytes, describe });
+    // One large part makes up for the empty ones, which cost the nodes nothing.
+    await upload.run((one) => store(one, 10_000, 41_000_000));
+    for (let first = 1; first < 10_000; first += 99)
+      await upload.run((one) => Promise.all(Array.from({ length: 99 }, (_, offset) => store(one, first + offset))));
     await upload.run((one) =>
       one.complete({
         identity: "",
