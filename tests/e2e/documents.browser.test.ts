@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { signIn as signInToEdge } from "@holdfast/tests-conformance";
 import type { Browser } from "playwright-core";
-import { afterAll, beforeAll, describe, expect, inject, test } from "vitest";
+import { afterAll, beforeAll, beforeEach, describe, expect, inject, test } from "vitest";
 import { openThumbnailsForTest } from "../../packages/thumbnails/src/testing/thumbnails-for-test.ts";
 import { guest, startPageCluster } from "../../packages/web/dev/cluster.ts";
 import { axeFindings } from "./src/accessibility.ts";
@@ -18,6 +18,7 @@ describe.skipIf(mustSkipBrowser("documents"))("documents in the viewer", () => {
   let thumbnails: Awaited<ReturnType<typeof openThumbnailsForTest>>;
   let browser: Browser;
   let visitor: Visitor;
+  let parentId: bigint;
 
   beforeAll(async () => {
     await ensureBuiltPage();
@@ -26,7 +27,7 @@ describe.skipIf(mustSkipBrowser("documents"))("documents in the viewer", () => {
     browser = await launchBrowser({ localNames: [host] });
     const edge = await signInToEdge(cluster.origin, guest);
     const { entry } = await edge.drive.createFolder({ requestId: randomBytes(16).toString("hex"), name: "Papers" });
-    const parentId = entry?.entryId ?? 0n;
+    parentId = entry?.entryId ?? 0n;
     const files = {
       "letter.docx": letterDocx,
       "locked.pdf": lockedPdf("sesame"),
@@ -41,8 +42,8 @@ describe.skipIf(mustSkipBrowser("documents"))("documents in the viewer", () => {
       expect((await edge.put(name, bytes, { parentId })).status).toBe(201);
     visitor = await openVisitor(browser, { url: cluster.origin.replace("127.0.0.1", host) });
     await signIn(visitor.page, guest);
-    await goWithin(visitor.page, `/f/${parentId}`);
   });
+  beforeEach(() => goWithin(visitor.page, `/f/${parentId}`));
   afterAll(async () => {
     await browser.close();
     await cluster.stop();

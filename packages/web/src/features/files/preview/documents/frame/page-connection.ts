@@ -50,6 +50,7 @@ export function onStart(
         drawn.scroller.tabIndex = 0;
       },
       (thrown: unknown) => {
+        // oxlint-disable-next-line no-console -- Only here can one learn what the library refused.
         console.warn(thrown);
         page.send({ kind: "failed", problem: problemOf(thrown) });
       },

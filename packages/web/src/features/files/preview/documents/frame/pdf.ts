@@ -1,5 +1,11 @@
 /** The frame's script for PDF files, drawn by pdf.js. Its "legacy" build is the one for browsers older than a few months. */
-import { AnnotationMode, getDocument, PDFDataRangeTransport, PDFWorker } from "pdfjs-dist/legacy/build/pdf.mjs";
+import {
+  AnnotationMode,
+  getDocument,
+  PDFDataRangeTransport,
+  PDFWorker,
+  VerbosityLevel,
+} from "pdfjs-dist/legacy/build/pdf.mjs";
 import type { PDFDocumentProxy } from "pdfjs-dist/legacy/build/pdf.mjs";
 import viewerStyles from "pdfjs-dist/legacy/web/pdf_viewer.css?raw";
 import { EventBus, PDFLinkService, PDFViewer } from "pdfjs-dist/legacy/web/pdf_viewer.mjs";
@@ -65,12 +71,15 @@ async function openPdf(page: Page): Promise<PDFDocumentProxy> {
   range.requestDataRange = (startByte, endByte) =>
     void page.read(startByte, endByte).then((bytes) => range.onDataRange(startByte, new Uint8Array(bytes)));
   const folders: Record<string, string> = { cMapUrl: "cmaps", standardFontDataUrl: "standard_fonts", wasmUrl: "wasm" };
+  const port = new Worker(await scriptUrl(page, "pdf-worker.js"));
+  const verbosity = VerbosityLevel.ERRORS;
   const task = getDocument({
     range,
     rangeChunkSize: rangeBytes,
     disableAutoFetch: true,
     disableStream: true,
-    worker: PDFWorker.create({ port: new Worker(await scriptUrl(page, "pdf-worker.js")) }),
+    verbosity,
+    worker: PDFWorker.create({ port, verbosity }),
     BinaryDataFactory: class {
       async fetch({ kind, filename }: { readonly kind: string; readonly filename: string }): Promise<Uint8Array> {
         return new Uint8Array(await page.asset(`${folders[kind]}/${filename}`));
