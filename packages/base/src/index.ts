@@ -69,7 +69,7 @@ export { nameCollisionKey, portableName } from "./portable-name.ts";
 export { describeCheck, describeReplicas, type ReplicaState } from "./replica-words.ts";
 export { ok, refused } from "./result.ts";
 export type { Result } from "./result.ts";
-export { parseSearch, searchForm } from "./search-query.ts";
+export { parseSearch, searchForm, searchTerms } from "./search-query.ts";
 export { errorKindOfStatusCode } from "./status-code.ts";
 export { trashDaysMax } from "./trash-days.ts";
 export { decodeUtf8, encodeUtf8, utf8Length } from "./utf8.ts";

@@ -41,13 +41,18 @@ const termPattern = /["“”„«»]([^"“”„«»]*)["“”„«»]?|\S+/g
 
 const letter = String.raw`[\p{L}\p{N}]`;
 
+/** The words and the phrases of a search as they were typed, without quotes. */
+export function searchTerms(text: string): readonly string[] {
+  return [...text.matchAll(termPattern)].map(([word, phrase]) => phrase ?? word);
+}
+
 /**
  * Reads words, phrases in quotes, and words with the wildcards `*` and `?`. With `allowsTypos`, those of 4 to 32 characters
  * without wildcards may have one typo each.
  */
 export function parseSearch(text: string, { allowsTypos = false } = {}): SearchQuery {
-  const terms = [...text.matchAll(termPattern)]
-    .map(([word, phrase]) => searchForm(phrase ?? word))
+  const terms = searchTerms(text)
+    .map(searchForm)
     .filter((term) => term !== "");
   const near = terms.filter((term) => allowsTypos && /^[^*?]{4,32}$/u.test(term));
   const words = new Set(terms.flatMap((term) => (near.includes(term) ? "" : term.split(/[*?]/))));

@@ -6,6 +6,7 @@ import {
   GetStateHashesResponseSchema,
   ListAccountHistoryResponseSchema,
   QueryService,
+  type FoundEntry,
   type GetClusterStatusResponse,
   type GetMasterStatusResponse,
   type ListFolderResponse,
@@ -31,8 +32,10 @@ import { grant } from "../domain/kernel/resources.ts";
 import { clusterTable } from "../domain/kernel/state.ts";
 import { readerOf, type ByteView, type TableReader } from "../domain/store/tables.ts";
 import { incidentsOf } from "../projections/account-history.ts";
+import { listFileVersions } from "../projections/search/file-versions.ts";
+import { judgeHits } from "../projections/search/judge-hits.ts";
 import type { NameIndex } from "../projections/search/name-index.ts";
-import { search, searchAccess } from "../projections/search/search.ts";
+import { search, searchAccess, type Asker } from "../projections/search/search.ts";
 import { principalFromWire } from "../wire/command.ts";
 import { inSlices } from "./fleet-query/in-slices.ts";
 import { listEvents } from "./list-events.ts";
@@ -97,20 +100,13 @@ export function createQueryService(options: QueryServiceOptions): ServedService 
   const catchUp = (request: Read, { signal }: CallContext) => untilFresh(options, request, signal);
   return serve(QueryService, {
     ...declared,
-    async search(request, { signal }) {
-      await untilFresh(options, request, signal);
-      const granted = grant(tables, principalOf(request), searchAccess);
-      if (!granted.ok) throw queryError(granted.error);
-      const found = await inSlices(search(tables, options.names, request, granted.value), {
-        pause: options.pause,
-        signal,
-      });
-      await markFiles(
-        options,
-        found.entries.map(({ entry }) => entry),
-        signal,
-      );
-      return found;
+    search: (request, { signal }) =>
+      answerSearch(options, request, signal, (asker) => search(tables, options.names, request, asker)),
+    judgeHits: (request, { signal }) =>
+      answerSearch(options, request, signal, (asker) => judgeHits(tables, options.names, request, asker)),
+    async listFileVersions(request, context) {
+      await catchUp({}, context);
+      return listFileVersions(options.store, request);
     },
     async listSparsePacks(request, context) {
       await catchUp({}, context);
@@ -142,6 +138,21 @@ export function createQueryService(options: QueryServiceOptions): ServedService 
         digests: options.hashes.listDigests().map(({ index, stateHash }) => ({ index: BigInt(index), stateHash })),
       }),
   });
+}
+
+async function answerSearch<A extends { readonly entries: readonly FoundEntry[] }>(
+  options: QueryServiceOptions,
+  request: Read,
+  signal: AbortSignal,
+  slicesFor: (asker: Asker) => Slices<A>,
+): Promise<A> {
+  await untilFresh(options, request, signal);
+  const granted = grant(readerOf(options.store), principalOf(request), searchAccess);
+  if (!granted.ok) throw queryError(granted.error);
+  const found = await inSlices(slicesFor(granted.value), { pause: options.pause, signal });
+  const files = found.entries.map(({ entry }) => entry);
+  await markFiles(options, files, signal);
+  return found;
 }
 
 /** An answer that does not fit into one slice is begun again on a snapshot, so that it shows one moment. */

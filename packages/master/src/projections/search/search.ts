@@ -13,7 +13,7 @@ import { ownView } from "../../domain/files/entries/access.ts";
 import { readWireEntry } from "../../domain/files/entries/entry-message.ts";
 import { resolveOwnerId } from "../../domain/files/entries/new-owners.ts";
 import { entryWithFolderPath } from "../../domain/files/entries/shown.ts";
-import { sortedPage, type SortedRow } from "../../domain/files/entries/sorted-page.ts";
+import { sortedPage, type SortedPage, type SortedRow } from "../../domain/files/entries/sorted-page.ts";
 import { holderOf } from "../../domain/files/shares/held.ts";
 import { allReceived } from "../../domain/files/shares/received.ts";
 import type { Granted, Slices } from "../../domain/kernel/feature.ts";
@@ -29,7 +29,7 @@ const sliceReadsMax = 1024;
 
 /** What a search needs access to. */
 export const searchAccess = { account: ownAccount, view: ownView };
-type Asker = Granted<typeof searchAccess>;
+export type Asker = Granted<typeof searchAccess>;
 
 /** A page of the entries that match. The index only suggests them; the tables say who may see them. */
 export function* search(
@@ -50,8 +50,8 @@ export function* search(
   const rows = matches(tables, { blocks: names.blocks() }, request, asker);
   const { order } = request;
   if (order !== undefined) {
-    const { entryIds, cursor, totalCount } = yield* sortedPage(rows, { order, cursor: request.orderCursor, limit });
-    return { ...answer, entries: entryIds.flatMap((id) => describe(id) ?? []), orderCursor: cursor, totalCount };
+    const page = yield* sortedPage(rows, { order, cursor: request.orderCursor, limit });
+    return { ...answer, ...describePage(tables, asker, page), orderCursor: page.cursor };
   }
   for (const row of rows) {
     if (row === undefined) yield;
@@ -61,6 +61,17 @@ export function* search(
     answer.entries.push(found);
   }
   return answer;
+}
+
+/** The entries of a sorted page that the asker still sees. */
+export function describePage(
+  tables: TableReader,
+  { view }: Asker,
+  { entryIds, keys, totalCount }: SortedPage,
+): Pick<SearchResponse, "entries" | "sortKeys" | "totalCount"> {
+  const found = entryIds.map((entryId) => entryWithFolderPath(tables, view, entryId));
+  const sortKeys = keys.filter((_key, position) => found[position] !== undefined);
+  return { entries: found.filter((one) => one !== undefined), sortKeys, totalCount };
 }
 
 /**
@@ -116,7 +127,7 @@ interface Candidates {
 }
 
 /** The matches in folders that the asker sees, block by block, the highest id first. Undefined: other work should get a turn. */
-function* matches(
+export function* matches(
   tables: TableReader,
   { blocks, isCandidate, belowId = 0 }: Candidates,
   request: SearchRequest,

@@ -14,6 +14,15 @@ export interface SortedRow {
   readonly sizeBytes: number;
 }
 
+/** The result of `sortedPage`. */
+export interface SortedPage {
+  readonly entryIds: readonly number[];
+  /** The sort key of each entry. */
+  readonly keys: readonly Uint8Array[];
+  readonly cursor: Uint8Array;
+  readonly totalCount: number;
+}
+
 /**
  * A page of a list in an order that has no index. It reads all rows, but keeps only two pages of them. An undefined row
  * gives other work a turn. The cursor is the sort key of the last row, so it outlasts that row; empty on the last page.
@@ -21,7 +30,7 @@ export interface SortedRow {
 export function* sortedPage(
   rows: Iterable<SortedRow | undefined>,
   { order, cursor, limit }: { readonly order: ListOrder; readonly cursor: Uint8Array; readonly limit: number },
-): Slices<{ readonly entryIds: readonly number[]; readonly cursor: Uint8Array; readonly totalCount: number }> {
+): Slices<SortedPage> {
   let best: { readonly key: Uint8Array; readonly entryId: number }[] = [];
   const cut = () => (best = best.sort((one, other) => compareBytes(one.key, other.key)).slice(0, limit + 1));
   let beyond: Uint8Array | undefined;
@@ -38,7 +47,8 @@ export function* sortedPage(
   }
   const page = cut().slice(0, limit);
   const last = best.length > limit ? page.at(-1) : undefined;
-  return { entryIds: page.map(({ entryId }) => entryId), cursor: last?.key ?? new Uint8Array(0), totalCount };
+  const keys = page.map(({ key }) => key);
+  return { entryIds: page.map(({ entryId }) => entryId), keys, cursor: last?.key ?? new Uint8Array(0), totalCount };
 }
 
 /** Its first byte puts folders before files, in both directions. */

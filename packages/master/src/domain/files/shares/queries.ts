@@ -138,6 +138,7 @@ export function* listHeldShares(
     name: found.entry.name,
     shownName: name,
     ancestorIds: found.ancestorIds,
+    ownerId: found.ownerId,
   }));
   const groupIds = holder.grantees.slice(1).map(({ granteeId }) => granteeId);
   return messageOf(ListHeldSharesResponseSchema, { shares, groupIds, index: Number(index) });

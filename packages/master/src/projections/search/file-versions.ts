@@ -1,0 +1,55 @@
+import { HoldfastError } from "@holdfast/base";
+import type { FileVersion, ListFileVersionsRequest, ListFileVersionsResponse } from "@holdfast/proto/master/v1/master";
+import type { KeyValueStore } from "@holdfast/runtime";
+import { tableRange } from "../../application/table-range.ts";
+import { locate } from "../../domain/files/entries/locate.ts";
+import { entryTable } from "../../domain/files/entries/state.ts";
+import { requestInteger } from "../../domain/kernel/request.ts";
+import { clusterTable } from "../../domain/kernel/state.ts";
+import { readerOf } from "../../domain/store/tables.ts";
+
+const pageEntries = 1000;
+
+/** Files of all owners by id, without those that were deleted permanently. Errors: `invalidArgument`. */
+export async function listFileVersions(
+  store: KeyValueStore,
+  request: ListFileVersionsRequest,
+): Promise<ListFileVersionsResponse> {
+  if (request.entryIds.length > pageEntries)
+    throw new HoldfastError("invalidArgument", `At most ${pageEntries} files are looked up at once.`);
+  const entryIds = request.entryIds.map((entryId) => requestInteger(entryId, "entry_ids"));
+  const isPage = entryIds.length === 0;
+  if (isPage) {
+    const firstId = requestInteger(request.afterEntryId, "after_entry_id") + 1;
+    const range = { prefix: [firstId], through: [Number.MAX_SAFE_INTEGER], limit: pageEntries } as const;
+    for await (const [[entryId]] of tableRange(store, entryTable, range)) entryIds.push(entryId);
+  }
+  const tables = readerOf(store);
+  const folderOwners = new Map<number, number | undefined>();
+  const ownerOf = (entryId: number, parentId: number): number | undefined => {
+    if (parentId === 0) return locate(tables, entryId)?.ownerId;
+    if (!folderOwners.has(parentId)) folderOwners.set(parentId, locate(tables, parentId)?.ownerId);
+    return folderOwners.get(parentId);
+  };
+  const files = entryIds.flatMap((entryId): FileVersion | [] => {
+    const entry = tables.get(entryTable, [entryId]);
+    if (entry === undefined || entry.versionId === 0) return [];
+    const ownerId = ownerOf(entryId, entry.parentId);
+    if (ownerId === undefined) return [];
+    return {
+      $typeName: "holdfast.master.v1.FileVersion",
+      entryId: BigInt(entryId),
+      ownerId: BigInt(ownerId),
+      versionId: BigInt(entry.versionId),
+      name: entry.name,
+      sizeBytes: BigInt(entry.sizeBytes),
+      sha256: entry.sha256,
+    };
+  });
+  return {
+    $typeName: "holdfast.master.v1.ListFileVersionsResponse",
+    files,
+    afterEntryId: BigInt(isPage ? (entryIds[pageEntries - 1] ?? 0) : 0),
+    clusterId: tables.get(clusterTable, [])?.clusterId ?? "",
+  };
+}

@@ -1,0 +1,82 @@
+import { create } from "@bufbuild/protobuf";
+import { HoldfastError, parseSearch } from "@holdfast/base";
+import {
+  JudgeHitsResponseSchema,
+  SearchRequestSchema,
+  type JudgeHitsRequest,
+  type JudgeHitsResponse,
+} from "@holdfast/proto/master/v1/master";
+import { entryWithFolderPath } from "../../domain/files/entries/shown.ts";
+import { sortedPage, type SortedRow } from "../../domain/files/entries/sorted-page.ts";
+import { entryTable } from "../../domain/files/entries/state.ts";
+import type { Slices } from "../../domain/kernel/feature.ts";
+import { pageLimit } from "../../domain/kernel/request.ts";
+import type { TableReader } from "../../domain/store/tables.ts";
+import { blockEntries, type NameBlock } from "./name-block.ts";
+import type { NameIndex } from "./name-index.ts";
+import { describePage, matches, type Asker } from "./search.ts";
+
+const hitsMax = 20_000;
+
+/**
+ * A page of those hits of a gateway's search index that the asker may read, that are outside the trash, pass the filter and
+ * are current. Hits in folders that the asker does not see cost no reads. Errors: `invalidArgument`.
+ */
+export function* judgeHits(
+  tables: TableReader,
+  names: NameIndex,
+  request: JudgeHitsRequest,
+  asker: Asker,
+): Slices<JudgeHitsResponse> {
+  const { entryIds, versionIds, order, orderCursor: cursor } = request;
+  if (entryIds.length > hitsMax || entryIds.length !== versionIds.length)
+    throw new HoldfastError("invalidArgument", `At most ${hitsMax} hits are judged at once, each with its version.`);
+  const limit = pageLimit(request.limit, { whenZero: 50, max: 201 });
+  const answer = create(JudgeHitsResponseSchema, { isIncomplete: !names.isComplete });
+  const positions = new Map(entryIds.map((entryId, position) => [Number(entryId), position]));
+  const positionOf = (entryId: number) => positions.get(entryId) ?? 0;
+  const isCurrent = (entryId: number) =>
+    tables.get(entryTable, [entryId])?.versionId === Number(versionIds[positionOf(entryId)]);
+  const rows = visibleHits(tables, { names, positions }, request, asker);
+  if (order !== undefined) {
+    const page = yield* sortedPage(
+      kept(rows, ({ entryId }) => isCurrent(entryId)),
+      { order, cursor, limit },
+    );
+    return { ...answer, ...describePage(tables, asker, page) };
+  }
+  const visibleIds: number[] = [];
+  for (const row of rows) {
+    if (row === undefined) yield;
+    else visibleIds.push(row.entryId);
+  }
+  for (const entryId of visibleIds.sort((one, other) => positionOf(one) - positionOf(other))) {
+    const found = isCurrent(entryId) ? entryWithFolderPath(tables, asker.view, entryId) : undefined;
+    if (found !== undefined && answer.entries.push(found) === limit) break;
+  }
+  return answer;
+}
+
+type Rows = Iterable<SortedRow | undefined>;
+
+/** A search by name among the hits. */
+function visibleHits(
+  tables: TableReader,
+  { names, positions }: { readonly names: NameIndex; readonly positions: ReadonlyMap<number, number> },
+  { nameText: text, exceptText, filter, order }: JudgeHitsRequest,
+  asker: Asker,
+): Rows {
+  const firstIds = new Set([...positions.keys()].map((entryId) => entryId - (entryId % blockEntries)));
+  const blocks = names.blocks().filter(([firstId]) => firstIds.has(firstId));
+  const firstIdOf = new Map(blocks.map(([firstId, block]) => [block, firstId]));
+  const isCandidate = (block: NameBlock, slot: number) => positions.has((firstIdOf.get(block) ?? 0) + slot);
+  const request = create(SearchRequestSchema, { text, filter: filter ?? {}, order });
+  const except = parseSearch(exceptText);
+  const isFoundByName = (name: string) =>
+    except.words.length > 0 && except.words.every((word) => name.includes(word)) && except.fits(name);
+  return kept(matches(tables, { blocks, isCandidate }, request, asker), ({ name }) => !isFoundByName(name));
+}
+
+function* kept(rows: Rows, isKept: (row: SortedRow) => boolean): Rows {
+  for (const row of rows) if (row === undefined || isKept(row)) yield row;
+}
