@@ -47,6 +47,9 @@ import type { S3Listener } from "./http/s3-endpoint.ts";
 import { createMessages, type Messages, type MessageTransport } from "./messages/messages.ts";
 import { NotificationEmails } from "./messages/notification-emails.ts";
 import { Readiness } from "./readiness.ts";
+import { Indexer } from "./search/indexer.ts";
+import { Pace } from "./search/pace.ts";
+import type { SearchIndex } from "./search/search-index.ts";
 
 /** What the mounts of a gateway work with, independent of HTTP and Connect. */
 export interface Gateway extends Pick<GatewayDeps, "masters" | "clock" | "random" | "passwordHasher"> {
@@ -77,6 +80,8 @@ export interface Gateway extends Pick<GatewayDeps, "masters" | "clock" | "random
   readonly readiness: Readiness;
   readonly failures: FailureReporter;
   readonly thumbnails: Thumbnails;
+  /** Undefined if only names are searched. */
+  readonly indexer: Indexer | undefined;
   /** Whether an upload is in progress. */
   readonly isReceiving: () => boolean;
   /** Ends all watches and background work. */
@@ -107,6 +112,8 @@ export interface GatewayDeps {
   readonly s3Listener?: () => S3Listener | undefined;
   /** Undefined = no thumbnails. */
   readonly thumbnails?: Thumbnails;
+  /** Undefined = only names are searched. */
+  readonly searchIndex?: SearchIndex | undefined;
 }
 
 /** Creates a gateway from its parts and starts to follow the masters' changes. */
@@ -169,7 +176,7 @@ export function assembleGateway(config: GatewayConfig, deps: GatewayDeps): Gatew
     async stop() {
       stopping.abort();
       signIn.messages.stop();
-      await Promise.all([early?.stop(), thumbnails.stop()]);
+      await Promise.all([early?.stop(), files.indexer?.stop(), thumbnails.stop()]);
       statusFeed.stop();
       await feed.stop();
       await Promise.all([accounts, compaction.stop(), emails.stopped(), failures.stop()]);
@@ -229,9 +236,9 @@ function createSignIn(
 /** What reads and writes files, with the limits of its memory. */
 function assembleFiles(
   config: GatewayConfig,
-  { masters, bytes, clock, timers, random, logger, thumbnails }: GatewayDeps,
+  { masters, bytes, clock, timers, random, logger, metrics, thumbnails, searchIndex: index }: GatewayDeps,
   feed: ChangeFeed,
-): Pick<Gateway, "files" | "archives" | "isReceiving"> & {
+): Pick<Gateway, "files" | "archives" | "indexer" | "isReceiving"> & {
   readonly isTransferring: () => boolean;
   readonly early: EarlyThumbnails | undefined;
 } {
@@ -258,9 +265,16 @@ function assembleFiles(
     segmentBytes,
     ...held,
   };
+  const pace = new Pace(clock, isTransferring);
+  // With a budget of their own, the indexer's reads don't count as transfers.
+  const ownBudget = new ByteBudget({ ...waiting, heldBytesMax: downloadHeldBytesMax }, timers);
   return {
-    files,
+    files(caller, scope) {
+      pace.count(1);
+      return files(caller, scope);
+    },
     early,
+    indexer: index && thumbnails && new Indexer({ ...deps, readBudget: ownBudget, index, thumbnails, pace, metrics }),
     archives: createArchives(deps),
     isReceiving: () => budget.heldBytes > 0,
     isTransferring,

@@ -136,6 +136,14 @@ export const gatewaySettings = defineSettings({
     max: 1024 * 1024 * mebibyte,
     help: "What it may hold; at most a tenth of the room on its disk.",
   },
+  searchIndexBytes: {
+    type: "integer",
+    unit: "bytes",
+    default: 4096 * mebibyte,
+    min: 0,
+    max: 1024 * 1024 * mebibyte,
+    help: "What the search index in the cache folder may hold; at most a tenth of the room on its disk. 0 = only names are searched.",
+  },
   smtpHost: {
     type: "text",
     default: "",

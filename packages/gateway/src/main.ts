@@ -35,6 +35,7 @@ import { openMessageTransports } from "./messages/node/message-transports.ts";
 import { createHttpHandlers } from "./mounts.ts";
 import { openEnrolment, type Enrolment } from "./node/enrolment.ts";
 import { createOwnMachine } from "./node/own-machine.ts";
+import { openSearchIndex } from "./search/node/index-folder.ts";
 import { buildGateway } from "./server.ts";
 
 const clock = createNodeClock();
@@ -172,6 +173,11 @@ export const program = defineProgram({
     const gateway = await buildGateway(config, {
       ...ports,
       ...(thumbnails === undefined ? {} : { thumbnails }),
+      searchIndex: await openSearchIndex({
+        ...ports,
+        directory: values.cacheDirectory,
+        bytesMax: values.searchIndexBytes,
+      }),
       network,
       addresses: () => addresses,
       s3Listener: () => s3Listener,

@@ -32,6 +32,15 @@ const gatewaySettings = {
     default: "",
     help: "the Drive's name before a move, so that passkeys go on working",
   },
+  searchIndexBytes: {
+    heading: "Search",
+    type: "integer",
+    unit: "bytes",
+    min: 0,
+    max: 2 ** 40,
+    default: 4 * 2 ** 30,
+    help: "most room for the words inside files; 0 = only names are searched",
+  },
   smtpHost: {
     heading: "E-mail and SMS",
     type: "text",

@@ -3,6 +3,7 @@ import type { CopyEntryRequest, DriveService } from "@holdfast/proto/drive/v1/dr
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { entryAfter } from "../fs/entry-after.ts";
 import type { Target } from "../fs/refs.ts";
+import { searchFiles } from "../search/search-files.ts";
 import type { Handlers } from "./call.ts";
 import { putFiles } from "./put-files.ts";
 
@@ -34,8 +35,8 @@ export const driveHandlers: Handlers<typeof DriveService> = {
   },
   search: {
     requires: "read",
-    async handle(request, { query }) {
-      const page = await query("search", request);
+    async handle(request, { gateway, requester }) {
+      const page = await searchFiles(gateway.indexer, requester, request);
       if (request.filter !== undefined && !page.knowsFilters) throw leaderTooOld();
       return page;
     },

@@ -27,6 +27,8 @@ export interface SimulatedGatewayDeps {
   readonly logger?: Logger;
   readonly metrics?: Metrics;
   readonly thumbnails?: Thumbnails;
+  /** Gives the search index of a gateway by its name. It needs real time. */
+  readonly searchIndexOf?: (name: string) => GatewayDeps["searchIndex"];
   readonly signInProvider?: SignInProvider;
   readonly messageTransports?: NonNullable<GatewayDeps["messageTransports"]>;
   readonly outboxFile?: OutboxFile;
@@ -206,6 +208,7 @@ function connectGateway(
       ...ports,
       addresses: () => ({ masters: masterAddresses, gateways: [] }),
       localNodes: deps.createLocalNodes?.(world, cluster) ?? createLocalNodes(undefined),
+      searchIndex: deps.searchIndexOf?.(name),
       masters,
       bytes,
       setupLink: {

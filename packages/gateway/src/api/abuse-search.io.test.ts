@@ -1,0 +1,69 @@
+/** Nobody learns from a search what is in a file that they may not read: no byte of their answers changes with it. */
+import { toJsonString } from "@bufbuild/protobuf";
+import { IndexState, SearchResponseSchema } from "@holdfast/proto/drive/v1/drive";
+import { SortKey } from "@holdfast/proto/master/v1/master";
+import { Role } from "@holdfast/proto/model/v1/model";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import type { Caller } from "../fs/ports.ts";
+import { scanMark, startSearchingGateway, type SearchingGateway } from "../testing/searching-gateway.ts";
+
+let edge: SearchingGateway;
+let guest: Caller;
+let sharedId: bigint;
+let privateId: bigint;
+
+beforeAll(async () => {
+  edge = await startSearchingGateway();
+  guest = await edge.addPerson("guest@example.org");
+  [sharedId, privateId] = [await edge.mkdir("Shared"), await edge.mkdir("Private")];
+  await edge.api().setShares({ entryId: sharedId, granteeNames: [guest.email], role: Role.VIEWER });
+  // With BM25, their order would tell which of the two words the owner's other files have more often.
+  await edge.write("one.txt", "merger merger merger layoffs", sharedId);
+  await edge.write("two.txt", "merger layoffs layoffs layoffs", sharedId);
+  await edge.names("merger");
+});
+afterAll(() => edge.stop());
+
+async function answersFor(caller: Caller): Promise<string[]> {
+  const answers: string[] = [];
+  for (const text of ["merger", "merger layoffs", "canary", "can*", '"merger canary"'])
+    for (const page of [{}, { limit: 1 }, { limit: 2 }, { limit: 2, order: { by: SortKey.SIZE } }])
+      answers.push(toJsonString(SearchResponseSchema, await edge.api(caller).search({ text, ...page })));
+  return answers;
+}
+
+test("the answers of a guest, a stranger and an app password for one folder stay the same", async () => {
+  const program = { ...edge.caller, rootEntryId: sharedId, access: { ...edge.caller.access, folderId: sharedId } };
+  const askers = [guest, program, await edge.addPerson("stranger@example.org")];
+  const all = () => Promise.all(askers.map(answersFor));
+  const before = await all();
+  expect(before.map(([first]) => first?.match(/\w+\.txt/g))).toEqual([
+    ["one.txt", "two.txt"],
+    ["one.txt", "two.txt"],
+    null,
+  ]);
+  // They rank above the shared files, and are more than the masters are asked about at first.
+  const secret = `${"merger ".repeat(30)}canary`;
+  await Promise.all(Array.from({ length: 410 }, (_, number) => edge.write(`${number}.txt`, secret, privateId)));
+  await edge.names("canary");
+  edge.heldNames.add("waits.txt").add("waits.png");
+  await edge.write("waits.png", `${scanMark} canary`, privateId);
+  await edge.write("waits.txt", "canary", privateId);
+  expect((await edge.search({ text: "canary" }, undefined, IndexState.FILLING)).entries).toHaveLength(50);
+  expect(await all()).toEqual(before);
+  edge.heldNames.clear();
+});
+
+test("a file is out of reach at once when it leaves a share, and when the share is revoked", async () => {
+  const entryId = await edge.write("moved.txt", "ferret", sharedId);
+  const stays = await edge.write("alone.txt", "ferret", privateId);
+  await edge.api().setShares({ entryId: stays, granteeNames: [guest.email], role: Role.VIEWER });
+  expect(await edge.names("ferret", guest)).toEqual(["alone.txt", "moved.txt"]);
+  await edge.api().moveEntry({ entryId, targetParentId: privateId });
+  expect(await edge.names("ferret", guest)).toEqual(["alone.txt"]);
+  const { cursor } = await edge.search({ text: "merger", limit: 1 }, guest);
+  await edge.api().removeShare({ entryId: sharedId, granteeName: guest.email });
+  const nothing = await edge.api(guest).search({ text: "nowhere" });
+  for (const page of [{}, { cursor }])
+    expect(await edge.api(guest).search({ text: "merger", ...page })).toEqual(nothing);
+});

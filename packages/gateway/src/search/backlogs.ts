@@ -1,0 +1,57 @@
+import type { Backlog, Step } from "./search-index.ts";
+
+/** An owner with a new file comes first for this long. */
+const freshMs = 5000;
+/** Otherwise an owner's turn lasts this long, because each owner needs a worker process of their own. */
+const turnMs = 20_000;
+
+/** The work that is left for each owner, and whose files are read next. Times are in ms since 1970. */
+export class Backlogs {
+  /** In the order of their turns. Owners without work have no entry. */
+  readonly #dueAtMs = new Map<number, Backlog["dueAtMs"]>();
+  /** Who was served last comes last. */
+  readonly #freshUntilMs = new Map<number, number>();
+  #turnEndMs = 0;
+
+  set(ownerId: number, dueAtMs: Backlog["dueAtMs"]): void {
+    if (Object.keys(dueAtMs).length === 0) this.#dueAtMs.delete(ownerId);
+    else this.#dueAtMs.set(ownerId, dueAtMs);
+  }
+
+  markFresh(ownerId: number, nowMs: number): void {
+    this.#freshUntilMs.set(ownerId, nowMs + freshMs);
+  }
+
+  has(ownerId: number, step: Step): boolean {
+    return this.#dueAtMs.get(ownerId)?.[step] !== undefined;
+  }
+
+  /** The number of owners who have files that wait for a step. */
+  count(step: Step): number {
+    return [...this.#dueAtMs.keys()].filter((ownerId) => this.has(ownerId, step)).length;
+  }
+
+  /** When a step is due first; Infinity = never. */
+  dueAtMs(step: Step): number {
+    return [...this.#dueAtMs.values()].reduce((first, one) => Math.min(first, one[step] ?? Infinity), Infinity);
+  }
+
+  /** The owner whose files get a step now; undefined if it is due for nobody. */
+  next(step: Step, nowMs: number): number | undefined {
+    const isDue = (ownerId: number) => (this.#dueAtMs.get(ownerId)?.[step] ?? Infinity) <= nowMs;
+    for (const [ownerId, untilMs] of this.#freshUntilMs) if (untilMs < nowMs) this.#freshUntilMs.delete(ownerId);
+    const freshId = [...this.#freshUntilMs.keys()].find(isDue);
+    if (freshId !== undefined) return moveToEnd(this.#freshUntilMs, freshId);
+    const ownerId = [...this.#dueAtMs.keys()].find(isDue);
+    if (ownerId === undefined || nowMs < this.#turnEndMs) return ownerId;
+    this.#turnEndMs = nowMs + turnMs;
+    return moveToEnd(this.#dueAtMs, ownerId);
+  }
+}
+
+function moveToEnd<V>(map: Map<number, V>, key: number): number {
+  const value = map.get(key) as V;
+  map.delete(key);
+  map.set(key, value);
+  return key;
+}

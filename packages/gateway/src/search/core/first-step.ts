@@ -1,0 +1,27 @@
+import { extensionOf, kindOf, type FileKind } from "@holdfast/base";
+
+const textKinds = new Set<FileKind>(["pdf", "document", "sheet", "slides", "text", "code"]);
+const scanExtensions = new Set("jpg jpeg png tif tiff webp heic heif".split(" "));
+/** Documents that have no kind of their own. */
+const documentExtensions = new Set(
+  "eml mbox msg mht mhtml dot docm dotx dotm xlsm xlsb xltx pps ppsx pptm potx ott ots otp odg fodt fods fodp".split(
+    " ",
+  ),
+);
+const binaryExtensions = new Set(
+  "bin dat db sqlite exe dll so dylib o a class pyc wasm img pack idx parquet enc gpg tmp part lock map".split(" "),
+);
+/** Up to this size a file of an unknown kind may be a text. */
+const unknownBytesMax = 4 * 1024 * 1024;
+
+/** How a file's words are found, judged without fetching it; undefined if it can't be expected to have any. */
+export function firstStepOf(name: string, sizeBytes: number): "text" | "scan" | undefined {
+  const kind = kindOf({ kind: "file", name });
+  const extension = extensionOf(name);
+  if (sizeBytes === 0) return undefined;
+  if (textKinds.has(kind) || documentExtensions.has(extension)) return "text";
+  if (scanExtensions.has(extension)) return "scan";
+  if (kind !== "other" || sizeBytes > unknownBytesMax || binaryExtensions.has(extension)) return undefined;
+  // "README" and "solver.f90" are texts. Names with numbers or hashes and no extension are the data of programs.
+  return (extension === "" ? !/\d/.test(name) : /^[a-z][a-z\d]{0,9}$/.test(extension)) ? "text" : undefined;
+}

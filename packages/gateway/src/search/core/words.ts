@@ -1,0 +1,43 @@
+/**
+ * Cuts text of any script into words. SQLite's own tokenizers drop the vowels of Indian scripts and take a Japanese
+ * sentence for one word. After a change here, raise `recipe` in `node/index-folder.ts`.
+ */
+import { searchForm } from "@holdfast/base";
+
+/** A word in its search form, and where it is in a text, in UTF-16 code units. */
+export interface Word {
+  readonly form: string;
+  readonly start: number;
+  readonly end: number;
+}
+
+/** Scripts without spaces between words, and Korean, which joins particles to them. Each character counts as a word. */
+const unspaced = String.raw`[[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Hangul}\p{sc=Thai}\p{sc=Lao}\p{sc=Khmer}\p{sc=Myanmar}\u30fc\uff70]&&[\p{L}\p{N}]]`;
+const spaced = String.raw`[[\p{L}\p{N}]--${unspaced}]`;
+/** Soft hyphens and joiners don't end a word. */
+const wordPattern = new RegExp(
+  String.raw`${unspaced}[\p{M}\uff9e\uff9f]*|${spaced}[${spaced}\p{M}\u00ad\u200c\u200d\u2060]*`,
+  "gv",
+);
+/** Vowel marks of Hebrew and Arabic, the Arabic stretching stroke, variation selectors, and all that is no part of a word. */
+const ignored = /[\u0591-\u05c7\u064b-\u065f\u0670]|\u0640|\p{Variation_Selector}|[^\p{L}\p{N}\p{M}]/gu;
+/** Longer words are compared by their beginning. */
+const wordLengthMax = 64;
+
+/** A text without case, accents, optional vowel marks and all that is between words. */
+export function folded(text: string): string {
+  if (/^[a-z\d]*$/i.test(text)) return text.toLowerCase();
+  return searchForm(text).replace(ignored, "").normalize("NFC");
+}
+
+/** The words of a text in NFC. */
+export function wordsOf(text: string): Word[] {
+  const words: Word[] = [];
+  const forms = new Map<string, string>();
+  for (const { 0: typed, index: start } of text.matchAll(wordPattern)) {
+    let form = forms.get(typed);
+    if (form === undefined) forms.set(typed, (form = folded(typed).slice(0, wordLengthMax).toWellFormed()));
+    if (form !== "") words.push({ form, start, end: start + typed.length });
+  }
+  return words;
+}

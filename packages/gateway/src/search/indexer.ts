@@ -1,0 +1,228 @@
+import { create } from "@bufbuild/protobuf";
+import { extensionOf } from "@holdfast/base";
+import {
+  ListFileVersionsRequestSchema,
+  type EntryChanged,
+  type FileVersion,
+  type WatchResponse,
+} from "@holdfast/proto/master/v1/master";
+import { EntryKind } from "@holdfast/proto/model/v1/model";
+import { untilWoken, type OnDemandWork } from "@holdfast/runtime";
+import { backgroundWork, type IndexerDeps, type WorkDeps } from "./background-work.ts";
+import { Backlogs } from "./backlogs.ts";
+import { Cleaner, replacedMs } from "./cleaner.ts";
+import { firstStepOf } from "./core/first-step.ts";
+import type { Backlog, IndexedFile, SearchIndex, Step, Version } from "./search-index.ts";
+import { readBatch } from "./text-reader.ts";
+
+type ChangedFile = IndexedFile & { readonly ownerId: number };
+
+/** If more changed files wait, they are forgotten, and a walk finds them. */
+const changedMax = 20_000;
+/** While files change, the room on the disk is looked at this often. */
+const roomIntervalMs = 5000;
+
+/**
+ * Keeps a gateway's search index up to date (ADR 69). It follows the change feed, and walks all files after a start and
+ * whenever it may have missed something. Both only note a file in its owner's index; reading it is a job of its own.
+ */
+export class Indexer {
+  readonly index: SearchIndex;
+  readonly #deps: WorkDeps;
+  readonly #stopping = new AbortController();
+  readonly #backlogs = new Backlogs();
+  readonly #cleaner: Cleaner;
+  readonly #noting: OnDemandWork;
+  readonly #reading: OnDemandWork;
+  /** Apart from `#reading`, because one scan can take minutes. */
+  readonly #scanning: OnDemandWork;
+  /** By entry id: what the feed has told and the index has yet to note. */
+  readonly #changed = new Map<number, ChangedFile>();
+  /** The walk in progress. */
+  #walk: { afterEntryId: bigint } | undefined = { afterEntryId: 0n };
+  #isOpen = false;
+  #isFull = false;
+  #hasOcr = false;
+  #roomDueAtMs = 0;
+
+  /** Starts at once. */
+  constructor(deps: IndexerDeps) {
+    this.index = deps.index;
+    this.#deps = { ...deps, signal: this.#stopping.signal };
+    this.#cleaner = new Cleaner(this.#deps);
+    this.#noting = backgroundWork(this.#deps, 1000, () => this.#noteSome());
+    this.#reading = backgroundWork(this.#deps, 1500, () => this.#readSome(["text"]));
+    this.#scanning = backgroundWork(this.#deps, 120_000, () =>
+      this.#readSome(this.#hasOcr ? ["retry", "scan"] : ["retry"]),
+    );
+    deps.feed.listen((message) => this.#onMessage(message));
+    for (const work of this.#works()) work.start();
+    const gauge = (name: string, help: string) => deps.metrics.gauge({ name: `holdfast_search_${name}`, help });
+    deps.metrics.beforeRender(() => {
+      gauge("index_full", "1 while the search index has no room for more files.").set(Number(this.#isFull));
+      gauge("index_walking", "1 while the search index is compared with all files.").set(
+        Number(this.#walk !== undefined),
+      );
+      gauge("owners_waiting", "Owners with files whose text has yet to be read.").set(this.#backlogs.count("text"));
+    });
+  }
+
+  /** `walking`: the index may lack files of which it does not know. `full`: it does. */
+  get state(): "following" | "walking" | "full" {
+    this.#watchRoom();
+    return this.#isFull ? "full" : this.#walk === undefined ? "following" : "walking";
+  }
+
+  /** The files of these owners that wait for a step, in pages of at most `limit`. Errors: unavailable. */
+  async *waiting(ownerIds: ReadonlySet<number>, step: Step, limit: number): AsyncGenerator<readonly Version[]> {
+    const changed = [...this.#changed.values()].filter((file) => file.step === step && ownerIds.has(file.ownerId));
+    for (let at = 0; at < changed.length; at += limit) yield changed.slice(at, at + limit);
+    if (step === "scan" && !this.#hasOcr) return;
+    for (const ownerId of ownerIds)
+      for (let afterEntryId: number | undefined = 0; afterEntryId !== undefined && this.#backlogs.has(ownerId, step);) {
+        const files: readonly Version[] = await this.index.ask(ownerId, "files", { afterEntryId, limit, step });
+        yield files;
+        afterEntryId = files[limit - 1]?.entryId;
+      }
+  }
+
+  async stop(): Promise<void> {
+    this.#stopping.abort();
+    await Promise.all([...this.#works().map((work) => work.stop()), this.index.stop()]);
+  }
+
+  #works(): readonly OnDemandWork[] {
+    return [this.#noting, this.#reading, this.#scanning, this.#cleaner.work];
+  }
+
+  /** This runs for every change in the cluster, so it only takes notes in memory. */
+  #onMessage({ isReset, changes }: WatchResponse): void {
+    if (isReset) this.#compareAll();
+    if (changes.length === 0) return;
+    this.#deps.pace.count(changes.length);
+    this.#watchRoom();
+    for (const { change } of changes) {
+      if (change.case === "entry") this.#onEntry(change.value);
+      else if (change.case === "entryGone" || change.case === "trashGone")
+        this.#cleaner.plan(Number(change.value.ownerId));
+      else if (change.case === "account") this.#cleaner.plan(Number(change.value.userId));
+      // Transfers, and the removal of an account or a team folder, give files new owners without naming them.
+      else if (change.case === "access" && change.value.granteeId === 0n) this.#compareAll();
+    }
+  }
+
+  #onEntry({ entry, sourceParentId }: EntryChanged): void {
+    if (entry === undefined) return;
+    // An heir has adopted this folder from the trash of a removed account. Until now nobody could see its files.
+    if (entry.kind === EntryKind.FOLDER && entry.trashedAtMs > 0n && sourceParentId === 0n) this.#beginWalk();
+    // It may have had text before.
+    if (entry.kind === EntryKind.FILE && entry.sizeBytes === 0n) this.#cleaner.plan(Number(entry.ownerId), replacedMs);
+    const file = this.#isFull ? undefined : this.#changedFileOf(entry);
+    if (file === undefined) return;
+    this.#changed.set(file.entryId, file);
+    this.#noting.wake();
+    if (this.#changed.size <= changedMax) return;
+    this.#changed.clear();
+    this.#beginWalk();
+  }
+
+  #changedFileOf(file: Omit<FileVersion, "$typeName">): ChangedFile | undefined {
+    const step = firstStepOf(file.name, Number(file.sizeBytes));
+    if (step === undefined || (step === "scan" && !this.#hasOcr)) return undefined;
+    return {
+      entryId: Number(file.entryId),
+      versionId: Number(file.versionId),
+      ownerId: Number(file.ownerId),
+      extension: extensionOf(file.name),
+      // A view would keep the whole message in memory.
+      sha256: file.sha256.slice(),
+      step,
+    };
+  }
+
+  #compareAll(): void {
+    this.#beginWalk();
+    for (const ownerId of this.index.ownerIds()) this.#cleaner.plan(ownerId);
+  }
+
+  #beginWalk(): void {
+    this.#walk = { afterEntryId: 0n };
+    this.#noting.wake();
+  }
+
+  #watchRoom(): void {
+    if (this.#deps.clock.monotonicMs() >= this.#roomDueAtMs) this.#noting.wake();
+  }
+
+  async #hasRoom(): Promise<boolean> {
+    this.#roomDueAtMs = this.#deps.clock.monotonicMs() + roomIntervalMs;
+    const isFull = !(await this.index.hasRoom());
+    if (isFull === this.#isFull) return !isFull;
+    this.#isFull = isFull;
+    this.#changed.clear();
+    if (isFull) this.#deps.logger.warn("search.index_full", {});
+    else this.#beginWalk();
+    return !isFull;
+  }
+
+  /** Notes what has changed, and one page of the walk. */
+  async #noteSome(): Promise<number> {
+    const { masters, feed, thumbnails, clock, signal } = this.#deps;
+    const list = (afterEntryId: bigint) =>
+      masters.queries.listFileVersions(create(ListFileVersionsRequestSchema, { afterEntryId }), { signal });
+    if (!this.#isOpen) {
+      // What changes from here on, the feed tells.
+      await feed.whenReady(signal);
+      this.#hasOcr = (await thumbnails.capabilities()).ocr;
+      await this.#open((await list(0n)).clusterId);
+    }
+    if (!(await this.#hasRoom())) return untilWoken;
+    const changed = [...this.#changed.values()];
+    for (const ownerId of new Set(changed.map((file) => file.ownerId)))
+      this.#backlogs.markFresh(ownerId, clock.wallMs());
+    await this.#note(changed);
+    for (const file of changed) if (this.#changed.get(file.entryId) === file) this.#changed.delete(file.entryId);
+    const walk = this.#walk;
+    if (walk === undefined) return untilWoken;
+    const page = await list(walk.afterEntryId);
+    await this.#note(page.files.flatMap((file) => this.#changedFileOf(file) ?? []));
+    walk.afterEntryId = page.afterEntryId;
+    if (page.afterEntryId === 0n && this.#walk === walk) this.#walk = undefined;
+    return 0;
+  }
+
+  async #open(clusterId: string): Promise<void> {
+    const onBacklog = (ownerId: number, { dueAtMs, needsErasing }: Backlog): void => {
+      this.#backlogs.set(ownerId, dueAtMs);
+      this.#cleaner.setNeedsErasing(ownerId, needsErasing);
+      this.#reading.wake();
+      this.#scanning.wake();
+    };
+    const onLost = (ownerId: number): void => {
+      this.#beginWalk();
+      onBacklog(ownerId, { dueAtMs: {}, needsErasing: false });
+    };
+    await this.index.open(clusterId, { onBacklog, onLost });
+    this.#isOpen = true;
+    this.#compareAll();
+  }
+
+  async #note(files: readonly ChangedFile[]): Promise<void> {
+    for (const [ownerId, own] of Map.groupBy(files, (file) => file.ownerId))
+      await this.index.change(ownerId, "note", own);
+  }
+
+  /** One batch of the first of these steps that is due. Other steps wait until no text is. */
+  async #readSome(steps: readonly Step[]): Promise<number> {
+    const nowMs = this.#deps.clock.wallMs();
+    if (!steps.includes("text") && this.#backlogs.dueAtMs("text") <= nowMs) return untilWoken;
+    for (const step of steps) {
+      const ownerId = this.#backlogs.next(step, nowMs);
+      if (ownerId === undefined) continue;
+      if (this.#isFull) return untilWoken;
+      await readBatch(this.#deps, ownerId, step);
+      return (await this.#hasRoom()) ? 0 : untilWoken;
+    }
+    return Math.min(...steps.map((step) => this.#backlogs.dueAtMs(step))) - nowMs;
+  }
+}

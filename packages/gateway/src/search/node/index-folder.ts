@@ -1,0 +1,176 @@
+import { mkdir, readdir, rm, stat, statfs } from "node:fs/promises";
+import path from "node:path";
+import { HoldfastError, masterReserveBytes } from "@holdfast/base";
+import type { Gauge, Logger, Metrics } from "@holdfast/observability";
+import type { Timers } from "@holdfast/runtime";
+import type { Backlog, IndexChanges, IndexListener, IndexQueries, SearchIndex } from "../search-index.ts";
+import { IndexProcess, type IndexCall } from "./index-process.ts";
+
+/** Raise it when files are read, cut into words or stored differently. Everything is then read again. */
+const recipe = 1;
+/** The index may use this share of the room that is free beyond the masters' reserve, its own included. */
+const shareOfFreeMax = 0.1;
+/** A full index takes files again below this share of its limit. */
+const resumeShare = 0.9;
+/** One batch may go beyond the limit by this much. */
+const slackBytes = 16 * 1024 * 1024;
+
+export interface IndexFolderOptions {
+  /** The gateway's cache folder; empty = no index. */
+  readonly directory: string;
+  /** 0 = no index. */
+  readonly bytesMax: number;
+  readonly timers: Timers;
+  readonly logger: Logger;
+  readonly metrics: Metrics;
+}
+
+/** The search index on a gateway's disk. If it is turned off, what is left of it is deleted. */
+export async function openSearchIndex(options: IndexFolderOptions): Promise<SearchIndex | undefined> {
+  if (options.directory === "") return undefined;
+  if (options.bytesMax > 0) return new IndexFolder(options);
+  await removeIndexes(options.directory, "");
+  return undefined;
+}
+
+/** Only folders with our kind of name are deleted, because the cache folder has other things, too. */
+async function removeIndexes(directory: string, keptName: string): Promise<void> {
+  for (const name of await readdir(directory).catch(() => []))
+    if (/^search-\d+-/.test(name) && name !== keptName)
+      await rm(path.join(directory, name), { recursive: true, force: true });
+}
+
+/** A folder `search-RECIPE-CLUSTER` with a file for each owner. A file that fails in any way is deleted. */
+class IndexFolder implements SearchIndex {
+  readonly #options: IndexFolderOptions;
+  readonly #process: IndexProcess;
+  readonly #usedGauge: Gauge;
+  readonly #ownerIds = new Set<number>();
+  readonly #sizesBytes = new Map<number, number>();
+  /** By owner: the end of the last change. */
+  readonly #turns = new Map<number, Promise<unknown>>();
+  #listener: IndexListener | undefined;
+  #folder = "";
+  #isFull = false;
+
+  constructor(options: IndexFolderOptions) {
+    this.#options = options;
+    this.#process = new IndexProcess(options.timers);
+    this.#usedGauge = options.metrics.gauge({
+      name: "holdfast_search_index_bytes",
+      help: "Size of the search index on this gateway's disk.",
+    });
+  }
+
+  async open(clusterId: string, listener: IndexListener): Promise<void> {
+    const { directory } = this.#options;
+    const name = `search-${recipe}-${encodeURIComponent(clusterId)}`;
+    this.#listener = listener;
+    this.#folder = path.resolve(directory, name);
+    try {
+      await removeIndexes(directory, name);
+      await mkdir(this.#folder, { recursive: true, mode: 0o700 });
+      for (const file of await readdir(this.#folder))
+        if (/^\d+\.sqlite$/.test(file)) await this.#measure(Number.parseInt(file, 10));
+    } catch (error) {
+      throw new HoldfastError("unavailable", `The folder of the search index can't be used: ${String(error)}`);
+    }
+  }
+
+  ownerIds(): ReadonlySet<number> {
+    return this.#ownerIds;
+  }
+
+  async ask<N extends keyof IndexQueries>(
+    ownerId: number,
+    name: N,
+    request: Parameters<IndexQueries[N]>[0],
+  ): Promise<ReturnType<IndexQueries[N]>> {
+    const call = { name, request, isNew: false, wantsBacklog: false };
+    return (await this.#call(ownerId, call)) as ReturnType<IndexQueries[N]>;
+  }
+
+  change(ownerId: number, name: keyof IndexChanges, request: unknown): Promise<void> {
+    return this.#inTurn(ownerId, async () => {
+      if (name === "note" || this.#ownerIds.has(ownerId)) await this.#change(ownerId, name, request);
+    });
+  }
+
+  erase(ownerId: number): Promise<void> {
+    return this.#inTurn(ownerId, async () => {
+      while (this.#ownerIds.has(ownerId)) {
+        const { isEmpty, needsErasing } = await this.#change(ownerId, "eraseSome", undefined);
+        if (isEmpty) await this.#delete(ownerId);
+        else if (!needsErasing) return;
+      }
+    });
+  }
+
+  async hasRoom(): Promise<boolean> {
+    const disk = await statfs(this.#options.directory).catch(() => undefined);
+    const spareBytes = disk ? disk.bavail * disk.bsize - masterReserveBytes(disk.blocks * disk.bsize) : Infinity;
+    const limitBytes = Math.min(this.#options.bytesMax, (spareBytes + this.#usedBytes()) * shareOfFreeMax);
+    const keptBytesMax = spareBytes < slackBytes ? 0 : 1.25 * limitBytes + slackBytes;
+    if (this.#usedBytes() > keptBytesMax)
+      for (const [ownerId] of [...this.#sizesBytes].sort((one, other) => other[1] - one[1]))
+        if (this.#usedBytes() > keptBytesMax) await this.#inTurn(ownerId, () => this.#lose(ownerId, "no room"));
+    this.#isFull = keptBytesMax === 0 || this.#usedBytes() >= limitBytes * (this.#isFull ? resumeShare : 1);
+    return !this.#isFull;
+  }
+
+  stop(): Promise<void> {
+    return this.#process.stop();
+  }
+
+  #inTurn(ownerId: number, change: () => Promise<void>): Promise<void> {
+    const done = (this.#turns.get(ownerId) ?? Promise.resolve()).then(change);
+    this.#turns.set(ownerId, Promise.allSettled([done]));
+    return done;
+  }
+
+  async #change(ownerId: number, name: IndexCall["name"], request: unknown) {
+    const call = { name, request, isNew: !this.#ownerIds.has(ownerId), wantsBacklog: true };
+    const backlog = (await this.#call(ownerId, call)) as Backlog & { readonly isEmpty: boolean };
+    await this.#measure(ownerId);
+    this.#listener?.onBacklog(ownerId, backlog);
+    return backlog;
+  }
+
+  async #call(ownerId: number, call: Omit<IndexCall, "file">): Promise<unknown> {
+    const answer = await this.#process.call({ ...call, file: this.#fileOf(ownerId) });
+    if ("result" in answer) return answer.result;
+    await this.#lose(ownerId, answer.failure);
+    throw new HoldfastError("unavailable", `A file of the search index can't be used: ${answer.failure}`);
+  }
+
+  async #lose(ownerId: number, reason: string): Promise<void> {
+    this.#options.logger.warn("search.index_lost", { ownerId, reason });
+    // Nobody may take the owner's index for complete while it is being deleted.
+    this.#listener?.onLost(ownerId);
+    await this.#delete(ownerId);
+  }
+
+  async #delete(ownerId: number): Promise<void> {
+    this.#ownerIds.delete(ownerId);
+    this.#sizesBytes.delete(ownerId);
+    this.#usedGauge.set(this.#usedBytes());
+    const file = this.#fileOf(ownerId);
+    // If that fails, the next use of the file fails too, and tries again.
+    await Promise.allSettled([file, `${file}-journal`].map((one) => rm(one, { force: true })));
+  }
+
+  async #measure(ownerId: number): Promise<void> {
+    this.#ownerIds.add(ownerId);
+    const found = await stat(this.#fileOf(ownerId)).catch(() => undefined);
+    if (this.#ownerIds.has(ownerId)) this.#sizesBytes.set(ownerId, found?.size ?? 0);
+    this.#usedGauge.set(this.#usedBytes());
+  }
+
+  #usedBytes(): number {
+    return [...this.#sizesBytes.values()].reduce((sum, sizeBytes) => sum + sizeBytes, 0);
+  }
+
+  #fileOf(ownerId: number): string {
+    return path.join(this.#folder, `${ownerId}.sqlite`);
+  }
+}

@@ -1,0 +1,86 @@
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { deflateSync } from "node:zlib";
+import { must } from "@holdfast/base";
+import { afterEach, beforeEach, expect, test } from "vitest";
+import { parseTextQuery } from "../core/query.ts";
+import { OwnerFile } from "./owner-file.ts";
+
+let folder: string;
+let index: OwnerFile;
+beforeEach(() => {
+  folder = mkdtempSync(path.join(tmpdir(), "holdfast-search-"));
+  index = new OwnerFile(path.join(folder, "1.sqlite"), { isNew: true });
+});
+afterEach(() => {
+  index[Symbol.dispose]();
+  rmSync(folder, { recursive: true });
+});
+
+/** The texts get the ids 1, 2 and so on. */
+function fill(texts: readonly string[], versionId = 1): void {
+  const files = texts.map((text, at) => ({ entryId: at + 1, versionId, text }));
+  index.note(files.map((file) => ({ ...file, extension: "txt", sha256: new Uint8Array(), step: "text" })));
+  index.store(files);
+}
+
+const phrasesOf = (text: string) => must(parseTextQuery(text), "it has words").phrases;
+const found = (text: string) =>
+  index.hits({ phrases: phrasesOf(text), after: { score: 99, entryId: 0 }, limit: 9 }).map(({ entryId }) => entryId);
+const excerpts = (text: string, entryIds = found(text), versionId = 1) =>
+  index
+    .excerpts({ phrases: phrasesOf(text), files: entryIds.map((entryId) => ({ entryId, versionId })) })
+    .map((parts) => parts.map((part) => (part.isMatch ? `[${part.text}]` : part.text)).join(""));
+
+test("words of any script are found and marked, each in its own file", () => {
+  const cases = [
+    ["strasse resume", "Die [Straße] im [Résumé]", "Strassenbahn resume"],
+    ["ΟΔΟΣ", "η [οδός] μας", "οδοί"],
+    ["ёлка", "Новая [Елка]", "белка"],
+    ["山田", "担当は[山田]さんです", "田山さん"],
+    ["ガス", "[ｶﾞｽ]代", "カス"],
+    ["서울", "[서울]에서", "울서"],
+    ["ภาษา", "พูด[ภาษา]ไทย", "ภูษา"],
+    ["काम", "मेरा [काम] है", "कम कमी"],
+    ["كتب", "هو [كَتَبَ]", "كتاب"],
+    ["שלום", "[שָׁלוֹם] לך", "חלום"],
+    ["e-mail", "by [E-Mail].", "mail e"],
+    ['"meeting minutes"', "the [meeting minutes]", "minutes of a meeting"],
+    ["invoic*", "two [invoices]", "reinvoiced"],
+    ["holdfast NOT", "[Holdfast]™ is [not]", "holdfast"],
+  ] as const;
+  fill(cases.flatMap(([, text, other]) => [text.replace(/[[\]]/g, ""), other]));
+  expect(cases.map(([typed]) => excerpts(typed))).toEqual(cases.map(([, text]) => [text]));
+});
+
+test("an excerpt is the place with most of the words, on one line, and steers no terminal", () => {
+  const filler = "lorem ipsum ".repeat(400);
+  fill([`alpha ${filler} xalpha beta ${filler} hy\u00adphen alpha\n\u001b\u202e beta ${filler}`]);
+  expect(excerpts("beta alpha hyphen")).toEqual([
+    expect.stringMatching(/^…[a-z ]{9,24}\[hyphen\] \[alpha\] \[beta\] [a-z ]{100,180}…$/),
+  ]);
+  expect(excerpts("alpha", [1], 2)).toEqual([""]);
+});
+
+test("a word that is repeated in a short text counts most", () => {
+  const filler = "lorem ".repeat(5000);
+  fill(["tax tax tax tax", `tax tax ${filler}`, "tax tax and more", `tax ${filler}`]);
+  expect(found("tax")).toEqual([1, 3, 2, 4]);
+});
+
+test("neither the words nor the text of a replaced or removed file stay in the file", () => {
+  const texts = ["qqfirstqq", "wwsecondww", "zzkeptzz"];
+  const bytes = () => readFileSync(path.join(folder, "1.sqlite"));
+  const onDisk = () => texts.filter((text) => bytes().includes(text) || bytes().includes(deflateSync(text)));
+  fill(["qqfirstqq"]);
+  fill(["wwsecondww", "zzkeptzz"], 2);
+  index.store([{ entryId: 1, versionId: 1, text: "late" }]);
+  expect([found("qqfirstqq"), found("late"), found("wwsecondww")]).toEqual([[], [], [1]]);
+  while (index.backlog().needsErasing) index.eraseSome();
+  expect(onDisk()).toEqual(["wwsecondww", "zzkeptzz"]);
+  // Now the index is a single segment.
+  index.remove([1]);
+  while (index.backlog().needsErasing) index.eraseSome();
+  expect([found("wwsecondww"), found("zzkeptzz"), onDisk()]).toEqual([[], [2], ["zzkeptzz"]]);
+});

@@ -1,0 +1,206 @@
+import { DatabaseSync, type SQLInputValue, type StatementSync } from "node:sqlite";
+import { deflateSync, inflateSync } from "node:zlib";
+import { excerptOf } from "../core/excerpt.ts";
+import { bestFirst, matchOf, tokensOf, weightQueriesOf } from "../core/ranking.ts";
+import type { Backlog, DueFile, IndexChanges, IndexQueries, Version } from "../search-index.ts";
+
+/** `step` is null when a file is done. The rowid of `words` is the entry id. `user_version` is 1 until words are erased. */
+const schema = `
+  CREATE TABLE IF NOT EXISTS files (
+    entry_id INTEGER PRIMARY KEY, version_id INTEGER NOT NULL, extension TEXT NOT NULL, sha256 BLOB, step TEXT, due_at_ms INTEGER
+  );
+  CREATE INDEX IF NOT EXISTS unfinished ON files (step, version_id, due_at_ms) WHERE step IS NOT NULL;
+  CREATE INDEX IF NOT EXISTS twins ON files (sha256) WHERE step IS NULL;
+  CREATE TABLE IF NOT EXISTS texts (entry_id INTEGER PRIMARY KEY, deflated BLOB NOT NULL);
+  CREATE VIRTUAL TABLE IF NOT EXISTS words USING fts5 (tokens, content = '', contentless_delete = 1, tokenize = ascii);`;
+
+const twinOfFile = `
+  SELECT twin.entry_id FROM files twin WHERE twin.sha256 = files.sha256 AND twin.step IS NULL AND twin.extension = files.extension`;
+
+/** Pages of 4 KiB that one step of erasing writes: some tens of milliseconds. */
+const erasePages = 250;
+
+type Request<N extends keyof (IndexQueries & IndexChanges)> = Parameters<(IndexQueries & IndexChanges)[N]>[0];
+
+/** One owner's index in an SQLite file. Every call blocks, and throws if the file is damaged or the disk is full. */
+export class OwnerFile implements IndexQueries, IndexChanges, Disposable {
+  readonly #database: DatabaseSync;
+  readonly #statements = new Map<string, StatementSync>();
+
+  constructor(path: string, { isNew }: { readonly isNew: boolean }) {
+    this.#database = new DatabaseSync(path);
+    try {
+      // The default journal is deleted after each transaction. A write-ahead log would keep deleted words.
+      this.#database.exec("PRAGMA secure_delete = ON; PRAGMA temp_store = MEMORY; PRAGMA synchronous = NORMAL");
+      if (isNew) this.#database.exec(`PRAGMA auto_vacuum = FULL; BEGIN; ${schema} COMMIT`);
+    } catch (error) {
+      this.#database.close();
+      throw error;
+    }
+  }
+
+  [Symbol.dispose](): void {
+    this.#database.close();
+  }
+
+  hits({ phrases, after, limit }: Request<"hits">): ReturnType<IndexQueries["hits"]> {
+    const hits = this.#matching(matchOf(phrases)).map((entryId) => ({ entryId, score: 0 }));
+    for (const queries of hits.length === 0 ? [] : weightQueriesOf(phrases)) {
+      const weights = new Map<number, number>();
+      for (const { match, weight } of queries)
+        for (const entryId of this.#matching(match)) weights.set(entryId, weight);
+      for (const hit of hits) hit.score += weights.get(hit.entryId) ?? 0;
+    }
+    return hits
+      .filter((hit) => bestFirst(after, hit) < 0)
+      .sort(bestFirst)
+      .slice(0, limit)
+      .map((hit) => ({ ...hit, versionId: this.#versionOf(hit.entryId) ?? 0 }));
+  }
+
+  excerpts({ phrases, files }: Request<"excerpts">): ReturnType<IndexQueries["excerpts"]> {
+    const matching = new Set(this.#matching(matchOf(phrases)));
+    return files.map(({ entryId, versionId }) =>
+      matching.has(entryId) && this.#versionOf(entryId) === versionId ? excerptOf(this.#textOf(entryId), phrases) : [],
+    );
+  }
+
+  files({ afterEntryId, limit, step }: Request<"files">): Version[] {
+    return this.#rows<Version>(
+      `SELECT entry_id entryId, version_id versionId FROM files
+       WHERE entry_id > ? ${step === undefined ? "" : "AND step = ?"} ORDER BY entry_id LIMIT ?`,
+      afterEntryId,
+      ...(step === undefined ? [] : [step]),
+      limit,
+    );
+  }
+
+  due({ step, nowMs, limit }: Request<"due">): DueFile[] {
+    return this.#rows<Omit<DueFile, "hasTwin"> & { readonly twins: number }>(
+      `SELECT entry_id entryId, version_id versionId, EXISTS (${twinOfFile}) twins FROM files
+       WHERE step = ? AND due_at_ms <= ? ORDER BY version_id DESC LIMIT ?`,
+      step,
+      nowMs,
+      limit,
+    ).map(({ twins, ...file }) => ({ ...file, hasTwin: twins > 0 }));
+  }
+
+  twinText(entryId: number): string | undefined {
+    const twinId = this.#value<number | null>(`SELECT (${twinOfFile}) FROM files WHERE entry_id = ?`, entryId);
+    return typeof twinId === "number" ? this.#textOf(twinId) : undefined;
+  }
+
+  note(files: Request<"note">): void {
+    const isKnown = "SELECT 1 FROM files WHERE entry_id = ? AND version_id = ? AND extension = ?";
+    this.#atomically(() => {
+      for (const { entryId, versionId, extension, sha256, step } of files) {
+        if (this.#value(isKnown, entryId, versionId, extension) !== undefined) continue;
+        this.#removeText(entryId);
+        const row = [entryId, versionId, extension, sha256.length === 0 ? null : sha256, step];
+        this.#run("INSERT OR REPLACE INTO files VALUES (?, ?, ?, ?, ?, 0)", ...row);
+      }
+    });
+  }
+
+  store(readings: Request<"store">): void {
+    const update = "UPDATE files SET step = ?, due_at_ms = ? WHERE entry_id = ? AND version_id = ?";
+    this.#atomically(() => {
+      // FTS5 begins a new segment whenever a rowid is lower than the one before.
+      const sorted = readings.toSorted((one, other) => one.entryId - other.entryId);
+      for (const { entryId, versionId, text, isAdded, next } of sorted) {
+        const isWanted = this.#run(update, next?.step ?? null, next?.dueAtMs ?? null, entryId, versionId) > 0;
+        if (!isWanted || text === undefined) continue;
+        const composed = `${isAdded === true ? this.#textOf(entryId) : ""}\n\n${text}`.trim().normalize("NFC");
+        this.#removeText(entryId);
+        if (composed === "") continue;
+        this.#run("INSERT INTO texts VALUES (?, ?)", entryId, deflateSync(composed));
+        this.#run("INSERT INTO words (rowid, tokens) VALUES (?, ?)", entryId, tokensOf(composed));
+      }
+    });
+  }
+
+  remove(entryIds: Request<"remove">): void {
+    this.#atomically(() => {
+      for (const entryId of entryIds) {
+        this.#removeText(entryId);
+        this.#run("DELETE FROM files WHERE entry_id = ?", entryId);
+      }
+    });
+  }
+
+  /**
+   * FTS5 only marks a row as deleted; its words go when its segment is merged. This merges all segments, a part with each
+   * call, until `backlog` says that it is done. Nothing else may be changed in between.
+   */
+  eraseSome(): void {
+    const changeCount = () => this.#value<number>("SELECT total_changes()") ?? 0;
+    const before = changeCount();
+    this.#run("INSERT INTO words (words, rank) VALUES ('merge', ?)", -erasePages);
+    // Source: https://sqlite.org/fts5.html#the_merge_command
+    if (changeCount() - before < 2) this.#database.exec("PRAGMA user_version = 0");
+  }
+
+  backlog(): Backlog & { readonly isEmpty: boolean } {
+    const steps = this.#rows<{ readonly step: string; readonly dueAtMs: number }>(
+      "SELECT step, min(due_at_ms) dueAtMs FROM files WHERE step IS NOT NULL GROUP BY step",
+    );
+    return {
+      dueAtMs: Object.fromEntries(steps.map(({ step, dueAtMs }) => [step, dueAtMs])),
+      needsErasing: this.#value("PRAGMA user_version") === 1,
+      isEmpty: this.#value("SELECT 1 FROM files LIMIT 1") === undefined,
+    };
+  }
+
+  /** As JSON, which takes a fraction of the time of a row for each. */
+  #matching(match: string): number[] {
+    const ids = this.#value<string>("SELECT json_group_array(rowid) FROM words WHERE words MATCH ?", match);
+    return JSON.parse(ids ?? "[]") as number[];
+  }
+
+  #versionOf(entryId: number): number | undefined {
+    return this.#value("SELECT version_id FROM files WHERE entry_id = ?", entryId);
+  }
+
+  #textOf(entryId: number): string {
+    const deflated = this.#value<Uint8Array>("SELECT deflated FROM texts WHERE entry_id = ?", entryId);
+    return deflated === undefined ? "" : inflateSync(deflated).toString();
+  }
+
+  #removeText(entryId: number): void {
+    if (this.#run("DELETE FROM texts WHERE entry_id = ?", entryId) === 0) return;
+    this.#run("DELETE FROM words WHERE rowid = ?", entryId);
+    this.#database.exec("PRAGMA user_version = 1");
+  }
+
+  /** After an error the file is closed, which rolls back. */
+  #atomically(change: () => void): void {
+    this.#database.exec("BEGIN");
+    change();
+    this.#database.exec("COMMIT");
+  }
+
+  /** Returns the number of rows that were changed. */
+  #run(sql: string, ...values: SQLInputValue[]): number {
+    return Number(this.#statement(sql).run(...values.map(bound)).changes);
+  }
+
+  #rows<R>(sql: string, ...values: SQLInputValue[]): R[] {
+    return this.#statement(sql).all(...values.map(bound)) as R[];
+  }
+
+  /** The first column of the first row. */
+  #value<V>(sql: string, ...values: SQLInputValue[]): V | undefined {
+    return Object.values(this.#statement(sql).get(...values.map(bound)) ?? {})[0] as V | undefined;
+  }
+
+  #statement(sql: string): StatementSync {
+    const statement = this.#statements.get(sql) ?? this.#database.prepare(sql);
+    this.#statements.set(sql, statement);
+    return statement;
+  }
+}
+
+/** `node:sqlite` binds a number as a real, and FTS5 can ignore a rowid that is one. */
+function bound(value: SQLInputValue): SQLInputValue {
+  return typeof value === "number" ? BigInt(Math.floor(value)) : value;
+}

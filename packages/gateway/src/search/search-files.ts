@@ -1,0 +1,174 @@
+/**
+ * A search by name and by text. The index only proposes: everything in an answer, also its count, its cursor and its state,
+ * follows from hits that the masters have judged for this caller. No limit on the work depends on the other hits.
+ */
+import { create } from "@bufbuild/protobuf";
+import { compareBytes, isHoldfastError, must } from "@holdfast/base";
+import { IndexState, type SearchRequest } from "@holdfast/proto/drive/v1/drive";
+import {
+  ExcerptPartSchema,
+  type FoundEntry,
+  type JudgeHitsRequest,
+  type SearchResponse,
+} from "@holdfast/proto/master/v1/master";
+import type { Requester } from "../fs/requester.ts";
+import { parseTextQuery, type TextQuery } from "./core/query.ts";
+import { bestFirst, scoreMax, type Hit, type Rank } from "./core/ranking.ts";
+import type { Indexer } from "./indexer.ts";
+import type { Step, Version } from "./search-index.ts";
+
+/** A cursor from here on is a `Rank` among the hits, with the score in the bits above those of the id. Below, it is the masters'. */
+const firstHitCursor = 2n ** 63n;
+const idBits = 53n;
+const beforeAll: Rank = { score: scoreMax + 1, entryId: 0 };
+/** Most pages are full after the first batch of hits. The second number is the masters' limit. */
+const [firstBatchHits, batchHitsMax] = [400, 20_000];
+
+/** One caller's search. */
+interface Search {
+  readonly indexer: Indexer;
+  readonly requester: Requester;
+  readonly request: SearchRequest;
+  readonly query: TextQuery;
+  /** The caller, and all who share something with them. */
+  readonly ownerIds: ReadonlySet<number>;
+}
+
+/** A page of `holdfast.drive.v1.DriveService.Search`. Errors: invalidArgument, unavailable, cancelled. */
+export async function searchFiles(
+  indexer: Indexer | undefined,
+  requester: Requester,
+  request: SearchRequest,
+): Promise<SearchResponse & { readonly indexState: IndexState }> {
+  const isForFolders = request.filter?.kinds.join() === "folder";
+  const query = request.isNamesOnly || request.allowsTypos || isForFolders ? undefined : parseTextQuery(request.text);
+  // Once the names are through, the masters only check the request: no id is below 1.
+  const byName = () =>
+    requester.query("search", request.cursor < firstHitCursor ? request : { ...request, cursor: 1n });
+  if (query === undefined) return { ...(await byName()), indexState: IndexState.UNSPECIFIED };
+  if (indexer === undefined) return { ...(await byName()), indexState: IndexState.OFF };
+  const names = await byName();
+  try {
+    const { shares } = await requester.query("listHeldShares", {});
+    const ownerIds = new Set([requester.caller.userId, ...shares.map(({ ownerId }) => ownerId)].map(Number));
+    const search = { indexer, requester, request, query, ownerIds };
+    // This comes first, so that a file which is read meanwhile counts as waiting, or is found.
+    const indexState = await stateOf(search);
+    const page = await (request.order === undefined ? rankedPage(search, names) : sortedPage(search, names));
+    return { ...page, entries: await withExcerpts(search, page.entries), indexState };
+  } catch (error) {
+    // The index has failed and is being rebuilt, or the leader is of an earlier release. Names are still found.
+    if (!isHoldfastError(error, "unavailable", "precondition")) throw error;
+    return { ...names, indexState: IndexState.FILLING };
+  }
+}
+
+async function stateOf(search: Search): Promise<IndexState> {
+  const { state } = search.indexer;
+  if (state === "full") return IndexState.FULL;
+  if (state === "walking" || (await isWaiting(search, "text"))) return IndexState.FILLING;
+  return (await isWaiting(search, "scan")) ? IndexState.SCANNING : IndexState.COMPLETE;
+}
+
+/** Whether a file that could be a hit for the caller waits for a step. */
+async function isWaiting(search: Search, step: Step): Promise<boolean> {
+  for await (const files of search.indexer.waiting(search.ownerIds, step, 2000))
+    if ((await judge(search, files, { limit: 1 })).entries.length > 0) return true;
+  return false;
+}
+
+function judge({ requester, request, query }: Search, files: readonly Version[], page: Partial<JudgeHitsRequest>) {
+  return requester.query("judgeHits", {
+    ...page,
+    entryIds: files.map(({ entryId }) => BigInt(entryId)),
+    versionIds: files.map(({ versionId }) => BigInt(versionId)),
+    nameText: query.nameText,
+    filter: request.filter,
+  });
+}
+
+/** All hits after a rank, the best first, in batches. */
+async function* hitsAfter(
+  { indexer: { index }, ownerIds, query, requester }: Search,
+  rank: Rank,
+): AsyncGenerator<Hit[]> {
+  for (let after: Rank | undefined = rank, limit = firstBatchHits; after !== undefined; limit = batchHitsMax) {
+    const request = { phrases: query.phrases, after, limit };
+    const indexed = [...ownerIds].filter((ownerId) => index.ownerIds().has(ownerId));
+    const all: Hit[][] = await Promise.all(indexed.map((ownerId) => index.ask(ownerId, "hits", request)));
+    const hits = all.flat().sort(bestFirst).slice(0, limit);
+    if (hits.length === 0 || requester.scope.signal.aborted) return;
+    yield hits;
+    after = hits[limit - 1];
+  }
+}
+
+/** The names, and after the last of them the hits. */
+async function rankedPage(search: Search, names: SearchResponse): Promise<SearchResponse> {
+  const { text: exceptText, cursor } = search.request;
+  if (names.cursor !== 0n) return names;
+  const limit = limitOf(search.request);
+  const page = { ...names, entries: [...names.entries] };
+  let last = cursor < firstHitCursor ? beforeAll : rankOf(cursor);
+  for await (const hits of hitsAfter(search, last)) {
+    // One more than fits tells whether there is another page.
+    const judged = await judge(search, hits, { exceptText, limit: limit + 1 - page.entries.length });
+    const ranks = new Map(hits.map((hit) => [BigInt(hit.entryId), hit]));
+    for (const found of judged.entries) {
+      if (page.entries.length === limit) return { ...page, cursor: cursorOf(last) };
+      page.entries.push(found);
+      last = must(ranks.get(found.entry?.entryId ?? 0n), "the masters answer with some of the hits");
+    }
+  }
+  return page;
+}
+
+/** Names and hits in one order. The masters give the first page of each batch of hits. */
+async function sortedPage(search: Search, names: SearchResponse): Promise<SearchResponse> {
+  const { text: exceptText, order, orderCursor } = search.request;
+  // A leader of an earlier release gives no keys.
+  if (names.sortKeys.length !== names.entries.length) return names;
+  const limit = limitOf(search.request);
+  const keyed = ({ entries, sortKeys }: Pick<SearchResponse, "entries" | "sortKeys">) =>
+    entries.map((found, position) => ({ found, key: must(sortKeys[position], "each entry has its key") }));
+  let rows = keyed(names);
+  let totalCount = names.totalCount ?? 0;
+  for await (const hits of hitsAfter(search, beforeAll)) {
+    const judged = await judge(search, hits, { exceptText, order, orderCursor, limit: limit + 1 });
+    rows = [...rows, ...keyed(judged)].sort((one, other) => compareBytes(one.key, other.key)).slice(0, limit + 1);
+    totalCount += judged.totalCount ?? 0;
+  }
+  const page = rows.slice(0, limit);
+  const last = rows.length > limit || names.orderCursor.length > 0 ? page.at(-1) : undefined;
+  return { ...names, entries: page.map(({ found }) => found), totalCount, orderCursor: last?.key ?? new Uint8Array() };
+}
+
+/** Each excerpt is of the very version that the masters have shown to the caller. */
+async function withExcerpts(
+  { indexer: { index }, query }: Search,
+  entries: readonly FoundEntry[],
+): Promise<FoundEntry[]> {
+  const excerpts = new Map<FoundEntry, FoundEntry["excerpt"]>();
+  const byOwner = Map.groupBy(entries, ({ entry }) => Number(entry?.ownerId));
+  for (const [ownerId, own] of byOwner) {
+    if (!index.ownerIds().has(ownerId)) continue;
+    const files = own.map(({ entry }) => ({ entryId: Number(entry?.entryId), versionId: Number(entry?.versionId) }));
+    const parts = await index.ask(ownerId, "excerpts", { phrases: query.phrases, files });
+    for (const [position, found] of own.entries())
+      excerpts.set(found, parts[position]?.map((part) => create(ExcerptPartSchema, part)) ?? []);
+  }
+  return entries.map((found) => ({ ...found, excerpt: excerpts.get(found) ?? [] }));
+}
+
+function limitOf({ limit }: SearchRequest): number {
+  return limit === 0 ? 50 : limit;
+}
+
+function cursorOf({ score, entryId }: Rank): bigint {
+  return firstHitCursor + (BigInt(score) << idBits) + BigInt(entryId);
+}
+
+function rankOf(cursor: bigint): Rank {
+  const rank = cursor - firstHitCursor;
+  return { score: Number(rank >> idBits), entryId: Number(rank % 2n ** idBits) };
+}

@@ -1,0 +1,155 @@
+import { rm, writeFile } from "node:fs/promises";
+import { must } from "@holdfast/base";
+import { IndexState, type SearchResponse } from "@holdfast/proto/drive/v1/drive";
+import { SortKey } from "@holdfast/proto/master/v1/master";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import type { Caller } from "../fs/ports.ts";
+import { Requester } from "../fs/requester.ts";
+import { scanMark, startSearchingGateway, type SearchingGateway } from "../testing/searching-gateway.ts";
+
+let edge: SearchingGateway;
+beforeAll(async () => {
+  edge = await startSearchingGateway();
+});
+afterAll(() => edge.stop());
+
+const patiently = { timeout: 20_000, interval: 20 };
+const namesOf = ({ entries }: SearchResponse) => entries.map(({ entry }) => entry?.name);
+const execute = (caller: Caller) => new Requester(edge.masters, caller, edge.scope()).execute;
+/** FTS5 leaves out the letters that a word shares with the one before, so these words differ in their first. */
+async function onDisk(...words: string[]): Promise<string[]> {
+  const files = [...(await edge.indexFiles()).values()];
+  return words.filter((word) => files.some((bytes) => bytes.includes(word.slice(1))));
+}
+
+test("names come first, then texts by rank; pages, filters and orders cover both", async () => {
+  await edge.write("b.txt", "otter otter otter");
+  await edge.write("c.md", `an otter ${"swims ".repeat(2000)}`);
+  await edge.write("otter.txt", "the Otter");
+  await edge.write("a.pdf", "otter otter");
+  await edge.write("otter.mp4", "otter");
+  const { entries } = await edge.search({ text: "otter" });
+  expect(entries.map(({ excerpt }) => excerpt.map(({ text }) => text)).slice(0, 2)).toEqual([[], ["the ", "Otter"]]);
+  for (const limit of [1, 2, 3, 5])
+    for (const order of [undefined, { by: SortKey.NAME }]) {
+      const pages = [await edge.search({ text: "otter", limit, order })];
+      for (let last = pages[0]; last && (last.cursor > 0n || last.orderCursor.length > 0); last = pages.at(-1))
+        pages.push(
+          await edge.search({ text: "otter", limit, order, cursor: last.cursor, orderCursor: last.orderCursor }),
+        );
+      expect(pages.flatMap(namesOf).join()).toBe(
+        order ? "a.pdf,b.txt,c.md,otter.mp4,otter.txt" : "otter.mp4,otter.txt,b.txt,a.pdf,c.md",
+      );
+      expect([pages.length, pages.at(-1)?.totalCount]).toEqual([Math.ceil(5 / limit), order && 5]);
+    }
+  expect(namesOf(await edge.search({ text: "otter", filter: { kinds: ["pdf"] } }))).toEqual(["a.pdf"]);
+  expect(await edge.names("otter *.md")).toEqual(["c.md"]);
+  expect(namesOf(await edge.api().search({ text: "swims", isNamesOnly: true }))).toEqual([]);
+});
+
+test("each content is read once, scans last, and only current versions outside the trash are found", async () => {
+  edge.jobs.length = 0;
+  edge.heldNames.add("scan.pdf").add("photo.jpg");
+  await edge.write("scan.pdf", `heron ${scanMark} stork`);
+  await edge.write("photo.jpg", `${scanMark} crane`);
+  await edge.search({ text: "heron" }, undefined, IndexState.FILLING);
+  edge.heldNames.delete("scan.pdf");
+  expect(namesOf(await edge.search({ text: "heron" }, undefined, IndexState.SCANNING))).toEqual(["scan.pdf"]);
+  edge.heldNames.clear();
+  expect([await edge.names("heron stork"), await edge.names("crane")]).toEqual([["scan.pdf"], ["photo.jpg"]]);
+  const entryId = await edge.write("note.txt", "badger");
+  await edge.names("badger");
+  await edge.api().copyEntry({ entryId, targetName: "copy.txt" });
+  await edge.api().moveEntry({ entryId, targetName: "renamed.txt" });
+  for (const name of ["damaged.docx", "film.mkv", "disk.bin"]) await edge.write(name, "badger!");
+  expect(await edge.names("badger")).toEqual(["copy.txt", "renamed.txt"]);
+  expect(edge.jobs.toSorted()).toEqual([
+    "ocr photo.jpg",
+    "ocr scan.pdf",
+    "text damaged.docx",
+    "text note.txt",
+    "text scan.pdf",
+  ]);
+  await edge.write("copy.txt", "weasel");
+  await edge.api().trashEntry({ entryId });
+  expect([await edge.names("badger"), await edge.names("weasel")]).toEqual([[], ["copy.txt"]]);
+  await edge.api().restoreEntry({ entryId });
+  expect(await edge.names("badger")).toEqual(["renamed.txt"]);
+});
+
+test("words leave the disk with a deleted file, a deleted folder and an emptied trash", async () => {
+  const words = ["xquokka", "ywombat", "zplatypus"] as const;
+  const folderIds = [await edge.mkdir("purged"), await edge.mkdir("emptied")] as const;
+  const entryId = await edge.write("one.txt", words[0]);
+  await edge.write("two.txt", words[1], folderIds[0]);
+  await edge.write("three.txt", words[2], folderIds[1]);
+  await edge.names(words[0]);
+  await edge.api().trashEntry({ entryId: folderIds[1] });
+  const deletions = [
+    () => edge.api().purgeEntry({ entryId }),
+    () => edge.api().purgeEntry({ entryId: folderIds[0] }),
+    () => edge.api().emptyTrash({}),
+  ];
+  for (const [position, deletion] of deletions.entries()) {
+    expect(await onDisk(...words)).toEqual(words.slice(position));
+    await deletion();
+    await expect.poll(() => onDisk(...words), patiently).toEqual(words.slice(position + 1));
+  }
+});
+
+test("files follow their owner: into a team folder, by a transfer, and to an heir", async () => {
+  const bob = await edge.addPerson("bob@example.org");
+  const [entryId, ownId] = [await edge.mkdir("Given", bob), await edge.write("own.txt", "marten", 0n, bob)];
+  await edge.write("given.txt", "lynx", entryId, bob);
+  const team = await execute(edge.caller)("createTeamFolder", { name: "Team", managerName: bob.email });
+  await edge.api(bob).moveEntry({ entryId: ownId, targetParentId: must(team.outcome, "made").entryId });
+  await edge.write("left.txt", "ibex", 0n, bob);
+  expect([await edge.names("marten", bob), await edge.names("lynx")]).toEqual([["own.txt"], []]);
+  await execute(bob)("offerTransfer", { entryId, receiverName: edge.caller.email });
+  await execute(edge.caller)("acceptTransfer", { entryId });
+  await expect.poll(() => edge.names("lynx"), patiently).toEqual(["given.txt"]);
+  expect(await edge.names("lynx", bob)).toEqual([]);
+  await edge.api().removeUser({ userId: bob.userId, heirId: edge.caller.userId });
+  await expect.poll(() => edge.names("ibex"), patiently).toEqual(["left.txt"]);
+  const fileNames = async () => [...(await edge.indexFiles()).keys()].join();
+  await expect.poll(fileNames, patiently).not.toContain(`/${bob.userId}.sqlite`);
+});
+
+test("an index that is damaged or has vanished is rebuilt, and meanwhile names are found", async () => {
+  const file = must(
+    [...(await edge.indexFiles()).keys()].find((one) => one.endsWith(`/${edge.caller.userId}.sqlite`)),
+    "made",
+  );
+  for (const harm of [() => writeFile(file, "x".repeat(9000)), () => rm(edge.directory, { recursive: true })]) {
+    await harm();
+    const answer = await edge.api().search({ text: "otter" });
+    expect([answer.indexState, answer.entries.length]).toEqual([IndexState.FILLING, 2]);
+    expect(await edge.names("otter")).toHaveLength(5);
+  }
+});
+
+test("after a restart only what has changed is read, and what was deleted meanwhile is erased", async () => {
+  const entryId = await edge.write("gone.txt", "xnumbat");
+  await edge.names("xnumbat");
+  const switchOn = await edge.switchOff();
+  await edge.api().purgeEntry({ entryId });
+  await edge.write("new.txt", "dingo");
+  expect(await onDisk("xnumbat")).toHaveLength(1);
+  edge.jobs.length = 0;
+  await switchOn();
+  expect([await edge.names("dingo"), edge.jobs]).toEqual([["new.txt"], ["text new.txt"]]);
+  await expect.poll(() => onDisk("xnumbat"), patiently).toEqual([]);
+});
+
+test("an index that is full says so, and takes no more", async () => {
+  const small = await startSearchingGateway({ bytesMax: 60_000 });
+  try {
+    await small.write("large.txt", Array.from({ length: 20_000 }, (_, number) => `w${number}`).join(" "));
+    expect(namesOf(await small.search({ text: "w77" }, undefined, IndexState.FULL))).toEqual(["large.txt"]);
+    await small.write("more.txt", "w77");
+    expect(namesOf(await small.search({ text: "w77" }, undefined, IndexState.FULL))).toEqual(["large.txt"]);
+    expect(small.jobs).toEqual(["text large.txt"]);
+  } finally {
+    await small.stop();
+  }
+});

@@ -1,0 +1,104 @@
+import { isHoldfastError, toHex, type HoldfastError } from "@holdfast/base";
+import { parseDocumentText, searchableText, type Outcome } from "@holdfast/thumbnails";
+import type { Caller } from "../fs/ports.ts";
+import { openFile } from "../fs/read-file.ts";
+import { Requester } from "../fs/requester.ts";
+import { thumbnailSourceOf } from "../http/answer-thumbnail.ts";
+import type { WorkDeps } from "./background-work.ts";
+import type { DueFile, Reading, Step } from "./search-index.ts";
+
+/** How long a batch begins further files, and how many at a time. The workers read one; the others are being opened. */
+const batches = {
+  quiet: { durationMs: 500, concurrency: 3, limit: 256 },
+  busy: { durationMs: 30, concurrency: 1, limit: 32 },
+};
+/** A search waits while a batch is stored. In UTF-16 code units. */
+const batchLengthMax = 200_000;
+/** When a file is tried again that could not be fetched. */
+const [awayMs, lostMs] = [60_000, 3_600_000];
+/** Longer than the workers remember that they ran out of time or memory. */
+const retryMs = 25 * 3_600_000;
+
+/** Does a step for the newest of an owner's files that are due, and stores what came of it. Errors: those of the index, and of the files if none could be read. */
+export async function readBatch(deps: WorkDeps, ownerId: number, step: Step): Promise<void> {
+  const { index, clock, pace, metrics } = deps;
+  const { durationMs, concurrency, limit } = batches[pace.isBusy || step !== "text" ? "busy" : "quiet"];
+  const due = await index.ask(ownerId, "due", { step, nowMs: clock.wallMs(), limit });
+  const endMs = clock.monotonicMs() + durationMs;
+  const readings: Reading[] = [];
+  const errors: HoldfastError[] = [];
+  let length = 0;
+  const readSome = async (): Promise<void> => {
+    for (let file = due.shift(); file !== undefined; file = due.shift()) {
+      const { error, ...reading } = await read(deps, { ...file, ownerId, step });
+      if (error !== undefined) errors.push(error);
+      readings.push({ entryId: file.entryId, versionId: file.versionId, ...reading });
+      length += reading.text?.length ?? 0;
+      if (length >= batchLengthMax || clock.monotonicMs() >= endMs) return;
+    }
+  };
+  const ends = await Promise.allSettled(Array.from({ length: concurrency }, readSome));
+  await index.change(ownerId, "store", readings);
+  const help = "Files that were read for the search index.";
+  metrics
+    .counter({ name: "holdfast_search_files_read_total", help, labels: { step } })
+    .add(readings.length - errors.length);
+  for (const end of ends) if (end.status === "rejected") throw end.reason;
+  // Then the masters, the nodes or the workers are out of order, and the other files would fare no better.
+  if (errors[0] !== undefined && errors.length === readings.length) throw errors[0];
+}
+
+type Job = DueFile & { readonly ownerId: number; readonly step: Step };
+type Result = Omit<Reading, "entryId" | "versionId"> & { readonly error?: HoldfastError };
+
+async function read(deps: WorkDeps, job: Job): Promise<Result> {
+  const { index, thumbnails, clock, random, signal } = deps;
+  const { ownerId, entryId, versionId, step } = job;
+  const text = job.hasTwin ? await index.ask(ownerId, "twinText", entryId) : undefined;
+  if (text !== undefined) return { text };
+  const requestId = toHex(random.bytes(16));
+  const requester = new Requester(deps.masters, ownerAsCaller(ownerId), { requestId, signal });
+  try {
+    const file = await openFile(deps, requester, { entryId: BigInt(entryId), versionId: BigInt(versionId) });
+    const wanted = step === "scan" ? "ocr" : "text";
+    const outcome = await thumbnails.get(thumbnailSourceOf(file, requestId), wanted, signal, "background");
+    return resultOf(outcome, step, clock.wallMs());
+  } catch (error) {
+    if (signal.aborted || !isHoldfastError(error)) throw error;
+    // One file that can't be read must not hold up the others. If it is gone, the cleaner removes it meanwhile.
+    const isLost = error.kind === "dataLoss" && step !== "scan";
+    return { next: { step: isLost ? "retry" : step, dueAtMs: clock.wallMs() + (isLost ? lostMs : awayMs) }, error };
+  }
+}
+
+function resultOf(outcome: Outcome, step: Step, nowMs: number): Result {
+  if (outcome.kind === "none") return {};
+  if (outcome.kind === "failed") {
+    const mayPass = step === "text" && ["tookTooLong", "tooMuchMemory", "crashed"].includes(outcome.reason);
+    return mayPass ? { next: { step: "retry", dueAtMs: nowMs + retryMs } } : {};
+  }
+  try {
+    const document = parseDocumentText(outcome.bytes);
+    const next = document.needsOcr && step !== "scan" ? ({ step: "scan", dueAtMs: 0 } as const) : undefined;
+    return { text: searchableText(document) || undefined, isAdded: step === "scan", next };
+  } catch {
+    // A hostile file may control what its worker answers.
+    return {};
+  }
+}
+
+/** The masters then give only files of this owner, so no text gets into the index of another. */
+function ownerAsCaller(ownerId: number): Caller {
+  return {
+    userId: BigInt(ownerId),
+    email: "",
+    isAdmin: false,
+    rootEntryId: 0n,
+    access: { isApp: true, isReadOnly: true, mayDeletePermanently: false, folderId: 0n },
+    confirmedAtMs: 0,
+    lastUse: { atMs: 0, address: "" },
+    tokenSha256: new Uint8Array(),
+    expiresAtMs: 0,
+    idleMs: 0,
+  };
+}

@@ -1,0 +1,136 @@
+import { mkdtemp, readdir, readFile, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import type { MessageInitShape } from "@bufbuild/protobuf";
+import { must } from "@holdfast/base";
+import { createMetrics, silentLogger } from "@holdfast/observability";
+import { IndexState, type SearchRequestSchema, type SearchResponse } from "@holdfast/proto/drive/v1/drive";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { createNodeTimers } from "@holdfast/runtime/node";
+import type { DocumentText, Thumbnails } from "@holdfast/thumbnails";
+import { once } from "../fs/incoming-bytes.ts";
+import type { Caller } from "../fs/ports.ts";
+import { openSearchIndex } from "../search/node/index-folder.ts";
+import { apiOf } from "./calls.ts";
+import { startHttpGateway, type HttpGateway, type HttpGatewayOptions } from "./http-gateway.ts";
+
+type Question = MessageInitShape<typeof SearchRequestSchema>;
+
+/** A gateway with a real search index, whose workers take every file for UTF-8. */
+export interface SearchingGateway extends HttpGateway {
+  /** The cache folder. */
+  readonly directory: string;
+  /** "text a.txt" for each job of the workers. */
+  readonly jobs: string[];
+  /** The workers begin no file whose name is here, until it is taken out. */
+  readonly heldNames: Set<string>;
+  api(caller?: Caller): ReturnType<typeof apiOf>;
+  /** Makes an account, and signs in. */
+  addPerson(email: string): Promise<Caller>;
+  mkdir(name: string, caller?: Caller): Promise<bigint>;
+  /** Stores a file or its next version. */
+  write(name: string, text: string, parentId?: bigint, caller?: Caller): Promise<bigint>;
+  /** Asks until the index has this state; by default until it is complete. */
+  search(question: Question, caller?: Caller, state?: IndexState): Promise<SearchResponse>;
+  /** The names that `search` finds. */
+  names(text: string, caller?: Caller): Promise<string[]>;
+  /** All files of the index by their path, in Latin-1. */
+  indexFiles(): Promise<Map<string, string>>;
+  /** Stops the indexer. The returned function starts a second gateway on the same folder, which `api` then asks. */
+  switchOff(): Promise<() => Promise<void>>;
+}
+
+/** In a PDF, what follows this stands for a scanned page. */
+export const scanMark = "SCAN:";
+
+/** Starts it. `stop` deletes the index. */
+export async function startSearchingGateway({
+  bytesMax = 1e9,
+  start = startHttpGateway,
+}: {
+  readonly bytesMax?: number;
+  readonly start?: (options: HttpGatewayOptions) => Promise<HttpGateway>;
+} = {}): Promise<SearchingGateway> {
+  const directory = await mkdtemp(path.join(tmpdir(), "holdfast-search-"));
+  const timers = createNodeTimers();
+  const options = { directory, bytesMax, timers, logger: silentLogger, metrics: createMetrics() };
+  const indexes = [await openSearchIndex(options), await openSearchIndex(options)];
+  const workers = { jobs: [] as string[], heldNames: new Set<string>() };
+  const edge = await start({ thumbnails: bytesAsText(workers), searchIndexOf: () => indexes.shift() });
+  let { gateway } = edge;
+  const api = (caller = edge.caller) => apiOf(gateway, caller, edge.scope());
+  const search: SearchingGateway["search"] = async (question, caller, state = IndexState.COMPLETE) => {
+    for (; ; await timers.sleep(20)) {
+      const answer = await api(caller).search(question);
+      if (answer.indexState === state) return answer;
+    }
+  };
+  return {
+    ...edge,
+    ...workers,
+    directory,
+    api,
+    search,
+    names: async (text, caller) =>
+      (await search({ text }, caller)).entries.map(({ entry }) => must(entry, "found").name),
+    async addPerson(email) {
+      const account = { email, password: "a long enough password" };
+      await api().createUser(account);
+      return (await edge.signIn(account)).caller;
+    },
+    mkdir: async (name, caller) => must((await api(caller).createFolder({ name })).entry, "made").entryId,
+    async write(name, text, id = 0n, caller = edge.caller) {
+      const files = gateway.files(caller, edge.scope());
+      const body = { source: once(Buffer.from(text)) };
+      const { entryId, index } = await files.write({ parent: { id }, name }, body, {
+        onConflict: ConflictPolicy.REPLACE,
+      });
+      // The change feed is a moment behind the answer.
+      for await (const message of files.watch(index - 1n)) if (message.index >= index) break;
+      return entryId;
+    },
+    indexFiles: () => readFiles(directory),
+    async switchOff() {
+      await gateway.indexer?.stop();
+      return async () => void ({ gateway } = edge.addGateway());
+    },
+    async stop() {
+      if (gateway !== edge.gateway) await gateway.stop();
+      await edge.stop();
+      await rm(directory, { recursive: true, force: true });
+    },
+  };
+}
+
+function bytesAsText({ jobs, heldNames }: Pick<SearchingGateway, "jobs" | "heldNames">): Thumbnails {
+  return {
+    async get({ name, sizeBytes, read }, wanted, signal) {
+      if (wanted !== "text" && wanted !== "ocr") return { kind: "none" };
+      while (heldNames.has(name)) await createNodeTimers().sleep(10, signal);
+      jobs.push(`${wanted} ${name}`);
+      if (name.startsWith("damaged")) return { kind: "failed", reason: "damaged" };
+      const pieces: Uint8Array[] = [];
+      for await (const piece of read({ offsetBytes: 0, lengthBytes: sizeBytes }, signal)) pieces.push(piece.slice());
+      const [own = "", scanned] = Buffer.concat(pieces).toString().split(scanMark);
+      const document: DocumentText = {
+        sections: [{ kind: "body", title: "", text: wanted === "text" ? own : (scanned ?? "") }],
+        hiddenWords: "",
+        isTruncated: false,
+        needsOcr: scanned !== undefined,
+      };
+      return { kind: "made", bytes: Buffer.from(JSON.stringify(document)) };
+    },
+    capabilities: async () => ({ text: true, ocr: true, contents: false, pages: false }),
+    stop: async () => undefined,
+  };
+}
+
+async function readFiles(directory: string): Promise<Map<string, string>> {
+  const files = new Map<string, string>();
+  for (const item of await readdir(directory, { recursive: true, withFileTypes: true })) {
+    const file = path.join(item.parentPath, item.name);
+    // A journal may be gone by now.
+    if (item.isFile()) files.set(file, await readFile(file, "latin1").catch(() => ""));
+  }
+  return files;
+}
