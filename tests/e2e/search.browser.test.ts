@@ -39,7 +39,7 @@ describe.skipIf(mustSkipBrowser("search"))("search on the page", () => {
     await result.waitFor();
     await expect.poll(() => field.inputValue()).toBe("VÉR.ts ser");
     await field.fill("no such name");
-    await page.getByText("Nothing is called").waitFor();
+    await page.getByText("Nothing found for").waitFor();
     await field.press("Escape");
     await rowOf(page, "notes.md").waitFor();
     await expect.poll(() => field.inputValue()).toBe("");
@@ -71,7 +71,7 @@ describe.skipIf(mustSkipBrowser("search"))("search on the page", () => {
     await rowOf(page, "IMG_2231.jpg").click();
     await page.keyboard.press("Control+a");
     await page.keyboard.press("Delete");
-    await page.getByText("Nothing is called").waitFor();
+    await page.getByText("Nothing found for").waitFor();
     await page.getByRole("link", { name: "Trash" }).click();
     await rowOf(page, "IMG_2231.jpg").getByText("from My files").click();
     await rowOf(page, "IMG_2232.jpg").click({ modifiers: ["Control"] });

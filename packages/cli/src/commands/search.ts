@@ -1,7 +1,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { create } from "@bufbuild/protobuf";
 import { fileKinds, HoldfastError, must } from "@holdfast/base";
-import type { SearchRequest } from "@holdfast/proto/drive/v1/drive";
+import { IndexState, type SearchRequest, type SearchResponse } from "@holdfast/proto/drive/v1/drive";
 import { SearchFilterSchema, type FoundEntry } from "@holdfast/proto/master/v1/master";
 import { defineCommand } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
@@ -15,6 +15,17 @@ import { anyText, duration, oneOf, size, type Value } from "../values.ts";
 const pageEntries = 200;
 const nearNamesMax = 5;
 const incompleteMsMax = 60_000;
+
+/** Why matches inside files may be missing. */
+const indexGaps: Partial<Record<IndexState, { readonly state: string; readonly note: string }>> = {
+  [IndexState.FILLING]: { state: "filling", note: "Some files are still being read, so more may be found later." },
+  [IndexState.SCANNING]: {
+    state: "scanning",
+    note: "Pictures and scans are still being read, so more may be found later.",
+  },
+  [IndexState.FULL]: { state: "full", note: "The search index is full, so words in some files are not found." },
+  [IndexState.OFF]: { state: "off", note: "Only names were searched: search inside files is turned off." },
+};
 
 /** A day's beginning in this machine's time zone, or a time before now, as ms since 1970. */
 const moment: Value<bigint> = {
@@ -31,15 +42,15 @@ const moment: Value<bigint> = {
 
 export const search = defineCommand({
   name: "search",
-  summary: "find files and folders by name, type, date or size",
+  summary: "find files and folders by name, words inside, type, date or size",
   details:
-    "What was added last comes first. The trash is not searched. * stands for any text and ? for one character; words in double quotes must follow each other. Put both into single quotes for the shell.",
+    "Matching names come first, then files that have all words in their text, each with an excerpt. The trash is not searched. * stands for any text and ? for one character; words in double quotes must follow each other. Put both into single quotes for the shell.",
   arguments: {
     text: {
       value: anyText(),
       isRepeated: true,
       isOptional: true,
-      help: "words that the name must contain, in any order; not needed with an option",
+      help: "words that the name or the text must contain, in any order; not needed with an option",
     },
   },
   options: {
@@ -52,6 +63,7 @@ export const search = defineCommand({
     before: { value: moment, help: "modified before this date, or longer ago than this time" },
     minSize: { value: size, help: "only files of at least this size" },
     maxSize: { value: size, help: "only files of at most this size" },
+    namesOnly: { help: "don't search inside files" },
   },
   examples: [
     "holdfast search invoice 2026",
@@ -67,22 +79,20 @@ export const search = defineCommand({
     if (given.text.length === 0 && !isFiltered)
       throw new UsageError("Give words to search for, or an option such as --type pdf.\nMore: holdfast help search");
     const conditions = { kinds: [...kinds], modifiedFromMs, modifiedBeforeMs, sizeFromBytes, sizeBelowBytes };
-    const question = { text, filter: isFiltered ? create(SearchFilterSchema, conditions) : undefined };
+    const filter = isFiltered ? create(SearchFilterSchema, conditions) : undefined;
+    const question = { text, filter, isNamesOnly: given.namesOnly };
     const session = await openSession();
     const entries = [];
-    for await (const found of findAll(session, question, signal)) {
-      const entry = must(found.entry, "a match has its entry");
-      const path = joinPath(found.folderPath, entry.name);
-      const kind = isFolder(entry) ? "folder" : "file";
-      entries.push({
-        entryId: String(entry.entryId),
-        path,
-        name: entry.name,
-        kind,
-        sizeBytes: Number(entry.sizeBytes),
-        ...unreadableField(entry),
-      });
-      output.line(isFolder(entry) ? `${path}/` : path);
+    let gap: (typeof indexGaps)[IndexState];
+    for await (const page of findAll(session, question, signal)) {
+      gap ??= indexGaps[page.indexState];
+      for (const found of page.entries) {
+        const result = resultOf(found);
+        entries.push(result);
+        output.line(result.kind === "folder" ? `${result.path}/` : result.path);
+        // As a note, so that a pipe gets nothing but paths.
+        if (result.excerpt !== undefined && !output.isJson) output.note(`  ${markedExcerpt(found)}`);
+      }
     }
     if (entries.length === 0 && !output.isJson) {
       const request = { ...question, allowsTypos: true, limit: nearNamesMax };
@@ -90,16 +100,34 @@ export const search = defineCommand({
       const paths = near.entries.map(({ folderPath, entry }) => `\n  ${joinPath(folderPath, entry?.name ?? "")}`);
       output.note(paths.length === 0 ? "Nothing found." : `Nothing found. Similar names:${paths.join("")}`);
     }
-    output.document({ entries });
+    if (gap !== undefined && !output.isJson) output.note(gap.note);
+    output.document({ entries, isIndexComplete: gap === undefined, ...(gap && { indexState: gap.state }) });
   },
 });
 
-/** Waits while answers are incomplete, because a script would take a part for the whole. */
+function resultOf({ entry: found, folderPath, excerpt }: FoundEntry) {
+  const entry = must(found, "a match has its entry");
+  return {
+    entryId: String(entry.entryId),
+    path: joinPath(folderPath, entry.name),
+    name: entry.name,
+    kind: isFolder(entry) ? "folder" : "file",
+    sizeBytes: Number(entry.sizeBytes),
+    ...(excerpt.length > 0 && { excerpt: excerpt.map(({ text }) => text).join("") }),
+    ...unreadableField(entry),
+  };
+}
+
+function markedExcerpt({ excerpt }: FoundEntry): string {
+  return excerpt.map(({ text, isMatch }) => (isMatch ? `[${text}]` : text)).join("");
+}
+
+/** The pages. It waits while names are missing, because a script would take a part for the whole. */
 async function* findAll(
   session: Session,
-  question: Pick<SearchRequest, "text" | "filter">,
+  question: Pick<SearchRequest, "text" | "filter" | "isNamesOnly">,
   signal: AbortSignal,
-): AsyncGenerator<FoundEntry> {
+): AsyncGenerator<SearchResponse> {
   let cursor = 0n;
   for (let waitedMs = 0; waitedMs < incompleteMsMax;) {
     const request = { ...question, cursor, limit: pageEntries };
@@ -109,7 +137,7 @@ async function* findAll(
       waitedMs += 500;
       continue;
     }
-    yield* page.entries;
+    yield page;
     if (page.cursor === 0n) return;
     cursor = page.cursor;
   }

@@ -78,7 +78,7 @@ export const FileRow = memo(function FileRow({
         <UnreadableBadge reason={entry.unreadable} />
         {info !== undefined && !isRenaming && (
           <small className={styles["note"]} title={info.note}>
-            {info.note}
+            {info.drawNote?.() ?? info.note}
           </small>
         )}
       </div>

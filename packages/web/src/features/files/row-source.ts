@@ -59,6 +59,8 @@ export interface RowSource {
 export interface RowInfo {
   /** The second line, such as the entry's folder. */
   readonly note: string;
+  /** Draws that line, if it is more than text. */
+  readonly drawNote?: () => ReactNode;
   /** The entry's folder, if `note` says more than that. */
   readonly place?: string;
   /** Shown and sorted by instead of the time of modification. */

@@ -47,7 +47,7 @@ export function NoResults({ text, chosen, onClearFilters }: NoResultsProps): Rea
   );
   return (
     <EmptyNote
-      title={filter === undefined ? `Nothing is called “${text}”` : "Nothing matches"}
+      title={filter === undefined ? `Nothing found for “${text}”` : "Nothing matches"}
       text={list === false ? `${advice} What is in the trash is not searched.` : "These names are similar:"}
       list={list}
     >

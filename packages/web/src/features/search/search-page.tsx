@@ -1,7 +1,6 @@
-import type { SearchRequest, SearchResponse } from "@holdfast/proto/drive/v1/drive";
+import { IndexState, type SearchRequest, type SearchResponse } from "@holdfast/proto/drive/v1/drive";
 import { useNavigate, useSearch } from "@tanstack/react-router";
-import { useEffect, type ReactNode } from "react";
-import { formatFolderPath } from "../../lib/format.ts";
+import { useEffect, useState, type ReactNode } from "react";
 import { drive } from "../../lib/rpc.ts";
 import { nowMs } from "../../lib/time.ts";
 import { EmptyNote } from "../../ui/empty-note.tsx";
@@ -9,6 +8,7 @@ import { useThrottled } from "../../ui/use-throttled.ts";
 import { ListingSheet, useListing, type ListingPage } from "../files/listing.tsx";
 import { FilterChips } from "../files/filter-chips.tsx";
 import { conditionsOf, noFilters, type ChosenFilters } from "../files/model/filters.ts";
+import { infoOf } from "./excerpt.tsx";
 import { NoResults } from "./no-results.tsx";
 import { forgetSubmitted, useSearchField } from "./search-field.tsx";
 
@@ -16,6 +16,13 @@ import { forgetSubmitted, useSearchField } from "./search-field.tsx";
 const typingMs = 60;
 /** The first page is smaller, because it is loaded for every key. */
 const laterPageRows = 200;
+
+/** Why matches inside files may be missing. */
+const indexGaps: Partial<Record<IndexState, string>> = {
+  [IndexState.FILLING]: "Still reading files…",
+  [IndexState.SCANNING]: "Still reading scans…",
+  [IndexState.FULL]: "Not all files are searched inside: the index is full",
+};
 
 type Cursor = Pick<SearchRequest, "cursor" | "orderCursor">;
 
@@ -29,30 +36,33 @@ export function SearchPage(): ReactNode {
   const filter = conditionsOf(chosen, nowMs());
   const typed = q.trim();
   const text = useThrottled(typed, typingMs);
+  const [gap, setGap] = useState<string>();
   const found = useListing<Cursor>({
     viewKey: "search",
     label: "Results",
     noun: "result",
-    orderTitle: "Last added",
+    orderTitle: "Best match",
     input: JSON.stringify([text, chosen]),
     load: async (after, signal, order) => {
       if (text === "" && filter === undefined) return { rows: [] };
       const page = after && { ...after, limit: laterPageRows };
-      return pageOf(await drive.search({ text, filter, order, ...page }, { signal }));
+      const answer = await drive.search({ text, filter, order, ...page }, { signal });
+      setGap(answer.isIncomplete ? "Still reading names…" : indexGaps[answer.indexState]);
+      return pageOf(answer);
     },
     isSortedByServer: true,
     firstOrder: sort === "size" ? { by: sort, isDescending: true } : undefined,
     empty: (
       <EmptyNote
         title="Search your files"
-        text="Type any part of a name, or choose a filter. *.pdf finds an extension, and “quotes” keep words together."
+        text="Type a part of a name or words inside a file, or choose a filter. *.pdf finds an extension, and “quotes” keep words together."
       />
     ),
   });
   const isOutdated = found.isOutdated === true || text !== typed;
   useSubmitted(q, isOutdated ? undefined : found.rows.count);
   const noResults = found.isIncomplete ? (
-    <EmptyNote title="Nothing yet" text="Holdfast has just started and is still reading names." />
+    <EmptyNote title="Nothing yet" text="Holdfast is still reading files. What matches will appear here." />
   ) : (
     !isOutdated && <NoResults text={text} chosen={chosen} onClearFilters={() => choose(noFilters)} />
   );
@@ -60,7 +70,12 @@ export function SearchPage(): ReactNode {
     ...found,
     isOutdated,
     filters: <FilterChips chosen={chosen} onChange={choose} />,
-    summary: <span role="status">{found.isIncomplete ? "Still reading names…" : found.summary}</span>,
+    summary: (
+      <span role="status">
+        {found.summary}
+        {gap !== undefined && (typed !== "" || filter !== undefined) && `${found.summary === "" ? "" : " · "}${gap}`}
+      </span>
+    ),
     empty: typed === "" && filter === undefined ? found.empty : noResults,
     onLeave: () => document.getElementById("search")?.focus(),
   };
@@ -90,11 +105,18 @@ function useSubmitted(text: string, resultCount: number | undefined): void {
   }, [isSubmitted, resultCount]);
 }
 
-function pageOf({ entries, cursor, orderCursor, totalCount, isIncomplete }: SearchResponse): ListingPage<Cursor> {
+function pageOf({
+  entries,
+  cursor,
+  orderCursor,
+  totalCount,
+  isIncomplete,
+  indexState,
+}: SearchResponse): ListingPage<Cursor> {
   return {
-    rows: entries.map(({ entry, folderPath }) => ({ entry, note: formatFolderPath(folderPath) })),
+    rows: entries.map((found) => ({ entry: found.entry, ...infoOf(found) })),
     next: cursor === 0n && orderCursor.length === 0 ? undefined : { cursor, orderCursor },
     totalCount,
-    isIncomplete,
+    isIncomplete: isIncomplete || indexState === IndexState.FILLING,
   };
 }

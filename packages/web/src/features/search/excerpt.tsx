@@ -1,0 +1,18 @@
+import type { FoundEntry } from "@holdfast/proto/master/v1/master";
+import type { ReactNode } from "react";
+import { formatFolderPath } from "../../lib/format.ts";
+import type { RowInfo } from "../files/row-source.ts";
+import styles from "./search-page.module.css";
+
+/** The line below a result's name: its folder, and the excerpt if its text matches. */
+export function infoOf({ folderPath, excerpt }: FoundEntry): RowInfo {
+  const place = formatFolderPath(folderPath);
+  if (excerpt.length === 0) return { note: place };
+  const drawNote = (): ReactNode => (
+    <span className={styles["found"]}>
+      <span className={styles["place"]}>{place}</span>
+      <span dir="auto">{excerpt.map(({ text, isMatch }, at) => (isMatch ? <mark key={at}>{text}</mark> : text))}</span>
+    </span>
+  );
+  return { note: `${place}\n${excerpt.map(({ text }) => text).join("")}`, place, drawNote };
+}
