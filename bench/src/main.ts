@@ -6,6 +6,7 @@ import { measureMetadataSize } from "./versus/metadata-size.ts";
 import { measureRealInput } from "./files/real-input.ts";
 import { measureScale, type ScaleState, scaleStates } from "./scale/scale.ts";
 import { measureSearch } from "./files/search.ts";
+import { measureSearchInside } from "./files/search-inside.ts";
 import { measureSecondSync } from "./files/second-sync.ts";
 import { measureSharing } from "./files/sharing.ts";
 import { measureSignIns } from "./accounts/sign-ins.ts";
@@ -39,6 +40,7 @@ const benches: Readonly<Record<string, (options: BenchOptions) => Promise<readon
       profiles,
     }),
   search: ({ entries }) => withCluster((cluster) => measureSearch(cluster, entries)),
+  "search-inside": () => measureSearchInside(numberOf(values.documents, "documents")),
   sharing: ({ shares }) => withCluster((cluster) => measureSharing(cluster, shares)),
   "second-sync": () => withCluster((cluster) => measureSecondSync(cluster, numberOf(values.synced, "synced"))),
   webdav: () =>
@@ -106,7 +108,7 @@ function versusOptions(): VersusOptions {
 }
 
 const usage = `npm run bench -- [BENCH ...] [options]
-Whole-system figures, each on a cluster of its own. Without a name all but "scale", "webdav" and "second-sync" run (about 10 minutes).
+Whole-system figures, each on a cluster of its own. Without a name all but "scale", "search-inside", "webdav" and "second-sync" run (about 10 minutes).
 Benches: ${Object.keys(benches).join(", ")}
   --against PATH      another checkout, installed, that "versus" and "metadata-size" compare with this one; may be repeated
   --weed PATH, --minio PATH
@@ -123,6 +125,7 @@ Benches: ${Object.keys(benches).join(", ")}
   --gib N             size of the file of "transfer" (1)
   --files N           files of each kind of "small-files" (3000)
   --entries N         entries of "search" (1000000)
+  --documents N       documents of "search-inside" (100000)
   --shares N          shares and people of "sharing", whose large folder has a hundred times as many entries (1000)
   --synced N          files of "second-sync" (100000), which needs nextcloudcmd
   --tree N            files of the tree of "real-input" (10000)
@@ -182,6 +185,7 @@ function parseWords() {
       gib: { type: "string", default: "1" },
       files: { type: "string", default: "3000" },
       entries: { type: "string", default: "1000000" },
+      documents: { type: "string", default: "100000" },
       shares: { type: "string", default: "1000" },
       photos: { type: "string", default: "1000" },
       synced: { type: "string", default: "100000" },
@@ -223,7 +227,7 @@ const options: BenchOptions = {
   largeGibibytes: values["no-large"] ? [] : [1, 5],
 };
 /** Only run when named, because they take minutes and gigabytes, or need other programs. */
-const rare = ["scale", "webdav", "second-sync"];
+const rare = ["scale", "search-inside", "webdav", "second-sync"];
 const chosen = Object.keys(benches).filter((name) => positionals.includes(name));
 const measurements: Measurement[] = [];
 for (const name of chosen.length > 0 ? chosen : Object.keys(benches).filter((name) => !rare.includes(name))) {

@@ -32,7 +32,7 @@ export async function measureSearch(empty: LocalCluster, entryCount: number): Pr
       const durationsMs: number[] = [];
       for (const text of texts) {
         const askedAtMs = performance.now();
-        const { entries } = await drive.search({ text });
+        const { entries } = await drive.search({ text, isNamesOnly: true });
         durationsMs.push(performance.now() - askedAtMs);
         if (entries.length > 0 !== isFound) throw new Error(`"${text}" has ${entries.length} results`);
       }
