@@ -10,7 +10,7 @@ const startBytes = 256 << 10;
 
 /**
  * If the disk is too full for a start, deletes what a data directory can do without: first the ballast of its masters
- * and nodes, thumbnails and older logs, then the newest logs too. Call it only while nothing runs on the directory.
+ * and nodes, thumbnails, the search index and older logs, then the newest logs too. Call it only while nothing runs on the directory.
  * Errors: those of the file system.
  */
 export async function makeRoomToStart(dataPath: string, report: (line: string) => void): Promise<void> {
@@ -20,7 +20,7 @@ export async function makeRoomToStart(dataPath: string, report: (line: string) =
   const runPath = path.join(dataPath, "run");
   await removeAll([
     ...(await inFolder(dataPath, /^(master|node)-\d+$/)).map((folder) => path.join(folder, ballastFileName)),
-    ...(await inFolder(path.join(dataPath, "cache"), /^thumbnails-\d+$/)),
+    ...(await inFolder(path.join(dataPath, "cache"), /^(thumbnails-\d+$|search-\d+-)/)),
     ...(await inFolder(runPath, /\.log\.1$/)),
   ]);
   if (!(await hasRoomToStart(dataPath))) await removeAll(await inFolder(runPath, /\.log$/));

@@ -1,6 +1,6 @@
 import type { Backlog, Step } from "./search-index.ts";
 
-/** An owner with a new file comes first for this long. */
+/** An owner with a new file comes first, until this long after they were served. */
 const freshMs = 5000;
 /** Otherwise an owner's turn lasts this long, because each owner needs a worker process of their own. */
 const turnMs = 20_000;
@@ -18,8 +18,8 @@ export class Backlogs {
     else this.#dueAtMs.set(ownerId, dueAtMs);
   }
 
-  markFresh(ownerId: number, nowMs: number): void {
-    this.#freshUntilMs.set(ownerId, nowMs + freshMs);
+  markFresh(ownerId: number): void {
+    this.#freshUntilMs.set(ownerId, Infinity);
   }
 
   has(ownerId: number, step: Step): boolean {
@@ -41,7 +41,10 @@ export class Backlogs {
     const isDue = (ownerId: number) => (this.#dueAtMs.get(ownerId)?.[step] ?? Infinity) <= nowMs;
     for (const [ownerId, untilMs] of this.#freshUntilMs) if (untilMs < nowMs) this.#freshUntilMs.delete(ownerId);
     const freshId = [...this.#freshUntilMs.keys()].find(isDue);
-    if (freshId !== undefined) return moveToEnd(this.#freshUntilMs, freshId);
+    if (freshId !== undefined) {
+      if (this.#freshUntilMs.get(freshId) === Infinity) this.#freshUntilMs.set(freshId, nowMs + freshMs);
+      return moveToEnd(this.#freshUntilMs, freshId);
+    }
     const ownerId = [...this.#dueAtMs.keys()].find(isDue);
     if (ownerId === undefined || nowMs < this.#turnEndMs) return ownerId;
     this.#turnEndMs = nowMs + turnMs;

@@ -73,16 +73,17 @@ export class Indexer {
     return this.#isFull ? "full" : this.#walk === undefined ? "following" : "walking";
   }
 
-  /** The files of these owners that wait for a step, in pages of at most `limit`. Errors: unavailable. */
-  async *waiting(ownerIds: ReadonlySet<number>, step: Step, limit: number): AsyncGenerator<readonly Version[]> {
+  /** The files of these owners that wait for a step, in growing pages of at most 20,000. Errors: unavailable. */
+  async *waiting(ownerIds: ReadonlySet<number>, step: Step): AsyncGenerator<readonly Version[]> {
     const changed = [...this.#changed.values()].filter((file) => file.step === step && ownerIds.has(file.ownerId));
-    for (let at = 0; at < changed.length; at += limit) yield changed.slice(at, at + limit);
+    if (changed.length > 0) yield changed;
     if (step === "scan" && !this.#hasOcr) return;
     for (const ownerId of ownerIds)
-      for (let afterEntryId: number | undefined = 0; afterEntryId !== undefined && this.#backlogs.has(ownerId, step);) {
+      for (let afterEntryId = 0, limit = 200; this.#backlogs.has(ownerId, step); limit = changedMax) {
         const files: readonly Version[] = await this.index.ask(ownerId, "files", { afterEntryId, limit, step });
         yield files;
-        afterEntryId = files[limit - 1]?.entryId;
+        if (files.length < limit) break;
+        afterEntryId = files.at(-1)?.entryId ?? 0;
       }
   }
 
@@ -167,7 +168,7 @@ export class Indexer {
 
   /** Notes what has changed, and one page of the walk. */
   async #noteSome(): Promise<number> {
-    const { masters, feed, thumbnails, clock, signal } = this.#deps;
+    const { masters, feed, thumbnails, signal } = this.#deps;
     const list = (afterEntryId: bigint) =>
       masters.queries.listFileVersions(create(ListFileVersionsRequestSchema, { afterEntryId }), { signal });
     if (!this.#isOpen) {
@@ -178,8 +179,7 @@ export class Indexer {
     }
     if (!(await this.#hasRoom())) return untilWoken;
     const changed = [...this.#changed.values()];
-    for (const ownerId of new Set(changed.map((file) => file.ownerId)))
-      this.#backlogs.markFresh(ownerId, clock.wallMs());
+    for (const ownerId of new Set(changed.map((file) => file.ownerId))) this.#backlogs.markFresh(ownerId);
     await this.#note(changed);
     for (const file of changed) if (this.#changed.get(file.entryId) === file) this.#changed.delete(file.entryId);
     const walk = this.#walk;

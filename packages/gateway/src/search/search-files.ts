@@ -72,7 +72,7 @@ async function stateOf(search: Search): Promise<IndexState> {
 
 /** Whether a file that could be a hit for the caller waits for a step. */
 async function isWaiting(search: Search, step: Step): Promise<boolean> {
-  for await (const files of search.indexer.waiting(search.ownerIds, step, 2000))
+  for await (const files of search.indexer.waiting(search.ownerIds, step))
     if ((await judge(search, files, { limit: 1 })).entries.length > 0) return true;
   return false;
 }

@@ -6,6 +6,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import type { Caller } from "../fs/ports.ts";
 import { Requester } from "../fs/requester.ts";
 import { scanMark, startSearchingGateway, type SearchingGateway } from "../testing/searching-gateway.ts";
+import { backUp } from "../testing/simulated-restore.ts";
 
 let edge: SearchingGateway;
 beforeAll(async () => {
@@ -141,8 +142,18 @@ test("after a restart only what has changed is read, and what was deleted meanwh
   await expect.poll(() => onDisk("xnumbat"), patiently).toEqual([]);
 });
 
+test("after a restore from a backup, the words are those of the backup", async () => {
+  await edge.write("kept.txt", "tapir");
+  const restore = await backUp(edge);
+  await edge.write("kept.txt", "xokapi");
+  expect(await edge.names("xokapi")).toEqual(["kept.txt"]);
+  await restore();
+  await expect.poll(() => edge.names("tapir"), patiently).toEqual(["kept.txt"]);
+  expect(await edge.names("xokapi")).toEqual([]);
+});
+
 test("an index that is full says so, and takes no more", async () => {
-  const small = await startSearchingGateway({ bytesMax: 60_000 });
+  const small = await startSearchingGateway(60_000);
   try {
     await small.write("large.txt", Array.from({ length: 20_000 }, (_, number) => `w${number}`).join(" "));
     expect(namesOf(await small.search({ text: "w77" }, undefined, IndexState.FULL))).toEqual(["large.txt"]);

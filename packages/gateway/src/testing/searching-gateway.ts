@@ -12,7 +12,9 @@ import { once } from "../fs/incoming-bytes.ts";
 import type { Caller } from "../fs/ports.ts";
 import { openSearchIndex } from "../search/node/index-folder.ts";
 import { apiOf } from "./calls.ts";
-import { startHttpGateway, type HttpGateway, type HttpGatewayOptions } from "./http-gateway.ts";
+import { startHttpGateway, type HttpGateway } from "./http-gateway.ts";
+
+const timers = createNodeTimers();
 
 type Question = MessageInitShape<typeof SearchRequestSchema>;
 
@@ -43,20 +45,19 @@ export interface SearchingGateway extends HttpGateway {
 /** In a PDF, what follows this stands for a scanned page. */
 export const scanMark = "SCAN:";
 
-/** Starts it. `stop` deletes the index. */
-export async function startSearchingGateway({
-  bytesMax = 1e9,
-  start = startHttpGateway,
-}: {
-  readonly bytesMax?: number;
-  readonly start?: (options: HttpGatewayOptions) => Promise<HttpGateway>;
-} = {}): Promise<SearchingGateway> {
+/** What gives the first two gateways of a test a search index in one new folder. Delete `directory` at the end. */
+export async function prepareSearch(bytesMax = 1e9) {
   const directory = await mkdtemp(path.join(tmpdir(), "holdfast-search-"));
-  const timers = createNodeTimers();
   const options = { directory, bytesMax, timers, logger: silentLogger, metrics: createMetrics() };
   const indexes = [await openSearchIndex(options), await openSearchIndex(options)];
   const workers = { jobs: [] as string[], heldNames: new Set<string>() };
-  const edge = await start({ thumbnails: bytesAsText(workers), searchIndexOf: () => indexes.shift() });
+  return { directory, workers, deps: { thumbnails: bytesAsText(workers), searchIndexOf: () => indexes.shift() } };
+}
+
+/** Starts it. `stop` deletes the index. */
+export async function startSearchingGateway(bytesMax?: number): Promise<SearchingGateway> {
+  const { directory, workers, deps } = await prepareSearch(bytesMax);
+  const edge = await startHttpGateway(deps);
   let { gateway } = edge;
   const api = (caller = edge.caller) => apiOf(gateway, caller, edge.scope());
   const search: SearchingGateway["search"] = async (question, caller, state = IndexState.COMPLETE) => {
@@ -106,7 +107,7 @@ function bytesAsText({ jobs, heldNames }: Pick<SearchingGateway, "jobs" | "heldN
   return {
     async get({ name, sizeBytes, read }, wanted, signal) {
       if (wanted !== "text" && wanted !== "ocr") return { kind: "none" };
-      while (heldNames.has(name)) await createNodeTimers().sleep(10, signal);
+      while (heldNames.has(name)) await timers.sleep(10, signal);
       jobs.push(`${wanted} ${name}`);
       if (name.startsWith("damaged")) return { kind: "failed", reason: "damaged" };
       const pieces: Uint8Array[] = [];

@@ -10,6 +10,7 @@ const schema = `
     entry_id INTEGER PRIMARY KEY, version_id INTEGER NOT NULL, extension TEXT NOT NULL, sha256 BLOB, step TEXT, due_at_ms INTEGER
   );
   CREATE INDEX IF NOT EXISTS unfinished ON files (step, version_id, due_at_ms) WHERE step IS NOT NULL;
+  CREATE INDEX IF NOT EXISTS waiting ON files (step, entry_id) WHERE step IS NOT NULL;
   CREATE INDEX IF NOT EXISTS twins ON files (sha256) WHERE step IS NULL;
   CREATE TABLE IF NOT EXISTS texts (entry_id INTEGER PRIMARY KEY, deflated BLOB NOT NULL);
   CREATE VIRTUAL TABLE IF NOT EXISTS words USING fts5 (tokens, content = '', contentless_delete = 1, tokenize = ascii);`;

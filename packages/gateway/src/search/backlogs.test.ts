@@ -1,0 +1,12 @@
+import { expect, test } from "vitest";
+import { Backlogs } from "./backlogs.ts";
+
+test("owners take turns, and one with a new file comes first, however long the batch before took", () => {
+  const backlogs = new Backlogs();
+  for (const ownerId of [1, 2, 3]) backlogs.set(ownerId, { text: 0 });
+  backlogs.set(4, { text: 1e9, scan: 0 });
+  const served = (...seconds: number[]) => seconds.map((second) => backlogs.next("text", second * 1000));
+  expect(served(0, 1, 19, 21, 22)).toEqual([1, 2, 2, 2, 3]);
+  backlogs.markFresh(1);
+  expect(served(35, 39, 40.5)).toEqual([1, 1, 3]);
+});
