@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { startHttpGateway, type HttpGateway } from "../../../gateway/src/testing/http-gateway.ts";
+import { startSearchingGateway, type SearchingGateway } from "../../../gateway/src/testing/searching-gateway.ts";
 import type { Command } from "../command.ts";
 import { recordedContext, type RecordedContext } from "../testing/recorded-context.ts";
 import { adminTrash } from "./admin-housekeeping.ts";
@@ -7,10 +7,10 @@ import { mkdir, mv, rm } from "./change.ts";
 import { search } from "./search.ts";
 import { trashLs, trashPurge, trashRestore } from "./trash.ts";
 
-let cluster: HttpGateway;
+let cluster: SearchingGateway;
 const fileIds = new Map<string, string>();
 beforeAll(async () => {
-  cluster = await startHttpGateway();
+  cluster = await startSearchingGateway();
   vi.stubEnv("HOLDFAST_SERVER", cluster.origin);
   vi.stubEnv("HOLDFAST_TOKEN", cluster.bearer.Authorization.slice("Bearer ".length));
   await run(mkdir, "-p", "/Trips/2026");
@@ -36,9 +36,29 @@ test("search takes filters with and without text, and names what is similar", as
   expect(await found("--type", "picture", "--since", "1d")).toEqual(["/Trips/2026/flower.jpg"]);
   expect(await found("--min-size", "3kB", "--before", "2999-01-01")).toEqual(["/Trips/2026/map.pdf"]);
   expect(await found("--before", "1d")).toEqual([]);
-  expect(await run(search, "flwer")).toMatchObject({ lines: [], notes: [expect.stringContaining("/flower.jpg")] });
+  expect(await run(search, "flwer")).toMatchObject({
+    lines: [],
+    notes: expect.arrayContaining([expect.stringContaining("/flower.jpg")]),
+  });
   await expect(run(search, "--since", "2026-02-30")).rejects.toThrow("neither a date");
   await expect(run(search)).rejects.toThrow("Give words");
+});
+
+test("search shows excerpts, and says while files are being read", async () => {
+  await cluster.names("ferry");
+  cluster.heldNames.add("plan.txt");
+  await cluster.write("plan.txt", "Take the Ferry at six");
+  const filling = await run(search, "ferry");
+  expect(filling.notes.at(-1)).toContain("still being read");
+  expect(filling.documents).toEqual([{ entries: [], isIndexComplete: false, indexState: "filling" }]);
+  cluster.heldNames.clear();
+  await cluster.names("ferry");
+  expect(await run(search, "ferry")).toMatchObject({
+    lines: ["/plan.txt"],
+    notes: ["  Take the [Ferry] at six"],
+    documents: [{ entries: [{ excerpt: "Take the Ferry at six" }], isIndexComplete: true }],
+  });
+  expect((await run(search, "ferry", "--names-only")).lines).toEqual([]);
 });
 
 test("single entries of a trashed folder are listed, restored and deleted, by path or id", async () => {
