@@ -1,15 +1,22 @@
+import { rm } from "node:fs/promises";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import { prepareSearch } from "../../packages/gateway/src/testing/searching-gateway.ts";
 import { mustSkipBrowser, rowOf, untilFocused, type Visitor } from "./src/browser.ts";
 import { startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
 
 describe.skipIf(mustSkipBrowser("search"))("search on the page", () => {
   let shown: ClusterPage;
   let visitor: Visitor;
+  let search: Awaited<ReturnType<typeof prepareSearch>>;
 
   beforeAll(async () => {
-    shown = await startClusterPage();
+    search = await prepareSearch();
+    shown = await startClusterPage(search.deps);
   });
-  afterAll(() => shown.stop());
+  afterAll(async () => {
+    await shown.stop();
+    await rm(search.directory, { recursive: true });
+  });
   beforeEach(async () => {
     visitor = await shown.enter();
   });
@@ -38,6 +45,15 @@ describe.skipIf(mustSkipBrowser("search"))("search on the page", () => {
     await page.goBack();
     await result.waitFor();
     await expect.poll(() => field.inputValue()).toBe("VÉR.ts ser");
+    search.workers.heldNames.add("Crossing.txt");
+    await shown.cluster.store(
+      "Crossing.txt",
+      Buffer.from(`${"Pack the tent. ".repeat(9)}Take the <b>Ferry</b> at six. ${"Then walk. ".repeat(30)}`),
+    );
+    await field.fill("ferry");
+    await page.getByRole("status").getByText("Still reading files…").waitFor();
+    search.workers.heldNames.clear();
+    await result.filter({ hasText: "Take the <b>Ferry</b> at six" }).locator("mark", { hasText: "Ferry" }).waitFor();
     await field.fill("no such name");
     await page.getByText("Nothing found for").waitFor();
     await field.press("Escape");

@@ -21,7 +21,9 @@ const distFolder = fileURLToPath(new URL("../dist", import.meta.url));
 export async function startPageCluster({
   port = 0,
   ...options
-}: Pick<HttpGatewayOptions, "thumbnails" | "gateway"> & { readonly port?: number } = {}): Promise<HttpGateway> {
+}: Pick<HttpGatewayOptions, "thumbnails" | "searchIndexOf" | "gateway"> & {
+  readonly port?: number;
+} = {}): Promise<HttpGateway> {
   const cluster = await startHttpGateway({
     ...options,
     nodeCount: 4,
