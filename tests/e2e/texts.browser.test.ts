@@ -191,10 +191,7 @@ describe.skipIf(mustSkipBrowser("texts"))("texts in the page", () => {
     const { userId = 0n } = (await edge.admin.listUsers({})).users.find(({ email }) => email === edge.email) ?? {};
     await edge.admin.changeUser({ userId, quotaBytes: 1n });
     await press("Try again");
-    await page
-      .getByRole("alert")
-      .getByText(/quota|space/)
-      .waitFor();
+    await told("There is no room");
     await edge.admin.changeUser({ userId, quotaBytes: 0n });
     await press("Try again");
     await close();
