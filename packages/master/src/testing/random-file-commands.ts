@@ -98,23 +98,16 @@ export function commandOf(
     clientId,
     overwrites: conflict === 2,
   };
+  const place = { userId, parentId, name, conflict, clientId };
   switch (what) {
     case "folder":
       return { kind: "createFolder", userId, parentId, name, keepExisting: conflict === 2, modifiedAtMs: pick };
     case "file":
-      return commitFile({
-        userId,
-        parentId,
-        name,
-        conflict,
-        clientId,
-        inlineContent: new Uint8Array(other),
-        sizeBytes: other,
-      });
+      return commitFile({ ...place, inlineContent: new Uint8Array(other), sizeBytes: other });
     case "chunks": {
       // Some files have so many chunks that these are freed in steps.
       const sizeBytes = other % 10 === 0 ? 20 * testChunkSizeBytes : (other % 6) * 500 + 1;
-      return commitFile({ userId, parentId, name, conflict, clientId, sizeBytes, chunks: written(sizeBytes) });
+      return commitFile({ ...place, sizeBytes, chunks: written(sizeBytes) });
     }
     case "move":
       return moveEntry(transfer);

@@ -91,7 +91,13 @@ export class NameIndex {
     const firstId = entryId - slot;
     const known = this.#blocks.get(firstId);
     // The only root folders with names are team folders.
-    if (entry === undefined || entry.name === "" || entry.trashedAtMs > 0 || entry.isPurged) {
+    if (
+      entry === undefined ||
+      entry.name === "" ||
+      entry.trashedAtMs > 0 ||
+      entry.isPurged ||
+      entry.hiddenKey !== undefined
+    ) {
       known?.setName(slot, "");
       if (known?.isEmpty === true && this.#blocks.delete(firstId)) this.#ordered = undefined;
       return;

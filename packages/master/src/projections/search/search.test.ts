@@ -146,6 +146,22 @@ test("other accounts' entries, the trash and what is outside the caller's folder
   expect(() => paths("a".repeat(256))).toThrow("at most 255");
 });
 
+test("a file below a delete marker is not found until it is back", async () => {
+  const { paths, apply } = await open([folder(3, "bucket"), file(4, "x.txt", 3), version(4, 0, 0)]);
+  await apply({
+    kind: "fileHidden",
+    entryId: 4,
+    sourceParentId: 3,
+    ownerId: 1,
+    bucketId: 3,
+    key: "x.txt",
+    markerId: 5,
+  });
+  expect(paths("x.txt")).toEqual([]);
+  await apply({ kind: "fileRevealed", entryId: 4, targetParentId: 3 });
+  expect(paths("x.txt")).toEqual(["/bucket/x.txt"]);
+});
+
 test("filters work with and without text, follow changes, and stay within the caller's folder", async () => {
   const { ask, paths, apply } = await open([
     folder(3, "in.pdf"),

@@ -163,7 +163,11 @@ export const entriesFeature = [
   defineEvent("entryRestored", {
     ...aboutFiles,
     since: "first",
-    evolve: evolveEntryRestored,
+    evolve: (tables, event, context) => {
+      const { originParentId } = entryOf(tables, event.entryId);
+      evolveEntryRestored(tables, event, context);
+      retainArrived(tables, event.entryId, originParentId, context);
+    },
     describe: (event) => `"${event.targetName}" taken out of the trash`,
     changes: ({ entryId }) => [{ kind: "entry", entryId, sourceParentId: 0 }],
     journal: ({ entryId }) => ({ entryId }),

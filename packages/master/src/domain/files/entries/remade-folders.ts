@@ -62,12 +62,12 @@ export function planMerge(
   const removals: DomainEvent[] = [];
   const inUse = new Set([userId, ownerOf(tables, original)].flatMap((id) => [...foldersInUse(tables, id)]));
   for (const { fromId, toId } of pairs) {
-    const { shareCount, linkCount } = recordOf(tables, fromId);
+    const { shareCount, linkCount, hasVersioning, hiddenCount } = recordOf(tables, fromId);
     // What was put into the remade folder must neither lose its shares, nor gain those of the original unasked.
     const isShared = [shareCount, linkCount, recordOf(tables, toId).shareCount, recordOf(tables, toId).linkCount].some(
       Boolean,
     );
-    if (inUse.has(fromId) || isShared) return undefined;
+    if (inUse.has(fromId) || isShared || (hasVersioning ?? hiddenCount) !== undefined) return undefined;
     for (const entryId of orderedPage(tables, childrenSet(fromId), { offset: 0, limit: batchCostMax }).map(idAtEnd)) {
       const child = recordOf(tables, entryId);
       const namesake = childNamed(tables, toId, child.name);

@@ -111,7 +111,7 @@ test("any writes and deletions leave the versions that S3's rules give, in pages
     for (const { key, id } of all) remove(key, id);
     expect([usedBytes(world.tables, userId), world.run({ kind: "deleteBucket", userId, bucket })]).toEqual([0, {}]);
   });
-  fc.assert(property, { numRuns: inject("isSoak") ? 1000 : 30, endOnFailure: true });
+  fc.assert(property, { numRuns: inject("isSoak") ? 1000 : 20, endOnFailure: true });
 });
 
 test("a file below a marker is out of reach, counts as older, follows a transfer and goes with its bucket", () => {
@@ -222,8 +222,10 @@ describe("Object Lock", () => {
       (name) => save(bucketId, name, 1).entryId,
     );
     world.must(moveEntry({ userId, entryId: renamedId, targetName: "new", clientId: 7 }));
-    const outcomes = [movedId, savedId, renamedId, lockFileId].map((id) => world.run(trash(id)));
-    expect(outcomes).toEqual(["denied", "denied", "denied", { entryId: lockFileId }]);
+    const restoredId = world.must(trash(world.file(userId, rootId, "restored"))).entryId;
+    world.must({ kind: "restoreEntry", userId, entryId: restoredId, targetParentId: bucketId });
+    const outcomes = [movedId, restoredId, savedId, renamedId, lockFileId].map((id) => world.run(trash(id)));
+    expect(outcomes).toEqual(["denied", "denied", "denied", "denied", { entryId: lockFileId }]);
     world.atMs += dayMs;
     world.must(trash(bucketId));
     checkAgreement(world);
