@@ -172,3 +172,37 @@ test("CORS: a bucket's rules judge presigned preflights, and who may read an ans
   await s3.send("DELETE", "/bucket?cors");
   expect(await ask(presigned, friend)).toBe(403);
 });
+
+test("a locked version outlasts a delete marker and a deletion, until its owner bypasses governance mode", async () => {
+  const retention = {
+    "x-amz-object-lock-mode": "GOVERNANCE",
+    "x-amz-object-lock-retain-until-date": "2999-01-01T00:00:00Z",
+  };
+  expect(await outcomeOf("PUT", "/bucket/unlocked", { headers: retention })).toBe("400 InvalidRequest");
+  await s3.send("PUT", "/locked", { headers: { "x-amz-bucket-object-lock-enabled": "true" } });
+  await s3.send("PUT", "/locked/in/key", { body: "kept", headers: retention });
+  await s3.send("DELETE", "/locked/in/key");
+  const [marker, version] = (await s3.send("GET", "/locked?versions"))
+    .all("VersionId")
+    .map((id) => `/locked/in/key?versionId=${id}`);
+  const outcomes = async (method: string, ...targets: readonly (string | undefined)[]) =>
+    Promise.all(targets.map((target = "") => outcomeOf(method, target)));
+  expect(await outcomes("GET", "/locked/in/key", marker, version, "/locked/in/key?versionId=1")).toEqual([
+    "404 NoSuchKey",
+    "405 MethodNotAllowed",
+    "200",
+    "404 NoSuchVersion",
+  ]);
+  expect(await outcomes("DELETE", version, marker, "/locked")).toEqual([
+    "403 AccessDenied",
+    "204",
+    "409 BucketNotEmpty",
+  ]);
+  expect((await s3.send("GET", "/locked/in/key?retention")).all("RetainUntilDate")).toEqual([
+    "2999-01-01T00:00:00.000Z",
+  ]);
+  const suspension = "<VersioningConfiguration><Status>Suspended</Status></VersioningConfiguration>";
+  expect(await outcomeOf("PUT", "/locked?versioning", { body: suspension })).toBe("409 InvalidBucketState");
+  await s3.send("DELETE", version ?? "", { headers: { "x-amz-bypass-governance-retention": "true" } });
+  expect(await outcomeOf("DELETE", "/locked")).toBe("204");
+});
