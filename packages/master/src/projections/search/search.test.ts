@@ -146,20 +146,14 @@ test("other accounts' entries, the trash and what is outside the caller's folder
   expect(() => paths("a".repeat(256))).toThrow("at most 255");
 });
 
-test("a file below a delete marker is not found until it is back", async () => {
-  const { paths, apply } = await open([folder(3, "bucket"), file(4, "x.txt", 3), version(4, 0, 0)]);
-  await apply({
-    kind: "fileHidden",
-    entryId: 4,
-    sourceParentId: 3,
-    ownerId: 1,
-    bucketId: 3,
-    key: "x.txt",
-    markerId: 5,
-  });
-  expect(paths("x.txt")).toEqual([]);
-  await apply({ kind: "fileRevealed", entryId: 4, targetParentId: 3 });
-  expect(paths("x.txt")).toEqual(["/bucket/x.txt"]);
+test("a file below a delete marker takes no place among the results until it is back", async () => {
+  const files = [file(4, "x.txt"), version(4, 0, 0), file(5, "x.txt", 3), version(5, 0, 0)];
+  const { paths, apply } = await open([folder(3, "bucket"), ...files]);
+  const marker = { bucketId: 3, key: "x.txt", markerId: 6 };
+  await apply({ kind: "fileHidden", entryId: 5, sourceParentId: 3, ownerId: 1, ...marker });
+  expect(paths("x.txt", { limit: 1 })).toEqual(["/x.txt"]);
+  await apply({ kind: "fileRevealed", entryId: 5, targetParentId: 3 });
+  expect(paths("x.txt", { limit: 1 })).toEqual(["/bucket/x.txt"]);
 });
 
 test("filters work with and without text, follow changes, and stay within the caller's folder", async () => {
