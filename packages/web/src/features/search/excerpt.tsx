@@ -11,7 +11,11 @@ export function infoOf({ folderPath, excerpt }: FoundEntry): RowInfo {
   const drawNote = (): ReactNode => (
     <span className={styles["found"]}>
       <span className={styles["place"]}>{place}</span>
-      <span dir="auto">{excerpt.map(({ text, isMatch }, at) => (isMatch ? <mark key={at}>{text}</mark> : text))}</span>
+      <span dir="auto">
+        {excerpt.map(({ text, isMatch }, at) =>
+          isMatch ? <mark key={at}>{text}</mark> : <span key={at}>{text}</span>,
+        )}
+      </span>
     </span>
   );
   return { note: `${place}\n${excerpt.map(({ text }) => text).join("")}`, place, drawNote };

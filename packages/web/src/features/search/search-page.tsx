@@ -4,6 +4,7 @@ import { useEffect, useState, type ReactNode } from "react";
 import { drive } from "../../lib/rpc.ts";
 import { nowMs } from "../../lib/time.ts";
 import { EmptyNote } from "../../ui/empty-note.tsx";
+import { SheetTitle } from "../../ui/sheet.tsx";
 import { useThrottled } from "../../ui/use-throttled.ts";
 import { ListingSheet, useListing, type ListingPage } from "../files/listing.tsx";
 import { FilterChips } from "../files/filter-chips.tsx";
@@ -11,6 +12,7 @@ import { conditionsOf, noFilters, type ChosenFilters } from "../files/model/filt
 import { infoOf } from "./excerpt.tsx";
 import { NoResults } from "./no-results.tsx";
 import { forgetSubmitted, useSearchField } from "./search-field.tsx";
+import styles from "./search-page.module.css";
 
 /** Keys that follow each other faster than this cause one request. */
 const typingMs = 60;
@@ -21,7 +23,7 @@ const laterPageRows = 200;
 const indexGaps: Partial<Record<IndexState, string>> = {
   [IndexState.FILLING]: "Still reading files…",
   [IndexState.SCANNING]: "Still reading scans…",
-  [IndexState.FULL]: "Not all files are searched inside: the index is full",
+  [IndexState.FULL]: "The search index is full",
 };
 
 type Cursor = Pick<SearchRequest, "cursor" | "orderCursor">;
@@ -70,16 +72,20 @@ export function SearchPage(): ReactNode {
     ...found,
     isOutdated,
     filters: <FilterChips chosen={chosen} onChange={choose} />,
-    summary: (
-      <span role="status">
-        {found.summary}
-        {gap !== undefined && (typed !== "" || filter !== undefined) && `${found.summary === "" ? "" : " · "}${gap}`}
-      </span>
-    ),
+    summary: <span role="status">{found.summary}</span>,
     empty: typed === "" && filter === undefined ? found.empty : noResults,
     onLeave: () => document.getElementById("search")?.focus(),
   };
-  return <ListingSheet title={typed === "" ? "Search" : `Results for “${typed}”`} source={source} listKey={typed} />;
+  const title = typed === "" ? "Search" : `Results for “${typed}”`;
+  const lead = (
+    <>
+      <SheetTitle>{title}</SheetTitle>
+      <p role="status" className={styles["gap"]}>
+        {(typed !== "" || filter !== undefined) && gap}
+      </p>
+    </>
+  );
+  return <ListingSheet title={title} lead={lead} source={source} listKey={typed} />;
 }
 
 /**
