@@ -169,15 +169,12 @@ export const program = defineProgram({
             cacheBytesMax: values.cacheBytes,
             isYielding: () => isReceiving(),
           });
+    const { cacheDirectory: directory, searchIndexBytes: bytesMax } = values;
     const signInProvider = await openSignInProvider(values, logger);
     const gateway = await buildGateway(config, {
       ...ports,
       ...(thumbnails === undefined ? {} : { thumbnails }),
-      searchIndex: await openSearchIndex({
-        ...ports,
-        directory: values.cacheDirectory,
-        bytesMax: values.searchIndexBytes,
-      }),
+      searchIndex: await openSearchIndex({ ...ports, directory, bytesMax }),
       network,
       addresses: () => addresses,
       s3Listener: () => s3Listener,
