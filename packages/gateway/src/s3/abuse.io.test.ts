@@ -1,0 +1,217 @@
+/**
+ * Keys that must not reach a bucket try every line of the table of operations on it. Each request is well-formed: the
+ * last test shows that the owner's key gets through with it. A new operation that needs a body gets a line in `bodies`.
+ */
+import { hash } from "node:crypto";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { newPerson } from "../testing/access-table/scene.ts";
+import { startHttpGateway, type HttpGateway } from "../testing/http-gateway.ts";
+import { connectS3, S3Client, type S3Answer } from "../testing/s3-client.ts";
+import { operations } from "./operations.ts";
+import type { Operation } from "./request.ts";
+import { isReading } from "./routing.ts";
+
+/** In the victim's contents, tags and the names of its other objects. */
+const canary = "canary";
+const tagging = `<Tagging><TagSet><Tag><Key>${canary}</Key><Value>1</Value></Tag></TagSet></Tagging>`;
+const partBody = `a part of the ${canary}`;
+const bodies: Readonly<Record<string, string>> = {
+  PutBucketTagging: tagging,
+  PutObjectTagging: tagging,
+  PutBucketCors: `<CORSConfiguration><CORSRule><AllowedMethod>GET</AllowedMethod><AllowedOrigin>https://${canary}</AllowedOrigin></CORSRule></CORSConfiguration>`,
+  PutBucketVersioning: "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>",
+  PutObjectLockConfiguration:
+    "<ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled></ObjectLockConfiguration>",
+  PutObjectRetention:
+    "<Retention><Mode>GOVERNANCE</Mode><RetainUntilDate>2099-01-01T00:00:00Z</RetainUntilDate></Retention>",
+  PutObjectLegalHold: "<LegalHold><Status>OFF</Status></LegalHold>",
+  DeleteObjects: "<Delete><Object><Key>object</Key></Object></Delete>",
+  UploadPart: partBody,
+  CompleteMultipartUpload: `<CompleteMultipartUpload><Part><PartNumber>1</PartNumber><ETag>${hash("md5", partBody)}</ETag></Part></CompleteMultipartUpload>`,
+};
+
+/** What a request names. The ids are the victim's, wherever it is sent. */
+interface Aim {
+  readonly bucket: string;
+  readonly key: string;
+  readonly source: string;
+  readonly uploadId: string;
+  /** Only for operations that take one. */
+  readonly versionId?: string;
+}
+
+let http: HttpGateway;
+let owner: S3Client;
+let victim: Required<Aim>;
+/** The actors of what was committed. */
+const actors: string[] = [];
+
+const operationNamed = (name: string): Operation => operations.filter((one) => one.name === name)[0] as Operation;
+const beginUpload = async (s3: S3Client, target: string) =>
+  (await s3.send("POST", `${target}?uploads`)).all("UploadId")[0] ?? "";
+
+async function fillBucket(bucket: string): Promise<Required<Aim>> {
+  await owner.send("PUT", `/${bucket}`, { headers: { "x-amz-bucket-object-lock-enabled": "true" } });
+  await owner.send("PUT", `/${bucket}/${canary}`);
+  const { headers } = await owner.send("PUT", `/${bucket}/object`, {
+    body: canary,
+    headers: { "x-amz-meta-a": canary },
+  });
+  const uploadId = await beginUpload(owner, `/${bucket}/object`);
+  const aim = {
+    bucket,
+    key: "object",
+    source: `/${bucket}/object`,
+    uploadId,
+    versionId: String(headers["x-amz-version-id"]),
+  };
+  for (const name of [
+    "PutBucketTagging",
+    "PutBucketCors",
+    "PutObjectTagging",
+    "PutObjectRetention",
+    "PutObjectLegalHold",
+    "UploadPart",
+  ])
+    expect((await send(owner, operationNamed(name), aim)).status, name).toBeLessThan(300);
+  return aim;
+}
+
+beforeAll(async () => {
+  http = await startHttpGateway();
+  owner = await connectS3(http, await http.serveS3());
+  victim = await fillBucket("victim");
+  http.cluster.onApplied(({ actor }) => void actors.push(actor));
+});
+afterAll(() => http.stop());
+
+function send(s3: S3Client, operation: Operation, aim: Aim): Promise<S3Answer> {
+  const { name, method, on, word, isCopy, parameters = [] } = operation;
+  if (name === "PostObject") return postForm(s3, aim);
+  const values: Record<string, string> = { uploadId: aim.uploadId, "list-type": "2" };
+  const query = new URLSearchParams(word === undefined ? {} : { [word]: values[word] ?? "" });
+  if (word === "uploadId" && parameters.includes("partNumber")) query.set("partNumber", "1");
+  if (aim.versionId !== undefined && parameters.includes("versionId")) query.set("versionId", aim.versionId);
+  const path = { service: "/", bucket: `/${aim.bucket}`, object: `/${aim.bucket}/${aim.key}` }[on];
+  const body = bodies[name] ?? "";
+  const source = aim.source + (aim.versionId === undefined ? "" : `?versionId=${aim.versionId}`);
+  const headers = {
+    ...(body === "" ? {} : { "content-md5": hash("md5", body, "base64") }),
+    ...(isCopy === true ? { "x-amz-copy-source": source } : {}),
+    ...(name === "CopyObject" ? { "x-amz-metadata-directive": "REPLACE" } : {}),
+    ...(word === "attributes" ? { "x-amz-object-attributes": "ETag" } : {}),
+  };
+  return s3.send(method, query.size === 0 ? path : `${path}?${query}`, { headers, body });
+}
+
+function postForm(s3: S3Client, { bucket, key }: Aim): Promise<S3Answer> {
+  const { credential, time, sign } = s3.signerAt();
+  const fields = { key, "x-amz-algorithm": "AWS4-HMAC-SHA256", "x-amz-credential": credential, "x-amz-date": time };
+  const conditions = Object.entries({ bucket, ...fields }).map(([name, value]) => ({ [name]: value }));
+  const policy = btoa(JSON.stringify({ expiration: "2099-01-01T00:00:00Z", conditions }));
+  const parts = Object.entries({ ...fields, policy, "x-amz-signature": sign(policy), file: "content" }).map(
+    ([name, value]) => `--edge\r\nContent-Disposition: form-data; name="${name}"; filename="a"\r\n\r\n${value}\r\n`,
+  );
+  const headers = { "content-type": "multipart/form-data; boundary=edge" };
+  return s3.sendUnsigned("POST", `/${bucket}`, { headers, body: `${parts.join("")}--edge--\r\n` });
+}
+
+/** A preflight has no key. */
+const signed = operations.filter(({ method }) => method !== "OPTIONS");
+/** The others are about the key's own top folder. */
+const onExisting = signed.filter(({ name }) => name !== "ListBuckets" && name !== "CreateBucket");
+
+/** Each request, with and without the version, must be refused, tell nothing and commit nothing. */
+async function expectRefused(
+  s3: S3Client,
+  tried: readonly Operation[],
+  aim: Required<Aim>,
+  statuses: readonly number[],
+): Promise<void> {
+  const { versionId: _, ...ofNewest } = aim;
+  // The first use of a key is recorded.
+  await s3.send("GET", "/");
+  actors.splice(0);
+  for (const operation of tried)
+    for (const one of [ofNewest, aim]) {
+      const { status, text, headers } = await send(s3, operation, one);
+      expect.soft(statuses, `${operation.name}: ${text}`).toContain(status);
+      expect.soft(text + JSON.stringify(headers), operation.name).not.toContain(canary);
+    }
+  expect(actors.filter((actor) => actor !== "sign-in")).toEqual([]);
+}
+
+/** Keys with a bucket "own" that have no business with the victim's. */
+const outsiders: Record<string, () => Promise<S3Client>> = {
+  "another account's key": async () =>
+    connectS3({ ...http, caller: (await newPerson(http)).caller }, owner.origin, { mayDeletePermanently: true }),
+  async "a key for another folder"() {
+    const { entryId } = await http.gateway
+      .files(http.caller, http.scope())
+      .mkdir({ parent: { path: "/" }, name: "limit" });
+    return connectS3(http, owner.origin, { name: "limited", folderId: entryId, mayDeletePermanently: true });
+  },
+};
+
+test.for(Object.entries(outsiders))("%s gets nothing, by name, by path or by id", async ([, connect]) => {
+  const s3 = await connect();
+  await s3.send("PUT", "/own");
+  await s3.send("PUT", "/own/object");
+  expect((await s3.send("GET", "/")).text).not.toContain("victim");
+  await expectRefused(s3, onExisting, victim, [404]);
+
+  const onObjects = onExisting.filter(({ on, name }) => on === "object" && name !== "DeleteObject");
+  await expectRefused(s3, onObjects, { ...victim, bucket: "..", key: "victim/object" }, [400, 404]);
+  await expectRefused(s3, onObjects, { ...victim, bucket: "own", key: "../../victim/object" }, [400, 404]);
+
+  const inOwn = { ...victim, bucket: "own" };
+  await expectRefused(
+    s3,
+    onExisting.filter(({ word }) => word === "uploadId"),
+    inOwn,
+    [404],
+  );
+  const copies = onExisting.filter(({ isCopy }) => isCopy === true);
+  await expectRefused(s3, copies, { ...inOwn, uploadId: await beginUpload(s3, "/own/object") }, [404]);
+
+  // Now its bucket has versions too, and ids count.
+  await send(s3, operationNamed("PutBucketVersioning"), inOwn);
+  await send(s3, operationNamed("PutObjectLockConfiguration"), inOwn);
+  actors.splice(0);
+  for (const operation of onObjects.filter(
+    ({ parameters, isCopy }) => isCopy === true || parameters?.includes("versionId"),
+  ))
+    expect((await send(s3, operation, { ...inOwn, source: "/own/object" })).status, operation.name).toBe(404);
+  await send(s3, operationNamed("DeleteObject"), inOwn);
+  expect(actors).toEqual([]);
+});
+
+test("a read-only key changes nothing", async () => {
+  const s3 = await connectS3(http, owner.origin, { name: "reader", isReadOnly: true });
+  await expectRefused(
+    s3,
+    signed.filter(({ method }) => !isReading(method)),
+    victim,
+    [403],
+  );
+});
+
+test("the id of a key is worth nothing without its secret", async () => {
+  await expectRefused(new S3Client(owner.origin, { ...owner.key, secretAccessKey: "guessed" }), signed, victim, [403]);
+});
+
+test("the owner's key gets through with the same requests", async () => {
+  const { versionId: _, ...aim } = await fillBucket("control");
+  const refused = [];
+  for (const operation of signed.toSorted(
+    (a, b) => Number(a.name.startsWith("Delete")) - Number(b.name.startsWith("Delete")),
+  )) {
+    const uploadId = await beginUpload(owner, "/control/object");
+    await send(owner, operationNamed("UploadPart"), { ...aim, uploadId });
+    await owner.send("PUT", "/control/object", { body: canary });
+    for (const name of ["PutObjectRetention", "PutObjectLegalHold"]) await send(owner, operationNamed(name), aim);
+    const { status, outcome } = await send(owner, operation, { ...aim, uploadId });
+    if (status >= 300) refused.push(`${operation.name}: ${outcome}`);
+  }
+  expect(refused).toEqual(["DeleteBucket: 409 BucketNotEmpty"]);
+});
