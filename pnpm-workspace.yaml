@@ -18,6 +18,8 @@ overrides:
   "pdfjs-dist>@napi-rs/canvas": "-"
 catalogMode: strict
 catalog:
+  "@aws-sdk/client-s3": 3.1193.0
+  "@aws-sdk/lib-storage": 3.1193.0
   "@axe-core/playwright": 4.14.0
   "@base-ui/react": 1.9.0
   "@bufbuild/buf": 1.75.0

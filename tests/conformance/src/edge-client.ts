@@ -1,6 +1,7 @@
 import { createHash, randomBytes } from "node:crypto";
 import { type Client, createClient } from "@connectrpc/connect";
 import { createConnectTransport } from "@connectrpc/connect-node";
+import { DeviceService } from "@holdfast/proto/devices/v1/devices";
 import { AdminService, DriveService, SecurityService, SessionService } from "@holdfast/proto/drive/v1/drive";
 import { ShareService } from "@holdfast/proto/sharing/v1/sharing";
 import { testUser } from "./local-cluster.ts";
@@ -14,6 +15,7 @@ export interface EdgeClient {
   readonly admin: Client<typeof AdminService>;
   readonly share: Client<typeof ShareService>;
   readonly security: Client<typeof SecurityService>;
+  readonly devices: Client<typeof DeviceService>;
   readonly rootId: bigint;
   /** Uploads a whole file. */
   put(name: string, bytes: Uint8Array, options?: PutOptions): Promise<Response>;
@@ -57,6 +59,7 @@ export async function signIn(
     admin: createClient(AdminService, transport),
     share: createClient(ShareService, transport),
     security: createClient(SecurityService, transport),
+    devices: createClient(DeviceService, transport),
     put(name, bytes, options = {}) {
       const query = new URLSearchParams({
         parent: String(options.parentId ?? rootId),

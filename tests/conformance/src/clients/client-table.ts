@@ -1,9 +1,11 @@
-/** The table of clients in docs/guide/devices.md. */
+/** The tables of clients in docs/guide. */
 import { readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { allClients } from "./all-clients.ts";
+import { clientsByGuide } from "./all-clients.ts";
 
-const guide = path.resolve(import.meta.dirname, "../../../../docs/guide/devices.md");
+export type Guide = keyof typeof clientsByGuide;
+
+const fileOf = (guide: Guide): string => path.resolve(import.meta.dirname, "../../../../docs/guide", guide);
 const table = /(?<=^\| client \| version \| what works \|\n\|---\|---\|---\|\n)(?:\|.*\n)*/m;
 
 export interface ClientRow {
@@ -13,8 +15,8 @@ export interface ClientRow {
   readonly works: string;
 }
 
-export async function readClientTable(): Promise<readonly ClientRow[]> {
-  const lines = table.exec(await readFile(guide, "utf8"))?.[0].match(/.+/g) ?? [];
+export async function readClientTable(guide: Guide): Promise<readonly ClientRow[]> {
+  const lines = table.exec(await readFile(fileOf(guide), "utf8"))?.[0].match(/.+/g) ?? [];
   return lines.map((line) => {
     const [, name = "", version = "", works = ""] = line.split("|").map((cell) => cell.trim());
     return { name, version, works };
@@ -22,12 +24,12 @@ export async function readClientTable(): Promise<readonly ClientRow[]> {
 }
 
 /** Replaces these rows. Those of clients that were not tried stay. */
-export async function writeClientTable(tried: readonly ClientRow[]): Promise<void> {
-  const known = [...tried, ...(await readClientTable())];
-  const rows = allClients.flatMap(({ name }) => known.find((row) => row.name === name) ?? []);
+export async function writeClientTable(guide: Guide, tried: readonly ClientRow[]): Promise<void> {
+  const known = [...tried, ...(await readClientTable(guide))];
+  const rows = clientsByGuide[guide].flatMap(({ name }) => known.find((row) => row.name === name) ?? []);
   const lines = rows.map(({ name, version, works }) => `| ${name} | ${version} | ${works} |\n`);
   await writeFile(
-    guide,
-    (await readFile(guide, "utf8")).replace(table, () => lines.join("")),
+    fileOf(guide),
+    (await readFile(fileOf(guide), "utf8")).replace(table, () => lines.join("")),
   );
 }

@@ -5,7 +5,10 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { signInAsNewUser, type EdgeClient } from "../edge-client.ts";
 
-/** A row of the table in docs/guide/devices.md. */
+/** By the words that the table has for them. They run in this order, with one `Workplace`, and throw if they fail. */
+type Checks = Readonly<Record<string, (workplace: Workplace) => Promise<void>>>;
+
+/** A row of the table in docs/guide/devices.md or docs/guide/s3.md. */
 export interface Client {
   readonly name: string;
   /** What must exist, as absolute paths. Without one of them the client is skipped. */
@@ -15,8 +18,16 @@ export interface Client {
   readonly versionCommand: readonly [program: string, ...words: string[]];
   /** Only in `npm run soak -- clients`. */
   readonly isCostly?: boolean;
-  /** By the words that the table has for them. They run in this order, with one `Workplace`, and throw if they fail. */
-  readonly checks: Readonly<Record<string, (workplace: Workplace) => Promise<void>>>;
+  /** Runs before the first check. */
+  readonly prepare?: (workplace: Workplace) => Promise<void>;
+  readonly checks: Checks;
+  /** These follow, only in `npm run soak`. */
+  readonly costlyChecks?: Checks;
+}
+
+/** The checks of a client, with the costly ones. */
+export function allChecksOf({ checks, costlyChecks }: Client): Checks {
+  return { ...checks, ...costlyChecks };
 }
 
 /** A running Holdfast. */
@@ -25,6 +36,10 @@ export interface Drive {
   readonly url: string;
   /** An administrator, who talks to the gateway directly. */
   readonly admin: EdgeClient;
+  /** The address that S3 programs use. */
+  readonly s3Endpoint: string;
+  /** A PEM file that S3 programs must trust. */
+  readonly certificateFile?: string;
 }
 
 export interface RunOptions {

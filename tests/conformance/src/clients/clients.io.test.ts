@@ -2,9 +2,9 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { ada, startHttpGateway, type HttpGateway } from "../../../../packages/gateway/src/testing/http-gateway.ts";
 import { signIn } from "../edge-client.ts";
-import { allClients } from "./all-clients.ts";
-import { readClientTable } from "./client-table.ts";
-import type { Drive } from "./client.ts";
+import { clientsByGuide, davClients, s3Clients } from "./all-clients.ts";
+import { readClientTable, type Guide } from "./client-table.ts";
+import { allChecksOf, type Drive } from "./client.ts";
 import { tryClient } from "./try-clients.ts";
 
 let edge: HttpGateway;
@@ -12,13 +12,19 @@ let drive: Drive;
 
 beforeAll(async () => {
   edge = await startHttpGateway({ chunkSizeBytes: 1024 * 1024 });
-  drive = { url: edge.origin, admin: await signIn(edge.origin, ada) };
+  drive = { url: edge.origin, admin: await signIn(edge.origin, ada), s3Endpoint: await edge.serveS3() };
 });
 afterAll(() => edge.stop());
 
-for (const client of allClients) if (client.isCostly !== true) tryClient(client, () => drive);
+for (const client of [...davClients, ...s3Clients]) if (client.isCostly !== true) tryClient(client, () => drive);
 
-test("the guide's table says what is checked, and nothing else", async () => {
-  const checked = allClients.map(({ name, checks }) => ({ name, works: Object.keys(checks).join("; ") }));
-  expect(await readClientTable()).toMatchObject(checked);
-});
+test.for(Object.keys(clientsByGuide) as Guide[])(
+  "the table in %s says what is checked, and nothing else",
+  async (guide) => {
+    const checked = clientsByGuide[guide].map((client) => ({
+      name: client.name,
+      works: Object.keys(allChecksOf(client)).join("; "),
+    }));
+    expect(await readClientTable(guide)).toMatchObject(checked);
+  },
+);

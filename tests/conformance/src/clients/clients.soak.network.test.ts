@@ -1,21 +1,26 @@
 /**
- * `npm run soak -- clients`: every real client against real processes, directly and behind nginx under a path. With
- * HOLDFAST_WRITE_CLIENT_TABLE=1 it writes what passed both ways into docs/guide/devices.md.
+ * `npm run soak -- clients`: every real client against real processes, directly and behind nginx, and those of S3 also
+ * over HTTPS. With HOLDFAST_WRITE_CLIENT_TABLE=1 it writes what passed every way into the tables of the guide.
  */
+import { execFileSync } from "node:child_process";
+import { mkdtemp, readFile, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { getCACertificates, setDefaultCACertificates } from "node:tls";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { signIn } from "../edge-client.ts";
 import { freePort } from "../free-port.ts";
 import { startLocalCluster, type LocalCluster } from "../local-cluster.ts";
 import { documentedConfiguration, mustSkipProxy, proxyKinds, startProxy, type ReverseProxy } from "../reverse-proxy.ts";
-import { allClients } from "./all-clients.ts";
-import { writeClientTable } from "./client-table.ts";
-import { Workplace, type Client, type Drive } from "./client.ts";
+import { clientsByGuide, davClients, s3Clients } from "./all-clients.ts";
+import { writeClientTable, type Guide } from "./client-table.ts";
+import { allChecksOf, Workplace, type Client, type Drive } from "./client.ts";
 import { tryClient, versionOf } from "./try-clients.ts";
 
 const passed: { readonly client: Client; readonly check: string }[] = [];
 
-function tryAll(drive: () => Drive): void {
-  for (const client of allClients) tryClient(client, drive, (check) => void passed.push({ client, check }));
+function tryAll(clients: readonly Client[], drive: () => Drive): void {
+  for (const client of clients) tryClient(client, drive, (check) => void passed.push({ client, check }));
 }
 
 describe("directly", () => {
@@ -23,10 +28,10 @@ describe("directly", () => {
   let drive: Drive;
   beforeAll(async () => {
     cluster = await startLocalCluster();
-    drive = { url: cluster.origin, admin: await signIn(cluster.origin) };
+    drive = { url: cluster.origin, admin: await signIn(cluster.origin), s3Endpoint: cluster.s3Endpoint };
   });
   afterAll(() => cluster.destroy());
-  tryAll(() => drive);
+  tryAll([...davClients, ...s3Clients], () => drive);
 
   for (const kind of proxyKinds)
     test.skipIf(mustSkipProxy(kind))(
@@ -60,33 +65,71 @@ describe("directly", () => {
     );
 });
 
-describe.skipIf(mustSkipProxy("nginx"))("behind nginx under a path", () => {
+describe.skipIf(mustSkipProxy("nginx"))("behind nginx", () => {
   let cluster: LocalCluster;
   let proxy: ReverseProxy;
+  let s3Proxy: ReverseProxy;
   let drive: Drive;
   beforeAll(async () => {
-    const port = await freePort();
+    const [port, s3Port] = [await freePort(), await freePort()];
     // Without TLS, because each client has its own way to trust a certificate.
-    const site = (await documentedConfiguration("nginx"))
-      .replace(" ssl http2;", ";")
-      .replace("location / {", "location /drive/ {");
-    proxy = await startProxy("nginx", site, port);
+    const site = (await documentedConfiguration("nginx")).replace(" ssl http2;", ";");
+    proxy = await startProxy("nginx", site.replace("location / {", "location /drive/ {"), port);
+    s3Proxy = await startProxy("nginx", site, s3Port);
+    const s3Endpoint = `http://127.0.0.1:${s3Proxy.port}`;
     const url = `http://127.0.0.1:${proxy.port}/drive`;
-    cluster = await startLocalCluster({ port, flags: ["--public-url", url, "--trusted-proxies", "127.0.0.1"] });
-    drive = { url, admin: await signIn(cluster.origin) };
+    cluster = await startLocalCluster({
+      port,
+      s3Port,
+      flags: ["--public-url", url, "--s3-public-url", s3Endpoint, "--trusted-proxies", "127.0.0.1"],
+    });
+    drive = { url, admin: await signIn(cluster.origin), s3Endpoint };
   });
   afterAll(async () => {
     await proxy.stop();
+    await s3Proxy.stop();
     await cluster.destroy();
   });
-  tryAll(() => drive);
+  tryAll([...davClients, ...s3Clients], () => drive);
+});
+
+// Here AWS's SDKs send checksums as trailers, and no length.
+describe("over HTTPS", () => {
+  const trusted = getCACertificates();
+  let folder: string;
+  let cluster: LocalCluster;
+  let drive: Drive;
+  beforeAll(async () => {
+    folder = await mkdtemp(path.join(tmpdir(), "holdfast-tls-"));
+    const [certificateFile, keyFile] = [path.join(folder, "drive.crt"), path.join(folder, "drive.key")];
+    // Rust's TLS does not take an authority's certificate for a server's.
+    const uses = "-addext subjectAltName=IP:127.0.0.1 -addext basicConstraints=critical,CA:FALSE";
+    const words = `req -x509 -newkey rsa:2048 -nodes -days 2 -subj /CN=drive ${uses}`.split(" ");
+    execFileSync("/usr/bin/openssl", [...words, "-keyout", keyFile, "-out", certificateFile], { stdio: "ignore" });
+    setDefaultCACertificates([await readFile(certificateFile, "utf8")]);
+    cluster = await startLocalCluster({ flags: ["--tls-certificate", certificateFile, "--tls-key", keyFile] });
+    const url = `https://127.0.0.1:${cluster.port}`;
+    drive = { url, admin: await signIn(url), s3Endpoint: `https://127.0.0.1:${cluster.s3Port}`, certificateFile };
+  });
+  afterAll(async () => {
+    setDefaultCACertificates(trusted);
+    await cluster.destroy();
+    await rm(folder, { recursive: true });
+  });
+  tryAll(s3Clients, () => drive);
 });
 
 afterAll(async () => {
   if (process.env["HOLDFAST_WRITE_CLIENT_TABLE"] !== "1") return;
-  const rows = [...Map.groupBy(passed, ({ client }) => client)].map(([client, runs]) => {
-    const works = Object.keys(client.checks).filter((name) => runs.filter(({ check }) => check === name).length === 2);
-    return { name: client.name, version: versionOf(client), works: works.join("; ") };
-  });
-  await writeClientTable(rows);
+  for (const guide of Object.keys(clientsByGuide) as Guide[]) {
+    const wayCount = guide === "s3.md" ? 3 : 2;
+    const ofGuide = passed.filter(({ client }) => clientsByGuide[guide].includes(client));
+    const rows = [...Map.groupBy(ofGuide, ({ client }) => client)].map(([client, runs]) => {
+      const works = Object.keys(allChecksOf(client)).filter(
+        (name) => runs.filter(({ check }) => check === name).length === wayCount,
+      );
+      return { name: client.name, version: versionOf(client), works: works.join("; ") };
+    });
+    await writeClientTable(guide, rows);
+  }
 });

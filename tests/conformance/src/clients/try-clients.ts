@@ -1,15 +1,18 @@
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
-import { afterAll, beforeAll, describe, test } from "vitest";
-import { Workplace, type Client, type Drive } from "./client.ts";
+import { afterAll, beforeAll, describe, inject, test } from "vitest";
+import { allChecksOf, Workplace, type Client, type Drive } from "./client.ts";
 
 /** Declares a test for each check of a client. `onPassed` gets the name of each that passed. */
 export function tryClient(client: Client, drive: () => Drive, onPassed?: (check: string) => void): void {
   describe.skipIf(mustSkip(client))(client.name, () => {
     let workplace: Workplace | undefined;
-    beforeAll(async () => void (workplace = await Workplace.open(drive())));
+    beforeAll(async () => {
+      workplace = await Workplace.open(drive());
+      await client.prepare?.(workplace);
+    });
     afterAll(() => workplace?.close());
-    for (const [name, check] of Object.entries(client.checks))
+    for (const [name, check] of Object.entries(inject("isSoak") ? allChecksOf(client) : client.checks))
       test(name, async () => {
         if (workplace === undefined) throw new Error("there is no account to try it with");
         await check(workplace);
@@ -18,7 +21,8 @@ export function tryClient(client: Client, drive: () => Drive, onPassed?: (check:
   });
 }
 
-function mustSkip({ name, needs, needsRoot = false }: Client): boolean {
+/** Returns whether something that a client needs is missing, and prints what. */
+export function mustSkip({ name, needs, needsRoot = false }: Client): boolean {
   const missing = needs.find((file) => !existsSync(file)) ?? (needsRoot && process.getuid?.() !== 0 ? "root" : "");
   if (missing !== "") process.stdout.write(`skipped: the client ${name} needs ${missing}\n`);
   return missing !== "";

@@ -1,0 +1,228 @@
+/** S3 clients for the command line. Each begins with its snippet of the guide, which copies the folder "photos". */
+import { randomBytes } from "node:crypto";
+import { readFile, rm, utimes } from "node:fs/promises";
+import path from "node:path";
+import { expect } from "vitest";
+import type { Client, Workplace } from "./client.ts";
+import {
+  condaBin,
+  expectLocal,
+  expectStored,
+  guideSnippet,
+  largeContent,
+  prepareS3,
+  pythonBin,
+  runPageSnippet,
+  shell,
+  smallFiles,
+  storedTree,
+  writeTree,
+  type Tree,
+} from "./s3-workplace.ts";
+
+/** Runs a snippet that copies "photos" into the Drive, and from there to "photos-back". */
+const copyUpAndDown = (heading: string) => async (workplace: Workplace) => {
+  const tree = { ...smallFiles, large: largeContent() };
+  await writeTree(workplace, "photos", tree);
+  await shell(workplace, await guideSnippet(heading));
+  await expectStored(workplace, "/data/photos", tree);
+  await expectLocal(workplace, "photos-back", tree);
+};
+
+/** Changes, adds and removes files in "photos", and returns what it holds then. */
+async function changePhotos(workplace: Workplace): Promise<Tree> {
+  for (const name of ["large", "a/c", "Z"]) await rm(path.join(workplace.folder, "photos", name), { recursive: true });
+  const changed = { "a.txt": "other and longer than before", "new/file": "new" };
+  await writeTree(workplace, "photos", changed);
+  return {
+    ...Object.fromEntries(Object.entries(smallFiles).filter(([name]) => !["a/c/d", "Z"].includes(name))),
+    ...changed,
+  };
+}
+
+/** The second run of the command must do nothing, which it shows by printing nothing. */
+const syncTwice = (command: string) => async (workplace: Workplace) => {
+  const tree = await changePhotos(workplace);
+  // Listings give whole seconds to some programs, which then take a file of the same second for newer.
+  for (const name of Object.keys(tree)) await utimes(path.join(workplace.folder, "photos", name), 1e9, 1e9);
+  expect(await shell(workplace, command)).not.toBe("");
+  expect(await shell(workplace, command)).toBe("");
+  await expectStored(workplace, "/data/photos", tree);
+};
+
+/** The commands store "large" as "data/large", in parts, and move that to "data/moved/large". */
+const uploadAndMove =
+  (...commands: readonly string[]) =>
+  async (workplace: Workplace) => {
+    const large = largeContent();
+    await workplace.write("large", large);
+    await shell(workplace, ...commands);
+    await expectStored(workplace, "/data/moved", { large });
+    expect(await workplace.stored("/data/large")).toBeUndefined();
+  };
+
+function awsCli(name: string, bin: string): Client {
+  return {
+    name,
+    needs: [`${bin}/aws`],
+    versionCommand: [`${bin}/aws`, "--version"],
+    prepare: prepareS3(bin),
+    checks: {
+      "sync up and down": copyUpAndDown("aws"),
+      "`sync --delete` twice": syncTwice("aws s3 sync --delete photos s3://data/photos"),
+    },
+    costlyChecks: {
+      "upload a pipe, move": uploadAndMove(
+        "cat large | aws s3 cp - s3://data/large",
+        "aws s3 mv s3://data/large s3://data/moved/large",
+      ),
+      async "presigned addresses"(workplace) {
+        const url = await shell(workplace, "aws s3 presign 's3://data/photos/a b'");
+        expect(await (await fetch(url.trim())).text()).toBe(smallFiles["a b"]);
+      },
+      async "Object Lock"(workplace) {
+        await shell(workplace, await guideSnippet("A backup that ransomware can't delete"));
+        await shell(workplace, "aws s3 sync --delete photos s3://vault/photos", "aws s3 rm --recursive s3://vault");
+        const list = "aws s3api list-object-versions --bucket vault --prefix photos/a0 --query 'Versions[0].VersionId'";
+        const version = `--bucket vault --key photos/a0 --version-id ${(await shell(workplace, `${list} --output text`)).trim()}`;
+        await expect(
+          shell(workplace, `aws s3api delete-object ${version} --bypass-governance-retention`),
+        ).rejects.toThrow("AccessDenied");
+        await shell(workplace, `aws s3api get-object ${version} rescued`);
+        expect(await readFile(path.join(workplace.folder, "rescued"), "utf8")).toBe(smallFiles["a0"]);
+      },
+      async "remove a bucket"(workplace) {
+        await shell(workplace, "aws s3 rb --force s3://data");
+        expect(await runPageSnippet(workplace, "aws")).toMatch(/^\S+ \S+ vault\n$/);
+      },
+    },
+  };
+}
+
+export const awsCli1 = awsCli("aws 1", pythonBin);
+export const awsCli2: Client = { ...awsCli("aws 2", condaBin), isCostly: true };
+
+export const rcloneForS3: Client = {
+  name: "rclone",
+  needs: ["/usr/bin/rclone"],
+  versionCommand: ["rclone", "version"],
+  async prepare(workplace) {
+    await prepareS3("/usr/bin")(workplace);
+    // Retries would hide errors.
+    Object.assign(workplace.environment, { RCLONE_RETRIES: "1", RCLONE_LOW_LEVEL_RETRIES: "1" });
+    // With it, version 1.60 does not start.
+    delete workplace.environment["AWS_CA_BUNDLE"];
+  },
+  checks: {
+    "sync up and down": copyUpAndDown("rclone"),
+    "sync twice": syncTwice(
+      "rclone sync -v --stats 0 photos holdfast:data/photos 2>&1 | { grep -v 'nothing to transfer' || true; }",
+    ),
+    async "times of files"(workplace) {
+      const { entry } = await workplace.api.drive.getEntry({ path: "/data/photos/a0" });
+      expect(entry?.modifiedAtMs).toBe(1_000_000_000_000n);
+    },
+  },
+  costlyChecks: {
+    "upload in parts, move": uploadAndMove(
+      "rclone copy --s3-upload-cutoff 5M large holdfast:data",
+      "rclone moveto --s3-copy-cutoff 5M holdfast:data/large holdfast:data/moved/large",
+    ),
+    async "check by MD5"(workplace) {
+      expect(await runPageSnippet(workplace, "rclone")).toMatch(/ data\n$/);
+      expect(await shell(workplace, "rclone check photos holdfast:data/photos")).not.toContain("could not be checked");
+    },
+    async "a bucket as it was before"(workplace) {
+      await shell(workplace, "rclone mkdir holdfast:vault", "rclone backend versioning holdfast:vault Enabled");
+      await shell(workplace, "rclone copy photos/a holdfast:vault");
+      const before = new Date().toISOString();
+      await shell(workplace, "rclone copyto photos/B holdfast:vault/b --ignore-times", "rclone delete holdfast:vault");
+      await shell(workplace, `rclone copy --s3-version-at ${before} holdfast:vault rescued`);
+      await expectLocal(workplace, "rescued", { b: "this is a/b" });
+    },
+  },
+};
+
+export const restic: Client = {
+  name: "restic",
+  needs: ["/usr/bin/restic"],
+  versionCommand: ["restic", "version"],
+  async prepare(workplace) {
+    await prepareS3("/usr/bin")(workplace);
+    workplace.environment["RESTIC_PASSWORD"] = "of the repository";
+  },
+  checks: {
+    async backup(workplace) {
+      await writeTree(workplace, "photos", { ...smallFiles, large: randomBytes(3_000_000) });
+      await shell(workplace, await guideSnippet("restic"));
+      workplace.environment["RESTIC_REPOSITORY"] = `s3:${workplace.drive.s3Endpoint}/data/restic`;
+    },
+    async "prune, check, restore"(workplace) {
+      const tree = await changePhotos(workplace);
+      await shell(workplace, "restic backup photos", "restic forget --keep-last 1 --prune");
+      await shell(workplace, "restic check --read-data", "restic restore latest --target restored");
+      await expectLocal(workplace, "restored/photos", tree);
+      expect(Object.keys(await storedTree(workplace, "/data/restic/snapshots"))).toHaveLength(1);
+    },
+    async "pruning frees the space"(workplace) {
+      expect((await workplace.api.drive.getUsage({})).usedBytes).toBeLessThan(100_000n);
+      expect((await workplace.api.drive.listTrash({})).entries).toEqual([]);
+    },
+  },
+  costlyChecks: {
+    async "make its own bucket"(workplace) {
+      await runPageSnippet(workplace, "restic");
+      expect(await workplace.stored("/backups/config")).toBeDefined();
+    },
+  },
+};
+
+export const mc: Client = {
+  name: "mc",
+  needs: [`${condaBin}/mc`],
+  // Its version is a date.
+  versionCommand: ["bash", "-c", `${condaBin}/mc --version | grep -oP '\\d{4}-\\d\\d-\\d\\d' | tr - .`],
+  prepare: prepareS3(condaBin),
+  checks: {
+    "mirror up and down": copyUpAndDown("mc"),
+    "`mirror --remove` twice": syncTwice(
+      "mc mirror --json --overwrite --remove photos holdfast/data/photos | { grep target || true; }",
+    ),
+  },
+  costlyChecks: {
+    "upload a pipe, move": uploadAndMove(
+      "cat large | mc pipe --part-size 5MiB holdfast/data/large",
+      "mc mv holdfast/data/large holdfast/data/moved/large",
+    ),
+    async "versions, undo a deletion"(workplace) {
+      await shell(workplace, "mc version enable holdfast/data", "mc rm holdfast/data/photos/a0");
+      expect(await workplace.stored("/data/photos/a0")).toBeUndefined();
+      await shell(workplace, "mc undo holdfast/data/photos/a0");
+      expect(String(await workplace.stored("/data/photos/a0"))).toBe(smallFiles["a0"]);
+    },
+    async "remove a bucket with versions"(workplace) {
+      await shell(workplace, "mc rm holdfast/data/photos/B", "mc rb --force holdfast/data");
+      expect(await shell(workplace, "mc ls holdfast")).toBe("");
+    },
+  },
+};
+
+export const s5cmd: Client = {
+  name: "s5cmd",
+  needs: [`${condaBin}/s5cmd`],
+  versionCommand: [`${condaBin}/s5cmd`, "version"],
+  async prepare(workplace) {
+    await prepareS3(condaBin)(workplace);
+    workplace.environment["S3_ENDPOINT_URL"] = workplace.drive.s3Endpoint;
+  },
+  checks: {
+    "sync up and down": copyUpAndDown("s5cmd"),
+    "`sync --delete` twice": syncTwice("s5cmd sync --delete photos/ s3://data/photos/"),
+  },
+  costlyChecks: {
+    "upload in parts, move": uploadAndMove(
+      "s5cmd cp --part-size 5 large s3://data/large",
+      "s5cmd mv s3://data/large s3://data/moved/large",
+    ),
+  },
+};

@@ -1,0 +1,136 @@
+/** S3 libraries. Those of Python do their work in `s3_libraries.py`. */
+import { hash } from "node:crypto";
+import { createReadStream } from "node:fs";
+import { symlink } from "node:fs/promises";
+import path from "node:path";
+import { S3, type S3ClientConfig } from "@aws-sdk/client-s3";
+import { Upload } from "@aws-sdk/lib-storage";
+import { expect, inject } from "vitest";
+import type { Client, Workplace } from "./client.ts";
+import {
+  expectLocal,
+  expectStored,
+  guideSnippet,
+  largeContent,
+  loginOf,
+  prepareS3,
+  pythonBin,
+  smallFiles,
+  storedTree,
+  writeTree,
+} from "./s3-workplace.ts";
+
+const packageFolder = path.resolve(import.meta.dirname, "../..");
+
+/** Runs a snippet of the guide, and then a function of `s3_libraries.py` that gets its variables. */
+async function runPython(workplace: Workplace, snippet: string, ...call: readonly string[]): Promise<string> {
+  const file = await workplace.write("snippet.py", snippet);
+  return workplace.run("python", [path.join(import.meta.dirname, "s3_libraries.py"), file, ...call]);
+}
+
+function pythonLibrary(name: string, checks: Client["checks"]): Client {
+  const version = `from importlib.metadata import version; print(version("${name.toLowerCase()}"))`;
+  const python = `${pythonBin}/python`;
+  // `aws` comes with the libraries, or nothing does.
+  return {
+    name,
+    needs: [python, `${pythonBin}/aws`],
+    versionCommand: [python, "-c", version],
+    prepare: prepareS3(pythonBin),
+    checks,
+  };
+}
+
+export const boto3 = pythonLibrary("boto3", {
+  async "upload, list, download, metadata, tags, conditions, presigned addresses and forms"(workplace) {
+    const tree = { ...smallFiles, large: largeContent() };
+    await writeTree(workplace, "photos", tree);
+    await runPython(workplace, await guideSnippet("boto3"), "try_boto3");
+    await expectStored(workplace, "/data/photos", tree);
+    await expectLocal(workplace, "photos-back", tree);
+  },
+});
+
+export const duckDb = pythonLibrary("DuckDB", {
+  async "write and query Parquet, also in partitions"(workplace) {
+    const { host, protocol } = new URL(workplace.drive.s3Endpoint);
+    const { accessKeyId, secretAccessKey } = loginOf(workplace);
+    const sql = (await guideSnippet("DuckDB"))
+      .replace("drive.example.org:9000", host)
+      .replace("ACCESS_KEY_ID", accessKeyId)
+      .replace("SECRET_ACCESS_KEY", secretAccessKey)
+      .replace("USE_SSL true", `USE_SSL ${protocol === "https:"}`);
+    await runPython(workplace, `sql = ${JSON.stringify(sql)}`, "try_duckdb");
+    await expectLocal(workplace, "parts", await storedTree(workplace, "/data/parts"));
+  },
+});
+
+export const pyarrow = pythonLibrary("pyarrow", {
+  async "datasets, streams, folders"(workplace) {
+    const large = largeContent();
+    await workplace.write("large", large);
+    await runPython(workplace, await guideSnippet("pyarrow"), "try_pyarrow");
+    await expectStored(workplace, "/data/moved", { large });
+  },
+});
+
+export const deltalake = pythonLibrary("deltalake", {
+  async "four writers at once, compact, vacuum"(workplace) {
+    const appendCount = inject("isSoak") ? 8 : 2;
+    await runPython(workplace, await guideSnippet("deltalake"), "try_deltalake", String(appendCount));
+    const names = Object.keys(await storedTree(workplace, "/data/events"));
+    expect(names.filter((name) => name.startsWith("part-"))).toHaveLength(1);
+  },
+});
+
+/** AWS's SDK with the workplace's key. */
+export function sdkOf(workplace: Workplace, config: S3ClientConfig = {}): S3 {
+  const { s3Endpoint: endpoint, ...credentials } = loginOf(workplace);
+  const s3 = new S3({ endpoint, credentials, region: "us-east-1", forcePathStyle: true, maxAttempts: 1, ...config });
+  workplace.atEnd(() => s3.destroy());
+  return s3;
+}
+
+export const javaScriptSdk: Client = {
+  name: "AWS SDK for JavaScript",
+  needs: [],
+  versionCommand: [
+    process.execPath,
+    "-p",
+    `require("${packageFolder}/node_modules/@aws-sdk/client-s3/package.json").version`,
+  ],
+  prepare: prepareS3(path.dirname(process.execPath)),
+  checks: {
+    async "buffers, streams, parts"(workplace) {
+      const s3 = sdkOf(workplace);
+      const tree = { ...smallFiles, streamed: "a".repeat(200_000), large: largeContent() };
+      const at = (name: string) => ({ Bucket: "data", Key: `photos/${name}` });
+      await Promise.all(Object.entries(smallFiles).map(([name, Body]) => s3.putObject({ ...at(name), Body })));
+      const stream = createReadStream(await workplace.write("streamed", tree.streamed));
+      await s3.putObject({ ...at("streamed"), Body: stream, ContentLength: tree.streamed.length });
+      await new Upload({ client: s3, params: { ...at("large"), Body: tree.large } }).done();
+      await expectStored(workplace, "/data/photos", tree);
+      for (const [name, content] of Object.entries(tree)) {
+        const { Body } = await s3.getObject(at(name));
+        expect(hash("sha256", (await Body?.transformToByteArray()) ?? "none")).toBe(hash("sha256", content));
+      }
+    },
+    async "list, delete many"(workplace) {
+      const s3 = sdkOf(workplace);
+      const { Contents = [] } = await s3.listObjectsV2({ Bucket: "data" });
+      const { Deleted } = await s3.deleteObjects({
+        Bucket: "data",
+        Delete: { Objects: Contents.map(({ Key }) => ({ Key })) },
+      });
+      expect(Deleted).toHaveLength(Object.keys(smallFiles).length + 2);
+      expect((await workplace.api.drive.listFolder({ folderId: await workplace.idOf("/data") })).entries).toEqual([]);
+    },
+  },
+  costlyChecks: {
+    async "settings from the environment"(workplace) {
+      await symlink(path.join(packageFolder, "node_modules"), path.join(workplace.folder, "node_modules"));
+      await workplace.run("node", [await workplace.write("snippet.mjs", await guideSnippet("JavaScript"))]);
+      await expectStored(workplace, "/data", { "hello.txt": "Hello" });
+    },
+  },
+};

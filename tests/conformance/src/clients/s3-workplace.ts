@@ -1,0 +1,114 @@
+/** What the checks of all S3 clients share: a key, a tree of files, and the snippets of the guide and the page. */
+import { hash, randomBytes } from "node:crypto";
+import { readdir, readFile } from "node:fs/promises";
+import { homedir } from "node:os";
+import path from "node:path";
+import { expect, inject } from "vitest";
+import {
+  s3Snippets,
+  s3Variables,
+  type S3Login,
+} from "../../../../packages/web/src/features/devices/model/s3-snippets.ts";
+import type { Workplace } from "./client.ts";
+import { awkwardName } from "./webdav-commands.ts";
+
+/** Where `.ci/install-s3-clients` puts programs: from PyPI, and from conda-forge. */
+export const pythonBin = path.join(homedir(), ".cache/holdfast-s3-clients/python/bin");
+export const condaBin = path.join(homedir(), ".cache/holdfast-s3-clients/conda/bin");
+
+/** Contents by relative path. */
+export type Tree = Readonly<Record<string, string | Uint8Array>>;
+
+/** The page lists these in another order than S3: numbers, capitals, accents, and signs before and after the slash. */
+export const smallFiles: Tree = {
+  ...Object.fromEntries(
+    ["a b", "a-1", "a.txt", "a/b", "a/c/d", "a0", "B", "file10", "file2", "Z", "ä", "～", "😀", awkwardName].map(
+      (name) => [name, `this is ${name}`],
+    ),
+  ),
+  empty: "",
+};
+
+/** Enough for an upload in parts: in `npm test` by AWS's programs, in a soak by all. */
+export function largeContent(): Buffer {
+  return randomBytes((inject("isSoak") ? 21 : 8) * 1024 * 1024 + 17);
+}
+
+/**
+ * Returns a client's `prepare`. It makes the folder "data" in the Drive and a key, and sets the variables that
+ * `holdfast s3-key create` prints. Programs are looked for in `bin` first.
+ */
+export function prepareS3(bin: string): (workplace: Workplace) => Promise<void> {
+  return async ({ api, drive: { s3Endpoint, certificateFile }, environment }) => {
+    await api.drive.createFolder({ parentId: api.rootId, name: "data" });
+    const key = await api.devices.createS3Key({ name: "a program" });
+    for (const [name = "", value = ""] of s3Variables({ ...key, s3Endpoint }).map((line) => line.split("=")))
+      environment[name] = value;
+    environment["PATH"] = `${bin}:${environment["PATH"]}`;
+    if (certificateFile !== undefined)
+      for (const name of ["AWS_CA_BUNDLE", "SSL_CERT_FILE", "NODE_EXTRA_CA_CERTS"]) environment[name] = certificateFile;
+  };
+}
+
+/** The key that `prepareS3` has made. */
+export function loginOf({ environment, drive }: Workplace): S3Login {
+  const { AWS_ACCESS_KEY_ID: accessKeyId = "", AWS_SECRET_ACCESS_KEY: secretAccessKey = "" } = environment;
+  return { accessKeyId, secretAccessKey, s3Endpoint: drive.s3Endpoint };
+}
+
+/** Runs lines for a shell, and throws at the first that fails. */
+export function shell(workplace: Workplace, ...lines: readonly string[]): Promise<string> {
+  return workplace.run("bash", ["--norc", "-euo", "pipefail", "-c", lines.join("\n")]);
+}
+
+/** The first block of code under a heading of docs/guide/s3.md. */
+export async function guideSnippet(heading: string): Promise<string> {
+  const guide = await readFile(path.resolve(import.meta.dirname, "../../../../docs/guide/s3.md"), "utf8");
+  const snippet = /```\w+\n(.*?)```/s.exec(guide.split(`# ${heading}\n`)[1] ?? "")?.[1];
+  if (snippet === undefined) throw new Error(`The guide has no snippet under "${heading}".`);
+  return snippet;
+}
+
+/** Runs the lines that "Connect a device" shows, in a shell that knows nothing of the key. */
+export function runPageSnippet(workplace: Workplace, program: keyof typeof s3Snippets): Promise<string> {
+  const forget = "unset AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY AWS_DEFAULT_REGION AWS_ENDPOINT_URL";
+  return shell(workplace, forget, ...s3Snippets[program](loginOf(workplace)));
+}
+
+export async function writeTree(workplace: Workplace, folder: string, tree: Tree): Promise<void> {
+  for (const [name, content] of Object.entries(tree)) await workplace.write(`${folder}/${name}`, content);
+}
+
+/** Comparing hashes is quicker than comparing buffers, and a difference can be read. */
+function hashesOf(tree: Tree): Record<string, string> {
+  return Object.fromEntries(Object.entries(tree).map(([name, content]) => [name, hash("sha256", content)]));
+}
+
+/** A local folder must hold these files and no others. */
+export async function expectLocal(workplace: Workplace, folder: string, tree: Tree): Promise<void> {
+  const top = path.join(workplace.folder, folder);
+  const found: Record<string, Uint8Array> = {};
+  for (const entry of await readdir(top, { recursive: true, withFileTypes: true })) {
+    const file = path.join(entry.parentPath, entry.name);
+    if (entry.isFile()) found[path.relative(top, file)] = await readFile(file);
+  }
+  expect(hashesOf(found)).toEqual(hashesOf(tree));
+}
+
+/** The files below a folder of the Drive, read by the page's API. */
+export async function storedTree(workplace: Workplace, folder: string): Promise<Record<string, Buffer>> {
+  const found: Record<string, Buffer> = {};
+  const { entries } = await workplace.api.drive.listFolder({ folderId: await workplace.idOf(folder) });
+  for (const { name, entryId, versionId } of entries) {
+    if (versionId !== 0n) found[name] = Buffer.from(await (await workplace.api.get(entryId)).arrayBuffer());
+    else
+      for (const [below, content] of Object.entries(await storedTree(workplace, `${folder}/${name}`)))
+        found[`${name}/${below}`] = content;
+  }
+  return found;
+}
+
+/** A folder of the Drive must hold these files and no others. */
+export async function expectStored(workplace: Workplace, folder: string, tree: Tree): Promise<void> {
+  expect(hashesOf(await storedTree(workplace, folder))).toEqual(hashesOf(tree));
+}
