@@ -51,6 +51,7 @@ const simulatedParts: readonly Step[] = [
 const parts: readonly Step[] = [
   tests("long-forms", "--process", "--browser", "--io", "--sim", "--defect", ".soak.", ...filesWithLongForms()),
   tests("clients", "--network", "clients.soak"),
+  tests("s3", "--network", "s3-kills.soak"),
   chaos("chaos", "process"),
   chaos("containers", "container"),
   tests("compose", "--network", "compose.soak"),
