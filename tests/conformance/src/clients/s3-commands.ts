@@ -1,5 +1,4 @@
 /** S3 clients for the command line. Each begins with its snippet of the guide, which copies the folder "photos". */
-import { randomBytes } from "node:crypto";
 import { readFile, rm, utimes } from "node:fs/promises";
 import path from "node:path";
 import { expect } from "vitest";
@@ -153,7 +152,7 @@ export const restic: Client = {
   },
   checks: {
     async backup(workplace) {
-      await writeTree(workplace, "photos", { ...smallFiles, large: randomBytes(3_000_000) });
+      await writeTree(workplace, "photos", { ...smallFiles, large: largeContent() });
       await shell(workplace, await guideSnippet("restic"));
       workplace.environment["RESTIC_REPOSITORY"] = `s3:${workplace.drive.s3Endpoint}/data/restic`;
     },

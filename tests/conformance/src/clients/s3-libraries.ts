@@ -43,7 +43,8 @@ function pythonLibrary(name: string, checks: Client["checks"]): Client {
 
 export const boto3 = pythonLibrary("boto3", {
   async "upload, list, download, metadata, tags, conditions, presigned addresses and forms"(workplace) {
-    const tree = { ...smallFiles, large: largeContent() };
+    // From this size it uploads in parts.
+    const tree = { ...smallFiles, large: largeContent(8) };
     await writeTree(workplace, "photos", tree);
     await runPython(workplace, await guideSnippet("boto3"), "try_boto3");
     await expectStored(workplace, "/data/photos", tree);
@@ -105,9 +106,11 @@ export const javaScriptSdk: Client = {
       const s3 = sdkOf(workplace);
       const tree = { ...smallFiles, streamed: "a".repeat(200_000), large: largeContent() };
       const at = (name: string) => ({ Bucket: "data", Key: `photos/${name}` });
-      await Promise.all(Object.entries(smallFiles).map(([name, Body]) => s3.putObject({ ...at(name), Body })));
+      await Promise.all(
+        Object.entries(smallFiles).map(([name, text]) => s3.putObject({ ...at(name), Body: Buffer.from(text) })),
+      );
       const stream = createReadStream(await workplace.write("streamed", tree.streamed));
-      await s3.putObject({ ...at("streamed"), Body: stream, ContentLength: tree.streamed.length });
+      await s3.putObject({ ...at("streamed"), Body: stream });
       await new Upload({ client: s3, params: { ...at("large"), Body: tree.large } }).done();
       await expectStored(workplace, "/data/photos", tree);
       for (const [name, content] of Object.entries(tree)) {

@@ -29,9 +29,9 @@ export const smallFiles: Tree = {
   empty: "",
 };
 
-/** Enough for an upload in parts: in `npm test` by AWS's programs, in a soak by all. */
-export function largeContent(): Buffer {
-  return randomBytes((inject("isSoak") ? 21 : 8) * 1024 * 1024 + 17);
+/** In a soak it is enough for every program to upload in parts. */
+export function largeContent(shortFormMiB = 1): Buffer {
+  return randomBytes((inject("isSoak") ? 21 : shortFormMiB) * 1024 * 1024 + 17);
 }
 
 /**

@@ -84,7 +84,7 @@ def try_pyarrow(snippet):
     s3.create_dir("data/moved")
     s3.move("data/set/large", "data/moved/large")
     with s3.open_input_file("data/moved/large") as file:
-        assert file.read_at(100_000, 4_150_000) == large[4_150_000:4_250_000]
+        assert file.read_at(100_000, len(large) - 100_010) == large[-100_010:-10]
 
     s3.delete_dir_contents("data/set")
     assert s3.get_file_info(FileSelector("data/set")) == []
