@@ -37,7 +37,7 @@ export interface Drive {
   /** An administrator, who talks to the gateway directly. */
   readonly admin: EdgeClient;
   /** The address that S3 programs use. */
-  readonly s3Endpoint: string;
+  readonly s3Endpoint?: string;
   /** A PEM file that S3 programs must trust. */
   readonly certificateFile?: string;
 }

@@ -9,6 +9,7 @@ import {
   expectStored,
   guideSnippet,
   largeContent,
+  loginOf,
   prepareS3,
   pythonBin,
   runPageSnippet,
@@ -154,7 +155,7 @@ export const restic: Client = {
     async backup(workplace) {
       await writeTree(workplace, "photos", { ...smallFiles, large: largeContent() });
       await shell(workplace, await guideSnippet("restic"));
-      workplace.environment["RESTIC_REPOSITORY"] = `s3:${workplace.drive.s3Endpoint}/data/restic`;
+      workplace.environment["RESTIC_REPOSITORY"] = `s3:${loginOf(workplace).s3Endpoint}/data/restic`;
     },
     async "prune, check, restore"(workplace) {
       const tree = await changePhotos(workplace);
@@ -212,7 +213,7 @@ export const s5cmd: Client = {
   versionCommand: [`${condaBin}/s5cmd`, "version"],
   async prepare(workplace) {
     await prepareS3(condaBin)(workplace);
-    workplace.environment["S3_ENDPOINT_URL"] = workplace.drive.s3Endpoint;
+    workplace.environment["S3_ENDPOINT_URL"] = loginOf(workplace).s3Endpoint;
   },
   checks: {
     "sync up and down": copyUpAndDown("s5cmd"),

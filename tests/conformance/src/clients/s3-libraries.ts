@@ -54,7 +54,7 @@ export const boto3 = pythonLibrary("boto3", {
 
 export const duckDb = pythonLibrary("DuckDB", {
   async "write and query Parquet, also in partitions"(workplace) {
-    const { host, protocol } = new URL(workplace.drive.s3Endpoint);
+    const { host, protocol } = new URL(loginOf(workplace).s3Endpoint);
     const { accessKeyId, secretAccessKey } = loginOf(workplace);
     const sql = (await guideSnippet("DuckDB"))
       .replace("drive.example.org:9000", host)

@@ -39,7 +39,7 @@ export function largeContent(shortFormMiB = 1): Buffer {
  * `holdfast s3-key create` prints. Programs are looked for in `bin` first.
  */
 export function prepareS3(bin: string): (workplace: Workplace) => Promise<void> {
-  return async ({ api, drive: { s3Endpoint, certificateFile }, environment }) => {
+  return async ({ api, drive: { s3Endpoint = "", certificateFile }, environment }) => {
     await api.drive.createFolder({ parentId: api.rootId, name: "data" });
     const key = await api.devices.createS3Key({ name: "a program" });
     for (const [name = "", value = ""] of s3Variables({ ...key, s3Endpoint }).map((line) => line.split("=")))
@@ -53,7 +53,7 @@ export function prepareS3(bin: string): (workplace: Workplace) => Promise<void> 
 /** The key that `prepareS3` has made. */
 export function loginOf({ environment, drive }: Workplace): S3Login {
   const { AWS_ACCESS_KEY_ID: accessKeyId = "", AWS_SECRET_ACCESS_KEY: secretAccessKey = "" } = environment;
-  return { accessKeyId, secretAccessKey, s3Endpoint: drive.s3Endpoint };
+  return { accessKeyId, secretAccessKey, s3Endpoint: drive.s3Endpoint ?? "" };
 }
 
 /** Runs lines for a shell, and throws at the first that fails. */
