@@ -4,6 +4,7 @@ import { parseArgs } from "node:util";
 import { measureAppPasswords } from "./accounts/app-passwords.ts";
 import { measureMetadataSize } from "./versus/metadata-size.ts";
 import { measureRealInput } from "./files/real-input.ts";
+import { measureS3 } from "./s3/s3.ts";
 import { measureScale, type ScaleState, scaleStates } from "./scale/scale.ts";
 import { measureSearch } from "./files/search.ts";
 import { measureSearchInside } from "./files/search-inside.ts";
@@ -21,7 +22,8 @@ import { measureWebDav } from "./webdav/webdav.ts";
 
 /** Each benchmark runs on a new cluster, so that one does not fill the caches for another. */
 const benches: Readonly<Record<string, (options: BenchOptions) => Promise<readonly Measurement[]>>> = {
-  // It prints tables of its own.
+  // These two print tables of their own.
+  s3: () => measureS3(versusOptions()).then(() => []),
   versus: () => measureVersus(versusOptions()).then(() => []),
   "metadata-size": ({ files }) => measureMetadataSize(values.against, files),
   transfer: (options) => withCluster((cluster) => measureTransfer(cluster, options.gibibytes)),
@@ -108,17 +110,17 @@ function versusOptions(): VersusOptions {
 }
 
 const usage = `npm run bench -- [BENCH ...] [options]
-Whole-system figures, each on a cluster of its own. Without a name all but "scale", "search-inside", "webdav" and "second-sync" run (about 10 minutes).
+Whole-system figures, each on a cluster of its own. Without a name all but "scale", "s3", "search-inside", "webdav" and "second-sync" run (about 10 minutes).
 Benches: ${Object.keys(benches).join(", ")}
   --against PATH      another checkout, installed, that "versus" and "metadata-size" compare with this one; may be repeated
   --weed PATH, --minio PATH
-                      the programs of SeaweedFS and MinIO, for "versus"; MinIO also needs curl
-  --workloads REGEX   only these rows of "versus", such as "16 KiB down|lookups|at rest"
-  --runs N            "versus" gives the medians of so many runs, each with new stores (1)
-  --processes         "versus" starts Holdfast with a process for each role
+                      the programs of SeaweedFS and MinIO, for "versus" (MinIO then needs curl) and "s3"
+  --workloads REGEX   only these rows of "versus" or "s3", such as "16 KiB down|lookups|at rest"
+  --runs N            "versus" and "s3" give the medians of so many runs, each with new stores (1)
+  --processes         "versus" and "s3" start Holdfast with a process for each role
   --hosts             "versus" starts Holdfast on hosts in network namespaces, with the gateway away from masters and replicas; needs root
   --chart FILE        "versus" writes its comparison with the peers as an SVG
-  --scale N           "versus" multiplies times and sizes by this, such as 0.1 to try it out (1)
+  --scale N           "versus" and "s3" multiply times and sizes by this, such as 0.1 to try it out (1)
   --dav-files N       files that "webdav" lists and copies (10000), which needs apache2-bin and rclone; it also takes --runs
   --rclone PATH       the rclone of "webdav"; before 1.63 it sends 100 requests a second at most
   --no-copies         "webdav" only lists
@@ -227,7 +229,7 @@ const options: BenchOptions = {
   largeGibibytes: values["no-large"] ? [] : [1, 5],
 };
 /** Only run when named, because they take minutes and gigabytes, or need other programs. */
-const rare = ["scale", "search-inside", "webdav", "second-sync"];
+const rare = ["scale", "s3", "search-inside", "webdav", "second-sync"];
 const chosen = Object.keys(benches).filter((name) => positionals.includes(name));
 const measurements: Measurement[] = [];
 for (const name of chosen.length > 0 ? chosen : Object.keys(benches).filter((name) => !rare.includes(name))) {

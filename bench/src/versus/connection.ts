@@ -17,6 +17,8 @@ export interface Response {
   readonly sizeBytes: number;
   /** Empty without `isBodyKept`. */
   readonly body: Buffer;
+  /** With its quotes; empty if there is none. */
+  readonly etag: string;
 }
 
 interface Exchange extends PromiseWithResolvers<Response> {
@@ -24,6 +26,7 @@ interface Exchange extends PromiseWithResolvers<Response> {
   readonly pieces: Buffer[];
   expectedLine: "status" | "header" | "chunkSize" | "trailer";
   status: number;
+  etag: string;
   /** Undefined = the body is chunked. */
   contentLength: number | undefined;
   /** Of the body or of its current chunk. */
@@ -81,6 +84,7 @@ export class Connection {
       pieces: [],
       expectedLine: "status",
       status: 0,
+      etag: "",
       contentLength: undefined,
       remainingBytes: 0,
       sizeBytes: 0,
@@ -135,6 +139,7 @@ export class Connection {
         return;
       case "header":
         if (/^content-length:/i.test(line)) exchange.contentLength = Number(line.slice(15));
+        if (/^etag:/i.test(line)) exchange.etag = line.slice(5).trim();
         if (line === "") this.#beginBody(exchange);
         return;
       case "chunkSize":
@@ -157,10 +162,10 @@ export class Connection {
     else exchange.remainingBytes = contentLength;
   }
 
-  #finish({ request, status, sizeBytes, pieces, resolve, reject }: Exchange): void {
+  #finish({ request, status, sizeBytes, etag, pieces, resolve, reject }: Exchange): void {
     this.#exchange = undefined;
     const body = Buffer.concat(pieces);
-    if (status >= 200 && status < 300) resolve({ sizeBytes, body });
+    if (status >= 200 && status < 300) resolve({ sizeBytes, body, etag });
     else reject(new Error(`${request.method} ${request.target}: HTTP ${status} ${body.toString().slice(0, 300)}`));
   }
 }

@@ -5,7 +5,15 @@ import { type EdgeClient, freePort, signIn, testUser } from "@holdfast/tests-con
 import { Lan } from "../../../tests/chaos/src/cluster/lan.ts";
 import { clearLeftovers } from "../../../tests/chaos/src/cluster/leftovers.ts";
 import { Connection } from "./connection.ts";
-import { binaryContent, deepFolder, type Place, type Server, startServer, type Store } from "./store.ts";
+import {
+  binaryContent,
+  deepFolder,
+  type Place,
+  type S3Service,
+  type Server,
+  startServer,
+  type Store,
+} from "./store.ts";
 
 /** A checkout with its packages installed. */
 export interface Build {
@@ -36,7 +44,28 @@ export function buildOf(checkout: string): Build {
 
 /** Starts a build by its own launcher, as `npm start` does. On one machine its data is in `data` of the place's folder. */
 export async function startHoldfast(build: Build, layout: Layout, place: Place): Promise<Store> {
-  const { client, ...cluster } = await (layout.hasHosts ? startHosts : startMachine)(build, layout, place);
+  return storeOf(build, await (layout.hasHosts ? startHosts : startMachine)(build, layout, place), place);
+}
+
+/** Starts this build on one machine, and gives its S3 and its own HTTP route. */
+export async function startHoldfastS3(layout: Layout, place: Place): Promise<{ s3: S3Service; own: Store }> {
+  const s3Port = await freePort();
+  const cluster = await startMachine(thisBuild, layout, place, { HOLDFAST_S3_PORT: String(s3Port) });
+  const own = await storeOf(thisBuild, cluster, place);
+  using connection = await Connection.open(own.origin);
+  const { body } = await connection.send({
+    method: "POST",
+    target: "/holdfast.devices.v1.DeviceService/CreateS3Key",
+    headers: `Authorization: Bearer ${cluster.client.token}\r\nContent-Type: application/json\r\n`,
+    body: [Buffer.from(JSON.stringify({ name: "bench" }))],
+    isBodyKept: true,
+  });
+  const { accessKeyId, secretAccessKey } = JSON.parse(body.toString()) as S3Service;
+  const { name, description, pids } = own;
+  return { own, s3: { name, description, pids, origin: `http://127.0.0.1:${s3Port}`, accessKeyId, secretAccessKey } };
+}
+
+async function storeOf(build: Build, { client, ...cluster }: Cluster, place: Place): Promise<Store> {
   const authorization = `Authorization: Bearer ${client.token}\r\n`;
   const call = async <Answer>(connection: Connection, method: string, message: object): Promise<Answer> => {
     const { body } = await connection.send({
@@ -76,9 +105,14 @@ export async function startHoldfast(build: Build, layout: Layout, place: Place):
   };
 }
 
-async function startMachine(build: Build, layout: Layout, place: Place): Promise<Cluster> {
+async function startMachine(
+  build: Build,
+  layout: Layout,
+  place: Place,
+  settings: Readonly<Record<string, string>> = {},
+): Promise<Cluster> {
   const port = await freePort();
-  const { pid } = await launch(place, npmStart(build, `--port ${port}`), layout, account);
+  const { pid } = await launch(place, npmStart(build, `--port ${port}`), layout, { ...account, ...settings });
   const description = "`npm start`: three masters, four nodes and a gateway; three replicas";
   return { pids: [pid], description, client: await signIn(`http://127.0.0.1:${port}`) };
 }

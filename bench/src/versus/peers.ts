@@ -1,15 +1,16 @@
 import { execFile } from "node:child_process";
 import { randomBytes } from "node:crypto";
+import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { promisify } from "node:util";
 import { freePort, freePorts } from "@holdfast/tests-conformance";
 import { Connection } from "./connection.ts";
-import { binaryContent, type Place, startServer, type Store } from "./store.ts";
+import { binaryContent, type Place, type S3Service, type Server, startServer, type Store } from "./store.ts";
 
 const run = promisify(execFile);
 
-/** Starts a master, four volume servers and a filer. Every upload asks for three replicas and `fsync`. */
-export async function startSeaweed(program: string, { folder, cleanup }: Place): Promise<Store> {
+/** Starts a master, four volume servers and a filer. */
+async function launchSeaweed(program: string, { folder, cleanup }: Place) {
   const start = async (name: string, words: string) => {
     const [port, grpcPort] = await freePorts(2);
     const command = [program, ...`-logdir=. ${words} -ip=127.0.0.1 -port=${port} -port.grpc=${grpcPort}`.split(" ")];
@@ -24,18 +25,59 @@ export async function startSeaweed(program: string, { folder, cleanup }: Place):
   await master.until("its four volume servers", (output) => output.split("added volume server").length > 4);
   const filer = await start("filer", `filer -master=${address} -defaultReplicaPlacement=002 -localSocket=filer.sock`);
   const version = /\d+\.\d+/.exec((await run(program, ["version"])).stdout)?.[0] ?? "";
+  const description = `${version}: a master, four volume servers and a filer; three replicas`;
+  return { master, address, filer, description, pids: [...pids, filer.pid] };
+}
+
+/** Starts SeaweedFS. Every upload asks for three replicas and `fsync`. */
+export async function startSeaweed(program: string, place: Place): Promise<Store> {
+  const { filer, description, pids } = await launchSeaweed(program, place);
   const store: Store = {
     name: "SeaweedFS",
-    description: `${version}: a master, four volume servers and a filer; three replicas, \`fsync=true\`; no sign-in`,
-    pids: [...pids, filer.pid],
+    description: `${description}, \`fsync=true\`; no sign-in`,
+    pids,
     ...byPath(`http://127.0.0.1:${filer.port}`, "", "?fsync=true"),
   };
   await filer.until("its first uploads", () => takesUploads(store));
   return store;
 }
 
-/** Starts MinIO on four folders, with a bucket that everybody may use, so that it checks no signatures. */
-export async function startMinio(program: string, place: Place): Promise<Store> {
+/**
+ * Starts SeaweedFS with its S3 server, and a storage rule that asks for `fsync`. The S3 of 4.18 does not obey
+ * that rule (its pull request 10906 of August 2026 mends that), so its uploads end in the page cache.
+ */
+export async function startSeaweedS3(program: string, place: Place): Promise<S3Service> {
+  const [port, grpcPort] = await freePorts(2);
+  const [accessKey, secretKey] = ["bench", randomBytes(16).toString("hex")];
+  const identity = { name: "bench", credentials: [{ accessKey, secretKey }], actions: ["Admin"] };
+  const { master, address, filer, description, pids } = await launchSeaweed(program, place);
+  const filerFlag = `-filer=127.0.0.1:${filer.port}.${filer.grpcPort}`;
+  await writeFile(path.join(place.folder, "s3.json"), JSON.stringify({ identities: [identity] }));
+  const flags = `-ip.bind=127.0.0.1 -port=${port} -port.grpc=${grpcPort} -port.iceberg=0 -config=s3.json -localSocket=s3.sock`;
+  const s3 = await startServer(place, [program, "-logdir=.", "s3", filerFlag, ...flags.split(" ")]);
+  const origin = `http://127.0.0.1:${port}`;
+  await s3.until("its S3 port", () => isFulfilled(fetch(origin)));
+  const shell = run(program, ["shell", `-master=${address}`, filerFlag]);
+  shell.child.stdin?.end("fs.configure -locationPrefix=/buckets/ -replication=002 -fsync -apply\n");
+  if (!/"fsync": +true/.test((await shell).stdout)) throw new Error("SeaweedFS has not taken the rule for fsync");
+  const hasThreeReplicas = async (): Promise<boolean> => {
+    const volumes = await (await fetch(`http://127.0.0.1:${master.port}/vol/status`)).text();
+    const replicas = [...Map.groupBy(volumes.match(/"Id": ?\d+/g) ?? [], String).values()];
+    return replicas.length > 0 && replicas.every(({ length }) => length === 3);
+  };
+  return {
+    name: "SeaweedFS",
+    description: `${description}; a rule asks for \`fsync\`, which the S3 of 4.18 ignores`,
+    origin,
+    pids: [...pids, s3.pid],
+    accessKeyId: accessKey,
+    secretAccessKey: secretKey,
+    verify: () => master.until("three replicas of each volume", hasThreeReplicas),
+  };
+}
+
+/** Starts MinIO on four folders. */
+export async function startMinioS3(program: string, place: Place): Promise<S3Service & Pick<Server, "until">> {
   const address = `127.0.0.1:${await freePort()}`;
   const password = randomBytes(16).toString("hex");
   const server = await startServer(place, [program, "server", "--address", address, "./disk-{1...4}"], {
@@ -46,22 +88,46 @@ export async function startMinio(program: string, place: Place): Promise<Store> 
     MINIO_BROWSER: "off",
     MINIO_UPDATE: "off",
   });
+  const version = /\d{4}-\d\d-\d\d/.exec((await run(program, ["--version"])).stdout)?.[0] ?? "";
+  await server.until("its cluster", () =>
+    fetch(`http://${address}/minio/health/cluster`).then(
+      ({ ok }) => ok,
+      () => false,
+    ),
+  );
+  return {
+    name: "MinIO",
+    description: `${version}: four folders, two of data and two of parity`,
+    origin: `http://${address}`,
+    pids: [server.pid],
+    accessKeyId: "bench",
+    secretAccessKey: password,
+    until: (what, condition) => server.until(what, condition),
+  };
+}
+
+/** Starts MinIO with a bucket that everybody may use, so that it checks no signatures. */
+export async function startMinio(program: string, place: Place): Promise<Store> {
+  const server = await startMinioS3(program, place);
+  const { name, description, origin, pids, accessKeyId, secretAccessKey } = server;
   const signedPut = (target: string, body: string) =>
     run("curl", [
-      ...["-fsS", "--noproxy", "*", "--aws-sigv4", "aws:amz:us-east-1:s3", "--user", `bench:${password}`],
-      ...["-X", "PUT", "-H", "x-amz-content-sha256: UNSIGNED-PAYLOAD", "--data", body, `http://${address}${target}`],
+      ...[
+        "-fsS",
+        "--noproxy",
+        "*",
+        "--aws-sigv4",
+        "aws:amz:us-east-1:s3",
+        "--user",
+        `${accessKeyId}:${secretAccessKey}`,
+      ],
+      ...["-X", "PUT", "-H", "x-amz-content-sha256: UNSIGNED-PAYLOAD", "--data", body, origin + target],
     ]);
   await run("curl", ["--version"]);
   await server.until("its bucket", () => isFulfilled(signedPut("/files", "")));
   const everybody = { Effect: "Allow", Principal: "*", Action: "s3:*", Resource: "arn:aws:s3:::files/*" };
   await signedPut("/files?policy=", JSON.stringify({ Version: "2012-10-17", Statement: [everybody] }));
-  const version = /\d{4}-\d\d-\d\d/.exec((await run(program, ["--version"])).stdout)?.[0] ?? "";
-  const store: Store = {
-    name: "MinIO",
-    description: `${version}: four folders, two of data and two of parity; no signatures`,
-    pids: [server.pid],
-    ...byPath(`http://${address}`, "/files", ""),
-  };
+  const store: Store = { name, description: `${description}; no signatures`, pids, ...byPath(origin, "/files", "") };
   await server.until("its first uploads", () => takesUploads(store));
   return store;
 }

@@ -1,6 +1,8 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { closeSync, mkdirSync, openSync, readFileSync } from "node:fs";
+import { closeSync, mkdirSync, openSync, readFileSync, rmSync } from "node:fs";
+import { mkdtemp, rm, statfs } from "node:fs/promises";
+import { tmpdir } from "node:os";
 import path from "node:path";
 import { waitFor } from "@holdfast/tests-conformance";
 import type { Connection, Response } from "./connection.ts";
@@ -11,14 +13,26 @@ export interface StoredFile {
   readonly target: string;
 }
 
-/** A running store. What it can't do is left out. */
-export interface Store {
+/** What it takes to time a store, by whatever protocol. */
+export interface Running {
   readonly name: string;
   /** How it runs: version, replicas, syncs. */
   readonly description: string;
   readonly origin: string;
   /** All its processes are these or their descendants. */
   readonly pids: readonly number[];
+  /** Rejects if the store has not run as described. */
+  readonly verify?: () => Promise<void>;
+}
+
+/** A running store that serves S3 at its origin. */
+export interface S3Service extends Running {
+  readonly accessKeyId: string;
+  readonly secretAccessKey: string;
+}
+
+/** A running store. What it can't do is left out. */
+export interface Store extends Running {
   /** `folder` is "" or `deepFolder`. */
   upload(connection: Connection, folder: string, name: string, body: readonly Uint8Array[]): Promise<StoredFile>;
   download(connection: Connection, file: StoredFile, isBodyKept?: boolean): Promise<Response>;
@@ -29,8 +43,26 @@ export interface Store {
   readonly listPage?: (connection: Connection, offset: number) => Promise<number>;
   /** Uploads a local folder into a folder that exists. */
   readonly putTree?: (localPath: string, name: string) => Promise<unknown>;
-  /** Rejects if the store has not run as described. */
-  readonly verify?: () => Promise<void>;
+}
+
+/** Makes a folder for the stores, which is removed with `cleanup` or when this process is interrupted. */
+export async function makeScratchFolder(cleanup: AsyncDisposableStack): Promise<string> {
+  const folder = await mkdtemp(path.join(tmpdir(), "holdfast-versus-"));
+  cleanup.defer(() => rm(folder, { recursive: true }));
+  for (const signal of ["SIGINT", "SIGTERM"])
+    process.on(signal, () => {
+      // The listeners before this one stop the stores.
+      process.on("exit", () => rmSync(folder, { recursive: true, force: true, maxRetries: 10 }));
+      process.exit(130);
+    });
+  return folder;
+}
+
+/** Rejects unless the disk of the scratch folder has this much room. */
+export async function requireRoom(neededBytes: number): Promise<void> {
+  const { bavail, bsize } = await statfs(tmpdir());
+  if (bavail * bsize < neededBytes)
+    throw new Error(`this needs ${neededBytes / 1e9} GB in ${tmpdir()}; TMPDIR chooses another folder`);
 }
 
 /** Where a store keeps its files, and what stops it. */

@@ -3,7 +3,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { percentile } from "@holdfast/tests-conformance";
 import { cpuMsOf, type Memory, memoryOf, processTree } from "../process-tree.ts";
 import { Connection } from "./connection.ts";
-import type { Store } from "./store.ts";
+import type { Running } from "./store.ts";
 import type { Operation, Workload } from "./workloads.ts";
 
 /** What a store made of a workload. */
@@ -22,7 +22,7 @@ export interface Figures {
 }
 
 /** Everything that was measured of a store between its start and its end. */
-export interface StoreRun extends Pick<Store, "name" | "description"> {
+export interface StoreRun extends Pick<Running, "name" | "description"> {
   readonly processCount: number;
   /** By `Workload.what`. */
   readonly figures: ReadonlyMap<string, Figures>;
@@ -41,7 +41,7 @@ interface Round {
   readonly othersCpuMs: number;
 }
 
-interface Contestant {
+interface Contestant<Store extends Running = Running> {
   readonly store: Store;
   /** The processes of the stores that wait meanwhile. */
   readonly otherPids: readonly number[];
@@ -52,14 +52,14 @@ interface Contestant {
 const failuresMax = 5;
 
 /** Watches new stores at rest for `restMs` (0 = not), then gives them each workload by turns. */
-export async function runByTurns(
+export async function runByTurns<Store extends Running>(
   stores: readonly Store[],
-  workloads: readonly Workload[],
+  workloads: readonly Workload<Store>[],
   restMs: number,
 ): Promise<readonly StoreRun[]> {
   const rests = restMs > 0 ? await watchRest(stores, restMs) : [];
-  const contestants = stores.map((store): Contestant => {
-    const otherPids = stores.flatMap((other) => (other === store ? [] : other.pids));
+  const contestants = stores.map((store): Contestant<Store> => {
+    const otherPids = stores.flatMap(({ pids }) => pids).filter((pid) => !store.pids.includes(pid));
     return { store, otherPids, figures: new Map(), failures: [] };
   });
   for (const workload of workloads) await runWorkload(workload, contestants);
@@ -71,7 +71,7 @@ export async function runByTurns(
   return runs;
 }
 
-async function watchRest(stores: readonly Store[], restMs: number): Promise<readonly StoreRun["rest"][]> {
+async function watchRest(stores: readonly Running[], restMs: number): Promise<readonly StoreRun["rest"][]> {
   // What a start leaves to do is no part of rest.
   await delay(restMs);
   const beforeMs = stores.map(({ pids }) => cpuMsOf(pids));
@@ -83,7 +83,10 @@ async function watchRest(stores: readonly Store[], restMs: number): Promise<read
   }));
 }
 
-async function runWorkload(workload: Workload, contestants: readonly Contestant[]): Promise<void> {
+async function runWorkload<Store extends Running>(
+  workload: Workload<Store>,
+  contestants: readonly Contestant<Store>[],
+): Promise<void> {
   const turns: { readonly contestant: Contestant; readonly operation: Operation; readonly rounds: Round[] }[] = [];
   for (const contestant of contestants) {
     turns.push({ contestant, operation: await workload.prepare(contestant.store), rounds: [] });
@@ -103,7 +106,7 @@ async function runWorkload(workload: Workload, contestants: readonly Contestant[
 }
 
 /** Repeats a round in which an operation fails, and notes that for the report. */
-async function runRound(workload: Workload, contestant: Contestant, operation: Operation): Promise<Round> {
+async function runRound(workload: Workload<never>, contestant: Contestant, operation: Operation): Promise<Round> {
   const { store, otherPids, failures } = contestant;
   using connections = new DisposableStack();
   const clients: Connection[] = [];
@@ -137,7 +140,7 @@ async function runRound(workload: Workload, contestant: Contestant, operation: O
  * What a store has put off or left unsynced must not slow the next one. So this waits, for some seconds at most, until
  * it has been nearly idle for a moment. Returns its processor time before that moment.
  */
-async function settle({ pids }: Store): Promise<number> {
+async function settle({ pids }: Running): Promise<number> {
   const [momentMs, idleCpuMsMax] = [60, 10];
   execFileSync("sync");
   let cpuMs = cpuMsOf(pids);
@@ -150,7 +153,7 @@ async function settle({ pids }: Store): Promise<number> {
   return cpuMs;
 }
 
-function figuresOf({ unitsPerOperation }: Workload, rounds: readonly Round[]): Figures {
+function figuresOf({ unitsPerOperation }: Workload<never>, rounds: readonly Round[]): Figures {
   const total = (key: Exclude<keyof Round, "durationsMs">): number =>
     rounds.reduce((sum, round) => sum + round[key], 0);
   const rates = rounds.map(({ durationsMs, elapsedMs }) => (1000 * unitsPerOperation * durationsMs.length) / elapsedMs);

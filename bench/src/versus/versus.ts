@@ -1,13 +1,11 @@
-import { rmSync } from "node:fs";
-import { mkdtemp, rm, statfs, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { rm, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { describeMachine } from "../report.ts";
 import { drawChart } from "./chart.ts";
 import { type Build, buildOf, type Layout, startHoldfast, thisBuild } from "./holdfast.ts";
 import { startMinio, startSeaweed } from "./peers.ts";
 import { costs, type Measure, namesOf, rateOf, rowsOf } from "./results.ts";
-import type { Place, Store } from "./store.ts";
+import { makeScratchFolder, type Place, requireRoom, type Store } from "./store.ts";
 import { conditions, detailTable, headlines, summaryTable, whereBehind } from "./tables.ts";
 import { runByTurns, type StoreRun } from "./turns.ts";
 import { type Workload, workloads } from "./workloads.ts";
@@ -48,14 +46,7 @@ const storeBytesMax = 8e9;
  */
 export async function measureVersus(options: VersusOptions): Promise<void> {
   await using cleanup = new AsyncDisposableStack();
-  const folder = await mkdtemp(path.join(tmpdir(), "holdfast-versus-"));
-  cleanup.defer(() => rm(folder, { recursive: true }));
-  for (const signal of ["SIGINT", "SIGTERM"])
-    process.on(signal, () => {
-      // The listeners before this one stop the stores.
-      process.on("exit", () => rmSync(folder, { recursive: true, force: true, maxRetries: 10 }));
-      process.exit(130);
-    });
+  const folder = await makeScratchFolder(cleanup);
   const caption = captionOf(options);
   const comparisons = planComparisons(options, path.join(folder, "tree"));
   for (let number = 1; number <= options.runCount; number++)
@@ -110,10 +101,7 @@ function isRestWanted({ pattern }: VersusOptions): boolean {
 
 async function runOnce(comparison: Comparison, options: VersusOptions, folder: string): Promise<readonly StoreRun[]> {
   const starts = [(place: Place) => startHoldfast(thisBuild, options, place), ...comparison.others];
-  const { bavail, bsize } = await statfs(path.dirname(folder));
-  const neededBytes = starts.length * storeBytesMax * options.scale;
-  if (bavail * bsize < neededBytes)
-    throw new Error(`this needs ${neededBytes / 1e9} GB in ${tmpdir()}; TMPDIR chooses another folder`);
+  await requireRoom(starts.length * storeBytesMax * options.scale);
   await using cleanup = new AsyncDisposableStack();
   cleanup.defer(() => rm(folder, { recursive: true, force: true }));
   const stores: Store[] = [];
@@ -134,7 +122,13 @@ async function report(
   console.log(`\nFor the README:\n${headlines(runs, rows)}`);
 }
 
-function captionOf({ runCount, hasProcesses, hasHosts, scale }: VersusOptions): string {
+/** Says what ran where and when. */
+export function captionOf({
+  runCount,
+  hasProcesses,
+  hasHosts,
+  scale,
+}: Layout & Pick<VersusOptions, "runCount" | "scale">): string {
   const flags = `${hasProcesses ? " with `--processes`" : ""}${hasHosts ? " on hosts in network namespaces" : ""}`;
   const count = runCount === 1 ? "One run" : `Medians of ${runCount} runs`;
   const warning = scale === 1 ? "" : ` **Sizes and times were scaled by ${scale}: these figures are not comparable.**`;

@@ -7,9 +7,9 @@ import { deepFolder, type Store, type StoredFile } from "./store.ts";
 export type Operation = (connection: Connection) => Promise<unknown>;
 
 /** A row of the tables. */
-export interface Workload {
+export interface Workload<Subject = Store> {
   readonly what: string;
-  readonly unit: "files" | "folders" | "pages" | "MB";
+  readonly unit: "files" | "folders" | "pages" | "keys" | "MB";
   readonly unitsPerOperation: number;
   readonly clientCount: number;
   /** Each client repeats its operation for so long in a round; 0 = once. */
@@ -26,7 +26,7 @@ export interface Workload {
   /** The peers have nothing like it. */
   readonly isHoldfastOnly?: boolean;
   /** Stores what the operation needs. */
-  prepare(store: Store): Operation | Promise<Operation>;
+  prepare(store: Subject): Operation | Promise<Operation>;
 }
 
 const smallBytes = 16_384;
@@ -41,8 +41,8 @@ const noise = randomBytes(32 * mebibyte);
 export function workloads(scale: number, treePath: string): readonly Workload[] {
   const scaled = (count: number): number => Math.ceil(count * scale);
   const largeBytes = scaled(512) * mebibyte;
-  const smallFiles = perStore((store) => storeFiles(store, deepFolder, scaled(2000), smallBytes));
-  const photos = perStore((store) => storeFiles(store, "", scaled(40), photoBytes));
+  const smallFiles = perStore((store: Store) => storeFiles(store, deepFolder, scaled(2000), smallBytes));
+  const photos = perStore((store: Store) => storeFiles(store, "", scaled(40), photoBytes));
   const largeFiles = new Map<Store, StoredFile>();
   const uploadLarge = (store: Store) => async (connection: Connection) => {
     const file = await store.upload(connection, "", newName(), newContent(largeBytes));
@@ -179,14 +179,15 @@ async function storeFiles(
 }
 
 /** Bytes that can't be compressed and differ from file to file, at no cost for the client. */
-function newContent(sizeBytes: number): readonly Uint8Array[] {
+export function newContent(sizeBytes: number): readonly Uint8Array[] {
   return Array.from({ length: Math.ceil(sizeBytes / mebibyte) }, (_, position) => {
     const start = randomInt(noise.length - mebibyte);
     return noise.subarray(start, start + Math.min(mebibyte, sizeBytes - position * mebibyte));
   });
 }
 
-function newName(): string {
+/** A random name for a file. */
+export function newName(): string {
   return `${randomInt(2 ** 47).toString(36)}.bin`;
 }
 
@@ -198,11 +199,13 @@ function inRandomOrder(files: readonly StoredFile[]): () => StoredFile {
   return () => shuffled[position++ % shuffled.length] as StoredFile;
 }
 
-function perStore<Value>(make: (store: Store) => Value): (store: Store) => Value {
-  const made = new Map<Store, Value>();
+/** Makes something once for each store. */
+export function perStore<Subject, Value>(make: (store: Subject) => Value): (store: Subject) => Value {
+  const made = new Map<Subject, Value>();
   return (store) => made.get(store) ?? (made.set(store, make(store)).get(store) as Value);
 }
 
-function expectSame(found: number | undefined, wanted: number): void {
+/** Throws unless an answer is as wanted. */
+export function expectSame<Value extends number | string>(found: Value | undefined, wanted: Value): void {
   if (found !== wanted) throw new Error(`expected ${wanted}, but got ${found}`);
 }
