@@ -3,6 +3,7 @@ import { smallExtentBytesMax } from "@holdfast/client";
 import type { ByteRange } from "../fs/ports.ts";
 import type { OpenFile } from "../fs/read-file.ts";
 import { evaluateConditions, isRangeWanted } from "./conditional.ts";
+import { endOfTurn } from "./end-of-turn.ts";
 import { sendJson } from "./error-response.ts";
 import { header, type BareExchange, type Exchange } from "./exchange.ts";
 import { parseRange } from "./range.ts";
@@ -70,8 +71,11 @@ export async function sendRange(
   { range, userId }: { readonly range: ByteRange; readonly userId: bigint },
 ): Promise<void> {
   const download = { userId, readers, signal: scope.signal };
-  if (content.readAtOnce !== undefined && range.lengthBytes <= smallExtentBytesMax)
-    return endBody(response, download, await content.readAtOnce(range, scope));
+  if (content.readAtOnce !== undefined && range.lengthBytes <= smallExtentBytesMax) {
+    const piece = await content.readAtOnce(range, scope);
+    await endOfTurn();
+    return endBody(response, download, piece);
+  }
   const read = async function* (rest: ByteRange): AsyncGenerator<Uint8Array> {
     // The session may have ended while the download was paused.
     if (response.headersSent) await checkCallerAgain();

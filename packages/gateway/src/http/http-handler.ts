@@ -3,6 +3,7 @@ import { HoldfastError, must, toHex } from "@holdfast/base";
 import type { Logger, Metrics } from "@holdfast/observability";
 import type { Clock, Random } from "@holdfast/runtime";
 import { patient, type Caller } from "../fs/ports.ts";
+import { endOfTurn } from "./end-of-turn.ts";
 import { logUnexpected, sendError } from "./error-response.ts";
 import { header, type BareExchange, type Exchange } from "./exchange.ts";
 import type { HttpConfig } from "./http-config.ts";
@@ -95,6 +96,7 @@ export function serveMounts(mounts: Mounts, serving: Serving): HttpHandler {
         caller: async () => must(caller, "what is open to everybody has no caller"),
         checkCallerAgain: () => mount.authenticate(exchange),
       };
+      await endOfTurn();
       const caller: Caller | undefined = await mount.authenticate(exchange);
       await mount.serve(exchange);
     } catch (thrown) {
@@ -113,7 +115,9 @@ export function servePort(mount: PortMount, serving: Serving): HttpHandler {
     log.follow(response, { method: request.method ?? "", route: route.name, requestId });
     try {
       const scope = patient({ requestId, signal: signalOf(response) });
-      await route.serve({ request, response, readers, scope }, site.clientAddressOf(request));
+      const ip = site.clientAddressOf(request);
+      await endOfTurn();
+      await route.serve({ request, response, readers, scope }, ip);
     } catch (thrown) {
       answerFailure(serving, response, { thrown, requestId, send: mount.sendError });
     } finally {
