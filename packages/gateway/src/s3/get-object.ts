@@ -3,6 +3,7 @@ import type { ObjectInfo, OpenObject } from "../fs/bucket.ts";
 import type { ByteRange } from "../fs/ports.ts";
 import { sendRange } from "../http/answer-content.ts";
 import { contentTypeOf } from "../http/content-type.ts";
+import { httpDateOf } from "../http/date-text.ts";
 import { parseRange } from "../http/range.ts";
 import { isNotModified } from "./conditions.ts";
 import { S3Error } from "./errors.ts";
@@ -57,7 +58,7 @@ export async function getObject(request: S3Request): Promise<void> {
 function setObjectHeaders({ address: { key, query }, response }: S3Request, object: ObjectInfo): void {
   const { headers, tags } = object.metadata;
   response.setHeader("ETag", `"${object.etag}"`);
-  response.setHeader("Last-Modified", new Date(object.storedAtMs).toUTCString());
+  response.setHeader("Last-Modified", httpDateOf(object.storedAtMs));
   response.setHeader("Accept-Ranges", "bytes");
   if (object.modifiedAtMs !== undefined) response.setHeader(mtimeHeader, String(object.modifiedAtMs / 1000));
   for (const { name, value } of headers) response.setHeader(name, value);
@@ -129,7 +130,7 @@ export async function getObjectAttributes(request: S3Request): Promise<void> {
   const asked = [...new Set((headers["x-amz-object-attributes"] ?? "").split(/ *, */))];
   if (!asked.every((name) => attributes.has(name)))
     throw new S3Error("InvalidArgument", `x-amz-object-attributes names some of ${[...attributes.keys()].join(", ")}.`);
-  response.setHeader("Last-Modified", new Date(object.storedAtMs).toUTCString());
+  response.setHeader("Last-Modified", httpDateOf(object.storedAtMs));
   sendDocument(response, "GetObjectAttributesResponse", ...asked.map((name) => attributes.get(name) ?? ""));
 }
 

@@ -111,8 +111,15 @@ function basicTimeOf(text: string): string {
   return Number.isNaN(ms) ? "" : new Date(ms).toISOString().replace(/[-:]|\.\d+/g, "");
 }
 
+/** All requests of one second have the same time. */
+let lastParsed = { time: "", atMs: Number.NaN };
+
 function parseBasicTime(time: string): number {
-  return basicTime.test(time) ? Date.parse(time.replace(basicTime, "$1-$2-$3T$4:$5:$6Z")) : Number.NaN;
+  if (time !== lastParsed.time) {
+    const atMs = basicTime.test(time) ? Date.parse(time.replace(basicTime, "$1-$2-$3T$4:$5:$6Z")) : Number.NaN;
+    lastParsed = { time, atMs };
+  }
+  return lastParsed.atMs;
 }
 
 function claimOf(parts: SignedParts, stated: Stated): Claim {

@@ -1,6 +1,7 @@
 /** Versioning: a bucket's setting, the list of versions, and how answers name versions and delete markers. */
 import type { ObjectInfo } from "../fs/bucket.ts";
 import type { StoredFile } from "../fs/file-commit.ts";
+import { httpDateOf } from "../http/date-text.ts";
 import type { ServerResponse } from "../http/exchange.ts";
 import { notImplemented, S3Error } from "./errors.ts";
 import { listingQueryOf, ownerXml } from "./listing.ts";
@@ -28,7 +29,7 @@ export function acceptVersion<T extends ObjectInfo>(request: S3Request, object: 
   if (!object.isDeleteMarker) return object;
   const headers = { "x-amz-delete-marker": "true" };
   if (versionIdOf(request) === undefined) throw new S3Error("NoSuchKey", "The key does not exist.", headers);
-  const more = { Allow: "DELETE", "Last-Modified": new Date(object.storedAtMs).toUTCString() };
+  const more = { Allow: "DELETE", "Last-Modified": httpDateOf(object.storedAtMs) };
   throw new S3Error("MethodNotAllowed", "This version is a delete marker.", { ...headers, ...more });
 }
 

@@ -1,5 +1,6 @@
 /** S3's documents, in and out. Elements are found by their names alone: clients differ in the namespace. */
 import { isHoldfastError } from "@holdfast/base";
+import { isoDateTimeOf } from "../http/date-text.ts";
 import type { ServerResponse } from "../http/exchange.ts";
 import { parseXml, type XmlElement } from "../http/xml-parser.ts";
 import { escapeXml } from "../http/xml-text.ts";
@@ -69,7 +70,7 @@ export function element(name: string, ...children: readonly string[]): string {
 
 /** An element with a time, given in ms since 1970. Whole seconds, so that it equals the header `Last-Modified`. */
 export function timeField(name: string, atMs: number | bigint): string {
-  return `<${name}>${new Date(Number(atMs)).toISOString().slice(0, -4)}000Z</${name}>`;
+  return `<${name}>${isoDateTimeOf(atMs)}.000Z</${name}>`;
 }
 
 /** Answers with a document in S3's namespace, by default with 200. */

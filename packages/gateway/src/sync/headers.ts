@@ -4,10 +4,10 @@ import type { Entry } from "@holdfast/proto/model/v1/model";
 import { verifiableChecksums, verifying } from "../fs/client-checksums.ts";
 import type { FileBody } from "../fs/file-commit.ts";
 import type { TransferRules, WriteRules } from "../fs/refs.ts";
+import { httpDateOf } from "../http/date-text.ts";
 import { header, type IncomingMessage, type ServerResponse } from "../http/exchange.ts";
 import type { Answered, DavRequest, Write } from "../webdav/dialect.ts";
 import { DavError } from "../webdav/errors.ts";
-import { httpDateOf } from "../webdav/properties.ts";
 import { modifiedAtMsFor } from "./clients.ts";
 import { checksumsOf, globalIdOf } from "./properties.ts";
 

@@ -1,9 +1,10 @@
 /** The properties that Nextcloud and ownCloud have added to WebDAV. What has no value is answered with 404, never empty. */
 import { HoldfastError, sharedWithMeId, toHex } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
+import { httpDateOf } from "../http/date-text.ts";
 import { escapeXml } from "../http/xml-text.ts";
 import type { LiveProperty, Resource } from "../webdav/dialect.ts";
-import { httpDateOf, isFolder } from "../webdav/properties.ts";
+import { isFolder } from "../webdav/properties.ts";
 import { modifiedAtMsFor } from "./clients.ts";
 import { preparePermissionLetters } from "./permissions.ts";
 import { appUserIdOf } from "./user-id.ts";

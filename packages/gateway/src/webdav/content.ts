@@ -7,11 +7,12 @@ import type { WriteRules } from "../fs/refs.ts";
 import { answerContent } from "../http/answer-content.ts";
 import { versionEtag } from "../http/conditional.ts";
 import { contentTypeOf } from "../http/content-type.ts";
+import { httpDateOf } from "../http/date-text.ts";
 import { bodyOf, contentLengthOf, header, type Exchange } from "../http/exchange.ts";
 import { checkConditions, entryAt, isLater, rulesAsSeen } from "./conditions.ts";
 import type { DavRequest, Place } from "./dialect.ts";
 import { conditionFailed, DavError } from "./errors.ts";
-import { etagOf, httpDateOf, isFolder } from "./properties.ts";
+import { etagOf, isFolder } from "./properties.ts";
 import { explainMissingFolder } from "./tree.ts";
 
 const folderText = "This is a folder. Open this address in a program that speaks WebDAV.\n";

@@ -1,6 +1,7 @@
 /** The live properties of files and folders. Sources: RFC 4918 section 15, RFC 4331. */
 import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
 import { contentTypeOf } from "../http/content-type.ts";
+import { httpDateOf, isoDateTimeOf } from "../http/date-text.ts";
 import { escapeXml } from "../http/xml-text.ts";
 import type { DavRequest, Dialect, LiveProperty, Place, Resource } from "./dialect.ts";
 import { isExplorer } from "./explorer.ts";
@@ -26,20 +27,6 @@ export function etagOf({ tag }: Entry): string {
   return `"${tag}"`;
 }
 
-/** Formats ms since 1970 as HTTP does. */
-export const httpDateOf = bySecond((date) => date.toUTCString());
-const isoDateOf = bySecond((date) => `${date.toISOString().slice(0, 19)}Z`);
-
-/** Keeps the last text, because neighbours in a folder were often stored within one second. */
-function bySecond(format: (date: Date) => string): (atMs: bigint | number) => string {
-  let [lastSecond, text] = [Number.NaN, ""];
-  return (atMs) => {
-    const second = Math.floor(Number(atMs) / 1000);
-    if (second !== lastSecond) [lastSecond, text] = [second, format(new Date(second * 1000))];
-    return text;
-  };
-}
-
 const inAllprop = (name: string, read: (entry: Entry) => string | undefined): LiveProperty<Resource> => ({
   name,
   isInAllprop: true,
@@ -50,7 +37,7 @@ const essential = [
   inAllprop("d:resourcetype", (entry) => (isFolder(entry) ? "<d:collection/>" : "")),
   inAllprop("d:getcontentlength", (entry) => (isFolder(entry) ? undefined : String(entry.sizeBytes))),
   inAllprop("d:getlastmodified", ({ modifiedAtMs }) => httpDateOf(modifiedAtMs)),
-  inAllprop("d:creationdate", ({ birthAtMs, createdAtMs }) => isoDateOf(birthAtMs ?? createdAtMs)),
+  inAllprop("d:creationdate", ({ birthAtMs, createdAtMs }) => `${isoDateTimeOf(birthAtMs ?? createdAtMs)}Z`),
   inAllprop("d:getetag", (entry) => (entry.tag === "" ? undefined : etagOf(entry))),
 ];
 

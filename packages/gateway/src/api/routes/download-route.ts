@@ -6,6 +6,7 @@ import { answerContent } from "../../http/answer-content.ts";
 import { versionEtag } from "../../http/conditional.ts";
 import { contentDisposition } from "../../http/content-disposition.ts";
 import { contentTypeOf, inlinePolicyOf } from "../../http/content-type.ts";
+import { httpDateOf } from "../../http/date-text.ts";
 import { idOf, queryText, type Exchange } from "../../http/exchange.ts";
 
 /** `GET|HEAD /api/v1/files/<entryId>/content`: downloads a file or a range of it. Source: RFC 9110. */
@@ -38,7 +39,7 @@ function setFileHeaders({ response }: Exchange, file: OpenFile, isInline: boolea
   response.setHeader("Content-Type", contentType);
   response.setHeader("Content-Disposition", contentDisposition(isInline ? "inline" : "attachment", file.entry.name));
   response.setHeader("Content-Security-Policy", inlinePolicyOf(contentType));
-  response.setHeader("Last-Modified", new Date(file.modifiedAtMs).toUTCString());
+  response.setHeader("Last-Modified", httpDateOf(file.modifiedAtMs));
   // `Last-Modified` only has whole seconds.
   response.setHeader("X-Modified-At-Ms", file.modifiedAtMs);
 }

@@ -1,0 +1,37 @@
+/** Times as text, in whole seconds. `Date`'s own formats take several times as long, which shows in every listing. */
+
+const weekdays = "Sun Mon Tue Wed Thu Fri Sat".split(" ");
+const months = "Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec".split(" ");
+const twoDigits = Array.from({ length: 60 }, (_, number) => String(number).padStart(2, "0"));
+
+/** Formats ms since 1970 as HTTP does: "Sun, 06 Nov 1994 08:49:37 GMT". */
+export const httpDateOf = bySecond((date) => {
+  if (!hasUsualYear(date)) return date.toUTCString();
+  const day = `${twoDigits[date.getUTCDate()]} ${months[date.getUTCMonth()]} ${date.getUTCFullYear()}`;
+  return `${weekdays[date.getUTCDay()]}, ${day} ${timeOfDay(date)} GMT`;
+});
+
+/** Formats ms since 1970 as ISO 8601 does, in UTC but without the zone: "1994-11-06T08:49:37". */
+export const isoDateTimeOf = bySecond((date) => {
+  if (!hasUsualYear(date)) return date.toISOString().slice(0, -5);
+  return `${date.getUTCFullYear()}-${twoDigits[date.getUTCMonth() + 1]}-${twoDigits[date.getUTCDate()]}T${timeOfDay(date)}`;
+});
+
+function hasUsualYear(date: Date): boolean {
+  const year = date.getUTCFullYear();
+  return year >= 1000 && year <= 9999;
+}
+
+function timeOfDay(date: Date): string {
+  return `${twoDigits[date.getUTCHours()]}:${twoDigits[date.getUTCMinutes()]}:${twoDigits[date.getUTCSeconds()]}`;
+}
+
+/** Keeps the last text, because neighbours in a folder were often stored within one second. */
+function bySecond(format: (date: Date) => string): (atMs: bigint | number) => string {
+  let [lastSecond, text] = [Number.NaN, ""];
+  return (atMs) => {
+    const second = Math.floor(Number(atMs) / 1000);
+    if (second !== lastSecond) [lastSecond, text] = [second, format(new Date(second * 1000))];
+    return text;
+  };
+}
