@@ -66,7 +66,7 @@ describe.skipIf(mustSkipBrowser("texts"))("texts in the page", () => {
     await field.waitFor({ state: "detached" });
   }
 
-  async function signInAgain({ email, password }: typeof guest): Promise<void> {
+  async function signInAgain({ email, password }: Readonly<Record<"email" | "password", string>>): Promise<void> {
     await page.getByLabel("E-mail").fill(email);
     await page.getByLabel("Password", { exact: true }).fill(password);
     await press("Sign in");
@@ -171,7 +171,7 @@ describe.skipIf(mustSkipBrowser("texts"))("texts in the page", () => {
   test("a viewer can't edit; an editor's long text outlasts a lock and the owner's full quota", async () => {
     const lines = "a line\n".repeat(20_000);
     const entryId = BigInt(await put("shared.txt", lines));
-    const share = (role: number) =>
+    const share = (role: (typeof roles)[keyof typeof roles]) =>
       edge.share.setShares({ requestId: randomUUID(), entryId, granteeNames: [guest.email], role });
     await share(roles.viewer);
     await page.goto(`/shared?preview=${entryId}`);

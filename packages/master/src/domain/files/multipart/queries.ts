@@ -36,15 +36,13 @@ export function getMultipartUpload(
 ): GetMultipartUploadResponse {
   if (!isOpen(upload, { atMs: nowMs })) throw queryError(noSuchUpload.error);
   const pieces = limit === 0 ? [] : completePieces(tables, upload).filter(({ number }) => number > afterNumber);
-  const parts = pieces
-    .slice(0, limit)
-    .map(({ name: etag, checksumAlgorithm: algorithm, checksum: value, ...piece }) =>
-      messageOf(UploadedPartSchema, {
-        ...piece,
-        etag,
-        checksum: value === undefined ? undefined : { algorithm, value },
-      }),
-    );
+  const parts = pieces.slice(0, limit).map(({ name: etag, checksumAlgorithm: algorithm, checksum: value, ...piece }) =>
+    messageOf(UploadedPartSchema, {
+      ...piece,
+      etag,
+      checksum: value === undefined ? undefined : { algorithm, value },
+    }),
+  );
   return create(GetMultipartUploadResponseSchema, { object: objectWriteOf(tables, upload.uploadId), parts });
 }
 
