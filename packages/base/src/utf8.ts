@@ -52,8 +52,24 @@ export function encodeUtf8(text: string): Uint8Array {
   return bytes;
 }
 
+/** From the first length on, V8 keeps a text that grows by `+=` as a tree of its pieces. A call takes only so many arguments. */
+const inOnePieceBytes = { min: 13, max: 1024 } as const;
+
 /** The text of bytes written by `writeUtf8`. */
 export function decodeUtf8(bytes: Uint8Array, start = 0, end = bytes.length): string {
+  const length = end - start;
+  if (length < inOnePieceBytes.min || length > inOnePieceBytes.max) return decodeByCharacter(bytes, start, end);
+  // oxlint-disable-next-line unicorn/no-new-array
+  const units = new Array<number>(length);
+  for (let at = 0; at < length; at++) {
+    const byte = bytes[start + at] ?? 0;
+    if (byte >= 0x80) return decodeByCharacter(bytes, start, end);
+    units[at] = byte;
+  }
+  return String.fromCharCode.apply(undefined, units);
+}
+
+function decodeByCharacter(bytes: Uint8Array, start: number, end: number): string {
   let text = "";
   let at = start;
   while (at < end) {
