@@ -138,8 +138,8 @@ function verify(
     const md5 = md5Hash.digest("hex");
     if (md5 !== (statedMd5 ?? md5)) throw badDigest("Content-MD5");
     const checksum = algorithm && hasher && { algorithm, value: hasher.digest() };
-    const value = stated?.isInTrailer === true ? trailerOf(trailers, stated.algorithm) : stated?.value;
-    if (checksum !== undefined && value !== undefined && value !== checksum.value) {
+    for (const value of stated === undefined ? [] : valuesOf(stated, trailers)) {
+      if (checksum === undefined || value === checksum.value) continue;
       // The JavaScript SDK presigns an upload with the checksum of nothing.
       const isOfNothing = value === (await checksumOf(checksum.algorithm, new Uint8Array()));
       if (expected.isPresigned !== true || !isOfNothing) throw badDigest(checksum.algorithm);
@@ -159,7 +159,7 @@ function statedMd5Of(headers: S3Headers): string | undefined {
 /** The checksum that a request names. */
 export interface StatedChecksum {
   readonly algorithm: ChecksumAlgorithm;
-  /** Undefined if it comes in the trailer, or not at all. */
+  /** That of the header. */
   readonly value?: string | undefined;
   readonly isInTrailer?: boolean;
 }
@@ -170,16 +170,19 @@ export function statedChecksumOf(headers: S3Headers): StatedChecksum | undefined
   for (const [name, algorithm] of algorithmByHeader)
     if (headers[name] !== undefined) found.push({ algorithm, value: headers[name] });
   const trailer = headers["x-amz-trailer"];
-  if (trailer !== undefined)
-    found.push({ algorithm: parseAlgorithm(trailer.replace(/^x-amz-checksum-/i, "")), isInTrailer: true });
+  const announced = trailer === undefined ? undefined : parseAlgorithm(trailer.replace(/^x-amz-checksum-/i, ""));
+  // The Java SDK announces a trailer even for a checksum that it sends as a header.
+  if (announced !== undefined && announced !== found[0]?.algorithm)
+    found.push({ algorithm: announced, isInTrailer: true });
   if (found.length > 1) throw new S3Error("InvalidRequest", "A request has one checksum at most. Nothing was stored.");
   const named = headers["x-amz-sdk-checksum-algorithm"] ?? headers["x-amz-checksum-algorithm"];
   return found[0] ?? (named === undefined ? undefined : { algorithm: parseAlgorithm(named) });
 }
 
-function trailerOf(trailers: ReadonlyMap<string, string> | undefined, algorithm: ChecksumAlgorithm): string {
-  const value = trailers?.get(checksumHeaderOf(algorithm));
-  if (value !== undefined) return value;
+/** What header and trailer say the checksum is. */
+function valuesOf(stated: StatedChecksum, trailers: ReadonlyMap<string, string> | undefined): string[] {
+  const values = [stated.value, trailers?.get(checksumHeaderOf(stated.algorithm))].filter((one) => one !== undefined);
+  if (values.length > 0 || stated.isInTrailer !== true) return values;
   throw new S3Error("MalformedTrailerError", "The trailer that x-amz-trailer names is missing. Nothing was stored.");
 }
 

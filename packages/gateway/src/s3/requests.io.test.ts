@@ -69,7 +69,14 @@ test.each([10, 300_000])("a body of %i bytes is stored only if all that is said 
     headers: { "x-amz-content-sha256": "STREAMING-UNSIGNED-PAYLOAD-TRAILER", "x-amz-trailer": "x-amz-checksum-crc32" },
     body: `${length.toString(16)}\r\n${body.toString()}\r\n${end}`,
   });
+  const announced = (value: string) => ({ "x-amz-trailer": "x-amz-checksum-crc32", "x-amz-checksum-crc32": value });
   const refused: [string, S3Call][] = [
+    ["400 BadDigest", { chunks, headers: announced(crc32Of("other")) }],
+    ["400 BadDigest", { chunks: { ...chunks, trailer }, headers: announced(crc32Of("other")) }],
+    [
+      "400 BadDigest",
+      { chunks: { ...chunks, trailer: "x-amz-checksum-crc32:AAAAAA==" }, headers: announced(crc32Of(body)) },
+    ],
     ["400 XAmzContentSHA256Mismatch", { tamper: flipped(3) }],
     ["400 BadDigest", { headers: { "content-md5": hash("md5", "other", "base64") } }],
     ["400 BadDigest", { headers: { "x-amz-checksum-crc32": crc32Of("") } }],
@@ -87,6 +94,7 @@ test.each([10, 300_000])("a body of %i bytes is stored only if all that is said 
     { chunks },
     { chunks: { ...chunks, trailer } },
     framed(`0\r\n${trailer}\n\r\n\r\n`),
+    { chunks, headers: announced(crc32Of(body)) },
   ];
   for (const [position, call] of accepted.entries()) {
     const target = `/bucket/${length}-${position}`;
