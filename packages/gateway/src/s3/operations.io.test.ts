@@ -100,6 +100,15 @@ test("headers and tags are kept byte for byte, and a copy keeps or replaces them
   expect((await s3.send("GET", "/bucket/kept?tagging")).all("Key")).toEqual(["a", "b"]);
 });
 
+test("in the source of a copy, + is a space", async () => {
+  for (const body of ["a b", "a+b"]) await s3.send("PUT", `/bucket/${encodeURIComponent(body)}`, { body });
+  const copied = async (source: string) => {
+    await s3.send("PUT", "/bucket/sum", { headers: { "x-amz-copy-source": source } });
+    return (await s3.send("GET", "/bucket/sum")).text;
+  };
+  expect([await copied("bucket%2Fa+b"), await copied("bucket/a%2Bb")]).toEqual(["a b", "a+b"]);
+});
+
 test.each(["/bucket", "/bucket/digits"])("tags of %s", async (target) => {
   const put = (...keys: string[]) => {
     const tags = keys.map((key) => `<Tag><Key>${key}</Key><Value>007</Value></Tag>`).join("\n  ");

@@ -46,10 +46,10 @@ export function locationOf({ address, request, headers }: S3Exchange, key: strin
   return `${scheme}://${address.host}/${percentEncodedPath(address.isHostStyle ? key : `${address.bucket}/${key}`)}`;
 }
 
-/** Parses `x-amz-copy-source`. Errors: InvalidArgument, InvalidURI. */
+/** Parses `x-amz-copy-source`, in which "+" is a space, as at Amazon. Errors: InvalidArgument, InvalidURI. */
 export function copySourceOf(headers: S3Headers): { bucket: string; key: string; versionId: string | undefined } {
   const [, path = "", query = ""] = /^\/?(.*?)(?:\?(versionId=[^?]*))?$/.exec(headers["x-amz-copy-source"] ?? "") ?? [];
-  const { bucket, key } = splitPath(percentDecoded(path).replace(/^\//, ""));
+  const { bucket, key } = splitPath(percentDecoded(path.replaceAll("+", " ")).replace(/^\//, ""));
   if (bucket !== "" && key !== "") return { bucket, key, versionId: parseQuery(query).get("versionId") };
   throw new S3Error("InvalidArgument", "x-amz-copy-source must be bucket/key. Nothing was changed.");
 }
