@@ -88,6 +88,7 @@ export interface CopyRules {
   /** If given, they replace those of the source. */
   readonly headers?: StatedMetadata["headers"];
   readonly tags?: StatedMetadata["tags"];
+  readonly checksum?: StatedMetadata["checksum"];
   /** With `headers`: the modification time in the Drive. */
   readonly modifiedAtMs?: bigint | undefined;
 }
@@ -293,7 +294,7 @@ export class Bucket {
     rules: CopyRules = {},
   ): Promise<CopiedObject> {
     const { headers, tags } = rules;
-    const metadata = encodeMetadata({ headers: headers ?? [], tags: tags ?? [] });
+    const metadata = encodeMetadata({ headers: headers ?? [], tags: tags ?? [], checksum: rules.checksum });
     const done = await saveContent(this.#deps, this.#requester, "copyObject", {
       sourceBucket: source.bucket,
       sourceKey: source.key,

@@ -65,6 +65,16 @@ export async function checksumOf(algorithm: ChecksumAlgorithm, bytes: Uint8Array
   return hasher.digest();
 }
 
+/** The checksum of all that a source gives. */
+export async function checksumOfStream(
+  algorithm: ChecksumAlgorithm,
+  source: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
+): Promise<Checksum> {
+  const hasher = await createHasher(algorithm);
+  for await (const bytes of source) hasher.update(bytes);
+  return { algorithm, value: hasher.digest() };
+}
+
 function nodeHasher(name: string): Hasher {
   const hash = createHash(name);
   return { update: (bytes) => hash.update(bytes), digest: () => hash.digest("base64") };

@@ -109,6 +109,36 @@ test("in the source of a copy, + is a space", async () => {
   expect([await copied("bucket%2Fa+b"), await copied("bucket/a%2Bb")]).toEqual(["a b", "a+b"]);
 });
 
+test("a copy gets the checksum that it asks for, also onto itself", async () => {
+  const body = Buffer.alloc(100_000, "abc");
+  const [uploadId] = (
+    await s3.send("POST", "/bucket/summed?uploads", { headers: { "x-amz-checksum-algorithm": "SHA1" } })
+  ).all("UploadId");
+  await s3.send("PUT", `/bucket/summed?uploadId=${uploadId}&partNumber=1`, { body });
+  const part = `<Part><PartNumber>1</PartNumber><ETag>${hash("md5", body)}</ETag></Part>`;
+  await s3.send("POST", `/bucket/summed?uploadId=${uploadId}`, {
+    body: `<CompleteMultipartUpload>${part}</CompleteMultipartUpload>`,
+  });
+  const copy = (key: string, algorithm: string, more = {}) =>
+    s3.send("PUT", `/bucket/${key}`, {
+      headers: { "x-amz-copy-source": "bucket/summed", "x-amz-checksum-algorithm": algorithm, ...more },
+    });
+  expect((await copy("resummed", "SHA256", { "x-amz-copy-source-if-match": "other" })).status).toBe(412);
+  const headers = { "x-amz-checksum-mode": "ENABLED" };
+  for (const [key, algorithm] of [
+    ["resummed", "SHA256"],
+    ["resummed", "SHA1"],
+    ["summed", "SHA512"],
+  ] as const) {
+    const [name, value] = [`x-amz-checksum-${algorithm.toLowerCase()}`, hash(algorithm, body, "base64")];
+    expect((await copy(key, algorithm)).all(`Checksum${algorithm}`)).toEqual([value]);
+    const read = await s3.send("GET", `/bucket/${key}`, { headers });
+    expect(read.headers).toMatchObject({ [name]: value, "x-amz-checksum-type": "FULL_OBJECT" });
+    expect(read.bytes.equals(body)).toBe(true);
+    expect((await s3.send("HEAD", `/bucket/${key}?partNumber=1`, { headers })).headers[name]).toBeUndefined();
+  }
+});
+
 test.each(["/bucket", "/bucket/digits"])("tags of %s", async (target) => {
   const put = (...keys: string[]) => {
     const tags = keys.map((key) => `<Tag><Key>${key}</Key><Value>007</Value></Tag>`).join("\n  ");

@@ -1,8 +1,11 @@
 /** PutObject and CopyObject. */
+import { HoldfastError, isHoldfastError } from "@holdfast/base";
+import type { CopyRules } from "../fs/bucket.ts";
 import { parseQuery, percentDecoded, percentEncodedPath, splitPath } from "./address.ts";
-import { openBody, statedChecksumOf, type VerifiedBody } from "./body.ts";
-import { readConditionsOf, writeConditionsOf } from "./conditions.ts";
-import { notImplemented, S3Error } from "./errors.ts";
+import { openBody, type VerifiedBody } from "./body.ts";
+import { checksumOfStream, parseAlgorithm } from "./checksums.ts";
+import { isNotModified, readConditionsOf, writeConditionsOf } from "./conditions.ts";
+import { S3Error } from "./errors.ts";
 import type { S3Headers } from "./headers.ts";
 import { keptHeadersOf, modifiedAtMsOf, setChecksumHeaders, type NamedText } from "./metadata.ts";
 import { lockOfHeaders } from "./object-lock.ts";
@@ -54,27 +57,34 @@ export function copySourceOf(headers: S3Headers): { bucket: string; key: string;
   throw new S3Error("InvalidArgument", "x-amz-copy-source must be bucket/key. Nothing was changed.");
 }
 
-/** Copies an object without moving a byte. */
+/** Copies an object without writing its bytes again. */
 export async function copyObject(request: S3Request): Promise<void> {
   const { address, headers, files, response } = request;
   const source = copySourceOf(headers);
   const replacesHeaders = isReplaced(headers, "x-amz-metadata-directive");
   const replacesTags = isReplaced(headers, "x-amz-tagging-directive");
   const isOntoItself = source.bucket === address.bucket && source.key === address.key && source.versionId === undefined;
-  if (isOntoItself && !replacesHeaders && !replacesTags && headers["x-amz-storage-class"] === undefined)
+  const changesStorage = (headers["x-amz-storage-class"] ?? headers["x-amz-checksum-algorithm"]) !== undefined;
+  if (isOntoItself && !replacesHeaders && !replacesTags && !changesStorage)
     throw new S3Error("InvalidRequest", "A copy onto itself must replace the metadata. Nothing was changed.");
-  const algorithm = statedChecksumOf(headers)?.algorithm;
-  if (algorithm !== undefined && headers["x-amz-checksum-algorithm"] !== undefined) {
-    const { checksum } = (await files.bucket(source.bucket).head(source.key, source.versionId)).metadata;
-    if (checksum?.algorithm !== algorithm) throw notImplemented("A copy with another checksum than its source");
-  }
-  const copied = await files.bucket(address.bucket).copy(source, address.key, {
+  const rules: CopyRules = {
     conditions: writeConditionsOf(headers),
     lock: lockOfHeaders(headers),
     sourceConditions: readConditionsOf(headers, "x-amz-copy-source-"),
     ...(replacesHeaders && { headers: keptHeadersOf(headers), modifiedAtMs: modifiedAtMsOf(headers) }),
     ...(replacesTags && { tags: tagsOfHeader(headers) }),
-  });
+    ...(await newChecksumRulesOf(request)),
+  };
+  const copied = await files
+    .bucket(address.bucket)
+    .copy(source, address.key, rules)
+    .catch((thrown: unknown) => {
+      const isOutdated =
+        rules.checksum !== undefined && rules.conditions === undefined && isHoldfastError(thrown, "versionConflict");
+      throw isOutdated
+        ? new HoldfastError("tooBusy", "The source changed while it was read. Nothing was changed; retry.")
+        : thrown;
+    });
   const { etag, storedAtMs, checksum, sourceVersionId } = copied;
   setNewVersionHeader(response, copied);
   if (sourceVersionId !== undefined) response.setHeader("x-amz-copy-source-version-id", sourceVersionId);
@@ -86,6 +96,28 @@ export async function copyObject(request: S3Request): Promise<void> {
     checksum === undefined ? "" : field(`Checksum${checksum.algorithm}`, checksum.value),
     field("ChecksumType", checksum?.type),
   );
+}
+
+/**
+ * If a copy asks for a checksum that its source lacks, reads the source to compute it. The copy is then tied to the content
+ * that was read. Errors: PreconditionFailed, InvalidRequest, those of `Bucket.open`.
+ */
+async function newChecksumRulesOf({ headers, files, scope }: S3Request): Promise<CopyRules> {
+  const name = headers["x-amz-checksum-algorithm"];
+  if (name === undefined) return {};
+  const algorithm = parseAlgorithm(name);
+  const { bucket, key, versionId } = copySourceOf(headers);
+  const object = await files.bucket(bucket).open(key, versionId);
+  // The masters refuse to copy it.
+  if (object.isDeleteMarker) return {};
+  if (isNotModified(headers, object, "x-amz-copy-source-"))
+    throw new S3Error("PreconditionFailed", "The source does not meet a condition of the request.");
+  const { checksum: own } = object.metadata;
+  const type = "FULL_OBJECT";
+  if (own?.algorithm === algorithm && own.type === type) return {};
+  const content = object.file?.read({ offsetBytes: 0, lengthBytes: object.sizeBytes }, scope) ?? [];
+  const checksum = { ...(await checksumOfStream(algorithm, content)), type };
+  return { checksum, sourceConditions: { ifMatch: [object.etag] } };
 }
 
 function isReplaced(headers: S3Headers, name: string): boolean {

@@ -2,7 +2,7 @@
 import { partsMax, type PartDigests } from "../fs/multipart-upload.ts";
 import type { ByteRange } from "../fs/ports.ts";
 import { openBody, statedChecksumOf, verifiedFile, type VerifiedBody } from "./body.ts";
-import { checksumHeaderOf, createHasher, type Checksum, type ChecksumAlgorithm } from "./checksums.ts";
+import { checksumHeaderOf, checksumOfStream } from "./checksums.ts";
 import { isNotModified } from "./conditions.ts";
 import { S3Error } from "./errors.ts";
 import { copySourceOf } from "./put-object.ts";
@@ -85,10 +85,4 @@ function copiedRangeOf(text: string | undefined, sizeBytes: number): ByteRange {
   if (last >= sizeBytes)
     throw new S3Error("InvalidRange", `The source has only ${sizeBytes} bytes. Nothing was stored.`);
   return { offsetBytes: first, lengthBytes: last - first + 1 };
-}
-
-async function checksumOfStream(algorithm: ChecksumAlgorithm, source: AsyncIterable<Uint8Array>): Promise<Checksum> {
-  const hasher = await createHasher(algorithm);
-  for await (const bytes of source) hasher.update(bytes);
-  return { algorithm, value: hasher.digest() };
 }

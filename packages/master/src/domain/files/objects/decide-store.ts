@@ -171,7 +171,10 @@ export function decideCopyObject(
   const { headers } = command.replacesHeaders ? stated : own;
   const { tags } = command.replacesTags ? stated : own;
   const { etag, sizeBytes } = summaryOf(entry);
-  const write = { ...target, etag, sizeBytes, metadata: encodeMetadata({ ...own, headers, tags }) };
+  const checksum = stated.checksum ?? own.checksum;
+  // The checksums of the parts belong to that of the source.
+  const parts = stated.checksum === undefined ? own.parts : own.parts.map((part) => ({ ...part, checksum: "" }));
+  const write = { ...target, etag, sizeBytes, metadata: encodeMetadata({ ...own, headers, tags, checksum, parts }) };
   const content =
     entry.kind === entryKind.file
       ? contentOf(must(readVersion(tables, entry.versionId), "a file has a version"))
@@ -182,7 +185,7 @@ export function decideCopyObject(
   );
   if (!stored.ok) return stored;
   const sourceVersionId = versioningIn(tables, entry.parentId) && idText(context.source.item);
-  const objectResults = [{ etag, storedAtMs: context.atMs, checksum: own.checksum, sourceVersionId }];
+  const objectResults = [{ etag, storedAtMs: context.atMs, checksum, sourceVersionId }];
   return ok({ ...stored.value, outcome: { ...stored.value.outcome, objectResults } });
 }
 

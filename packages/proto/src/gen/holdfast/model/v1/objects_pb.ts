@@ -610,7 +610,7 @@ export type CopyObject = Message<"holdfast.model.v1.CopyObject"> & {
   sourceConditions?: ObjectConditions | undefined;
 
   /**
-   * Its ETag, checksum and parts are the source's.
+   * Its ETag and parts are the source's. So is its checksum, unless its metadata has one.
    *
    * @generated from field: holdfast.model.v1.ObjectWrite target = 5;
    */
