@@ -48,6 +48,7 @@ const errorReasons = [
   "NoSuchVersion",
   "InvalidBucketState",
   "InvalidRequest",
+  "MethodNotAllowed",
 ] as const;
 
 export type ErrorReason = (typeof errorReasons)[number];

@@ -341,10 +341,10 @@ export class Bucket {
     return object;
   }
 
-  /** Replaces the tags of an object. Errors: notFound (NoSuchKey), denied. */
-  async setTags(key: string, tags: readonly PlainOf<NamedValue>[], versionId?: string): Promise<void> {
+  /** Replaces the tags of an object, and returns its `ObjectInfo.versionId`. Errors: notFound (NoSuchKey), denied. */
+  async setTags(key: string, tags: readonly PlainOf<NamedValue>[], versionId?: string): Promise<string | undefined> {
     const fields = { bucket: this.#name, key, versionId, tags: tags.map((tag) => messageOf(NamedValueSchema, tag)) };
-    await this.#requester.execute("setObjectTags", fields);
+    return (await this.#requester.execute("setObjectTags", fields)).outcome?.objectResults[0]?.taggedVersionId;
   }
 
   /** A missing object counts as deleted, whatever the conditions are. Errors: versionConflict (PreconditionFailed), denied. */

@@ -139,6 +139,27 @@ test("a copy gets the checksum that it asks for, also onto itself", async () => 
   }
 });
 
+test("tags name their version; delete markers and folders take no lock", async () => {
+  await s3.send("PUT", "/marked", { headers: { "x-amz-bucket-object-lock-enabled": "true" } });
+  const versionOf = async (...call: Parameters<S3Client["send"]>) =>
+    (await s3.send(...call)).headers["x-amz-version-id"];
+  const tags = { body: "<Tagging><TagSet/></Tagging>" };
+  const versionId = await versionOf("PUT", "/marked/key");
+  expect([
+    await versionOf("PUT", "/marked/key?tagging", tags),
+    await versionOf("DELETE", "/marked/key?tagging"),
+  ]).toEqual([versionId, versionId]);
+  const marker = `key?versionId=${String(await versionOf("DELETE", "/marked/key"))}`;
+  const hold = { body: "<LegalHold><Status>ON</Status></LegalHold>" };
+  expect([
+    await outcomeOf("PUT", `/marked/${marker}&tagging`, tags),
+    await outcomeOf("PUT", `/marked/${marker}&legal-hold`, hold),
+    await outcomeOf("PUT", "/marked/copy", { headers: { "x-amz-copy-source": `marked/${marker}` } }),
+    await outcomeOf("PUT", "/marked/folder/", { headers: { "x-amz-object-lock-legal-hold": "ON" } }),
+    await outcomeOf("HEAD", "/marked/folder/"),
+  ]).toEqual(["405 MethodNotAllowed", "405 MethodNotAllowed", "400 InvalidRequest", "400 InvalidArgument", "404"]);
+});
+
 test.each(["/bucket", "/bucket/digits"])("tags of %s", async (target) => {
   const put = (...keys: string[]) => {
     const tags = keys.map((key) => `<Tag><Key>${key}</Key><Value>007</Value></Tag>`).join("\n  ");

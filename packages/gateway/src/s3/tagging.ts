@@ -60,9 +60,10 @@ export async function deleteObjectTagging(request: S3Request): Promise<void> {
   sendEmpty(request.response, 204);
 }
 
-function setObjectTags(request: S3Request, tags: NamedText[]): Promise<void> {
+async function setObjectTags(request: S3Request, tags: NamedText[]): Promise<void> {
   const { bucket, key } = request.address;
-  return request.files.bucket(bucket).setTags(key, tags, versionIdOf(request));
+  const versionId = await request.files.bucket(bucket).setTags(key, tags, versionIdOf(request));
+  if (versionId !== undefined) request.response.setHeader("x-amz-version-id", versionId);
 }
 
 /** Errors: NoSuchTagSet. */

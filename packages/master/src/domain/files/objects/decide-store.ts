@@ -8,7 +8,7 @@ import type { DecideResult } from "../../kernel/decision.ts";
 import { createDraft } from "../../kernel/draft.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
 import type { MayDraft } from "../../kernel/feature.ts";
-import { decided, invalid } from "../../kernel/refusals.ts";
+import { invalid } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { contentOf, type VersionContent } from "../content/content.ts";
 import { checkNotLost } from "../content/lost.ts";
@@ -25,7 +25,7 @@ import { bucketNamed } from "./access.ts";
 import { checkConditions, checkConditionsAt } from "./conditions.ts";
 import { findItem, idText, isLastListed, keyIn, type StoredItem } from "./history.ts";
 import { checkMetadata, decodeMetadata, encodeMetadata, metadataOf, storedMetadata, summaryOf } from "./metadata.ts";
-import { checkStatedLock, isOwnerOf } from "./object-lock.ts";
+import { checkStatedLock, folderHasNoLock, isOwnerOf } from "./object-lock.ts";
 
 /** The fields of a `Content` that say where it goes. */
 interface ObjectPlace {
@@ -127,6 +127,7 @@ function decideLastName(tables: TableReader, write: Write, parent: LocatedEntry,
 
 function decideKeptFolder(tables: TableReader, write: Write, parent: LocatedEntry, spelled: string): DecideResult {
   if (write.sizeBytes > 0) return invalid('A key that ends with "/" is a folder, and can\'t have content');
+  if (write.lock !== undefined) return folderHasNoLock;
   const folder = decideNewFolder(tables, parent, spelled, { keepExisting: true });
   if (!folder.ok) return folder;
   const { events, outcome } = folder.value;
@@ -193,11 +194,10 @@ export function decideCopyObject(
 export function decideSetObjectTags(
   tables: TableReader,
   { tags }: CommandOf<"setObjectTags">,
-  { found: { entryId, entry } }: { readonly found: LocatedEntry },
+  { found: { entryId, entry, item } }: { readonly found: LocatedEntry & { readonly item: StoredItem } },
 ): DecideResult {
   const objectMetadata = encodeMetadata({ ...decodeMetadata(metadataOf(tables, entry)), tags });
-  return (
-    checkMetadata(objectMetadata) ??
-    decided({ kind: "objectMetadataSet", entryId, versionId: entry.versionId, objectMetadata })
-  );
+  const event = { kind: "objectMetadataSet", entryId, versionId: entry.versionId, objectMetadata } as const;
+  const objectResults = [{ taggedVersionId: versioningIn(tables, entry.parentId) && idText(item) }];
+  return checkMetadata(objectMetadata) ?? ok({ events: [event], outcome: { objectResults } });
 }

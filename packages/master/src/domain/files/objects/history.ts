@@ -193,8 +193,8 @@ export function objectNamed(action: Action, name: VersionName): Resource<Located
     if (!named.ok) return named;
     const { found, item } = named.value;
     if (found !== undefined) return ok({ ...found, item });
-    return name.versionId === undefined
-      ? noSuchKey
-      : refuseFor("invalidArgument", "InvalidRequest", "This version is a delete marker.");
+    if (name.versionId === undefined) return noSuchKey;
+    const reason = action === "read" ? "InvalidRequest" : "MethodNotAllowed";
+    return refuseFor("invalidArgument", reason, "This version is a delete marker.");
   };
 }

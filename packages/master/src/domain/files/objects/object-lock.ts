@@ -15,6 +15,9 @@ const defaultDaysMax = 36_525;
 /** The last time with a year of four digits. */
 const retainUntilMsMax = 253_402_300_799_999;
 
+/** The refusal of a retention or a legal hold for a folder. */
+export const folderHasNoLock = invalid('A key that ends with "/" is a folder, which has no versions to lock');
+
 /** Whether a writer is the owner of a bucket. Only they delete versions, bypass a retention or lift a hold. */
 export function isOwnerOf(bucket: LocatedEntry, { userId }: AccountPrincipal): boolean {
   return roleOf(userId, bucket) === roles.owner;
@@ -67,7 +70,7 @@ export function decideSetObjectLock(
   const { writer, bucket, found, atMs } = context;
   if (versioningIn(tables, bucket.entryId)?.hasObjectLock !== true) return noObjectLock;
   const { version } = found.item;
-  if (version === undefined) return invalid('A key that ends with "/" is a folder, which has no versions to lock');
+  if (version === undefined) return folderHasNoLock;
   if (version.hasLegalHold === true && lock.hasLegalHold === false && !isOwnerOf(bucket, writer))
     return refuse("denied", "Only the owner can lift a legal hold.");
   const { entryId, versionId } = version;
