@@ -100,13 +100,14 @@ test("headers and tags are kept byte for byte, and a copy keeps or replaces them
   expect((await s3.send("GET", "/bucket/kept?tagging")).all("Key")).toEqual(["a", "b"]);
 });
 
-test("in the source of a copy, + is a space", async () => {
-  for (const body of ["a b", "a+b"]) await s3.send("PUT", `/bucket/${encodeURIComponent(body)}`, { body });
+test("in the source of a copy, + is a space, or else a plus", async () => {
+  for (const body of ["a b", "a+b", "c+d"]) await s3.send("PUT", `/bucket/${encodeURIComponent(body)}`, { body });
   const copied = async (source: string) => {
     await s3.send("PUT", "/bucket/sum", { headers: { "x-amz-copy-source": source } });
     return (await s3.send("GET", "/bucket/sum")).text;
   };
   expect([await copied("bucket%2Fa+b"), await copied("bucket/a%2Bb")]).toEqual(["a b", "a+b"]);
+  expect(await copied("bucket/c+d")).toBe("c+d");
 });
 
 test("a copy gets the checksum that it asks for, also onto itself", async () => {

@@ -1,5 +1,5 @@
 /** PutObject and CopyObject. */
-import { HoldfastError, isHoldfastError } from "@holdfast/base";
+import { HoldfastError, ignoringKinds, isHoldfastError } from "@holdfast/base";
 import type { CopyRules } from "../fs/bucket.ts";
 import { parseQuery, percentDecoded, percentEncodedPath, splitPath } from "./address.ts";
 import { openBody, type VerifiedBody } from "./body.ts";
@@ -49,10 +49,27 @@ export function locationOf({ address, request, headers }: S3Exchange, key: strin
   return `${scheme}://${address.host}/${percentEncodedPath(address.isHostStyle ? key : `${address.bucket}/${key}`)}`;
 }
 
-/** Parses `x-amz-copy-source`, in which "+" is a space, as at Amazon. Errors: InvalidArgument, InvalidURI. */
-export function copySourceOf(headers: S3Headers): { bucket: string; key: string; versionId: string | undefined } {
-  const [, path = "", query = ""] = /^\/?(.*?)(?:\?(versionId=[^?]*))?$/.exec(headers["x-amz-copy-source"] ?? "") ?? [];
-  const { bucket, key } = splitPath(percentDecoded(path.replaceAll("+", " ")).replace(/^\//, ""));
+interface CopySource {
+  readonly bucket: string;
+  readonly key: string;
+  readonly versionId: string | undefined;
+}
+
+/**
+ * The object that `x-amz-copy-source` names. Amazon reads "+" as a space, and MinIO as a plus. There are clients for each, so
+ * it is a space if such an object exists. Errors: InvalidArgument, InvalidURI.
+ */
+export async function copySourceOf({ headers, files }: S3Request): Promise<CopySource> {
+  const text = headers["x-amz-copy-source"] ?? "";
+  if (!text.includes("+")) return parseCopySource(text);
+  const spaced = parseCopySource(text.replaceAll("+", " "));
+  const found = await files.bucket(spaced.bucket).head(spaced.key, spaced.versionId).catch(ignoringKinds("notFound"));
+  return found === undefined || found.isDeleteMarker ? parseCopySource(text) : spaced;
+}
+
+function parseCopySource(text: string): CopySource {
+  const [, path = "", query = ""] = /^\/?(.*?)(?:\?(versionId=[^?]*))?$/.exec(text) ?? [];
+  const { bucket, key } = splitPath(percentDecoded(path).replace(/^\//, ""));
   if (bucket !== "" && key !== "") return { bucket, key, versionId: parseQuery(query).get("versionId") };
   throw new S3Error("InvalidArgument", "x-amz-copy-source must be bucket/key. Nothing was changed.");
 }
@@ -60,7 +77,7 @@ export function copySourceOf(headers: S3Headers): { bucket: string; key: string;
 /** Copies an object without writing its bytes again. */
 export async function copyObject(request: S3Request): Promise<void> {
   const { address, headers, files, response } = request;
-  const source = copySourceOf(headers);
+  const source = await copySourceOf(request);
   const replacesHeaders = isReplaced(headers, "x-amz-metadata-directive");
   const replacesTags = isReplaced(headers, "x-amz-tagging-directive");
   const isOntoItself = source.bucket === address.bucket && source.key === address.key && source.versionId === undefined;
@@ -73,7 +90,7 @@ export async function copyObject(request: S3Request): Promise<void> {
     sourceConditions: readConditionsOf(headers, "x-amz-copy-source-"),
     ...(replacesHeaders && { headers: keptHeadersOf(headers), modifiedAtMs: modifiedAtMsOf(headers) }),
     ...(replacesTags && { tags: tagsOfHeader(headers) }),
-    ...(await newChecksumRulesOf(request)),
+    ...(await newChecksumRulesOf(request, source)),
   };
   const copied = await files
     .bucket(address.bucket)
@@ -102,12 +119,11 @@ export async function copyObject(request: S3Request): Promise<void> {
  * If a copy asks for a checksum that its source lacks, reads the source to compute it. The copy is then tied to the content
  * that was read. Errors: PreconditionFailed, InvalidRequest, those of `Bucket.open`.
  */
-async function newChecksumRulesOf({ headers, files, scope }: S3Request): Promise<CopyRules> {
+async function newChecksumRulesOf({ headers, files, scope }: S3Request, source: CopySource): Promise<CopyRules> {
   const name = headers["x-amz-checksum-algorithm"];
   if (name === undefined) return {};
   const algorithm = parseAlgorithm(name);
-  const { bucket, key, versionId } = copySourceOf(headers);
-  const object = await files.bucket(bucket).open(key, versionId);
+  const object = await files.bucket(source.bucket).open(source.key, source.versionId);
   // The masters refuse to copy it.
   if (object.isDeleteMarker) return {};
   if (isNotModified(headers, object, "x-amz-copy-source-"))

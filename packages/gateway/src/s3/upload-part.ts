@@ -43,7 +43,7 @@ export async function uploadPartCopy(request: S3Request): Promise<void> {
   const { address, headers, files, response, scope, gateway } = request;
   const number = partNumberOf(address.query.get("partNumber"));
   const { upload, algorithm } = uploadOf(request);
-  const named = copySourceOf(headers);
+  const named = await copySourceOf(request);
   const object = await files.bucket(named.bucket).open(named.key, named.versionId);
   if (object.isDeleteMarker)
     throw new S3Error(named.versionId === undefined ? "NoSuchKey" : "InvalidRequest", "The source is a delete marker.");
