@@ -81,14 +81,11 @@ export interface PlannedObject extends Pick<FileBody, "modifiedAtMs"> {
   readonly lock?: ObjectLock | undefined;
 }
 
-export interface CopyRules {
+/** Headers, tags and checksum replace those of the source, if they are given. */
+export interface CopyRules extends Partial<Pick<StatedMetadata, "headers" | "tags" | "checksum">> {
   readonly conditions?: ObjectConditions | undefined;
   readonly sourceConditions?: ObjectConditions | undefined;
   readonly lock?: ObjectLock | undefined;
-  /** If given, they replace those of the source. */
-  readonly headers?: StatedMetadata["headers"];
-  readonly tags?: StatedMetadata["tags"];
-  readonly checksum?: StatedMetadata["checksum"];
   /** With `headers`: the modification time in the Drive. */
   readonly modifiedAtMs?: bigint | undefined;
 }
