@@ -1,6 +1,6 @@
 import type { Client } from "./client.ts";
-import { awsCli1, awsCli2, mc, rcloneForS3, restic, s5cmd } from "./s3-commands.ts";
-import { boto3, deltalake, duckDb, javaScriptSdk, pyarrow } from "./s3-libraries.ts";
+import { awsCli1, awsCli2, duckDb, mc, rcloneForS3, restic, s5cmd } from "./s3-commands.ts";
+import { boto3, deltalake, javaScriptSdk, pyarrow } from "./s3-libraries.ts";
 import { nextcloudcmd, owncloudcmd, rcloneAsSyncApp } from "./sync-commands.ts";
 import { cadaver, curl, litmus, rclone } from "./webdav-commands.ts";
 import { davfs2, gvfs, libreOffice } from "./webdav-desktop.ts";

@@ -226,3 +226,35 @@ export const s5cmd: Client = {
     ),
   },
 };
+
+export const duckDb: Client = {
+  name: "DuckDB",
+  needs: [`${condaBin}/duckdb`],
+  versionCommand: [`${condaBin}/duckdb`, "--version"],
+  prepare: prepareS3(condaBin),
+  checks: {
+    async "write and query Parquet, also in partitions"(workplace) {
+      const { s3Endpoint, accessKeyId, secretAccessKey } = loginOf(workplace);
+      const { host, protocol } = new URL(s3Endpoint);
+      const { certificateFile } = workplace.drive;
+      const statements = [
+        "LOAD httpfs;",
+        certificateFile === undefined ? "" : `SET ca_cert_file = '${certificateFile}';`,
+        (await guideSnippet("DuckDB"))
+          .replace("drive.example.org:9000", host)
+          .replace("ACCESS_KEY_ID", accessKeyId)
+          .replace("SECRET_ACCESS_KEY", secretAccessKey)
+          .replace("USE_SSL true", `USE_SSL ${protocol === "https:"}`),
+        "CREATE TABLE made AS SELECT range AS id, range % 4 AS part, md5(range::text) AS text FROM range(40000);",
+        "COPY made TO 's3://data/parts' (FORMAT parquet, PARTITION_BY part);",
+        "COPY made TO 'parts' (FORMAT parquet, PARTITION_BY part);",
+        "SELECT count(*), count(made.id) FROM 's3://data/parts/*/*.parquet' LEFT JOIN made USING (id, part, text);",
+      ];
+      // conda-forge builds the extension itself, so it lacks DuckDB's signature.
+      const words = ["-unsigned", "-bail", "-csv", "-noheader"];
+      const output = await workplace.run("duckdb", words, { input: statements.join("\n") });
+      expect(output.trim().split(/\r?\n/).slice(-2)).toEqual(["499500", "40000,40000"]);
+      await expectLocal(workplace, "parts", await storedTree(workplace, "/data/parts"));
+    },
+  },
+};

@@ -52,20 +52,6 @@ export const boto3 = pythonLibrary("boto3", {
   },
 });
 
-export const duckDb = pythonLibrary("DuckDB", {
-  async "write and query Parquet, also in partitions"(workplace) {
-    const { host, protocol } = new URL(loginOf(workplace).s3Endpoint);
-    const { accessKeyId, secretAccessKey } = loginOf(workplace);
-    const sql = (await guideSnippet("DuckDB"))
-      .replace("drive.example.org:9000", host)
-      .replace("ACCESS_KEY_ID", accessKeyId)
-      .replace("SECRET_ACCESS_KEY", secretAccessKey)
-      .replace("USE_SSL true", `USE_SSL ${protocol === "https:"}`);
-    await runPython(workplace, `sql = ${JSON.stringify(sql)}`, "try_duckdb");
-    await expectLocal(workplace, "parts", await storedTree(workplace, "/data/parts"));
-  },
-});
-
 export const pyarrow = pythonLibrary("pyarrow", {
   async "datasets, streams, folders"(workplace) {
     const large = largeContent();

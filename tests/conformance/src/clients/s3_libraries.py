@@ -6,7 +6,6 @@ Runs a snippet of the guide, and then the function, which gets the snippet's var
 library, because that takes most of the time.
 """
 
-import os
 import runpy
 import sys
 from concurrent.futures import ThreadPoolExecutor
@@ -45,25 +44,6 @@ def try_boto3(snippet):
     form = s3.generate_presigned_post("data", "note")
     assert browser.request("POST", form["url"], fields={**form["fields"], "file": ("a.txt", b"five")}).status == 204
     assert s3.get_object(**note)["Body"].read() == b"five"
-
-
-def try_duckdb(snippet):
-    from importlib.resources import files
-
-    import duckdb
-
-    db = duckdb.connect()
-    # DuckDB would download the extension.
-    db.load_extension(str(next(files("duckdb_extension_httpfs").rglob("httpfs.duckdb_extension"))))
-    if "SSL_CERT_FILE" in os.environ:
-        db.execute("SET ca_cert_file = ?", [os.environ["SSL_CERT_FILE"]])
-    assert db.execute(snippet["sql"]).fetchall() == [(499500,)]
-
-    db.execute("CREATE TABLE made AS SELECT range AS id, range % 4 AS part, md5(range::text) AS text FROM range(40000)")
-    for target in ["s3://data/parts", "parts"]:
-        db.execute(f"COPY made TO '{target}' (FORMAT parquet, PARTITION_BY part)")
-    read = db.execute("SELECT id, part, text FROM 's3://data/parts/*/*.parquet' ORDER BY id").fetchall()
-    assert read == db.execute("FROM made ORDER BY id").fetchall()
 
 
 def try_pyarrow(snippet):
