@@ -48,23 +48,27 @@ const shortBodyBytesMax = 64 * 1024;
 
 /**
  * Opens the body; "100 Continue" is sent with the first read. Errors: InvalidArgument, InvalidDigest, InvalidRequest; while
- * reading also BadDigest, IncompleteBody, MalformedTrailerError, SignatureDoesNotMatch.
+ * reading also BadDigest, IncompleteBody, InvalidAccessKeyId, MalformedTrailerError, SignatureDoesNotMatch.
  */
 export function openBody(request: S3Request, options: BodyOptions = {}): VerifiedBody {
-  const { headers, payload } = request;
+  const { headers, payload, checkCallerAgain } = request;
   const decoder = decoderOf(payload);
   const lengthBytes = lengthOf(headers, decoder === undefined ? "content-length" : "x-amz-decoded-content-length");
   const isShort = Number(headers["content-length"]) <= shortBodyBytesMax;
   const open = async () => (isShort ? [must(await readBody(request, Infinity), "no limit")] : bodyOf(request));
   const isPresigned = request.address.query.has("X-Amz-Signature");
-  const verified = verify(open, { headers, decoder, lengthBytes, isPresigned, ...options });
+  const verified = verify(open, { headers, decoder, lengthBytes, isPresigned, checkCallerAgain, ...options });
   const isHashed = decoder === undefined && payload.contentSha256 !== unsignedPayload;
   return { ...verified, sha256: isHashed ? plainBytes(Buffer.from(payload.contentSha256, "hex")) : undefined };
 }
 
 /** The same for the file of a form, whose fields are the headers. */
-export function verifiedFile(file: AsyncIterable<Uint8Array>, headers: S3Headers): VerifiedBody {
-  return { ...verify(async () => file, { headers }), sha256: undefined };
+export function verifiedFile(
+  file: AsyncIterable<Uint8Array>,
+  headers: S3Headers,
+  { checkCallerAgain }: S3Request,
+): VerifiedBody {
+  return { ...verify(async () => file, { headers, checkCallerAgain }), sha256: undefined };
 }
 
 /** Reads a whole body and verifies all of it. Errors: MaxMessageLengthExceeded, checksumMismatch, those of `openBody`. */
@@ -109,6 +113,7 @@ interface Expectations extends BodyOptions {
   readonly decoder?: AwsChunkedDecoder | undefined;
   readonly lengthBytes?: number | undefined;
   readonly isPresigned?: boolean;
+  readonly checkCallerAgain: S3Request["checkCallerAgain"];
 }
 
 function verify(
@@ -144,6 +149,8 @@ function verify(
       const isOfNothing = value === (await checksumOf(checksum.algorithm, new Uint8Array()));
       if (expected.isPresigned !== true || !isOfNothing) throw badDigest(checksum.algorithm);
     }
+    // A sender can hold a body back until after their key has ended.
+    await expected.checkCallerAgain();
     digests = { md5, checksum };
   }
   return { source: read(), lengthBytes, digests: () => must(digests, "the body was read to its end") };

@@ -33,7 +33,7 @@ export async function postObject(exchange: S3Exchange): Promise<void> {
     const tagging = fields.get("tagging");
     const tags =
       tagging === undefined ? tagsOfHeader(headers) : tagsOfDocument(parseDocument(Buffer.from(tagging), "Tagging"));
-    const body = verifiedFile(within(limits, form.file), headers);
+    const body = verifiedFile(within(limits, form.file), headers, request);
     const etag = await storeObject({ ...request, headers, address: { ...request.address, key } }, body, tags);
     answer(exchange, fields, { key, etag });
   } finally {

@@ -1,5 +1,7 @@
 /** What is refused, and that it changes nothing. */
 import { createHmac, hash } from "node:crypto";
+import { once } from "node:events";
+import { request, type IncomingMessage } from "node:http";
 import { crc32 } from "node:zlib";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { sendRaw } from "../http/testing/raw-http.ts";
@@ -144,6 +146,26 @@ test("a body is asked for only after the signature was found right", async () =>
   expect(await sendRaw(Number(port), head("/bucket/asked"), "x")).toMatch(/^HTTP\/1.1 403/);
   const answer = await sendRaw(Number(port), head(s3.presign("PUT", "/bucket/asked")), "x");
   expect(answer).toMatch(/^HTTP\/1.1 100 Continue\r\n\r\nHTTP\/1.1 200/);
+});
+
+test.each(["S3", "WebDAV"])("%s stores nothing if its secret is ended while the body is on the way", async (name) => {
+  const { gateway, caller, scope } = http;
+  const limits = { name, isReadOnly: false, folderId: 0n, lifetimeMs: 0n };
+  const isS3 = name === "S3";
+  const address = isS3
+    ? s3.origin + (await connectS3(http, s3.origin, limits)).presign("PUT", "/bucket/key")
+    : `${http.origin}/dav/bucket/key`;
+  const headers = isS3 ? {} : { authorization: `Bearer ${await gateway.appPasswords.create(caller, limits, scope())}` };
+  const sent = request(address, {
+    method: "PUT",
+    headers: { ...headers, expect: "100-continue", "content-length": 1 },
+  });
+  await once(sent, "continue");
+  const own = (await gateway.appPasswords.list(caller, scope())).find((one) => one.appPassword.name === name);
+  await gateway.appPasswords.end(caller, own?.appPasswordId ?? "", scope());
+  const [answer] = (await once(sent.end("x"), "response")) as [IncomingMessage];
+  expect(answer.resume().statusCode).toBe(isS3 ? 403 : 401);
+  await expectUnchanged();
 });
 
 test("an SDK's repeat gets the first outcome at any gateway; an equal request without its id is new", async () => {

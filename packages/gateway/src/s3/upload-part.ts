@@ -62,7 +62,7 @@ export async function uploadPartCopy(request: S3Request): Promise<void> {
   });
   let digests = file && (await upload.sharePart(number, { file, range }, describeShared));
   if (digests === undefined) {
-    const body = verifiedFile(read(), { "x-amz-checksum-algorithm": algorithm });
+    const body = verifiedFile(read(), { "x-amz-checksum-algorithm": algorithm }, request);
     await upload.storePart(number, { ...body, lengthBytes: range.lengthBytes, describe: () => digestsOf(body) });
     digests = digestsOf(body);
   }

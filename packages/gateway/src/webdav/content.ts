@@ -111,8 +111,14 @@ export function uploadOf(exchange: Exchange): FileBody {
   const lengthBytes = contentLengthOf(request);
   // Finder sends no Content-Length, and some proxies then drop the body.
   const expected = header(request, "x-expected-entity-length") ?? "";
-  if (!/^[0-9]{1,15}$/.test(expected)) return { lengthBytes, source: bodyOf(exchange) };
-  return { lengthBytes: Number(expected), source: exactly(bodyOf(exchange), Number(expected)) };
+  if (!/^[0-9]{1,15}$/.test(expected)) return { lengthBytes, source: whileSignedIn(exchange) };
+  return { lengthBytes: Number(expected), source: exactly(whileSignedIn(exchange), Number(expected)) };
+}
+
+/** A sender can hold a body back until after their app password has ended. */
+async function* whileSignedIn(exchange: Exchange): AsyncGenerator<Uint8Array> {
+  yield* bodyOf(exchange);
+  await exchange.checkCallerAgain();
 }
 
 async function* exactly(source: AsyncIterable<Uint8Array>, lengthBytes: number): AsyncGenerator<Uint8Array> {
