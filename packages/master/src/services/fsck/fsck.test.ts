@@ -165,3 +165,16 @@ it("keeps orphans while a file may still be recovered from them", () => {
   const away = { machines: [{ ...machine, isAway: true, earlierLabelsVersionId: undefined }] };
   expect([why(away, false), why(away, true)]).toEqual([expect.stringContaining("--include-away"), ""]);
 });
+
+it("names a file below a delete marker by its key, as an older version", async () => {
+  const { world, userId, rootId, save, lose } = cluster();
+  const bucket = { userId, bucket: "data" };
+  const bucketId = world.folder(userId, rootId, "data");
+  world.must({ kind: "setVersioning", ...bucket, versioning: {} });
+  lose(save("file", 10, world.folder(userId, bucketId, "folder")).chunkIds);
+  world.must({ kind: "deleteObjects", ...bucket, objects: [{ key: "folder/file" }] });
+  const { store, stateMachine: machine } = new TestMaster();
+  await applyWithoutLog({ store, machine }, world.history, 1);
+  const { versions } = await listUnreadable({ store, setKeys: [""], pause: async () => undefined }, undefined);
+  expect(versions).toMatchObject([{ path: "/data/folder/file", isCurrent: false }]);
+});

@@ -20,6 +20,7 @@ import { lineageOf, type NumberedEntry } from "../../domain/files/entries/lookup
 import { ownerOf, resolveOwnerId } from "../../domain/files/entries/new-owners.ts";
 import { readVersion } from "../../domain/files/entries/versions.ts";
 import { uploadTable } from "../../domain/files/uploads/state.ts";
+import { parseHiddenKey } from "../../domain/files/versioning/state.ts";
 import { requestInteger } from "../../domain/kernel/request.ts";
 import { userName } from "../../domain/kernel/users.ts";
 import { readerOf, type TableReader } from "../../domain/store/tables.ts";
@@ -102,9 +103,9 @@ function* describeVersion(
       entryId: BigInt(version.entryId),
       versionId: BigInt(versionId),
       ownerEmail: userName(tables, ownerOf(tables, entry)),
-      path: pathOf(lineage),
+      path: pathOf([{ name: entry.hiddenKey ? parseHiddenKey(entry.hiddenKey).key : entry.name }, ...lineage.slice(1)]),
       isInTrash: lineage.at(-1)?.trashedAtMs !== 0,
-      isCurrent: entry.versionId === versionId,
+      isCurrent: entry.versionId === versionId && entry.hiddenKey === undefined,
       sizeBytes: BigInt(version.sizeBytes),
       unreadable: unreadableToWire[availability],
     }),
