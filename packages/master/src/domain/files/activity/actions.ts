@@ -1,5 +1,5 @@
 /** Which events are activity, and whose. */
-import type { DomainEvent } from "../../kernel/events.ts";
+import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import { usersTable } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { folderCopyTable } from "../copy/state.ts";
@@ -73,6 +73,8 @@ function actionOf(tables: TableReader, event: DomainEvent): Action | undefined {
     return locate(tables, event.sourceParentId)?.isInTrash === false ? on("trashed", event.entryId) : undefined;
   if (event.kind === "entryRestored")
     return on("restored", event.entryId, { name: event.targetName, folder: locate(tables, event.targetParentId) });
+  if (event.kind === "fileHidden") return on("hidden", event.entryId);
+  if (event.kind === "fileRevealed") return revealing(tables, event);
   // Without an owner it is a step below what was deleted before.
   if (event.kind === "entryPurged") return event.ownerId === 0 ? undefined : on("purged", event.entryId);
   if (event.kind === "trashEmptied") {
@@ -90,6 +92,11 @@ function actionOf(tables: TableReader, event: DomainEvent): Action | undefined {
   if (event.kind === "linkUpdated") return on("linkChanged", event.entryId);
   if (event.kind === "linkRemoved" && event.userId !== 0) return on("linkEnded", event.entryId);
   return undefined;
+}
+
+function revealing(tables: TableReader, { entryId, targetParentId }: EventOf<"fileRevealed">): Action | undefined {
+  const [entry, folder] = [tables.get(entryTable, [entryId]), locate(tables, targetParentId)];
+  return entry && folder && { ...actionOn(tables, "restored", { ...folder, entryId, entry }), folder };
 }
 
 function actionOn(tables: TableReader, kind: ActivityKind, { entryId, entry, ownerId }: LocatedEntry): Action {

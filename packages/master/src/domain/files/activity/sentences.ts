@@ -104,6 +104,7 @@ function predicateOf(
     moved: () =>
       `moved ${formerly}${at(at("to") === "" ? "out of" : "from", "source")}${at("to")}${now && ` as ${now}`}`,
     trashed: () => `moved ${what}${at("from")} to the trash`,
+    hidden: () => `hid ${what}${at("in")} with a delete marker (S3)`,
     restored: () => `restored ${what}${at("to")}`,
     purged: () => `deleted ${what} permanently`,
     trashEmptied: () => "emptied the trash",

@@ -10,6 +10,7 @@ export type ActivityKind =
   | "renamed"
   | "moved"
   | "trashed"
+  | "hidden"
   | "restored"
   | "purged"
   | "trashEmptied"

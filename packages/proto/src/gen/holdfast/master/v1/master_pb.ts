@@ -9959,7 +9959,7 @@ export const ChangeSchema: GenMessage<Change> = /*@__PURE__*/
 export type ActivityLine = Message<"holdfast.master.v1.ActivityLine"> & {
   /**
    * "added", "saved", "renamed", "moved", "trashed", "restored", "purged", "trashEmptied", "shared", "unshared",
-   * "linkCreated", "linkChanged", "linkEnded", "handedOver" or "lockBroken". More may follow.
+   * "linkCreated", "linkChanged", "linkEnded", "handedOver", "lockBroken" or "hidden". More may follow.
    *
    * @generated from field: string kind = 1;
    */
