@@ -55,7 +55,8 @@ export function decideDeleteObjects(
   const all = createDraft(tables, context);
   const isInUse = usesOf(tables, context);
   const isBypassing = command.bypassesGovernance === true && isOwnerOf(context.bucket, context.writer);
-  const isVersioned = versioningIn(tables, context.bucket.entryId) !== undefined;
+  const { entryId, entry } = context.bucket;
+  const isVersioned = entry.protectedUntilMs !== undefined || versioningIn(tables, entryId) !== undefined;
   const objectResults = [];
   for (const object of command.objects.slice(0, keysMax)) {
     if (all.rowCount() >= rowsMax) break;
@@ -94,6 +95,14 @@ function deleteObject(deletion: Deletion, { key, conditions, versionId }: Object
   const newest = conditions && findFirst(historyOf(draft.tables, place), (item) => item.entry !== undefined);
   const unmet = newest && checkConditions(entryAt(newest), conditions);
   if (unmet !== undefined) return unmet;
+  // A bucket in this one has versioning of its own. It must not lose versions permanently, or to a marker that it can't see.
+  if (
+    found?.entry.kind === entryKind.file &&
+    versioningIn(draft.tables, found.entry.parentId)?.entryId !== versioning?.entryId
+  ) {
+    removeWithImplied(deletion, found, [trashing(found, writer.userId)]);
+    return ok(undefined);
+  }
   if (versioning !== undefined) return addMarker(deletion, key, versioning.isSuspended === true);
   const { entryId, entry } = must(found, "a missing object was counted as deleted");
   if (entry.childCount > 0) draft.add([{ kind: "folderMarked", entryId, isImplied: true, objectMetadata: noBytes }]);
@@ -199,7 +208,8 @@ function removeWithImplied(
     const isUsed = found.entry.kind === entryKind.folder && isInUse(found.entryId);
     draft.add((found === object ? events : undefined) ?? removalEvents(draft.tables, found, { writer, isUsed }));
     const isEmptied = parent.isImplied === true && parent.childCount === 1 && parentId !== bucket.entryId;
-    if (!isEmptied || hasAdditions(parent) || parent.hasLocks === true || isInUse(parentId)) return;
+    const isNeeded = [parent.hasLocks, parent.hasVersioning, parent.hasBucketSettings].includes(true);
+    if (!isEmptied || hasAdditions(parent) || isNeeded || isInUse(parentId)) return;
     found = locateFolder(draft.tables, parentId);
   }
 }

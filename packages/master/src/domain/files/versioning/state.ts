@@ -38,19 +38,22 @@ export function isVersioningUsed(tables: TableReader): boolean {
   return readCounter(tables, versioningCounter) > 0;
 }
 
-/** The versioning that holds in a folder: that of the outermost folder which has any, with that folder's id. */
+/**
+ * The versioning that holds in a folder, with the id of the folder that has it: the nearest with Object Lock, which nothing
+ * above can turn off, or else the outermost.
+ */
 export function versioningIn(
   tables: TableReader,
   folderId: number,
 ): (Versioning & { readonly entryId: number }) | undefined {
   if (!isVersioningUsed(tables)) return undefined;
-  let entryId = 0;
-  for (let id = folderId; id !== 0;) {
+  let found: (Versioning & { readonly entryId: number }) | undefined;
+  for (let id = folderId; id !== 0 && found?.hasObjectLock !== true;) {
     const folder = tables.get(entryTable, [id]);
-    if (folder?.hasVersioning === true) entryId = id;
+    if (folder?.hasVersioning === true) found = { ...tables.get(versioningTable, [id]), entryId: id };
     id = folder?.parentId ?? 0;
   }
-  return entryId === 0 ? undefined : { ...tables.get(versioningTable, [entryId]), entryId };
+  return found;
 }
 
 /** Whether every write in a folder makes a version that stays. */

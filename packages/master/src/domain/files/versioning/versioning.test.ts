@@ -147,6 +147,46 @@ test("versions that come another way are never pushed out, thinned or evicted, a
   expect(rows(world, versionTable.tag)).toEqual([]);
 });
 
+describe("a bucket in a bucket", () => {
+  const inner = { userId, bucket: "inner" };
+  const asInner = (command: DomainCommand) => {
+    world.writer = { folderId: bucketId };
+    world.must(command);
+    world.writer = { folderId: 0 };
+  };
+  beforeEach(() => asInner({ kind: "createBucket", ...inner, hasObjectLock: true }));
+
+  test("loses no versions to a deletion without an id through the outer one", () => {
+    const [{ entryId }] = [put("inner/file"), put("inner/file")];
+    put("inner/held");
+    const held = { ...inner, key: "held", lock: { hasLegalHold: true }, bypassesGovernance: false };
+    asInner({ kind: "setObjectLock", ...held });
+    const objects = [{ key: "inner/held" }, { key: "inner/file" }];
+    const { objectResults } = world.must({ kind: "deleteObjects", userId, bucket, objects });
+    expect(objectResults.map(({ errorKind }) => errorKind)).toEqual(["denied", undefined]);
+    expect(world.tables.get(entryTable, [entryId])).toMatchObject({ versionCount: 2, parentId: 0 });
+  });
+
+  test.each([{ isSuspended: true }, { hasObjectLock: true }])("keeps its Object Lock if the outer gets %o", (outer) => {
+    const versioning = { hasObjectLock: true, defaultMode: "COMPLIANCE", defaultDays: 1 };
+    asInner({ kind: "setVersioning", ...inner, versioning });
+    setVersioning({});
+    setVersioning(outer);
+    const { entryId } = put("inner/file");
+    expect([world.run(trash(entryId)), remove("inner/file").errorKind]).toEqual(["denied", "denied"]);
+    checkAgreement(world);
+  });
+});
+
+test("the activity tells who made a file leave the Drive with a marker, and who brought it back", () => {
+  setVersioning({});
+  put("file");
+  world.actor = "user:1";
+  remove("file", remove("file").markerId);
+  const { lines } = world.ask(asAccount(userId), "listActivity", { entryId: BigInt(bucketId), limit: 9 });
+  expect(lines.map(({ text }) => text)).toEqual(["restored “file”", "hid “file” with a delete marker (S3)"]);
+});
+
 describe("Object Lock", () => {
   const setLock = (key: string, lock: ObjectLock, bypassesGovernance = false) =>
     world.run({ kind: "setObjectLock", userId, bucket, key, lock, bypassesGovernance });
