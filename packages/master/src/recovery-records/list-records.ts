@@ -200,6 +200,7 @@ class RecoveryRecordBuilder {
       parentId: BigInt(entry.trashedAtMs > 0 ? entry.originParentId : entry.parentId),
       name: entry.name,
       isTrashed,
+      isHidden: entry.hiddenKey !== undefined || undefined,
       ownerId: BigInt(ownerId),
       ownerEmail: owner?.email ?? "",
       isOwnerAdmin: owner?.isAdmin ?? false,

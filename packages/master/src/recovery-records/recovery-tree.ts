@@ -12,6 +12,8 @@ export interface Place extends RecordedOwner {
   readonly parentId: number;
   readonly name: string;
   readonly isTrashed: boolean;
+  /** With `isTrashed`: it is below a delete marker. */
+  readonly isHidden: boolean;
   readonly revision: number;
   readonly modifiedAtMs: number;
 }
@@ -130,7 +132,7 @@ export class RecoveryTree {
       if (current === undefined) return undefined;
       if (current.isTrashed) {
         // What was trashed and deleted within one log entry is in `deletedIds`.
-        const isEmptied = current.revision < (this.emptiedAt.get(current.ownerId) ?? 0);
+        const isEmptied = !current.isHidden && current.revision < (this.emptiedAt.get(current.ownerId) ?? 0);
         return { state: isEmptied ? "deleted" : "trashed", folders: [], owner: current };
       }
       if (current.parentId === 0) return { state: "alive", folders, owner: current };
@@ -156,6 +158,7 @@ function placeOf(record: Label): Place {
     parentId: Number(record.parentId),
     name: record.name,
     isTrashed: record.isTrashed,
+    isHidden: record.isHidden === true,
     revision: Number(record.revision),
     modifiedAtMs: Number(record.modifiedAtMs),
     ownerId: Number(record.ownerId),

@@ -7,6 +7,7 @@ import { tableRange } from "../application/table-range.ts";
 import type { DomainEvent } from "../domain/kernel/events.ts";
 import { journalRowsMax } from "../domain/files/entries/change-journal.ts";
 import { decideContinuePurge } from "../domain/files/entries/decide-purge.ts";
+import type { ObjectLock } from "../domain/files/entries/entry-record.ts";
 import { lineageOf } from "../domain/files/entries/lookup.ts";
 import { entryKind, entryTable } from "../domain/files/entries/state.ts";
 import { versionsOf } from "../domain/files/entries/versions.ts";
@@ -212,4 +213,28 @@ it("repeats transfers, and brings back the files of a team folder that the backu
   const none = new TestMaster();
   await applyWithoutLog({ store: none.store, machine: none.stateMachine }, new DomainWorld().history, 1);
   expect(await history.restore(none)).toEqual(["Design/Recovered/Logos/Drafts/old=7", "Design/Recovered/Logos/new=1"]);
+});
+
+it("deletes no file for a delete marker, although its folder went and the trash was emptied", async () => {
+  const history = new History();
+  const { world } = history;
+  const { userId, rootId } = history.account;
+  const bucket = "data";
+  const put = (key: string, lock?: ObjectLock) => {
+    const object = { bucket, key, etag: "e", metadata: new Uint8Array(0), lock };
+    world.must(commitFile({ userId, object, inlineContent: Uint8Array.of(7), sizeBytes: 1 }));
+  };
+  world.must({ kind: "createBucket", userId, bucket, hasObjectLock: true });
+  put("a/locked", { retentionMode: "COMPLIANCE", retainUntilMs: Date.UTC(2030, 0) });
+  put("b/expired", { retentionMode: "COMPLIANCE", retainUntilMs: Date.UTC(2020, 0) });
+  put("c/plain");
+  await history.fetch();
+  const backup = await history.backUp();
+  const objects = ["a/locked", "b/expired", "c/plain"].map((key) => ({ key }));
+  world.must({ kind: "deleteObjects", userId, bucket, objects });
+  await history.fetch();
+  world.must({ kind: "trashEntry", userId, entryId: world.file(userId, rootId, "other"), onlyIfEmpty: false });
+  world.must({ kind: "emptyTrash", userId });
+  await history.fetch();
+  expect(await history.restore(backup)).toEqual(["/data/a/locked=7", "trash:expired=7", "trash:plain=7"]);
 });

@@ -32,14 +32,19 @@ interface Move {
  * Recovery records know where entries ended up, not in which order they got there. So all that moved is first taken out of the tree,
  * by way of the trash; then no name is in the way, and a deleted folder has only what was deleted with it.
  */
-export function* replayMoves(tables: TableReader, tree: RecoveryTree, deletedIds: ReadonlySet<number>): Steps<number> {
+export function* replayMoves(
+  tables: TableReader,
+  tree: RecoveryTree,
+  deletedIds: ReadonlySet<number>,
+  nowMs: number,
+): Steps<number> {
   const moves: Move[] = [];
   for (const entryId of tree.changedIds) {
     const place = must(tree.placeOf(entryId), "a changed entry has a place");
     const [entry] = lineageOf(tables, entryId);
     if (entry === undefined || isRoot(entry) || deletedIds.has(entryId)) continue;
     // To the records a file below a delete marker is in the trash, where it would expire.
-    if (place.isTrashed && (entry.hiddenKey ?? entry.protectedUntilMs) !== undefined) continue;
+    if (place.isTrashed && (entry.hiddenKey !== undefined || isProtected(entry, nowMs))) continue;
     if (entry.hiddenKey !== undefined || !isAt(entry, place)) moves.push({ entryId, place });
   }
   // A running copy relies on its source staying as it is.
@@ -57,8 +62,16 @@ export function* replayMoves(tables: TableReader, tree: RecoveryTree, deletedIds
   return moves.length;
 }
 
-/** The entries of a backup that were deleted permanently since, given those for which `RecoveryTree.isAbsent` holds. */
-export function findDeleted(tables: TableReader, tree: RecoveryTree, absentIds: readonly number[]): Set<number> {
+/**
+ * The entries of a backup that were deleted permanently since, given those for which `RecoveryTree.isAbsent` holds. What
+ * Object Lock protects stays, with the folders above it: a delete marker removes these, but not the file.
+ */
+export function findDeleted(
+  tables: TableReader,
+  tree: RecoveryTree,
+  absentIds: readonly number[],
+  nowMs: number,
+): Set<number> {
   const movedIntoDeletedIds = [...tree.changedIds].filter((entryId) => {
     const place = must(tree.placeOf(entryId), "a changed entry has a place");
     return tree.locate(entryId, place)?.state === "deleted";
@@ -67,7 +80,7 @@ export function findDeleted(tables: TableReader, tree: RecoveryTree, absentIds: 
   return new Set(
     entryIds.filter((entryId) => {
       const [entry] = lineageOf(tables, entryId);
-      return entry !== undefined && !isRoot(entry);
+      return entry !== undefined && !isRoot(entry) && !isProtected(entry, nowMs);
     }),
   );
 }
@@ -103,6 +116,10 @@ function emptiedIds(tables: TableReader, tree: RecoveryTree): readonly number[] 
     .flatMap((ownerId) => orderedPage(tables, trashSet(ownerId), { offset: 0, limit: trashCount(tables, ownerId) }))
     .map(idAtEnd)
     .filter((entryId) => !tree.changedIds.has(entryId));
+}
+
+function isProtected({ protectedUntilMs = 0 }: NumberedEntry, nowMs: number): boolean {
+  return protectedUntilMs > nowMs;
 }
 
 function isRoot({ parentId, trashedAtMs }: NumberedEntry): boolean {

@@ -69,7 +69,7 @@ export async function recoverFiles(
   const absentIds: number[] = [];
   for await (const [[entryId]] of tableRange(state.store, entryTable))
     if (tree.isAbsent(entryId)) absentIds.push(entryId);
-  const deletedIds = findDeleted(tables, tree, absentIds);
+  const deletedIds = findDeleted(tables, tree, absentIds, nowMs);
 
   const idFloor = recoveryPosition({ term: 0, index: state.machine.appliedIndex() }, nowMs).index;
   // The backup may be from before an upgrade, and the recovery records from after it.
@@ -98,7 +98,7 @@ export async function recoverFiles(
   if (tree.compactions.size + tree.newestRecordPositions.size + tree.changedIds.size > 0) await open();
   for (const moves of Map.groupBy(tree.compactions.values(), ({ compactionId }) => compactionId).values())
     await apply(planMoved(tables, moves));
-  const movedCount = await applyAll(replayMoves(tables, tree, deletedIds));
+  const movedCount = await applyAll(replayMoves(tables, tree, deletedIds, nowMs));
   const countFiles = (): number => tables.get(usageTable, [0])?.fileCount ?? 0;
   const fileCountBefore = countFiles();
   let replacedCount = 0;
