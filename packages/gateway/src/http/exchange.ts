@@ -51,6 +51,12 @@ export async function* bodyOf(exchange: BareExchange): AsyncGenerator<Uint8Array
   if (!request.complete) throw brokenBody();
 }
 
+/** As `bodyOf`, but it fails at its end if the caller's session or app password has ended while it came. */
+export async function* bodyWhileSignedIn(exchange: Exchange): AsyncGenerator<Uint8Array> {
+  yield* bodyOf(exchange);
+  await exchange.checkCallerAgain();
+}
+
 /** Reads a short body in one piece; undefined if it has more than `bytesMax`. Errors: those of `bodyOf`. */
 export function readBody(exchange: BareExchange, bytesMax: number): Promise<Uint8Array | undefined> {
   const { request } = exchange;

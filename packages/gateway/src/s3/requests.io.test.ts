@@ -148,13 +148,13 @@ test("a body is asked for only after the signature was found right", async () =>
   expect(answer).toMatch(/^HTTP\/1.1 100 Continue\r\n\r\nHTTP\/1.1 200/);
 });
 
-test.each(["S3", "WebDAV"])("%s stores nothing if its secret is ended while the body is on the way", async (name) => {
+test.each(["S3", "WebDAV", "HTTP"])("%s stores nothing if its secret is ended before the body ends", async (name) => {
   const { gateway, caller, scope } = http;
   const limits = { name, isReadOnly: false, folderId: 0n, lifetimeMs: 0n };
   const isS3 = name === "S3";
   const address = isS3
     ? s3.origin + (await connectS3(http, s3.origin, limits)).presign("PUT", "/bucket/key")
-    : `${http.origin}/dav/bucket/key`;
+    : http.origin + (name === "WebDAV" ? "/dav/bucket/key" : `/api/v1/files?parent=${caller.rootEntryId}&name=late`);
   const headers = isS3 ? {} : { authorization: `Bearer ${await gateway.appPasswords.create(caller, limits, scope())}` };
   const sent = request(address, {
     method: "PUT",

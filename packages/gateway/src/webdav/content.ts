@@ -8,7 +8,7 @@ import { answerContent } from "../http/answer-content.ts";
 import { versionEtag } from "../http/conditional.ts";
 import { contentTypeOf } from "../http/content-type.ts";
 import { httpDateOf } from "../http/date-text.ts";
-import { bodyOf, contentLengthOf, header, type Exchange } from "../http/exchange.ts";
+import { bodyWhileSignedIn, contentLengthOf, header, type Exchange } from "../http/exchange.ts";
 import { checkConditions, entryAt, isLater, rulesAsSeen } from "./conditions.ts";
 import type { DavRequest, Place } from "./dialect.ts";
 import { conditionFailed, DavError } from "./errors.ts";
@@ -111,14 +111,8 @@ export function uploadOf(exchange: Exchange): FileBody {
   const lengthBytes = contentLengthOf(request);
   // Finder sends no Content-Length, and some proxies then drop the body.
   const expected = header(request, "x-expected-entity-length") ?? "";
-  if (!/^[0-9]{1,15}$/.test(expected)) return { lengthBytes, source: whileSignedIn(exchange) };
-  return { lengthBytes: Number(expected), source: exactly(whileSignedIn(exchange), Number(expected)) };
-}
-
-/** A sender can hold a body back until after their app password has ended. */
-async function* whileSignedIn(exchange: Exchange): AsyncGenerator<Uint8Array> {
-  yield* bodyOf(exchange);
-  await exchange.checkCallerAgain();
+  if (!/^[0-9]{1,15}$/.test(expected)) return { lengthBytes, source: bodyWhileSignedIn(exchange) };
+  return { lengthBytes: Number(expected), source: exactly(bodyWhileSignedIn(exchange), Number(expected)) };
 }
 
 async function* exactly(source: AsyncIterable<Uint8Array>, lengthBytes: number): AsyncGenerator<Uint8Array> {

@@ -4,7 +4,7 @@ import type { Gateway } from "../../build-gateway.ts";
 import { parseRequestId } from "../../fs/request-id.ts";
 import { versionEtag, writeConditionOf } from "../../http/conditional.ts";
 import { sendJson } from "../../http/error-response.ts";
-import { bodyOf, contentLengthOf, header, idOf, type Exchange } from "../../http/exchange.ts";
+import { bodyOf, bodyWhileSignedIn, contentLengthOf, header, idOf, type Exchange } from "../../http/exchange.ts";
 import { queryText } from "../../http/exchange.ts";
 
 const conflictByWord: Readonly<Record<string, ConflictPolicy>> = {
@@ -31,7 +31,7 @@ export async function putFile(gateway: Gateway, exchange: Exchange): Promise<voi
     sha256: announcedSha256(exchange),
     modifiedAtMs: announcedModifiedAtMs(exchange),
     clientChecksums: header(request, "x-checksums"),
-    source: bodyOf(exchange),
+    source: bodyWhileSignedIn(exchange),
   };
   const files = gateway.files(caller, { ...scope, requestId });
   const stored = await files.write(to, body, rules).catch((cause: unknown) => {
