@@ -16,6 +16,7 @@ import { entryKind, type EntryRecord } from "../entries/entry-record.ts";
 import { hiddenIn, locateFolder, trashing, type LocatedEntry } from "../entries/locate.ts";
 import { entryTable } from "../entries/state.ts";
 import { versionsOf } from "../entries/versions.ts";
+import { checkMarkerLimit } from "../usage/limits.ts";
 import { checkObjectLock } from "../versioning/judge.ts";
 import { versioningIn } from "../versioning/state.ts";
 import { freeWayTo, refuseFor } from "./access.ts";
@@ -125,6 +126,12 @@ function addMarker(deletion: Deletion, key: string, isNull: boolean): Deleted {
   if (checkKey(key) !== undefined) return ok(undefined);
   const former = isNull ? findItem(draft.tables, placeOf(deletion, key), "null") : undefined;
   if (former !== undefined && mayDelete(deletion, former)) removeItem(deletion, key, former);
+  const tooMany = checkMarkerLimit(
+    draft.tables,
+    bucket.ownerId,
+    draft.tables.get(entryTable, [bucket.entryId])?.hiddenCount ?? 0,
+  );
+  if (tooMany !== undefined) return tooMany;
   const [markerId = 0] = nextIds(draft.tables, "version");
   const marker = { bucketId: bucket.entryId, key, markerId };
   draft.add([{ kind: "deleteMarkerAdded", ...marker, isNull }]);

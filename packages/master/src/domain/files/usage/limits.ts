@@ -58,6 +58,20 @@ export function checkEntryLimit(tables: TableReader, userId: number, moreCount: 
   });
 }
 
+/**
+ * The refusal if a bucket of this account may not get another delete marker; otherwise undefined. `hiddenCount`: its markers
+ * and the files below them, which are in no sum of entries.
+ */
+export function checkMarkerLimit(tables: TableReader, userId: number, hiddenCount: number): Refused | undefined {
+  const user = tables.get(usersTable, [userId]);
+  if (user === undefined || hiddenCount < entriesMaxOf(user)) return undefined;
+  return refused({
+    kind: "quotaExceeded",
+    accountId: userId,
+    message: `This bucket may have ${entriesMaxOf(user)} delete markers and deleted objects. Nothing was deleted. Delete some by their version ids, or ask an administrator for a higher limit.`,
+  });
+}
+
 /** The refusal if an account may not begin another upload in parts; otherwise undefined. */
 export function checkUploadLimit(tables: TableReader, userId: number): Refused | undefined {
   const user = tables.get(usersTable, [userId]);

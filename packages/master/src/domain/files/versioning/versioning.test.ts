@@ -271,3 +271,12 @@ describe("Object Lock", () => {
     checkAgreement(world);
   });
 });
+
+test("a bucket has no more delete markers than its owner may have files", () => {
+  setVersioning({});
+  world.must({ kind: "changeUser", userId, entriesMax: 3 });
+  const [first] = ["a", "b", "c"].map((key) => remove(key).markerId);
+  expect(remove("d").errorKind).toBe("quotaExceeded");
+  remove("a", first);
+  expect(remove("d").errorKind).toBeUndefined();
+});
