@@ -11,8 +11,8 @@ export interface Word {
   readonly end: number;
 }
 
-/** Scripts without spaces between words, and Korean, which joins particles to them. Each character counts as a word. */
-const unspaced = String.raw`[[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Hangul}\p{sc=Thai}\p{sc=Lao}\p{sc=Khmer}\p{sc=Myanmar}\u30fc\uff70]&&[\p{L}\p{N}]]`;
+/** Scripts without spaces between words, and Korean, which joins particles to them. Each letter counts as a word. */
+const unspaced = String.raw`[[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Hangul}\p{sc=Thai}\p{sc=Lao}\p{sc=Khmer}\p{sc=Myanmar}\u30fc\uff70]&&[\p{L}\p{Nl}\p{No}]]`;
 const spaced = String.raw`[[\p{L}\p{N}]--${unspaced}]`;
 /** Soft hyphens and joiners don't end a word. */
 const wordPattern = new RegExp(
@@ -21,13 +21,25 @@ const wordPattern = new RegExp(
 );
 /** Vowel marks of Hebrew and Arabic, the Arabic stretching stroke, variation selectors, and all that is no part of a word. */
 const ignored = /[\u0591-\u05c7\u064b-\u065f\u0670]|\u0640|\p{Variation_Selector}|[^\p{L}\p{N}\p{M}]/gu;
+/** Persian and Urdu keyboards have their own kaf and yeh, and texts mix them with the Arabic ones. */
+const arabicLetters: Readonly<Record<string, string>> = { "\u06a9": "\u0643", "\u06cc": "\u064a", "\u0649": "\u064a" };
+const otherSpelling = /[\u06a9\u06cc\u0649]|[\p{Nd}--[0-9]]/gv;
 /** Longer words are compared by their beginning. */
 const wordLengthMax = 64;
 
-/** A text without case, accents, optional vowel marks and all that is between words. */
+/** A text without case, accents, optional vowel marks and all that is between words. Its digits are 0 to 9. */
 export function folded(text: string): string {
   if (/^[a-z\d]*$/i.test(text)) return text.toLowerCase();
-  return searchForm(text).replace(ignored, "").normalize("NFC");
+  const usual = (character: string) => arabicLetters[character] ?? String(valueOfDigit(character));
+  return searchForm(text).replace(ignored, "").replace(otherSpelling, usual).normalize("NFC");
+}
+
+/** Unicode has the digits of each script in a row, from 0 to 9. Some rows follow each other. */
+function valueOfDigit(digit: string): number {
+  const code = digit.codePointAt(0) ?? 0;
+  let before = 0;
+  while (/\p{Nd}/u.test(String.fromCodePoint(code - before - 1))) before++;
+  return before % 10;
 }
 
 /** The words of a text in NFC. */
