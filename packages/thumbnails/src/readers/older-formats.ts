@@ -63,7 +63,7 @@ export async function readRtf(bytes: Uint8Array, collector: TextCollector): Prom
   const anydoc = await import("@firecrawl/anydoc-wasm");
   anydoc.initSync({ module: await readInstalledFile("@firecrawl/anydoc-wasm/anydoc_wasm_bg.wasm") });
   try {
-    const { blocks, notes } = anydoc.toDocument(withoutSkips(bytes), "rtf");
+    const { blocks, notes } = anydoc.toDocument(withRightSkips(bytes), "rtf");
     writeBlocks(blocks, "paragraph", collector);
     collector.beginSection("notes");
     for (const note of notes) writeBlocks(note.blocks, "paragraph", collector);
@@ -75,12 +75,16 @@ export async function readRtf(bytes: Uint8Array, collector: TextCollector): Prom
 
 /**
  * anydoc skips headers, footers, and the rest of a group after the `\*` that OpenOffice wrote before character styles.
- * They become unknown control words of the same length, because binary data states its length.
+ * They become unknown control words of the same length, because binary data states its length. It does not skip what
+ * was deleted with changes tracked, so such a group gets a `\*`, if all the rest of it is deleted.
  */
-function withoutSkips(rtf: Uint8Array): Uint8Array {
+function withRightSkips(rtf: Uint8Array): Uint8Array {
   const skipping = /\\\\|\\(?:header|footer)[lrf]?(?![a-z])|(?<!\{\s{0,8})\\\*(?=\\cs\d)/g;
   const unknown = (word: string): string => (word === "\\\\" ? word : `\\x${word.slice(2)}`);
-  return Buffer.from(Buffer.from(rtf).toString("latin1").replaceAll(skipping, unknown), "latin1");
+  const deleted = /\\\\|\\deleted(?![a-z\d])(?=(?:[^{}\\]|\\(?!plain|deleted)[^]){0,100000}\})/g;
+  const skipped = (word: string): string => (word === "\\\\" ? word : String.raw`\*\xxxxx`);
+  const source = Buffer.from(rtf).toString("latin1");
+  return Buffer.from(source.replaceAll(skipping, unknown).replaceAll(deleted, skipped), "latin1");
 }
 
 function writeBlocks(blocks: readonly Block[], separator: Separator, collector: TextCollector): void {

@@ -5,6 +5,10 @@ import type { SourceFile } from "../decoders/source-file.ts";
 
 /** PDFium puts U+FFFE for a hyphen and the line break after it. It leaves other hyphens as they are. */
 const dividedWord = /(?<![\p{L}\p{M}])([\p{L}\p{M}]+)(?:\ufffe|[-\u00ad\u2010]\r?\n)(?=([\p{L}\p{M}]+))/gu;
+/** TeX's usual fonts have no "ü": they draw "¨", then "u" at the same place. Each accent, and its combining form. */
+const [accents, marks] = ["`´ˆ˜¯˘˙¨˚˝ˇ¸", "\u0300\u0301\u0302\u0303\u0304\u0306\u0307\u0308\u030a\u030b\u030c\u0327"];
+const wordWithAccents = new RegExp(String.raw`[\p{L}\p{M}${accents}]+`, "gu");
+const accentAndLetter = new RegExp(String.raw`([${accents}])(\p{sc=Latin})`, "gu");
 const annotationsMax = 1000;
 const annotationBytesMax = 64 * 1024;
 
@@ -53,11 +57,24 @@ export async function readPdf(file: SourceFile, collector: TextCollector): Promi
         collector.separate("paragraph");
       }
       for (const [, first, second] of text.matchAll(dividedWord)) collector.addHiddenWord(`${first}${second}`);
+      // The text stays as it is, because "´" and "`" also stand for apostrophes.
+      for (const word of wordsWithJoinedAccents(text)) collector.addHiddenWord(word);
       closePage(page);
     }
   } finally {
     document.destroy();
   }
+}
+
+/** "Müller" for each word such as "M¨uller". */
+function wordsWithJoinedAccents(text: string): string[] {
+  if (text.search(accentAndLetter) < 0) return [];
+  const join = (_both: string, accent: string, letter: string): string =>
+    letter.replace("ı", "i") + marks.charAt(accents.indexOf(accent));
+  return (text.match(wordWithAccents) ?? []).flatMap((word) => {
+    const joined = word.replace(accentAndLetter, join);
+    return joined === word ? [] : joined.normalize("NFC");
+  });
 }
 
 function annotationsOf({ module, pageIdx }: PageInternals): ReadonlySet<string> {

@@ -127,6 +127,21 @@ test("PDF: a divided word is found whole and in halves, also beside a scanned pa
   expect(await read(pdfOf(lines))).toMatchObject({ needsOcr: false });
 });
 
+test("PDF: a word is found whose accents are drawn apart, as TeX does it", async () => {
+  const line = String.raw`M\310uller in a caf\302e, Dvo\317r\302ak, Fran\313cois`;
+  const pdf = pdfOf([line]).toString().replace("/Differences", "/BaseEncoding/StandardEncoding/Differences");
+  expect(await read(pdf)).toMatchObject({ hiddenWords: "Müller café Dvořák François" });
+});
+
+test("PDF: the invisible text of a searchable scan is read, and needs no OCR", async () => {
+  const lines = ["A scanner has put these words behind", "the picture of the page, where nobody sees them."];
+  const pdf = pdfOf(lines)
+    .toString()
+    .replace("16 TL", "3 Tr 16 TL")
+    .replace(/(?<=Length )\d+/, (length) => `${Number(length) + 5}`);
+  expect(await read(pdf)).toMatchObject({ sections: [{ text: lines.join("\n") }], needsOcr: false });
+});
+
 test("PDF: Arabic is in the order of reading, and comments and filled fields count", async () => {
   expect(await sectionsOf(pdfOf([String.raw`\4\3\2\1`]))).toEqual(["page 1|سلام"]);
   const annotations = "/Annots[<</Subtype/Text/Contents(Check)>><</Subtype/Widget/V(Ada)>><</Subtype/Widget/V/Off>>]";
@@ -159,6 +174,11 @@ test("texts, HTML and RTF are recognised by their content", async () => {
   expect(await sectionsOf(rtf, "a.doc")).toEqual(["body |Head\n\nGrün\n\n\\header"]);
   expect(await read(Buffer.alloc(100, 1), "a.txt")).toBeUndefined();
   expect(await read(zipOf({ "a.txt": "words" }), "a.docx")).toBeUndefined();
+});
+
+test("RTF: deleted text stays out, and takes nothing else with it", async () => {
+  const rtf = String.raw`{\rtf1\ansi Lon{\b\deleted\revauthdel1 s\'e9cret}don {\deleted\deleted0 is} {\deleted\plain here}}`;
+  expect(await sectionsOf(rtf)).toEqual(["body |London is here"]);
 });
 
 test("too much text and too little time give the start, and say so", async () => {
