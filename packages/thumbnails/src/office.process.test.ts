@@ -51,13 +51,13 @@ test("a very long Word file shows its first page, in the format that is stated a
   expect(await see("a.docx", docxOf(body))).toMatchObject({ size: "512x256", colours: allRed });
 });
 
-test("a workbook shows its first sheet that is not hidden", async () => {
+test("a workbook shows its first sheet that is not hidden, and needs no styles", async () => {
   const names = `xmlns="${uri}/spreadsheetml/2006/main" xmlns:r="${uri}/officeDocument/2006/relationships"`;
   const sheet = (style: number): string =>
     `<worksheet ${names}><cols><col min="1" max="1" width="70"/></cols><sheetData>${[1, 2]
       .map((row) => `<row r="${row}" ht="250" customHeight="1"><c r="A${row}" s="${style}"><v>1</v></c></row>`)
       .join("")}</sheetData></worksheet>`;
-  const bytes = zipOf({
+  const parts = {
     "[Content_Types].xml": noTypes,
     "_rels/.rels": relationships("officeDocument xl/workbook.xml"),
     "xl/workbook.xml": `<workbook ${names}><sheets><sheet name="a" sheetId="1" state="hidden" r:id="r0"/><sheet name="b" sheetId="2" r:id="r1"/></sheets></workbook>`,
@@ -71,8 +71,11 @@ test("a workbook shows its first sheet that is not hidden", async () => {
       <cellXfs><xf fillId="0"/><xf fillId="1"/></cellXfs></styleSheet>`,
     "xl/worksheets/a.xml": sheet(0),
     "xl/worksheets/b.xml": sheet(1),
-  });
-  expect(await see("a.xlsx", bytes)).toMatchObject({ colours: allRed });
+  };
+  expect(await see("a.xlsx", zipOf(parts))).toMatchObject({ colours: allRed });
+  const { "xl/styles.xml": _styles, ...plain } = { ...parts, "xl/worksheets/b.xml": sheet(0) };
+  plain["xl/_rels/workbook.xml.rels"] = relationships("worksheet worksheets/a.xml", "worksheet worksheets/b.xml");
+  expect(await see("b.xlsx", zipOf(plain))).toMatchObject({ size: "398x512" });
 });
 
 test("an Office file with a password is locked", async () => {

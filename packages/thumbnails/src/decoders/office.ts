@@ -13,6 +13,7 @@ const copyBytesMax = 96 * mebibyte;
 const sheetStartBytes = 2 * mebibyte;
 /** Text is more even when it is drawn larger and then reduced. */
 const drawnSidePxMin = 1024;
+const noStyles = '<styleSheet xmlns="http://schemas.openxmlformats.org/spreadsheetml/2006/main"/>';
 
 const factory = {
   createCanvas,
@@ -78,6 +79,8 @@ async function shortCopyOf(zip: ZipArchive): Promise<Uint8Array> {
     copy.set(entry.path, bytes);
     leftBytes -= bytes.length;
   }
+  // A workbook need not have styles, but the renderer refuses one without.
+  if (copy.has("xl/workbook.xml") && !copy.has("xl/styles.xml")) copy.set("xl/styles.xml", Buffer.from(noStyles));
   return storedZip(copy);
 }
 
