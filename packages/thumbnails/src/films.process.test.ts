@@ -14,6 +14,9 @@ const films: readonly (readonly [string, string, string])[] = [
   ["wide.mp4", "-aspect 2:1 -preset ultrafast", "240x120"],
   ["hlg.mov", `${toHdr("arib-std-b67")} -preset ultrafast`, "160x120"],
   ["fade.avi", "-vf fade=in:st=0.2:d=0.5 -q:v 2", "160x120"],
+  ["one frame.mp4", "-frames:v 1 -preset ultrafast", "160x120"],
+  // No film, but only ffmpeg writes it here.
+  ["scan.jp2", "-frames:v 1 -c:v jpeg2000", "160x120"],
   // Its index is at the end, beyond what ffmpeg can go back over in a pipe, and mediabunny lacks its codec.
   ["old.mov", "-c:v rawvideo -pix_fmt rgb24", "160x120"],
 ];

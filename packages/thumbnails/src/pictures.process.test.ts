@@ -75,6 +75,17 @@ test("a HEIC with a broken embedded thumbnail, as Canon cameras write it, is dec
   expect(await see("photo.heic", bytes)).toEqual({ format: "webp", size: "512x384", colours: quadrantColours });
 });
 
+test("in a PCX with one bit a pixel, a set bit is white", async () => {
+  // 16 by 2 pixels, without compression.
+  const head = Buffer.alloc(128);
+  head.set([10, 5, 0, 1, 0, 0, 0, 0, 15, 0, 1, 0]);
+  head.set([255, 255, 255], 19);
+  head.set([1, 2], 65);
+  const [black, white] = [expect.stringMatching(/^\d\d?,/), expect.stringMatching(/^2\d\d,/)];
+  const bytes = Buffer.concat([head, Buffer.of(0, 255, 255, 255)]);
+  expect(await see("scan.pcx", bytes)).toMatchObject({ colours: [black, white, white, white] });
+});
+
 // In a BMP, any bytes are pixels.
 const damageable = filesOfEachKind.filter(({ name }) => name !== "old.bmp");
 
