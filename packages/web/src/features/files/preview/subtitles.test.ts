@@ -15,6 +15,12 @@ test("a film's subtitles are those that begin with its name, and say their langu
   ]);
 });
 
+test("<br> breaks a line, and does not end the cue", () => {
+  expect(toWebVtt("00:01,000 --> 00:02,000\n<br>a<br>b<BR /><br/>\nc<br>\n\n")).toBe(
+    "WEBVTT\n\n\n00:00:01.000 --> 00:00:02.000\na\nb\nc\n\n",
+  );
+});
+
 test("SubRip as people write it becomes WebVTT", () => {
   const subRip =
     "1\r\n0:00:01,5 --> 00:00:02,000 X1:4\r\n{\\an8}<i>1 < 2</i>\r\n2\r\n00:00:03.000-->00:00:04\r\n1984\r\n";

@@ -53,6 +53,10 @@ export function toWebVtt(source: string): string {
   const text = source.replaceAll(/\r\n?/g, "\n").trimStart();
   if (text.startsWith("WEBVTT")) return text;
   const cues = text
+    // An empty line would end the cue, so line breaks in a row count as one, and as none at either end of a line.
+    .replaceAll(/(?:<br ?\/?>[ \t]*)+/gi, (breaks, at: number, all: string) =>
+      all[at - 1] === "\n" || all[at + breaks.length] === "\n" ? "" : "\n",
+    )
     // Positions such as {\an8}, and a "<" that begins no tag.
     .replaceAll(/\{\\[^{}\n]*\}/g, "")
     .replaceAll(/<(?!\/?(?:[biu]|font)\b)/gi, "&lt;")
