@@ -3,6 +3,7 @@ import path from "node:path";
 import { type EdgeClient, signIn } from "@holdfast/tests-conformance";
 import type { Browser, Locator, Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, describe, expect, inject, test } from "vitest";
+import { threePages } from "../../packages/thumbnails/src/testing/files-of-each-kind.ts";
 import {
   openThumbnailsForTest,
   type ThumbnailsForTest,
@@ -125,6 +126,20 @@ describe.skipIf(mustSkipBrowser("kinds"))("each kind of file is shown", () => {
   test("a film that plays without a picture: says why", async () => {
     const dialog = await open("hevc.mkv", await bytesOf("hevc.mkv"));
     await dialog.getByRole("status").getByText("HEVC").waitFor(limits);
+  });
+
+  test("a camcorder's film plays, and says that its sound does not", async () => {
+    const dialog = await open("00001.MTS", await bytesOf("camera.m2ts"));
+    await dialog.getByRole("status").getByText("cannot play the sound (Dolby Digital").waitFor(limits);
+    const hasEnded = (video: HTMLVideoElement) => video.videoWidth > 0 && video.ended;
+    await expect.poll(() => dialog.locator("video").evaluate(hasEnded), limits).toBe(true);
+  });
+
+  test("a TIFF says that it has more pages, and a picture has a chequered ground", async () => {
+    const dialog = await open("fax.tif", await threePages());
+    await dialog.getByText("Page 1 of 3").waitFor(limits);
+    const groundOf = (picture: Element) => getComputedStyle(picture).backgroundImage;
+    await expect.poll(() => dialog.getByAltText("fax.tif").evaluate(groundOf), limits).toContain("conic-gradient");
   });
 
   test("music with its cover and what it says about itself", async () => {

@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
 import path from "node:path";
-import sharp from "sharp";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { threePages } from "./testing/files-of-each-kind.ts";
 import { quadrants } from "./testing/quadrants.ts";
 import { sourceOf } from "./testing/source-of.ts";
 import { openThumbnailsForTest, type ThumbnailsForTest } from "./testing/thumbnails-for-test.ts";
@@ -44,9 +44,7 @@ test("a JPEG has its tags also behind much metadata", async () => {
 });
 
 test("a TIFF has its number of pages", async () => {
-  const pages = { width: 8, height: 18, pageHeight: 6, channels: 3, background: "red" } as const;
-  const bytes = await sharp({ create: pages }).tiff().toBuffer();
-  expect(await tagsOf("a.tif", bytes)).toEqual({ widthPx: 8, heightPx: 6, pageCount: 3 });
+  expect(await tagsOf("a.tif", await threePages())).toEqual({ widthPx: 8, heightPx: 6, pageCount: 3 });
 });
 
 test("a song has the full name of the band, and the correct length even if the file does not state it", async () => {

@@ -19,6 +19,9 @@ convert "$made/small.png" -compress lzw scan.tiff
 # Browsers without HEVC play the sound and show nothing.
 ffmpeg -v error -y -loop 1 -i "$made/small.png" -f lavfi -i sine=440 -t 1 -r 5 -c:v libx265 -x265-params log-level=none \
   -pix_fmt yuv420p -c:a libopus -b:a 16k hevc.mkv
+# As camcorders record: packets of 192 bytes, and a sound that most browsers lack.
+ffmpeg -v error -y -loop 1 -i "$made/small.png" -f lavfi -i sine=440:r=48000 -t 1 -r 5 -c:v libx264 -pix_fmt yuv420p \
+  -c:a ac3 -b:a 32k -mpegts_m2ts_mode 1 -f mpegts camera.m2ts
 python3 - <<'PYTHON'
 from fontTools.fontBuilder import FontBuilder
 from fontTools.pens.ttGlyphPen import TTGlyphPen

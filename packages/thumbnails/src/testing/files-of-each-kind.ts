@@ -54,6 +54,13 @@ export const films: readonly ExampleFile[] = [
   { name: "film.avi", make: fixture("film.avi"), ...little },
 ];
 
+/** A TIFF with three pages of 8 by 6 pixels. */
+export function threePages(): Promise<Uint8Array> {
+  return sharp({ create: { width: 8, height: 18, pageHeight: 6, channels: 3, background: "red" } })
+    .tiff()
+    .toBuffer();
+}
+
 async function avifWithBrandOfAnimations(): Promise<Uint8Array> {
   return (await quadrants(320, 240).avif({ effort: 0 }).toBuffer()).fill("avis", 8, 12);
 }

@@ -23,6 +23,7 @@ export function useTransportStream(
       stop = () => player.destroy();
       player.on(mpegts.Events.ERROR, () => refuse());
       player.attachMediaElement(video.current);
+      leaveOutUnknownSound(player as unknown as PlayerInternals);
       player.load();
     };
     start().catch(() => refuse());
@@ -31,4 +32,37 @@ export function useTransportStream(
       stop?.();
     };
   }, [video, url]);
+}
+
+interface Segment {
+  readonly type: "audio" | "video";
+}
+
+/** What mpegts.js keeps private: the part that hands the repacked segments to the browser. */
+interface PlayerInternals {
+  readonly _player_engine: {
+    readonly _mse_controller: {
+      appendInitSegment(segment: Segment & Record<"container" | "codec", string>, isDeferred?: boolean): void;
+      appendMediaSegment(segment: Segment): void;
+    };
+  };
+}
+
+/**
+ * Camcorders record AC-3, which most browsers lack. The library then gives up the picture too, and its `hasAudio: false`
+ * only works for FLV.
+ */
+function leaveOutUnknownSound({ _player_engine: { _mse_controller: buffers } }: PlayerInternals): void {
+  const [appendInit, appendMedia] = [buffers.appendInitSegment.bind(buffers), buffers.appendMediaSegment.bind(buffers)];
+  let isSoundKnown = true;
+  buffers.appendInitSegment = (segment, isDeferred) => {
+    const { type, container, codec } = segment;
+    // MP3 is a container without a codec.
+    const mediaType = codec === "" ? container : `${container}; codecs="${codec}"`;
+    if (type === "audio") isSoundKnown = new Audio().canPlayType(mediaType) !== "";
+    if (type !== "audio" || isSoundKnown) appendInit(segment, isDeferred);
+  };
+  buffers.appendMediaSegment = (segment) => {
+    if (segment.type !== "audio" || isSoundKnown) appendMedia(segment);
+  };
 }
