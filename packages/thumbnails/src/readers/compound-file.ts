@@ -2,7 +2,7 @@
 import { CFB } from "@e965/xlsx";
 import { DecodeFailure } from "../decoders/source-file.ts";
 
-/** The streams at the top of a compound file, by their names in lower case. */
+/** The streams of a compound file, by their paths in lower case: "name" at the top, else "storage/name". */
 export type Streams = ReadonlyMap<string, Uint8Array>;
 
 interface Container {
@@ -17,8 +17,8 @@ export function openCompoundFile(
   const { FullPaths, FileIndex } = (CFB as { parse(bytes: Buffer): Container }).parse(Buffer.from(bytes));
   const streams = new Map<string, Uint8Array>();
   for (const [index, path] of FullPaths.entries()) {
-    const [, name, ...deeper] = path.toLowerCase().split("/");
-    if (name !== undefined && deeper.length === 0) streams.set(name, Buffer.from(FileIndex[index]?.content ?? []));
+    const belowRoot = path.slice(path.indexOf("/") + 1).toLowerCase();
+    streams.set(belowRoot, Buffer.from(FileIndex[index]?.content ?? []));
   }
   const word = streams.get("worddocument");
   // The flag `fEncrypted` of MS-DOC 2.5.2, and the `headerToken` of MS-PPT 2.3.2.

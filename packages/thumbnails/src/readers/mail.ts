@@ -1,5 +1,6 @@
 import PostalMime, { type Address } from "postal-mime";
 import type { TextCollector } from "../core/document-text.ts";
+import { writeMailHeaders } from "../core/mail-headers.ts";
 import type { SourceFile } from "../decoders/source-file.ts";
 import { fileInMemory } from "../decoders/zip-archive.ts";
 import { readHtml } from "./markup.ts";
@@ -16,13 +17,8 @@ export async function readMail(
     if (!collector.wantsMore()) return;
     const mail = await PostalMime.parse(Buffer.from(message, "latin1"));
     const { from, to, cc, date, subject } = mail;
-    const headers = { From: namesOf(from && [from]), To: namesOf(to), Cc: namesOf(cc), Date: date, Subject: subject };
     collector.beginSection("body");
-    for (const [label, value] of Object.entries(headers)) {
-      if (value) collector.write(`${label}: ${value}`);
-      collector.separate("line");
-    }
-    collector.separate("paragraph");
+    writeMailHeaders({ from: namesOf(from && [from]), to: namesOf(to), cc: namesOf(cc), date, subject }, collector);
     // The plain alternative is sometimes only a note that there is HTML.
     if (mail.html) readHtml(mail.html, collector);
     else collector.write(mail.text ?? "");

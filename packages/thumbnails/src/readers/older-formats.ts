@@ -1,11 +1,10 @@
 import type { Block, Inline } from "@firecrawl/anydoc-wasm";
-import { createDecoder, decodeText } from "@holdfast/text";
+import { decodeText } from "@holdfast/text";
 import type { Separator, TextCollector } from "../core/document-text.ts";
 import { readSlides } from "../core/powerpoint-97.ts";
 import { DecodeFailure } from "../decoders/source-file.ts";
 import { readInstalledFile } from "../node/installed-file.ts";
 import type { Streams } from "./compound-file.ts";
-import { readHtml } from "./markup.ts";
 
 /** Writes the text of a DOC file, without what was deleted. Errors: `DecodeFailure`, and those of the library. */
 export async function readDoc(bytes: Uint8Array, streams: Streams, collector: TextCollector): Promise<void> {
@@ -107,22 +106,4 @@ function textOf(inlines: readonly Inline[]): string {
   return inlines
     .map(({ kind, text, content = [] }) => (kind === "lineBreak" ? "\n" : (text ?? textOf(content))))
     .join("");
-}
-
-/** Writes sender, recipients, subject and body of an Outlook message. Source: MS-OXMSG 2.1.3 and MS-OXPROPS. */
-export async function readOutlookMessage(streams: Streams, collector: TextCollector): Promise<void> {
-  const property = async (id: string): Promise<string> => {
-    const [wide, narrow, binary] = ["001f", "001e", "0102"].map((type) => streams.get(`__substg1.0_${id}${type}`));
-    if (wide !== undefined) return createDecoder("utf-16le").decode(wide).replaceAll("\0", "");
-    return (await decodeText((narrow ?? binary ?? new Uint8Array()).filter((byte) => byte !== 0))) ?? "";
-  };
-  for (const [label, id] of Object.entries({ From: "0c1a", To: "0e04", Cc: "0e03", Subject: "0037" })) {
-    const value = await property(id);
-    if (value !== "") collector.write(`${label}: ${value}`);
-    collector.separate("line");
-  }
-  collector.separate("paragraph");
-  const body = await property("1000");
-  if (body === "") readHtml(await property("1013"), collector);
-  else collector.write(body);
 }

@@ -12,6 +12,16 @@ const read = (bytes: Uint8Array | string, name = "file"): Promise<DocumentText |
 const sectionsOf = async (bytes: Uint8Array | string, name?: string) =>
   (await read(bytes, name))?.sections.map(({ kind, title, text }) => `${kind} ${title}|${text}`);
 
+function compoundOf(streams: Record<string, Uint8Array>): Buffer {
+  const library = CFB as {
+    utils: Record<"cfb_new" | "cfb_add", (...all: unknown[]) => unknown>;
+    write(file: unknown): Buffer;
+  };
+  const file = library.utils.cfb_new();
+  for (const [path, bytes] of Object.entries(streams)) library.utils.cfb_add(file, path, Buffer.from(bytes));
+  return library.write(file);
+}
+
 test("Word: the final text, with all that stands around it", async () => {
   const body = `<w:p><w:pPr><w:tabs><w:tab/></w:tabs></w:pPr>${run("Lon")}${run("don")}<w:r><w:br/></w:r>${run("10")}
     <w:r><w:noBreakHyphen/></w:r>${run("20")}<w:del>${run("deleted")}</w:del><w:moveFrom>${run("moved")}</w:moveFrom></w:p>
@@ -154,14 +164,50 @@ test("mail: the HTML body and the attachments, of which a broken one costs nothi
     `--x\nContent-Disposition: attachment; filename=${name}\nContent-Transfer-Encoding: base64\nContent-Type: application/octet-stream\n\n${bytes.toString("base64")}\n`;
   const docx = docxOf(`<w:p>${run("Minutes")}</w:p>`);
   const mail = `From: Ada <ada@example.org>\nSubject: =?utf-8?q?Gr=C3=BC=C3=9Fe?=\nMIME-Version: 1.0
+Date: Wed, 20 Jul 2016 17:35:02 +0100
 Content-Type: multipart/mixed; boundary=x\n\n--x\nContent-Type: text/html\n\n<p>See <b>this</b></p>
 ${attached("cut.docx", docx.subarray(0, 100))}${attached("a.docx", docx)}--x--`;
   expect(await sectionsOf(mail)).toEqual([
-    "body |From: Ada <ada@example.org>\nSubject: Grüße\n\nSee this",
+    "body |From: Ada <ada@example.org>\nDate: 2016-07-20 16:35 UTC\nSubject: Grüße\n\nSee this",
     "attachment cut.docx|",
     "attachment a.docx|Minutes",
   ]);
   expect(await read(mail)).toMatchObject({ isTruncated: true });
+});
+
+test("Outlook: the sender's address, the date, attached files and messages", async () => {
+  const wide = (text: string) => Buffer.from(text, "utf16le");
+  const [file, message] = ["__attach_version1.0_#00000000", "__attach_version1.0_#00000001"];
+  const sentAt = Buffer.from("4000390000000000" + "0000000000000000", "hex");
+  sentAt.writeBigUInt64LE(131_135_061_020_000_000n, 8);
+  const mail = compoundOf({
+    "__properties_version1.0": Buffer.concat([Buffer.alloc(32), sentAt]),
+    "__substg1.0_0C1A001F": wide("Ada"),
+    "__substg1.0_0C1F001F": wide("ada@example.org"),
+    "__substg1.0_1000001F": wide("See this"),
+    [`${file}/__substg1.0_3707001F`]: wide("a.docx"),
+    [`${file}/__substg1.0_37010102`]: docxOf(`<w:p>${run("Minutes")}</w:p>`),
+    [`${message}/__substg1.0_3001001F`]: wide("Earlier"),
+    [`${message}/__substg1.0_3701000D/__substg1.0_1000001F`]: wide("Forwarded"),
+  });
+  expect(await sectionsOf(mail)).toEqual([
+    "body |From: Ada <ada@example.org>\nDate: 2016-07-20 16:35 UTC\n\nSee this",
+    "attachment a.docx|Minutes",
+    "attachment Earlier|Forwarded",
+  ]);
+});
+
+test.each([
+  ["its code page", "0300fd3f00000000b603000000000000", "OK"],
+  ["the encoding of its body", "", "這是一封測試郵件，請在下星期五之前回覆我們的問題，謝謝您的合作。"],
+])("Outlook: a short subject is read in %s", async (_, property, body) => {
+  const narrow = (text: string) => encodeText(text, "big5") ?? new Uint8Array();
+  const mail = compoundOf({
+    "__properties_version1.0": Buffer.concat([Buffer.alloc(32), Buffer.from(property, "hex")]),
+    "__substg1.0_0037001E": narrow("Chang (張毓倫)"),
+    "__substg1.0_1000001E": narrow(body),
+  });
+  expect(await sectionsOf(mail)).toEqual([`body |Subject: Chang (張毓倫)\n\n${body}`]);
 });
 
 test("texts, HTML and RTF are recognised by their content", async () => {
@@ -192,18 +238,9 @@ test("too much text and too little time give the start, and say so", async () =>
 });
 
 test("locked and damaged files are told apart", async () => {
-  const compound = (name: string, bytes: Buffer): Buffer => {
-    const library = CFB as {
-      utils: Record<"cfb_new" | "cfb_add", (...all: unknown[]) => unknown>;
-      write(file: unknown): Buffer;
-    };
-    const file = library.utils.cfb_new();
-    library.utils.cfb_add(file, name, bytes);
-    return library.write(file);
-  };
   for (const locked of [
-    compound("EncryptedPackage", Buffer.alloc(64)),
-    compound("WordDocument", Buffer.alloc(64, 1)),
+    compoundOf({ EncryptedPackage: Buffer.alloc(64) }),
+    compoundOf({ WordDocument: Buffer.alloc(64, 1) }),
     zipOf({ "content.xml": "?", "META-INF/manifest.xml": "<manifest:encryption-data/>" }),
     zipOf({ ...book, "META-INF/encryption.xml": '<CipherReference URI="o/a.html"/>' }),
   ])

@@ -6,9 +6,10 @@ import { readWhole, type SourceFile } from "../decoders/source-file.ts";
 import { readEpub } from "./epub.ts";
 import { createParser, readHtml } from "./markup.ts";
 import { readPresentation, readWordDocument } from "./office.ts";
-import { readDoc, readOutlookMessage, readPpt, readRtf } from "./older-formats.ts";
+import { readDoc, readPpt, readRtf } from "./older-formats.ts";
 import { openDocument } from "./open-container.ts";
 import { openDocumentHandler, readOpenDocument } from "./open-document.ts";
+import { readOutlookMessage } from "./outlook-message.ts";
 import { declaredEncoding } from "./zipped-parts.ts";
 
 /** So much of a file is read for each kind of text. */
@@ -40,7 +41,7 @@ async function collect(file: SourceFile, collector: TextCollector, depth: number
   else if (document.kind === "pdf") await (await import("./pdf-text.ts")).readPdf(file, collector);
   else if (document.kind === "doc") await readDoc(document.bytes, document.streams, collector);
   else if (document.kind === "ppt") readPpt(document.streams, collector);
-  else if (document.kind === "msg") await readOutlookMessage(document.streams, collector);
+  else if (document.kind === "msg") await readOutlookMessage(document.streams, collector, readEmbedded);
   else if (document.kind === "rtf") await readRtf(await readWhole(file), collector);
   else {
     const bytes = "bytes" in document ? document.bytes : await readWhole(file);

@@ -1,0 +1,21 @@
+import type { TextCollector } from "./document-text.ts";
+
+/** Those that are absent or empty are left out. */
+interface MailHeaders {
+  readonly from: string;
+  readonly to: string;
+  readonly cc: string;
+  /** In ISO 8601 and UTC; any other text is shown as it is. */
+  readonly date: string | undefined;
+  readonly subject: string | undefined;
+}
+
+/** Writes the lines above the body of a mail, the same for every format. */
+export function writeMailHeaders({ from, to, cc, date, subject }: MailHeaders, collector: TextCollector): void {
+  const shownDate = date?.replace(/^(\d{4}-\d\d-\d\d)T(\d\d:\d\d)[\d:.]*Z$/, "$1 $2 UTC");
+  for (const [label, value] of Object.entries({ From: from, To: to, Cc: cc, Date: shownDate, Subject: subject })) {
+    if (value) collector.write(`${label}: ${value}`);
+    collector.separate("line");
+  }
+  collector.separate("paragraph");
+}

@@ -1,0 +1,118 @@
+/** Outlook's MSG files. Source: MS-OXMSG; the ids of the properties are those of MS-OXPROPS. */
+import { createDecoder, decodeText, detectEncoding, encodings, type Encoding } from "@holdfast/text";
+import type { TextCollector } from "../core/document-text.ts";
+import { writeMailHeaders } from "../core/mail-headers.ts";
+import type { SourceFile } from "../decoders/source-file.ts";
+import { fileInMemory } from "../decoders/zip-archive.ts";
+import type { Streams } from "./compound-file.ts";
+import { readHtml } from "./markup.ts";
+
+const textIds = {
+  subject: "0037",
+  senderName: "0c1a",
+  senderAddress: "0c1f",
+  senderSmtpAddress: "5d01",
+  cc: "0e03",
+  to: "0e04",
+  body: "1000",
+  html: "1013",
+  displayName: "3001",
+  shortFileName: "3704",
+  fileName: "3707",
+} as const;
+const numberIds = { sentAt: 0x0039, attachmentFlags: 0x3714, codePage: 0x3ffd } as const;
+/** The flag of a picture that is a part of the HTML body. */
+const renderedInBody = 4n;
+const asianCodePages: Readonly<Record<string, Encoding>> = {
+  932: "shift_jis",
+  936: "gb18030",
+  949: "euc-kr",
+  950: "big5",
+};
+/** From 1601, where Windows begins to count, to 1970. */
+const windowsEpochMs = 11_644_473_600_000;
+/** A message within a message within the file is read, but nothing deeper. */
+const depthMax = 2;
+
+/** Writes headers, body and attachments of a message. `readEmbedded` gets the attached files. */
+export async function readOutlookMessage(
+  streams: Streams,
+  collector: TextCollector,
+  readEmbedded: (file: SourceFile) => Promise<void>,
+  depth = 0,
+): Promise<void> {
+  const numbers = numbersOf(streams, depth === 0 ? 32 : 24);
+  const encoding = await encodingOf(streams, numbers.get(numberIds.codePage));
+  const text = (name: keyof typeof textIds, from = streams): string => textOf(from, textIds[name], encoding);
+  // Within Exchange, the address is a path in its directory.
+  const address = [text("senderSmtpAddress"), text("senderAddress")].find((one) => /^[^/].*@/.test(one)) ?? "";
+  const name = text("senderName");
+  const from = name && address && name !== address ? `${name} <${address}>` : name || address;
+  const date = dateOf(numbers.get(numberIds.sentAt));
+  writeMailHeaders({ from, to: text("to"), cc: text("cc"), date, subject: text("subject") }, collector);
+  const html = streams.get(`__substg1.0_${textIds.html}0102`)?.filter((byte) => byte !== 0);
+  const body = text("body");
+  if (body !== "") collector.write(body);
+  else readHtml((html && (await decodeText(html))) ?? text("html"), collector);
+
+  for (const attachment of storagesOf(streams, "__attach_version1.0_")) {
+    if (!collector.wantsMore()) return;
+    if (((numbersOf(attachment, 8).get(numberIds.attachmentFlags) ?? 0n) & renderedInBody) !== 0n) continue;
+    const title = text("fileName", attachment) || text("displayName", attachment) || text("shortFileName", attachment);
+    collector.beginSection("attachment", title);
+    const content = attachment.get("__substg1.0_37010102");
+    const [message] = storagesOf(attachment, "__substg1.0_3701000d");
+    if (content !== undefined) await readEmbedded(fileInMemory(title, Buffer.from(content)));
+    else if (message !== undefined && depth < depthMax)
+      await readOutlookMessage(message, collector, readEmbedded, depth + 1);
+    else if (message !== undefined) collector.isTruncated = true;
+  }
+}
+
+/** The streams of each storage whose name begins so, in the order of these names. */
+function storagesOf(streams: Streams, prefix: string): Streams[] {
+  const storages = new Map<string, Map<string, Uint8Array>>();
+  for (const [path, bytes] of streams) {
+    const slashAt = path.indexOf("/");
+    if (slashAt < 0 || !path.startsWith(prefix)) continue;
+    const name = path.slice(0, slashAt);
+    storages.set(name, (storages.get(name) ?? new Map<string, Uint8Array>()).set(path.slice(slashAt + 1), bytes));
+  }
+  return [...storages].sort(([one], [other]) => (one < other ? -1 : 1)).map(([, storage]) => storage);
+}
+
+/** The properties that are numbers of 32 bits or times, by their ids. */
+function numbersOf(streams: Streams, headerBytes: number): ReadonlyMap<number, bigint> {
+  const table = Buffer.from(streams.get("__properties_version1.0") ?? []);
+  const numbers = new Map<number, bigint>();
+  for (let at = headerBytes; at + 16 <= table.length; at += 16) {
+    const isTime = table.readUInt16LE(at) === 0x40;
+    numbers.set(
+      table.readUInt16LE(at + 2),
+      isTime ? table.readBigUInt64LE(at + 8) : BigInt(table.readUInt32LE(at + 8)),
+    );
+  }
+  return numbers;
+}
+
+/** Of the texts that are not in Unicode. If none is named, it is guessed from all of them: a subject is too short. */
+async function encodingOf(streams: Streams, codePage: bigint | undefined): Promise<Encoding> {
+  const named = asianCodePages[String(codePage)] ?? encodings.find((one) => one === `windows-${codePage}`);
+  if (named !== undefined) return named;
+  const texts = Object.values(textIds).map((id) => streams.get(`__substg1.0_${id}001e`) ?? new Uint8Array());
+  const joined = Buffer.concat(texts.flatMap((text) => [text.filter((byte) => byte !== 0), Buffer.from("\n")]));
+  return (await detectEncoding(joined)) ?? "windows-1252";
+}
+
+function textOf(streams: Streams, id: string, encoding: Encoding): string {
+  const wide = streams.get(`__substg1.0_${id}001f`);
+  const bytes = wide ?? streams.get(`__substg1.0_${id}001e`) ?? new Uint8Array();
+  return createDecoder(wide === undefined ? encoding : "utf-16le")
+    .decode(bytes)
+    .replaceAll("\0", "");
+}
+
+/** A time of Windows, in steps of 100 ns, in ISO 8601. */
+function dateOf(time: bigint | undefined): string | undefined {
+  return time ? new Date(Number(time / 10_000n) - windowsEpochMs).toISOString() : undefined;
+}
