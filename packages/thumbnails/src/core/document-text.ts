@@ -110,10 +110,14 @@ function printable(text: string): string {
     .toWellFormed();
 }
 
-/** All that a search should find in a document, as one text of about `textLengthMax` at most. */
+/**
+ * All that a search should find in a document, as one text of about `textLengthMax` at most. A form feed stands before
+ * each hidden word and nowhere else, so that an excerpt can end there.
+ */
 export function searchableText({ sections, hiddenWords }: DocumentText): string {
   const texts = sections.flatMap(({ kind, title, text }) =>
     kind === "page" || kind === "slide" ? text : [title, text],
   );
-  return [...texts, hiddenWords].filter((text) => text !== "").join("\n\n");
+  const shown = texts.filter((text) => text !== "").join("\n\n");
+  return hiddenWords === "" ? shown : [shown, ...hiddenWords.split(" ")].join("\f");
 }

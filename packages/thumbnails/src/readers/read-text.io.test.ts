@@ -72,7 +72,7 @@ test("Excel: cells as they are shown, hidden ones too, and a search finds the pl
     ],
     hiddenWords: "1067 123456",
   });
-  expect(text && searchableText(text)).toMatch(/^Towns\n\nDresden[^]*123456$/);
+  expect(text && searchableText(text)).toMatch(/^Towns\n\nDresden[^]*05\f1067\f123456$/);
 });
 
 test.each(["xls", "xlsb"] as const)("Excel's binary format %s", async (bookType) => {

@@ -19,13 +19,24 @@ const [passageLength, overlapLength] = [1500, 500];
 /** After the first match, so many more passages are tried for one that has more of the phrases. */
 const laterPassagesMax = 20;
 
-/** The place of a text in NFC that has most of the phrases, on one line, with "…" where it is cut. Empty if it has none. */
+/**
+ * The place of a text in NFC that has most of the phrases, on one line, with "…" where it is cut. Empty if it has none.
+ * A form feed separates pieces that don't follow each other in the file; an excerpt stays within one.
+ */
 export function excerptOf(text: string, phrases: readonly Phrase[]): ExcerptPart[] {
   let best: readonly Match[] = [];
   for (let start = 0, later = 0; start < text.length && later < laterPassagesMax; start += passageLength) {
     const matches = matchesIn(text, start, phrases);
     for (const [position, first] of matches.entries()) {
-      const near = matches.slice(position, position + excerptLength).filter((match) => isNear(first, match));
+      const pieceEnd =
+        first.end +
+        text
+          .slice(first.end, first.end + excerptLength)
+          .concat("\f")
+          .indexOf("\f");
+      const near = matches
+        .slice(position, position + excerptLength)
+        .filter((match) => isNear(first, match) && match.end <= pieceEnd);
       if (phraseCount(near) > phraseCount(best)) best = near;
       if (phraseCount(best) === phrases.length) return partsOf(text, best);
     }
@@ -74,9 +85,10 @@ function partsOf(text: string, matches: readonly Match[]): ExcerptPart[] {
   const [first] = matches;
   if (first === undefined) return [];
   const parts: ExcerptPart[] = [];
-  const from = Math.max(0, first.start - leadLength);
+  const pieceStart = text.lastIndexOf("\f", first.start) + 1;
+  const from = Math.max(pieceStart, first.start - leadLength);
   const lead = text.slice(from, first.start);
-  parts.push({ text: (from === 0 ? lead : `…${lead.replace(/^\S*\s+/, "")}`).trimStart(), isMatch: false });
+  parts.push({ text: (from === pieceStart ? lead : `…${lead.replace(/^\S*\s+/, "")}`).trimStart(), isMatch: false });
   let at = first.start;
   for (const { start, end } of matches) {
     if (end <= at) continue;
@@ -84,8 +96,8 @@ function partsOf(text: string, matches: readonly Match[]): ExcerptPart[] {
     parts.push({ text: text.slice(Math.max(at, start), end), isMatch: true });
     at = end;
   }
-  const rest = text.slice(at, from + excerptLength);
-  const isCut = at + rest.length < text.length;
+  const [rest = ""] = text.slice(at, from + excerptLength).split("\f");
+  const isCut = at + rest.length < text.length && text[at + rest.length] !== "\f";
   parts.push({ text: isCut ? `${rest.replace(/\s+\S{0,24}$/, "")}…` : rest.trimEnd(), isMatch: false });
   return parts.map((part) => ({ ...part, text: printable(part.text) })).filter((part) => part.text !== "");
 }

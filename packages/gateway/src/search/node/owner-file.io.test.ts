@@ -66,6 +66,17 @@ test("an excerpt is the place with most of the words, on one line, and steers no
   expect(excerpts("alpha", [1], 2)).toEqual([""]);
 });
 
+test("an excerpt does not join a text, its hidden words and its scans", () => {
+  fill(["pays for mainte-\nnance\fmaintenance\fwellknown"]);
+  index.store([{ entryId: 1, versionId: 1, text: "Invoice 4711", isAdded: true }]);
+  expect(["pays", "maintenance", "4711", "pays invoice"].flatMap((typed) => excerpts(typed))).toEqual([
+    "[pays] for mainte- nance",
+    "[maintenance]",
+    "Invoice [4711]",
+    "[pays] for mainte- nance",
+  ]);
+});
+
 test("a word that is repeated in a short text counts most", () => {
   const filler = "lorem ".repeat(5000);
   fill(["tax tax tax tax", `tax tax ${filler}`, "tax tax and more", `tax ${filler}`]);

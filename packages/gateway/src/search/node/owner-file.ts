@@ -111,7 +111,7 @@ export class OwnerFile implements IndexQueries, IndexChanges, Disposable {
       for (const { entryId, versionId, text, isAdded, next } of sorted) {
         const isWanted = this.#run(update, next?.step ?? null, next?.dueAtMs ?? null, entryId, versionId) > 0;
         if (!isWanted || text === undefined) continue;
-        const composed = `${isAdded === true ? this.#textOf(entryId) : ""}\n\n${text}`.trim().normalize("NFC");
+        const composed = `${isAdded === true ? this.#textOf(entryId) : ""}\f${text}`.trim().normalize("NFC");
         this.#removeText(entryId);
         if (composed === "") continue;
         this.#run("INSERT INTO texts VALUES (?, ?)", entryId, deflateSync(composed));
