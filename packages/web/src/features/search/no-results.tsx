@@ -37,7 +37,10 @@ export function NoResults({ text, chosen, onClearFilters }: NoResultsProps): Rea
   });
   if (near.isPending) return null;
   const found = near.data ?? [];
-  const advice = filter === undefined ? "Try fewer letters or words." : "Try it with fewer filters.";
+  const advice =
+    filter === undefined
+      ? "Try fewer words. Inside files, only whole words match, unless they end in *."
+      : "Try it with fewer filters.";
   const list = found.length > 0 && (
     <ul className={styles["near"]} aria-label="Similar names" data-similar-names>
       {found.map((one) => (

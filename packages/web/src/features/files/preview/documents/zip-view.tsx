@@ -26,7 +26,7 @@ export function ZipView({ entry }: { readonly entry: DriveEntry }): ReactNode {
     <div className={styles["reading"]} tabIndex={0} role="region" aria-label={entry.name}>
       <p className={styles["note"]}>
         {isTruncated ? `Only the first ${summaryOf(entries)} are listed.` : `${summaryOf(entries)} when unpacked.`}{" "}
-        Download the zip to open them.
+        Download the zip to open what it holds.
       </p>
       <div className={`${styles["sheet"]} ${styles["zip"]}`}>
         <FolderList entries={entries} isTop />
