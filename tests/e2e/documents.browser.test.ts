@@ -130,8 +130,11 @@ describe.skipIf(mustSkipBrowser("documents"))("documents in the viewer", () => {
 
   test("a mail is shown as its text, and what a zip holds is listed", async () => {
     const { page } = visitor;
+    // As while LibreOffice is busy with another file.
+    await page.route(/\/pages\?/, () => undefined);
     await open("trip.eml");
     await page.getByText("The ferry leaves at nine.").waitFor();
+    await page.unroute(/\/pages\?/);
     await page.getByText("This is only its text").waitFor();
     await page.keyboard.press("ArrowRight");
     await page.getByRole("button", { name: "Day 1" }).click();

@@ -59,6 +59,11 @@ export function drawnFormatOf(name: string): Format | undefined {
   return extension === "pdf" ? "pdf" : undefined;
 }
 
+/** E-books and mail have no pages. Asking for them would wait behind other people's conversions. */
+export function hasOnlyText(name: string): boolean {
+  return ["epub", "eml", "msg", "mht", "mhtml"].includes(extensionOf(name));
+}
+
 /** Whether the preview has a dark background. */
 export function isMedia(viewer: Viewer): boolean {
   return viewer === "picture" || viewer === "converted" || viewer === "video" || viewer === "audio";

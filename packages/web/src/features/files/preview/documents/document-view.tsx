@@ -5,7 +5,7 @@ import { explainFailure } from "../../../../lib/failure.ts";
 import { ListFailure } from "../../list-states.tsx";
 import type { DriveEntry } from "../../model/entry.ts";
 import { NotShown } from "../not-shown.tsx";
-import { drawnFormatOf } from "../viewer.ts";
+import { drawnFormatOf, hasOnlyText } from "../viewer.ts";
 import { Opening } from "./document-controls.tsx";
 import { DocumentText } from "./document-text.tsx";
 import { FramedDocument } from "./framed-document.tsx";
@@ -26,6 +26,7 @@ export function DocumentView({ entry }: { readonly entry: DriveEntry }): ReactNo
   const [isTextWanted, setTextWanted] = useState(false);
   const format = drawnFormatOf(entry.name);
   const onText = () => setTextWanted(true);
+  if (hasOnlyText(entry.name)) return <OnlyText entry={entry} problem="unknown" />;
   if (isTextWanted) return <OnlyText entry={entry} problem="unknown" onBack={() => setTextWanted(false)} />;
   if (format !== undefined && problem === undefined) {
     const source = { url: contentUrl(entry, true), sizeBytes: entry.sizeBytes };
