@@ -195,6 +195,20 @@ describe.skipIf(mustSkipBrowser("files"))("files on the page", () => {
     await expect.poll(() => page.getByRole("dialog").getByRole("listitem").count()).toBe(4);
   });
 
+  test("after a refusal, Del again means the same entry and not the next", async () => {
+    const { page } = visitor;
+    const folderId = await shown.makeFolder("Refused once");
+    for (const name of ["first", "second"]) await shown.makeFolder(name, folderId);
+    await goWithin(page, `/f/${folderId}`);
+    await rowOf(page, "first").click();
+    await page.route(/TrashEntry$/, (route) => route.abort(), { times: 1 });
+    await page.keyboard.press("Delete");
+    await page.getByRole("alert").getByText("first could not be deleted").waitFor();
+    await expect.poll(() => page.locator(":focus").textContent()).toContain("first");
+    await page.keyboard.press("Delete");
+    await page.getByText("Moved first to the trash").waitFor();
+  });
+
   test("the checksum is copied also over plain HTTP under a name of the local network", async () => {
     const bytes = Buffer.from("sealed");
     await shown.cluster.store("sealed.txt", bytes);

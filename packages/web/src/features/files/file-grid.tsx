@@ -7,7 +7,7 @@ import { useDrive } from "./drive-store.ts";
 import styles from "./file-grid.module.css";
 import { FileRow } from "./file-row.tsx";
 import { cellLayout, listLayout } from "./model/grid-layout.ts";
-import { isSelected, withoutVanished } from "./model/selection.ts";
+import { focusOn, isSelected, withoutVanished } from "./model/selection.ts";
 import type { List, RowSource } from "./row-source.ts";
 import { changeSelection, useSelection } from "./selection-store.ts";
 import { useElementWidth } from "./use-element-width.ts";
@@ -174,6 +174,8 @@ function useRevealedRow(source: RowSource, goToRow: (row: number) => void): void
   useEffect(() => {
     if (id === undefined) return;
     if (row === undefined) return void source.loadIds(0, Math.min(source.rows.count ?? 0, searchedRowsMax) - 1);
+    // While the row was missing, the focus has gone to another.
+    changeSelection((known) => focusOn(known, id));
     goToRow(row);
     useSelection.setState({ revealedId: undefined });
   }, [id, row]);

@@ -8,6 +8,7 @@ import { expectOwnChange } from "./own-changes.ts";
 import { entryFromWire, type DriveEntry } from "./model/entry.ts";
 import { withAllStale } from "./model/folder-pages.ts";
 import { runBulkAction, told } from "./bulk-action.ts";
+import { revealEntry, useSelection } from "./selection-store.ts";
 
 /** Returns the id of the new folder. Errors: nameTaken, invalidArgument. */
 export async function createFolder(parentId: number, name: string): Promise<number> {
@@ -39,11 +40,14 @@ export async function trashEntries(ids: readonly number[]): Promise<void> {
 }
 
 async function trash(entry: DriveEntry): Promise<void> {
+  const focusedAt = useSelection.getState().selection.focusId === entry.id ? location.href : undefined;
   applyGone({ id: entry.id, parentId: entry.parentId, atIndex: 0 });
   try {
     await drive.trashEntry({ requestId: randomHex(), entryId: BigInt(entry.id) });
   } catch (thrown) {
     refresh(entry.parentId);
+    // The focus went on to the next row. Whoever pressed Del again would delete that one.
+    if (focusedAt === location.href && useSelection.getState().selection.ids.size === 0) revealEntry(entry.id, false);
     throw thrown;
   }
 }
