@@ -20,6 +20,11 @@ test("advice that the server's message has is not repeated", () => {
   expect(adviceFor("It exists. Nothing was changed.")).toBe("Choose another name.");
 });
 
+test("nobody is sent to an administrator about Object Lock, which binds them too", () => {
+  const { advice } = explainFailure(new HoldfastError("denied", "This version is under a legal hold (Object Lock)."));
+  expect(advice).toBe("This holds for administrators too.");
+});
+
 test("a connection error gets our own message, not the browser's", () => {
   expect(explainFailure(new HoldfastError("unavailable", "Failed to fetch")).title).toBe(
     "The server cannot be reached",

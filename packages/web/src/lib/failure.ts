@@ -48,8 +48,10 @@ export function explainFailure(thrown: unknown): Failure {
     };
   }
   const title = titles[thrown.kind] ?? (thrown.message === "" ? "That did not work" : thrown.message);
+  // The masters name it in every such refusal (`checkObjectLock`).
+  const isObjectLock = thrown.kind === "denied" && thrown.message.includes("(Object Lock)");
   // The server's message often has advice of its own.
-  const unsaid = (advice[thrown.kind] ?? "")
+  const unsaid = (isObjectLock ? "This holds for administrators too." : (advice[thrown.kind] ?? ""))
     .split(/(?<=\.) /)
     .filter((sentence) => !title.toLowerCase().includes(sentence.slice(0, -1).toLowerCase()));
   return { kind: thrown.kind, title, advice: unsaid.join(" "), requestId: thrown.requestId ?? "" };
