@@ -94,7 +94,7 @@ export const deviceKinds = {
     addressAt: (endpoint) => endpoint,
     steps: [
       "Make a key, and give it to the program with the endpoint.",
-      "Name one of your folders as the bucket, or let the program make one.",
+      "Name one of your top folders as the bucket, or let the program make one. Most programs refuse a name with spaces.",
     ],
     note: "",
   },

@@ -35,7 +35,7 @@ export const s3Snippets = {
   restic: (login) => [...exportsOf(login), `restic -r s3:${login.s3Endpoint}/backups init`],
 } as const satisfies Record<string, (login: S3Login) => readonly string[]>;
 
-/** Without the endpoint, whose variable older programs pass over: they would send the request to Amazon. */
+/** The commands name the endpoint again, because older programs pass over its variable and would ask Amazon. */
 function exportsOf(login: S3Login): readonly string[] {
-  return s3Variables({ ...login, s3Endpoint: "" }).map((variable) => `export ${variable}`);
+  return s3Variables(login).map((variable) => `export ${variable}`);
 }
