@@ -73,7 +73,8 @@ function actionOf(tables: TableReader, event: DomainEvent): Action | undefined {
     return locate(tables, event.sourceParentId)?.isInTrash === false ? on("trashed", event.entryId) : undefined;
   if (event.kind === "entryRestored")
     return on("restored", event.entryId, { name: event.targetName, folder: locate(tables, event.targetParentId) });
-  if (event.kind === "fileHidden") return on("hidden", event.entryId);
+  if (event.kind === "fileHidden")
+    return on("hidden", event.entryId, { folder: lastingFolder(tables, event.sourceParentId, event.bucketId) });
   if (event.kind === "fileRevealed") return revealing(tables, event);
   // Without an owner it is a step below what was deleted before.
   if (event.kind === "entryPurged") return event.ownerId === 0 ? undefined : on("purged", event.entryId);
@@ -92,6 +93,13 @@ function actionOf(tables: TableReader, event: DomainEvent): Action | undefined {
   if (event.kind === "linkUpdated") return on("linkChanged", event.entryId);
   if (event.kind === "linkRemoved" && event.userId !== 0) return on("linkEnded", event.entryId);
   return undefined;
+}
+
+/** Implied folders go with their last object, and their activity with them. So it is told for the first one above. */
+function lastingFolder(tables: TableReader, folderId: number, bucketId: number): LocatedEntry | undefined {
+  const folder = locate(tables, folderId);
+  const isEmptied = folder?.entry.isImplied === true && folder.entry.childCount === 1 && folderId !== bucketId;
+  return isEmptied ? lastingFolder(tables, folder.entry.parentId, bucketId) : folder;
 }
 
 function revealing(tables: TableReader, { entryId, targetParentId }: EventOf<"fileRevealed">): Action | undefined {

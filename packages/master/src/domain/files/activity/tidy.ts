@@ -8,6 +8,7 @@ import { orderedInsert, orderedPage, orderedRemove } from "../../store/ordered-i
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { idAtEnd, oldestFirstKey } from "../../store/time-key.ts";
 import { locate } from "../entries/locate.ts";
+import { entryTable } from "../entries/state.ts";
 import { withoutOldestRow } from "./record.ts";
 import {
   activityRowsOf,
@@ -40,7 +41,9 @@ export function decideTidyActivity(tables: TableReader, atMs: number): Decision 
 }
 
 function namesDeleted(tables: TableReader, { entryId, name }: ActivityItem): boolean {
-  return name !== "" && locate(tables, entryId) === undefined;
+  // A file below a delete marker can come back.
+  if (name === "" || tables.get(entryTable, [entryId])?.hiddenKey !== undefined) return false;
+  return locate(tables, entryId) === undefined;
 }
 
 /** Deletes rows and names. After the last step the owner has a day's rest, or no activity any more. */

@@ -6,6 +6,7 @@ import { checkAgreement, rows } from "../../../testing/check-agreement.ts";
 import { commitFile, DomainWorld, moveEntry } from "../../../testing/domain-world.ts";
 import { evolve } from "../../features.ts";
 import type { DomainCommand } from "../../kernel/commands.ts";
+import { decideTidyActivity } from "../activity/tidy.ts";
 import { decideContinuePurge } from "../entries/decide-purge.ts";
 import type { ObjectLock } from "../entries/entry-record.ts";
 import { entryTable, versionTable } from "../entries/state.ts";
@@ -279,4 +280,29 @@ test("a bucket has no more delete markers than its owner may have files", () => 
   expect(remove("d").errorKind).toBe("quotaExceeded");
   remove("a", first);
   expect(remove("d").errorKind).toBeUndefined();
+});
+
+test("activity tells of a delete marker and of its removal, also if the file's folders go with it", () => {
+  world.actor = `user:${userId}`;
+  setVersioning({});
+  put("d/stays");
+  put("d/e/f/file");
+  const lines = () =>
+    world
+      .ask(asAccount(userId), "listActivity", { entryId: BigInt(bucketId), limit: 99 })
+      .lines.map(({ text }) => text);
+  const { markerId } = remove("d/e/f/file");
+  world.apply(decideTidyActivity(world.tables, world.atMs + dayMs));
+  expect(lines()).toContain("hid “file” in “d” with a delete marker (S3)");
+  remove("d/e/f/file", markerId);
+  expect(lines()[0]).toBe("restored “file” to “f”");
+});
+
+test("the Drive's list of versions says which ones the bucket keeps", () => {
+  put("file", 1);
+  put("file", 2);
+  setVersioning({});
+  const entryId = BigInt(put("file", 3).entryId);
+  const { versions } = world.ask(asAccount(userId), "listVersions", { entryId });
+  expect(versions.map(({ isVersioned }) => isVersioned)).toEqual([true, true, undefined]);
 });

@@ -124,6 +124,7 @@ function listVersions(tables: TableReader, entry: EntryRecord, nowMs: number): L
     authorEmail: tables.get(usersTable, [version.authorId ?? entry.ownerId])?.email ?? "",
     isFromLink: (version.appPasswordId ?? 0) > firstVisitorWriterId ? true : undefined,
     retainUntilMs: (version.retainUntilMs ?? 0) > nowMs ? version.retainUntilMs : undefined,
+    isVersioned: version.listedAs === undefined ? undefined : true,
     isCurrent: version.versionId === entry.versionId,
     isShared: version.versionId !== entry.versionId && !counted.has(version),
     originVersionId: version.contentId === version.versionId ? undefined : version.contentId,

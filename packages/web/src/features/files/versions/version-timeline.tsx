@@ -193,11 +193,19 @@ function Cost({ versions }: { readonly versions: readonly Version[] }): ReactNod
         {formatItems(older.length, "older version")}, using {formatBytes(bytes)}
         <ChevronDown size={14} aria-hidden />
       </summary>
-      <p>
-        The last 32 saves stay, and for 30 days the last of each hour. After that the last of each day stays, later of
-        each week, then of every four weeks. At a full quota older versions give way to uploads. Pinned versions always
-        stay.
-      </p>
+      {older.some(({ isVersioned }) => isVersioned === true) && (
+        <p>
+          Versions that an S3 bucket with versioning keeps are never deleted automatically. Nobody can delete one while
+          it is locked.
+        </p>
+      )}
+      {older.some(({ isVersioned }) => isVersioned !== true) && (
+        <p>
+          The last 32 saves stay, and for 30 days the last of each hour. After that the last of each day stays, later of
+          each week, then of every four weeks. At a full quota older versions give way to uploads. Pinned versions
+          always stay.
+        </p>
+      )}
     </details>
   );
 }
