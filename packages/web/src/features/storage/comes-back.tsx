@@ -74,7 +74,8 @@ export function ComesBack({ usage, olderVersions }: ComesBackProps): ReactNode {
       {usage.oldVersionsBytes > versionsBytes && (
         <p>
           Pinned versions stay. So do the older versions and deleted objects of a versioned S3 bucket: delete them by
-          version id with an S3 client, or delete the bucket’s folder.
+          version id with an S3 client, or delete the bucket’s folder. To see which bucket holds them, list the largest
+          folders.
         </p>
       )}
       {offers !== undefined && <ThinOutDialog offers={offers} onClose={() => setOffers(undefined)} />}
