@@ -98,3 +98,10 @@ test("neither the words nor the text of a replaced or removed file stay in the f
   while (index.backlog().needsErasing) index.eraseSome();
   expect([found("wwsecondww"), found("zzkeptzz"), onDisk()]).toEqual([[], [2], ["zzkeptzz"]]);
 });
+
+test("several files are replaced, and removed, in one change", () => {
+  fill(["old", "old", "old"]);
+  fill(["new", "new", "new"], 2);
+  index.remove([1, 2]);
+  expect([found("old"), found("new")]).toEqual([[], [3]]);
+});
