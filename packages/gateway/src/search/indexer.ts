@@ -38,6 +38,8 @@ export class Indexer {
   readonly #scanning: OnDemandWork;
   /** By entry id: what the feed has told and the index has yet to note. */
   readonly #changed = new Map<number, ChangedFile>();
+  /** See `readBatch`. */
+  readonly #unchangedIds = new Set<number>();
   /** The walk in progress. */
   #walk: { afterEntryId: bigint } | undefined = { afterEntryId: 0n };
   #isOpen = false;
@@ -114,6 +116,7 @@ export class Indexer {
 
   #onEntry({ entry, sourceParentId }: EntryChanged): void {
     if (entry === undefined) return;
+    this.#unchangedIds.delete(Number(entry.entryId));
     // An heir has adopted this folder from the trash of a removed account. Until now nobody could see its files.
     if (entry.kind === EntryKind.FOLDER && entry.trashedAtMs > 0n && sourceParentId === 0n) this.#beginWalk();
     // It may have had text before.
@@ -148,6 +151,7 @@ export class Indexer {
 
   #beginWalk(): void {
     this.#walk = { afterEntryId: 0n };
+    this.#unchangedIds.clear();
     this.#noting.wake();
   }
 
@@ -220,7 +224,7 @@ export class Indexer {
       const ownerId = this.#backlogs.next(step, nowMs);
       if (ownerId === undefined) continue;
       if (this.#isFull) return untilWoken;
-      await readBatch(this.#deps, ownerId, step);
+      await readBatch(this.#deps, ownerId, step, this.#unchangedIds);
       return (await this.#hasRoom()) ? 0 : untilWoken;
     }
     return Math.min(...steps.map((step) => this.#backlogs.dueAtMs(step))) - nowMs;

@@ -30,6 +30,8 @@ export interface Reading extends Version {
   readonly text?: string | undefined;
   /** The text is added to what the file has. */
   readonly isAdded?: boolean;
+  /** Its owner can't open it: it was deleted, or is below a delete marker. It is removed. */
+  readonly isGone?: boolean;
   /** Undefined = nothing is left to do. */
   readonly next?: { readonly step: Step; readonly dueAtMs: number } | undefined;
 }

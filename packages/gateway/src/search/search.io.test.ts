@@ -98,6 +98,14 @@ test("words leave the disk with a deleted file, a deleted folder and an emptied 
   }
 });
 
+test("a file that its owner can't open, as below a delete marker, is not tried for ever", async () => {
+  const { index } = must(edge.gateway.indexer, "it is on");
+  const [ownerId, entryId] = [Number(edge.caller.userId), 1e9];
+  const late = { entryId, versionId: 1, extension: "txt", sha256: new Uint8Array(), step: "text" } as const;
+  await index.change(ownerId, "note", [late]);
+  await expect.poll(() => index.ask(ownerId, "files", { afterEntryId: entryId - 1, limit: 1 }), patiently).toEqual([]);
+});
+
 test("files follow their owner: into a team folder, by a transfer, and to an heir", async () => {
   const bob = await edge.addPerson("bob@example.org");
   const [entryId, ownId] = [await edge.mkdir("Given", bob), await edge.write("own.txt", "marten", 0n, bob)];

@@ -19,8 +19,12 @@ const [awayMs, lostMs] = [60_000, 3_600_000];
 /** Longer than the workers remember that they ran out of time or memory. */
 const retryMs = 25 * 3_600_000;
 
-/** Does a step for the newest of an owner's files that are due, and stores what came of it. Errors: those of the index, and of the files if none could be read. */
-export async function readBatch(deps: WorkDeps, ownerId: number, step: Step): Promise<void> {
+/**
+ * Does a step for the newest of an owner's files that are due, and stores what came of it. It keeps the ids of the files
+ * that it is at in `unchangedIds`; the caller takes out those that change meanwhile. Errors: those of the index, and of
+ * the files if none could be read.
+ */
+export async function readBatch(deps: WorkDeps, ownerId: number, step: Step, unchangedIds: Set<number>): Promise<void> {
   const { index, clock, pace, metrics } = deps;
   const { durationMs, concurrency, limit } = batches[pace.isBusy || step !== "text" ? "busy" : "quiet"];
   const due = await index.ask(ownerId, "due", { step, nowMs: clock.wallMs(), limit });
@@ -30,6 +34,7 @@ export async function readBatch(deps: WorkDeps, ownerId: number, step: Step): Pr
   let length = 0;
   const readSome = async (): Promise<void> => {
     for (let file = due.shift(); file !== undefined; file = due.shift()) {
+      unchangedIds.add(file.entryId);
       const { error, ...reading } = await read(deps, { ...file, ownerId, step });
       if (error !== undefined) errors.push(error);
       readings.push({ entryId: file.entryId, versionId: file.versionId, ...reading });
@@ -38,7 +43,9 @@ export async function readBatch(deps: WorkDeps, ownerId: number, step: Step): Pr
     }
   };
   const ends = await Promise.allSettled(Array.from({ length: concurrency }, readSome));
-  await index.change(ownerId, "store", readings);
+  // A file that was not found may be back by now. It stays due.
+  const settled = readings.filter(({ entryId, isGone }) => unchangedIds.delete(entryId) || isGone !== true);
+  await index.change(ownerId, "store", settled);
   const help = "Files that were read for the search index.";
   metrics
     .counter({ name: "holdfast_search_files_read_total", help, labels: { step } })
@@ -59,13 +66,18 @@ async function read(deps: WorkDeps, job: Job): Promise<Result> {
   const requestId = toHex(random.bytes(16));
   const requester = new Requester(deps.masters, ownerAsCaller(ownerId), { requestId, signal });
   try {
-    const file = await openFile(deps, requester, { entryId: BigInt(entryId), versionId: BigInt(versionId) });
+    const which = { entryId: BigInt(entryId), versionId: BigInt(versionId) };
+    const file = await openFile(deps, requester, which).catch((error: unknown) => {
+      if (isHoldfastError(error, "notFound")) return undefined;
+      throw error;
+    });
+    if (file === undefined) return { isGone: true };
     const wanted = step === "scan" ? "ocr" : "text";
     const outcome = await thumbnails.get(thumbnailSourceOf(file, requestId), wanted, signal, "background");
     return resultOf(outcome, step, clock.wallMs());
   } catch (error) {
     if (signal.aborted || !isHoldfastError(error)) throw error;
-    // One file that can't be read must not hold up the others. If it is gone, the cleaner removes it meanwhile.
+    // One file that can't be read must not hold up the others.
     const isLost = error.kind === "dataLoss" && step !== "scan";
     return { next: { step: isLost ? "retry" : step, dueAtMs: clock.wallMs() + (isLost ? lostMs : awayMs) }, error };
   }

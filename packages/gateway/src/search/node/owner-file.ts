@@ -108,8 +108,9 @@ export class OwnerFile implements IndexQueries, IndexChanges, Disposable {
     this.#atomically(() => {
       // FTS5 begins a new segment whenever a rowid is lower than the one before.
       const sorted = readings.toSorted((one, other) => one.entryId - other.entryId);
-      for (const { entryId, versionId, text, isAdded, next } of sorted) {
+      for (const { entryId, versionId, text, isAdded, isGone, next } of sorted) {
         const isWanted = this.#run(update, next?.step ?? null, next?.dueAtMs ?? null, entryId, versionId) > 0;
+        if (isWanted && isGone === true) this.#remove(entryId);
         if (!isWanted || text === undefined) continue;
         const composed = `${isAdded === true ? this.#textOf(entryId) : ""}\f${text}`.trim().normalize("NFC");
         this.#removeText(entryId);
@@ -122,10 +123,7 @@ export class OwnerFile implements IndexQueries, IndexChanges, Disposable {
 
   remove(entryIds: Request<"remove">): void {
     this.#atomically(() => {
-      for (const entryId of entryIds) {
-        this.#removeText(entryId);
-        this.#run("DELETE FROM files WHERE entry_id = ?", entryId);
-      }
+      for (const entryId of entryIds) this.#remove(entryId);
     });
   }
 
@@ -165,6 +163,11 @@ export class OwnerFile implements IndexQueries, IndexChanges, Disposable {
   #textOf(entryId: number): string {
     const deflated = this.#value<Uint8Array>("SELECT deflated FROM texts WHERE entry_id = ?", entryId);
     return deflated === undefined ? "" : inflateSync(deflated).toString();
+  }
+
+  #remove(entryId: number): void {
+    this.#removeText(entryId);
+    this.#run("DELETE FROM files WHERE entry_id = ?", entryId);
   }
 
   #removeText(entryId: number): void {
