@@ -8,8 +8,8 @@ import { firstStepOf } from "./core/first-step.ts";
 const pageFiles = 1000;
 /** After an owner's index was cleaned, it rests this many times as long as that took, so that many deletions share the work. */
 const restFactor = 9;
-/** The words of a version that was replaced are erased after this time. */
-export const replacedMs = 600_000;
+/** Replaced versions are frequent, so their words wait the longer, the larger the index is that has to be rewritten. */
+const replaced = { bytesPerMs: 100, minMs: 1000, maxMs: 600_000 };
 
 /**
  * Takes the words of files that an owner does not have any more off the disk. The change feed does not name the files in a
@@ -37,11 +37,17 @@ export class Cleaner {
     this.work.wake();
   }
 
+  /** For the words of a version that was replaced. The feed does not tell whether it was also deleted. */
+  planForReplaced(ownerId: number): void {
+    const withinMs = this.#deps.index.sizeBytesOf(ownerId) / replaced.bytesPerMs;
+    this.plan(ownerId, Math.min(replaced.maxMs, Math.max(replaced.minMs, withinMs)));
+  }
+
   /** Call it with every backlog. */
   setNeedsErasing(ownerId: number, needsErasing: boolean): void {
     if (!needsErasing) return void this.#needsErasing.delete(ownerId);
     this.#needsErasing.add(ownerId);
-    if (this.#current?.ownerId !== ownerId) this.plan(ownerId, replacedMs);
+    if (this.#current?.ownerId !== ownerId) this.planForReplaced(ownerId);
   }
 
   async #run(): Promise<number> {

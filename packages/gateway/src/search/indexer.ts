@@ -10,7 +10,7 @@ import { EntryKind } from "@holdfast/proto/model/v1/model";
 import { untilWoken, type OnDemandWork } from "@holdfast/runtime";
 import { backgroundWork, type IndexerDeps, type WorkDeps } from "./background-work.ts";
 import { Backlogs } from "./backlogs.ts";
-import { Cleaner, replacedMs } from "./cleaner.ts";
+import { Cleaner } from "./cleaner.ts";
 import { firstStepOf } from "./core/first-step.ts";
 import type { Backlog, IndexedFile, SearchIndex, Step, Version } from "./search-index.ts";
 import { readBatch } from "./text-reader.ts";
@@ -120,7 +120,7 @@ export class Indexer {
     // An heir has adopted this folder from the trash of a removed account. Until now nobody could see its files.
     if (entry.kind === EntryKind.FOLDER && entry.trashedAtMs > 0n && sourceParentId === 0n) this.#beginWalk();
     // It may have had text before.
-    if (entry.kind === EntryKind.FILE && entry.sizeBytes === 0n) this.#cleaner.plan(Number(entry.ownerId), replacedMs);
+    if (entry.kind === EntryKind.FILE && entry.sizeBytes === 0n) this.#cleaner.planForReplaced(Number(entry.ownerId));
     const file = this.#isFull ? undefined : this.#changedFileOf(entry);
     if (file === undefined) return;
     this.#changed.set(file.entryId, file);

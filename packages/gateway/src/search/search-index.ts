@@ -82,6 +82,8 @@ export interface SearchIndex {
   open(clusterId: string, listener: IndexListener): Promise<void>;
   /** The owners who have an index. Only these may be asked. */
   ownerIds(): ReadonlySet<number>;
+  /** On the disk; 0 if the owner has no index. */
+  sizeBytesOf(ownerId: number): number;
   ask<N extends keyof IndexQueries>(
     ownerId: number,
     name: N,

@@ -98,6 +98,15 @@ test("words leave the disk with a deleted file, a deleted folder and an emptied 
   }
 });
 
+test("the words of a deleted version leave the disk", async () => {
+  const entryId = await edge.write("draft.txt", "xechidna");
+  const { versionId } = must((await edge.api().getEntry({ entryId })).entry, "made");
+  await edge.names("xechidna");
+  await edge.write("draft.txt", "bilby");
+  await edge.api().purgeVersion({ entryId, versionId });
+  await expect.poll(() => onDisk("xechidna"), patiently).toEqual([]);
+});
+
 test("a file that its owner can't open, as below a delete marker, is not tried for ever", async () => {
   const { index } = must(edge.gateway.indexer, "it is on");
   const [ownerId, entryId] = [Number(edge.caller.userId), 1e9];

@@ -81,6 +81,10 @@ class IndexFolder implements SearchIndex {
     return this.#ownerIds;
   }
 
+  sizeBytesOf(ownerId: number): number {
+    return this.#sizesBytes.get(ownerId) ?? 0;
+  }
+
   async ask<N extends keyof IndexQueries>(
     ownerId: number,
     name: N,
