@@ -11,6 +11,8 @@ const documentExtensions = new Set(
 const binaryExtensions = new Set(
   "bin dat db sqlite exe dll so dylib o a class pyc wasm img pack idx parquet enc gpg tmp part lock map".split(" "),
 );
+/** How programs name their data: by a hash, a UUID or plain numbers. */
+const dataName = /[\da-f]{12}|^[\d.]+$/i;
 /** Up to this size a file of an unknown kind may be a text. */
 const unknownBytesMax = 4 * 1024 * 1024;
 
@@ -22,6 +24,6 @@ export function firstStepOf(name: string, sizeBytes: number): "text" | "scan" | 
   if (textKinds.has(kind) || documentExtensions.has(extension)) return "text";
   if (scanExtensions.has(extension)) return "scan";
   if (kind !== "other" || sizeBytes > unknownBytesMax || binaryExtensions.has(extension)) return undefined;
-  // "README" and "solver.f90" are texts. Names with numbers or hashes and no extension are the data of programs.
-  return (extension === "" ? !/\d/.test(name) : /^[a-z][a-z\d]{0,9}$/.test(extension)) ? "text" : undefined;
+  // "README", "Chapter 1" and "solver.f90" are texts.
+  return /^[a-z][a-z\d]{0,9}$/.test(extension) || !dataName.test(name) ? "text" : undefined;
 }
