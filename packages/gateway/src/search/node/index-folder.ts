@@ -118,7 +118,8 @@ class IndexFolder implements SearchIndex {
     if (this.#usedBytes() > keptBytesMax)
       for (const [ownerId] of [...this.#sizesBytes].sort((one, other) => other[1] - one[1]))
         if (this.#usedBytes() > keptBytesMax) await this.#inTurn(ownerId, () => this.#lose(ownerId, "no room"));
-    this.#isFull = keptBytesMax === 0 || this.#usedBytes() >= limitBytes * (this.#isFull ? resumeShare : 1);
+    // It stops well before it has to give way. Otherwise it would fill the room that its deletion has made, again and again.
+    this.#isFull = spareBytes < 2 * slackBytes || this.#usedBytes() >= limitBytes * (this.#isFull ? resumeShare : 1);
     return !this.#isFull;
   }
 
