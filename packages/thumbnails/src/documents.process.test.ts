@@ -37,6 +37,12 @@ test("a text is not kept on disk, but a failure is", async () => {
   expect(cut.readBytes()).toBe(200);
 });
 
+test("a failure that a wrong name has caused ends with that name", async () => {
+  const notes = Buffer.from("Such files begin with %PDF-1.7");
+  expect((await thumbnails.ask(sourceOf("notes.pdf", notes), "text")).kind).toBe("failed");
+  expect((await thumbnails.ask(sourceOf("notes.txt", notes), "text")).kind).toBe("made");
+});
+
 test.skipIf(!capabilities.pages)("a converter reaches no file and no network, and leaves no process", async () => {
   const server = createServer((socket) => socket.end()).listen(0, "127.0.0.1");
   await once(server, "listening");

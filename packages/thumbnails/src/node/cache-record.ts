@@ -2,11 +2,17 @@ import { crc32 } from "node:zlib";
 import type { Outcome } from "../thumbnails.ts";
 import type { FailureReason } from "../core/failure.ts";
 
-/** A cached picture, or a cached failure with its expiry. */
+interface Scope {
+  readonly untilMs: number;
+  /** Of the file's name, which can decide how it is read. */
+  readonly extension: string;
+}
+
+/** A cached picture, or a cached failure with what it holds for. */
 export type CacheRecord =
   | { readonly kind: "made"; readonly bytes: Uint8Array }
-  | { readonly kind: "none"; readonly untilMs: number }
-  | { readonly kind: "failed"; readonly untilMs: number; readonly reason: FailureReason };
+  | (Scope & { readonly kind: "none" })
+  | (Scope & { readonly kind: "failed"; readonly reason: FailureReason });
 
 const checksumBytes = 4;
 const typeOfPicture = 1;
@@ -33,9 +39,9 @@ export function decodeRecord(encoded: Uint8Array): CacheRecord | undefined {
   return JSON.parse(new TextDecoder().decode(content)) as CacheRecord;
 }
 
-/** Returns the cached outcome; undefined if a cached failure has expired. */
-export function outcomeOfRecord(record: CacheRecord, nowMs: number): Outcome | undefined {
+/** Returns the cached outcome; undefined if a cached failure has expired, or was that of another extension. */
+export function outcomeOfRecord(record: CacheRecord, extension: string, nowMs: number): Outcome | undefined {
   if (record.kind === "made") return record;
-  if (record.untilMs <= nowMs) return undefined;
+  if (record.untilMs <= nowMs || record.extension !== extension) return undefined;
   return record.kind === "none" ? { kind: "none" } : { kind: "failed", reason: record.reason };
 }

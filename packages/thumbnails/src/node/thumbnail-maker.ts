@@ -1,4 +1,4 @@
-import { HoldfastError, isHoldfastError } from "@holdfast/base";
+import { extensionOf, HoldfastError, isHoldfastError } from "@holdfast/base";
 import type { Logger, Metrics } from "@holdfast/observability";
 import type { Clock, Timer, Timers } from "@holdfast/runtime";
 import { outcomeOfRecord, type CacheRecord } from "./cache-record.ts";
@@ -75,7 +75,8 @@ export class ThumbnailMaker implements Thumbnails {
     const key = `${source.contentKey}-${wanted}`;
     if (this.#lastPages?.key === key) return this.#lastPages.outcome;
     const record = await this.#deps.cache.read(key, this.#deps.clock.wallMs());
-    const known = record === undefined ? undefined : outcomeOfRecord(record, this.#deps.clock.wallMs());
+    const known =
+      record === undefined ? undefined : outcomeOfRecord(record, extensionOf(source.name), this.#deps.clock.wallMs());
     if (known !== undefined) return known;
     if (this.#deps.clock.monotonicMs() < this.#unavailableUntilMs) throw noneHere();
     const request =
@@ -165,10 +166,10 @@ export class ThumbnailMaker implements Thumbnails {
   }
 
   /** What a document says must not outlast its file on this disk. */
-  async #remember({ key, wanted }: ThumbnailRequest, outcome: Outcome): Promise<void> {
+  async #remember({ key, source, wanted }: ThumbnailRequest, outcome: Outcome): Promise<void> {
     const { cache, clock } = this.#deps;
     if (!isDocumentJob(wanted) || outcome.kind === "failed")
-      await cache.write(key, recordOf(outcome, clock.wallMs()), clock.wallMs());
+      await cache.write(key, recordOf(outcome, extensionOf(source.name), clock.wallMs()), clock.wallMs());
     else if (wanted === "pages") this.#lastPages = { key, outcome, untilMs: clock.monotonicMs() + lastPagesMs };
   }
 
@@ -227,10 +228,12 @@ function laneOf(wanted: Wanted, priority: "background" | undefined): Lane {
   return priority ?? (isDocumentJob(wanted) ? "documents" : "pictures");
 }
 
-function recordOf(outcome: Outcome, nowMs: number): CacheRecord {
+function recordOf(outcome: Outcome, extension: string, nowMs: number): CacheRecord {
   if (outcome.kind === "made") return outcome;
-  const reason = outcome.kind === "none" ? "none" : outcome.reason;
-  return { ...outcome, untilMs: nowMs + rememberedMsByReason[reason] };
+  if (outcome.kind === "none") return { kind: "none", extension, untilMs: nowMs + rememberedMsByReason.none };
+  // Without `detail`: a library's message may quote the file.
+  const { kind, reason } = outcome;
+  return { kind, reason, extension, untilMs: nowMs + rememberedMsByReason[reason] };
 }
 
 function noneHere(): HoldfastError {
