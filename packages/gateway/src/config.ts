@@ -144,6 +144,12 @@ export const gatewaySettings = defineSettings({
     max: 1024 * 1024 * mebibyte,
     help: "What the search index in the cache folder may hold; at most a tenth of the room on its disk. 0 = only names are searched.",
   },
+  ocr: {
+    type: "choice",
+    choices: ["auto", "off"],
+    default: "auto",
+    help: "Whether search reads pictures and scanned pages; auto = if tesseract is installed.",
+  },
   smtpHost: {
     type: "text",
     default: "",

@@ -167,6 +167,7 @@ export const program = defineProgram({
             ...ports,
             directory: resolve(values.cacheDirectory),
             cacheBytesMax: values.cacheBytes,
+            isOcrOff: values.ocr === "off",
             isYielding: () => isReceiving(),
           });
     const { cacheDirectory: directory, searchIndexBytes: bytesMax } = values;

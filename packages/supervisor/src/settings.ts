@@ -41,6 +41,12 @@ const gatewaySettings = {
     default: 4 * 2 ** 30,
     help: "most room for the words inside files; 0 = only names are searched",
   },
+  ocr: {
+    type: "choice",
+    choices: ["auto", "off"],
+    default: "auto",
+    help: "whether search reads pictures and scanned pages; auto = if tesseract is installed",
+  },
   smtpHost: {
     heading: "E-mail and SMS",
     type: "text",

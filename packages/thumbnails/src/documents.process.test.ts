@@ -43,6 +43,12 @@ test("a failure that a wrong name has caused ends with that name", async () => {
   expect((await thumbnails.ask(sourceOf("notes.txt", notes), "text")).kind).toBe("made");
 });
 
+test("OCR can be turned off", async () => {
+  const without = await openThumbnailsForTest({ isOcrOff: true });
+  onTestFinished(async () => without.stop());
+  expect(await without.ask(sourceOf("scan.pdf", pdfOf(["Invoice"])), "ocr")).toEqual({ kind: "none" });
+});
+
 test.skipIf(!capabilities.pages)("a converter reaches no file and no network, and leaves no process", async () => {
   const server = createServer((socket) => socket.end()).listen(0, "127.0.0.1");
   await once(server, "listening");

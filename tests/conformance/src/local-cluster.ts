@@ -147,6 +147,8 @@ export function runSupervisor(
       ? {}
       : { DFS_DEFAULT_USER_EMAIL: testUser.email, DFS_DEFAULT_USER_PASSWORD: testUser.password };
   const s3 = { HOLDFAST_S3_PORT: String(options.s3Port ?? 0) };
+  // Otherwise each picture of a test would cost seconds on machines that have tesseract.
+  const ocr = { HOLDFAST_OCR: "off" };
   const child = spawn(
     process.execPath,
     [
@@ -158,7 +160,7 @@ export function runSupervisor(
     {
       cwd: root,
       stdio: ["ignore", "pipe", "pipe"],
-      env: { ...bulkOptions.environment, ...process.env, ...account, ...s3, ...options.environment },
+      env: { ...bulkOptions.environment, ...process.env, ...account, ...s3, ...ocr, ...options.environment },
     },
   );
   let output = "";

@@ -39,6 +39,8 @@ export interface MakerDeps {
   readonly limits: MakerLimits;
   /** Whether uploads are in progress, which have priority. */
   readonly isYielding: () => boolean;
+  /** tesseract is not used, even if it is installed. */
+  readonly isOcrOff?: boolean;
 }
 
 const upkeepIntervalMs = 10_000;
@@ -107,7 +109,10 @@ export class ThumbnailMaker implements Thumbnails {
 
   async #findCapabilities(): Promise<Capabilities> {
     const isFirst = this.#capabilities === undefined;
-    const [reason, languages] = await Promise.all([findConversionObstacle(), findOcrLanguages()]);
+    const [reason, languages] = await Promise.all([
+      findConversionObstacle(),
+      this.#deps.isOcrOff === true ? [] : findOcrLanguages(),
+    ]);
     if (isFirst && reason !== undefined) this.#deps.logger.info("thumbnails.no_pages", { reason });
     return { text: true, contents: true, pages: reason === undefined, ocr: languages.length > 0 };
   }
