@@ -3,14 +3,16 @@ import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { createServer, type AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import sharp from "sharp";
+import sharp, { type Sharp } from "sharp";
 import { afterAll, expect, inject, onTestFinished, test, vi } from "vitest";
 import { searchableText } from "./core/document-text.ts";
 import { fileInMemory } from "./decoders/zip-archive.ts";
 import { decodePdf } from "./decoders/pdf.ts";
 import { convertToPdf } from "./node/libreoffice.ts";
 import { runProgram } from "./node/run-program.ts";
+import { readScans } from "./readers/ocr.ts";
 import { docxOf, pdfOf, run } from "./testing/documents.ts";
+import { quadrants } from "./testing/quadrants.ts";
 import { sourceOf } from "./testing/source-of.ts";
 import { openThumbnailsForTest } from "./testing/thumbnails-for-test.ts";
 import { parseDocumentText, type Wanted } from "./thumbnails.ts";
@@ -101,7 +103,19 @@ test.skipIf(!capabilities.ocr)("OCR reads a scan that stands on its head", async
   expect(await textOf(await (await scan()).rotate(180).png().toBuffer(), "ocr")).toBe(words.join("\n"));
 });
 
-// The test before shows OCR more cheaply.
+test("a photo without print is not given to tesseract, and its failure is none of the file", async () => {
+  // Without a PATH that has tesseract, each call of it fails.
+  vi.stubEnv("PATH", "/nowhere");
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const read = async (picture: Sharp) => readScans(fileInMemory("a.jpg", await picture.jpeg().toBuffer()), () => false);
+  const noise = { type: "gaussian", mean: 128, sigma: 40 } as const;
+  const gravel = sharp({ create: { width: 300, height: 200, channels: 3, background: "grey", noise } });
+  for (const photo of [gravel, quadrants(300, 200)]) expect((await read(photo))?.sections).toEqual([]);
+  for (const page of [await scan(), (await scan()).rotate(90).negate({ alpha: false })])
+    await expect(read(page)).rejects.toMatchObject({ reason: "crashed" });
+});
+
+// The first test of OCR shows it more cheaply.
 test.skipIf(!capabilities.ocr || !inject("isSoak"))("OCR obeys EXIF, and leaves out pages that have text", async () => {
   // Orientation 2 is a mirror image, which no turn mends.
   const little = await (await scan()).flop().withMetadata({ orientation: 2 }).jpeg().toBuffer();

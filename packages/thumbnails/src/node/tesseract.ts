@@ -21,12 +21,12 @@ export async function findOcrLanguages(): Promise<readonly string[]> {
   return installed.toSorted((left, right) => Number(right === "eng") - Number(left === "eng")).slice(0, languagesMax);
 }
 
-/** The words in a PNG, in reading order. Throws if tesseract fails. */
-export async function recogniseWords(png: Uint8Array): Promise<readonly RecognisedWord[]> {
+/** The words in a PNG, in reading order. Undefined if tesseract fails or is killed. */
+export async function recogniseWords(png: Uint8Array): Promise<readonly RecognisedWord[] | undefined> {
   languages ??= await findOcrLanguages();
   const command = ["tesseract", "stdin", "stdout", "-l", languages.join("+"), "-c", "tessedit_create_tsv=1"];
   const { status, output } = await runProgram(command, { input: png, environment: { OMP_THREAD_LIMIT: "1" } });
-  if (status !== 0) throw new Error(`tesseract ended with ${status}`);
+  if (status !== 0) return undefined;
   const words: RecognisedWord[] = [];
   let separator: Separator = "paragraph";
   for (const row of output.toString().split("\n")) {

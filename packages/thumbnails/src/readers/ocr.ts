@@ -2,10 +2,11 @@ import sharp, { type Sharp } from "sharp";
 import { recogniseContainer } from "../core/document-kind.ts";
 import { TextCollector, type DocumentText } from "../core/document-text.ts";
 import { recognise } from "../core/file-kind.ts";
+import { mayShowPrint, printSidePx } from "../core/print.ts";
 import { make } from "../decoders/make.ts";
 import { openPdf } from "../decoders/pdf.ts";
-import { readWhole, type SourceFile } from "../decoders/source-file.ts";
-import { openPicture } from "../decoders/webp.ts";
+import { DecodeFailure, readWhole, type SourceFile } from "../decoders/source-file.ts";
+import { fitInto, openPicture } from "../decoders/webp.ts";
 import { recogniseWords, type RecognisedWord } from "../node/tesseract.ts";
 import { closePage, mayBeScan } from "./pdf-text.ts";
 
@@ -58,14 +59,21 @@ async function* scannedPages(file: SourceFile): AsyncGenerator<Scan> {
   }
 }
 
-/** A TIFF may have several pages, as faxes do. */
+/** A TIFF may have several pages, as faxes do. A photo in which nothing looks like print has none. */
 async function* pictures(file: SourceFile): AsyncGenerator<Scan> {
   const kind = recognise(file.head, file.name);
   const bytes = kind === "heif" ? await make(file, "large") : await readWhole(file);
   if (bytes === undefined) return;
+  if ((kind === "jpeg" || kind === "heif") && !(await mayHaveText(bytes))) return;
   const { pages = 1 } = kind === "tiff" ? await sharp(bytes).metadata() : {};
   for (let page = 0; page < pages; page++)
     yield { pageNumber: page + 1, picture: openPicture(bytes, { page }).autoOrient() };
+}
+
+async function mayHaveText(photo: Uint8Array): Promise<boolean> {
+  const grey = fitInto(openPicture(photo), printSidePx).flatten({ background: "white" }).greyscale();
+  const { data, info } = await grey.raw().toBuffer({ resolveWithObject: true });
+  return mayShowPrint({ pixels: data, widthPx: info.width, heightPx: info.height });
 }
 
 /** Tries the other three turns if the words are doubtful, and gives none if they are so in each. */
@@ -76,6 +84,7 @@ async function readUpright(picture: Sharp, collector: TextCollector): Promise<re
     if (degrees !== 0 && !collector.wantsMore()) break;
     const turned = degrees === 0 ? grey : await sharp(grey).rotate(degrees).png({ compressionLevel: 1 }).toBuffer();
     const words = await recogniseWords(turned);
+    if (words === undefined) throw new DecodeFailure("crashed", "tesseract has failed");
     // Text on its side or head still looks like words. Most photos have none, and cost one try.
     if (words.length === 0 && degrees === 0) break;
     const length = words.reduce((sum, { text }) => sum + text.length, 0);
