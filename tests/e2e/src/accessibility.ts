@@ -5,8 +5,17 @@ import type { Page } from "playwright-core";
 
 const axePath = createRequire(import.meta.resolve("@axe-core/playwright")).resolve("axe-core/axe.min.js");
 
+const standards = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice"];
+const allRules = { type: "tag", values: standards } as const;
+/** Those of `allRules` that look at colours. */
+const colourRules = { type: "rule", values: ["color-contrast", "link-in-text-block"] } as const;
+
 /** Returns all findings of axe for the page or a part of it. */
-export async function axeFindings(page: Page, part = "html"): Promise<string[]> {
+export async function axeFindings(
+  page: Page,
+  part = "html",
+  rules: typeof allRules | typeof colourRules = allRules,
+): Promise<string[]> {
   // Text that is still fading in has too little contrast.
   await page.evaluate(async () => {
     await new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve)));
@@ -19,10 +28,9 @@ export async function axeFindings(page: Page, part = "html"): Promise<string[]> 
   const { violations } = await new AxeBuilder(isOneFrame ? { page, axeSource: "undefined" } : { page })
     // The page has no frames of other origins, for which axe would open a second tab.
     .setLegacyMode()
-    // All rules run, but axe does not describe the thousands of elements that pass.
-    .options({ resultTypes: ["violations"] })
+    // Axe does not describe the thousands of elements that pass.
+    .options({ resultTypes: ["violations"], runOnly: { type: rules.type, values: [...rules.values] } })
     .include(part)
-    .withTags(["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice"])
     .analyze();
   return violations.map((one) => `${one.id}: ${one.nodes.map((node) => node.target.join(" ")).join(", ")}`);
 }
@@ -32,7 +40,9 @@ export async function axeFindingsInBothThemes(page: Page, part?: string): Promis
   const findings: string[] = [];
   for (const colorScheme of ["dark", "light"] as const) {
     await page.emulateMedia({ colorScheme });
-    findings.push(...(await axeFindings(page, part)).map((finding) => `${colorScheme}: ${finding}`));
+    // The themes differ only in their colours.
+    const rules = colorScheme === "dark" ? colourRules : allRules;
+    findings.push(...(await axeFindings(page, part, rules)).map((finding) => `${colorScheme}: ${finding}`));
   }
   return findings;
 }
