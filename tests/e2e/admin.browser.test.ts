@@ -81,54 +81,58 @@ describe.skipIf(mustSkipBrowser("admin"))("the overview of the admin page", () =
       expect((await shown.fleet()).tasks).toEqual([]);
     });
 
-    test("a refusal shows its reason and disables the button; a drained node is removed by its name", async () => {
-      await choose("node-4", "Remove…");
-      await dialog()
-        .getByRole("alert")
-        .getByText(/node-4 .*holds/)
-        .waitFor();
-      await expect.poll(() => dialog().getByRole("button", { name: "Remove permanently" }).isDisabled()).toBe(true);
-      await page.keyboard.press("Escape");
-      await dialog().waitFor({ state: "detached" });
-      await row(await startNode()).waitFor();
-      await shown.administer({ case: "drainNode", value: { nodeId: await shown.nodeId("node-4"), reason: "" } });
-      await task("node-4").getByText("Drained: it holds nothing that is needed.").waitFor();
-      await choose("node-4", "Remove…");
-      const remove = dialog().getByRole("button", { name: "Remove permanently" });
-      const word = dialog().getByLabel("Type node-4 to go on");
-      await word.fill("node-3");
-      await expect.poll(() => remove.isDisabled()).toBe(true);
-      await word.fill("node-4");
-      await remove.click();
-      await row("node-4").waitFor({ state: "detached" });
-    });
+    // `npm test` shows a refusal in admin-pages.browser.test.ts, and removes a node in fleet-commands.sim.test.ts.
+    if (inject("isSoak"))
+      test("a refusal shows its reason and disables the button; a drained node is removed by its name", async () => {
+        await choose("node-4", "Remove…");
+        await dialog()
+          .getByRole("alert")
+          .getByText(/node-4 .*holds/)
+          .waitFor();
+        await expect.poll(() => dialog().getByRole("button", { name: "Remove permanently" }).isDisabled()).toBe(true);
+        await page.keyboard.press("Escape");
+        await dialog().waitFor({ state: "detached" });
+        await row(await startNode()).waitFor();
+        await shown.administer({ case: "drainNode", value: { nodeId: await shown.nodeId("node-4"), reason: "" } });
+        await task("node-4").getByText("Drained: it holds nothing that is needed.").waitFor();
+        await choose("node-4", "Remove…");
+        const remove = dialog().getByRole("button", { name: "Remove permanently" });
+        const word = dialog().getByLabel("Type node-4 to go on");
+        await word.fill("node-3");
+        await expect.poll(() => remove.isDisabled()).toBe(true);
+        await word.fill("node-4");
+        await remove.click();
+        await row("node-4").waitFor({ state: "detached" });
+      });
 
-    test("maintenance, a declared failure and labels are sent as entered", async () => {
-      await pauseRepair(true);
-      await choose("node-1", "Maintenance…");
-      await dialog().getByLabel("For").selectOption("4 hours");
-      await dialog().getByRole("button", { name: "Start maintenance" }).click();
-      await task("node-1").getByText("May be away until").waitFor();
-      const [maintenance] = (await shown.fleet()).tasks;
-      expect(Number(maintenance?.endsAtMs) - Number(maintenance?.startedAtMs)).toBe(14_400_000);
-      await row("node-1").getByText("maintenance", { exact: true }).waitFor();
-      await choose("node-1", "End maintenance…");
-      await dialog().getByRole("button", { name: "End maintenance" }).click();
-      await task("node-1").waitFor({ state: "detached" });
-      await choose("node-3", "Declare dead…");
-      await dialog().getByRole("button", { name: "Declare dead" }).click();
-      await row("node-3").getByText("failed").waitFor();
-      await page.getByRole("heading", { level: 1, name: /files? lacks? a replica/ }).waitFor();
-      await page.getByRole("region", { name: "Repair" }).getByText("An administrator paused repair.").waitFor();
-      await choose("node-3", "Take back…");
-      await dialog().getByRole("button", { name: "Take back" }).click();
-      await task("node-3").waitFor({ state: "detached" });
-      await choose("node-3", "Zone and rack…");
-      await dialog().getByLabel("Zone").fill("roof");
-      await dialog().getByLabel("Rack").fill("r7");
-      await dialog().getByRole("button", { name: "Save" }).click();
-      await page.getByRole("heading", { name: /^roof/ }).waitFor();
-    });
+    // `npm test` has maintenance in admin-pages.browser.test.ts, and these commands in admin-fleet.io.test.ts.
+    if (inject("isSoak"))
+      test("maintenance, a declared failure and labels are sent as entered", async () => {
+        await pauseRepair(true);
+        await choose("node-1", "Maintenance…");
+        await dialog().getByLabel("For").selectOption("4 hours");
+        await dialog().getByRole("button", { name: "Start maintenance" }).click();
+        await task("node-1").getByText("May be away until").waitFor();
+        const [maintenance] = (await shown.fleet()).tasks;
+        expect(Number(maintenance?.endsAtMs) - Number(maintenance?.startedAtMs)).toBe(14_400_000);
+        await row("node-1").getByText("maintenance", { exact: true }).waitFor();
+        await choose("node-1", "End maintenance…");
+        await dialog().getByRole("button", { name: "End maintenance" }).click();
+        await task("node-1").waitFor({ state: "detached" });
+        await choose("node-3", "Declare dead…");
+        await dialog().getByRole("button", { name: "Declare dead" }).click();
+        await row("node-3").getByText("failed").waitFor();
+        await page.getByRole("heading", { level: 1, name: /files? lacks? a replica/ }).waitFor();
+        await page.getByRole("region", { name: "Repair" }).getByText("An administrator paused repair.").waitFor();
+        await choose("node-3", "Take back…");
+        await dialog().getByRole("button", { name: "Take back" }).click();
+        await task("node-3").waitFor({ state: "detached" });
+        await choose("node-3", "Zone and rack…");
+        await dialog().getByLabel("Zone").fill("roof");
+        await dialog().getByLabel("Rack").fill("r7");
+        await dialog().getByRole("button", { name: "Save" }).click();
+        await page.getByRole("heading", { name: /^roof/ }).waitFor();
+      });
 
     test("a drill shows its remaining time, kills its node, and can be stopped at once", async () => {
       await choose("node-3", "Failure drill…");
@@ -211,33 +215,35 @@ describe.skipIf(mustSkipBrowser("admin"))("the overview of the admin page", () =
       await page.waitForURL("**/admin/nodes/node-777");
     });
 
-    test("by keyboard alone: open the menu, drain, confirm; the focus comes back", async () => {
-      await shown.fillDisks();
-      await page.getByRole("button", { name: "Actions on node-2" }).focus();
-      await page.keyboard.press("Enter");
-      await page.getByRole("menuitem", { name: "Drain…" }).waitFor();
-      await untilFocused(page.getByRole("menu"));
-      await page.keyboard.type("dra");
-      await untilFocused(page.getByRole("menuitem", { name: "Drain…" }));
-      await page.keyboard.press("Enter");
-      await dialog().getByText("every chunk keeps a replica").waitFor();
-      await untilFocused(dialog());
-      const focused = () => page.evaluate(() => document.activeElement?.textContent ?? "");
-      for (let presses = 0; presses < 10 && (await focused()) !== "Drain node-2"; presses++)
-        await page.keyboard.press("Tab");
-      await page.keyboard.press("Enter");
-      await dialog().waitFor({ state: "detached" });
-      await row("node-2")
-        .getByText(/^drain/)
-        .waitFor();
-      await expect
-        .poll(() => page.evaluate(() => document.activeElement?.getAttribute("aria-label")))
-        .toBe("Actions on node-2");
-      await choose("node-2", "Cancel the drain…");
-      await untilFocused(dialog());
-      await page.keyboard.press("Escape");
-      await dialog().waitFor({ state: "detached" });
-    });
+    // `npm test` drains with the mouse above, and uses such a dialog by keyboard in replace-node.browser.test.ts.
+    if (inject("isSoak"))
+      test("by keyboard alone: open the menu, drain, confirm; the focus comes back", async () => {
+        await shown.fillDisks();
+        await page.getByRole("button", { name: "Actions on node-2" }).focus();
+        await page.keyboard.press("Enter");
+        await page.getByRole("menuitem", { name: "Drain…" }).waitFor();
+        await untilFocused(page.getByRole("menu"));
+        await page.keyboard.type("dra");
+        await untilFocused(page.getByRole("menuitem", { name: "Drain…" }));
+        await page.keyboard.press("Enter");
+        await dialog().getByText("every chunk keeps a replica").waitFor();
+        await untilFocused(dialog());
+        const focused = () => page.evaluate(() => document.activeElement?.textContent ?? "");
+        for (let presses = 0; presses < 10 && (await focused()) !== "Drain node-2"; presses++)
+          await page.keyboard.press("Tab");
+        await page.keyboard.press("Enter");
+        await dialog().waitFor({ state: "detached" });
+        await row("node-2")
+          .getByText(/^drain/)
+          .waitFor();
+        await expect
+          .poll(() => page.evaluate(() => document.activeElement?.getAttribute("aria-label")))
+          .toBe("Actions on node-2");
+        await choose("node-2", "Cancel the drain…");
+        await untilFocused(dialog());
+        await page.keyboard.press("Escape");
+        await dialog().waitFor({ state: "detached" });
+      });
   });
 
   test("other users than administrators see none of it", async () => {
@@ -248,7 +254,8 @@ describe.skipIf(mustSkipBrowser("admin"))("the overview of the admin page", () =
     await expect.poll(() => guest.page.getByRole("button", { name: "Add a node" }).count()).toBe(0);
   });
 
-  for (const theme of inject("isSoak") ? (["light", "dark"] as const) : (["light"] as const)) {
+  // `npm test` runs axe on this page in page.browser.test.ts, and on a dialog and a task in replace-node.browser.test.ts.
+  for (const theme of inject("isSoak") ? (["light", "dark"] as const) : []) {
     test(`axe finds nothing in ${theme}, dialogs and tasks included`, async () => {
       await shown.fillDisks();
       const nodeId = await shown.nodeId("node-2");

@@ -79,39 +79,42 @@ describe.skipIf(mustSkipBrowser("HTTPS") || !existsSync(certutil))("npm start wi
     await signIn(await openPage(), testUser, firstUrl);
   });
 
-  test("a certificate in files: the command line checks it, and a passkey outlives a move to another name", async () => {
-    const hosts = [...names, "127.0.0.1"];
-    const authority = createSiteAuthority(hosts, Date.now());
-    const trusted = new X509Certificate(authority).toString();
-    const { certificate, key } = issueSiteCertificate(authority, hosts, Date.now());
-    const files = [
-      "--tls-certificate",
-      await write("chain.pem", certificate),
-      "--tls-key",
-      await write("key.pem", key),
-    ];
-    const cluster = await start(...files, "--public-url", firstUrl);
+  // `npm test` has such certificates in open-tls.io.test.ts, the name for passkeys in tls-settings.test.ts, and the command
+  // line over HTTPS in reverse-proxy.browser.test.ts.
+  if (inject("isSoak"))
+    test("a certificate in files: the command line checks it, and a passkey outlives a move to another name", async () => {
+      const hosts = [...names, "127.0.0.1"];
+      const authority = createSiteAuthority(hosts, Date.now());
+      const trusted = new X509Certificate(authority).toString();
+      const { certificate, key } = issueSiteCertificate(authority, hosts, Date.now());
+      const files = [
+        "--tls-certificate",
+        await write("chain.pem", certificate),
+        "--tls-key",
+        await write("key.pem", key),
+      ];
+      const cluster = await start(...files, "--public-url", firstUrl);
 
-    const cli = new CommandLine(path.join(home, "cli"));
-    const login = ["login", "--server", `https://127.0.0.1:${port}`, "--email", testUser.email, "--password-stdin"];
-    const input = testUser.password;
-    expect(await cli.run(login, { input })).toMatchObject({ code: 5, stderr: expect.stringContaining("/trust") });
-    // OpenSSL's name for the file with the system's authorities.
-    const environment = { SSL_CERT_FILE: await write("system.pem", trusted) };
-    await cli.ok(login, { input, environment });
-    await cli.ok(["put", "-", "/note.txt"], { input: "over HTTPS", environment });
-    expect(String((await cli.ok(["get", "/note.txt", "-"], { environment })).stdout)).toBe("over HTTPS");
+      const cli = new CommandLine(path.join(home, "cli"));
+      const login = ["login", "--server", `https://127.0.0.1:${port}`, "--email", testUser.email, "--password-stdin"];
+      const input = testUser.password;
+      expect(await cli.run(login, { input })).toMatchObject({ code: 5, stderr: expect.stringContaining("/trust") });
+      // OpenSSL's name for the file with the system's authorities.
+      const environment = { SSL_CERT_FILE: await write("system.pem", trusted) };
+      await cli.ok(login, { input, environment });
+      await cli.ok(["put", "-", "/note.txt"], { input: "over HTTPS", environment });
+      expect(String((await cli.ok(["get", "/note.txt", "-"], { environment })).stdout)).toBe("over HTTPS");
 
-    await trust(trusted);
-    const page = await openPage();
-    await addAuthenticator(page);
-    await signIn(page, testUser, firstUrl);
-    await page.goto(`${firstUrl}/security`);
-    await page.getByRole("button", { name: "Add a passkey" }).click();
-    await page.getByRole("button", { name: /^Remove the passkey/ }).waitFor();
-    await cluster.stop();
-    await start(...files, "--public-url", laterUrl, "--passkey-domain", names[0]);
-    await page.goto(`${laterUrl}/signin`);
-    await page.getByRole("button", { name: /^Account/ }).waitFor();
-  });
+      await trust(trusted);
+      const page = await openPage();
+      await addAuthenticator(page);
+      await signIn(page, testUser, firstUrl);
+      await page.goto(`${firstUrl}/security`);
+      await page.getByRole("button", { name: "Add a passkey" }).click();
+      await page.getByRole("button", { name: /^Remove the passkey/ }).waitFor();
+      await cluster.stop();
+      await start(...files, "--public-url", laterUrl, "--passkey-domain", names[0]);
+      await page.goto(`${laterUrl}/signin`);
+      await page.getByRole("button", { name: /^Account/ }).waitFor();
+    });
 });

@@ -2,7 +2,7 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { Role } from "@holdfast/proto/model/v1/model";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, inject, test } from "vitest";
 import { Requester } from "../../packages/gateway/src/fs/requester.ts";
 import { axeFindings, axeFindingsInBothThemes } from "./src/accessibility.ts";
 import { goWithin, mustSkipBrowser, rowOf, signIn, untilFocused } from "./src/browser.ts";
@@ -102,26 +102,28 @@ describe.skipIf(mustSkipBrowser("page"))("the page as a whole", () => {
     await leave();
   });
 
-  test("the admin page shows masters and nodes live", async () => {
-    const { page, problems, leave } = await shown.enter();
-    await page.getByRole("link", { name: "Admin" }).click();
-    await page.getByRole("region", { name: "Machines" }).getByText("Leader").waitFor();
-    const node = page.locator("[data-node='node-3']");
-    await node.getByText(/^\d+ chunks?, /).waitFor();
-    await page
-      .getByRole("banner")
-      .getByText(/^live, /)
-      .waitFor();
-    const { machine } = shown.cluster.cluster.nodes[2] ?? {};
-    machine?.pause();
-    await node.getByText(/^dead since/).waitFor();
-    await page.getByRole("heading", { level: 1, name: /^node-3 is dead\./ }).waitFor();
-    await page.locator("[data-problem=machine_away]:first-child").waitFor();
-    machine?.resume();
-    await node.getByText(/^live, /).waitFor();
-    expect(problems).toEqual([]);
-    await leave();
-  });
+  // `npm test` sees a node die and come back in the drill of admin.browser.test.ts.
+  if (inject("isSoak"))
+    test("the admin page shows masters and nodes live", async () => {
+      const { page, problems, leave } = await shown.enter();
+      await page.getByRole("link", { name: "Admin" }).click();
+      await page.getByRole("region", { name: "Machines" }).getByText("Leader").waitFor();
+      const node = page.locator("[data-node='node-3']");
+      await node.getByText(/^\d+ chunks?, /).waitFor();
+      await page
+        .getByRole("banner")
+        .getByText(/^live, /)
+        .waitFor();
+      const { machine } = shown.cluster.cluster.nodes[2] ?? {};
+      machine?.pause();
+      await node.getByText(/^dead since/).waitFor();
+      await page.getByRole("heading", { level: 1, name: /^node-3 is dead\./ }).waitFor();
+      await page.locator("[data-problem=machine_away]:first-child").waitFor();
+      machine?.resume();
+      await node.getByText(/^live, /).waitFor();
+      expect(problems).toEqual([]);
+      await leave();
+    });
 
   test("a share rings the bell, which leads to the folder and its live activity", async () => {
     const { cluster } = shown;

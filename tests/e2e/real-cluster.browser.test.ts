@@ -29,7 +29,7 @@ describe.skipIf(mustSkipBrowser("a real cluster"))("the page on a real cluster",
 
   beforeAll(async () => {
     folder = await mkdtemp(path.join(tmpdir(), "holdfast-e2e-"));
-    cluster = await startLocalCluster({ isWithoutUser: true, flags: separateProcesses });
+    cluster = await startLocalCluster({ isWithoutUser: true, flags: inject("isSoak") ? separateProcesses : [] });
     browser = await launchBrowser({ isWhole: inject("isSoak") });
     visitor = await openVisitor(browser, { url: cluster.origin, hasMotion: inject("isSoak") });
   });
@@ -116,6 +116,7 @@ describe.skipIf(mustSkipBrowser("a real cluster"))("the page on a real cluster",
       await headline("All 5 files have 3 replicas.");
       await witnesses.page.getByRole("img", { name: "Well", exact: true }).waitFor();
       expect((await expectTrueFigures(witnesses)).chunks.whole).toBeGreaterThan(0);
+      expect([...visitor.problems, ...pageProblems]).toEqual([]);
     });
 
     // `npm test` shows dead nodes and paused repair in admin.browser.test.ts, and real repairs in its chaos runs.
@@ -164,57 +165,58 @@ describe.skipIf(mustSkipBrowser("a real cluster"))("the page on a real cluster",
         await page.getByRole("img", { name: "Well", exact: true }).waitFor();
       }, 900_000);
 
-    test("names a master that cannot be reached", async () => {
-      const { page } = witnesses;
-      const name = (await leader()).name === "master-3" ? "master-2" : "master-3";
-      const warning = page.getByText(`${name} cannot be reached. If one more stops,`);
-      const pid = must(await cluster.pid(name), "the master runs");
-      process.kill(pid, "SIGSTOP");
-      try {
-        await headline(`${name} is away.`);
-        await warning.waitFor();
-      } finally {
-        process.kill(pid, "SIGCONT");
-      }
-      await warning.waitFor({ state: "detached", timeout: 60_000 });
-      expect([...visitor.problems, ...pageProblems]).toEqual([]);
+    // `npm test` has a master that is away in headline.test.ts.
+    if (inject("isSoak"))
+      test("names a master that cannot be reached", async () => {
+        const { page } = witnesses;
+        const name = (await leader()).name === "master-3" ? "master-2" : "master-3";
+        const warning = page.getByText(`${name} cannot be reached. If one more stops,`);
+        const pid = must(await cluster.pid(name), "the master runs");
+        process.kill(pid, "SIGSTOP");
+        try {
+          await headline(`${name} is away.`);
+          await warning.waitFor();
+        } finally {
+          process.kill(pid, "SIGCONT");
+        }
+        await warning.waitFor({ state: "detached", timeout: 60_000 });
+        expect([...visitor.problems, ...pageProblems]).toEqual([]);
+      });
+  });
+
+  // `npm test` kills masters during uploads in its chaos runs, and has retries of parts in upload-queue.test.ts.
+  if (inject("isSoak"))
+    test("an upload succeeds although the leader dies", async () => {
+      const { page } = visitor;
+      const { status } = await (await signIn(cluster.origin, account)).admin.getStatus({});
+      const leader = must(
+        status?.masters.find(({ role }) => role === "leader"),
+        "there is a leader",
+      );
+      const bytes = randomBytes(17_000_000);
+      await writeFile(path.join(folder, "late.bin"), bytes);
+      const firstPart = page.waitForRequest(/\/parts\//);
+      await dropPaths(page, [path.join(folder, "late.bin")]);
+      await firstPart;
+      await cluster.kill(leader.name);
+      await rowOf(page, "late.bin").waitFor({ timeout: 90_000 });
+      expect(sha256(await downloaded("late.bin"))).toBe(sha256(bytes));
     });
-  });
 
-  test("an upload succeeds although the leader dies", async () => {
-    const { page } = visitor;
-    const { status } = await (await signIn(cluster.origin, account)).admin.getStatus({});
-    const leader = must(
-      status?.masters.find(({ role }) => role === "leader"),
-      "there is a leader",
-    );
-    const bytes = randomBytes(17_000_000);
-    await writeFile(path.join(folder, "late.bin"), bytes);
-    const firstPart = page.waitForRequest(/\/parts\//);
-    await dropPaths(page, [path.join(folder, "late.bin")]);
-    await firstPart;
-    await cluster.kill(leader.name);
-    await rowOf(page, "late.bin").waitFor({ timeout: 90_000 });
-    expect(sha256(await downloaded("late.bin"))).toBe(sha256(bytes));
-  });
-
-  test("the timeline tells of the leader's crash and the election, and knows nothing of the time before the start", async () => {
+  test("the timeline tells of masters, and knows nothing of the time before the start", async () => {
     const { page } = visitor;
     await page.goto("/admin/timeline?q=master");
     const events = page.getByRole("region", { name: /^Events/ });
-    await events
-      .getByText(/master-\d crashed and was started again/)
-      .first()
-      .waitFor();
-    await events
-      .getByText(/master-\d fell silent/)
-      .first()
-      .waitFor();
+    // `npm test` has the event of a crash in npm-start.process.test.ts, and of elections in fleet-answers.sim.test.ts.
+    const told = inject("isSoak")
+      ? [/master-\d crashed and was started again/, /master-\d fell silent/]
+      : [/master-\d/];
+    for (const words of told) await events.getByText(words).first().waitFor();
     await page.getByText(/ (had 3 replicas|could be read)/).waitFor();
     await page.getByRole("slider", { name: "Moment" }).press("Home");
     await page.getByText("Nothing was recorded at this moment.").waitFor();
     await page.waitForURL(/at=\d+/);
-    await page.getByLabel("Filter events").fill("late.bin");
+    await page.getByLabel("Filter events").fill("video.mp4");
     await events.getByText("No event matches.").waitFor();
     expect(await axeFindings(page)).toEqual([]);
   });

@@ -85,24 +85,26 @@ describe.skipIf(mustSkipBrowser("replacing a node"))("replacing a node on the ad
     expect([await stateOf("node-4"), await stateOf("node-5")]).toEqual(["stopped", "running"]);
   });
 
-  test("a refused local replacement shows the reason; it is only offered if nodes can be started", async () => {
-    await shown.fillDisks();
-    const nodeId = await shown.nodeId("node-1");
-    await choose("node-1", "Replace…");
-    await dialog().getByLabel("On this machine").check();
-    await dialog().getByText("every chunk keeps a replica").waitFor();
-    const { caller, gateway, scope } = shown.cluster;
-    await gateway.startReplacement({ caller, replacesNodeId: nodeId }, scope());
-    await expect.poll(async () => (await shown.fleet()).tasks).toMatchObject([{ nodeId, kind: "drain" }]);
-    await dialog()
-      .getByRole("alert")
-      .getByText(/was replaced by .* already/)
-      .waitFor();
-    await expect.poll(() => dialog().getByRole("button", { name: "Start replacement here" }).isDisabled()).toBe(true);
-    Object.assign(gateway.localNodes, { list: async () => undefined });
-    await dialog().getByLabel("On this machine").waitFor({ state: "detached" });
-    await dialog().getByRole("button", { name: "Make a join command" }).waitFor();
-  });
+  // `npm test` has this refusal in admin-fleet.io.test.ts, and one on the page in admin-pages.browser.test.ts.
+  if (inject("isSoak"))
+    test("a refused local replacement shows the reason; it is only offered if nodes can be started", async () => {
+      await shown.fillDisks();
+      const nodeId = await shown.nodeId("node-1");
+      await choose("node-1", "Replace…");
+      await dialog().getByLabel("On this machine").check();
+      await dialog().getByText("every chunk keeps a replica").waitFor();
+      const { caller, gateway, scope } = shown.cluster;
+      await gateway.startReplacement({ caller, replacesNodeId: nodeId }, scope());
+      await expect.poll(async () => (await shown.fleet()).tasks).toMatchObject([{ nodeId, kind: "drain" }]);
+      await dialog()
+        .getByRole("alert")
+        .getByText(/was replaced by .* already/)
+        .waitFor();
+      await expect.poll(() => dialog().getByRole("button", { name: "Start replacement here" }).isDisabled()).toBe(true);
+      Object.assign(gateway.localNodes, { list: async () => undefined });
+      await dialog().getByLabel("On this machine").waitFor({ state: "detached" });
+      await dialog().getByRole("button", { name: "Make a join command" }).waitFor();
+    });
 
   const variants = [
     ["dark", "node-2"],

@@ -110,7 +110,8 @@ describe.skipIf(mustSkipBrowser("reverse proxies"))("behind a reverse proxy", ()
     }
   }
 
-  for (const kind of inject("isSoak") ? proxyKinds : (["nginx"] as const)) {
+  // `npm test` has the tests below: the page over plain HTTP, and nginx with its minimal and its documented configuration.
+  for (const kind of inject("isSoak") ? proxyKinds : []) {
     test.skipIf(isMissing.get(kind))(`${kind}, with a minimal configuration over plain HTTP`, async () => {
       const proxy = await startProxy(kind, leastConfigurations[kind], cluster.port);
       await through(proxy, async () => {
@@ -120,15 +121,13 @@ describe.skipIf(mustSkipBrowser("reverse proxies"))("behind a reverse proxy", ()
       });
     });
 
-    // Outside a soak the documented configuration is used under a path, below.
-    if (inject("isSoak"))
-      test.skipIf(isMissing.get(kind))(`${kind}, with the documented configuration and TLS`, async () => {
-        const proxy = await startProxy(kind, await documentedConfiguration(kind), cluster.port);
-        await through(proxy, async () => {
-          const page = await useDrive(`https://${host}:${proxy.port}`, `documented-${kind}`);
-          expect(await sessionCookie(page)).toMatchObject({ name: "__Host-sid", secure: true, httpOnly: true });
-        });
+    test.skipIf(isMissing.get(kind))(`${kind}, with the documented configuration and TLS`, async () => {
+      const proxy = await startProxy(kind, await documentedConfiguration(kind), cluster.port);
+      await through(proxy, async () => {
+        const page = await useDrive(`https://${host}:${proxy.port}`, `documented-${kind}`);
+        expect(await sessionCookie(page)).toMatchObject({ name: "__Host-sid", secure: true, httpOnly: true });
       });
+    });
   }
 
   test("without a proxy, at a name of the local network: tabs share one change feed, and another tab takes it over", async () => {

@@ -126,18 +126,20 @@ describe.skipIf(mustSkipBrowser("uploads"))("uploads on the page", () => {
     expect(sha256(await stored("large.bin"))).toBe(sha256(bytes));
   });
 
-  test("failed requests are retried without the user", async () => {
-    let failCount = 0;
-    const fail = { status: 503, json: { kind: "unavailable", message: "No node takes it now. Nothing was stored." } };
-    await visitor.page.route(/api\/v1\/files\?/, (route) =>
-      ++failCount <= 2 ? route.fulfill(fail) : route.continue(),
-    );
-    await writeFile(join(folder, "stubborn.txt"), "third time lucky");
-    await choose(visitor.page, join(folder, "stubborn.txt"));
-    await visitor.page.getByText("Trying again soon").waitFor();
-    await visitor.page.getByText("1 file uploaded").waitFor({ timeout: 60_000 });
-    expect((await stored("stubborn.txt"))?.toString()).toBe("third time lucky");
-  });
+  // `npm test` has retries in upload-queue.test.ts.
+  if (inject("isSoak"))
+    test("failed requests are retried without the user", async () => {
+      let failCount = 0;
+      const fail = { status: 503, json: { kind: "unavailable", message: "No node takes it now. Nothing was stored." } };
+      await visitor.page.route(/api\/v1\/files\?/, (route) =>
+        ++failCount <= 2 ? route.fulfill(fail) : route.continue(),
+      );
+      await writeFile(join(folder, "stubborn.txt"), "third time lucky");
+      await choose(visitor.page, join(folder, "stubborn.txt"));
+      await visitor.page.getByText("Trying again soon").waitFor();
+      await visitor.page.getByText("1 file uploaded").waitFor({ timeout: 60_000 });
+      expect((await stored("stubborn.txt"))?.toString()).toBe("third time lucky");
+    });
 
   test("the same file dropped again after a reload continues where it stopped", async () => {
     const bytes = randomBytes(38 * unitBytes);
@@ -165,40 +167,45 @@ describe.skipIf(mustSkipBrowser("uploads"))("uploads on the page", () => {
     expect(partCount()).toBe(5);
   });
 
-  test.each([
+  const changes = [
     ["before the upload is resumed", "127.0.0.1", true],
     ["during an upload over plain HTTP", "drive.lan", false],
-  ])("a file that changes %s and keeps its size and date is stored as it is then", async (name, host, isReloaded) => {
-    if (host !== "127.0.0.1") {
-      await visitor.leave();
-      visitor = await shown.visit({ url: shown.cluster.origin.replace("127.0.0.1", host) });
-      await signIn(visitor.page, seedAccount);
-      await expect.poll(() => visitor.page.evaluate(() => isSecureContext)).toBe(false);
-    }
-    const { page } = visitor;
-    const bytes = randomBytes(9 * unitBytes);
-    const save = async () => {
-      await writeFile(join(folder, name), bytes);
-      await utimes(join(folder, name), 1_577_836_800, 1_577_836_800);
-    };
-    await save();
-    const changed = Promise.withResolvers<void>();
-    await page.route(/\/parts\/1$/, (route) => changed.promise.then(() => route.continue()).catch(() => undefined));
-    const firstPart = page.waitForResponse(/\/parts\/0$/);
-    await choose(page, join(folder, name));
-    await firstPart;
-    bytes.write("changed");
-    await save();
-    if (isReloaded) {
-      page.on("dialog", (dialog) => void dialog.accept().catch(() => undefined));
-      await page.reload();
-      await rowOf(page, "Design").waitFor();
+  ] as const;
+  // `npm test` has a change during an upload in upload-queue.test.ts.
+  test.each(inject("isSoak") ? changes : changes.slice(0, 1))(
+    "a file that changes %s and keeps its size and date is stored as it is then",
+    async (name, host, isReloaded) => {
+      if (host !== "127.0.0.1") {
+        await visitor.leave();
+        visitor = await shown.visit({ url: shown.cluster.origin.replace("127.0.0.1", host) });
+        await signIn(visitor.page, seedAccount);
+        await expect.poll(() => visitor.page.evaluate(() => isSecureContext)).toBe(false);
+      }
+      const { page } = visitor;
+      const bytes = randomBytes(9 * unitBytes);
+      const save = async () => {
+        await writeFile(join(folder, name), bytes);
+        await utimes(join(folder, name), 1_577_836_800, 1_577_836_800);
+      };
+      await save();
+      const changed = Promise.withResolvers<void>();
+      await page.route(/\/parts\/1$/, (route) => changed.promise.then(() => route.continue()).catch(() => undefined));
+      const firstPart = page.waitForResponse(/\/parts\/0$/);
       await choose(page, join(folder, name));
-    }
-    changed.resolve();
-    await page.getByText("1 file uploaded").waitFor({ timeout: 60_000 });
-    expect(sha256(await stored(name))).toBe(sha256(bytes));
-  });
+      await firstPart;
+      bytes.write("changed");
+      await save();
+      if (isReloaded) {
+        page.on("dialog", (dialog) => void dialog.accept().catch(() => undefined));
+        await page.reload();
+        await rowOf(page, "Design").waitFor();
+        await choose(page, join(folder, name));
+      }
+      changed.resolve();
+      await page.getByText("1 file uploaded").waitFor({ timeout: 60_000 });
+      expect(sha256(await stored(name))).toBe(sha256(bytes));
+    },
+  );
 
   test("unfinished uploads are listed on the storage page, and can be cancelled there", async () => {
     const { gateway, caller, scope } = shown.cluster;
@@ -320,15 +327,17 @@ describe.skipIf(mustSkipBrowser("uploads"))("uploads on the page", () => {
     expect(await shown.names("/Shelf/Manual")).toHaveLength(7);
   });
 
-  test("a cancelled upload leaves nothing behind", async () => {
-    const { page } = visitor;
-    const endLimit = await limitUploads(page, unitBytes);
-    const abortedBefore = uploadCommands("abortUpload");
-    await writeFile(join(folder, "unwanted.bin"), randomBytes(20 * unitBytes));
-    await choose(page, join(folder, "unwanted.bin"));
-    await page.getByRole("button", { name: "Cancel unwanted.bin" }).click();
-    await expect.poll(() => uploadCommands("abortUpload")).toBeGreaterThan(abortedBefore);
-    expect(await stored("unwanted.bin")).toBeUndefined();
-    await endLimit();
-  });
+  // `npm test` cancels in upload-queue.test.ts, and on the storage page above.
+  if (inject("isSoak"))
+    test("a cancelled upload leaves nothing behind", async () => {
+      const { page } = visitor;
+      const endLimit = await limitUploads(page, unitBytes);
+      const abortedBefore = uploadCommands("abortUpload");
+      await writeFile(join(folder, "unwanted.bin"), randomBytes(20 * unitBytes));
+      await choose(page, join(folder, "unwanted.bin"));
+      await page.getByRole("button", { name: "Cancel unwanted.bin" }).click();
+      await expect.poll(() => uploadCommands("abortUpload")).toBeGreaterThan(abortedBefore);
+      expect(await stored("unwanted.bin")).toBeUndefined();
+      await endLimit();
+    });
 });
