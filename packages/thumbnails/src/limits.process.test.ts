@@ -159,25 +159,27 @@ async function filesBelow(folder: string): Promise<readonly string[]> {
   return entries.filter((entry) => entry.isFile()).map((entry) => path.join(entry.parentPath, entry.name));
 }
 
-const photoCount = inject("isSoak") ? 2000 : 600;
+const photoCount = 2000;
 
-test(`${photoCount} photos asked for at once are all shown, the last ones first`, async () => {
-  const thumbnails = await open({ limits: { waitMsMax: 280_000 } });
-  const jpeg = await quadrants(80, 60).jpeg().toBuffer();
-  const order: number[] = [];
-  const outcomes = await Promise.all(
-    Array.from({ length: photoCount }, async (_, index) => {
-      // Appended bytes make each file different.
-      const source = sourceOf("a.jpg", Buffer.concat([jpeg, Buffer.from(String(index))]));
-      const outcome = await thumbnails.ask(source);
-      order.push(index);
-      return outcome.kind;
-    }),
-  );
-  expect(new Set(outcomes)).toEqual(new Set(["made"]));
-  const half = order.slice(photoCount / 20, photoCount / 2);
-  expect(half.filter((index) => index >= photoCount / 2).length).toBeGreaterThan(photoCount * 0.4);
-});
+// `npm test` shows the order in job-queue.test.ts.
+if (inject("isSoak"))
+  test(`${photoCount} photos asked for at once are all shown, the last ones first`, async () => {
+    const thumbnails = await open({ limits: { waitMsMax: 280_000 } });
+    const jpeg = await quadrants(80, 60).jpeg().toBuffer();
+    const order: number[] = [];
+    const outcomes = await Promise.all(
+      Array.from({ length: photoCount }, async (_, index) => {
+        // Appended bytes make each file different.
+        const source = sourceOf("a.jpg", Buffer.concat([jpeg, Buffer.from(String(index))]));
+        const outcome = await thumbnails.ask(source);
+        order.push(index);
+        return outcome.kind;
+      }),
+    );
+    expect(new Set(outcomes)).toEqual(new Set(["made"]));
+    const half = order.slice(photoCount / 20, photoCount / 2);
+    expect(half.filter((index) => index >= photoCount / 2).length).toBeGreaterThan(photoCount * 0.4);
+  });
 
 test("a request that is aborted in the queue is dropped", async () => {
   const thumbnails = await open({ limits: { workersMax: 1 } });

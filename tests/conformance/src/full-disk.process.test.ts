@@ -23,7 +23,7 @@ const diskBytes = 300 * 1024 * 1024;
 /** Longer than the timeouts for dead nodes, and than the intervals of scrubbing and heartbeats. */
 const fullMs = 15_000;
 const wholeMs = 90_000;
-const flags = inject("isSoak") ? separateProcesses : ["--masters", "1"];
+const flags = separateProcesses;
 
 async function smallDisk(sizeBytes = diskBytes): Promise<string> {
   const folder = await mkdtemp(path.join(tmpdir(), "holdfast-full-"));
@@ -54,39 +54,40 @@ async function hashOf(client: EdgeClient, entryId: bigint): Promise<string> {
     .digest("hex");
 }
 
-it.skipIf(!isRoot)(
-  "with everything on a full disk files are read, writers are told, nobody keeps dying, and it goes on when there is room",
-  { timeout: 180_000 },
-  async () => {
-    const folder = await smallDisk();
-    const cluster = await startLocalCluster({ dataPath: path.join(folder, "data"), flags });
-    cleanups.push(() => cluster.stop());
-    const client = await signIn(cluster.origin);
-    const bytes = randomBytes(9_000_000);
-    const sha256 = createHash("sha256").update(bytes).digest("hex");
-    expect((await client.put("before", bytes)).status).toBe(201);
-    const { entries } = await client.drive.listFolder({ folderId: client.rootId });
-    const entryId = entries[0]?.entryId ?? 0n;
+// `npm test` reads, refuses and writes again on a real full disk in the last test of this file.
+if (inject("isSoak"))
+  it.skipIf(!isRoot)(
+    "with everything on a full disk files are read, writers are told, nobody keeps dying, and it goes on when there is room",
+    { timeout: 180_000 },
+    async () => {
+      const folder = await smallDisk();
+      const cluster = await startLocalCluster({ dataPath: path.join(folder, "data"), flags });
+      cleanups.push(() => cluster.stop());
+      const client = await signIn(cluster.origin);
+      const bytes = randomBytes(9_000_000);
+      const sha256 = createHash("sha256").update(bytes).digest("hex");
+      expect((await client.put("before", bytes)).status).toBe(201);
+      const { entries } = await client.drive.listFolder({ folderId: client.rootId });
+      const entryId = entries[0]?.entryId ?? 0n;
 
-    const free = await fill(folder);
-    await waitFor("a writer to be told", async () => (await client.put("during", bytes)).status === 507);
-    // Without a soak, only the last test of this file starts a node on a full disk.
-    if (inject("isSoak")) await cluster.kill("node-1");
-    await delay(fullMs);
-    expect(await hashOf(client, entryId)).toBe(sha256);
-    const { status } = await client.admin.getStatus({});
-    expect(status?.nodes.filter(({ liveness }) => liveness === Liveness.LIVE)).toHaveLength(4);
+      const free = await fill(folder);
+      await waitFor("a writer to be told", async () => (await client.put("during", bytes)).status === 507);
+      await cluster.kill("node-1");
+      await delay(fullMs);
+      expect(await hashOf(client, entryId)).toBe(sha256);
+      const { status } = await client.admin.getStatus({});
+      expect(status?.nodes.filter(({ liveness }) => liveness === Liveness.LIVE)).toHaveLength(4);
 
-    await free();
-    await waitFor("writing to go on", async () => (await client.put("after", bytes)).status === 201, wholeMs);
-    expect(await hashOf(client, entryId)).toBe(sha256);
-    // LevelDB ends a master that has no space. It restarts once and uses the space that was reserved for that. node-1
-    // was killed by the test.
-    const ended = cluster.output().match(/^\S+ ended/gm) ?? [];
-    expect(ended.toSorted()).toEqual([...new Set(ended)].sort());
-    for (const name of ended) expect(name).toMatch(/^(master-\d|node-1) ended/);
-  },
-);
+      await free();
+      await waitFor("writing to go on", async () => (await client.put("after", bytes)).status === 201, wholeMs);
+      expect(await hashOf(client, entryId)).toBe(sha256);
+      // LevelDB ends a master that has no space. It restarts once and uses the space that was reserved for that. node-1
+      // was killed by the test.
+      const ended = cluster.output().match(/^\S+ ended/gm) ?? [];
+      expect(ended.toSorted()).toEqual([...new Set(ended)].sort());
+      for (const name of ended) expect(name).toMatch(/^(master-\d|node-1) ended/);
+    },
+  );
 
 const fileBytes = 20_000_000;
 

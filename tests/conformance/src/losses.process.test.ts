@@ -128,46 +128,48 @@ it("two masters are lost and one recovers; then all are lost, and backups bring 
   expect(await keysIn("new")).toEqual(keys);
 });
 
-it("a restore keeps a last replica that the backup marks for removal, and a node that joined later", async () => {
-  const folder = await mkdtemp(path.join(tmpdir(), "holdfast-losses-"));
-  onTestFinished(() => rm(folder, { recursive: true }));
-  const [dataPath, backup] = [path.join(folder, "data"), path.join(folder, "backup")];
-  const flags = [...common, "--masters", "1"];
-  const cluster = await startLocalCluster({ dataPath, flags });
-  onTestFinished(() => cluster.destroy());
-  const client = await signIn(cluster.origin);
-  const environment = { HOLDFAST_SERVER: cluster.origin, HOLDFAST_TOKEN: client.token };
-  const admin = (...words: readonly string[]) => new CommandLine(folder).ok(["admin", ...words], { environment });
-  const drain = (node: string) => admin("node", "drain", node, "--yes", "--wait");
-  const file = await store(client, "file", 100_000);
-  await admin("node", "stop", "node-1", "--yes");
-  await admin("replication", "1", "--yes");
-  await admin("node", "drain", "node-1", "--yes");
-  const events = async () => (await client.admin.listEvents({ limit: 500 })).events;
-  await waitFor(
-    "a command that node-1 can't hear",
-    async () => (await events()).some(({ summary }) => /node-1 to be removed \((drained|extra|repl)/.test(summary)),
-    60_000,
-  );
-  await admin("backup", backup);
+// `npm test` restores above, and has the rules for the time after a recovery in replicas.test.ts and recovery.test.ts.
+if (inject("isSoak"))
+  it("a restore keeps a last replica that the backup marks for removal, and a node that joined later", async () => {
+    const folder = await mkdtemp(path.join(tmpdir(), "holdfast-losses-"));
+    onTestFinished(() => rm(folder, { recursive: true }));
+    const [dataPath, backup] = [path.join(folder, "data"), path.join(folder, "backup")];
+    const flags = [...common, "--masters", "1"];
+    const cluster = await startLocalCluster({ dataPath, flags });
+    onTestFinished(() => cluster.destroy());
+    const client = await signIn(cluster.origin);
+    const environment = { HOLDFAST_SERVER: cluster.origin, HOLDFAST_TOKEN: client.token };
+    const admin = (...words: readonly string[]) => new CommandLine(folder).ok(["admin", ...words], { environment });
+    const drain = (node: string) => admin("node", "drain", node, "--yes", "--wait");
+    const file = await store(client, "file", 100_000);
+    await admin("node", "stop", "node-1", "--yes");
+    await admin("replication", "1", "--yes");
+    await admin("node", "drain", "node-1", "--yes");
+    const events = async () => (await client.admin.listEvents({ limit: 500 })).events;
+    await waitFor(
+      "a command that node-1 can't hear",
+      async () => (await events()).some(({ summary }) => /node-1 to be removed \((drained|extra|repl)/.test(summary)),
+      60_000,
+    );
+    await admin("backup", backup);
 
-  await admin("node", "undrain", "node-1");
-  await admin("node", "start", "node-1");
-  await waitFor("node-1 to count again", async () => {
-    const newest = (await events()).find(({ type }) => type === "NodeDown" || type === "NodeUp");
-    return newest?.type !== "NodeDown";
+    await admin("node", "undrain", "node-1");
+    await admin("node", "start", "node-1");
+    await waitFor("node-1 to count again", async () => {
+      const newest = (await events()).find(({ type }) => type === "NodeDown" || type === "NodeUp");
+      return newest?.type !== "NodeDown";
+    });
+    await drain("node-2");
+    await admin("node", "start");
+    await waitFor("node-3", async () => (await events()).filter(({ type }) => type === "NodeJoined").length === 3);
+    await cluster.stop();
+    await rm(path.join(dataPath, "master-1"), { recursive: true });
+    const restored = await startLocalCluster({ dataPath, port: cluster.port, flags: [...flags, "--restore", backup] });
+    onTestFinished(() => restored.destroy());
+    const nodes = async () => (await client.admin.getStatus({})).status?.nodes ?? [];
+    await waitFor("node-3", async () => (await nodes()).length === 3);
+    await admin("node", "undrain", "node-1");
+    await waitFor("the replica on node-1", async () => (await client.get(file.entryId)).ok, 60_000);
+    await drain("node-1");
+    await expectFiles(client, [file]);
   });
-  await drain("node-2");
-  await admin("node", "start");
-  await waitFor("node-3", async () => (await events()).filter(({ type }) => type === "NodeJoined").length === 3);
-  await cluster.stop();
-  await rm(path.join(dataPath, "master-1"), { recursive: true });
-  const restored = await startLocalCluster({ dataPath, port: cluster.port, flags: [...flags, "--restore", backup] });
-  onTestFinished(() => restored.destroy());
-  const nodes = async () => (await client.admin.getStatus({})).status?.nodes ?? [];
-  await waitFor("node-3", async () => (await nodes()).length === 3);
-  await admin("node", "undrain", "node-1");
-  await waitFor("the replica on node-1", async () => (await client.get(file.entryId)).ok, 60_000);
-  await drain("node-1");
-  await expectFiles(client, [file]);
-});

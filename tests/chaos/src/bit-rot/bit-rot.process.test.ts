@@ -4,12 +4,11 @@ import type { Outcome } from "./run-case.ts";
 import { runSweep, sweepTable } from "./run-sweep.ts";
 
 /**
- * Two cases, which share one fixture. `npm run soak` has them all; `npm test` also has a damaged Raft log in
- * log-damage.io.test.ts, and a backup that is cut short in losses.process.test.ts.
+ * One case. `npm run soak` has them all; `npm test` also has damaged rows in damaged-tables.defect.test.ts, a damaged Raft
+ * log in log-damage.io.test.ts, and a backup that is cut short in losses.process.test.ts.
  */
 const expected: Readonly<Record<string, Outcome>> = {
   "leveldb-journal/flip/1": "healed",
-  "leveldb-table/flip/1": "healed",
 };
 
 test("a damaged file costs no byte: it heals, or a message names the way out", async () => {
