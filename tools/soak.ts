@@ -52,6 +52,7 @@ const parts: readonly Step[] = [
   tests("long-forms", "--process", "--browser", "--io", "--sim", "--defect", ".soak.", ...filesWithLongForms()),
   tests("clients", "--network", "clients.soak"),
   tests("s3", "--network", "s3-kills.soak"),
+  tests("spread", "--network", "spread.soak"),
   chaos("chaos", "process"),
   chaos("containers", "container"),
   tests("compose", "--network", "compose.soak"),

@@ -179,6 +179,7 @@ export const restic: Client = {
 
 export const mc: Client = {
   name: "mc",
+  isCostly: true,
   needs: [`${condaBin}/mc`],
   // Its version is a date.
   versionCommand: ["bash", "-c", `${condaBin}/mc --version | grep -oP '\\d{4}-\\d\\d-\\d\\d' | tr - .`],
@@ -209,6 +210,7 @@ export const mc: Client = {
 
 export const s5cmd: Client = {
   name: "s5cmd",
+  isCostly: true,
   needs: [`${condaBin}/s5cmd`],
   versionCommand: [`${condaBin}/s5cmd`, "version"],
   async prepare(workplace) {
@@ -229,6 +231,7 @@ export const s5cmd: Client = {
 
 export const duckDb: Client = {
   name: "DuckDB",
+  isCostly: true,
   needs: [`${condaBin}/duckdb`],
   versionCommand: [`${condaBin}/duckdb`, "--version"],
   prepare: prepareS3(condaBin),

@@ -5,7 +5,7 @@ import { symlink } from "node:fs/promises";
 import path from "node:path";
 import { S3, type S3ClientConfig } from "@aws-sdk/client-s3";
 import { Upload } from "@aws-sdk/lib-storage";
-import { expect, inject } from "vitest";
+import { expect } from "vitest";
 import type { Client, Workplace } from "./client.ts";
 import {
   expectLocal,
@@ -52,23 +52,28 @@ export const boto3 = pythonLibrary("boto3", {
   },
 });
 
-export const pyarrow = pythonLibrary("pyarrow", {
-  async "datasets, streams, folders"(workplace) {
-    const large = largeContent();
-    await workplace.write("large", large);
-    await runPython(workplace, await guideSnippet("pyarrow"), "try_pyarrow");
-    await expectStored(workplace, "/data/moved", { large });
-  },
-});
+export const pyarrow: Client = {
+  ...pythonLibrary("pyarrow", {
+    async "datasets, streams, folders"(workplace) {
+      const large = largeContent();
+      await workplace.write("large", large);
+      await runPython(workplace, await guideSnippet("pyarrow"), "try_pyarrow");
+      await expectStored(workplace, "/data/moved", { large });
+    },
+  }),
+  isCostly: true,
+};
 
-export const deltalake = pythonLibrary("deltalake", {
-  async "four writers at once, compact, vacuum"(workplace) {
-    const appendCount = inject("isSoak") ? 8 : 2;
-    await runPython(workplace, await guideSnippet("deltalake"), "try_deltalake", String(appendCount));
-    const names = Object.keys(await storedTree(workplace, "/data/events"));
-    expect(names.filter((name) => name.startsWith("part-"))).toHaveLength(1);
-  },
-});
+export const deltalake: Client = {
+  ...pythonLibrary("deltalake", {
+    async "four writers at once, compact, vacuum"(workplace) {
+      await runPython(workplace, await guideSnippet("deltalake"), "try_deltalake", "8");
+      const names = Object.keys(await storedTree(workplace, "/data/events"));
+      expect(names.filter((name) => name.startsWith("part-"))).toHaveLength(1);
+    },
+  }),
+  isCostly: true,
+};
 
 /** AWS's SDK with the workplace's key. */
 export function sdkOf(workplace: Workplace, config: S3ClientConfig = {}): S3 {

@@ -1,3 +1,7 @@
+/**
+ * `npm test` joins a real node in local-nodes.process.test.ts, has mutual TLS in trust.io.test.ts, and the masters' refusals
+ * in decide-certificate.test.ts and fleet-commands.sim.test.ts.
+ */
 import { type ChildProcess, spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { mkdtemp, readFile, rm, stat, writeFile } from "node:fs/promises";
