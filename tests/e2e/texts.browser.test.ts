@@ -124,7 +124,7 @@ describe.skipIf(mustSkipBrowser("texts"))("texts in the page", () => {
     await page.getByLabel("Encoding").selectOption("utf-8");
     await press("Edit");
     await page.getByText("a save would damage them").waitFor();
-    await press("Close");
+    await page.getByText("Close", { exact: true }).click();
     await press("Edit");
     await type("Да\nнет\n");
     await expect.poll(() => site.read("/Texts/LIST")).toEqual(cyrillic("Да\r\nнет\r\n"));

@@ -19,7 +19,7 @@ beforeAll(async () => {
   root = await mkdtemp(path.join(tmpdir(), "holdfast-page-"));
   for (const name of ["pnpm-lock.yaml", "tsconfig.base.json", "tsconfig.web.json"])
     await cp(path.join(checkout, name), path.join(root, name));
-  for (const name of ["web", "proto", "base"]) {
+  for (const name of ["web", "proto", "base", "text"]) {
     const [from, to] = [checkout, root].map((place) => path.join(place, "packages", name)) as [string, string];
     const isSource = (file: string): boolean => !/\/(node_modules|dist|\.holdfast)$/.test(file);
     await cp(from, to, { recursive: true, filter: isSource });

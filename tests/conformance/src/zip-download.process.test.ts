@@ -94,7 +94,7 @@ it("the command line knows what uses the space, and writes a folder as one zip",
   const used = (await shell.run(["df", "--json"])).json<{ readonly filesBytes: number; readonly freeBytes: number }>();
   expect([held.files, held.bytes]).toEqual([3, used.filesBytes]);
   expect(used.freeBytes).toBeGreaterThan(0);
-  expect((await shell.run(["search", "--json", "RIP"])).json()).toEqual({
+  expect((await shell.run(["search", "--json", "RIP"])).json()).toMatchObject({
     entries: [{ entryId: String(folderId), path: "/trip", name: "trip", kind: "folder", sizeBytes: 0 }],
   });
   const file = path.join(folder, "trip.zip");

@@ -43,7 +43,7 @@ interface Aim {
 let http: HttpGateway;
 let owner: S3Client;
 let victim: Required<Aim>;
-/** The actors of what was committed. */
+/** The actors of what was committed, but for the leader's background work. */
 const actors: string[] = [];
 
 const operationNamed = (name: string): Operation => operations.filter((one) => one.name === name)[0] as Operation;
@@ -81,7 +81,7 @@ beforeAll(async () => {
   http = await startHttpGateway();
   owner = await connectS3(http, await http.serveS3());
   victim = await fillBucket("victim");
-  http.cluster.onApplied(({ actor }) => void actors.push(actor));
+  http.cluster.onApplied(({ actor }) => void (actor.startsWith("controller:") || actors.push(actor)));
 });
 afterAll(() => http.stop());
 
