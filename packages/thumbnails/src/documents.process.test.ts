@@ -78,23 +78,25 @@ test.skipIf(!capabilities.pages)("a converter reaches no file and no network, an
 });
 
 // The test before shows the way through the sandbox more cheaply.
-test.skipIf(!capabilities.pages || !inject("isSoak"))("LibreOffice gives the pages of documents only", async () => {
-  const kept = await readdir(thumbnails.directory, { recursive: true });
-  expect(await textOf(await made(letter, "pages"))).toBe("Dear Ada");
-  expect(await thumbnails.ask(sourceOf("a.doc", Buffer.from("words")), "pages")).toEqual({ kind: "none" });
-  expect(await readdir(thumbnails.directory, { recursive: true })).toEqual(kept);
-});
+if (inject("isSoak"))
+  test.skipIf(!capabilities.pages)("LibreOffice gives the pages of documents only", async () => {
+    const kept = await readdir(thumbnails.directory, { recursive: true });
+    expect(await textOf(await made(letter, "pages"))).toBe("Dear Ada");
+    expect(await thumbnails.ask(sourceOf("a.doc", Buffer.from("words")), "pages")).toEqual({ kind: "none" });
+    expect(await readdir(thumbnails.directory, { recursive: true })).toEqual(kept);
+  });
 
-test.skipIf(!capabilities.pages || !inject("isSoak"))("deleted text stays out of DOC files", async () => {
-  const folder = await mkdtemp(path.join(tmpdir(), "holdfast-doc-"));
-  onTestFinished(() => rm(folder, { recursive: true }));
-  const deleted = '<w:del w:id="1" w:author="Ada"><w:r><w:delText>secret</w:delText></w:r></w:del>';
-  await writeFile(path.join(folder, "a.docx"), docxOf(`<w:p>${run("„Lon")}${deleted}${run("don“")}</w:p>`));
-  const command = ["soffice", `-env:UserInstallation=file://${folder}`, "--convert-to", "doc", "--outdir", folder];
-  await runProgram([...command, path.join(folder, "a.docx")], { environment: { HOME: folder } });
-  const doc = await readFile(path.join(folder, "a.doc"));
-  expect([doc.includes("secret", 0, "utf16le"), await textOf(doc)]).toEqual([true, "„London“"]);
-});
+if (inject("isSoak"))
+  test.skipIf(!capabilities.pages)("deleted text stays out of DOC files", async () => {
+    const folder = await mkdtemp(path.join(tmpdir(), "holdfast-doc-"));
+    onTestFinished(() => rm(folder, { recursive: true }));
+    const deleted = '<w:del w:id="1" w:author="Ada"><w:r><w:delText>secret</w:delText></w:r></w:del>';
+    await writeFile(path.join(folder, "a.docx"), docxOf(`<w:p>${run("„Lon")}${deleted}${run("don“")}</w:p>`));
+    const command = ["soffice", `-env:UserInstallation=file://${folder}`, "--convert-to", "doc", "--outdir", folder];
+    await runProgram([...command, path.join(folder, "a.docx")], { environment: { HOME: folder } });
+    const doc = await readFile(path.join(folder, "a.doc"));
+    expect([doc.includes("secret", 0, "utf16le"), await textOf(doc)]).toEqual([true, "„London“"]);
+  });
 
 const words = ["The quick brown fox jumps over", "the lazy dog every morning."];
 const scan = async () => sharp(await decodePdf(fileInMemory("", pdfOf(words)), 900));
@@ -116,24 +118,26 @@ test("a photo without print is not given to tesseract, and its failure is none o
 });
 
 // The first test of OCR shows it more cheaply.
-test.skipIf(!capabilities.ocr || !inject("isSoak"))("OCR obeys EXIF, and leaves out pages that have text", async () => {
-  // Orientation 2 is a mirror image, which no turn mends.
-  const little = await (await scan()).flop().withMetadata({ orientation: 2 }).jpeg().toBuffer();
-  const exif = Buffer.from("ffe10022457869660000" + "4d4d002a000000080001011200030000000100020000" + "00000000", "hex");
-  const plain = await (await scan()).flop().jpeg().toBuffer();
-  for (const photo of [little, Buffer.concat([plain.subarray(0, 2), exif, plain.subarray(2)])])
-    expect(await textOf(photo, "ocr")).toBe(words.join("\n"));
-  expect(await textOf(pdfOf([...words, ...words], ["Only a stamp"]), "ocr")).toBe("Only a stamp");
-});
+if (inject("isSoak"))
+  test.skipIf(!capabilities.ocr)("OCR obeys EXIF, and leaves out pages that have text", async () => {
+    // Orientation 2 is a mirror image, which no turn mends.
+    const little = await (await scan()).flop().withMetadata({ orientation: 2 }).jpeg().toBuffer();
+    const exif = Buffer.from(
+      "ffe10022457869660000" + "4d4d002a000000080001011200030000000100020000" + "00000000",
+      "hex",
+    );
+    const plain = await (await scan()).flop().jpeg().toBuffer();
+    for (const photo of [little, Buffer.concat([plain.subarray(0, 2), exif, plain.subarray(2)])])
+      expect(await textOf(photo, "ocr")).toBe(words.join("\n"));
+    expect(await textOf(pdfOf([...words, ...words], ["Only a stamp"]), "ocr")).toBe("Only a stamp");
+  });
 
-test.skipIf(!capabilities.ocr || !inject("isSoak"))(
-  "OCR that nobody waits for is stopped, and is no failure of the file",
-  async () => {
+if (inject("isSoak"))
+  test.skipIf(!capabilities.ocr)("OCR that nobody waits for is stopped, and is no failure of the file", async () => {
     const source = sourceOf("scan.pdf", pdfOf(["Invoice"]));
     const gone = new AbortController();
     const leaving: typeof source = { ...source, read: (range, signal) => (gone.abort(), source.read(range, signal)) };
     await expect(thumbnails.get(leaving, "ocr", gone.signal)).rejects.toMatchObject({ kind: "cancelled" });
     expect((await thumbnails.ask(source, "ocr")).kind).toBe("made");
     expect(source.readBytes()).toBe(2 * source.sizeBytes);
-  },
-);
+  });
