@@ -21,8 +21,11 @@ import type { Step, Version } from "./search-index.ts";
 const firstHitCursor = 2n ** 63n;
 const idBits = 53n;
 const beforeAll: Rank = { score: scoreMax + 1, entryId: 0 };
-/** Most pages are full after the first batch of hits. The second number is the masters' limit. */
-const [firstBatchHits, batchHitsMax] = [400, 20_000];
+/**
+ * Most pages are full after the first batch of hits. Later ones grow, because a guest who sees a tenth of the files needs only
+ * a few more, and every owner's index gives a whole batch. The last number is the masters' limit.
+ */
+const [firstBatchHits, batchGrowth, batchHitsMax] = [400, 3, 20_000];
 
 /** One caller's search. */
 interface Search {
@@ -92,7 +95,7 @@ async function* hitsAfter(
   { indexer: { index }, ownerIds, query, requester }: Search,
   rank: Rank,
 ): AsyncGenerator<Hit[]> {
-  for (let after: Rank | undefined = rank, limit = firstBatchHits; after !== undefined; limit = batchHitsMax) {
+  for (let after: Rank | undefined = rank, limit = firstBatchHits; after !== undefined;) {
     const request = { phrases: query.phrases, after, limit };
     const indexed = [...ownerIds].filter((ownerId) => index.ownerIds().has(ownerId));
     const all: Hit[][] = await Promise.all(indexed.map((ownerId) => index.ask(ownerId, "hits", request)));
@@ -100,6 +103,7 @@ async function* hitsAfter(
     if (hits.length === 0 || requester.scope.signal.aborted) return;
     yield hits;
     after = hits[limit - 1];
+    limit = Math.min(batchGrowth * limit, batchHitsMax);
   }
 }
 
