@@ -2,6 +2,7 @@
 import { readFile, rm, utimes } from "node:fs/promises";
 import path from "node:path";
 import { expect } from "vitest";
+import { waitFor } from "../wait-for.ts";
 import type { Client, Workplace } from "./client.ts";
 import {
   condaBin,
@@ -136,6 +137,8 @@ export const rcloneForS3: Client = {
       await shell(workplace, "rclone mkdir holdfast:vault", "rclone backend versioning holdfast:vault Enabled");
       await shell(workplace, "rclone copy photos/a holdfast:vault");
       const before = new Date().toISOString();
+      // S3 tells times in whole seconds.
+      await waitFor("the next second", () => new Date().toISOString().slice(0, 19) > before.slice(0, 19));
       await shell(workplace, "rclone copyto photos/B holdfast:vault/b --ignore-times", "rclone delete holdfast:vault");
       await shell(workplace, `rclone copy --s3-version-at ${before} holdfast:vault rescued`);
       await expectLocal(workplace, "rescued", { b: "this is a/b" });
