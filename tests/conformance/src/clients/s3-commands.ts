@@ -21,6 +21,11 @@ import {
   type Tree,
 } from "./s3-workplace.ts";
 
+/** For programs that conda-forge builds without their version. */
+function packageVersion(name: string): Client["versionCommand"] {
+  return ["sh", "-c", `cd "$0" && ls ${name}-* | cut -d . -f 1-3`, path.join(condaBin, "../conda-meta")];
+}
+
 /** Runs a snippet that copies "photos" into the Drive, and from there to "photos-back". */
 const copyUpAndDown = (heading: string) => async (workplace: Workplace) => {
   const tree = { ...smallFiles, large: largeContent() };
@@ -185,7 +190,7 @@ export const mc: Client = {
   isCostly: true,
   needs: [`${condaBin}/mc`],
   // Its version is a date.
-  versionCommand: ["bash", "-c", `${condaBin}/mc --version | grep -oP '\\d{4}-\\d\\d-\\d\\d' | tr - .`],
+  versionCommand: packageVersion("minio-client"),
   prepare: prepareS3(condaBin),
   checks: {
     "mirror up and down": copyUpAndDown("mc"),
@@ -215,7 +220,7 @@ export const s5cmd: Client = {
   name: "s5cmd",
   isCostly: true,
   needs: [`${condaBin}/s5cmd`],
-  versionCommand: [`${condaBin}/s5cmd`, "version"],
+  versionCommand: packageVersion("s5cmd"),
   async prepare(workplace) {
     await prepareS3(condaBin)(workplace);
     workplace.environment["S3_ENDPOINT_URL"] = loginOf(workplace).s3Endpoint;
