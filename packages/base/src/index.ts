@@ -31,7 +31,7 @@ export {
   type PresetChoice,
   type PresetName,
 } from "./preset-names.ts";
-export { spanText } from "./span-text.ts";
+export { spanText, utcMinuteText } from "./span-text.ts";
 export { fitsInReserve, masterReserveBytes, masterReserveBytesDefault } from "./disk-reserve.ts";
 export {
   errorKinds,

@@ -10,7 +10,7 @@ export function keyNames(key: string): string[] {
   return (key.endsWith("/") ? key.slice(0, -1) : key).split("/");
 }
 
-/** Why nothing can be stored at a key; undefined if it can. Blanks and backslashes are as good as any character. */
+/** Why nothing can be stored at a key; undefined if it can. Blanks and backslashes are allowed. */
 export function checkKey(key: string): { readonly message: string; readonly reason?: ErrorReason } | undefined {
   if (utf8Length(key) > keyBytesMax)
     return { message: `A key can have at most ${keyBytesMax} bytes of UTF-8`, reason: "KeyTooLongError" };

@@ -11,3 +11,8 @@ export function spanText(ms: number): string {
   const count = Math.round(ms / unitMs);
   return `${count} ${unit}${count === 1 ? "" : "s"}`;
 }
+
+/** A time in ms since 1970 as "2030-01-31 12:00", in UTC. It reads no clock and no time zone. */
+export function utcMinuteText(atMs: number): string {
+  return new Date(atMs).toISOString().slice(0, 16).replace("T", " ");
+}

@@ -1,3 +1,4 @@
+import { utcMinuteText } from "@holdfast/base";
 import { uint32Part } from "../../store/key-codec.ts";
 import { record, uint } from "../../store/value-codec.ts";
 import { defineTable, type TableReader } from "../../store/tables.ts";
@@ -47,7 +48,7 @@ export function explainRemoval(tables: TableReader, row: NodeRow): string {
   if (replacement === undefined)
     return `${row.name} was removed from this cluster. Start it with an empty directory to join anew.`;
   const successor = tables.get(nodeTable, [replacement.byNodeId])?.name ?? "another node";
-  const day = new Date(replacement.replacedAtMs).toISOString().slice(0, 16).replace("T", " ");
+  const day = utcMinuteText(replacement.replacedAtMs);
   return (
     `${row.name} was replaced by ${successor} (node ${replacement.byNodeId}) on ${day} UTC: that one has its name and its replicas, ` +
     "and this directory can never come back. Start with an empty directory and a join token to join as a new node."

@@ -2,6 +2,7 @@
  * The one rule for Object Lock. The dispatcher asks it about the events of every command and controller, so no decision can
  * forget it. Every way to lose a version begins with one of the events in `threatOf`: what is purged is trashed first.
  */
+import { utcMinuteText } from "@holdfast/base";
 import type { Decision } from "../../kernel/decision.ts";
 import { createDraft } from "../../kernel/draft.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
@@ -92,5 +93,5 @@ function checkRetention(tables: TableReader, wanted: EventOf<"versionLockSet">, 
 
 function lockText(endMs: number): string {
   if (endMs === legalHoldEndMs) return "is under a legal hold (Object Lock)";
-  return `is locked until ${new Date(endMs).toISOString().slice(0, 16).replace("T", " ")} UTC (Object Lock)`;
+  return `is locked until ${utcMinuteText(endMs)} UTC (Object Lock)`;
 }
