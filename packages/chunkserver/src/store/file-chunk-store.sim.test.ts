@@ -226,7 +226,7 @@ describe("the files that small reads keep open", () => {
       ...disk,
       async open(path, mode) {
         const file = await disk.open(path, mode);
-        if (mode !== "read") return file;
+        if (mode !== "readCached") return file;
         const close = file.close.bind(file);
         counts.opened++;
         counts.open++;

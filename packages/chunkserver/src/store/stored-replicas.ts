@@ -40,7 +40,7 @@ export class StoredReplicas {
 
   constructor(options: StoredReplicasOptions) {
     this.#options = options;
-    this.#openFiles = new OpenFiles(options.timers, (chunk) => this.#open(chunk));
+    this.#openFiles = new OpenFiles(options.timers, (chunk) => this.#open(chunk, "readCached"));
   }
 
   get activeReadCount(): number {
@@ -151,10 +151,10 @@ export class StoredReplicas {
     this.#openFiles.stop();
   }
 
-  async #open(chunk: HeldChunk): Promise<DiskFile> {
+  async #open(chunk: HeldChunk, mode: "read" | "readCached" = "read"): Promise<DiskFile> {
     const { disk, paths, index } = this.#options;
     try {
-      return await disk.open(paths.file(chunk), "read");
+      return await disk.open(paths.file(chunk), mode);
     } catch (error) {
       if (!isHoldfastError(error, "notFound")) throw error;
       // Either a trim has just removed the replica, or somebody deleted its file; only the second is data loss.

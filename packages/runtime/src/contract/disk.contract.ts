@@ -54,6 +54,26 @@ export function diskContract(name: string, start: () => Promise<DiskHarness>): v
       expect(text(await disk.readFile(at("a")))).toBe("hello World");
     });
 
+    test.each(["create", "createUncached"] as const)("`readCached` reads what `%s` has written", async (mode) => {
+      const content = Array.from({ length: 40_000 }, (_, number) => number).join();
+      const written = await disk.open(at("a"), mode);
+      await written.writeParts([bytes(content)], 0);
+      await written.close();
+      const file = await disk.open(at("a"), "readCached");
+      const ranges = [
+        [5, 100],
+        [70_000, 16_384],
+        [0, 200_000],
+        [content.length - 3, 10],
+      ] as const;
+      // All are read before any is compared, so one that shares memory with a later one is noticed.
+      const pieces: Uint8Array[] = [];
+      for (const [start, length] of ranges) pieces.push(await file.read(start, length));
+      expect(pieces.map(text)).toEqual(ranges.map(([start, length]) => content.slice(start, start + length)));
+      await file.close();
+      expect(await kindOf(file.read(5, 100))).toBe("precondition");
+    });
+
     test("reads return a plain array: its slice is a copy", async () => {
       const file = await disk.open(at("plain"), "create");
       await file.write(bytes("abc"), 0);

@@ -8,7 +8,8 @@ import options from "./bulk-options.json" with { type: "json" };
  *   which took a third of a chunkserver's CPU time. With the first two flags the buffers count towards a heap of this size
  *   (MiB) and are freed by cheap minor collections.
  * - The next two flags limit the young generation, and keep a heap from growing to four times its live data.
- * - A request passes hundreds of functions once each. The last two flags let V8 optimise them three to four times sooner.
+ * - A request passes hundreds of functions once each. Two flags let V8 optimise them three to four times sooner.
+ * - `node:ffi` (`page-cache.ts`) would warn that it may change. The version of Node is pinned.
  * - Disk operations use Node's thread pool. A master's log must not wait there behind the syncs of chunks.
  * - glibc would keep freed memory in up to eight arenas for each core, and raise its thresholds after the first password
  *   hash. Below these thresholds, buffers for chunks are still used again without page faults.

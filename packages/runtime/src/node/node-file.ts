@@ -4,8 +4,9 @@ import { HoldfastError } from "@holdfast/base";
 import type { Disk, DiskFile } from "../ports/disk.ts";
 import { DirectWriter } from "./direct-writer.ts";
 import { diskCall, ignoringCodes } from "./disk-errors.ts";
+import { readFromPageCache } from "./page-cache.ts";
 
-const flagsByMode = { read: "r", readWrite: "r+", create: "wx+", createUncached: "wx+" } as const;
+const flagsByMode = { read: "r", readCached: "r", readWrite: "r+", create: "wx+", createUncached: "wx+" } as const;
 /** Maximum number of buffers in one `writev` on Linux (IOV_MAX). */
 const partsPerCallMax = 1024;
 /** On Linux, a write to a file opened with O_DSYNC is durable when it returns. Other systems may promise less. */
@@ -16,6 +17,7 @@ export async function openNodeFile(path: string, mode: Parameters<Disk["open"]>[
   const handle = await diskCall(`open ${path}`, () =>
     mode === "openOrCreate" ? openOrCreate(path) : open(path, flagsByMode[mode]),
   );
+  if (mode === "readCached") return new CachedFile(path, handle);
   return new NodeFile(path, handle, mode === "createUncached" ? new DirectWriter(handle) : undefined);
 }
 
@@ -127,11 +129,40 @@ class NodeFile implements DiskFile {
     }
   }
 
+  protected get isClosed(): boolean {
+    return this.#closing !== undefined;
+  }
+
   #call<T>(verb: string, call: () => Promise<T>): Promise<T> {
-    if (this.#closing !== undefined) {
+    if (this.isClosed) {
       return Promise.reject(new HoldfastError("precondition", `cannot ${verb} ${this.#path}: the file was closed`));
     }
     return diskCall(`${verb} ${this.#path}`, call);
+  }
+}
+
+/** Reads in this process that the page cache could not answer, and that have not ended. */
+let missCount = 0;
+
+/** A file that is opened with `readCached`. */
+class CachedFile extends NodeFile {
+  readonly #handle: FileHandle;
+
+  constructor(path: string, handle: FileHandle) {
+    super(path, handle, undefined);
+    this.#handle = handle;
+  }
+
+  override read(positionBytes: number, lengthBytes: number, buffer?: Uint8Array): Promise<Uint8Array> {
+    // A miss can start the kernel's read-ahead, which waits for room in the disk's queue. So none is risked while a disk
+    // may be hanging.
+    const isTried = missCount === 0 && !this.isClosed;
+    const cached = isTried ? readFromPageCache(this.#handle.fd, positionBytes, lengthBytes) : undefined;
+    if (cached !== undefined) return Promise.resolve(cached);
+    const read = super.read(positionBytes, lengthBytes, buffer);
+    if (!isTried) return read;
+    missCount++;
+    return read.finally(() => missCount--);
   }
 }
 

@@ -1,3 +1,4 @@
+import { statfsSync } from "node:fs";
 import { mkdtemp, mkdtempDisposable, open, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -17,6 +18,24 @@ const temporaryFolder = (): Promise<string> => mkdtemp(join(tmpdir(), "holdfast-
 diskContract("node", async () => {
   const folder = await temporaryFolder();
   return { disk: createNodeDisk(), folder, stop: () => rm(folder, { recursive: true }) };
+});
+
+/** ext4, XFS and Btrfs by their numbers in statfs(2). Not every file system can refuse to wait. */
+const hasReadsWithoutWait =
+  process.platform === "linux" && [0xef_53, 0x58_46_53_42, 0x91_23_68_3e].includes(statfsSync(tmpdir()).type);
+
+test.runIf(hasReadsWithoutWait)("`readCached` takes what is in the page cache without the thread pool", async () => {
+  await using folder = await mkdtempDisposable(join(tmpdir(), "holdfast-runtime-"));
+  const disk = createNodeDisk();
+  await disk.createDurably(join(folder.path, "a"), Uint8Array.of(1, 2, 3));
+  const file = await disk.open(join(folder.path, "a"), "readCached");
+  const readAtOnce = () => Promise.race([file.read(1, 2), Promise.resolve("waits")]);
+  expect(await readAtOnce()).toEqual(Uint8Array.of(2, 3));
+  const miss = file.read(1, 100);
+  expect(await readAtOnce()).toBe("waits");
+  await miss;
+  expect(await readAtOnce()).toEqual(Uint8Array.of(2, 3));
+  await file.close();
 });
 
 // The contract also holds if every direct write falls back to the page cache.

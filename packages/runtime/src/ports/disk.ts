@@ -9,9 +9,13 @@
 export interface Disk {
   /**
    * Opens a file. `create` fails with `precondition` if it exists; `openOrCreate` does not. `createUncached` is `create`
-   * for a large file that is written in order by `writeParts` and need not stay in the system's cache.
+   * for a large file that is written in order by `writeParts` and need not stay in the system's cache. `readCached` is
+   * `read` for short reads of what probably is in that cache; these may end without a turn of the event loop.
    */
-  open(path: string, mode: "read" | "readWrite" | "create" | "createUncached" | "openOrCreate"): Promise<DiskFile>;
+  open(
+    path: string,
+    mode: "read" | "readCached" | "readWrite" | "create" | "createUncached" | "openOrCreate",
+  ): Promise<DiskFile>;
   /**
    * Creates a small file as `open` with `create`, `write`, `syncData` and `close` do, in one step if possible. After an
    * error the file may exist.
