@@ -146,7 +146,7 @@ async function* piecesOf(
   { machine, buffers }: LocalReplicasOptions,
   { path, lengthBytes }: ChunkFile,
 ): AsyncGenerator<Uint8Array> {
-  const file = await machine.disk.open(path, "read");
+  const file = await machine.disk.open(path, "readCached");
   try {
     for (let offset = 0; offset < lengthBytes; offset += pooledBufferBytes)
       yield await file.read(offset, Math.min(pooledBufferBytes, lengthBytes - offset), buffers.take());

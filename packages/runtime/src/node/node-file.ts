@@ -1,6 +1,6 @@
 import { constants } from "node:fs";
 import { open, writeFile, type FileHandle } from "node:fs/promises";
-import { HoldfastError } from "@holdfast/base";
+import { HoldfastError, plainBytes } from "@holdfast/base";
 import type { Disk, DiskFile } from "../ports/disk.ts";
 import { DirectWriter } from "./direct-writer.ts";
 import { diskCall, ignoringCodes } from "./disk-errors.ts";
@@ -141,6 +141,8 @@ class NodeFile implements DiskFile {
   }
 }
 
+/** Copying so much holds up the event loop for about a quarter of a millisecond. */
+const cachedReadBytesMax = 1024 * 1024;
 /** Reads in this process that the page cache could not answer, and that have not ended. */
 let missCount = 0;
 
@@ -156,13 +158,12 @@ class CachedFile extends NodeFile {
   override read(positionBytes: number, lengthBytes: number, buffer?: Uint8Array): Promise<Uint8Array> {
     // A miss can start the kernel's read-ahead, which waits for room in the disk's queue. So none is risked while a disk
     // may be hanging.
-    const isTried = missCount === 0 && !this.isClosed;
-    const cached = isTried ? readFromPageCache(this.#handle.fd, positionBytes, lengthBytes) : undefined;
-    if (cached !== undefined) return Promise.resolve(cached);
-    const read = super.read(positionBytes, lengthBytes, buffer);
-    if (!isTried) return read;
+    if (missCount > 0 || lengthBytes > cachedReadBytesMax || this.isClosed)
+      return super.read(positionBytes, lengthBytes, buffer);
+    const target = plainBytes(buffer ?? Buffer.allocUnsafeSlow(lengthBytes)).subarray(0, lengthBytes);
+    if (readFromPageCache(this.#handle.fd, positionBytes, target)) return Promise.resolve(target);
     missCount++;
-    return read.finally(() => missCount--);
+    return super.read(positionBytes, lengthBytes, target).finally(() => missCount--);
   }
 }
 

@@ -10,7 +10,7 @@ export interface Disk {
   /**
    * Opens a file. `create` fails with `precondition` if it exists; `openOrCreate` does not. `createUncached` is `create`
    * for a large file that is written in order by `writeParts` and need not stay in the system's cache. `readCached` is
-   * `read` for short reads of what probably is in that cache; these may end without a turn of the event loop.
+   * `read` for what probably is in that cache; its reads may end without a turn of the event loop.
    */
   open(
     path: string,
