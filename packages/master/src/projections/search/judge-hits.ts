@@ -50,8 +50,9 @@ export function* judgeHits(
     if (row === undefined) yield;
     else visibleIds.push(row.entryId);
   }
+  const knownPaths = new Map<bigint, string>();
   for (const entryId of visibleIds.sort((one, other) => positionOf(one) - positionOf(other))) {
-    const found = isCurrent(entryId) ? entryWithFolderPath(tables, asker.view, entryId) : undefined;
+    const found = isCurrent(entryId) ? entryWithFolderPath(tables, asker.view, entryId, knownPaths) : undefined;
     if (found !== undefined && answer.entries.push(found) === limit) break;
   }
   return answer;
@@ -66,15 +67,17 @@ function visibleHits(
   { nameText: text, exceptText, filter, order }: JudgeHitsRequest,
   asker: Asker,
 ): Rows {
-  const firstIds = new Set([...positions.keys()].map((entryId) => entryId - (entryId % blockEntries)));
-  const blocks = names.blocks().filter(([firstId]) => firstIds.has(firstId));
-  const firstIdOf = new Map(blocks.map(([firstId, block]) => [block, firstId]));
-  const isCandidate = (block: NameBlock, slot: number) => positions.has((firstIdOf.get(block) ?? 0) + slot);
+  const fallingIds = [...positions.keys()].sort((one, other) => other - one);
+  const idsByFirstId = Map.groupBy(fallingIds, (entryId) => entryId - (entryId % blockEntries));
+  const blocks = names.blocks().filter(([firstId]) => idsByFirstId.has(firstId));
+  const idsByBlock = new Map(blocks.map(([firstId, block]) => [block, idsByFirstId.get(firstId)]));
+  const slotsIn = (block: NameBlock) =>
+    (idsByBlock.get(block) ?? []).map((entryId) => entryId % blockEntries).filter((slot) => block.hasName(slot));
   const request = create(SearchRequestSchema, { text, filter: filter ?? {}, order });
   const except = parseSearch(exceptText);
   const isFoundByName = (name: string) =>
     except.words.length > 0 && except.words.every((word) => name.includes(word)) && except.fits(name);
-  return kept(matches(tables, { blocks, isCandidate }, request, asker), ({ name }) => !isFoundByName(name));
+  return kept(matches(tables, { blocks, slotsIn }, request, asker), ({ name }) => !isFoundByName(name));
 }
 
 function* kept(rows: Rows, isKept: (row: SortedRow) => boolean): Rows {

@@ -80,7 +80,7 @@ export class NameBlock {
     let latestMs = -Infinity;
     for (let slot = 0; slot < blockEntries; slot++) {
       const dateMs = this.datesMs[slot] ?? 0;
-      if (dateMs === 0 && this.#hasName(slot)) return Infinity;
+      if (dateMs === 0 && this.hasName(slot)) return Infinity;
       if (dateMs < beforeMs && dateMs > latestMs) latestMs = dateMs;
     }
     return latestMs;
@@ -89,11 +89,11 @@ export class NameBlock {
   /** The slots in use that pass a test, the last first. It reads no name. */
   slotsWhere(test: (slot: number) => boolean): number[] {
     const slots: number[] = [];
-    for (let slot = blockEntries - 1; slot >= 0; slot--) if (test(slot) && this.#hasName(slot)) slots.push(slot);
+    for (let slot = blockEntries - 1; slot >= 0; slot--) if (test(slot) && this.hasName(slot)) slots.push(slot);
     return slots;
   }
 
-  #hasName(slot: number): boolean {
+  hasName(slot: number): boolean {
     return this.#startOf(slot + 1) > this.#startOf(slot);
   }
 

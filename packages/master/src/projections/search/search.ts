@@ -69,7 +69,8 @@ export function describePage(
   { view }: Asker,
   { entryIds, keys, totalCount }: SortedPage,
 ): Pick<SearchResponse, "entries" | "sortKeys" | "totalCount"> {
-  const found = entryIds.map((entryId) => entryWithFolderPath(tables, view, entryId));
+  const knownPaths = new Map<bigint, string>();
+  const found = entryIds.map((entryId) => entryWithFolderPath(tables, view, entryId, knownPaths));
   const sortKeys = keys.filter((_key, position) => found[position] !== undefined);
   return { entries: found.filter((one) => one !== undefined), sortKeys, totalCount };
 }
@@ -98,13 +99,14 @@ function* newestMatches(
     const dateMs = block.datesMs[slot] ?? 0;
     return (dateMs === 0 || (dateMs >= fromMs && dateMs < beforeMs)) && isWantedKind[block.kinds[slot] ?? 0] === true;
   };
+  const slotsIn = (block: NameBlock) => block.slotsWhere((slot) => isCandidate(block, slot));
   const dated = [];
   for (const one of names.blocks())
     if (dated.push({ one, latestMs: one[1].latestDateBefore(beforeMs) }) % sliceReadsMax === 0) yield;
   const blocks = dated.sort((left, right) => right.latestMs - left.latestMs || 0).map(({ one }) => one);
   let best: SortedRow[] = [];
   const cut = () => (best = best.sort(newestFirst).slice(0, limit));
-  for (const row of matches(tables, { blocks, isCandidate, belowId }, { ...request, filter }, asker)) {
+  for (const row of matches(tables, { blocks, slotsIn, belowId }, { ...request, filter }, asker)) {
     if (row === undefined) yield;
     else if (newestFirst(last, row) < 0 && best.push(row) >= 2 * limit) fromMs = cut().at(-1)?.dateMs ?? fromMs;
   }
@@ -120,8 +122,8 @@ function newestFirst(left: Dated, right: Dated): number {
 /** Where a search looks. */
 interface Candidates {
   readonly blocks: ReturnType<NameIndex["blocks"]>;
-  /** Rules out slots before their names are read. */
-  readonly isCandidate?: (block: NameBlock, slot: number) => boolean;
+  /** Only these slots, which are in use, the last first. The names of the others are not read. */
+  readonly slotsIn?: (block: NameBlock) => readonly number[];
   /** Only below this folder; 0 = no limit. */
   readonly belowId?: number;
 }
@@ -129,7 +131,7 @@ interface Candidates {
 /** The matches in folders that the asker sees, block by block, the highest id first. Undefined: other work should get a turn. */
 export function* matches(
   tables: TableReader,
-  { blocks, isCandidate, belowId = 0 }: Candidates,
+  { blocks, slotsIn, belowId = 0 }: Candidates,
   request: SearchRequest,
   { account, view }: Asker,
 ): Generator<SortedRow | undefined, void, undefined> {
@@ -159,11 +161,9 @@ export function* matches(
     const found = view.find(folderId);
     return found !== undefined && (belowId === 0 || folderId === belowId || found.ancestorIds.includes(belowId));
   });
-  const slotsOf = (block: NameBlock): number[] => {
-    if (isCandidate === undefined) return block.find(words);
-    const slots = block.slotsWhere((slot) => isCandidate(block, slot));
-    return slots.length === 0 || text === "" ? slots : block.find(words).filter((slot) => isCandidate(block, slot));
-  };
+  const slotsOf = (block: NameBlock): readonly number[] =>
+    slotsIn?.(block).filter((slot) => text === "" || words.every((word) => block.nameAt(slot).includes(word))) ??
+    block.find(words);
   const rowAt = (block: NameBlock, slot: number, entryId: number): SortedRow => {
     const kind = fileKinds[block.kinds[slot] ?? 0] ?? "other";
     const dateMs = block.datesMs[slot] ?? 0;

@@ -134,12 +134,22 @@ export function rootOf(tables: TableReader, userId: number): Entry {
   return root;
 }
 
-/** An entry with the path of its folder. Undefined unless the view has it below an app password's or a link's top. */
-export function entryWithFolderPath(tables: TableReader, view: View, entryId: number): FoundEntry | undefined {
+/**
+ * An entry with the path of its folder. Undefined unless the view has it below an app password's or a link's top. Calls for
+ * one view of unchanged tables may share `knownPaths`, so that the path of siblings is worked out once.
+ */
+export function entryWithFolderPath(
+  tables: TableReader,
+  view: View,
+  entryId: number,
+  knownPaths = new Map<bigint, string>(),
+): FoundEntry | undefined {
   const found = entryId === topIdOf(view.principal) ? undefined : view.find(entryId);
   if (found === undefined) return undefined;
-  const folderPath = `/${namesDownTo(tables, view, found).slice(0, -1).join("/")}`;
-  return create(FoundEntrySchema, { entry: shownEntry(tables, view, found), folderPath });
+  const entry = shownEntry(tables, view, found);
+  const folderPath = knownPaths.get(entry.parentId) ?? `/${namesDownTo(tables, view, found).slice(0, -1).join("/")}`;
+  knownPaths.set(entry.parentId, folderPath);
+  return create(FoundEntrySchema, { entry, folderPath });
 }
 
 /** A folder's path, also through folders in the trash. Empty if the way to it is gone or out of the view. */
