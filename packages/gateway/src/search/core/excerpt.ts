@@ -1,5 +1,5 @@
 import type { Phrase } from "./query.ts";
-import { folded, wordsOf, type Word } from "./words.ts";
+import { passagesOf, wordFrom, type Word } from "./words.ts";
 
 /** See `holdfast.master.v1.ExcerptPart`. */
 export interface ExcerptPart {
@@ -14,10 +14,10 @@ interface Match extends Pick<Word, "start" | "end"> {
 const excerptLength = 200;
 /** Little, so that a phone shows the first match. */
 const leadLength = 24;
-/** A text is cut into words only in those passages that may have a match. They overlap. */
-const [passageLength, overlapLength] = [1500, 500];
-/** After the first match, so many more passages are tried for one that has more of the phrases. */
-const laterPassagesMax = 20;
+/** A match that ends within this length from the start of the first is in its excerpt. */
+const nearLength = excerptLength - leadLength;
+/** After the first match, so much more of the text is tried for a place that has more of the phrases. */
+const laterLengthMax = 30_000;
 
 /**
  * The place of a text in NFC that has most of the phrases, on one line, with "…" where it is cut. Empty if it has none.
@@ -25,60 +25,64 @@ const laterPassagesMax = 20;
  */
 export function excerptOf(text: string, phrases: readonly Phrase[]): ExcerptPart[] {
   let best: readonly Match[] = [];
-  for (let start = 0, later = 0; start < text.length && later < laterPassagesMax; start += passageLength) {
-    const matches = matchesIn(text, start, phrases);
-    for (const [position, first] of matches.entries()) {
-      const pieceEnd =
-        first.end +
-        text
-          .slice(first.end, first.end + excerptLength)
-          .concat("\f")
-          .indexOf("\f");
-      const near = matches
-        .slice(position, position + excerptLength)
-        .filter((match) => isNear(first, match) && match.end <= pieceEnd);
+  let triedLengthMax = Infinity;
+  /** An excerpt may begin with each of these, but the matches near it are not all known yet. */
+  const open: Match[] = [];
+  for (const { matches, end } of matchesByPassage(text, phrases)) {
+    open.push(...matches);
+    for (let [first] = open; first && Math.min(first.start + nearLength, text.length) <= end; [first] = open) {
+      const near = nearTo(first, text, open);
       if (phraseCount(near) > phraseCount(best)) best = near;
       if (phraseCount(best) === phrases.length) return partsOf(text, best);
+      triedLengthMax = Math.min(triedLengthMax, end + laterLengthMax);
+      open.shift();
     }
-    if (best.length > 0) later++;
+    if (end > triedLengthMax) break;
   }
   return partsOf(text, best);
 }
 
-function isNear(first: Match, match: Match): boolean {
-  return match === first || match.end <= first.start + excerptLength - leadLength;
+/** The matches that are in the excerpt that begins with one of them. */
+function nearTo(first: Match, text: string, matches: readonly Match[]): Match[] {
+  const pieceEnd = first.end + `${text.slice(first.end, first.end + nearLength)}\f`.indexOf("\f");
+  return matches.filter((match) => match === first || match.end <= Math.min(pieceEnd, first.start + nearLength));
 }
 
 function phraseCount(matches: readonly Match[]): number {
   return new Set(matches.map(({ phrase }) => phrase)).size;
 }
 
-/** The matches in the passage that begins at an offset, in order. */
-function matchesIn(text: string, offset: number, phrases: readonly Phrase[]): Match[] {
-  // One character more tells whether the first word is cut.
-  const from = Math.max(0, offset - 1);
-  const passage = text.slice(from, offset + passageLength + overlapLength);
-  const letters = folded(passage);
-  const possible = phrases.filter(({ words }) => words.every((word) => letters.includes(word)));
-  if (possible.length === 0) return [];
-  const isLast = from + passage.length === text.length;
-  const isWhole = ({ start, end }: Word) => from + start >= offset && (isLast || end < passage.length);
-  const words = wordsOf(passage).filter(isWhole);
-  return possible
-    .flatMap((phrase) => occurrences(words, phrase))
-    .map((match) => ({ ...match, start: from + match.start, end: from + match.end }))
-    .sort((one, other) => one.start - other.start);
+/** For each passage, the matches that begin in it, in order. Only passages that may have one are cut into words. */
+function* matchesByPassage(text: string, phrases: readonly Phrase[]): Generator<{ matches: Match[]; end: number }> {
+  const forms = new Map<string, string>();
+  const wordAt = (offset: number) => wordFrom(text, offset, forms);
+  const passages = passagesOf(text);
+  for (let next = passages.next().value; next !== undefined;) {
+    const { start, end, letters } = next;
+    next = passages.next().value;
+    const isAhead = (word: string) => letters.includes(word) || next?.letters.includes(word) === true;
+    const possible = phrases.filter(
+      ({ words: [first = "", second = ""] }) => letters.includes(first) && isAhead(second),
+    );
+    const matches: Match[] = [];
+    for (let word = possible[0] && wordAt(start); word !== undefined && word.start < end; word = wordAt(word.end))
+      for (const phrase of possible) {
+        const last = lastWordOf(phrase, word, wordAt);
+        if (last !== undefined) matches.push({ phrase, start: word.start, end: last.end });
+      }
+    yield { matches, end };
+  }
 }
 
-function occurrences(words: readonly Word[], phrase: Phrase): Match[] {
-  const lastAt = phrase.words.length - 1;
-  return words.flatMap(({ start }, position) => {
-    const fits = phrase.words.every((wanted, at) => {
-      const form = words[position + at]?.form;
-      return phrase.isPrefix && at === lastAt ? form?.startsWith(wanted) : form === wanted;
-    });
-    return fits ? { phrase, start, end: words[position + lastAt]?.end ?? start } : [];
-  });
+/** Undefined unless the phrase begins with this word of the text. */
+function lastWordOf({ words, isPrefix }: Phrase, first: Word, wordAt: (offset: number) => Word | undefined) {
+  let word: Word | undefined = first;
+  for (let at = 0; at < words.length - 1; at++) {
+    if (word === undefined || word.form !== words[at]) return undefined;
+    word = wordAt(word.end);
+  }
+  const last = words.at(-1) ?? "";
+  return (isPrefix ? word?.form.startsWith(last) : word?.form === last) === true ? word : undefined;
 }
 
 function partsOf(text: string, matches: readonly Match[]): ExcerptPart[] {

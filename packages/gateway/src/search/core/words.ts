@@ -11,14 +11,20 @@ export interface Word {
   readonly end: number;
 }
 
+/** A part of a text. */
+export interface Passage extends Pick<Word, "start" | "end"> {
+  /** Contains the search form of each of its words. */
+  readonly letters: string;
+}
+
 /** Scripts without spaces between words, and Korean, which joins particles to them. Each letter counts as a word. */
 const unspaced = String.raw`[[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Hangul}\p{sc=Thai}\p{sc=Lao}\p{sc=Khmer}\p{sc=Myanmar}\u30fc\uff70]&&[\p{L}\p{Nl}\p{No}]]`;
 const spaced = String.raw`[[\p{L}\p{N}]--${unspaced}]`;
 /** Soft hyphens and joiners don't end a word. */
-const wordPattern = new RegExp(
-  String.raw`${unspaced}[\p{M}\uff9e\uff9f]*|${spaced}[${spaced}\p{M}\u00ad\u200c\u200d\u2060]*`,
-  "gv",
-);
+const restOfWord = String.raw`[${spaced}\p{M}\u00ad\u200c\u200d\u2060]*`;
+const wordPattern = new RegExp(String.raw`${unspaced}[\p{M}\uff9e\uff9f]*|${spaced}${restOfWord}`, "gv");
+/** About a line of text, and all up to the next word. */
+const passagePattern = new RegExp(String.raw`.{1,100}${restOfWord}[^\p{L}\p{N}]*`, "gsv");
 /** Vowel marks of Hebrew and Arabic, the Arabic stretching stroke, variation selectors, and all that is no part of a word. */
 const ignored = /[\u0591-\u05c7\u064b-\u065f\u0670]|\u0640|\p{Variation_Selector}|[^\p{L}\p{N}\p{M}]/gu;
 /** Persian and Urdu keyboards have their own kaf and yeh, and texts mix them with the Arabic ones. */
@@ -28,7 +34,7 @@ const otherSpelling = /[\u06a9\u06cc\u0649]|[\p{Nd}--[0-9]]/gv;
 const wordLengthMax = 64;
 
 /** A text without case, accents, optional vowel marks and all that is between words. Its digits are 0 to 9. */
-export function folded(text: string): string {
+function folded(text: string): string {
   if (/^[a-z\d]*$/i.test(text)) return text.toLowerCase();
   const usual = (character: string) => arabicLetters[character] ?? String(valueOfDigit(character));
   return searchForm(text).replace(ignored, "").replace(otherSpelling, usual).normalize("NFC");
@@ -46,10 +52,29 @@ function valueOfDigit(digit: string): number {
 export function wordsOf(text: string): Word[] {
   const words: Word[] = [];
   const forms = new Map<string, string>();
-  for (const { 0: typed, index: start } of text.matchAll(wordPattern)) {
+  for (let word = wordFrom(text, 0, forms); word !== undefined; word = wordFrom(text, word.end, forms))
+    words.push(word);
+  return words;
+}
+
+/** The first word from an offset on, which must not be within a word. `forms` remembers them by how they are written. */
+export function wordFrom(text: string, offset: number, forms: Map<string, string>): Word | undefined {
+  wordPattern.lastIndex = offset;
+  for (let found = wordPattern.exec(text); found !== null; found = wordPattern.exec(text)) {
+    const { 0: typed, index: start } = found;
     let form = forms.get(typed);
     if (form === undefined) forms.set(typed, (form = folded(typed).slice(0, wordLengthMax).toWellFormed()));
-    if (form !== "") words.push({ form, start, end: start + typed.length });
+    if (form !== "") return { form, start, end: start + typed.length };
   }
-  return words;
+  return undefined;
+}
+
+/** Cuts a text in NFC into short passages, each of whole words. That is many times cheaper than `wordsOf`. */
+export function* passagesOf(text: string): Generator<Passage, undefined> {
+  for (const { 0: typed, index: start } of text.matchAll(passagePattern))
+    yield {
+      start,
+      end: start + typed.length,
+      letters: /^\p{ASCII}*$/u.test(typed) ? typed.toLowerCase() : folded(typed),
+    };
 }
