@@ -13,7 +13,8 @@ import {
 } from "@holdfast/proto/master/v1/master";
 import type { Requester } from "../fs/requester.ts";
 import { parseTextQuery, type TextQuery } from "./core/query.ts";
-import { bestFirst, scoreMax, type Hit, type Rank } from "./core/ranking.ts";
+import { scoreMax, type Hit, type Rank } from "./core/ranking.ts";
+import { hitBatches } from "./hit-batches.ts";
 import type { Indexer } from "./indexer.ts";
 import type { Step, Version } from "./search-index.ts";
 
@@ -21,11 +22,6 @@ import type { Step, Version } from "./search-index.ts";
 const firstHitCursor = 2n ** 63n;
 const idBits = 53n;
 const beforeAll: Rank = { score: scoreMax + 1, entryId: 0 };
-/**
- * Most pages are full after the first batch of hits. Later ones grow, because a guest who sees a tenth of the files needs only
- * a few more, and every owner's index gives a whole batch. The last number is the masters' limit.
- */
-const [firstBatchHits, batchGrowth, batchHitsMax] = [400, 3, 20_000];
 
 /** One caller's search. */
 interface Search {
@@ -58,7 +54,7 @@ export async function searchFiles(
     // This comes first, so that a file which is read meanwhile counts as waiting, or is found.
     const indexState = await stateOf(search);
     const page = await (request.order === undefined ? rankedPage(search, names) : sortedPage(search, names));
-    return { ...page, entries: await withExcerpts(search, page.entries), indexState };
+    return { ...page, entries: await withExcerpts(search, page.entries, names), indexState };
   } catch (error) {
     // The index has failed and is being rebuilt, or the leader is of an earlier release. Names are still found.
     if (!isHoldfastError(error, "unavailable", "precondition")) throw error;
@@ -91,20 +87,10 @@ function judge({ requester, request, query }: Search, files: readonly Version[],
 }
 
 /** All hits after a rank, the best first, in batches. */
-async function* hitsAfter(
-  { indexer: { index }, ownerIds, query, requester }: Search,
-  rank: Rank,
-): AsyncGenerator<Hit[]> {
-  for (let after: Rank | undefined = rank, limit = firstBatchHits; after !== undefined;) {
-    const request = { phrases: query.phrases, after, limit };
-    const indexed = [...ownerIds].filter((ownerId) => index.ownerIds().has(ownerId));
-    const all: Hit[][] = await Promise.all(indexed.map((ownerId) => index.ask(ownerId, "hits", request)));
-    const hits = all.flat().sort(bestFirst).slice(0, limit);
-    if (hits.length === 0 || requester.scope.signal.aborted) return;
-    yield hits;
-    after = hits[limit - 1];
-    limit = Math.min(batchGrowth * limit, batchHitsMax);
-  }
+function hitsAfter({ indexer: { index }, ownerIds, query, requester }: Search, rank: Rank): AsyncGenerator<Hit[]> {
+  const ask = async (ownerId: number, after: Rank, limit: number) =>
+    index.ownerIds().has(ownerId) ? index.ask(ownerId, "hits", { phrases: query.phrases, after, limit }) : [];
+  return hitBatches(ask, { ownerIds, after: rank, signal: requester.scope.signal });
 }
 
 /** The names, and after the last of them the hits. */
@@ -151,16 +137,21 @@ async function sortedPage(search: Search, names: SearchResponse): Promise<Search
 async function withExcerpts(
   { indexer: { index }, query }: Search,
   entries: readonly FoundEntry[],
+  names: SearchResponse,
 ): Promise<FoundEntry[]> {
   const excerpts = new Map<FoundEntry, FoundEntry["excerpt"]>();
-  const byOwner = Map.groupBy(entries, ({ entry }) => Number(entry?.ownerId));
-  for (const [ownerId, own] of byOwner) {
-    if (!index.ownerIds().has(ownerId)) continue;
-    const files = own.map(({ entry }) => ({ entryId: Number(entry?.entryId), versionId: Number(entry?.versionId) }));
+  const addFor = async (ownerId: number, own: readonly FoundEntry[]): Promise<void> => {
+    const files = own.map((found) => ({
+      entryId: Number(found.entry?.entryId),
+      versionId: Number(found.entry?.versionId),
+      isHit: !names.entries.includes(found),
+    }));
     const parts = await index.ask(ownerId, "excerpts", { phrases: query.phrases, files });
     for (const [position, found] of own.entries())
       excerpts.set(found, parts[position]?.map((part) => create(ExcerptPartSchema, part)) ?? []);
-  }
+  };
+  const byOwner = [...Map.groupBy(entries, ({ entry }) => Number(entry?.ownerId))];
+  await Promise.all(byOwner.filter(([ownerId]) => index.ownerIds().has(ownerId)).map((one) => addFor(...one)));
   return entries.map((found) => ({ ...found, excerpt: excerpts.get(found) ?? [] }));
 }
 

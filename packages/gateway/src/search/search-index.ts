@@ -1,6 +1,6 @@
 import type { ExcerptPart } from "./core/excerpt.ts";
 import type { Phrase } from "./core/query.ts";
-import type { Hit, Rank } from "./core/ranking.ts";
+import type { Hit, HitsRequest } from "./core/ranking.ts";
 
 /** A version of a file. */
 export type Version = Pick<Hit, "entryId" | "versionId">;
@@ -46,10 +46,12 @@ export interface Backlog {
 
 /** The questions to one owner's index. */
 export interface IndexQueries {
-  /** The best files that have all phrases, after a place in the order of `bestFirst`. */
-  hits(request: { readonly phrases: readonly Phrase[]; readonly after: Rank; readonly limit: number }): Hit[];
-  /** One for each file; empty unless this version is indexed and has all phrases. */
-  excerpts(request: { readonly phrases: readonly Phrase[]; readonly files: readonly Version[] }): ExcerptPart[][];
+  hits(request: HitsRequest): Hit[];
+  /** One for each file; empty unless this version is indexed and has all phrases. Of a hit, the latter is known. */
+  excerpts(request: {
+    readonly phrases: readonly Phrase[];
+    readonly files: readonly (Version & { readonly isHit?: boolean })[];
+  }): ExcerptPart[][];
   /** Files by rising id: all, or those that wait for a step. */
   files(request: { readonly afterEntryId: number; readonly limit: number; readonly step?: Step }): Version[];
   /** The files for which a step is due, the newest first. */

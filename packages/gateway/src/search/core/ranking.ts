@@ -48,14 +48,72 @@ export function matchOf(phrases: readonly Phrase[]): string {
   return phrases.map(({ words, isPrefix }) => `"${words.join(" ")}"${isPrefix ? "*" : ""}`).join(" ");
 }
 
-/** For each word that counts, FTS5 queries by rising weight. A text gets the highest weight whose query it matches. */
-export function weightQueriesOf(phrases: readonly Phrase[]): { readonly match: string; readonly weight: number }[][] {
-  return phrases
-    .flatMap(({ words, isPrefix }) =>
-      words.map((word, at) => ({ word, isPrefix: isPrefix && at === words.length - 1 })),
-    )
-    .slice(0, rankedWordsMax)
-    .map(({ word, isPrefix }) =>
-      weights.map((weight) => ({ weight, match: matchOf([{ words: [`§${weight}${word}`], isPrefix }]) })),
-    );
+/** The ids of the texts that match an FTS5 query. */
+export interface Matcher {
+  /** By rising id. */
+  all(match: string): readonly number[];
+  /** The highest ids below one, falling. */
+  last(match: string, belowId: number, limit: number): readonly number[];
+}
+
+/** Which hits are wanted: the best that have all phrases, after a place in the order of `bestFirst`. */
+export interface HitsRequest {
+  readonly phrases: readonly Phrase[];
+  readonly after: Rank;
+  readonly limit: number;
+}
+
+/** The wanted hits, in the order of `bestFirst`. */
+export function bestRanks(matcher: Matcher, request: HitsRequest): Rank[] {
+  const words = request.phrases.flatMap(({ words, isPrefix }) =>
+    words.map((word, at) => ({ words: [word], isPrefix: isPrefix && at === words.length - 1 })),
+  );
+  const [only] = words;
+  if (words.length === 1 && only?.isPrefix === false) return bestOfWord(matcher, only, request);
+  return bestOfAll(matcher, words.slice(0, rankedWordsMax), request);
+}
+
+/** For one word the index has the hits of each score in order, so the work does not grow with the number of texts. */
+function bestOfWord(matcher: Matcher, word: Phrase, { after, limit }: HitsRequest): Rank[] {
+  let ranks: Rank[] = [];
+  for (let score = Math.min(after.score, weights.length); score >= 0 && ranks.length < limit; score--) {
+    const match =
+      score > 0
+        ? weightMatchOf(word, score)
+        : [matchOf([word]), ...weights.map((weight) => weightMatchOf(word, weight))].join(" NOT ");
+    const belowId = score === after.score ? after.entryId : Number.MAX_SAFE_INTEGER;
+    ranks = ranks.concat(matcher.last(match, belowId, limit - ranks.length).map((entryId) => ({ entryId, score })));
+  }
+  return ranks;
+}
+
+/** Scores every text that matches. Of the words with a prefix, the one with the highest weight counts. */
+function bestOfAll(matcher: Matcher, words: readonly Phrase[], { phrases, after, limit }: HitsRequest): Rank[] {
+  const entryIds = matcher.all(matchOf(phrases));
+  if (entryIds.length === 0) return [];
+  const weightsByWord = words.map((word) => weightsOf(matcher, word, entryIds));
+  const ranksByScore = Array.from({ length: scoreMax + 1 }, (): Rank[] => []);
+  for (let at = entryIds.length - 1; at >= 0; at--) {
+    const rank = { entryId: entryIds[at] ?? 0, score: weightsByWord.reduce((sum, one) => sum + (one[at] ?? 0), 0) };
+    const equals = ranksByScore[rank.score] ?? [];
+    if (equals.length < limit && bestFirst(after, rank) < 0) equals.push(rank);
+  }
+  return ranksByScore.reverse().flat().slice(0, limit);
+}
+
+/** A word's weight in each of these texts, whose ids rise. */
+function weightsOf(matcher: Matcher, word: Phrase, entryIds: readonly number[]): Uint8Array {
+  const found = new Uint8Array(entryIds.length);
+  for (const weight of weights) {
+    let at = 0;
+    for (const entryId of matcher.all(weightMatchOf(word, weight))) {
+      while ((entryIds[at] ?? Infinity) < entryId) at++;
+      if (entryIds[at] === entryId) found[at] = weight;
+    }
+  }
+  return found;
+}
+
+function weightMatchOf({ words: [word], isPrefix }: Phrase, weight: number): string {
+  return matchOf([{ words: [`§${weight}${word}`], isPrefix }]);
 }

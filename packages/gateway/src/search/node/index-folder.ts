@@ -90,7 +90,7 @@ class IndexFolder implements SearchIndex {
     name: N,
     request: Parameters<IndexQueries[N]>[0],
   ): Promise<ReturnType<IndexQueries[N]>> {
-    const call = { name, request, isNew: false, wantsBacklog: false };
+    const call = { name, request, isNew: false, isChange: false };
     return (await this.#call(ownerId, call)) as ReturnType<IndexQueries[N]>;
   }
 
@@ -134,7 +134,7 @@ class IndexFolder implements SearchIndex {
   }
 
   async #change(ownerId: number, name: IndexCall["name"], request: unknown) {
-    const call = { name, request, isNew: !this.#ownerIds.has(ownerId), wantsBacklog: true };
+    const call = { name, request, isNew: !this.#ownerIds.has(ownerId), isChange: true };
     const backlog = (await this.#call(ownerId, call)) as Backlog & { readonly isEmpty: boolean };
     await this.#measure(ownerId);
     this.#listener?.onBacklog(ownerId, backlog);

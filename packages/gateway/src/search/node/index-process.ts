@@ -11,8 +11,8 @@ export interface IndexCall {
   readonly isNew: boolean;
   readonly name: keyof IndexQueries | keyof IndexChanges | "eraseSome";
   readonly request: unknown;
-  /** The result is the backlog after the call. */
-  readonly wantsBacklog: boolean;
+  /** Then the result is the backlog after the call. */
+  readonly isChange: boolean;
 }
 
 /** `failure`: why the file can't be used. */

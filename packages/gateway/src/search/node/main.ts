@@ -4,21 +4,46 @@ import path from "node:path";
 import type { IndexAnswer, IndexCall } from "./index-process.ts";
 import { OwnerFile } from "./owner-file.ts";
 
+/** An open file has a cache of up to 2 MB, and keeps its room on the disk if it is deleted. */
+const [openFilesMax, openMs] = [24, 5000];
+const openFiles = new Map<string, { readonly index: OwnerFile; readonly timer: NodeJS.Timeout }>();
+
 process.umask(0o077);
 process.on("message", ({ id, ...call }: IndexCall & { readonly id: number }) => {
   // If the gateway has gone, nobody waits for the answer.
   process.send?.({ id, ...answer(call) }, () => undefined);
 });
 
-/** A file is opened for each call: that takes less than a millisecond, and a file that has vanished is noticed. */
-function answer({ file, isNew, name, request, wantsBacklog }: IndexCall): IndexAnswer {
+function answer({ file, isNew, name, request, isChange }: IndexCall): IndexAnswer {
   try {
     if (isNew) mkdirSync(path.dirname(file), { recursive: true });
-    else if (!existsSync(file)) return { failure: "the file has vanished" };
+    else if (!existsSync(file)) throw new Error("the file has vanished");
+    if (!isChange) return { result: openForQueries(file)[name](request as never) };
+    // The gateway may delete the file after a change, and create it anew.
+    close(file);
     using index = new OwnerFile(file, { isNew });
-    const result: unknown = index[name](request as never);
-    return { result: wantsBacklog ? index.backlog() : result };
+    index[name](request as never);
+    return { result: index.backlog() };
   } catch (error) {
+    close(file);
     return { failure: error instanceof Error ? error.message : String(error) };
   }
+}
+
+/** Opening a file and preparing its statements takes longer than most queries, and a search has several for each file. */
+function openForQueries(file: string): OwnerFile {
+  const known = openFiles.get(file);
+  if (known !== undefined) return known.index;
+  const [oldest] = openFiles.keys();
+  if (oldest !== undefined && openFiles.size === openFilesMax) close(oldest);
+  const index = new OwnerFile(file, { isNew: false });
+  openFiles.set(file, { index, timer: setTimeout(close, openMs, file).unref() });
+  return index;
+}
+
+function close(file: string): void {
+  const known = openFiles.get(file);
+  openFiles.delete(file);
+  clearTimeout(known?.timer);
+  known?.index[Symbol.dispose]();
 }

@@ -5,6 +5,7 @@ import { deflateSync } from "node:zlib";
 import { must } from "@holdfast/base";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { parseTextQuery } from "../core/query.ts";
+import type { Rank } from "../core/ranking.ts";
 import { OwnerFile } from "./owner-file.ts";
 
 let folder: string;
@@ -81,6 +82,25 @@ test("a word that is repeated in a short text counts most", () => {
   const filler = "lorem ".repeat(5000);
   fill(["tax tax tax tax", `tax tax ${filler}`, "tax tax and more", `tax ${filler}`]);
   expect(found("tax")).toEqual([1, 3, 2, 4]);
+});
+
+test.each(["tax", "tax*", "tax law", '"tax law"'])("the pages of %s follow each other, also within a score", (text) => {
+  const counts = [1, 9, 2, 1, 9, 4, 2, 1, 9];
+  fill([...counts.map((count) => `${"tax ".repeat(count)}law ${"lorem ".repeat(400 - count)}`), "law"]);
+  const pageAfter = (after: Rank) => index.hits({ phrases: phrasesOf(text), after, limit: 2 });
+  const hits = pageAfter({ score: 99, entryId: 0 });
+  for (let page = 1; page <= 5; page++) hits.push(...pageAfter(must(hits.at(-1), "found")));
+  expect(hits.map(({ entryId }) => entryId)).toEqual([9, 5, 2, 6, 7, 3, 8, 4, 1]);
+});
+
+test("a phrase is marked wherever it is, and a part of a word is not", () => {
+  const texts = Array.from({ length: 30 }, (_, at) => `${"x".repeat(80 + at)}tax taxi tax${" ".repeat(5 * at + 1)}law`);
+  fill(texts);
+  const entryIds = texts.map((_, at) => at + 1);
+  expect(new Set(excerpts('"tax law"', entryIds).map((one) => one.slice(one.indexOf("["))))).toEqual(
+    new Set(["[tax law]"]),
+  );
+  expect(new Set(excerpts("tax", entryIds).map((one) => one.slice(one.indexOf("["))))).toEqual(new Set(["[tax] law"]));
 });
 
 test("neither the words nor the text of a replaced or removed file stay in the file", () => {

@@ -1,7 +1,7 @@
 import { DatabaseSync, type SQLInputValue, type StatementSync } from "node:sqlite";
 import { deflateSync, inflateSync } from "node:zlib";
 import { excerptOf } from "../core/excerpt.ts";
-import { bestFirst, matchOf, tokensOf, weightQueriesOf } from "../core/ranking.ts";
+import { bestRanks, matchOf, tokensOf, type Matcher } from "../core/ranking.ts";
 import type { Backlog, DueFile, IndexChanges, IndexQueries, Version } from "../search-index.ts";
 
 /** `step` is null when a file is done. The rowid of `words` is the entry id. `user_version` is 1 until words are erased. */
@@ -27,6 +27,14 @@ type Request<N extends keyof (IndexQueries & IndexChanges)> = Parameters<(IndexQ
 export class OwnerFile implements IndexQueries, IndexChanges, Disposable {
   readonly #database: DatabaseSync;
   readonly #statements = new Map<string, StatementSync>();
+  readonly #matcher: Matcher = {
+    all: (match) => this.#numbers("SELECT rowid value FROM words WHERE words MATCH ? ORDER BY rowid", match),
+    last: (...values) =>
+      this.#numbers(
+        "SELECT rowid value FROM words WHERE words MATCH ? AND rowid < ? ORDER BY rowid DESC LIMIT ?",
+        ...values,
+      ),
+  };
 
   constructor(path: string, { isNew }: { readonly isNew: boolean }) {
     this.#database = new DatabaseSync(path);
@@ -44,26 +52,24 @@ export class OwnerFile implements IndexQueries, IndexChanges, Disposable {
     this.#database.close();
   }
 
-  hits({ phrases, after, limit }: Request<"hits">): ReturnType<IndexQueries["hits"]> {
-    const hits = this.#matching(matchOf(phrases)).map((entryId) => ({ entryId, score: 0 }));
-    for (const queries of hits.length === 0 ? [] : weightQueriesOf(phrases)) {
-      const weights = new Map<number, number>();
-      for (const { match, weight } of queries)
-        for (const entryId of this.#matching(match)) weights.set(entryId, weight);
-      for (const hit of hits) hit.score += weights.get(hit.entryId) ?? 0;
-    }
-    return hits
-      .filter((hit) => bestFirst(after, hit) < 0)
-      .sort(bestFirst)
-      .slice(0, limit)
-      .map((hit) => ({ ...hit, versionId: this.#versionOf(hit.entryId) ?? 0 }));
+  hits(request: Request<"hits">): ReturnType<IndexQueries["hits"]> {
+    return this.#atomically(() => {
+      const ranks = bestRanks(this.#matcher, request);
+      const versionIds = this.#versionsOf(ranks);
+      return ranks.map(({ entryId, score }, at) => ({ entryId, score, versionId: versionIds[at] ?? 0 }));
+    });
   }
 
   excerpts({ phrases, files }: Request<"excerpts">): ReturnType<IndexQueries["excerpts"]> {
-    const matching = new Set(this.#matching(matchOf(phrases)));
-    return files.map(({ entryId, versionId }) =>
-      matching.has(entryId) && this.#versionOf(entryId) === versionId ? excerptOf(this.#textOf(entryId), phrases) : [],
-    );
+    return this.#atomically(() => {
+      const matching = new Set(files.every(({ isHit }) => isHit) ? [] : this.#matcher.all(matchOf(phrases)));
+      const versionIds = this.#versionsOf(files);
+      return files.map(({ entryId, versionId, isHit = false }, at) =>
+        (isHit || matching.has(entryId)) && versionIds[at] === versionId
+          ? excerptOf(this.#textOf(entryId), phrases)
+          : [],
+      );
+    });
   }
 
   files({ afterEntryId, limit, step }: Request<"files">): Version[] {
@@ -150,14 +156,19 @@ export class OwnerFile implements IndexQueries, IndexChanges, Disposable {
     };
   }
 
-  /** As JSON, which takes a fraction of the time of a row for each. */
-  #matching(match: string): number[] {
-    const ids = this.#value<string>("SELECT json_group_array(rowid) FROM words WHERE words MATCH ?", match);
-    return JSON.parse(ids ?? "[]") as number[];
+  /** The column `value` of a query. It comes as JSON, which takes a fraction of the time of a row for each. */
+  #numbers(sql: string, ...values: SQLInputValue[]): number[] {
+    return JSON.parse(
+      this.#value<string>(`SELECT json_group_array(value) FROM (${sql})`, ...values) ?? "[]",
+    ) as number[];
   }
 
-  #versionOf(entryId: number): number | undefined {
-    return this.#value("SELECT version_id FROM files WHERE entry_id = ?", entryId);
+  /** The version that each file has here; 0 for an unknown one. */
+  #versionsOf(files: readonly Pick<Version, "entryId">[]): number[] {
+    return this.#numbers(
+      "SELECT ifnull(version_id, 0) value FROM json_each(?) id LEFT JOIN files ON entry_id = id.value ORDER BY id.rowid",
+      JSON.stringify(files.map(({ entryId }) => entryId)),
+    );
   }
 
   #textOf(entryId: number): string {
@@ -176,11 +187,15 @@ export class OwnerFile implements IndexQueries, IndexChanges, Disposable {
     this.#database.exec("PRAGMA user_version = 1");
   }
 
-  /** After an error the file is closed, which rolls back. */
-  #atomically(change: () => void): void {
+  /**
+   * Also for many reads: outside a transaction, each statement locks the file and looks for a journal. After an error the
+   * file is closed, which rolls back.
+   */
+  #atomically<R>(work: () => R): R {
     this.#database.exec("BEGIN");
-    change();
+    const result = work();
     this.#database.exec("COMMIT");
+    return result;
   }
 
   /** Returns the number of rows that were changed. */
