@@ -24,25 +24,41 @@ export const recognisedBytes = 4096;
 
 /**
  * Determines a file's kind from its first bytes; undefined if it cannot have a thumbnail. The name only decides for
- * containers with either sound or video, and for formats without a signature.
+ * containers with either sound or video, for formats without a signature, and for texts that begin like a signature.
  */
 export function recognise(head: Uint8Array, name: string): FileKind | undefined {
   const hex = toHex(head.subarray(0, signatureBytes));
   const text = latin1(head.subarray(0, recognisedBytes));
+  if (isNamedText(head, name)) return isSvg(text) ? "svg" : undefined;
   for (const [kind, signature] of signatures) if (signature.test(hex)) return kind;
   if (text.startsWith("OggS")) return /\.og[vm]$/i.test(name) ? "video" : "music";
   if (hex.startsWith("d0cf11e0") && /\.(doc|xls|ppt|pps)[xm]$/i.test(name)) return "lockedOffice";
   if (hex.startsWith("3026b275")) return /\.wma$/i.test(name) ? "music" : "video";
   if (text.slice(4, 8) === "ftyp") return kindByBrands(text);
-  // PDF readers accept up to 1 KiB of other data before the signature.
-  if (text.slice(0, 1024).includes("%PDF-")) return "pdf";
-  if (/^\s*<svg[\s>]/i.test(text.replace(byteOrderMark, "").replace(xmlBeforeRoot, ""))) return "svg";
+  if (isPdf(head, text, name)) return "pdf";
+  if (isSvg(text)) return "svg";
   if (magickFormatOf(head, name) !== undefined) return "rarePicture";
   // ffmpeg recognises many more. A text, such as a playlist or a TypeScript module (.mts), is no film.
   const isFilm =
     kindOf({ kind: "file", name }) === "video" ||
     /\.(m?ts|swf|flc|fli|bik|smk|mjpe?g|h?26[1-6]|hevc|vc1|obu)$/i.test(name);
   return isFilm && text.includes("\0") ? "video" : undefined;
+}
+
+/** Whether the name and the bytes both say that this is a text. Many signatures are letters, such as "ID3" and "PK00". */
+export function isNamedText(head: Uint8Array, name: string): boolean {
+  const kind = kindOf({ kind: "file", name });
+  return (kind === "text" || kind === "code" || /\.[ct]sv$/i.test(name)) && !head.includes(0);
+}
+
+/** PDF readers accept up to 1 KiB of other data before the signature. A text may mention it, or begin with it. */
+function isPdf(head: Uint8Array, text: string, name: string): boolean {
+  if (!text.slice(0, 1024).includes("%PDF-")) return false;
+  return /\.pdf$/i.test(name) || head.includes(0) || (/^\s*%PDF-/.test(text) && /\d\s+obj\b/.test(text));
+}
+
+function isSvg(text: string): boolean {
+  return /^\s*<svg[\s>]/i.test(text.replace(byteOrderMark, "").replace(xmlBeforeRoot, ""));
 }
 
 /** ImageMagick's name for the format of a picture; undefined for formats that it is not asked to read. */

@@ -4,7 +4,7 @@ import path from "node:path";
 import { decodeRecord, encodeRecord, type CacheRecord } from "./cache-record.ts";
 
 /** Change it when thumbnails are created differently, so that old ones are ignored. */
-const recipe = "thumbnails-6";
+const recipe = "thumbnails-7";
 /** Share of the free space (including the cache) that the cache may use. */
 const shareOfFreeMax = 0.1;
 const touchIntervalMs = 3_600_000;

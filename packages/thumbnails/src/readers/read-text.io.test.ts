@@ -39,6 +39,16 @@ test("Word: the final text, with all that stands around it", async () => {
   expect(await sectionsOf(Buffer.concat([file, Buffer.from("\n")]))).toEqual(expected);
 });
 
+test.each([
+  ["notes.txt", "%PDF-1.7 and 1 0 obj begin a PDF"],
+  ["README", "%PDF-1.7 begins a PDF"],
+  ["parts.csv", "PK001,bolt"],
+  ["parts", "PK001 bolt"],
+  ["notes.md", "GIF89a is old"],
+])("%s is a text, although it begins like another format: %s", async (name, text) => {
+  expect(await sectionsOf(text, name)).toEqual([`body |${text}`]);
+});
+
 test("no letter of a long text is broken between two pieces", async () => {
   const lines = Array.from({ length: 3000 }, (_, index) => `Это длинный абзац номер ${index}`);
   const file = docxOf(lines.map((line) => `<w:p>${run(line)}</w:p>`).join(""));

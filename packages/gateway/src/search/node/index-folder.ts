@@ -7,7 +7,7 @@ import type { Backlog, IndexChanges, IndexListener, IndexQueries, SearchIndex } 
 import { IndexProcess, type IndexCall } from "./index-process.ts";
 
 /** Raise it when files are read, cut into words or stored differently. Everything is then read again. */
-const recipe = 2;
+const recipe = 3;
 /** The index may use this share of the room that is free beyond the masters' reserve, its own included. */
 const shareOfFreeMax = 0.1;
 /** A full index takes files again below this share of its limit. */
