@@ -1,3 +1,4 @@
+import { once } from "node:events";
 import { readFile, readdir, rm, stat, writeFile } from "node:fs/promises";
 import path from "node:path";
 import sharp from "sharp";
@@ -179,6 +180,28 @@ if (inject("isSoak"))
     expect(new Set(outcomes)).toEqual(new Set(["made"]));
     const half = order.slice(photoCount / 20, photoCount / 2);
     expect(half.filter((index) => index >= photoCount / 2).length).toBeGreaterThan(photoCount * 0.4);
+  });
+
+// `npm test` shows the lanes in job-queue.test.ts, and a cancelled job in documents.process.test.ts.
+if (inject("isSoak"))
+  test("a brief job runs beside a slow one in the background, and frees its worker when it is aborted", async () => {
+    const thumbnails = await open();
+    const stalled = (name: string): ThumbnailSource => ({
+      ...sourceOf(name, Buffer.from(name)),
+      async *read(_range, signal) {
+        if (!signal.aborted) await once(signal, "abort");
+        yield Buffer.from(name);
+      },
+    });
+    const { signal } = new AbortController();
+    void thumbnails.get(stalled("a.txt"), "text", signal, "background").catch(() => undefined);
+    const [patience, started] = [new AbortController(), Promise.withResolvers<void>()];
+    const slow = thumbnails.get(stalled("b.txt"), "text", patience.signal, { onStart: started.resolve });
+    await started.promise;
+    const next = thumbnails.get(sourceOf("c.txt", Buffer.from("c")), "text", signal, { onStart: () => undefined });
+    patience.abort();
+    await expect(slow).rejects.toThrow("gave up");
+    expect((await next).kind).toBe("made");
   });
 
 test("a request that is aborted in the queue is dropped", async () => {

@@ -49,15 +49,21 @@ export type Outcome =
       readonly detail?: string;
     };
 
+/**
+ * A job that nobody waits for. Such jobs start only while nobody waits for a worker, and have no limit on their wait.
+ * "background" jobs run one at a time. Those with `onStart` have one more worker, and the caller keeps them brief: it is
+ * called when a worker is at the job, and aborting the job frees that worker at once.
+ */
+export type Priority = "background" | { readonly onStart: () => void };
+
 export interface Thumbnails {
   /**
    * Errors: cancelled; tooBusy after a long wait in the queue (try again); notFound if this machine cannot create
    * thumbnails; dataLoss and unavailable if the file cannot be read.
    *
-   * "background" jobs run one at a time, while nobody waits for a worker, and have no limit on their wait. "ocr" is
-   * always one, and comes after the others.
+   * "ocr" is always in the background, and comes after the other jobs.
    */
-  get(source: ThumbnailSource, wanted: Wanted, signal: AbortSignal, priority?: "background"): Promise<Outcome>;
+  get(source: ThumbnailSource, wanted: Wanted, signal: AbortSignal, priority?: Priority): Promise<Outcome>;
   /** Looks for optional programs at most every five minutes. */
   capabilities(): Promise<Capabilities>;
   /** Stops all work and the worker processes. */

@@ -26,9 +26,9 @@ export class Backlogs {
     return this.#dueAtMs.get(ownerId)?.[step] !== undefined;
   }
 
-  /** The number of owners who have files that wait for a step. */
-  count(step: Step): number {
-    return [...this.#dueAtMs.keys()].filter((ownerId) => this.has(ownerId, step)).length;
+  /** The number of owners who have files that wait for one of these steps. */
+  count(...steps: readonly Step[]): number {
+    return [...this.#dueAtMs.keys()].filter((ownerId) => steps.some((step) => this.has(ownerId, step))).length;
   }
 
   /** When a step is due first; Infinity = never. */

@@ -34,11 +34,12 @@ export class Indexer {
   readonly #cleaner: Cleaner;
   readonly #noting: OnDemandWork;
   readonly #reading: OnDemandWork;
-  /** Apart from `#reading`, because one scan can take minutes. */
+  /** These two are apart from `#reading`, so that a new file does not wait for them. One scan can take minutes. */
+  readonly #readingSlowly: OnDemandWork;
   readonly #scanning: OnDemandWork;
   /** By entry id: what the feed has told and the index has yet to note. */
   readonly #changed = new Map<number, ChangedFile>();
-  /** See `readBatch`. */
+  /** See `Batch`. */
   readonly #unchangedIds = new Set<number>();
   /** The walk in progress. */
   #walk: { afterEntryId: bigint } | undefined = { afterEntryId: 0n };
@@ -46,6 +47,8 @@ export class Indexer {
   #isFull = false;
   #hasOcr = false;
   #roomDueAtMs = 0;
+  /** How often files that wait for their text were noted. */
+  #notedCount = 0;
 
   /** Starts at once. */
   constructor(deps: IndexerDeps) {
@@ -54,6 +57,7 @@ export class Indexer {
     this.#cleaner = new Cleaner(this.#deps);
     this.#noting = backgroundWork(this.#deps, 1000, () => this.#noteSome());
     this.#reading = backgroundWork(this.#deps, 1500, () => this.#readSome(["text"]));
+    this.#readingSlowly = backgroundWork(this.#deps, 30_000, () => this.#readSome(["slow"]));
     this.#scanning = backgroundWork(this.#deps, 120_000, () =>
       this.#readSome(this.#hasOcr ? ["retry", "scan"] : ["retry"]),
     );
@@ -65,7 +69,9 @@ export class Indexer {
       gauge("index_walking", "1 while the search index is compared with all files.").set(
         Number(this.#walk !== undefined),
       );
-      gauge("owners_waiting", "Owners with files whose text has yet to be read.").set(this.#backlogs.count("text"));
+      gauge("owners_waiting", "Owners with files whose text has yet to be read.").set(
+        this.#backlogs.count("text", "slow"),
+      );
     });
   }
 
@@ -95,7 +101,7 @@ export class Indexer {
   }
 
   #works(): readonly OnDemandWork[] {
-    return [this.#noting, this.#reading, this.#scanning, this.#cleaner.work];
+    return [this.#noting, this.#reading, this.#readingSlowly, this.#scanning, this.#cleaner.work];
   }
 
   /** This runs for every change in the cluster, so it only takes notes in memory. */
@@ -200,6 +206,7 @@ export class Indexer {
       this.#backlogs.set(ownerId, dueAtMs);
       this.#cleaner.setNeedsErasing(ownerId, needsErasing);
       this.#reading.wake();
+      if (dueAtMs.slow !== undefined) this.#readingSlowly.wake();
       this.#scanning.wake();
     };
     const onLost = (ownerId: number): void => {
@@ -214,17 +221,20 @@ export class Indexer {
   async #note(files: readonly ChangedFile[]): Promise<void> {
     for (const [ownerId, own] of Map.groupBy(files, (file) => file.ownerId))
       await this.index.change(ownerId, "note", own);
+    if (files.some(({ step }) => step === "text")) this.#notedCount++;
   }
 
-  /** One batch of the first of these steps that is due. Other steps wait until no text is. */
+  /** One batch of the first of these steps that is due. Scans and retries wait until no text is. */
   async #readSome(steps: readonly Step[]): Promise<number> {
     const nowMs = this.#deps.clock.wallMs();
-    if (!steps.includes("text") && this.#backlogs.dueAtMs("text") <= nowMs) return untilWoken;
+    if (steps.includes("retry") && this.#backlogs.dueAtMs("text") <= nowMs) return untilWoken;
     for (const step of steps) {
       const ownerId = this.#backlogs.next(step, nowMs);
       if (ownerId === undefined) continue;
       if (this.#isFull) return untilWoken;
-      await readBatch(this.#deps, ownerId, step, this.#unchangedIds);
+      const notedCount = this.#notedCount;
+      const areOthersWaiting = () => this.#notedCount > notedCount || this.#backlogs.count("text") > 1;
+      await readBatch(this.#deps, { ownerId, step, unchangedIds: this.#unchangedIds, areOthersWaiting });
       return (await this.#hasRoom()) ? 0 : untilWoken;
     }
     return Math.min(...steps.map((step) => this.#backlogs.dueAtMs(step))) - nowMs;

@@ -65,7 +65,8 @@ export async function searchFiles(
 async function stateOf(search: Search): Promise<IndexState> {
   const { state } = search.indexer;
   if (state === "full") return IndexState.FULL;
-  if (state === "walking" || (await isWaiting(search, "text"))) return IndexState.FILLING;
+  if (state === "walking" || (await isWaiting(search, "text")) || (await isWaiting(search, "slow")))
+    return IndexState.FILLING;
   return (await isWaiting(search, "scan")) ? IndexState.SCANNING : IndexState.COMPLETE;
 }
 

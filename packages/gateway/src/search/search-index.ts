@@ -15,8 +15,11 @@ export interface IndexedFile extends Version {
   readonly step: Step;
 }
 
-/** What is still to do with a file: read its text; later recognise that of its scans; or, after a failure, try once more. */
-export type Step = "text" | "scan" | "retry";
+/**
+ * What is still to do with a file: read its text; read it apart from the others, because it is slow; later recognise the
+ * text of its scans; or, after a failure, try once more.
+ */
+export type Step = "text" | "slow" | "scan" | "retry";
 
 /** A file whose step is due. */
 export interface DueFile extends Version {

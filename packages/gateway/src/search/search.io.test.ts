@@ -78,6 +78,19 @@ test("each content is read once, scans last, and only current versions outside t
   expect(await edge.names("badger")).toEqual(["renamed.txt"]);
 });
 
+test("slow documents make way for a new one, and count as waiting until they are read", async () => {
+  for (const name of ["slow1.txt", "slow2.txt"]) {
+    edge.slowNames.add(name);
+    await edge.write(name, "sloth");
+    await expect.poll(() => edge.jobs, patiently).toContain(`text ${name}`);
+  }
+  await edge.write("quick.txt", "sloth");
+  const found = async () => namesOf(await edge.search({ text: "sloth" }, undefined, IndexState.FILLING));
+  await expect.poll(found, patiently).toEqual(["quick.txt"]);
+  edge.slowNames.clear();
+  expect(await edge.names("sloth")).toEqual(["quick.txt", "slow2.txt", "slow1.txt"]);
+});
+
 test("words leave the disk with a deleted file, a deleted folder and an emptied trash", async () => {
   const words = ["xquokka", "ywombat", "zplatypus"] as const;
   const folderIds = [await edge.mkdir("purged"), await edge.mkdir("emptied")] as const;

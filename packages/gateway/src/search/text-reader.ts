@@ -1,5 +1,6 @@
 import { isHoldfastError, toHex, type HoldfastError } from "@holdfast/base";
-import { parseDocumentText, searchableText, type Outcome } from "@holdfast/thumbnails";
+import { linkAbort, type Timer } from "@holdfast/runtime";
+import { parseDocumentText, searchableText, type Outcome, type Priority } from "@holdfast/thumbnails";
 import type { Caller } from "../fs/ports.ts";
 import { openFile } from "../fs/read-file.ts";
 import { Requester } from "../fs/requester.ts";
@@ -14,17 +15,29 @@ const batches = {
 };
 /** A search waits while a batch is stored. In UTF-16 code units. */
 const batchLengthMax = 200_000;
+/** A file that a worker has been at for this long makes way, if others wait. From then on that is checked at intervals. */
+const [slowMs, slowIntervalMs] = [1000, 200];
 /** When a file is tried again that could not be fetched. */
 const [awayMs, lostMs] = [60_000, 3_600_000];
 /** Longer than the workers remember that they ran out of time or memory. */
 const retryMs = 25 * 3_600_000;
 
+/** Whose files are read, and how. */
+export interface Batch {
+  readonly ownerId: number;
+  readonly step: Step;
+  /** Gets the ids of the files that are being read. The caller takes out those that change meanwhile. */
+  readonly unchangedIds: Set<number>;
+  /** Whether files that this batch does not know of wait for the step "text". */
+  readonly areOthersWaiting: () => boolean;
+}
+
 /**
- * Does a step for the newest of an owner's files that are due, and stores what came of it. It keeps the ids of the files
- * that it is at in `unchangedIds`; the caller takes out those that change meanwhile. Errors: those of the index, and of
- * the files if none could be read.
+ * Does a step for the newest of an owner's files that are due, and stores what came of it. A text that holds up others
+ * ends the batch, and gets the step "slow". Errors: those of the index, and of the files if none could be read.
  */
-export async function readBatch(deps: WorkDeps, ownerId: number, step: Step, unchangedIds: Set<number>): Promise<void> {
+export async function readBatch(deps: WorkDeps, batch: Batch): Promise<void> {
+  const { ownerId, step, unchangedIds } = batch;
   const { index, clock, pace, metrics } = deps;
   const { durationMs, concurrency, limit } = batches[pace.isBusy || step !== "text" ? "busy" : "quiet"];
   const due = await index.ask(ownerId, "due", { step, nowMs: clock.wallMs(), limit });
@@ -32,24 +45,37 @@ export async function readBatch(deps: WorkDeps, ownerId: number, step: Step, unc
   const readings: Reading[] = [];
   const errors: HoldfastError[] = [];
   let length = 0;
+  const isAlone = due.length === 1;
+  const ending = linkAbort(deps.signal);
+  const turn = {
+    signal: ending.signal,
+    makeWay(): boolean {
+      if (ending.signal.aborted || (isAlone && !batch.areOthersWaiting())) return false;
+      ending.abort();
+      return true;
+    },
+  };
   const readSome = async (): Promise<void> => {
     for (let file = due.shift(); file !== undefined; file = due.shift()) {
       unchangedIds.add(file.entryId);
-      const { error, ...reading } = await read(deps, { ...file, ownerId, step });
+      const result = await readInTurn(deps, { ...file, ownerId, step }, turn);
+      if (result === undefined) return void unchangedIds.delete(file.entryId);
+      const { error, ...reading } = result;
       if (error !== undefined) errors.push(error);
       readings.push({ entryId: file.entryId, versionId: file.versionId, ...reading });
       length += reading.text?.length ?? 0;
-      if (length >= batchLengthMax || clock.monotonicMs() >= endMs) return;
+      if (length >= batchLengthMax || clock.monotonicMs() >= endMs || turn.signal.aborted) return;
     }
   };
   const ends = await Promise.allSettled(Array.from({ length: concurrency }, readSome));
+  ending.release();
   // A file that was not found may be back by now. It stays due.
   const settled = readings.filter(({ entryId, isGone }) => unchangedIds.delete(entryId) || isGone !== true);
   await index.change(ownerId, "store", settled);
   const help = "Files that were read for the search index.";
   metrics
     .counter({ name: "holdfast_search_files_read_total", help, labels: { step } })
-    .add(readings.length - errors.length);
+    .add(readings.filter(({ next }) => next?.step !== "slow" || step === "slow").length - errors.length);
   for (const end of ends) if (end.status === "rejected") throw end.reason;
   // Then the masters, the nodes or the workers are out of order, and the other files would fare no better.
   if (errors[0] !== undefined && errors.length === readings.length) throw errors[0];
@@ -58,7 +84,34 @@ export async function readBatch(deps: WorkDeps, ownerId: number, step: Step, unc
 type Job = DueFile & { readonly ownerId: number; readonly step: Step };
 type Result = Omit<Reading, "entryId" | "versionId"> & { readonly error?: HoldfastError };
 
-async function read(deps: WorkDeps, job: Job): Promise<Result> {
+/** Undefined if the batch has ended because of another file. `makeWay` aborts the signal, or returns false. */
+async function readInTurn(
+  deps: WorkDeps,
+  job: Job,
+  { signal, makeWay }: { readonly signal: AbortSignal; readonly makeWay: () => boolean },
+): Promise<Result | undefined> {
+  if (job.step !== "text") return read(deps, job, "background");
+  let timer: Timer | undefined;
+  let [isSlow, isOver] = [false, false];
+  const checkAfter = (ms: number): void => {
+    if (isOver) return;
+    timer = deps.timers.after(ms, () => {
+      isSlow = makeWay();
+      if (!isSlow) checkAfter(slowIntervalMs);
+    });
+  };
+  try {
+    return await read({ ...deps, signal }, job, { onStart: () => checkAfter(slowMs) });
+  } catch (error) {
+    if (deps.signal.aborted || !signal.aborted) throw error;
+    return isSlow ? { next: { step: "slow", dueAtMs: 0 } } : undefined;
+  } finally {
+    isOver = true;
+    timer?.cancel();
+  }
+}
+
+async function read(deps: WorkDeps, job: Job, priority: Priority): Promise<Result> {
   const { index, thumbnails, clock, random, signal } = deps;
   const { ownerId, entryId, versionId, step } = job;
   const text = job.hasTwin ? await index.ask(ownerId, "twinText", entryId) : undefined;
@@ -73,7 +126,7 @@ async function read(deps: WorkDeps, job: Job): Promise<Result> {
     });
     if (file === undefined) return { isGone: true };
     const wanted = step === "scan" ? "ocr" : "text";
-    const outcome = await thumbnails.get(thumbnailSourceOf(file, requestId), wanted, signal, "background");
+    const outcome = await thumbnails.get(thumbnailSourceOf(file, requestId), wanted, signal, priority);
     return resultOf(outcome, step, clock.wallMs());
   } catch (error) {
     if (signal.aborted || !isHoldfastError(error)) throw error;
@@ -86,7 +139,8 @@ async function read(deps: WorkDeps, job: Job): Promise<Result> {
 function resultOf(outcome: Outcome, step: Step, nowMs: number): Result {
   if (outcome.kind === "none") return {};
   if (outcome.kind === "failed") {
-    const mayPass = step === "text" && ["tookTooLong", "tooMuchMemory", "crashed"].includes(outcome.reason);
+    const isFirst = step === "text" || step === "slow";
+    const mayPass = isFirst && ["tookTooLong", "tooMuchMemory", "crashed"].includes(outcome.reason);
     return mayPass ? { next: { step: "retry", dueAtMs: nowMs + retryMs } } : {};
   }
   try {

@@ -26,6 +26,8 @@ export interface SearchingGateway extends HttpGateway {
   readonly jobs: string[];
   /** The workers begin no file whose name is here, until it is taken out. */
   readonly heldNames: Set<string>;
+  /** A worker begins these, and does not finish until they are taken out. */
+  readonly slowNames: Set<string>;
   api(caller?: Caller): ReturnType<typeof apiOf>;
   /** Makes an account, and signs in. */
   addPerson(email: string): Promise<Caller>;
@@ -50,7 +52,7 @@ export async function prepareSearch(bytesMax = 1e9) {
   const directory = await mkdtemp(path.join(tmpdir(), "holdfast-search-"));
   const options = { directory, bytesMax, timers, logger: silentLogger, metrics: createMetrics() };
   const indexes = [await openSearchIndex(options), await openSearchIndex(options)];
-  const workers = { jobs: [] as string[], heldNames: new Set<string>() };
+  const workers = { jobs: [] as string[], heldNames: new Set<string>(), slowNames: new Set<string>() };
   return { directory, workers, deps: { thumbnails: bytesAsText(workers), searchIndexOf: () => indexes.shift() } };
 }
 
@@ -103,12 +105,18 @@ export async function startSearchingGateway(bytesMax?: number): Promise<Searchin
   };
 }
 
-function bytesAsText({ jobs, heldNames }: Pick<SearchingGateway, "jobs" | "heldNames">): Thumbnails {
+function bytesAsText({
+  jobs,
+  heldNames,
+  slowNames,
+}: Pick<SearchingGateway, "jobs" | "heldNames" | "slowNames">): Thumbnails {
   return {
-    async get({ name, sizeBytes, read }, wanted, signal) {
+    async get({ name, sizeBytes, read }, wanted, signal, priority) {
       if (wanted !== "text" && wanted !== "ocr") return { kind: "none" };
       while (heldNames.has(name)) await timers.sleep(10, signal);
       jobs.push(`${wanted} ${name}`);
+      if (typeof priority === "object") priority.onStart();
+      while (slowNames.has(name)) await timers.sleep(10, signal);
       if (name.startsWith("damaged")) return { kind: "failed", reason: "damaged" };
       const pieces: Uint8Array[] = [];
       for await (const piece of read({ offsetBytes: 0, lengthBytes: sizeBytes }, signal)) pieces.push(piece.slice());

@@ -26,6 +26,13 @@ test("long jobs run one at a time, OCR last, and keep no picture waiting", () =>
   expect(startAll(queue)).toEqual(["photo"]);
 });
 
+test("a brief job does not wait for a long one in the background", () => {
+  const queue = queueOf({ film: "background" });
+  expect(startAll(queue)).toEqual(["film"]);
+  for (const job of ["a", "b"]) queue.add(job, "brief");
+  expect(startAll(queue)).toEqual(["b"]);
+});
+
 test("a job that somebody waits for never goes back to the background, and is not started twice", () => {
   const queue = queueOf({ other: "background", text: "background" });
   queue.add("text", "documents");

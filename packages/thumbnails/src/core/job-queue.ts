@@ -1,12 +1,12 @@
 import { NewestFirstQueue } from "./newest-first-queue.ts";
 
 /** Jobs of one lane wait for each other. The lanes are in the order of their priority. */
-const lanes = ["pictures", "documents", "conversions", "background", "ocr"] as const;
+const lanes = ["pictures", "documents", "conversions", "brief", "background", "ocr"] as const;
 export type Lane = (typeof lanes)[number];
 
 /**
  * Decides which job starts next. Pictures and documents share the workers. Each other lane has one more worker, so that
- * its long jobs never keep a short one waiting; "background" and "ocr" start nothing while people wait for a worker.
+ * its long jobs never keep a short one waiting; those from "brief" on start nothing while people wait for a worker.
  */
 export class JobQueue<T> {
   readonly #waiting: Readonly<Record<Lane, NewestFirstQueue<T>>>;
@@ -15,7 +15,14 @@ export class JobQueue<T> {
   /** `waitingMax` is for each lane. */
   constructor(waitingMax: number) {
     const queue = () => new NewestFirstQueue<T>(waitingMax);
-    this.#waiting = { pictures: queue(), documents: queue(), conversions: queue(), background: queue(), ocr: queue() };
+    this.#waiting = {
+      pictures: queue(),
+      documents: queue(),
+      conversions: queue(),
+      brief: queue(),
+      background: queue(),
+      ocr: queue(),
+    };
   }
 
   get waitingCount(): number {
@@ -43,6 +50,11 @@ export class JobQueue<T> {
     return job;
   }
 
+  /** Undefined unless the job runs. */
+  runningIn(job: T): Lane | undefined {
+    return this.#running.get(job);
+  }
+
   finish(job: T): void {
     this.#running.delete(job);
   }
@@ -52,7 +64,7 @@ export class JobQueue<T> {
     if (isShared(lane)) return running.filter(isShared).length < sharedWorkersMax;
     if (running.includes(lane)) return false;
     if (lane === "conversions") return true;
-    const before = lane === "ocr" ? this.#waiting.background.size : 0;
+    const before = lane === "ocr" ? this.#waiting.brief.size + this.#waiting.background.size : 0;
     return this.#waiting.pictures.size + this.#waiting.documents.size + before === 0;
   }
 }

@@ -8,6 +8,7 @@ import {
   isDocumentJob,
   type Capabilities,
   type Outcome,
+  type Priority,
   type Thumbnails,
   type ThumbnailSource,
   type Wanted,
@@ -72,7 +73,7 @@ export class ThumbnailMaker implements Thumbnails {
     this.#upkeep = deps.timers.every(upkeepIntervalMs, () => this.#keepUp());
   }
 
-  async get(source: ThumbnailSource, wanted: Wanted, signal: AbortSignal, priority?: "background"): Promise<Outcome> {
+  async get(source: ThumbnailSource, wanted: Wanted, signal: AbortSignal, priority?: Priority): Promise<Outcome> {
     if ((wanted === "pages" || wanted === "ocr") && !(await this.capabilities())[wanted]) return { kind: "none" };
     const key = `${source.contentKey}-${wanted}`;
     if (this.#lastPages?.key === key) return this.#lastPages.outcome;
@@ -92,7 +93,8 @@ export class ThumbnailMaker implements Thumbnails {
       oldest.reject(tooBusy());
     }
     const { timers, limits } = this.#deps;
-    const isPatient = lane === "background" || lane === "ocr";
+    const isPatient = lane === "brief" || lane === "background" || lane === "ocr";
+    if (typeof priority === "object") void request.started.promise.then(priority.onStart);
     const answer = request.join(signal, (onExpired) =>
       isPatient ? undefined : timers.after(limits.waitMsMax, onExpired),
     );
@@ -125,12 +127,12 @@ export class ThumbnailMaker implements Thumbnails {
     await Promise.all(workers.map(({ ended }) => ended));
   }
 
-  /** Drops a queued request. A running one continues, so that its result or failure is kept; but OCR takes too long. */
+  /** Drops a queued request. A running one continues, so that its result or failure is kept, unless it is in the way. */
   #forget(request: ThumbnailRequest): void {
-    if (!this.#queue.remove(request) && request.wanted !== "ocr") return;
+    const lane = this.#queue.runningIn(request);
+    if (!this.#queue.remove(request) && lane !== "brief" && lane !== "ocr") return;
     this.#requests.delete(request.key);
-    request.isCancelled = true;
-    request.worker?.kill();
+    request.cancelling.abort();
   }
 
   #serve(): void {
@@ -140,7 +142,7 @@ export class ThumbnailMaker implements Thumbnails {
       if (request === undefined) break;
       void this.#fulfil(request).finally(() => {
         this.#queue.finish(request);
-        if (!request.isCancelled) this.#requests.delete(request.key);
+        if (!request.cancelling.signal.aborted) this.#requests.delete(request.key);
         this.#serve();
       });
     }
@@ -179,15 +181,17 @@ export class ThumbnailMaker implements Thumbnails {
   }
 
   async #make(request: ThumbnailRequest): Promise<Outcome> {
-    const { signal } = this.#stopping;
+    const signal = AbortSignal.any([this.#stopping.signal, request.cancelling.signal]);
     const worker = await this.#readyWorker(request.source.owner);
+    const kill = (): void => worker.kill();
     try {
-      request.worker = worker;
-      const outcome = request.isCancelled ? undefined : await worker.make(request.source, request.wanted, signal);
-      if (outcome === undefined || request.isCancelled) throw new HoldfastError("cancelled", "The caller gave up.");
+      signal.addEventListener("abort", kill);
+      request.started.resolve();
+      const outcome = signal.aborted ? undefined : await worker.make(request.source, request.wanted, signal);
+      if (outcome === undefined || signal.aborted) throw new HoldfastError("cancelled", "The caller gave up.");
       return outcome;
     } finally {
-      request.worker = undefined;
+      signal.removeEventListener("abort", kill);
       this.#working.delete(worker);
       if (worker.isUsable) this.#idle.push({ worker, sinceMs: this.#deps.clock.monotonicMs() });
       if (this.#idle.length > this.#deps.limits.workersMax) this.#idle.shift()?.worker.kill();
@@ -227,9 +231,10 @@ export class ThumbnailMaker implements Thumbnails {
   }
 }
 
-function laneOf(wanted: Wanted, priority: "background" | undefined): Lane {
+function laneOf(wanted: Wanted, priority: Priority | undefined): Lane {
   if (wanted === "ocr") return "ocr";
   if (wanted === "pages") return "conversions";
+  if (typeof priority === "object") return "brief";
   return priority ?? (isDocumentJob(wanted) ? "documents" : "pictures");
 }
 

@@ -21,10 +21,10 @@ export class ThumbnailRequest {
   readonly key: string;
   readonly source: ThumbnailSource;
   readonly wanted: Wanted;
-  /** Set while a worker is at it. */
-  worker: { kill(): void } | undefined;
-  /** Its worker was killed, because nobody wanted the result. */
-  isCancelled = false;
+  /** Resolves when a worker is at it. */
+  readonly started = Promise.withResolvers<void>();
+  /** Aborted if nobody wants the result, and the work is not to go on. */
+  readonly cancelling = new AbortController();
   readonly #onAbandoned: () => void;
   readonly #waiters = new Set<Waiter>();
 
