@@ -92,6 +92,7 @@ async function sourceOf(file: string): Promise<ThumbnailSource> {
   return {
     name: path.basename(file),
     owner: "1",
+    origin: { ownerId: 1, entryId: 1, versionId: 1 },
     contentKey: createHash("sha256").update(file).digest("hex"),
     sizeBytes: (await stat(file)).size,
     read: ({ offsetBytes, lengthBytes }) =>

@@ -50,6 +50,7 @@ import { Readiness } from "./readiness.ts";
 import { Indexer } from "./search/indexer.ts";
 import { Pace } from "./search/pace.ts";
 import type { SearchIndex } from "./search/search-index.ts";
+import { ThumbnailCleaner } from "./thumbnail-cleaner.ts";
 
 /** What the mounts of a gateway work with, independent of HTTP and Connect. */
 export interface Gateway extends Pick<GatewayDeps, "masters" | "clock" | "random" | "passwordHasher"> {
@@ -129,6 +130,7 @@ export function assembleGateway(config: GatewayConfig, deps: GatewayDeps): Gatew
       deps.bytes.dropGrants();
   });
   const { isTransferring, early, ...files } = assembleFiles(config, deps, feed);
+  const cleaner = thumbnails.cached && new ThumbnailCleaner({ ...deps, feed }, thumbnails.cached);
   const pace = new SignInPace(config.signInPace, clock, isTransferring);
   const { encryptor, ...signIn } = createSignIn(config, deps, cache, pace);
   const readiness = new Readiness(masters, clock);
@@ -176,7 +178,7 @@ export function assembleGateway(config: GatewayConfig, deps: GatewayDeps): Gatew
     async stop() {
       stopping.abort();
       signIn.messages.stop();
-      await Promise.all([early?.stop(), files.indexer?.stop(), thumbnails.stop()]);
+      await Promise.all([early?.stop(), cleaner?.stop(), files.indexer?.stop(), thumbnails.stop()]);
       statusFeed.stop();
       await feed.stop();
       await Promise.all([accounts, compaction.stop(), emails.stopped(), failures.stop()]);

@@ -3,4 +3,13 @@ export { searchableText } from "./core/document-text.ts";
 export type { DocumentText } from "./core/document-text.ts";
 export type { FailureReason } from "./core/failure.ts";
 export { noThumbnails, parseDocumentText } from "./thumbnails.ts";
-export type { Capabilities, Outcome, Priority, Thumbnails, ThumbnailSource, Wanted } from "./thumbnails.ts";
+export type {
+  CachedOrigins,
+  Capabilities,
+  Origin,
+  Outcome,
+  Priority,
+  Thumbnails,
+  ThumbnailSource,
+  Wanted,
+} from "./thumbnails.ts";

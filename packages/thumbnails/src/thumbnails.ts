@@ -26,10 +26,29 @@ export function parseDocumentText(bytes: Uint8Array): DocumentText {
 /** Which jobs this machine can do. The others give `none`. */
 export type Capabilities = Readonly<Record<DocumentJob, boolean>>;
 
+/** The version of a file for which a picture or tags were made. */
+export interface Origin {
+  readonly ownerId: number;
+  readonly entryId: number;
+  readonly versionId: number;
+}
+
+/** The pictures and tags on a gateway's disk. They show what is in a file, so they must not outlast it. */
+export interface CachedOrigins {
+  /** One for each cached item. It waits until what earlier processes left is known. */
+  list(): Promise<Origin[]>;
+  /** Deletes the items of origins that `list` gave. */
+  erase(origins: ReadonlySet<Origin>): Promise<void>;
+  /** Called after an item was added. Its file may have been deleted while it was being made. */
+  onAdded: ((origin: Origin) => void) | undefined;
+}
+
 /** One version of a file. */
 export interface ThumbnailSource {
   /** Hex digits that identify content and owner, used as the cache key. */
   readonly contentKey: string;
+  /** Undefined = only failures are cached. */
+  readonly origin: Origin | undefined;
   /** A worker process that has read files of one owner never gets those of another. */
   readonly owner: string;
   readonly name: string;
@@ -57,6 +76,8 @@ export type Outcome =
 export type Priority = "background" | { readonly onStart: () => void };
 
 export interface Thumbnails {
+  /** Absent if nothing is kept on disk. */
+  readonly cached?: CachedOrigins;
   /**
    * Errors: cancelled; tooBusy after a long wait in the queue (try again); notFound if this machine cannot create
    * thumbnails; dataLoss and unavailable if the file cannot be read.

@@ -43,8 +43,12 @@ export async function answerThumbnail(
 
 /** A file as `Thumbnails` reads it. */
 export function thumbnailSourceOf(file: OpenFile, requestId: string): ThumbnailSource {
+  const { ownerId, entryId, versionId } = file.entry;
+  const origin = { ownerId: Number(ownerId), entryId: Number(entryId), versionId: Number(versionId) };
   return {
     contentKey: file.contentKey(),
+    // The change feed does not tell when an older version is deleted.
+    origin: file.versionId === versionId ? origin : undefined,
     owner: String(file.entry.ownerId),
     name: file.entry.name,
     sizeBytes: file.sizeBytes,

@@ -8,6 +8,7 @@ import {
 } from "@holdfast/proto/master/v1/master";
 import { EntryKind } from "@holdfast/proto/model/v1/model";
 import { untilWoken, type OnDemandWork } from "@holdfast/runtime";
+import { whoMayHaveLostFiles } from "../fs/lost-files.ts";
 import { backgroundWork, type IndexerDeps, type WorkDeps } from "./background-work.ts";
 import { Backlogs } from "./backlogs.ts";
 import { Cleaner } from "./cleaner.ts";
@@ -110,13 +111,11 @@ export class Indexer {
     if (changes.length === 0) return;
     this.#deps.pace.count(changes.length);
     this.#watchRoom();
-    for (const { change } of changes) {
-      if (change.case === "entry") this.#onEntry(change.value);
-      else if (change.case === "entryGone" || change.case === "trashGone")
-        this.#cleaner.plan(Number(change.value.ownerId));
-      else if (change.case === "account") this.#cleaner.plan(Number(change.value.userId));
-      // Transfers, and the removal of an account or a team folder, give files new owners without naming them.
-      else if (change.case === "access" && change.value.granteeId === 0n) this.#compareAll();
+    for (const one of changes) {
+      if (one.change.case === "entry") this.#onEntry(one.change.value);
+      const ownerId = whoMayHaveLostFiles(one);
+      if (ownerId === "anybody") this.#compareAll();
+      else if (ownerId !== undefined) this.#cleaner.plan(ownerId);
     }
   }
 

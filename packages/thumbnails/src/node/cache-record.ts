@@ -1,5 +1,5 @@
 import { crc32 } from "node:zlib";
-import type { Outcome } from "../thumbnails.ts";
+import type { Origin, Outcome } from "../thumbnails.ts";
 import type { FailureReason } from "../core/failure.ts";
 
 interface Scope {
@@ -10,7 +10,7 @@ interface Scope {
 
 /** A cached picture, or a cached failure with what it holds for. */
 export type CacheRecord =
-  | { readonly kind: "made"; readonly bytes: Uint8Array }
+  | { readonly kind: "made"; readonly bytes: Uint8Array; readonly origin: Origin }
   | (Scope & { readonly kind: "none" })
   | (Scope & { readonly kind: "failed"; readonly reason: FailureReason });
 
@@ -18,10 +18,17 @@ const checksumBytes = 4;
 const typeOfPicture = 1;
 const typeOfFailure = 2;
 
-/** Format: CRC-32 of the rest, one byte for the type, then the picture or JSON. */
+/** Three doubles. */
+const originBytes = 24;
+/** What `originIn` needs of a record. */
+export const headBytes = checksumBytes + 1 + originBytes;
+
+/** Format: CRC-32 of the rest, one byte for the type, then origin and picture, or JSON. */
 export function encodeRecord(record: CacheRecord): Uint8Array {
   const isMade = record.kind === "made";
-  const content = isMade ? record.bytes : new TextEncoder().encode(JSON.stringify(record));
+  const content = isMade
+    ? Buffer.concat([encodeOrigin(record.origin), record.bytes])
+    : Buffer.from(JSON.stringify(record));
   const encoded = new Uint8Array(checksumBytes + 1 + content.length);
   encoded[checksumBytes] = isMade ? typeOfPicture : typeOfFailure;
   encoded.set(content, checksumBytes + 1);
@@ -34,14 +41,27 @@ export function decodeRecord(encoded: Uint8Array): CacheRecord | undefined {
   if (encoded.length <= checksumBytes) return undefined;
   const rest = encoded.subarray(checksumBytes);
   if (new DataView(encoded.buffer, encoded.byteOffset).getUint32(0) !== crc32(rest)) return undefined;
-  const content = rest.subarray(1);
-  if (rest[0] === typeOfPicture) return { kind: "made", bytes: content };
-  return JSON.parse(new TextDecoder().decode(content)) as CacheRecord;
+  const origin = originIn(encoded);
+  if (origin === "none") return JSON.parse(new TextDecoder().decode(rest.subarray(1))) as CacheRecord;
+  return origin === "damaged" ? undefined : { kind: "made", bytes: encoded.subarray(headBytes), origin };
+}
+
+/** Reads the start of a record, without the checksum. A failure has no origin. */
+export function originIn(head: Uint8Array): Origin | "none" | "damaged" {
+  if (head[checksumBytes] === typeOfFailure) return "none";
+  if (head[checksumBytes] !== typeOfPicture || head.length < headBytes) return "damaged";
+  const ids = new Float64Array(Uint8Array.from(head.subarray(checksumBytes + 1, headBytes)).buffer);
+  const [ownerId = 0, entryId = 0, versionId = 0] = ids;
+  return ids.every((id) => Number.isSafeInteger(id) && id > 0) ? { ownerId, entryId, versionId } : "damaged";
+}
+
+function encodeOrigin({ ownerId, entryId, versionId }: Origin): Uint8Array {
+  return new Uint8Array(Float64Array.of(ownerId, entryId, versionId).buffer);
 }
 
 /** Returns the cached outcome; undefined if a cached failure has expired, or was that of another extension. */
 export function outcomeOfRecord(record: CacheRecord, extension: string, nowMs: number): Outcome | undefined {
-  if (record.kind === "made") return record;
+  if (record.kind === "made") return { kind: "made", bytes: record.bytes };
   if (record.untilMs <= nowMs || record.extension !== extension) return undefined;
   return record.kind === "none" ? { kind: "none" } : { kind: "failed", reason: record.reason };
 }

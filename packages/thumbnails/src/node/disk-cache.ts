@@ -1,7 +1,8 @@
 import { randomBytes } from "node:crypto";
-import { mkdir, readdir, readFile, rename, rm, stat, statfs, utimes, writeFile } from "node:fs/promises";
+import { mkdir, open, readdir, readFile, rename, rm, statfs, utimes, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { decodeRecord, encodeRecord, type CacheRecord } from "./cache-record.ts";
+import type { CachedOrigins, Origin } from "../thumbnails.ts";
+import { decodeRecord, encodeRecord, headBytes, originIn, type CacheRecord } from "./cache-record.ts";
 
 /** Change it when thumbnails are created differently, so that old ones are ignored. */
 const recipe = "thumbnails-7";
@@ -13,6 +14,8 @@ interface Kept {
   readonly sizeBytes: number;
   /** File time; updated at most once an hour. */
   readonly usedAtMs: number;
+  /** Undefined for a failure. */
+  readonly origin: Origin | undefined;
 }
 
 /**
@@ -20,7 +23,9 @@ interface Kept {
  * full disk, and deletes the least recently used files first. Errors are ignored, because everything can be created
  * again.
  */
-export class DiskCache {
+export class DiskCache implements CachedOrigins {
+  onAdded: CachedOrigins["onAdded"];
+  readonly #loaded: Promise<void>;
   readonly #directory: string;
   readonly #bytesMax: number;
   /** Least recently used first. */
@@ -30,14 +35,25 @@ export class DiskCache {
   constructor(directory: string, bytesMax: number) {
     this.#directory = directory;
     this.#bytesMax = bytesMax;
+    this.#loaded = this.#load();
   }
 
   get usedBytes(): number {
     return this.#usedBytes;
   }
 
+  async list(): Promise<Origin[]> {
+    await this.#loaded;
+    return [...this.#kept.values()].flatMap(({ origin }) => origin ?? []);
+  }
+
+  async erase(origins: ReadonlySet<Origin>): Promise<void> {
+    for (const [key, { origin }] of this.#kept)
+      if (origin !== undefined && origins.has(origin)) await this.#delete(key);
+  }
+
   /** Reads the cache of earlier processes, and deletes incomplete files and those of other versions. */
-  async load(): Promise<void> {
+  async #load(): Promise<void> {
     const folders = await readdir(this.#directory).catch(() => []);
     // Only delete folders with our name pattern, because the configured folder may contain other files.
     for (const name of folders.filter((name) => /^thumbnails-\d+$/.test(name) && name !== recipe))
@@ -46,9 +62,9 @@ export class DiskCache {
     for (const folder of await readdir(path.join(this.#directory, recipe)).catch(() => [])) {
       for (const name of await readdir(path.join(this.#directory, recipe, folder)).catch(() => [])) {
         const file = path.join(this.#directory, recipe, folder, name);
-        if (name.endsWith(".new")) await rm(file, { force: true }).catch(() => undefined);
-        const known = await stat(file).catch(() => undefined);
-        if (known !== undefined) found.push({ key: name, sizeBytes: known.size, usedAtMs: known.mtimeMs });
+        const kept = name.endsWith(".new") ? undefined : await keptIn(file).catch(() => undefined);
+        if (kept === undefined) await rm(file, { force: true }).catch(() => undefined);
+        else found.push({ key: name, ...kept });
       }
     }
     found.sort((left, right) => left.usedAtMs - right.usedAtMs);
@@ -60,12 +76,13 @@ export class DiskCache {
     const encoded = await readFile(file).catch(() => undefined);
     const record = encoded === undefined ? undefined : decodeRecord(encoded);
     if (record === undefined) {
-      this.#forget(key);
+      // What is left of a damaged picture must not stay unnoticed.
+      if (encoded !== undefined || this.#kept.has(key)) await this.#delete(key);
       return undefined;
     }
-    const usedAtMs = this.#kept.get(key)?.usedAtMs ?? 0;
+    const { usedAtMs = 0, origin = originOf(record) } = this.#kept.get(key) ?? {};
     const isTouched = nowMs - usedAtMs > touchIntervalMs;
-    this.#keep(key, { sizeBytes: encoded?.length ?? 0, usedAtMs: isTouched ? nowMs : usedAtMs });
+    this.#keep(key, { sizeBytes: encoded?.length ?? 0, usedAtMs: isTouched ? nowMs : usedAtMs, origin });
     if (isTouched) await utimes(file, nowMs / 1000, nowMs / 1000).catch(() => undefined);
     return record;
   }
@@ -82,7 +99,8 @@ export class DiskCache {
       await rm(unfinished, { force: true }).catch(() => undefined);
       return;
     }
-    this.#keep(key, { sizeBytes: encoded.length, usedAtMs: nowMs });
+    this.#keep(key, { sizeBytes: encoded.length, usedAtMs: nowMs, origin: originOf(record) });
+    if (record.kind === "made") this.onAdded?.(record.origin);
     if (this.#usedBytes > this.#bytesMax) await this.trim();
   }
 
@@ -93,9 +111,13 @@ export class DiskCache {
     const bytesMax = Math.min(this.#bytesMax, (freeBytes + this.#usedBytes) * shareOfFreeMax);
     for (const key of this.#kept.keys()) {
       if (this.#usedBytes <= bytesMax) return;
-      this.#forget(key);
-      await rm(this.#fileOf(key), { force: true }).catch(() => undefined);
+      await this.#delete(key);
     }
+  }
+
+  async #delete(key: string): Promise<void> {
+    this.#forget(key);
+    await rm(this.#fileOf(key), { force: true }).catch(() => undefined);
   }
 
   #keep(key: string, kept: Kept): void {
@@ -113,4 +135,20 @@ export class DiskCache {
   #fileOf(key: string): string {
     return path.join(this.#directory, recipe, key.slice(0, 2), key);
   }
+}
+
+function originOf(record: CacheRecord): Origin | undefined {
+  return record.kind === "made" ? record.origin : undefined;
+}
+
+/** Undefined if the start of the file is damaged. Errors: those of the file system. */
+async function keptIn(file: string): Promise<Kept | undefined> {
+  await using handle = await open(file);
+  const [{ size, mtimeMs }, { buffer, bytesRead }] = await Promise.all([
+    handle.stat(),
+    handle.read(Buffer.alloc(headBytes)),
+  ]);
+  const origin = originIn(buffer.subarray(0, bytesRead));
+  if (origin === "damaged") return undefined;
+  return { sizeBytes: size, usedAtMs: mtimeMs, origin: origin === "none" ? undefined : origin };
 }

@@ -28,6 +28,5 @@ const defaultLimits: MakerLimits = {
 /** Creates the thumbnail service. Worker processes start on demand. */
 export function openThumbnails(options: ThumbnailsOptions): Thumbnails {
   const cache = new DiskCache(options.directory, options.cacheBytesMax);
-  void cache.load();
   return new ThumbnailMaker({ ...options, cache, limits: { ...defaultLimits, ...options.limits } });
 }

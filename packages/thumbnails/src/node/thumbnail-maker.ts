@@ -53,6 +53,7 @@ const lastPagesMs = 60_000;
 
 /** Has jobs done by worker processes. Pictures, tags and all failures are cached on disk; what documents say is not. */
 export class ThumbnailMaker implements Thumbnails {
+  readonly cached: DiskCache;
   readonly #deps: MakerDeps;
   readonly #meter: ThumbnailMeter;
   readonly #queue: JobQueue<ThumbnailRequest>;
@@ -68,6 +69,7 @@ export class ThumbnailMaker implements Thumbnails {
 
   constructor(deps: MakerDeps) {
     this.#deps = deps;
+    this.cached = deps.cache;
     this.#meter = new ThumbnailMeter(deps.metrics);
     this.#queue = new JobQueue(deps.limits.waitingMax);
     this.#upkeep = deps.timers.every(upkeepIntervalMs, () => this.#keepUp());
@@ -122,6 +124,7 @@ export class ThumbnailMaker implements Thumbnails {
   async stop(): Promise<void> {
     this.#upkeep.cancel();
     this.#stopping.abort();
+    for (const { cancelling } of this.#requests.values()) cancelling.abort();
     const workers = [...this.#working, ...this.#idle.map(({ worker }) => worker)];
     for (const worker of workers) worker.kill();
     await Promise.all(workers.map(({ ended }) => ended));
@@ -175,13 +178,14 @@ export class ThumbnailMaker implements Thumbnails {
   /** What a document says must not outlast its file on this disk. */
   async #remember({ key, source, wanted }: ThumbnailRequest, outcome: Outcome): Promise<void> {
     const { cache, clock } = this.#deps;
-    if (!isDocumentJob(wanted) || outcome.kind === "failed")
-      await cache.write(key, recordOf(outcome, extensionOf(source.name), clock.wallMs()), clock.wallMs());
+    const record =
+      isDocumentJob(wanted) && outcome.kind !== "failed" ? undefined : recordOf(outcome, source, clock.wallMs());
+    if (record !== undefined) await cache.write(key, record, clock.wallMs());
     else if (wanted === "pages") this.#lastPages = { key, outcome, untilMs: clock.monotonicMs() + lastPagesMs };
   }
 
   async #make(request: ThumbnailRequest): Promise<Outcome> {
-    const signal = AbortSignal.any([this.#stopping.signal, request.cancelling.signal]);
+    const { signal } = request.cancelling;
     const worker = await this.#readyWorker(request.source.owner);
     const kill = (): void => worker.kill();
     try {
@@ -238,8 +242,9 @@ function laneOf(wanted: Wanted, priority: Priority | undefined): Lane {
   return priority ?? (isDocumentJob(wanted) ? "documents" : "pictures");
 }
 
-function recordOf(outcome: Outcome, extension: string, nowMs: number): CacheRecord {
-  if (outcome.kind === "made") return outcome;
+function recordOf(outcome: Outcome, { name, origin }: ThumbnailSource, nowMs: number): CacheRecord | undefined {
+  if (outcome.kind === "made") return origin && { ...outcome, origin };
+  const extension = extensionOf(name);
   if (outcome.kind === "none") return { kind: "none", extension, untilMs: nowMs + rememberedMsByReason.none };
   // Without `detail`: a library's message may quote the file.
   const { kind, reason } = outcome;

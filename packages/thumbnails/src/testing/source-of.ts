@@ -8,6 +8,7 @@ export function sourceOf(name: string, bytes: Uint8Array): ThumbnailSource & { r
     name,
     sizeBytes: bytes.length,
     owner: "1",
+    origin: { ownerId: 1, entryId: 1, versionId: 1 },
     contentKey: createHash("sha256").update(bytes).digest("hex"),
     async *read({ offsetBytes, lengthBytes }) {
       readBytes += lengthBytes;

@@ -1,0 +1,29 @@
+import { mkdtemp, readdir, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import type { Origin } from "../thumbnails.ts";
+import { DiskCache } from "./disk-cache.ts";
+
+test("pictures are erased by their origin, also after a restart; one whose origin is unreadable goes at once", async () => {
+  const directory = await mkdtemp(path.join(tmpdir(), "holdfast-thumbnails-"));
+  onTestFinished(() => rm(directory, { recursive: true }));
+  const files = async () =>
+    (await readdir(directory, { recursive: true })).filter((name) => name.endsWith("-small")).sort();
+  const origins = [1, 2, 2 ** 40].map((entryId) => ({ ownerId: 7, entryId, versionId: entryId + 1 }));
+  const first = new DiskCache(directory, 1e6);
+  const added: Origin[] = [];
+  first.onAdded = (origin) => added.push(origin);
+  await first.list();
+  for (const origin of origins)
+    await first.write(`aa${origin.entryId}0-small`, { kind: "made", bytes: Buffer.from("page"), origin }, 0);
+  expect(added).toEqual(origins);
+  await writeFile(path.join(directory, (await files())[0] ?? ""), Buffer.alloc(40));
+
+  const second = new DiskCache(directory, 1e6);
+  const listed = await second.list();
+  expect(listed.toSorted((one, other) => one.entryId - other.entryId)).toEqual(origins.slice(1));
+  expect(await second.read("aa20-small", 0)).toMatchObject({ bytes: Buffer.from("page") });
+  await second.erase(new Set(listed.filter(({ entryId }) => entryId === 2)));
+  expect((await files()).map((file) => path.basename(file))).toEqual([`aa${2 ** 40}0-small`]);
+});
