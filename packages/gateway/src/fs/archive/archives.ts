@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { promisify } from "node:util";
-import { deflateRaw, inflateRaw } from "node:zlib";
+import { deflateRaw, deflateRawSync, inflateRaw, inflateRawSync } from "node:zlib";
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
 import {
   HoldfastError,
@@ -22,8 +22,15 @@ import { fillChecksums } from "./fill-checksums.ts";
 import { readZip } from "./read-zip.ts";
 import { ZipLayout } from "./zip-layout.ts";
 
-const deflate = promisify(deflateRaw);
-const inflate = promisify(inflateRaw);
+/**
+ * Up to this size, zlib is done sooner than the thread pool would answer. Virtual time does not wait for that pool, so
+ * tests on it keep their zips this small.
+ */
+const atOnceBytesMax = 4096;
+const deflate = async (bytes: Uint8Array): Promise<Buffer> =>
+  bytes.length <= atOnceBytesMax ? deflateRawSync(bytes) : promisify(deflateRaw)(bytes);
+const inflate = async (bytes: Uint8Array, limit: { readonly maxOutputLength: number }): Promise<Buffer> =>
+  bytes.length <= atOnceBytesMax ? inflateRawSync(bytes, limit) : promisify(inflateRaw)(bytes, limit);
 /** Maximum number of entries selected for a zip, without their content. */
 const chosenMax = 10_000;
 /** Maximum size of a manifest, which is enough for about 200,000 files. */
