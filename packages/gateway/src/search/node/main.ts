@@ -1,5 +1,6 @@
 /** The process that holds the index files, because `node:sqlite` blocks its thread. It ends with its channel to the gateway. */
 import { existsSync, mkdirSync } from "node:fs";
+import { flushCompileCache } from "node:module";
 import path from "node:path";
 import type { IndexAnswer, IndexCall } from "./index-process.ts";
 import { OwnerFile } from "./owner-file.ts";
@@ -8,6 +9,8 @@ import { OwnerFile } from "./owner-file.ts";
 const [openFilesMax, openMs] = [24, 5000];
 const openFiles = new Map<string, { readonly index: OwnerFile; readonly timer: NodeJS.Timeout }>();
 
+// Node keeps compiled code only at a clean exit, and this process is killed.
+flushCompileCache();
 process.umask(0o077);
 process.on("message", ({ id, ...call }: IndexCall & { readonly id: number }) => {
   // If the gateway has gone, nobody waits for the answer.
