@@ -16,10 +16,12 @@ const sourceOf = (name) =>
 
 /**
  * The programs that are started often, with the folders of their bundles. `embedded` are those that it may import and
- * run in its own process: they are in its bundle, so that no module is loaded twice.
+ * run in its own process: they are in its bundle, so that no module is loaded twice. With `leavesLibraries` those of its
+ * own package stay where they are, beside their native code and WebAssembly.
  */
-export const programs = [...roles, "cli", "supervisor", "recovery"].map((name) => ({
+export const programs = [...roles, "cli", "supervisor", "recovery", "thumbnails"].map((name) => ({
   source: sourceOf(name),
+  leavesLibraries: name === "thumbnails",
   embedded: name === "supervisor" ? roles.map(sourceOf) : [],
   folder: path.join(root, "node_modules/.cache/bundles", name),
 }));
@@ -55,11 +57,14 @@ if (bundle !== undefined) {
   const files = new Map(
     Object.entries(bundle.entries).map(([source, file]) => [pathToFileURL(path.join(root, source)).href, file]),
   );
+  const folderUrl = `${pathToFileURL(program.folder).href}/`;
   const hooks = module.registerHooks({
     resolve(specifier, context, next) {
+      if (program.leavesLibraries && context.parentURL?.startsWith(folderUrl) && !specifier.startsWith("."))
+        return next(specifier, { ...context, parentURL: pathToFileURL(program.source).href });
       const file = files.get(specifier);
       if (file === undefined) return next(specifier, context);
-      if (program.embedded.length === 0) hooks.deregister();
+      if (program.embedded.length === 0 && !program.leavesLibraries) hooks.deregister();
       return { url: pathToFileURL(path.join(program.folder, file)).href, format: "module", shortCircuit: true };
     },
   });

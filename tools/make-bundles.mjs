@@ -60,27 +60,38 @@ const lazyBuiltins = {
   },
 };
 
+/** Leaves out the libraries that are imported below `sourceFolder`. bundles.mjs lets Node find them from there. */
+const withoutLibraries = (sourceFolder) => ({
+  name: "without-libraries",
+  resolveId(name, importer) {
+    const isLibrary = !/^(\.|@holdfast\/)/.test(name) && !isBuiltin(name);
+    return isLibrary && importer?.startsWith(sourceFolder) ? { id: name, external: true } : undefined;
+  },
+});
+
 /** Other processes may be reading or making the same file. */
 function writeAtomically(file, text) {
   writeFileSync(`${file}.${process.pid}`, text);
   renameSync(`${file}.${process.pid}`, file);
 }
 
-for (const { source, embedded, folder } of programs.filter((program) => freshBundle(program) === undefined)) {
+const stale = programs.filter((program) => freshBundle(program) === undefined);
+for (const { source, embedded, leavesLibraries, folder } of stale) {
   const others = [import.meta.filename, path.join(import.meta.dirname, "../pnpm-lock.yaml")];
   const stamps = Object.fromEntries(others.map((file) => [path.relative(root, file), stampOf(file)]));
   const { output } = await build({
     input: [source, ...embedded],
     platform: "node",
-    plugins: [asFromSources(folder, stamps), lazyBuiltins],
+    plugins: [leavesLibraries && withoutLibraries(path.dirname(source)), asFromSources(folder, stamps), lazyBuiltins],
     makeAbsoluteExternalsRelative: false,
-    preserveEntrySignatures: embedded.length === 0 ? false : "allow-extension",
+    // The worker awaits its jobs at the top level, so a part that imported from its entry would wait for ever.
+    preserveEntrySignatures: leavesLibraries ? "strict" : embedded.length === 0 ? false : "allow-extension",
     write: false,
     logLevel: "silent",
     // Older files stay, because a running process may load them later.
     output: { entryFileNames: "[name]-[hash].mjs", chunkFileNames: "[name]-[hash].mjs", comments: false },
   });
-  if (output.some(({ code }) => code.includes("import.meta.resolve(")))
+  if (!leavesLibraries && output.some(({ code }) => code.includes("import.meta.resolve(")))
     throw new Error(
       `${source} reaches import.meta.resolve, which a bundle would answer from its own place; use createRequire`,
     );

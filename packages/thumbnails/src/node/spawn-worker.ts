@@ -5,7 +5,7 @@ import { setPriority } from "node:os";
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { createRequire } from "node:module";
-import { fileURLToPath } from "node:url";
+import { fileURLToPath, pathToFileURL } from "node:url";
 
 /** Limits that the kernel enforces. */
 export interface KernelLimits {
@@ -30,12 +30,16 @@ export function spawnWorker(limits: KernelLimits): ChildProcess {
   const installed = createRequire(import.meta.url)
     .resolve("sharp")
     .replace(/(?<=[/\\]node_modules[/\\]).*$/, "");
+  // A worker starts from its bundle if this process may (ADR 21). To see that it is fresh, it looks at these files too.
+  const loader = path.resolve(packages, "../tools/bundles.mjs");
+  const usesBundles = process.env["NODE_OPTIONS"]?.includes("tools/bundles.mjs") === true && existsSync(loader);
+  const forBundles = usesBundles ? [path.dirname(loader), path.resolve(packages, "../pnpm-lock.yaml")] : [];
   const node = [
     process.execPath,
     "--permission",
     "--allow-addons",
     "--allow-child-process",
-    ...[packages, installed].map((folder) => `--allow-fs-read=${folder}`),
+    ...[packages, installed, ...forBundles].map((place) => `--allow-fs-read=${place}`),
     "--disable-warning=SecurityWarning",
     "--max-old-space-size=512",
     // 1 GiB. Otherwise the first library in WebAssembly reserves nearly all address space, and the next gets too little.
@@ -52,6 +56,7 @@ export function spawnWorker(limits: KernelLimits): ChildProcess {
     cwd: path.parse(script).root,
     env: {
       PATH: process.env["PATH"],
+      NODE_OPTIONS: usesBundles ? `--import=${pathToFileURL(loader).href}` : undefined,
       // Reduces the memory that the C library keeps after a large picture.
       MALLOC_ARENA_MAX: "2",
     },
