@@ -29,7 +29,10 @@ export interface StoreUnderTest {
 /** Bytes that differ by position, so that a test notices swapped data. */
 export function sampleBytes(lengthBytes: number, seed = 1): Uint8Array {
   const bytes = new Uint8Array(lengthBytes);
-  for (let index = 0; index < lengthBytes; index++) bytes[index] = (index * 31 + (index >> 8) * 7 + seed) & 255;
+  const periodBytes = Math.min(lengthBytes, 65_536);
+  for (let index = 0; index < periodBytes; index++) bytes[index] = (index * 31 + (index >> 8) * 7 + seed) & 255;
+  // From here on the formula repeats itself.
+  for (let index = periodBytes; index < lengthBytes; index *= 2) bytes.copyWithin(index, 0, index);
   return bytes;
 }
 

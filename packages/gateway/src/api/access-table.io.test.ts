@@ -218,7 +218,7 @@ async function checkLiveChanges(scene: Scene, asker: Asker, cells: readonly Cell
 
 function leaks(told: string, cells: readonly Cell[], wayName: string): readonly string[] {
   return cells.flatMap(({ letters, name, entryId }) => {
-    const [found] = new RegExp(`.{0,80}(${name}|(entry|parent|folder)Id":"${entryId}").{0,80}`, "i").exec(told) ?? [];
-    return letters === "-" && found !== undefined ? `${wayName} names ${name}: ${found}` : [];
+    const at = letters === "-" ? told.search(new RegExp(`${name}|(entry|parent|folder)Id":"${entryId}"`, "i")) : -1;
+    return at < 0 ? [] : `${wayName} names ${name}: ${told.slice(Math.max(0, at - 80), at + 100)}`;
   });
 }

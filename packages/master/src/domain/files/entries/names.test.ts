@@ -55,8 +55,10 @@ describe("order of names", () => {
 
 describe("UTF-8", () => {
   it("equals the host's encoding", () => {
+    // For its unit "binary", fast-check first builds a map of all code points, which takes a second.
+    const unit = fc.nat(0x10_ffff).map((codePoint) => String.fromCodePoint(codePoint));
     fc.assert(
-      fc.property(fc.string({ unit: "binary", maxLength: 60 }), (text) => {
+      fc.property(fc.string({ unit, maxLength: 60 }), (text) => {
         const bytes = encodeUtf8(text);
         expect(bytes).toEqual(new TextEncoder().encode(text));
         expect(utf8Length(text)).toBe(bytes.length);
