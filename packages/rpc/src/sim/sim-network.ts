@@ -1,3 +1,4 @@
+import type { DescService } from "@bufbuild/protobuf";
 import { HoldfastError } from "@holdfast/base";
 import { createMetrics, silentLogger, type Logger, type Metrics } from "@holdfast/observability";
 import type { SimProcess, SimWorld } from "@holdfast/runtime/sim";
@@ -5,7 +6,7 @@ import type { OpenCall } from "../binding/call.ts";
 import { bindClient } from "../binding/client-binding.ts";
 import { bindServices, type ServedMethod } from "../binding/server-binding.ts";
 import type { Listener, Network } from "../network.ts";
-import type { ServedService } from "../service.ts";
+import type { ServedService, ServiceClient } from "../service.ts";
 import { SimCall, simCodec, type SimClientCall } from "./sim-call.ts";
 import { SimLinks, type SimLinkQuality } from "./sim-links.ts";
 
@@ -71,14 +72,19 @@ class Hub implements SimNetwork {
   forProcess(process: SimProcess, ports: SimNetworkPorts = {}): Network {
     let isClosed = false;
     process.onEnd(() => this.#loseProcess(process));
+    const clients = new Map<string, unknown>();
     return {
-      client: (service, address) => {
+      client: <S extends DescService>(service: S, address: string) => {
+        const key = `${service.typeName} ${address}`;
+        if (clients.has(key)) return clients.get(key) as ServiceClient<S>;
         const open = (call: OpenCall): SimClientCall => {
           if (isClosed) throw new HoldfastError("unavailable", "this process is stopping and makes no new calls");
           return this.#open(process, address, call);
         };
         const transport = { codec: simCodec, open };
-        return bindClient(service, () => () => transport, process.random);
+        const client = bindClient(service, () => () => transport, process.random);
+        clients.set(key, client);
+        return client;
       },
       listen: async (address, services) => this.#listen(process, address, { services, ports }),
       close: async () => {
