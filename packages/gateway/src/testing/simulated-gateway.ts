@@ -24,6 +24,8 @@ export interface SimulatedGatewayDeps {
   readonly nodeCount?: number;
   /** Default 64 KiB. */
   readonly chunkSizeBytes?: number;
+  /** Time between two scrubs, each of which reads all that the test has stored. Default one minute. */
+  readonly scrubIntervalMs?: number;
   readonly logger?: Logger;
   readonly metrics?: Metrics;
   readonly thumbnails?: Thumbnails;
@@ -223,8 +225,8 @@ function connectGateway(
 
 function startMachines(deps: SimulatedGatewayDeps): Pick<SimulatedGateway, "world" | "cluster" | "process"> {
   const world = createSimWorld(7);
-  const { nodeCount = shape.nodeCount, chunkSizeBytes = shape.chunkSizeBytes } = deps;
-  const cluster = new SimulatedCluster(world, { ...shape, nodeCount, chunkSizeBytes });
+  const { nodeCount = shape.nodeCount, chunkSizeBytes = shape.chunkSizeBytes, scrubIntervalMs = 60_000 } = deps;
+  const cluster = new SimulatedCluster(world, { ...shape, nodeCount, chunkSizeBytes, scrubIntervalMs });
   const process = world.machine("gateway-1").startProcess();
   const aheadMs = (deps.wallMs ?? process.clock.wallMs()) - process.clock.wallMs();
   for (const machine of world.machines()) {

@@ -77,7 +77,7 @@ export function masterOf(id: number, shape: WorldShape, ports: HostPorts): [Mast
       },
     },
     diskReserveBytes: 1 << 20,
-    tableScrubIntervalMsMin: 4_000,
+    tableScrubIntervalMsMin: shape.scrubIntervalMs ?? 4_000,
     ...(shape.joinSecret !== undefined && { joinSecret: shape.joinSecret }),
   };
   const encryptionKeys = [new Uint8Array(32).fill(7)];
@@ -96,14 +96,14 @@ export function masterOf(id: number, shape: WorldShape, ports: HostPorts): [Mast
   ];
 }
 
-/** Scrubbing covers all chunks every second, so that damage is found during the run. */
+/** A scrub covers all chunks within a second. */
 export function chunkserverOf(id: number, shape: WorldShape, ports: HostPorts): [ChunkserverConfig, ChunkserverPorts] {
   const config: ChunkserverConfig = {
     ...chunkserverDefaults,
     store: { ...chunkserverDefaults.store, spaceCheckIntervalMs: 1_000 },
     scrub: {
       ...chunkserverDefaults.scrub,
-      againAfterMs: 2_500,
+      againAfterMs: shape.scrubIntervalMs ?? 2_500,
       idleMs: 500,
       bytesPerSecondMin: 64 << 20,
       saveIntervalMs: 1_000,

@@ -27,6 +27,8 @@ export interface WorldShape {
   readonly losesNode: boolean;
   /** Whether three more people and the visitor of a link share files. Default false. */
   readonly hasSharing?: boolean;
+  /** Time between two scrubs of replicas, and of tables. Default: a few seconds, so that damage is found during a run. */
+  readonly scrubIntervalMs?: number;
   /** Default: every node may join. */
   readonly joinSecret?: string;
 }
