@@ -1,12 +1,23 @@
-import { registerHooks } from "node:module";
+import { registerHooks, setSourceMapsSupport, type ResolveFnOutput } from "node:module";
+
+// Our own code needs no source maps, and Node would read those of every library.
+setSourceMapsSupport(false);
+
+/** By the package that asks, the conditions and the name. */
+const resolvedNames = new Map<string, ResolveFnOutput>();
 
 // Vitest sends a message for each import of ours, so that its watch mode knows what to run again, and Node looks at the
-// disk to resolve it. With thousands of imports that takes each project of `npm test` more than a second.
+// disk to resolve it. With thousands of imports that takes each project of `npm test` several seconds.
 registerHooks({
   resolve(specifier, context, next) {
-    const { parentURL } = context;
-    const isOurs =
-      parentURL !== undefined && !parentURL.includes("/node_modules/") && /^\.\.?\/.*\.ts$/.test(specifier);
-    return isOurs ? { url: new URL(specifier, parentURL).href, shortCircuit: true } : next(specifier, context);
+    const { parentURL, conditions } = context;
+    if (parentURL === undefined || parentURL.includes("/node_modules/")) return next(specifier, context);
+    if (/^\.\.?\/.*\.ts$/.test(specifier)) return { url: new URL(specifier, parentURL).href, shortCircuit: true };
+    const [sourceFolder] = /^.*\/src\//.exec(parentURL) ?? [];
+    if (sourceFolder === undefined || !/^(@|node:)/.test(specifier)) return next(specifier, context);
+    const key = `${sourceFolder} ${conditions.join()} ${specifier}`;
+    const resolved = resolvedNames.get(key) ?? next(specifier, context);
+    resolvedNames.set(key, resolved);
+    return { ...resolved, shortCircuit: true };
   },
 });

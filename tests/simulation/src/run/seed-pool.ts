@@ -22,8 +22,15 @@ export interface SeedPoolOptions {
   readonly plantsDefects?: boolean;
 }
 
-/** A larger young generation, so that garbage is collected less often. */
-const nodeFlags = ["--max-semi-space-size=32", "--disable-warning=ExperimentalWarning"];
+/** So that garbage is collected less often, and without threads that take the cores of other workers. */
+const nodeFlags = [
+  "--external-memory-accounted-in-global-limit",
+  "--initial-old-space-size=512",
+  "--min-semi-space-size=32",
+  "--no-parallel-scavenge",
+  "--no-flush-bytecode",
+  "--disable-warning=ExperimentalWarning",
+];
 
 /** Runs seeds in several worker processes until none is left. Fails if a worker dies. */
 export async function runSeedPool(options: SeedPoolOptions): Promise<void> {
