@@ -35,12 +35,11 @@ interface Job {
 /** Projects whose files run one after the other, and that would end long after the rest. */
 const halvedProjects = ["process", "browser"];
 
-/** Among others, the longest projects run in two halves. */
+/** Among others, the longest projects run in two halves. Without them `io` is the longest, and waits while a core is idle. */
 function jobsOf(chosen: readonly string[]): Job[] {
+  const halved = halvedProjects.some((project) => chosen.includes(project)) ? halvedProjects : ["io"];
   return chosen.flatMap((project): Job[] =>
-    halvedProjects.includes(project) && chosen.length > 1
-      ? ["1/2", "2/2"].map((shard) => ({ project, shard }))
-      : [{ project }],
+    halved.includes(project) && chosen.length > 1 ? ["1/2", "2/2"].map((shard) => ({ project, shard })) : [{ project }],
   );
 }
 
