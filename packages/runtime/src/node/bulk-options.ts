@@ -8,6 +8,8 @@ import options from "./bulk-options.json" with { type: "json" };
  *   which took a third of a chunkserver's CPU time. With the first two flags the buffers count towards a heap of this size
  *   (MiB) and are freed by cheap minor collections.
  * - The next two flags limit the young generation, and keep a heap from growing to four times its live data.
+ * - Half a minute after a start, V8 would collect the whole heap twice, to give back about 25 MiB. With the fifth flag it
+ *   shrinks only a heap that has been full.
  * - A request passes hundreds of functions once each. Two flags let V8 optimise them three to four times sooner.
  * - `node:ffi` (`page-cache.ts`) would warn that it may change. The version of Node is pinned.
  * - Disk operations use Node's thread pool. A master's log must not wait there behind the syncs of chunks.
