@@ -278,8 +278,8 @@ export interface RaftNode {
    */
   readIndex(signal?: AbortSignal): Promise<LogIndex>;
   /**
-   * Whether a read that has begun is linearizable without `readIndex`: the lease holds, and everything committed is
-   * applied. It only looks at the clock. Ask anew for every read.
+   * Whether a read that has begun is linearizable without `readIndex`: the lease holds or all members of the term run
+   * in this process, and everything committed is applied. It sends nothing. Ask anew for every read.
    */
   canReadLocally(): boolean;
   /** Resolves when this node has applied `index`. Errors: `cancelled`. */

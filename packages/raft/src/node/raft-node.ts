@@ -71,26 +71,25 @@ export class LocalRaftNode implements RaftNode {
 
   async readIndex(signal?: AbortSignal): Promise<LogIndex> {
     this.#mustRun();
-    const leased = this.#leasedIndex();
-    if (leased !== undefined && leased <= this.#loop.deps.applied.value) return leased;
+    const known = this.#knownReadIndex();
+    if (known !== undefined && known <= this.#loop.deps.applied.value) return known;
     const { settings, ports } = this.#opened;
     const late = "no majority of the masters confirmed the read in time; nothing was read. Try again";
     const limits = { timers: ports.timers, timeoutMs: settings.readTimeoutMs, signal, late };
     return waitWithin(limits, async (untilLate) => {
-      const index = leased ?? readIndexOf(await this.#loop.readIndex(), this.addressOf);
+      const index = known ?? readIndexOf(await this.#loop.readIndex(), this.addressOf);
       await this.waitApplied(index, untilLate);
       return index;
     });
   }
 
   canReadLocally(): boolean {
-    return this.#loop.isRunning && (this.#leasedIndex() ?? Infinity) <= this.#loop.deps.applied.value;
+    return this.#loop.isRunning && (this.#knownReadIndex() ?? Infinity) <= this.#loop.deps.applied.value;
   }
 
-  #leasedIndex(): LogIndex | undefined {
-    const index = this.#loop.deps.lease.index();
-    if (index !== undefined) this.#timekeeper.noteLeasedRead();
-    return index;
+  /** The index for a linearizable read, if it is known without a round of heartbeats. */
+  #knownReadIndex(): LogIndex | undefined {
+    return this.#timekeeper.colocatedReadIndex() ?? this.#loop.deps.lease.index();
   }
 
   waitApplied(index: LogIndex, signal?: AbortSignal): Promise<void> {

@@ -1,8 +1,8 @@
 import type { Timer } from "@holdfast/runtime";
 import type { Tick } from "../core/input.ts";
 import type { RaftView } from "../core/raft-core.ts";
-import type { LogIndex } from "../core/types.ts";
-import { ColocatedMembers, type PausableMember } from "./colocated-members.ts";
+import type { LogIndex, PeerId, Term } from "../core/types.ts";
+import { ColocatedMembers, type ColocatedMember } from "./colocated-members.ts";
 import { promisesKeptMs } from "./membership/promises.ts";
 import { isSuperseded } from "./membership/survivor.ts";
 import type { OpenedNode } from "./node-deps.ts";
@@ -17,7 +17,7 @@ const overdueTicks = 2;
  * next one that matters. So a leader wakes up for its heartbeats, a follower only when they arrive or are missing, and a
  * group within one process not at all.
  */
-export class Timekeeper implements PausableMember {
+export class Timekeeper implements ColocatedMember {
   readonly #opened: OpenedNode;
   readonly #loop: RaftLoop;
   readonly #showMetrics: () => void;
@@ -25,10 +25,9 @@ export class Timekeeper implements PausableMember {
   readonly #colocated: ColocatedMembers;
   /** Set while the group is quiescent. */
   #wakeAll: (() => void) | undefined;
-  #quiescedMs = 0;
   #idleWrite: Timer | undefined;
   /** As of the last turn. */
-  #isLeader = false;
+  #view: RaftView | undefined;
   /** Ticks of the present turn. */
   #ticks = 0;
 
@@ -66,7 +65,7 @@ export class Timekeeper implements PausableMember {
   beforeTurn(): readonly Tick[] {
     const { bootstrap, lease, extension } = this.#loop.deps;
     this.#wakeAll?.();
-    this.#ticks = this.#ticker.take(!this.#isLeader);
+    this.#ticks = this.#ticker.take(this.#view?.role !== "leader");
     if (this.#ticks === 0 || bootstrap.joinState === "undecided" || isSuperseded(this.#loop.view())) return [];
     const tick: Tick = { kind: "tick", isBound: lease.isBound, extensionTicks: extension.ticks() };
     return Array.from({ length: this.#ticks }, () => tick);
@@ -74,27 +73,33 @@ export class Timekeeper implements PausableMember {
 
   afterTurn(view: RaftView): void {
     const { core, deps } = this.#loop;
-    this.#isLeader = view.role === "leader";
+    this.#view = view;
     if (this.#ticks > 0) this.#doPeriodicWork(view);
     this.planIdleWrite();
     const needsEveryTick = !deps.bootstrap.mayVote || deps.confChanges.isTiming;
     const ticksMax = needsEveryTick ? 1 : this.#opened.settings.heartbeatTicks + overdueTicks;
     this.#ticker.plan(Math.min(core.ticksToTimeout(), ticksMax));
     if (!core.isSettled()) return;
-    this.#colocated.quiesce(view.peers.map(({ id }) => deps.members.memberInfo.get(id)?.incarnation ?? ""));
+    this.#colocated.quiesce(view.peers.map(({ id }) => this.#incarnationOf(id)));
   }
 
-  /** Reads that keep coming wake the group, so that heartbeats renew the lease. A few right after a round don't. */
-  noteLeasedRead(): void {
-    if (this.#wakeAll === undefined) return;
-    const { ports, settings } = this.#opened;
-    const quietMs = ports.clock.monotonicMs() - this.#quiescedMs;
-    if (quietMs >= (settings.heartbeatTicks * settings.tickMs) / 2) this.#wakeAll();
+  get term(): Term | undefined {
+    return this.#view?.term;
+  }
+
+  /**
+   * If this node leads and all members run in this process: an index that includes everything committed so far. Their
+   * terms tell what a round of heartbeats would (§6.4), so this rests on no clock and does not wake the group.
+   */
+  colocatedReadIndex(): LogIndex | undefined {
+    const view = this.#view;
+    if (view?.isReadyLeader !== true) return undefined;
+    const isConfirmed = view.peers.every(({ id }) => this.#colocated.termOf(this.#incarnationOf(id)) === view.term);
+    return isConfirmed ? view.commitIndex : undefined;
   }
 
   quiesce(wakeAll: () => void): void {
     this.#wakeAll = wakeAll;
-    this.#quiescedMs = this.#opened.ports.clock.monotonicMs();
     this.#ticker.stop();
     this.#loop.deps.extension.forgetHeartbeats();
     this.#showMetrics();
@@ -114,6 +119,10 @@ export class Timekeeper implements PausableMember {
       const written = writer.writePromises().then(() => this.planIdleWrite());
       this.#loop.watch(written, writeFailed);
     });
+  }
+
+  #incarnationOf(id: PeerId): string {
+    return this.#loop.deps.members.memberInfo.get(id)?.incarnation ?? "";
   }
 
   /** The work of a node without a group, and of a leader that maintains the membership. */

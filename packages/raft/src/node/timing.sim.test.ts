@@ -1,6 +1,7 @@
 import { must } from "@holdfast/base";
 import { describe, expect, it } from "vitest";
 import { nameOf, SimCluster, type SimClusterOptions, type SimMember } from "../../test/sim-cluster.ts";
+import type { PeerId } from "../core/types.ts";
 
 /** A group that has a leader and nothing to do. */
 async function begin(options: SimClusterOptions): Promise<{ cluster: SimCluster; leader: SimMember }> {
@@ -57,16 +58,22 @@ describe("a group with nothing to do", () => {
     const { world } = cluster;
     const { term, commitIndex } = leader.node.status();
     expect(await countTimers(cluster)).toBeLessThanOrEqual(3 * 11);
-    expect(leader.node.canReadLocally()).toBe(false);
-    expect(await world.settle(leader.node.readIndex(), 5)).toBe(commitIndex);
-    for (let reads = 0; reads < 20; reads++) {
-      expect(leader.node.canReadLocally()).toBe(true);
-      await world.runFor(50);
-    }
-    await world.runFor(5000);
+    const readers = [...cluster.members.values()].filter(({ node }) => node.canReadLocally());
+    expect(readers.map(({ id }) => id)).toEqual([leader.id]);
+    expect(await world.settle(leader.node.readIndex(), 0)).toBe(commitIndex);
     expect(await world.settle(leader.node.propose(new Uint8Array(1)), 20)).toMatchObject({ kind: "applied", term });
     await world.runFor(1000);
     expect(await countTimers(cluster)).toBeLessThanOrEqual(3 * 11);
+  });
+
+  it("within one process, a leader that was replaced and does not know it reads nothing", async () => {
+    const { cluster, leader } = await begin({ seed: 8, isColocated: true });
+    const [next, third] = cluster.ids.filter((id) => id !== leader.id) as [PeerId, PeerId];
+    for (const id of [next, third]) cluster.network.block(nameOf(id), nameOf(leader.id));
+    leader.node.transferLeadership(next).catch(() => undefined);
+    expect(await failoverMs(cluster, leader)).toBeLessThan(50);
+    expect(leader.node.status().isReadyLeader).toBe(true);
+    expect(leader.node.canReadLocally()).toBe(false);
   });
 
   it("replaces a leader within one process that stops or fails, and is quiescent again when it is back", async () => {
