@@ -141,13 +141,10 @@ export function assembleGateway(config: GatewayConfig, deps: GatewayDeps): Gatew
   feed.listen((message) => emails.onChange(message));
   feed.start();
   const compaction = startCompaction(deps, config.compactionIntervalMs, stopping.signal);
+  const secrets = [signIn.linkSecrets, signIn.s3Keys];
   const accounts = runFirstAccounts(
-    { ...deps, gatewayName, hasher: deps.passwordHasher, encryptor, secrets: [signIn.linkSecrets, signIn.s3Keys] },
-    {
-      accounts: config.firstAccounts,
-      signal: stopping.signal,
-      onSeeded: () => readiness.accountsSeeded(),
-    },
+    { ...deps, feed, gatewayName, hasher: deps.passwordHasher, encryptor, secrets },
+    { accounts: config.firstAccounts, signal: stopping.signal, onSeeded: () => readiness.accountsSeeded() },
   );
   const { localNodes } = deps;
   const fleet = createFleet({
@@ -288,7 +285,11 @@ function assembleFiles(
  * is logged, and without accounts the gateway is not ready.
  */
 async function runFirstAccounts(
-  deps: FirstAccountsDeps & { readonly encryptor: Encryptor; readonly secrets: readonly (LinkSecrets | S3Keys)[] },
+  deps: FirstAccountsDeps & {
+    readonly feed: ChangeFeed;
+    readonly encryptor: Encryptor;
+    readonly secrets: readonly (LinkSecrets | S3Keys)[];
+  },
   run: { readonly accounts: FirstAccounts; readonly signal: AbortSignal; readonly onSeeded: () => void },
 ): Promise<void> {
   try {

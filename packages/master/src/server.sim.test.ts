@@ -276,6 +276,8 @@ describe("watch", () => {
         .watch(request, { signal: abort.signal }))
         seen.push(message);
     };
+    // A follower applies the new account a little later than the leader.
+    await cluster.world.runFor(500);
     const watching = watch(0n).catch(() => undefined);
     await cluster.world.runFor(500);
     const folder = {

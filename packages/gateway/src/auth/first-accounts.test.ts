@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { ListUsersRequestSchema, type User } from "@holdfast/proto/master/v1/master";
+import { CreateUserSchema, ListUsersRequestSchema, type User } from "@holdfast/proto/master/v1/master";
 import { silentLogger } from "@holdfast/observability";
 import { describe, expect, test } from "vitest";
 import {
@@ -74,7 +74,18 @@ describe("accounts at the start", () => {
     expect(await settle(gateway.sessions.needsSetUp(scope()))).toBe(false);
     expect((await settle(gateway.sessions.authenticate(token, scope()))).email).toBe(ada.email);
     await expect(setUp({ email: "eve@example.org" })).rejects.toMatchObject({ kind: "denied" });
-    await world.runFor(5000);
+    await world.runFor(100);
+    expect(setupTokens).toEqual([]);
+  });
+
+  test("the set-up link is removed as soon as an account is made elsewhere", async () => {
+    const { masters, world, setupTokens, scope, settle } = await startSimulatedGateway({ firstAccounts: none });
+    await world.runFor(1000);
+    expect(setupTokens).toHaveLength(1);
+    const passwordHash = await createMemoryPasswordHasher().hash(ada.password);
+    const value = create(CreateUserSchema, { email: ada.email, passwordHash });
+    await settle(masters.execute({ case: "createUser", value }, { ...scope(), actor: "test" }));
+    await world.runFor(100);
     expect(setupTokens).toEqual([]);
   });
 
@@ -96,10 +107,10 @@ describe("accounts at the start", () => {
     expect((await settle(gateway.sessions.setUp(request, scope()))).caller.isAdmin).toBe(true);
   });
 
-  test("the set-up link is renewed before it expires", async () => {
+  test("the set-up link is renewed before it expires, and nothing is asked meanwhile", async () => {
     const { masters, process, settle, world } = await startSimulatedGateway({ firstAccounts: none });
-    // Asked every two seconds for half a day; it stays true.
     const nobody = await settle(masters.queries.listUsers(create(ListUsersRequestSchema)));
+    let askedCount = 0;
     const { clock, random, timers } = process;
     const startedMs = clock.monotonicMs();
     const published: number[] = [];
@@ -108,10 +119,11 @@ describe("accounts at the start", () => {
     const stopping = new AbortController();
     const following = followSetUp(
       {
-        masters: { ...masters, queries: { ...masters.queries, listUsers: async () => nobody } },
+        masters: { ...masters, queries: { ...masters.queries, listUsers: async () => (askedCount++, nobody) } },
+        feed: { whenReady: async () => 0n, listen: () => () => undefined },
         hasher: createMemoryPasswordHasher(),
         setupLink: { publish: async () => void published.push(hoursPassed()), withdraw: async () => undefined },
-        timers: { ...timers, sleep: (delayMs, signal) => timers.sleep(delayMs / speed, signal) },
+        timers: { ...timers, every: (intervalMs, callback) => timers.every(intervalMs / speed, callback) },
         random,
         logger: silentLogger,
         gatewayName: "gateway-1",
@@ -123,6 +135,7 @@ describe("accounts at the start", () => {
     await expect(settle(following)).rejects.toMatchObject({ kind: "cancelled" });
     expect(published).toHaveLength(1);
     expect(published[0]).toBeLessThan(24);
+    expect(askedCount).toBe(2);
   });
 
   test("too few live chunkservers: not ready, with the reason", async () => {

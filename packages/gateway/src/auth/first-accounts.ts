@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { backOffMs, HoldfastError, isHoldfastError, toHex } from "@holdfast/base";
+import { AsyncQueue, backOffMs, HoldfastError, isHoldfastError, toHex } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import {
   CreateUserSchema,
@@ -9,6 +9,7 @@ import {
   type CreateUser,
 } from "@holdfast/proto/master/v1/master";
 import { linkAbort, type Random, type Timers } from "@holdfast/runtime";
+import type { ChangeFeed } from "../fs/change-feed.ts";
 import type { Masters } from "../fs/ports.ts";
 import { findUser } from "./account-lookup.ts";
 import type { PasswordHasher } from "./password-hasher.ts";
@@ -86,16 +87,27 @@ export async function seedFirstAccounts(
   return isSetUpNeeded;
 }
 
-/** Renews the set-up link until there is an account, and then removes it. */
-export async function followSetUp(deps: FirstAccountsDeps, signal: AbortSignal): Promise<void> {
-  const checkIntervalMs = 2000;
-  let waitedMs = 0;
-  while (await persistently(deps, signal, (inner) => needsSetUp(deps.masters, inner))) {
-    await deps.timers.sleep(checkIntervalMs, signal);
-    waitedMs += checkIntervalMs;
-    if (waitedMs < setupTokenLifetimeMs / 2) continue;
-    waitedMs = 0;
-    await issueSetupToken(deps, signal);
+/** Renews the set-up link until there is an account, and then removes it. Errors: cancelled. */
+export async function followSetUp(
+  deps: FirstAccountsDeps & { readonly feed: Pick<ChangeFeed, "whenReady" | "listen"> },
+  signal: AbortSignal,
+): Promise<void> {
+  await deps.feed.whenReady(signal);
+  const steps = new AsyncQueue<"check" | "renew">();
+  steps.push("check");
+  using cleanup = new DisposableStack();
+  cleanup.defer(
+    deps.feed.listen(({ isReset, changes }) => {
+      if (isReset || changes.some(({ change }) => change.case === "account")) steps.push("check");
+    }),
+  );
+  const renewals = deps.timers.every(setupTokenLifetimeMs / 2, () => steps.push("renew"));
+  cleanup.defer(() => renewals.cancel());
+  // `persistently` then fails.
+  signal.addEventListener("abort", () => steps.push("check"), { once: true });
+  for await (const step of steps) {
+    if (!(await persistently(deps, signal, (inner) => needsSetUp(deps.masters, inner)))) break;
+    if (step === "renew") await issueSetupToken(deps, signal);
   }
   await deps.setupLink.withdraw();
   deps.logger.info("gateway.setup_done");

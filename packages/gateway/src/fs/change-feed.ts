@@ -63,9 +63,10 @@ export class ChangeFeed {
     await this.#running;
   }
 
-  /** Calls `listener` with every message, in order, before the watchers get it. */
-  listen(listener: (message: WatchResponse) => void): void {
+  /** Calls `listener` with every message, in order, before the watchers get it. Returns a function that ends this. */
+  listen(listener: (message: WatchResponse) => void): () => void {
     this.#listeners.add(listener);
+    return () => void this.#listeners.delete(listener);
   }
 
   /** Index of the latest message; undefined until the first connection to the masters. */

@@ -99,10 +99,10 @@ export const usersFeature = [
   defineCommand("endProviderSessions", { ...accountCommand, since: "first", decide: decideEndProviderSessions }),
 
   defineEvent("userCreated", {
-    ...unannounced,
     since: "first",
     evolve: evolveUserCreated,
     describe: (event) => `Account ${event.email} made${event.isAdmin ? " (administrator)" : ""}`,
+    changes: ({ userId }) => [{ kind: "account", userId }],
     journal: journalRoot,
     incident: ofAccount,
     timeline: accountEvent,

@@ -10535,8 +10535,8 @@ export const SessionGoneSchema: GenMessage<SessionGone> = /*@__PURE__*/
   messageDesc(file_holdfast_master_v1_master, 251);
 
 /**
- * What an account may do was changed, or it was disabled. Gateways remove its sessions and app passwords from their
- * caches and ask again.
+ * An account was made or disabled, or what it may do was changed. Gateways remove its sessions and app passwords from
+ * their caches and ask again.
  *
  * @generated from message holdfast.master.v1.AccountChanged
  */
