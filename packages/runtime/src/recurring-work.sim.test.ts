@@ -2,21 +2,24 @@ import { expect, test } from "vitest";
 import { RecurringWork } from "./recurring-work.ts";
 import { createSimWorld } from "./sim/index.ts";
 
-test("runs at an interval, skips runs while one is in progress, and stop waits for its end", async () => {
+test("runs at the multiples of its interval, skips runs while one is in progress, and stop waits for its end", async () => {
   const world = createSimWorld("recurring");
-  const { timers } = world.machine("m").startProcess();
+  const { timers, clock } = world.machine("m").startProcess();
   const seen: string[] = [];
-  const work = new RecurringWork(timers, 100, async () => {
+  const work = new RecurringWork({ timers, clock }, 100, async () => {
     seen.push("begin");
     await timers.sleep(250);
     seen.push("end");
   });
+  await world.runFor(130 - (clock.monotonicMs() % 100));
   work.start();
   work.start();
-  await world.runFor(99);
+  await world.runFor(69);
   expect(seen).toEqual([]);
-  // Runs start at 100 and 400. Those at 200 and 300 are skipped, because the first one is still in progress.
-  await world.runFor(351);
+  await world.runFor(2);
+  expect(seen).toEqual(["begin"]);
+  // Runs start at 200 and 500. Those at 300 and 400 are skipped, because the first one is still in progress.
+  await world.runFor(349);
   expect(seen).toEqual(["begin", "end", "begin"]);
   await world.settle(work.stop(), 1000);
   expect(seen).toEqual(["begin", "end", "begin", "end"]);

@@ -1,23 +1,24 @@
-import type { Timer, Timers } from "./ports/timers.ts";
+import { alignedInterval, type IntervalPorts } from "./aligned-interval.ts";
+import type { Timer } from "./ports/timers.ts";
 
-/** Runs a job at an interval. If the previous run has not ended, the next one is skipped. */
+/** Runs a job as `alignedInterval` does. If the previous run has not ended, the next one is skipped. */
 export class RecurringWork {
-  readonly #timers: Timers;
+  readonly #ports: IntervalPorts;
   readonly #intervalMs: number;
   readonly #work: () => Promise<void>;
   #timer: Timer | undefined;
   #running: Promise<void> | undefined;
 
   /** `work` must handle its errors; an error that it throws is a bug and ends the process. */
-  constructor(timers: Timers, intervalMs: number, work: () => Promise<void>) {
-    this.#timers = timers;
+  constructor(ports: IntervalPorts, intervalMs: number, work: () => Promise<void>) {
+    this.#ports = ports;
     this.#intervalMs = intervalMs;
     this.#work = work;
   }
 
-  /** Starts the first run after one interval. Idempotent. */
+  /** The first run comes within one interval. Idempotent. */
   start(): void {
-    this.#timer ??= this.#timers.every(this.#intervalMs, () => {
+    this.#timer ??= alignedInterval(this.#ports, this.#intervalMs, () => {
       this.#running ??= this.#work().finally(() => (this.#running = undefined));
     });
   }

@@ -1,6 +1,6 @@
 import { isHoldfastError } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
-import { RecurringWork, type Timers } from "@holdfast/runtime";
+import { RecurringWork, type Clock, type Timers } from "@holdfast/runtime";
 import type { FileBytes } from "./ports.ts";
 
 /** Pause between two runs while a node is low on space, when somebody may be waiting for what was deleted. */
@@ -8,14 +8,19 @@ const lowOnSpacePauseMs = 1000;
 
 /** Rewrites damaged packs and packs with dead bytes from time to time. The signal ends a run; `stop` waits for it. */
 export function startCompaction(
-  { bytes, timers, logger }: { readonly bytes: FileBytes; readonly timers: Timers; readonly logger: Logger },
+  {
+    bytes,
+    timers,
+    clock,
+    logger,
+  }: { readonly bytes: FileBytes; readonly timers: Timers; readonly clock: Clock; readonly logger: Logger },
   intervalMs: number,
   signal: AbortSignal,
 ): Pick<RecurringWork, "stop"> {
   // Each has its own timer, so that neither waits for the other or fails with it.
   const repeat = (run: () => Promise<void>, logPostponed: (reason: string) => void): RecurringWork => {
     let lastReason = "";
-    const work = new RecurringWork(timers, intervalMs, async () => {
+    const work = new RecurringWork({ timers, clock }, intervalMs, async () => {
       try {
         await run();
         lastReason = "";

@@ -55,7 +55,7 @@ export class History {
   constructor(options: HistoryOptions) {
     this.#options = options;
     this.#file = new HistoryFile(this.store, options);
-    this.#turns = new RecurringWork(options.timers, sampleIntervalMs, () => this.#turn());
+    this.#turns = new RecurringWork(options, sampleIntervalMs, () => this.#turn());
   }
 
   /** Reads the file, and begins to record. */

@@ -1,6 +1,6 @@
 import { extensionOf, HoldfastError, isHoldfastError } from "@holdfast/base";
 import type { Logger, Metrics } from "@holdfast/observability";
-import type { Clock, Timer, Timers } from "@holdfast/runtime";
+import { alignedInterval, type Clock, type Timer, type Timers } from "@holdfast/runtime";
 import { outcomeOfRecord, type CacheRecord } from "./cache-record.ts";
 import { rememberedMsByReason } from "../core/failure.ts";
 import { JobQueue, type Lane } from "../core/job-queue.ts";
@@ -72,7 +72,7 @@ export class ThumbnailMaker implements Thumbnails {
     this.cached = deps.cache;
     this.#meter = new ThumbnailMeter(deps.metrics);
     this.#queue = new JobQueue(deps.limits.waitingMax);
-    this.#upkeep = deps.timers.every(upkeepIntervalMs, () => this.#keepUp());
+    this.#upkeep = alignedInterval(deps, upkeepIntervalMs, () => this.#keepUp());
   }
 
   async get(source: ThumbnailSource, wanted: Wanted, signal: AbortSignal, priority?: Priority): Promise<Outcome> {
