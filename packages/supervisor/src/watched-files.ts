@@ -12,10 +12,16 @@ export class WatchedFiles implements Disposable {
   readonly #results = new Map<string, { readonly inputs: string; readonly value: Promise<unknown> }>();
   #watchers: FSWatcher[] = [];
   #watchedAtMs = Number.NEGATIVE_INFINITY;
+  #changeCount = 0;
 
   /** Folders below these are not watched. One that may be missing needs its parent in the list. */
   constructor(folders: () => readonly string[]) {
     this.#folders = folders;
+  }
+
+  /** How many changes the system has reported so far. */
+  get changeCount(): number {
+    return this.#changeCount;
   }
 
   /**
@@ -50,11 +56,14 @@ export class WatchedFiles implements Disposable {
 
   /** A folder may have been replaced, so every change ends all watchers. */
   #watchAnew(): void {
-    const forget = (): void => this.#forget();
-    forget();
+    const onChange = (): void => {
+      this.#changeCount++;
+      this.#forget();
+    };
+    this.#forget();
     for (const folder of this.#folders())
       try {
-        this.#watchers.push(watch(folder, { persistent: false }, forget).on("error", forget));
+        this.#watchers.push(watch(folder, { persistent: false }, onChange).on("error", onChange));
       } catch (error) {
         if ((error as NodeJS.ErrnoException).code !== "ENOENT") return;
       }

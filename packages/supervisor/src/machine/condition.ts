@@ -13,7 +13,8 @@ import type { MachineReport } from "../leader-link.ts";
 import type { WatchedFiles } from "../watched-files.ts";
 import type { Roles } from "./roles.ts";
 
-const keyFilesCheckMs = 10_000;
+/** Unless a watcher reports a change sooner. The folders of the keys for HTTPS have none. */
+const keyFilesCheckMs = 60_000;
 const certificateCheckMs = 10_000;
 
 /** The gateway's URL for this machine's supervisor (`own`), for people (`shown`), and for S3 programs (empty = S3 is off). */
@@ -52,7 +53,7 @@ export function describeMachine(
   const version = readVersion();
   const urls = gatewayUrls(settings);
   let certificate = { endsAtMs: 0, seenAtMs: 0 };
-  let keyFiles = { open: [] as string[], checkedAtMs: -Infinity };
+  let keyFiles = { open: [] as string[], checkedAtMs: -Infinity, changeCount: 0 };
   return async () => {
     const { gateway } = roles;
     const isCheckDue = certificate.endsAtMs === 0 || performance.now() - certificate.seenAtMs > certificateCheckMs;
@@ -61,14 +62,15 @@ export function describeMachine(
         endsAtMs: await probeCertificateEndMs(settings.host, settings.port),
         seenAtMs: performance.now(),
       };
-    if (performance.now() - keyFiles.checkedAtMs > keyFilesCheckMs)
-      keyFiles = { open: await findOpenKeyFiles(dataPath), checkedAtMs: performance.now() };
     const { blocks, bfree, bavail, bsize } = await statfs(dataPath, { bigint: true });
     const names = nodes.list().map(({ name }) => name);
     const joined = await files.remember("nodes", names, () =>
       Promise.all(names.map((name) => readJoinedNode(dataPath, name))),
     );
     const earlierVersionId = await files.remember("records", [records.idFloor], () => records.earlierVersionId());
+    const { changeCount } = files;
+    if (changeCount !== keyFiles.changeCount || performance.now() - keyFiles.checkedAtMs > keyFilesCheckMs)
+      keyFiles = { open: await findOpenKeyFiles(dataPath), checkedAtMs: performance.now(), changeCount };
     const failing = processes()
       .map(({ plan, refusal, deaths }) => ({ name: plan.name, reason: refusal || deaths.trouble }))
       .filter(({ reason }) => reason !== "");
