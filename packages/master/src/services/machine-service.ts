@@ -137,6 +137,7 @@ function answerTo(
   // What a machine reported is newer than the address that Raft uses.
   const addressById = new Map([...members(), ...started].map(({ id, address }) => [id, address]));
   const { joinSecret = "", authority = "", sealingKeys = "" } = (needsKeys ? backup?.cluster : undefined) ?? {};
+  const { name: presetName, isChosen } = preset();
   return create(ReportResponseSchema, {
     name,
     masterIds: row.masters.map(({ id }) => id),
@@ -144,8 +145,8 @@ function answerTo(
     masters: [...addressById].map(([id, address]) => ({ id, address })),
     gatewayUrls: [...new Set(machines.map(({ gatewayUrl }) => gatewayUrl).filter(isReachableUrl))],
     chunkSizeBytes: tables.get(clusterTable, [])?.chunkSizeBytes ?? 0,
-    preset: preset().name,
-    isPresetChosen: preset().isChosen,
+    preset: presetName,
+    isPresetChosen: isChosen,
     idFloor: BigInt(readCounter(tables, idFloorCounter)),
     index: BigInt(readProgress(tables).appliedIndex),
     backupRecipient: tables.get(backupKeyTable, [])?.recipient ?? "",

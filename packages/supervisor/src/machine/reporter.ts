@@ -127,7 +127,7 @@ export class Reporter {
   #explain(error: unknown): string {
     if (!isHoldfastError(error, "unavailable", "notLeader", "deadline"))
       return error instanceof Error ? error.message : String(error);
-    const addresses = this.#options.roles.shape.masters.map(({ address }) => address).join(", ");
+    const addresses = this.#options.roles.masterAddresses.join(", ");
     return `No master leads at ${addresses}. Waiting for most of them; if they are lost or have moved, see docs/operations/losses.md.`;
   }
 

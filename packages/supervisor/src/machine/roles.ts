@@ -48,6 +48,12 @@ export class Roles {
     return this.#addresses.every(({ id }) => this.#state.masterIds.includes(id));
   }
 
+  /** Of all masters of the cluster. */
+  get masterAddresses(): readonly string[] {
+    return this.#addresses.map(({ address }) => address);
+  }
+
+  /** It looks at the disk. */
   get shape(): ClusterShape {
     const { fixed } = this.#options;
     const ifThere = (name: string): string => [path.join(fixed.dataPath, name)].find(existsSync) ?? "";

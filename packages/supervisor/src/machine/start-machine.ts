@@ -142,9 +142,8 @@ async function followLeader(
   const tokenSecret = tokenOf(settings)?.secret ?? "";
   const certificate = await readFile(roles.shape.authority.certificateFile, "utf8");
   // A new token helps a machine that was off while all masters that it knew were replaced.
-  const addresses = () => [
-    ...new Set([...roles.shape.masters.map(({ address }) => address), ...(tokenOf(settings)?.masterAddresses ?? [])]),
-  ];
+  const tokenAddresses = tokenOf(settings)?.masterAddresses ?? [];
+  const addresses = () => [...new Set([...roles.masterAddresses, ...tokenAddresses])];
   const link = openLeaderLink(certificate, roles.state.secret, addresses);
   const intervalMs = settings.backupIntervalSeconds * 1000;
   const backups = new Backups({
