@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { ByteReader } from "./byte-reader.ts";
 import { ByteWriter } from "./byte-writer.ts";
+import { wireInteger } from "./ids.ts";
 
 test("everything is read as it was written, from a writer that is used again", () => {
   const writer = new ByteWriter(1);
@@ -28,4 +29,37 @@ test.each(["text", "textUntilNul", "sized"] as const)("%s that is cut off fails 
   const reader = new ByteReader(Uint8Array.of(3, 65, 66));
   expect(reader[kind]()).toHaveLength(0);
   expect([reader.isFailed, reader.varint(), reader.remaining]).toEqual([true, 0, 0]);
+});
+
+test("a varint has the bytes of LEB128, on both sides of every power of two", () => {
+  for (let bits = 0; bits <= 53; bits++)
+    for (const value of [2 ** bits - 1, 2 ** bits, 2 ** bits + 1].filter(Number.isSafeInteger)) {
+      const expected = [];
+      for (let rest = BigInt(value); expected.length === 0 || rest > 0n; rest >>= 7n)
+        expected.push(Number(rest & 0x7fn) | (rest > 0x7fn ? 0x80 : 0));
+      const writer = new ByteWriter(1);
+      writer.varint(value);
+      const bytes = writer.take();
+      expect([[...bytes], new ByteReader(bytes).varint(), wireInteger(value)]).toEqual([
+        expected,
+        value,
+        BigInt(value),
+      ]);
+    }
+});
+
+test.each([
+  ["cut off", [0x80]],
+  ["longer than it needs to be", [0x81, 0]],
+  ["2^53", [0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x10]],
+  ["of nine bytes", [0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 1]],
+])("a varint that is %s fails", (_what, bytes) => {
+  const reader = new ByteReader(Uint8Array.from(bytes));
+  expect([reader.varint(), reader.isFailed]).toEqual([0, true]);
+});
+
+test.each([0, 42, 43, 128])("a text of %i characters of three bytes is read as it was written", (length) => {
+  const writer = new ByteWriter(1);
+  writer.text("€".repeat(length));
+  expect(new ByteReader(writer.take()).text()).toBe("€".repeat(length));
 });

@@ -49,17 +49,19 @@ export class ByteReader {
 
   /** A safe integer in its shortest LEB128 form. */
   varint(): number {
-    let value = 0;
-    let scale = 1;
-    for (let count = 0; count < 8; count++) {
-      const byte = this.byte();
-      value += (byte & 0x7f) * scale;
-      if (byte < 0x80) {
-        const isShortest = byte !== 0 || count === 0;
-        if (!isShortest || !Number.isSafeInteger(value)) this.fail();
-        return this.#isFailed ? 0 : value;
-      }
-      scale *= 0x80;
+    const bytes = this.#bytes;
+    // Two halves of 28 bits: arithmetic on larger numbers is slow, and every row has a dozen varints.
+    let low = 0;
+    let high = 0;
+    for (let at = this.#offset, shift = 0; at < this.#end && shift < 56; shift += 7) {
+      const byte = bytes[at++] ?? 0;
+      if (shift < 28) low |= (byte & 0x7f) << shift;
+      else high |= (byte & 0x7f) << (shift - 28);
+      if (byte >= 0x80) continue;
+      const isShortest = byte !== 0 || shift === 0;
+      if (!isShortest || high >= 2 ** (53 - 28)) break;
+      this.#offset = at;
+      return high === 0 ? low : high * 2 ** 28 + low;
     }
     this.fail();
     return 0;
@@ -78,7 +80,7 @@ export class ByteReader {
 
   /** The next `length` bytes as a view that shares memory. */
   bytes(length: number): Uint8Array {
-    const start = this.#skip(length);
+    const start = this.skip(length);
     return this.#bytes.subarray(start, this.#offset);
   }
 
@@ -89,20 +91,20 @@ export class ByteReader {
 
   /** The same as a copy of its own. */
   copy(length: number): Uint8Array {
-    const start = this.#skip(length);
+    const start = this.skip(length);
     return this.#bytes.slice(start, this.#offset);
   }
 
   /** See `ByteWriter.text`. */
   text(): string {
-    const start = this.#skip(this.varint());
+    const start = this.skip(this.varint());
     return decodeUtf8(this.#bytes, start, this.#offset);
   }
 
   /** UTF-8 up to a NUL, which is skipped. */
   textUntilNul(): string {
     const end = this.#bytes.indexOf(0, this.#offset);
-    const start = this.#skip(end < 0 ? Infinity : end - this.#offset);
+    const start = this.skip(end < 0 ? Infinity : end - this.#offset);
     const text = decodeUtf8(this.#bytes, start, this.#offset);
     this.byte();
     return text;
@@ -115,8 +117,8 @@ export class ByteReader {
     return value;
   }
 
-  /** Returns where the skipped bytes begin. */
-  #skip(length: number): number {
+  /** Passes over bytes. Returns where they begin. */
+  skip(length: number): number {
     if (length > this.remaining) this.fail();
     const start = this.#offset;
     if (!this.#isFailed) this.#offset += length;

@@ -30,12 +30,18 @@ export class ByteWriter {
   varint(value: number): void {
     assert(Number.isSafeInteger(value) && value >= 0, "a varint is a safe integer that is not negative");
     this.#reserve(8);
-    let rest = value;
-    while (rest >= 0x80) {
-      this.#bytes[this.#length++] = (rest % 0x80) | 0x80;
-      rest = rest > 0x7fff_ffff ? Math.floor(rest / 0x80) : rest >>> 7;
+    const bytes = this.#bytes;
+    let at = this.#length;
+    // Two halves of 28 bits, as in `ByteReader.varint`.
+    let low = value & 0xfff_ffff;
+    let high = value > 0xfff_ffff ? (value / 2 ** 28) | 0 : 0;
+    while (low >= 0x80 || high > 0) {
+      bytes[at++] = (low & 0x7f) | 0x80;
+      low = (low >> 7) | ((high & 0x7f) << 21);
+      high >>= 7;
     }
-    this.#bytes[this.#length++] = rest;
+    bytes[at] = low;
+    this.#length = at + 1;
   }
 
   bytes(bytes: Uint8Array): void {
@@ -74,8 +80,12 @@ export class ByteWriter {
 
   /** The length of the UTF-8 as a varint, then the UTF-8. */
   text(text: string): void {
-    this.varint(utf8Length(text));
+    // The length of a short text takes one byte. It is filled in afterwards, which saves a pass over the text.
+    const isShort = text.length * 3 < 0x80;
+    this.varint(isShort ? 0 : utf8Length(text));
+    const start = this.#length;
     this.utf8(text);
+    if (isShort) this.#bytes[start - 1] = this.#length - start;
   }
 
   /** Adds `count` zeros that the caller fills in later in the array returned by `finish`. Returns their position. */

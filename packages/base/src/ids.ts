@@ -23,3 +23,13 @@ export function safeInteger(wire: bigint | number): number {
   assert(Number.isSafeInteger(value) && value >= 0, "a wire integer fits a safe integer");
   return value;
 }
+
+const eightBytes = new DataView(new ArrayBuffer(8));
+
+/** The inverse of `safeInteger`, for lists: V8 compiles this, while `BigInt` calls into its runtime. */
+export function wireInteger(value: number): bigint {
+  if (value === 0) return 0n;
+  eightBytes.setUint32(0, value / 2 ** 32);
+  eightBytes.setUint32(4, value);
+  return eightBytes.getBigUint64(0);
+}

@@ -54,7 +54,7 @@ export {
   packIndexBytes,
   packIndexFooterBytes,
 } from "./pack-index.ts";
-export { safeInteger } from "./ids.ts";
+export { safeInteger, wireInteger } from "./ids.ts";
 export type { Brand, ChunkId, EntryId, GrantId, NodeId, UserId, VersionId } from "./ids.ts";
 export { parseObject } from "./json-object.ts";
 export { decodeJoinToken, encodeJoinToken, joinTokenPrefix, isOnLoopback } from "./join-token.ts";

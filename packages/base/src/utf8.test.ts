@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { decodeUtf8, encodeUtf8 } from "./utf8.ts";
 
-test.each([0, 12, 13, 1024, 1025, 200_000])("a text of %i ASCII characters is decoded, with any ending", (length) => {
+test.each([0, 4, 5, 1024, 1025, 200_000])("a text of %i ASCII characters is decoded, with any ending", (length) => {
   for (const ending of ["", "\u007f", "\u0080", "€", "😀"]) {
     const text = "".padEnd(length, "photos/2026") + ending;
     const bytes = encodeUtf8(`<${text}>`);

@@ -52,8 +52,8 @@ export function encodeUtf8(text: string): Uint8Array {
   return bytes;
 }
 
-/** From the first length on, V8 keeps a text that grows by `+=` as a tree of its pieces. A call takes only so many arguments. */
-const inOnePieceBytes = { min: 13, max: 1024 } as const;
+/** From the first length on, one call is faster than a new text for each character. A call takes only so many arguments. */
+const inOnePieceBytes = { min: 5, max: 1024 } as const;
 
 /** The text of bytes written by `writeUtf8`. */
 export function decodeUtf8(bytes: Uint8Array, start = 0, end = bytes.length): string {
