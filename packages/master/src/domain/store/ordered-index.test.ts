@@ -5,6 +5,7 @@ import { MemoryView } from "../../testing/memory-view.ts";
 import {
   orderedCount,
   orderedHas,
+  orderedIds,
   orderedInsert,
   orderedNodeTable,
   orderedPage,
@@ -13,6 +14,7 @@ import {
   orderedRemove,
 } from "./ordered-index.ts";
 import { tablesOf } from "./tables.ts";
+import { oldestFirstKey } from "./time-key.ts";
 
 const set = { family: 1, group: 7 };
 
@@ -61,6 +63,13 @@ describe("ordered set", () => {
         expect(orderedPage(tables, set, { offset, limit: 100 })).toEqual(expected);
       }
     }
+  });
+
+  it("returns the ids with which the keys end", () => {
+    const tables = tablesOf(new MemoryView());
+    const ids = Array.from({ length: 100 }, (_, index) => Number.MAX_SAFE_INTEGER - index * 10 ** 12);
+    for (const [atMs, id] of ids.entries()) orderedInsert(tables, set, oldestFirstKey(atMs, id));
+    expect(orderedIds(tables, set, { offset: 10, limit: 80 })).toEqual(ids.slice(10, 90));
   });
 
   it("leaves no rows when it is emptied", () => {

@@ -11,6 +11,7 @@ import {
   isLeaf,
   itemCount,
   keyCount,
+  leafId,
   leafKey,
   lowerBound,
   nodeItemsMax,
@@ -197,15 +198,33 @@ export function orderedRank(tables: TableReader, set: OrderedSet, key: Uint8Arra
   return node === undefined ? 0 : rank + lowerBound(node, key);
 }
 
+interface Page {
+  readonly offset: number;
+  readonly limit: number;
+}
+
 /** Up to `limit` keys in order, starting at `offset`. */
-export function orderedPage(
-  tables: TableReader,
-  set: OrderedSet,
-  page: { readonly offset: number; readonly limit: number },
-): readonly Uint8Array[] {
-  const keys: Uint8Array[] = [];
-  collect(tables, set, { number: rootNumber, skip: page.offset, limit: page.limit, keys });
-  return keys;
+export function orderedPage(tables: TableReader, set: OrderedSet, { offset, limit }: Page): readonly Uint8Array[] {
+  const items: Uint8Array[] = [];
+  collect(tables, set, { number: rootNumber, skip: offset, limit, items, read: copyOfKey });
+  return items;
+}
+
+/** A view would keep the whole node in memory. */
+function copyOfKey(leaf: NodeBytes, position: number): Uint8Array {
+  return leafKey(leaf, position).slice();
+}
+
+/** The same as the ids with which the keys end, at a fraction of the cost. */
+export function orderedIds(tables: TableReader, set: OrderedSet, { offset, limit }: Page): readonly number[] {
+  const items: number[] = [];
+  collect(tables, set, { number: rootNumber, skip: offset, limit, items, read: leafId });
+  return items;
+}
+
+/** The offset of the first key that sorts after `key`, which need not be in the set. */
+export function orderedOffsetAfter(tables: TableReader, set: OrderedSet, key: Uint8Array): number {
+  return orderedRank(tables, set, key) + (orderedHas(tables, set, key) ? 1 : 0);
 }
 
 /** Up to `limit` keys in order that sort after `key`, which need not be in the set. */
@@ -214,29 +233,28 @@ export function orderedPageAfter(
   set: OrderedSet,
   page: { readonly key: Uint8Array; readonly limit: number },
 ): readonly Uint8Array[] {
-  const rank = orderedRank(tables, set, page.key);
-  const skip = orderedHas(tables, set, page.key) ? 1 : 0;
-  return orderedPage(tables, set, { offset: rank + skip, limit: page.limit });
+  return orderedPage(tables, set, { offset: orderedOffsetAfter(tables, set, page.key), limit: page.limit });
 }
 
-interface Walk {
+interface Walk<Item> {
   readonly number: number;
   readonly skip: number;
   readonly limit: number;
-  readonly keys: Uint8Array[];
+  readonly items: Item[];
+  readonly read: (leaf: NodeBytes, position: number) => Item;
 }
 
-function collect(tables: TableReader, set: OrderedSet, walk: Walk): void {
+function collect<Item>(tables: TableReader, set: OrderedSet, walk: Walk<Item>): void {
   const node = readNode(tables, set, walk.number);
   if (node === undefined) return;
   const count = itemCount(node);
+  const { items, limit, read } = walk;
   let skip = walk.skip;
   if (isLeaf(node)) {
-    // Copies the keys, because a view would keep the whole node in memory.
-    for (let at = skip; at < count && walk.keys.length < walk.limit; at++) walk.keys.push(leafKey(node, at).slice());
+    for (let at = skip; at < count && items.length < limit; at++) items.push(read(node, at));
     return;
   }
-  for (let at = 0; at < count && walk.keys.length < walk.limit; at++) {
+  for (let at = 0; at < count && items.length < limit; at++) {
     const child = childAt(node, at);
     if (skip >= child.count) {
       skip -= child.count;

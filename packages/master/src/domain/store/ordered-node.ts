@@ -36,6 +36,12 @@ export function leafKey(node: NodeBytes, position: number): Uint8Array {
   return node.subarray(itemStart(node, position), itemEnd(node, position));
 }
 
+/** The id in the last eight bytes of a leaf's key. */
+export function leafId(node: NodeBytes, position: number): number {
+  const end = itemEnd(node, position);
+  return read32(node, end - 8) * 0x1_0000_0000 + read32(node, end - 4);
+}
+
 /** A child of an inner node. */
 export function childAt(node: NodeBytes, position: number): { readonly node: number; readonly count: number } {
   const start = itemStart(node, position);

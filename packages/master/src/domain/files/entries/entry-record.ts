@@ -261,7 +261,7 @@ export const entryCodec: ValueCodec<EntryRecord> = {
 function storedKind(bytes: Uint8Array): number {
   const reader = new ByteReader(bytes);
   reader.varint();
-  reader.sized();
+  reader.skip(reader.varint());
   return reader.varint();
 }
 

@@ -10,9 +10,8 @@ import { packEntry, packFile, type UsualFields } from "@holdfast/proto/packed-en
 import type { QueryContext, Slices } from "../../kernel/feature.ts";
 import { absent } from "../../kernel/refusals.ts";
 import { pageLimit } from "../../kernel/request.ts";
-import { orderedPage, orderedPageAfter } from "../../store/ordered-index.ts";
+import { orderedCount, orderedIds, orderedOffsetAfter, orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { idAtEnd } from "../../store/time-key.ts";
 import { propertiesOf, propertyBytes, type DeadProperty } from "../attributes/properties.ts";
 import { childNamed } from "./children.ts";
 import { childSortKey } from "./collation.ts";
@@ -24,16 +23,20 @@ import { childrenSet, entryKind, entryTable } from "./state.ts";
 const pageLimits = { whenZero: 16_000, max: 16_000 } as const;
 /** A page ends with the entry that takes it beyond this size. */
 const pageBytesMax = 512 * 1024;
+/** What a packed entry takes, with a usual name and a checksum. */
+const usualEntryBytes = 160;
 
 /** The entries of a page, and their dead properties if these are wanted. */
 class PackedPage {
   readonly properties: { readonly entryId: bigint; readonly properties: DeadProperty[] }[] = [];
-  readonly writer = new ByteWriter(4096);
+  readonly writer: ByteWriter;
   readonly #tables: TableReader;
   readonly #withProperties: boolean;
   #propertyBytes = 0;
 
-  constructor(tables: TableReader, { withProperties = false }: ListFolderRequest) {
+  constructor(tables: TableReader, { withProperties = false }: ListFolderRequest, expectedCount: number) {
+    // With room for the entry that fills it, so that it need not grow.
+    this.writer = new ByteWriter(Math.min(expectedCount * usualEntryBytes, pageBytesMax) + 1024);
     this.#tables = tables;
     this.#withProperties = withProperties;
   }
@@ -78,16 +81,17 @@ export function* listingPage(
   // What is read before the first turn is read again from a snapshot.
   if (entry.childCount > sliceEntries) yield;
   const { entry: folder, ancestors, sharedFolder } = yield* getEntry(tables, context);
-  const page = new PackedPage(tables, request);
-  let { cursor } = request;
-  if (cursor.length === 0) {
+  const set = childrenSet(entryId);
+  let offset = request.cursor.length === 0 ? 0 : orderedOffsetAfter(tables, set, request.cursor);
+  const endOffset = Math.min(offset + limit, orderedCount(tables, set));
+  const page = new PackedPage(tables, request, endOffset - offset);
+  if (request.cursor.length === 0) {
     page.addPropertiesOf(folder);
     // A folder that had this name before there were shares keeps it.
     if (sharedFolder !== undefined && childNamed(tables, entryId, sharedWithMeName) === undefined)
       page.add(sharedFolder);
   }
   const answer = { totalCount: entry.childCount, folder, ancestors, index };
-  const set = childrenSet(entryId);
   const inherited = { ownerId: Number(folder.ownerId), role: folder.role };
   const addChild = (childId: number): void => {
     const child = must(tables.get(entryTable, [childId]), "what lies in a folder is there");
@@ -97,30 +101,24 @@ export function* listingPage(
     showChildren(tables, { found, view }, [message]);
     page.add(message);
   };
-  for (let leftCount = limit; ; leftCount -= sliceEntries) {
-    // One key more shows whether anything follows.
-    const count = Math.min(leftCount, sliceEntries);
-    const keys =
-      cursor.length === 0
-        ? orderedPage(tables, set, { offset: 0, limit: count + 1 })
-        : orderedPageAfter(tables, set, { key: cursor, limit: count + 1 });
-    let addedCount = 0;
-    for (const key of keys.slice(0, count)) {
-      addChild(idAtEnd(key));
-      addedCount++;
+  while (offset < endOffset) {
+    for (const childId of orderedIds(tables, set, { offset, limit: Math.min(endOffset - offset, sliceEntries) })) {
+      addChild(childId);
+      offset++;
       if (page.isFull) break;
     }
-    if (addedCount === keys.length) return create(ListFolderResponseSchema, { ...answer, ...page.fields() });
-    cursor = must(keys[addedCount - 1], "a page has an entry");
-    if (page.isFull || leftCount === count)
-      return create(ListFolderResponseSchema, { ...answer, ...page.fields(), cursor });
+    if (page.isFull || offset === endOffset) break;
     yield;
   }
+  // The key of the last entry is the cursor, if another follows it.
+  const [last, next] = orderedPage(tables, set, { offset: Math.max(0, offset - 1), limit: 2 });
+  const more = last === undefined || next === undefined ? {} : { cursor: last };
+  return create(ListFolderResponseSchema, { ...answer, ...page.fields(), ...more });
 }
 
 /** A page of "Shared with me" in the form of a listing. */
 function packed(tables: TableReader, request: ListFolderRequest, whole: ListFolderResponse): ListFolderResponse {
-  const page = new PackedPage(tables, request);
+  const page = new PackedPage(tables, request, whole.entries.length);
   let { cursor } = whole;
   for (const entry of whole.entries) {
     page.add(entry);

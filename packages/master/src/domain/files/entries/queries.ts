@@ -9,9 +9,8 @@ import type { Entry } from "@holdfast/proto/model/v1/model";
 import type { QueryContext, Slices } from "../../kernel/feature.ts";
 import { absent } from "../../kernel/refusals.ts";
 import { pageLimit } from "../../kernel/request.ts";
-import { orderedPage, orderedPageAfter, type OrderedSet } from "../../store/ordered-index.ts";
+import { orderedIds, orderedOffsetAfter, orderedPage, type OrderedSet } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { idAtEnd } from "../../store/time-key.ts";
 import { holderOf } from "../shares/held.ts";
 import { allReceived, inFolderOrder, sharedFolder } from "../shares/received.ts";
 import type { View } from "./access.ts";
@@ -99,19 +98,20 @@ export function* readPage(
 ): Slices<{ readonly entries: Entry[]; readonly cursor: Uint8Array }> {
   if (request.cursor.length > cursorBytesMax)
     throw new HoldfastError("invalidArgument", "The cursor is not one of this list.");
-  // One key more than asked for shows whether there is another page.
-  const keys =
-    request.cursor.length > 0
-      ? orderedPageAfter(tables, set, { key: request.cursor, limit: limit + 1 })
-      : orderedPage(tables, set, { offset: request.offset, limit: limit + 1 });
+  const offset = request.cursor.length > 0 ? orderedOffsetAfter(tables, set, request.cursor) : request.offset;
+  // One more than asked for shows whether there is another page.
+  const ids = orderedIds(tables, set, { offset, limit: limit + 1 });
   const entries: Entry[] = [];
-  for (const [position, key] of keys.slice(0, limit).entries()) {
+  for (const [position, entryId] of ids.slice(0, limit).entries()) {
     if (position > 0 && position % sliceEntries === 0) yield;
-    const entry = readWireEntry(tables, idAtEnd(key));
+    const entry = readWireEntry(tables, entryId);
     if (entry !== undefined) entries.push(entry);
   }
-  const next = keys[limit];
+  const nextId = ids[limit];
   // Entries of an emptied trash come last and are hidden from the owner.
-  const isLastPage = next === undefined || readWireEntry(tables, idAtEnd(next)) === undefined;
-  return { entries, cursor: isLastPage ? new Uint8Array(0) : (keys[limit - 1] ?? new Uint8Array(0)) };
+  const isLastPage = nextId === undefined || readWireEntry(tables, nextId) === undefined;
+  const [cursor = new Uint8Array(0)] = isLastPage
+    ? []
+    : orderedPage(tables, set, { offset: offset + limit - 1, limit: 1 });
+  return { entries, cursor };
 }

@@ -7,7 +7,7 @@ import { compareBytes, encodeUtf8, equalBytes, must } from "@holdfast/base";
 import type { DecideResult } from "../../kernel/decision.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { decided, unchanged } from "../../kernel/refusals.ts";
-import { orderedInsert, orderedPage, orderedPageAfter, orderedRank } from "../../store/ordered-index.ts";
+import { orderedIds, orderedInsert, orderedPageAfter, orderedRank } from "../../store/ordered-index.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
 import { entryOf } from "../entries/evolve.ts";
@@ -126,7 +126,7 @@ export class KeyWalk {
         offset < folder.entry.childCount;
         limit = Math.min(4 * limit, pageSizes.max)
       ) {
-        for (const key of orderedPage(tables, set, { offset, limit })) yield this.#child(key);
+        for (const entryId of orderedIds(tables, set, { offset, limit })) yield this.#child(entryId);
         offset += limit;
       }
     } else if (isListable(tables, folder)) {
@@ -137,16 +137,15 @@ export class KeyWalk {
   #sortedChildren(folderId: number): readonly (Child & { readonly sortKey: Uint8Array })[] {
     const children =
       this.#sorted.get(folderId) ??
-      orderedPage(this.#tables, childrenSet(folderId), { offset: 0, limit: sortedChildrenMax })
-        .map((key) => this.#child(key))
+      orderedIds(this.#tables, childrenSet(folderId), { offset: 0, limit: sortedChildrenMax })
+        .map((entryId) => this.#child(entryId))
         .map((child) => ({ ...child, sortKey: childKey(child.entryId, child.entry) }))
         .sort((one, other) => compareBytes(one.sortKey, other.sortKey));
     this.#sorted.set(folderId, children);
     return children;
   }
 
-  #child(key: Uint8Array): Child {
-    const entryId = idAtEnd(key);
+  #child(entryId: number): Child {
     this.cost++;
     return { entryId, entry: must(this.#tables.get(entryTable, [entryId]), "what lies in a folder is there") };
   }
