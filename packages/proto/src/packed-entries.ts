@@ -5,7 +5,7 @@
  * `packUsual`. An entry with any other field is a sized protobuf message instead, so new fields need no change here.
  */
 import { fromBinary, toBinary } from "@bufbuild/protobuf";
-import { assert, ByteReader, type ByteWriter } from "@holdfast/base";
+import { assert, ByteReader, wireInteger, type ByteWriter } from "@holdfast/base";
 import { EntryKind, EntrySchema, Unreadable, type Entry, type Role } from "./gen/holdfast/model/v1/model_pb.ts";
 
 const flags = { isMessage: 1, isFolder: 2, hasProperties: 4, hasBirth: 8 } as const;
@@ -85,15 +85,20 @@ function packUsual(writer: ByteWriter, entry: UsualFields, kindFlag: number): vo
   if (birthAtMs !== undefined) writer.varint(Number(birthAtMs));
 }
 
-/** The inverse of `packEntry`, for all entries in the bytes. */
-export function unpackEntries(bytes: Uint8Array): Entry[] {
+/** The inverse of `packEntry`, for all entries in the bytes: in one batch or more, each of at most `batchEntriesMax`. */
+export function* unpackEntries(bytes: Uint8Array, batchEntriesMax: number): Generator<Entry[]> {
   const reader = new ByteReader(bytes);
+  do yield unpackBatch(reader, batchEntriesMax);
+  while (reader.remaining > 0);
+}
+
+function unpackBatch(reader: ByteReader, entriesMax: number): Entry[] {
   const entries: Entry[] = [];
-  while (reader.remaining > 0) {
+  while (reader.remaining > 0 && entries.length < entriesMax) {
     const set = reader.byte();
     entries.push((set & flags.isMessage) === 0 ? unpackEntry(reader, set) : fromBinary(EntrySchema, reader.sized()));
   }
-  assert(reader.isComplete, "packed entries are whole");
+  assert(!reader.isFailed, "packed entries are whole");
   return entries;
 }
 
@@ -103,26 +108,26 @@ function unpackEntry(reader: ByteReader, set: number): Entry {
   return {
     $typeName: "holdfast.model.v1.Entry",
     kind: isFolder ? EntryKind.FOLDER : EntryKind.FILE,
-    entryId: BigInt(reader.varint()),
-    parentId: BigInt(reader.varint()),
+    entryId: wireInteger(reader.varint()),
+    parentId: wireInteger(reader.varint()),
     name: reader.text(),
-    ownerId: BigInt(reader.varint()),
-    createdAtMs: BigInt(reader.varint()),
-    modifiedAtMs: BigInt(reader.varint()),
-    arrivedAtMs: BigInt(reader.varint()),
-    sizeBytes: BigInt(reader.varint()),
+    ownerId: wireInteger(reader.varint()),
+    createdAtMs: wireInteger(reader.varint()),
+    modifiedAtMs: wireInteger(reader.varint()),
+    arrivedAtMs: wireInteger(reader.varint()),
+    sizeBytes: wireInteger(reader.varint()),
     sha256: reader.copy(reader.varint()),
-    versionId: BigInt(reader.varint()),
-    revision: BigInt(reader.varint()),
+    versionId: wireInteger(reader.varint()),
+    revision: wireInteger(reader.varint()),
     tag: reader.text(),
     clientChecksums: reader.text() || undefined,
     role: (reader.byte() as Role) || undefined,
-    birthAtMs: (set & flags.hasBirth) === 0 ? undefined : BigInt(reader.varint()),
+    birthAtMs: (set & flags.hasBirth) === 0 ? undefined : wireInteger(reader.varint()),
     childCount: isFolder ? reader.varint() : 0,
-    treeFileCount: isFolder ? BigInt(reader.varint()) : 0n,
-    treeBytes: isFolder ? BigInt(reader.varint()) : 0n,
-    treeFolderCount: isFolder ? BigInt(reader.varint()) : undefined,
-    treeRevision: isFolder ? BigInt(reader.varint()) : undefined,
+    treeFileCount: isFolder ? wireInteger(reader.varint()) : 0n,
+    treeBytes: isFolder ? wireInteger(reader.varint()) : 0n,
+    treeFolderCount: isFolder ? wireInteger(reader.varint()) : undefined,
+    treeRevision: isFolder ? wireInteger(reader.varint()) : undefined,
     hasProperties: (set & flags.hasProperties) === 0 ? undefined : true,
     trashedAtMs: 0n,
     originParentId: 0n,

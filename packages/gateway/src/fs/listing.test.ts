@@ -1,6 +1,6 @@
 import { ignoringKinds, must, sharedWithMeId } from "@holdfast/base";
 import { Role, type Entry } from "@holdfast/proto/model/v1/model";
-import { beforeEach, describe, expect, test } from "vitest";
+import { beforeEach, describe, expect, inject, test } from "vitest";
 import { apiOf } from "../testing/calls.ts";
 import { startSimulatedGateway, type SimulatedGateway } from "../testing/simulated-gateway.ts";
 import type { FileSystem } from "./file-system.ts";
@@ -85,6 +85,16 @@ describe("a listing", () => {
     expect(await run(async (files) => files.properties((await files.stat({ id: entryId })).entry))).toMatchObject(
       properties,
     );
+  });
+
+  test("has every entry once, a few hundred at a time", async () => {
+    // A soak also has more than the leader reads in one slice.
+    const names = Array.from({ length: inject("isSoak") ? 2100 : 210 }, (_, number) => `folder ${number}`);
+    const make = (name: string) => simulated.gateway.files(owner, simulated.scope()).mkdir(target(`/in/${name}`));
+    for (let first = 0; first < names.length; first += 210)
+      await simulated.settle(Promise.all(names.slice(first, first + 210).map(make)));
+    const pages = await pagesOf("/in");
+    expect([pages[0]?.entries.length, namesIn(pages)]).toEqual([200, [...names, "b", "c", "d"]]);
   });
 
   test("has pages of a bounded size", async () => {

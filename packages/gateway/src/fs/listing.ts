@@ -17,9 +17,9 @@ export interface ListingPage {
   /** The same on every page, with the folders above it. */
   readonly folder: Entry;
   readonly ancestors: readonly Entry[];
-  /** A few thousand at most. */
+  /** A few hundred at most. */
   readonly entries: readonly Entry[];
-  /** With `withProperties`: by id, of those among the entries that have any; on the first page also of the folder. */
+  /** With `withProperties`: by id, at least of those among the entries that have any; on the first page also of the folder. */
   readonly properties: ReadonlyMap<bigint, readonly DeadProperty[]>;
 }
 
@@ -28,6 +28,8 @@ const aheadBytesMax = 16 * 2 ** 20;
 /** What a packed entry takes, with a usual name and a checksum. */
 const entryBytes = 160;
 const attemptsMax = 3;
+/** Entries are unpacked only as they are needed: V8's collector has to copy all that are still in use. */
+const unpackedEntriesMax = 200;
 
 /**
  * Implements `FileSystem.list`. The leader reads all pages from one snapshot. Fetching ahead keeps that short however slow
@@ -63,7 +65,7 @@ export async function* listFolder(
   try {
     const pages = await untilUninterrupted(fetchAhead);
     for (let page = pages.shift(); page !== undefined;) {
-      yield unpacked(page);
+      yield* unpacked(page);
       page = pages.shift() ?? (page.cursor.length > 0 ? await after(page) : undefined);
     }
   } finally {
@@ -93,12 +95,11 @@ function sizeOf({ packedEntries, entries, properties }: ListFolderResponse): num
   return (packedEntries?.length ?? entries.length * entryBytes) + textBytes;
 }
 
-/** A leader of an earlier release sends messages. */
-function unpacked({ folder, ancestors, entries, packedEntries, properties }: ListFolderResponse): ListingPage {
-  return {
-    folder: must(folder, "a page names its folder"),
-    ancestors,
-    entries: packedEntries === undefined ? entries : unpackEntries(packedEntries),
-    properties: new Map(properties.map((one) => [one.entryId, one.properties])),
-  };
+function* unpacked(answer: ListFolderResponse): Generator<ListingPage> {
+  const { ancestors, packedEntries } = answer;
+  const folder = must(answer.folder, "a page names its folder");
+  const properties = new Map(answer.properties.map((one) => [one.entryId, one.properties]));
+  // A leader of an earlier release sends messages.
+  const batches = packedEntries === undefined ? [answer.entries] : unpackEntries(packedEntries, unpackedEntriesMax);
+  for (const entries of batches) yield { folder, ancestors, entries, properties };
 }

@@ -78,9 +78,9 @@ export async function responderFor<Subject>(
   for (const { head, name } of [...implied, ...named.values()]) {
     const property = live.get(head);
     const read = property && ("read" in property ? property.read : await property.prepare(request));
-    const empty = `<${head}/>`;
+    const empty = inOnePiece("<", head, "/>");
     const missing = named.has(head) && !isMinimal ? empty : "";
-    columns.push({ head, open: `<${head}>`, close: `</${name}>`, empty, missing, read });
+    columns.push({ head, open: inOnePiece("<", head, ">"), close: inOnePiece("</", name, ">"), empty, missing, read });
   }
   const hasValues = asked.kind !== "propname";
   const wantedAmong = (dead: readonly DeadProperty[]): ReadonlyMap<string, string> => {
@@ -110,8 +110,13 @@ export async function responderFor<Subject>(
   };
 }
 
-const endOfFound = `</d:prop>${statusXml(200)}</d:propstat>`;
-const endOfMissing = `</d:prop>${statusXml(404)}</d:propstat>`;
+const endOfFound = inOnePiece("</d:prop>", statusXml(200), "</d:propstat>");
+const endOfMissing = inOnePiece("</d:prop>", statusXml(404), "</d:propstat>");
+
+/** For what every response repeats. V8 keeps the text of a template as a tree of its pieces, and walks it at each use. */
+function inOnePiece(...pieces: readonly string[]): string {
+  return pieces.join("");
+}
 
 function takeMinimalPreference({ exchange: { request, response } }: DavRequest): boolean {
   const isPreferred = /\breturn\s*=\s*"?minimal\b/i.test(header(request, "prefer") ?? "");
