@@ -143,7 +143,7 @@ export class FileSystem {
 
   /**
    * All entries of a folder at one moment, however it changes meanwhile, in one page or more. A root folder has "Shared with
-   * me" among them, unless that is empty. Errors: notFound (also for a file), unavailable. They come before the first page,
+   * me" among them, unless that is empty. Errors: notFound (also for a file, by default), unavailable. They come before the first page,
    * except in a folder of more than 100,000 entries or while the gateway is short of memory.
    */
   list(folder: Ref, options: ListOptions = {}): AsyncGenerator<ListingPage> {

@@ -8,6 +8,8 @@ import type { Requester } from "./requester.ts";
 
 export interface ListOptions {
   readonly withProperties?: boolean;
+  /** A file gives one page with itself as `folder`, and no entries. A leader of an earlier release still says notFound. */
+  readonly acceptsFile?: boolean;
   /** The most entries on a page. Default: as many as the masters send. */
   readonly pageEntries?: number;
 }
@@ -39,9 +41,9 @@ export async function* listFolder(
   deps: FileSystemDeps,
   { query, caller }: Requester,
   at: Ref,
-  { withProperties, pageEntries: limit = 16_000 }: ListOptions,
+  { withProperties, acceptsFile, pageEntries: limit = 16_000 }: ListOptions,
 ): AsyncGenerator<ListingPage> {
-  const request = { ...folderFields(caller, at), isListing: true, withProperties, limit };
+  const request = { ...folderFields(caller, at), isListing: true, withProperties, acceptsFile, limit };
   const after = async (page: ListFolderResponse): Promise<ListFolderResponse> => {
     const next = await query("listFolder", { ...request, cursor: page.cursor, snapshotId: page.snapshotId });
     if (next.index === page.index || (next.folder?.tag && next.folder.tag === page.folder?.tag)) return next;

@@ -135,8 +135,9 @@ test("a small PUT, a GET, and rclone's MKCOL and PROPFIND each take one request 
   const count = () => edge.commands.length + spies.reduce((sum, spy) => sum + spy.mock.calls.length, 0);
   const before = count();
   expect([await dav.status("MKCOL", "/dav/box/"), await put("/dav/box/a", "a")]).toEqual([405, 201]);
-  await dav.list("/dav/box/a", undefined, { Depth: "0" });
-  expect([await dav.read("/dav/box/a"), count() - before]).toEqual(["a", 4]);
+  const listed = await dav.list("/dav/box/a", undefined, { Depth: "0" });
+  expect(await dav.list("/dav/box/a", undefined, { Depth: "1" })).toEqual(listed);
+  expect([await dav.read("/dav/box/a"), count() - before]).toEqual(["a", 5]);
 });
 
 test("a file is served with ranges and conditions, and a browser can't run it", async () => {

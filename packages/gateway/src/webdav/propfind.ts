@@ -70,7 +70,8 @@ async function* walk(
 
   let top: Pending | undefined;
   try {
-    for await (const page of depth === 0 ? [] : files.list({ path }, { withProperties })) {
+    // rclone asks about every file that it has stored, with Depth 1.
+    for await (const page of depth === 0 ? [] : files.list({ path }, { withProperties, acceptsFile: true })) {
       if (top === undefined) {
         const { folder: entry, ancestors, properties } = page;
         top = { ...resourceAt(place, { entry, ancestors }), path, deadProperties: properties.get(entry.entryId) };
@@ -79,7 +80,7 @@ async function* walk(
       yield responses(top, page);
     }
   } catch (thrown) {
-    // It may be a file.
+    // With a leader of an earlier release it may be a file.
     if (top !== undefined || !isHoldfastError(thrown, "notFound")) throw thrown;
   }
   if (top === undefined) {

@@ -11,6 +11,9 @@ import { etagOf, isFolder } from "./properties.ts";
 import { depthOf } from "./propfind.ts";
 import { hasBody } from "./xml.ts";
 
+/** Made once: rclone gets it for every file, and an error takes long to note its stack. */
+const existsAlready = new DavError(405, "There is a file or folder at this address already. Nothing was changed.");
+
 /** Makes a folder. */
 export async function mkcol(request: DavRequest, place: Place): Promise<void> {
   const { exchange, files, isSaving } = request;
@@ -19,15 +22,11 @@ export async function mkcol(request: DavRequest, place: Place): Promise<void> {
     throw new DavError(415, "MKCOL takes no body here. Nothing was made.");
   await checkConditions(request, place);
   // rclone makes the folder of every file, also one that it may write in but could not have made. A read costs less.
-  if (target === undefined || (await entryAt(request, place)) !== undefined) throw existsAlready();
+  if (target === undefined || (await entryAt(request, place)) !== undefined) throw existsAlready;
   const entry = await files.mkdir(target, { isSaving }).catch(async (thrown: unknown) => {
-    throw isHoldfastError(thrown, "nameTaken") ? existsAlready() : await explainMissingFolder(request, target, thrown);
+    throw isHoldfastError(thrown, "nameTaken") ? existsAlready : await explainMissingFolder(request, target, thrown);
   });
   answerWith(request, entry, 201);
-}
-
-function existsAlready(): DavError {
-  return new DavError(405, "There is a file or folder at this address already. Nothing was changed.");
 }
 
 /** Returns 409 for an error that comes of a missing folder, or of a file in its place. Otherwise the error itself. */
