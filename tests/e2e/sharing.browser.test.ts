@@ -103,6 +103,14 @@ describe.skipIf(mustSkipBrowser("sharing"))("sharing on the page", () => {
     await page.keyboard.press("Enter");
     await page.getByText('"budget.txt" was locked by you on "Office laptop"').waitFor();
 
+    await dropFiles(page, [{ name: "budget.txt", text: "second" }]);
+    const taken = page.getByRole("region", { name: "Names that are taken" });
+    await taken.getByText("It is locked").waitFor();
+    await expect
+      .poll(() => taken.getByRole("group").getByRole("button").allInnerTexts())
+      .toEqual(["Keep both", "Skip"]);
+    await taken.getByRole("button", { name: "Skip it" }).click();
+
     await row.click();
     await page.keyboard.press("Alt+Enter");
     const note = page.getByRole("region", { name: "Lock" });

@@ -9,17 +9,10 @@ import { SmallThumbnail } from "../../ui/thumbnail.tsx";
 import { useNow } from "../../ui/use-now.ts";
 import styles from "./conflict-table.module.css";
 import { LocalThumbnail } from "./local-thumbnail.tsx";
+import { answerFor, answersFor, type Answer } from "./model/conflict-answers.ts";
 import { describeDifference } from "./model/difference.ts";
 import type { UploadItem } from "./model/upload-item.ts";
 import { changeUploads, existingOf, fileOf, uploadQueue, useUploads } from "./upload-engine.ts";
-
-const choices = [
-  { value: "keepBoth", label: "Keep both" },
-  { value: "replace", label: "Replace" },
-  { value: "skip", label: "Skip" },
-] as const;
-
-type Answer = (typeof choices)[number]["value"];
 
 /** Rows are as high as their names need, so a long list is drawn in steps. */
 const rowsAtOnce = 30;
@@ -33,8 +26,7 @@ export function ConflictTable({ isHidden }: { readonly isHidden: boolean }): Rea
   const [answers, setAnswers] = useState<ReadonlyMap<number, Answer>>(new Map());
   const [shownCount, setShownCount] = useState(rowsAtOnce);
   const items = [...uploadQueue().items.values()].filter((item) => item.status === "asking");
-  const answerOf = (item: UploadItem) =>
-    answers.get(item.id) ?? (existingOf(item)?.isLost === true ? "replace" : "keepBoth");
+  const answerOf = (item: UploadItem) => answerFor(existingOf(item), answers.get(item.id));
   const answer = (some: readonly UploadItem[], value: Answer) =>
     setAnswers((known) => new Map([...known, ...some.map(({ id }) => [id, value] as const)]));
   const decide = (choose: (item: UploadItem) => Answer) =>
@@ -46,7 +38,10 @@ export function ConflictTable({ isHidden }: { readonly isHidden: boolean }): Rea
       label: "Same choice for all",
       anchor: event.currentTarget,
       align: "end",
-      items: choices.map(({ value, label }) => ({ label, onSelect: () => answer(items, value) })),
+      items: answersFor(items.map(existingOf)).map(({ value, label }) => ({
+        label,
+        onSelect: () => answer(items, value),
+      })),
     });
   const uploadCount = items.filter((item) => answerOf(item) !== "skip").length;
   return (
@@ -113,6 +108,7 @@ function ConflictRow({ item, answer, onAnswer }: ConflictRowProps): ReactNode {
       <p className={styles["name"]}>
         {item.name}
         {item.folderPath !== "" && <small>in {item.folderPath}</small>}
+        {existing?.isLocked === true && <small>It is locked, and can’t be replaced.</small>}
         <small className={styles["difference"]}>{difference}</small>
       </p>
       <span className={styles["side"]}>
@@ -136,7 +132,12 @@ function ConflictRow({ item, answer, onAnswer }: ConflictRowProps): ReactNode {
         )}
       </span>
       <span className={styles["choice"]}>
-        <Switch label={`What to do with ${item.name}`} value={answer} options={choices} onChange={onAnswer} />
+        <Switch
+          label={`What to do with ${item.name}`}
+          value={answer}
+          options={answersFor([existing])}
+          onChange={onAnswer}
+        />
       </span>
     </li>
   );

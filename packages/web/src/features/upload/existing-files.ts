@@ -1,4 +1,4 @@
-import { isHoldfastError, safeInteger, toHex, unreadableReason } from "@holdfast/base";
+import { activeLocks, isHoldfastError, safeInteger, toHex, unreadableReason } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { drive } from "../../lib/rpc.ts";
 import type { Pictured } from "../../ui/thumbnail.tsx";
@@ -10,6 +10,8 @@ export interface ExistingFile extends Pictured {
   readonly isSame: boolean;
   /** Its content is lost. It is never the same then, because an upload is the way to get it back. */
   readonly isLost: boolean;
+  /** A program has locked it, or a folder above it with all that is below. */
+  readonly isLocked: boolean;
   /** Others have access to it, and may be able to replace it too. */
   readonly isShared: boolean;
 }
@@ -45,6 +47,7 @@ export async function findExisting(
       modifiedAtMs: safeInteger(entry.modifiedAtMs),
       isSame: !isLost && (await hasSameBytes(entry, local)),
       isLost,
+      isLocked: activeLocks(entry, [...folder.ancestors, folder.entry]).length > 0,
       isShared: [...folder.ancestors, folder.entry, entry].some((one) => one.isShared === true),
     };
   } catch (thrown) {
