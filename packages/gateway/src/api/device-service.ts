@@ -47,4 +47,11 @@ export const deviceHandlers: Handlers<typeof DeviceService> = {
       name: await gateway.loginFlow.approve(caller, request, scope),
     }),
   },
+  declineDevice: {
+    requires: "person",
+    async handle({ request }, { gateway, scope }) {
+      await gateway.loginFlow.decline(request, scope);
+      return {};
+    },
+  },
 };

@@ -14,6 +14,7 @@ const approvalMsMax = 20 * 60_000;
 /** Longer, because Android only polls when the person is back in the app. */
 const pollMsMax = 30 * 60_000;
 const requestCharactersMax = 1000;
+const declinedKeptMax = 10_000;
 
 /** An app that waits for approval. It travels encrypted in the address of the approval page. */
 export interface DeviceRequest {
@@ -36,6 +37,8 @@ type LoginFlowDeps = Pick<SessionsDeps, "masters" | "encryptor" | "clock" | "ran
  */
 export class LoginFlow {
   readonly #deps: LoginFlowDeps;
+  /** The `passwordSha256` of the requests that were declined here, oldest first. */
+  readonly #declined = new Set<string>();
 
   constructor(deps: LoginFlowDeps) {
     this.#deps = deps;
@@ -55,7 +58,7 @@ export class LoginFlow {
     return { pollToken, request: Buffer.from(encrypted).toString("base64url") };
   }
 
-  /** Decrypts a request. Errors: notFound if it is damaged, has expired or was approved. */
+  /** Decrypts a request. Errors: notFound if it is damaged, has expired, was approved, or was declined here. */
   async open(text: string, scope: RequestScope): Promise<DeviceRequest> {
     const { encryptor, clock } = this.#deps;
     const encrypted = Buffer.from(text.slice(0, requestCharactersMax), "base64url");
@@ -63,6 +66,7 @@ export class LoginFlow {
     const request = clear && (JSON.parse(decodeUtf8(clear)) as DeviceRequest);
     if (request === undefined || clock.wallMs() - request.startedAtMs > approvalMsMax)
       throw new HoldfastError("notFound", "This request has expired, or its address is incomplete.");
+    if (this.#declined.has(request.passwordSha256)) throw new HoldfastError("notFound", "This request was declined.");
     if ((await this.#find(passwordSha256Of(request), scope)) !== undefined)
       throw new HoldfastError("notFound", "This request was approved already.");
     return request;
@@ -77,6 +81,13 @@ export class LoginFlow {
     const opened = await this.open(request, scope);
     const device = { name: opened.name, mayDeletePermanently, tokenSha256: passwordSha256Of(opened) };
     return this.#deps.appPasswords.addDevice(caller, device, scope);
+  }
+
+  /** Ends a request. Other gateways don't learn of it, and a restart forgets it. Errors: those of `open`. */
+  async decline(request: string, scope: RequestScope): Promise<void> {
+    this.#declined.add((await this.open(request, scope)).passwordSha256);
+    const [oldest = ""] = this.#declined;
+    if (this.#declined.size > declinedKeptMax) this.#declined.delete(oldest);
   }
 
   /** Hands out the password, once. Undefined before the approval, afterwards, and for a wrong or expired token. */

@@ -213,6 +213,15 @@ describe("the login flow", () => {
     expect(await outcomeOf(page((await edge.signIn()).token), "approveDevice", { request })).toBe("notFound");
   });
 
+  test("a request that was declined can't be approved, and one that was approved can't be declined", async () => {
+    const [declined, approved] = [await start(userAgents.ios), await start(userAgents.ios)];
+    await page().declineDevice({ request: declined.request });
+    expect(await outcomeOf(page(), "approveDevice", { request: declined.request })).toBe("notFound");
+    expect(await poll(declined.token)).toEqual(notYet);
+    await page().approveDevice({ request: approved.request });
+    expect(await outcomeOf(page(), "declineDevice", { request: approved.request })).toBe("notFound");
+  });
+
   test("says 'not yet' while the masters are away, and goes on afterwards", async () => {
     const { token, request } = await start(userAgents.android);
     await page().approveDevice({ request });

@@ -22,7 +22,6 @@ export function ApprovePage(): ReactNode {
   // The address changes while the sign-in page loads.
   const [request] = useState(params.request ?? "");
   const navigate = useNavigate();
-  const [isDeclined, setDeclined] = useState(false);
   const [mayDeletePermanently, setMayDelete] = useState(false);
   const isAsked = usePasswordQuestion((state) => state.answer !== undefined);
   const { data, error, refetch } = useQuery({
@@ -30,6 +29,7 @@ export function ApprovePage(): ReactNode {
     queryFn: async () => ({ account: await loadSession(), app: await devices.getDeviceRequest({ request }) }),
   });
   const approval = useMutation({ mutationFn: () => devices.approveDevice({ request, mayDeletePermanently }) });
+  const declining = useMutation({ mutationFn: () => devices.declineDevice({ request }) });
   const leaving = useMutation({ mutationFn: signOut });
   const isSignedOut = leaving.isSuccess || isHoldfastError(error, "unauthenticated");
   useEffect(() => {
@@ -44,10 +44,10 @@ export function ApprovePage(): ReactNode {
       </Outcome>
     );
   }
-  if (isDeclined) {
+  if (declining.isSuccess) {
     return <Outcome title="Not connected">The app got no access. If it is still waiting, cancel there.</Outcome>;
   }
-  const over = [error, approval.error].find((one) => isHoldfastError(one, "notFound"));
+  const over = [error, approval.error, declining.error].find((one) => isHoldfastError(one, "notFound"));
   if (over) return <Outcome title="Nothing to approve">{over.message} To connect an app, log in there again.</Outcome>;
   if (error !== null) {
     return (
@@ -63,7 +63,7 @@ export function ApprovePage(): ReactNode {
   }
   if (data === undefined) return null;
   const { account, app } = data;
-  const failed = approval.error ?? leaving.error;
+  const failed = approval.error ?? declining.error ?? leaving.error;
   return (
     <AuthCard
       title="Connect this app?"
@@ -94,7 +94,7 @@ export function ApprovePage(): ReactNode {
         <Button look="primary" size="large" onClick={() => approval.isPending || approval.mutate()}>
           Connect
         </Button>
-        <Button size="large" onClick={() => setDeclined(true)}>
+        <Button size="large" onClick={() => declining.isPending || declining.mutate()}>
           Don’t connect
         </Button>
         <button type="button" className={auth["link"]} onClick={() => leaving.mutate()}>

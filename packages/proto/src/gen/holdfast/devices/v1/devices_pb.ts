@@ -10,7 +10,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/devices/v1/devices.proto.
  */
 export const file_holdfast_devices_v1_devices: GenFile = /*@__PURE__*/
-  fileDesc("CiFob2xkZmFzdC9kZXZpY2VzL3YxL2RldmljZXMucHJvdG8SE2hvbGRmYXN0LmRldmljZXMudjEiGgoYR2V0RGV2aWNlU2V0dGluZ3NSZXF1ZXN0IlUKGUdldERldmljZVNldHRpbmdzUmVzcG9uc2USDwoHYWRkcmVzcxgBIAEoCRISCgpsb2dpbl9uYW1lGAIgASgJEhMKC3MzX2VuZHBvaW50GAMgASgJIkQKFENvbm5lY3REZXZpY2VSZXF1ZXN0EgwKBG5hbWUYASABKAkSHgoWbWF5X2RlbGV0ZV9wZXJtYW5lbnRseRgCIAEoCCI3ChVDb25uZWN0RGV2aWNlUmVzcG9uc2USEAoIcGFzc3dvcmQYASABKAkSDAoEbmFtZRgCIAEoCSKZAQoSQ3JlYXRlUzNLZXlSZXF1ZXN0EgwKBG5hbWUYASABKAkSFAoMaXNfcmVhZF9vbmx5GAIgASgIEhEKCWZvbGRlcl9pZBgDIAEoBBITCgtsaWZldGltZV9tcxgEIAEoBBIeChZtYXlfZGVsZXRlX3Blcm1hbmVudGx5GAUgASgIEhcKD21heV9udW1iZXJfbmFtZRgGIAEoCCJqChNDcmVhdGVTM0tleVJlc3BvbnNlEhUKDWFjY2Vzc19rZXlfaWQYASABKAkSGQoRc2VjcmV0X2FjY2Vzc19rZXkYAiABKAkSDAoEbmFtZRgDIAEoCRITCgtzM19lbmRwb2ludBgEIAEoCSIqChdHZXREZXZpY2VSZXF1ZXN0UmVxdWVzdBIPCgdyZXF1ZXN0GAEgASgJImEKGEdldERldmljZVJlcXVlc3RSZXNwb25zZRIMCgRuYW1lGAEgASgJEgoKAmlwGAIgASgJEhQKDGlzX2Vsc2V3aGVyZRgDIAEoCBIVCg1zdGFydGVkX2F0X21zGAQgASgEIkcKFEFwcHJvdmVEZXZpY2VSZXF1ZXN0Eg8KB3JlcXVlc3QYASABKAkSHgoWbWF5X2RlbGV0ZV9wZXJtYW5lbnRseRgCIAEoCCIlChVBcHByb3ZlRGV2aWNlUmVzcG9uc2USDAoEbmFtZRgBIAEoCTKmBAoNRGV2aWNlU2VydmljZRJyChFHZXREZXZpY2VTZXR0aW5ncxItLmhvbGRmYXN0LmRldmljZXMudjEuR2V0RGV2aWNlU2V0dGluZ3NSZXF1ZXN0Gi4uaG9sZGZhc3QuZGV2aWNlcy52MS5HZXREZXZpY2VTZXR0aW5nc1Jlc3BvbnNlEmYKDUNvbm5lY3REZXZpY2USKS5ob2xkZmFzdC5kZXZpY2VzLnYxLkNvbm5lY3REZXZpY2VSZXF1ZXN0GiouaG9sZGZhc3QuZGV2aWNlcy52MS5Db25uZWN0RGV2aWNlUmVzcG9uc2USYAoLQ3JlYXRlUzNLZXkSJy5ob2xkZmFzdC5kZXZpY2VzLnYxLkNyZWF0ZVMzS2V5UmVxdWVzdBooLmhvbGRmYXN0LmRldmljZXMudjEuQ3JlYXRlUzNLZXlSZXNwb25zZRJvChBHZXREZXZpY2VSZXF1ZXN0EiwuaG9sZGZhc3QuZGV2aWNlcy52MS5HZXREZXZpY2VSZXF1ZXN0UmVxdWVzdBotLmhvbGRmYXN0LmRldmljZXMudjEuR2V0RGV2aWNlUmVxdWVzdFJlc3BvbnNlEmYKDUFwcHJvdmVEZXZpY2USKS5ob2xkZmFzdC5kZXZpY2VzLnYxLkFwcHJvdmVEZXZpY2VSZXF1ZXN0GiouaG9sZGZhc3QuZGV2aWNlcy52MS5BcHByb3ZlRGV2aWNlUmVzcG9uc2ViBnByb3RvMw");
+  fileDesc("CiFob2xkZmFzdC9kZXZpY2VzL3YxL2RldmljZXMucHJvdG8SE2hvbGRmYXN0LmRldmljZXMudjEiGgoYR2V0RGV2aWNlU2V0dGluZ3NSZXF1ZXN0IlUKGUdldERldmljZVNldHRpbmdzUmVzcG9uc2USDwoHYWRkcmVzcxgBIAEoCRISCgpsb2dpbl9uYW1lGAIgASgJEhMKC3MzX2VuZHBvaW50GAMgASgJIkQKFENvbm5lY3REZXZpY2VSZXF1ZXN0EgwKBG5hbWUYASABKAkSHgoWbWF5X2RlbGV0ZV9wZXJtYW5lbnRseRgCIAEoCCI3ChVDb25uZWN0RGV2aWNlUmVzcG9uc2USEAoIcGFzc3dvcmQYASABKAkSDAoEbmFtZRgCIAEoCSKZAQoSQ3JlYXRlUzNLZXlSZXF1ZXN0EgwKBG5hbWUYASABKAkSFAoMaXNfcmVhZF9vbmx5GAIgASgIEhEKCWZvbGRlcl9pZBgDIAEoBBITCgtsaWZldGltZV9tcxgEIAEoBBIeChZtYXlfZGVsZXRlX3Blcm1hbmVudGx5GAUgASgIEhcKD21heV9udW1iZXJfbmFtZRgGIAEoCCJqChNDcmVhdGVTM0tleVJlc3BvbnNlEhUKDWFjY2Vzc19rZXlfaWQYASABKAkSGQoRc2VjcmV0X2FjY2Vzc19rZXkYAiABKAkSDAoEbmFtZRgDIAEoCRITCgtzM19lbmRwb2ludBgEIAEoCSIqChdHZXREZXZpY2VSZXF1ZXN0UmVxdWVzdBIPCgdyZXF1ZXN0GAEgASgJImEKGEdldERldmljZVJlcXVlc3RSZXNwb25zZRIMCgRuYW1lGAEgASgJEgoKAmlwGAIgASgJEhQKDGlzX2Vsc2V3aGVyZRgDIAEoCBIVCg1zdGFydGVkX2F0X21zGAQgASgEIkcKFEFwcHJvdmVEZXZpY2VSZXF1ZXN0Eg8KB3JlcXVlc3QYASABKAkSHgoWbWF5X2RlbGV0ZV9wZXJtYW5lbnRseRgCIAEoCCIlChVBcHByb3ZlRGV2aWNlUmVzcG9uc2USDAoEbmFtZRgBIAEoCSInChREZWNsaW5lRGV2aWNlUmVxdWVzdBIPCgdyZXF1ZXN0GAEgASgJIhcKFURlY2xpbmVEZXZpY2VSZXNwb25zZTKOBQoNRGV2aWNlU2VydmljZRJyChFHZXREZXZpY2VTZXR0aW5ncxItLmhvbGRmYXN0LmRldmljZXMudjEuR2V0RGV2aWNlU2V0dGluZ3NSZXF1ZXN0Gi4uaG9sZGZhc3QuZGV2aWNlcy52MS5HZXREZXZpY2VTZXR0aW5nc1Jlc3BvbnNlEmYKDUNvbm5lY3REZXZpY2USKS5ob2xkZmFzdC5kZXZpY2VzLnYxLkNvbm5lY3REZXZpY2VSZXF1ZXN0GiouaG9sZGZhc3QuZGV2aWNlcy52MS5Db25uZWN0RGV2aWNlUmVzcG9uc2USYAoLQ3JlYXRlUzNLZXkSJy5ob2xkZmFzdC5kZXZpY2VzLnYxLkNyZWF0ZVMzS2V5UmVxdWVzdBooLmhvbGRmYXN0LmRldmljZXMudjEuQ3JlYXRlUzNLZXlSZXNwb25zZRJvChBHZXREZXZpY2VSZXF1ZXN0EiwuaG9sZGZhc3QuZGV2aWNlcy52MS5HZXREZXZpY2VSZXF1ZXN0UmVxdWVzdBotLmhvbGRmYXN0LmRldmljZXMudjEuR2V0RGV2aWNlUmVxdWVzdFJlc3BvbnNlEmYKDUFwcHJvdmVEZXZpY2USKS5ob2xkZmFzdC5kZXZpY2VzLnYxLkFwcHJvdmVEZXZpY2VSZXF1ZXN0GiouaG9sZGZhc3QuZGV2aWNlcy52MS5BcHByb3ZlRGV2aWNlUmVzcG9uc2USZgoNRGVjbGluZURldmljZRIpLmhvbGRmYXN0LmRldmljZXMudjEuRGVjbGluZURldmljZVJlcXVlc3QaKi5ob2xkZmFzdC5kZXZpY2VzLnYxLkRlY2xpbmVEZXZpY2VSZXNwb25zZWIGcHJvdG8z");
 
 /**
  * @generated from message holdfast.devices.v1.GetDeviceSettingsRequest
@@ -299,6 +299,38 @@ export const ApproveDeviceResponseSchema: GenMessage<ApproveDeviceResponse> = /*
   messageDesc(file_holdfast_devices_v1_devices, 9);
 
 /**
+ * @generated from message holdfast.devices.v1.DeclineDeviceRequest
+ */
+export type DeclineDeviceRequest = Message<"holdfast.devices.v1.DeclineDeviceRequest"> & {
+  /**
+   * See GetDeviceRequestRequest.
+   *
+   * @generated from field: string request = 1;
+   */
+  request: string;
+};
+
+/**
+ * Describes the message holdfast.devices.v1.DeclineDeviceRequest.
+ * Use `create(DeclineDeviceRequestSchema)` to create a new message.
+ */
+export const DeclineDeviceRequestSchema: GenMessage<DeclineDeviceRequest> = /*@__PURE__*/
+  messageDesc(file_holdfast_devices_v1_devices, 10);
+
+/**
+ * @generated from message holdfast.devices.v1.DeclineDeviceResponse
+ */
+export type DeclineDeviceResponse = Message<"holdfast.devices.v1.DeclineDeviceResponse"> & {
+};
+
+/**
+ * Describes the message holdfast.devices.v1.DeclineDeviceResponse.
+ * Use `create(DeclineDeviceResponseSchema)` to create a new message.
+ */
+export const DeclineDeviceResponseSchema: GenMessage<DeclineDeviceResponse> = /*@__PURE__*/
+  messageDesc(file_holdfast_devices_v1_devices, 11);
+
+/**
  * Gives phones, sync programs and file managers their app passwords (ADR 61). Not for app passwords.
  *
  * @generated from service holdfast.devices.v1.DeviceService
@@ -336,7 +368,7 @@ export const DeviceService: GenService<{
     output: typeof CreateS3KeyResponseSchema;
   },
   /**
-   * Describes an app that waits for approval. Errors: notFound (the request is damaged, has expired or was approved).
+   * Describes an app that waits for approval. Errors: notFound (the request is damaged, has expired or was answered).
    *
    * @generated from rpc holdfast.devices.v1.DeviceService.GetDeviceRequest
    */
@@ -354,6 +386,16 @@ export const DeviceService: GenService<{
     methodKind: "unary";
     input: typeof ApproveDeviceRequestSchema;
     output: typeof ApproveDeviceResponseSchema;
+  },
+  /**
+   * Ends a request at this gateway, which keeps that only in its memory. Errors: those of GetDeviceRequest.
+   *
+   * @generated from rpc holdfast.devices.v1.DeviceService.DeclineDevice
+   */
+  declineDevice: {
+    methodKind: "unary";
+    input: typeof DeclineDeviceRequestSchema;
+    output: typeof DeclineDeviceResponseSchema;
   },
 }> = /*@__PURE__*/
   serviceDesc(file_holdfast_devices_v1_devices, 0);
