@@ -23,7 +23,8 @@ const films: readonly (readonly [string, string, string])[] = [
 const moreFilms: typeof films = [
   ["pq.mkv", `${toHdr("smpte2084")} -c:v ffv1`, "160x120"],
   ["from white.mp4", "-vf fade=in:st=0.2:d=0.5:c=white", "160x120"],
-  ["wide.mpg", "-aspect 2:1 -r 25 -q:v 2", "240x120"],
+  // MPEG-1 knows only 14 shapes of pixels. The nearest to 3:2 is 49:33.
+  ["wide.mpg", "-aspect 2:1 -r 25 -q:v 2", "238x120"],
   ["free.ogv", "-q:v 8", "160x120"],
   ["bare.h264", "-pix_fmt yuv420p", "160x120"],
 ];
