@@ -80,6 +80,8 @@ test("any writes and deletions leave the versions that S3's rules give, in pages
     // Newest first. A marker has no size.
     const model = new Map<string, readonly { readonly id: string; readonly sizeBytes?: number }[]>();
     let state: "off" | "enabled" | "suspended" = "off";
+    // S3 forgets a replaced null version. The Drive keeps it, and may have it in the trash at the end.
+    let replacedBytes = 0;
     for (const { what: step, key, pick } of played) {
       const before = model.get(key) ?? [];
       const kept = state === "enabled" ? before : before.filter(({ id }) => id !== "null");
@@ -88,6 +90,7 @@ test("any writes and deletions leave the versions that S3's rules give, in pages
         setVersioning({ isSuspended: state === "suspended" });
       } else if (step === "put") {
         const { versionId, isVersioned } = put(key, pick % 3);
+        replacedBytes += before.find((one) => !kept.includes(one))?.sizeBytes ?? 0;
         model.set(key, [{ id: isVersioned ? String(versionId) : "null", sizeBytes: pick % 3 }, ...kept]);
       } else if (step === "delete") {
         const { markerId: id } = remove(key);
@@ -110,7 +113,11 @@ test("any writes and deletions leave the versions that S3's rules give, in pages
       expect(get(key, at === 0 ? undefined : id).layout?.inlineContent.length).toBe(sizeBytes);
     checkAgreement(world);
     for (const { key, id } of all) remove(key, id);
-    expect([usedBytes(world.tables, userId), world.run({ kind: "deleteBucket", userId, bucket })]).toEqual([0, {}]);
+    expect(usedBytes(world.tables, userId)).toBeLessThanOrEqual(replacedBytes);
+    expect(world.run({ kind: "deleteBucket", userId, bucket })).toEqual({});
+    world.run({ kind: "emptyTrash", userId });
+    freeAll();
+    expect(usedBytes(world.tables, userId)).toBe(0);
   });
   fc.assert(property, { numRuns: inject("isSoak") ? 1000 : 20, endOnFailure: true });
 });
