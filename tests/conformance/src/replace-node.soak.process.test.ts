@@ -5,11 +5,11 @@ import path from "node:path";
 import { afterEach, expect, it } from "vitest";
 import { CommandLine } from "./command-line.ts";
 import { type EdgeClient, signIn } from "./edge-client.ts";
-import { type LocalCluster, startLocalCluster, testUser, withoutWaits } from "./local-cluster.ts";
+import { type LocalCluster, startLocalCluster, testUser } from "./local-cluster.ts";
 import { NodeStart } from "./node-start.ts";
 import { waitFor } from "./wait-for.ts";
 
-const small = ["--masters", "1", "--chunkservers", "3", "--replication", "2", "--chunk-size-bytes", "1048576"];
+const small = ["--masters", "1", "--chunkservers", "4", "--replication", "3", "--chunk-size-bytes", "1048576"];
 const fileBytes = 12 << 20;
 const cleanups: (() => Promise<unknown>)[] = [];
 afterEach(async () => {
@@ -91,7 +91,8 @@ class World {
 }
 
 async function started(): Promise<World> {
-  const cluster = await startLocalCluster({ flags: [...small, ...withoutWaits] });
+  // With a short delay, or a single replica left, repair would not wait for the successor of a dead node.
+  const cluster = await startLocalCluster({ flags: [...small, "--preset", "production"] });
   cleanups.push(() => cluster.destroy());
   const folder = await mkdtemp(path.join(tmpdir(), "holdfast-replace-"));
   cleanups.push(() => rm(folder, { recursive: true, force: true }));
@@ -106,14 +107,14 @@ it("a live node, then one whose machine is gone, are replaced; the other nodes k
   const before = await world.nodes();
 
   const newcomer = await world.join(await world.admin("node", "replace", "node-1"), "first");
-  expect(newcomer.output).toContain("as node-1 (node 4)");
+  expect(newcomer.output).toContain("as node-1 (node 5)");
   await world.isOut("node-1.old");
   await world.isWhole();
   await world.holdsAs(before);
-  expect((await world.nodes()).get("node-1")).toMatchObject({ nodeId: 4, zone: "cellar" });
+  expect((await world.nodes()).get("node-1")).toMatchObject({ nodeId: 5, zone: "cellar" });
   await waitFor("the old one to be told why", async () => {
     const log = await readFile(path.join(world.cluster.dataPath, "run", "node-1.log"), "utf8");
-    return log.includes("was replaced by node-1 (node 4)");
+    return log.includes("was replaced by node-1 (node 5)");
   });
   expect((await world.content()).equals(content)).toBe(true);
 
@@ -123,7 +124,7 @@ it("a live node, then one whose machine is gone, are replaced; the other nodes k
   await world.isOut("node-1.old");
   await world.isWhole();
   await world.holdsAs(before);
-  expect((await world.nodes()).get("node-1")).toMatchObject({ nodeId: 5, zone: "cellar" });
+  expect((await world.nodes()).get("node-1")).toMatchObject({ nodeId: 6, zone: "cellar" });
   expect((await world.content()).equals(content)).toBe(true);
 });
 
@@ -132,17 +133,17 @@ it("a new local process replaces a node and takes over its name", async () => {
   const world = await started();
   await world.begin(content);
   const before = await world.nodes();
-  expect(await world.admin("node", "replace", "node-2", "--here")).toContain("node-4 was started");
-  await waitFor("the successor", async () => (await world.nodes()).get("node-2")?.nodeId === 4);
+  expect(await world.admin("node", "replace", "node-2", "--here")).toContain("node-5 was started");
+  await waitFor("the successor", async () => (await world.nodes()).get("node-2")?.nodeId === 5);
   await world.isOut("node-2.old");
   await world.isWhole();
   await world.holdsAs(before);
   await world.admin("node", "stop", "node-2", "--yes");
-  expect(await world.cluster.isRunning("node-4")).toBe(false);
+  expect(await world.cluster.isRunning("node-5")).toBe(false);
   expect(await world.cluster.isRunning("node-2")).toBe(true);
   // The node has joined, so its token is deleted, and it restarts with its identity.
   await world.admin("node", "start", "node-2");
-  expect(await readdir(world.cluster.dataPath)).not.toContain("node-4.join");
+  expect(await readdir(world.cluster.dataPath)).not.toContain("node-5.join");
   await world.isWhole();
   expect((await world.content()).equals(content)).toBe(true);
 });
