@@ -10,7 +10,8 @@ const jobs: string[] = [];
 
 beforeAll(async () => {
   const get: typeof noThumbnails.get = async ({ name }, wanted, _signal, priority) => {
-    if (wanted === "small" || wanted === "tags") jobs.push(`${name} ${wanted} ${priority}`);
+    if (wanted === "small" || wanted === "tags")
+      jobs.push(`${name} ${wanted} ${priority === "background" ? priority : "at once"}`);
     return { kind: "none" };
   };
   simulated = await startSimulatedGateway({}, { thumbnails: { ...noThumbnails, get } });
