@@ -1,10 +1,11 @@
-import { useState, type ReactNode } from "react";
+import { useRef, useState, type ReactNode } from "react";
 import { contentUrl } from "../../../lib/addresses.ts";
 import type { DriveEntry } from "../model/entry.ts";
 import { useThumbnail } from "../../../ui/thumbnail.tsx";
 import { TypeTile } from "../../../ui/type-tile.tsx";
 import styles from "./media-view.module.css";
 import { NotDecoded } from "./not-decoded.tsx";
+import { useSource } from "./use-source.ts";
 import { useTags } from "./use-tags.ts";
 
 /** Plays music, with its cover and its tags. */
@@ -12,6 +13,8 @@ export function AudioView({ entry }: { readonly entry: DriveEntry }): ReactNode 
   const cover = useThumbnail(entry);
   const tags = useTags(entry);
   const [isUnreadable, setUnreadable] = useState(false);
+  const audio = useRef<HTMLAudioElement>(null);
+  useSource(audio, contentUrl(entry, true));
   if (isUnreadable)
     return <NotDecoded entry={entry} otherwise="This browser cannot play it. Download it to hear it." />;
   const info = [tags.artist, tags.album].filter((detail) => detail !== undefined && detail !== "");
@@ -22,13 +25,7 @@ export function AudioView({ entry }: { readonly entry: DriveEntry }): ReactNode 
       </div>
       <h2>{tags.title ?? entry.name}</h2>
       <p>{info.join(" · ")}</p>
-      <audio
-        src={contentUrl(entry, true)}
-        controls
-        autoPlay
-        aria-label={entry.name}
-        onError={() => setUnreadable(true)}
-      />
+      <audio ref={audio} controls autoPlay aria-label={entry.name} onError={() => setUnreadable(true)} />
     </div>
   );
 }

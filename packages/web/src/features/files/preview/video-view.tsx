@@ -5,6 +5,7 @@ import { useThumbnail } from "../../../ui/thumbnail.tsx";
 import type { DriveEntry } from "../model/entry.ts";
 import styles from "./media-view.module.css";
 import { NotDecoded } from "./not-decoded.tsx";
+import { useSource } from "./use-source.ts";
 import { useSubtitles, type Track } from "./use-subtitles.ts";
 import { useTags } from "./use-tags.ts";
 import { useTransportStream } from "./use-transport-stream.ts";
@@ -36,6 +37,7 @@ export function VideoView({ entry }: { readonly entry: DriveEntry }): ReactNode 
   const isStream = /\.(m|m2)?ts$/i.test(entry.name);
   // With another picture, such as MPEG-2, the player of streams would wait forever.
   const isUnplayable = isRefused || (isStream && !["avc", "hevc", undefined].includes(videoCodec));
+  useSource(video, isStream ? undefined : url);
   useTransportStream(video, isStream && !isUnplayable ? url : undefined, () => setRefused(true));
   const format = named(videoCodec, audioCodec);
   if (isUnplayable)
@@ -54,7 +56,6 @@ export function VideoView({ entry }: { readonly entry: DriveEntry }): ReactNode 
     <div className={styles["stage"]}>
       <video
         ref={video}
-        src={isStream ? undefined : url}
         poster={poster}
         controls
         autoPlay
