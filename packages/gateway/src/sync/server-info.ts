@@ -75,6 +75,9 @@ const capabilitiesOf = ({ hasTrash, mayPurge, mayShare, linkPolicy }: Abilities)
   capabilities: {
     core: { pollinterval: 60, "webdav-root": "remote.php/webdav", status: serverStatus },
     dav: { chunking: "1.0" },
+    // Otherwise a conflicted copy is only on its computer, where nextcloudcmd 3.7.3 and owncloudcmd 2.11.0 delete it
+    // permanently when a folder further up is deleted (findings/sync-clients-delete-conflicted-copies.sh).
+    uploadConflictFiles: true,
     checksums: { supportedTypes: ["SHA1", "MD5", "SHA256"], preferredUploadType: "SHA1" },
     files: {
       bigfilechunking: true,

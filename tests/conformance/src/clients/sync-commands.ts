@@ -73,6 +73,25 @@ function desktopClient(program: SyncProgram): Client {
         const copy = names.find((name) => name.includes("conflicted copy")) ?? "no conflict copy";
         expect([await local("up/both"), await local(copy)]).toEqual(["theirs", "mine"]);
         await rm(folder.pathOf(copy));
+        await folder.sync();
+      },
+      async "a conflicted copy outlasts the deletion of its folder"(workplace) {
+        const { api } = workplace;
+        await folder.write("doomed/deep/both", "first");
+        await folder.sync();
+        await folder.write("doomed/deep/both", "mine");
+        const parentId = await workplace.idOf("/doomed/deep");
+        await api.put("both", Buffer.from("theirs"), { parentId, conflict: "replace" });
+        await folder.sync();
+        const copy = (await folder.names()).find((name) => name.includes("conflicted copy")) ?? "no conflict copy";
+        const entryId = await workplace.idOf("/doomed");
+        await api.drive.trashEntry({ requestId: randomUUID(), entryId });
+        await folder.sync();
+        await api.drive.restoreEntry({ requestId: randomUUID(), entryId });
+        await folder.sync();
+        expect(await local(copy)).toBe("mine");
+        await rm(folder.pathOf("doomed"), { recursive: true });
+        await folder.sync();
       },
       async "renames without a new transfer"(workplace) {
         const entryId = await workplace.idOf("/up/deep/kept");
