@@ -77,7 +77,12 @@ def try_deltalake(snippet, append_count):
     from deltalake import CommitProperties, DeltaTable, write_deltalake
 
     url, options = "s3://data/events", snippet["options"]
-    rows = DeltaTable(url, storage_options=options).to_pyarrow_table()["id"].to_pylist()
+
+    def read_ids():
+        # After a read by the deprecated pyarrow engine, Python sometimes aborts when it exits.
+        return DeltaTable(url, storage_options=options).to_pyarrow_table(engine="datafusion")["id"].to_pylist()
+
+    rows = read_ids()
     ids_by_writer = [[writer * 1000 + number for number in range(int(append_count))] for writer in range(1, 5)]
 
     def append(ids):
@@ -92,7 +97,7 @@ def try_deltalake(snippet, append_count):
     assert table.version() == len(appended), f"{table.version()} commits for {len(appended)} appends"
     table.optimize.compact()
     table.vacuum(retention_hours=0, enforce_retention_duration=False, dry_run=False)
-    found = DeltaTable(url, storage_options=options).to_pyarrow_table()["id"].to_pylist()
+    found = read_ids()
     assert sorted(found) == sorted(rows + appended), found
 
 
