@@ -23,6 +23,17 @@ export async function awaitEqualRows(
   return false;
 }
 
+/**
+ * Damages one row of a master while no client is left, and waits until all are equal again. During the faults, a request
+ * or a restart nearly always finds such a row before the scrub does.
+ */
+export function isIdleDamageMended(world: SimWorld, masters: readonly SimMachine[], limitMs: number): Promise<boolean> {
+  const random = world.random.fork("idle damage");
+  const machine = masters[random.integer(masters.length)];
+  if (machine !== undefined) activeTables(machine).damage("changeValue", random.fraction(), 1);
+  return awaitEqualRows(world, masters, limitMs);
+}
+
 function hashSharedRows(machine: SimMachine): string {
   const hash = createHash("sha1");
   // From the counters, which come after the progress, up to the projections.

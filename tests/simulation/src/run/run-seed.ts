@@ -3,7 +3,7 @@ import type { Caller } from "@holdfast/gateway";
 import { ReplicaChecker } from "../checkers/replica-checker.ts";
 import { awaitFullReplicas } from "../checkers/full-replicas.ts";
 import { RaftChecker } from "../checkers/raft-checker.ts";
-import { awaitEqualRows } from "../checkers/stored-rows.ts";
+import { awaitEqualRows, isIdleDamageMended } from "../checkers/stored-rows.ts";
 import { FaultInjector } from "../faults/fault-injector.ts";
 import { type PlannedFault, planFaults } from "../faults/fault-plan.ts";
 import { loseNode } from "../faults/lost-node.ts";
@@ -171,6 +171,8 @@ class SeedRun {
     const masters = this.#cluster.masters.map(({ machine }) => machine);
     if (!(await awaitEqualRows(world, masters, calmLimitMs))) this.report("the masters' stored rows stay different");
     await this.#settle("asking for ended sessions", probe.verifyAll());
+    if (this.#seed % 4 === 0 && !(await isIdleDamageMended(world, masters, calmLimitMs)))
+      this.report("a row that was damaged at rest stays damaged");
   }
 
   #startClients(caller: Caller): readonly { readonly client: SimulatedClient; readonly ended: Promise<void> }[] {
