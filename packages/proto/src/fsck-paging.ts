@@ -5,6 +5,7 @@
 import { unreadableReason } from "@holdfast/base";
 import type {
   FreeOrphansResponse,
+  GetFsckStatusResponse,
   GiveUpResponse,
   ListOrphansResponse,
   ListUnreadableResponse,
@@ -87,4 +88,10 @@ export async function freeAllOrphans(
 
 function batchesOf<T>(items: readonly T[], size: number): T[][] {
   return Array.from({ length: Math.ceil(items.length / size) }, (_, at) => items.slice(at * size, (at + 1) * size));
+}
+
+/** What holds for lists that were made between two statuses: a node that was away at either time was not checked. */
+export function statusOfListing(before: GetFsckStatusResponse, after: GetFsckStatusResponse): GetFsckStatusResponse {
+  const awayById = new Map([...before.awayNodes, ...after.awayNodes].map((node) => [node.nodeId, node]));
+  return { ...before, awayNodes: [...awayById.values()], orphansKeptReason: after.orphansKeptReason };
 }

@@ -18,7 +18,9 @@ async function run(command: Command, words: readonly string[], options: { readon
   return { ...context, ...outcome };
 }
 
-test("after a restore with a lost node, fsck lists, asks, gives up, and the node can be removed", async () => {
+const until = (check: () => Promise<void>) => vi.waitFor(check, { timeout: 60_000, interval: 100 });
+
+async function startDrive() {
   const edge = await startHttpGateway();
   onTestFinished(() => edge.stop());
   vi.stubEnv("HOLDFAST_SERVER", edge.origin);
@@ -26,8 +28,19 @@ test("after a restore with a lost node, fsck lists, asks, gives up, and the node
   onTestFinished(() => void vi.unstubAllEnvs());
   const session = await openSession();
   const status = async () => must((await session.admin.getStatus({})).status, "there is a status");
-  const until = (check: () => Promise<void>) => vi.waitFor(check, { timeout: 60_000, interval: 100 });
   await until(async () => expect((await status()).nodes).toHaveLength(3));
+  return { edge, session, status };
+}
+
+test("a node that dies while fsck runs is named as not checked", async () => {
+  const { edge } = await startDrive();
+  expect(await run(adminFsck, [])).toMatchObject({ code: 0, documents: [{ awayNodes: [] }] });
+  edge.cluster.nodes[2]?.remove();
+  expect(await run(adminFsck, [])).toMatchObject({ code: 0, documents: [{ lost: 0, awayNodes: ["node-3"] }] });
+});
+
+test("after a restore with a lost node, fsck lists, asks, gives up, and the node can be removed", async () => {
+  const { edge, session, status } = await startDrive();
   const kept = await edge.store("kept", Buffer.alloc(9000, "kept"));
   await edge.store("deleted", Buffer.alloc(200_000, "deleted"));
   await until(async () => expect((await status()).chunks).toMatchObject({ healthy: 5n }));

@@ -1,5 +1,5 @@
 import { formatBytes, HoldfastError, listWords } from "@holdfast/base";
-import { freeAllOrphans, giveUpAll } from "@holdfast/proto/fsck-paging";
+import { freeAllOrphans, giveUpAll, statusOfListing } from "@holdfast/proto/fsck-paging";
 import type { GetFsckStatusResponse } from "@holdfast/proto/fsck/v1/fsck";
 import { awaitStatus, listFindings, type Findings, type FsckRun } from "../admin/fsck-findings.ts";
 import { defineCommand } from "../command.ts";
@@ -26,8 +26,9 @@ export const adminFsck = defineCommand({
   async run({ giveUp: isGivingUp, includeAway, timeout: timeoutMs, yes }, context) {
     if (includeAway && !isGivingUp) throw new UsageError("--include-away goes with --give-up.");
     const run: FsckRun = { ...context, session: await openSession(), includeAway };
-    const status = await awaitStatus(run, { timeoutMs, isFinal: ({ checkingNodes }) => checkingNodes.length === 0 });
-    const findings = await listFindings(run, status.runningNodes);
+    const before = await awaitStatus(run, { timeoutMs, isFinal: ({ checkingNodes }) => checkingNodes.length === 0 });
+    const findings = await listFindings(run, before.runningNodes);
+    const status = statusOfListing(before, await awaitStatus(run, { timeoutMs: 0, isFinal: () => true }));
     const sentences = summarise(findings, status);
     context.output.record({ messageType: "summary", ...summaryDocument(findings, status) });
     for (const sentence of sentences) context.output.line(sentence);

@@ -119,6 +119,8 @@ async function listOrphans(
   const tables = readerOf(store);
   const node = requireNode(store, nodeId);
   const page = create(ListOrphansResponseSchema);
+  // It has died since the caller chose it, and would never answer. The status names it as away.
+  if (!replicasCount(node)) return page;
   let replicaCount = 0;
   for (let bucket = firstBucket; bucket < inventoryBucketCount; bucket++) {
     if (bucket - firstBucket >= pageBucketsMax || replicaCount >= pageReplicasMax)

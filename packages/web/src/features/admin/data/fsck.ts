@@ -1,6 +1,12 @@
 /** Runs fsck from the page, as `holdfast admin fsck` does (ADR 34). */
 import { unreadableReason, type UnreadableReason } from "@holdfast/base";
-import { freeAllOrphans, giveUpAll, listAllOrphans, listAllUnreadable } from "@holdfast/proto/fsck-paging";
+import {
+  freeAllOrphans,
+  giveUpAll,
+  listAllOrphans,
+  listAllUnreadable,
+  statusOfListing,
+} from "@holdfast/proto/fsck-paging";
 import type { GetFsckStatusResponse, Orphan } from "@holdfast/proto/fsck/v1/fsck";
 import { delay, nowMs } from "../../../lib/time.ts";
 import { fsck } from "../admin-client.ts";
@@ -55,7 +61,7 @@ export async function runFsck(onProgress: (text: string) => void, signal: AbortS
   const chunkCountOf = (orphans: readonly Orphan[]) => new Set(orphans.map(({ chunkId }) => chunkId)).size;
   return {
     atMs: nowMs(),
-    status: { ...status, orphansKeptReason: (await fsck.getFsckStatus({}, { signal })).orphansKeptReason },
+    status: statusOfListing(status, await fsck.getFsckStatus({}, { signal })),
     keptReasonWithoutAway: (await fsck.getFsckStatus({ includeAway: true }, { signal })).orphansKeptReason,
     unreadable,
     orphans: new Map([...byNode].map(([nodeId, some]) => [nodeId, some.filter(({ isUnexplained }) => !isUnexplained)])),
