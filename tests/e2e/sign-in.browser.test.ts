@@ -50,13 +50,17 @@ describe.skipIf(mustSkipBrowser("signing in with a code"))("signing in with a co
     await page.getByRole("heading", { name: "Enter the code" }).waitFor();
     return visitor;
   }
-  /** The newest code for an address, as an administrator sees it. */
-  async function codeFor(to: string): Promise<string> {
-    const messages = await apiOf(cluster.gateway, cluster.caller, cluster.scope())
-      .listOutbox({ withTexts: true })
-      .then(({ messages }) => messages);
-    const text = messages.find((message) => message.to === to)?.text;
-    return must(/^\d{3} \d{3}/.exec(text ?? "")?.[0], "a message begins with its code");
+  /** The code of the `count`th message to an address, as an administrator sees it. Messages are sent in the background. */
+  async function codeFor(to: string, count = 1): Promise<string> {
+    const textsTo = async (): Promise<readonly string[]> => {
+      const { messages } = await apiOf(cluster.gateway, cluster.caller, cluster.scope()).listOutbox({
+        withTexts: true,
+      });
+      return messages.filter((message) => message.to === to).map(({ text }) => text);
+    };
+    await expect.poll(textsTo).toHaveLength(count);
+    const [newest = ""] = await textsTo();
+    return must(/^\d{3} \d{3}/.exec(newest)?.[0], "a message begins with its code");
   }
 
   test("works by keyboard alone, after a wrong code", async () => {
@@ -107,7 +111,7 @@ describe.skipIf(mustSkipBrowser("signing in with a code"))("signing in with a co
     await page.getByLabel("Password", { exact: true }).fill(password);
     await page.getByRole("button", { name: "Sign in" }).tap();
     // As a phone fills in what it finds in a message.
-    await page.getByLabel("Code").fill(`Your code: ${await codeFor("sanne@example.org")}`);
+    await page.getByLabel("Code").fill(`Your code: ${await codeFor("sanne@example.org", 2)}`);
     await page.getByRole("grid").waitFor();
   });
 });
