@@ -83,6 +83,21 @@ describe("the projections' store", () => {
     });
   });
 
+  it("passes its data format on to a copy, also after a power cut right after the format was raised", async () => {
+    const world = createSimWorld(5);
+    const first = await open(world);
+    await world.settle(first.store.raiseFormat(dataFormat), 1000);
+    world.machine("m").powerCut();
+    const { store } = await open(world);
+    const copy = await world.settle(store.replace(), 1000);
+    const copyAll = async (): Promise<void> => {
+      for await (const [key, value] of store.range({})) await copy.write([{ key, value }]);
+      await copy.activate(() => undefined);
+    };
+    await world.settle(copyAll(), 1000);
+    expect(store.format).toBe(dataFormat);
+  });
+
   it("finishes an activation when a newer replacement begins; an outdated replacement changes nothing", async () => {
     const world = createSimWorld(4);
     const { store } = await open(world);

@@ -101,6 +101,8 @@ export class ProjectionsStore implements KeyValueStore {
       const pointer = { slot, format: Math.max(written?.format ?? 1, formatOf(store)) };
       if (pointer.format > (written?.format ?? 1)) await writePointer(place, pointer);
       requireKnownFormat(place, pointer.format);
+      // A power cut after `raiseFormat` kept the file and lost the row, without which a snapshot would not be checked.
+      if (formatOf(store) < pointer.format) await writeFormat(store, pointer.format);
       return new ProjectionsStore(place, pointer, store, onDamage);
     } catch (error) {
       await store.close();
@@ -147,9 +149,7 @@ export class ProjectionsStore implements KeyValueStore {
     if (format <= this.#format) return;
     await writePointer(this.#place, { slot: this.#slot, format });
     this.#format = format;
-    const buffer = new WriteBuffer(this.#current);
-    tablesOf(buffer).set(formatTable, [], { format });
-    await this.#current.write(buffer.changes());
+    await writeFormat(this.#current, format);
   }
 
   get(key: Uint8Array): Uint8Array | undefined {
@@ -304,6 +304,12 @@ async function clear(store: KeyValueStore): Promise<void> {
 
 function formatOf(store: KeyValueStore): number {
   return readerOf(store).get(formatTable, [])?.format ?? 1;
+}
+
+function writeFormat(store: KeyValueStore, format: number): Promise<void> {
+  const buffer = new WriteBuffer(store);
+  tablesOf(buffer).set(formatTable, [], { format });
+  return store.write(buffer.changes());
 }
 
 interface Pointer {
