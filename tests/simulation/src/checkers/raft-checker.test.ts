@@ -5,6 +5,7 @@ const view = (changes: Partial<MasterView>): MasterView => ({
   name: "master-1",
   isLeader: false,
   term: 1,
+  leaderId: undefined,
   appliedIndex: 0,
   stateHash: "",
   commitIndex: 0,
@@ -19,6 +20,13 @@ describe("the checker of masters detects", () => {
     checker.observe(view({ isLeader: true, term: 3 }));
     checker.observe(view({ name: "master-2", isLeader: true, term: 3 }));
     expect(checker.violations).toEqual(["term 3 has two leaders: master-1 and master-2"]);
+  });
+  it("a master that follows the leader of another term", () => {
+    const checker = new RaftChecker();
+    checker.observe(view({ term: 2, leaderId: 1 }));
+    checker.observe(view({ name: "master-2", term: 3, leaderId: 2 }));
+    checker.observe(view({ name: "master-3", term: 3, leaderId: 1 }));
+    expect(checker.violations).toEqual(["master-3 follows 1 in term 3, which 2 leads"]);
   });
   it("two states at one index", () => {
     const checker = new RaftChecker();

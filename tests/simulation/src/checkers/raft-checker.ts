@@ -3,6 +3,8 @@ export interface MasterView {
   readonly name: string;
   readonly isLeader: boolean;
   readonly term: number;
+  /** Whom it takes for the leader of its term; undefined if it knows none. */
+  readonly leaderId: number | undefined;
   readonly appliedIndex: number;
   /** Hex; hash over (index, key changes) up to the applied index. */
   readonly stateHash: string;
@@ -14,18 +16,20 @@ export interface MasterView {
 }
 
 /**
- * Checks the masters: one leader per term, equal state at equal index, and indexes that only increase while a process
- * lives. Source: Raft dissertation §3.2, figure 3.2 (election safety, state machine safety).
+ * Checks the masters: one leader per term, on whom all agree; equal state at equal index; and indexes that only
+ * increase while a process lives. Source: Raft dissertation §3.2, figure 3.2 (election safety, state machine safety).
  */
 export class RaftChecker {
   readonly violations: string[] = [];
   readonly #leaderByTerm = new Map<number, string>();
+  readonly #leaderIdByTerm = new Map<number, number>();
   readonly #hashByIndex = new Map<number, { readonly hash: string; readonly name: string }>();
   readonly #last = new Map<string, MasterView>();
 
   /** Call it regularly for every running master. */
   observe(view: MasterView): void {
     if (view.isLeader) this.leads(view.name, view.term);
+    this.#checkFollowed(view);
     if (view.appliedIndex > 0) this.#checkHash(view);
     this.#checkCursors(view);
     this.#last.set(view.name, view);
@@ -41,6 +45,14 @@ export class RaftChecker {
   /** Number of terms with a leader. */
   get termCount(): number {
     return this.#leaderByTerm.size;
+  }
+
+  #checkFollowed({ name, term, leaderId }: MasterView): void {
+    if (leaderId === undefined) return;
+    const known = this.#leaderIdByTerm.get(term);
+    if (known === undefined) this.#leaderIdByTerm.set(term, leaderId);
+    else if (known !== leaderId)
+      this.violations.push(`${name} follows ${leaderId} in term ${term}, which ${known} leads`);
   }
 
   #checkHash(view: MasterView): void {

@@ -99,7 +99,8 @@ export class FaultInjector {
         network.block(fault.source, fault.target);
         return () => network.unblock(fault.source, fault.target);
       case "slowNetwork":
-        return this.#slowNetwork(fault.machine, fault.delayMs);
+      case "slowUplink":
+        return this.#slowNetwork(fault);
       case "breakConnections":
         network.breakConnections(fault.left, fault.right);
         return nothing;
@@ -197,12 +198,12 @@ export class FaultInjector {
     };
   }
 
-  #slowNetwork(machine: string, delayMs: number): () => void {
+  #slowNetwork({ kind, machine, delayMs }: Extract<Fault, { kind: "slowNetwork" | "slowUplink" }>): () => void {
     const set = (range: readonly [number, number]): void => {
       for (const other of this.#hosts.keys()) {
         if (other === machine) continue;
         this.#options.network.setQuality(machine, other, { delayMs: range });
-        this.#options.network.setQuality(other, machine, { delayMs: range });
+        if (kind === "slowNetwork") this.#options.network.setQuality(other, machine, { delayMs: range });
       }
     };
     set([delayMs / 2, delayMs]);

@@ -14,6 +14,8 @@ export type Fault =
   | { readonly kind: "deaf"; readonly source: string; readonly target: string }
   /** Delays all messages of a machine. */
   | { readonly kind: "slowNetwork"; readonly machine: string; readonly delayMs: number }
+  /** Delays only what a master sends, for longer than an election takes, so that messages of past terms arrive. */
+  | { readonly kind: "slowUplink"; readonly machine: string; readonly delayMs: number }
   /** Breaks all connections between two machines. */
   | { readonly kind: "breakConnections"; readonly left: string; readonly right: string }
   /** The disk does not answer. */
@@ -74,6 +76,7 @@ const kinds = [
   "partition",
   "deaf",
   "slowNetwork",
+  "slowUplink",
   "breakConnections",
   "stallDisk",
   "stallSync",
@@ -150,6 +153,8 @@ function drawFault(random: SeededRandom, targets: FaultTargets, kind: FaultKind)
       return { kind, source: pick(all), target: pick(all) };
     case "slowNetwork":
       return { kind, machine: pick(all), delayMs: random.between(5, 400) };
+    case "slowUplink":
+      return { kind, machine: pick(masters), delayMs: random.between(500, 2_500) };
     case "breakConnections":
       return { kind, left: pick(all), right: pick(all) };
     case "stallDisk":
@@ -203,7 +208,8 @@ export function describeFault(fault: Fault): string {
     case "breakConnections":
       return `breakConnections ${fault.left} ${fault.right}`;
     case "slowNetwork":
-      return `slowNetwork ${fault.machine} ${Math.round(fault.delayMs)} ms`;
+    case "slowUplink":
+      return `${fault.kind} ${fault.machine} ${Math.round(fault.delayMs)} ms`;
     case "stallSync":
       return `stallSync ${fault.machine} ${Math.round(fault.byMs)} ms`;
     case "rotTables":

@@ -86,13 +86,14 @@ export class SimulatedCluster {
     return this.masters.flatMap((one) => {
       const master = one.running;
       if (master === undefined) return [];
-      const { role, term, commitIndex, appliedIndex, joinState } = master.raft.status();
+      const { role, term, leader, commitIndex, appliedIndex, joinState } = master.raft.status();
       const folded = this.#foldedOf(one.name, master, appliedIndex);
       return [
         {
           name: one.name,
           isLeader: role === "leader",
           term,
+          leaderId: leader,
           appliedIndex: folded.index,
           stateHash: folded.stateHash,
           commitIndex,
