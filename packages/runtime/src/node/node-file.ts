@@ -141,8 +141,8 @@ class NodeFile implements DiskFile {
   }
 }
 
-/** Copying so much holds up the event loop for about a quarter of a millisecond. */
-const cachedReadBytesMax = 1024 * 1024;
+/** Copying more holds up the event loop for longer than it takes to hand the read to the thread pool. */
+const cachedReadBytesMax = 256 * 1024;
 /** Reads in this process that the page cache could not answer, and that have not ended. */
 let missCount = 0;
 
