@@ -11,6 +11,7 @@ import { decided, invalid, refuse } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { wholeChunk } from "../content/content.ts";
 import { isLost } from "../content/lost.ts";
+import { isStaged } from "../content/staging.ts";
 import type { Destination } from "../entries/access.ts";
 import { checksumOf } from "../entries/checksums.ts";
 import { decideContent, type SaveContext } from "../entries/decide-commit.ts";
@@ -103,7 +104,10 @@ function ownBytes(tables: TableReader, command: SegmentCommand): SegmentFields {
   return ok({ inlineContent, sha256, crc32: crc32OfSmall(inlineContent) });
 }
 
-/** Packs are not shared, because compaction moves their files. Nor is a chunk that any other part holds. */
+/**
+ * Packs are not shared, because compaction moves their files. Nor is a chunk that any other part holds. A staged file has
+ * no chunk yet.
+ */
 function sharedBytes(
   tables: TableReader,
   command: SegmentCommand,
@@ -112,8 +116,8 @@ function sharedBytes(
   const cannotShare = refuse("precondition", "These chunks can't be shared. Nothing was changed; send their bytes.");
   const { versionId, first, count } = must(command.shared, "the segment shares chunks");
   const version = readVersion(tables, versionId);
-  if (version === undefined || version.entryId !== source?.entryId || version.offsetBytes !== undefined)
-    return cannotShare;
+  if (version === undefined || version.entryId !== source?.entryId) return cannotShare;
+  if (version.offsetBytes !== undefined || isStaged(version)) return cannotShare;
   const chunkIds = version.chunkIds.slice(first, first + count);
   const extents = chunkIds.map((chunkId) => wholeChunk(tables, chunkId));
   if (command.chunks.length > 0 || totalBytes(extents) !== command.lengthBytes)
