@@ -3,7 +3,10 @@ import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { expect, it } from "vitest";
 import { checkAgreement } from "../../../testing/check-agreement.ts";
 import { commitFile, DomainWorld } from "../../../testing/domain-world.ts";
+import { evolve } from "../../features.ts";
 import { clusterTable } from "../../kernel/state.ts";
+import { decideContinueCopy } from "../copy/decide.ts";
+import { stepEntriesMax } from "../copy/step.ts";
 import { versionTable } from "../entries/state.ts";
 import { readVersion } from "../entries/versions.ts";
 import { countStaged, decideStagedPacked, planStagedPack, stagedUploadsMax } from "./staging.ts";
@@ -88,4 +91,35 @@ it("sends uploads to the nodes when staging is closed or its backlog is large, a
   expect(world.run(world.upload("b", 1))).toBe("precondition");
   for (let count = stagedUploadsMax; count < 1024; count++) copy(`${count}`);
   expect(copy("last")).toBe("tooBusy");
+});
+
+it("says why the copy of a folder ends when the backlog is full", () => {
+  const world = new StagingWorld();
+  const { userId, rootId } = world.account;
+  const copy = (entryId: number, targetParentId: number, targetName: string) =>
+    world.must({ kind: "copyEntry", userId, entryId, targetParentId, targetName, conflict: ConflictPolicy.FAIL });
+  const fileId = world.must(world.upload("file", 0)).entryId;
+  const folderId = world.folder(userId, rootId, "folder");
+  // The last copy has room for its first step only.
+  for (let count = 0; count < 2.2 * stepEntriesMax; count++) copy(fileId, folderId, `${count}`);
+  for (const name of ["a", "b", "c", "d"]) {
+    copy(folderId, rootId, name);
+    while (world.apply(decideContinueCopy(world.tables, { evolve, isDiskLow: false })) > 0);
+  }
+  expect(world.history.at(-1)).toMatchObject({ kind: "copyEnded", failure: "too many new files wait for the nodes" });
+});
+
+it("asks for the bytes of a part that is copied from a staged file", () => {
+  const world = new StagingWorld();
+  const { userId, rootId } = world.account;
+  const { entryId, versionId } = world.must(world.upload("file", 0));
+  world.folder(userId, rootId, "bucket");
+  const upload = { bucket: "bucket", key: "key", uploadId: "a".repeat(32) };
+  const none = new Uint8Array(0);
+  const object = { ...upload, etag: "", metadata: none };
+  world.must({ kind: "createMultipartUpload", userId, uploadId: upload.uploadId, object, modifiedAtMs: 0 });
+  const part = { userId, upload, number: 1, writeId: 1, segment: 0, lengthBytes: fileBytes, etag: "e" };
+  const shared = { entryId, versionId, first: 0, count: 1 };
+  const content = { chunks: [], inlineContent: none, inlineSha256: none, shared };
+  expect(world.run({ kind: "storeMultipartSegment", ...part, ...content })).toBe("precondition");
 });

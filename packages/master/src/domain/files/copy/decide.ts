@@ -134,6 +134,7 @@ export function decideContinueCopy(tables: TableReader, context: Omit<Controller
 /** A refusal's own message says that nothing was changed, which is not true of a copy that has begun. */
 function failureOf({ kind }: Refusal): string {
   if (kind === "quotaExceeded") return "the account's quota is used up, or its limit of files and folders";
+  if (kind === "tooBusy") return "too many new files wait for the nodes";
   return kind === "notFound" ? "it was deleted meanwhile" : "its folders would be nested too deeply";
 }
 
