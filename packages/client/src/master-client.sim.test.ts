@@ -21,6 +21,9 @@ import { describe, expect, it } from "vitest";
 import { createMasterClient } from "./master-client.ts";
 import type { MasterClient } from "./master-client.ts";
 
+/** A watch from this index gets no message, as from a master that is paused. */
+const silentIndex = 99n;
+
 async function withMasters(
   body: (subject: {
     client: MasterClient;
@@ -54,7 +57,8 @@ async function withMasters(
         },
       } as unknown as ServiceHandlers<typeof QueryService>;
       const watch: ServiceHandlers<typeof WatchService> = {
-        async *watch(request) {
+        async *watch(request, { signal }) {
+          if (request.fromIndex === silentIndex) await new Promise((end) => signal.addEventListener("abort", end));
           yield create(WatchResponseSchema, { index: request.fromIndex + 1n });
           throw new HoldfastError("unavailable", "the watch broke");
         },
@@ -126,6 +130,18 @@ describe("MasterClient", () => {
         await client.execute(command, scope);
       }
       expect(seen).toEqual([5n]);
+    }));
+
+  it("ends a silent watch as soon as another master has answered", () =>
+    withMasters(async ({ client, leader, timers }) => {
+      await client.execute(command, scope);
+      const watching = client.watch(silentIndex, scope.signal)[Symbol.asyncIterator]().next();
+      const outcome = () => Promise.race([watching, timers.sleep(100).then(() => "open")]);
+      await client.execute(command, scope);
+      expect(await outcome()).toBe("open");
+      leader.name = "m3";
+      await client.execute(command, scope);
+      expect(await outcome()).toMatchObject({ done: true });
     }));
 
   it("gives up at its deadline with the last error", () =>

@@ -27,6 +27,7 @@ import type {
 } from "@holdfast/proto/master/v1/master";
 import { createLeaderCaller, errorKindFromWire } from "@holdfast/rpc";
 import type { CallOptions, LeaderCaller, LeaderCallerOptions, Network, ServiceClient } from "@holdfast/rpc";
+import { linkAbort } from "@holdfast/runtime";
 import type { RequestScope } from "./request-scope.ts";
 
 export type CommandCase = Exclude<Command["command"], { case: undefined }>;
@@ -182,15 +183,25 @@ interface WatchDeps {
 
 async function* watchFrom({ caller, network, fromIndex, signal }: WatchDeps): AsyncGenerator<WatchResponse> {
   const address = caller.leaderAddress();
+  const stop = linkAbort(signal);
+  // A master that is paused or without power sends nothing more, and its connection breaks only after many seconds.
+  const stopListening = caller.onNewLeader(() => {
+    if (caller.leaderAddress() !== address) stop.abort();
+  });
   try {
     const request = create(WatchRequestSchema, { fromIndex });
-    for await (const message of network.client(WatchService, address).watch(request, { signal })) {
+    for await (const message of network.client(WatchService, address).watch(request, { signal: stop.signal })) {
       yield message;
       // A follower learns of changes later, so the caller should watch the new leader.
       if (caller.leaderAddress() !== address) return;
     }
   } catch (error) {
-    if (!signal.aborted && caller.leaderAddress() === address) caller.learn(undefined);
+    if (signal.aborted) throw error;
+    if (stop.signal.aborted) return;
+    if (caller.leaderAddress() === address) caller.learn(undefined);
     throw error;
+  } finally {
+    stopListening();
+    stop.release();
   }
 }

@@ -39,6 +39,8 @@ export interface LeaderCaller {
   leaderAddress(): string;
   /** Records the new leader, or with undefined that the current one does not answer. */
   learn(leaderAddress: string | undefined): void;
+  /** Calls `listener` when another master has answered a call than the time before. Returns a function that ends this. */
+  onNewLeader(listener: () => void): () => void;
 }
 
 /** An election takes about half a second, so longer pauses would noticeably delay the caller. */
@@ -51,6 +53,7 @@ export function createLeaderCaller(options: LeaderCallerOptions): LeaderCaller {
   return {
     leaderAddress: () => believed.address,
     learn: (leaderAddress) => believed.learn(leaderAddress),
+    onNewLeader: (listener) => believed.onNewLeader(listener),
     call: (service, call, limits = {}) => callLeader({ options, believed, service, call, limits }),
   };
 }
@@ -58,8 +61,10 @@ export function createLeaderCaller(options: LeaderCallerOptions): LeaderCaller {
 /** Chooses the master to ask: the one last named as leader, otherwise the next in the list. */
 class LeaderGuess {
   readonly #addresses: () => readonly string[];
+  readonly #listeners = new Set<() => void>();
   #position = 0;
   #hint: string | undefined;
+  #lastAnswering: string | undefined;
 
   constructor(addresses: () => readonly string[]) {
     this.#addresses = addresses;
@@ -78,6 +83,17 @@ class LeaderGuess {
     this.#hint = isNews ? leaderAddress : undefined;
     // A machine without power would cost a second timeout.
     if (this.address === failed) this.#position++;
+  }
+
+  onNewLeader(listener: () => void): () => void {
+    this.#listeners.add(listener);
+    return () => void this.#listeners.delete(listener);
+  }
+
+  noteAnswer(address: string): void {
+    if (address === this.#lastAnswering) return;
+    this.#lastAnswering = address;
+    for (const listener of this.#listeners) listener();
   }
 }
 
@@ -106,7 +122,9 @@ async function callLeader<S extends DescService, T>({
     const leftMs = deadlineMs - clock.monotonicMs();
     try {
       const timeoutMs = Math.max(1, Math.min(leftMs, options.tryTimeoutMs ?? 5_000));
-      return await call(network.client(service, address), { requestId, timeoutMs, ...signal });
+      const answer = await call(network.client(service, address), { requestId, timeoutMs, ...signal });
+      believed.noteAnswer(address);
+      return answer;
     } catch (error) {
       if (!isRetryable(error) || limits.signal?.aborted === true) throw error;
       if (telling === undefined || error.kind !== "notLeader") telling = error;
