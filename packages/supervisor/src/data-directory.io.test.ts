@@ -1,8 +1,9 @@
+import { spawn } from "node:child_process";
 import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { claimDataDirectory } from "./data-directory.ts";
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
+import { claimDataDirectory, refuseRunning } from "./data-directory.ts";
 
 const wanted = { masters: 3, chunkSizeBytes: 4_194_304 };
 let folder: string;
@@ -45,13 +46,26 @@ describe("the data directory", () => {
     await (await claimDataDirectory(folder, wanted)).release();
     await expect(claimDataDirectory(folder, wanted)).rejects.toThrow("start the newer version again");
   });
-  it("takes over the lock of a dead process, and says that it crashed", async () => {
+  it("starts after a crash whoever has the old process id now, and says that it crashed", async () => {
+    const other = spawn("sh", ["-c", "read line", "packages/supervisor/src/main.ts"]);
+    onTestFinished(() => void other.kill());
     const claim = await claimDataDirectory(folder, wanted);
-    await writeFile(path.join(claim.runPath, "supervisor.pid"), "999999999\n");
+    await claim.release();
+    await writeFile(path.join(claim.runPath, "supervisor.pid"), `${other.pid}\n`);
+    await refuseRunning(folder);
     const afterCrash = await claimDataDirectory(folder, wanted);
     await afterCrash.release();
     const afterStop = await claimDataDirectory(folder, wanted);
     await afterStop.release();
     expect([claim, afterCrash, afterStop].map(({ hasCrashed }) => hasCrashed)).toEqual([false, true, false]);
+  });
+  it("is refused while it is held, also if the holder's process id is that of another container", async () => {
+    const claim = await claimDataDirectory(folder, wanted);
+    const pidPath = path.join(claim.runPath, "supervisor.pid");
+    await writeFile(pidPath, "1\n");
+    await expect(refuseRunning(folder)).rejects.toThrow("already running");
+    await expect(claimDataDirectory(folder, wanted)).rejects.toThrow("already running");
+    expect(await readFile(pidPath, "utf8")).toBe("1\n");
+    await claim.release();
   });
 });

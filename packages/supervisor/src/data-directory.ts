@@ -1,9 +1,10 @@
 import { randomBytes } from "node:crypto";
 import { constants, existsSync } from "node:fs";
-import { access, mkdir, open, readdir, readFile, rm, writeFile } from "node:fs/promises";
+import { access, mkdir, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { HoldfastError, parseObject } from "@holdfast/base";
-import { ignoringCodes, spareCopies } from "@holdfast/runtime/node";
+import { HoldfastError, isHoldfastError, parseObject } from "@holdfast/base";
+import type { DirectoryLock } from "@holdfast/runtime";
+import { ignoringCodes, lockNodeDirectory, spareCopies } from "@holdfast/runtime/node";
 import { explainFullDisk } from "./full-disk.ts";
 
 /** Content of `<data>/holdfast.json`. */
@@ -30,6 +31,7 @@ export interface DataDirectory {
 }
 
 const identityName = "holdfast.json";
+const pidName = "supervisor.pid";
 /** See `dataFormat` in packages/master. */
 const formatNewest = 12;
 
@@ -47,19 +49,21 @@ export async function claimDataDirectory(
   await ensureWritable(dataPath);
   await refuseForeign(dataPath);
   await mkdir(runPath, { recursive: true, mode: 0o700 });
-  const lockPath = path.join(runPath, "supervisor.pid");
-  const hasCrashed = existsSync(lockPath);
-  await claimLock(lockPath, dataPath);
+  const lock = await lockRunFolder(dataPath);
+  const pidPath = path.join(runPath, pidName);
+  const hasCrashed = existsSync(pidPath);
+  const unlock = (): Promise<void> => rm(pidPath, { force: true }).finally(() => lock.release());
   try {
+    await writeFile(pidPath, `${process.pid}\n`, { mode: 0o600 });
     await prepare?.();
     const identity = await saveFormat(dataPath, await readOrCreateIdentity(dataPath, wanted));
     const release = async (): Promise<void> => {
       await saveFormat(dataPath, identity);
-      await rm(lockPath, { force: true });
+      await unlock();
     };
     return { path: dataPath, runPath, identity, hasCrashed, release };
   } catch (error) {
-    await rm(lockPath, { force: true });
+    await unlock();
     throw error;
   }
 }
@@ -131,31 +135,48 @@ async function refuseForeign(dataPath: string): Promise<void> {
   );
 }
 
-async function claimLock(lockPath: string, dataPath: string): Promise<void> {
-  for (let attempt = 0; attempt < 2; attempt++) {
-    try {
-      const handle = await open(lockPath, "wx", 0o600);
-      await handle.writeFile(`${process.pid}\n`);
-      await handle.close();
-      return;
-    } catch (cause) {
-      if ((cause as NodeJS.ErrnoException).code !== "EEXIST") throw cause;
-      await refuseRunning(dataPath);
-      await rm(lockPath, { force: true });
-    }
+/**
+ * Takes a lock of the operating system. A process id can't serve as one: in another container it means nothing, and after
+ * a reboot another program has it. Errors: `precondition` if a supervisor holds it, those of the disk.
+ */
+async function lockRunFolder(dataPath: string): Promise<DirectoryLock> {
+  // The mask of this process is narrowed only when the page is built.
+  const mask = process.umask(0o077);
+  try {
+    return await lockNodeDirectory(path.join(dataPath, "run"));
+  } catch (error) {
+    throw isHoldfastError(error, "precondition") ? alreadyRunning(dataPath, await readOwner(dataPath)) : error;
+  } finally {
+    process.umask(mask);
   }
-  throw new HoldfastError("precondition", `The lock ${lockPath} is contended. Try again.`);
 }
 
 /** Errors: `precondition` if a supervisor runs on this directory. */
 export async function refuseRunning(dataPath: string): Promise<void> {
-  const owner = Number((await readFile(path.join(dataPath, "run", "supervisor.pid"), "utf8").catch(() => "")).trim());
-  if (await isOurProcess(owner, "supervisor")) {
-    throw new HoldfastError(
-      "precondition",
-      `Holdfast is already running on ${dataPath} (process ${owner}). Its data is safe. Stop that one first, or choose another directory with --data.`,
-    );
+  if (!existsSync(path.join(dataPath, "run", "lock"))) {
+    // Earlier versions have only their pid file.
+    const owner = await readOwner(dataPath);
+    if (await isOurProcess(owner, "supervisor/src/main.ts")) throw alreadyRunning(dataPath, owner);
+    return;
   }
+  try {
+    await (await lockRunFolder(dataPath)).release();
+  } catch (error) {
+    // A full disk gets room before the directory is claimed. Other errors are reported then.
+    if (isHoldfastError(error, "precondition")) throw error;
+  }
+}
+
+/** The process id in the pid file; 0 if there is none. */
+async function readOwner(dataPath: string): Promise<number> {
+  return Number(await readFile(path.join(dataPath, "run", pidName), "utf8").catch(() => "")) || 0;
+}
+
+function alreadyRunning(dataPath: string, owner: number): HoldfastError {
+  return new HoldfastError(
+    "precondition",
+    `Holdfast is already running on ${dataPath}${owner === 0 ? "" : ` (process ${owner})`}. Its data is safe. Stop that one first, or choose another directory with --data.`,
+  );
 }
 
 /** Whether the process runs and its command line contains `word`; otherwise its pid was reused by another program. */

@@ -1,5 +1,6 @@
 export { createNodeClock } from "./node-clock.ts";
 export { createNodeDisk } from "./node-disk.ts";
+export { lockNodeDirectory } from "./directory-lock.ts";
 export { ignoringCodes, toDiskError } from "./disk-errors.ts";
 export { createNodeRandom } from "./node-random.ts";
 export { createNodeTimers } from "./node-timers.ts";

@@ -120,6 +120,7 @@ export const fileKinds: readonly FileKind[] = [
     pattern: new RegExp(
       [
         String.raw`^run/([\w-]+\.log|supervisor\.secret)$`,
+        String.raw`^run/lock/`,
         String.raw`^cache/search-\d+-`,
         String.raw`/holdfast\.ballast$`,
         String.raw`^master-\d+/history(\.new)?$`,
