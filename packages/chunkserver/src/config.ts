@@ -50,6 +50,7 @@ export const chunkserverDefaults = {
     capacityBytesMax: undefined,
     activeWritesMax: 256,
     activeReadsMax: 256,
+    keptFilesMax: 256,
     bufferedBytesMax: 64 * mebibyte,
     concurrentSyncsMax: 8,
     directorySyncDelayMs: 2,
@@ -93,4 +94,12 @@ export const chunkserverDefaults = {
 export function scrubPolicyFor(periodMs: number): ScrubPolicy {
   const { scrub } = chunkserverDefaults;
   return { ...scrub, periodMs, againAfterMs: Math.min(scrub.againAfterMs, periodMs / 2) };
+}
+
+/**
+ * How many files a node keeps open on each of its disks, if its process may open `openFilesMax`. A node takes a small
+ * share, because the other nodes, the masters and the gateway's connections may be in the same process.
+ */
+export function keptFilesMaxFor(openFilesMax: number, diskCount: number): number {
+  return Math.min(chunkserverDefaults.store.keptFilesMax, Math.floor(openFilesMax / 32 / diskCount));
 }

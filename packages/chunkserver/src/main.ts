@@ -18,11 +18,12 @@ import {
   createNodeTimers,
   defineSettings,
   defineProgram,
+  readOpenFilesMax,
   runMain,
 } from "@holdfast/runtime/node";
 import { maintainBallast } from "@holdfast/runtime";
 import type { SettingsOf } from "@holdfast/runtime/node";
-import { chunkserverDefaults, scrubPolicyFor } from "./config.ts";
+import { chunkserverDefaults, keptFilesMaxFor, scrubPolicyFor } from "./config.ts";
 import type { ChunkserverConfig } from "./config.ts";
 import { hostIdentityFrom } from "./host-identity.ts";
 import { openEnrolment } from "./node/enrolment.ts";
@@ -193,7 +194,11 @@ function hostOf(listen: string): string {
   return listen === "" ? "127.0.0.1" : listen.slice(0, listen.lastIndexOf(":"));
 }
 
-function configOf(values: SettingsOf<typeof settings.table>, joining: Omit<Joining, "token">): ChunkserverConfig {
+function configOf(
+  values: SettingsOf<typeof settings.table>,
+  joining: Omit<Joining, "token">,
+  openFilesMax: number,
+): ChunkserverConfig {
   return {
     ...chunkserverDefaults,
     name: values.name,
@@ -206,6 +211,7 @@ function configOf(values: SettingsOf<typeof settings.table>, joining: Omit<Joini
     moreDataDirectories: values.moreData.map((path) => resolve(path)),
     store: {
       ...chunkserverDefaults.store,
+      keptFilesMax: keptFilesMaxFor(openFilesMax, 1 + values.moreData.length),
       capacityBytesMax: values.capacityBytes === 0 ? undefined : values.capacityBytes,
       trashRetentionMs: trashRetentionMsByPreset[values.preset === "auto" ? "production" : values.preset],
     },
@@ -264,7 +270,7 @@ export const program = defineProgram({
     const onRefused = (error: HoldfastError): void => {
       if (values.exitOnRefusal && isFinal(error)) endRefused(error);
     };
-    const chunkserver = await buildChunkserver(configOf(values, joining), {
+    const chunkserver = await buildChunkserver(configOf(values, joining, await readOpenFilesMax()), {
       ...ports,
       network,
       hostIdentity,

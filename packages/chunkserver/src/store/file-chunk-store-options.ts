@@ -23,6 +23,8 @@ export interface ChunkStoreLimits {
   readonly capacityBytesMax: number | undefined;
   readonly activeWritesMax: number;
   readonly activeReadsMax: number;
+  /** Files of replicas that stay open after a read, on each disk. Further ones are closed at once. */
+  readonly keptFilesMax: number;
   /** Data of all writes that may wait for the disk. Beyond that, senders have to wait. */
   readonly bufferedBytesMax: number;
   readonly concurrentSyncsMax: number;

@@ -2,6 +2,7 @@ import { toHex } from "@holdfast/base";
 import type { Disk } from "@holdfast/runtime";
 import { createSimWorld } from "@holdfast/runtime/sim";
 import { describe, expect, it } from "vitest";
+import { keptFilesMaxFor } from "../config.ts";
 import { inWorld, openStoreInWorld } from "../testing/store-in-world.ts";
 import { describeChunkStore, readAll, sampleBytes, sha256Of, wholeOf, writeChunk } from "./chunk-store.contract.ts";
 
@@ -101,6 +102,23 @@ describe("FileChunkStore", () => {
       {},
       { capacityBytes: 2_000_000 },
     );
+  });
+
+  it("keeps few files open in a process that may open few, and still reads all", async () => {
+    const keptFilesMax = keptFilesMaxFor(1024, 4);
+    await inWorld(
+      async ({ store, process }) => {
+        const bytes = sampleBytes(100);
+        const chunks = await Promise.all(Array.from({ length: 12 }, (_, at) => writeChunk(store, at + 1, bytes)));
+        for (const chunk of chunks) expect(await store.readUnverified(wholeOf(chunk))).toEqual(bytes);
+        // Only a file that is still open can be read after it was deleted.
+        for (const { chunkId } of chunks) await process.disk.remove(fileOf(chunkId));
+        const reads = await Promise.allSettled(chunks.map((chunk) => store.readUnverified(wholeOf(chunk))));
+        expect(reads.filter(({ status }) => status === "fulfilled")).toHaveLength(8);
+      },
+      { keptFilesMax, activeWritesMax: 12 },
+    );
+    expect(keptFilesMaxFor(65_536, 1)).toBe(256);
   });
 
   it("limits the number of writes, and accepts new ones when others end", () =>

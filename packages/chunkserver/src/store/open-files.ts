@@ -1,8 +1,6 @@
 import type { DiskFile, Timer, Timers } from "@holdfast/runtime";
 import type { ChunkKey, HeldChunk } from "./chunk-store.ts";
 
-/** For each disk. Further files are closed after each read. */
-const keptFilesMax = 256;
 /** An open file hides that somebody has deleted or replaced it, and keeps its disk from being unmounted. */
 const keptMsMax = 10_000;
 
@@ -15,13 +13,15 @@ interface OpenFile {
 /** Keeps the files of replicas open for a few seconds. Opening and closing cost twice as much as a small read. */
 export class OpenFiles {
   readonly #timers: Timers;
+  readonly #keptFilesMax: number;
   readonly #open: (chunk: HeldChunk) => Promise<DiskFile>;
   readonly #keptByChunkId = new Map<number, OpenFile>();
   #expiry: Timer | undefined;
   #isStopped = false;
 
-  constructor(timers: Timers, open: (chunk: HeldChunk) => Promise<DiskFile>) {
+  constructor(timers: Timers, keptFilesMax: number, open: (chunk: HeldChunk) => Promise<DiskFile>) {
     this.#timers = timers;
+    this.#keptFilesMax = keptFilesMax;
     this.#open = open;
   }
 
@@ -59,7 +59,7 @@ export class OpenFiles {
     const kept = this.#keptByChunkId.get(chunk.chunkId);
     if (kept?.generation === chunk.generation) return kept;
     const open = { file: this.#open(chunk), generation: chunk.generation, readCount: 0 };
-    if (kept !== undefined || this.#isStopped || this.#keptByChunkId.size >= keptFilesMax) return open;
+    if (kept !== undefined || this.#isStopped || this.#keptByChunkId.size >= this.#keptFilesMax) return open;
     this.#keptByChunkId.set(chunk.chunkId, open);
     this.#expiry ??= this.#timers.after(keptMsMax, () => this.#closeAll());
     return open;

@@ -17,7 +17,7 @@ import { readTail, readVerified } from "./verified-reader.ts";
 export interface StoredReplicasOptions {
   readonly disk: Disk;
   readonly timers: Timers;
-  readonly limits: { readonly activeReadsMax: number };
+  readonly limits: { readonly activeReadsMax: number; readonly keptFilesMax: number };
   readonly quarantine: Quarantine;
   readonly logger: Logger;
   readonly paths: ChunkPaths;
@@ -40,7 +40,9 @@ export class StoredReplicas {
 
   constructor(options: StoredReplicasOptions) {
     this.#options = options;
-    this.#openFiles = new OpenFiles(options.timers, (chunk) => this.#open(chunk, "readCached"));
+    this.#openFiles = new OpenFiles(options.timers, options.limits.keptFilesMax, (chunk) =>
+      this.#open(chunk, "readCached"),
+    );
   }
 
   get activeReadCount(): number {

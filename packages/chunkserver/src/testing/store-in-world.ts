@@ -12,6 +12,7 @@ export const testLimits: ChunkStoreLimits = {
   capacityBytesMax: undefined,
   activeWritesMax: 32,
   activeReadsMax: 32,
+  keptFilesMax: 256,
   bufferedBytesMax: 8 * 1024 * 1024,
   concurrentSyncsMax: 4,
   directorySyncDelayMs: 2,
