@@ -176,6 +176,8 @@ function stop(signal) {
 
 for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, stop);
 if (isMachine) process.on("SIGUSR2", () => (isRestarted = true));
+// Node would open its debugger to every user of the machine.
+process.on("SIGUSR1", () => undefined);
 // npm can be killed without a word to what it started. Whoever starts this file without npm may go away.
 const parent = process.ppid;
 let followsParent = process.env.npm_lifecycle_event !== undefined;

@@ -9,6 +9,7 @@ import {
   environmentOf,
   flagOf,
   followParent,
+  ignoreDebugSignal,
   isShownInTerminal,
   takeSettings,
 } from "@holdfast/runtime/node";
@@ -75,6 +76,7 @@ function explainFailure(thrown: unknown, dataPath: string): HoldfastError {
 /** Runs the cluster until it is stopped. Returns the exit code. */
 async function main(): Promise<number> {
   ensureBulkOptions();
+  ignoreDebugSignal();
   crashOnUncaught(report);
   const environment = takeSettings();
   const parsed = clusterSettings.parse({ argv: process.argv.slice(2), env: environment });

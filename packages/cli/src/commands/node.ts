@@ -53,7 +53,9 @@ export const nodeStart = defineCommand({
   async run(given, { output }) {
     const { parameters, settings } = chunkserverCall(given);
     // Imported here so that other commands start faster.
-    const { bulkOptions, isShownInTerminal, spawnWithSettings } = await import("@holdfast/runtime/node");
+    const { bulkOptions, ignoreDebugSignal, isShownInTerminal, spawnWithSettings } =
+      await import("@holdfast/runtime/node");
+    ignoreDebugSignal();
     const child = spawnWithSettings({
       program: process.execPath,
       parameters: [...bulkOptions.nodeFlags, chunkserverScript, ...parameters],

@@ -34,14 +34,18 @@ beforeAll(async () => {
 });
 afterAll(() => rm(folder, { recursive: true }));
 
-async function run(args: readonly string[], signalAfter?: string): Promise<{ code: number | null; output: string }> {
-  const child = spawn(process.execPath, [script, ...args], { stdio: ["ignore", "pipe", "pipe"] });
+async function run(
+  args: readonly string[],
+  signalAfter?: string,
+  signals: readonly NodeJS.Signals[] = ["SIGTERM"],
+): Promise<{ code: number | null; output: string }> {
+  const child = spawn(process.execPath, ["--inspect-port=0", script, ...args], { stdio: ["ignore", "pipe", "pipe"] });
   let output = "";
   const take = (chunk: Buffer): void => {
     output += chunk.toString();
     if (signalAfter !== undefined && output.includes(signalAfter)) {
       signalAfter = undefined;
-      child.kill("SIGTERM");
+      for (const signal of signals) child.kill(signal);
     }
   };
   child.stdout.on("data", take);
@@ -79,4 +83,10 @@ test("a stop that hangs is ended with 1", async () => {
     code: 1,
     output: expect.stringContaining("did not stop within 200 ms") as string,
   });
+});
+
+test("SIGUSR1 opens no debugger", async () => {
+  const { output } = await run(["--manner", "hang"], "process.started", ["SIGUSR1", "SIGTERM"]);
+  expect(output).toContain("did not stop");
+  expect(output).not.toContain("Debugger");
 });

@@ -66,6 +66,7 @@ export function isLasting(error: unknown): boolean {
 export async function runMain<T extends SettingsTable, L extends MainLogger>(
   program: MainProgram<T, L>,
 ): Promise<void> {
+  ignoreDebugSignal();
   makeFilesPrivate();
   const environment = takeSettings();
   const parsed = program.settings.parse({ argv: process.argv.slice(2), env: environment });
@@ -89,6 +90,14 @@ export async function runMain<T extends SettingsTable, L extends MainLogger>(
     process.stderr.write(`${program.name} failed: ${error instanceof Error ? error.message : String(error)}\n`);
     process.exit(isLasting(error) ? exitLasting : 1);
   }
+}
+
+/**
+ * At SIGUSR1 Node would open its debugger, which lets every user of the machine run code in this process. Scripts that
+ * rotate logs send that signal. `--inspect` still works.
+ */
+export function ignoreDebugSignal(): void {
+  process.on("SIGUSR1", () => undefined);
 }
 
 export interface ProgramRun<L extends MainLogger> {

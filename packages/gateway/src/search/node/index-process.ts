@@ -57,7 +57,7 @@ export class IndexProcess {
 
   #start(): { readonly child: ChildProcess; readonly ended: Promise<void> } {
     const child = fork(new URL("main.ts", import.meta.url), {
-      execArgv: ["--max-old-space-size=512", "--max-semi-space-size=4"],
+      execArgv: ["--max-old-space-size=512", "--max-semi-space-size=4", "--disable-sigusr1"],
       env: { NODE_COMPILE_CACHE: process.env["NODE_COMPILE_CACHE"] },
       serialization: "advanced",
       stdio: ["ignore", "ignore", "ignore", "ipc"],
