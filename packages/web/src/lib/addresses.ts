@@ -5,27 +5,58 @@ export interface FileVersion {
   readonly versionId: number;
 }
 
+const storageKey = "holdfast.cacheKey";
+let cacheKey: string | undefined;
+
+/**
+ * Makes the browser fetch all files anew; call it when the session changes. Its cache knows a file by ids, and a new
+ * cluster at the same address gives the same ids to other files.
+ */
+export function renewCacheKey(): string {
+  cacheKey = crypto.getRandomValues(new Uint32Array(1)).join("");
+  try {
+    localStorage.setItem(storageKey, cacheKey);
+  } catch {
+    // The browser may forbid storage; each load of the page then has a key of its own.
+  }
+  return cacheKey;
+}
+
+function storedCacheKey(): string | undefined {
+  try {
+    return localStorage.getItem(storageKey) ?? undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** The gateway ignores `cache`. */
+function fileUrl(id: number, route: string, query = ""): string {
+  cacheKey ??= storedCacheKey() ?? renewCacheKey();
+  return gatewayUrl(`api/v1/files/${id}/${route}?${query}${query === "" ? "" : "&"}cache=${cacheKey}`);
+}
+
 /** URL for downloading a file, or with `isInline` for showing it. */
 export function contentUrl(entry: FileVersion, isInline = false): string {
-  return gatewayUrl(`api/v1/files/${entry.id}/content${isInline ? `?inline=1&version=${entry.versionId}` : ""}`);
+  return fileUrl(entry.id, "content", isInline ? `inline=1&version=${entry.versionId}` : "");
 }
 
 /** URL for downloading one version of a file. */
 export function versionUrl(version: FileVersion): string {
-  return `${contentUrl(version)}?version=${version.versionId}`;
+  return fileUrl(version.id, "content", `version=${version.versionId}`);
 }
 
 /** URL of a thumbnail of at most 512 or 2048 px. Its content never changes. */
 export function thumbnailUrl(entry: FileVersion, size: "small" | "large" = "small"): string {
-  return gatewayUrl(`api/v1/files/${entry.id}/thumbnail?version=${entry.versionId}&size=${size}`);
+  return fileUrl(entry.id, "thumbnail", `version=${entry.versionId}&size=${size}`);
 }
 
 /** URL of a file's metadata, such as title and size in pixels. */
 export function tagsUrl(entry: FileVersion): string {
-  return gatewayUrl(`api/v1/files/${entry.id}/tags?version=${entry.versionId}`);
+  return fileUrl(entry.id, "tags", `version=${entry.versionId}`);
 }
 
 /** URL of what the gateway reads from a document: its text, its pages as a PDF, or the contents of a zip. */
 export function readingUrl(entry: FileVersion, wanted: "text" | "pages" | "contents"): string {
-  return gatewayUrl(`api/v1/files/${entry.id}/${wanted}?version=${entry.versionId}`);
+  return fileUrl(entry.id, wanted, `version=${entry.versionId}`);
 }

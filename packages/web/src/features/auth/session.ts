@@ -1,6 +1,7 @@
 import { safeInteger } from "@holdfast/base";
 import type { Account } from "@holdfast/proto/drive/v1/drive";
 import { create } from "zustand";
+import { renewCacheKey } from "../../lib/addresses.ts";
 import { sessions } from "../../lib/rpc.ts";
 
 export interface SignedIn {
@@ -39,6 +40,7 @@ async function askWhoIsSignedIn(): Promise<SignedIn> {
 
 /** Only changes this page, not the session on the server. */
 export function forgetSession(): void {
+  renewCacheKey();
   useSession.setState({ signedIn: undefined });
 }
 
