@@ -171,7 +171,7 @@ describe.skipIf(mustSkipBrowser("admin"))("the overview of the admin page", () =
       const name = /node-\d+/.exec((await told.textContent()) ?? "")?.[0] ?? "";
       await dialog().getByRole("button", { name: "Close" }).click();
       await row(name).waitFor();
-      await choose(name, "Stop its process…");
+      await choose(name, "Stop…");
       await dialog().getByText("every chunk keeps a replica").waitFor();
       await dialog()
         .getByRole("button", { name: `Stop ${name}` })

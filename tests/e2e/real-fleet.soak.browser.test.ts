@@ -86,12 +86,12 @@ describe.skipIf(mustSkipBrowser("a real fleet"))("the admin page on a real clust
     await choose("node-1", "Replace…");
     await dialog().getByLabel("On this machine").check();
     await dialog().getByRole("button", { name: "Start replacement here" }).click();
-    await dialog().getByText("node-1 has joined and is live, as process node-6 on this machine.").waitFor();
+    await dialog().getByText("node-1 has joined and is live, in the folder node-6 on this machine.").waitFor();
     await dialog().getByRole("button", { name: "Close" }).click();
     await page.locator("[data-node='node-1']").waitFor();
     await page.locator("[data-node='node-1.old']").waitFor({ state: "detached", timeout: 180_000 });
     expect(await idOf("node-1")).not.toBe(oldId);
-    await page.getByRole("button", { name: "End process node-1" }).click();
+    await page.getByRole("button", { name: "Stop the removed node" }).click();
     await expect.poll(() => cluster.isRunning("node-1"), { timeout: 20_000 }).toBe(false);
     expect(await cluster.isRunning("node-6")).toBe(true);
     await holdfast.ok(["admin", "health", "--wait", "--timeout", "120s", "--strict"]);

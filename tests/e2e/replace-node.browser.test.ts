@@ -52,7 +52,7 @@ describe.skipIf(mustSkipBrowser("replacing a node"))("replacing a node on the ad
     await page.getByRole("button", { name: "Revoke replaces node-3" }).waitFor({ state: "detached" });
   });
 
-  test("a node is replaced by a local one with the keyboard only; the new process has its name and can be stopped", async () => {
+  test("a node is replaced by a local one with the keyboard only; the new node has its name and can be stopped", async () => {
     await shown.fillDisks();
     const replacesNodeId = await shown.nodeId("node-4");
     await choose("node-4", "Replace…");
@@ -66,22 +66,22 @@ describe.skipIf(mustSkipBrowser("replacing a node"))("replacing a node on the ad
     for (let presses = 0; presses < 10 && (await focused()) !== "Start replacement here"; presses++)
       await page.keyboard.press("Tab");
     await page.keyboard.press("Enter");
-    await dialog().getByText("node-4 has joined and is live, as process node-5 on this machine.").waitFor();
+    await dialog().getByText("node-4 has joined and is live, in the folder node-5 on this machine.").waitFor();
     await dialog().getByText("node-4.old gives its replicas away").waitFor();
     expect((await shown.fleet()).joinTokens.at(-1)).toMatchObject({ replacesNodeId });
     await page.keyboard.press("Escape");
     const retired = page.locator("[data-task='node-4.old']");
     await retired.getByText(/^0 % · \d+ of \d+ replicas left/).waitFor();
     await expect.poll(() => retired.getByRole("button").count()).toBe(0);
-    await choose("node-4", "Stop its process…");
+    await choose("node-4", "Stop…");
     await dialog().getByRole("button", { name: "Stop node-4" }).click();
-    await page.getByText("its process node-5 on this machine is stopped").waitFor();
+    await page.getByText("is stopped on this machine, in the folder node-5").waitFor();
     await page.getByRole("button", { name: "Start node-4" }).click();
     await page.getByText("node-4 was started").waitFor();
     shown.freeDisks();
     await page.locator("[data-node='node-4.old']").waitFor({ state: "detached" });
-    await page.getByRole("button", { name: "End process node-4" }).click();
-    await page.getByRole("button", { name: "End process node-4" }).waitFor({ state: "detached" });
+    await page.getByRole("button", { name: "Stop the removed node" }).click();
+    await page.getByRole("button", { name: "Stop the removed node" }).waitFor({ state: "detached" });
     expect([await stateOf("node-4"), await stateOf("node-5")]).toEqual(["stopped", "running"]);
   });
 
@@ -136,7 +136,7 @@ describe.skipIf(mustSkipBrowser("replacing a node"))("replacing a node on the ad
       const box = await start.boundingBox();
       expect((box?.y ?? 0) + (box?.height ?? 0)).toBeLessThanOrEqual(740);
       await start.tap();
-      await small.getByText(`${node} has joined and is live, as process ${successor}`).waitFor();
+      await small.getByText(`${node} has joined and is live, in the folder ${successor}`).waitFor();
       await fits();
       await small.getByRole("button", { name: "Close" }).tap();
       await small.locator(`[data-task='${node}.old']`).waitFor();

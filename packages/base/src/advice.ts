@@ -15,7 +15,7 @@ export function describeOneDisk(replicaCount: number): Advice {
   const protection =
     replicaCount === 1
       ? "With one replica, a damaged file is found but can't be repaired."
-      : `Files take ${replicaCount} times their size there. That protects them from a damaged replica and a process that dies.`;
+      : `Files take ${replicaCount} times their size there. That protects them from a damaged replica.`;
   return {
     title: "One disk holds every replica and every backup",
     cause: `${protection} If the disk is lost, everything is.`,

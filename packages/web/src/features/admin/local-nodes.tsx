@@ -12,7 +12,7 @@ interface IdleLocalNodesProps {
   readonly nodes: readonly ClusterNode[];
 }
 
-/** Processes on this machine that were stopped or whose nodes were removed, with buttons to start or end them. */
+/** Nodes on this machine that were stopped or removed, with buttons to start or stop them. They may share a process. */
 export function IdleLocalNodes({ processes, nodes }: IdleLocalNodesProps): ReactNode {
   const [busyName, setBusyName] = useState("");
   const idle = idleProcesses(processes, nodes);
@@ -22,7 +22,7 @@ export function IdleLocalNodes({ processes, nodes }: IdleLocalNodesProps): React
     try {
       if (kind === "stopped") await admin.startLocalNode({ name });
       else await admin.stopLocalNode({ name });
-      showToast(kind === "stopped" ? `${nodeName} was started` : `Process ${name} has ended`);
+      showToast(kind === "stopped" ? `${nodeName} was started` : `The removed node in the folder ${name} was stopped`);
     } catch (thrown) {
       const failure = explainFailure(thrown);
       showToast(failure.title, { detail: failure.advice, isError: true });
@@ -30,14 +30,14 @@ export function IdleLocalNodes({ processes, nodes }: IdleLocalNodesProps): React
     setBusyName("");
   };
   return (
-    <ul className={styles["stopped"]} aria-label="Idle processes">
+    <ul className={styles["stopped"]} aria-label="Stopped and removed nodes">
       {idle.map((process) => (
         <li key={process.name}>
           <span>
             <IdleText process={process} />
           </span>
           <Button disabled={busyName === process.name} onClick={() => void change(process)}>
-            {process.kind === "stopped" ? `Start ${process.nodeName}` : `End process ${process.name}`}
+            {process.kind === "stopped" ? `Start ${process.nodeName}` : "Stop the removed node"}
           </Button>
         </li>
       ))}
@@ -46,14 +46,14 @@ export function IdleLocalNodes({ processes, nodes }: IdleLocalNodesProps): React
 }
 
 function IdleText({ process: { name, nodeName, kind } }: { readonly process: IdleProcess }): ReactNode {
-  const its = name === nodeName ? "its process" : `its process ${name}`;
+  const folder = name === nodeName ? "" : `, in the folder ${name}`;
   return kind === "stopped" ? (
     <>
-      ○ {nodeName} <span className={styles["muted"]}>{its} on this machine is stopped</span>
+      ○ {nodeName} <span className={styles["muted"]}>is stopped on this machine{folder}</span>
     </>
   ) : (
     <>
-      ✕ Process {name} <span className={styles["muted"]}>its node is no longer part of the cluster</span>
+      ✕ Folder {name} <span className={styles["muted"]}>its node was removed from the cluster, but still runs</span>
     </>
   );
 }

@@ -139,7 +139,7 @@ export function actionsOfMachine(view: AdminView, machine: Machine): readonly Ac
       title: "Add a node",
       icon: Plus,
       request: { kind: "addNode" },
-      effect: "One more process on the same disk",
+      effect: "One more node on the same disk",
     },
     successor !== undefined && {
       title: "Hand over leadership",
@@ -208,13 +208,13 @@ function processAction({ localNodes }: AdminView, node: ClusterNode, absence: Ac
   const processName = process.name;
   if (process.state === "stopped")
     return {
-      title: "Start its process",
+      title: "Start",
       icon: Play,
       request: { kind: "startLocal", node, processName },
       effect: "It comes back with the replicas on its disk",
     };
   return {
-    title: "Stop its process",
+    title: "Stop",
     icon: Power,
     request: { kind: "stopLocal", node, processName },
     question: { case: "lostNodes", value: { nodeIds: [node.nodeId] } },

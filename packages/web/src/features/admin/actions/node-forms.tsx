@@ -208,7 +208,7 @@ export function StopLocalForm({ node, processName }: NodeFormProps & { readonly 
   return (
     <CommandForm
       title={`Stop ${node.name}`}
-      text="Its process on this machine ends and stays stopped until you start it again. Its files stay on the disk."
+      text="It stays stopped until you start it again. Its files stay on the disk."
       verb={`Stop ${node.name}`}
       isDangerous
       question={{ case: "lostNodes", value: { nodeIds: [node.nodeId] } }}

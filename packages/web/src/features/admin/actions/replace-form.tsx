@@ -97,8 +97,8 @@ function StartedHere({ name, started }: { readonly name: string; readonly starte
       <p className={styles["waiting"]} role="status">
         <Shape tone={successor?.liveness === "live" ? "ok" : "unknown"} />
         {successor?.liveness === "live"
-          ? `${successor.name} has joined and is live, as process ${started.name} on this machine.`
-          : `Process ${started.name} was started; waiting for it to join as ${name}…`}
+          ? `${successor.name} has joined and is live, in the folder ${started.name} on this machine.`
+          : `A node was started in the folder ${started.name}; waiting for it to join as ${name}…`}
       </p>
       {successor !== undefined && retiredName !== undefined && (
         <p className={styles["muted"]}>

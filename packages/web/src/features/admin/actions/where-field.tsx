@@ -21,7 +21,7 @@ export function WhereField({
       <label className={styles["choice"]}>
         <input type="radio" name="where" checked={isHere} onChange={() => onChange(true)} />
         <span>
-          On this machine <span>one more process beside the others</span>
+          On this machine <span>one more node beside the others</span>
         </span>
       </label>
     </fieldset>

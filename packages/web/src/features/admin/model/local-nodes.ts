@@ -1,6 +1,6 @@
 import type { ClusterNode } from "./cluster.ts";
 
-/** A chunkserver process on the machine of `npm start`. */
+/** A chunkserver on the machine of `npm start`. */
 export interface LocalNode {
   /** Local name. In the cluster, a replacement has the name of the node it replaced. */
   readonly name: string;
