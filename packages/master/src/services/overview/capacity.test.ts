@@ -53,6 +53,11 @@ it("counts a shared disk once, also when one of its nodes is dead and a new lead
   expect(capacityOf([onShared(1), onShared(2), onShared(3, { ...dead, disks: [] })])).toMatchObject(whole);
 });
 
+it("counts no silent bytes for a dead container whose disk the others report", () => {
+  const container = (id: number, fields = {}) => node(id, fields, { fileSystemId: "one" });
+  expect(capacityOf([container(1), container(2), container(3, dead)]).silentBytes).toBe(0n);
+});
+
 it("leaves a drained node's part of a shared disk to the others", () => {
   const onShared = (id: number, fields = {}) => node(id, { freeBytes: 150n, ...fields }, { fileSystemId: "one" });
   const nodes = [onShared(1), onShared(2), onShared(3), onShared(4, { intent: Intent.DRAINED })];

@@ -86,10 +86,18 @@ function splitUsed({ status, sets, stored }: CapacityInput, usedBytes: number) {
   return { files, replicas: neededBytes - uploads - trash - files, trash, uploads };
 }
 
-/** The log does not say which nodes share a disk, so a host counts once, and not at all if one of its nodes reports. */
+/**
+ * The log does not say which nodes share a disk, so a host counts once, and not at all if one of its nodes reports. Nor
+ * does one whose last known disks are reported by others, as with containers.
+ */
 function silentBytesOf(nodes: readonly Node[]): number {
+  const reported = new Set(
+    nodes.flatMap(({ isSilent, disks }) => (isSilent ? [] : disks.map((disk) => disk.fileSystemId))),
+  );
+  const isCounted = ({ disks }: Node) =>
+    disks.length > 0 && disks.every(({ fileSystemId }) => fileSystemId !== "" && reported.has(fileSystemId));
   return [...Map.groupBy(nodes, ({ ip, mac }) => `${ip} ${mac}`).values()]
-    .filter((same) => same.every(({ isSilent }) => isSilent))
+    .filter((same) => same.every((node) => node.isSilent && !isCounted(node)))
     .reduce((sum, same) => sum + Math.max(...same.map(({ capacityBytes }) => Number(capacityBytes))), 0);
 }
 
