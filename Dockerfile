@@ -11,7 +11,8 @@ RUN npm run build \
  && cp node_modules/nodejs/bin/node /node
 
 FROM $BASE
-RUN apt-get update && apt-get install -y --no-install-recommends libatomic1 && rm -rf /var/lib/apt/lists \
+# Without fonts, thumbnails of documents have no text.
+RUN apt-get update && apt-get install -y --no-install-recommends libatomic1 fonts-liberation2 && rm -rf /var/lib/apt/lists \
  && useradd --system --uid 7300 --create-home holdfast && install -d -o holdfast /data
 COPY --from=build /node /bin/node
 COPY --from=build /app /app

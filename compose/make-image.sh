@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Makes an image (holdfast:local, or the name given) from this checkout, without a registry. Its base is the pinned Node
-# binary with the libraries it names, and above it the dependencies; both are kept between runs. On top are our own files.
+# binary with the libraries it names and a font, and above it the dependencies; both are kept between runs. On top are our
+# own files.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -20,11 +21,14 @@ grep -v '^node_modules/\.pnpm/' "$stage/files" > "$stage/own"
 addons=$(find $(cat "$stage/dependencies") -name '*.node' -not -path '*musl*')
 libraries=$(for object in "$node_binary" $addons; do ldd "$object" 2>/dev/null || true; done |
   grep -v node_modules | grep -o '/[^ ]*' | sort -u)
-base=holdfast-base:$("$node_binary" --version)-$(echo "$libraries" | xargs stat -Lc '%n %s' | sha256sum | cut -c 1-12)
+# Without fonts, thumbnails of documents have no text.
+fonts=$(ls packages/web/node_modules/pdfjs-dist/standard_fonts/{*.ttf,LICENSE_LIBERATION})
+base=holdfast-base:$("$node_binary" --version)-$(echo "$libraries" "$fonts" | xargs stat -Lc '%n %s' | sha256sum | cut -c 1-12)
 if ! docker image inspect "$base" >/dev/null 2>&1; then
-  mkdir -p "$stage/base"/{bin,tmp,data,etc,app}
+  mkdir -p "$stage/base"/{bin,tmp,data,etc,app,usr/share/fonts}
   chmod 1777 "$stage/base/tmp"
   cp "$node_binary" "$stage/base/bin/node"
+  cp $fonts "$stage/base/usr/share/fonts"
   for library in $libraries; do
     mkdir -p "$stage/base$(dirname "$library")"
     cp -Lu "$library" "$stage/base$library"
