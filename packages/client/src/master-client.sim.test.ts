@@ -7,6 +7,7 @@ import {
   ExecuteResponseSchema,
   GetEntryRequestSchema,
   GetEntryResponseSchema,
+  GetMasterStatusResponseSchema,
   QueryService,
   WatchResponseSchema,
   WatchService,
@@ -27,14 +28,14 @@ const silentIndex = 99n;
 async function withMasters(
   body: (subject: {
     client: MasterClient;
-    leader: { name: string };
+    leader: { name: string; delayMs: number };
     executed: [string, ExecuteRequest][];
     timers: Timers;
   }) => Promise<void>,
 ): Promise<void> {
   const world = createSimWorld(2);
   const hub = createSimNetwork(world);
-  const leader = { name: "m2" };
+  const leader = { name: "m2", delayMs: 0 };
   const executed: [string, ExecuteRequest][] = [];
   const assertLeader = (name: string): void => {
     if (leader.name !== name)
@@ -42,15 +43,18 @@ async function withMasters(
   };
   const run = async (): Promise<void> => {
     for (const name of ["m1", "m2", "m3"]) {
+      const master = world.machine(name).startProcess();
       const commands: ServiceHandlers<typeof CommandService> = {
         executeGroup: async () => create(ExecuteGroupResponseSchema),
         execute: async (request) => {
           assertLeader(name);
           executed.push([name, request]);
+          await master.timers.sleep(leader.delayMs);
           return create(ExecuteResponseSchema, { index: 7n });
         },
       };
       const queries = {
+        getMasterStatus: async () => create(GetMasterStatusResponseSchema, { isReadyLeader: leader.name === name }),
         getEntry: async () => {
           assertLeader(name);
           return create(GetEntryResponseSchema, { index: 8n });
@@ -63,7 +67,7 @@ async function withMasters(
           throw new HoldfastError("unavailable", "the watch broke");
         },
       };
-      const network = hub.forProcess(world.machine(name).startProcess());
+      const network = hub.forProcess(master);
       await network.listen(`${name}:6000`, [
         serve(CommandService, commands),
         serve(QueryService, queries),
@@ -102,6 +106,17 @@ describe("MasterClient", () => {
       leader.name = "m1";
       expect((await waiting).index).toBe(7n);
       expect(executed).toHaveLength(1);
+    }));
+
+  it("leaves a silent leader as soon as another one leads, and waits for one that is only slow", () =>
+    withMasters(async ({ client, leader, executed, timers }) => {
+      leader.delayMs = 4000;
+      const waiting = client.execute(command, scope);
+      await timers.sleep(2000);
+      expect(executed.map(([name]) => name)).toEqual(["m2"]);
+      Object.assign(leader, { name: "m1", delayMs: 0 });
+      expect(await Promise.race([waiting, timers.sleep(300)])).toMatchObject({ index: 7n });
+      expect(executed.map(([name]) => name)).toEqual(["m2", "m1"]);
     }));
 
   it("asks queries of the leader", () =>

@@ -11,6 +11,7 @@ import {
   CommandService,
   ExecuteGroupRequestSchema,
   ExecuteRequestSchema,
+  GetMasterStatusRequestSchema,
   QueryService,
   WatchRequestSchema,
   WatchService,
@@ -78,7 +79,7 @@ export interface MasterClient {
   backup(recipient: string, signal: AbortSignal): AsyncIterable<Uint8Array>;
 }
 
-export interface MasterClientOptions extends LeaderCallerOptions {
+export interface MasterClientOptions extends Omit<LeaderCallerOptions, "isLeading"> {
   /** Time limit of a question with all its attempts. Default 15 s. */
   readonly timeoutMs?: number;
 }
@@ -91,7 +92,7 @@ const commandTimeoutMs = 40_000;
 
 /** Creates a client for the masters at the given addresses. */
 export function createMasterClient(options: MasterClientOptions): MasterClient {
-  const caller = createLeaderCaller(options);
+  const caller = createLeaderCaller({ ...options, isLeading: (address) => isLeading(options.network, address) });
   const timeoutMs = options.timeoutMs ?? 15_000;
   const commandCall = ({ requestId, signal, patienceMs: timeoutMs = commandTimeoutMs }: RequestScope) => ({
     timeoutMs,
@@ -135,6 +136,11 @@ export function createMasterClient(options: MasterClientOptions): MasterClient {
       for await (const { data } of client.backup(create(BackupRequestSchema, { recipient }), { signal })) yield data;
     },
   };
+}
+
+async function isLeading(network: Network, address: string): Promise<boolean> {
+  const request = create(GetMasterStatusRequestSchema);
+  return (await network.client(QueryService, address).getMasterStatus(request, { timeoutMs: 1000 })).isReadyLeader;
 }
 
 function requestOf(command: CommandCase, options: CommandOptions): ExecuteRequest {

@@ -3,6 +3,7 @@ import { backOffMs, isHoldfastError, must, toHex, type HoldfastError } from "@ho
 import type { Clock, Random, Timers } from "@holdfast/runtime";
 import { retryClassOf } from "./errors/code-table.ts";
 import type { Network } from "./network.ts";
+import { OpenAttempts } from "./open-attempts.ts";
 import type { CallOptions, ServiceClient } from "./service.ts";
 
 export interface LeaderCallerOptions {
@@ -14,6 +15,8 @@ export interface LeaderCallerOptions {
   readonly clock: Clock;
   /** Time limit of a single attempt before another master is asked. Default 5 s. */
   readonly tryTimeoutMs?: number;
+  /** Asks a master whether it leads. With this, an attempt at a silent master ends as soon as another one says so. */
+  readonly isLeading?: (address: string) => Promise<boolean>;
 }
 
 export type LeaderCall<S extends DescService, T> = (client: ServiceClient<S>, options: CallOptions) => Promise<T>;
@@ -48,13 +51,15 @@ const retrying = { minMs: 20, maxMs: 120 };
 
 /** Creates a leader caller. It starts with the first address. */
 export function createLeaderCaller(options: LeaderCallerOptions): LeaderCaller {
-  const { addresses } = options;
-  const believed = new LeaderGuess(typeof addresses === "function" ? addresses : () => addresses);
+  const { addresses: given, timers, isLeading } = options;
+  const addresses = typeof given === "function" ? given : () => given;
+  const believed = new LeaderGuess(addresses);
+  const attempts = isLeading && new OpenAttempts({ timers, addresses, isLeading });
   return {
     leaderAddress: () => believed.address,
     learn: (leaderAddress) => believed.learn(leaderAddress),
     onNewLeader: (listener) => believed.onNewLeader(listener),
-    call: (service, call, limits = {}) => callLeader({ options, believed, service, call, limits }),
+    call: (service, call, limits = {}) => callLeader({ options, believed, attempts, service, call, limits }),
   };
 }
 
@@ -100,6 +105,7 @@ class LeaderGuess {
 interface LeaderRequest<S extends DescService, T> {
   readonly options: LeaderCallerOptions;
   readonly believed: LeaderGuess;
+  readonly attempts: OpenAttempts | undefined;
   readonly service: S;
   readonly call: LeaderCall<S, T>;
   readonly limits: LeaderCallOptions;
@@ -108,6 +114,7 @@ interface LeaderRequest<S extends DescService, T> {
 async function callLeader<S extends DescService, T>({
   options,
   believed,
+  attempts,
   service,
   call,
   limits,
@@ -122,7 +129,8 @@ async function callLeader<S extends DescService, T>({
     const leftMs = deadlineMs - clock.monotonicMs();
     try {
       const timeoutMs = Math.max(1, Math.min(leftMs, options.tryTimeoutMs ?? 5_000));
-      const answer = await call(network.client(service, address), { requestId, timeoutMs, ...signal });
+      const attempt = call(network.client(service, address), { requestId, timeoutMs, ...signal });
+      const answer = await (attempts?.wait(address, attempt) ?? attempt);
       believed.noteAnswer(address);
       return answer;
     } catch (error) {

@@ -24,7 +24,8 @@ npm run chaos -- --bit-rot [--cases PATTERN] [--seed N]
 npm run chaos -- --month --short         four of its days, on machines with --small --processes
 npm run chaos -- --sync [--minutes 5] [--seed N] [--lose-trash]
                two people sync one share with nextcloudcmd while processes are killed; --lose-trash must make it fail
-npm run chaos -- --leader-kills 50       time without writes when the leader is killed under load
+npm run chaos -- --leader-kills 50 [--silent]
+               time without writes when the leader is killed under load (or falls silent, as without power)
 npm run chaos -- --rolling-restarts 3    every process restarted in turn under load, so many times
 npm run chaos -- --upgrade-from COMMIT [--leader-last]
                an earlier build with data in it, upgraded process by process under load
@@ -49,6 +50,7 @@ async function main(): Promise<number> {
       "upgrade-from": { type: "string" },
       "leader-last": { type: "boolean", default: false },
       repair: { type: "string" },
+      silent: { type: "boolean", default: false },
       declared: { type: "boolean", default: false },
       short: { type: "boolean", default: false },
       sync: { type: "boolean", default: false },
@@ -71,8 +73,10 @@ async function main(): Promise<number> {
     report(`seed ${seed}, ${values.minutes} minutes`);
     return finish(await runSync({ durationMs, seed, losesTrash: values["lose-trash"], report }));
   }
-  if (values["leader-kills"] !== undefined)
-    return finish(await measureLeaderKills({ kills: Number(values["leader-kills"]), clients: 6, report }));
+  if (values["leader-kills"] !== undefined) {
+    const options = { kills: Number(values["leader-kills"]), isSilent: values.silent, clients: 6, report };
+    return finish(await measureLeaderKills(options));
+  }
   if (values["rolling-restarts"] !== undefined)
     return finish(await measureRollingRestarts({ rounds: Number(values["rolling-restarts"]), seed, report }));
   if (values["upgrade-from"] !== undefined)

@@ -21,6 +21,8 @@ interface StoredFile {
 export interface LeaderKillOptions {
   readonly kills: number;
   readonly clients: number;
+  /** The leader is paused for two seconds before it dies, so that its connections stay open as after a power cut. */
+  readonly isSilent: boolean;
   readonly report: (line: string) => void;
 }
 
@@ -48,6 +50,7 @@ export async function measureLeaderKills(options: LeaderKillOptions): Promise<Fi
       if (leader === undefined) throw new Error("no leader among three running masters");
       // Take the time before the signal: requests that start later can only be acknowledged by the next leader.
       killedAtMs.push(performance.now());
+      if (options.isSilent) await cluster.pause(leader).then(() => delay(2_000));
       await cluster.kill(leader);
       await delay(1_000);
       await cluster.startProcess(leader);
