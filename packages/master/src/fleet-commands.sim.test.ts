@@ -155,7 +155,9 @@ describe("intents", () => {
     expect(await fleet.cluster.world.runUntil(() => node.refusal !== undefined, 5000)).toBe(true);
     expect(node.refusal).toContain("removed");
     await fleet.cluster.world.runFor(3000);
-    expect((await fleet.cluster.status()).nodes.map((one) => one.nodeId)).not.toContain(node.nodeId);
+    const { nodes, lastNodeId } = await fleet.cluster.status();
+    expect(nodes.map((one) => one.nodeId)).not.toContain(node.nodeId);
+    expect(lastNodeId).toBe(4);
     node.kill();
     const replacement = new FakeNode(fleet.cluster, 4);
     replacement.uuid = "d".repeat(32);

@@ -18,7 +18,7 @@ import type { StagingController } from "../controllers/staging/staging-controlle
 import { replicasCount } from "../domain/cluster/nodes/standing.ts";
 import { listNodes } from "../domain/cluster/nodes/tables.ts";
 import { nameSortKey } from "../domain/files/entries/collation.ts";
-import { clusterTable, readHousekeeping, usageTable } from "../domain/kernel/state.ts";
+import { clusterTable, readCounter, readHousekeeping, usageTable } from "../domain/kernel/state.ts";
 import { readerOf } from "../domain/store/tables.ts";
 import { countChunks } from "../observed/count-chunks.ts";
 import type { FleetObserver } from "../observed/fleet-observer.ts";
@@ -59,6 +59,7 @@ export function createClusterStatus(options: ClusterStatusOptions): ClusterStatu
     const masters = await options.masters();
     const cluster = tables.get(clusterTable, []);
     const rows = listNodes(tables);
+    const lastNodeId = readCounter(tables, "id:node");
     // Counts from before a node died would contradict its state.
     const health = await chunks(`${cluster?.replication} ${rows.map((row) => Number(replicasCount(row))).join("")}`);
     const usage = tables.get(usageTable, [0]);
@@ -70,6 +71,7 @@ export function createClusterStatus(options: ClusterStatusOptions): ClusterStatu
     return create(GetClusterStatusResponseSchema, {
       masters: [...masters],
       nodes,
+      lastNodeId,
       chunks: health,
       files: create(FileCountsSchema, { total: BigInt(usage?.fileCount ?? 0), bytes: BigInt(usage?.bytes ?? 0) }),
       clusterId: cluster?.clusterId ?? "",

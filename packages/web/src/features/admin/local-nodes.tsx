@@ -4,18 +4,18 @@ import { Button } from "../../ui/button.tsx";
 import { showToast } from "../../ui/toast-store.ts";
 import { admin } from "./admin-client.ts";
 import styles from "./local-nodes.module.css";
-import type { ClusterNode } from "./model/cluster.ts";
+import type { Cluster } from "./model/cluster.ts";
 import { idleProcesses, type IdleProcess, type LocalNode } from "./model/local-nodes.ts";
 
 interface IdleLocalNodesProps {
   readonly processes: readonly LocalNode[] | undefined;
-  readonly nodes: readonly ClusterNode[];
+  readonly cluster: Cluster;
 }
 
 /** Nodes on this machine that were stopped or removed, with buttons to start or stop them. They may share a process. */
-export function IdleLocalNodes({ processes, nodes }: IdleLocalNodesProps): ReactNode {
+export function IdleLocalNodes({ processes, cluster }: IdleLocalNodesProps): ReactNode {
   const [busyName, setBusyName] = useState("");
-  const idle = idleProcesses(processes, nodes);
+  const idle = idleProcesses(processes, cluster.nodes, cluster.lastNodeId);
   if (idle.length === 0) return null;
   const change = async ({ name, nodeName, kind }: IdleProcess) => {
     setBusyName(name);

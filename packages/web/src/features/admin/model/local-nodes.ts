@@ -23,12 +23,12 @@ export interface IdleProcess {
 export function idleProcesses(
   processes: readonly LocalNode[] | undefined,
   nodes: readonly Pick<ClusterNode, "nodeId" | "name">[],
+  lastNodeId: number,
 ): readonly IdleProcess[] {
-  const newestId = Math.max(0, ...nodes.map(({ nodeId }) => nodeId));
   return (processes ?? []).flatMap(({ name, state, nodeId }): readonly IdleProcess[] => {
     const node = nodes.find((candidate) => candidate.nodeId === nodeId);
     // Ids increase. A higher one belongs to a node that has just joined and is not in the status yet.
-    const isRemoved = node === undefined && nodeId > 0 && nodeId < newestId;
+    const isRemoved = node === undefined && nodeId > 0 && nodeId <= lastNodeId;
     if (state === "stopped") return isRemoved ? [] : [{ name, nodeName: node?.name ?? name, kind: "stopped" }];
     return isRemoved ? [{ name, nodeName: name, kind: "removed" }] : [];
   });

@@ -38,7 +38,7 @@ export function MachinesSection(): ReactNode {
         </>
       )}
       <Actions>
-        <IdleLocalNodes processes={localNodes} nodes={cluster.nodes} />
+        <IdleLocalNodes processes={localNodes} cluster={cluster} />
       </Actions>
     </Section>
   );
