@@ -43,6 +43,12 @@ export function plainBytes(bytes: Uint8Array): Uint8Array {
   return new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
 }
 
+/** As `concatBytes`, but a single part is not copied. */
+export function joinBytes(parts: readonly Uint8Array[]): Uint8Array {
+  const [first] = parts;
+  return parts.length === 1 && first !== undefined ? plainBytes(first) : concatBytes(parts);
+}
+
 /** Copies all parts into one array. */
 export function concatBytes(parts: readonly Uint8Array[]): Uint8Array {
   let length = 0;

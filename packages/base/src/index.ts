@@ -17,7 +17,7 @@ export type { BackOff } from "./back-off.ts";
 export { decodeBucketDigests, encodeBucketDigests } from "./bucket-digests.ts";
 export { ByteReader } from "./byte-reader.ts";
 export { ByteWriter } from "./byte-writer.ts";
-export { compareBytes, concatBytes, equalBytes, fromHex, plainBytes, toHex } from "./bytes.ts";
+export { compareBytes, concatBytes, equalBytes, fromHex, joinBytes, plainBytes, toHex } from "./bytes.ts";
 export { compile } from "./compile.ts";
 export { combineCrc32, crc32OfSmall } from "./crc32.ts";
 export type { ChecksummedLength } from "./crc32.ts";
@@ -56,6 +56,7 @@ export {
 } from "./pack-index.ts";
 export { safeInteger, wireInteger } from "./ids.ts";
 export type { Brand, ChunkId, EntryId, GrantId, NodeId, UserId, VersionId } from "./ids.ts";
+export { InFlightMap, InFlightSet } from "./in-flight-map.ts";
 export { parseObject } from "./json-object.ts";
 export { decodeJoinToken, encodeJoinToken, joinTokenPrefix, isOnLoopback } from "./join-token.ts";
 export type { JoinToken } from "./join-token.ts";

@@ -1,4 +1,4 @@
-import { HoldfastError, isHoldfastError } from "@holdfast/base";
+import { HoldfastError, InFlightSet, isHoldfastError } from "@holdfast/base";
 import type { Timer, Timers } from "@holdfast/runtime";
 
 /** An election takes about half a second, so longer pauses would noticeably delay the callers. */
@@ -24,7 +24,7 @@ interface Attempt {
  */
 export class OpenAttempts {
   readonly #options: OpenAttemptsOptions;
-  readonly #attempts = new Set<Attempt>();
+  readonly #attempts = new InFlightSet<Attempt>();
   readonly #asked = new Set<string>();
   #round = 0;
   #timer: Timer | undefined;
@@ -57,7 +57,7 @@ export class OpenAttempts {
 
   #nextRound(): void {
     this.#round++;
-    const [oldest] = this.#attempts;
+    const [oldest] = this.#attempts.values();
     if (oldest === undefined || this.#round - oldest.firstRound < patientRounds) return;
     for (const address of this.#options.addresses())
       if (address !== oldest.address && !this.#asked.has(address)) void this.#ask(address);
@@ -75,7 +75,7 @@ export class OpenAttempts {
       this.#asked.delete(leaderAddress);
     }
     const error = new HoldfastError("unavailable", "the master that led does not answer", { leaderAddress });
-    for (const attempt of this.#attempts) {
+    for (const attempt of this.#attempts.values()) {
       // An answer that was long on its way says nothing about attempts that began meanwhile.
       if (attempt.address === leaderAddress || attempt.firstRound > askedRound) continue;
       this.#forget(attempt);

@@ -1,4 +1,4 @@
-import { assert, HoldfastError, type Result } from "@holdfast/base";
+import { assert, HoldfastError, InFlightMap, type Result } from "@holdfast/base";
 import type { Metrics } from "@holdfast/observability";
 import type { ProposeOutcome, RaftNode } from "@holdfast/raft";
 import type { Clock, KeyValueStore } from "@holdfast/runtime";
@@ -74,7 +74,7 @@ interface Group {
 export class CommandHandler implements Submitter {
   private readonly options: CommandHandlerOptions;
   private readonly overlay: Overlay;
-  private readonly requests = new Map<string, RunningRequest>();
+  private readonly requests = new InFlightMap<string, RunningRequest>();
   private readonly counts: HandlerMetrics;
   private inFlight = 0;
   private inFlightBytes = 0;

@@ -1,3 +1,4 @@
+import { InFlightMap } from "@holdfast/base";
 import type { KeyValueChange } from "@holdfast/runtime";
 import type { ByteView } from "../domain/store/tables.ts";
 import { keyText, layeredRead, type LayeredView, type WriteBuffer } from "./write-buffer.ts";
@@ -13,8 +14,8 @@ interface OverlayRow {
  */
 export class Overlay implements LayeredView {
   private readonly readBase: LayeredView["getText"];
-  private readonly rows = new Map<string, OverlayRow>();
-  private readonly keysOf = new Map<number, string[]>();
+  private readonly rows = new InFlightMap<string, OverlayRow>();
+  private readonly keysOf = new InFlightMap<number, string[]>();
 
   constructor(base: ByteView) {
     this.readBase = layeredRead(base);

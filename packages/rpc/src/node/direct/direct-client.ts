@@ -1,5 +1,5 @@
 import type { Clock, Timers } from "@holdfast/runtime";
-import { must } from "@holdfast/base";
+import { InFlightSet, must } from "@holdfast/base";
 import { clientStopping, type ClientCall, type OpenCall } from "../../binding/call.ts";
 import type { Transport } from "../../binding/client-binding.ts";
 import type { ServedMethod } from "../../binding/server-binding.ts";
@@ -54,7 +54,7 @@ export class DirectClient {
 
   /** Ends all calls with `unavailable`. */
   close(): void {
-    for (const call of this.#calls.all) call.cancel(clientStopping());
+    for (const call of this.#calls.all.values()) call.cancel(clientStopping());
   }
 
   #handshakeWith(listener: LocalListener): Handshake | undefined {
@@ -85,7 +85,7 @@ export class DirectClient {
  * and a listener on their signal.
  */
 class OpenCalls {
-  readonly all = new Set<DirectCall>();
+  readonly all = new InFlightSet<DirectCall>();
   readonly turn: Turn;
   #unwatched: DirectCall[] = [];
 

@@ -1,5 +1,5 @@
 import { networkInterfaces } from "node:os";
-import { splitAddress } from "@holdfast/base";
+import { InFlightSet, splitAddress } from "@holdfast/base";
 import type { Clock, Timers } from "@holdfast/runtime";
 import { serverStopping } from "../../binding/call.ts";
 import type { Dispatcher } from "../dispatcher.ts";
@@ -17,7 +17,7 @@ export class LocalListener {
   readonly #host: string;
   readonly #port: number;
   readonly #ports: { readonly clock: Clock; readonly timers: Timers };
-  readonly #calls = new Set<DirectCall>();
+  readonly #calls = new InFlightSet<DirectCall>();
   #ownHosts: { readonly atMs: number; readonly hosts: ReadonlySet<string> } | undefined;
   #onIdle: (() => void) | undefined;
 
@@ -50,7 +50,7 @@ export class LocalListener {
     else listenersByPort.set(this.#port, others);
     if (this.#calls.size === 0) return;
     const ending = this.#ports.timers.after(graceMs, () => {
-      for (const call of this.#calls) call.cancel(serverStopping());
+      for (const call of this.#calls.values()) call.cancel(serverStopping());
     });
     await new Promise<void>((resolve) => (this.#onIdle = resolve));
     ending.cancel();

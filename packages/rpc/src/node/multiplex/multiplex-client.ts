@@ -1,4 +1,4 @@
-import { isHoldfastError, type HoldfastError } from "@holdfast/base";
+import { InFlightMap, isHoldfastError, type HoldfastError } from "@holdfast/base";
 import {
   MultiplexRequestSchema,
   MultiplexResponseSchema,
@@ -57,7 +57,7 @@ class SharedStream implements WireTransport {
   readonly #writer: FrameWriter;
   readonly #timers: Timers;
   readonly #onRetired: (error?: unknown) => void;
-  readonly #calls = new Map<number, MultiplexedCall>();
+  readonly #calls = new InFlightMap<number, MultiplexedCall>();
   #lastCallId = 0;
   #isReady = false;
 
@@ -109,13 +109,13 @@ class SharedStream implements WireTransport {
 class MultiplexedCall implements ClientCall {
   readonly #callId: number;
   readonly #writer: FrameWriter;
-  readonly #calls: Map<number, MultiplexedCall>;
+  readonly #calls: InFlightMap<number, MultiplexedCall>;
   readonly #flow: CallFlow;
   #unwatch: (() => void) | undefined;
   #isOver = false;
 
   /** It is in `calls` from `start` until its end. */
-  constructor(callId: number, writer: FrameWriter, calls: Map<number, MultiplexedCall>) {
+  constructor(callId: number, writer: FrameWriter, calls: InFlightMap<number, MultiplexedCall>) {
     this.#callId = callId;
     this.#writer = writer;
     this.#calls = calls;

@@ -1,4 +1,4 @@
-import { HoldfastError } from "@holdfast/base";
+import { HoldfastError, InFlightMap } from "@holdfast/base";
 import { MultiplexRequestSchema, MultiplexResponseSchema, type Frame } from "@holdfast/proto/rpc/v1/rpc";
 import type { Timer, Timers } from "@holdfast/runtime";
 import {
@@ -22,7 +22,7 @@ export class MultiplexServer {
   readonly writer: FrameWriter;
   readonly timers: Timers;
   readonly #accept: (path: string, call: RemoteCall) => void;
-  readonly #calls = new Map<number, MultiplexedCall>();
+  readonly #calls = new InFlightMap<number, MultiplexedCall>();
   #isClosing = false;
 
   /** `accept` has to answer or refuse each call. */
