@@ -1,9 +1,9 @@
 import { create } from "@bufbuild/protobuf";
 import {
   backOffMs,
-  concatBytes,
   HoldfastError,
   isHoldfastError,
+  joinBytes,
   unreadableReason,
   unreadableWords,
 } from "@holdfast/base";
@@ -87,7 +87,7 @@ export async function readAtOnce(
 ): Promise<Uint8Array> {
   const frames: Uint8Array[] = [];
   for (const read of readsOf(file, range)) frames.push(...(await readOne(options, file, read, scope)));
-  return (frames.length === 1 ? frames[0] : undefined) ?? concatBytes(frames);
+  return joinBytes(frames);
 }
 
 function readsOf({ layout }: LocatedFile, range: ByteRange): readonly ChunkRead[] {

@@ -1,5 +1,5 @@
 import { hash } from "node:crypto";
-import { concatBytes, equalBytes, HoldfastError } from "@holdfast/base";
+import { equalBytes, HoldfastError, joinBytes } from "@holdfast/base";
 
 /** The result of `peekBytes`. */
 export interface PeekedBytes {
@@ -17,7 +17,7 @@ export async function peekBytes(source: AsyncIterable<Uint8Array>, bytesMax: num
   while (headBytes <= bytesMax) {
     const step = await iterator.next();
     if (step.done === true) {
-      const whole = concatBytes(head);
+      const whole = joinBytes(head);
       return { whole, source: once(whole) };
     }
     head.push(step.value);

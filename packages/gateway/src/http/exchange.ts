@@ -1,5 +1,5 @@
 import { STATUS_CODES, type IncomingMessage, type ServerResponse } from "node:http";
-import { concatBytes, HoldfastError, plainBytes } from "@holdfast/base";
+import { HoldfastError, joinBytes } from "@holdfast/base";
 import type { Caller, RequestScope } from "../fs/ports.ts";
 import type { RequestInfo } from "./request-info.ts";
 import type { PausedReaders } from "./paused-readers.ts";
@@ -69,9 +69,9 @@ export function readBody(exchange: BareExchange, bytesMax: number): Promise<Uint
     request.on("data", (piece: Uint8Array) => {
       lengthBytes += piece.length;
       if (lengthBytes > bytesMax) resolve(undefined);
-      else pieces.push(plainBytes(piece));
+      else pieces.push(piece);
     });
-    request.on("end", () => resolve((pieces.length === 1 ? pieces[0] : undefined) ?? concatBytes(pieces)));
+    request.on("end", () => resolve(joinBytes(pieces)));
     request.on("close", () => void (request.readableEnded || reject(brokenBody())));
   });
 }
