@@ -4,10 +4,9 @@ import {
   type DescMessage,
   type DescOneof,
   type Message,
-  type MessageInitShape,
   type MessageShape,
 } from "@bufbuild/protobuf";
-import { HoldfastError, must } from "@holdfast/base";
+import { compile, HoldfastError, must } from "@holdfast/base";
 
 /** A message as plain data: no type names, safe integers for 64-bit ones, numbers for enums; oneofs stay `{ case, value }`. */
 export type PlainOf<T> = T extends bigint | number
@@ -45,23 +44,26 @@ interface Member {
 
 /** The plain form of a message without maps. Errors: `invalidArgument` for a 64-bit integer above 2^53 - 1, or below 0 unless it is a `sint64`. */
 export function plainOf<D extends DescMessage>(schema: D, message: MessageShape<D>): PlainOf<MessageShape<D>> {
-  return addPlain({}, schema, message) as PlainOf<MessageShape<D>>;
-}
-
-/** The message of plain data; fields that the data lacks keep their default. */
-export function messageOf<D extends DescMessage>(schema: D, plain: object): MessageShape<D> {
-  const source = plain as Fields;
-  const fields: Fields = {};
+  const source: Fields = message;
+  const plain: Fields = {};
   for (const { name, conversion } of membersOf(schema)) {
     const value = source[name];
-    if (value !== undefined) fields[name] = conversion === undefined ? value : conversion.toMessage(value as never);
+    if (value !== undefined) plain[name] = conversion === undefined ? value : conversion.toPlain(value as never);
   }
-  return create(schema, fields as MessageInitShape<D>);
+  return plain as PlainOf<MessageShape<D>>;
+}
+
+/**
+ * The message of plain data, in which messages and bigints are taken as they are. Fields that the data lacks keep their
+ * default. It takes a fraction of the time of `create`.
+ */
+export function messageOf<D extends DescMessage>(schema: D, plain: object): MessageShape<D> {
+  return compiledOf(schema).toMessage(plain) as MessageShape<D>;
 }
 
 /** The plain form of what a message's only oneof holds. Errors: see `plainOf`. */
 export function caseToPlain<O extends OneofCase>(schema: DescMessage, { case: kind, value }: O): CasesOf<O> {
-  return addPlain({ kind }, caseSchema(schema, kind), value as Message) as CasesOf<O>;
+  return compiledOf(caseSchema(schema, kind)).toCase(value, kind) as CasesOf<O>;
 }
 
 /** The inverse of `caseToPlain`. */
@@ -70,13 +72,43 @@ export function caseToMessage<O extends OneofCase>(schema: DescMessage, plain: C
   return { case: kind, value: messageOf(caseSchema(schema, kind), plain) } as unknown as O;
 }
 
-function addPlain(plain: Fields, schema: DescMessage, message: Message): Fields {
-  const source = message as unknown as Fields;
-  for (const { name, conversion } of membersOf(schema)) {
-    const value = source[name];
-    if (value !== undefined) plain[name] = conversion === undefined ? value : conversion.toPlain(value as never);
-  }
-  return plain;
+interface Compiled {
+  readonly toCase: (message: unknown, kind: string | undefined) => unknown;
+  readonly toMessage: (plain: object) => Message;
+}
+
+const compiledBySchema = new WeakMap<DescMessage, Compiled>();
+
+/** Gives each kind of message code of its own. The page's security policy forbids that, so it can use only `plainOf`. */
+function compiledOf(schema: DescMessage): Compiled {
+  const known = compiledBySchema.get(schema);
+  if (known !== undefined) return known;
+  const blank: Fields = create(schema);
+  const members = Object.fromEntries(membersOf(schema).map(({ name, conversion }) => [name, conversion]));
+  const bodyOf = (direction: keyof Conversion, firstField: string): string => {
+    const always = [firstField];
+    const optional: string[] = [];
+    for (const member of schema.members) {
+      const name = member.localName;
+      const value = members[name] === undefined ? `from.${name}` : `members.${name}.${direction}(from.${name})`;
+      if (!(name in blank)) optional.push(`if (from.${name} !== undefined) to.${name} = ${value};`);
+      else if (direction === "toPlain") always.push(`${name}: ${value}`);
+      else always.push(`${name}: from.${name} === undefined ? ${defaultSourceOf(member)} : ${value}`);
+    }
+    return `const to = { ${always.join(", ")} }; ${optional.join(" ")} return to;`;
+  };
+  const source = `{
+    toCase(from, kind) { ${bodyOf("toPlain", "kind")} },
+    toMessage(from) { ${bodyOf("toMessage", "$typeName: blank.$typeName")} },
+  }`;
+  const compiled = compile(source, { blank, members }) as Compiled;
+  compiledBySchema.set(schema, compiled);
+  return compiled;
+}
+
+function defaultSourceOf(member: DescField | DescOneof): string {
+  if (member.kind === "oneof") return "{ case: undefined }";
+  return member.fieldKind === "list" ? "[]" : member.fieldKind === "map" ? "{}" : `blank.${member.localName}`;
 }
 
 const membersBySchema = new WeakMap<DescMessage, readonly Member[]>();
@@ -130,8 +162,8 @@ function fieldConversion(field: DescField): Conversion | undefined {
 
 function messageConversion(schema: DescMessage): Conversion {
   return {
-    toPlain: (message: Message) => addPlain({}, schema, message),
-    toMessage: (plain: object) => messageOf(schema, plain),
+    toPlain: (message: Message) => plainOf(schema, message),
+    toMessage: (plain: Partial<Message>) => (plain.$typeName === schema.typeName ? plain : messageOf(schema, plain)),
   };
 }
 

@@ -2,6 +2,7 @@ import { hash } from "node:crypto";
 import { create, type DescMessage, type Message } from "@bufbuild/protobuf";
 import { must } from "@holdfast/base";
 import { CommandSchema, PrincipalSchema, QueryService, type ExecuteResponse } from "@holdfast/proto/master/v1/master";
+import { messageOf } from "@holdfast/proto/plain";
 import type { Caller, CommandCase, CommandOptions, Masters, RequestScope } from "./ports.ts";
 
 /** Another message with fields of the same names will do, such as a request of the public API. */
@@ -42,7 +43,10 @@ export class Requester {
   /** Builds a command. Its `userId` is the caller's, unless `fields` names the account that the command is about. */
   command<K extends CommandKind>(kind: K, fields: CommandFields<K>): CommandOf<K> {
     const schema = must(commandSchemas.get(kind), "every command is a message");
-    return { case: kind, value: create(schema, { userId: this.caller.userId, ...fields }) } as unknown as CommandOf<K>;
+    return {
+      case: kind,
+      value: messageOf(schema, { userId: this.caller.userId, ...fields }),
+    } as unknown as CommandOf<K>;
   }
 
   /** Settles when the command is committed. Idempotent by the request id. Errors: those of the command. */
@@ -54,7 +58,7 @@ export class Requester {
     const { principal, withinFolderId, appPasswordId } = identify(this.caller, this.scope);
     const schema: DescMessage = QueryService.method[name as FileQuery].input;
     // A query ignores the fields that it does not have.
-    const request = create(schema, {
+    const request = messageOf(schema, {
       ...fields,
       principal,
       userId: this.caller.userId,

@@ -54,7 +54,7 @@ function parse(bytes: Uint8Array) {
 
 /** The wire form of one event. */
 export function eventToWire(event: DomainEvent): Event {
-  return create(EventSchema, { event: caseToMessage<Event["event"]>(EventSchema, event) });
+  return { $typeName: "holdfast.events.v1.Event", event: caseToMessage<Event["event"]>(EventSchema, event) };
 }
 
 /** The plain form of one event. Errors: see `decodeBatch`. */
