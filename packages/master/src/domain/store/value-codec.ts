@@ -161,6 +161,10 @@ function compileRecord<V extends object>(fields: FieldsOf<V>): CompiledRecord<V>
     if (!rest.every((one) => fields[one].isLater === true)) return write;
     return `if (${rest.map((one) => `value.${one} === fields.${one}.absent`).join(" && ")}) return; ${write}`;
   });
+  return compileFields(fields, reads, writes);
+}
+
+function compileFields<V>(fields: FieldsOf<V>, reads: readonly string[], writes: readonly string[]): CompiledRecord<V> {
   const source = `{ read: (reader) => ({ ${reads.join(", ")} }), write(value, writer) { ${writes.join(" ")} } }`;
   return compile(source, { fields }) as CompiledRecord<V>;
 }
@@ -170,17 +174,9 @@ export function nested<V extends object>(fields: FieldsOf<V>): Field<V> {
   const names = Object.keys(fields) as (keyof V & string)[];
   const absent: Partial<V> = {};
   for (const name of names) absent[name] = fields[name].absent;
-  return {
-    write: (value, writer) => {
-      for (const name of names) fields[name].write(value[name], writer);
-    },
-    read: (reader) => {
-      const value: Partial<V> = {};
-      for (const name of names) value[name] = fields[name].read(reader);
-      return value as V;
-    },
-    absent: absent as V,
-  };
+  const reads = names.map((name) => `${name}: fields.${name}.read(reader)`);
+  const writes = names.map((name) => `fields.${name}.write(value.${name}, writer);`);
+  return { ...compileFields(fields, reads, writes), absent: absent as V };
 }
 
 /**
