@@ -2,7 +2,7 @@ import { create, isFieldSet, type DescField, type DescMessage, type Message } fr
 import { must, plainBytes } from "@holdfast/base";
 
 /** Smaller data is copied, which is cheaper than a second write. */
-const bulkBytesMin = 4096;
+export const bulkBytesMin = 4096;
 const wireTypeLengthDelimited = 2;
 
 const bulkFields = new WeakMap<DescMessage, { readonly field: DescField | undefined }>();
@@ -16,10 +16,15 @@ export function encodeBulk(schema: DescMessage, message: Message): readonly [Uin
   if (field === undefined || message.$unknown !== undefined || !isFieldSet(message, field)) return undefined;
   const data = valueOf(message, field);
   if (data.length < bulkBytesMin) return undefined;
+  return [headOfField(field, data.length), data];
+}
+
+/** What comes before the content of a field of bytes or of a message: its tag and length. */
+export function headOfField({ number }: DescField, lengthBytes: number): Uint8Array {
   const head: number[] = [];
-  pushVarint(head, field.number * 8 + wireTypeLengthDelimited);
-  pushVarint(head, data.length);
-  return [Uint8Array.from(head), data];
+  pushVarint(head, number * 8 + wireTypeLengthDelimited);
+  pushVarint(head, lengthBytes);
+  return new Uint8Array(head);
 }
 
 /** The message that `encodeBulk` took this data from. It shares the data. */

@@ -1,6 +1,6 @@
-import { concatBytes, HoldfastError } from "@holdfast/base";
+import { HoldfastError } from "@holdfast/base";
 import type { Frame } from "@holdfast/proto/rpc/v1/rpc";
-import { callOver, type EncodedMessage } from "../../binding/call.ts";
+import { callOver, sizeOf, type EncodedMessage } from "../../binding/call.ts";
 import { MessageQueue } from "../../binding/message-queue.ts";
 import { frameOverheadBytes, type FrameWriter } from "./frame-writer.ts";
 
@@ -28,11 +28,10 @@ export class CallFlow {
   }
 
   /** Settles when more can be sent. Rejects with `cancelled` after `close`. */
-  send(pieces: EncodedMessage): Promise<void> {
+  send(message: EncodedMessage): Promise<void> {
     if (this.#isClosed) return Promise.reject(callOver());
-    const message = pieces.length === 1 && pieces[0] !== undefined ? pieces[0] : concatBytes(pieces);
     this.#writer.add(this.#callId, message);
-    this.#sentBytes += frameOverheadBytes + message.length;
+    this.#sentBytes += frameOverheadBytes + sizeOf(message);
     return this.#sentBytes > windowBytes || this.#writer.isCongested ? this.#untilRoom() : accepted;
   }
 

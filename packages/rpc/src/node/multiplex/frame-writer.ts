@@ -1,4 +1,5 @@
-import { create, toBinary } from "@bufbuild/protobuf";
+import { toBinary } from "@bufbuild/protobuf";
+import { messageOf } from "@holdfast/proto/plain";
 import {
   FrameSchema,
   type Frame,
@@ -6,7 +7,8 @@ import {
   type MultiplexResponseSchema,
 } from "@holdfast/proto/rpc/v1/rpc";
 import type { Timers } from "@holdfast/runtime";
-import type { EncodedMessage } from "../../binding/call.ts";
+import { bulkBytesMin, headOfField } from "../../binding/bulk-field.ts";
+import { sizeOf, type EncodedMessage } from "../../binding/call.ts";
 
 /** The sending side of the shared stream. */
 interface Carrier {
@@ -23,12 +25,18 @@ const batchBytesMax = 256 * 1024;
 /** While more than this is unsent, the stream is congested. */
 const backlogBytesMax = 4 * 1024 * 1024;
 
+/** A frame, with its field `message` apart. */
+interface WaitingFrame {
+  readonly frame: Frame;
+  message: EncodedMessage | undefined;
+}
+
 /** Gathers the frames of all calls during a turn of the event loop, and sends them as one message. */
 export class FrameWriter {
   readonly #carrier: Carrier;
   readonly #schema: BatchSchema;
   readonly #timers: Timers;
-  #frames: Frame[] = [];
+  #frames: WaitingFrame[] = [];
   #backlogBytes = 0;
   #isWriting = false;
   #isClosed = false;
@@ -45,22 +53,21 @@ export class FrameWriter {
   }
 
   /** Adds a step to a call. Returns its frame, whose other fields the caller may set in this turn. */
-  add(callId: number, message?: Uint8Array): Frame {
-    let frame = this.#frames.at(-1);
-    if (frame?.callId !== callId || (message !== undefined && frame.message !== undefined)) {
-      frame = create(FrameSchema);
-      frame.callId = callId;
-      if (this.#isClosed) return frame;
-      this.#frames.push(frame);
+  add(callId: number, message?: EncodedMessage): Frame {
+    let last = this.#frames.at(-1);
+    if (last?.frame.callId !== callId || (message !== undefined && last.message !== undefined)) {
+      last = { frame: messageOf(FrameSchema, { callId }), message: undefined };
+      if (this.#isClosed) return last.frame;
+      this.#frames.push(last);
       this.#backlogBytes += frameOverheadBytes;
     }
     if (message !== undefined) {
-      frame.message = message;
-      this.#backlogBytes += message.length;
+      last.message = message;
+      this.#backlogBytes += sizeOf(message);
     }
     if (!this.#isWriting) this.#timers.after(0, () => void this.#write());
     this.#isWriting = true;
-    return frame;
+    return last.frame;
   }
 
   /** Settles when all frames have been handed to the stream, or the stream has ended. */
@@ -73,9 +80,7 @@ export class FrameWriter {
   async #write(): Promise<void> {
     try {
       while (this.#frames.length > 0) {
-        const batch = create(this.#schema);
-        batch.frames = this.#takeBatch();
-        const sent = this.#carrier.send([toBinary(this.#schema, batch)]);
+        const sent = this.#carrier.send(encodeBatch(this.#schema, this.#takeBatch()));
         this.#carrier.flush?.();
         await sent;
       }
@@ -90,11 +95,11 @@ export class FrameWriter {
     this.#written = undefined;
   }
 
-  #takeBatch(): Frame[] {
+  #takeBatch(): WaitingFrame[] {
     let count = 0;
     let batchBytes = 0;
     for (const { message } of this.#frames) {
-      const sizeBytes = frameOverheadBytes + (message?.length ?? 0);
+      const sizeBytes = frameOverheadBytes + sizeOf(message ?? []);
       if (count > 0 && batchBytes + sizeBytes > batchBytesMax) break;
       count++;
       batchBytes += sizeBytes;
@@ -102,4 +107,20 @@ export class FrameWriter {
     this.#backlogBytes -= batchBytes;
     return this.#frames.splice(0, count);
   }
+}
+
+/** File data stays a piece of its own; `toBinary` would copy it three times. Protobuf takes fields in any order. */
+function encodeBatch(schema: BatchSchema, frames: readonly WaitingFrame[]): EncodedMessage {
+  const pieces: Uint8Array[] = [];
+  const small: Uint8Array[] = [];
+  for (const { frame, message } of frames) {
+    const fields: Uint8Array[] = [toBinary(FrameSchema, frame)];
+    if (message !== undefined) fields.push(headOfField(FrameSchema.field.message, sizeOf(message)), ...message);
+    small.push(headOfField(schema.field.frames, sizeOf(fields)));
+    for (const piece of fields) {
+      if (piece.length < bulkBytesMin) small.push(piece);
+      else pieces.push(Buffer.concat(small.splice(0)), piece);
+    }
+  }
+  return small.length === 0 ? pieces : [...pieces, Buffer.concat(small)];
 }
