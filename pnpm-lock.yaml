@@ -567,6 +567,9 @@ importers:
       '@holdfast/runtime':
         specifier: workspace:*
         version: link:../runtime
+      '@node-rs/crc32':
+        specifier: 'catalog:'
+        version: 1.10.8
     devDependencies:
       '@holdfast/tests-defects':
         specifier: workspace:*

@@ -1,5 +1,5 @@
 import { createHash, hash } from "node:crypto";
-import { crc32 } from "node:zlib";
+import { crc32 } from "@node-rs/crc32";
 import { assert, equalBytes } from "@holdfast/base";
 
 /** Size of a record's header. Format: docs/reference/formats/raft-log.md. */
