@@ -31,7 +31,7 @@ export const changeFeedLimits: ChangeFeedLimits = { itemsMax: 4096, changesMax: 
 export class ChangeFeed {
   readonly #limits: ChangeFeedLimits;
   /** Kept items start at `#head`, whose sequence number is `#firstSequence`. Earlier ones are deleted. */
-  #items: FeedItem[] = [];
+  #items: (FeedItem | undefined)[] = [];
   #head = 0;
   #firstSequence = 0;
   #changeCount = 0;
@@ -116,6 +116,7 @@ export class ChangeFeed {
       const oldest = must(this.#items[this.#head], "there is an item while there is too much");
       this.#changeCount -= oldest.changes.length;
       this.#floorIndex = oldest.index;
+      this.#items[this.#head] = undefined;
       this.#head += 1;
       this.#firstSequence += 1;
       if (this.#head === this.#items.length) break;
