@@ -1,5 +1,5 @@
 import type { KeyValueChange, KeyValueRange, KeyValueSnapshot, KeyValueStore, Timer, Timers } from "@holdfast/runtime";
-import { keyText, layeredRead, type LayeredView } from "./write-buffer.ts";
+import { keyText, layeredRead, type LayeredView, type RowChange } from "./write-buffer.ts";
 
 /** Default size of one generation in bytes. The cache holds up to twice as much. */
 const defaultHalfBytes = 16 * 2 ** 20;
@@ -9,8 +9,9 @@ const rowOverheadBytes = 128;
 const valueBytesMax = 64 * 1024;
 /**
  * Delay of writes that need not be durable. Counters and folders are rewritten by every batch, so merging saves writes.
+ * Most staged files have moved on to the nodes by then, so their bytes never reach the store.
  */
-const gatherMs = 200;
+const gatherMs = 1000;
 /** Writers wait for the store when more than this is delayed. */
 const gatheredRowsMax = 16_384;
 const gatheredBytesMax = 8 * 2 ** 20;
@@ -67,13 +68,13 @@ export class CachedStore implements KeyValueStore, LayeredView {
     return value;
   }
 
-  async write(batch: readonly KeyValueChange[], options?: { readonly isDurable?: boolean }): Promise<void> {
+  async write(batch: readonly RowChange[], options?: { readonly isDurable?: boolean }): Promise<void> {
     if (this.failure !== undefined) throw this.failure.thrown;
     this.onWrite?.(batch);
     for (const change of batch) {
-      const text = keyText(change.key);
+      const text = change.text ?? keyText(change.key);
+      this.gatheredBytes += sizeOf(change) - sizeOf(this.gathered.get(text));
       this.gathered.set(text, change);
-      this.gatheredBytes += text.length + (change.value?.length ?? 0);
       this.refresh(text, change.value);
     }
     const isDurable = options?.isDurable === true;
@@ -176,6 +177,10 @@ export class CachedStore implements KeyValueStore, LayeredView {
     this.young = new Map();
     this.youngBytes = 0;
   }
+}
+
+function sizeOf(change: KeyValueChange | undefined): number {
+  return (change?.key.length ?? 0) + (change?.value?.length ?? 0);
 }
 
 const toldByNextWrite = (_thrown: unknown): void => undefined;

@@ -1,12 +1,18 @@
 import type { KeyValueChange } from "@holdfast/runtime";
 import type { ByteView, MutableByteView } from "../domain/store/tables.ts";
 
+const codesByLength: number[][] = [];
+
 /** A key as a string for use in maps, with one character per byte. */
 export function keyText(key: Uint8Array): string {
-  // Called dozens of times per batch. A Buffer's `latin1` is three times slower, because native code has to copy a
-  // small array out of the heap.
-  return Reflect.apply(String.fromCharCode, undefined, key);
+  // Called dozens of times per batch. Spreading the key itself, or a Buffer's `latin1`, would call native code.
+  const codes = (codesByLength[key.length] ??= [...key]);
+  for (let at = 0; at < key.length; at++) codes[at] = key[at] ?? 0;
+  return String.fromCharCode(...codes);
 }
+
+/** A change that may bring the `keyText` of its key. V8 finds a text that it has seen in a map much faster than an equal one. */
+export type RowChange = KeyValueChange & { readonly text?: string };
 
 /** A view on top of another one that looks rows up by text. The text of a key is computed once for all layers. */
 export interface LayeredView extends ByteView {
@@ -25,7 +31,7 @@ export function layeredRead(view: ByteView): LayeredView["getText"] {
 /** Uncommitted changes on top of a view, in the order of their first write. */
 export class WriteBuffer implements MutableByteView, LayeredView {
   private readonly readBelow: LayeredView["getText"];
-  private readonly rows = new Map<string, KeyValueChange>();
+  private readonly rows = new Map<string, RowChange>();
 
   constructor(below: ByteView) {
     this.readBelow = layeredRead(below);
@@ -40,16 +46,17 @@ export class WriteBuffer implements MutableByteView, LayeredView {
     return row === undefined ? this.readBelow(text, key) : row.value;
   }
 
-  set(key: Uint8Array, value: Uint8Array): void {
-    this.put(keyText(key), { key, value });
+  set(key: Uint8Array, value: Uint8Array | undefined): void {
+    const text = keyText(key);
+    this.put(text, { key, value, text });
   }
 
   delete(key: Uint8Array): void {
-    this.put(keyText(key), { key, value: undefined });
+    this.set(key, undefined);
   }
 
   /** The last change of each key, in the order of first writes. */
-  changes(): readonly KeyValueChange[] {
+  changes(): readonly RowChange[] {
     return [...this.rows.values()];
   }
 
@@ -72,7 +79,7 @@ export class WriteBuffer implements MutableByteView, LayeredView {
     }
   }
 
-  private put(text: string, change: KeyValueChange): void {
+  private put(text: string, change: RowChange): void {
     this.rows.set(text, change);
   }
 }

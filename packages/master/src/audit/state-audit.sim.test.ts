@@ -31,7 +31,7 @@ describe("a master whose tables differ from the others", () => {
         "there are three",
       );
       await cluster.settled();
-      await cluster.world.runFor(500);
+      await cluster.world.runFor(1500);
       cluster.crash(wrong);
       await falsify(cluster, wrong, Number(parentId));
       const { master } = await cluster.start(wrong);
@@ -72,7 +72,7 @@ describe("a master whose tables differ from the others", () => {
     const { cluster } = await clusterOf(8);
     const { userId, parentId } = await userOf(cluster);
     await cluster.settled();
-    await cluster.world.runFor(500);
+    await cluster.world.runFor(1500);
     for (const id of [1, 2]) cluster.crash(id);
     await falsify(cluster, 1, Number(parentId));
     for (const id of [1, 2]) await cluster.start(id);
