@@ -82,6 +82,8 @@ class LevelStore implements KeyValueStore {
   readonly #level: Level<Buffer, Buffer>;
   /** Values that are not in LevelDB yet, by key as latin1 text. */
   readonly #pending = new Map<string, PendingValue>();
+  /** Batches that enter `#pending` at the next read. Most are in LevelDB by then. */
+  #unindexed: Pick<QueuedBatch, "sequence" | "changes">[] = [];
   #queue: QueuedBatch[] = [];
   #sequence = 0;
   #running: Promise<void> | undefined;
@@ -98,6 +100,7 @@ class LevelStore implements KeyValueStore {
   get(key: Uint8Array): Uint8Array | undefined {
     this.#mustBeOpen();
     const buffer = asBuffer(key);
+    if (this.#unindexed.length > 0) this.#indexPending();
     if (this.#pending.size > 0) {
       const pending = this.#pending.get(buffer.toString("latin1"));
       if (pending !== undefined) return pending.value;
@@ -112,7 +115,7 @@ class LevelStore implements KeyValueStore {
   write(batch: readonly KeyValueChange[], options: { readonly isDurable?: boolean } = {}): Promise<void> {
     this.#mustBeOpen();
     const sequence = ++this.#sequence;
-    for (const { key, value } of batch) this.#pending.set(asBuffer(key).toString("latin1"), { sequence, value });
+    this.#unindexed.push({ sequence, changes: batch });
     if (this.#failure !== undefined) return Promise.reject(this.#failure);
     const written = new Promise<void>((resolve, reject) => {
       this.#queue.push({
@@ -184,6 +187,11 @@ class LevelStore implements KeyValueStore {
     await this.#level.close();
   }
 
+  #indexPending(): void {
+    for (const { sequence, changes } of this.#unindexed.splice(0))
+      for (const { key, value } of changes) this.#pending.set(asBuffer(key).toString("latin1"), { sequence, value });
+  }
+
   async #drain(): Promise<void> {
     while (this.#queue.length > 0) {
       const group = this.#queue;
@@ -203,8 +211,15 @@ class LevelStore implements KeyValueStore {
 
   async #writeGroup(group: readonly QueuedBatch[]): Promise<void> {
     const last = must(group.at(-1), "a group holds a batch").sequence;
-    const operations = group.flatMap((batch) => batch.changes.map(toOperation));
-    await this.#level.batch(operations, { sync: group.some((batch) => batch.isDurable) });
+    // A chained batch takes half the processor time of an array of operations.
+    const batch = this.#level.batch();
+    for (const { changes } of group)
+      for (const { key, value } of changes) {
+        if (value === undefined) batch.del(asBuffer(key));
+        else batch.put(asBuffer(key), asBuffer(value));
+      }
+    await batch.write({ sync: group.some(({ isDurable }) => isDurable) });
+    this.#unindexed = this.#unindexed.filter(({ sequence }) => sequence > last);
     if (last === this.#sequence) return this.#pending.clear();
     for (const [name, { sequence }] of this.#pending) if (sequence <= last) this.#pending.delete(name);
   }
@@ -224,13 +239,6 @@ const noResult = (): void => undefined;
 
 /** Entries read from LevelDB in one call. */
 const pageEntriesMax = 256;
-
-function toOperation(
-  change: KeyValueChange,
-): { type: "put"; key: Buffer; value: Buffer } | { type: "del"; key: Buffer } {
-  const key = asBuffer(change.key);
-  return change.value === undefined ? { type: "del", key } : { type: "put", key, value: asBuffer(change.value) };
-}
 
 function asPlain(value: Buffer | undefined): Uint8Array | undefined {
   return value === undefined ? undefined : plainBytes(value);
