@@ -102,7 +102,8 @@ async function start(
   const address = listenAddressOf(config, masterAddresses());
   const backgroundReads = backgroundReadsOf(config, ports, { store: background, throttle });
   const scrubber = new Scrubber({ ...ports, directories, store: background, policy: config.scrub });
-  const listener = await listen(config, ports, { store: measured, node, address, backgroundReads, scrubber, writes });
+  const served = { store: measured, meter, node, address, backgroundReads, scrubber, writes };
+  const listener = await listen(config, ports, served);
   onStop(() => listener.close(config.stopGraceMs));
   const leaderAddress = (): string | undefined => reporter.leaderAddress;
   const replicator = createReplicator(config, ports, { store: background, node, deltas, leaderAddress, throttle });
@@ -278,6 +279,7 @@ function listen(
   deps: {
     readonly store: ChunkStore;
     readonly node: () => NodeInfo;
+    readonly meter: LatencyMeter;
     readonly address: string;
     readonly backgroundReads: BackgroundReads;
     readonly scrubber: Scrubber;

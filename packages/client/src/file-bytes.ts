@@ -19,6 +19,7 @@ import { GrantPool } from "./grant-pool.ts";
 import { GroupWriter } from "./group-writer.ts";
 import { LocalReplicas, type OwnMachine } from "./local-replicas.ts";
 import type { MasterClient } from "./master-client.ts";
+import { OpenPacks } from "./open-packs.ts";
 import { ReplicaChoice } from "./replica-choice.ts";
 import type { RequestScope } from "./request-scope.ts";
 import { addVerificationTimes } from "./verification-times.ts";
@@ -68,6 +69,8 @@ export interface FileBytes {
    * one machine.
    */
   dropGrants(): void;
+  /** Closes the files that are kept open for reading. */
+  closeFiles(): void;
   /** CRC-32 of a whole file. Errors: those of reading. */
   checksum(file: LocatedFile, scope: RequestScope): Promise<number>;
   /** See `addVerificationTimes`. */
@@ -101,11 +104,13 @@ export function createFileBytes(options: FileBytesOptions): FileBytes {
   const { machine } = options;
   const buffers = new BufferPool(timers);
   const localReplicas = machine && new LocalReplicas({ network, clock, timers, machine, buffers });
+  const openPacks =
+    localReplicas && new OpenPacks({ clock, timers, localReplicas, keptFilesMax: machine.keptFilesMax });
   const replicas = new ReplicaChoice(clock, (address) => localReplicas?.isLocal(address) === true);
   const reader = {
     masters,
     timers,
-    chunks: new ChunkReader({ network, timers, random, logger, masters, replicas, localReplicas, limits, owner }),
+    chunks: new ChunkReader({ ...options, replicas, localReplicas, openPacks, limits }),
   };
   const compaction = { ...options, clusterInfo, reader: reader.chunks, writer: toAllReplicas };
   const exhaustedReplicas = new Set<string>();
@@ -116,6 +121,7 @@ export function createFileBytes(options: FileBytesOptions): FileBytes {
     salvage: (signal) => salvagePacks(compaction, exhaustedReplicas, signal),
     release: (written) => chunks.release(written),
     dropGrants: () => grants.dropAll(),
+    closeFiles: () => openPacks?.closeAll(),
     checksum: (file, scope) => checksumOfFile({ ...reader, network }, file, scope),
     withVerificationTimes: (counted, scope) => addVerificationTimes({ network, clock }, counted, scope),
     read: (file, range, scope) => readBytes(reader, file, range, scope),

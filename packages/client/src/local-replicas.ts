@@ -2,7 +2,7 @@ import { create } from "@bufbuild/protobuf";
 import { ignoringKinds, isHoldfastError } from "@holdfast/base";
 import { ChunkFileService, LocateChunkRequestSchema } from "@holdfast/proto/chunk/v1/chunk";
 import type { CallOptions, Network } from "@holdfast/rpc";
-import { linkAbort, Semaphore, type Clock, type Disk, type Timers } from "@holdfast/runtime";
+import { linkAbort, Semaphore, type Clock, type Disk, type DiskFile, type Timers } from "@holdfast/runtime";
 import { pooledBufferBytes, type BufferPool } from "./buffer-pool.ts";
 import { cancelledError } from "./request-scope.ts";
 
@@ -16,6 +16,8 @@ const rememberMs = 60_000;
 /** The machine that a reader runs on. */
 export interface OwnMachine {
   readonly disk: Pick<Disk, "open">;
+  /** How many packs may stay open. */
+  readonly keptFilesMax: number;
   /** Whether a host:port is on this machine. Never rejects. */
   readonly hasAddress: (address: string) => Promise<boolean>;
 }
@@ -28,12 +30,15 @@ export interface LocalReplicasOptions {
   readonly buffers: BufferPool;
 }
 
-/** A whole chunk on one node. */
-export interface WantedReplica {
+interface ReplicaPlace {
   readonly address: string;
   readonly clusterId: string;
   readonly chunkId: bigint;
   readonly generation: number;
+}
+
+/** A whole chunk on one node. */
+export interface WantedReplica extends ReplicaPlace {
   readonly lengthBytes: number;
 }
 
@@ -82,12 +87,25 @@ export class LocalReplicas {
     return pieces;
   }
 
+  /** Opens a replica for reads of extents. Undefined if that is not possible here. Errors: those of `LocateChunk`. */
+  async open(replica: ReplicaPlace): Promise<DiskFile | undefined> {
+    const path = await this.#locate(replica, { timeoutMs: stallMs }, true);
+    try {
+      if (path !== undefined) return await this.#options.machine.disk.open(path, "readCached");
+    } catch (error) {
+      if (!isHoldfastError(error)) throw error;
+    }
+    this.#remember(replica.address, false, Promise.resolve(false));
+    return undefined;
+  }
+
   /** Returns undefined if the node is of a release that does not know the call. */
   async #locate(
-    { address, clusterId, chunkId, generation }: WantedReplica,
-    call: ReadCall,
+    { address, clusterId, chunkId, generation }: ReplicaPlace,
+    call: CallOptions,
+    isForExtents = false,
   ): Promise<string | undefined> {
-    const request = create(LocateChunkRequestSchema, { clusterId, chunkId, generation });
+    const request = create(LocateChunkRequestSchema, { clusterId, chunkId, generation, isForExtents });
     const client = this.#options.network.client(ChunkFileService, address);
     return (await client.locateChunk(request, call).catch(ignoringKinds("precondition")))?.path;
   }

@@ -173,6 +173,7 @@ export function assembleGateway(config: GatewayConfig, deps: GatewayDeps): Gatew
     failures,
     thumbnails,
     async stop() {
+      deps.bytes.closeFiles();
       stopping.abort();
       signIn.messages.stop();
       await Promise.all([early?.stop(), cleaner?.stop(), files.indexer?.stop(), thumbnails.stop()]);

@@ -93,12 +93,11 @@ export class MeasuredStore implements ChunkStore {
     return this.#store.readQuarantined(range);
   }
 
-  /** The caller reads the whole file next, so that counts as a read here. */
+  /** The caller reads the file next, so that counts as a read here, though without its bytes. */
   async locate(key: ChunkKey): Promise<LocatedChunk> {
     const beganMs = this.#clock.monotonicMs();
     const located = await this.#store.locate(key);
     if (this.#isTimed) this.#meter.noteRead(this.#clock.monotonicMs() - beganMs);
-    this.#meter.addReadBytes(located.lengthBytes);
     return located;
   }
 

@@ -6,27 +6,39 @@ import {
   type ChunkFileService,
 } from "@holdfast/proto/chunk/v1/chunk";
 import type { ServiceHandlers } from "@holdfast/rpc";
+import type { LatencyMeter } from "../measure/latency-meter.ts";
 import { checkCluster, chunkKeyFromWire, extentFromWire } from "../wire/chunk-requests-from-wire.ts";
 import type { ChunkControlServiceOptions } from "./chunk-control-service.ts";
 import { readBytesCounter } from "./chunk-data-service.ts";
+
+export interface ChunkFileServiceOptions extends ChunkControlServiceOptions {
+  readonly metrics: Metrics;
+  readonly meter: Pick<LatencyMeter, "addReadBytes">;
+}
 
 /** Handlers of `ChunkFileService`, for a gateway that verifies the bytes itself (ADR 28, ADR 54). */
 export function createChunkFileService({
   store,
   node,
   metrics,
-}: ChunkControlServiceOptions & { readonly metrics: Metrics }): ServiceHandlers<typeof ChunkFileService> {
+  meter,
+}: ChunkFileServiceOptions): ServiceHandlers<typeof ChunkFileService> {
   const readBytes = readBytesCounter(metrics);
+  const countLocalRead = (lengthBytes: number): void => {
+    readBytes.add(lengthBytes);
+    meter.addReadBytes(lengthBytes);
+  };
   return {
     async locateChunk(request) {
       checkCluster(node().clusterId, request.clusterId);
       const { path, lengthBytes } = await store.locate(chunkKeyFromWire(request));
-      readBytes.add(lengthBytes);
+      if (!request.isForExtents) countLocalRead(lengthBytes);
       return create(LocateChunkResponseSchema, { path });
     },
 
     async readExtent(request) {
       checkCluster(node().clusterId, request.clusterId);
+      countLocalRead(request.localReadBytes);
       const data = await store.readUnverified(extentFromWire(request));
       readBytes.add(data.length);
       return create(ReadExtentResponseSchema, { data });

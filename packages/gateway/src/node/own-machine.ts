@@ -1,11 +1,13 @@
 import { lookup } from "node:dns/promises";
 import { networkInterfaces } from "node:os";
 import type { OwnMachine } from "@holdfast/client";
-import { createNodeDisk } from "@holdfast/runtime/node";
+import { createNodeDisk, readOpenFilesMax } from "@holdfast/runtime/node";
 
 /** The disk and the addresses of the machine that this process runs on. */
-export function createOwnMachine(): OwnMachine {
-  return { disk: createNodeDisk(), hasAddress };
+export async function createOwnMachine(): Promise<OwnMachine> {
+  // Connections and other roles share the limit of open files.
+  const keptFilesMax = Math.min(256, Math.floor((await readOpenFilesMax()) / 16));
+  return { disk: createNodeDisk(), hasAddress, keptFilesMax };
 }
 
 async function hasAddress(hostAndPort: string): Promise<boolean> {

@@ -156,14 +156,25 @@ class CachedFile extends NodeFile {
   }
 
   override read(positionBytes: number, lengthBytes: number, buffer?: Uint8Array): Promise<Uint8Array> {
-    // A miss can start the kernel's read-ahead, which waits for room in the disk's queue. So none is risked while a disk
-    // may be hanging.
-    if (missCount > 0 || lengthBytes > cachedReadBytesMax || this.isClosed)
-      return super.read(positionBytes, lengthBytes, buffer);
-    const target = plainBytes(buffer ?? Buffer.allocUnsafeSlow(lengthBytes)).subarray(0, lengthBytes);
-    if (readFromPageCache(this.#handle.fd, positionBytes, target)) return Promise.resolve(target);
+    if (!this.#mayTryCache(lengthBytes)) return super.read(positionBytes, lengthBytes, buffer);
+    const cached = this.readIfCached(positionBytes, lengthBytes, buffer);
+    if (cached !== undefined) return Promise.resolve(cached);
     missCount++;
-    return super.read(positionBytes, lengthBytes, target).finally(() => missCount--);
+    return super.read(positionBytes, lengthBytes, buffer).finally(() => missCount--);
+  }
+
+  readIfCached(positionBytes: number, lengthBytes: number, buffer?: Uint8Array): Uint8Array | undefined {
+    if (!this.#mayTryCache(lengthBytes)) return undefined;
+    const target = plainBytes(buffer?.subarray(0, lengthBytes) ?? Buffer.allocUnsafeSlow(lengthBytes));
+    return readFromPageCache(this.#handle.fd, positionBytes, target) ? target : undefined;
+  }
+
+  /**
+   * A miss can start the kernel's read-ahead, which waits for room in the disk's queue. So none is risked while a disk may
+   * be hanging.
+   */
+  #mayTryCache(lengthBytes: number): boolean {
+    return missCount === 0 && lengthBytes <= cachedReadBytesMax && !this.isClosed;
   }
 }
 

@@ -86,6 +86,8 @@ export interface DiskFile {
    * `buffer`, which has at least `lengthBytes`; that saves new memory.
    */
   read(positionBytes: number, lengthBytes: number, buffer?: Uint8Array): Promise<Uint8Array>;
+  /** Of a file that was opened with `readCached`: the whole range if it can be had without waiting. Never throws. */
+  readIfCached?(positionBytes: number, lengthBytes: number): Uint8Array | undefined;
   /** Makes all written data and the size durable (fdatasync). */
   syncData(): Promise<void>;
   /** Cuts the file, or extends it with zeros. */
