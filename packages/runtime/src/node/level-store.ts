@@ -1,8 +1,9 @@
-import { rm } from "node:fs/promises";
+import { open, readdir, rm } from "node:fs/promises";
+import { join } from "node:path";
 import { HoldfastError, must, plainBytes } from "@holdfast/base";
 import type { Level } from "level";
 import type { KeyValueChange, KeyValueRange, KeyValueSnapshot, KeyValueStore } from "../ports/key-value-store.ts";
-import { diskCall, toDiskError } from "./disk-errors.ts";
+import { diskCall, ignoringCodes, toDiskError } from "./disk-errors.ts";
 import { verifyLevelFiles } from "./level-files.ts";
 
 export interface LevelStoreOptions {
@@ -218,7 +219,8 @@ class LevelStore implements KeyValueStore {
         if (value === undefined) batch.del(asBuffer(key));
         else batch.put(asBuffer(key), asBuffer(value));
       }
-    await batch.write({ sync: group.some(({ isDurable }) => isDurable) });
+    await batch.write();
+    if (group.some(({ isDurable }) => isDurable)) await syncJournals(this.#path);
     this.#unindexed = this.#unindexed.filter(({ sequence }) => sequence > last);
     if (last === this.#sequence) return this.#pending.clear();
     for (const [name, { sequence }] of this.#pending) if (sequence <= last) this.#pending.delete(name);
@@ -226,6 +228,18 @@ class LevelStore implements KeyValueStore {
 
   #mustBeOpen(): void {
     if (this.#isClosed) throw new HoldfastError("precondition", `the store ${this.#path} was closed`);
+  }
+}
+
+/**
+ * Makes all writes so far durable. The option `sync` does not: `level` 10 skips a batch without changes, and LevelDB syncs
+ * only its newest journal. A journal that has vanished is in a synced table.
+ */
+async function syncJournals(folder: string): Promise<void> {
+  const journals = (await readdir(folder)).filter((name) => name.endsWith(".log"));
+  for (const name of [...journals, "."]) {
+    await using file = await open(join(folder, name)).catch(ignoringCodes("ENOENT"));
+    await file?.sync();
   }
 }
 
