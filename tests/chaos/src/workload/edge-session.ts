@@ -244,6 +244,8 @@ function describeFailure(error: unknown): Failure {
   if (error instanceof ConnectError) {
     const refusal = refusedCodes.get(error.code);
     if (refusal !== undefined) return { kind: "refused", reason: refusal };
+    // Connect's client also calls errors of its own connection so, such as EHOSTUNREACH.
+    if (error.code === Code.Internal) return { kind: "again", reason: `Internal: ${error.rawMessage.slice(0, 60)}` };
     return { kind: "again", reason: error.code === Code.Unauthenticated ? "unauthenticated" : Code[error.code] };
   }
   if (error instanceof Error) {
