@@ -93,7 +93,6 @@ async function start(
   });
   onStop(() => store.close());
   const meter = new LatencyMeter(clock);
-  const measured = new MeasuredStore(store, { meter, clock });
   const background = new MeasuredStore(store, { meter, clock, isTimed: false });
   const throttle = new CopyThrottle({ ...ports, meter, store, policy: config.replicate.throttle });
   throttle.start();
@@ -102,8 +101,8 @@ async function start(
   const address = listenAddressOf(config, masterAddresses());
   const backgroundReads = backgroundReadsOf(config, ports, { store: background, throttle });
   const scrubber = new Scrubber({ ...ports, directories, store: background, policy: config.scrub });
-  const served = { store: measured, meter, node, address, backgroundReads, scrubber, writes };
-  const listener = await listen(config, ports, served);
+  const served = { store: new MeasuredStore(store, { meter, clock }), meter, node, address };
+  const listener = await listen(config, ports, { ...served, backgroundReads, scrubber, writes });
   onStop(() => listener.close(config.stopGraceMs));
   const leaderAddress = (): string | undefined => reporter.leaderAddress;
   const replicator = createReplicator(config, ports, { store: background, node, deltas, leaderAddress, throttle });
