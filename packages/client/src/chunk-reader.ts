@@ -15,7 +15,7 @@ import type { CallOptions, Network } from "@holdfast/rpc";
 import type { Random, Timer, Timers } from "@holdfast/runtime";
 import { crc32 } from "@node-rs/crc32";
 import type { ChunkRead } from "./chunk-plan.ts";
-import type { LocalReplicas } from "./local-replicas.ts";
+import type { LocalReplicas, UnverifiedBytes } from "./local-replicas.ts";
 import type { MasterClient } from "./master-client.ts";
 import type { OpenPacks } from "./open-packs.ts";
 import type { OngoingRead, ReplicaChoice } from "./replica-choice.ts";
@@ -81,7 +81,7 @@ export class ChunkReader {
     const { layout, read, isFromQuarantine = false } = wanted;
     const cached = read.isWhole && !isFromQuarantine ? openPacks?.read(layout) : undefined;
     if (cached !== undefined) {
-      if (matches(layout, [cached])) return Promise.resolve([cached]);
+      if (matches(layout, { frames: [cached] })) return Promise.resolve([cached]);
       openPacks?.close(layout.chunkId);
     }
     return new HedgedRead(this.#options, wanted, scope).run();
@@ -175,17 +175,21 @@ class HedgedRead {
     const call = { signal, requestId: this.#scope.requestId, timeoutMs: this.#options.limits.tryTimeoutMs };
     const onFirst = (): void => this.#noteFirst(place, ongoing);
     if (read.isWhole && !isFromQuarantine) {
-      const frames = await (read.lengthBytes <= smallExtentBytesMax
+      const bytes = await (read.lengthBytes <= smallExtentBytesMax
         ? this.#fetchSmall(place, call, ongoing)
         : this.#fetchLocal(place, call, onFirst));
       // If they don't match, the node reads them too, finds the damage and sets its replica aside.
-      if (frames !== undefined && matches(layout, frames)) return frames;
+      if (bytes !== undefined && matches(layout, bytes)) return bytes.frames;
     }
     return this.#fetchStream(place, call, onFirst);
   }
 
-  /** Unverified. Undefined if the node does not know the call. */
-  async #fetchSmall({ address }: ChunkPlace, call: ReadCall, ongoing: OngoingRead): Promise<ChunkFrames | undefined> {
+  /** Undefined if the node does not know the call. */
+  async #fetchSmall(
+    { address }: ChunkPlace,
+    call: ReadCall,
+    ongoing: OngoingRead,
+  ): Promise<UnverifiedBytes | undefined> {
     const { network, timers, olderNodes, openPacks } = this.#options;
     if (olderNodes.has(address)) return undefined;
     const { clusterId, layout } = this.#wanted;
@@ -197,7 +201,7 @@ class HedgedRead {
       const { data } = await network.client(ChunkFileService, address).readExtent(request, call);
       ongoing.first();
       local?.onAnswer();
-      return [data];
+      return { frames: [data] };
     } catch (error) {
       if (!isHoldfastError(error, "precondition")) throw error;
       olderNodes.add(address);
@@ -206,8 +210,12 @@ class HedgedRead {
     }
   }
 
-  /** Unverified. Undefined unless the extent is a chunk on this machine. */
-  async #fetchLocal({ address }: ChunkPlace, call: ReadCall, onFirst: () => void): Promise<ChunkFrames | undefined> {
+  /** Undefined unless the extent is a chunk on this machine. */
+  async #fetchLocal(
+    { address }: ChunkPlace,
+    call: ReadCall,
+    onFirst: () => void,
+  ): Promise<UnverifiedBytes | undefined> {
     const { clusterId, layout } = this.#wanted;
     const { chunkId, generation, offsetBytes, lengthBytes } = layout;
     if (offsetBytes !== 0) return undefined;
@@ -241,7 +249,7 @@ class HedgedRead {
     }
     if (receivedBytes !== lengthBytes)
       throw new HoldfastError("dataLoss", `A node gave ${receivedBytes} of ${lengthBytes} bytes.`);
-    if (read.isWhole && !matches(layout, frames)) {
+    if (read.isWhole && !matches(layout, { frames })) {
       throw new HoldfastError("dataLoss", "A node's replica does not match the checksum of the file's chunk.");
     }
     return frames;
@@ -287,9 +295,10 @@ class HedgedRead {
 }
 
 /** Prefers the CRC-32, which costs a fraction of the SHA-256. Chunks of earlier releases have none. */
-function matches(layout: ChunkLayout, frames: ChunkFrames): boolean {
+function matches(layout: ChunkLayout, { frames, crc32: known }: UnverifiedBytes): boolean {
   if (frames.reduce((sum, frame) => sum + frame.length, 0) !== layout.lengthBytes) return false;
-  if (layout.crc32 !== undefined) return frames.reduce((sum, frame) => crc32(frame, sum), 0) === layout.crc32;
+  if (layout.crc32 !== undefined)
+    return (known ?? frames.reduce((sum, frame) => crc32(frame, sum), 0)) === layout.crc32;
   return equalBytes(frames.reduce((hash, frame) => hash.update(frame), createHash("sha256")).digest(), layout.sha256);
 }
 

@@ -74,7 +74,7 @@ export async function* readBytes(
     }
   } finally {
     stop.release();
-    stop.abort();
+    if (ahead.length > 0) stop.abort();
   }
 }
 

@@ -2,7 +2,7 @@ import { create } from "@bufbuild/protobuf";
 import { ignoringKinds, isHoldfastError } from "@holdfast/base";
 import { ChunkFileService, LocateChunkRequestSchema } from "@holdfast/proto/chunk/v1/chunk";
 import type { CallOptions, Network } from "@holdfast/rpc";
-import { linkAbort, Semaphore, type Clock, type Disk, type DiskFile, type Timers } from "@holdfast/runtime";
+import { Semaphore, type Clock, type Disk, type DiskFile, type Timers } from "@holdfast/runtime";
 import { pooledBufferBytes, type BufferPool } from "./buffer-pool.ts";
 import { cancelledError } from "./request-scope.ts";
 
@@ -42,6 +42,13 @@ export interface WantedReplica extends ReplicaPlace {
   readonly lengthBytes: number;
 }
 
+/** Bytes that are yet to be compared with the checksum in the log. */
+export interface UnverifiedBytes {
+  readonly frames: readonly Uint8Array[];
+  /** Of the frames, if it was computed as they were read. */
+  readonly crc32?: number;
+}
+
 interface ChunkFile {
   readonly path: string;
   /** Of the data, with which the file begins. */
@@ -73,18 +80,18 @@ export class LocalReplicas {
   }
 
   /**
-   * Returns the bytes unverified, or undefined if they have to be asked from the node. `onLocated` is called when the
+   * Returns the bytes, or undefined if they have to be asked from the node. `onLocated` is called when the
    * node has answered. Errors: those of `LocateChunk`, cancelled.
    */
-  async tryRead(wanted: WantedReplica, call: ReadCall, onLocated: () => void): Promise<Uint8Array[] | undefined> {
+  async tryRead(wanted: WantedReplica, call: ReadCall, onLocated: () => void): Promise<UnverifiedBytes | undefined> {
     const { address, lengthBytes } = wanted;
     if (!(await this.#localityOf(address).known)) return undefined;
     const path = await this.#locate(wanted, call);
     if (path !== undefined) onLocated();
-    const pieces = path === undefined ? undefined : await this.#read({ path, lengthBytes }, call.signal);
+    const bytes = path === undefined ? undefined : await this.#read({ path, lengthBytes }, call.signal);
     if (call.signal.aborted) throw cancelledError();
-    if (pieces === undefined) this.#remember(address, false, Promise.resolve(false));
-    return pieces;
+    if (bytes === undefined) this.#remember(address, false, Promise.resolve(false));
+    return bytes;
   }
 
   /** Opens a replica for reads of extents. Undefined if that is not possible here. Errors: those of `LocateChunk`. */
@@ -111,34 +118,32 @@ export class LocalReplicas {
   }
 
   /** Returns undefined if the read is cancelled, stalls or fails, as it does for the files of another user. */
-  async #read(file: ChunkFile, signal: AbortSignal): Promise<Uint8Array[] | undefined> {
+  async #read(file: ChunkFile, signal: AbortSignal): Promise<UnverifiedBytes | undefined> {
     const { timers } = this.#options;
     if (signal.aborted) return undefined;
-    const stop = linkAbort(signal);
-    const stopped = new Promise<undefined>((resolve) =>
-      stop.signal.addEventListener("abort", () => resolve(undefined)),
-    );
-    let stall = timers.after(stallMs, stop.abort);
-    const pieces: Uint8Array[] = [];
+    const { promise, resolve, reject } = Promise.withResolvers<UnverifiedBytes | undefined>();
+    let isWanted = true;
+    const stop = (): void => resolve(undefined);
+    signal.addEventListener("abort", stop);
+    let stall = timers.after(stallMs, stop);
+    const noteProgress = (): boolean => {
+      stall.cancel();
+      if (isWanted) stall = timers.after(stallMs, stop);
+      return isWanted;
+    };
     // A call to the disk can't be interrupted, so it keeps its turn after the caller has gone on without it.
-    const reading = this.#reads.run(async () => {
-      if (stop.signal.aborted) return undefined;
-      for await (const piece of piecesOf(this.#options, file)) {
-        if (stop.signal.aborted) return undefined;
-        pieces.push(piece);
-        stall.cancel();
-        stall = timers.after(stallMs, stop.abort);
-      }
-      return pieces;
-    });
+    this.#reads
+      .run(async () => (isWanted ? readFile(this.#options, file, noteProgress) : undefined))
+      .then(resolve, reject);
     try {
-      return await Promise.race([reading, stopped]);
+      return await promise;
     } catch (error) {
       if (isHoldfastError(error)) return undefined;
       throw error;
     } finally {
+      isWanted = false;
       stall.cancel();
-      stop.release();
+      signal.removeEventListener("abort", stop);
     }
   }
 
@@ -160,15 +165,31 @@ export class LocalReplicas {
   }
 }
 
-async function* piecesOf(
+/** `noteProgress` returns whether to go on. */
+async function readFile(
   { machine, buffers }: LocalReplicasOptions,
   { path, lengthBytes }: ChunkFile,
-): AsyncGenerator<Uint8Array> {
+  noteProgress: () => boolean,
+): Promise<UnverifiedBytes | undefined> {
   const file = await machine.disk.open(path, "readCached");
   try {
-    for (let offset = 0; offset < lengthBytes; offset += pooledBufferBytes)
-      yield await file.read(offset, Math.min(pooledBufferBytes, lengthBytes - offset), buffers.take());
+    const targets: Uint8Array[] = [];
+    for (let leftBytes = lengthBytes; leftBytes > 0; leftBytes -= pooledBufferBytes)
+      targets.push(buffers.take().subarray(0, leftBytes));
+    const crc32 = await file.readWithCrc32?.(targets);
+    if (crc32 !== undefined) return { frames: targets, crc32 };
+    const frames: Uint8Array[] = [];
+    for (const target of targets) {
+      frames.push(await file.read(frames.length * pooledBufferBytes, target.length, target));
+      if (!noteProgress()) return undefined;
+    }
+    return { frames };
   } finally {
-    await file.close();
+    closeQuietly(file);
   }
+}
+
+/** For a file that was only read, so that a failure loses nothing. */
+export function closeQuietly(file: DiskFile | undefined): void {
+  file?.close().catch(() => undefined);
 }

@@ -1,7 +1,7 @@
 import { isHoldfastError } from "@holdfast/base";
 import type { ChunkLayout } from "@holdfast/proto/master/v1/master";
 import type { Clock, DiskFile, Timer, Timers } from "@holdfast/runtime";
-import type { LocalReplicas } from "./local-replicas.ts";
+import { closeQuietly, type LocalReplicas } from "./local-replicas.ts";
 
 /** For so long after a question that it has answered, a node's files are read without it. */
 const trustMs = 100;
@@ -111,9 +111,4 @@ export class OpenPacks {
       this.#isOpening = false;
     }
   }
-}
-
-/** Nothing was written, so a failure loses nothing. */
-function closeQuietly(file: DiskFile | undefined): void {
-  file?.close().catch(() => undefined);
 }

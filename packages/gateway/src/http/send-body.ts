@@ -2,6 +2,7 @@ import type { ServerResponse } from "node:http";
 import { HoldfastError } from "@holdfast/base";
 import type { ByteRange } from "../fs/ports.ts";
 import type { PausedReaders } from "./paused-readers.ts";
+import { sendInThreads, type Piece } from "./send-in-threads.ts";
 
 /** Size of the send buffer. With less, the connection would be idle while the next data is fetched. */
 const unsentBytesMax = 1024 * 1024;
@@ -36,12 +37,11 @@ export async function sendBody(response: ServerResponse, body: RereadableBody): 
   try {
     for (let isPaused = offsetBytes < endBytes; isPaused;) {
       isPaused = false;
-      for await (const piece of body.read({ offsetBytes, lengthBytes: endBytes - offsetBytes })) {
+      const lengthBytes = endBytes - offsetBytes;
+      for await (const piece of sendInThreads(response, body.read({ offsetBytes, lengthBytes }), lengthBytes)) {
         if (body.signal.aborted) return;
-        offsetBytes += piece.length;
-        // Until the callback, the socket still reads from the piece.
-        const hasRoom = response.write(piece, (error) => void (error ?? body.recycle?.(piece)));
-        if (hasRoom || response.writableLength <= unsentBytesMax) continue;
+        offsetBytes += piece.bytes.length;
+        if (writeRest(response, piece, body)) continue;
         isPaused = offsetBytes < endBytes && !(await happensSoon(response, "drain", body));
         if (isPaused) break;
       }
@@ -54,6 +54,17 @@ export async function sendBody(response: ServerResponse, body: RereadableBody): 
     throw error;
   }
   await endBody(response, body);
+}
+
+/** Returns whether there is room for more. */
+function writeRest(response: ServerResponse, { bytes, sentBytes }: Piece, { recycle }: RereadableBody): boolean {
+  if (sentBytes === bytes.length) {
+    recycle?.(bytes);
+    return true;
+  }
+  // Until the callback, the socket still reads from the piece.
+  const hasRoom = response.write(bytes.subarray(sentBytes), (error) => void (error ?? recycle?.(bytes)));
+  return hasRoom || response.writableLength <= unsentBytesMax;
 }
 
 /** Sends a piece of a generated body, and waits while the client is behind. Errors: cancelled. */

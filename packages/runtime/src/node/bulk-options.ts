@@ -11,7 +11,7 @@ import options from "./bulk-options.json" with { type: "json" };
  * - Half a minute after a start, V8 would collect the whole heap twice, to give back about 25 MiB. With the fifth flag it
  *   shrinks only a heap that has been full.
  * - A request passes hundreds of functions once each. Two flags let V8 optimise them three to four times sooner.
- * - `node:ffi` (`page-cache.ts`) would warn that it may change. The version of Node is pinned.
+ * - `node:ffi` (`system-calls.ts`) would warn that it may change. The version of Node is pinned.
  * - Disk operations use Node's thread pool. A master's log must not wait there behind the syncs of chunks.
  * - glibc would keep freed memory in up to eight arenas for each core, and raise its thresholds after the first password
  *   hash. Below these thresholds, buffers for chunks are still used again without page faults.

@@ -4,7 +4,8 @@ import { HoldfastError, plainBytes } from "@holdfast/base";
 import type { Disk, DiskFile } from "../ports/disk.ts";
 import { DirectWriter } from "./direct-writer.ts";
 import { diskCall, ignoringCodes } from "./disk-errors.ts";
-import { readFromPageCache } from "./page-cache.ts";
+import { systemCalls } from "./system-calls.ts";
+import { readInThread } from "./transfer-threads.ts";
 
 const flagsByMode = { read: "r", readCached: "r", readWrite: "r+", create: "wx+", createUncached: "wx+" } as const;
 /** Maximum number of buffers in one `writev` on Linux (IOV_MAX). */
@@ -166,7 +167,11 @@ class CachedFile extends NodeFile {
   readIfCached(positionBytes: number, lengthBytes: number, buffer?: Uint8Array): Uint8Array | undefined {
     if (!this.#mayTryCache(lengthBytes)) return undefined;
     const target = plainBytes(buffer?.subarray(0, lengthBytes) ?? Buffer.allocUnsafeSlow(lengthBytes));
-    return readFromPageCache(this.#handle.fd, positionBytes, target) ? target : undefined;
+    return systemCalls()?.readFromPageCache(this.#handle.fd, positionBytes, target) === true ? target : undefined;
+  }
+
+  async readWithCrc32(targets: readonly Uint8Array[]): Promise<number | undefined> {
+    return missCount > 0 || this.isClosed ? undefined : readInThread(this.#handle.fd, targets);
   }
 
   /**

@@ -1,0 +1,68 @@
+import type { ServerResponse } from "node:http";
+import { sendInThread } from "@holdfast/runtime/node";
+
+/** A chunk of the usual size. Each batch costs a trip to a thread and back. */
+const batchBytesMax = 4 * 1024 * 1024;
+
+export interface Piece {
+  readonly bytes: Uint8Array;
+  /** So many of them are sent already. */
+  readonly sentBytes: number;
+}
+
+/**
+ * Passes on the last `lengthBytes` of a body, after a thread has sent as much of them as the client takes at once (ADR 71).
+ * Write the rest of each piece to the response before you ask for the next. Errors: those of `source`, internal.
+ */
+export async function* sendInThreads(
+  response: ServerResponse,
+  source: AsyncIterable<Uint8Array>,
+  lengthBytes: number,
+): AsyncGenerator<Piece> {
+  const pieces = source[Symbol.asyncIterator]();
+  let coming: Promise<IteratorResult<Uint8Array>> | undefined;
+  /** Waits for one piece, and adds those that are in memory already. */
+  const gather = async (wantedBytes: number): Promise<Uint8Array[]> => {
+    const batch: Uint8Array[] = [];
+    let next: IteratorResult<Uint8Array> | undefined = await (coming ?? pieces.next());
+    const later = new Promise<undefined>((resolve) => process.nextTick(resolve));
+    while (next !== undefined && next.done !== true) {
+      batch.push(next.value);
+      coming = lengthOf(batch) < wantedBytes ? pieces.next() : undefined;
+      // An error is thrown by the next call, after the pieces before it.
+      next = coming && (await Promise.race([coming, later]).catch(() => undefined));
+    }
+    return batch;
+  };
+  try {
+    // A slow client gets piece by piece, so that the source can refuse each of them.
+    for (let leftBytes = lengthBytes, isFast = true; ;) {
+      const batch = await gather(isFast ? Math.min(batchBytesMax, leftBytes) : 0);
+      if (batch.length === 0) return;
+      leftBytes -= lengthOf(batch);
+      // With its last byte the client may hang up, and the response would count as cut off.
+      let sentBytes = await send(response, leftBytes > 0 ? batch : withoutLastByte(batch));
+      isFast = sentBytes === lengthOf(batch);
+      for (const bytes of batch) {
+        yield { bytes, sentBytes: Math.min(sentBytes, bytes.length) };
+        sentBytes = Math.max(0, sentBytes - bytes.length);
+      }
+    }
+  } finally {
+    await pieces.return?.();
+  }
+}
+
+async function send(response: ServerResponse, batch: readonly Uint8Array[]): Promise<number> {
+  if (!response.headersSent) response.flushHeaders();
+  // Without a socket, the answer to an earlier request on this connection has not ended.
+  return response.socket === null || response.chunkedEncoding ? 0 : sendInThread(response.socket, batch);
+}
+
+function lengthOf(batch: readonly Uint8Array[]): number {
+  return batch.reduce((sum, { length }) => sum + length, 0);
+}
+
+function withoutLastByte(batch: readonly Uint8Array[]): readonly Uint8Array[] {
+  return batch.map((bytes, position) => (position === batch.length - 1 ? bytes.subarray(0, -1) : bytes));
+}

@@ -1,0 +1,53 @@
+import { createRequire } from "node:module";
+import type * as ffi from "node:ffi";
+
+/** Calls of Linux that Node does not offer. */
+export interface SystemCalls {
+  /**
+   * Fills `target` if all its bytes are in the page cache, without waiting for a disk. Returns false otherwise, also after
+   * any error and at the end of the file: an ordinary read then tells more. Source: `RWF_NOWAIT` in readv(2).
+   */
+  readFromPageCache(descriptor: number, positionBytes: number, target: Uint8Array): boolean;
+  /** A second descriptor, which child processes don't inherit. Undefined after any error. */
+  duplicate(descriptor: number): number | undefined;
+  /** The memory does not move, but is valid only for as long as the caller holds the array. */
+  addressOf(bytes: Uint8Array): bigint;
+}
+
+// From linux/fs.h and linux/fcntl.h.
+const [rwfNowait, fDupfdCloexec] = [8, 1030];
+
+let loaded: { readonly calls: SystemCalls | undefined } | undefined;
+
+/** Undefined on other systems, where the C library lacks a call, or where Node forbids calling it. */
+export function systemCalls(): SystemCalls | undefined {
+  return (loaded ??= { calls: load() }).calls;
+}
+
+function load(): SystemCalls | undefined {
+  // The layout of `struct iovec` below is that of 64-bit systems.
+  if (process.platform !== "linux" || !["x64", "arm64"].includes(process.arch)) return undefined;
+  try {
+    const { dlopen, getRawPointer } = createRequire(import.meta.url)("node:ffi") as typeof ffi;
+    const { preadv2, fcntl } = dlopen(null, {
+      preadv2: { arguments: ["int32", "pointer", "int32", "int64", "int32"], return: "int64" },
+      fcntl: { arguments: ["int32", "int32", "int32"], return: "int32" },
+    }).functions;
+    const iovec = new BigUint64Array(2);
+    const addressOf = ({ buffer, byteOffset }: Uint8Array) => getRawPointer(buffer as ArrayBuffer) + BigInt(byteOffset);
+    return {
+      addressOf,
+      readFromPageCache(descriptor, positionBytes, target) {
+        iovec[0] = addressOf(target);
+        iovec[1] = BigInt(target.length);
+        return Number(preadv2(descriptor, iovec, 1, BigInt(positionBytes), rwfNowait)) === target.length;
+      },
+      duplicate(descriptor) {
+        const second = fcntl(descriptor, fDupfdCloexec, 0);
+        return second < 0 ? undefined : second;
+      },
+    };
+  } catch {
+    return undefined;
+  }
+}
