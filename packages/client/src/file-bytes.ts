@@ -107,12 +107,11 @@ export function createFileBytes(options: FileBytesOptions): FileBytes {
   const openPacks =
     localReplicas && new OpenPacks({ clock, timers, localReplicas, keptFilesMax: machine.keptFilesMax });
   const replicas = new ReplicaChoice(clock, (address) => localReplicas?.isLocal(address) === true);
-  const reader = {
-    masters,
-    timers,
-    chunks: new ChunkReader({ ...options, replicas, localReplicas, openPacks, limits }),
-  };
-  const compaction = { ...options, clusterInfo, reader: reader.chunks, writer: toAllReplicas };
+  const reading = { ...options, replicas, localReplicas, limits };
+  const reader = { masters, timers, chunks: new ChunkReader({ ...reading, openPacks }) };
+  // The packs that it reads are about to be deleted, and an open file would keep their space.
+  const packReader = new ChunkReader({ ...reading, openPacks: undefined });
+  const compaction = { ...options, clusterInfo, reader: packReader, writer: toAllReplicas };
   const exhaustedReplicas = new Set<string>();
   return {
     write: (source, scope, hashing) => writeBytes({ ...writer, buffers, ...hashing }, source, scope),

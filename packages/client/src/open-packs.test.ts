@@ -56,6 +56,6 @@ test("few files stay open, and none for long", async () => {
   const { world, askNode, openCount } = await start();
   for (const chunkId of [1n, 1n, 2n, 2n, 3n, 3n]) await askNode(chunkId);
   expect(openCount()).toBe(2);
-  await world.runFor(10_000);
+  await world.runFor(2500);
   expect(openCount()).toBe(0);
 });

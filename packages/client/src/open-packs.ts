@@ -5,8 +5,9 @@ import { closeQuietly, type LocalReplicas } from "./local-replicas.ts";
 
 /** For so long after a question that it has answered, a node's files are read without it. */
 const trustMs = 100;
-/** An open file keeps its space, and its disk from being unmounted. */
-const keptMsMax = 10_000;
+/** An open file keeps its space after a trim, for which uploads on a full disk wait only 5 s. */
+const idleMsMax = 2000;
+const sweepIntervalMs = 500;
 
 export interface OpenPacksOptions {
   readonly clock: Clock;
@@ -25,6 +26,7 @@ interface LocalNode {
 interface Pack {
   readonly node: LocalNode;
   readonly firstAnsweredAtMs: number;
+  usedAtMs: number;
   file: DiskFile | undefined;
 }
 
@@ -50,8 +52,10 @@ export class OpenPacks {
     const pack = this.#packs.get(chunkId);
     if (pack?.file === undefined) return undefined;
     const { node, file } = pack;
-    if (this.#options.clock.monotonicMs() >= node.trustedUntilMs) return undefined;
+    const nowMs = this.#options.clock.monotonicMs();
+    if (nowMs >= node.trustedUntilMs) return undefined;
     if (!places.some(({ address }) => address === node.address)) return undefined;
+    pack.usedAtMs = nowMs;
     const bytes = file.readIfCached?.(offsetBytes, lengthBytes);
     if (bytes === undefined) node.trustedUntilMs = 0;
     else node.unreportedBytes += bytes.length;
@@ -92,10 +96,17 @@ export class OpenPacks {
 
   #add(chunkId: bigint, node: LocalNode): void {
     const { clock, timers, keptFilesMax } = this.#options;
-    this.#packs.set(chunkId, { node, firstAnsweredAtMs: clock.monotonicMs(), file: undefined });
+    const nowMs = clock.monotonicMs();
+    this.#packs.set(chunkId, { node, firstAnsweredAtMs: nowMs, usedAtMs: nowMs, file: undefined });
     const [oldestId = chunkId] = this.#packs.keys();
     if (this.#packs.size > keptFilesMax) this.close(oldestId);
-    this.#expiry ??= timers.after(keptMsMax, () => this.closeAll());
+    this.#expiry ??= timers.every(sweepIntervalMs, () => this.#closeIdle());
+  }
+
+  #closeIdle(): void {
+    const nowMs = this.#options.clock.monotonicMs();
+    for (const [chunkId, { usedAtMs }] of this.#packs) if (nowMs - usedAtMs >= idleMsMax) this.close(chunkId);
+    if (this.#packs.size === 0) this.closeAll();
   }
 
   async #open(pack: Pack, clusterId: string, { chunkId, generation }: ChunkLayout): Promise<void> {
