@@ -13,8 +13,6 @@ const [rwfNowait, msgDontwait, msgNosignal, pollOut] = [8, 0x40, 0x4000, 4];
 
 /** So much is still in the core's cache when its checksum is computed. */
 const stepBytes = 256 * 1024;
-/** Other jobs wait meanwhile, so a slower client is left to the event loop. */
-const sendMsMax = 4;
 
 const iovec = new BigUint64Array(2);
 const pollFd = new Int32Array(new ArrayBuffer(8));
@@ -37,8 +35,8 @@ function readAll(descriptor, regions) {
 }
 
 /** Returns how many bytes the socket has taken. After an error, the event loop's own write fails too. */
-function sendAll(descriptor, regions) {
-  const untilMs = performance.now() + sendMsMax;
+function sendAll(descriptor, regions, waitMs) {
+  const untilMs = performance.now() + waitMs;
   let sentBytes = 0;
   for (const { address, lengthBytes } of regions)
     for (let doneBytes = 0; doneBytes < lengthBytes;) {
@@ -58,7 +56,7 @@ function hasRoomBefore(descriptor, untilMs) {
   return leftMs > 0 && poll(pollFd, 1n, leftMs) === 1 && pollFd[1] >>> 16 === pollOut;
 }
 
-parentPort.on("message", ({ kind, descriptor, regions }) =>
-  parentPort.postMessage((kind === "read" ? readAll : sendAll)(descriptor, regions)),
+parentPort.on("message", ({ kind, descriptor, regions, waitMs }) =>
+  parentPort.postMessage((kind === "read" ? readAll : sendAll)(descriptor, regions, waitMs)),
 );
 parentPort.postMessage("ready");

@@ -16,6 +16,8 @@ const threadsMax = 4;
 const idleMsMax = 10_000;
 /** For less, handing it over costs more than it saves. */
 const jobBytesMin = 512 * 1024;
+/** How long a thread waits for room in a socket. Other jobs wait meanwhile, so with a backlog it does not. */
+const waiting = { msMax: 4, backlogJobCount: 3 };
 
 const threads = new Set<TransferThread>();
 /** On one core they would only add work. After a failure none is started again. */
@@ -108,8 +110,9 @@ class TransferThread {
   /** Undefined if the thread has failed. */
   run(kind: "read" | "send", descriptor: number, pieces: readonly Uint8Array[]): Promise<number | undefined> {
     const regions = pieces.map((piece) => ({ address: this.#system.addressOf(piece), lengthBytes: piece.length }));
+    const waitMs = this.#jobs.length < waiting.backlogJobCount ? waiting.msMax : 0;
     this.#worker.ref();
-    this.#worker.postMessage({ kind, descriptor, regions });
+    this.#worker.postMessage({ kind, descriptor, regions, waitMs });
     return new Promise((resolve) => this.#jobs.push({ pieces, resolve }));
   }
 
