@@ -1,4 +1,5 @@
 import { HoldfastError } from "@holdfast/base";
+import { alignmentBytes, allocateAligned } from "@holdfast/runtime";
 import { messageBytesMax, sizeOf, wireMessageBytesMax, type EncodedMessage } from "../../binding/call.ts";
 
 /**
@@ -16,6 +17,15 @@ export function frameMessage(message: EncodedMessage): readonly Uint8Array[] {
   head.writeUInt32BE(sizeOf(message), 1);
   if (isFirstSmall) head.set(first, prefixBytes);
   return isFirstSmall ? [head, ...rest] : [head, ...message];
+}
+
+const alignedBytesMin = 256 * 1024;
+
+/** File data is whole blocks at the end of its message. If that end is aligned, a node writes them without a copy. */
+function allocateMessage(lengthBytes: number): Buffer {
+  if (lengthBytes < alignedBytesMin) return Buffer.allocUnsafeSlow(lengthBytes);
+  const { buffer, byteOffset, length } = allocateAligned(Math.ceil(lengthBytes / alignmentBytes) * alignmentBytes);
+  return Buffer.from(buffer, byteOffset + length - lengthBytes, lengthBytes);
 }
 
 /** Splits a byte stream into messages. A message is copied only if it spans several chunks. */
@@ -52,7 +62,7 @@ export class MessageParser {
         take(chunk.subarray(position, position + lengthBytes));
         position += lengthBytes;
       } else {
-        this.#message = Buffer.allocUnsafeSlow(lengthBytes);
+        this.#message = allocateMessage(lengthBytes);
         this.#messageLength = 0;
       }
     }
