@@ -1,5 +1,6 @@
 // One of the threads of transfer-threads.ts. Plain JavaScript, because stripping types would double its memory.
-import { dlopen, toBuffer } from "node:ffi";
+import { dlopen, getRawPointer, toBuffer } from "node:ffi";
+import { closeSync, openSync } from "node:fs";
 import { parentPort } from "node:worker_threads";
 import { crc32 } from "@node-rs/crc32";
 
@@ -17,8 +18,8 @@ const stepBytes = 256 * 1024;
 const iovec = new BigUint64Array(2);
 const pollFd = new Int32Array(new ArrayBuffer(8));
 
-/** Fills the regions from the start of a file. Returns their CRC-32, or -1 if any byte is not in the page cache. */
-function readAll(descriptor, regions) {
+/** Fills the regions from the start of a file. Returns their CRC-32, or undefined if any byte is not in the page cache. */
+function readAll({ descriptor, regions }) {
   let checksum = 0;
   let positionBytes = 0n;
   for (const { address, lengthBytes } of regions) {
@@ -26,7 +27,7 @@ function readAll(descriptor, regions) {
     for (let doneBytes = 0; doneBytes < lengthBytes; doneBytes += stepBytes) {
       const step = region.subarray(doneBytes, doneBytes + stepBytes);
       iovec.set([address + BigInt(doneBytes), BigInt(step.length)]);
-      if (Number(preadv2(descriptor, iovec, 1, positionBytes, rwfNowait)) !== step.length) return -1;
+      if (Number(preadv2(descriptor, iovec, 1, positionBytes, rwfNowait)) !== step.length) return undefined;
       checksum = crc32(step, checksum);
       positionBytes += BigInt(step.length);
     }
@@ -35,7 +36,7 @@ function readAll(descriptor, regions) {
 }
 
 /** Returns how many bytes the socket has taken. After an error, the event loop's own write fails too. */
-function sendAll(descriptor, regions, waitMs) {
+function sendAll({ descriptor, regions }, waitMs) {
   const untilMs = performance.now() + waitMs;
   let sentBytes = 0;
   for (const { address, lengthBytes } of regions)
@@ -56,7 +57,34 @@ function hasRoomBefore(descriptor, untilMs) {
   return leftMs > 0 && poll(pollFd, 1n, leftMs) === 1 && pollFd[1] >>> 16 === pollOut;
 }
 
-parentPort.on("message", ({ kind, descriptor, regions, waitMs }) =>
-  parentPort.postMessage((kind === "read" ? readAll : sendAll)(descriptor, regions, waitMs)),
-);
+let ownMemory = Buffer.alloc(0);
+
+/** Returns what the socket has not taken of head and file. Undefined, with nothing sent, unless the file is as expected. */
+function sendFile({ descriptor, head, file }, waitMs) {
+  const lengthBytes = head.length + file.lengthBytes;
+  if (ownMemory.length < lengthBytes) ownMemory = Buffer.allocUnsafeSlow(lengthBytes + stepBytes);
+  const address = getRawPointer(ownMemory);
+  const content = { address: address + BigInt(ownMemory.write(head, "latin1")), lengthBytes: file.lengthBytes };
+  if (readFile(file.path, [content]) !== file.crc32) return undefined;
+  const sentBytes = sendAll({ descriptor, regions: [{ address, lengthBytes }] }, waitMs);
+  return new Uint8Array(ownMemory.subarray(sentBytes, lengthBytes));
+}
+
+function readFile(path, regions) {
+  try {
+    const descriptor = openSync(path);
+    const checksum = readAll({ descriptor, regions });
+    closeSync(descriptor);
+    return checksum;
+  } catch {
+    // The ordinary read that follows reports it.
+    return undefined;
+  }
+}
+
+const jobs = { readAll, sendAll, sendFile };
+parentPort.on("message", ({ kind, input, waitMs }) => {
+  const result = jobs[kind](input, waitMs);
+  parentPort.postMessage(result, result instanceof Uint8Array ? [result.buffer] : []);
+});
 parentPort.postMessage("ready");

@@ -8,8 +8,8 @@ import type { Socket } from "node:net";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { Worker } from "node:worker_threads";
-import { HoldfastError } from "@holdfast/base";
-import { systemCalls, type SystemCalls } from "./system-calls.ts";
+import { HoldfastError, must } from "@holdfast/base";
+import { systemCalls } from "./system-calls.ts";
 
 const threadsMax = 4;
 /** Each thread takes about 10 MiB. */
@@ -28,8 +28,8 @@ let wantedCount = availableParallelism() === 1 ? 0 : Math.min(threadsMax, availa
  * the bytes are not in the page cache. Keep the file open until it settles; it never rejects.
  */
 export async function readInThread(descriptor: number, targets: readonly Uint8Array[]): Promise<number | undefined> {
-  const checksum = await threadFor(targets)?.run("read", descriptor, targets);
-  return checksum === -1 ? undefined : checksum;
+  const reading = threadFor(lengthOf(targets))?.run("readAll", { descriptor, regions: regionsOf(targets) }, targets);
+  return reading?.catch(() => undefined);
 }
 
 /**
@@ -38,28 +38,65 @@ export async function readInThread(descriptor: number, targets: readonly Uint8Ar
  * what was sent.
  */
 export async function sendInThread(socket: Socket, pieces: readonly Uint8Array[]): Promise<number> {
-  if ("encrypted" in socket || socket.writableLength > 0) return 0;
-  const thread = threadFor(pieces);
+  const sentBytes = await lendSocket(socket, lengthOf(pieces), (thread, descriptor) =>
+    thread.run("sendAll", { descriptor, regions: regionsOf(pieces) }, pieces),
+  );
+  return sentBytes ?? 0;
+}
+
+/**
+ * The same for `head` (Latin-1) and the start of a file. Returns the bytes that are left to send. Undefined if nothing was
+ * done, also because the file is not in the page cache or has another checksum. Opening the file must not have to wait.
+ */
+export function sendFileInThread(
+  socket: Socket,
+  head: string,
+  file: { readonly path: string; readonly lengthBytes: number; readonly crc32: number },
+): Promise<Uint8Array | undefined> {
+  return lendSocket(socket, file.lengthBytes, (thread, descriptor) =>
+    thread.run("sendFile", { descriptor, head, file }),
+  );
+}
+
+async function lendSocket<T>(
+  socket: Socket,
+  lengthBytes: number,
+  send: (thread: TransferThread, descriptor: number) => Promise<T>,
+): Promise<T | undefined> {
+  const thread = "encrypted" in socket || socket.writableLength > 0 ? undefined : threadFor(lengthBytes);
+  if (thread === undefined) return undefined;
   // Node has no public way to the descriptor.
   const { fd = -1 } = (socket as { readonly _handle?: { readonly fd?: number } | null })._handle ?? {};
   // If the connection is closed meanwhile, its own descriptor may become that of somebody else's.
-  const descriptor = thread === undefined ? undefined : systemCalls()?.duplicate(fd);
-  if (descriptor === undefined) return 0;
-  const sentBytes = await thread?.run("send", descriptor, pieces);
-  closeSync(descriptor);
-  if (sentBytes === undefined) throw new HoldfastError("internal", "A thread failed while it sent a download.");
-  return sentBytes;
+  const descriptor = systemCalls()?.duplicate(fd);
+  if (descriptor === undefined) return undefined;
+  // A client that has all bytes may hang up or ask again before the caller knows that they are sent.
+  const wasFlowing = socket.readableFlowing === true;
+  if (wasFlowing) socket.pause();
+  try {
+    return await send(thread, descriptor);
+  } finally {
+    closeSync(descriptor);
+    if (wasFlowing) socket.resume();
+  }
+}
+
+function lengthOf(pieces: readonly Uint8Array[]): number {
+  return pieces.reduce((sum, { length }) => sum + length, 0);
+}
+
+function regionsOf(pieces: readonly Uint8Array[]) {
+  const system = must(systemCalls(), "threads run only where the system calls are");
+  return pieces.map((piece) => ({ address: system.addressOf(piece), lengthBytes: piece.length }));
 }
 
 /** The ready thread with the fewest jobs. Starts another one if all are busy. */
-function threadFor(pieces: readonly Uint8Array[]): TransferThread | undefined {
-  if (pieces.reduce((sum, { length }) => sum + length, 0) < jobBytesMin) return undefined;
-  const system = systemCalls();
-  if (system === undefined) return undefined;
+function threadFor(lengthBytes: number): TransferThread | undefined {
+  if (lengthBytes < jobBytesMin || systemCalls() === undefined) return undefined;
   const byLoad = [...threads].sort((left, right) => left.jobCount - right.jobCount);
   if (byLoad[0]?.jobCount !== 0 && threads.size < wantedCount) {
     try {
-      threads.add(new TransferThread(system));
+      threads.add(new TransferThread());
     } catch (error) {
       giveUp(error);
     }
@@ -72,15 +109,22 @@ function giveUp(error: unknown): void {
   process.emitWarning(`Large downloads go on without further threads: ${String(error)}`);
 }
 
+/** By the functions of transfer-thread.mjs. */
+interface JobResults {
+  readonly readAll: number | undefined;
+  readonly sendAll: number;
+  readonly sendFile: Uint8Array | undefined;
+}
+
 interface Job {
   /** Keeps the memory alive, of which the thread has only the addresses. */
   readonly pieces: readonly Uint8Array[];
-  readonly resolve: (result: number | undefined) => void;
+  readonly resolve: (result: never) => void;
+  readonly reject: (error: HoldfastError) => void;
 }
 
 class TransferThread {
   isReady = false;
-  readonly #system: SystemCalls;
   readonly #jobs: Job[] = [];
   readonly #worker = new Worker(join(import.meta.dirname, "transfer-thread.mjs"), {
     env: {},
@@ -88,18 +132,18 @@ class TransferThread {
   });
   readonly #idle = setTimeout(() => this.#endIfIdle(), idleMsMax).unref();
 
-  constructor(system: SystemCalls) {
-    this.#system = system;
-    this.#worker.on("message", (result: number | "ready") => {
+  constructor() {
+    this.#worker.on("message", (result: unknown) => {
       if (result === "ready") this.isReady = true;
-      else this.#jobs.shift()?.resolve(result);
+      else this.#jobs.shift()?.resolve(result as never);
       if (this.#jobs.length > 0) return;
       this.#worker.unref();
       this.#idle.refresh();
     });
     this.#worker.on("error", giveUp).on("exit", () => {
       threads.delete(this);
-      for (const { resolve } of this.#jobs.splice(0)) resolve(undefined);
+      for (const { reject } of this.#jobs.splice(0))
+        reject(new HoldfastError("internal", "A transfer thread has failed."));
     });
   }
 
@@ -107,13 +151,11 @@ class TransferThread {
     return this.#jobs.length;
   }
 
-  /** Undefined if the thread has failed. */
-  run(kind: "read" | "send", descriptor: number, pieces: readonly Uint8Array[]): Promise<number | undefined> {
-    const regions = pieces.map((piece) => ({ address: this.#system.addressOf(piece), lengthBytes: piece.length }));
+  run<K extends keyof JobResults>(kind: K, input: object, pieces: readonly Uint8Array[] = []): Promise<JobResults[K]> {
     const waitMs = this.#jobs.length < waiting.backlogJobCount ? waiting.msMax : 0;
     this.#worker.ref();
-    this.#worker.postMessage({ kind, descriptor, regions, waitMs });
-    return new Promise((resolve) => this.#jobs.push({ pieces, resolve }));
+    this.#worker.postMessage({ kind, input, waitMs });
+    return new Promise((resolve, reject) => this.#jobs.push({ pieces, resolve, reject }));
   }
 
   #endIfIdle(): void {
