@@ -20,11 +20,21 @@ async function* source(failure: Error | undefined): AsyncGenerator<Uint8Array> {
   if (failure !== undefined) throw failure;
 }
 
-/** Expects the right bytes at the client. With `failure`, the source ends one byte early. */
-async function download({ hasLength = true, failure }: { hasLength?: boolean; failure?: Error } = {}) {
+interface Options {
+  readonly hasLength?: boolean;
+  /** `writeHead` was called, which sends nothing yet. */
+  readonly isHeadPrepared?: boolean;
+  /** The source ends with it, one byte early. */
+  readonly failure?: Error;
+}
+
+/** Expects the right bytes at the client, also in a header. */
+async function download({ hasLength = true, isHeadPrepared = false, failure }: Options = {}) {
   const outcome = { threadBytes: 0, thrown: undefined as unknown };
   await using server = createServer((_request, response) => {
     if (hasLength) response.setHeader("Content-Length", content.length);
+    response.setHeader("x-amz-meta-city", "Köln");
+    if (isHeadPrepared) response.writeHead(200);
     const send = async (): Promise<void> => {
       const lengthBytes = content.length + (failure === undefined ? 0 : 1);
       for await (const { bytes, sentBytes } of sendInThreads(response, source(failure), lengthBytes)) {
@@ -40,6 +50,7 @@ async function download({ hasLength = true, failure }: { hasLength?: boolean; fa
   const request = get({ host: "127.0.0.1", port: (server.address() as AddressInfo).port, agent: false });
   const [answer] = (await once(request, "response")) as [IncomingMessage];
   expect((await buffer(answer)).equals(content)).toBe(true);
+  expect(answer.headers["x-amz-meta-city"]).toBe("Köln");
   return outcome;
 }
 
@@ -53,6 +64,11 @@ test.runIf(hasThreads)(
     expect((await download({ hasLength: false })).threadBytes).toBe(0);
   },
 );
+
+test.runIf(hasThreads)("a head that is only prepared leaves before the body", async () => {
+  await expect.poll(async () => (await download()).threadBytes, { timeout: 10_000 }).toBeGreaterThan(0);
+  expect((await download({ isHeadPrepared: true })).threadBytes).toBeGreaterThan(0);
+});
 
 test("an error of the source comes after the pieces before it", async () => {
   const failure = new Error("no replica");

@@ -40,8 +40,7 @@ export async function* sendInThreads(
       const batch = await gather(isFast ? Math.min(batchBytesMax, leftBytes) : 0);
       if (batch.length === 0) return;
       leftBytes -= lengthOf(batch);
-      // With its last byte the client may hang up, and the response would count as cut off.
-      let sentBytes = await send(response, leftBytes > 0 ? batch : withoutLastByte(batch));
+      let sentBytes = await send(response, batch);
       isFast = sentBytes === lengthOf(batch);
       for (const bytes of batch) {
         yield { bytes, sentBytes: Math.min(sentBytes, bytes.length) };
@@ -54,15 +53,16 @@ export async function* sendInThreads(
 }
 
 async function send(response: ServerResponse, batch: readonly Uint8Array[]): Promise<number> {
-  if (!response.headersSent) response.flushHeaders();
+  const { socket } = response;
   // Without a socket, the answer to an earlier request on this connection has not ended.
-  return response.socket === null || response.chunkedEncoding ? 0 : sendInThread(response.socket, batch);
+  if (socket === null) return 0;
+  // This sends the head, if it has not left. `flushHeaders` would encode its bytes as UTF-8.
+  socket.cork();
+  response.write("", "latin1");
+  socket.uncork();
+  return response.chunkedEncoding ? 0 : sendInThread(socket, batch);
 }
 
 function lengthOf(batch: readonly Uint8Array[]): number {
   return batch.reduce((sum, { length }) => sum + length, 0);
-}
-
-function withoutLastByte(batch: readonly Uint8Array[]): readonly Uint8Array[] {
-  return batch.map((bytes, position) => (position === batch.length - 1 ? bytes.subarray(0, -1) : bytes));
 }
