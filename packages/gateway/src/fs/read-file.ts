@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import { assert, equalBytes, HoldfastError, must } from "@holdfast/base";
+import type { LocalFileUse } from "@holdfast/client";
 import type { GetFileLayoutResponse } from "@holdfast/proto/master/v1/master";
 import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
 import type { FileSystemDeps } from "./deps.ts";
@@ -27,6 +28,8 @@ export interface OpenFile {
   read(range: ByteRange, scope: RequestScope): AsyncIterable<Uint8Array>;
   /** The same in one piece, for a short range. */
   readAtOnce(range: ByteRange, scope: RequestScope): Promise<Uint8Array>;
+  /** See `FileBytes.withLocalFile`. */
+  readonly withLocalFile: <T>(scope: RequestScope, use: LocalFileUse<T>) => Promise<T | undefined>;
   /** Lets later reads overwrite a piece that `read` has given. Optional; it saves new memory. */
   readonly recycle: (piece: Uint8Array) => void;
 }
@@ -100,6 +103,8 @@ export function openLayout(
         release?.();
       }
     },
+    withLocalFile: async (readScope, use) =>
+      isCheckDue({ clock, checkedAtMs }) ? undefined : bytes.withLocalFile(file, readScope, use),
     recycle: bytes.recycle,
   };
 }

@@ -8,9 +8,11 @@ import { sendJson } from "./error-response.ts";
 import { header, type BareExchange, type Exchange } from "./exchange.ts";
 import { parseRange } from "./range.ts";
 import { endBody, sendBody } from "./send-body.ts";
+import { sendLocalFile } from "./send-local-file.ts";
 
 /** A file or a zip. */
-export type Content = Pick<OpenFile, "sizeBytes" | "read"> & Partial<Pick<OpenFile, "readAtOnce" | "recycle">>;
+export type Content = Pick<OpenFile, "sizeBytes" | "read"> &
+  Partial<Pick<OpenFile, "readAtOnce" | "recycle" | "withLocalFile">>;
 
 /**
  * Answers `GET` and `HEAD` with conditions and ranges. The caller sets the content type before. `tag` is a strong `ETag`;
@@ -76,6 +78,8 @@ export async function sendRange(
     await endOfTurn();
     return endBody(response, download, piece);
   }
+  const withLocalFile = range.lengthBytes === content.sizeBytes ? content.withLocalFile : undefined;
+  if (withLocalFile !== undefined && (await sendLocalFile(response, withLocalFile, download, scope))) return;
   const read = async function* (rest: ByteRange): AsyncGenerator<Uint8Array> {
     // The session may have ended while the download was paused.
     if (response.headersSent) await checkCallerAgain();

@@ -1,0 +1,43 @@
+import type { ServerResponse } from "node:http";
+import { sendFileInThread } from "@holdfast/runtime/node";
+import type { RequestScope } from "../fs/ports.ts";
+import type { OpenFile } from "../fs/read-file.ts";
+import { endBody, type Download } from "./send-body.ts";
+
+/** Each can hold what its client has not taken of a chunk, for as long as the client pauses. */
+const downloadsMax = 16;
+let downloadCount = 0;
+
+/** Where Node keeps the head between `writeHead` and the first write. It has no public way to get it or to take it back. */
+interface PreparedHead {
+  _header: string | null;
+  _headerSent: boolean;
+}
+
+/**
+ * Answers with a whole file by a single job of a thread, which reads, verifies and sends it (ADR 71). Status and headers
+ * are set before. Returns false if that was not possible; the response is as it was then. Errors: internal.
+ */
+export async function sendLocalFile(
+  response: ServerResponse,
+  withLocalFile: OpenFile["withLocalFile"],
+  download: Download,
+  scope: RequestScope,
+): Promise<boolean> {
+  const { socket } = response;
+  if (socket === null || "encrypted" in socket || response.headersSent || downloadCount >= downloadsMax) return false;
+  downloadCount++;
+  try {
+    const rest = await withLocalFile(scope, async (file) => {
+      const prepared = response.writeHead(response.statusCode) as ServerResponse & PreparedHead;
+      const unsent = await sendFileInThread(socket, prepared._header ?? "", file);
+      if (unsent === undefined) Object.assign(prepared, { _header: null, statusMessage: undefined });
+      else prepared._headerSent = true;
+      return unsent;
+    });
+    if (rest !== undefined) await endBody(response, download, rest.length === 0 ? undefined : rest);
+    return rest !== undefined;
+  } finally {
+    downloadCount--;
+  }
+}
