@@ -87,7 +87,9 @@ const statusByParserCode: Readonly<Record<string, string>> = {
 
 /** Answers malformed or oversized requests and closes their connection. */
 function refuseConnection(error: NodeJS.ErrnoException, socket: Pick<Socket, "writable" | "destroy" | "end">): void {
-  if (error.code === "ECONNRESET" || !socket.writable) {
+  // Its answer would land within the body of the one before. Node's own listener asks this private field too.
+  const isAnswering = (socket as { readonly _httpMessage?: ServerResponse | null })._httpMessage?.headersSent === true;
+  if (error.code === "ECONNRESET" || !socket.writable || isAnswering) {
     socket.destroy();
     return;
   }

@@ -53,6 +53,8 @@ export async function sendBody(response: ServerResponse, body: RereadableBody): 
     if (response.writableNeedDrain && !body.signal.aborted) await untilReadOn(response, "drain", body);
     throw error;
   }
+  // A server that stops takes the connection of an ended response for idle, and closes it at once.
+  if (response.writableNeedDrain) await untilDrained(response, body);
   await endBody(response, body);
 }
 
@@ -70,8 +72,7 @@ function writeRest(response: ServerResponse, { bytes, sentBytes }: Piece, { recy
 /** Sends a piece of a generated body, and waits while the client is behind. Errors: cancelled. */
 export async function writeText(response: ServerResponse, download: Download, text: string): Promise<void> {
   const isBehind = !response.write(text) && response.writableLength > unsentBytesMax;
-  if (isBehind && !(await happensSoon(response, "drain", download)) && response.writableNeedDrain)
-    await untilReadOn(response, "drain", download);
+  if (isBehind) await untilDrained(response, download);
   if (download.signal.aborted) throw new HoldfastError("cancelled", "The client has closed the connection.");
 }
 
@@ -82,6 +83,11 @@ export async function endBody(response: ServerResponse, download: Download, last
   response.setTimeout(0);
   if (await happensSoon(response, "finish", download)) return;
   if (!response.writableFinished) await untilReadOn(response, "finish", download);
+}
+
+async function untilDrained(response: ServerResponse, download: Download): Promise<void> {
+  if (!(await happensSoon(response, "drain", download)) && response.writableNeedDrain)
+    await untilReadOn(response, "drain", download);
 }
 
 type Progress = "drain" | "finish";

@@ -1,0 +1,51 @@
+import { once } from "node:events";
+import { connect } from "node:net";
+import { buffer } from "node:stream/consumers";
+import { createMetrics } from "@holdfast/observability";
+import { expect, test, vi } from "vitest";
+import { defaultHttpConfig } from "./http-config.ts";
+import { startHttpServer, type HttpHandler } from "./http-server.ts";
+import { PausedReaders } from "./paused-readers.ts";
+import { sendBody } from "./send-body.ts";
+
+/** Sends a request, and reads nothing of the answer that has begun to come. */
+async function ask(handler: HttpHandler, connection: "close" | "keep-alive") {
+  const config = { ...defaultHttpConfig, webDirectory: "/nonexistent", port: 0, stopGraceMs: 60_000 };
+  const server = await startHttpServer(config, handler);
+  const socket = connect(Number(server.address.split(":").at(-1)), "127.0.0.1");
+  socket.write(`GET / HTTP/1.1\r\nHost: a\r\nConnection: ${connection}\r\n\r\n`);
+  await once(socket, "readable");
+  const readBody = async () => String(await buffer(socket)).replace(/^.*?\r\n\r\n/s, "");
+  return { server, socket, readBody };
+}
+
+test("a malformed request gets no answer within the body of the one before it", async () => {
+  const answerHalf: HttpHandler = (_, response) => void response.writeHead(200, { "Content-Length": 8 }).write("half");
+  const { server, socket, readBody } = await ask(answerHalf, "keep-alive");
+  socket.write("junk\r\n\r\n");
+  expect(await readBody()).toBe("half");
+  await server.stop();
+});
+
+test("a server that stops lets a client take the last piece of its download", async () => {
+  // More than the buffers of a connection hold.
+  const lengthBytes = 16_000_000;
+  const readers = new PausedReaders({ pauseMsMin: 1, perAccountMax: 1, totalMax: 1 }, createMetrics());
+  const enter = vi.spyOn(readers, "enter");
+  const body = {
+    userId: 1n,
+    readers,
+    signal: new AbortController().signal,
+    range: { offsetBytes: 0, lengthBytes },
+    recycle: undefined,
+    async *read() {
+      yield new Uint8Array(lengthBytes);
+    },
+  };
+  const send: HttpHandler = (_, response) => void sendBody(response.setHeader("Content-Length", lengthBytes), body);
+  const { server, readBody } = await ask(send, "close");
+  await expect.poll(() => enter, { timeout: 10_000 }).toHaveBeenCalled();
+  const stopped = server.stop();
+  expect((await readBody()).length).toBe(lengthBytes);
+  await stopped;
+});
