@@ -24,8 +24,11 @@ export interface OpenFile {
   contentKey(): string;
   /** The SHA-256 of each chunk, or of the whole content if it has none. */
   hashedRanges(): { readonly lengthBytes: number; readonly sha256: Uint8Array }[];
-  /** The range must be within the file. Errors (while iterating): dataLoss, notFound (access has ended), unavailable, cancelled. */
-  read(range: ByteRange, scope: RequestScope): AsyncIterable<Uint8Array>;
+  /**
+   * The range must be within the file. `verified` are its bytes, if `withLocalFile` has read them already. Errors (while
+   * iterating): dataLoss, notFound (access has ended), unavailable, cancelled.
+   */
+  read(range: ByteRange, scope: RequestScope, verified?: Uint8Array): AsyncIterable<Uint8Array>;
   /** The same in one piece, for a short range. */
   readAtOnce(range: ByteRange, scope: RequestScope): Promise<Uint8Array>;
   /** See `FileBytes.withLocalFile`. */
@@ -84,10 +87,10 @@ export function openLayout(
       layout.chunks.length === 0
         ? [{ lengthBytes: sizeBytes, sha256: createHash("sha256").update(layout.inlineContent).digest() }]
         : layout.chunks.map(({ lengthBytes, sha256 }) => ({ lengthBytes, sha256 })),
-    read(range, readScope) {
+    read(range, readScope, verified) {
       assertWithin(range, sizeBytes);
-      const content =
-        layout.chunks.length === 0 ? inlinePieces(layout, range) : boundedRead(deps, { file, range }, readScope);
+      const known = layout.chunks.length === 0 ? inlineRange(layout, range) : verified;
+      const content = known === undefined ? boundedRead(deps, { file, range }, readScope) : piecesOf(known);
       return whileAllowed(content, { clock, check: checkIn(readScope), checkedAtMs });
     },
     async readAtOnce(range, readScope) {
@@ -165,6 +168,6 @@ function inlineRange({ inlineContent }: GetFileLayoutResponse, { offsetBytes, le
   return inlineContent.subarray(offsetBytes, offsetBytes + lengthBytes);
 }
 
-async function* inlinePieces(layout: GetFileLayoutResponse, range: ByteRange): AsyncGenerator<Uint8Array> {
-  if (range.lengthBytes > 0) yield inlineRange(layout, range);
+async function* piecesOf(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
+  for (let at = 0; at < bytes.length; at += leanPieceBytes) yield bytes.subarray(at, at + leanPieceBytes);
 }

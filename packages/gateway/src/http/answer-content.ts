@@ -78,12 +78,17 @@ export async function sendRange(
     await endOfTurn();
     return endBody(response, download, piece);
   }
-  const withLocalFile = range.lengthBytes === content.sizeBytes ? content.withLocalFile : undefined;
-  if (withLocalFile !== undefined && (await sendLocalFile(response, withLocalFile, download, scope))) return;
-  const read = async function* (rest: ByteRange): AsyncGenerator<Uint8Array> {
-    // The session may have ended while the download was paused.
-    if (response.headersSent) await checkCallerAgain();
-    yield* content.read(rest, scope);
+  /** `verified`: the end of the content, of which all before is sent. */
+  const sendRest = (verified?: Uint8Array): Promise<void> => {
+    const lengthBytes = verified?.length ?? range.lengthBytes;
+    const offsetBytes = range.offsetBytes + range.lengthBytes - lengthBytes;
+    const read = async function* (rest: ByteRange): AsyncGenerator<Uint8Array> {
+      // The session may have ended while the download was paused.
+      if (response.headersSent) await checkCallerAgain();
+      yield* content.read(rest, scope, verified?.subarray(rest.offsetBytes - offsetBytes));
+    };
+    return sendBody(response, { ...download, range: { offsetBytes, lengthBytes }, read, recycle: content.recycle });
   };
-  await sendBody(response, { ...download, range, read, recycle: content.recycle });
+  const withLocalFile = range.lengthBytes === content.sizeBytes ? content.withLocalFile : undefined;
+  if (withLocalFile === undefined || !(await sendLocalFile(response, withLocalFile, scope, sendRest))) await sendRest();
 }

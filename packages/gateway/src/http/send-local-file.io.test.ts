@@ -8,29 +8,37 @@ import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { crc32 } from "node:zlib";
 import { createMetrics } from "@holdfast/observability";
-import { describe, expect, onTestFinished, test } from "vitest";
-import type { OpenFile } from "../fs/read-file.ts";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { sendRange, type Content } from "./answer-content.ts";
+import type { Exchange } from "./exchange.ts";
 import { PausedReaders } from "./paused-readers.ts";
-import { sendLocalFile } from "./send-local-file.ts";
 
-const readers = new PausedReaders({ pauseMsMin: 1000, perAccountMax: 8, totalMax: 8 }, createMetrics());
-
-/** Serves a file, and answers 503 wherever `sendLocalFile` does not. Returns once a thread has sent it. */
+/** Serves a file, and answers 503 where a thread does not send it. Returns once a thread has. */
 async function serve(lengthBytes: number) {
   const content = randomBytes(lengthBytes);
   const folder = await mkdtempDisposable(join(tmpdir(), "holdfast-gateway-"));
   const file = { path: join(folder.path, "replica"), lengthBytes, crc32: crc32(content) };
   await writeFile(file.path, content);
-  const withLocalFile: OpenFile["withLocalFile"] = (_scope, use) => Promise.resolve(file).then(use);
+  const opened: Content = {
+    sizeBytes: lengthBytes,
+    withLocalFile: (_scope, use) => Promise.resolve(file).then(use),
+    async *read(_range, _scope, verified) {
+      if (verified === undefined) throw new Error("no replica");
+      for (let at = 0; at < verified.length; at += 1_000_000) yield verified.subarray(at, at + 1_000_000);
+    },
+  };
+  const checkCallerAgain = vi.fn<Exchange["checkCallerAgain"]>();
+  const readers = new PausedReaders({ pauseMsMin: 30, perAccountMax: 8, totalMax: 8 }, createMetrics());
+  const enter = vi.spyOn(readers, "enter");
   const wereFinished: boolean[] = [];
   const server = createServer((_request, response) => {
     const { signal } = new AbortController();
     response.on("close", () => wereFinished.push(response.writableFinished));
     response.setHeader("Content-Length", lengthBytes).setHeader("x-amz-meta-city", "Köln");
-    const scope = { requestId: "test", signal };
-    void sendLocalFile(response, withLocalFile, { userId: 1n, readers, signal }, scope).then((isSent) => {
-      if (!isSent) response.writeHead(503, { "Content-Length": 2 }).end("no");
-    });
+    const exchange = { response, scope: { requestId: "test", signal }, readers, checkCallerAgain } as Partial<Exchange>;
+    sendRange(exchange as Exchange, opened, { range: { offsetBytes: 0, lengthBytes }, userId: 1n }).catch(() =>
+      response.headersSent ? response.destroy() : response.writeHead(503, { "Content-Length": 2 }).end("no"),
+    );
   }).listen(0, "127.0.0.1");
   await once(server, "listening");
   onTestFinished(async () => {
@@ -41,7 +49,13 @@ async function serve(lengthBytes: number) {
   const ask = async (agent: Agent | false = false) =>
     (await once(get({ host: "127.0.0.1", port, agent }), "response"))[0] as IncomingMessage;
   await expect.poll(async () => (await buffer(await ask())).length, { timeout: 10_000 }).toBe(lengthBytes);
-  return { content, file, port, ask, wereFinished };
+  const askAndPause = async () => {
+    const answer = await ask();
+    await expect.poll(() => enter, { timeout: 10_000 }).toHaveBeenCalled();
+    return answer;
+  };
+  enter.mockClear();
+  return { askAndPause, checkCallerAgain, content, file, port, ask, wereFinished };
 }
 
 // ext4, XFS and Btrfs, by statfs(2). Others, such as tmpfs, may have no reads without waiting.
@@ -70,9 +84,16 @@ describe.runIf(readsWithoutWaiting && availableParallelism() > 1)("a file that a
   test("stays right for a client that pauses, while the thread sends other files", async () => {
     // More than the buffers of a connection hold.
     const [first, second] = [await serve(16_000_000), await serve(16_000_000)];
-    const paused = await first.ask();
+    const paused = await first.askAndPause();
     for (let count = 0; count < 3; count++) await buffer(await second.ask());
     expect((await buffer(paused)).equals(first.content)).toBe(true);
+  });
+
+  test("does not go on after a pause in which its session has ended", async () => {
+    const { askAndPause, checkCallerAgain } = await serve(16_000_000);
+    const paused = await askAndPause();
+    checkCallerAgain.mockRejectedValue(new Error("signed out"));
+    await expect(buffer(paused).then(({ length }) => length)).rejects.toThrow("aborted");
   });
 
   test.each([

@@ -2,7 +2,6 @@ import type { ServerResponse } from "node:http";
 import { sendFileInThread } from "@holdfast/runtime/node";
 import type { RequestScope } from "../fs/ports.ts";
 import type { OpenFile } from "../fs/read-file.ts";
-import { endBody, type Download } from "./send-body.ts";
 
 /** Each can hold what its client has not taken of a chunk, for as long as the client pauses. */
 const downloadsMax = 16;
@@ -16,13 +15,14 @@ interface PreparedHead {
 
 /**
  * Answers with a whole file by a single job of a thread, which reads, verifies and sends it (ADR 71). Status and headers
- * are set before. Returns false if that was not possible; the response is as it was then. Errors: internal.
+ * are set before. `sendRest` gets the bytes that the client has not taken at once, and ends the response. Returns false if
+ * that was not possible; the response is as it was then. Errors: those of `sendRest`, internal.
  */
 export async function sendLocalFile(
   response: ServerResponse,
   withLocalFile: OpenFile["withLocalFile"],
-  download: Download,
   scope: RequestScope,
+  sendRest: (verified: Uint8Array) => Promise<void>,
 ): Promise<boolean> {
   const { socket } = response;
   if (socket === null || "encrypted" in socket || response.headersSent || downloadCount >= downloadsMax) return false;
@@ -31,11 +31,14 @@ export async function sendLocalFile(
     const rest = await withLocalFile(scope, async (file) => {
       const prepared = response.writeHead(response.statusCode) as ServerResponse & PreparedHead;
       const unsent = await sendFileInThread(socket, prepared._header ?? "", file);
-      if (unsent === undefined) Object.assign(prepared, { _header: null, statusMessage: undefined });
-      else prepared._headerSent = true;
-      return unsent;
+      if (unsent === undefined) return void Object.assign(prepared, { _header: null, statusMessage: undefined });
+      prepared._headerSent = true;
+      // The connection may still be full of the answer before this one.
+      const headBytes = Math.max(0, unsent.length - file.lengthBytes);
+      if (headBytes > 0) socket.write(unsent.subarray(0, headBytes));
+      return unsent.subarray(headBytes);
     });
-    if (rest !== undefined) await endBody(response, download, rest.length === 0 ? undefined : rest);
+    if (rest !== undefined) await sendRest(rest);
     return rest !== undefined;
   } finally {
     downloadCount--;
