@@ -55,13 +55,23 @@ describe("LatencyMeter", () => {
     expect(readP50Ms).toBe(readP95Ms);
   });
 
+  it("shows a steady rate as it is, at any moment of a second", () => {
+    const { meter, advance } = meterAt();
+    advance(44);
+    for (let step = 0; step < 120; step++) {
+      meter.addReadBytes(100);
+      advance(100);
+      if (step >= 100) expect(meter.summary().readBytesPerSecond).toBe(1000);
+    }
+  });
+
   it("forgets after ten seconds, also when nothing came since", () => {
     const { meter, advance } = meterAt();
     meter.noteWrite(50);
     meter.addWrittenBytes(1000);
     meter.addReadBytes(500);
     advance(8000);
-    expect(meter.summary()).toMatchObject({ writeBytesPerSecond: 100, readBytesPerSecond: 50 });
+    expect(meter.summary()).toMatchObject({ writeBytesPerSecond: 106, readBytesPerSecond: 53 });
     advance(3000);
     expect(meter.summary()).toMatchObject({ writeP50Ms: 0, writeBytesPerSecond: 0, readBytesPerSecond: 0 });
   });

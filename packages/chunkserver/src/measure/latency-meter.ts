@@ -108,7 +108,7 @@ export class LatencyMeter {
     const writes = sumOf(windows.map((window) => window.writes));
     const reads = sumOf(windows.map((window) => window.reads));
     const perSecond = (bytes: (window: Window) => number): number =>
-      Math.round(windows.reduce((sum, window) => sum + bytes(window), 0) / windowCount);
+      Math.round((1000 * windows.reduce((sum, window) => sum + bytes(window), 0)) / coveredMs);
     return {
       writeP50Ms: quantile(writes, 0.5),
       writeP95Ms: quantile(writes, 0.95),
