@@ -68,7 +68,7 @@ function WhatCanFail({ isInTrouble }: { readonly isInTrouble: boolean }): ReactN
     <div className={styles["tolerance"]} data-testid="tolerance">
       <h2>{sentence}</h2>
       <p>
-        {[detail, ...cluster.cautions].join(" ")} {nextStep !== "" && <b>Next step:</b>} {nextStep}
+        {detail} {nextStep !== "" && <b>Next step:</b>} {[nextStep, ...cluster.cautions].join(" ")}
       </p>
       {action === "addMachine" && button("Add a machine", () => void navigate({ to: "/admin/add" }))}
       {node !== undefined &&
