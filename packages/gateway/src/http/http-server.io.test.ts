@@ -27,6 +27,28 @@ test("a malformed request gets no answer within the body of the one before it", 
   await server.stop();
 });
 
+const request = "GET / HTTP/1.1\r\nHost: a\r\n\r\n";
+
+test("pipelined requests are handled one after another", async () => {
+  let runningCount = 0;
+  const { server, socket, readBody } = await ask((_, response) => {
+    const body = `running ${++runningCount};`;
+    setImmediate(() => response.end(body, () => runningCount--));
+  }, "keep-alive");
+  socket.write(`${request.repeat(3)}GET / HTTP/1.0\r\n\r\n`);
+  expect((await readBody()).match(/running \d+/g)).toEqual(Array(5).fill("running 1"));
+  await server.stop();
+});
+
+test("a connection with too many waiting requests is closed", async () => {
+  const handler = vi.fn<HttpHandler>((_, response) => response.flushHeaders());
+  const { server, socket, readBody } = await ask(handler, "keep-alive");
+  socket.write(request.repeat(129));
+  await readBody();
+  expect(handler).toHaveBeenCalledOnce();
+  await server.stop();
+});
+
 test("a server that stops lets a client take the last piece of its download", async () => {
   // More than the buffers of a connection hold.
   const lengthBytes = 16_000_000;

@@ -45,11 +45,12 @@ export async function startHttpServer(
   tlsServer?.prependListener("tlsClientError", (_error, socket) => socket.destroy());
   server.timeout = config.idleTimeoutMs;
   server.maxConnections = config.connectionsMax;
-  server.on("request", handler);
+  const inTurn = oneAtATime(handler);
+  server.on("request", inTurn);
   // Without this listener, Node would request the body before the handler has checked the headers.
-  server.on("checkContinue", handler);
+  server.on("checkContinue", inTurn);
   // Other expectations are passed over, as RFC 9110 allows. Node would refuse even an empty one.
-  server.on("checkExpectation", handler);
+  server.on("checkExpectation", inTurn);
   server.on("clientError", refuseConnection);
   await listen(server, config, portFlag);
   const { port } = server.address() as AddressInfo;
@@ -57,6 +58,30 @@ export async function startHttpServer(
     address: `${config.host}:${port}`,
     useCertificate: ({ certificate, key }) => tlsServer?.setSecureContext({ cert: certificate, key }),
     stop: () => stop(server, sockets, config.stopGraceMs),
+  };
+}
+
+const pipelinedRequestsMax = 128;
+
+/**
+ * Starts a pipelined request when the one before it is answered. Node would start all at once, and keep their answers in
+ * memory. A connection with too many is closed; its client repeats what is unanswered (RFC 9112, 9.3.2).
+ */
+function oneAtATime(handler: HttpHandler): HttpHandler {
+  const waitingCounts = new WeakMap<Socket, number>();
+  const count = (socket: Socket, change: number): number => {
+    const waitingCount = (waitingCounts.get(socket) ?? 0) + change;
+    waitingCounts.set(socket, waitingCount);
+    return waitingCount;
+  };
+  return (request, response) => {
+    if (response.socket !== null) return handler(request, response);
+    if (count(request.socket, 1) > pipelinedRequestsMax) return void request.socket.destroy();
+    response.once("socket", (socket: Socket) => {
+      count(socket, -1);
+      // Node is still setting the response up.
+      process.nextTick(() => socket.destroyed || handler(request, response));
+    });
   };
 }
 
