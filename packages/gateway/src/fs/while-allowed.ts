@@ -2,7 +2,7 @@ import { isHoldfastError } from "@holdfast/base";
 import type { Clock, Timers } from "@holdfast/runtime";
 
 /** How long bytes are sent on the strength of one answer of the masters. Access ends within a second of its revocation. */
-const recheckIntervalMs = 500;
+export const recheckIntervalMs = 500;
 /** How long the download of an owner waits for the masters. */
 const ownerWaitMs = 250;
 

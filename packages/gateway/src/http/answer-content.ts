@@ -1,7 +1,8 @@
-import { HoldfastError } from "@holdfast/base";
+import { HoldfastError, isHoldfastError } from "@holdfast/base";
 import { smallExtentBytesMax } from "@holdfast/client";
 import type { ByteRange } from "../fs/ports.ts";
 import type { OpenFile } from "../fs/read-file.ts";
+import { recheckIntervalMs } from "../fs/while-allowed.ts";
 import { evaluateConditions, isRangeWanted } from "./conditional.ts";
 import { endOfTurn } from "./end-of-turn.ts";
 import { sendJson } from "./error-response.ts";
@@ -85,10 +86,37 @@ export async function sendRange(
     const read = async function* (rest: ByteRange): AsyncGenerator<Uint8Array> {
       // The session may have ended while the download was paused.
       if (response.headersSent) await checkCallerAgain();
-      yield* content.read(rest, scope, verified?.subarray(rest.offsetBytes - offsetBytes));
+      const pieces = content.read(rest, scope, verified?.subarray(rest.offsetBytes - offsetBytes));
+      yield* whileSignedIn(pieces, checkCallerAgain);
     };
     return sendBody(response, { ...download, range: { offsetBytes, lengthBytes }, read, recycle: content.recycle });
   };
   const withLocalFile = range.lengthBytes === content.sizeBytes ? content.withLocalFile : undefined;
   if (withLocalFile === undefined || !(await sendLocalFile(response, withLocalFile, scope, sendRest))) await sendRest();
+}
+
+/** Passes on content until `check` refuses the caller. It never waits for that, so a download outlasts an election. */
+async function* whileSignedIn(
+  source: AsyncIterable<Uint8Array>,
+  check: Exchange["checkCallerAgain"],
+): AsyncGenerator<Uint8Array> {
+  let refusal: HoldfastError | undefined;
+  let isOver = false;
+  const ask = async (): Promise<void> => {
+    await check().catch((thrown: unknown) => {
+      // The own errors of a protocol, such as that for an S3 key that has ended, are of the third kind.
+      if (isHoldfastError(thrown, "unauthenticated", "denied", "invalidArgument")) refusal = thrown;
+    });
+    if (!isOver && refusal === undefined) timer.refresh();
+  };
+  const timer = setTimeout(() => void ask(), recheckIntervalMs);
+  try {
+    for await (const piece of source) {
+      if (refusal !== undefined) throw refusal;
+      yield piece;
+    }
+  } finally {
+    isOver = true;
+    clearTimeout(timer);
+  }
 }

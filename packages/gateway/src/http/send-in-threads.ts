@@ -3,6 +3,7 @@ import { sendInThread } from "@holdfast/runtime/node";
 
 /** A chunk of the usual size. Each batch costs a trip to a thread and back. */
 const batchBytesMax = 4 * 1024 * 1024;
+const batchBytesMin = 512 * 1024;
 
 export interface Piece {
   readonly bytes: Uint8Array;
@@ -35,9 +36,9 @@ export async function* sendInThreads(
     return batch;
   };
   try {
-    // A slow client gets piece by piece, so that the source can refuse each of them.
-    for (let leftBytes = lengthBytes, isFast = true; ;) {
-      const batch = await gather(isFast ? Math.min(batchBytesMax, leftBytes) : 0);
+    // Until a client has shown that it is fast it gets little at a time, so that the source can refuse the rest.
+    for (let leftBytes = lengthBytes, isFast = false; ;) {
+      const batch = await gather(Math.min(isFast ? batchBytesMax : batchBytesMin, leftBytes));
       if (batch.length === 0) return;
       leftBytes -= lengthOf(batch);
       let sentBytes = await send(response, batch);
