@@ -8,7 +8,7 @@ import {
   unreadableWords,
 } from "@holdfast/base";
 import { GetFileLayoutRequestSchema } from "@holdfast/proto/master/v1/master";
-import type { ChunkLayout, GetFileLayoutResponse } from "@holdfast/proto/master/v1/master";
+import type { ChunkLayout, GetFileLayoutResponse, Principal } from "@holdfast/proto/master/v1/master";
 import { linkAbort, type Timers } from "@holdfast/runtime";
 import { planChunkReads } from "./chunk-plan.ts";
 import type { ByteRange, ChunkRead } from "./chunk-plan.ts";
@@ -35,6 +35,8 @@ export interface LocatedFile {
   readonly layout: GetFileLayoutResponse;
   /** The user who reads. Later questions to the masters use the same user. */
   readonly userId: bigint;
+  /** Who asks them instead, if the reader has come by a link. */
+  readonly visitor?: Principal | undefined;
 }
 
 /**
@@ -138,7 +140,7 @@ async function readFromAnyReplica(
 /** Asks the masters where an extent is now. Compaction may have moved it to another chunk. */
 async function findAgain(
   options: FileReaderOptions,
-  { layout, userId }: LocatedFile,
+  { layout, userId, visitor }: LocatedFile,
   lost: { readonly read: ChunkRead; readonly scope: RequestScope },
 ): Promise<ChunkLayout | undefined> {
   const entryId = layout.entry?.entryId ?? 0n;
@@ -147,7 +149,7 @@ async function findAgain(
     entryId,
     versionId: layout.versionId,
     userId,
-    principal: { kind: { case: "account", value: { userId } } },
+    principal: visitor ?? { kind: { case: "account", value: { userId } } },
   });
   const fresh = await options.masters.queries.getFileLayout(request, lost.scope);
   return fresh.chunks[lost.read.chunkIndex];

@@ -100,7 +100,7 @@ export class NamedUpload {
     const sizeBytes = pieces.reduce((sum, piece) => sum + piece.lengthBytes, 0n);
     if (clientChecksums !== undefined && layout !== undefined && sizeBytes <= verifiedBytesMax) {
       const whole = {
-        file: { layout, userId: caller.userId },
+        file: requester.located(layout),
         range: { offsetBytes: 0, lengthBytes: Number(sizeBytes) },
       };
       for await (const bytes of verifying(boundedRead(deps, whole, scope), clientChecksums)) deps.bytes.recycle(bytes);

@@ -70,7 +70,7 @@ export function openLayout(
   const isOwn = entry.ownerId === caller.userId;
   const { clock, timers, bytes, readBudget } = deps;
   const checkedAtMs = clock.monotonicMs();
-  const file = { layout, userId: caller.userId };
+  const file = requester.located(layout);
   const checkIn = (readScope: RequestScope) => {
     const ask = () =>
       recheck?.(requester.with(readScope)) ?? requester.with(readScope).query("getEntry", { entryId: entry.entryId });

@@ -3,7 +3,7 @@ import { create, type DescMessage, type Message } from "@bufbuild/protobuf";
 import { must } from "@holdfast/base";
 import { CommandSchema, PrincipalSchema, QueryService, type ExecuteResponse } from "@holdfast/proto/master/v1/master";
 import { messageOf } from "@holdfast/proto/plain";
-import type { Caller, CommandCase, CommandOptions, Masters, RequestScope } from "./ports.ts";
+import type { Caller, CommandCase, CommandOptions, LocatedFile, Masters, RequestScope } from "./ports.ts";
 
 /** Another message with fields of the same names will do, such as a request of the public API. */
 type Fields<M> = Partial<Omit<M, "$typeName" | "$unknown">>;
@@ -38,6 +38,12 @@ export class Requester {
   /** The same caller with another request id or signal. */
   with(changes: Partial<RequestScope>): Requester {
     return new Requester(this.#masters, this.caller, { ...this.scope, ...changes });
+  }
+
+  /** A layout with what is needed to ask for it again, if its replicas fail. */
+  located(layout: LocatedFile["layout"]): LocatedFile {
+    const { userId, visitor } = this.caller;
+    return { layout, userId, visitor: visitor && identify(this.caller, this.scope).principal };
   }
 
   /** Builds a command. Its `userId` is the caller's, unless `fields` names the account that the command is about. */

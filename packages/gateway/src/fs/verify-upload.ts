@@ -33,7 +33,7 @@ export async function verifyUpload(
   const isComplete = BigInt(lengthBytes) === stated.sizeBytes && parts.every(({ part }, number) => part === number);
   if (layout === undefined || !isComplete) return undefined;
   const hash = createHash("sha256");
-  const whole = { file: { layout, userId: requester.caller.userId }, range: { offsetBytes: 0, lengthBytes } };
+  const whole = { file: requester.located(layout), range: { offsetBytes: 0, lengthBytes } };
   for await (const bytes of boundedRead(deps, whole, requester.scope)) hash.update(bytes);
   if (!equalBytes(hash.digest(), stated.sha256))
     throw new HoldfastError(

@@ -19,7 +19,7 @@ export async function fillChecksums(
   requester: Requester,
   tree: readonly TreeEntry[],
 ): Promise<readonly TreeEntry[]> {
-  const { query, caller, scope } = requester;
+  const { query, scope } = requester;
   const missing = tree.filter(({ kind, crc32 }) => kind === EntryKind.FILE && crc32 === undefined);
   for (let first = 0; first < missing.length; first += keptAtOnce) {
     const batch = missing.slice(first, first + keptAtOnce);
@@ -28,7 +28,7 @@ export async function fillChecksums(
       for (let entry = batch.pop(); entry !== undefined; entry = batch.pop()) {
         const { entryId, versionId } = entry;
         const layout = await query("getFileLayout", { readsExtents: true, entryId, versionId });
-        entry.crc32 = await bytes.checksum({ layout, userId: caller.userId }, scope);
+        entry.crc32 = await bytes.checksum(requester.located(layout), scope);
         versions.push({ $typeName: "holdfast.master.v1.VersionChecksum", versionId, crc32: entry.crc32 });
       }
     };
