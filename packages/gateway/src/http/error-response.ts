@@ -60,7 +60,14 @@ export function sendError(response: ServerResponse, thrown: unknown, requestId: 
   sendJson(response, status, { kind: error.kind, message: error.message, requestId });
 }
 
-const headersOfFiles = ["Content-Disposition", "Last-Modified", "Accept-Ranges", "Content-Encoding"];
+const headersOfFiles = [
+  "Content-Disposition",
+  "Last-Modified",
+  "Accept-Ranges",
+  "Content-Encoding",
+  "X-Modified-At-Ms",
+  "OC-Checksum",
+];
 
 /** Removes what was set for a file that is not sent after all. */
 export function removeContentHeaders(response: ServerResponse): void {

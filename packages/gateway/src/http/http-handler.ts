@@ -4,7 +4,7 @@ import type { Logger, Metrics } from "@holdfast/observability";
 import type { Clock, Random } from "@holdfast/runtime";
 import { patient, type Caller } from "../fs/ports.ts";
 import { endOfTurn } from "./end-of-turn.ts";
-import { logUnexpected, sendError } from "./error-response.ts";
+import { logUnexpected, outsideError, sendError, statusByKind } from "./error-response.ts";
 import { header, type BareExchange, type Exchange } from "./exchange.ts";
 import type { HttpConfig } from "./http-config.ts";
 import type { HttpHandler } from "./http-server.ts";
@@ -148,8 +148,10 @@ function answerFailure(
   // The client has disconnected, which can cause errors that are not bugs.
   if (response.destroyed) return;
   logUnexpected(logger, thrown, requestId);
-  if (response.headersSent) response.destroy();
-  else send(response, thrown, requestId);
+  if (!response.headersSent) return send(response, thrown, requestId);
+  // Too late for the client, but not for the log.
+  response.statusCode = statusByKind[outsideError(thrown).kind];
+  response.destroy();
 }
 
 /** Aborts if the client disconnects before it has its answer. */

@@ -51,7 +51,7 @@ export class RequestLog {
     this.#countRunning(1);
     response.once("close", () => {
       this.#countRunning(-1);
-      const status = response.writableFinished ? response.statusCode : 499;
+      const status = response.writableFinished || response.statusCode >= 500 ? response.statusCode : 499;
       this.#tell(request, status, this.#clock.monotonicMs() - startedMs);
     });
   }

@@ -1,5 +1,7 @@
 import { randomBytes } from "node:crypto";
+import { LinkService } from "@holdfast/proto/sharing/v1/links";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
+import { clientOf } from "../../testing/connect-clients.ts";
 import { startHttpGateway, type HttpGateway } from "../../testing/http-gateway.ts";
 
 let edge: HttpGateway;
@@ -116,11 +118,23 @@ describe("reading", () => {
     });
   });
 
-  test("a read error in the middle ends the connection", async () => {
+  test("a visitor of a link gets that error too, and not that there is no such file", async () => {
+    const lost = await edge.store("linked.bin", randomBytes(20_000));
+    const links = clientOf(edge, LinkService, edge.bearer.Authorization.slice("Bearer ".length));
+    const { link } = await links.createLink({ entryId: BigInt(lost) });
+    await edge.damage(lost, 0);
+    expect((await fetch(`${link?.address}/download`)).status).toBe(500);
+  });
+
+  test("a read error in the middle ends the connection, and counts as a failure", async () => {
+    const failureCount = async () =>
+      Number(/GetContent",status="5xx"\} (\d+)/.exec(await (await fetch(`${edge.origin}/metrics`)).text())?.[1] ?? 0);
+    const countBefore = await failureCount();
     const broken = await edge.store("broken.bin", randomBytes(200_000));
     await edge.damage(broken, -1);
     const response = await edge.get(broken);
     expect(response.status).toBe(200);
     await expect(response.arrayBuffer()).rejects.toThrow();
+    expect(await failureCount()).toBe(countBefore + 1);
   });
 });
