@@ -25,6 +25,7 @@ import { readerOf, type TableReader } from "../domain/store/tables.ts";
 import { notLeader, type Leadership } from "../observed/leadership.ts";
 import type { MachineObserver } from "../observed/machine-observer.ts";
 import { listRecoveryRecords, positionAfter } from "../recovery-records/list-records.ts";
+import { RecentListings } from "../recovery-records/recent-listings.ts";
 import { encryptRecoveryRecords } from "../recovery-records/record-file.ts";
 import { streamBackup, type BackupSources } from "./backup-service.ts";
 import type { JoinGate } from "./fleet/join-gate.ts";
@@ -51,6 +52,7 @@ export function createMachineService(options: MachineServiceOptions): ServedServ
   const { store, submitter, leadership, gate, machines, members, clock } = options;
   const tables = readerOf(store);
   const streamCounts = new Map<number, number>();
+  const listings = new RecentListings();
   return serve(MachineService, {
     async report(report, { signal }) {
       if (!leadership.isReady()) throw notLeader(leadership);
@@ -74,7 +76,7 @@ export function createMachineService(options: MachineServiceOptions): ServedServ
 
     async *fetchLabels(request, { signal }) {
       using _stream = openStream(tables, request.secret, streamCounts);
-      yield* streamRecoveryRecords(options, request, signal);
+      yield* streamRecoveryRecords(options, listings, request, signal);
     },
 
     async *fetchBackup({ secret, isWithoutRows }, { signal }) {
@@ -91,6 +93,7 @@ export function createMachineService(options: MachineServiceOptions): ServedServ
 
 async function* streamRecoveryRecords(
   { backup, gate, store, staging, timers, random }: MachineServiceOptions,
+  listings: RecentListings,
   { afterVersionId, afterChangeNumber }: FetchLabelsRequest,
   signal: AbortSignal,
 ): AsyncGenerator<FetchLabelsResponse> {
@@ -105,23 +108,24 @@ async function* streamRecoveryRecords(
   await gate.pass({ atLeastIndex: 0, signal });
   // The record of a file that is still staged has its bytes.
   await staging.untilMoved();
-  const snapshot = await store.snapshot();
-  try {
-    const { versionId, changeNumber, needsFullListing } = positionAfter(readerOf(snapshot), from);
-    const reached = messageOf(FetchLabelsResponseSchema, {
-      throughVersionId: versionId,
-      throughChangeNumber: changeNumber,
-      needsFullListing,
-    });
-    yield reached;
-    for await (const group of listRecoveryRecords(snapshot, from, () => timers.sleep(0, signal))) {
-      const record = encryptRecoveryRecords(group, joinSecret, random);
-      for (let at = 0; at < record.length; at += pieceBytes)
-        yield { ...reached, data: record.subarray(at, at + pieceBytes) };
-    }
-  } finally {
-    await snapshot.close();
-  }
+  await using cleanup = new AsyncDisposableStack();
+  const { to, records } = await listings.after(from, async (position) => {
+    const snapshot = cleanup.adopt(await store.snapshot(), (taken) => taken.close());
+    const encrypted = async function* (): AsyncGenerator<Uint8Array> {
+      for await (const group of listRecoveryRecords(snapshot, position, () => timers.sleep(0, signal)))
+        yield encryptRecoveryRecords(group, joinSecret, random);
+    };
+    return { to: positionAfter(readerOf(snapshot), position), records: encrypted() };
+  });
+  const reached = messageOf(FetchLabelsResponseSchema, {
+    throughVersionId: to.versionId,
+    throughChangeNumber: to.changeNumber,
+    needsFullListing: to.needsFullListing,
+  });
+  yield reached;
+  for await (const record of records)
+    for (let at = 0; at < record.length; at += pieceBytes)
+      yield { ...reached, data: record.subarray(at, at + pieceBytes) };
 }
 
 function answerTo(
