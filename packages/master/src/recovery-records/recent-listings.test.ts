@@ -19,7 +19,9 @@ function startLeader() {
   }
   async function fetch(versionId: number): Promise<number[]> {
     const { records } = await listings.after({ versionId, changeNumber: 0 }, list);
-    return (await Array.fromAsync(records)).map((record) => Number(new TextDecoder().decode(record)));
+    const ids: number[] = [];
+    for await (const record of records) ids.push(Number(new TextDecoder().decode(record)));
+    return ids;
   }
   return leader;
 }

@@ -39,12 +39,14 @@ export class RecentListings {
         from = next.to;
       }
       const { to, records } = await list(from);
-      const rest = isShortStep(from, to) ? this.#keep(from, to, await Array.fromAsync(records)) : records;
+      const rest = isShortStep(from, to) ? await this.#keep(from, { to, records }) : records;
       return { to, records: joined(known, rest) };
     });
   }
 
-  #keep(from: RecoveryPosition, to: RecoveryPosition, records: readonly Uint8Array[]): readonly Uint8Array[] {
+  async #keep(from: RecoveryPosition, { to, records: coming }: Listing): Promise<readonly Uint8Array[]> {
+    const records: Uint8Array[] = [];
+    for await (const record of coming) records.push(record);
     const sizeBytes = records.reduce((sum, { length }) => sum + length, 0);
     this.#listings.set(keyOf(from), { to, records, sizeBytes });
     this.#sizeBytes += sizeBytes;
