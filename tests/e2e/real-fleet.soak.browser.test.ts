@@ -91,7 +91,7 @@ describe.skipIf(mustSkipBrowser("a real fleet"))("the admin page on a real clust
     await page.locator("[data-node='node-1']").waitFor();
     await page.locator("[data-node='node-1.old']").waitFor({ state: "detached", timeout: 180_000 });
     expect(await idOf("node-1")).not.toBe(oldId);
-    await page.getByRole("button", { name: "Stop the removed node" }).click();
+    await page.getByRole("button", { name: "Stop the removed node in the folder node-1" }).click();
     await expect.poll(() => cluster.isRunning("node-1"), { timeout: 20_000 }).toBe(false);
     expect(await cluster.isRunning("node-6")).toBe(true);
     await holdfast.ok(["admin", "health", "--wait", "--timeout", "120s", "--strict"]);

@@ -36,7 +36,11 @@ export function IdleLocalNodes({ processes, cluster }: IdleLocalNodesProps): Rea
           <span>
             <IdleText process={process} />
           </span>
-          <Button disabled={busyName === process.name} onClick={() => void change(process)}>
+          <Button
+            aria-label={process.kind === "removed" ? `Stop the removed node in the folder ${process.name}` : undefined}
+            disabled={busyName === process.name}
+            onClick={() => void change(process)}
+          >
             {process.kind === "stopped" ? `Start ${process.nodeName}` : "Stop the removed node"}
           </Button>
         </li>
