@@ -22,7 +22,12 @@ export function processTree(rootPids: readonly number[]): readonly number[] {
 
 /** Processor time of a process tree so far, with that of children that have ended. It grows in steps of 10 ms. */
 export function cpuMsOf(rootPids: readonly number[]): number {
-  const ticks = processTree(rootPids).flatMap((pid) => readStat(pid).slice(11, 15));
+  return cpuMsOfEach(processTree(rootPids));
+}
+
+/** The same without the children that still run. */
+export function cpuMsOfEach(pids: readonly number[]): number {
+  const ticks = pids.flatMap((pid) => readStat(pid).slice(11, 15));
   return 10 * ticks.reduce((sum, field) => sum + Number(field), 0);
 }
 

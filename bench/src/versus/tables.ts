@@ -30,8 +30,8 @@ export function whereBehind(runs: Runs, rows: readonly Row[]): string {
 export function headlines(runs: Runs, rows: readonly Row[]): string {
   const names = namesOf(runs);
   const titles: Readonly<Record<string, string>> = {
-    "16 KiB down, 16 clients": "Downloads of 16 KiB files",
-    "16 KiB up, 16 clients": "Uploads of 16 KiB files",
+    "16 KiB down, 16 clients": "Downloads of 16 KiB files by 16 clients",
+    "16 KiB up, 16 clients": "Uploads of 16 KiB files by 16 clients",
     "memory at rest": "Memory at rest",
   };
   const lines = rows.flatMap(({ what, unit, values }) => {

@@ -1,6 +1,6 @@
 import { rm, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { describeMachine } from "../report.ts";
+import { describeMachine, describeSteal } from "../report.ts";
 import { drawChart } from "./chart.ts";
 import { type Build, buildOf, type Layout, startHoldfast, thisBuild } from "./holdfast.ts";
 import { startMinio, startSeaweed } from "./peers.ts";
@@ -115,7 +115,11 @@ async function report(
   chartFile: string | undefined,
 ): Promise<void> {
   const rows = rowsOf(runs, measures);
-  const parts = [summaryTable(runs, rows), caption, ...(namesOf(runs).length > 1 ? [whereBehind(runs, rows)] : [])];
+  const parts = [
+    summaryTable(runs, rows),
+    `${caption} ${describeSteal()}`,
+    ...(namesOf(runs).length > 1 ? [whereBehind(runs, rows)] : []),
+  ];
   console.log(`\n${[...parts, detailTable(runs, rows), conditions(runs)].join("\n\n")}`);
   if (!isWithPeers || chartFile === undefined) return;
   await writeFile(chartFile, drawChart(namesOf(runs), rows));

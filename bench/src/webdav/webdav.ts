@@ -7,7 +7,7 @@ import path from "node:path";
 import { promisify } from "node:util";
 import { percentile, spread, type EdgeClient } from "@holdfast/tests-conformance";
 import type { Measurement } from "../measurement.ts";
-import { cpuMsOf, memoryOf } from "../process-tree.ts";
+import { cpuMsOf, cpuMsOfEach, memoryOf } from "../process-tree.ts";
 import { Connection, type Request, type Response } from "../versus/connection.ts";
 import { authorizationFor, startApache, startHoldfast, startRclone, versionOf, type DavServer } from "./servers.ts";
 
@@ -96,11 +96,21 @@ async function measureListings(servers: readonly DavServer[], fileCount: number)
   return measurements;
 }
 
-/** `cpuMs` is the server's. */
-async function timed({ pid }: DavServer, work: () => Promise<unknown>): Promise<{ tookMs: number; cpuMs: number }> {
-  const [cpuMsBefore, startedAtMs] = [cpuMsOf([pid]), performance.now()];
+interface Times {
+  readonly tookMs: number;
+  /** The server's. */
+  readonly cpuMs: number;
+  readonly clientCpuMs: number;
+}
+
+async function timed({ pid }: DavServer, work: () => Promise<unknown>): Promise<Times> {
+  const [cpuMsBefore, clientMsBefore, startedAtMs] = [cpuMsOf([pid]), cpuMsOfEach([process.pid]), performance.now()];
   await work();
-  return { tookMs: performance.now() - startedAtMs, cpuMs: cpuMsOf([pid]) - cpuMsBefore };
+  return {
+    tookMs: performance.now() - startedAtMs,
+    clientCpuMs: cpuMsOfEach([process.pid]) - clientMsBefore,
+    cpuMs: cpuMsOf([pid]) - cpuMsBefore,
+  };
 }
 
 /** A way to copy all files into a new folder of a server, and out of it. */
@@ -116,13 +126,13 @@ async function measureCopies(
   copiers: readonly Copier[],
   { fileCount, runCount }: WebDavOptions,
 ): Promise<Measurement[]> {
-  const runs: { copier: Copier; way: string; tookMs: number; cpuMs: number }[] = [];
+  const runs: (Times & { copier: Copier; way: string })[] = [];
   for (let round = 0; round < runCount; round++)
     for (const way of ["up", "down"] as const)
       for (const [position, copier] of copiers.entries())
         runs.push({ copier, way, ...(await timed(copier.server, () => copier[way](`copy-${round}-${position}`))) });
   return [...Map.groupBy(runs, ({ way }) => way)].flatMap(([way, ofWay]) => {
-    const median = (copier: Copier | undefined, figure: "tookMs" | "cpuMs") =>
+    const median = (copier: Copier | undefined, figure: keyof Times) =>
       percentile(
         ofWay.filter((one) => one.copier === copier).map((one) => one[figure]),
         0.5,
@@ -131,7 +141,7 @@ async function measureCopies(
       what: `${fileCount} files of 16 KiB ${way}, ${clientCount} clients: ${copier.name}`,
       value: Math.round((1000 * fileCount) / median(copier, "tookMs")),
       unit: "files/s",
-      detail: `${(median(copiers[0], "tookMs") / median(copier, "tookMs")).toFixed(2)} of the own route; ${(median(copier, "cpuMs") / 1000).toFixed(2)} core-seconds in the server`,
+      detail: `${(median(copiers[0], "tookMs") / median(copier, "tookMs")).toFixed(2)} of the own route; ${(median(copier, "cpuMs") / 1000).toFixed(2)} core-seconds in the server, ${(median(copier, "clientCpuMs") / 1000).toFixed(2)} in the client`,
     }));
   });
 }
