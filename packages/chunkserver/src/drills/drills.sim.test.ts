@@ -190,7 +190,8 @@ describe("a slow drill", () => {
       await fleet.until(() => active("slow") === "1");
       await read();
       await fleet.until(() => (fleet.leader.reports.at(-1)?.latency?.readP95TenthMs ?? 0) >= 3000, 5000);
-      expect(Number(fleet.leader.reports.at(-1)?.latency?.readBytesPerSecond)).toBe(200);
+      // A report is made as a second begins, so it covers nine.
+      expect(Number(fleet.leader.reports.at(-1)?.latency?.readBytesPerSecond)).toBe(Math.round(2000 / 9));
       sendCommand(fleet, node, []);
       await fleet.until(() => active("slow") === "0");
     }));
