@@ -11,7 +11,7 @@ const extentIn = (chunkId: bigint, address = "here:1") =>
 async function start() {
   const world = createSimWorld(1);
   const { clock, timers, disk } = world.machine("here").startProcess();
-  void disk.createDurably("/pack", Uint8Array.of(1, 2, 3));
+  void disk.createDurably("/pack", [Uint8Array.of(1, 2, 3)]);
   await world.runFor(100);
   const files: DiskFile[] = [];
   const localReplicas = {

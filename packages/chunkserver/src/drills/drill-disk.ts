@@ -8,8 +8,8 @@ export function createDrillDisk(disk: Disk, timers: Timers, delayMs: () => numbe
   };
   return {
     open: (path, mode) => later(async () => slowFile(await disk.open(path, mode), later)),
-    createDurably: (path, bytes) => later(() => disk.createDurably(path, bytes)),
-    overwriteDurably: (path, bytes) => later(() => disk.overwriteDurably(path, bytes)),
+    createDurably: (path, parts) => later(() => disk.createDurably(path, parts)),
+    overwriteDurably: (path, parts) => later(() => disk.overwriteDurably(path, parts)),
     link: (source, target) => later(() => disk.link(source, target)),
     readFile: (path) => later(() => disk.readFile(path)),
     rename: (source, target) => later(() => disk.rename(source, target)),

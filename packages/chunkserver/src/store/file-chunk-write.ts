@@ -1,6 +1,6 @@
 import { createHash, type Hash } from "node:crypto";
 import { crc32 } from "node:zlib";
-import { assert, concatBytes, equalBytes, HoldfastError, must } from "@holdfast/base";
+import { assert, equalBytes, HoldfastError, must } from "@holdfast/base";
 import type { Disk, DiskFile, Semaphore } from "@holdfast/runtime";
 import { BlockChecksums, crc32OfTable } from "./block-checksums.ts";
 import { chunkFileSizeBytes, encodeFooter } from "./chunk-file.ts";
@@ -118,12 +118,13 @@ export class FileChunkWrite implements ChunkWrite {
   /** A small chunk has not reached the disk yet, and is written in one step. */
   async #createFile(info: ChunkInfo): Promise<void> {
     const { disk, publisher, temporaryPath } = this.#host;
-    const bytes = concatBytes(this.#queued);
-    assert(bytes.length === chunkFileSizeBytes(this.#chunk.lengthBytes), "the whole file is written at once");
-    const fill = (path: string) => this.#writeDurably(bytes.length, () => disk.overwriteDurably(path, bytes));
+    const parts = this.#queued;
+    const lengthBytes = this.#queuedBytes;
+    assert(lengthBytes === chunkFileSizeBytes(this.#chunk.lengthBytes), "the whole file is written at once");
+    const fill = (path: string) => this.#writeDurably(lengthBytes, () => disk.overwriteDurably(path, parts));
     if (await publisher.publishPrepared(info, fill)) return this.#dropQueued();
     this.#isFileBegun = true;
-    await this.#writeDurably(bytes.length, () => disk.createDurably(temporaryPath, bytes));
+    await this.#writeDurably(lengthBytes, () => disk.createDurably(temporaryPath, parts));
     this.#dropQueued();
     await publisher.publish(info, temporaryPath);
   }

@@ -111,7 +111,7 @@ describe("prepared files", () => {
     (disk) => ({ ...disk, syncDirectory: async (path) => (path === folder ? undefined : disk.syncDirectory(path)) });
   const skippingDataSync: Wrap = (disk) => ({
     ...disk,
-    overwriteDurably: async (path, bytes) => (await disk.open(path, "readWrite")).write(bytes, 0),
+    overwriteDurably: async (path, parts) => (await disk.open(path, "readWrite")).writeParts(parts, 0),
   });
   it.each([
     ["their names are", skippingSyncOf("/data/prepared")],

@@ -113,7 +113,7 @@ export class PreparedFiles {
     if (key === undefined) return;
     if ((await disk.stat(paths.file(key))) === undefined) {
       // Its sync may have failed or never begun, and a second one would prove nothing. So it is written again.
-      await disk.overwriteDurably(path, bytes);
+      await disk.overwriteDurably(path, [bytes]);
       await folders.ensure(key.chunkId);
       await this.#giveFinalName(path, key);
     }
@@ -152,7 +152,7 @@ export class PreparedFiles {
     await this.#quietly(async () => {
       while (newPaths.length < missingCount && !this.#isStopped) {
         const path = `${paths.prepared}/${toHex(random.bytes(12))}`;
-        await disk.createDurably(path, noBytes);
+        await disk.createDurably(path, []);
         newPaths.push(path);
       }
     });

@@ -23,8 +23,8 @@ export class FailingFolders {
     };
     return {
       open: (path, mode) => checked(path, async () => this.#file(path, await disk.open(path, mode), checked)),
-      createDurably: (path, bytes) => checked(path, () => disk.createDurably(path, bytes), true),
-      overwriteDurably: (path, bytes) => checked(path, () => disk.overwriteDurably(path, bytes), true),
+      createDurably: (path, parts) => checked(path, () => disk.createDurably(path, parts), true),
+      overwriteDurably: (path, parts) => checked(path, () => disk.overwriteDurably(path, parts), true),
       link: (source, target) => checked(source, () => disk.link(source, target)),
       readFile: (path) => checked(path, () => disk.readFile(path)),
       rename: (source, target) => checked(source, () => disk.rename(source, target)),

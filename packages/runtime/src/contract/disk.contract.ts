@@ -126,21 +126,29 @@ export function diskContract(name: string, start: () => Promise<DiskHarness>): v
     });
 
     test("a file is created durably once, and only in a folder that exists", async () => {
-      await disk.createDurably(at("a"), bytes("hello"));
-      expect(await kindOf(disk.createDurably(at("a"), bytes("other")))).toBe("precondition");
-      expect(await kindOf(disk.createDurably(at("no/a"), bytes("other")))).toBe("notFound");
+      await disk.createDurably(at("a"), [bytes("hello")]);
+      expect(await kindOf(disk.createDurably(at("a"), [bytes("other")]))).toBe("precondition");
+      expect(await kindOf(disk.createDurably(at("no/a"), [bytes("other")]))).toBe("notFound");
       expect(text(await disk.readFile(at("a")))).toBe("hello");
     });
 
+    test("files that are created at once each get their own parts, whatever came before", async () => {
+      for (const length of [600_000, 5000, 3, 0]) {
+        const files = ["a", "b", "c"].map((name) => ({ path: at(name + length), parts: [name.repeat(length), name] }));
+        await Promise.all(files.map(({ path, parts }) => disk.createDurably(path, parts.map(bytes))));
+        for (const { path, parts } of files) expect(text(await disk.readFile(path))).toBe(parts.join(""));
+      }
+    });
+
     test("only a file that exists is overwritten", async () => {
-      expect(await kindOf(disk.overwriteDurably(at("a"), bytes("hello")))).toBe("notFound");
-      await disk.createDurably(at("a"), bytes(""));
-      await disk.overwriteDurably(at("a"), bytes("hello"));
+      expect(await kindOf(disk.overwriteDurably(at("a"), [bytes("hello")]))).toBe("notFound");
+      await disk.createDurably(at("a"), [bytes("")]);
+      await disk.overwriteDurably(at("a"), [bytes("hello")]);
       expect(text(await disk.readFile(at("a")))).toBe("hello");
     });
 
     test("a link is a second name that outlives the first, and replaces nothing", async () => {
-      await disk.createDurably(at("a"), bytes("hello"));
+      await disk.createDurably(at("a"), [bytes("hello")]);
       await disk.link(at("a"), at("b"));
       expect(await kindOf(disk.link(at("a"), at("b")))).toBe("precondition");
       await disk.remove(at("a"));

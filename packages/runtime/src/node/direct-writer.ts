@@ -1,12 +1,10 @@
 import { constants } from "node:fs";
 import { open, type FileHandle } from "node:fs/promises";
-import { alignmentBytes, allocateAligned, isAligned } from "../aligned-memory.ts";
+import { alignmentBytes, isAligned } from "../aligned-memory.ts";
+import { JoinBuffers } from "./join-buffers.ts";
 
 const bufferBytes = 2 * 1024 * 1024;
-const idleBuffersMax = 8;
-
-/** Buffers are used again, because new memory costs as much as the page cache does. */
-const idleBuffers: Uint8Array[] = [];
+const buffers = new JoinBuffers(bufferBytes);
 
 /** Writes to a file past the page cache (O_DIRECT), which saves the kernel finding, clearing and filling pages. */
 export class DirectWriter {
@@ -35,7 +33,8 @@ export class DirectWriter {
     try {
       const blocks = leadingBlocks(parts);
       if (blocks.length > 0) return (await direct.writev(blocks, positionBytes)).bytesWritten;
-      return await writeCopy(direct, parts, { positionBytes, lengthBytes });
+      const write = (joined: Uint8Array) => direct.write(joined, 0, lengthBytes, positionBytes);
+      return (await buffers.withJoined(parts, lengthBytes, write)).bytesWritten;
     } catch (error) {
       if (!(error instanceof Error && "code" in error && error.code === "EINVAL")) throw error;
       this.#isPossible = false;
@@ -57,27 +56,4 @@ function leadingBlocks(parts: readonly Uint8Array[]): Uint8Array[] {
     if (lengthBytes < part.length) break;
   }
   return blocks;
-}
-
-async function writeCopy(
-  direct: FileHandle,
-  parts: readonly Uint8Array[],
-  { positionBytes, lengthBytes }: { readonly positionBytes: number; readonly lengthBytes: number },
-): Promise<number> {
-  const buffer = idleBuffers.pop() ?? allocateAligned(bufferBytes);
-  try {
-    fill(buffer.subarray(0, lengthBytes), parts);
-    return (await direct.write(buffer, 0, lengthBytes, positionBytes)).bytesWritten;
-  } finally {
-    if (idleBuffers.length < idleBuffersMax) idleBuffers.push(buffer);
-  }
-}
-
-function fill(target: Uint8Array, parts: readonly Uint8Array[]): void {
-  let filledBytes = 0;
-  for (const part of parts) {
-    const taken = part.subarray(0, target.length - filledBytes);
-    target.set(taken, filledBytes);
-    filledBytes += taken.length;
-  }
 }

@@ -4,6 +4,7 @@ import { HoldfastError, plainBytes } from "@holdfast/base";
 import type { Disk, DiskFile } from "../ports/disk.ts";
 import { DirectWriter } from "./direct-writer.ts";
 import { diskCall, ignoringCodes } from "./disk-errors.ts";
+import { JoinBuffers } from "./join-buffers.ts";
 import { systemCalls } from "./system-calls.ts";
 import { readInThread } from "./transfer-threads.ts";
 
@@ -12,6 +13,8 @@ const flagsByMode = { read: "r", readCached: "r", readWrite: "r+", create: "wx+"
 const partsPerCallMax = 1024;
 /** On Linux, a write to a file opened with O_DSYNC is durable when it returns. Other systems may promise less. */
 const isWriteSyncKnown = process.platform === "linux";
+/** For small replicas. */
+const wholeFileBuffers = new JoinBuffers(512 * 1024);
 
 /** Opens a file for `createNodeDisk`. */
 export async function openNodeFile(path: string, mode: Parameters<Disk["open"]>[1]): Promise<DiskFile> {
@@ -23,19 +26,21 @@ export async function openNodeFile(path: string, mode: Parameters<Disk["open"]>[
 }
 
 /** See `Disk.createDurably`. */
-export function createFileDurably(path: string, bytes: Uint8Array): Promise<void> {
+export function createFileDurably(path: string, parts: readonly Uint8Array[]): Promise<void> {
   const flag = constants.O_WRONLY | constants.O_CREAT | constants.O_EXCL;
-  return diskCall(`create ${path}`, () => writeFileDurably(path, bytes, flag));
+  return diskCall(`create ${path}`, () => writeFileDurably(path, parts, flag));
 }
 
 /** See `Disk.overwriteDurably`. */
-export function overwriteFileDurably(path: string, bytes: Uint8Array): Promise<void> {
-  return diskCall(`write ${path}`, () => writeFileDurably(path, bytes, constants.O_WRONLY));
+export function overwriteFileDurably(path: string, parts: readonly Uint8Array[]): Promise<void> {
+  return diskCall(`write ${path}`, () => writeFileDurably(path, parts, constants.O_WRONLY));
 }
 
 /** Without `flush`, Node opens, writes and closes in one job of its thread pool. */
-function writeFileDurably(path: string, bytes: Uint8Array, flag: number): Promise<void> {
-  return writeFile(path, bytes, isWriteSyncKnown ? { flag: flag | constants.O_DSYNC } : { flag, flush: true });
+function writeFileDurably(path: string, parts: readonly Uint8Array[], flag: number): Promise<void> {
+  const options = isWriteSyncKnown ? { flag: flag | constants.O_DSYNC } : { flag, flush: true };
+  const lengthBytes = parts.reduce((sum, part) => sum + part.length, 0);
+  return wholeFileBuffers.withJoined(parts, lengthBytes, (joined) => writeFile(path, joined, options));
 }
 
 async function openOrCreate(path: string): Promise<FileHandle> {

@@ -27,7 +27,7 @@ const hasReadsWithoutWait =
 test.runIf(hasReadsWithoutWait)("`readCached` takes what is in the page cache without the thread pool", async () => {
   await using folder = await mkdtempDisposable(join(tmpdir(), "holdfast-runtime-"));
   const disk = createNodeDisk();
-  await disk.createDurably(join(folder.path, "a"), Uint8Array.of(1, 2, 3));
+  await disk.createDurably(join(folder.path, "a"), [Uint8Array.of(1, 2, 3)]);
   const file = await disk.open(join(folder.path, "a"), "readCached");
   const readAtOnce = () => Promise.race([file.read(1, 2), Promise.resolve("waits")]);
   expect(await readAtOnce()).toEqual(Uint8Array.of(2, 3));

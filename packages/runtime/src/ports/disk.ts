@@ -20,9 +20,9 @@ export interface Disk {
    * Creates a small file as `open` with `create`, `write`, `syncData` and `close` do, in one step if possible. After an
    * error the file may exist.
    */
-  createDurably(path: string, bytes: Uint8Array): Promise<void>;
-  /** The same for a file that exists and is not longer than `bytes`. Errors: `notFound`. */
-  overwriteDurably(path: string, bytes: Uint8Array): Promise<void>;
+  createDurably(path: string, parts: readonly Uint8Array[]): Promise<void>;
+  /** The same for a file that exists and is not longer than the parts together. Errors: `notFound`. */
+  overwriteDurably(path: string, parts: readonly Uint8Array[]): Promise<void>;
   /** Reads a whole, small file. */
   readFile(path: string): Promise<Uint8Array>;
   /** Renames a file atomically. An existing target is replaced. */

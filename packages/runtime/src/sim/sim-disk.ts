@@ -211,13 +211,13 @@ export function createSimDiskView(disk: SimDisk, user: DiskUser): Disk {
           mode === "create" || mode === "createUncached" || (mode === "openOrCreate" && data.stat(path) === undefined);
         return new SimFile(disk, user, path, isNew ? data.create(path) : data.file(path));
       }),
-    createDurably: async (path, bytes) => {
+    createDurably: async (path, parts) => {
       const file = await run(`open ${path}`, () => new SimFile(disk, user, path, data.create(path)));
-      await file.writePartsDurably([bytes], 0);
+      await file.writePartsDurably(parts, 0);
     },
-    overwriteDurably: async (path, bytes) => {
+    overwriteDurably: async (path, parts) => {
       const file = await run(`open ${path}`, () => new SimFile(disk, user, path, data.file(path)));
-      await file.writePartsDurably([bytes], 0);
+      await file.writePartsDurably(parts, 0);
     },
     readFile: (path) =>
       run(`read ${path}`, () => {

@@ -24,8 +24,8 @@ export const defectBank: readonly PlantedDefect[] = [
       inStore("file-chunk-write.ts", "this.#host.syncs.run(() => file.syncData())", "undefined"),
       inStore(
         "file-chunk-write.ts",
-        "disk.createDurably(temporaryPath, bytes)",
-        'disk.open(temporaryPath, "create").then((file) => file.write(bytes, 0))',
+        "disk.createDurably(temporaryPath, parts)",
+        'disk.open(temporaryPath, "create").then((file) => file.writeParts(parts, 0))',
       ),
     ],
   },
