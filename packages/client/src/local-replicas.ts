@@ -70,7 +70,7 @@ interface Locality {
   /** Its last large replica came from the page cache, which also shows that its files are not on a network. */
   isCached: boolean;
   /** A replica whose read the node has counted, but that is yet to be read. */
-  unread?: { readonly chunkId: bigint; readonly path: string } | undefined;
+  unread?: { readonly chunkId: bigint; readonly generation: number; readonly path: string } | undefined;
 }
 
 /** Reads the replicas of nodes on the same machine straight from their files (ADR 28). */
@@ -98,7 +98,8 @@ export class LocalReplicas {
     if (!(await locality.known)) return undefined;
     const { unread } = locality;
     locality.unread = undefined;
-    const path = unread?.chunkId === wanted.chunkId ? unread.path : await this.#locate(wanted, call);
+    const isLocated = unread?.chunkId === wanted.chunkId && unread.generation === wanted.generation;
+    const path = isLocated ? unread.path : await this.#locate(wanted, call);
     if (path !== undefined) onLocated();
     const bytes = path === undefined ? undefined : await this.#read({ path, lengthBytes }, call.signal);
     if (call.signal.aborted) throw cancelledError();
@@ -113,7 +114,7 @@ export class LocalReplicas {
     { requestId }: RequestScope,
     use: LocalFileUse<T>,
   ): Promise<T | undefined> {
-    const { address, chunkId, lengthBytes, crc32 } = wanted;
+    const { address, chunkId, generation, lengthBytes, crc32 } = wanted;
     const locality = this.#localityOf(address);
     if (!locality.isCached || lengthBytes < wholeFiles.bytesMin || lengthBytes > wholeFiles.bytesMax) return undefined;
     // The ordinary read that follows meets the same trouble, and knows other replicas.
@@ -121,7 +122,7 @@ export class LocalReplicas {
     const result = path === undefined ? undefined : await use({ path, lengthBytes, crc32 });
     if (result !== undefined) return result;
     locality.isCached = false;
-    if (path !== undefined) locality.unread = { chunkId, path };
+    if (path !== undefined) locality.unread = { chunkId, generation, path };
     return undefined;
   }
 
