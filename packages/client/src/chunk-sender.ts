@@ -10,11 +10,11 @@ import { cancelledError, toHoldfastError } from "./request-scope.ts";
 import type { RequestScope } from "./request-scope.ts";
 
 /** Large frames cost least per byte (measured); with several per chunk the nodes of the chain work in parallel. */
-const frameBytes = 512 * 1024;
+export const frameBytes = 512 * 1024;
 
 /** Limits of one attempt. */
 export interface SendLimits {
-  /** The first node is given up if it accepts no frame and sends no acknowledgement for this long. */
+  /** The attempt is given up if no node accepts a frame or sends an acknowledgement for this long. */
   readonly stallMs: number;
   /** How long to wait for more replicas once the minimum is durable. */
   readonly graceMs: number;
@@ -42,14 +42,18 @@ export interface ChunkSenderOptions {
 }
 
 export interface Destination {
-  /** The first node gets the data and forwards it to the others. */
+  /** The first node gets the data and forwards it to the others, unless `isFannedOut`. */
   readonly places: readonly ChunkPlace[];
   readonly writeCopiesMin: number;
+  /** Each node gets the data from here. */
+  readonly isFannedOut?: boolean;
+  /** Called for a node that got the data from here, and whose call fails after the outcome was given. */
+  readonly onLateFailure?: (nodeId: number, error: HoldfastError) => void;
 }
 
 export interface SendOutcome {
   readonly confirmedNodeIds: readonly number[];
-  /** Nodes that answered with an error, and the first one in the chain that did not answer. */
+  /** Nodes that answered with an error, and the first one in each chain that did not answer. */
   readonly failures: ReadonlyMap<number, HoldfastError>;
   /** CRC-32 of the data, as computed by a node. */
   readonly crc32: number | undefined;
@@ -73,11 +77,23 @@ export function lengthOf(pieces: readonly Uint8Array[]): number {
   return pieces.reduce((sum, piece) => sum + piece.length, 0);
 }
 
+/** Nodes of which the first gets the data, and each forwards it to the next. */
+type Chain = readonly ChunkPlace[];
+
+/** Each frame is a new view, because nodes in this process share its block checksums by that. */
+function* dataFramesOf(pieces: readonly Uint8Array[]): Generator<Uint8Array> {
+  for (const piece of pieces)
+    for (let offset = 0; offset < piece.length; offset += frameBytes) yield piece.subarray(offset, offset + frameBytes);
+}
+
 class SendOnce {
   readonly #options: ChunkSenderOptions;
   readonly #chunk: ChunkToSend;
   readonly #destination: Destination;
   readonly #scope: RequestScope;
+  readonly #dataFrames: readonly Uint8Array[];
+  /** Those whose call has not ended. */
+  readonly #openChains: Set<Chain>;
   readonly #confirmed = new Set<number>();
   readonly #failures = new Map<number, HoldfastError>();
   readonly #cancel = new AbortController();
@@ -93,6 +109,9 @@ class SendOnce {
     this.#chunk = chunk;
     this.#destination = destination;
     this.#scope = scope;
+    this.#dataFrames = [...dataFramesOf(chunk.pieces)];
+    const { places, isFannedOut = false } = destination;
+    this.#openChains = new Set(isFannedOut ? places.map((place) => [place]) : [places]);
   }
 
   run(): Promise<SendOutcome> {
@@ -102,54 +121,55 @@ class SendOnce {
     signal.addEventListener("abort", onAbort, { once: true });
     this.#noteProgress();
     // `#call` never rejects; it records errors in the outcome.
-    void this.#call();
+    for (const chain of this.#openChains) void this.#call(chain);
     return this.#outcome.promise.finally(() => signal.removeEventListener("abort", onAbort));
   }
 
-  async #call(): Promise<void> {
+  async #call(chain: Chain): Promise<void> {
     const { network } = this.#options;
-    const [first] = this.#destination.places;
     try {
-      const client = network.client(ChunkDataService, first?.address ?? "");
-      const call = client.writeChunk(this.#frames(), {
+      const client = network.client(ChunkDataService, chain[0]?.address ?? "");
+      const call = client.writeChunk(this.#frames(chain), {
         signal: this.#cancel.signal,
         requestId: this.#scope.requestId,
         dataBytes: lengthOf(this.#chunk.pieces),
       });
-      for await (const ack of call) this.#takeAck(ack);
-      this.#end(new HoldfastError("unavailable", "The node ended the write without an answer."));
+      for await (const ack of call) this.#takeAck(chain, ack);
+      this.#end(chain, endedWithoutAnswer);
     } catch (error) {
-      this.#end(toHoldfastError(error));
+      this.#end(chain, () => toHoldfastError(error));
     }
   }
 
-  *#frameValues(): Generator<WriteChunkRequest["frame"]> {
+  *#frameValues(chain: Chain): Generator<WriteChunkRequest["frame"]> {
     const { clusterId, chunkId, generation, pieces, sha256, reserveReplicaCount = 0 } = this.#chunk;
-    const forward = this.#destination.places.slice(1).map(({ nodeId, address }) => ({ nodeId, address }));
+    const forward = chain.slice(1).map(({ nodeId, address }) => ({ nodeId, address }));
     const header = { clusterId, chunkId, generation, lengthBytes: lengthOf(pieces), forward, reserveReplicaCount };
     yield { case: "header", value: create(WriteHeaderSchema, { ...header, isHashedBySender: true }) };
-    // Each frame is a new view, because nodes in this process share its block checksums by that.
-    for (const piece of pieces)
-      for (let offset = 0; offset < piece.length; offset += frameBytes)
-        yield { case: "data", value: piece.subarray(offset, offset + frameBytes) };
+    for (const value of this.#dataFrames) yield { case: "data", value };
     yield create(WriteChunkRequestSchema, { frame: { case: "trailer", value: { sha256 } } }).frame;
   }
 
-  async *#frames(): AsyncGenerator<WriteChunkRequest> {
-    for (const frame of this.#frameValues()) {
+  async *#frames(chain: Chain): AsyncGenerator<WriteChunkRequest> {
+    for (const frame of this.#frameValues(chain)) {
       this.#noteProgress();
       yield create(WriteChunkRequestSchema, { frame });
     }
   }
 
-  #takeAck(ack: WriteChunkResponse): void {
+  #takeAck(chain: Chain, ack: WriteChunkResponse): void {
     this.#noteProgress();
     // The address may belong to another node by now, whose replica was not granted.
-    if (!this.#destination.places.some(({ nodeId }) => nodeId === ack.nodeId)) this.#failSilent(wrongNodeAnswered());
+    if (!chain.some(({ nodeId }) => nodeId === ack.nodeId)) this.#failSilent(chain, wrongNodeAnswered);
     else if (ack.isDurable) {
       this.#confirmed.add(ack.nodeId);
       this.#crc32 ??= ack.crc32;
     } else this.#failures.set(ack.nodeId, new HoldfastError(errorKindFromWire(ack.errorKind), ack.errorMessage));
+    this.#finishIfDecided();
+  }
+
+  #finishIfDecided(): void {
+    if (this.#isSettled) return;
     const { places, writeCopiesMin } = this.#destination;
     const answeredCount = this.#confirmed.size + this.#failures.size;
     if (answeredCount >= places.length || places.length - this.#failures.size < writeCopiesMin) this.#finish();
@@ -158,19 +178,22 @@ class SendOnce {
     }
   }
 
-  /** The call has ended. Nodes that have not answered count as failed. */
-  #end(error: HoldfastError): void {
-    this.#linger?.cancel();
-    this.#failSilent(error);
+  /** The call of a chain has ended. Nodes that have not answered count as failed. */
+  #end(chain: Chain, errorOf: () => HoldfastError): void {
+    if (!this.#openChains.delete(chain)) return;
+    this.#failSilent(chain, errorOf);
+    if (this.#openChains.size > 0) return this.#finishIfDecided();
     this.#finish();
+    this.#linger?.cancel();
   }
 
   /** Acknowledgements pass through the chain, so only the first node without one is known to have failed. */
-  #failSilent(error: HoldfastError): void {
-    const stopped = this.#destination.places.find(
-      ({ nodeId }) => !this.#confirmed.has(nodeId) && !this.#failures.has(nodeId),
-    );
-    if (stopped !== undefined) this.#failures.set(stopped.nodeId, error);
+  #failSilent(chain: Chain, errorOf: () => HoldfastError): void {
+    const stopped = chain.find(({ nodeId }) => !this.#confirmed.has(nodeId) && !this.#failures.has(nodeId));
+    if (stopped === undefined) return;
+    const error = errorOf();
+    this.#failures.set(stopped.nodeId, error);
+    if (this.#linger !== undefined && stopped === chain[0]) this.#destination.onLateFailure?.(stopped.nodeId, error);
   }
 
   #finish(): void {
@@ -178,7 +201,7 @@ class SendOnce {
     this.#isSettled = true;
     this.#stall?.cancel();
     this.#grace?.cancel();
-    this.#linger = this.#options.timers.after(this.#options.limits.lingerMs, () => this.#cancel.abort());
+    this.#linger = this.#options.timers.after(this.#options.limits.lingerMs, () => this.#timeOut());
     this.#outcome.resolve({
       confirmedNodeIds: [...this.#confirmed],
       failures: new Map(this.#failures),
@@ -199,12 +222,18 @@ class SendOnce {
     if (this.#isSettled) return;
     this.#stall?.cancel();
     const { timers, limits } = this.#options;
-    this.#stall = timers.after(limits.stallMs, () => {
-      const stalled = new HoldfastError("deadline", "The node took too long over the write.");
-      this.#cancel.abort();
-      this.#end(stalled);
-    });
+    this.#stall = timers.after(limits.stallMs, () => this.#timeOut());
   }
+
+  #timeOut(): void {
+    const error = new HoldfastError("deadline", "The node took too long over the write.");
+    this.#cancel.abort();
+    for (const chain of this.#openChains) this.#end(chain, () => error);
+  }
+}
+
+function endedWithoutAnswer(): HoldfastError {
+  return new HoldfastError("unavailable", "The node ended the write without an answer.");
 }
 
 function wrongNodeAnswered(): HoldfastError {

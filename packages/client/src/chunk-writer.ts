@@ -13,8 +13,8 @@ import type { Logger } from "@holdfast/observability";
 import { WrittenChunkSchema } from "@holdfast/proto/master/v1/master";
 import type { ChunkPlace, WrittenChunk } from "@holdfast/proto/master/v1/master";
 import type { Random } from "@holdfast/runtime";
-import { lengthOf, sendChunk } from "./chunk-sender.ts";
-import type { ChunkSenderOptions, SendOutcome } from "./chunk-sender.ts";
+import { frameBytes, lengthOf, sendChunk } from "./chunk-sender.ts";
+import type { ChunkSenderOptions, Destination, SendOutcome } from "./chunk-sender.ts";
 import type { ClusterInfo } from "./cluster-info.ts";
 import type { GrantedChunk, GrantPool } from "./grant-pool.ts";
 import { patiently, type RequestScope } from "./request-scope.ts";
@@ -56,6 +56,15 @@ export function chunkContentOf(pieces: readonly Uint8Array[]): ChunkContent {
   return { pieces: [bytes], sha256: createHash("sha256").update(bytes).digest() };
 }
 
+/**
+ * A node forwards only whole frames, so a chunk of one frame would reach the nodes of a chain one after another. It goes
+ * to all at once, unless it may be one of many in a large file (ADR 72).
+ */
+function isWorthFanningOut({ pieces }: ChunkContent, { chunkSizeBytes }: ClusterInfo): boolean {
+  const lengthBytes = lengthOf(pieces);
+  return lengthBytes <= frameBytes && lengthBytes < chunkSizeBytes;
+}
+
 /** Writes chunks to the nodes named in grants, and tries others when nodes fail. */
 export class ChunkWriter {
   readonly #options: ChunkWriterOptions;
@@ -95,9 +104,14 @@ export class ChunkWriter {
         if (tries > 1) await timers.sleep(backOffMs(retryPauses, tries - 2, random.fraction()), scope.signal);
         attempt ??= new GrantAttempt(await grants.take(scope.signal), clusterInfo.writeCopiesMin);
         const { clusterId } = clusterInfo;
-        const { writeCopiesMin } = attempt;
         const chunk = { ...content, clusterId, chunkId: attempt.granted.chunkId, generation: firstGeneration };
-        const outcome = await sendChunk(this.#options, chunk, { places: attempt.places, writeCopiesMin }, scope);
+        const destination: Destination = {
+          places: attempt.places,
+          writeCopiesMin: attempt.writeCopiesMin,
+          isFannedOut: isWorthFanningOut(content, clusterInfo),
+          onLateFailure: (nodeId, error) => this.#noteCulprit({ nodeId, error }, chunk.chunkId),
+        };
+        const outcome = await sendChunk(this.#options, chunk, destination, scope);
         this.#noteCulprit(attempt.note(outcome), chunk.chunkId);
         if (attempt.isDone) {
           const written = attempt.writtenChunk(content);

@@ -1,6 +1,14 @@
 import { HoldfastError, must } from "@holdfast/base";
 import { describe, expect, it } from "vitest";
-import { collect, inPieces, sampleBytes, sha256Of, testChunkSizeBytes, withClient } from "./testing/client-in-world.ts";
+import {
+  collect,
+  inPieces,
+  sampleBytes,
+  sha256Of,
+  testChunkSizeBytes,
+  withClient,
+  type ClientInWorld,
+} from "./testing/client-in-world.ts";
 
 describe("writing", () => {
   it.each([0, 1, testChunkSizeBytes - 1, testChunkSizeBytes, testChunkSizeBytes + 1, 7 * testChunkSizeBytes + 5])(
@@ -148,5 +156,32 @@ describe("writing", () => {
         throw new HoldfastError("tooLarge", "more than announced");
       }
       await expect(bytes.write(broken(), scope)).rejects.toMatchObject({ kind: "tooLarge" });
+    }));
+});
+
+describe("writing a small chunk", () => {
+  const writeSmall = async ({ bytes, scope }: ClientInWorld) =>
+    must((await bytes.write(inPieces(sampleBytes(1000), 1000), scope)).chunks[0], "one chunk");
+
+  it.each([1, 2, 3, 4])("does not wait for node %i if it hangs, and avoids it later", (nodeId) =>
+    withClient(async (client) => {
+      const { clock, timers } = client.process;
+      client.hub.partition(["gateway"], [`node-${nodeId}`]);
+      const beganMs = clock.monotonicMs();
+      for (let count = 0; count < 4; count++) {
+        const { nodeIds, confirmedNodeIds } = await writeSmall(client);
+        expect(new Set(confirmedNodeIds)).toEqual(new Set(nodeIds.filter((other) => other !== nodeId)));
+      }
+      expect(clock.monotonicMs() - beganMs).toBeLessThan(1000);
+      await timers.sleep(20_000);
+      for (let count = 0; count < 4; count++) expect((await writeSmall(client)).confirmedNodeIds).toHaveLength(3);
+    }),
+  );
+
+  it("finds the two nodes of four that answer, if one is dead and one hangs", () =>
+    withClient(async (client) => {
+      client.nodes.node(2).process.crash();
+      client.hub.partition(["gateway"], ["node-3"]);
+      expect(new Set((await writeSmall(client)).confirmedNodeIds)).toEqual(new Set([1, 4]));
     }));
 });
