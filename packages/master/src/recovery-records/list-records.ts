@@ -168,11 +168,12 @@ function recordedChunk(tables: TableReader, chunkId: number): LabelledChunk {
   return create(LabelledChunkSchema, { chunkId: BigInt(chunkId), generation, lengthBytes, sha256 });
 }
 
-/** Makes the recovery records of entries. Remembers the latest folders and owner, because neighbouring entries tend to share them. */
+/** Makes the recovery records of entries. Remembers the latest folders, owner and pack, because neighbouring entries tend to share them. */
 class RecoveryRecordBuilder {
   readonly #tables: TableReader;
   readonly #lineages = new Map<number, readonly NumberedEntry[]>();
   #lastOwner: { readonly ownerId: number; readonly row: UserRecord | undefined } | undefined;
+  #lastChunk: LabelledChunk | undefined;
 
   constructor(tables: TableReader) {
     this.#tables = tables;
@@ -217,7 +218,8 @@ class RecoveryRecordBuilder {
     const version = must(versionWithin(entry) ?? readVersion(tables, entry.versionId), "a file has a version");
     const chunks: LabelledChunk[] = [];
     for (const chunkId of version.chunkIds) {
-      chunks.push(recordedChunk(tables, chunkId));
+      if (this.#lastChunk?.chunkId !== BigInt(chunkId)) this.#lastChunk = recordedChunk(tables, chunkId);
+      chunks.push(this.#lastChunk);
       yield undefined;
     }
     yield {
