@@ -35,18 +35,33 @@ export async function* whileAllowed(
   }
 }
 
+export interface Refusal {
+  readonly thrown: unknown;
+}
+
+/**
+ * Runs the check of a download that is to outlast an election. Returns the error that ends the download: any, unless it only
+ * says that the masters gave no answer.
+ */
+export async function refusalBy(check: () => Promise<unknown>): Promise<Refusal | undefined> {
+  try {
+    await check();
+  } catch (thrown) {
+    if (!isHoldfastError(thrown, "unavailable", "notLeader", "tooBusy", "deadline")) return { thrown };
+  }
+  return undefined;
+}
+
 /**
  * The check for a download that began as the owner's, who can lose the file by a transfer. It throws only once the masters
- * have answered `notFound`: while they are slow or away, the download goes on and has one question open.
+ * have refused: while they are slow or away, the download goes on and has one question open.
  */
 export function checkOfOwner(check: () => Promise<unknown>, timers: Timers): () => Promise<void> {
-  let refusal: Error | undefined;
+  let refusal: Refusal | undefined;
   let isAsking = false;
   const ask = async (): Promise<void> => {
     isAsking = true;
-    await check().catch((thrown: unknown) => {
-      if (isHoldfastError(thrown, "notFound")) refusal = thrown;
-    });
+    refusal = await refusalBy(check);
     isAsking = false;
   };
   return async () => {
@@ -56,6 +71,6 @@ export function checkOfOwner(check: () => Promise<unknown>, timers: Timers): () 
       await Promise.race([ask(), waited.promise]);
       timer.cancel();
     }
-    if (refusal !== undefined) throw refusal;
+    if (refusal !== undefined) throw refusal.thrown;
   };
 }

@@ -14,8 +14,8 @@ const endless: Content = {
   },
 };
 
-test.each(["unauthenticated", "invalidArgument"] as const)(
-  "a running download outlasts masters that are away, but ends when its caller is refused as %s",
+test.each(["unauthenticated", "invalidArgument", "passwordNeeded", "internal"] as const)(
+  "a running download outlasts masters that are away, but ends when the check of its caller fails as %s",
   async (kind) => {
     const refusal = new HoldfastError(kind, "It has ended.");
     const checkCallerAgain = vi.fn<Exchange["checkCallerAgain"]>();

@@ -1,8 +1,8 @@
-import { HoldfastError, isHoldfastError } from "@holdfast/base";
+import { HoldfastError } from "@holdfast/base";
 import { smallExtentBytesMax } from "@holdfast/client";
 import type { ByteRange } from "../fs/ports.ts";
 import type { OpenFile } from "../fs/read-file.ts";
-import { recheckIntervalMs } from "../fs/while-allowed.ts";
+import { recheckIntervalMs, refusalBy, type Refusal } from "../fs/while-allowed.ts";
 import { evaluateConditions, isRangeWanted } from "./conditional.ts";
 import { endOfTurn } from "./end-of-turn.ts";
 import { sendJson } from "./error-response.ts";
@@ -100,19 +100,16 @@ async function* whileSignedIn(
   source: AsyncIterable<Uint8Array>,
   check: Exchange["checkCallerAgain"],
 ): AsyncGenerator<Uint8Array> {
-  let refusal: HoldfastError | undefined;
+  let refusal: Refusal | undefined;
   let isOver = false;
   const ask = async (): Promise<void> => {
-    await check().catch((thrown: unknown) => {
-      // The own errors of a protocol, such as that for an S3 key that has ended, are of the third kind.
-      if (isHoldfastError(thrown, "unauthenticated", "denied", "invalidArgument")) refusal = thrown;
-    });
+    refusal = await refusalBy(check);
     if (!isOver && refusal === undefined) timer.refresh();
   };
   const timer = setTimeout(() => void ask(), recheckIntervalMs);
   try {
     for await (const piece of source) {
-      if (refusal !== undefined) throw refusal;
+      if (refusal !== undefined) throw refusal.thrown;
       yield piece;
     }
   } finally {
