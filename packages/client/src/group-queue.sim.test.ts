@@ -2,8 +2,8 @@ import { createSimWorld } from "@holdfast/runtime/sim";
 import { expect, it } from "vitest";
 import { GroupQueue } from "./group-queue.ts";
 
-/** Each sender sends its number of items, the next one a moment after the last is done. A group takes 20 ms. */
-async function groupsOf(itemCounts: readonly number[]): Promise<{ sizes: number[]; tookMs: number }> {
+/** Each sender sends its number of items, the next one a pause after the last is done. A group takes 20 ms. */
+async function groupsOf(itemCounts: readonly number[], pauseMs = 1): Promise<{ sizes: number[]; tookMs: number }> {
   const world = createSimWorld(1);
   const ports = world.machine("gateway").startProcess();
   const sizes: number[] = [];
@@ -14,7 +14,7 @@ async function groupsOf(itemCounts: readonly number[]): Promise<{ sizes: number[
   });
   const senders = itemCounts.map(async (count, position) => {
     for (let sent = 0; sent < count; sent++) {
-      await ports.timers.sleep(1 + position);
+      await ports.timers.sleep(pauseMs + position);
       await new Promise<void>((done) => queue.add("ann", { sizeBytes: 1, done }, { itemsMax: 128, bytesMax: 1000 }));
     }
   });
@@ -28,6 +28,14 @@ it("a lone sender waits for nobody", async () => {
 
 it("senders who wait for their answers stay in one group", async () => {
   expect((await groupsOf([4, 3, 3, 3])).sizes).toEqual([1, 4, 4, 4]);
+});
+
+it("senders who pause for longer than a group takes stay in one group too", async () => {
+  expect((await groupsOf([1, 4, 4, 4], 30)).sizes).toEqual([1, 3, 3, 3, 3]);
+});
+
+it("a lone sender waits for nobody after a pause either", async () => {
+  expect(await groupsOf([3], 30)).toEqual({ sizes: [1, 1, 1], tookMs: 3 * 50 });
 });
 
 it("a sender who does not come back is awaited only as long as the last group took", async () => {

@@ -19,6 +19,8 @@ const gatheredItemsMax = 32;
 interface Lane<T> {
   readonly waiting: T[];
   waitingBytes: number;
+  /** Items that came after the first. */
+  addedCount: number;
   onAdded?: () => void;
 }
 
@@ -27,7 +29,8 @@ interface Lane<T> {
  * group. A full group starts without waiting.
  *
  * Clients send their next file when the last one is answered, so left alone they would split into two groups that take
- * turns. Therefore a group waits for the senders of the one before it, at most as long as that one took.
+ * turns. Therefore a group waits for the senders of the one before it. It waits at most as long as that one took, counted
+ * from when it has an item: clients such as rclone make other requests between two files.
  */
 export class GroupQueue<T extends { readonly sizeBytes: number }> {
   readonly #ports: GroupQueuePorts;
@@ -42,11 +45,13 @@ export class GroupQueue<T extends { readonly sizeBytes: number }> {
 
   add(key: string, item: T, limits: GroupLimits): void {
     const lane = this.#lanes.get(key);
-    if (lane === undefined) return void this.#drain(key, { waiting: [item], waitingBytes: item.sizeBytes });
+    if (lane === undefined)
+      return void this.#drain(key, { waiting: [item], waitingBytes: item.sizeBytes, addedCount: 0 });
     if (lane.waiting.length >= limits.itemsMax || lane.waitingBytes + item.sizeBytes > limits.bytesMax)
       void this.#start(lane);
     lane.waiting.push(item);
     lane.waitingBytes += item.sizeBytes;
+    lane.addedCount++;
     lane.onAdded?.();
   }
 
@@ -57,9 +62,11 @@ export class GroupQueue<T extends { readonly sizeBytes: number }> {
       const senderCount = lane.waiting.length;
       const startedAtMs = clock.monotonicMs();
       await this.#within(waitMsMax, this.#start(lane));
-      const missingCount = Math.min(senderCount, gatheredItemsMax - lane.waiting.length);
       const gatherMs = Math.min(gatherMsMax, clock.monotonicMs() - startedAtMs);
-      if (missingCount > 0) await this.#within(gatherMs, arrivals(lane, missingCount));
+      const wantedCount = lane.addedCount + Math.min(senderCount, gatheredItemsMax - lane.waiting.length);
+      if (lane.waiting.length === 0) await this.#within(gatherMsMax, untilAdded(lane, lane.addedCount + 1));
+      if (lane.waiting.length > 0 && lane.addedCount < wantedCount)
+        await this.#within(gatherMs, untilAdded(lane, wantedCount));
     }
     this.#lanes.delete(key);
   }
@@ -77,12 +84,10 @@ export class GroupQueue<T extends { readonly sizeBytes: number }> {
   }
 }
 
-/** Resolves when so many more items were added. */
-function arrivals<T>(lane: Lane<T>, count: number): Promise<void> {
-  let missingCount = count;
+function untilAdded<T>(lane: Lane<T>, addedCount: number): Promise<void> {
   return new Promise((resolve) => {
     lane.onAdded = () => {
-      if (--missingCount === 0) resolve();
+      if (lane.addedCount === addedCount) resolve();
     };
   });
 }
