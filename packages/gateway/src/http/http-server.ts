@@ -2,6 +2,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { createServer as createTlsServer } from "node:https";
 import type { AddressInfo, Socket } from "node:net";
 import { HoldfastError } from "@holdfast/base";
+import { readOpenFilesMax } from "@holdfast/runtime/node";
 import type { HttpConfig } from "./http-config.ts";
 import type { ServerCertificate } from "./tls/served-certificate.ts";
 
@@ -44,7 +45,8 @@ export async function startHttpServer(
   // Otherwise a failed handshake would get an HTTP answer from `refuseConnection`, which can never be sent.
   tlsServer?.prependListener("tlsClientError", (_error, socket) => socket.destroy());
   server.timeout = config.idleTimeoutMs;
-  server.maxConnections = config.connectionsMax;
+  // A second port, and the masters and nodes of this process, need file descriptors too.
+  server.maxConnections = Math.min(config.connectionsMax, Math.floor((await readOpenFilesMax()) / 4));
   const inTurn = oneAtATime(handler);
   server.on("request", inTurn);
   // Without this listener, Node would request the body before the handler has checked the headers.
