@@ -69,9 +69,11 @@ const headersOfFiles = [
   "OC-Checksum",
 ];
 
-/** Removes what was set for a file that is not sent after all. */
-export function removeContentHeaders(response: ServerResponse): void {
+/** Removes what was set for a file that is not sent after all. A failed condition or range still tells of the file. */
+export function removeContentHeaders(response: ServerResponse, status: number): void {
   for (const name of headersOfFiles) response.removeHeader(name);
+  if (status < 400 || status === 412 || status === 416) return;
+  for (const name of ["ETag", "OC-ETag", "Content-Range"]) response.removeHeader(name);
 }
 
 /** Sends a JSON document. It is not cached unless `cacheControl` allows it. */
@@ -81,7 +83,7 @@ export function sendJson(
   body: Readonly<Record<string, unknown>>,
   cacheControl = "no-store",
 ): void {
-  removeContentHeaders(response);
+  removeContentHeaders(response, status);
   const bytes = Buffer.from(`${JSON.stringify(body)}\n`);
   response.writeHead(status, {
     "Content-Type": "application/json; charset=utf-8",

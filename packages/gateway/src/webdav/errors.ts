@@ -30,7 +30,7 @@ export function prepareErrorAnswer(response: ServerResponse, thrown: unknown, di
   const error = outsideError(thrown);
   const standard = error instanceof DavError ? error.answer : { status: statuses[error.kind], detail: "" };
   const { status, detail } = dialect?.adjustError?.(standard, error, response.req) ?? standard;
-  removeContentHeaders(response);
+  removeContentHeaders(response, status);
   if (status === 401) response.setHeader("WWW-Authenticate", 'Basic realm="Holdfast", charset="UTF-8"');
   if (status === 503) response.setHeader("Retry-After", "1");
   return { status, detail };

@@ -124,6 +124,8 @@ describe("reading", () => {
     const { link } = await links.createLink({ entryId: BigInt(lost) });
     await edge.damage(lost, 0);
     expect((await fetch(`${link?.address}/download`)).status).toBe(500);
+    const { status, headers } = await fetch(`${link?.address}/download`, { headers: { Range: "bytes=0-" } });
+    expect([status, headers.get("etag"), headers.get("content-range")]).toEqual([500, null, null]);
   });
 
   test("a read error in the middle ends the connection, and counts as a failure", async () => {
