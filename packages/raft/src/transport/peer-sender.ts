@@ -22,6 +22,8 @@ const frameBytesMax = 1024 * 1024;
 
 /** How long a new commit index waits for the next entries. Followers gather entries for longer before they apply them. */
 const commitLingerMs = 20;
+/** See `Transport.send`. */
+const delayMsMax = 50;
 
 /** What the senders to all peers have in common. */
 export interface SenderOptions {
@@ -63,7 +65,7 @@ export class PeerSender {
   #abort: AbortController | undefined;
   #retry: Timer | undefined;
   #wake: (() => void) | undefined;
-  /** Active while an append without entries may still be replaced by one with entries. */
+  /** Active while all queued messages may wait. */
   #lingering: Timer | undefined;
   /** Of the last append that was queued. */
   #commitIndex = 0;
@@ -96,11 +98,12 @@ export class PeerSender {
     this.#notify();
   }
 
-  send(message: Message): void {
+  send(message: Message, mayDelay: boolean): void {
     if (this.#isStopped) return;
     const dropped = this.#queue.push(message);
     if (dropped > 0) this.#options.onUnreachable();
-    if (isBareAppend(message)) this.#linger(message.commit > this.#commitIndex ? commitLingerMs : 0);
+    if (mayDelay) this.#linger(delayMsMax);
+    else if (isBareAppend(message)) this.#linger(message.commit > this.#commitIndex ? commitLingerMs : 0);
     else this.#notify();
     if (message.kind === "appendRequest") this.#commitIndex = message.commit;
   }
