@@ -20,7 +20,7 @@ it.skipIf(missing !== undefined)("the same with every process in a container of 
     report: (line) => process.stdout.write(`${line}\n`),
   });
   process.stdout.write(`${tableOf(report)}\n`);
-  expect(report.violations).toEqual([]);
+  expect(report.violations, report.violations[0]?.detail).toEqual([]);
   expect(report.operations).toBeGreaterThan(10);
   expect(report.injected.length).toBeGreaterThan(1);
 });

@@ -24,7 +24,7 @@ it(
       report,
     });
     report(tableOf(result));
-    expect(result.violations).toEqual([]);
+    expect(result.violations, result.violations[0]?.detail).toEqual([]);
     expect(result.operations).toBeGreaterThan(10);
     expect(result.injected.length).toBeGreaterThan(1);
   },
