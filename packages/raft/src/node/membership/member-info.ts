@@ -65,15 +65,17 @@ export function decodeMemberInfo(bytes: Uint8Array): readonly MemberInfo[] {
 /** The member info at every index, computed from the start of the log and the applied configuration entries. */
 export class MemberInfoHistory {
   /** In ascending order. The first element belongs to the start of the log. */
-  #history: { readonly index: LogIndex; readonly memberInfo: MemberInfoMap }[];
+  #history: { readonly index: LogIndex; readonly memberInfo: MemberInfoMap }[] = [];
+  /** Of the last element. Every read of files asks for it, and V8 14 kept deoptimising code that took it from there. */
+  #current: MemberInfoMap = new Map();
 
   constructor(start: SnapshotMeta) {
-    this.#history = [{ index: start.index, memberInfo: memberInfoOf(start) }];
+    this.restart(start);
   }
 
   /** The latest info. */
   get current(): MemberInfoMap {
-    return this.#history.at(-1)?.memberInfo ?? new Map();
+    return this.#current;
   }
 
   /** The info at an applied index. */
@@ -95,18 +97,21 @@ export class MemberInfoHistory {
         memberInfo.set(peer, { ...info, isVoterWanted: false, replaces: nobody });
     }
     this.#history.push({ index: entry.index, memberInfo });
+    this.#current = memberInfo;
     return true;
   }
 
   /** Computes everything again from the start of the log and these applied entries. */
   rederive(entries: readonly Entry[]): void {
     this.#history = this.#history.slice(0, 1);
+    this.#current = this.at(Infinity as LogIndex);
     for (const entry of entries) this.take(entry);
   }
 
   /** Call it when a snapshot replaced the log. */
   restart(start: SnapshotMeta): void {
-    this.#history = [{ index: start.index, memberInfo: memberInfoOf(start) }];
+    this.#current = memberInfoOf(start);
+    this.#history = [{ index: start.index, memberInfo: this.#current }];
   }
 
   /** Returns the new start of the log with the info at its index, and deletes older info. */
