@@ -10,6 +10,7 @@ import type { NodeDigests } from "./application/node-digests.ts";
 import type { PackIndex } from "./application/pack-index.ts";
 import type { ProjectionsPlace } from "./application/projections-store.ts";
 import type { ReadGate } from "./application/read-gate.ts";
+import type { SharedFolds } from "./application/shared-folds.ts";
 import type { StateHashes } from "./application/state-hashes.ts";
 import type { ProjectionsStateMachine } from "./application/state-machine.ts";
 import type { StoredTables } from "./application/stored-tables.ts";
@@ -45,6 +46,8 @@ export interface MasterPorts extends RaftPorts, Pick<ProjectionsPlace, "openStor
   readonly encryptionKeys: readonly Uint8Array[];
   /** Absent in the simulator, where no backups are made. */
   readonly backup?: BackupPorts;
+  /** Give all masters of a process the same one. */
+  readonly sharedFolds?: SharedFolds;
 }
 
 /** The opened log and tables of a master, before it serves anything. */

@@ -20,6 +20,7 @@ import {
   type SettingsOf,
 } from "@holdfast/runtime/node";
 import { deriveEncryptionKeys } from "@holdfast/trust";
+import { SharedFolds } from "./application/shared-folds.ts";
 import { configFromSettings, masterSettings, type MasterConfig } from "./config.ts";
 import { encryptBackup } from "./node/backup-encryption.ts";
 import { openCertificates } from "./node/certificates.ts";
@@ -28,7 +29,7 @@ import type { BackupPorts } from "./services/backup-service.ts";
 
 const clock = createNodeClock();
 /** Shared by the masters that run in this process. */
-const colocated = new ColocatedMembers();
+const together = { colocated: new ColocatedMembers(), sharedFolds: new SharedFolds() };
 
 /** Reads the join secret. Empty = nodes need a join token. Errors: `precondition` (the file can't be read). */
 async function readJoinSecret(values: SettingsOf<typeof masterSettings>): Promise<string> {
@@ -116,7 +117,7 @@ export const program = defineProgram({
       metrics,
       openStore: (path: string) => openStoreWithin(ballast, path),
       removeStore: removeLevelStore,
-      colocated,
+      ...together,
       encryptionKeys: deriveEncryptionKeys({ added, authority, joinSecret }),
       backup: backupPortsOf(config, { authority, joinSecret, sealingKeys: added }),
       ...(certificates === undefined ? {} : { certificates }),

@@ -108,6 +108,7 @@ async function openMaster(config: MasterConfig, ports: MasterPorts): Promise<Mas
     formats: projections,
     pause,
     projections: allProjections,
+    sharedFolds: ports.sharedFolds,
   });
   try {
     return await startMaster(config, ports, { tables, store, copySets, digests, packs, hashes, names, stateMachine });

@@ -5,6 +5,7 @@ import { progressTable, type ProgressRecord } from "../domain/kernel/state.ts";
 import { DecodedRows } from "../domain/store/decoded-rows.ts";
 import { isDerivedKey, readerOf, tablesOf, type MutableByteView, type TableReader } from "../domain/store/tables.ts";
 import { decodeBatch } from "../event-codec/event-codec.ts";
+import { DerivedReads, type FoldResult, type SharedFolds } from "./shared-folds.ts";
 import { emptyStateHash, nextStateHash } from "./state-hash.ts";
 import { WriteBuffer } from "./write-buffer.ts";
 
@@ -44,16 +45,25 @@ export interface FoldedAhead {
 /**
  * Applies one committed entry and the new progress. A batch whose sequence number is not the next one of its leader's
  * term was decided on top of a batch that never reached the log, so it is void: it changes nothing, on every master.
- * `ahead` saves the work if it was computed from these very tables for this very index.
+ * `ahead` saves the work if it was computed from these very tables for this very index, and `shared` if two other
+ * masters have done it.
  * Errors: see `decodeBatch`. In that case nothing was written, and the caller stops.
  */
-export function foldEntry(view: MutableByteView, entry: CommittedEntry, ahead?: FoldedAhead): FoldedEntry {
+export function foldEntry(
+  view: MutableByteView,
+  entry: CommittedEntry,
+  ahead?: FoldedAhead,
+  shared?: SharedFolds,
+): FoldedEntry {
   const before = readProgress(readerOf(view));
+  const agreed = shared?.take(entry, before, view);
+  if (agreed !== undefined) return applyResult(view, before, agreed);
   const isFoldedAhead = ahead?.afterIndex === before.appliedIndex && entry.index === before.appliedIndex + 1;
   const batch = isFoldedAhead ? ahead.batch : decodeBatch(entry.data);
   const expected = before.leadTerm === entry.term ? before.leadSequence + 1 : 1;
   const isVoid = batch.sequence !== expected;
-  const buffer = new WriteBuffer(view);
+  const reads = shared === undefined || isFoldedAhead ? undefined : new DerivedReads(view);
+  const buffer = new WriteBuffer(reads ?? view);
   const rows = new DecodedRows(tablesOf(buffer));
   if (!isVoid) {
     if (isFoldedAhead) ahead.changes.copyTo(buffer);
@@ -62,15 +72,32 @@ export function foldEntry(view: MutableByteView, entry: CommittedEntry, ahead?: 
     evolveBatch(rows, isFoldedAhead ? { ...batch, events: [] } : batch, context);
   }
   rows.flush();
-  const compared = buffer.changes().filter(({ key }) => !isDerivedKey(key));
+  const changes = buffer.changes();
+  const compared = changes.filter(({ key }) => !isDerivedKey(key));
   const stateHash = nextStateHash(before.stateHash, entry.index, compared);
   buffer.copyTo(view);
-  tablesOf(view).set(progressTable, [], {
+  const after = {
     appliedIndex: entry.index,
     atMs: isVoid ? before.atMs : batch.atMs,
     stateHash,
     leadTerm: isVoid ? before.leadTerm : entry.term,
     leadSequence: isVoid ? before.leadSequence : batch.sequence,
-  });
+  };
+  tablesOf(view).set(progressTable, [], after);
+  if (!isVoid) shared?.add({ entry, batch, before, after, changes, derivedReads: reads?.rows.slice() });
   return { batch, before, isVoid, tables: rows };
+}
+
+/** Values are copied, so that a bug which changes a row in place damages only one master. */
+function applyResult(
+  view: MutableByteView,
+  before: ProgressRecord,
+  { batch, after, changes }: FoldResult,
+): FoldedEntry {
+  for (const { key, value } of changes)
+    if (value === undefined) view.delete(key);
+    else view.set(key, value.slice());
+  const tables = tablesOf(view);
+  tables.set(progressTable, [], after);
+  return { batch, before, isVoid: false, tables: new DecodedRows(tables) };
 }

@@ -9,6 +9,7 @@ import type { StateHashes } from "./state-hashes.ts";
 import { areSumsFilled, fillSums } from "./fill-sums.ts";
 import { foldEntry, readProgress, type FoldedAhead, type FoldedEntry } from "./fold-entry.ts";
 import type { Replacement } from "./projections-store.ts";
+import type { SharedFolds } from "./shared-folds.ts";
 import { stateSnapshots } from "./state-snapshots.ts";
 import type { AppliedListener } from "./submission.ts";
 import { WriteBuffer } from "./write-buffer.ts";
@@ -31,6 +32,8 @@ export interface ProjectionsOptions {
   readonly formats?: { readonly format: number; raiseFormat(format: number): Promise<void> };
   /** Records state hashes for the comparison with other masters. */
   readonly hashes?: StateHashes;
+  /** The same one for all masters of a process. */
+  readonly sharedFolds?: SharedFolds | undefined;
   /** Replaces the whole state with that of another master. Without it, this master can't receive snapshots. */
   readonly replacing?: {
     readonly begin: () => Promise<Replacement>;
@@ -194,7 +197,7 @@ export class ProjectionsStateMachine implements StateMachine {
 
   private foldOne(buffer: WriteBuffer, entry: CommittedEntry): void {
     const ahead = this.ahead?.data === entry.data ? this.ahead.folded : undefined;
-    const { batch, before, isVoid, tables } = foldEntry(buffer, entry, ahead);
+    const { batch, before, isVoid, tables } = foldEntry(buffer, entry, ahead, this.options.sharedFolds);
     this.options.hashes?.note(before, entry.index);
     if (isVoid) {
       this.rememberVoid(entry.index);
