@@ -199,7 +199,12 @@ describe.skipIf(mustSkipBrowser("admin pages"))("the pages below the Admin overv
     await expect.poll(() => page.getByRole("button", { name: /^Give up/ }).isDisabled()).toBe(true);
     expect(await axeFindings(page)).toEqual([]);
     expect(await shown.names("/")).toContain("song idea.flac");
-    await page.getByLabel("Type “give up” to go on").fill("give up");
+    const typed = page.getByLabel("Type “give up” to go on");
+    await typed.fill("give up");
+    // While the cluster does not answer, the form is withheld. It comes back as it was.
+    await page.route(/GetOverview$/, (route) => route.abort());
+    await typed.waitFor({ state: "hidden" });
+    await page.unroute(/GetOverview$/);
     await press(/^Give up/);
     await page.getByText("No file lacks a chunk.").waitFor();
     expect(await shown.names("/")).not.toContain("song idea.flac");

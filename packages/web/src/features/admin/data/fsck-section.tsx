@@ -7,7 +7,7 @@ import { showFailure } from "../../../ui/failure-toast.ts";
 import { showToast } from "../../../ui/toast-store.ts";
 import form from "../actions/form.module.css";
 import { Problem } from "../actions/problem.tsx";
-import { Actions, Section } from "../parts/admin-sheet.tsx";
+import { ActionForm, Actions, Section } from "../parts/admin-sheet.tsx";
 import pages from "../parts/pages.module.css";
 import { Shape } from "../parts/state-mark.tsx";
 import styles from "./data.module.css";
@@ -46,7 +46,7 @@ export function FsckSection(): ReactNode {
         {findings !== undefined && findings.unreadable.length > 0 && (
           <UnreadableList unreadable={findings.unreadable} />
         )}
-        <Actions>{findings !== undefined && <WayOut findings={findings} onChanged={run} />}</Actions>
+        <ActionForm>{findings !== undefined && <WayOut findings={findings} onChanged={run} />}</ActionForm>
       </div>
     </Section>
   );

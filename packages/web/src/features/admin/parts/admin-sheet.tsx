@@ -50,6 +50,15 @@ export function Actions({ children }: { readonly children: ReactNode }): ReactNo
   return useClusterStore((state) => state.isStale) ? null : children;
 }
 
+/** The same for a form. It is only hidden, and so keeps what was typed. */
+export function ActionForm({ children }: { readonly children: ReactNode }): ReactNode {
+  return (
+    <div className={styles["actionForm"]} hidden={useClusterStore((state) => state.isStale)}>
+      {children}
+    </div>
+  );
+}
+
 interface SectionProps {
   readonly title: string;
   /** Small text beside the heading. */

@@ -11,7 +11,7 @@ import { Problem } from "../actions/problem.tsx";
 import { admin } from "../admin-client.ts";
 import { scrubOf } from "../model/scrub.ts";
 import { backupText } from "../model/state-words.ts";
-import { Actions, AdminSheet } from "../parts/admin-sheet.tsx";
+import { ActionForm, AdminSheet } from "../parts/admin-sheet.tsx";
 import pages from "../parts/pages.module.css";
 import { notKnown, Properties, type Property } from "../parts/properties.tsx";
 import { useAdmin } from "../use-admin.ts";
@@ -58,9 +58,9 @@ export function SettingsPage(): ReactNode {
             gatewayFeatures.length === 0 ? "None is set up." : `Set up: ${gatewayFeatures.join(", ")}.`
           }
         />
-        <Actions>
+        <ActionForm>
           <TestMessage />
-        </Actions>
+        </ActionForm>
       </Setting>
       <StartSettings />
       <Version />
