@@ -1,4 +1,4 @@
-import { assert, ByteReader, ByteWriter, compile } from "@holdfast/base";
+import { assert, ByteReader, ByteWriter, compile, inlineContentBytesMax } from "@holdfast/base";
 
 /** Encodes one field of a stored record. */
 export interface Field<T> {
@@ -56,6 +56,15 @@ export const blob: Field<Uint8Array> = {
   },
   read: (reader) => reader.copy(reader.varint()),
   absent: noBytes,
+};
+
+/** A `blob` with the bytes of a file. Those of a staged file share the row's memory: most readers never look at them. */
+export const contentBlob: Field<Uint8Array> = {
+  ...blob,
+  read: (reader) => {
+    const length = reader.varint();
+    return length > inlineContentBytesMax ? reader.bytes(length) : reader.copy(length);
+  },
 };
 
 /** Bytes that are undefined instead of empty. */

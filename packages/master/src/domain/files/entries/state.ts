@@ -3,6 +3,7 @@ import { orderedFamily, type OrderedSet } from "../../store/ordered-index.ts";
 import { defineTable } from "../../store/tables.ts";
 import {
   blob,
+  contentBlob,
   flag,
   later,
   listOf,
@@ -41,7 +42,7 @@ export const versionTable = defineTable({
     sizeBytes: uint,
     sha256: blob,
     chunkIds: listOf(uint),
-    inlineContent: blob,
+    inlineContent: contentBlob,
     createdAtMs: uint,
     newerVersionId: uint,
     modifiedAtMs: later(uint),
