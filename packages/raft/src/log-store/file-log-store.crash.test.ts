@@ -135,7 +135,7 @@ describe("file log store after crashes", () => {
     }
   });
 
-  it("preallocates only while it is busy", async () => {
+  it("preallocates only while it is busy with small writes", async () => {
     const world = createSimWorld(1);
     const machine = world.machine("m");
     const { store } = await world.settle(open(machine.startProcess(), { segmentBytesMax: 1e6 }), 1e6);
@@ -147,6 +147,11 @@ describe("file log store after crashes", () => {
     }
     expect(zeroCounts.slice(7, 9)).toEqual([0, 256 * 1024]);
     expect(zeroCounts[11]).toBeLessThan(256 * 1024);
+    const payload = { kind: "application", data: new Uint8Array(300_000) } as const;
+    await world.settle(store.append({ append: [{ ...makeEntry(13, 1), payload }], mustSync: true }), 1e6);
+    expect(zeroCount()).toBe(0);
+    await world.settle(store.append({ append: [makeEntry(14, 1)], mustSync: true }), 1e6);
+    expect(zeroCount()).toBe(256 * 1024);
     for (const _call of [1, 2]) await world.settle(store.mark(), 1e6);
     expect(zeroCount()).toBe(0);
   });

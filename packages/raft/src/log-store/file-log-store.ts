@@ -28,9 +28,9 @@ export interface FileLogStoreDeps {
 
 /**
  * A busy log is extended with zeros ahead of its end. A write that leaves the file's size alone needs no sync of its
- * metadata, and takes half as long.
+ * metadata, and takes half as long. After a large write the zeros would serve too few others.
  */
-const preallocation = { afterWriteCount: 8, zeros: new Uint8Array(256 * 1024) };
+const preallocation = { afterWriteCount: 8, writeBytesMax: 64 * 1024, zeros: new Uint8Array(256 * 1024) };
 
 interface QueuedChange {
   readonly changes: readonly RecordedChange[];
@@ -232,7 +232,8 @@ export class FileLogStore implements LogStore {
 
   /** The zeros to write after records that end here. None reach beyond the limit, so a full segment ends with a record. */
   #zerosAfter(offset: number): Uint8Array {
-    const isDue = offset > this.#zerosEndOffset && this.#busyWriteCount > preallocation.afterWriteCount;
+    const isBusy = this.#busyWriteCount > preallocation.afterWriteCount;
+    const isDue = isBusy && offset > this.#zerosEndOffset && offset - this.#end.offset <= preallocation.writeBytesMax;
     const zeros = preallocation.zeros.subarray(0, isDue ? Math.max(0, this.#deps.segmentBytesMax - offset) : 0);
     this.#zerosEndOffset = Math.max(this.#zerosEndOffset, offset + zeros.length);
     return zeros;
