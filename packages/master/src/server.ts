@@ -108,7 +108,6 @@ async function openMaster(config: MasterConfig, ports: MasterPorts): Promise<Mas
     formats: projections,
     pause,
     projections: allProjections,
-    sharedFolds: ports.sharedFolds,
   });
   try {
     return await startMaster(config, ports, { tables, store, copySets, digests, packs, hashes, names, stateMachine });
@@ -127,6 +126,8 @@ async function startMaster(
   const { tables, store, stateMachine } = state;
   await refuseEmptyLoneMaster(config, ports, state);
   const raft = await openRaftNode(raftConfigOf(config), ports, stateMachine);
+  if (ports.sharedFolds !== undefined)
+    stateMachine.shareFolds({ folds: ports.sharedFolds, masterId: config.id }, () => raft.status().voters);
   const deps = assemble({ config, ports, ...state, raft });
   let listener: Listener;
   try {

@@ -5,7 +5,7 @@ import { progressTable, type ProgressRecord } from "../domain/kernel/state.ts";
 import { DecodedRows } from "../domain/store/decoded-rows.ts";
 import { isDerivedKey, readerOf, tablesOf, type MutableByteView, type TableReader } from "../domain/store/tables.ts";
 import { decodeBatch } from "../event-codec/event-codec.ts";
-import { DerivedReads, type FoldResult, type SharedFolds } from "./shared-folds.ts";
+import { DerivedReads, type FoldResult, type FoldSharing } from "./shared-folds.ts";
 import { emptyStateHash, nextStateHash } from "./state-hash.ts";
 import { WriteBuffer } from "./write-buffer.ts";
 
@@ -53,10 +53,10 @@ export function foldEntry(
   view: MutableByteView,
   entry: CommittedEntry,
   ahead?: FoldedAhead,
-  shared?: SharedFolds,
+  shared?: FoldSharing,
 ): FoldedEntry {
   const before = readProgress(readerOf(view));
-  const agreed = shared?.take(entry, before, view);
+  const agreed = shared?.folds.take(entry, before, view);
   if (agreed !== undefined) return applyResult(view, before, agreed);
   const isFoldedAhead = ahead?.afterIndex === before.appliedIndex && entry.index === before.appliedIndex + 1;
   const batch = isFoldedAhead ? ahead.batch : decodeBatch(entry.data);
@@ -84,7 +84,8 @@ export function foldEntry(
     leadSequence: isVoid ? before.leadSequence : batch.sequence,
   };
   tablesOf(view).set(progressTable, [], after);
-  if (!isVoid) shared?.add({ entry, batch, before, after, changes, derivedReads: reads?.rows.slice() });
+  const derivedReads = reads?.rows.slice();
+  if (!isVoid) shared?.folds.add({ masterId: shared.masterId, entry, batch, before, after, changes, derivedReads });
   return { batch, before, isVoid, tables: rows };
 }
 

@@ -7,10 +7,13 @@ import { keyText, layeredRead, type LayeredView, type RowChange } from "./write-
 
 /** What is kept for a master that is late or away. Beyond that, it folds by itself. */
 const entriesMax = 256;
-const dataBytesMax = 2 * 2 ** 20;
+const keptBytesMax = 4 * 2 ** 20;
+/** Estimated memory of a row besides key and value. */
+const rowOverheadBytes = 128;
 
 /** What an entry did to the tables of one master. */
 export interface FoldResult {
+  readonly masterId: number;
   readonly entry: CommittedEntry;
   readonly batch: EventBatch;
   readonly before: ProgressRecord;
@@ -20,37 +23,46 @@ export interface FoldResult {
   readonly derivedReads: readonly RowChange[] | undefined;
 }
 
+/** A master's part in `SharedFolds`. */
+export interface FoldSharing {
+  readonly folds: SharedFolds;
+  readonly masterId: number;
+}
+
+/** The first master's result for an entry. */
 interface Known {
+  readonly masterId: number;
   readonly stateHash: Uint8Array;
-  /** Set once a second master has come to that hash. */
-  agreed?: FoldResult;
+  /** The state hash leaves them out. */
+  readonly derivedChanges: readonly RowChange[];
+  /** The result of another master, which is the same. */
+  readonly agreed?: FoldResult;
+  readonly sizeBytes: number;
 }
 
 /**
- * Lets the masters of one process save work. When two of them have folded an entry to the same state hash, a third would
- * agree or be outvoted. So it takes their result (ADR 74).
+ * Lets the masters of one process save work. When two of three have folded an entry with the same result, the third would
+ * agree or be outvoted. So it takes that result (ADR 74). Only the voters of a cluster that has three may use it.
  */
 export class SharedFolds {
-  /** By log index, oldest first. */
+  /** By log index. */
   readonly #known = new Map<number, Known>();
-  #dataBytes = 0;
+  #keptBytes = 0;
 
   /** Call it with each result that a master has computed by itself. */
   add(result: FoldResult): void {
-    const { entry, after } = result;
+    const { masterId, entry, after, changes, derivedReads } = result;
+    const derivedChanges = changes.filter(({ key }) => isDerivedKey(key));
     const known = this.#known.get(entry.index);
-    if (known === undefined || !equalBytes(known.stateHash, after.stateHash)) {
-      this.#delete(entry.index);
-      this.#known.set(entry.index, { stateHash: after.stateHash });
-    } else if (known.agreed === undefined && result.derivedReads !== undefined) {
-      known.agreed = result;
-      this.#dataBytes += entry.data.length;
-    }
-    if (this.#isWithinLimits()) return;
-    for (const index of this.#known.keys()) {
-      this.#delete(index);
-      if (this.#isWithinLimits()) return;
-    }
+    const isAgreed =
+      known !== undefined &&
+      known.masterId !== masterId &&
+      equalBytes(known.stateHash, after.stateHash) &&
+      areSameRows(known.derivedChanges, derivedChanges);
+    const own = { masterId, stateHash: after.stateHash, derivedChanges, sizeBytes: sizeOf(derivedChanges) };
+    if (!isAgreed || derivedReads === undefined) return this.#set(entry.index, own);
+    const sizeBytes = entry.data.length + sizeOf(changes) + sizeOf(derivedReads);
+    this.#set(entry.index, { ...own, agreed: result, sizeBytes });
   }
 
   /** The agreed result, if it was computed from this entry and from the state that `view` has. It is given once. */
@@ -66,12 +78,18 @@ export class SharedFolds {
     return isSame ? agreed : undefined;
   }
 
-  #isWithinLimits(): boolean {
-    return this.#known.size <= entriesMax && this.#dataBytes <= dataBytesMax;
+  #set(index: number, known: Known): void {
+    this.#delete(index);
+    this.#known.set(index, known);
+    this.#keptBytes += known.sizeBytes;
+    for (const oldest of this.#known.keys()) {
+      if (this.#known.size <= entriesMax && this.#keptBytes <= keptBytesMax) return;
+      this.#delete(oldest);
+    }
   }
 
   #delete(index: number): void {
-    this.#dataBytes -= this.#known.get(index)?.agreed?.entry.data.length ?? 0;
+    this.#keptBytes -= this.#known.get(index)?.sizeBytes ?? 0;
     this.#known.delete(index);
   }
 }
@@ -101,4 +119,13 @@ export class DerivedReads implements LayeredView {
 
 function isSameValue(one: Uint8Array | undefined, other: Uint8Array | undefined): boolean {
   return one === undefined || other === undefined ? one === other : equalBytes(one, other);
+}
+
+function areSameRows(ones: readonly RowChange[], others: readonly RowChange[]): boolean {
+  if (ones.length !== others.length) return false;
+  return ones.every(({ key, value }, at) => isSameValue(key, others[at]?.key) && isSameValue(value, others[at]?.value));
+}
+
+function sizeOf(rows: readonly RowChange[]): number {
+  return rows.reduce((sum, { key, value }) => sum + rowOverheadBytes + key.length + (value?.length ?? 0), 0);
 }

@@ -47,13 +47,12 @@ function entry(
   return { index, term: change.term ?? 1, data: encodeBatch(batch) } as unknown as CommittedEntry;
 }
 
-function open(store = createMemoryStore(), sharedFolds?: SharedFolds): ProjectionsStateMachine {
+function open(store = createMemoryStore()): ProjectionsStateMachine {
   return new ProjectionsStateMachine({
     store,
     logger: createRecordingLogger(),
     pause: async () => undefined,
     projections: [eventLogProjection],
-    sharedFolds,
   });
 }
 
@@ -191,11 +190,12 @@ describe("event log", () => {
 
 describe("masters in one process", () => {
   /** Three masters that have applied an account with a folder. */
-  async function openThree() {
-    const shared = new SharedFolds();
-    const masters = [0, 1, 2].map(() => {
+  async function openThree(voters = [1, 2, 3]) {
+    const folds = new SharedFolds();
+    const masters = [1, 2, 3].map((masterId) => {
       const store = createMemoryStore();
-      const machine = open(store, shared);
+      const machine = open(store);
+      machine.shareFolds({ folds, masterId }, () => voters);
       const applied: (readonly DomainEvent[])[] = [];
       machine.onApplied(({ events }) => applied.push(events));
       return { store, machine, applied };
@@ -209,7 +209,7 @@ describe("masters in one process", () => {
     await applyToAll(entry(2, [folder(2)]));
     // Whoever folds an entry decodes it into objects of its own.
     const hasThirdTaken = (): boolean => third.applied.at(-1) === second.applied.at(-1);
-    return { first, second, third, applyToAll, hasThirdTaken };
+    return { folds, first, second, third, applyToAll, hasThirdTaken };
   }
 
   async function rowsOf(store: KeyValueStore): Promise<unknown[]> {
@@ -241,6 +241,29 @@ describe("masters in one process", () => {
     const right = masters[name === "first" ? "second" : "first"];
     expect(masters.third.machine.foldedState()).toEqual(right.machine.foldedState());
     expect(masters.third.machine.foldedState()).not.toEqual(masters[name].machine.foldedState());
+  });
+
+  it("the third does not take derived rows that only one master has computed", async () => {
+    const { second, third, applyToAll } = await openThree();
+    await applyToAll(entry(3, [{ ...folder(3), parentId: 2 } as DomainEvent]));
+    await change(second.store, (tables) =>
+      tables.set(entryTable, [2], { ...must(tables.get(entryTable, [2]), "it was made"), parentId: 0 }),
+    );
+    await applyToAll(entry(4, [{ ...folder(4), parentId: 3 } as DomainEvent]));
+    expect(readerOf(third.store).get(folderSumsTable, [1])?.folderCount).toBe(3);
+  });
+
+  it("a master that folds an entry again after a restart does not agree with itself", async () => {
+    const { folds, first, second, third, hasThirdTaken } = await openThree();
+    const next = entry(3, [folder(3)]);
+    const restarted = open(first.store);
+    restarted.shareFolds({ folds, masterId: 2 }, () => [1, 2, 3]);
+    for (const machine of [restarted, second.machine, third.machine]) await machine.apply([next], next.index);
+    expect(hasThirdTaken()).toBe(false);
+  });
+
+  it.each([[[1, 2, 3, 4, 5]], [[2, 3, 4]]])("two are no majority of the voters %j", async (voters) => {
+    expect((await openThree(voters)).hasThirdTaken()).toBe(false);
   });
 
   it("the third folds by itself if its derived rows differ", async () => {

@@ -9,7 +9,7 @@ import type { StateHashes } from "./state-hashes.ts";
 import { areSumsFilled, fillSums } from "./fill-sums.ts";
 import { foldEntry, readProgress, type FoldedAhead, type FoldedEntry } from "./fold-entry.ts";
 import type { Replacement } from "./projections-store.ts";
-import type { SharedFolds } from "./shared-folds.ts";
+import type { FoldSharing } from "./shared-folds.ts";
 import { stateSnapshots } from "./state-snapshots.ts";
 import type { AppliedListener } from "./submission.ts";
 import { WriteBuffer } from "./write-buffer.ts";
@@ -32,8 +32,6 @@ export interface ProjectionsOptions {
   readonly formats?: { readonly format: number; raiseFormat(format: number): Promise<void> };
   /** Records state hashes for the comparison with other masters. */
   readonly hashes?: StateHashes;
-  /** The same one for all masters of a process. */
-  readonly sharedFolds?: SharedFolds | undefined;
   /** Replaces the whole state with that of another master. Without it, this master can't receive snapshots. */
   readonly replacing?: {
     readonly begin: () => Promise<Replacement>;
@@ -65,6 +63,7 @@ export class ProjectionsStateMachine implements StateMachine {
   private applied: LogIndex;
   private logNeededAfter: LogIndex | undefined;
   private rowsSincePause = 0;
+  private sharingNow: () => FoldSharing | undefined = () => undefined;
   private ahead: { readonly data: Uint8Array; readonly folded: FoldedAhead } | undefined;
 
   constructor(options: ProjectionsOptions) {
@@ -103,6 +102,14 @@ export class ProjectionsStateMachine implements StateMachine {
   /** Keeps the leader's result for the entry that will carry this very array, so that it is not folded again. */
   keepFoldedAhead(data: Uint8Array, folded: FoldedAhead): void {
     this.ahead = { data, folded };
+  }
+
+  /** Shares results with the other masters of this process, while the cluster has three voters and this is one of them. */
+  shareFolds(sharing: FoldSharing, votersNow: () => readonly number[]): void {
+    this.sharingNow = () => {
+      const voters = votersNow();
+      return voters.length === 3 && voters.includes(sharing.masterId) ? sharing : undefined;
+    };
   }
 
   /** Calls back for every applied batch. Returns a function that ends this. */
@@ -179,6 +186,7 @@ export class ProjectionsStateMachine implements StateMachine {
     start: number,
   ): { readonly buffer: WriteBuffer; readonly end: number } {
     const buffer = new WriteBuffer(this.options.store);
+    const sharing = this.sharingNow();
     let end = start;
     while (end < entries.length && end - start < stepEntriesMax && buffer.rowCount() < stepRowsMax) {
       const entry = entries[end];
@@ -189,15 +197,15 @@ export class ProjectionsStateMachine implements StateMachine {
         if (end > start) break;
         this.options.hashes.noteDigest(entry.index);
       }
-      this.foldOne(buffer, entry);
+      this.foldOne(buffer, entry, sharing);
       end += 1;
     }
     return { buffer, end };
   }
 
-  private foldOne(buffer: WriteBuffer, entry: CommittedEntry): void {
+  private foldOne(buffer: WriteBuffer, entry: CommittedEntry, sharing: FoldSharing | undefined): void {
     const ahead = this.ahead?.data === entry.data ? this.ahead.folded : undefined;
-    const { batch, before, isVoid, tables } = foldEntry(buffer, entry, ahead, this.options.sharedFolds);
+    const { batch, before, isVoid, tables } = foldEntry(buffer, entry, ahead, sharing);
     this.options.hashes?.note(before, entry.index);
     if (isVoid) {
       this.rememberVoid(entry.index);
