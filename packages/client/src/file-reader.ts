@@ -143,10 +143,11 @@ async function findAgain(
   { layout, userId, visitor }: LocatedFile,
   lost: { readonly read: ChunkRead; readonly scope: RequestScope },
 ): Promise<ChunkLayout | undefined> {
-  const entryId = layout.entry?.entryId ?? 0n;
+  // The parts of an upload are no file yet. The masters would answer notFound, as if the upload were gone.
+  if (layout.entry === undefined) return chunkAt(layout, lost.read);
   const request = create(GetFileLayoutRequestSchema, {
     readsExtents: true,
-    entryId,
+    entryId: layout.entry.entryId,
     versionId: layout.versionId,
     userId,
     principal: visitor ?? { kind: { case: "account", value: { userId } } },

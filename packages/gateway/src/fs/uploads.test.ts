@@ -178,3 +178,18 @@ test("checksums that are stated at the commit are compared with the stored parts
   await expect(commit(new Uint8Array(32))).rejects.toMatchObject({ kind: "invalidArgument" });
   await expect(commit(whole, swapped)).rejects.toMatchObject({ kind: "invalidArgument" });
 });
+
+test("a commit that can't read the parts is unavailable, not unknown, and succeeds when the nodes are back", async () => {
+  const { gateway, cluster, scope, settle, signIn } = await startSimulatedGateway({ partSizeBytes });
+  const { caller: owner } = await signIn();
+  const uploads = () => gateway.files(owner, scope()).uploads;
+  const bytes = new Uint8Array(50_000).fill(7);
+  const upload = { uploadId: "a".repeat(32), sizeBytes: BigInt(bytes.length) };
+  await settle(uploads().start({ parent: { id: 0n }, name: "late.bin" }, upload));
+  await settle(uploads().storePart({ uploadId: upload.uploadId, part: 0, source: once(bytes) }));
+  const commit = () => settle(uploads().commit({ ...upload, sha256: sha256Of(bytes) }));
+  for (const node of cluster.nodes) node.kill();
+  await expect(commit()).rejects.toMatchObject({ kind: "unavailable" });
+  for (const node of cluster.nodes) node.start();
+  expect(await commit()).toMatchObject({ name: "late.bin", sizeBytes: upload.sizeBytes });
+});
