@@ -7,7 +7,7 @@ import { isDerivedKey, readerOf, tablesOf, type MutableByteView, type TableReade
 import { decodeBatch } from "../event-codec/event-codec.ts";
 import { DerivedReads, type FoldResult, type FoldSharing } from "./shared-folds.ts";
 import { emptyStateHash, nextStateHash } from "./state-hash.ts";
-import { WriteBuffer } from "./write-buffer.ts";
+import { WriteBuffer, type RowChange } from "./write-buffer.ts";
 
 /** Progress before the first entry. */
 const noProgress: ProgressRecord = {
@@ -73,8 +73,9 @@ export function foldEntry(
   }
   rows.flush();
   const changes = buffer.changes();
-  const compared = changes.filter(({ key }) => !isDerivedKey(key));
-  const stateHash = nextStateHash(before.stateHash, entry.index, compared);
+  const same = shared?.folds.findSame({ masterId: shared.masterId, entry, before, changes });
+  // Equal bytes have an equal hash, and comparing them costs far less.
+  const stateHash = same?.after.stateHash ?? nextStateHash(before.stateHash, entry.index, changes.filter(isCompared));
   buffer.copyTo(view);
   const after = {
     appliedIndex: entry.index,
@@ -85,8 +86,16 @@ export function foldEntry(
   };
   tablesOf(view).set(progressTable, [], after);
   const derivedReads = reads?.rows.slice();
-  if (!isVoid) shared?.folds.add({ masterId: shared.masterId, entry, batch, before, after, changes, derivedReads });
+  if (!isVoid)
+    shared?.folds.add(
+      { masterId: shared.masterId, entry, batch, before, after, changes, derivedReads },
+      same !== undefined,
+    );
   return { batch, before, isVoid, tables: rows };
+}
+
+function isCompared({ key }: RowChange): boolean {
+  return !isDerivedKey(key);
 }
 
 /** Values are copied, so that a bug which changes a row in place damages only one master. */

@@ -10,6 +10,8 @@ const entriesMax = 256;
 const keptBytesMax = 4 * 2 ** 20;
 /** Estimated memory of a row besides key and value. */
 const rowOverheadBytes = 128;
+/** Longer values are compared faster by native code. */
+const loopedBytesMax = 128;
 
 /** What an entry did to the tables of one master. */
 export interface FoldResult {
@@ -29,14 +31,11 @@ export interface FoldSharing {
   readonly masterId: number;
 }
 
-/** The first master's result for an entry. */
+/** The latest result for an entry. */
 interface Known {
-  readonly masterId: number;
-  readonly stateHash: Uint8Array;
-  /** The state hash leaves them out. */
-  readonly derivedChanges: readonly RowChange[];
-  /** The result of another master, which is the same. */
-  readonly agreed?: FoldResult;
+  readonly result: FoldResult;
+  /** Another master had the same before. */
+  readonly isAgreed: boolean;
   readonly sizeBytes: number;
 }
 
@@ -49,30 +48,29 @@ export class SharedFolds {
   readonly #known = new Map<number, Known>();
   #keptBytes = 0;
 
-  /** Call it with each result that a master has computed by itself. */
-  add(result: FoldResult): void {
-    const { masterId, entry, after, changes, derivedReads } = result;
-    const derivedChanges = changes.filter(({ key }) => isDerivedKey(key));
-    const known = this.#known.get(entry.index);
-    const isAgreed =
-      known !== undefined &&
-      known.masterId !== masterId &&
-      equalBytes(known.stateHash, after.stateHash) &&
-      areSameRows(known.derivedChanges, derivedChanges);
-    const own = { masterId, stateHash: after.stateHash, derivedChanges, sizeBytes: sizeOf(derivedChanges) };
-    if (!isAgreed || derivedReads === undefined) return this.#set(entry.index, own);
-    const sizeBytes = entry.data.length + sizeOf(changes) + sizeOf(derivedReads);
-    this.#set(entry.index, { ...own, agreed: result, sizeBytes });
+  /** The result of another master that has made the same changes to a state with the same hash, if there is one. */
+  findSame(own: Pick<FoldResult, "masterId" | "entry" | "before" | "changes">): FoldResult | undefined {
+    const other = this.#known.get(own.entry.index)?.result;
+    if (other === undefined || other.masterId === own.masterId) return undefined;
+    const isSame = equalBytes(other.before.stateHash, own.before.stateHash) && areSameRows(other.changes, own.changes);
+    return isSame ? other : undefined;
+  }
+
+  /** Call it with each result that a master has computed by itself. `isAgreed`: `findSame` has found another. */
+  add(result: FoldResult, isAgreed: boolean): void {
+    const { entry, changes, derivedReads = [] } = result;
+    this.#set(entry.index, { result, isAgreed, sizeBytes: entry.data.length + sizeOf(changes) + sizeOf(derivedReads) });
   }
 
   /** The agreed result, if it was computed from this entry and from the state that `view` has. It is given once. */
   take(entry: CommittedEntry, before: ProgressRecord, view: ByteView): FoldResult | undefined {
-    const agreed = this.#known.get(entry.index)?.agreed;
-    if (agreed === undefined) return undefined;
+    const known = this.#known.get(entry.index);
+    if (known?.isAgreed !== true) return undefined;
+    const agreed = known.result;
     this.#delete(entry.index);
     const isSame =
       agreed.entry.term === entry.term &&
-      equalBytes(agreed.entry.data, entry.data) &&
+      isSameValue(agreed.entry.data, entry.data) &&
       equalBytes(agreed.before.stateHash, before.stateHash) &&
       agreed.derivedReads?.every(({ key, value }) => isSameValue(view.get(key), value)) === true;
     return isSame ? agreed : undefined;
@@ -118,7 +116,8 @@ export class DerivedReads implements LayeredView {
 }
 
 function isSameValue(one: Uint8Array | undefined, other: Uint8Array | undefined): boolean {
-  return one === undefined || other === undefined ? one === other : equalBytes(one, other);
+  if (one === undefined || other === undefined) return one === other;
+  return one.length > loopedBytesMax ? Buffer.compare(one, other) === 0 : equalBytes(one, other);
 }
 
 function areSameRows(ones: readonly RowChange[], others: readonly RowChange[]): boolean {

@@ -284,6 +284,16 @@ describe("masters in one process", () => {
     expect(third.machine.foldedState()).not.toEqual(first.machine.foldedState());
   });
 
+  it("the second keeps a state hash of its own after a difference at the end of a long row", async () => {
+    const { first, second, applyToAll } = await openThree();
+    const named = (end: string) => entry(3, [{ ...folder(3), name: "x".repeat(200) + end } as DomainEvent]);
+    await first.machine.apply([named("a")], at(3));
+    await second.machine.apply([named("b")], at(3));
+    expect(second.machine.foldedState()).not.toEqual(first.machine.foldedState());
+    await applyToAll(entry(4, []));
+    expect(second.machine.foldedState()).not.toEqual(first.machine.foldedState());
+  });
+
   it("keeps only the latest results for a master that is away", async () => {
     const { first, second, third } = await openThree();
     const entries = Array.from({ length: 300 }, (_, position) => entry(position + 3, [folder(position + 3)]));
