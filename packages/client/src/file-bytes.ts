@@ -119,7 +119,7 @@ export function createFileBytes(options: FileBytesOptions): FileBytes {
   const compaction = { ...options, clusterInfo, reader: packReader, writer: toAllReplicas };
   const exhaustedReplicas = new Set<string>();
   return {
-    write: (source, scope, hashing) => writeBytes({ ...writer, buffers, ...hashing }, source, scope),
+    write: (source, scope, hashing) => writeBytes({ ...writer, buffers, machine, ...hashing }, source, scope),
     groups: new GroupWriter({ ...writer, masters, timers, clock }),
     compact: (signal) => compactPacks(compaction, signal),
     salvage: (signal) => salvagePacks(compaction, exhaustedReplicas, signal),

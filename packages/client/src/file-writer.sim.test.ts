@@ -39,6 +39,13 @@ describe("writing", () => {
       }),
   );
 
+  it("hashes the chunks' hashes in file order for a caller that hashes the stream", () =>
+    withClient(async ({ bytes, scope }) => {
+      const chunks = [1, 2, 3, 4, 5].map((seed) => sampleBytes(testChunkSizeBytes, seed));
+      const written = await bytes.write(inPieces(Buffer.concat(chunks), 65_536), scope, { isHashedByCaller: true });
+      expect(new Uint8Array(written.sha256)).toEqual(sha256Of(Buffer.concat(chunks.map(sha256Of))));
+    }));
+
   it("succeeds with two durable replicas and waits only briefly for the third", () =>
     withClient(async ({ bytes, scope, nodes, process }) => {
       nodes.node(3).delayMs = 5000;

@@ -4,8 +4,9 @@ import type { WrittenChunk } from "@holdfast/proto/master/v1/master";
 import { linkAbort } from "@holdfast/runtime";
 import type { BufferPool } from "./buffer-pool.ts";
 import { lengthOf } from "./chunk-sender.ts";
-import type { ChunkContent, ChunkWriter } from "./chunk-writer.ts";
+import type { ChunkWriter } from "./chunk-writer.ts";
 import type { ClusterInfoSource } from "./cluster-info.ts";
+import type { OwnMachine } from "./local-replicas.ts";
 import { assertWanted } from "./request-scope.ts";
 import type { RequestScope } from "./request-scope.ts";
 
@@ -24,6 +25,7 @@ export interface FileWriterOptions {
   readonly chunks: ChunkWriter;
   readonly clusterInfo: ClusterInfoSource;
   readonly buffers: BufferPool;
+  readonly machine: Pick<OwnMachine, "sha256InThread"> | undefined;
   /** The caller hashes the stream itself. `sha256` is then that of the chunks' hashes, which saves a pass over the bytes. */
   readonly isHashedByCaller?: boolean;
 }
@@ -58,7 +60,8 @@ class Upload {
   readonly #written: Promise<WrittenChunk>[] = [];
   readonly #inFlight = new Set<Promise<unknown>>();
   #failure: { readonly error: unknown } | undefined;
-  readonly #wholeHash: Hash = createHash("sha256");
+  /** Undefined if the result follows from the hashes of the chunks. */
+  #streamHash: Hash | undefined;
   #sizeBytes = 0;
 
   constructor(options: FileWriterOptions, scope: RequestScope) {
@@ -70,12 +73,15 @@ class Upload {
     const { chunkSizeBytes } = await this.#options.clusterInfo.get();
     for await (const pieces of cutIntoChunks(source, chunkSizeBytes, this.#options.buffers)) {
       this.#assertGoing();
+      // A stream without a full chunk has only one.
+      if (this.#options.isHashedByCaller !== true && lengthOf(pieces) === chunkSizeBytes)
+        this.#streamHash ??= createHash("sha256");
       this.#startChunk(pieces);
       while (this.#inFlight.size >= chunksInFlightMax) await Promise.race(this.#inFlight);
     }
     this.#assertGoing();
     const chunks = await Promise.all(this.#written);
-    return { chunks, sizeBytes: this.#sizeBytes, sha256: this.#wholeHash.digest() };
+    return { chunks, sizeBytes: this.#sizeBytes, sha256: this.#hashWhole(chunks) };
   }
 
   /** Waits for all chunks in progress and releases them. */
@@ -90,12 +96,8 @@ class Upload {
   }
 
   #startChunk(pieces: readonly Uint8Array[]): void {
-    const sha256 = this.#hashChunk(pieces);
     this.#sizeBytes += lengthOf(pieces);
-    const onUnused = (): void => {
-      for (const piece of pieces) this.#options.buffers.recycle(piece);
-    };
-    const written = this.#writeChunk({ pieces, sha256, onUnused });
+    const written = this.#writeChunk(pieces);
     this.#written.push(written);
     const over = written.then(
       () => void this.#inFlight.delete(over),
@@ -107,17 +109,28 @@ class Upload {
     this.#inFlight.add(over);
   }
 
-  #hashChunk(pieces: readonly Uint8Array[]): Uint8Array {
-    const { isHashedByCaller = false } = this.#options;
-    // For the first chunk, the hash of the stream so far is the hash of the chunk.
-    if (this.#written.length === 0 && !isHashedByCaller) return updated(this.#wholeHash, pieces).copy().digest();
-    const sha256 = updated(createHash("sha256"), pieces).digest();
-    updated(this.#wholeHash, isHashedByCaller ? [sha256] : pieces);
-    return sha256;
+  async #writeChunk(pieces: readonly Uint8Array[]): Promise<WrittenChunk> {
+    const { chunks, clusterInfo, buffers } = this.#options;
+    const sha256 = await this.#hashChunk(pieces);
+    const onUnused = (): void => {
+      for (const piece of pieces) buffers.recycle(piece);
+    };
+    return chunks.write({ pieces, sha256, onUnused }, await clusterInfo.get(), this.#scope);
   }
 
-  async #writeChunk(content: ChunkContent): Promise<WrittenChunk> {
-    return this.#options.chunks.write(content, await this.#options.clusterInfo.get(), this.#scope);
+  /** Also adds the chunk to the hash of the stream, before it waits for anything. */
+  async #hashChunk(pieces: readonly Uint8Array[]): Promise<Uint8Array> {
+    const stream = this.#streamHash;
+    // For the first chunk, the hash of the stream so far is the hash of the chunk.
+    if (stream !== undefined && this.#written.length === 0) return updated(stream, pieces).copy().digest();
+    const inThread = this.#options.machine?.sha256InThread?.(pieces);
+    if (stream !== undefined) updated(stream, pieces);
+    return (await inThread) ?? sha256Of(pieces);
+  }
+
+  #hashWhole(chunks: readonly WrittenChunk[]): Uint8Array {
+    if (this.#options.isHashedByCaller === true) return sha256Of(chunks.map(({ sha256 }) => sha256));
+    return this.#streamHash?.digest() ?? chunks[0]?.sha256 ?? sha256Of([]);
   }
 }
 
@@ -149,6 +162,10 @@ async function* cutIntoChunks(
   }
   if (buffer !== undefined) pieces.push(buffer.subarray(0, filledBytes));
   if (pieces.length > 0) yield pieces;
+}
+
+function sha256Of(pieces: readonly Uint8Array[]): Uint8Array {
+  return updated(createHash("sha256"), pieces).digest();
 }
 
 function updated(hash: Hash, pieces: readonly Uint8Array[]): Hash {

@@ -15,13 +15,15 @@ const wholeFiles = { bytesMin: 512 * 1024, bytesMax: 4 * 1024 * 1024, timeoutMs:
 /** How long it is remembered whether a node's files can be read here. */
 const rememberMs = 60_000;
 
-/** The machine that a reader runs on. */
+/** The machine that a client runs on. */
 export interface OwnMachine {
   readonly disk: Pick<Disk, "open">;
   /** How many packs may stay open. */
   readonly keptFilesMax: number;
   /** Whether a host:port is on this machine. Never rejects. */
   readonly hasAddress: (address: string) => Promise<boolean>;
+  /** SHA-256 of the pieces, computed beside the event loop. Undefined = the caller has to do it. Never rejects. */
+  readonly sha256InThread?: (pieces: readonly Uint8Array[]) => Promise<Uint8Array | undefined>;
 }
 
 export interface LocalReplicasOptions {

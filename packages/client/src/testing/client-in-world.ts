@@ -6,6 +6,7 @@ import { createSimWorld } from "@holdfast/runtime/sim";
 import type { SimProcess, SimWorld } from "@holdfast/runtime/sim";
 import { createFileBytes } from "../file-bytes.ts";
 import type { FileBytes } from "../file-bytes.ts";
+import type { OwnMachine } from "../local-replicas.ts";
 import type { MasterClient } from "../master-client.ts";
 import type { RequestScope } from "../request-scope.ts";
 import { MemoryMasters } from "./memory-masters.ts";
@@ -38,7 +39,12 @@ export async function withClient(
   const process = world.machine("gateway").startProcess();
   const { clock, timers, random } = process;
   const ports = { network: hub.forProcess(process), clock, timers, random, logger: createRecordingLogger() };
-  const bytes = createFileBytes({ ...ports, masters: masters as unknown as MasterClient, owner: "gateway-1" });
+  const bytes = createFileBytes({
+    ...ports,
+    machine: machineOf(process),
+    masters: masters as unknown as MasterClient,
+    owner: "gateway-1",
+  });
   const controller = new AbortController();
   const scope = { requestId: "00".repeat(16), signal: controller.signal };
   const run = async (): Promise<void> => {
@@ -46,6 +52,22 @@ export async function withClient(
     await body({ world, hub, process, nodes, masters, bytes, scope, abort: () => controller.abort() });
   };
   await world.settle(run(), 24 * 3_600_000);
+}
+
+/** It has no nodes. Its threads take two hashes of three, and finish them out of order. */
+function machineOf({ disk, timers }: SimProcess): OwnMachine {
+  let hashCount = 0;
+  return {
+    disk,
+    keptFilesMax: 0,
+    hasAddress: async () => false,
+    async sha256InThread(pieces) {
+      const delayMs = [2, 1, undefined][hashCount++ % 3];
+      if (delayMs === undefined) return undefined;
+      await timers.sleep(delayMs);
+      return sha256Of(Buffer.concat(pieces));
+    },
+  };
 }
 
 /** Bytes that differ by position, so that a test notices swapped data. */

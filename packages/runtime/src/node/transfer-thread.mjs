@@ -1,4 +1,5 @@
 // One of the threads of transfer-threads.ts. Plain JavaScript, because stripping types would double its memory.
+import { createHash } from "node:crypto";
 import { dlopen, getRawPointer, toBuffer } from "node:ffi";
 import { closeSync, openSync } from "node:fs";
 import { parentPort } from "node:worker_threads";
@@ -82,7 +83,13 @@ function readFile(path, regions) {
   }
 }
 
-const jobs = { readAll, sendAll, sendFile };
+function sha256({ regions }) {
+  const hash = createHash("sha256");
+  for (const { address, lengthBytes } of regions) hash.update(toBuffer(address, lengthBytes, false));
+  return new Uint8Array(hash.digest());
+}
+
+const jobs = { readAll, sendAll, sendFile, sha256 };
 parentPort.on("message", ({ kind, input, waitMs }) => {
   const result = jobs[kind](input, waitMs);
   parentPort.postMessage(result, result instanceof Uint8Array ? [result.buffer] : []);

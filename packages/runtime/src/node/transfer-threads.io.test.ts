@@ -1,4 +1,4 @@
-import { randomBytes } from "node:crypto";
+import { hash, randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { mkdtempDisposable, open } from "node:fs/promises";
 import { connect, createServer, type AddressInfo, type Socket } from "node:net";
@@ -8,7 +8,7 @@ import { buffer } from "node:stream/consumers";
 import { crc32 } from "node:zlib";
 import { beforeEach, describe, expect, test } from "vitest";
 import { systemCalls } from "./system-calls.ts";
-import { readInThread, sendInThread } from "./transfer-threads.ts";
+import { readInThread, sendInThread, sha256InThread } from "./transfer-threads.ts";
 
 const content = randomBytes(700_001);
 
@@ -37,6 +37,13 @@ describe.runIf(systemCalls() !== undefined && availableParallelism() > 1)("a tra
     expect(await readInThread(file.fd, targets)).toBe(crc32(content));
     expect(Buffer.concat(targets).equals(content)).toBe(true);
     expect(await readInThread(file.fd, [...targets, new Uint8Array(1)])).toBeUndefined();
+  });
+
+  test("hashes pieces, and leaves a backlog of them to the caller", async () => {
+    const pieces = [content.subarray(3, 1000), content.subarray(1000)];
+    const hashes = await Promise.all(Array.from({ length: 9 }, () => sha256InThread(pieces)));
+    expect(hashes[0]).toEqual(new Uint8Array(hash("sha256", content.subarray(3), "buffer")));
+    expect(hashes.at(-1)).toBeUndefined();
   });
 
   test("gives up on a client that does not read, and says exactly what it has sent", async () => {

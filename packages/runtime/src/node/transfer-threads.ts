@@ -1,5 +1,5 @@
 /**
- * Threads that copy and checksum the bytes of large downloads, which would otherwise fill the event loop (ADR 71). Like
+ * Threads that copy and checksum the bytes of large transfers, which would otherwise fill the event loop (ADR 71). Like
  * Node's thread pool they belong to the process, and work on the caller's memory. They never wait for a disk. Where they
  * can't run, or have not started yet, the functions here do nothing, and callers take the ordinary way.
  */
@@ -18,6 +18,8 @@ const idleMsMax = 10_000;
 const jobBytesMin = 512 * 1024;
 /** How long a thread waits for room in a socket. Other jobs wait meanwhile, so with a backlog it does not. */
 const waiting = { msMax: 4, backlogJobCount: 3 };
+/** A thread with more jobs takes no hash, which is slow: downloads would wait behind all the chunks of many uploads. */
+const jobsBeforeHashMax = 1;
 
 const threads = new Set<TransferThread>();
 /** On one core they would only add work. After a failure none is started again. */
@@ -30,6 +32,13 @@ let wantedCount = availableParallelism() === 1 ? 0 : Math.min(threadsMax, availa
 export async function readInThread(descriptor: number, targets: readonly Uint8Array[]): Promise<number | undefined> {
   const reading = threadFor(lengthOf(targets))?.run("readAll", { descriptor, regions: regionsOf(targets) }, targets);
   return reading?.catch(() => undefined);
+}
+
+/** SHA-256 of the pieces, which must not change until it settles. Undefined if no thread has done it; it never rejects. */
+export async function sha256InThread(pieces: readonly Uint8Array[]): Promise<Uint8Array | undefined> {
+  const thread = threadFor(lengthOf(pieces));
+  if (thread === undefined || thread.jobCount > jobsBeforeHashMax) return undefined;
+  return thread.run("sha256", { regions: regionsOf(pieces) }, pieces).catch(() => undefined);
 }
 
 /**
@@ -106,12 +115,13 @@ function threadFor(lengthBytes: number): TransferThread | undefined {
 
 function giveUp(error: unknown): void {
   wantedCount = 0;
-  process.emitWarning(`Large downloads go on without further threads: ${String(error)}`);
+  process.emitWarning(`Large transfers go on without further threads: ${String(error)}`);
 }
 
 /** By the functions of transfer-thread.mjs. */
 interface JobResults {
   readonly readAll: number | undefined;
+  readonly sha256: Uint8Array;
   readonly sendAll: number;
   readonly sendFile: Uint8Array | undefined;
 }
