@@ -30,6 +30,7 @@ import { reencryptSeeds } from "./auth/reencrypt.ts";
 import { createEncryptor, type Encryptor } from "./auth/encryptor.ts";
 import { S3Keys } from "./auth/s3-keys.ts";
 import { SessionCache } from "./auth/session-cache.ts";
+import type { SessionsDeps } from "./auth/session-deps.ts";
 import { createSessions, type Sessions } from "./auth/sessions.ts";
 import { SignInPace } from "./auth/sign-in-pace.ts";
 import { createSingleSignOn, type SignInProvider, type SingleSignOn } from "./auth/single-sign-on/single-sign-on.ts";
@@ -132,8 +133,8 @@ export function assembleGateway(config: GatewayConfig, deps: GatewayDeps): Gatew
   const { isTransferring, early, ...files } = assembleFiles(config, deps, feed);
   const cleaner = thumbnails.cached && new ThumbnailCleaner({ ...deps, feed }, thumbnails.cached);
   const pace = new SignInPace(config.signInPace, clock, isTransferring);
-  const { encryptor, ...signIn } = createSignIn(config, deps, cache, pace);
-  const readiness = new Readiness(masters, clock);
+  const readiness = new Readiness(masters, clock, timers);
+  const { encryptor, ...signIn } = createSignIn(config, deps, { cache, pace, readiness });
   const failures = new FailureReporter(deps);
   const stopping = new AbortController();
   const { name: gatewayName, pageUrl } = config;
@@ -188,8 +189,7 @@ export function assembleGateway(config: GatewayConfig, deps: GatewayDeps): Gatew
 function createSignIn(
   { pageUrl, passkeyDomain }: GatewayConfig,
   deps: GatewayDeps,
-  cache: SessionCache,
-  pace: SignInPace,
+  { cache, pace, readiness }: Pick<SessionsDeps, "cache" | "pace" | "readiness">,
 ): Pick<
   Gateway,
   | "sessions"
@@ -213,7 +213,7 @@ function createSignIn(
   const messages = createMessages({ ...deps, transports: deps.messageTransports ?? {}, outbox });
   const attempts = createAttempts({ masters, timers, random });
   const uses = new CredentialUses({ masters, clock, random, logger });
-  const sessionsDeps = { masters, hasher, attempts, pace, encryptor, messages, cache, uses, clock, random };
+  const sessionsDeps = { masters, hasher, attempts, pace, encryptor, messages, cache, uses, readiness, clock, random };
   const { signInProvider } = deps;
   const appPasswords = createAppPasswords(sessionsDeps);
   return {

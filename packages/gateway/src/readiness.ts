@@ -2,7 +2,7 @@ import { create } from "@bufbuild/protobuf";
 import { HoldfastError } from "@holdfast/base";
 import { Intent, Liveness } from "@holdfast/proto/model/v1/model";
 import { GetClusterStatusRequestSchema, type GetClusterStatusResponse } from "@holdfast/proto/master/v1/master";
-import type { Clock } from "@holdfast/runtime";
+import type { Clock, Timers } from "@holdfast/runtime";
 import type { Masters } from "./fs/ports.ts";
 
 export interface ReadinessAnswer {
@@ -12,23 +12,39 @@ export interface ReadinessAnswer {
 
 const answerKeptMs = 500;
 const timeoutMs = 2000;
+const accountsWaitMsMax = 5000;
 
 /** Checks for load balancers and the supervisor whether users could sign in and upload files now. */
 export class Readiness {
   readonly #masters: Masters;
   readonly #clock: Clock;
+  readonly #timers: Timers;
+  readonly #waitingForAccounts = new Set<() => void>();
   #areAccountsSeeded = false;
   #answer: Promise<ReadinessAnswer> | undefined;
   #answeredAtMs = -Infinity;
 
-  constructor(masters: Masters, clock: Clock) {
+  constructor(masters: Masters, clock: Clock, timers: Timers) {
     this.#masters = masters;
     this.#clock = clock;
+    this.#timers = timers;
   }
 
   /** Call it when the first accounts exist. */
   accountsSeeded(): void {
     this.#areAccountsSeeded = true;
+    for (const wake of this.#waitingForAccounts) wake();
+  }
+
+  /** Waits for the first accounts, but only for a few seconds: trouble with them must not lock the others out. */
+  async untilAccountsSeeded(): Promise<void> {
+    if (this.#areAccountsSeeded) return;
+    const { promise, resolve: wake } = Promise.withResolvers<void>();
+    const limit = this.#timers.after(accountsWaitMsMax, wake);
+    this.#waitingForAccounts.add(wake);
+    await promise;
+    this.#waitingForAccounts.delete(wake);
+    limit.cancel();
   }
 
   /** Asks the leader at most twice a second, regardless of the number of calls. */

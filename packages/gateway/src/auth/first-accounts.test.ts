@@ -24,6 +24,39 @@ async function usersOf({ masters, settle }: SimulatedGateway): Promise<readonly 
   return (await settle(masters.queries.listUsers(create(ListUsersRequestSchema)))).users;
 }
 
+/** A gateway that has a leader, and takes `hashMs` to hash the password of its default user. */
+async function startSlowly(hashMs: number, imported: readonly (typeof bob)[] = []): Promise<SimulatedGateway> {
+  const hasher = createMemoryPasswordHasher();
+  const hashing = Promise.withResolvers<void>();
+  const hash = async (password: string): Promise<string> => {
+    hashing.resolve();
+    await simulated.process.timers.sleep(hashMs);
+    return hasher.hash(password);
+  };
+  const firstAccounts = { defaultUser: ada, imported };
+  const simulated = createSimulatedGateway({ firstAccounts }, { passwordHasher: { ...hasher, hash } });
+  await simulated.settle(hashing.promise);
+  return simulated;
+}
+
+describe("while the default user is being created", () => {
+  test("signing in waits for it", async () => {
+    const { signIn } = await startSlowly(2000);
+    expect((await signIn()).caller.email).toBe(ada.email);
+  });
+
+  test("the page is not told to ask for a set-up link", async () => {
+    const { gateway, settle, scope } = await startSlowly(2000);
+    expect(await settle(gateway.sessions.needsSetUp(scope()))).toBe(false);
+  });
+
+  test("others can sign in, however long it takes", async () => {
+    const passwordHash = await createMemoryPasswordHasher().hash(ada.password);
+    const { signIn } = await startSlowly(3_600_000, [{ ...bob, passwordHash, channels: [] }]);
+    expect((await signIn({ ...ada, email: bob.email })).caller.email).toBe(bob.email);
+  });
+});
+
 describe("accounts at the start", () => {
   test("wait for a leader, then the gateway is ready", async () => {
     const simulated = createSimulatedGateway();

@@ -3,6 +3,7 @@ import type { AppPassword, User } from "@holdfast/proto/master/v1/master";
 import type { Access, Caller, Masters } from "../fs/ports.ts";
 import type { CredentialUses } from "./credential-uses.ts";
 import type { Messages } from "../messages/messages.ts";
+import type { Readiness } from "../readiness.ts";
 import type { Attempts } from "./attempts.ts";
 import type { PasswordHasher } from "./password-hasher.ts";
 import type { SessionCache } from "./session-cache.ts";
@@ -19,6 +20,7 @@ export interface SessionsDeps {
   readonly messages: Messages;
   readonly cache: SessionCache;
   readonly uses: CredentialUses;
+  readonly readiness: Pick<Readiness, "untilAccountsSeeded">;
   readonly clock: Clock;
   readonly random: Random;
 }

@@ -118,6 +118,10 @@ export function createSessions(deps: SessionsDeps): Sessions {
 
     async needsSetUp({ signal }) {
       hasAccounts ||= !(await needsSetUp(masters, signal));
+      if (hasAccounts) return false;
+      // The default user may be on its way. Waiting first would delay the page while no master answers.
+      await deps.readiness.untilAccountsSeeded();
+      hasAccounts ||= !(await needsSetUp(masters, signal));
       return !hasAccounts;
     },
 

@@ -48,6 +48,7 @@ export async function signIn(
   const isKnownBrowser = attempts.some(({ kind }) => kind === "device");
   const client = addressAttempts(attempt.ip)[0]?.value ?? toHex(tokenSha256(email));
   await (isKnownBrowser ? admit() : deps.pace.take(client, admit));
+  await deps.readiness.untilAccountsSeeded();
   const user = await findUser(deps.masters, { email }, scope);
   const isRight = await deps.hasher.verify(attempt.password, user?.passwordHash ?? deps.hasher.dummyHash);
   if (!isRight || user === undefined || user.isDisabled)

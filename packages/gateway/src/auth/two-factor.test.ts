@@ -204,6 +204,7 @@ function sessionsElsewhere(): Sessions {
     messages: { send: () => undefined, sendNow: async () => "sent", isSet: () => true, stop: () => undefined },
     cache: new SessionCache(clock, edge.gateway.config.sessionCache),
     uses: new CredentialUses({ masters, clock, random, logger: silentLogger }),
+    readiness: edge.gateway.readiness,
     clock,
     random,
   });

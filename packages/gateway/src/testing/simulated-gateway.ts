@@ -28,6 +28,7 @@ export interface SimulatedGatewayDeps {
   readonly scrubIntervalMs?: number;
   readonly logger?: Logger;
   readonly metrics?: Metrics;
+  readonly passwordHasher?: GatewayDeps["passwordHasher"];
   readonly thumbnails?: Thumbnails;
   /** Gives the search index of a gateway by its name. It needs real time. */
   readonly searchIndexOf?: (name: string) => GatewayDeps["searchIndex"];
@@ -217,7 +218,7 @@ function connectGateway(
         publish: async (token) => void setupTokens.push(token),
         withdraw: async () => void setupTokens.splice(0),
       },
-      passwordHasher: createMemoryPasswordHasher(),
+      passwordHasher: deps.passwordHasher ?? createMemoryPasswordHasher(),
     },
   );
   return { gateway, process, masters, bytes, commands };
