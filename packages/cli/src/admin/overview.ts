@@ -1,10 +1,14 @@
+import { setTimeout as delay } from "node:timers/promises";
 import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/master";
 import { formatBytes, HoldfastError, listFewWords } from "@holdfast/base";
 import type { GetOverviewResponse, Machine } from "@holdfast/proto/machines/v1/machines";
+import { exitCodes, ExitSignal } from "../exit-code.ts";
 import { formatTable, formatTime } from "../output.ts";
 import type { Session } from "../session.ts";
 import { readStatus } from "./status-view.ts";
 import { withRetries } from "../transfer/retry.ts";
+
+const reportPollMs = 200;
 
 /** Errors: denied, unavailable. */
 export function readOverview(session: Session, signal?: AbortSignal): Promise<GetOverviewResponse> {
@@ -19,6 +23,28 @@ export async function readSnapshot(
   const overview = await withRetries(() => session.overview.getOverview({ withStatus: true }), signal);
   // A leader of an earlier version does not send the status along.
   return { overview, status: overview.status ?? (await readStatus(session)) };
+}
+
+/**
+ * Like `readSnapshot`, but with the problems of every machine. A new leader learns of a full disk or a failed backup
+ * only from the next report of that machine's supervisor, and calls the machine dead after ten seconds without one.
+ * Errors: denied, unavailable; `ExitSignal` if a report is still missing at `untilMs` (of `performance.now`).
+ */
+export async function readCompleteSnapshot(
+  session: Session,
+  untilMs: number,
+  signal?: AbortSignal,
+): ReturnType<typeof readSnapshot> {
+  for (;;) {
+    const snapshot = await readSnapshot(session, signal);
+    const unknownNames = snapshot.overview.machines
+      .filter(({ machineId, liveness }) => machineId !== 0 && liveness === "unknown")
+      .map(({ name }) => name);
+    if (unknownNames.length === 0) return snapshot;
+    if (performance.now() > untilMs)
+      throw new ExitSignal(exitCodes.unhealthy, `The new leader has no report of ${listFewWords(unknownNames)} yet.`);
+    await delay(reportPollMs, undefined, { signal });
+  }
 }
 
 /** Names the dead machines and nodes, with a space after the sentence; empty if there are none. */

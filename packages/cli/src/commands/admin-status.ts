@@ -5,6 +5,7 @@ import {
   deadSentence,
   overviewDocument,
   problemLines,
+  readCompleteSnapshot,
   readSnapshot,
   roomForFilesSentence,
   toleranceText,
@@ -64,7 +65,7 @@ export const adminHealth = defineCommand({
     const session = await openSession();
     const untilMs = performance.now() + timeoutMs;
     for (;;) {
-      const { status, overview } = await readSnapshot(session, signal);
+      const { status, overview } = await readCompleteSnapshot(session, untilMs, signal);
       const { chunks } = status;
       const hasReplicas = Number(chunks?.under ?? 0) + Number(chunks?.missing ?? 0) + status.stagedFileCount === 0;
       const isHealthy = hasReplicas && !(strict && overview.problems.some(({ severity }) => severity !== "notice"));
