@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import type { MemoryStoreData, SimMachine, SimWorld } from "@holdfast/runtime/sim";
+import type { SimulatedCluster } from "../world/simulated-cluster.ts";
 
 const pollMs = 250;
 
@@ -32,6 +33,23 @@ export function isIdleDamageMended(world: SimWorld, masters: readonly SimMachine
   const machine = masters[random.integer(masters.length)];
   if (machine !== undefined) activeTables(machine).damage("changeValue", random.fraction(), 1);
   return awaitEqualRows(world, masters, limitMs);
+}
+
+/**
+ * Restarts the masters, which empties their caches, and damages the values in the new leader's tables. During the
+ * faults, caches and restarts nearly always keep such rows from being used. Returns whether a leader was elected.
+ */
+export async function damageUncachedRows(
+  world: SimWorld,
+  cluster: SimulatedCluster,
+  limitMs: number,
+): Promise<boolean> {
+  for (const master of cluster.masters) master.kill();
+  for (const master of cluster.masters) master.start();
+  const findLeader = () => cluster.masters.find(({ running }) => running?.raft.status().role === "leader");
+  await world.runUntil(() => findLeader() !== undefined, limitMs);
+  const leader = findLeader();
+  return leader !== undefined && activeTables(leader.machine).damage("changeValue", 0, Infinity);
 }
 
 function hashSharedRows(machine: SimMachine): string {

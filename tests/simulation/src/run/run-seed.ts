@@ -3,7 +3,7 @@ import type { Caller } from "@holdfast/gateway";
 import { ReplicaChecker } from "../checkers/replica-checker.ts";
 import { awaitFullReplicas } from "../checkers/full-replicas.ts";
 import { RaftChecker } from "../checkers/raft-checker.ts";
-import { awaitEqualRows, isIdleDamageMended } from "../checkers/stored-rows.ts";
+import { awaitEqualRows, damageUncachedRows, isIdleDamageMended } from "../checkers/stored-rows.ts";
 import { FaultInjector } from "../faults/fault-injector.ts";
 import { type PlannedFault, planFaults } from "../faults/fault-plan.ts";
 import { loseNode } from "../faults/lost-node.ts";
@@ -173,6 +173,10 @@ class SeedRun {
     await this.#settle("asking for ended sessions", probe.verifyAll());
     if (this.#seed % 4 === 0 && !(await isIdleDamageMended(world, masters, calmLimitMs)))
       this.report("a row that was damaged at rest stays damaged");
+    if (this.#seed % 8 === 2) {
+      if (!(await damageUncachedRows(world, this.#cluster, calmLimitMs))) this.report("no leader after a restart");
+      await this.#settle("reading from damaged tables", Promise.all(clients.map((client) => client.verifyAll())));
+    }
   }
 
   #startClients(caller: Caller): readonly { readonly client: SimulatedClient; readonly ended: Promise<void> }[] {
