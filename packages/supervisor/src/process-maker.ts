@@ -37,7 +37,7 @@ export function createProcessMaker(options: ProcessMakerOptions): ProcessMaker {
       {
         name: planned.name,
         script: path.join(root, "packages", planned.package, "src/main.ts"),
-        ...(planned.package === "master" ? { nodeFlags: [], environment: {} } : bulkOptions),
+        ...bulkOptions,
         get parameters() {
           return plan().parameters;
         },

@@ -2,7 +2,8 @@ import { must } from "@holdfast/base";
 import options from "./bulk-options.json" with { type: "json" };
 
 /**
- * How to start a process that moves file data. It is JSON because `tools/launch.mjs` reads it too.
+ * How to start a process that moves file data, as every role does: small files pass through the masters' log.
+ * It is JSON because `tools/launch.mjs` reads it too.
  *
  * - File data is in buffers outside of V8's heap. By default V8 runs a full garbage collection after every few MB of them,
  *   which took a third of a chunkserver's CPU time. With the first two flags the buffers count towards a heap of this size

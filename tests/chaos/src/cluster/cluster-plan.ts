@@ -61,7 +61,7 @@ export function planProcess(shape: ClusterShape, name: string, endpointOf: (name
   return {
     name,
     command: [
-      ...(role === "master" ? [] : bulkOptions.nodeFlags),
+      ...bulkOptions.nodeFlags,
       ...preload,
       `packages/${script}/src/main.ts`,
       ...parameters(shape, name, endpointOf),
@@ -71,7 +71,7 @@ export function planProcess(shape: ClusterShape, name: string, endpointOf: (name
     environment: {
       CHAOS_CLOCK_FILE: clockFileOf(shape, name),
       ...(shape.planted.length === 0 ? {} : { CHAOS_PLANTED: shape.planted.join(",") }),
-      ...(role === "master" ? {} : bulkOptions.environment),
+      ...bulkOptions.environment,
       ...(role === "gateway"
         ? { DFS_DEFAULT_USER_EMAIL: chaosUser.email, DFS_DEFAULT_USER_PASSWORD: chaosUser.password }
         : {}),
