@@ -23,8 +23,6 @@ test("a master that gives up at the end of its start releases its folder, and is
         ...["--data", path.join(runPath, "master-1"), "--cluster-id", "c".repeat(32), "--trusted-network"],
         ...["--health-port", String(port), "--ballast-bytes", "0"],
       ],
-      nodeFlags: [],
-      environment: {},
       settings: {},
     },
     {

@@ -1,5 +1,5 @@
 import path from "node:path";
-import { bulkOptions, type EnvironmentSettings } from "@holdfast/runtime/node";
+import type { EnvironmentSettings } from "@holdfast/runtime/node";
 import type { Crash } from "./crashes.ts";
 import type { DataDirectory } from "./data-directory.ts";
 import { EmbeddedProcess } from "./embedded-process.ts";
@@ -26,7 +26,7 @@ export interface ProcessMakerOptions {
 /** Prepares a process without starting it. It is planned again for each restart, because the masters may be others by then. */
 export type ProcessMaker = (plan: () => PlannedProcess) => Supervised;
 
-/** Returns a function that adds paths, Node's flags and the environment to a planned process. */
+/** Returns a function that adds paths and settings to a planned process. */
 export function createProcessMaker(options: ProcessMakerOptions): ProcessMaker {
   const { root, data, isRestarted, ending, report, onCrash } = options;
   const supervision = { runPath: data.runPath, nodePath: process.execPath, isRestarted, ending, report, onCrash };
@@ -37,7 +37,6 @@ export function createProcessMaker(options: ProcessMakerOptions): ProcessMaker {
       {
         name: planned.name,
         script: path.join(root, "packages", planned.package, "src/main.ts"),
-        ...bulkOptions,
         get parameters() {
           return plan().parameters;
         },

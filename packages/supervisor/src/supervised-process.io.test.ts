@@ -18,7 +18,7 @@ async function failing(code: number): Promise<{ readonly process: SupervisedProc
     `process.stderr.write("holdfast-x failed: The accounts file /u.json is not valid.\\n"); process.exit(${code});`,
   );
   const reports: string[] = [];
-  const plan = { name: "x-1", script, nodeFlags: [], parameters: [], environment: {}, settings: {} };
+  const plan = { name: "x-1", script, parameters: [], settings: {} };
   const options = {
     runPath: folder,
     nodePath: process.execPath,
@@ -58,7 +58,7 @@ test("a process runs without its pid file if that cannot be written, and gets it
   // A folder with the name of the pid file prevents writing it, like a full disk.
   await mkdir(path.join(folder, "x-1.pid"));
   const reports: string[] = [];
-  const plan = { name: "x-1", script, nodeFlags: [], parameters: [], environment: {}, settings: {} };
+  const plan = { name: "x-1", script, parameters: [], settings: {} };
   const options = {
     runPath: folder,
     nodePath: process.execPath,

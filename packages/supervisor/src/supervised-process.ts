@@ -1,7 +1,7 @@
 import type { ChildProcess } from "node:child_process";
 import { closeSync, openSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { type EnvironmentSettings, spawnWithSettings } from "@holdfast/runtime/node";
+import { bulkOptions, type EnvironmentSettings, spawnWithSettings } from "@holdfast/runtime/node";
 import type { Crash } from "./crashes.ts";
 import { Deaths } from "./deaths.ts";
 import { logSizeMaxBytes } from "./log-files.ts";
@@ -11,12 +11,8 @@ export interface ProcessPlan {
   readonly name: string;
   /** Path of its `main.ts`. */
   readonly script: string;
-  /** Flags of Node itself. */
-  readonly nodeFlags: readonly string[];
   /** Read anew for each restart. */
   readonly parameters: readonly string[];
-  /** Environment variables that Node itself reads. */
-  readonly environment: Readonly<Record<string, string>>;
   /** Passed through a pipe, because every user of the machine can read the parameters of a process. */
   readonly settings: EnvironmentSettings;
 }
@@ -113,9 +109,9 @@ export class SupervisedProcess {
     try {
       return spawnWithSettings({
         program: this.#options.nodePath,
-        parameters: [...plan.nodeFlags, plan.script, ...plan.parameters],
+        parameters: [...bulkOptions.nodeFlags, plan.script, ...plan.parameters],
         stdio: ["ignore", log, log],
-        environment: plan.environment,
+        environment: bulkOptions.environment,
         settings: plan.settings,
       });
     } finally {
