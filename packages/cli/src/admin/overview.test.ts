@@ -11,24 +11,19 @@ function answering(...answers: MessageInitShape<typeof GetOverviewResponseSchema
 }
 
 describe("health right after an election", () => {
-  const slip = { machineId: 3, name: "slip", liveness: "unknown" };
+  const pending = {
+    status: {},
+    problems: [{ kind: "reports_pending", title: "The new leader has no report of slip yet" }],
+  };
 
   test("has the problems that a machine reports a moment later", async () => {
-    const session = answering(
-      { status: {}, machines: [slip] },
-      { status: {}, machines: [{ ...slip, liveness: "live" }], problems: [{ kind: "disk_filling" }] },
-    );
+    const session = answering(pending, { status: {}, problems: [{ kind: "disk_filling" }] });
     const { overview } = await readCompleteSnapshot(session, Infinity);
     expect(overview.problems).toMatchObject([{ kind: "disk_filling" }]);
   });
 
   test("names the machines whose supervisors have not reported when the time is up", async () => {
-    const machines = [
-      slip,
-      { machineId: 2, name: "attic", liveness: "away" },
-      { name: "10.0.0.7", liveness: "unknown" },
-    ];
-    await expect(readCompleteSnapshot(answering({ status: {}, machines }), 0)).rejects.toThrow(
+    await expect(readCompleteSnapshot(answering(pending), 0)).rejects.toThrow(
       "The new leader has no report of slip yet.",
     );
   });

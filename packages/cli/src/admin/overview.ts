@@ -37,12 +37,9 @@ export async function readCompleteSnapshot(
 ): ReturnType<typeof readSnapshot> {
   for (;;) {
     const snapshot = await readSnapshot(session, signal);
-    const unknownNames = snapshot.overview.machines
-      .filter(({ machineId, liveness }) => machineId !== 0 && liveness === "unknown")
-      .map(({ name }) => name);
-    if (unknownNames.length === 0) return snapshot;
-    if (performance.now() > untilMs)
-      throw new ExitSignal(exitCodes.unhealthy, `The new leader has no report of ${listFewWords(unknownNames)} yet.`);
+    const pending = snapshot.overview.problems.find(({ kind }) => kind === "reports_pending");
+    if (pending === undefined) return snapshot;
+    if (performance.now() > untilMs) throw new ExitSignal(exitCodes.unhealthy, `${pending.title}.`);
     await delay(reportPollMs, undefined, { signal });
   }
 }

@@ -156,7 +156,12 @@ it("names a dead machine before what follows from it, also when a new leader has
   expect(findProblems({ ...view, status: short, machines })).toMatchObject([
     { title: "attic is dead", severity: "warning", sinceMs: 7n },
     { kind: "copies_short" },
+    { kind: "reports_pending", severity: "notice", title: "The new leader has no report of cellar and slip yet" },
   ]);
+});
+
+it("expects no report of a machine without a supervisor", () => {
+  expect(findProblems(viewWith({ machine: { machineId: 0, liveness: "unknown" } }))).toEqual([]);
 });
 
 it("says when one disk holds everything, and what that costs", () => {

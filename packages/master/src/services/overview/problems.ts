@@ -22,7 +22,7 @@ type Found = Generator<
 
 /** Everything that needs an administrator, the most urgent first. docs/operations/health.md lists the kinds. */
 export function findProblems(view: OverviewInput): Problem[] {
-  const found = [...ofReplicas(view), ...ofOneDisk(view), ...ofBackups(view)];
+  const found = [...ofPendingReports(view), ...ofReplicas(view), ...ofOneDisk(view), ...ofBackups(view)];
   const nodesById = new Map(view.status.nodes.map((node) => [node.nodeId, node]));
   for (const machine of view.machines) {
     const { name, liveness, condition } = machine;
@@ -43,6 +43,20 @@ export function findProblems(view: OverviewInput): Problem[] {
   return [...found, ...ofDifferences(view)]
     .sort((left, right) => rankOf(left) - rankOf(right))
     .map((problem) => create(ProblemSchema, problem));
+}
+
+/** Without this, the list would look complete after an election. Machines without a supervisor have the id 0. */
+function* ofPendingReports({ machines }: OverviewInput): Found {
+  const pending = machines.filter(({ machineId, liveness }) => machineId !== 0 && liveness === "unknown");
+  if (pending.length === 0) return;
+  yield {
+    kind: "reports_pending",
+    severity: "notice",
+    subject: "",
+    title: `The new leader has no report of ${listFewWords(pending.map(({ name }) => name))} yet`,
+    cause: "Problems such as a full disk or a failed backup may be missing from this list.",
+    action: "Wait a few seconds.",
+  };
 }
 
 function* ofDeadMachine({ name, host, masterIds, hasGateway, deadSinceMs }: Machine, nodes: readonly Node[]): Found {
