@@ -64,6 +64,7 @@ function Figures({ prediction }: { readonly prediction: Prediction }): ReactNode
         {receivers.map((receiver) => (
           <Receiver key={receiver.nodeId} {...receiver} />
         ))}
+        {prediction.otherReceiversBytes > 0 && figure("Other nodes get", formatBytes(prediction.otherReceiversBytes))}
         {figure("Repair can restore all", prediction.isRepairable ? "yes" : "no", !prediction.isRepairable)}
         {figure("Uploads go on", prediction.isWritable ? "yes" : "no", !prediction.isWritable)}
       </dl>

@@ -20,6 +20,8 @@ export interface Prediction {
   readonly isWritable: boolean;
   /** The few nodes that would get the most. */
   readonly receivers: readonly { readonly nodeId: number; readonly addedBytes: number }[];
+  /** What all further nodes would get together. */
+  readonly otherReceiversBytes: number;
 }
 
 const filesCountedMax = 10_000;
@@ -30,6 +32,10 @@ export function predictionFromWire(wire: PredictResponse): Prediction {
   const chunksByReplicas = wire.chunksByCopiesLeft.map(safeInteger);
   const filesLost = safeInteger(wire.filesLost);
   const isLossy = filesLost > 0 || (chunksByReplicas[0] ?? 0) > 0;
+  const receivers = wire.fills
+    .map(({ nodeId, addedBytes }) => ({ nodeId, addedBytes: safeInteger(addedBytes) }))
+    .filter(({ addedBytes }) => addedBytes > 0)
+    .sort((left, right) => right.addedBytes - left.addedBytes);
   return {
     tone: isLossy ? "crit" : isRepairable && isWritable ? "ok" : "warn",
     summary: firstSentence(wire.summary),
@@ -41,11 +47,8 @@ export function predictionFromWire(wire: PredictResponse): Prediction {
     repairMs: safeInteger(wire.repairMs),
     isRepairable,
     isWritable,
-    receivers: wire.fills
-      .map(({ nodeId, addedBytes }) => ({ nodeId, addedBytes: safeInteger(addedBytes) }))
-      .filter(({ addedBytes }) => addedBytes > 0)
-      .sort((left, right) => right.addedBytes - left.addedBytes)
-      .slice(0, receiversMax),
+    receivers: receivers.slice(0, receiversMax),
+    otherReceiversBytes: receivers.slice(receiversMax).reduce((sum, { addedBytes }) => sum + addedBytes, 0),
   };
 }
 
