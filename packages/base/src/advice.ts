@@ -20,7 +20,7 @@ export function describeOneDisk(replicaCount: number): Advice {
     title: "One disk holds every replica and every backup",
     cause: `${protection} If the disk is lost, everything is.`,
     action:
-      "To keep files for real, add two machines (docs/operations/machines.md). Until then, copy them elsewhere: holdfast get -r",
+      "To keep files for real, add two machines (docs/operations/machines.md). Until then, copy them elsewhere: npx holdfast get -r / ./copy",
   };
 }
 

@@ -133,7 +133,7 @@ function* ofMasters({ status }: OverviewInput, machine: Machine): Found {
         subject: name,
         title: `${name} is away`,
         cause: `The leader gets no answer from ${address}.`,
-        action: `Read run/${name}.log on ${machine.name}, and check its firewall.`,
+        action: `If it is not back in a minute, read run/${name}.log on ${machine.name}, and check its firewall.`,
       };
     else if (isBehind({ standing, appliedIndex }, status.index))
       yield {

@@ -103,7 +103,7 @@ export function RemoveForm({ node }: NodeFormProps): ReactNode {
   return (
     <CommandForm
       title={`Remove ${node.name}`}
-      text="It leaves the cluster permanently; its data folder can never come back."
+      text="It leaves the cluster permanently; its data folder can never come back. If it still runs, stop it afterwards."
       verb="Remove permanently"
       isDangerous
       command={{ case: "removeNode", value: { nodeId: node.nodeId, isForced } }}
