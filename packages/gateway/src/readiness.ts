@@ -21,6 +21,7 @@ export class Readiness {
   readonly #timers: Timers;
   readonly #waitingForAccounts = new Set<() => void>();
   #areAccountsSeeded = false;
+  #hadEnoughNodes = false;
   #answer: Promise<ReadinessAnswer> | undefined;
   #answeredAtMs = -Infinity;
 
@@ -62,7 +63,9 @@ export class Readiness {
   async #ask(): Promise<ReadinessAnswer> {
     try {
       const status = await this.#masters.queries.getClusterStatus(create(GetClusterStatusRequestSchema), { timeoutMs });
-      return readinessOf(status);
+      const answer = readinessOf(status, this.#hadEnoughNodes);
+      this.#hadEnoughNodes = answer.isReady;
+      return answer;
     } catch (thrown) {
       const reason = thrown instanceof HoldfastError ? thrown.message : "the masters did not answer";
       return { isReady: false, reason };
@@ -70,11 +73,18 @@ export class Readiness {
   }
 }
 
-/** Derives the readiness from the cluster's status. */
-export function readinessOf(status: GetClusterStatusResponse): ReadinessAnswer {
-  const writable = status.nodes.filter((node) => node.liveness === Liveness.LIVE && node.intent === Intent.ACTIVE);
+/**
+ * Derives the readiness from the cluster's status. While it depends on nodes that have yet to report to a new leader, it
+ * stays as it was: otherwise a load balancer would drop all gateways at once after an election.
+ */
+function readinessOf(status: GetClusterStatusResponse, hadEnoughNodes: boolean): ReadinessAnswer {
+  const active = status.nodes.filter(({ intent }) => intent === Intent.ACTIVE);
+  const writable = active.filter(({ liveness }) => liveness === Liveness.LIVE);
+  const unknown = active.filter(({ liveness }) => liveness === Liveness.UNSPECIFIED);
   const neededCount = Math.max(1, status.writeCopiesMin);
-  if (writable.length >= neededCount) return { isReady: true, reason: "ready" };
+  const mayBeEnough = writable.length + unknown.length >= neededCount;
+  if (writable.length >= neededCount || (mayBeEnough && hadEnoughNodes)) return { isReady: true, reason: "ready" };
+  if (mayBeEnough) return { isReady: false, reason: "The nodes have not reported to the new leader yet." };
   const fewer = writable.length === 0 ? "" : ", or keep one replica for now: holdfast admin replication 1";
   const reason =
     `Uploads need ${neededCount === 1 ? "a running node" : `${neededCount} running nodes`}, and the cluster has ${writable.length}. ` +
