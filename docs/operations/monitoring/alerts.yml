@@ -1,4 +1,5 @@
 # The masters decide what a problem is; these rules only say how long to wait.
+# A new leader knows some problems only seconds later, so alerts outlast a gap (Prometheus 2.42 or newer).
 groups:
   - name: holdfast
     rules:
@@ -11,18 +12,21 @@ groups:
       - alert: HoldfastCritical
         expr: max by (kind, subject) (holdfast_cluster_problem{severity="critical"})
         for: 1m
+        keep_firing_for: 2m
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.kind }} {{ $labels.subject }}: see holdfast admin health"
       - alert: HoldfastWarning
         expr: max by (kind, subject) (holdfast_cluster_problem{severity="warning"})
         for: 15m
+        keep_firing_for: 2m
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.kind }} {{ $labels.subject }}: see holdfast admin health"
       - alert: HoldfastNoSpareMachine
         expr: max(holdfast_cluster_can_lose_any_machine) == 0 and count(max by (machine) (holdfast_machine_up)) >= 3
         for: 1h
+        keep_firing_for: 2m
         labels: { severity: warning }
         annotations:
           summary: "The failure of one machine would stop the cluster: see holdfast admin machine ls"

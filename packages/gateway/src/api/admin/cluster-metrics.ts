@@ -86,7 +86,7 @@ function textOf(
     show("node_written_bytes_per_second", "What a node writes.", writeBytesPerSecond, { node });
   }
   for (const { name: machine, liveness, condition } of machines) {
-    show("machine_up", "0 while a machine is away.", liveness !== "away", { machine });
+    if (liveness !== "unknown") show("machine_up", "0 while a machine is away.", liveness !== "away", { machine });
     if (condition === undefined) continue;
     const { version, diskUsedBytes, diskFreeBytes, backupAtMs } = condition;
     show("machine_info", "The version that a machine runs.", 1, { machine, version });
