@@ -1,7 +1,7 @@
-import { spawn } from "node:child_process";
+import { execFileSync, spawn } from "node:child_process";
 import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
-import { mkdir, mkdtemp, readdir, readFile, rm } from "node:fs/promises";
+import { mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { create } from "@bufbuild/protobuf";
@@ -147,6 +147,28 @@ describe("the chunkserver process", () => {
     expect(second.exitCode).toBe(1);
     expect(await end(child, "SIGTERM")).toBe(0);
   });
+
+  it.runIf(process.platform === "linux" && process.getuid?.() === 0)(
+    "starts although another program has filled its second disk",
+    async () => {
+      const secondDisk = join(directory, "second");
+      await mkdir(secondDisk);
+      execFileSync("mount", ["-t", "tmpfs", "-o", "size=50m", "holdfast-second", secondDisk]);
+      try {
+        const flags = ["--more-data", join(secondDisk, "a")];
+        const node = await startNode("a", flags);
+        const ballastBytes = async () => (await stat(join(secondDisk, "a/holdfast.ballast"))).size;
+        await expect.poll(ballastBytes, { timeout: 20_000 }).toBe(mebibyte);
+        await end(node.process, "SIGTERM");
+        await expect(writeFile(join(secondDisk, "other"), new Uint8Array(50 * mebibyte))).rejects.toThrow("ENOSPC");
+
+        const again = await startNode("a", flags);
+        expect(await write(1, sampleBytes(70_000), [again])).toEqual([node.nodeId]);
+      } finally {
+        execFileSync("umount", ["--lazy", secondDisk]);
+      }
+    },
+  );
 
   it("keeps its identity and what is on its other disk when one disk is replaced by an empty folder", async () => {
     const secondDisk = join(directory, "second disk");

@@ -238,16 +238,20 @@ export const program = defineProgram({
       random: createNodeRandom(),
       disk: createNodeDisk(),
     };
-    // A file that reserves space on the disk and is deleted when a start needs that space.
-    const ballast = await maintainBallast({
-      ...ports,
-      folder: resolve(values.data),
-      sizeBytes: ballastBytes,
-      onChanged: (state) => logger[state === "given" ? "warn" : "info"]("process.ballast", { state }),
-    });
-    cleanup.defer(() => ballast.stop());
-    const { token, ...joining } = await readJoining(values);
     const directories = [values.data, ...values.moreData].map((path) => resolve(path));
+    // On each disk, a file that reserves space and is deleted when a start needs that space.
+    const ballasts = await Promise.all(
+      directories.map((folder) =>
+        maintainBallast({
+          ...ports,
+          folder,
+          sizeBytes: ballastBytes,
+          onChanged: (state) => logger[state === "given" ? "warn" : "info"]("process.ballast", { state, folder }),
+        }),
+      ),
+    );
+    for (const ballast of ballasts) cleanup.defer(ballast.stop);
+    const { token, ...joining } = await readJoining(values);
     const enrolment = await openEnrolment(
       {
         directories,
@@ -278,7 +282,7 @@ export const program = defineProgram({
       ...(enrolment === undefined ? {} : { enrol: enrolment.enrol, onNodesRefused: enrolment.onNodesRefused }),
     });
     cleanup.defer(() => chunkserver.stop());
-    ballast.start();
+    for (const ballast of ballasts) ballast.start();
     const health = await startHealthServer({
       // The health endpoint uses plain HTTP. In a cluster with certificates it therefore listens on loopback only.
       address: `${enrolment === undefined ? host : "127.0.0.1"}:${values.healthPort}`,
