@@ -37,15 +37,19 @@ export class Readiness {
     for (const wake of this.#waitingForAccounts) wake();
   }
 
-  /** Waits for the first accounts, but only for a few seconds: trouble with them must not lock the others out. */
-  async untilAccountsSeeded(): Promise<void> {
-    if (this.#areAccountsSeeded) return;
+  /**
+   * Waits for the first accounts, but only for a few seconds: trouble with them must not lock the others out. Returns
+   * whether they exist.
+   */
+  async untilAccountsSeeded(): Promise<boolean> {
+    if (this.#areAccountsSeeded) return true;
     const { promise, resolve: wake } = Promise.withResolvers<void>();
     const limit = this.#timers.after(accountsWaitMsMax, wake);
     this.#waitingForAccounts.add(wake);
     await promise;
     this.#waitingForAccounts.delete(wake);
     limit.cancel();
+    return this.#areAccountsSeeded;
   }
 
   /** Asks the leader at most twice a second, regardless of the number of calls. */

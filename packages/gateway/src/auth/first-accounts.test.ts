@@ -45,6 +45,11 @@ describe("while the default user is being created", () => {
     expect((await signIn()).caller.email).toBe(ada.email);
   });
 
+  test("if that takes long, its password is not called wrong", async () => {
+    const { signIn } = await startSlowly(3_600_000);
+    await expect(signIn()).rejects.toMatchObject({ kind: "unavailable" });
+  });
+
   test("the page is not told to ask for a set-up link", async () => {
     const { gateway, settle, scope } = await startSlowly(2000);
     expect(await settle(gateway.sessions.needsSetUp(scope()))).toBe(false);

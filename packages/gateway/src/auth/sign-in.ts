@@ -48,13 +48,22 @@ export async function signIn(
   const isKnownBrowser = attempts.some(({ kind }) => kind === "device");
   const client = addressAttempts(attempt.ip)[0]?.value ?? toHex(tokenSha256(email));
   await (isKnownBrowser ? admit() : deps.pace.take(client, admit));
-  await deps.readiness.untilAccountsSeeded();
+  const areAccountsSeeded = await deps.readiness.untilAccountsSeeded();
   const user = await findUser(deps.masters, { email }, scope);
   const isRight = await deps.hasher.verify(attempt.password, user?.passwordHash ?? deps.hasher.dummyHash);
-  if (!isRight || user === undefined || user.isDisabled)
-    throw new HoldfastError("unauthenticated", "The e-mail address or the password is wrong. Try again.");
+  if (!isRight || user === undefined || user.isDisabled) throw signInRefusal(areAccountsSeeded);
   if (factorsOf(user).length > 0) return beginTwoFactor(deps, { ...attempt, user }, scope);
   return startSession(deps, { ...attempt, user, attempts }, scope);
+}
+
+/** The same for an unknown address and a wrong password, so that nobody learns which accounts exist. */
+function signInRefusal(areAccountsSeeded: boolean): HoldfastError {
+  return areAccountsSeeded
+    ? new HoldfastError("unauthenticated", "The e-mail address or the password is wrong. Try again.")
+    : new HoldfastError(
+        "unavailable",
+        "Accounts are still being created. If address and password are right, try again in a minute.",
+      );
 }
 
 /** Implements `Sessions.setUp`. */
