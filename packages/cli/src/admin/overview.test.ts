@@ -22,9 +22,7 @@ describe("health right after an election", () => {
     expect(overview.problems).toMatchObject([{ kind: "disk_filling" }]);
   });
 
-  test("names the machines whose supervisors have not reported when the time is up", async () => {
-    await expect(readCompleteSnapshot(answering(pending), 0)).rejects.toThrow(
-      "The new leader has no report of slip yet.",
-    );
+  test("says what is missing when the time is up", async () => {
+    expect(await readCompleteSnapshot(answering(pending), 0)).toMatchObject({ isComplete: false, overview: pending });
   });
 });

@@ -2,7 +2,6 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/master";
 import { formatBytes, HoldfastError, listFewWords } from "@holdfast/base";
 import type { GetOverviewResponse, Machine } from "@holdfast/proto/machines/v1/machines";
-import { exitCodes, ExitSignal } from "../exit-code.ts";
 import { formatTable, formatTime } from "../output.ts";
 import type { Session } from "../session.ts";
 import { readStatus } from "./status-view.ts";
@@ -26,20 +25,18 @@ export async function readSnapshot(
 }
 
 /**
- * Like `readSnapshot`, but with the problems of every machine. A new leader learns of a full disk or a failed backup
- * only from the next report of that machine's supervisor, and calls the machine dead after ten seconds without one.
- * Errors: denied, unavailable; `ExitSignal` if a report is still missing at `untilMs` (of `performance.now`).
+ * Like `readSnapshot`, but waits until `untilMs` (of `performance.now`) for a new leader to hear of every machine and
+ * node, or to call them dead. Before that, problems may be missing. Errors: denied, unavailable.
  */
 export async function readCompleteSnapshot(
   session: Session,
   untilMs: number,
   signal?: AbortSignal,
-): ReturnType<typeof readSnapshot> {
+): Promise<Awaited<ReturnType<typeof readSnapshot>> & { readonly isComplete: boolean }> {
   for (;;) {
     const snapshot = await readSnapshot(session, signal);
-    const pending = snapshot.overview.problems.find(({ kind }) => kind === "reports_pending");
-    if (pending === undefined) return snapshot;
-    if (performance.now() > untilMs) throw new ExitSignal(exitCodes.unhealthy, `${pending.title}.`);
+    const isComplete = snapshot.overview.problems.every(({ kind }) => kind !== "reports_pending");
+    if (isComplete || performance.now() > untilMs) return { ...snapshot, isComplete };
     await delay(reportPollMs, undefined, { signal });
   }
 }

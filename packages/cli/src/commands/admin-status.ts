@@ -65,10 +65,11 @@ export const adminHealth = defineCommand({
     const session = await openSession();
     const untilMs = performance.now() + timeoutMs;
     for (;;) {
-      const { status, overview } = await readCompleteSnapshot(session, untilMs, signal);
+      const { status, overview, isComplete } = await readCompleteSnapshot(session, untilMs, signal);
       const { chunks } = status;
       const hasReplicas = Number(chunks?.under ?? 0) + Number(chunks?.missing ?? 0) + status.stagedFileCount === 0;
-      const isHealthy = hasReplicas && !(strict && overview.problems.some(({ severity }) => severity !== "notice"));
+      const isHealthy =
+        isComplete && hasReplicas && !(strict && overview.problems.some(({ severity }) => severity !== "notice"));
       if (isHealthy || !wait || performance.now() > untilMs) {
         output.document({
           isHealthy,

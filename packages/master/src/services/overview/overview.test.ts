@@ -102,6 +102,10 @@ it.each([
   ["master-2 is behind", { master: { appliedIndex: 1n } }],
   ["attic: its clock is 2 minutes behind", { node: { clockAheadMs: -120_000n } }],
   ["The disk of attic is 86 % full", { condition: { diskUsedBytes: 86n, diskFreeBytes: 14n } }],
+  [
+    "The disk of n:/more is 90 % full",
+    { node: { name: "n", disks: [{ path: "/more", sizeBytes: 100n, capacityBytes: 10n, freeBytes: 10n }] } },
+  ],
   ["The machines run different versions", { condition: { version: "2" } }],
   ["The certificate of attic ends in 12 days", { condition: { certificateEndsAtMs: nowMs + 12n * dayMs } }],
   ["The last backup on attic is 3 days old", { condition: { backupAtMs: nowMs - 3n * dayMs } }],
@@ -157,6 +161,12 @@ it("names a dead machine before what follows from it, also when a new leader has
     { title: "attic is dead", severity: "warning", sinceMs: 7n },
     { kind: "copies_short" },
     { kind: "reports_pending", severity: "notice", title: "The new leader has no report of cellar and slip yet" },
+  ]);
+});
+
+it("names a node that has yet to report, although its machine has", () => {
+  expect(findProblems(viewWith({ node: { name: "node-2", liveness: Liveness.UNSPECIFIED } }))).toMatchObject([
+    { kind: "reports_pending", title: "The new leader has no report of node-2 yet" },
   ]);
 });
 

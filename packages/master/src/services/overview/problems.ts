@@ -46,15 +46,19 @@ export function findProblems(view: OverviewInput): Problem[] {
 }
 
 /** Without this, the list would look complete after an election. Machines without a supervisor have the id 0. */
-function* ofPendingReports({ machines }: OverviewInput): Found {
-  const pending = machines.filter(({ machineId, liveness }) => machineId !== 0 && liveness === "unknown");
+function* ofPendingReports({ machines, status }: OverviewInput): Found {
+  const pendingMachines = machines.filter(({ machineId, liveness }) => machineId !== 0 && liveness === "unknown");
+  const pendingNodes = status.nodes.filter(
+    ({ liveness, intent }) => liveness === Liveness.UNSPECIFIED && intent === Intent.ACTIVE,
+  );
+  const pending = [...pendingMachines, ...pendingNodes];
   if (pending.length === 0) return;
   yield {
     kind: "reports_pending",
     severity: "notice",
     subject: "",
     title: `The new leader has no report of ${listFewWords(pending.map(({ name }) => name))} yet`,
-    cause: "Problems such as a full disk or a failed backup may be missing from this list.",
+    cause: "Problems such as a dead node, a full disk or a failed backup may be missing from this list.",
     action: "Wait a few seconds.",
   };
 }
@@ -67,7 +71,7 @@ function* ofDeadMachine({ name, host, masterIds, hasGateway, deadSinceMs }: Mach
     subject: name,
     sinceMs: deadSinceMs,
     title: `${name} is ${isInMaintenance ? "away for maintenance" : "dead"}`,
-    cause: `Nothing answers at ${host}.`,
+    cause: `No report comes from ${host}.`,
     action: "Start it again. If it is lost permanently, remove it.",
   };
 }
@@ -185,7 +189,7 @@ function* ofNodes(nodes: readonly Node[], machine: Machine): Found {
         cause: `Its replicas don't count. Its machine ${machine.name} answers.`,
         action: drillIds.length > 0 ? "A drill runs on it, and ends by itself." : "Start it again, or replace it.",
       };
-    for (const { path, state, capacityBytes, freeBytes } of liveness === Liveness.DEAD ? [] : disks) {
+    for (const { path, state, capacityBytes, sizeBytes, freeBytes } of liveness === Liveness.DEAD ? [] : disks) {
       const subject = `${name}:${path}`;
       if (state === "failed")
         yield {
@@ -196,9 +200,9 @@ function* ofNodes(nodes: readonly Node[], machine: Machine): Found {
           cause: `${path} takes no writes.`,
           action: "Replace it (docs/operations/nodes.md).",
         };
-      // The supervisor's figure, which counts other programs' files too, already stands for this disk.
+      // The supervisor's figure already stands for this disk.
       else if (!isFilled(machine.condition?.diskUsedBytes ?? 0n, machine.condition?.diskFreeBytes ?? 0n))
-        yield* ofDisk(subject, capacityBytes - freeBytes, freeBytes);
+        yield* ofDisk(subject, (sizeBytes || capacityBytes) - freeBytes, freeBytes);
     }
   }
 }
