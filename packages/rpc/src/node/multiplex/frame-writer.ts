@@ -1,22 +1,14 @@
-import { toBinary } from "@bufbuild/protobuf";
 import { messageOf } from "@holdfast/proto/plain";
-import {
-  FrameSchema,
-  type Frame,
-  type MultiplexRequestSchema,
-  type MultiplexResponseSchema,
-} from "@holdfast/proto/rpc/v1/rpc";
+import { FrameSchema, type Frame } from "@holdfast/proto/rpc/v1/rpc";
 import type { Timers } from "@holdfast/runtime";
-import { bulkBytesMin, headOfField } from "../../binding/bulk-field.ts";
 import { sizeOf, type EncodedMessage } from "../../binding/call.ts";
+import { encodeFrames, type OutgoingFrame } from "./frame-codec.ts";
 
 /** The sending side of the shared stream. */
 interface Carrier {
   send(message: EncodedMessage): Promise<void>;
   flush?(): void;
 }
-
-type BatchSchema = typeof MultiplexRequestSchema | typeof MultiplexResponseSchema;
 
 /** What a frame counts besides its message. */
 export const frameOverheadBytes = 64;
@@ -25,26 +17,18 @@ const batchBytesMax = 256 * 1024;
 /** While more than this is unsent, the stream is congested. */
 const backlogBytesMax = 4 * 1024 * 1024;
 
-/** A frame, with its field `message` apart. */
-interface WaitingFrame {
-  readonly frame: Frame;
-  message: EncodedMessage | undefined;
-}
-
 /** Gathers the frames of all calls during a turn of the event loop, and sends them as one message. */
 export class FrameWriter {
   readonly #carrier: Carrier;
-  readonly #schema: BatchSchema;
   readonly #timers: Timers;
-  #frames: WaitingFrame[] = [];
+  #frames: OutgoingFrame[] = [];
   #backlogBytes = 0;
   #isWriting = false;
   #isClosed = false;
   #written: PromiseWithResolvers<void> | undefined;
 
-  constructor(carrier: Carrier, schema: BatchSchema, timers: Timers) {
+  constructor(carrier: Carrier, timers: Timers) {
     this.#carrier = carrier;
-    this.#schema = schema;
     this.#timers = timers;
   }
 
@@ -80,7 +64,7 @@ export class FrameWriter {
   async #write(): Promise<void> {
     try {
       while (this.#frames.length > 0) {
-        const sent = this.#carrier.send(encodeBatch(this.#schema, this.#takeBatch()));
+        const sent = this.#carrier.send(encodeFrames(this.#takeBatch()));
         this.#carrier.flush?.();
         await sent;
       }
@@ -95,7 +79,7 @@ export class FrameWriter {
     this.#written = undefined;
   }
 
-  #takeBatch(): WaitingFrame[] {
+  #takeBatch(): OutgoingFrame[] {
     let count = 0;
     let batchBytes = 0;
     for (const { message } of this.#frames) {
@@ -107,20 +91,4 @@ export class FrameWriter {
     this.#backlogBytes -= batchBytes;
     return this.#frames.splice(0, count);
   }
-}
-
-/** File data stays a piece of its own; `toBinary` would copy it three times. Protobuf takes fields in any order. */
-function encodeBatch(schema: BatchSchema, frames: readonly WaitingFrame[]): EncodedMessage {
-  const pieces: Uint8Array[] = [];
-  const small: Uint8Array[] = [];
-  for (const { frame, message } of frames) {
-    const fields: Uint8Array[] = [toBinary(FrameSchema, frame)];
-    if (message !== undefined) fields.push(headOfField(FrameSchema.field.message, sizeOf(message)), ...message);
-    small.push(headOfField(schema.field.frames, sizeOf(fields)));
-    for (const piece of fields) {
-      if (piece.length < bulkBytesMin) small.push(piece);
-      else pieces.push(Buffer.concat(small.splice(0)), piece);
-    }
-  }
-  return small.length === 0 ? pieces : [...pieces, Buffer.concat(small)];
 }

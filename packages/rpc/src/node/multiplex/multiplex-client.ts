@@ -1,18 +1,14 @@
 import { InFlightMap, isHoldfastError, type HoldfastError } from "@holdfast/base";
-import {
-  MultiplexRequestSchema,
-  MultiplexResponseSchema,
-  MultiplexService,
-  type Frame,
-} from "@holdfast/proto/rpc/v1/rpc";
+import { MultiplexService, type Frame } from "@holdfast/proto/rpc/v1/rpc";
 import type { Clock, Timers } from "@holdfast/runtime";
 import type { ClientCall, EncodedMessage, OpenCall } from "../../binding/call.ts";
 import { pathOf, type WireTransport } from "../../binding/client-binding.ts";
-import { decodeMessage, wireCodec } from "../../binding/message-codec.ts";
+import { wireCodec } from "../../binding/message-codec.ts";
 import { watchCaller } from "../../binding/watch-caller.ts";
 import { fromWireError } from "../../errors/wire-error.ts";
 import { grpcStatus } from "../../errors/code-table.ts";
 import { CallFlow } from "./call-flow.ts";
+import { decodeFrames } from "./frame-codec.ts";
 import { FrameWriter } from "./frame-writer.ts";
 
 /** How long a server that has refused the stream, for example one of an older release, is not asked for it again. */
@@ -63,7 +59,7 @@ class SharedStream implements WireTransport {
 
   /** `onRetired` is called when it takes no more calls, perhaps twice. */
   constructor(carrier: ClientCall, timers: Timers, onRetired: (error?: unknown) => void) {
-    this.#writer = new FrameWriter(carrier, MultiplexRequestSchema, timers);
+    this.#writer = new FrameWriter(carrier, timers);
     this.#timers = timers;
     this.#onRetired = onRetired;
     void this.#read(carrier);
@@ -86,7 +82,7 @@ class SharedStream implements WireTransport {
     let cause: unknown;
     try {
       for (let bytes = await carrier.receive(); bytes !== undefined; bytes = await carrier.receive())
-        for (const frame of decodeMessage(MultiplexResponseSchema, bytes).frames) this.#take(frame);
+        for (const frame of decodeFrames(bytes)) this.#take(frame);
     } catch (error) {
       cause = error;
     }
@@ -127,7 +123,7 @@ class MultiplexedCall implements ClientCall {
     const frame = this.#writer.add(this.#callId);
     frame.path = open.path;
     frame.requestId = open.requestId;
-    if (open.timeoutMs !== undefined) frame.timeoutMs = Math.max(1, Math.ceil(open.timeoutMs));
+    if (open.timeoutMs !== undefined) frame.timeoutMs = Math.min(Math.max(1, Math.ceil(open.timeoutMs)), uint32Max);
     this.#unwatch = watchCaller(open, timers, this);
   }
 

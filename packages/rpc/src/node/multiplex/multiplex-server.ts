@@ -1,5 +1,5 @@
 import { HoldfastError, InFlightMap } from "@holdfast/base";
-import { MultiplexRequestSchema, MultiplexResponseSchema, type Frame } from "@holdfast/proto/rpc/v1/rpc";
+import type { Frame } from "@holdfast/proto/rpc/v1/rpc";
 import type { Timer, Timers } from "@holdfast/runtime";
 import {
   callerGone,
@@ -10,10 +10,10 @@ import {
   type RemoteCall,
 } from "../../binding/call.ts";
 import { LazyAbort } from "../../binding/lazy-abort.ts";
-import { decodeMessage } from "../../binding/message-codec.ts";
 import { toWireError } from "../../errors/wire-error.ts";
 import type { PeerIdentity } from "../../peer-identity.ts";
 import { CallFlow } from "./call-flow.ts";
+import { decodeFrames } from "./frame-codec.ts";
 import { FrameWriter } from "./frame-writer.ts";
 
 /** The server's side of one shared stream. It turns frames into calls. */
@@ -28,7 +28,7 @@ export class MultiplexServer {
   /** `accept` has to answer or refuse each call. */
   constructor(carrier: RemoteCall, timers: Timers, accept: (path: string, call: RemoteCall) => void) {
     this.carrier = carrier;
-    this.writer = new FrameWriter(carrier, MultiplexResponseSchema, timers);
+    this.writer = new FrameWriter(carrier, timers);
     this.timers = timers;
     this.#accept = accept;
   }
@@ -39,7 +39,7 @@ export class MultiplexServer {
     writer.add(0);
     try {
       for (let bytes = await carrier.receive(); bytes !== undefined; bytes = await carrier.receive()) {
-        for (const frame of decodeMessage(MultiplexRequestSchema, bytes).frames) this.#take(frame);
+        for (const frame of decodeFrames(bytes)) this.#take(frame);
         // A client that does not read its answers gets no more.
         if (writer.isCongested) await writer.written();
       }

@@ -1,0 +1,132 @@
+// The protobuf encoding of `MultiplexRequest` and `MultiplexResponse`, which are alike. It is written out because every
+// call passes it four times, and `toBinary` would copy file data (ADR 51). A test compares it with the library's.
+// Source: https://protobuf.dev/programming-guides/encoding/
+import { BinaryReader, WireType } from "@bufbuild/protobuf/wire";
+import { HoldfastError, plainBytes } from "@holdfast/base";
+import { messageOf } from "@holdfast/proto/plain";
+import { FrameSchema, MultiplexRequestSchema, type Frame } from "@holdfast/proto/rpc/v1/rpc";
+import { bulkBytesMin, headOfField } from "../../binding/bulk-field.ts";
+import { sizeOf, type EncodedMessage } from "../../binding/call.ts";
+
+/** A frame, with its field `message` apart. */
+export interface OutgoingFrame {
+  readonly frame: Frame;
+  message: EncodedMessage | undefined;
+}
+
+const framesField = MultiplexRequestSchema.field.frames;
+const varintTag = ({ number }: { readonly number: number }): number => number * 8 + WireType.Varint;
+const lengthTag = ({ number }: { readonly number: number }): number => number * 8 + WireType.LengthDelimited;
+const { field } = FrameSchema;
+const tags = {
+  callId: varintTag(field.callId),
+  path: lengthTag(field.path),
+  requestId: lengthTag(field.requestId),
+  timeoutMs: varintTag(field.timeoutMs),
+  message: lengthTag(field.message),
+  creditBytes: varintTag(field.creditBytes),
+  isLast: varintTag(field.isLast),
+  error: lengthTag(field.error),
+  isCancelled: varintTag(field.isCancelled),
+  isClosing: varintTag(field.isClosing),
+} satisfies Record<keyof typeof field, number>;
+/** Each field has a tag of one byte, and a number or length of up to five. */
+const headsBytesMax = 6 * FrameSchema.fields.length;
+
+/** Encodes frames as one message. File data stays a piece of its own, and is not copied. */
+export function encodeFrames(frames: readonly OutgoingFrame[]): EncodedMessage {
+  const pieces: Uint8Array[] = [];
+  const small: Uint8Array[] = [];
+  for (const outgoing of frames) {
+    const fields = encodeFields(outgoing);
+    const { message = [] } = outgoing;
+    small.push(headOfField(framesField, fields.length + sizeOf(message)), fields);
+    for (const piece of message) {
+      if (piece.length < bulkBytesMin) small.push(piece);
+      else pieces.push(Buffer.concat(small.splice(0)), piece);
+    }
+  }
+  if (small.length > 0) pieces.push(Buffer.concat(small));
+  return pieces;
+}
+
+/** A frame up to the content of `message`, which comes last. Protobuf takes fields in any order. */
+function encodeFields({ frame, message }: OutgoingFrame): Uint8Array {
+  const pathBytes = Buffer.byteLength(frame.path);
+  const requestIdBytes = Buffer.byteLength(frame.requestId);
+  const target = Buffer.allocUnsafe(headsBytesMax + pathBytes + requestIdBytes + frame.error.length);
+  let end = writeHead(target, 0, tags.callId, frame.callId);
+  if (pathBytes > 0) {
+    end = writeHead(target, end, tags.path, pathBytes);
+    end += target.write(frame.path, end);
+  }
+  if (requestIdBytes > 0) {
+    end = writeHead(target, end, tags.requestId, requestIdBytes);
+    end += target.write(frame.requestId, end);
+  }
+  if (frame.error.length > 0) {
+    end = writeHead(target, end, tags.error, frame.error.length);
+    target.set(frame.error, end);
+    end += frame.error.length;
+  }
+  if (frame.timeoutMs > 0) end = writeHead(target, end, tags.timeoutMs, frame.timeoutMs);
+  if (frame.creditBytes > 0) end = writeHead(target, end, tags.creditBytes, frame.creditBytes);
+  if (frame.isLast) end = writeHead(target, end, tags.isLast, 1);
+  if (frame.isCancelled) end = writeHead(target, end, tags.isCancelled, 1);
+  if (frame.isClosing) end = writeHead(target, end, tags.isClosing, 1);
+  if (message !== undefined) end = writeHead(target, end, tags.message, sizeOf(message));
+  return target.subarray(0, end);
+}
+
+/** Writes a tag and a varint of up to 32 bits. Returns the position after them. */
+function writeHead(target: Uint8Array, position: number, tag: number, value: number): number {
+  let end = position;
+  let rest = value;
+  target[end++] = tag;
+  for (; rest > 127; rest >>>= 7) target[end++] = (rest & 127) | 128;
+  target[end++] = rest;
+  return end;
+}
+
+/** Decodes frames, which share the memory of `bytes`. Unknown fields are skipped. Errors: `invalidArgument`. */
+export function decodeFrames(bytes: Uint8Array): readonly Frame[] {
+  const reader = new BinaryReader(plainBytes(bytes));
+  const frames: Frame[] = [];
+  try {
+    while (reader.pos < reader.len) {
+      const tag = reader.uint32();
+      if (tag === lengthTag(framesField)) frames.push(readFrame(reader));
+      else skipField(reader, tag);
+    }
+  } catch (cause) {
+    throw new HoldfastError("invalidArgument", "the bytes received are not frames of calls", { cause });
+  }
+  return frames;
+}
+
+function readFrame(reader: BinaryReader): Frame {
+  const lengthBytes = reader.uint32();
+  const end = reader.pos + lengthBytes;
+  const frame = messageOf(FrameSchema, {});
+  while (reader.pos < end) {
+    const tag = reader.uint32();
+    if (tag === tags.callId) frame.callId = reader.uint32();
+    else if (tag === tags.path) frame.path = reader.string();
+    else if (tag === tags.requestId) frame.requestId = reader.string();
+    else if (tag === tags.timeoutMs) frame.timeoutMs = reader.uint32();
+    else if (tag === tags.message) frame.message = reader.bytes();
+    else if (tag === tags.creditBytes) frame.creditBytes = reader.uint32();
+    else if (tag === tags.isLast) frame.isLast = reader.bool();
+    else if (tag === tags.error) frame.error = reader.bytes();
+    else if (tag === tags.isCancelled) frame.isCancelled = reader.bool();
+    else if (tag === tags.isClosing) frame.isClosing = reader.bool();
+    else skipField(reader, tag);
+  }
+  if (reader.pos !== end) throw new RangeError("a field is longer than its frame");
+  return frame;
+}
+
+function skipField(reader: BinaryReader, tag: number): void {
+  if (tag < 8) throw new RangeError("a field has the number 0");
+  reader.skip(tag & 7, tag >>> 3);
+}
