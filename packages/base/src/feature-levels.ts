@@ -9,6 +9,7 @@ export const featureLevels = {
   sharing: 7,
   devices: 8,
   objects: 9,
+  isolation: 10,
 } as const;
 
 /** The highest level that this build knows. */

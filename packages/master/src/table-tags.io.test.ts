@@ -1,6 +1,7 @@
 import { globSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
+import { isProjectionTag } from "./domain/store/tables.ts";
 
 /** Read from the sources, because many tables are private to their file. */
 const tables = globSync("**/*.ts", { cwd: import.meta.dirname })
@@ -19,5 +20,5 @@ test("tables have unique tags and names", () => {
 });
 
 test("no table of the domain has a projection's tag, whose rows masters do not compare", () => {
-  expect(tables.filter(({ file, tag }) => file.startsWith("domain") && Number(tag) >= 0x60)).toEqual([]);
+  expect(tables.filter(({ file, tag }) => file.startsWith("domain") && isProjectionTag(Number(tag)))).toEqual([]);
 });

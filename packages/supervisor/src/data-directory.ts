@@ -33,7 +33,7 @@ export interface DataDirectory {
 const identityName = "holdfast.json";
 const pidName = "supervisor.pid";
 /** See `dataFormat` in packages/master. */
-const formatNewest = 12;
+const formatNewest = 13;
 
 /**
  * Creates or opens the data directory and locks it for this process. Errors (`precondition`): not writable, files of

@@ -1,8 +1,8 @@
 import { ByteReader, ByteWriter } from "@holdfast/base";
 import { progressTable } from "../domain/kernel/state.ts";
-import { isDerivedKey } from "../domain/store/tables.ts";
+import { isDerivedKey, isProjectionTag } from "../domain/store/tables.ts";
 
-/** The key of the row that holds the digest of all others. It sorts last. */
+/** The key of the row that holds the digest of all others. */
 export const digestKey = Uint8Array.of(0x7f);
 
 /** Whether this is `digestKey`. */
@@ -11,8 +11,6 @@ export function isDigestKey(key: Uint8Array): boolean {
 }
 
 const sumModulus = 2 ** 48;
-/** Tables from here on belong to projections, and may differ between masters. */
-const firstProjectionTag = 0x60;
 
 /** The remainder of a sum that is less than one modulus out of range; `%` is slow for numbers this large. */
 function wrap(sum: number): number {
@@ -40,7 +38,7 @@ export class TableDigest {
     this.rowCount += Number(after !== undefined) - Number(before !== undefined);
     const difference = ((after ?? 0) >>> 0) - ((before ?? 0) >>> 0);
     const tag = key[0] ?? 0;
-    if (tag < firstProjectionTag && tag !== progressTable.tag && !isDerivedKey(key))
+    if (!isProjectionTag(tag) && tag !== progressTable.tag && !isDerivedKey(key))
       this.#sharedSum = wrap(this.#sharedSum + difference);
     else this.#otherSum = wrap(this.#otherSum + difference);
   }

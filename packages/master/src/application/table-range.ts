@@ -26,7 +26,7 @@ export async function* tableRange<K extends readonly unknown[], V>(
   }
 }
 
-/** The first key after all keys with this prefix. Table tags are below 0x80, so there always is one. */
+/** The first key after all keys with this prefix. Table tags are below 0xff, so there always is one. */
 function afterPrefix(prefix: Uint8Array): Uint8Array {
   const end = new Uint8Array(prefix);
   for (let at = end.length - 1; at >= 0; at--) {

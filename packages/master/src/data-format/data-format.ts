@@ -17,10 +17,11 @@ const formatsOfLevels: Readonly<Record<keyof typeof featureLevels, number>> = {
   sharing: 10,
   devices: 11,
   objects: 12,
+  isolation: 13,
 };
 
 /** Version of the tables and events. A release that adds to either increases it. */
-export const dataFormat = 12;
+export const dataFormat = 13;
 
 /** From this format on, every version that may open the tables keeps their digest up to date. */
 export const digestFormat = formatsOfLevels.integrity;

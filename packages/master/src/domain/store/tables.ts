@@ -6,7 +6,8 @@ import type { ValueCodec } from "./value-codec.ts";
  * The tables that `decide` reads and `evolve` writes, as a synchronous key-value store of bytes. A key consists of the
  * table's tag and the key's parts, encoded so that bytes sort in the order of the table. Ranges of tags: 0x01-0x1f
  * files, accounts, uploads, cluster; 0x20-0x2f chunks; 0x30-0x3f nodes; 0x40-0x43 rows that are derived from others;
- * 0x44-0x5f signing in, devices; 0x60-0x7f projections, which `evolve` does not use.
+ * 0x44-0x5f signing in, devices; 0x60-0x7f projections, which `evolve` does not use; 0x80-0xfe tables of any
+ * feature that were added from feature level 10 on.
  */
 export interface ByteView {
   get(key: Uint8Array): Uint8Array | undefined;
@@ -40,6 +41,11 @@ export function isDerivedKey(key: Uint8Array): boolean {
   return kind >= firstDerivedTag && kind <= lastDerivedTag;
 }
 
+/** Whether a tag belongs to a projection. The rows of projections may differ between masters. */
+export function isProjectionTag(tag: number): boolean {
+  return tag >= 0x60 && tag <= 0x7f;
+}
+
 /** Tag of the table with the nodes of ordered sets. */
 export const orderedNodeTag = 0x05;
 /** Tag of the table with the highest node number of each ordered set. */
@@ -47,7 +53,7 @@ export const orderedCursorTag = 0x06;
 
 /** Declares a table. The types of key and value are inferred. */
 export function defineTable<const K extends readonly unknown[], V>(table: Table<K, V>): Table<K, V> {
-  assert(table.tag > 0 && table.tag < 0x80, "a table's tag is one byte below 0x80");
+  assert(table.tag > 0 && table.tag < 0xff, "a table's tag is one byte below 0xff");
   return table;
 }
 
