@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { HoldfastError, toHex } from "@holdfast/base";
+import { HoldfastError, networkOf, toHex } from "@holdfast/base";
 import { AttemptKeySchema, CountAttemptsSchema, type AttemptKey } from "@holdfast/proto/master/v1/master";
 import type { Random, Timers } from "@holdfast/runtime";
 import type { Masters, RequestScope } from "../fs/ports.ts";
@@ -73,14 +73,6 @@ export function linkAttempts(email: string, ip: string | undefined): readonly At
 /** Behind an untrusted proxy all users share an address, so it is not counted there. */
 export function addressAttempts(ip: string | undefined): readonly Attempt[] {
   return ip === undefined ? [] : [{ kind: "address", value: networkOf(ip) }];
-}
-
-/** The first half of an IPv6 address, because every connection to the Internet has 2^64 with the same one. */
-export function networkOf(ip: string): string {
-  if (!ip.includes(":")) return ip;
-  const [head = [], tail = []] = ip.split("::").map((groups) => (groups === "" ? [] : groups.split(":")));
-  const zeros = Array.from({ length: 8 - head.length - tail.length }, () => "0");
-  return [...head, ...zeros, ...tail].slice(0, 4).join(":");
 }
 
 /** Implements `Attempts` with the masters. */

@@ -1,5 +1,14 @@
 import { create } from "@bufbuild/protobuf";
-import { encodeUtf8, HoldfastError, ignoringKinds, linkGoneMessage, must, parseObject, toHex } from "@holdfast/base";
+import {
+  encodeUtf8,
+  HoldfastError,
+  ignoringKinds,
+  linkClient,
+  linkGoneMessage,
+  must,
+  parseObject,
+  toHex,
+} from "@holdfast/base";
 import {
   ForgetAttemptsSchema,
   ResolveLinkRequestSchema,
@@ -84,7 +93,7 @@ export class LinkVisits {
     }
     const senderName = request.senderName ?? brought?.senderName ?? "";
     const pass: Pass = { visitorId, senderName, passwordRevision, unlockedUntilMs };
-    const caller = isLocked() ? undefined : callerOf(link, pass);
+    const caller = isLocked() ? undefined : callerOf(link, pass, request.ip);
     return {
       link,
       caller,
@@ -163,16 +172,21 @@ function idOf(bytes: Uint8Array): number {
   return bytes.subarray(0, 6).reduce((id, byte) => id * 0x100 + byte, 0) + 1;
 }
 
-function callerOf(link: ResolveLinkResponse, { visitorId, senderName, passwordRevision }: Pass): Caller {
+function callerOf(
+  link: ResolveLinkResponse,
+  { visitorId, senderName, passwordRevision }: Pass,
+  ip: string | undefined,
+): Caller {
   const { linkId, isUploadOnly, uploadBytesLeft } = link;
   const { entryId } = must(link.entry, "a link has an entry");
+  const client = linkClient(link.sharerId, linkId, ip);
   return {
     userId: linkId,
     email: "",
     isAdmin: false,
     rootEntryId: entryId,
     access: { isApp: true, isReadOnly: !isUploadOnly, mayDeletePermanently: false, folderId: entryId },
-    visitor: { visitorId: BigInt(visitorId), senderName, passwordRevision, isUploadOnly, uploadBytesLeft },
+    visitor: { visitorId: BigInt(visitorId), client, senderName, passwordRevision, isUploadOnly, uploadBytesLeft },
     confirmedAtMs: 0,
     lastUse: { atMs: 0, address: "" },
     tokenSha256: new Uint8Array(0),

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { encodeUtf8, HoldfastError, ignoringKinds, toHex } from "@holdfast/base";
+import { encodeUtf8, HoldfastError, ignoringKinds, toHex, networkOf } from "@holdfast/base";
 import {
   CreateS3KeySchema,
   GetAppPasswordRequestSchema,
@@ -9,7 +9,6 @@ import {
 import type { Caller, RequestScope } from "../fs/ports.ts";
 import { onBehalfOf } from "../fs/requester.ts";
 import type { AppPasswordRequest } from "./app-passwords.ts";
-import { networkOf } from "./attempts.ts";
 import { refreshCaller } from "./authenticate.ts";
 import { callerOfApp, type SessionsDeps } from "./session-deps.ts";
 import { isAccessKeyIdShaped, newS3Key, s3KeySha256 } from "./token.ts";

@@ -1,3 +1,5 @@
+import type { ClientId } from "@holdfast/base";
+
 /** Re-exports the interfaces to masters and chunkservers, which `@holdfast/client` implements. */
 export type {
   ByteRange,
@@ -25,6 +27,8 @@ export interface Access {
 /** Somebody who came by a link. See `holdfast.master.v1.LinkPrincipal`. */
 interface Visitor {
   readonly visitorId: bigint;
+  /** Whose share of the gateway's resources the visitor uses. */
+  readonly client: ClientId;
   readonly senderName: string;
   readonly passwordRevision: number;
   readonly isUploadOnly: boolean;

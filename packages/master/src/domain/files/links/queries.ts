@@ -50,6 +50,7 @@ export function resolveLink(
     hasVisitorLimit: link.visitorsMax !== 0,
     isVisitRecorded: isRecorded(tables, { link, visitorId }, { isTransfer: false, atMs: nowMs }),
     isTransferRecorded: isRecorded(tables, { link, visitorId }, { isTransfer: true, atMs: nowMs }),
+    sharerId: link.userId,
     sharerName: profileOf(tables, link.userId)?.name || profileOf(tables, found.ownerId)?.name,
     needsPlace: needsPlace(link, visitorId, nowMs),
     placesLeft: Math.max(0, link.visitorsMax - link.visitorCount),

@@ -1,0 +1,44 @@
+/** Defines who counts as one client when a shared resource is divided (docs/operations/limits.md). */
+import type { Brand } from "./ids.ts";
+
+/**
+ * Identifies a client as a path of up to three levels, separated by slashes. A resource is first divided between the
+ * top levels, and each share is then divided between the levels below it. Creating more sessions, keys, links or
+ * addresses therefore never increases a share.
+ */
+export type ClientId = Brand<string, "ClientId">;
+
+/** The work that the cluster does on its own behalf, such as indexing. */
+export const systemClient = "system" as ClientId;
+
+/** Returns the client for an account, including all of its sessions, app passwords and S3 keys. */
+export function accountClient(userId: number | bigint): ClientId {
+  return `account ${userId}` as ClientId;
+}
+
+/**
+ * Returns the client for a visitor of a link. All links that one account has created have a single share, which is
+ * separate from the share of the account itself. `ip` is undefined if the visitor's address is unknown.
+ */
+export function linkClient(sharerId: number | bigint, linkId: number | bigint, ip: string | undefined): ClientId {
+  return `links ${sharerId}/${linkId}/${ip === undefined ? "unknown" : networkOf(ip)}` as ClientId;
+}
+
+/**
+ * Returns the client for somebody who is not signed in. All such clients have a single share. It is divided between
+ * sites (IPv4 /24, IPv6 /48) and then between addresses (IPv6 /64). `ip` is undefined if a proxy hides the address.
+ */
+export function anonymousClient(ip: string | undefined): ClientId {
+  const network = ip === undefined ? "unknown" : networkOf(ip);
+  return `anonymous/${network.replace(/[.:][^.:]*$/, "")}/${network}` as ClientId;
+}
+
+/** Returns an IPv4 address unchanged, and the /64 prefix of an IPv6 address, because one subscriber owns all of it. */
+export function networkOf(ip: string): string {
+  // A proxy may report any text as the address.
+  const address = ip.replaceAll("/", "");
+  if (!address.includes(":")) return address;
+  const [head = [], tail = []] = address.split("::").map((groups) => (groups === "" ? [] : groups.split(":")));
+  const zeros = Array.from({ length: 8 - head.length - tail.length }, () => "0");
+  return [...head, ...zeros, ...tail].slice(0, 4).join(":");
+}

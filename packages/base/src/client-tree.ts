@@ -1,0 +1,114 @@
+import type { ClientId } from "./client-id.ts";
+
+/** One level of a `ClientId`. It exists only while there are items at or below it. */
+interface Level<T> {
+  readonly path: string;
+  readonly parent: Level<T> | undefined;
+  /** In the order of their next turns. */
+  readonly children: Set<Level<T>>;
+  /** Oldest first. */
+  readonly items: Set<T>;
+  weight: number;
+}
+
+/**
+ * A set of weighted items, grouped by the levels of their clients. It answers the questions that fair division asks:
+ * how much a client holds, which client holds the most, and whose turn is next. Items must be distinct.
+ */
+export class ClientTree<T> {
+  readonly #root: Level<T> = newLevel("", undefined);
+  readonly #levels = new Map<string, Level<T>>();
+  readonly #places = new Map<T, { readonly level: Level<T>; readonly weight: number }>();
+
+  /** The sum of all weights. */
+  get weight(): number {
+    return this.#root.weight;
+  }
+
+  /** Returns all items, oldest first. */
+  items(): Iterable<T> {
+    return this.#places.keys();
+  }
+
+  /** Adds an item as the newest of its client. An item that is already present is moved. */
+  set(item: T, client: ClientId, weight = 1): void {
+    this.delete(item);
+    const level = this.#levelAt(client);
+    level.items.add(item);
+    this.#places.set(item, { level, weight });
+    for (let at: Level<T> | undefined = level; at !== undefined; at = at.parent) at.weight += weight;
+  }
+
+  /** Removes an item. Returns false if it was not present. */
+  delete(item: T): boolean {
+    const place = this.#places.get(item);
+    if (place === undefined) return false;
+    this.#places.delete(item);
+    place.level.items.delete(item);
+    for (let at: Level<T> | undefined = place.level; at !== undefined; at = at.parent) {
+      at.weight -= place.weight;
+      if (at.items.size === 0 && at.children.size === 0 && at.parent?.children.delete(at)) this.#levels.delete(at.path);
+    }
+    return true;
+  }
+
+  /** Returns the weight at each level of a client, starting with the top level. */
+  weightsOf(client: ClientId): number[] {
+    const weights: number[] = [];
+    for (let end = client.indexOf("/"); end >= 0; end = client.indexOf("/", end + 1))
+      weights.push(this.#levels.get(client.slice(0, end))?.weight ?? 0);
+    weights.push(this.#levels.get(client)?.weight ?? 0);
+    return weights;
+  }
+
+  /**
+   * Returns the items of the client that holds the most, oldest first. With `sharingWith`, only the clients that have
+   * the same top level as that client are considered.
+   */
+  itemsOfLargest(sharingWith?: ClientId): ReadonlySet<T> {
+    let level = sharingWith === undefined ? this.#root : this.#levels.get(sharingWith.split("/", 1)[0] ?? "");
+    while (level !== undefined && level.items.size === 0) {
+      let largest: Level<T> | undefined;
+      for (const child of level.children) if (largest === undefined || child.weight >= largest.weight) largest = child;
+      level = largest;
+    }
+    return level?.items ?? new Set();
+  }
+
+  /** Removes and returns the oldest item of the next client in round-robin order whose oldest item `isReady`. */
+  takeInTurn(isReady: (item: T) => boolean): T | undefined {
+    const item = firstReady(this.#root, isReady);
+    if (item === undefined) return undefined;
+    for (let at = this.#places.get(item)?.level; at?.parent !== undefined; at = at.parent) {
+      at.parent.children.delete(at);
+      at.parent.children.add(at);
+    }
+    this.delete(item);
+    return item;
+  }
+
+  #levelAt(path: string): Level<T> {
+    const known = this.#levels.get(path);
+    if (known !== undefined) return known;
+    const slash = path.lastIndexOf("/");
+    const parent = slash < 0 ? this.#root : this.#levelAt(path.slice(0, slash));
+    const level = newLevel(path, parent);
+    parent.children.add(level);
+    this.#levels.set(path, level);
+    return level;
+  }
+}
+
+function newLevel<T>(path: string, parent: Level<T> | undefined): Level<T> {
+  return { path, parent, children: new Set(), items: new Set(), weight: 0 };
+}
+
+function firstReady<T>({ items, children }: Level<T>, isReady: (item: T) => boolean): T | undefined {
+  const [oldest] = items;
+  if (oldest !== undefined && isReady(oldest)) return oldest;
+  for (const child of children) {
+    const item = firstReady(child, isReady);
+    if (item !== undefined) return item;
+  }
+  return undefined;
+}

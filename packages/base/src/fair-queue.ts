@@ -1,0 +1,56 @@
+import type { ClientId } from "./client-id.ts";
+import { ClientTree } from "./client-tree.ts";
+
+export interface FairQueueLimits {
+  /** The most items that may wait for one top-level client, such as an account or all links of an account. */
+  readonly perClientMax: number;
+  readonly totalMax: number;
+}
+
+/**
+ * A bounded queue that serves clients in round-robin order, and the items of each client in the order of their arrival.
+ * When it is full, the client with the most items loses one, so a flood never keeps other clients out. Items must be
+ * distinct.
+ */
+export class FairQueue<T> {
+  readonly #limits: FairQueueLimits;
+  readonly #tree = new ClientTree<T>();
+
+  constructor(limits: FairQueueLimits) {
+    this.#limits = limits;
+  }
+
+  get size(): number {
+    return this.#tree.weight;
+  }
+
+  /** Returns all items, oldest first. */
+  items(): Iterable<T> {
+    return this.#tree.items();
+  }
+
+  /**
+   * Adds an item. If that exceeds a limit, the newest item of the client with the most items is removed and returned,
+   * and the caller must refuse it. This can be `item` itself.
+   */
+  push(client: ClientId, item: T): T | undefined {
+    const tree = this.#tree;
+    tree.set(item, client);
+    const [ownCount = 0] = tree.weightsOf(client);
+    const isOverOwnLimit = ownCount > this.#limits.perClientMax;
+    if (!isOverOwnLimit && tree.weight <= this.#limits.totalMax) return undefined;
+    const dropped = [...tree.itemsOfLargest(isOverOwnLimit ? client : undefined)].at(-1) ?? item;
+    tree.delete(dropped);
+    return dropped;
+  }
+
+  /** Removes and returns the next item. A client whose oldest item is not ready is skipped and keeps its place. */
+  shift(isReady: (item: T) => boolean = () => true): T | undefined {
+    return this.#tree.takeInTurn(isReady);
+  }
+
+  /** Removes an item, for example because its request was cancelled. Returns false if it was not waiting. */
+  delete(item: T): boolean {
+    return this.#tree.delete(item);
+  }
+}
