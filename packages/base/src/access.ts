@@ -93,9 +93,11 @@ export function judgeAccess(principal: Principal, action: Action, target: Access
   }
 }
 
-function judgeAccount({ userId, folderId }: AccountPrincipal, action: Action, target: AccessTarget): AccessVerdict {
+function judgeAccount(account: AccountPrincipal, action: Action, target: AccessTarget): AccessVerdict {
+  const { userId, folderId, appPasswordId } = account;
   const role = roleOf(userId, target);
   if (role === 0 || (folderId !== 0 && !isWithin(target, folderId))) return "absent";
+  if (action === "purge" && appPasswordId !== undefined) return "denied";
   if (action !== "change" && action !== "purge") return role >= roleNeeded[action] ? "allowed" : "denied";
   // These two change the folder that the entry is in, so its own shares don't count.
   const { entryId } = target;

@@ -5,6 +5,7 @@ import type { Granted, Resource, Resources } from "./feature.ts";
 import { refuse } from "./refusals.ts";
 
 const limitedToFolder = refuse("denied", "This app password is limited to one folder and can't do this.");
+const mayNotPurge = refuse("denied", "This app password is not allowed to delete files permanently.");
 const needsAccount = refuse("denied", "Only somebody with an account can do this.");
 
 /** The account that asks, with the limits of its app password. Errors: `denied`. */
@@ -37,6 +38,10 @@ export const ownWriter: Resource<AccountPrincipal> = (_tables, principal) => {
 /** As `ownAccount`, for what concerns all of its files, such as the trash. */
 export const wholeAccount: Resource<AccountPrincipal> = (tables, principal) =>
   principal.kind === "account" && principal.folderId !== 0 ? limitedToFolder : ownAccount(tables, principal);
+
+/** As `wholeAccount`, for a request that deletes data permanently. Restricted app passwords are refused too. */
+export const purgingAccount: Resource<AccountPrincipal> = (tables, principal) =>
+  principal.kind === "account" && principal.appPasswordId !== undefined ? mayNotPurge : wholeAccount(tables, principal);
 
 const unlimited: Resource<unknown> = (tables, principal) =>
   principal.kind === "cluster" ? ok(undefined) : wholeAccount(tables, principal);

@@ -10,7 +10,7 @@ import { withAttributesOf, withTimes } from "../attributes/decide.ts";
 import { contentOf } from "../content/content.ts";
 import { checkNotLost } from "../content/lost.ts";
 import { continuedFile, isBackupMove, removalOf, vacating } from "../saving/decide.ts";
-import { isSaving, isTransientName, mayDrop, type MayBeSaving } from "../saving/transient.ts";
+import { isRecent, isSaving, isTransientName, mayDrop, type MayBeSaving } from "../saving/transient.ts";
 import { starHandedOver } from "../stars/feature.ts";
 import { withWriterIn } from "../versions/retention.ts";
 import type { Destination } from "./access.ts";
@@ -136,8 +136,10 @@ function decideMoveOntoFile(
   const unmet = checkFeatureLevel(tables, featureLevels.sharedContent) ?? checkNotLost(tables, entry);
   if (unmet !== undefined) return unmet;
   const version = must(readVersion(tables, entry.versionId), "a file has a version");
-  // Otherwise it goes to the trash: with its older or pinned versions, or because the writer may not delete permanently.
-  const isDispensable = entry.versionCount === 1 && mayDrop(withWriterIn(source.ownerId, context).writer, version);
+  // Only the temporary file of a save disappears. Any other source goes to the trash, because later saves of the target
+  // can push the moved content out of its versions.
+  const isTemporary = entry.versionCount === 1 && (entry.isTransient === true || isRecent(version, context.atMs));
+  const isDispensable = isTemporary && mayDrop(version, withWriterIn(source.ownerId, context));
   const file = { parent, name, conflict: ConflictPolicy.REPLACE, modifiedAtMs: modificationTimeOf(version) };
   const content = { ...contentOf(version), isMoved: isDispensable, sourceId: entryId, clientId: context.clientId };
   const stored = decideContent(tables, { ...file, ...content }, context);

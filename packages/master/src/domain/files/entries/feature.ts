@@ -9,7 +9,7 @@ import {
   defineQuery,
 } from "../../kernel/feature.ts";
 import { requestInteger } from "../../kernel/request.ts";
-import { optional, ownAccount, ownWriter, wholeAccount } from "../../kernel/resources.ts";
+import { optional, ownAccount, ownWriter, purgingAccount, wholeAccount } from "../../kernel/resources.ts";
 import { userName } from "../../kernel/users.ts";
 import { propertiesOf } from "../attributes/properties.ts";
 import { releaseForVersions } from "../content/holders.ts";
@@ -116,7 +116,7 @@ export const entriesFeature = [
     since: "first",
     onFullDisk: "allow",
     identify: ({ teamFolderId }) => (teamFolderId === undefined ? [] : [teamFolderId]),
-    access: ({ teamFolderId = 0 }) => ({ ownerId: trashOwner(teamFolderId) }),
+    access: ({ teamFolderId = 0 }) => ({ account: purgingAccount, ownerId: trashOwner(teamFolderId) }),
     decide: (tables, _empty, { ownerId }) => decideEmptyTrash(tables, ownerId),
   }),
 

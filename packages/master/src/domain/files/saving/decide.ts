@@ -18,11 +18,8 @@ import { checkEntryLimit } from "../usage/limits.ts";
 import { fitsQuota } from "../usage/quota.ts";
 import { isVersioningEnabled } from "../versioning/state.ts";
 import { withWriterIn } from "../versions/retention.ts";
-import { isSaving, isTransientName, mayDrop, type MayBeSaving } from "./transient.ts";
+import { isRecent, isSaving, isTransientName, mayDrop, type MayBeSaving } from "./transient.ts";
 import { formerFile, savePauseMsMax } from "./vacated-names.ts";
-
-/** An empty version is a placeholder for so long. A client may hold a new file open before it sends the content. */
-const placeholderMsMax = 3_600_000;
 
 /** Who takes a step, and when. */
 interface Step extends MayBeSaving {
@@ -46,10 +43,7 @@ export function removalOf(tables: TableReader, found: LocatedEntry, step: Step):
 function isDispensable(tables: TableReader, { entry, ownerId }: LocatedEntry, step: Step): boolean {
   if (!hasNoHistory(entry)) return false;
   if (entry.kind === entryKind.folder) return !holdsAnything(entry);
-  return mayDrop(
-    withWriterIn(ownerId, step).writer,
-    must(readVersion(tables, entry.versionId), "a file has a version"),
-  );
+  return mayDrop(must(readVersion(tables, entry.versionId), "a file has a version"), withWriterIn(ownerId, step));
 }
 
 function hasNoHistory({ versionCount, shareCount, linkCount }: EntryRecord): boolean {
@@ -152,6 +146,6 @@ export function dropReplaced(tables: TableReader, entry: EntryRecord, step: Step
   if (entry.isTransient !== true && isVersioningEnabled(tables, entry.parentId)) return [];
   const { versionId } = entry;
   const version = { ...must(readVersion(tables, versionId), "a file has a version"), versionId };
-  const isPlaceholder = version.authorId === step.writer.userId && step.atMs - version.createdAtMs <= placeholderMsMax;
-  return (entry.isTransient === true || isPlaceholder) && mayDrop(step.writer, version) ? [versionPurged(version)] : [];
+  const isPlaceholder = version.authorId === step.writer.userId && isRecent(version, step.atMs);
+  return (entry.isTransient === true || isPlaceholder) && mayDrop(version, step) ? [versionPurged(version)] : [];
 }

@@ -175,6 +175,28 @@ describe("what programs make for themselves", () => {
   });
 });
 
+describe("a restricted app password", () => {
+  const twoHoursMs = 2 * 3_600_000;
+
+  it("can't destroy its old files by moving them onto one target and saving that again and again", () => {
+    world.writer = { folderId: 0, appPasswordId: 5 };
+    play("put /one 1; put /two 2; put /target t");
+    world.atMs += twoHoursMs;
+    play("move /one /target; move /two /target");
+    for (let save = 0; save < 40; save++) play(`put /target junk${save}`);
+    expect(drive.trashedNames().toSorted()).toEqual(["one", "two"]);
+  });
+
+  it("drops its transient files only within an hour of writing them", () => {
+    world.writer = { folderId: 0, appPasswordId: 5 };
+    play("put /removed.tmp 1; put /replaced.tmp 2; put /moved.tmp 3; put /target t");
+    world.atMs += twoHoursMs;
+    play("put /new.tmp 4; remove /new.tmp; remove /removed.tmp; put /replaced.tmp junk; move /moved.tmp /target");
+    expect(drive.trashedNames().toSorted()).toEqual(["moved.tmp", "removed.tmp"]);
+    expect(drive.texts("/replaced.tmp")).toEqual(["2", "junk"]);
+  });
+});
+
 it("an empty version stays if it is old, or comes from the page", () => {
   play("put /y");
   world.atMs += 2 * 3_600_000;

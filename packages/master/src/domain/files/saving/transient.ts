@@ -10,6 +10,9 @@ import type { TableReader } from "../../store/tables.ts";
 import type { VersionRecord } from "../entries/entry-record.ts";
 import { isDispensable } from "../versions/retention.ts";
 
+/** How long a save may take. A client can hold a new file open for a long time before it sends the content. */
+const saveDurationMsMax = 3_600_000;
+
 /** Only decisions ask these lists, and events carry the answer. So the lists may change. */
 const fileNames = anyOf([
   // Finder and Explorer
@@ -51,7 +54,19 @@ export function transience(
   return isSaving(tables, made) && isTransientName(made.name, kind) ? { isTransient: true } : {};
 }
 
-/** Whether a writer, as `withWriterIn` gives them, may delete a version without anybody being asked. */
-export function mayDrop({ appPasswordId }: AccountPrincipal, version: VersionRecord): boolean {
-  return isDispensable(version) && (appPasswordId === undefined || appPasswordId === version.appPasswordId);
+/** Whether a version is young enough to be a step of a save that is still going on, rather than a stored document. */
+export function isRecent({ createdAtMs }: VersionRecord, atMs: number): boolean {
+  return atMs - createdAtMs <= saveDurationMsMax;
+}
+
+/**
+ * Whether a writer may delete a version permanently as a side effect of a save. Pass the writer that `withWriterIn`
+ * returns. Guests and restricted app passwords may drop only what they wrote themselves within the last hour.
+ */
+export function mayDrop(
+  version: VersionRecord,
+  { writer: { appPasswordId }, atMs }: { readonly writer: AccountPrincipal; readonly atMs: number },
+): boolean {
+  if (!isDispensable(version)) return false;
+  return appPasswordId === undefined || (appPasswordId === version.appPasswordId && isRecent(version, atMs));
 }

@@ -40,7 +40,7 @@ export function checkShareable(tables: TableReader, { entry, ownerId }: LocatedE
 export function decideSetShares(
   tables: TableReader,
   { granteeIds, granteeNames, role }: Pick<CommandOf<"setShares">, "granteeIds" | "granteeNames" | "role">,
-  { account: { userId }, found }: Sharing,
+  { account: { userId, appPasswordId }, found }: Sharing,
 ): DecideResult {
   const { entryId, entry } = found;
   const wanted = [...granteeIds, ...granteeNames];
@@ -49,6 +49,12 @@ export function decideSetShares(
   if (role < roles.viewer || role > roles.manager) return invalid("A share gives the role viewer, editor or manager");
   const unfit = checkShareable(tables, found);
   if (unfit !== undefined) return unfit;
+  // The managers of a team folder can empty its trash, so appointing one would get around the restriction.
+  if (role === roles.manager && entry.parentId === 0 && appPasswordId !== undefined)
+    return refuse(
+      "denied",
+      "This app password is not allowed to delete files permanently, so it can't add managers to a team folder. Sign in with your password to do this.",
+    );
   const events: DomainEvent[] = [];
   const seenIds = new Set<number>();
   let shareCount = entry.shareCount ?? 0;

@@ -14,7 +14,7 @@ import {
   type Resource,
 } from "../../kernel/feature.ts";
 import { invalid, notFound, refuse } from "../../kernel/refusals.ts";
-import { firstVisitorWriterId, ownAccount, wholeAccount } from "../../kernel/resources.ts";
+import { firstVisitorWriterId, ownAccount, purgingAccount } from "../../kernel/resources.ts";
 import { userName, usersTable } from "../../kernel/users.ts";
 import { orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
@@ -163,7 +163,7 @@ export const versionsFeature = [
     since: "housekeeping",
     onFullDisk: "allow",
     identify: ({ replacedBeforeMs }) => [replacedBeforeMs],
-    access: () => ({ account: wholeAccount }),
+    access: () => ({ account: purgingAccount }),
     decide: (tables, { replacedBeforeMs }, { account }) => decidePurgeOlderVersions(tables, account, replacedBeforeMs),
   }),
 
