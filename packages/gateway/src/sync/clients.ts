@@ -30,6 +30,14 @@ export function sendsOnlyResults(request: IncomingMessage): boolean {
   return desktopReleaseOf(request) !== undefined || isPhone(request);
 }
 
+/**
+ * Whether an upload without a condition means that the client believes the name to be free. Desktop clients send `If-Match`
+ * whenever they replace a file, but no condition for a new one.
+ */
+export function expectsFreeName(request: IncomingMessage): boolean {
+  return desktopReleaseOf(request) !== undefined;
+}
+
 /** Desktop programs refuse to download a file whose time is outside these, in ms since 1970. */
 const [earliestMs, latestMs] = [1000n, 0xff_ff_ff_fen * 1000n];
 

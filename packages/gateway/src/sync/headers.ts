@@ -1,5 +1,6 @@
 /** The headers that Nextcloud and ownCloud have added to WebDAV. */
 import { checkModifiedAt } from "@holdfast/base";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { verifiableChecksums, verifying } from "../fs/client-checksums.ts";
 import type { FileBody } from "../fs/file-commit.ts";
@@ -8,7 +9,7 @@ import { httpDateOf } from "../http/date-text.ts";
 import { header, type IncomingMessage, type ServerResponse } from "../http/exchange.ts";
 import type { Answered, DavRequest, Write } from "../webdav/dialect.ts";
 import { DavError } from "../webdav/errors.ts";
-import { modifiedAtMsFor } from "./clients.ts";
+import { expectsFreeName, modifiedAtMsFor } from "./clients.ts";
 import { checksumsOf, globalIdOf } from "./properties.ts";
 
 /** What a request says about the file that it stores. Errors: 400. */
@@ -41,9 +42,19 @@ export function totalBytesOf(request: IncomingMessage): number | undefined {
 }
 
 /** Adds what the request says to the rules: whether missing folders are made. */
-export function rulesOfClient<Rules extends WriteRules>({ exchange: { request } }: DavRequest, rules: Rules): Rules {
+function rulesOfClient<Rules extends WriteRules>({ exchange: { request } }: DavRequest, rules: Rules): Rules {
   const isAsked = ["x-nc-webdav-auto-mkcol", "x-nc-webdav-automkcol"].some((name) => header(request, name) === "1");
   return isAsked ? { ...rules, createParents: true } : rules;
+}
+
+/**
+ * As `rulesOfClient`, for an upload. When two computers create the same name at once, the second upload is refused, so
+ * that its client makes a conflicted copy. A repeated upload of the same content still succeeds.
+ */
+export function uploadRulesOfClient(request: DavRequest, rules: WriteRules): WriteRules {
+  const isUnconditional = rules.onConflict === ConflictPolicy.REPLACE && rules.ifVersionId === undefined;
+  const isNewFile = isUnconditional && expectsFreeName(request.exchange.request);
+  return rulesOfClient(request, isNewFile ? { ...rules, onConflict: ConflictPolicy.FAIL_IF_DIFFERENT } : rules);
 }
 
 /** See `Dialect`. */
@@ -55,7 +66,7 @@ export function prepareWrite(request: DavRequest, { body, rules }: Write): Write
   const attributes = attributesOf(incoming);
   const { clientChecksums } = attributes;
   const source = clientChecksums === undefined ? body.source : verifying(body.source, clientChecksums);
-  return { body: { ...body, ...attributes, source }, rules: rulesOfClient(request, rules) };
+  return { body: { ...body, ...attributes, source }, rules: uploadRulesOfClient(request, rules) };
 }
 
 /** See `Dialect`. */

@@ -127,6 +127,26 @@ describe("files", () => {
   });
 
   test.each([
+    { way: "one request", length: 5 },
+    { way: "one long request", length: 150_000 },
+    { way: "chunks", length: 5000 },
+  ])("a desktop client's new file, sent in $way, does not replace another computer's", async ({ way, length }) => {
+    const headers = { "User-Agent": "Mozilla/5.0 (Linux) mirall/3.7.3 (Nextcloud)" };
+    const upload = async (body: string) => {
+      if (way !== "chunks") return ann.status("PUT", `${ann.root}/minutes.txt`, { body, headers });
+      const folder = `/remote.php/dav/uploads/${ann.id}/${body[0]}${body.length}`;
+      await ann.status("MKCOL", folder, { headers });
+      await ann.status("PUT", `${folder}/1`, { body, headers });
+      return ann.status("MOVE", `${folder}/.file`, { headers: { ...headers, Destination: `${ann.root}/minutes.txt` } });
+    };
+    const first = "a".repeat(length);
+    expect(await upload(first)).toBe(201);
+    expect([await upload("b".repeat(length)), await upload("c".repeat(length + 1))]).toEqual([412, 412]);
+    expect(await upload(first)).toBe(204);
+    expect(await ann.read("/minutes.txt")).toBe(first);
+  });
+
+  test.each([
     ["Thu, 01 Jan 1970 00:00:00 GMT", "Thu, 01 Jan 1970 00:00:01 GMT"],
     ["Wed, 01 Jan 2200 00:00:00 GMT", "Sun, 07 Feb 2106 06:28:14 GMT"],
   ])("a file of %s is shown to desktop programs with a time that they can sync", async (stored, shown) => {

@@ -20,7 +20,7 @@ import { sendOptions } from "../webdav/serve.ts";
 import { explainMissingFolder, mayOverwriteOf } from "../webdav/tree.ts";
 import { chunkNumberOf, requireWholeFile } from "./chunk-names.ts";
 import { collectionMethods, serveCollection } from "./files.ts";
-import { attributesOf, setHeaders, totalBytesOf, rulesOfClient } from "./headers.ts";
+import { attributesOf, setHeaders, totalBytesOf, uploadRulesOfClient } from "./headers.ts";
 import { requireOwnId } from "./user-id.ts";
 
 /** `chunkName` is empty for the folder itself. */
@@ -142,7 +142,7 @@ async function finish(request: DavRequest, upload: NamedUpload): Promise<void> {
   const commit = async (): Promise<Entry> => {
     const asSeen = rulesAsSeen(await checkConditions(request, place), place);
     const rules = mayOverwriteOf(request) ? asSeen : { onConflict: ConflictPolicy.FAIL };
-    return upload.commit(target, file, rulesOfClient(request, rules));
+    return upload.commit(target, file, uploadRulesOfClient(request, rules));
   };
   const entry = await commit().catch(async (thrown: unknown) => {
     // A client that resumed would find nothing missing, and fail again.

@@ -64,7 +64,7 @@ export function DeviceSteps({ kindId, settings, made, onMade, children }: Device
             </div>
           ) : (
             <div ref={lines} className={styles["lines"]} tabIndex={-1} role="group" aria-label="What to enter">
-              <CopyLine label="Address" text={addressAt(settings.address)} />
+              <CopyLine label="Address" text={addressAt(settings.address, settings.loginName)} />
               {made !== undefined && <CopyLine label="User name" text={isPhone ? settings.loginName : email} />}
               {made !== undefined && <CopyLine label="Password" text={made.password} />}
             </div>

@@ -38,7 +38,7 @@ import { purgesOfOneBatch } from "./decide-purge.ts";
 import { changedMeanwhile, chooseName } from "./decide.ts";
 import type { EntryRecord } from "./entry-record.ts";
 import type { LocatedEntry } from "./locate.ts";
-import { checkDepth } from "./lookup.ts";
+import { checkDepth, nameTaken } from "./lookup.ts";
 import { entryKind } from "./state.ts";
 import { nextFileIds, olderBytesOf, readVersion, versionsOf } from "./versions.ts";
 
@@ -163,6 +163,7 @@ function decideStoring(
     assert("atMs" in context, "a folder copy replaces no file");
     const resaved = decideResave(tables, present.entry, content, context);
     if (resaved !== undefined) return ok(resaved);
+    if (!mayReplace(file)) return nameTaken(file.name);
     const { entryId } = present;
     const { restoredVersionId } = content;
     const [versionId = 0] = nextIds(tables, "version");
@@ -315,6 +316,7 @@ export function checkPlannedQuota(
   const { sizeBytes } = file;
   const entry = replacedBy(tables, file)?.entry;
   if (entry !== undefined && mayBeResave(tables, entry, sizeBytes)) return undefined;
+  if (entry !== undefined && !mayReplace(file)) return nameTaken(file.name);
   const room =
     entry === undefined
       ? decideRoomForFile(tables, ownerId, sizeBytes, context)
@@ -337,9 +339,14 @@ export function checkPartialUpload(
   return quotaRefusal(tables, { ownerId, moreBytes: file.sizeBytes, writer });
 }
 
-/** The file that gets a new version, if there is one. */
+/** Whether a request may give an existing file other content. */
+export function mayReplace({ conflict, ifVersionId }: FilePlace): boolean {
+  return conflict === ConflictPolicy.REPLACE || ifVersionId !== undefined;
+}
+
+/** The existing file that a write replaces or is compared with, if there is one. */
 export function replacedBy(tables: TableReader, file: FilePlace): ReturnType<typeof childNamed> {
-  if (file.conflict !== ConflictPolicy.REPLACE && file.ifVersionId === undefined) return undefined;
+  if (!mayReplace(file) && file.conflict !== ConflictPolicy.FAIL_IF_DIFFERENT) return undefined;
   const present = childNamed(tables, file.parentId, file.name);
   return present?.entry.kind === entryKind.file ? present : undefined;
 }

@@ -15,7 +15,7 @@ import { starHandedOver } from "../stars/feature.ts";
 import { withWriterIn } from "../versions/retention.ts";
 import type { Destination } from "./access.ts";
 import { childNamed } from "./children.ts";
-import { checkCondition, decideContent, replacedBy, type ContentContext } from "./decide-commit.ts";
+import { checkCondition, decideContent, mayReplace, replacedBy, type ContentContext } from "./decide-commit.ts";
 import { purgeEvents } from "./decide-purge.ts";
 import { changedMeanwhile, checkEtag, chooseName, decideIn } from "./decide.ts";
 import { entryKind } from "./entry-record.ts";
@@ -101,7 +101,7 @@ export function decideMoveEntry(
   const isFolder = entry.kind === entryKind.folder;
   const step = { ...context, clientId: command.clientId };
   const place = { parent, name: wantedName, sourceId: entryId };
-  if (!isFolder && replacedBy(tables, wanted) !== undefined)
+  if (!isFolder && mayReplace(wanted) && replacedBy(tables, wanted) !== undefined)
     return decideMoveOntoFile(tables, { source, parent }, wantedName, step);
   if (continuedFile(tables, place, step) !== undefined) {
     const continued = decideMoveOntoFile(tables, { source, parent }, wantedName, step);

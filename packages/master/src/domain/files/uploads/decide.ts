@@ -119,7 +119,7 @@ function checkUploadStart(
       `An upload has at most ${uploadPartsMax} parts, and this one needs larger ones. Where a proxy refuses them its limit must be raised (nginx: client_max_body_size)`,
     );
   }
-  if (conflict > ConflictPolicy.KEEP_BOTH) return invalid("The conflict policy is unknown");
+  if (conflict > ConflictPolicy.FAIL_IF_DIFFERENT) return invalid("The conflict policy is unknown");
   const timeError = checkModifiedAt(command.modifiedAtMs);
   if (timeError !== undefined) return invalid(timeError);
   return undefined;

@@ -7,7 +7,7 @@ export interface DeviceKind {
   /** Of its app password; undefined if the app gets one by signing in through the browser. */
   readonly passwordName: string | undefined;
   /** What to type as the address. `drive`: the Drive's, without a slash at the end. */
-  readonly addressAt: (drive: string) => string;
+  readonly addressAt: (drive: string, loginName: string) => string;
   readonly steps: readonly string[];
   readonly note: string;
 }
@@ -80,10 +80,11 @@ export const deviceKinds = {
     label: "rclone and others",
     detail: "Any WebDAV program",
     passwordName: "WebDAV program",
-    addressAt: webDavAt,
+    addressAt: (drive, loginName) => `${drive}/remote.php/dav/files/${loginName}`,
     steps: [
       "Add a connection of the type WebDAV. In rclone, run “rclone config”.",
       "Enter the address, the user name and the password.",
+      "If you are asked for a vendor, choose Nextcloud. Otherwise rclone misses changes that keep the size of a file.",
     ],
     note: "",
   },
