@@ -44,3 +44,11 @@ export function refusalFor(principal: Principal, refusal: Refusal): Refusal {
   if (accountId === undefined || (principal.kind === "account" && principal.userId === accountId)) return refusal;
   return { kind, message: "There is no room for this in the folder. It was not stored. Ask its owner to make room." };
 }
+
+/** The refusal before the first event. */
+export function notInitialised(): Refused {
+  return refused({
+    kind: "unavailable",
+    message: "The cluster is just being set up. Nothing was changed; retry in a moment.",
+  });
+}

@@ -1,12 +1,11 @@
 import { ok, refused } from "@holdfast/base";
-import { notInitialised } from "../../files/entries/decide-commit.ts";
 import { trashCount } from "../../files/entries/decide-purge.ts";
 import { entryTable } from "../../files/entries/state.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import { checkFeatureLevel, featureLevels } from "../../kernel/feature-level.ts";
-import { invalid, notFound } from "../../kernel/refusals.ts";
+import { notInitialised, invalid, notFound } from "../../kernel/refusals.ts";
 import { clusterTable, nextIds } from "../../kernel/state.ts";
 import { personOf, userByEmailTable, usersSet, usersTable, type UserRecord } from "../../kernel/users.ts";
 import { orderedCount, orderedPage } from "../../store/ordered-index.ts";

@@ -1,9 +1,8 @@
 import { equalBytes, ok, refused, type Result } from "@holdfast/base";
-import { notInitialised } from "../../files/entries/decide-commit.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
-import { invalid, notFound } from "../../kernel/refusals.ts";
+import { notInitialised, invalid, notFound } from "../../kernel/refusals.ts";
 import { clusterTable, nextIds } from "../../kernel/state.ts";
 import { personOf, userByEmailTable, usersSet, usersTable, type UserRecord } from "../../kernel/users.ts";
 import { orderedCount } from "../../store/ordered-index.ts";

@@ -1,30 +1,20 @@
-import {
-  assert,
-  checkModifiedAt,
-  checkName,
-  crc32OfSmall,
-  must,
-  ok,
-  refused,
-  type AccountPrincipal,
-  type Result,
-} from "@holdfast/base";
+import { assert, checkName, crc32OfSmall, must, ok, type AccountPrincipal, type Result } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { trimGranted } from "../../cluster/chunks/decide-replicas.ts";
 import { decideChunksWritten } from "../../cluster/chunks/decide.ts";
-import type { CommandOf, WrittenChunk } from "../../kernel/commands.ts";
+import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Decision, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import type { MayDraft } from "../../kernel/feature.ts";
 import { invalid } from "../../kernel/refusals.ts";
-import { clusterTable, nextIds } from "../../kernel/state.ts";
+import { nextIds } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { withTimes } from "../attributes/decide.ts";
 import { contentOf } from "../content/content.ts";
 import { decidePacked } from "../content/decide-packed.ts";
 import { compareContent, type IncomingContent } from "../content/same-content.ts";
-import { checkStagedUpload, checkStagingRoom, isStaged } from "../content/staging.ts";
+import { checkStagingRoom } from "../content/staging.ts";
 import { continuedFile, decideContinuing, dropReplaced } from "../saving/decide.ts";
 import { transience, type MayBeSaving } from "../saving/transient.ts";
 import { checkEntryLimit } from "../usage/limits.ts";
@@ -32,6 +22,7 @@ import { fitsQuota, olderVersionBytes, quotaRefusal } from "../usage/quota.ts";
 import { isVersioningEnabled } from "../versioning/state.ts";
 import { decideRoom } from "../versions/eviction.ts";
 import { pushedOut, recentVersionsMax, withWriterIn } from "../versions/retention.ts";
+import { checkContent } from "./check-content.ts";
 import { checkClientChecksums, checksumOf } from "./checksums.ts";
 import { childNamed } from "./children.ts";
 import { purgesOfOneBatch } from "./decide-purge.ts";
@@ -41,9 +32,6 @@ import type { LocatedEntry } from "./locate.ts";
 import { checkDepth, nameTaken } from "./lookup.ts";
 import { entryKind } from "./state.ts";
 import { nextFileIds, olderBytesOf, readVersion, versionsOf } from "./versions.ts";
-
-/** Chunks that one command may bring; larger files are uploaded in parts. */
-export const commandChunksMax = 4096;
 
 /** A whole file in one command. */
 export function decideCommitFile(
@@ -349,54 +337,4 @@ export function replacedBy(tables: TableReader, file: FilePlace): ReturnType<typ
   if (!mayReplace(file) && file.conflict !== ConflictPolicy.FAIL_IF_DIFFERENT) return undefined;
   const present = childNamed(tables, file.parentId, file.name);
   return present?.entry.kind === entryKind.file ? present : undefined;
-}
-
-function checkContent(
-  tables: TableReader,
-  command: CommandOf<"commitFile">,
-  context: DecideContext,
-): { readonly ok: false; readonly error: Refusal } | undefined {
-  if (command.sha256.length !== 0 && command.sha256.length !== 32) return invalid("A SHA-256 has 32 bytes");
-  const timeError = checkModifiedAt(command.modifiedAtMs);
-  if (timeError !== undefined) return invalid(timeError);
-  if (command.chunks.length === 0) {
-    if (command.inlineContent.length !== command.sizeBytes) return invalid("The size is not that of the content");
-    return isStaged(command) ? checkStagedUpload(tables, command, context) : undefined;
-  }
-  if (command.inlineContent.length > 0) return invalid("A file has chunks or inline content, not both");
-  if (command.extent !== undefined) return undefined;
-  return checkFileChunks(tables, { chunks: command.chunks, lengthBytes: command.sizeBytes });
-}
-
-/** What is wrong with chunks that should make up `lengthBytes`: all full but the last, none twice. */
-export function checkFileChunks(
-  tables: TableReader,
-  written: { readonly chunks: readonly WrittenChunk[]; readonly lengthBytes: number },
-): { readonly ok: false; readonly error: Refusal } | undefined {
-  const { chunks, lengthBytes } = written;
-  const cluster = tables.get(clusterTable, []);
-  if (cluster === undefined) return notInitialised();
-  if (chunks.length === 0) return invalid("There are no chunks");
-  if (chunks.length > commandChunksMax)
-    return invalid(`At most ${commandChunksMax} chunks can be stored at once; upload in parts`);
-  if (new Set(chunks.map((chunk) => chunk.chunkId)).size !== chunks.length) return invalid("A chunk is named twice");
-  let sum = 0;
-  for (const [position, chunk] of chunks.entries()) {
-    const isLast = position === chunks.length - 1;
-    if (chunk.sha256.length !== 32) return invalid("A chunk's SHA-256 has 32 bytes");
-    if (chunk.lengthBytes < 1 || chunk.lengthBytes > cluster.chunkSizeBytes)
-      return invalid("A chunk's length is out of range");
-    if (!isLast && chunk.lengthBytes !== cluster.chunkSizeBytes)
-      return invalid("Every chunk but the last must be full");
-    sum += chunk.lengthBytes;
-  }
-  return sum === lengthBytes ? undefined : invalid("The chunks' lengths do not add up to the size");
-}
-
-/** The refusal before the first event. */
-export function notInitialised(): { readonly ok: false; readonly error: Refusal } {
-  return refused({
-    kind: "unavailable",
-    message: "The cluster is just being set up. Nothing was changed; retry in a moment.",
-  });
 }

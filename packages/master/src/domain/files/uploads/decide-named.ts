@@ -14,13 +14,8 @@ import type { TableReader } from "../../store/tables.ts";
 import type { VersionContent } from "../content/content.ts";
 import { findFor, type Destination } from "../entries/access.ts";
 import { checksumOf } from "../entries/checksums.ts";
-import {
-  checkFileChunks,
-  checkPartialUpload,
-  checkPlannedQuota,
-  decideContent,
-  type SaveContext,
-} from "../entries/decide-commit.ts";
+import { checkFileChunks } from "../entries/check-content.ts";
+import { checkPartialUpload, checkPlannedQuota, decideContent, type SaveContext } from "../entries/decide-commit.ts";
 import { named } from "../entries/decide.ts";
 import type { LocatedEntry } from "../entries/locate.ts";
 import { holderOf, receivedIds } from "../shares/held.ts";

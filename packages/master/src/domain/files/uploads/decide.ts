@@ -6,7 +6,7 @@ import type { DecideContext, DecideResult, Decision, Refusal } from "../../kerne
 import type { DomainEvent } from "../../kernel/events.ts";
 import { checkFeatureLevel, featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import type { MayDraft } from "../../kernel/feature.ts";
-import { invalid, notFound, type Refused } from "../../kernel/refusals.ts";
+import { notInitialised, invalid, notFound, type Refused } from "../../kernel/refusals.ts";
 import { clusterTable } from "../../kernel/state.ts";
 import { orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
@@ -14,13 +14,12 @@ import { restOfTimeKey } from "../../store/time-key.ts";
 import type { Destination } from "../entries/access.ts";
 import { checksumOf } from "../entries/checksums.ts";
 import { childNamed } from "../entries/children.ts";
+import { checkFileChunks } from "../entries/check-content.ts";
 import {
   checkCondition,
-  checkFileChunks,
   checkPartialUpload,
   checkPlannedQuota,
   decideContent,
-  notInitialised,
   type SaveContext,
 } from "../entries/decide-commit.ts";
 import { freedAtOnceMax } from "../entries/decide-purge.ts";
