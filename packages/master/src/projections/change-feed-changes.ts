@@ -5,6 +5,7 @@ import { messageOf } from "@holdfast/proto/plain";
 import { changesOfEvent } from "../domain/features.ts";
 import { readWireEntry } from "../domain/files/entries/entry-message.ts";
 import { locate } from "../domain/files/entries/locate.ts";
+import { entryTable } from "../domain/files/entries/state.ts";
 import { shareCounter } from "../domain/files/shares/state.ts";
 import type { DomainEvent } from "../domain/kernel/events.ts";
 import type { FeedChange } from "../domain/kernel/feature.ts";
@@ -54,11 +55,19 @@ type SharedIdsOf = (folderId: bigint) => bigint[];
 function sharedIdsIn(tables: TableReader): SharedIdsOf {
   const known = new Map<bigint, bigint[]>();
   let hasShares: boolean | undefined;
+  const find = (folderId: number): bigint[] => {
+    const row = tables.get(entryTable, [folderId]);
+    // The new folders of a path follow each other, so each takes the result of its parent.
+    const inherited = row === undefined || row.shareCount !== undefined ? undefined : known.get(BigInt(row.parentId));
+    if (inherited !== undefined) return inherited;
+    const folder = locate(tables, folderId);
+    return folder?.isInTrash === false ? folder.sharedIds.map(BigInt) : [];
+  };
   return (folderId) => {
     if (folderId === 0n || !(hasShares ??= readCounter(tables, shareCounter) > 0)) return [];
-    const folder = known.has(folderId) ? undefined : locate(tables, Number(folderId));
-    if (folder !== undefined) known.set(folderId, folder.isInTrash ? [] : folder.sharedIds.map(BigInt));
-    return known.get(folderId) ?? [];
+    const sharedIds = known.get(folderId) ?? find(Number(folderId));
+    known.set(folderId, sharedIds);
+    return sharedIds;
   };
 }
 

@@ -15,7 +15,7 @@ import { holdersOf } from "../domain/files/content/holders.ts";
 import { compactedTable } from "../domain/files/content/state.ts";
 import { changeJournalTable, journalRowsMax, lastChangeNumber } from "../domain/files/entries/change-journal.ts";
 import type { EntryRecord } from "../domain/files/entries/entry-record.ts";
-import { isGone, lineageOf, type NumberedEntry } from "../domain/files/entries/lookup.ts";
+import { isGone } from "../domain/files/entries/lookup.ts";
 import { ownerOf } from "../domain/files/entries/new-owners.ts";
 import { entryKind, entryTable, versionTable } from "../domain/files/entries/state.ts";
 import { modificationTimeOf, readVersion, versionsOf, versionWithin } from "../domain/files/entries/versions.ts";
@@ -23,6 +23,7 @@ import { featureLevels, hasLevel } from "../domain/kernel/feature-level.ts";
 import { idFloorCounter, readCounter } from "../domain/kernel/state.ts";
 import { usersTable, type UserRecord } from "../domain/kernel/users.ts";
 import { readerOf, type TableReader } from "../domain/store/tables.ts";
+import { FolderPaths, namesOf } from "./folder-paths.ts";
 
 /** After this many rows, the leader's other work gets a turn. */
 const stepRowsMax = 200;
@@ -171,24 +172,24 @@ function recordedChunk(tables: TableReader, chunkId: number): LabelledChunk {
 /** Makes the recovery records of entries. Remembers the latest folders, owner and pack, because neighbouring entries tend to share them. */
 class RecoveryRecordBuilder {
   readonly #tables: TableReader;
-  readonly #lineages = new Map<number, readonly NumberedEntry[]>();
+  readonly #paths: FolderPaths;
   #lastOwner: { readonly ownerId: number; readonly row: UserRecord | undefined } | undefined;
   #lastChunk: LabelledChunk | undefined;
 
   constructor(tables: TableReader) {
     this.#tables = tables;
+    this.#paths = new FolderPaths(tables);
   }
 
   /** Whether the entry, or a folder above it, was deleted permanently. */
   isDeleted(entry: EntryRecord): boolean {
-    return isGone(this.#tables, entry) || (entry.parentId !== 0 && this.#lineageOf(entry.parentId).length === 0);
+    return isGone(this.#tables, entry) || (entry.parentId !== 0 && this.#paths.of(entry.parentId).isDeleted);
   }
 
   /** Yields undefined for each row that it reads, and then the recovery record, unless the entry was deleted. */
   *record(entryId: number, entry: EntryRecord): Generator<Label | undefined> {
     const tables = this.#tables;
     if (this.isDeleted(entry)) return yield undefined;
-    const above = this.#lineageOf(entry.parentId);
     const ownerId = ownerOf(tables, entry);
     if (this.#lastOwner?.ownerId !== ownerId) this.#lastOwner = { ownerId, row: tables.get(usersTable, [ownerId]) };
     const owner = this.#lastOwner.row;
@@ -222,13 +223,11 @@ class RecoveryRecordBuilder {
       chunks.push(this.#lastChunk);
       yield undefined;
     }
+    const above = this.#paths.of(entry.parentId);
     yield {
       ...place,
-      folders: above
-        .slice(0, -1)
-        .map(({ name }) => name)
-        .reverse(),
-      isInTrash: isTrashed || (above.at(-1) ?? entry).trashedAtMs > 0,
+      folders: namesOf(above),
+      isInTrash: isTrashed || above.isInTrash,
       versionId: BigInt(entry.versionId),
       olderVersionIds,
       sizeBytes: BigInt(version.sizeBytes),
@@ -239,12 +238,5 @@ class RecoveryRecordBuilder {
       offsetBytes: version.offsetBytes,
       chunks,
     };
-  }
-
-  #lineageOf(folderId: number): readonly NumberedEntry[] {
-    if (this.#lineages.size > stepRowsMax) this.#lineages.clear();
-    const lineage = this.#lineages.get(folderId) ?? lineageOf(this.#tables, folderId);
-    this.#lineages.set(folderId, lineage);
-    return lineage;
   }
 }

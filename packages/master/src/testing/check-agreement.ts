@@ -17,6 +17,7 @@ import {
   versionTable,
 } from "../domain/files/entries/state.ts";
 import { readVersion } from "../domain/files/entries/versions.ts";
+import { heightOf, heightTable } from "../domain/files/entries/heights.ts";
 import { childrenByKeySet } from "../domain/files/objects/state.ts";
 import { unfinishedTable, uploadPartTable, uploadTable } from "../domain/files/uploads/state.ts";
 import { trashSumsTable, type SumsRecord } from "../domain/files/usage/state.ts";
@@ -47,6 +48,7 @@ export function checkAgreement(world: DomainWorld): void {
   }
   checkFolders(world, entries);
   checkPaths(world, entries);
+  checkHeights(world, entries);
   checkUsage(world, entries);
   checkSums(world, entries);
   checkEvictionIndex(world, entries);
@@ -97,6 +99,20 @@ function checkPaths(world: DomainWorld, entries: ReadonlyMap<number, EntryRecord
   }
   const listed = ownerIds.reduce((sum, owner) => sum + orderedCount(world.tables, trashSet(owner)), 0);
   expect(listed).toBe(trashed.length);
+}
+
+function checkHeights(world: DomainWorld, entries: ReadonlyMap<number, EntryRecord>): void {
+  const heights = new Map<number, number>();
+  for (const [folderId, { kind }] of entries)
+    for (let id = folderId, height = 1; kind === entryKind.folder && id !== 0; height++) {
+      heights.set(id, Math.max(heights.get(id) ?? 0, height));
+      id = entries.get(id)?.parentId ?? 0;
+    }
+  const differing = [...heights].filter(
+    ([folderId, height]) => (heightOf(world.tables, folderId) ?? height) !== height,
+  );
+  expect(differing).toEqual([]);
+  expect(rows(world, heightTable.tag).filter((key) => !heights.has(parseTableKey(heightTable, key)[0]))).toEqual([]);
 }
 
 function checkUsage(world: DomainWorld, entries: ReadonlyMap<number, EntryRecord>): void {

@@ -6,6 +6,7 @@ import { lockSampleEvents } from "./sample-lock-events.ts";
 import { namedUploadSampleEvents } from "./sample-named-upload-events.ts";
 import { multipartSampleEvents } from "./sample-multipart-events.ts";
 import { objectSampleEvents, versioningSampleEvents } from "./sample-object-events.ts";
+import { heightSampleEvents } from "./sample-height-events.ts";
 import { linkSampleEvents } from "./sample-link-events.ts";
 import { packSampleEvents } from "./sample-pack-events.ts";
 import { peopleSampleEvents } from "./sample-people-events.ts";
@@ -330,6 +331,7 @@ export const sampleEvents: readonly DomainEvent[] = [
   ...objectSampleEvents,
   ...multipartSampleEvents,
   ...versioningSampleEvents,
+  ...heightSampleEvents,
 ];
 
 /** Name of the file with the encoded event. */

@@ -1,4 +1,5 @@
-import type { Table, TableReader, Tables } from "../store/tables.ts";
+import { DecodedRows, readOnly } from "../store/decoded-rows.ts";
+import type { TableReader } from "../store/tables.ts";
 import type { DomainEvent } from "./events.ts";
 import type { MayDraft } from "./feature.ts";
 
@@ -12,29 +13,19 @@ export interface Draft {
   rowCount(): number;
 }
 
-/** An empty draft. `base` is never changed. */
+/** An empty draft. It never changes `base`, and `base` must not change while the draft is in use. */
 export function createDraft(base: TableReader, { evolve }: MayDraft): Draft {
-  const rows = new Map<string, unknown>();
+  const tables = new DecodedRows(readOnly(base));
   const events: DomainEvent[] = [];
-  const tables: Tables = {
-    get: <K extends readonly unknown[], V>(table: Table<K, V>, key: K) => {
-      const name = rowName(table.tag, key);
-      return rows.has(name) ? (rows.get(name) as V | undefined) : base.get(table, key);
-    },
-    set: (table, key, value) => void rows.set(rowName(table.tag, key), value),
-    delete: (table, key) => void rows.set(rowName(table.tag, key), undefined),
-  };
   return {
     tables,
     events,
     add(added) {
-      for (const event of added) evolve(tables, event, { index: 0, atMs: 0, actor: "" });
-      events.push(...added);
+      for (const event of added) {
+        evolve(tables, event, { index: 0, atMs: 0, actor: "" });
+        events.push(event);
+      }
     },
-    rowCount: () => rows.size,
+    rowCount: () => tables.changedCount(),
   };
-}
-
-function rowName(tag: number, key: readonly unknown[]): string {
-  return `${tag}${JSON.stringify(key)}`;
 }

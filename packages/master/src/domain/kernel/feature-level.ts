@@ -1,4 +1,4 @@
-import { refused } from "@holdfast/base";
+import { featureLevels, refused } from "@holdfast/base";
 import type { Refusal } from "./decision.ts";
 import type { EventOf } from "./events.ts";
 import { counterTable, readCounter } from "./state.ts";
@@ -7,6 +7,7 @@ import type { TableReader, Tables } from "../store/tables.ts";
 export { featureLevels, newestFeatureLevel } from "@holdfast/base";
 
 const counter = "featureLevel";
+const isolationCounter = "featureLevel:10:lastEntryId";
 
 /** The level that the cluster has reached. */
 export function readLevel(tables: TableReader): number {
@@ -35,7 +36,14 @@ export function checkFeatureLevel(
   });
 }
 
+/** The last entry id that was issued below feature level 10, or 0 until then. Indexes of that level lack these entries at first. */
+export function lastEntryIdBeforeIsolation(tables: TableReader): number {
+  return readCounter(tables, isolationCounter);
+}
+
 /** Stores the level. */
 export function evolveFeatureLevelRaised(tables: Tables, { level }: EventOf<"featureLevelRaised">): void {
+  if (level >= featureLevels.isolation && !hasLevel(tables, featureLevels.isolation))
+    tables.set(counterTable, [isolationCounter], { value: readCounter(tables, "id:entry") });
   tables.set(counterTable, [counter], { value: level });
 }

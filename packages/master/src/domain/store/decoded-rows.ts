@@ -39,6 +39,11 @@ export class DecodedRows implements Tables {
     this.set(table, key, undefined);
   }
 
+  /** The number of rows that `flush` would write. */
+  changedCount(): number {
+    return this.#changed.size;
+  }
+
   /** Writes the changed rows below, in the order of their first change, on which the state hash depends. */
   flush(): void {
     for (const { table, key, value } of this.#changed) {
@@ -65,8 +70,13 @@ export class DecodedRows implements Tables {
 }
 
 /** Reads and decodes each row once. It keeps them all, and the tables must not change meanwhile, so use it briefly. */
-export function decodingOnce({ get }: TableReader): TableReader {
-  return new DecodedRows({ get, set: neverWritten, delete: neverWritten });
+export function decodingOnce(tables: TableReader): TableReader {
+  return new DecodedRows(readOnly(tables));
+}
+
+/** Tables below `DecodedRows` that are never flushed. */
+export function readOnly(tables: TableReader): Tables {
+  return { get: (table, key) => tables.get(table, key), set: neverWritten, delete: neverWritten };
 }
 
 function neverWritten(): void {

@@ -2,6 +2,7 @@ import { checkName, normaliseGranteeName, ok, roles, type AccountPrincipal, type
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { findFor } from "../../files/entries/access.ts";
 import { chooseName } from "../../files/entries/decide.ts";
+import { checkInheritedDepth } from "../../files/entries/depth.ts";
 import { locateFolder } from "../../files/entries/locate.ts";
 import { decideSetShares, findGrantee } from "../../files/shares/decide.ts";
 import { managersOf } from "../../files/shares/managers.ts";
@@ -117,7 +118,7 @@ export function decideRemoveTeamFolder(
   if (heir === undefined || findFor(tables, { userId: heirId, folderId: 0 }, "share", rootEntryId) === undefined)
     return refuse("precondition", `Only a person who manages "${name}" can get it.`);
   const place = { parentId: heir.rootEntryId, name, conflict: ConflictPolicy.KEEP_BOTH, isFolder: true };
-  const folderName = chooseName(tables, place);
+  const folderName = checkInheritedDepth(tables, locateFolder(tables, rootEntryId)) ?? chooseName(tables, place);
   if (!folderName.ok) return folderName;
   const events: DomainEvent[] = [{ ...removed, heirId, folderName: folderName.value }];
   if (tables.get(shareTable, [rootEntryId, heirId]) !== undefined)

@@ -3,8 +3,10 @@ import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { attach } from "../../files/entries/children.ts";
 import { trashCount } from "../../files/entries/decide-purge.ts";
 import { chooseName } from "../../files/entries/decide.ts";
+import { checkInheritedDepth } from "../../files/entries/depth.ts";
 import { touchFolders } from "../../files/entries/etags.ts";
 import { changeOwner, deleteEntryRows, entryOf, stamp } from "../../files/entries/evolve.ts";
+import { locateFolder } from "../../files/entries/locate.ts";
 import { adoptingSet, inheritedSet, newOwnerTable, resolveOwnerId } from "../../files/entries/new-owners.ts";
 import { emptiedTable, entryTable, trashSet } from "../../files/entries/state.ts";
 import { forgetRecent } from "../../files/recent/feature.ts";
@@ -73,6 +75,8 @@ function withoutFiles(tables: TableReader, userId: number, user: UserRecord): Re
 function folderFor(tables: TableReader, user: UserRecord, heirId: number): Result<string, Refusal> {
   const newOwner = personOf(tables, heirId);
   if (newOwner === undefined) return notFound("The account that should get the files");
+  const tooDeep = checkInheritedDepth(tables, locateFolder(tables, user.rootEntryId));
+  if (tooDeep !== undefined) return tooDeep;
   const who = user.name === "" ? user.email : user.name;
   const name = cutText(`Files of ${who}`.normalize("NFC").replaceAll(/[\s/]+/g, " "), folderNameBytesMax);
   return chooseName(tables, {

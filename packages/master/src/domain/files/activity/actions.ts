@@ -53,6 +53,8 @@ function actionOf(tables: TableReader, event: DomainEvent): Action | undefined {
     const found = locate(tables, entryId);
     return found && { ...actionOn(tables, kind, found), ...fields };
   };
+  // The innermost folder of a long path stands for all of them.
+  if (event.kind === "folderCreated" && event.countedFolders === 0) return undefined;
   if (event.kind === "fileCreated" || event.kind === "folderCreated") {
     const { kind, entryId, name, parentId } = event;
     const folder = locate(tables, parentId);
@@ -97,9 +99,11 @@ function actionOf(tables: TableReader, event: DomainEvent): Action | undefined {
 
 /** Implied folders go with their last object, and their activity with them. So it is told for the first one above. */
 function lastingFolder(tables: TableReader, folderId: number, bucketId: number): LocatedEntry | undefined {
-  const folder = locate(tables, folderId);
-  const isEmptied = folder?.entry.isImplied === true && folder.entry.childCount === 1 && folderId !== bucketId;
-  return isEmptied ? lastingFolder(tables, folder.entry.parentId, bucketId) : folder;
+  for (let id = folderId; ;) {
+    const folder = tables.get(entryTable, [id]);
+    if (folder?.isImplied !== true || folder.childCount !== 1 || id === bucketId) return locate(tables, id);
+    id = folder.parentId;
+  }
 }
 
 function revealing(tables: TableReader, { entryId, targetParentId }: EventOf<"fileRevealed">): Action | undefined {

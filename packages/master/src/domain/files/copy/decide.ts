@@ -10,6 +10,8 @@ import { checkNotLost } from "../content/lost.ts";
 import { findFor } from "../entries/access.ts";
 import type { ContentContext, SaveContext } from "../entries/decide-commit.ts";
 import { changedMeanwhile, checkEtag } from "../entries/decide.ts";
+import { checkDepth } from "../entries/depth.ts";
+import { heightOf } from "../entries/heights.ts";
 import { locate, trashing, type LocatedEntry } from "../entries/locate.ts";
 import { entryKind } from "../entries/state.ts";
 import { starHandedOver } from "../stars/feature.ts";
@@ -86,7 +88,10 @@ function checkFolder(tables: TableReader, { source, parent }: Copy, userId: numb
     return notYet(`${runningCopiesMax} folders of this account are being copied`);
   const { bytes: moreBytes, fileCount, folderCount } = sumsOf(tables, entryId, entry);
   if (!fitsQuota(tables, ownerId, moreBytes)) return quotaRefusal(tables, { ownerId, moreBytes });
-  return checkEntryLimit(tables, ownerId, fileCount + folderCount);
+  // While the height is unknown, the copy ends at the first folder that would be too deep.
+  return (
+    checkEntryLimit(tables, ownerId, fileCount + folderCount) ?? checkDepth(parent, heightOf(tables, entryId) ?? 1)
+  );
 }
 
 function decideFirstStep(

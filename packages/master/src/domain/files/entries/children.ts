@@ -8,7 +8,8 @@ import { noteProtection } from "../versioning/protection.ts";
 import { hiddenSet } from "../versioning/state.ts";
 import { childSortKey, childSortPrefixes } from "./collation.ts";
 import type { EntryRecord } from "./entry-record.ts";
-import { childrenSet, childTable, entryTable } from "./state.ts";
+import { countFolder, uncountFolder } from "./heights.ts";
+import { childrenSet, childTable, entryKind, entryTable } from "./state.ts";
 
 interface Child {
   readonly entryId: number;
@@ -20,9 +21,13 @@ export function childNamed(tables: TableReader, parentId: number, name: string):
   return exactlyNamed(tables, childrenAlike(tables, parentId, name), name);
 }
 
-/** Puts an entry, whose row is stored, among the children of its parent. */
-export function attach(tables: Tables, entryId: number, entry: EntryRecord): void {
+/**
+ * Puts an entry, whose row is stored, among the children of its parent. With `isCountedLater`, the heights above a folder
+ * are updated when its first subfolder is attached.
+ */
+export function attach(tables: Tables, entryId: number, entry: EntryRecord, { isCountedLater = false } = {}): void {
   const { parentId, name } = entry;
+  if (entry.kind === entryKind.folder && !isCountedLater) countFolder(tables, entryId);
   noteProtection(tables, parentId, { id: entryId, afterMs: entry.protectedUntilMs });
   if (entry.hiddenKey !== undefined) return changeHidden(tables, parentId, entry.hiddenKey, 1);
   const children = childrenAlike(tables, parentId, name);
@@ -39,6 +44,7 @@ export function attach(tables: Tables, entryId: number, entry: EntryRecord): voi
 
 /** Takes an entry out of the children of its parent. An implied folder that is emptied becomes kept. */
 export function detach(tables: Tables, entryId: number, entry: EntryRecord, { isRenamed = false } = {}): void {
+  if (entry.kind === entryKind.folder && !isRenamed) uncountFolder(tables, entryId, entry.parentId);
   noteProtection(tables, entry.parentId, { id: entryId, beforeMs: entry.protectedUntilMs });
   if (entry.hiddenKey !== undefined) return changeHidden(tables, entry.parentId, entry.hiddenKey, -1);
   tables.delete(childTable, [entry.parentId, entry.name]);

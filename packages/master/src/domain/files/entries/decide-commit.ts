@@ -27,9 +27,10 @@ import { checkClientChecksums, checksumOf } from "./checksums.ts";
 import { childNamed } from "./children.ts";
 import { purgesOfOneBatch } from "./decide-purge.ts";
 import { changedMeanwhile, chooseName } from "./decide.ts";
+import { checkDepth } from "./depth.ts";
 import type { EntryRecord } from "./entry-record.ts";
 import type { LocatedEntry } from "./locate.ts";
-import { checkDepth, nameTaken } from "./lookup.ts";
+import { nameTaken } from "./lookup.ts";
 import { entryKind } from "./state.ts";
 import { nextFileIds, olderBytesOf, readVersion, versionsOf } from "./versions.ts";
 
@@ -169,7 +170,7 @@ function decideStoring(
       outcome: { entryId, versionId, name: content.name, isReplaced: true },
     });
   }
-  const tooDeep = checkDepth(parent);
+  const tooDeep = checkDepth(parent, 0);
   if (tooDeep !== undefined) return tooDeep;
   const name = chooseName(tables, { ...file, isFolder: false });
   if (!name.ok) return name;

@@ -18,9 +18,9 @@ import { childNamed } from "./children.ts";
 import { checkCondition, decideContent, mayReplace, replacedBy, type ContentContext } from "./decide-commit.ts";
 import { purgeEvents } from "./decide-purge.ts";
 import { changedMeanwhile, checkEtag, chooseName, decideIn } from "./decide.ts";
+import { checkSubtreeFits } from "./depth.ts";
 import { entryKind } from "./entry-record.ts";
 import { locate, trashing, type LocatedEntry } from "./locate.ts";
-import { checkDepth } from "./lookup.ts";
 import { modificationTimeOf, readVersion } from "./versions.ts";
 
 interface Move {
@@ -94,7 +94,10 @@ export function decideMoveEntry(
     return refuse("wouldCycle", "A folder can't be moved into itself or into a folder inside it.");
   const { conflict, ifVersionId } = command;
   const wanted = { parentId: targetParentId, name: wantedName, conflict, ifVersionId };
-  const unmet = checkEtag(tables, source, command.ifTag) ?? checkCondition(tables, wanted) ?? checkDepth(parent);
+  const unmet =
+    checkEtag(tables, source, command.ifTag) ??
+    checkCondition(tables, wanted) ??
+    checkSubtreeFits(tables, source, parent);
   if (unmet !== undefined) return unmet;
   if (targetParentId === entry.parentId && wantedName === entry.name)
     return ok({ events: [], outcome: { entryId, name: entry.name } });

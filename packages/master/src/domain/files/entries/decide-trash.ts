@@ -1,20 +1,21 @@
-import { ok, type AccountPrincipal } from "@holdfast/base";
+import { ok, type AccountPrincipal, type Result } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { CommandOf } from "../../kernel/commands.ts";
-import type { DecideResult } from "../../kernel/decision.ts";
-import { createDraft } from "../../kernel/draft.ts";
+import type { DecideResult, Refusal } from "../../kernel/decision.ts";
+import { createDraft, type Draft } from "../../kernel/draft.ts";
 import type { MayDraft, SparesFolders } from "../../kernel/feature.ts";
 import { invalid, notFound, refuse } from "../../kernel/refusals.ts";
 import { usersTable } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { removalOf, vacating } from "../saving/decide.ts";
-import type { Destination } from "./access.ts";
+import { findFor, type Destination } from "./access.ts";
 import { holdsAnything } from "./children.ts";
 import type { SaveContext } from "./decide-commit.ts";
 import { checkEtag, chooseName } from "./decide.ts";
+import { checkSubtreeFits } from "./depth.ts";
 import { entryKind, type EntryRecord } from "./entry-record.ts";
 import type { LocatedEntry } from "./locate.ts";
-import { checkDepth, wayBack } from "./lookup.ts";
+import { wayBack } from "./lookup.ts";
 import { ownerOf } from "./new-owners.ts";
 import { planMerge, remakeFolders } from "./remade-folders.ts";
 import { entryTable } from "./state.ts";
@@ -38,6 +39,12 @@ export function decideTrashEntry(
   return ok({ events, outcome: { entryId } });
 }
 
+interface RestoreContext extends MayDraft, SparesFolders {
+  readonly account: AccountPrincipal;
+  readonly found: LocatedEntry;
+  readonly target: Destination;
+}
+
 /**
  * Out of the trash, or out of a folder in it: to `target` if the command names a folder, and otherwise to its former path,
  * for which `target` is what `restoreTargetOf` gave. A folder is merged with one that an earlier restore made for it.
@@ -46,25 +53,15 @@ export function decideTrashEntry(
 export function decideRestoreEntry(
   tables: TableReader,
   { targetParentId }: CommandOf<"restoreEntry">,
-  context: MayDraft &
-    SparesFolders & {
-      readonly account: AccountPrincipal;
-      readonly found: LocatedEntry;
-      readonly target: Destination;
-    },
+  context: RestoreContext,
 ): DecideResult {
   const { entryId, entry, isInTrash } = context.found;
   if (!isInTrash) return notFound("The trashed file or folder");
   if (context.target.folder.ownerId !== context.found.ownerId)
     return invalid("It can only be restored among its owner's files. Restore it, and then move it");
-  const draft = createDraft(tables, context);
-  const parent = remakeFolders(
-    draft,
-    context.target.folder,
-    targetParentId === 0 ? wayBack(tables, entry).trashed : [],
-  );
-  const tooDeep = checkDepth(parent);
-  if (tooDeep !== undefined) return tooDeep;
+  const place = restoredPlace(tables, context, { isChosen: targetParentId !== 0 });
+  if (!place.ok) return place;
+  const { draft, parent } = place.value;
   const name = chooseName(draft.tables, {
     parentId: parent.entryId,
     name: entry.name,
@@ -84,6 +81,22 @@ export function decideRestoreEntry(
   if (entry.trashedAtMs === 0) events.push({ kind: "entryTrashed", entryId, sourceParentId: entry.parentId });
   events.push({ kind: "entryRestored", entryId, targetParentId: parent.entryId, targetName }, ...(merge?.after ?? []));
   return ok({ events, outcome: { entryId, name: targetName } });
+}
+
+/** The folder that an entry is restored to. If its former place is too deep by now, that is the owner's root folder. */
+function restoredPlace(
+  tables: TableReader,
+  context: RestoreContext,
+  { isChosen }: { readonly isChosen: boolean },
+): Result<{ readonly draft: Draft; readonly parent: LocatedEntry }, Refusal> {
+  const { account, found, target } = context;
+  const draft = createDraft(tables, context);
+  const parent = remakeFolders(draft, target.folder, isChosen ? [] : wayBack(tables, found.entry).trashed);
+  const tooDeep = checkSubtreeFits(tables, found, parent);
+  if (tooDeep === undefined) return ok({ draft, parent });
+  const mayGoToRoot = !isChosen && tooDeep.error.kind === "invalidArgument";
+  const root = mayGoToRoot ? findFor(tables, account, "add", rootIdOf(tables, found.entry)) : undefined;
+  return root === undefined ? tooDeep : ok({ draft: createDraft(tables, context), parent: root });
 }
 
 /** The folder outside the trash at which the way to an entry's former place begins; else its owner's root. */

@@ -5,7 +5,7 @@ import { usageTable } from "../../kernel/state.ts";
 import { idAtEnd } from "../../store/time-key.ts";
 import { chunkTable, garbageTable } from "../../cluster/chunks/tables.ts";
 import { commitFile, DomainWorld, moveEntry, startUpload, testChunkSizeBytes } from "../../../testing/domain-world.ts";
-import { depthMax } from "./lookup.ts";
+import { folderDepthMax } from "./depth.ts";
 import { recentVersionsMax } from "../versions/retention.ts";
 import { decideContinuePurge } from "./decide-purge.ts";
 import { childNamed } from "./children.ts";
@@ -136,11 +136,11 @@ describe("createFolder", () => {
 
   it("stops at the depth limit", () => {
     let parentId = rootId;
-    for (let depth = 1; depth < depthMax; depth++) parentId = world.folder(userId, parentId, "d");
+    for (let depth = 1; depth <= folderDepthMax; depth++) parentId = world.folder(userId, parentId, "d");
     expect(world.run({ kind: "createFolder", userId, parentId, name: "d", keepExisting: false, modifiedAtMs: 0 })).toBe(
       "invalidArgument",
     );
-    expect(world.run(commitFile({ userId, parentId, name: "f" }))).toBe("invalidArgument");
+    expect(world.run(commitFile({ userId, parentId, name: "f" }))).toMatchObject({ name: "f" });
   });
 });
 

@@ -2,6 +2,7 @@ import {
   checkModifiedAt,
   checkName,
   featureLevels,
+  must,
   ok,
   refused,
   sharedWithMeId,
@@ -11,7 +12,8 @@ import {
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult, Refusal } from "../../kernel/decision.ts";
-import { createDraft } from "../../kernel/draft.ts";
+import { createDraft, type Draft } from "../../kernel/draft.ts";
+import type { EventOf } from "../../kernel/events.ts";
 import { hasLevel } from "../../kernel/feature-level.ts";
 import type { MayDraft } from "../../kernel/feature.ts";
 import { invalid, type Refused } from "../../kernel/refusals.ts";
@@ -22,11 +24,15 @@ import { transience } from "../saving/transient.ts";
 import { checkEntryLimit } from "../usage/limits.ts";
 import type { Destination } from "./access.ts";
 import { childNamed } from "./children.ts";
+import { checkDepth } from "./depth.ts";
 import { etagOf } from "./etags.ts";
 import { keepBothName } from "./keep-both.ts";
 import { locateFolder, type LocatedEntry } from "./locate.ts";
-import { checkDepth, nameTaken } from "./lookup.ts";
+import { nameTaken } from "./lookup.ts";
 import { entryKind, entryTable } from "./state.ts";
+
+/** Up to this many new folders of a path each update the folders above them, and each appear in the activity. */
+const singleFoldersMax = 8;
 
 /** A folder in a folder. */
 export function decideCreateFolder(
@@ -47,7 +53,7 @@ export function decideCreateFolder(
     if (!keepExisting || present.entry.kind !== entryKind.folder) return nameTaken(name);
     return ok({ events: [], outcome: { entryId: present.entryId, name } });
   }
-  const beyond = checkDepth(parent) ?? checkEntryLimit(tables, ownerId, 1);
+  const beyond = checkDepth(parent, 1) ?? checkEntryLimit(tables, ownerId, 1);
   if (beyond !== undefined) return beyond;
   const [entryId = 0] = nextIds(tables, "entry");
   const transient = transience(tables, folder, { isFolder: true });
@@ -57,22 +63,59 @@ export function decideCreateFolder(
   });
 }
 
-/** Makes the missing folders of a destination, and decides the rest as if they were there. A refusal makes none. */
+/** The name and the attributes of a folder that is created because it is on a path. */
+export type PathFolder = Pick<EventOf<"folderCreated">, "name"> &
+  Partial<Pick<EventOf<"folderCreated">, "modifiedAtMs" | "spelling" | "isFromS3" | "isImplied">>;
+
+/**
+ * Adds new folders to a draft, each inside the one before, and returns the innermost. The depth limit bounds their number,
+ * and the work is proportional to it. After a refusal the draft is unchanged.
+ */
+export function createNestedFolders(
+  draft: Draft,
+  parent: LocatedEntry,
+  folders: readonly PathFolder[],
+): Result<LocatedEntry, Refusal> {
+  const { tables } = draft;
+  const [outermost] = folders;
+  if (outermost === undefined) return ok(parent);
+  const first = decideCreateFolder(tables, parent, { name: outermost.name, keepExisting: false, modifiedAtMs: 0 });
+  if (!first.ok) return first;
+  const { ownerId } = parent;
+  const beyond = checkDepth(parent, folders.length) ?? checkEntryLimit(tables, ownerId, folders.length);
+  if (beyond !== undefined) return beyond;
+  const problem = folders.map(({ name }) => checkName(name)).find((one) => one !== undefined);
+  if (problem !== undefined) return invalid(`The folder can't be made: ${problem}`);
+  const firstId = must(first.value.outcome.entryId, "a folder has an id");
+  const lastId = firstId + folders.length - 1;
+  const isCountedOnce = folders.length > singleFoldersMax && hasLevel(tables, featureLevels.isolation);
+  draft.add(
+    folders.map((folder, position) => {
+      const entryId = firstId + position;
+      const parentId = position === 0 ? parent.entryId : entryId - 1;
+      const counted = isCountedOnce ? { countedFolders: entryId === lastId ? folders.length : 0 } : {};
+      return { kind: "folderCreated", entryId, parentId, ownerId, modifiedAtMs: 0, ...folder, ...counted };
+    }),
+  );
+  return ok(locateFolder(tables, lastId));
+}
+
+/**
+ * Creates the missing folders of a destination, and decides the rest as if they were there. A refusal creates none.
+ * `folderNamed` gives each folder its attributes.
+ */
 export function decideIn(
   tables: TableReader,
   context: MayDraft & { readonly target: Destination },
   decideRest: (tables: TableReader, folder: LocatedEntry) => DecideResult,
+  folderNamed = (name: string): PathFolder => ({ name }),
 ): DecideResult {
-  let { folder } = context.target;
-  if (context.target.missingNames.length === 0) return decideRest(tables, folder);
+  const { folder, missingNames } = context.target;
+  if (missingNames.length === 0) return decideRest(tables, folder);
   const draft = createDraft(tables, context);
-  for (const name of context.target.missingNames) {
-    const created = decideCreateFolder(draft.tables, folder, { name, keepExisting: false, modifiedAtMs: 0 });
-    if (!created.ok) return created;
-    draft.add(created.value.events);
-    folder = locateFolder(draft.tables, created.value.outcome.entryId);
-  }
-  const rest = decideRest(draft.tables, folder);
+  const innermost = createNestedFolders(draft, folder, missingNames.map(folderNamed));
+  if (!innermost.ok) return innermost;
+  const rest = decideRest(draft.tables, innermost.value);
   return rest.ok ? ok({ ...rest.value, events: [...draft.events, ...rest.value.events] }) : rest;
 }
 

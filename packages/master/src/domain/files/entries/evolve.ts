@@ -9,12 +9,13 @@ import { propertiesTable } from "../attributes/properties.ts";
 import { bucketSettingsTable, keyIndexingTable } from "../objects/state.ts";
 import { reindexName, reindexOwner, unindexTrashed } from "../shares/indexes.ts";
 import { trashedByGuestSet } from "../shares/state.ts";
-import { addToFolders, addToTrash, noSums, noteFileSize, sumsOf } from "../usage/sums.ts";
+import { addNestedFolders, addToFolders, addToTrash, noSums, noteFileSize, sumsOf } from "../usage/sums.ts";
 import { versioningTable } from "../versioning/state.ts";
 import { indexVersion, olderVersionsOf, unindexVersion } from "../versions/eviction-index.ts";
 import { attach, countTrashedChild, detach, holdsAnything } from "./children.ts";
 import type { EntryRecord } from "./entry-record.ts";
 import { touchFolders } from "./etags.ts";
+import { forgetHeight } from "./heights.ts";
 import { isPending, markPending, ownerOf } from "./new-owners.ts";
 import { emptiedTable, entryKind, entryTable, trashSet } from "./state.ts";
 import { versionsOf } from "./versions.ts";
@@ -51,18 +52,19 @@ export function entryOf(tables: Tables, entryId: number): EntryRecord {
 
 /** Deletes the row of an entry, and those that belong to it. */
 export function deleteEntryRows(tables: Tables, entryId: number): void {
-  const { hasProperties, hasBucketSettings, hasKeyIndex, hasVersioning } = entryOf(tables, entryId);
+  const { kind, hasProperties, hasBucketSettings, hasKeyIndex, hasVersioning } = entryOf(tables, entryId);
   if (hasVersioning === true) tables.delete(versioningTable, [entryId]);
   if (hasProperties === true) tables.delete(propertiesTable, [entryId]);
   if (hasBucketSettings === true) tables.delete(bucketSettingsTable, [entryId]);
   if (hasKeyIndex === true) tables.delete(keyIndexingTable, [entryId]);
+  if (kind === entryKind.folder) forgetHeight(tables, entryId);
   tables.delete(entryTable, [entryId]);
 }
 
 /** A folder. */
 export function evolveFolderCreated(tables: Tables, event: EventOf<"folderCreated">, context: EvolveContext): void {
   create(tables, { ...event, entryKind: entryKind.folder }, context);
-  addToFolders(tables, event.parentId, { folderCount: 1 });
+  addNestedFolders(tables, event.parentId, event.countedFolders ?? 1);
   touchFolders(tables, event.parentId, context);
 }
 
@@ -92,7 +94,7 @@ function create(tables: Tables, created: Created, context: EvolveContext): void 
     hasKeyIndex: created.isFromS3,
   };
   tables.set(entryTable, [entryId], entry);
-  attach(tables, entryId, entry);
+  attach(tables, entryId, entry, { isCountedLater: created.countedFolders === 0 });
 }
 
 /** Another name or folder. */

@@ -7,6 +7,7 @@ import {
   defineController,
   defineEvent,
   defineQuery,
+  unannounced,
 } from "../../kernel/feature.ts";
 import { requestInteger } from "../../kernel/request.ts";
 import { optional, ownAccount, ownWriter, purgingAccount, wholeAccount } from "../../kernel/resources.ts";
@@ -42,6 +43,7 @@ import {
   evolveFileCreated,
   evolveFolderCreated,
 } from "./evolve.ts";
+import { evolveFoldersMeasured } from "./heights.ts";
 import { identifyContent, identifyPlace, identifyTransfer } from "./identify.ts";
 import { listTrash } from "./list-trash.ts";
 import { listingPage } from "./listing.ts";
@@ -188,6 +190,13 @@ export const entriesFeature = [
     describe: (event, tables) => `Trash of ${userName(tables, event.ownerId)} emptied`,
     changes: ({ ownerId }) => [{ kind: "trashGone", ownerId }],
     journal: ({ ownerId }) => ({ emptiedOwnerId: ownerId }),
+  }),
+
+  defineEvent("foldersMeasured", {
+    ...unannounced,
+    since: "isolation",
+    evolve: evolveFoldersMeasured,
+    describe: ({ folderIds }) => `The heights of ${folderIds.length} folders were measured`,
   }),
 
   defineQuery("getEntry", {

@@ -1,13 +1,17 @@
 import { must, type AccessTarget } from "@holdfast/base";
 import type { EventOf } from "../../kernel/events.ts";
+import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import type { TableReader } from "../../store/tables.ts";
 import type { EntryRecord } from "./entry-record.ts";
 import { isGone } from "./lookup.ts";
 import { ownerOf } from "./new-owners.ts";
 import { entryTable } from "./state.ts";
 
-/** Moving deep folders into deep folders can exceed `depthMax`, but never this limit. */
-const chainMax = 4096;
+/**
+ * Earlier releases let moves create trees of any depth, and did not find entries with more ancestors than this. They
+ * recorded no activity for such entries, so the limit applies until all masters are upgraded.
+ */
+const formerAncestorsMax = 4096;
 
 export interface LocatedEntry extends AccessTarget {
   readonly entry: EntryRecord;
@@ -25,7 +29,8 @@ export function locate(tables: TableReader, entryId: number): LocatedEntry | und
   while (top.parentId !== 0) {
     ancestorIds.push(top.parentId);
     const parent = tables.get(entryTable, [top.parentId]);
-    if (parent === undefined || ancestorIds.length > chainMax) return undefined;
+    if (parent === undefined) return undefined;
+    if (ancestorIds.length === formerAncestorsMax + 1 && !hasLevel(tables, featureLevels.isolation)) return undefined;
     if (parent.shareCount !== undefined) sharedIds.push(top.parentId);
     top = parent;
   }

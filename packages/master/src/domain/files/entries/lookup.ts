@@ -1,13 +1,13 @@
-import { refused, type AccessTarget } from "@holdfast/base";
+import { refused } from "@holdfast/base";
 import type { Refusal } from "../../kernel/decision.ts";
-import { invalid } from "../../kernel/refusals.ts";
+import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import type { TableReader } from "../../store/tables.ts";
 import type { EntryRecord } from "./entry-record.ts";
 import { ownerOf } from "./new-owners.ts";
 import { emptiedTable, entryTable } from "./state.ts";
 
-/** Maximum number of folders above a new or moved entry, including the root. */
-export const depthMax = 256;
+/** `wayBack` follows at most this many folders in the trash. Each restore would otherwise have to read them all. */
+const wayBackMax = 1024;
 
 /** Whether an entry counts as deleted although its row still exists: it was purged, or its trash was emptied. */
 export function isGone(tables: TableReader, entry: EntryRecord): boolean {
@@ -35,12 +35,6 @@ export function lineageOf(tables: TableReader, entryId: number): readonly Number
   return lineage;
 }
 
-/** The refusal when a new folder here would be nested too deeply; otherwise undefined. */
-export function checkDepth(folder: AccessTarget): { readonly ok: false; readonly error: Refusal } | undefined {
-  if (folder.ancestorIds.length + 1 < depthMax) return undefined;
-  return invalid(`Folders can be nested at most ${depthMax} deep`);
-}
-
 /** The refusal when a name is in use. */
 export function nameTaken(name: string): { readonly ok: false; readonly error: Refusal } {
   return refused({
@@ -49,17 +43,18 @@ export function nameTaken(name: string): { readonly ok: false; readonly error: R
   });
 }
 
-/** A folder's former path, also through folders in the trash. Empty when one of them was purged. */
+/** A folder's former path, also through folders in the trash. Empty if one of them was purged, or the path is too long. */
 export function formerPath(tables: TableReader, folderId: number): string {
   const names: string[] = [];
-  for (let id = folderId; ;) {
+  for (let id = folderId; names.length <= wayBackMax;) {
     const folder = tables.get(entryTable, [id]);
     if (folder === undefined || folder.isPurged) return "";
     const aboveId = folder.trashedAtMs > 0 ? folder.originParentId : folder.parentId;
-    if (aboveId === 0) return `/${names.join("/")}`;
-    names.unshift(folder.name);
+    if (aboveId === 0) return `/${names.reverse().join("/")}`;
+    names.push(folder.name);
     id = aboveId;
   }
+  return "";
 }
 
 /** An entry in words for administrators. */
@@ -71,7 +66,8 @@ export function entryName(tables: TableReader, entryId: number): string {
 
 /**
  * An entry's former place: the nearest folder that is outside the trash, and the trashed ones below that,
- * outermost first. The folder is 0 if it was deleted permanently, or was transferred to another than `ownerId`.
+ * outermost first. The folder is 0 if it was deleted permanently, was transferred to another than `ownerId`, or is too
+ * far up.
  */
 export function wayBack(
   tables: TableReader,
@@ -84,9 +80,11 @@ export function wayBack(
     const lineage = lineageOf(tables, folderId);
     const top = lineage.at(-1);
     if (top === undefined || (ownerId !== undefined && ownerOf(tables, top) !== ownerId))
-      return { folderId: 0, trashed };
-    if (top.trashedAtMs === 0) return { folderId, trashed };
-    for (const folder of lineage) trashed.unshift(folder);
+      return { folderId: 0, trashed: trashed.reverse() };
+    if (top.trashedAtMs === 0) return { folderId, trashed: trashed.reverse() };
+    for (const folder of lineage) trashed.push(folder);
+    // Activity is recorded with this result, so it has to stay the same until all masters are upgraded.
+    if (trashed.length > wayBackMax && hasLevel(tables, featureLevels.isolation)) return { folderId: 0, trashed: [] };
     folderId = top.originParentId;
   }
 }

@@ -92,7 +92,13 @@ export function ownersOf(tables: TableReader, userId: number): ReadonlySet<numbe
 }
 
 function withInherited(tables: TableReader, userId: number): readonly number[] {
-  return [userId, ...allKeys(tables, inheritedSet(userId)).flatMap((key) => withInherited(tables, idAtEnd(key)))];
+  const ownerIds: number[] = [];
+  const pending = [userId];
+  for (let id = pending.pop(); id !== undefined; id = pending.pop()) {
+    ownerIds.push(id);
+    for (const key of allKeys(tables, inheritedSet(id)).toReversed()) pending.push(idAtEnd(key));
+  }
+  return ownerIds;
 }
 
 /** Notes that what is below a folder has another owner now. */

@@ -12,7 +12,7 @@ import { idAtEnd } from "../../store/time-key.ts";
 import { starHandedOver } from "../stars/feature.ts";
 import { childNamed } from "./children.ts";
 import { purgeEvents } from "./decide-purge.ts";
-import { decideCreateFolder } from "./decide.ts";
+import { createNestedFolders } from "./decide.ts";
 import { entryKind, type EntryRecord } from "./entry-record.ts";
 import { keepBothName } from "./keep-both.ts";
 import { locateFolder, type LocatedEntry } from "./locate.ts";
@@ -21,19 +21,27 @@ import { ownerOf } from "./new-owners.ts";
 import { childrenSet, entryTable } from "./state.ts";
 
 /**
- * Follows the names of trashed folders from a folder, makes those that are missing, and returns the last. At a limit of the
- * account it ends early, because a restore must work there too.
+ * Follows the names of trashed folders from a folder, makes those that are missing, and returns the last. At a limit it
+ * creates none and returns the last that exists, because a restore must work there too.
  */
 export function remakeFolders(draft: Draft, start: LocatedEntry, trashed: readonly EntryRecord[]): LocatedEntry {
-  let folder = start;
-  for (const original of trashed) {
-    const name = remadeName(draft.tables, folder.entryId, original);
-    const made = decideCreateFolder(draft.tables, folder, { name, keepExisting: true, modifiedAtMs: dateOf(original) });
-    if (!made.ok) break;
-    draft.add(made.value.events);
-    folder = locateFolder(draft.tables, made.value.outcome.entryId);
+  const { tables } = draft;
+  let folderId = start.entryId;
+  for (const [position, original] of trashed.entries()) {
+    const name = remadeName(tables, folderId, original);
+    const present = childNamed(tables, folderId, name);
+    if (present?.entry.kind === entryKind.folder) {
+      folderId = present.entryId;
+      continue;
+    }
+    const folder = locateFolder(tables, folderId);
+    const missing = trashed
+      .slice(position)
+      .map((one) => ({ name: one === original ? name : one.name, modifiedAtMs: dateOf(one) }));
+    const made = createNestedFolders(draft, folder, missing);
+    return made.ok ? made.value : folder;
   }
-  return folder;
+  return locateFolder(tables, folderId);
 }
 
 /** How a trashed folder takes the place of the one that was made for it. */

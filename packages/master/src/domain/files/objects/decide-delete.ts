@@ -12,22 +12,26 @@ import type { TableReader } from "../../store/tables.ts";
 import { findFor } from "../entries/access.ts";
 import { holdsAnything } from "../entries/children.ts";
 import { purgeEvents, versionPurged } from "../entries/decide-purge.ts";
+import { createNestedFolders } from "../entries/decide.ts";
+import { checkDepth } from "../entries/depth.ts";
 import { entryKind, type EntryRecord } from "../entries/entry-record.ts";
 import { hiddenIn, locateFolder, trashing, type LocatedEntry } from "../entries/locate.ts";
 import { entryTable } from "../entries/state.ts";
 import { versionsOf } from "../entries/versions.ts";
-import { checkMarkerLimit } from "../usage/limits.ts";
+import { checkEntryLimit, checkMarkerLimit } from "../usage/limits.ts";
 import { checkObjectLock } from "../versioning/judge.ts";
 import { versioningIn } from "../versioning/state.ts";
 import { freeWayTo, refuseFor } from "./access.ts";
 import { checkConditions } from "./conditions.ts";
-import { decideNewFolder } from "./decide-store.ts";
+import { impliedFolder } from "./decide-store.ts";
 import { entryAt, findItem, historyOf, idText, keyIn, isLastListed, type Item, type KeyInBucket } from "./history.ts";
 import { isOwnerOf } from "./object-lock.ts";
 
 /** A command takes no further key once it has this many, or changes this many rows. */
 const keysMax = 250;
 const rowsMax = 700;
+/** Up to this many implied folders are removed one by one with their last object. */
+const singleRemovalsMax = 8;
 const noBytes = new Uint8Array(0);
 
 interface DeleteContext extends MayDraft, SparesFolders {
@@ -192,33 +196,45 @@ function revealNewest(deletion: Deletion, key: string): Refused | undefined {
   const newest = findItem(draft.tables, placeOf(deletion, key), undefined);
   const way = newest?.entry?.hiddenKey && freeWayTo(draft.tables, bucket.entryId, key);
   if (newest?.entry === undefined || way === undefined) return undefined;
-  let parent = must(findFor(draft.tables, writer, "read", way.folderId), "a folder of a bucket can be read");
-  for (const spelled of way.missingNames) {
-    const created = decideNewFolder(draft.tables, parent, spelled, { isImplied: true });
-    if (!created.ok) return created;
-    draft.add(created.value.events);
-    parent = locateFolder(draft.tables, created.value.outcome.entryId);
-  }
-  draft.add([{ kind: "fileRevealed", entryId: newest.entryId, targetParentId: parent.entryId }]);
+  const folder = must(findFor(draft.tables, writer, "read", way.folderId), "a folder of a bucket can be read");
+  const parent = createNestedFolders(draft, folder, way.missingNames.map(impliedFolder));
+  if (!parent.ok) return parent;
+  // Hidden files are not counted among the account's files.
+  const beyond = checkDepth(parent.value, 0) ?? checkEntryLimit(draft.tables, bucket.ownerId, 1);
+  if (beyond !== undefined) return beyond;
+  draft.add([{ kind: "fileRevealed", entryId: newest.entryId, targetParentId: parent.value.entryId }]);
   return undefined;
 }
 
 /** An implied folder that somebody has shared or otherwise uses stays, and so becomes kept. `events` remove the object. */
-function removeWithImplied(
-  { draft, writer, bucket, isInUse }: Deletion,
-  object: LocatedEntry,
-  events?: readonly DomainEvent[],
-): void {
-  for (let found = object; ;) {
-    const { parentId } = found.entry;
-    const parent = must(draft.tables.get(entryTable, [parentId]), "an object is in a folder");
-    const isUsed = found.entry.kind === entryKind.folder && isInUse(found.entryId);
-    draft.add((found === object ? events : undefined) ?? removalEvents(draft.tables, found, { writer, isUsed }));
-    const isEmptied = parent.isImplied === true && parent.childCount === 1 && parentId !== bucket.entryId;
-    const isNeeded = [parent.hasLocks, parent.hasVersioning, parent.hasBucketSettings].includes(true);
-    if (!isEmptied || hasAdditions(parent) || isNeeded || isInUse(parentId)) return;
-    found = locateFolder(draft.tables, parentId);
+function removeWithImplied(deletion: Deletion, object: LocatedEntry, events?: readonly DomainEvent[]): void {
+  const { draft, writer, isInUse } = deletion;
+  const { tables } = draft;
+  const emptiedIds = emptiedWith(deletion, object);
+  const isUsed = object.entry.kind === entryKind.folder && isInUse(object.entryId);
+  draft.add(events ?? removalEvents(tables, object, { writer, isUsed }));
+  // Each removal updates all folders above it. A long path is therefore removed as a whole, by its outermost folder.
+  const isWhole = emptiedIds.length > singleRemovalsMax;
+  const isWayBack = isWhole && !emptiedIds.every((id) => isDispensableFolder(rowOf(tables, id)));
+  for (const folderId of isWhole ? emptiedIds.slice(-1) : emptiedIds)
+    draft.add(removalEvents(tables, locateFolder(tables, folderId), { writer, isUsed: isWayBack }));
+}
+
+/** The implied folders that hold nothing but an object and are not needed otherwise, innermost first. */
+function emptiedWith({ draft, bucket, isInUse }: Deletion, object: LocatedEntry): readonly number[] {
+  const folderIds: number[] = [];
+  for (let id = object.entry.parentId; ;) {
+    const folder = rowOf(draft.tables, id);
+    const isEmptied = folder.isImplied === true && folder.childCount === 1 && id !== bucket.entryId;
+    const isNeeded = [folder.hasLocks, folder.hasVersioning, folder.hasBucketSettings].includes(true);
+    if (!isEmptied || hasAdditions(folder) || isNeeded || isInUse(id)) return folderIds;
+    folderIds.push(id);
+    id = folder.parentId;
   }
+}
+
+function rowOf(tables: TableReader, folderId: number): EntryRecord {
+  return must(tables.get(entryTable, [folderId]), "an object is in a folder");
 }
 
 /** Removes an empty bucket. */
@@ -241,11 +257,15 @@ function removalEvents(
   const { entryId, entry } = found;
   const isDispensable =
     entry.kind === entryKind.folder
-      ? entry.isFromS3 === true && entry.trashedChildCount === undefined
+      ? isDispensableFolder(entry)
       : findFor(tables, writer, "purge", entryId) !== undefined &&
         [...versionsOf(tables, entry)].every(({ isFromS3, isKept }) => isFromS3 === true && !isKept);
   const isPermanent = isDispensable && !isUsed && !hasAdditions(entry);
   return isPermanent ? purgeEvents(tables, entryId, entry) : [trashing(found, writer.userId)];
+}
+
+function isDispensableFolder({ isFromS3, trashedChildCount }: EntryRecord): boolean {
+  return isFromS3 === true && trashedChildCount === undefined;
 }
 
 function hasAdditions({ shareCount, linkCount, hasProperties, hiddenCount }: EntryRecord): boolean {

@@ -15,9 +15,9 @@ import { checkNotLost } from "../content/lost.ts";
 import type { Destination } from "../entries/access.ts";
 import { decideContent, type ContentContext, type SaveContext } from "../entries/decide-commit.ts";
 import { purgeEvents, versionPurged } from "../entries/decide-purge.ts";
-import { decideCreateFolder } from "../entries/decide.ts";
+import { decideCreateFolder, decideIn, type PathFolder } from "../entries/decide.ts";
 import { entryKind } from "../entries/entry-record.ts";
-import { locateFolder, type LocatedEntry } from "../entries/locate.ts";
+import type { LocatedEntry } from "../entries/locate.ts";
 import { entryTable } from "../entries/state.ts";
 import { readVersion, versionsOf, type Version } from "../entries/versions.ts";
 import { versioningIn } from "../versioning/state.ts";
@@ -93,20 +93,11 @@ function hiddenVersionRemoval(tables: TableReader, item: StoredItem, version: Ve
 }
 
 function decideAtKey(tables: TableReader, write: Write, context: StoreContext, decideFile: DecideFile): DecideResult {
-  const { missingNames } = context.target;
-  let parent = context.target.folder;
-  const unmet = checkMetadata(write.metadata) ?? checkConditionsAt(tables, context.target, write.conditions);
-  if (unmet !== undefined) return unmet;
-  if (missingNames.length === 0) return decideLastName(tables, write, parent, decideFile);
-  const draft = createDraft(tables, context);
-  for (const spelled of missingNames) {
-    const created = decideNewFolder(draft.tables, parent, spelled, { isImplied: true });
-    if (!created.ok) return created;
-    draft.add(created.value.events);
-    parent = locateFolder(draft.tables, created.value.outcome.entryId);
-  }
-  const rest = decideLastName(draft.tables, write, parent, decideFile);
-  return rest.ok ? ok({ ...rest.value, events: [...draft.events, ...rest.value.events] }) : rest;
+  return (
+    checkMetadata(write.metadata) ??
+    checkConditionsAt(tables, context.target, write.conditions) ??
+    decideIn(tables, context, (now, parent) => decideLastName(now, write, parent, decideFile), impliedFolder)
+  );
 }
 
 function decideLastName(tables: TableReader, write: Write, parent: LocatedEntry, decideFile: DecideFile): DecideResult {
@@ -136,15 +127,24 @@ function decideKeptFolder(tables: TableReader, write: Write, parent: LocatedEntr
   return ok({ events: [...events, marked], outcome });
 }
 
+/** A folder that exists only for the keys below it. */
+export function impliedFolder(spelled: string): PathFolder {
+  return { ...folderFromS3(spelled), isImplied: true };
+}
+
+function folderFromS3(spelled: string): PathFolder {
+  const name = normaliseName(spelled);
+  return { name, isFromS3: true, spelling: name === spelled ? undefined : spelled };
+}
+
 /** A folder that is made through S3. */
 export function decideNewFolder(
   tables: TableReader,
   parent: LocatedEntry,
   spelled: string,
-  { isImplied, keepExisting = false }: { readonly isImplied?: true; readonly keepExisting?: boolean },
+  { keepExisting = false }: { readonly keepExisting?: boolean },
 ): DecideResult {
-  const name = normaliseName(spelled);
-  const fields = { isFromS3: true, isImplied, spelling: name === spelled ? undefined : spelled };
+  const { name, ...fields } = folderFromS3(spelled);
   return withEvents(decideCreateFolder(tables, parent, { name, keepExisting, modifiedAtMs: 0 }), (event) =>
     event.kind === "folderCreated" ? { ...event, ...fields } : event,
   );

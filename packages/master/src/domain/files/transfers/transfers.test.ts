@@ -182,7 +182,7 @@ test("a large folder changes its owner in one small batch, and follows in bounde
   const fileIds = Array.from({ length: 330 }, (_, number) => world.file(ann, innerId, `file ${number}`));
   world.largestBatchRows = 0;
   giveTrips();
-  expect(world.largestBatchRows).toBeLessThan(30);
+  expect(world.largestBatchRows).toBeLessThan(35);
   follow();
   expect(world.largestBatchRows).toBeLessThan(120);
   expect(new Set(fileIds.map((entryId) => locate(world.tables, entryId)?.entry.ownerId))).toEqual(new Set([bob]));

@@ -1,3 +1,4 @@
+import { must } from "@holdfast/base";
 import { orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { newestFirstKey } from "../../store/time-key.ts";
@@ -45,6 +46,16 @@ export function addToFolders(tables: Tables, folderId: number, change: Partial<S
   }
   if (folder !== undefined && folder.trashedAtMs > 0 && !isGone(tables, folder))
     addToTrash(tables, folder.ownerId, change, sign);
+}
+
+/** Adds new folders to the totals. Each of them contains the next, and the innermost is a child of `parentId`. */
+export function addNestedFolders(tables: Tables, parentId: number, folderCount: number): void {
+  let id = parentId;
+  for (let below = 1; below < folderCount; below++) {
+    setSums(tables, folderSumsTable, id, { ...noSums, folderCount: below });
+    id = must(tables.get(entryTable, [id]), "a new folder is there").parentId;
+  }
+  addToFolders(tables, id, { folderCount });
 }
 
 /** Changes all totals that include a file. */

@@ -40,17 +40,20 @@ interface Change {
 }
 
 /** Notes a change in an entry and in the folders above it. The caller has to read their rows again. */
-export function noteProtection(tables: Tables, entryId: number, { id, beforeMs, afterMs }: Change): void {
-  if (beforeMs === afterMs || entryId === 0) return;
-  const set: OrderedSet = { family: orderedFamily.protectedBelow, group: entryId };
-  if (beforeMs !== undefined) orderedRemove(tables, set, keyOf(beforeMs, id));
-  if (afterMs !== undefined) orderedInsert(tables, set, keyOf(afterMs, id));
-  const [first] = orderedPage(tables, set, { offset: 0, limit: 1 });
-  const protectedUntilMs = first && legalHoldEndMs - idAtEnd(first.subarray(0, 8));
-  const entry = must(tables.get(entryTable, [entryId]), "what is protected is there");
-  if (protectedUntilMs === entry.protectedUntilMs) return;
-  tables.set(entryTable, [entryId], { ...entry, protectedUntilMs });
-  noteProtection(tables, entry.parentId, { id: entryId, beforeMs: entry.protectedUntilMs, afterMs: protectedUntilMs });
+export function noteProtection(tables: Tables, firstId: number, firstChange: Change): void {
+  for (let entryId = firstId, change = firstChange; entryId !== 0 && change.beforeMs !== change.afterMs;) {
+    const { id, beforeMs, afterMs } = change;
+    const set: OrderedSet = { family: orderedFamily.protectedBelow, group: entryId };
+    if (beforeMs !== undefined) orderedRemove(tables, set, keyOf(beforeMs, id));
+    if (afterMs !== undefined) orderedInsert(tables, set, keyOf(afterMs, id));
+    const [first] = orderedPage(tables, set, { offset: 0, limit: 1 });
+    const protectedUntilMs = first && legalHoldEndMs - idAtEnd(first.subarray(0, 8));
+    const entry = must(tables.get(entryTable, [entryId]), "what is protected is there");
+    if (protectedUntilMs === entry.protectedUntilMs) return;
+    tables.set(entryTable, [entryId], { ...entry, protectedUntilMs });
+    change = { id: entryId, beforeMs: entry.protectedUntilMs, afterMs: protectedUntilMs };
+    entryId = entry.parentId;
+  }
 }
 
 /** Removes a version from the set of a file that is being deleted. */

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { HoldfastError } from "@holdfast/base";
+import { HoldfastError, must } from "@holdfast/base";
 import {
   GetTreeResponseSchema,
   TreeEntrySchema,
@@ -11,10 +11,10 @@ import { EntryKind } from "@holdfast/proto/model/v1/model";
 import type { QueryContext, Slices } from "../../kernel/feature.ts";
 import { absent } from "../../kernel/refusals.ts";
 import { requestInteger } from "../../kernel/request.ts";
-import { orderedPage } from "../../store/ordered-index.ts";
+import { orderedIds } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { idAtEnd } from "../../store/time-key.ts";
 import type { View } from "../entries/access.ts";
+import type { EntryRecord } from "../entries/entry-record.ts";
 import { shownEntry } from "../entries/shown.ts";
 import { childrenSet, entryKind, entryTable } from "../entries/state.ts";
 import { readVersion } from "../entries/versions.ts";
@@ -41,7 +41,7 @@ export function* getTree(
     if (found === undefined) throw absent("One of the files or folders");
     if (principal.kind !== "account" || principal.userId !== found.ownerId) guestEntryIds.push(wanted);
     if (request.isCheck === true) continue;
-    for (const entry of walk(tables, entryId, 0)) {
+    for (const entry of walk(tables, entryId)) {
       if (entry.depth === 0) entry.name = shownEntry(tables, view, found).name;
       if (entries.length === entriesMax)
         throw new HoldfastError(
@@ -55,13 +55,31 @@ export function* getTree(
   return create(GetTreeResponseSchema, { entries, index, guestEntryIds });
 }
 
-function* walk(tables: TableReader, entryId: number, depth: number): Generator<TreeEntry, void, undefined> {
-  const entry = tables.get(entryTable, [entryId]);
-  if (entry === undefined) return;
+/** Depth first, with one iterator for each open folder. */
+function* walk(tables: TableReader, topId: number): Generator<TreeEntry, void, undefined> {
+  const open: Iterator<number, undefined>[] = [[topId].values()];
+  for (let siblings = open.at(-1); siblings !== undefined; siblings = open.at(-1)) {
+    const { value: entryId } = siblings.next();
+    if (entryId === undefined) {
+      open.pop();
+      continue;
+    }
+    const entry = must(tables.get(entryTable, [entryId]), "what lies in a folder is there");
+    yield treeEntry(tables, entryId, entry, open.length - 1);
+    if (entry.childCount > 0) open.push(childIds(tables, entryId, entry.childCount));
+  }
+}
+
+function* childIds(tables: TableReader, folderId: number, childCount: number): Generator<number, undefined> {
+  for (let offset = 0; offset < childCount; offset += pageEntries)
+    yield* orderedIds(tables, childrenSet(folderId), { offset, limit: pageEntries });
+}
+
+function treeEntry(tables: TableReader, entryId: number, entry: EntryRecord, depth: number): TreeEntry {
   const isFolder = entry.kind === entryKind.folder;
   const version = isFolder ? undefined : readVersion(tables, entry.versionId);
   const modifiedAtMs = entry.modifiedAtMs === 0 ? (version?.createdAtMs ?? entry.createdAtMs) : entry.modifiedAtMs;
-  yield create(TreeEntrySchema, {
+  return create(TreeEntrySchema, {
     entryId: BigInt(entryId),
     depth,
     name: entry.name,
@@ -71,8 +89,4 @@ function* walk(tables: TableReader, entryId: number, depth: number): Generator<T
     modifiedAtMs: BigInt(modifiedAtMs),
     ...(version?.crc32 === undefined ? {} : { crc32: version.crc32 }),
   });
-  if (!isFolder) return;
-  for (let offset = 0; offset < entry.childCount; offset += pageEntries)
-    for (const key of orderedPage(tables, childrenSet(entryId), { offset, limit: pageEntries }))
-      yield* walk(tables, idAtEnd(key), depth + 1);
 }

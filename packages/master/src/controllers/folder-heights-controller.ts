@@ -1,0 +1,51 @@
+import { ok } from "@holdfast/base";
+import { untilWoken } from "@holdfast/runtime";
+import { tableRange } from "../application/table-range.ts";
+import { unmeasuredIds } from "../domain/files/entries/heights.ts";
+import { entryKind, entryTable } from "../domain/files/entries/state.ts";
+import { readerOf } from "../domain/store/tables.ts";
+import type { Controller } from "./controller.ts";
+import type { StepControllerOptions } from "./step-controller.ts";
+
+/** One batch covers at most this many entries, and this many folders among them. */
+const batchEntriesMax = 2000;
+const batchFoldersMax = 100;
+
+/** Measures the heights of the folders that were created before feature level 10. It runs once after that upgrade. */
+export function createFolderHeightsController({
+  intervalMs,
+  store,
+  submitter,
+}: Pick<StepControllerOptions, "intervalMs" | "store" | "submitter">): Controller {
+  return {
+    name: "folder-heights",
+    intervalMs,
+    step: async (isLeading) => {
+      while (isLeading()) {
+        const ids = unmeasuredIds(readerOf(store));
+        if (ids === undefined) return untilWoken;
+        const event = { kind: "foldersMeasured", ...(await nextFolders(store, ids)) } as const;
+        await submitter.submit({
+          actor: "controller:folder-heights",
+          decide: () => ok({ events: [event], outcome: {} }),
+        });
+      }
+      return 0;
+    },
+  };
+}
+
+async function nextFolders(
+  store: StepControllerOptions["store"],
+  { firstId, lastId }: { readonly firstId: number; readonly lastId: number },
+): Promise<{ readonly folderIds: readonly number[]; readonly throughId: number }> {
+  const range = { prefix: [firstId], through: [lastId], limit: batchEntriesMax } as const;
+  const folderIds: number[] = [];
+  let entryCount = 0;
+  for await (const [[entryId], { kind }] of tableRange(store, entryTable, range)) {
+    if (kind === entryKind.folder) folderIds.push(entryId);
+    if (++entryCount === batchEntriesMax || folderIds.length === batchFoldersMax)
+      return { folderIds, throughId: entryId };
+  }
+  return { folderIds, throughId: lastId };
+}

@@ -1,0 +1,67 @@
+import { folderDepthMax } from "../domain/files/entries/depth.ts";
+import type { EntryRecord } from "../domain/files/entries/entry-record.ts";
+import { isGone } from "../domain/files/entries/lookup.ts";
+import { entryTable } from "../domain/files/entries/state.ts";
+import type { TableReader } from "../domain/store/tables.ts";
+
+/** About 10 MB. Beyond this number, the cache starts again. */
+const knownFoldersMax = 50_000;
+
+/** What the folders above an entry say about it. Subfolders share the path of their parent, so each takes constant space. */
+export interface FolderPath {
+  readonly isDeleted: boolean;
+  readonly isInTrash: boolean;
+  /** The number of names. The top folder has none, and folders beyond the depth limit are left out. */
+  readonly nameCount: number;
+  /** The last name and the path before it. */
+  readonly last?: { readonly name: string; readonly before: FolderPath };
+}
+
+const emptyPath: FolderPath = { isDeleted: false, isInTrash: false, nameCount: 0 };
+const deletedPath: FolderPath = { ...emptyPath, isDeleted: true };
+
+/** Finds the paths of folders in tables that do not change. It reads each folder once, however deep the tree is. */
+export class FolderPaths {
+  readonly #tables: TableReader;
+  readonly #known = new Map<number, FolderPath>();
+
+  constructor(tables: TableReader) {
+    this.#tables = tables;
+  }
+
+  /** The path of a folder; an empty one for the id 0. */
+  of(folderId: number): FolderPath {
+    const unknown: (readonly [number, EntryRecord])[] = [];
+    let path = emptyPath;
+    for (let id = folderId; id !== 0;) {
+      const known = this.#known.get(id);
+      const folder = known === undefined ? this.#tables.get(entryTable, [id]) : undefined;
+      if (folder === undefined) {
+        path = known ?? deletedPath;
+        break;
+      }
+      unknown.push([id, folder]);
+      id = folder.parentId;
+    }
+    if (unknown.length > 0 && this.#known.size > knownFoldersMax) this.#known.clear();
+    for (const [id, folder] of unknown.reverse()) {
+      path = this.#extended(path, folder);
+      this.#known.set(id, path);
+    }
+    return path;
+  }
+
+  #extended(before: FolderPath, folder: EntryRecord): FolderPath {
+    if (isGone(this.#tables, folder)) return deletedPath;
+    if (folder.parentId === 0) return { ...emptyPath, isInTrash: folder.trashedAtMs > 0 };
+    if (before.isDeleted || before.nameCount === folderDepthMax) return before;
+    return { ...before, nameCount: before.nameCount + 1, last: { name: folder.name, before } };
+  }
+}
+
+/** The names of a path, outermost first. */
+export function namesOf(path: FolderPath): string[] {
+  const names: string[] = [];
+  for (let { last } = path; last !== undefined; { last } = last.before) names.push(last.name);
+  return names.reverse();
+}
