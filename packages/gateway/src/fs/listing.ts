@@ -10,6 +10,8 @@ export interface ListOptions {
   readonly withProperties?: boolean;
   /** A file gives one page with itself as `folder`, and no entries. A leader of an earlier release still says notFound. */
   readonly acceptsFile?: boolean;
+  /** The root folder lists "Shared with me" even when it is empty, provided that the account has had a share. */
+  readonly keepsSharedFolder?: boolean;
   /** The most entries on a page. Default: as many as the masters send. */
   readonly pageEntries?: number;
 }
@@ -41,9 +43,9 @@ export async function* listFolder(
   deps: FileSystemDeps,
   { query, caller }: Requester,
   at: Ref,
-  { withProperties, acceptsFile, pageEntries: limit = 16_000 }: ListOptions,
+  { pageEntries: limit = 16_000, ...options }: ListOptions,
 ): AsyncGenerator<ListingPage> {
-  const request = { ...folderFields(caller, at), isListing: true, withProperties, acceptsFile, limit };
+  const request = { ...folderFields(caller, at), ...options, isListing: true, limit };
   const after = async (page: ListFolderResponse): Promise<ListFolderResponse> => {
     const next = await query("listFolder", { ...request, cursor: page.cursor, snapshotId: page.snapshotId });
     if (next.index === page.index || (next.folder?.tag && next.folder.tag === page.folder?.tag)) return next;

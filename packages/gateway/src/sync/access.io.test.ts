@@ -79,6 +79,34 @@ test.each([
   expect(Object.values(shown)).toEqual([expected, "SG"]);
 });
 
+const nextcloud = { "User-Agent": "Mozilla/5.0 (Linux) mirall/3.7.3 (Nextcloud)" };
+const owncloud = { "User-Agent": "Mozilla/5.0 (Linux) mirall/2.11.0 (ownCloud)" };
+
+test.each([
+  [nextcloud, "SGVCK", 403],
+  [owncloud, "SGDVCK", 404],
+])(
+  "%j is made to move or delete an editable share in one request, which is refused",
+  async (headers, shown, status) => {
+    const all = await ann.property("oc:permissions", "", headers);
+    expect(all).toMatchObject({ "/": "GCK", [`${shared}/editor/`]: shown, [`${shared}/viewer/open/`]: shown });
+    const move = { headers: { ...headers, Destination: `${ann.root}/own/editor` } };
+    expect(await ann.status("MOVE", `${ann.root}${shared}/editor`, move)).toBe(403);
+    expect(await ann.status("DELETE", `${ann.root}${shared}/viewer/open`, { headers })).toBe(status);
+    expect([await bob.read("/editor/sub/file"), await bob.read("/viewer/open/file")]).toEqual(["b", "b"]);
+  },
+);
+
+test("only desktop clients are still shown Shared with me after the last share has ended", async () => {
+  const cy = await SyncAccount.create(edge);
+  const listed = async (headers = {}) => Object.keys(await cy.property("d:getetag", "", { ...headers, Depth: "1" }));
+  expect(await listed(owncloud)).toEqual(["/"]);
+  await bob.share("/alone", cy);
+  const { entryId } = (await bob.files.stat({ path: "/alone" })).entry;
+  await bob.api.removeShare({ entryId, granteeId: cy.caller.userId });
+  expect([await listed(owncloud), await listed()]).toEqual([["/", `${shared}/`], ["/"]]);
+});
+
 test("a change of content or of a role changes the ETag of the root and of all folders down to it", async () => {
   const way = ["/", `${shared}/`, `${shared}/viewer/`, `${shared}/viewer/sub/`];
   for (const change of [

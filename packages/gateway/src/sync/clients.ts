@@ -7,6 +7,11 @@ function desktopReleaseOf(request: IncomingMessage): readonly [major: number, mi
   return major === undefined ? undefined : [Number(major), Number(minor)];
 }
 
+/** Whether the request comes from the desktop sync client of Nextcloud or ownCloud. */
+export function isDesktopClient(request: IncomingMessage): boolean {
+  return desktopReleaseOf(request) !== undefined;
+}
+
 function isPhone(request: IncomingMessage): boolean {
   return /-(android|ios)\//i.test(header(request, "user-agent") ?? "");
 }
@@ -14,10 +19,14 @@ function isPhone(request: IncomingMessage): boolean {
 /**
  * The status that makes this client try again soon, if `status` is that of trouble in the cluster. A desktop program
  * repeats a request in the same run only after 423. A phone sends a photo again only after 503.
+ *
+ * A refused DELETE becomes 404 for ownCloud's client, which then forgets the folder and later downloads it again. After 403
+ * it would keep trying, and would delete the contents one by one as soon as one of them changed.
  */
 export function statusForClient(status: number, request: IncomingMessage): number {
   // For a listing they all do the same, whatever the status is.
   if (request.method === "PROPFIND") return status;
+  if (status === 403 && request.method === "DELETE" && emptiesWhatItMayNotDelete(request)) return 404;
   if (desktopReleaseOf(request) !== undefined) return status === 503 ? 423 : status;
   return isPhone(request) && status === 500 && request.method !== "GET" ? 503 : status;
 }
@@ -57,4 +66,12 @@ export function modifiedAtMsFor(request: IncomingMessage): (atMs: bigint) => big
 export function deletesWhatItMayNotUpload(request: IncomingMessage): boolean {
   const [major, minor] = desktopReleaseOf(request) ?? [0, 0];
   return (major > 3 || (major === 3 && minor > 7)) && !/owncloud/i.test(header(request, "user-agent") ?? "");
+}
+
+/**
+ * Whether the client deletes the contents of a folder one by one when its user has deleted a folder without the permission
+ * `D`. ownCloud's desktop client does. Nextcloud's restores the folder with its contents.
+ */
+export function emptiesWhatItMayNotDelete(request: IncomingMessage): boolean {
+  return isDesktopClient(request) && /owncloud/i.test(header(request, "user-agent") ?? "");
 }

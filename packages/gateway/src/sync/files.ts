@@ -10,7 +10,7 @@ import { readPropfind, responderFor, sendMultistatus } from "../webdav/multistat
 import { depthOf } from "../webdav/propfind.ts";
 import { davRequestOf, sendOptions } from "../webdav/serve.ts";
 import { appProperties, writableFavourite } from "./app-properties.ts";
-import { sendsOnlyResults, statusForClient } from "./clients.ts";
+import { isDesktopClient, sendsOnlyResults, statusForClient } from "./clients.ts";
 import { prepareTransfer, prepareWrite, setHeaders } from "./headers.ts";
 import { fileProperties } from "./properties.ts";
 import { appUserIdOf, requireOwnId } from "./user-id.ts";
@@ -33,6 +33,8 @@ export const syncDialect: Dialect = {
   properties: [...fileProperties, ...appProperties],
   writableProperties: [writableFavourite],
   sendsOnlyResults,
+  // If the folder disappeared, ownCloud's client would delete it together with the unsent files in its shares.
+  keepsSharedFolder: isDesktopClient,
   prepareWrite,
   prepareTransfer,
   setHeaders,

@@ -1,8 +1,9 @@
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { permissionsIn } from "../fs/permissions.ts";
+import type { IncomingMessage } from "../http/exchange.ts";
 import type { DavRequest, Resource, ValueOf } from "../webdav/dialect.ts";
 import { isFolder } from "../webdav/properties.ts";
-import { deletesWhatItMayNotUpload } from "./clients.ts";
+import { deletesWhatItMayNotUpload, emptiesWhatItMayNotDelete, isDesktopClient } from "./clients.ts";
 
 /**
  * Returns what gives `oc:permissions`, which is never empty. S: it is somebody else's. R: share. G: read. D, N, V: delete,
@@ -11,6 +12,7 @@ import { deletesWhatItMayNotUpload } from "./clients.ts";
 export async function preparePermissionLetters({ caller, exchange }: DavRequest): Promise<ValueOf<Resource>> {
   // Such a client then tries the upload, gets 403, and keeps the file.
   const isAlwaysAddable = deletesWhatItMayNotUpload(exchange.request);
+  const lettersOfShare = lettersOfEditableShare(exchange.request);
   let parent: Entry | undefined;
   let permissionsOf = permissionsIn(caller, parent);
   return ({ entry, ancestors }) => {
@@ -19,9 +21,19 @@ export async function preparePermissionLetters({ caller, exchange }: DavRequest)
     const whose = entry.ownerId === caller.userId ? "" : "S";
     // The shares of an app password for one folder are refused by the gateway.
     const share = mayShare && caller.access.folderId === 0n ? "R" : "";
-    // No D for what can only be hidden: clients take a rename that they may not make for a deletion.
-    const common = `${whose}${share}G${mayMove ? "DNV" : ""}`;
+    const unmovable = mayAdd && parent !== undefined ? lettersOfShare : "";
+    const common = `${whose}${share}G${mayMove ? "DNV" : unmovable}`;
     if (isFolder(entry)) return mayAdd || isAlwaysAddable ? `${common}CK` : common;
     return mayEdit ? `${common}W` : common;
   };
+}
+
+/**
+ * Returns the extra letters of a shared folder whose contents the caller may move and delete, but not the folder itself.
+ * Without them, a desktop client would move or delete the contents one by one. With them it sends one request for the
+ * folder: a MOVE is refused, and a DELETE only hides the share.
+ */
+function lettersOfEditableShare(request: IncomingMessage): string {
+  if (emptiesWhatItMayNotDelete(request)) return "DV";
+  return isDesktopClient(request) ? "V" : "";
 }

@@ -26,6 +26,8 @@ export interface Dialect {
   readonly writableProperties?: readonly WritableProperty[];
   /** Whether none of this client's requests is a step of a save. */
   sendsOnlyResults?(request: IncomingMessage): boolean;
+  /** Whether this client is still shown "Shared with me" after its last share has ended. */
+  keepsSharedFolder?(request: IncomingMessage): boolean;
   /** Adds what further headers of a PUT say. Nothing of the body has been read yet. */
   prepareWrite?(request: DavRequest, write: Write): Write;
   /** The same for COPY and MOVE. */

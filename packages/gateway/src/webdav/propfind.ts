@@ -49,7 +49,7 @@ interface Pending extends Resource {
 }
 
 async function* walk(
-  { files, exchange }: DavRequest,
+  { files, exchange, dialect }: DavRequest,
   place: Place,
   { depth, respond, withProperties }: Walk,
 ): AsyncGenerator<Iterable<string>> {
@@ -68,10 +68,13 @@ async function* walk(
     }
   }
 
+  const keepsSharedFolder = dialect.keepsSharedFolder?.(exchange.request) ?? false;
   let top: Pending | undefined;
   try {
     // rclone asks about every file that it has stored, with Depth 1.
-    for await (const page of depth === 0 ? [] : files.list({ path }, { withProperties, acceptsFile: true })) {
+    for await (const page of depth === 0
+      ? []
+      : files.list({ path }, { withProperties, keepsSharedFolder, acceptsFile: true })) {
       if (top === undefined) {
         const { folder: entry, ancestors, properties } = page;
         top = { ...resourceAt(place, { entry, ancestors }), path, deadProperties: properties.get(entry.entryId) };

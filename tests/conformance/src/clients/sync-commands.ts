@@ -1,15 +1,14 @@
 /** The sync programs of Nextcloud and ownCloud, and rclone as one of them. */
 import { hash, randomBytes, randomUUID } from "node:crypto";
-import { globSync } from "node:fs";
 import { readFile, rename, rm, stat, utimes } from "node:fs/promises";
 import path from "node:path";
-import { DatabaseSync } from "node:sqlite";
 import { Role } from "@holdfast/proto/model/v1/model";
 import { expect } from "vitest";
 import { signInAsNewUser, type EdgeClient } from "../edge-client.ts";
 import type { Client, Workplace } from "./client.ts";
 import type { Recorded } from "./recording-proxy.ts";
 import { syncChunkBytes, SyncFolder, type SyncProgram } from "./sync-folder.ts";
+import { shareChecks } from "./sync-shares.ts";
 import { awkwardName, configureRclone, runRclone } from "./webdav-commands.ts";
 
 const methodsOf = (requests: readonly Recorded[]) => requests.map(({ method }) => method);
@@ -21,13 +20,6 @@ async function saveIn(api: EdgeClient, folderName: string, name: string, text: s
   const parentId = entry?.entryId ?? 0n;
   expect((await api.put(name, Buffer.from(text), { parentId, conflict: "replace" })).ok).toBe(true);
   return parentId;
-}
-
-/** Saves the wait of 25 seconds, as "Sync now" does in the programs with a window. */
-async function forgetFailures(folder: SyncFolder): Promise<void> {
-  const [journal = ""] = globSync(folder.pathOf(".{_,}sync_*.db"));
-  using database = new DatabaseSync(journal);
-  database.exec("DELETE FROM blacklist");
 }
 
 function desktopClient(program: SyncProgram): Client {
@@ -109,7 +101,7 @@ function desktopClient(program: SyncProgram): Client {
         expect((await folder.attempt()).code).toBe(1);
         expect(await stored("empty")).toBe("changed here");
         folder.proxy.refuses = () => false;
-        await forgetFailures(folder);
+        await folder.forgetFailures();
         expect((await folder.sync()).filter(isChunk)).toHaveLength(1);
         expect((await workplace.stored("/empty"))?.equals(content)).toBe(true);
       },
@@ -134,7 +126,7 @@ function desktopClient(program: SyncProgram): Client {
         await folder.write("Shared with me/viewing/file", "changed by a guest");
         await rename(folder.pathOf("Shared with me/new"), folder.pathOf("new"));
         await rename(folder.pathOf("moved"), folder.pathOf("Shared with me/editing/moved"));
-        await forgetFailures(folder);
+        await folder.forgetFailures();
         await folder.sync();
         expect(await stored("Shared with me/viewing/file")).toBe("changed by a guest");
         expect(await stored("Shared with me/viewing/new")).toBe("a guest's");
@@ -152,6 +144,7 @@ function desktopClient(program: SyncProgram): Client {
         expect(await folder.names()).toContain("too large");
       },
     },
+    costlyChecks: shareChecks(program),
   };
 }
 

@@ -1,5 +1,7 @@
+import { globSync } from "node:fs";
 import { mkdir, readdir, utimes } from "node:fs/promises";
 import path from "node:path";
+import { DatabaseSync } from "node:sqlite";
 import type { Workplace } from "./client.ts";
 import { startRecordingProxy, type Recorded, type RecordingProxy } from "./recording-proxy.ts";
 
@@ -70,6 +72,13 @@ export class SyncFolder {
         (one) => path.relative(this.pathOf(""), path.join(one.parentPath, one.name)) + (one.isDirectory() ? "/" : ""),
       )
       .toSorted();
+  }
+
+  /** Saves the wait of 25 seconds after a failure, as "Sync now" does in the programs with a window. */
+  async forgetFailures(): Promise<void> {
+    const [journal = ""] = globSync(this.pathOf(".{_,}sync_*.db"));
+    using database = new DatabaseSync(journal);
+    database.exec("DELETE FROM blacklist");
   }
 
   /** Runs the program once. */

@@ -1,3 +1,4 @@
+import { rememberMembership } from "../../files/shares/history.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import type { EvolveContext } from "../../kernel/evolve-context.ts";
 import { membershipsOf, membershipsTable, membersSet } from "../../kernel/groups.ts";
@@ -11,12 +12,16 @@ import { idKey } from "../../store/time-key.ts";
 export function evolveGroupMembersChanged(
   tables: Tables,
   { groupId, addedIds, removedIds }: EventOf<"groupMembersChanged">,
-  { atMs }: EvolveContext,
+  context: EvolveContext,
 ): void {
-  for (const userId of removedIds) leave(tables, groupId, userId);
+  for (const userId of removedIds) {
+    const membership = membershipsOf(tables, userId).find((one) => one.groupId === groupId);
+    if (membership !== undefined) rememberMembership(tables, userId, membership, context);
+    leave(tables, groupId, userId);
+  }
   for (const userId of addedIds) {
     orderedInsert(tables, membersSet(groupId), idKey(userId));
-    const memberships = [...membershipsOf(tables, userId), { groupId, sinceMs: atMs }];
+    const memberships = [...membershipsOf(tables, userId), { groupId, sinceMs: context.atMs }];
     tables.set(membershipsTable, [userId], { memberships });
   }
 }

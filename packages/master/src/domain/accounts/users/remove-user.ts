@@ -131,7 +131,7 @@ export function passFilesToHeir(tables: Tables, inheritance: Inheritance, contex
   const { userId, heirId, rootEntryId, folderName } = inheritance;
   const root = entryOf(tables, rootEntryId);
   if (heirId === 0) {
-    unindexPurged(tables, rootEntryId, root);
+    unindexPurged(tables, rootEntryId, root, context);
     return deleteEntryRows(tables, rootEntryId);
   }
   const newOwner = must(personOf(tables, heirId), "an event names a new owner that is there");

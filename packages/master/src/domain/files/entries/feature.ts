@@ -178,7 +178,7 @@ export const entriesFeature = [
   defineEvent("entryPurged", {
     ...aboutFiles,
     since: "first",
-    evolve: (tables, event, context) => releaseForVersions(tables, evolveEntryPurged(tables, event), context),
+    evolve: (tables, event, context) => releaseForVersions(tables, evolveEntryPurged(tables, event, context), context),
     describe: (event) => `Entry ${event.entryId} deleted permanently`,
     changes: ({ entryId, ownerId }) => (ownerId === 0 ? [] : [{ kind: "entryGone", entryId, ownerId }]),
     journal: ({ entryId, ownerId }) => ({ entryId: ownerId === 0 ? 0 : entryId }),

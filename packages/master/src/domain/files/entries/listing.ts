@@ -87,9 +87,9 @@ export function* listingPage(
   const page = new PackedPage(tables, request, endOffset - offset);
   if (request.cursor.length === 0) {
     page.addPropertiesOf(folder);
+    const isListed = sharedFolder !== undefined && (sharedFolder.childCount > 0 || request.keepsSharedFolder === true);
     // A folder that had this name before there were shares keeps it.
-    if (sharedFolder !== undefined && childNamed(tables, entryId, sharedWithMeName) === undefined)
-      page.add(sharedFolder);
+    if (isListed && childNamed(tables, entryId, sharedWithMeName) === undefined) page.add(sharedFolder);
   }
   const answer = { totalCount: entry.childCount, folder, ancestors, index };
   const inherited = { ownerId: Number(folder.ownerId), role: folder.role };

@@ -12,6 +12,7 @@ import { pageLimit } from "../../kernel/request.ts";
 import { orderedIds, orderedOffsetAfter, orderedPage, type OrderedSet } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { holderOf } from "../shares/held.ts";
+import { hasEverReceived } from "../shares/names.ts";
 import { allReceived, inFolderOrder, sharedFolder } from "../shares/received.ts";
 import type { View } from "./access.ts";
 import { readWireEntry } from "./entry-message.ts";
@@ -32,7 +33,7 @@ export interface Listed {
   readonly view: View;
 }
 
-/** `sharedFolder`: "Shared with me", if the entry is the account's root folder and anything is shared with it. */
+/** `sharedFolder`: "Shared with me", if the entry is the account's root folder and the account has or had a share. */
 interface Place {
   readonly entry: Entry;
   readonly ancestors: Entry[];
@@ -52,10 +53,10 @@ export function* getEntry(tables: TableReader, { found, view }: Listed): Slices<
   const { principal } = view;
   const isRoot = found.entry.parentId === 0 && !found.isInTrash;
   if (!isRoot || principal.kind !== "account" || principal.userId !== found.ownerId) return place;
-  const all = yield* allReceived(tables, holderOf(tables, principal.userId));
-  const shared = all.length === 0 ? undefined : sharedFolder(tables, principal.userId, all);
-  if (shared === undefined || shared.childCount === 0) return place;
-  place.entry.tag += `-${shared.tag}`;
+  const holder = holderOf(tables, principal.userId);
+  if (!hasEverReceived(tables, holder)) return place;
+  const shared = sharedFolder(tables, principal.userId, yield* allReceived(tables, holder));
+  if (shared.childCount > 0) place.entry.tag += `-${shared.tag}`;
   return { ...place, sharedFolder: shared };
 }
 

@@ -6,6 +6,7 @@ import type { Tables } from "../../store/tables.ts";
 import { idKey } from "../../store/time-key.ts";
 import { entryOf } from "../entries/evolve.ts";
 import { entryTable } from "../entries/state.ts";
+import { rememberShare } from "./history.ts";
 import { countSharing } from "./indexes.ts";
 import {
   goneEntriesSet,
@@ -36,6 +37,8 @@ export function evolveShareSet(tables: Tables, event: EventOf<"shareSet">, conte
 /** The end of a share, also of one whose entry or grantee is gone. */
 export function evolveShareRemoved(tables: Tables, event: EventOf<"shareRemoved">, context: EvolveContext): void {
   const { entryId, granteeId } = event;
+  const share = tables.get(shareTable, [entryId, granteeId]);
+  if (share !== undefined) rememberShare(tables, event, share, context);
   tables.delete(shareTable, [entryId, granteeId]);
   orderedRemove(tables, granteesSet(entryId), idKey(granteeId));
   orderedRemove(tables, receivedSet(granteeId), idKey(entryId));

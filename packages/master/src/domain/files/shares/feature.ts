@@ -8,6 +8,7 @@ import {
   defineQuery,
   type FeedChange,
   type Resource,
+  unannounced,
 } from "../../kernel/feature.ts";
 import { profileName } from "../../kernel/groups.ts";
 import { invalid } from "../../kernel/refusals.ts";
@@ -18,6 +19,7 @@ import type { LocatedEntry } from "../entries/locate.ts";
 import { entryName } from "../entries/lookup.ts";
 import { decideRemoveOrphans, decideRemoveShare, decideSetShareHidden, decideSetShares, isLowering } from "./decide.ts";
 import { evolveShareHidden, evolveShareRemoved, evolveShareSet } from "./evolve.ts";
+import { decideExpireHistories, evolveShareHistoryExpired, firstHistoryExpiryMs } from "./history.ts";
 import { previewMove } from "./preview-move.ts";
 import { findGrantees, listHeldShares, listSharedByMe, listSharedWithMe, listShares } from "./queries.ts";
 
@@ -77,6 +79,12 @@ export const sharesFeature = [
     changes: ({ userId }) => [{ kind: "access", granteeId: userId }],
     journal: "none",
   }),
+  defineEvent("shareHistoryExpired", {
+    ...unannounced,
+    since: "isolation",
+    evolve: evolveShareHistoryExpired,
+    describe: ({ entryId }) => `The former names of entry ${entryId} in "Shared with me" are no longer reserved`,
+  }),
 
   defineQuery("listShares", {
     access: ({ entryId }) => ({ account: wholeAccount, view: ownView, found: aliveEntry("read", idOrPath(entryId)) }),
@@ -117,6 +125,11 @@ export const sharesFeature = [
     interval: "expiryIntervalMs",
     dueAtMs: "never",
     decide: (tables) => decideRemoveOrphans(tables, batchCostMax),
+  }),
+  defineController("share-history", {
+    interval: "expiryIntervalMs",
+    dueAtMs: firstHistoryExpiryMs,
+    decide: (tables, { atMs }) => decideExpireHistories(tables, atMs),
   }),
 ];
 

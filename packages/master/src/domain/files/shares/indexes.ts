@@ -9,7 +9,8 @@ import { touchFolders } from "../entries/etags.ts";
 import { entryKind, entryTable } from "../entries/state.ts";
 import { goneLinkedEntriesSet } from "../links/state.ts";
 import { forgetRecipient } from "../notifications/state.ts";
-import { familyOf, nameFamilyOf } from "./names.ts";
+import { forgetMemberships, nameFamilyOf, rememberName } from "./history.ts";
+import { familyOf } from "./names.ts";
 import {
   goneEntriesSet,
   goneGranteesSet,
@@ -50,14 +51,14 @@ export function reindexName(
   tables: Tables,
   entryId: number,
   { before, after }: { readonly before: EntryRecord; readonly after: EntryRecord },
-  { atMs }: EvolveContext,
+  context: EvolveContext,
 ): void {
   const [formerName, name] = [before, after].map((entry) => (entry.shareCount === undefined ? undefined : entry.name));
   if (formerName === name) return;
-  if (formerName !== undefined) unindexName(tables, entryId, formerName);
+  if (formerName !== undefined) unindexName(tables, entryId, before, context);
   if (name !== undefined)
     tables.set(nameFamilyTable, [nameFamilyOf(name)], {
-      entries: [...familyOf(tables, name), { entryId, sinceMs: atMs }],
+      entries: [...familyOf(tables, name), { entryId, sinceMs: context.atMs }],
     });
 }
 
@@ -67,18 +68,19 @@ export function unindexTrashed(tables: Tables, entryId: number, { guestId }: Ent
 }
 
 /** When an entry is deleted permanently. Its shares and links follow in steps of controllers. */
-export function unindexPurged(tables: Tables, entryId: number, entry: EntryRecord): void {
+export function unindexPurged(tables: Tables, entryId: number, entry: EntryRecord, context: EvolveContext): void {
   unindexTrashed(tables, entryId, entry);
   if (isShared(entry)) orderedRemove(tables, sharedBySet(entry.ownerId), idKey(entryId));
   if (entry.linkCount !== undefined) orderedInsert(tables, goneLinkedEntriesSet, idKey(entryId));
   if (entry.shareCount === undefined) return;
-  unindexName(tables, entryId, entry.name);
+  unindexName(tables, entryId, entry, context);
   orderedInsert(tables, goneEntriesSet, idKey(entryId));
 }
 
 /** When a person or a group is removed. Their shares follow in steps of `decideRemoveOrphans`. */
 export function unindexGrantee(tables: Tables, granteeId: number): void {
   forgetRecipient(tables, granteeId);
+  forgetMemberships(tables, granteeId);
   if (tables.get(hiddenSharesTable, [granteeId]) !== undefined) tables.delete(hiddenSharesTable, [granteeId]);
   if (orderedCount(tables, receivedSet(granteeId)) > 0) orderedInsert(tables, goneGranteesSet, idKey(granteeId));
 }
@@ -87,8 +89,12 @@ function isShared({ shareCount, linkCount }: EntryRecord): boolean {
   return shareCount !== undefined || linkCount !== undefined;
 }
 
-function unindexName(tables: Tables, entryId: number, name: string): void {
-  const entries = familyOf(tables, name).filter((one) => one.entryId !== entryId);
+function unindexName(tables: Tables, entryId: number, entry: EntryRecord, context: EvolveContext): void {
+  const { name } = entry;
+  const family = familyOf(tables, name);
+  const sinceMs = family.find((one) => one.entryId === entryId)?.sinceMs;
+  if (sinceMs !== undefined) rememberName(tables, { entryId, entry, sinceMs }, context);
+  const entries = family.filter((one) => one.entryId !== entryId);
   if (entries.length === 0) tables.delete(nameFamilyTable, [nameFamilyOf(name)]);
   else tables.set(nameFamilyTable, [nameFamilyOf(name)], { entries });
 }

@@ -1,25 +1,41 @@
 /**
- * The names in "Shared with me". They follow the entries' own, and differ from each other also on a disk that ignores
- * case. A share whose name is taken when it is made gets a number, which is stored and so stays. If a collision comes
- * later, by renaming or by joining a group, the one that had the name first keeps it.
+ * The names in "Shared with me". They follow the entries' own names, and differ from each other even on a disk that
+ * ignores case. The entry that had a name first keeps it, also after its share has ended or it was renamed: sync clients
+ * upload by path, so another entry with that name would receive their unsent files. A later entry gets a number.
  */
 import { nameCollisionKey } from "@holdfast/base";
-import { peopleOf } from "../../kernel/groups.ts";
+import { idsIn, peopleOf } from "../../kernel/groups.ts";
+import { orderedCount } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { entryKind, type EntryRecord } from "../entries/entry-record.ts";
 import { keepBothName } from "../entries/keep-both.ts";
 import { entryTable } from "../entries/state.ts";
-import { holderOf, receivedIds, shareOf, type Holder } from "./held.ts";
-import { nameFamilyTable, type NamedShare } from "./state.ts";
+import { holderOf, type Holder } from "./held.ts";
+import {
+  formerlyNamedSet,
+  formerlyReceivedSet,
+  formerMembershipsOf,
+  nameFamilyOf,
+  shareHistoryTable,
+  type Period,
+} from "./history.ts";
+import { nameFamilyTable, receivedSet, shareTable, type NamedShare } from "./state.ts";
 
 /** In a larger family it is less work to read all of a person's share ids than to ask for each member. */
 const lookupsMax = 100;
 
-/** What a name has in common with all that it can become by getting a number, which may also shorten it. */
-export function nameFamilyOf(name: string): string {
-  const [beginning = ""] = nameCollisionKey(name).split(/[.(]/, 1);
-  return Array.from(beginning).slice(0, 32).join("").trimEnd();
+/** The periods in which a person was each grantee: themselves, and their present and former groups. */
+type GranteePeriods = ReadonlyMap<number, readonly Period[]>;
+
+/** A period in which an entry reached a person under one name of its own. */
+interface Claim extends Period, Pick<EntryRecord, "name" | "kind"> {
+  readonly entryId: number;
+  /** The share's alias, or else `name`. */
+  readonly wanted: string;
 }
+
+/** A claim with the name that it was given in "Shared with me". */
+type NamedClaim = Claim & { readonly given: string };
 
 /** The entries with shares in the family of a name. */
 export function familyOf(tables: TableReader, name: string): readonly NamedShare[] {
@@ -28,43 +44,107 @@ export function familyOf(tables: TableReader, name: string): readonly NamedShare
 
 /** A person's names for the entries that they receive in the family of a name, by entry id. */
 export function receivedNames(tables: TableReader, holder: Holder, name: string): ReadonlyMap<number, string> {
-  const family = familyOf(tables, name);
-  const heldIds = family.length > lookupsMax ? receivedIds(tables, holder) : undefined;
-  const wishes = family.flatMap(({ entryId, sinceMs }) => {
-    const share = heldIds?.has(entryId) === false ? undefined : shareOf(tables, holder, entryId);
-    const entry = share && tables.get(entryTable, [entryId]);
-    if (share === undefined || entry === undefined) return [];
-    const wanted = share.aliasOf === entry.name ? share.alias : entry.name;
-    return { entryId, entry, wanted, sinceMs: Math.max(sinceMs, share.atMs) };
-  });
-  wishes.sort((one, other) => one.sinceMs - other.sinceMs || one.entryId - other.entryId);
-  const names = new Map<number, string>();
-  const taken = new Set<string>();
-  const give = (entryId: number, given: string): void => {
-    names.set(entryId, given);
-    taken.add(nameCollisionKey(given));
-  };
-  for (const { entryId, wanted } of wishes) if (!taken.has(nameCollisionKey(wanted))) give(entryId, wanted);
-  for (const { entryId, entry } of wishes) if (!names.has(entryId)) give(entryId, numbered(entry, taken));
-  return names;
+  const present = namedClaims(tables, holder, name).filter(({ untilMs }) => untilMs === Infinity);
+  return new Map(present.map(({ entryId, given }) => [entryId, given]));
 }
 
-/** The alias of a new share: empty, unless one of the people whom it reaches has the name for another entry. */
+/** The alias of a new share: empty, unless one of the people whom it reaches has or had the name for another entry. */
 export function aliasFor(tables: TableReader, granteeId: number, entryId: number, entry: EntryRecord): string {
-  if (familyOf(tables, entry.name).every((other) => other.entryId === entryId)) return "";
-  const people = peopleOf(tables, granteeId);
+  const relatedIds = [...familyOf(tables, entry.name).map((one) => one.entryId), ...formerIds(tables, entry.name)];
+  if (relatedIds.every((id) => id === entryId)) return "";
   const taken = new Set<string>();
   // A group has names of its own, also while it has no members.
-  for (const id of new Set([granteeId, ...people])) {
-    const names = receivedNames(tables, holderOf(tables, id), entry.name);
-    const present = id === granteeId ? names.get(entryId) : undefined;
-    if (present !== undefined) return present === entry.name ? "" : present;
-    for (const [otherId, name] of names) if (otherId !== entryId) taken.add(nameCollisionKey(name));
-  }
-  return taken.has(nameCollisionKey(entry.name)) ? numbered(entry, taken) : "";
+  for (const id of new Set([granteeId, ...peopleOf(tables, granteeId)]))
+    for (const claim of namedClaims(tables, holderOf(tables, id), entry.name)) {
+      if (claim.entryId !== entryId) taken.add(nameCollisionKey(claim.given));
+      else if (id === granteeId && claim.name === entry.name) return claim.given === entry.name ? "" : claim.given;
+    }
+  const isTaken = (name: string) => taken.has(nameCollisionKey(name));
+  return isTaken(entry.name) ? numbered(entry, isTaken) : "";
 }
 
-function numbered({ name, kind }: EntryRecord, taken: ReadonlySet<string>): string {
-  const isTaken = (one: string) => taken.has(nameCollisionKey(one));
+/** Whether anything is shared with a person or their groups, or was as far back as the history goes. */
+export function hasEverReceived(tables: TableReader, holder: Holder): boolean {
+  return [...granteePeriodsOf(tables, holder).keys()]
+    .flatMap(setsOfGrantee)
+    .some((set) => orderedCount(tables, set) > 0);
+}
+
+/** Gives out the names of a family in the order in which they were claimed, so a new claim changes no earlier name. */
+function namedClaims(tables: TableReader, holder: Holder, name: string): readonly NamedClaim[] {
+  const claims = claimsIn(tables, granteePeriodsOf(tables, holder), name);
+  claims.sort((one, other) => one.sinceMs - other.sinceMs || one.entryId - other.entryId);
+  const entryIdsByName = new Map<string, number>();
+  const givenBefore = new Map<string, string>();
+  return claims.map((claim) => {
+    const { entryId, wanted } = claim;
+    const key = `${entryId}/${claim.name}`;
+    const isTaken = (one: string) => (entryIdsByName.get(nameCollisionKey(one)) ?? entryId) !== entryId;
+    const given = givenBefore.get(key) ?? (isTaken(wanted) ? numbered(claim, isTaken) : wanted);
+    givenBefore.set(key, given);
+    entryIdsByName.set(nameCollisionKey(given), entryId);
+    return { ...claim, given };
+  });
+}
+
+function claimsIn(tables: TableReader, grantees: GranteePeriods, name: string): Claim[] {
+  const namedSinceMs = new Map(familyOf(tables, name).map(({ entryId, sinceMs }) => [entryId, sinceMs]));
+  let entryIds = [...new Set([...namedSinceMs.keys(), ...formerIds(tables, name)])];
+  if (entryIds.length > lookupsMax) {
+    const heldIds = new Set([...grantees.keys()].flatMap(setsOfGrantee).flatMap((set) => idsIn(tables, set)));
+    entryIds = entryIds.filter((entryId) => heldIds.has(entryId));
+  }
+  const family = nameFamilyOf(name);
+  return entryIds.flatMap((entryId) => {
+    const history = tables.get(shareHistoryTable, [entryId]);
+    const shares = [...(history?.shares ?? []), ...presentShares(tables, grantees, entryId)].flatMap((share) =>
+      (grantees.get(share.granteeId) ?? []).flatMap((membership) => within(share, membership)),
+    );
+    if (shares.length === 0) return [];
+    const sinceMs = namedSinceMs.get(entryId);
+    const entry = sinceMs === undefined ? undefined : tables.get(entryTable, [entryId]);
+    const names = (history?.names ?? []).filter((former) => nameFamilyOf(former.name) === family);
+    if (entry !== undefined) names.push({ name: entry.name, sinceMs: sinceMs ?? 0, untilMs: Infinity });
+    const kind = entry?.kind ?? history?.kind ?? entryKind.folder;
+    return names.flatMap((named) =>
+      shares.flatMap((share) => {
+        const wanted = share.aliasOf === named.name ? share.alias : named.name;
+        return within({ ...named, entryId, kind, wanted }, share);
+      }),
+    );
+  });
+}
+
+function presentShares(tables: TableReader, grantees: GranteePeriods, entryId: number) {
+  return [...grantees.keys()].flatMap((granteeId) => {
+    const share = tables.get(shareTable, [entryId, granteeId]);
+    return share === undefined ? [] : { ...share, granteeId, sinceMs: share.atMs, untilMs: Infinity };
+  });
+}
+
+/** Shortens a period to its overlap with another. The result is empty if they do not overlap. */
+function within<P extends Period>(period: P, other: Period): P[] {
+  const [sinceMs, untilMs] = [Math.max(period.sinceMs, other.sinceMs), Math.min(period.untilMs, other.untilMs)];
+  return sinceMs <= untilMs ? [{ ...period, sinceMs, untilMs }] : [];
+}
+
+function granteePeriodsOf(tables: TableReader, { userId, grantees }: Holder): GranteePeriods {
+  const former = formerMembershipsOf(tables, userId).map(({ groupId, ...period }) => ({
+    granteeId: groupId,
+    ...period,
+  }));
+  const present = grantees.map((grantee) => ({ ...grantee, untilMs: Infinity }));
+  return Map.groupBy([...former, ...present], ({ granteeId }) => granteeId);
+}
+
+function setsOfGrantee(granteeId: number) {
+  return [receivedSet(granteeId), formerlyReceivedSet(granteeId)];
+}
+
+function formerIds(tables: TableReader, name: string): readonly number[] {
+  return idsIn(tables, formerlyNamedSet(name));
+}
+
+function numbered({ name, kind }: Pick<EntryRecord, "name" | "kind">, isTaken: (name: string) => boolean): string {
   return keepBothName(name, { isFolder: kind === entryKind.folder, isTaken }) ?? name;
 }

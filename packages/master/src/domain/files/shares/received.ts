@@ -10,7 +10,8 @@ import { etagOf } from "../entries/etags.ts";
 import { locate, type LocatedEntry } from "../entries/locate.ts";
 import { sumsOf } from "../usage/sums.ts";
 import { hiddenFor, holderOf, receivedIds, sharesReaching, topOf, type Holder } from "./held.ts";
-import { nameFamilyOf, receivedNames } from "./names.ts";
+import { nameFamilyOf } from "./history.ts";
+import { receivedNames } from "./names.ts";
 
 /** Shares that are read before other work gets a turn. */
 const sliceShares = 1500;

@@ -261,11 +261,15 @@ export function evolveTrashEmptied(tables: Tables, { ownerId }: EventOf<"trashEm
  * Deletes an entry. A folder with children stays hidden until the last of them is deleted. Returns the chunks to
  * release.
  */
-export function evolveEntryPurged(tables: Tables, event: EventOf<"entryPurged">): readonly Holding[] {
+export function evolveEntryPurged(
+  tables: Tables,
+  event: EventOf<"entryPurged">,
+  context: EvolveContext,
+): readonly Holding[] {
   const { entryId } = event;
   const entry = entryOf(tables, entryId);
   assert(!entry.isPurged, "an entry is purged once");
-  unindexPurged(tables, entryId, entry);
+  unindexPurged(tables, entryId, entry, context);
   if (entry.trashedAtMs > 0) {
     if (!isGone(tables, entry)) addToTrash(tables, entry.ownerId, sumsOf(tables, entryId, entry), -1);
     orderedRemove(tables, trashSet(entry.ownerId), newestFirstKey(entry.trashedAtMs, entryId));

@@ -1,0 +1,106 @@
+/** Checks of the desktop sync clients with shares that end, return, or are deleted and moved on the computer. */
+import { randomUUID } from "node:crypto";
+import { existsSync } from "node:fs";
+import { mkdir, readFile, rename, rm } from "node:fs/promises";
+import { Role } from "@holdfast/proto/model/v1/model";
+import { expect } from "vitest";
+import { Workplace, type Client } from "./client.ts";
+import { SyncFolder, type SyncProgram } from "./sync-folder.ts";
+
+const shared = "Shared with me";
+
+/** A new account that has synced the folder "P" of another new account, in which it is an editor. */
+async function syncedShare(outer: Workplace, program: SyncProgram) {
+  const newAccount = async () => {
+    const workplace = await Workplace.open(outer.drive);
+    outer.atEnd(() => workplace.close());
+    return workplace;
+  };
+  const [owner, editor] = [await newAccount(), await newAccount()];
+  const shareFolder = async ({ api }: Workplace, role = Role.EDITOR): Promise<bigint> => {
+    const makeFolder = async (name: string, parentId = 0n) =>
+      (await api.drive.createFolder({ requestId: randomUUID(), name, parentId })).entry?.entryId ?? 0n;
+    const entryId = await makeFolder("P");
+    for (const parentId of [entryId, await makeFolder("sub", entryId)])
+      expect((await api.put("file", Buffer.from("the owner's"), { parentId })).ok).toBe(true);
+    await api.share.setShares({ requestId: randomUUID(), entryId, granteeNames: [editor.api.email], role });
+    return entryId;
+  };
+  const entryId = await shareFolder(owner);
+  const folder = await SyncFolder.open(editor, { program });
+  await folder.write("unchanged", "stays");
+  await folder.sync();
+  const ownersTrash = async () => (await owner.api.drive.listTrash({})).entries.map(({ name }) => name);
+  return { owner, editor, entryId, folder, newAccount, shareFolder, ownersTrash };
+}
+
+/** Returns the checks for one of the two clients. They run only in the soak; `sync/access.io.test.ts` has the answers. */
+export function shareChecks(program: SyncProgram): Client["checks"] {
+  return {
+    async "unsent files outlast the end of a share and reach nobody else"(workplace) {
+      const { owner, editor, entryId, folder, newAccount, shareFolder } = await syncedShare(workplace, program);
+      await folder.write(`${shared}/P/secret`, "unsent");
+      await folder.write(`${shared}/P/file`, "changed");
+      await owner.api.share.removeShare({ requestId: randomUUID(), entryId, granteeName: editor.api.email });
+      await folder.attempt();
+      const stranger = await newAccount();
+      await shareFolder(stranger);
+      await folder.forgetFailures();
+      await folder.attempt();
+      const local = (name: string) => readFile(folder.pathOf(`${shared}/${name}`), "utf8");
+      expect(await Promise.all(["P/secret", "P/file", "P (2)/file"].map(local))).toEqual([
+        "unsent",
+        "changed",
+        "the owner's",
+      ]);
+      expect(await stranger.stored("/P/secret")).toBeUndefined();
+      const again = { requestId: randomUUID(), entryId, granteeNames: [editor.api.email], role: Role.EDITOR };
+      await owner.api.share.setShares(again);
+      await folder.forgetFailures();
+      await folder.sync();
+      expect(String(await owner.stored("/P/secret"))).toBe("unsent");
+    },
+    async "deleting or moving a share leaves the owner's files in place"(workplace) {
+      const { owner, editor, entryId, folder, ownersTrash } = await syncedShare(workplace, program);
+      const syncTwice = async () => {
+        for (const _ of [1, 2]) await folder.attempt();
+        await folder.forgetFailures();
+      };
+      await mkdir(folder.pathOf("mine"));
+      for (const [from, to] of [
+        [`${shared}/P`, "mine/P"],
+        [shared, "renamed"],
+      ] as const) {
+        await rename(folder.pathOf(from), folder.pathOf(to));
+        await syncTwice();
+        expect([await ownersTrash(), String(await owner.stored("/P/sub/file"))]).toEqual([[], "the owner's"]);
+        // Nextcloud's client moves the folder back itself.
+        if (!existsSync(folder.pathOf(to))) continue;
+        await rm(folder.pathOf(from), { recursive: true, force: true });
+        await rename(folder.pathOf(to), folder.pathOf(from));
+        await syncTwice();
+      }
+      await rm(folder.pathOf(`${shared}/P/file`));
+      await folder.sync();
+      for (const name of [`${shared}/P`, shared]) {
+        await rm(folder.pathOf(name), { recursive: true });
+        await syncTwice();
+        expect(await ownersTrash()).toEqual(["file"]);
+        await editor.api.share.setShareHidden({ requestId: randomUUID(), entryId, isHidden: false });
+        await folder.sync();
+        expect(await folder.names()).toContain(`${shared}/P/sub/file`);
+      }
+      const grant = (id: bigint, role: Role) =>
+        owner.api.share.setShares({ requestId: randomUUID(), entryId: id, granteeNames: [editor.api.email], role });
+      await grant(entryId, Role.VIEWER);
+      await grant(await owner.idOf("/P/sub"), Role.EDITOR);
+      await folder.sync();
+      await rm(folder.pathOf(`${shared}/P`), { recursive: true });
+      await syncTwice();
+      await owner.api.put("later", Buffer.from("new"), { parentId: await owner.idOf("/P/sub") });
+      await folder.sync();
+      expect(await ownersTrash()).toEqual(["file"]);
+      expect(await folder.names()).toContain(`${shared}/P/sub/file`);
+    },
+  };
+}
