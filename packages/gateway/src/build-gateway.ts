@@ -41,6 +41,7 @@ import { ByteBudget } from "./fs/byte-budget.ts";
 import { ChangeFeed } from "./fs/change-feed.ts";
 import { startCompaction } from "./fs/compaction.ts";
 import type { FileSystemDeps } from "./fs/deps.ts";
+import { FileHasher } from "./fs/file-hasher.ts";
 import { FileSystem } from "./fs/file-system.ts";
 import type { Caller, FileBytes, Masters, RequestScope } from "./fs/ports.ts";
 import type { GatewayConfig } from "./gateway-config.ts";
@@ -60,6 +61,7 @@ export interface Gateway extends Pick<GatewayDeps, "masters" | "clock" | "random
   /** The files of a caller, for one request. */
   readonly files: (caller: Caller, scope: RequestScope) => FileSystem;
   readonly archives: Archives;
+  readonly hasher: FileHasher;
   readonly sessions: Sessions;
   /** Undefined if people only sign in here. */
   readonly singleSignOn: SingleSignOn | undefined;
@@ -177,7 +179,7 @@ export function assembleGateway(config: GatewayConfig, deps: GatewayDeps): Gatew
       deps.bytes.closeFiles();
       stopping.abort();
       signIn.messages.stop();
-      await Promise.all([early?.stop(), cleaner?.stop(), files.indexer?.stop(), thumbnails.stop()]);
+      await Promise.all([early, cleaner, files.indexer, files.hasher, thumbnails].map(async (part) => part?.stop()));
       statusFeed.stop();
       await feed.stop();
       await Promise.all([accounts, compaction.stop(), emails.stopped(), failures.stop()]);
@@ -238,7 +240,7 @@ function assembleFiles(
   config: GatewayConfig,
   { masters, bytes, clock, timers, random, logger, metrics, thumbnails, searchIndex: index }: GatewayDeps,
   feed: ChangeFeed,
-): Pick<Gateway, "files" | "archives" | "indexer" | "isReceiving"> & {
+): Pick<Gateway, "files" | "archives" | "hasher" | "indexer" | "isReceiving"> & {
   readonly isTransferring: () => boolean;
   readonly early: EarlyThumbnails | undefined;
 } {
@@ -276,6 +278,7 @@ function assembleFiles(
     early,
     indexer: index && thumbnails && new Indexer({ ...deps, readBudget: ownBudget, index, thumbnails, pace, metrics }),
     archives: createArchives(deps),
+    hasher: new FileHasher({ ...deps, readBudget: ownBudget, gatewayName: config.name, pace }),
     isReceiving: () => budget.heldBytes > 0,
     isTransferring,
   };

@@ -79,6 +79,7 @@ export const sessionHandlers: Handlers<typeof SessionService> = {
       account: accountOf(caller),
       partSizeBytes: config.partSizeBytes,
       version: config.version,
+      clusterId: config.clusterId,
     }),
   },
   signOut: {

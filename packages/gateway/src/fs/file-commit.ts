@@ -25,6 +25,8 @@ export interface StoredFile {
   /** 0 if the folder was named by its path. */
   readonly parentId: bigint;
   readonly versionId: bigint;
+  /** The ETag of the new version, without quotes. */
+  readonly tag: string;
   /** The actual name, which can differ with the policy "keep both". */
   readonly name: string;
   readonly sizeBytes: number;
@@ -44,6 +46,7 @@ export function storedFileOf(commit: CommitFile, done: ExecuteResponse): StoredF
     entryId: outcome.entryId,
     parentId: commit.parentId,
     versionId: outcome.versionId,
+    tag: done.tag || `v${outcome.versionId}`,
     name: outcome.name === "" ? commit.name : outcome.name,
     sizeBytes: Number(commit.sizeBytes),
     sha256: commit.sha256,

@@ -1,7 +1,7 @@
 import { kindOf } from "@holdfast/base";
 import type { Outcome, Thumbnails, ThumbnailSource, Wanted } from "@holdfast/thumbnails";
 import type { OpenFile } from "../fs/read-file.ts";
-import { evaluateConditions } from "./conditional.ts";
+import { clusterPartOf, evaluateConditions } from "./conditional.ts";
 import { inlinePolicyOf } from "./content-type.ts";
 import { header, type Exchange } from "./exchange.ts";
 
@@ -29,7 +29,7 @@ export async function answerThumbnail(
   { request, response, scope }: Exchange,
   { file, wanted, caching }: ThumbnailAnswer,
 ): Promise<Exclude<Outcome, { kind: "made" }> | undefined> {
-  const headers = { ETag: `"v${file.versionId}-${wanted}"`, "Cache-Control": caching };
+  const headers = { ETag: `"v${file.versionId}${clusterPartOf(file.entry.tag)}-${wanted}"`, "Cache-Control": caching };
   const conditions = { ifMatch: undefined, ifNoneMatch: header(request, "if-none-match"), ifRange: undefined };
   if (evaluateConditions(conditions, headers.ETag) === "notModified")
     return void response.writeHead(304, headers).end();

@@ -1,5 +1,6 @@
 import { HoldfastError } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import type { Entry } from "@holdfast/proto/model/v1/model";
 
 export interface ReadConditions {
   readonly ifMatch: string | undefined;
@@ -7,9 +8,16 @@ export interface ReadConditions {
   readonly ifRange: string | undefined;
 }
 
-/** The strong `ETag` of a version. */
-export function versionEtag(versionId: bigint): string {
-  return `"v${versionId}"`;
+/** Returns the part of an ETag that identifies its cluster. It is empty in clusters from before feature level 10. */
+export function clusterPartOf(tag: string): string {
+  return /-c[0-9a-f]{12}/.exec(tag)?.[0] ?? "";
+}
+
+/** Returns the strong `ETag` of one of a file's versions, with its quotes. */
+export function versionEtag(entry: Entry, versionId: bigint): string {
+  return versionId === entry.versionId && entry.tag !== ""
+    ? `"${entry.tag}"`
+    : `"v${versionId}${clusterPartOf(entry.tag)}"`;
 }
 
 /** Evaluates the conditions of a read. Source: RFC 9110 section 13.2.2. */
@@ -27,7 +35,10 @@ export function isRangeWanted(conditions: ReadConditions, tag: string): boolean 
   return conditions.ifRange === undefined || conditions.ifRange.trim() === tag;
 }
 
-/** The conditions of a PUT as rules for `FileSystem.write`. Errors: invalidArgument, precondition (a tag that no version has). */
+/**
+ * The conditions of a PUT as rules for `FileSystem.write`. The caller checks the tag's `clusterPartOf`. Errors:
+ * invalidArgument, precondition (a tag that no version has).
+ */
 export function writeConditionOf(
   ifMatch: string | undefined,
   ifNoneMatch: string | undefined,
@@ -39,11 +50,11 @@ export function writeConditionOf(
       "invalidArgument",
       "A PUT takes If-Match with one tag or *, or If-None-Match: *. Nothing was stored.",
     );
-  const digits = ifMatch === "*" ? "0" : /^"v([1-9][0-9]{0,15})"$/.exec(ifMatch)?.[1];
+  const digits = ifMatch === "*" ? "0" : /^"v([1-9][0-9]{0,15})(?:-c[0-9a-f]{12})?(?:-t[0-9]+)?"$/.exec(ifMatch)?.[1];
   if (digits !== undefined) return { ifVersionId: BigInt(digits) };
   throw new HoldfastError(
     "precondition",
-    'If-Match names no version; a tag looks like "v7", with the quotes. Nothing was stored.',
+    "If-Match is not the ETag of a file. Nothing was stored. Send the ETag with its quotes.",
   );
 }
 

@@ -10,6 +10,7 @@ import { readPropfind, responderFor, sendMultistatus } from "../webdav/multistat
 import { depthOf } from "../webdav/propfind.ts";
 import { davRequestOf, sendOptions } from "../webdav/serve.ts";
 import { appProperties, writableFavourite } from "./app-properties.ts";
+import { prepareEntries } from "./checksums.ts";
 import { isDesktopClient, sendsOnlyResults, statusForClient } from "./clients.ts";
 import { prepareTransfer, prepareWrite, setHeaders } from "./headers.ts";
 import { fileProperties } from "./properties.ts";
@@ -32,6 +33,7 @@ export const syncDialect: Dialect = {
   },
   properties: [...fileProperties, ...appProperties],
   writableProperties: [writableFavourite],
+  prepareEntries,
   sendsOnlyResults,
   // If the folder disappeared, ownCloud's client would delete it together with the unsent files in its shares.
   keepsSharedFolder: isDesktopClient,

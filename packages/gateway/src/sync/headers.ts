@@ -10,7 +10,8 @@ import { header, type IncomingMessage, type ServerResponse } from "../http/excha
 import type { Answered, DavRequest, Write } from "../webdav/dialect.ts";
 import { DavError } from "../webdav/errors.ts";
 import { expectsFreeName, modifiedAtMsFor } from "./clients.ts";
-import { checksumsOf, globalIdOf } from "./properties.ts";
+import { checksumsOf } from "./checksums.ts";
+import { globalIdOf } from "./properties.ts";
 
 /** What a request says about the file that it stores. Errors: 400. */
 export function attributesOf(request: IncomingMessage): Pick<FileBody, keyof Times | "clientChecksums"> {

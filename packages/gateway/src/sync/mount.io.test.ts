@@ -88,7 +88,7 @@ describe("files", () => {
     const get = await ann.send("GET", `${ann.root}/b`);
     const listed = async (name: string) => (await ann.property(name))["/b"];
     const expected = [await listed("oc:id"), await listed("d:getetag")];
-    expect(expected).toEqual([expect.stringMatching(/^[0-9]{8,}oc\w+$/), expect.stringMatching(/^"\w+"$/)]);
+    expect(expected).toEqual([expect.stringMatching(/^[0-9]{8,}oc\w+$/), expect.stringMatching(/^"v\d+-c\w+"$/)]);
     for (const one of [put, move, get])
       expect([one.headers.get("oc-fileid"), one.headers.get("oc-etag")]).toEqual(expected);
     expect(get.headers.get("oc-checksum")).toBe(sha1("hello"));
@@ -159,7 +159,7 @@ describe("files", () => {
   });
 
   test("folders have a fingerprint before any recovery, so that programs notice the first", async () => {
-    expect((await ann.property("oc:data-fingerprint"))["/"]).toBe("0");
+    expect((await ann.property("oc:data-fingerprint"))["/"]).toBe("0-c555555555555");
   });
 
   test("a checksum that can't be verified is not kept, and PATCH computes one", async () => {

@@ -1,10 +1,12 @@
 /** The properties that Nextcloud and ownCloud have added to WebDAV. What has no value is answered with 404, never empty. */
-import { HoldfastError, sharedWithMeId, toHex } from "@holdfast/base";
+import { HoldfastError, sharedWithMeId } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
+import { clusterPartOf } from "../http/conditional.ts";
 import { httpDateOf } from "../http/date-text.ts";
 import { escapeXml } from "../http/xml-text.ts";
 import type { LiveProperty, Resource } from "../webdav/dialect.ts";
 import { isFolder } from "../webdav/properties.ts";
+import { checksumsProperty } from "./checksums.ts";
 import { modifiedAtMsFor } from "./clients.ts";
 import { preparePermissionLetters } from "./permissions.ts";
 import { appUserIdOf } from "./user-id.ts";
@@ -25,11 +27,6 @@ export function entryIdOf(text: string): bigint {
 export function pageAddressOf(entry: Entry, address: string): string {
   const folderId = isFolder(entry) ? entry.entryId : entry.parentId;
   return folderId === BigInt(sharedWithMeId) ? `${address}shared` : `${address}f/${folderId}`;
-}
-
-/** Those that came with the file, or else its SHA-256; undefined if there is neither. */
-export function checksumsOf({ clientChecksums, sha256 }: Entry): string | undefined {
-  return clientChecksums ?? (sha256.length === 0 ? undefined : `SHA256:${toHex(sha256)}`);
 }
 
 const secondsOf = (atMs: bigint): string => String(atMs / 1000n);
@@ -60,14 +57,11 @@ export const fileProperties: readonly LiveProperty<Resource>[] = [
     // When it changes, desktop programs upload what the server lacks instead of deleting it. They need an earlier value.
     name: "oc:data-fingerprint",
     async prepare({ usage }) {
-      const fingerprint = String((await usage()).idFloor ?? 0n);
-      return ({ entry }) => (isFolder(entry) ? fingerprint : undefined);
+      const { idFloor = 0n } = await usage();
+      return ({ entry }) => (isFolder(entry) ? `${idFloor}${clusterPartOf(entry.tag)}` : undefined);
     },
   },
-  ofEntry("oc:checksums", (entry) => {
-    const checksums = checksumsOf(entry);
-    return checksums && `<oc:checksum>${escapeXml(checksums)}</oc:checksum>`;
-  }),
+  checksumsProperty,
   ofEntry("oc:owner-id", ({ ownerId }) => appUserIdOf({ userId: ownerId })),
   {
     name: "oc:owner-display-name",

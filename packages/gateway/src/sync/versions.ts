@@ -32,13 +32,13 @@ function olderVersionsOf(newestFirst: readonly Version[]): readonly NamedVersion
     .filter(({ isCurrent }) => !isCurrent);
 }
 
-function propertiesOf({ name }: Entry): readonly LiveProperty<NamedVersion>[] {
+function propertiesOf(entry: Entry): readonly LiveProperty<NamedVersion>[] {
   const properties: Readonly<Record<string, (version: NamedVersion) => string | undefined>> = {
     "d:resourcetype": () => "",
     "d:getcontentlength": ({ sizeBytes }) => String(sizeBytes),
-    "d:getcontenttype": () => contentTypeOf(name),
+    "d:getcontenttype": () => contentTypeOf(entry.name),
     "d:getlastmodified": ({ second }) => httpDateOf(second * 1000),
-    "d:getetag": ({ versionId }) => versionEtag(versionId),
+    "d:getetag": ({ versionId }) => versionEtag(entry, versionId),
     "oc:size": ({ sizeBytes }) => String(sizeBytes),
     "nc:version-label": (version) => escapeXml(version.name) || undefined,
   };
@@ -64,7 +64,7 @@ export async function getVersion(request: DavRequest, groups: readonly string[])
   const { entryId, named } = await versionsAt(request, groups);
   const file = await files.open({ id: entryId }, (named ?? refuseAbsent()).versionId);
   setDownloadHeaders(exchange, file);
-  await answerContent(exchange, file, { tag: versionEtag(file.versionId), userId: caller.userId });
+  await answerContent(exchange, file, { tag: versionEtag(file.entry, file.versionId), userId: caller.userId });
 }
 
 /** Answers MOVE to `restore`: the content becomes a new version. Errors: notFound, quotaExceeded, 400. */

@@ -41,7 +41,7 @@ export async function get(request: DavRequest, place: Place): Promise<void> {
     return void response.end(folderText);
   }
   const { entry } = file;
-  const etag = versionEtag(file.versionId);
+  const etag = versionEtag(file.entry, file.versionId);
   setDownloadHeaders(exchange, file);
   dialect.setHeaders?.(request, { entryId: entry.entryId, etag, entry });
   if (isCachedByDate(exchange, file)) return void response.writeHead(304, { ETag: etag }).end();
@@ -80,7 +80,7 @@ export async function put(request: DavRequest, place: Place): Promise<void> {
     if (!isHoldfastError(thrown, "nameTaken")) throw await explainMissingFolder(request, target, thrown);
     throw rules.onConflict === ConflictPolicy.REPLACE ? notAFile() : conditionFailed();
   });
-  const etag = versionEtag(stored.versionId);
+  const etag = `"${stored.tag}"`;
   exchange.response.setHeader("ETag", etag);
   dialect.setHeaders?.(request, { entryId: stored.entryId, etag });
   exchange.response.statusCode = stored.isReplaced ? 204 : 201;
@@ -91,14 +91,12 @@ function notAFile(): DavError {
   return new DavError(405, "This is the address of a folder. Nothing was stored.");
 }
 
-/** The usual conditions go to the masters with the file, in one request. */
+/** The condition `*` goes to the masters with the file. An ETag is looked up first, because it may be another cluster's. */
 async function writeRulesOf(request: DavRequest, place: Place): Promise<WriteRules> {
   const { if: ifHeader, "if-match": ifMatch, "if-none-match": ifNoneMatch } = request.exchange.request.headers;
   if (ifHeader === undefined && ifMatch === undefined && ifNoneMatch === "*")
     return { onConflict: ConflictPolicy.FAIL };
-  const digits = ifMatch === "*" ? "0" : /^"v([1-9][0-9]{0,14})"$/.exec(ifMatch ?? "")?.[1];
-  if (ifHeader === undefined && ifNoneMatch === undefined && digits !== undefined)
-    return { ifVersionId: BigInt(digits) };
+  if (ifHeader === undefined && ifNoneMatch === undefined && ifMatch === "*") return { ifVersionId: 0n };
   return rulesAsSeen(await checkConditions(request, place), place);
 }
 

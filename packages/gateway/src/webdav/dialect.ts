@@ -2,13 +2,16 @@
 import type { HoldfastError } from "@holdfast/base";
 import type { DeadProperty } from "@holdfast/proto/master/v1/master";
 import type { Entry } from "@holdfast/proto/model/v1/model";
+import type { Clock } from "@holdfast/runtime";
 import type { Thumbnails } from "@holdfast/thumbnails";
 import type { FileBody } from "../fs/file-commit.ts";
+import type { FileHasher } from "../fs/file-hasher.ts";
 import type { Attributes, FileSystem } from "../fs/file-system.ts";
 import type { OwnUsage } from "../fs/own-usage.ts";
 import type { Caller } from "../fs/ports.ts";
 import type { Ref, Target, TransferRules, WriteRules } from "../fs/refs.ts";
 import type { Exchange, IncomingMessage } from "../http/exchange.ts";
+import type { XmlName } from "../http/xml-parser.ts";
 import type { ConditionList } from "./if-header.ts";
 
 /** The hooks may throw any `HoldfastError`, and a `DavError` for a status of their own. */
@@ -24,6 +27,8 @@ export interface Dialect {
   readonly properties?: readonly LiveProperty<Resource>[];
   /** What PROPPATCH can set besides. All other live properties are protected. */
   readonly writableProperties?: readonly WritableProperty[];
+  /** Returns a function that PROPFIND awaits for each page of entries before it writes their properties, if one is needed. */
+  prepareEntries?(request: DavRequest, names: readonly XmlName[]): PrepareEntries | undefined;
   /** Whether none of this client's requests is a step of a save. */
   sendsOnlyResults?(request: IncomingMessage): boolean;
   /** Whether this client is still shown "Shared with me" after its last share has ended. */
@@ -37,6 +42,9 @@ export interface Dialect {
   /** Changes how an error is answered. */
   adjustError?(answer: ErrorAnswer, error: HoldfastError, request: IncomingMessage): ErrorAnswer;
 }
+
+/** May add values to the entries. */
+export type PrepareEntries = (entries: readonly Entry[]) => Promise<void>;
 
 export type Namespaces = Readonly<Record<string, string>>;
 
@@ -56,6 +64,8 @@ export interface DavRequest {
   /** Asks the masters once, however often it is called. */
   readonly usage: () => Promise<OwnUsage>;
   readonly thumbnails: Thumbnails;
+  readonly hasher: FileHasher;
+  readonly clock: Clock;
 }
 
 /** Where an address leads among the caller's files. Nothing needs to be there. */

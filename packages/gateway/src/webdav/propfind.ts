@@ -4,7 +4,7 @@ import type { ListingPage } from "../fs/listing.ts";
 import { header, type Exchange } from "../http/exchange.ts";
 import { nameEncoderFor } from "./addresses.ts";
 import { checkConditions } from "./conditions.ts";
-import type { DavRequest, Place, Resource } from "./dialect.ts";
+import type { DavRequest, Place, PrepareEntries, Resource } from "./dialect.ts";
 import { DavError } from "./errors.ts";
 import { readPropfind, sendMultistatus, type Responder } from "./multistatus.ts";
 import { isFolder, resourceAt, resourceResponderFor, wantsDeadProperties } from "./properties.ts";
@@ -26,9 +26,10 @@ export async function propfind(request: DavRequest, place: Place): Promise<void>
   if (request.ifLists.length > 0) await checkConditions(request, place);
   const respond = await resourceResponderFor(request, asked);
   const withProperties = wantsDeadProperties(request, asked);
+  const prepare = request.dialect.prepareEntries?.(request, asked.names);
   for (let attempt = 1; ; attempt++) {
     try {
-      return await sendMultistatus(request, walk(request, place, { depth, respond, withProperties }));
+      return await sendMultistatus(request, walk(request, place, { depth, respond, withProperties, prepare }));
     } catch (cause) {
       if (!isHoldfastError(cause, "versionConflict")) throw cause;
       if (attempt === attemptsMax || request.exchange.response.headersSent)
@@ -41,6 +42,7 @@ interface Walk {
   readonly depth: number;
   readonly respond: Responder<Resource>;
   readonly withProperties: boolean;
+  readonly prepare: PrepareEntries | undefined;
 }
 
 /** A folder whose entries are still to be listed. */
@@ -51,7 +53,7 @@ interface Pending extends Resource {
 async function* walk(
   { files, exchange, dialect }: DavRequest,
   place: Place,
-  { depth, respond, withProperties }: Walk,
+  { depth, respond, withProperties, prepare }: Walk,
 ): AsyncGenerator<Iterable<string>> {
   const { path } = place;
   const encode = nameEncoderFor(exchange);
@@ -75,6 +77,7 @@ async function* walk(
     for await (const page of depth === 0
       ? []
       : files.list({ path }, { withProperties, keepsSharedFolder, acceptsFile: true })) {
+      await prepare?.([page.folder, ...page.entries]);
       if (top === undefined) {
         const { folder: entry, ancestors, properties } = page;
         top = { ...resourceAt(place, { entry, ancestors }), path, deadProperties: properties.get(entry.entryId) };
@@ -89,6 +92,7 @@ async function* walk(
   if (top === undefined) {
     const resource = resourceAt(place, await files.stat({ path }));
     if (depth > 0 && isFolder(resource.entry)) throw changed();
+    await prepare?.([resource.entry]);
     const deadProperties = withProperties ? await files.properties(resource.entry) : undefined;
     yield [respond(resource.href, { ...resource, deadProperties })];
   }
@@ -98,6 +102,7 @@ async function* walk(
       for await (const page of files.list({ id: folder.entry.entryId }, { withProperties })) {
         // Otherwise something may have moved from here to a folder that is listed already.
         if (page.folder.tag !== folder.entry.tag) throw changed();
+        await prepare?.(page.entries);
         yield responses(folder, page);
       }
     } catch (thrown) {

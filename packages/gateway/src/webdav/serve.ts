@@ -39,7 +39,7 @@ export async function davRequestOf(gateway: Gateway, exchange: Exchange, dialect
   const files = gateway.files(caller, scope);
   let usage: Promise<OwnUsage> | undefined;
   const nowMs = gateway.clock.wallMs();
-  const { thumbnails } = gateway;
+  const { thumbnails, hasher, clock } = gateway;
   return {
     exchange,
     caller,
@@ -49,6 +49,8 @@ export async function davRequestOf(gateway: Gateway, exchange: Exchange, dialect
     ifLists,
     files,
     thumbnails,
+    hasher,
+    clock,
     usage: () => (usage ??= files.usage()),
   };
 }

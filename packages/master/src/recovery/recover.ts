@@ -21,6 +21,7 @@ import { chunkTable, grantedTable, isHeld, trimTable } from "../domain/cluster/c
 import type { DomainEvent } from "../domain/kernel/events.ts";
 import { featureLevels, hasLevel, newestFeatureLevel } from "../domain/kernel/feature-level.ts";
 import { listAllMachines, machineChanged } from "../domain/cluster/machines/state.ts";
+import { etagSuffixFor } from "../domain/cluster/setup/initialise.ts";
 import { recoveryPosition } from "../domain/cluster/setup/recovery.ts";
 import { readCounter, usageTable } from "../domain/kernel/state.ts";
 import { readerOf } from "../domain/store/tables.ts";
@@ -179,7 +180,7 @@ export async function restoreMaster(
     await applyWithoutLog(
       state,
       [
-        { kind: "clusterInitialised", clusterId, chunkSizeBytes, replication },
+        { kind: "clusterInitialised", clusterId, chunkSizeBytes, replication, etagSuffix: etagSuffixFor(clusterId) },
         { kind: "featureLevelRaised", level: newestFeatureLevel },
         { kind: "backupKeyChanged", recipient: header.backupRecipient },
       ],

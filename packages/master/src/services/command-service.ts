@@ -20,8 +20,10 @@ import { nodeByUuidTable } from "../domain/cluster/nodes/tables.ts";
 import { decide, isRefusedOnFullDisk } from "../domain/features.ts";
 import type { InPlacePlan } from "../domain/files/content/in-place.ts";
 import { anyEntry, viewOf } from "../domain/files/entries/access.ts";
+import { clusterEtagSuffix, etagOf } from "../domain/files/entries/etags.ts";
+import { locate } from "../domain/files/entries/locate.ts";
 import { shownEntry } from "../domain/files/entries/shown.ts";
-import type { DomainCommand } from "../domain/kernel/commands.ts";
+import type { CommandOutcome, DomainCommand } from "../domain/kernel/commands.ts";
 import { featureLevels, hasLevel } from "../domain/kernel/feature-level.ts";
 import { readerOf, type TableReader } from "../domain/store/tables.ts";
 import { commandFromWire, outcomeToWire, principalFromWire } from "../wire/command.ts";
@@ -54,6 +56,14 @@ function ownNodeId(tables: TableReader, nodeUuid: string): number | undefined {
 function changedEntry(tables: TableReader, principal: Principal, entryId: number): Entry | undefined {
   const found = anyEntry("read", entryId)(tables, principal);
   return found.ok ? shownEntry(tables, viewOf(tables, principal), found.value) : undefined;
+}
+
+/** Storing the same content again keeps the version, so its ETag can have a restore mark. That of a new file has none. */
+function storedEtag(tables: TableReader, { entryId = 0, versionId = 0, isReplaced }: CommandOutcome): string {
+  if (versionId === 0) return "";
+  const file = isReplaced === true ? locate(tables, entryId) : undefined;
+  if (file?.entry.versionId === versionId) return etagOf(tables, entryId, file.entry, file.restoreMark);
+  return `v${versionId}${clusterEtagSuffix(tables)}`;
 }
 
 export interface CommandServiceOptions {
@@ -132,6 +142,7 @@ export function createCommandService(options: CommandServiceOptions): ServedServ
       entry: hasEntry ? changedEntry(readerOf(store), principal, result.outcome.entryId ?? 0) : undefined,
       takesGroups: hasLevel(readerOf(store), featureLevels.sharedContent),
       takesStaged: mayStage,
+      tag: storedEtag(readerOf(store), result.outcome),
       index: BigInt(result.index),
       outcome: outcomeToWire(result.outcome),
     });

@@ -1,4 +1,5 @@
 import type { DomainEvent } from "../domain/kernel/events.ts";
+import { epochSampleEvents } from "./sample-epoch-events.ts";
 import { attributeSampleEvents } from "./sample-attribute-events.ts";
 import { activitySampleEvents } from "./sample-activity-events.ts";
 import { fleetSampleEvents } from "./sample-fleet-events.ts";
@@ -334,6 +335,7 @@ export const sampleEvents: readonly DomainEvent[] = [
   ...versioningSampleEvents,
   ...heightSampleEvents,
   ...shareHistorySampleEvents,
+  ...epochSampleEvents,
 ];
 
 /** Name of the file with the encoded event. */

@@ -7,6 +7,12 @@ export interface FileVersion {
 
 const storageKey = "holdfast.cacheKey";
 let cacheKey: string | undefined;
+let clusterKey = "";
+
+/** Adds the cluster's id to the URLs of files, so that the browser never shows what it cached from another cluster. */
+export function setClusterId(clusterId: string): void {
+  clusterKey = clusterId.slice(0, 12);
+}
 
 /**
  * Makes the browser fetch all files anew; call it when the session changes. Its cache knows a file by ids, and a new
@@ -33,7 +39,7 @@ function storedCacheKey(): string | undefined {
 /** The gateway ignores `cache`. */
 function fileUrl(id: number, route: string, query = ""): string {
   cacheKey ??= storedCacheKey() ?? renewCacheKey();
-  return gatewayUrl(`api/v1/files/${id}/${route}?${query}${query === "" ? "" : "&"}cache=${cacheKey}`);
+  return gatewayUrl(`api/v1/files/${id}/${route}?${query}${query === "" ? "" : "&"}cache=${clusterKey}${cacheKey}`);
 }
 
 /** URL for downloading a file, or with `isInline` for showing it. */

@@ -22,6 +22,23 @@ async function saveIn(api: EdgeClient, folderName: string, name: string, text: s
   return parentId;
 }
 
+/** Uploads a file in chunks and states no checksum, so that the server does not know one. */
+async function storeInChunks(
+  { api, appPassword }: Workplace,
+  name: string,
+  { chunks, atSeconds }: { readonly chunks: readonly string[]; readonly atSeconds: number },
+): Promise<void> {
+  const send = async (method: string, last: string, { body = "", headers = {} }) => {
+    const url = `${api.origin}/remote.php/dav/uploads/${api.email}/${name}${last}`;
+    const answer = await fetch(url, { method, body, headers: { Authorization: `Bearer ${appPassword}`, ...headers } });
+    expect(answer.status).toBe(201);
+  };
+  await send("MKCOL", "", {});
+  for (const [position, body] of chunks.entries()) await send("PUT", `/${position + 1}`, { body });
+  const headers = { Destination: `/remote.php/webdav/${name}`, "X-OC-Mtime": String(atSeconds) };
+  await send("MOVE", "/.file", { headers });
+}
+
 function desktopClient(program: SyncProgram): Client {
   let folder: SyncFolder;
   const local = (name: string) => readFile(folder.pathOf(name), "utf8");
@@ -92,6 +109,25 @@ function desktopClient(program: SyncProgram): Client {
         await workplace.api.drive.moveEntry(there);
         expect(methodsOf(await folder.sync()).filter((method) => method !== "PROPFIND")).toEqual(["MOVE"]);
         expect([await workplace.idOf("/moved/kept"), await local("up/renamed")]).toEqual([entryId, "theirs"]);
+      },
+      async "a file that is restored below a renamed folder"(workplace) {
+        const { drive } = workplace.api;
+        for (const name of ["old/file", "old/deep/file", "old/stays"]) await folder.write(name, name);
+        await folder.sync();
+        const entryIds = [await workplace.idOf("/old/file"), await workplace.idOf("/old/deep")];
+        await drive.moveEntry({ requestId: randomUUID(), entryId: await workplace.idOf("/old"), targetName: "fresh" });
+        for (const entryId of entryIds) await drive.trashEntry({ requestId: randomUUID(), entryId });
+        await folder.sync();
+        for (const entryId of entryIds) await drive.restoreEntry({ requestId: randomUUID(), entryId });
+        expect(methodsOf(await folder.sync())).not.toContain("DELETE");
+        expect([await local("fresh/file"), await local("fresh/deep/file")]).toEqual(["old/file", "old/deep/file"]);
+      },
+      async "two files with the same size and time"(workplace) {
+        const atSeconds = await folder.write("twin", "mine!!");
+        await storeInChunks(workplace, "twin", { chunks: ["the", "irs"], atSeconds });
+        await folder.sync();
+        const copy = (await folder.names()).find((name) => name.startsWith("twin (conflicted")) ?? "no conflict copy";
+        expect([await local("twin"), await local(copy)]).toEqual(["theirs", "mine!!"]);
       },
       async "a chunked upload that resumes"(workplace) {
         const content = randomBytes(2.5 * syncChunkBytes);

@@ -57,7 +57,7 @@ describe("reading", () => {
       length: head.headers.get("content-length"),
       ranges: head.headers.get("accept-ranges"),
     }).toEqual({ status: 200, length: "150000", ranges: "bytes" });
-    expect(tag).toMatch(/^"v[0-9]+"$/);
+    expect(tag).toMatch(/^"v[0-9]+-c[0-9a-f]{12}"$/);
     expect((await edge.get(id, { "If-None-Match": tag })).status).toBe(304);
     expect((await edge.get(id, { "If-None-Match": `"x", W/${tag}` })).status).toBe(304);
     expect((await edge.get(id, { "If-None-Match": `"x"` })).status).toBe(200);

@@ -2,7 +2,8 @@ import { fromHex, HoldfastError, isHoldfastError, keptModifiedAtMs, checkModifie
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { Gateway } from "../../build-gateway.ts";
 import { parseRequestId } from "../../fs/request-id.ts";
-import { versionEtag, writeConditionOf } from "../../http/conditional.ts";
+import type { FileSystem } from "../../fs/file-system.ts";
+import { clusterPartOf, writeConditionOf } from "../../http/conditional.ts";
 import { sendJson } from "../../http/error-response.ts";
 import { bodyOf, bodyWhileSignedIn, contentLengthOf, header, idOf, type Exchange } from "../../http/exchange.ts";
 import { queryText } from "../../http/exchange.ts";
@@ -34,11 +35,12 @@ export async function putFile(gateway: Gateway, exchange: Exchange): Promise<voi
     source: bodyWhileSignedIn(exchange),
   };
   const files = gateway.files(caller, { ...scope, requestId });
+  await requireOwnEtag(files, header(request, "if-match") ?? "");
   const stored = await files.write(to, body, rules).catch((cause: unknown) => {
     const isUnmet = condition !== undefined && isHoldfastError(cause, "nameTaken", "versionConflict");
     throw isUnmet ? new HoldfastError("precondition", cause.message, { cause }) : cause;
   });
-  response.setHeader("ETag", versionEtag(stored.versionId));
+  response.setHeader("ETag", `"${stored.tag}"`);
   sendJson(response, 201, {
     entryId: String(stored.entryId),
     parentId: String(stored.parentId),
@@ -110,4 +112,14 @@ function announcedModifiedAtMs({ request }: Exchange): bigint | undefined {
   if (problem !== undefined)
     throw new HoldfastError("invalidArgument", `X-Modified-At-Ms: ${problem}. Nothing was stored.`);
   return BigInt(keptModifiedAtMs(atMs));
+}
+
+/** A tag with only a version, such as "v12", is accepted too. Errors: precondition (another cluster issued the tag). */
+async function requireOwnEtag(files: FileSystem, tag: string): Promise<void> {
+  const stated = clusterPartOf(tag);
+  if (stated === "" || stated === clusterPartOf((await files.stat({ path: "/" })).entry.tag)) return;
+  throw new HoldfastError(
+    "precondition",
+    "The ETag in If-Match comes from another cluster. Nothing was stored. Read the file again to get its ETag.",
+  );
 }

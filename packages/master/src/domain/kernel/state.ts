@@ -1,6 +1,6 @@
 import { assert } from "@holdfast/base";
 import { idPart, textPart } from "../store/key-codec.ts";
-import { blob, flag, record, text, uint } from "../store/value-codec.ts";
+import { blob, flag, later, optionalText, record, text, uint } from "../store/value-codec.ts";
 import { defineTable, type TableReader, type Tables } from "../store/tables.ts";
 
 /** The cluster's fixed properties, and the wanted number of replicas. */
@@ -8,6 +8,8 @@ export interface ClusterRecord {
   readonly clusterId: string;
   readonly chunkSizeBytes: number;
   readonly replication: number;
+  /** See `ClusterInitialised.etagSuffix`. */
+  readonly etagSuffix?: string | undefined;
 }
 
 /** Up to where the tables contain the log. */
@@ -28,7 +30,12 @@ export const clusterTable = defineTable({
   name: "cluster",
   tag: 0x01,
   keyParts: [],
-  value: record<ClusterRecord>({ clusterId: text, chunkSizeBytes: uint, replication: uint }),
+  value: record<ClusterRecord>({
+    clusterId: text,
+    chunkSizeBytes: uint,
+    replication: uint,
+    etagSuffix: later(optionalText),
+  }),
 });
 
 /** One row. The state machine writes it with every entry; `evolve` does not. */

@@ -1,7 +1,7 @@
 import { safeInteger } from "@holdfast/base";
 import type { Account } from "@holdfast/proto/drive/v1/drive";
 import { create } from "zustand";
-import { renewCacheKey } from "../../lib/addresses.ts";
+import { renewCacheKey, setClusterId } from "../../lib/addresses.ts";
 import { sessions } from "../../lib/rpc.ts";
 
 export interface SignedIn {
@@ -33,6 +33,7 @@ export async function loadSession(): Promise<SignedIn> {
 
 async function askWhoIsSignedIn(): Promise<SignedIn> {
   const answer = await sessions.whoAmI({});
+  setClusterId(answer.clusterId);
   const signedIn = fromAccount(answer.account, { partSizeBytes: answer.partSizeBytes, version: answer.version });
   useSession.setState({ signedIn });
   return signedIn;

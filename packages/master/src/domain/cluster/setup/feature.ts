@@ -11,8 +11,8 @@ export const setupFeature = [
   defineEvent("clusterInitialised", {
     ...unannounced,
     since: "first",
-    evolve: (tables, { clusterId, chunkSizeBytes, replication }) =>
-      tables.set(clusterTable, [], { clusterId, chunkSizeBytes, replication }),
+    evolve: (tables, { clusterId, chunkSizeBytes, replication, etagSuffix }) =>
+      tables.set(clusterTable, [], { clusterId, chunkSizeBytes, replication, etagSuffix }),
     describe: () => "The cluster was set up",
     timeline: ({ replication, chunkSizeBytes }) => ({
       kind: "change",

@@ -17,9 +17,14 @@ export function decideInitialise(tables: TableReader, wanted: ClusterRecord): De
   if (replication < 1 || replication > 9) return invalid("A chunk has 1 to 9 replicas");
   return ok({
     events: [
-      { kind: "clusterInitialised", clusterId, chunkSizeBytes, replication },
+      { kind: "clusterInitialised", clusterId, chunkSizeBytes, replication, etagSuffix: etagSuffixFor(clusterId) },
       { kind: "featureLevelRaised", level: newestFeatureLevel },
     ],
     outcome: {},
   });
+}
+
+/** Returns the part of every ETag that identifies a new cluster. */
+export function etagSuffixFor(clusterId: string): string {
+  return `-c${clusterId.slice(0, 12)}`;
 }

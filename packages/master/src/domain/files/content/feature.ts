@@ -1,6 +1,7 @@
 import { defineCommand, defineEvent, defineQuery, unannounced } from "../../kernel/feature.ts";
 import { permittedByGateway } from "../../kernel/resources.ts";
 import { anyEntry, idOrPath, ownView } from "../entries/access.ts";
+import { decideSaveVersionHash, evolveVersionHashed } from "../entries/checksums.ts";
 import { evolveChunksFreed } from "../versions/evolve.ts";
 import { decideCompactPacks, evolveExtentsMoved } from "./compaction.ts";
 import { countFileReplicas } from "./file-replicas.ts";
@@ -16,7 +17,20 @@ export const contentFeature = [
     access: permittedByGateway,
     decide: decideCompactPacks,
   }),
+  defineCommand("saveVersionHash", {
+    since: "isolation",
+    onFullDisk: "refuse",
+    identify: () => [],
+    access: permittedByGateway,
+    decide: decideSaveVersionHash,
+  }),
 
+  defineEvent("versionHashed", {
+    ...unannounced,
+    since: "isolation",
+    evolve: evolveVersionHashed,
+    describe: () => "The checksum of a file was computed",
+  }),
   defineEvent("extentsMoved", {
     ...unannounced,
     since: "sharedContent",

@@ -5,6 +5,7 @@ import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { invalid } from "../../kernel/refusals.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
+import { entryTable } from "./state.ts";
 import { readVersion, writeVersion } from "./versions.ts";
 
 const versionsMax = 1000;
@@ -33,6 +34,25 @@ export function decideSaveChecksums(tables: TableReader, { versions }: CommandOf
 export function evolveVersionChecksummed(tables: Tables, event: EventOf<"versionChecksummed">): void {
   const version = readVersion(tables, event.versionId);
   if (version !== undefined) writeVersion(tables, event.versionId, { ...version, crc32: event.crc32 });
+}
+
+/** Stores the SHA-256 that a gateway computed for a version without one. */
+export function decideSaveVersionHash(
+  tables: TableReader,
+  { versionId, sha256 }: CommandOf<"saveVersionHash">,
+): DecideResult {
+  if (sha256.length !== 32) return invalid("A SHA-256 has 32 bytes");
+  const isMissing = readVersion(tables, versionId)?.sha256.length === 0;
+  return ok({ events: isMissing ? [{ kind: "versionHashed", versionId, sha256 }] : [], outcome: {} });
+}
+
+/** Stores the SHA-256 in the version, and in its file if the version is current. No ETag changes. */
+export function evolveVersionHashed(tables: Tables, { versionId, sha256 }: EventOf<"versionHashed">): void {
+  const version = readVersion(tables, versionId);
+  if (version === undefined) return;
+  writeVersion(tables, versionId, { ...version, sha256 });
+  const file = tables.get(entryTable, [version.entryId]);
+  if (file?.versionId === versionId) tables.set(entryTable, [version.entryId], { ...file, sha256 });
 }
 
 /** The refusal of checksums that can't be kept; otherwise undefined. The form is that of ownCloud's `OC-Checksum`. */

@@ -25,7 +25,7 @@ import { checkEntryLimit } from "../usage/limits.ts";
 import type { Destination } from "./access.ts";
 import { childNamed } from "./children.ts";
 import { checkDepth } from "./depth.ts";
-import { etagOf } from "./etags.ts";
+import { isEtagOf } from "./etags.ts";
 import { keepBothName } from "./keep-both.ts";
 import { locateFolder, type LocatedEntry } from "./locate.ts";
 import { nameTaken } from "./lookup.ts";
@@ -152,10 +152,7 @@ export function changedMeanwhile(): { readonly ok: false; readonly error: Refusa
   });
 }
 
-/** The refusal if a request states an ETag, and the entry has another. What a folder's has added for one caller is ignored. */
+/** The refusal if a request states an ETag, and the entry has another. */
 export function checkEtag(tables: TableReader, { entryId, entry }: LocatedEntry, etag?: string): Refused | undefined {
-  if (etag === undefined) return undefined;
-  const own = etagOf(tables, entryId, entry);
-  const isMet = etag === own || (entry.kind === entryKind.folder && etag.startsWith(`${own}-`));
-  return own !== "" && isMet ? undefined : changedMeanwhile();
+  return etag === undefined || isEtagOf(tables, entryId, entry, etag) ? undefined : changedMeanwhile();
 }

@@ -14,15 +14,15 @@ import { etagOf } from "./etags.ts";
 import { readVersion } from "./versions.ts";
 
 /** The message of an entry. Undefined when it does not exist or is being deleted. */
-export function readWireEntry(tables: TableReader, entryId: number): Entry | undefined {
+export function readWireEntry(tables: TableReader, entryId: number, markAbove = 0): Entry | undefined {
   const entry = tables.get(entryTable, [entryId]);
   return entry === undefined || entry.hiddenKey !== undefined || isGone(tables, entry)
     ? undefined
-    : entryToWire(tables, entryId, entry);
+    : entryToWire(tables, entryId, entry, markAbove);
 }
 
-/** Converts an entry to its message. */
-export function entryToWire(tables: TableReader, entryId: number, entry: EntryRecord): Entry {
+/** Converts an entry to its message. For `markAbove`, see `etagOf`. */
+export function entryToWire(tables: TableReader, entryId: number, entry: EntryRecord, markAbove = 0): Entry {
   const arrivedAtMs = arrivalOf(tables, entry);
   const isFolder = entry.kind === entryKind.folder;
   const below = isFolder ? (tables.get(folderSumsTable, [entryId]) ?? noSums) : noSums;
@@ -48,7 +48,7 @@ export function entryToWire(tables: TableReader, entryId: number, entry: EntryRe
     treeBytes: wireInteger(below.bytes),
     treeFolderCount: isFolder ? wireInteger(below.folderCount) : undefined,
     treeRevision: isFolder ? wireInteger(entry.treeRevision ?? 0) : undefined,
-    tag: etagOf(tables, entryId, entry),
+    tag: etagOf(tables, entryId, entry, markAbove),
     clientChecksums: entry.clientChecksums,
     birthAtMs: entry.birthAtMs === undefined ? undefined : wireInteger(entry.birthAtMs),
     hasProperties: entry.hasProperties,
@@ -68,7 +68,7 @@ export function usualFileFields(
   tables: TableReader,
   entryId: number,
   entry: EntryRecord,
-  { ownerId, role }: Pick<UsualFields, "ownerId" | "role">,
+  { ownerId, role, markAbove }: Pick<UsualFields, "ownerId" | "role"> & { readonly markAbove: number | undefined },
 ): UsualFields | undefined {
   const isUsual =
     entry.kind === entryKind.file && (entry.shareCount ?? entry.linkCount ?? entry.hasLocks) === undefined;
@@ -86,7 +86,7 @@ export function usualFileFields(
     sha256: entry.sha256,
     versionId: entry.versionId,
     revision: entry.revision,
-    tag: etagOf(tables, entryId, entry),
+    tag: etagOf(tables, entryId, entry, markAbove),
     clientChecksums: entry.clientChecksums,
     birthAtMs: entry.birthAtMs,
     hasProperties: entry.hasProperties,

@@ -147,6 +147,8 @@ export interface EntryRecord extends ObjectFields {
   readonly hiddenKey?: Uint8Array | undefined;
   /** When the last Object Lock in or below it ends, which may have passed. See `versioning/protection.ts`. */
   readonly protectedUntilMs?: number | undefined;
+  /** Changes the ETags of the entry and of everything below it. See `restoreMarkFor`. */
+  readonly restoreMark?: number | undefined;
   /** Set while the file's only version has no row of its own. `readVersion` reads both kinds. */
   readonly onlyVersion?: OnlyVersion | undefined;
 }
@@ -207,6 +209,7 @@ const plainCodec = record<Omit<EntryRecord, "onlyVersion">>({
   hiddenCount: later(optionalUint),
   hiddenKey: later(optionalBlob),
   protectedUntilMs: later(optionalUint),
+  restoreMark: later(optionalUint),
 });
 
 type Implied = "childCount" | "versionCount" | "oldestVersionId" | "isPurged" | "treeRevision";
@@ -240,6 +243,7 @@ const fileWithVersionCodec = record<FileWithVersion>({
   ...sharingFields,
   hasLocks: later(optionalFlag),
   ...attributeFields,
+  restoreMark: later(optionalUint),
 });
 
 /**
@@ -297,6 +301,7 @@ function entryOfFile(file: FileWithVersion): EntryRecord {
     storedAtMs: file.storedAtMs,
     isFromS3: file.isFromS3,
     spelling: file.spelling,
+    restoreMark: file.restoreMark,
     onlyVersion: {
       chunkId: file.chunkId,
       crc32: file.crc32,

@@ -14,7 +14,7 @@ import { versioningTable } from "../versioning/state.ts";
 import { indexVersion, olderVersionsOf, unindexVersion } from "../versions/eviction-index.ts";
 import { attach, countTrashedChild, detach, holdsAnything } from "./children.ts";
 import type { EntryRecord } from "./entry-record.ts";
-import { touchFolders } from "./etags.ts";
+import { restoreMarkFor, touchFolders } from "./etags.ts";
 import { forgetHeight } from "./heights.ts";
 import { isPending, markPending, ownerOf } from "./new-owners.ts";
 import { emptiedTable, entryKind, entryTable, trashSet } from "./state.ts";
@@ -174,6 +174,7 @@ export function evolveEntryRestored(tables: Tables, event: EventOf<"entryRestore
     originParentId: 0,
     revision: context.index,
     guestId: undefined,
+    restoreMark: restoreMarkFor(tables, entry, event.targetParentId),
   };
   tables.set(entryTable, [event.entryId], restored);
   unindexTrashed(tables, event.entryId, entry);

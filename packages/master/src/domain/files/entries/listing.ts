@@ -92,12 +92,12 @@ export function* listingPage(
     if (isListed && childNamed(tables, entryId, sharedWithMeName) === undefined) page.add(sharedFolder);
   }
   const answer = { totalCount: entry.childCount, folder, ancestors, index };
-  const inherited = { ownerId: Number(folder.ownerId), role: folder.role };
+  const inherited = { ownerId: Number(folder.ownerId), role: folder.role, markAbove: found.restoreMark };
   const addChild = (childId: number): void => {
     const child = must(tables.get(entryTable, [childId]), "what lies in a folder is there");
     const file = usualFileFields(tables, childId, child, inherited);
     if (file !== undefined) return page.addFile(file);
-    const message = entryToWire(tables, childId, child);
+    const message = entryToWire(tables, childId, child, found.restoreMark);
     showChildren(tables, { found, view }, [message]);
     page.add(message);
   };

@@ -17,6 +17,8 @@ export interface LocatedEntry extends AccessTarget {
   readonly entry: EntryRecord;
   /** Those with shares among it and the folders above it, nearest first. */
   readonly sharedIds: readonly number[];
+  /** The highest restore mark of the entry and the folders above it; undefined if none has one. */
+  readonly restoreMark?: number | undefined;
 }
 
 /** An entry with the folders above it, whoever may see it. Undefined if it was deleted permanently, or is hidden. */
@@ -26,18 +28,29 @@ export function locate(tables: TableReader, entryId: number): LocatedEntry | und
   const ancestorIds: number[] = [];
   const sharedIds = entry.shareCount === undefined ? [] : [entryId];
   let top = entry;
+  let { restoreMark } = entry;
   while (top.parentId !== 0) {
     ancestorIds.push(top.parentId);
     const parent = tables.get(entryTable, [top.parentId]);
     if (parent === undefined) return undefined;
     if (ancestorIds.length === formerAncestorsMax + 1 && !hasLevel(tables, featureLevels.isolation)) return undefined;
     if (parent.shareCount !== undefined) sharedIds.push(top.parentId);
+    if (parent.restoreMark !== undefined) restoreMark = Math.max(restoreMark ?? 0, parent.restoreMark);
     top = parent;
   }
   const isInTrash = top.trashedAtMs > 0;
   // The trash of a removed account is hidden until the new owner has adopted it.
   if (isGone(tables, top) || (isInTrash && ownerOf(tables, top) !== top.ownerId)) return undefined;
-  return { entryId, entry, ancestorIds, sharedIds, ownerId: top.ownerId, isInTrash, visitorId: entry.visitorId };
+  return {
+    entryId,
+    entry,
+    ancestorIds,
+    sharedIds,
+    ownerId: top.ownerId,
+    isInTrash,
+    visitorId: entry.visitorId,
+    restoreMark,
+  };
 }
 
 /** A hidden file with the folders above it. Who may do something in a bucket may do it to its hidden files. */

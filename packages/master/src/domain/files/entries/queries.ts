@@ -72,7 +72,7 @@ export function* listFolder(
   const { entryId, entry } = found;
   if (entry.kind !== entryKind.folder) throw absent("The folder");
   const { entry: folder, ancestors } = yield* getEntry(tables, { found, view });
-  const page = yield* readPage(tables, childrenSet(entryId), request, limit);
+  const page = yield* readPage(tables, childrenSet(entryId), { ...request, markAbove: found.restoreMark }, limit);
   showChildren(tables, { found, view }, page.entries);
   return create(ListFolderResponseSchema, { ...page, totalCount: entry.childCount, folder, ancestors, index });
 }
@@ -94,7 +94,7 @@ function* listReceived(tables: TableReader, userId: number, { offset, cursor }: 
 export function* readPage(
   tables: TableReader,
   set: OrderedSet,
-  request: { readonly offset: number; readonly cursor: Uint8Array },
+  request: { readonly offset: number; readonly cursor: Uint8Array; readonly markAbove?: number | undefined },
   limit: number,
 ): Slices<{ readonly entries: Entry[]; readonly cursor: Uint8Array }> {
   if (request.cursor.length > cursorBytesMax)
@@ -105,7 +105,7 @@ export function* readPage(
   const entries: Entry[] = [];
   for (const [position, entryId] of ids.slice(0, limit).entries()) {
     if (position > 0 && position % sliceEntries === 0) yield;
-    const entry = readWireEntry(tables, entryId);
+    const entry = readWireEntry(tables, entryId, request.markAbove);
     if (entry !== undefined) entries.push(entry);
   }
   const nextId = ids[limit];

@@ -84,7 +84,7 @@ function hideSharing(message: Entry): void {
 
 /** The message of an entry that the view has. */
 export function shownEntry(tables: TableReader, view: View, found: LocatedEntry): Entry {
-  const message = entryToWire(tables, found.entryId, found.entry);
+  const message = entryToWire(tables, found.entryId, found.entry, found.restoreMark);
   return present(tables, { found, view }, topFor(tables, view.principal, found), message);
 }
 
@@ -106,7 +106,7 @@ export function showChildren(tables: TableReader, { found, view }: SeenEntry, ch
 
 /** The message of an entry of a person's "Shared with me". */
 export function receivedEntry(tables: TableReader, userId: number, { found, name }: Received): Entry {
-  const message = entryToWire(tables, found.entryId, found.entry);
+  const message = entryToWire(tables, found.entryId, found.entry, found.restoreMark);
   message.locks.push(...inheritedLockMessages(tables, found.entryId, found.ancestorIds));
   showRole(message, roleOf(userId, found), () => holderOf(tables, userId));
   return Object.assign(message, { parentId: BigInt(sharedWithMeId), name });
@@ -117,7 +117,7 @@ export function entryWithAncestors(tables: TableReader, seen: SeenEntry): { entr
   const top = topFor(tables, seen.view.principal, seen.found);
   const ids = [seen.found.entryId, ...seen.found.ancestorIds];
   const [entry, ...above] = (top.entryId === 0 ? ids : ids.slice(0, ids.indexOf(top.entryId) + 1)).map((entryId) => {
-    const message = readWireEntry(tables, entryId);
+    const message = readWireEntry(tables, entryId, entryId === seen.found.entryId ? seen.found.restoreMark : 0);
     // A purged folder hides the entries that are still below it.
     if (message === undefined) throw absent("The file or folder");
     return present(tables, seen, top, message);

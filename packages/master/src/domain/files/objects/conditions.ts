@@ -12,12 +12,13 @@ type Conditions = PlainOf<ObjectConditions>;
 
 /** The refusal if the object at a key, or that there is none, does not meet the conditions; otherwise undefined. */
 export function checkConditions(
+  tables: TableReader,
   object: EntryRecord | undefined,
   conditions: Conditions | undefined,
 ): Refused | undefined {
   if (conditions === undefined) return undefined;
   if (object === undefined) return conditions.ifMatch.length > 0 ? noSuchKey : undefined;
-  if (areMet(object, conditions)) return undefined;
+  if (areMet(tables, object, conditions)) return undefined;
   return refuseFor("versionConflict", "PreconditionFailed", "The object does not meet a condition of the request.");
 }
 
@@ -29,12 +30,12 @@ export function checkConditionsAt(
 ): Refused | undefined {
   if (conditions === undefined) return undefined;
   const present = missingNames.length === 0 ? childNamed(tables, folder.entryId, fileName)?.entry : undefined;
-  return checkConditions(present?.isImplied === true ? undefined : present, conditions);
+  return checkConditions(tables, present?.isImplied === true ? undefined : present, conditions);
 }
 
 /** An ETag goes before a time, as in RFC 9110, section 13.2.2. */
-function areMet(object: EntryRecord, conditions: Conditions): boolean {
-  const { etag, sizeBytes, storedAtMs } = summaryOf(object);
+function areMet(tables: TableReader, object: EntryRecord, conditions: Conditions): boolean {
+  const { etag, sizeBytes, storedAtMs } = summaryOf(tables, object);
   const { ifMatch, ifNoneMatch, ifSizeBytes = sizeBytes, ifModifiedAtMs = storedAtMs } = conditions;
   const { ifModifiedSinceMs = -Infinity, ifUnmodifiedSinceMs = Infinity } = conditions;
   const isAmong = (etags: readonly string[]) => etags.includes("*") || etags.includes(etag);

@@ -98,7 +98,7 @@ function deleteObject(deletion: Deletion, { key, conditions, versionId }: Object
     return deleteVersion(deletion, place, { versionId, conditions });
   // Below delete markers, conditions are about the newest version.
   const newest = conditions && findFirst(historyOf(draft.tables, place), (item) => item.entry !== undefined);
-  const unmet = newest && checkConditions(entryAt(newest), conditions);
+  const unmet = newest && checkConditions(draft.tables, entryAt(newest), conditions);
   if (unmet !== undefined) return unmet;
   // A bucket in this one has versioning of its own. It must not lose versions permanently, or to a marker that it can't see.
   if (
@@ -155,7 +155,7 @@ function deleteVersion(
 ): Deleted {
   const item = findItem(deletion.draft.tables, place, versionId);
   if (item === undefined) return ok(undefined);
-  const unmet = item.entry && checkConditions(entryAt(item), conditions);
+  const unmet = item.entry && checkConditions(deletion.draft.tables, entryAt(item), conditions);
   if (unmet !== undefined) return unmet;
   if (!mayDelete(deletion, item)) {
     const needed = "if it is pinned or was not stored through S3, with a key that may delete permanently";

@@ -164,14 +164,14 @@ export function decideCopyObject(
   },
 ): DecideResult {
   const { entry } = context.source;
-  const unmet = checkConditions(entry, command.sourceConditions) ?? checkNotLost(tables, entry);
+  const unmet = checkConditions(tables, entry, command.sourceConditions) ?? checkNotLost(tables, entry);
   if (unmet !== undefined) return unmet;
   const target = must(command.target, "a copy without a target has no bucket");
   const stated = decodeMetadata(target.metadata);
   const own = decodeMetadata(metadataOf(tables, entry));
   const { headers } = command.replacesHeaders ? stated : own;
   const { tags } = command.replacesTags ? stated : own;
-  const { etag, sizeBytes } = summaryOf(entry);
+  const { etag, sizeBytes } = summaryOf(tables, entry);
   const checksum = stated.checksum ?? own.checksum;
   // The checksums of the parts belong to that of the source.
   const parts = stated.checksum === undefined ? own.parts : own.parts.map((part) => ({ ...part, checksum: "" }));

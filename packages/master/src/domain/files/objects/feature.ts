@@ -39,7 +39,7 @@ function getObject(
 ): GetObjectResponse {
   const { bucket, item, found } = context.named;
   const versioning = versioningIn(tables, bucket.entryId);
-  const { etag, sizeBytes, storedAtMs } = summaryOfItem(item);
+  const { etag, sizeBytes, storedAtMs } = summaryOfItem(tables, item);
   const version = item.entry && item.version;
   const modifiedAtMs = found && foreignModifiedAtMs(found.entry);
   const isRead = withLayout && found !== undefined && version !== undefined;

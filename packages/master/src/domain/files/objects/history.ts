@@ -148,8 +148,10 @@ export function entryAt({ entry, version }: StoredItem): EntryRecord {
 }
 
 /** As `summaryOf`. A delete marker has only a time. */
-export function summaryOfItem(item: Item): Omit<ListedObject, "key"> {
-  return item.entry === undefined ? { etag: "", sizeBytes: 0, storedAtMs: item.atMs } : summaryOf(entryAt(item));
+export function summaryOfItem(tables: TableReader, item: Item): Omit<ListedObject, "key"> {
+  return item.entry === undefined
+    ? { etag: "", sizeBytes: 0, storedAtMs: item.atMs }
+    : summaryOf(tables, entryAt(item));
 }
 
 /** Names a version; without an id the current one. */

@@ -38,7 +38,7 @@ export function* listObjects(
         break;
       }
       last = commonPrefix ?? key;
-      if (commonPrefix === undefined) packObject(objects, key, summaryOf(entry));
+      if (commonPrefix === undefined) packObject(objects, key, summaryOf(tables, entry));
       else page.commonPrefixes.push(commonPrefix);
     }
     if (commonPrefix === undefined) walk.enter(found);

@@ -43,7 +43,13 @@ export function* listObjectVersions(
     versions: lines.flatMap(({ key, item, isLatest = false }) =>
       item === undefined
         ? []
-        : { key, versionId: idText(item), isLatest, isDeleteMarker: item.entry === undefined, ...summaryOfItem(item) },
+        : {
+            key,
+            versionId: idText(item),
+            isLatest,
+            isDeleteMarker: item.entry === undefined,
+            ...summaryOfItem(tables, item),
+          },
     ),
     commonPrefixes: lines.filter(({ item }) => item === undefined).map(({ key }) => key),
     nextAfter: last?.key,

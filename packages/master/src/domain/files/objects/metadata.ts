@@ -7,6 +7,7 @@ import { messageOf, plainOf, type PlainOf } from "@holdfast/proto/plain";
 import { refuse, type Refused } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { entryKind, type EntryRecord } from "../entries/entry-record.ts";
+import { clusterEtagSuffix } from "../entries/etags.ts";
 import { readVersion } from "../entries/versions.ts";
 
 /** The MD5 of nothing. */
@@ -19,10 +20,16 @@ const noBytes = new Uint8Array(0);
  * The ETag, size and time of a file or a kept folder. A file that came another way has no MD5; the "-1" at the end of its
  * ETag tells clients so.
  */
-export function summaryOf(entry: EntryRecord): Omit<ListedObject, "key"> {
+export function summaryOf(tables: TableReader, entry: EntryRecord): Omit<ListedObject, "key"> {
   const { sizeBytes, versionId, storedAtMs = entry.changedAtMs } = entry;
   if (entry.kind === entryKind.folder) return { etag: emptyEtag, sizeBytes: 0, storedAtMs };
-  return { etag: entry.objectEtag ?? `${versionId.toString(16).padStart(32, "0")}-1`, sizeBytes, storedAtMs };
+  return { etag: entry.objectEtag ?? foreignEtag(tables, versionId), sizeBytes, storedAtMs };
+}
+
+/** S3 clients expect 32 hex digits, so those that identify the cluster come first and the version's id fills the rest. */
+function foreignEtag(tables: TableReader, versionId: number): string {
+  const clusterDigits = clusterEtagSuffix(tables).replace("-c", "");
+  return `${clusterDigits}${versionId.toString(16).padStart(32 - clusterDigits.length, "0")}-1`;
 }
 
 /** The modification time of a file that came another way, if it has one. An object has its own in its metadata. */

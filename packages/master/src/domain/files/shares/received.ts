@@ -6,7 +6,7 @@ import type { Slices } from "../../kernel/feature.ts";
 import { usersTable } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { childSortKey } from "../entries/collation.ts";
-import { etagOf } from "../entries/etags.ts";
+import { etagOf, folderEtagSuffix } from "../entries/etags.ts";
 import { locate, type LocatedEntry } from "../entries/locate.ts";
 import { sumsOf } from "../usage/sums.ts";
 import { hiddenFor, holderOf, receivedIds, sharesReaching, topOf, type Holder } from "./held.ts";
@@ -113,12 +113,13 @@ export function groupsEtag({ grantees }: Holder): string {
 function sharedEtag(tables: TableReader, userId: number, all: readonly Received[]): string {
   const awake = all.filter(({ found, isHidden }) => !found.isInTrash && !isHidden);
   const lines = awake.map(
-    ({ found, name }) => `${name}/${roleOf(userId, found)}/${etagOf(tables, found.entryId, found.entry)}`,
+    ({ found, name }) =>
+      `${name}/${roleOf(userId, found)}/${etagOf(tables, found.entryId, found.entry, found.restoreMark)}`,
   );
   // With the newest log index, equal checksums of different states can't hide a change of content.
   const newest = awake.reduce(
     (index, { found: { entry } }) => Math.max(index, entry.revision, entry.treeRevision ?? 0),
     0,
   );
-  return `s${awake.length}-${newest}-${crc32OfSmall(encodeUtf8(lines.sort().join("/")))}`;
+  return `s${awake.length}-${newest}-${crc32OfSmall(encodeUtf8(lines.sort().join("/")))}${folderEtagSuffix(tables)}`;
 }

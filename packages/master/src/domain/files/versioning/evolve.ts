@@ -6,7 +6,7 @@ import { orderedFirstWithPrefix } from "../../store/ordered-index.ts";
 import type { Tables } from "../../store/tables.ts";
 import { attach, changeHidden, detach } from "../entries/children.ts";
 import { entryKind, listedAs, type ObjectLock } from "../entries/entry-record.ts";
-import { touchFolders } from "../entries/etags.ts";
+import { restoreMarkFor, touchFolders } from "../entries/etags.ts";
 import { entryOf, leavingEntry } from "../entries/evolve.ts";
 import { entryTable } from "../entries/state.ts";
 import { versionWithId, writeVersion } from "../entries/versions.ts";
@@ -86,7 +86,9 @@ function relocate(
   context: EvolveContext,
 ): void {
   const before = leavingEntry(tables, entryId);
-  const after = { ...before, ...place, revision: context.index };
+  const restoreMark =
+    place.hiddenKey === undefined ? restoreMarkFor(tables, before, place.parentId) : before.restoreMark;
+  const after = { ...before, ...place, restoreMark, revision: context.index };
   addToFolders(tables, before.parentId, sumsOf(tables, entryId, before), -1);
   detach(tables, entryId, before);
   tables.set(entryTable, [entryId], after);

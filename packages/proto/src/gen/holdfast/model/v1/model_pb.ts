@@ -139,8 +139,9 @@ export type Entry = Message<"holdfast.model.v1.Entry"> & {
   treeBytes: bigint;
 
   /**
-   * For a file it changes only with its version. For a folder it changes with anything below it, and is empty until the
-   * cluster has feature level 1. That of somebody else's folder also changes with the caller's role and groups.
+   * The ETag. For a file it changes with its version, and when it is restored from the trash below a folder that has moved.
+   * For a folder it changes with anything below it and with every recovery, and is empty until the cluster has feature
+   * level 1. That of somebody else's folder also changes with the caller's role and groups.
    *
    * @generated from field: string tag = 35;
    */

@@ -1,0 +1,131 @@
+import { createHash } from "node:crypto";
+import { create } from "@bufbuild/protobuf";
+import { isHoldfastError, toHex } from "@holdfast/base";
+import { SaveVersionHashSchema } from "@holdfast/proto/master/v1/master";
+import type { Entry } from "@holdfast/proto/model/v1/model";
+import { Semaphore } from "@holdfast/runtime";
+import type { FileSystemDeps } from "./deps.ts";
+import { FileSystem } from "./file-system.ts";
+import type { Caller, RequestScope } from "./ports.ts";
+import type { OpenFile } from "./read-file.ts";
+
+/** An account reads this much of a file, and then the other accounts have their turn. */
+const sliceBytes = 8 * 2 ** 20;
+const slicesAtOnceMax = 2;
+/** Additional files are skipped until a client lists them again. */
+const filesPerAccountMax = 1000;
+/** While the gateway is busy, each slice is followed by a pause that is this many times as long. */
+const pauseFactor = 3;
+/** A request does not wait for an account whose queue holds more than this. */
+const awaitedBytesMax = 2n ** 30n;
+
+export interface FileHasherDeps extends FileSystemDeps {
+  readonly gatewayName: string;
+  readonly pace: { readonly isBusy: boolean };
+}
+
+interface Job extends Pick<Entry, "entryId" | "versionId" | "sizeBytes"> {
+  readonly caller: Caller;
+  /** Resolves with undefined if the file could not be read. */
+  readonly hashed: PromiseWithResolvers<Uint8Array | undefined>;
+}
+
+/**
+ * Computes the SHA-256 of files that have none, and stores it with their versions. Files that were uploaded in parts have
+ * none, because their parts can arrive in any order and through different gateways.
+ *
+ * Each account has one file in progress, the smallest first, and the accounts take turns slice by slice. A file is read
+ * with the permissions of the caller who asked for it.
+ */
+export class FileHasher {
+  readonly #deps: FileHasherDeps;
+  /** The jobs of each account, by version. */
+  readonly #queues = new Map<bigint, Map<bigint, Job>>();
+  readonly #slots = new Semaphore(slicesAtOnceMax);
+  readonly #running = new Set<Promise<void>>();
+  readonly #stopping = new AbortController();
+
+  constructor(deps: FileHasherDeps) {
+    this.#deps = deps;
+  }
+
+  /** Queues the files, waits for at most `waitMsMax`, and sets `sha256` in those that are finished. Never rejects. */
+  async fill(caller: Caller, files: readonly Entry[], waitMsMax: number): Promise<void> {
+    if (files.length === 0 || this.#stopping.signal.aborted) return;
+    const isIdle = !this.#queues.has(caller.userId);
+    const queue = this.#queues.get(caller.userId) ?? new Map<bigint, Job>();
+    for (const { entryId, versionId, sizeBytes } of files)
+      if (!queue.has(versionId) && queue.size < filesPerAccountMax)
+        queue.set(versionId, { caller, entryId, versionId, sizeBytes, hashed: Promise.withResolvers() });
+    if (isIdle) this.#start(caller.userId, queue);
+    const queuedBytes = [...queue.values()].reduce((sum, { sizeBytes }) => sum + sizeBytes, 0n);
+    if (waitMsMax <= 0 || queuedBytes > awaitedBytesMax) return;
+    const filled = files.map(async (file) => {
+      file.sha256 = (await queue.get(file.versionId)?.hashed.promise) ?? file.sha256;
+    });
+    const timeout = Promise.withResolvers<void>();
+    const timer = this.#deps.timers.after(waitMsMax, timeout.resolve);
+    await Promise.race([Promise.all(filled), timeout.promise]);
+    timer.cancel();
+  }
+
+  /** Cancels all work, and resolves when it has ended. */
+  async stop(): Promise<void> {
+    this.#stopping.abort();
+    await Promise.all(this.#running);
+  }
+
+  #start(userId: bigint, queue: Map<bigint, Job>): void {
+    this.#queues.set(userId, queue);
+    const running = this.#drain(userId, queue).finally(() => this.#running.delete(running));
+    this.#running.add(running);
+  }
+
+  async #drain(userId: bigint, queue: Map<bigint, Job>): Promise<void> {
+    while (queue.size > 0) {
+      const job = [...queue.values()].reduce((smallest, other) =>
+        other.sizeBytes < smallest.sizeBytes ? other : smallest,
+      );
+      job.hashed.resolve(await this.#run(job));
+      queue.delete(job.versionId);
+    }
+    this.#queues.delete(userId);
+  }
+
+  async #run({ caller, entryId, versionId }: Job): Promise<Uint8Array | undefined> {
+    const { masters, random, logger, gatewayName } = this.#deps;
+    const scope = { requestId: toHex(random.bytes(16)), signal: this.#stopping.signal };
+    if (scope.signal.aborted) return undefined;
+    try {
+      const file = await this.#slots.run(() => new FileSystem(this.#deps, caller, scope).open({ id: entryId }));
+      if (file.versionId !== versionId) return undefined;
+      if (file.entry.sha256.length > 0) return file.entry.sha256;
+      const sha256 = await this.#hash(file, scope);
+      const value = create(SaveVersionHashSchema, { versionId, sha256 });
+      await masters.execute({ case: "saveVersionHash", value }, { ...scope, actor: `gateway:${gatewayName}` });
+      return sha256;
+    } catch (error) {
+      // The file is queued again when a client lists it the next time.
+      if (!isHoldfastError(error, "notFound", "cancelled"))
+        logger.warn("gateway.checksum_failed", { entryId: Number(entryId), reason: String(error) });
+      return undefined;
+    }
+  }
+
+  async #hash(file: OpenFile, scope: RequestScope): Promise<Uint8Array> {
+    const { clock, timers, pace } = this.#deps;
+    const hash = createHash("sha256");
+    for (let offsetBytes = 0; offsetBytes < file.sizeBytes; offsetBytes += sliceBytes) {
+      const range = { offsetBytes, lengthBytes: Math.min(sliceBytes, file.sizeBytes - offsetBytes) };
+      await this.#slots.run(async () => {
+        const startMs = clock.monotonicMs();
+        for await (const bytes of file.read(range, scope)) {
+          hash.update(bytes);
+          file.recycle(bytes);
+        }
+        if (pace.isBusy) await timers.sleep(pauseFactor * (clock.monotonicMs() - startMs), scope.signal);
+      });
+    }
+    return new Uint8Array(hash.digest());
+  }
+}

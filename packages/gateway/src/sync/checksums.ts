@@ -1,0 +1,50 @@
+/**
+ * The checksums that sync clients are shown. Without one, a desktop client assumes that two files with the same size and
+ * modification time are equal, and both sides keep their own content forever.
+ */
+import { toHex } from "@holdfast/base";
+import type { Entry } from "@holdfast/proto/model/v1/model";
+import type { XmlName } from "../http/xml-parser.ts";
+import { escapeXml } from "../http/xml-text.ts";
+import type { DavRequest, LiveProperty, PrepareEntries, Resource } from "../webdav/dialect.ts";
+import { isFolder } from "../webdav/properties.ts";
+import { isDesktopClient } from "./clients.ts";
+
+/** The longest time that one listing waits for checksums in total. */
+const waitMsMax = 5000;
+
+/**
+ * Shown to desktop clients until a file's checksum is known. No content has this value, so a client that has its own copy
+ * downloads the file and compares the bytes. Downloads are verified by the `OC-Checksum` header, which never contains it.
+ */
+const pendingChecksum = "ADLER32:pending";
+
+/** Returns the checksums that came with the file if clients compare one of them, or else its SHA-256 if that is known. */
+export function checksumsOf({ clientChecksums = "", sha256 }: Entry): string | undefined {
+  if (/(^| )(SHA1|SHA256|MD5):/.test(clientChecksums)) return clientChecksums;
+  return sha256.length === 0 ? undefined : `SHA256:${toHex(sha256)} ${clientChecksums}`.trim();
+}
+
+/** The property `oc:checksums`. */
+export const checksumsProperty: LiveProperty<Resource> = {
+  name: "oc:checksums",
+  async prepare({ exchange }) {
+    const fallback = isDesktopClient(exchange.request) ? pendingChecksum : undefined;
+    return ({ entry }) => {
+      const checksums = isFolder(entry) ? undefined : (checksumsOf(entry) ?? fallback);
+      return checksums && `<oc:checksum>${escapeXml(checksums)}</oc:checksum>`;
+    };
+  },
+};
+
+/** Has the missing checksums of a listing computed, if the request asks for them. See `Dialect`. */
+export function prepareEntries(
+  { hasher, caller, clock }: DavRequest,
+  names: readonly XmlName[],
+): PrepareEntries | undefined {
+  if (!names.some(({ name }) => name === "checksums")) return undefined;
+  const deadlineMs = clock.monotonicMs() + waitMsMax;
+  const lacksChecksum = (entry: Entry) =>
+    !isFolder(entry) && entry.sha256.length === 0 && checksumsOf(entry) === undefined;
+  return (entries) => hasher.fill(caller, entries.filter(lacksChecksum), deadlineMs - clock.monotonicMs());
+}
