@@ -15,6 +15,8 @@ import { measureSmallFiles } from "./files/small-files.ts";
 import { measureThumbnails } from "./files/thumbnails.ts";
 import { measureTransfer } from "./files/transfer.ts";
 import type { Measurement } from "./measurement.ts";
+import { type AttackName, attackNames, defaultAttacks } from "./noisy-neighbour/attacks.ts";
+import { measureNoisyNeighbour } from "./noisy-neighbour/noisy-neighbour.ts";
 import { printReport } from "./report.ts";
 import { separateProcesses, startLocalCluster } from "@holdfast/tests-conformance";
 import { measureVersus, type VersusOptions } from "./versus/versus.ts";
@@ -22,7 +24,16 @@ import { measureWebDav } from "./webdav/webdav.ts";
 
 /** Each benchmark runs on a new cluster, so that one does not fill the caches for another. */
 const benches: Readonly<Record<string, (options: BenchOptions) => Promise<readonly Measurement[]>>> = {
-  // These two print tables of their own.
+  // These three print tables of their own.
+  async "noisy-neighbour"() {
+    const areGoalsMet = await measureNoisyNeighbour({
+      attacks: values.attacks.split(",").map((word) => attackOf(word)),
+      scale: numberOf(values.scale, "scale"),
+      hasProcesses: values.processes,
+    });
+    if (!areGoalsMet) process.exitCode = 1;
+    return [];
+  },
   s3: () => measureS3(versusOptions()).then(() => []),
   versus: () => measureVersus(versusOptions()).then(() => []),
   "metadata-size": ({ files }) => measureMetadataSize(values.against, files),
@@ -110,17 +121,20 @@ function versusOptions(): VersusOptions {
 }
 
 const usage = `npm run bench -- [BENCH ...] [options]
-Whole-system figures, each on a cluster of its own. Without a name all but "scale", "s3", "search-inside", "webdav" and "second-sync" run (about 10 minutes).
+Whole-system figures, each on a cluster of its own. Without a name all but "noisy-neighbour", "scale", "s3", "search-inside", "webdav" and "second-sync" run (about 10 minutes).
 Benches: ${Object.keys(benches).join(", ")}
   --against PATH      another checkout, installed, that "versus" and "metadata-size" compare with this one; may be repeated
   --weed PATH, --minio PATH
                       the programs of SeaweedFS and MinIO, for "versus" (MinIO then needs curl) and "s3"
   --workloads REGEX   only these rows of "versus" or "s3", such as "16 KiB down|lookups|at rest"
   --runs N            "versus" and "s3" give the medians of so many runs, each with new stores (1)
-  --processes         "versus" and "s3" start Holdfast with a process for each role
+  --processes         "versus", "s3" and "noisy-neighbour" start Holdfast with a process for each role
   --hosts             "versus" starts Holdfast on hosts in network namespaces, with the gateway away from masters and replicas; needs root
   --chart FILE        "versus" writes its comparison with the peers as an SVG
-  --scale N           "versus" and "s3" multiply times and sizes by this, such as 0.1 to try it out (1)
+  --scale N           "versus" and "s3" multiply times and sizes by this, such as 0.1 to try it out (1);
+                      "noisy-neighbour" multiplies only its times
+  --attacks A,B       the attacks of "noisy-neighbour", which needs root (all but the last):
+                      ${attackNames.join(", ")}
   --dav-files N       files that "webdav" lists and copies (10000), which needs apache2-bin and rclone; it also takes --runs
   --rclone PATH       the rclone of "webdav"; before 1.63 it sends 100 requests a second at most
   --no-copies         "webdav" only lists
@@ -152,6 +166,13 @@ function stateOf(word: string): ScaleState {
   );
 }
 
+function attackOf(word: string): AttackName {
+  return (
+    attackNames.find((name) => name === word) ??
+    refuse(`"noisy-neighbour" has no attack "${word}" (it has ${attackNames.join(", ")})`)
+  );
+}
+
 function refuse(problem: string): never {
   console.error(`${problem}. "npm run bench -- --help" tells the options.`);
   process.exit(2);
@@ -179,6 +200,7 @@ function parseWords() {
       runs: { type: "string", default: "1" },
       processes: { type: "boolean", default: false },
       hosts: { type: "boolean", default: false },
+      attacks: { type: "string", default: defaultAttacks.join() },
       chart: { type: "string" },
       scale: { type: "string", default: "1" },
       "dav-files": { type: "string", default: "10000" },
@@ -229,7 +251,7 @@ const options: BenchOptions = {
   largeGibibytes: values["no-large"] ? [] : [1, 5],
 };
 /** Only run when named, because they take minutes and gigabytes, or need other programs. */
-const rare = ["scale", "s3", "search-inside", "webdav", "second-sync"];
+const rare = ["noisy-neighbour", "scale", "s3", "search-inside", "webdav", "second-sync"];
 const chosen = Object.keys(benches).filter((name) => positionals.includes(name));
 const measurements: Measurement[] = [];
 for (const name of chosen.length > 0 ? chosen : Object.keys(benches).filter((name) => !rare.includes(name))) {

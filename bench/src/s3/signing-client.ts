@@ -9,17 +9,19 @@ export interface S3Call extends Omit<Request, "target"> {
   readonly query?: Readonly<Record<string, string>>;
 }
 
+type Credentials = Pick<S3Service, "origin" | "accessKeyId" | "secretAccessKey">;
+
 const signedHeaders = "host;x-amz-content-sha256;x-amz-date";
 /** Holdfast takes the SHA-256 of every body anyway. A signed body would give that work to the peers too. */
 const payload = "UNSIGNED-PAYLOAD";
 
 /** Sends requests to one bucket, each with a Signature V4 of its own. It costs one hash and one HMAC a request. */
 export class SigningClient {
-  readonly #service: S3Service;
+  readonly #service: Credentials;
   readonly #host: string;
   #signer: { readonly second: number; readonly time: string; readonly scope: string; readonly key: Buffer } | undefined;
 
-  constructor(service: S3Service) {
+  constructor(service: Credentials) {
     this.#service = service;
     this.#host = new URL(service.origin).host;
   }

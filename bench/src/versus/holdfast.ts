@@ -122,24 +122,9 @@ async function startMachine(
  * call to a master or a node crosses the network, whichever master leads.
  */
 async function startHosts(build: Build, layout: Layout, place: Place): Promise<Cluster> {
-  const missing = await Lan.missing();
-  if (missing !== undefined) throw new Error(`--hosts ${missing}`);
-  await clearLeftovers();
-  const lan = place.cleanup.adopt(await Lan.create(["one", "two", "three", "front"]), (made) => made.destroy());
-  const start = (name: string, flags: string, settings: Readonly<Record<string, string>>) => {
-    const own = `--name ${name} --advertise-host ${lan.addressOf(name)} --host 0.0.0.0 --base-port 7300`;
-    const command = lan.inside(name, npmStart(build, `${own} ${flags}`));
-    return launch({ ...place, folder: path.join(place.folder, name) }, command, layout, settings);
-  };
-  const first = await start("one", "--masters 1 --chunkservers 1 --preset production", account);
-  const admin = await signIn(`http://${lan.addressOf("one")}:8080`);
-  const join = async (name: string, flags: string): Promise<number> => {
-    const line = await runCommandLine(build, admin, place, ["admin", "machine", "add"]);
-    return (await start(name, flags, { HOLDFAST_JOIN: /hfj_\S+/.exec(line)?.[0] ?? "" })).pid;
-  };
-  const pids = [first.pid];
-  for (const name of ["two", "three"]) pids.push(await join(name, "--master yes --gateway no"));
-  pids.push(await join("front", "--master no --gateway yes"));
+  const inside = "--master yes --gateway no";
+  const joining = { two: inside, three: inside, front: "--master no --gateway yes" };
+  const { lan, first, admin, pids } = await startLan(build, layout, place, { joining });
   await runCommandLine(build, admin, place, ["admin", "node", "drain", "front", "--wait", "--yes"]);
   const isAsDescribed = async (): Promise<boolean> => {
     const { masters = [], nodes = [], replication } = (await admin.admin.getStatus({})).status ?? {};
@@ -151,6 +136,42 @@ async function startHosts(build: Build, layout: Layout, place: Place): Promise<C
   await verify();
   const description = "three hosts with a master and a node each, the gateway on a fourth; three replicas";
   return { pids, description, verify, client: await signIn(`http://${lan.addressOf("front")}:8080`) };
+}
+
+interface LanPlan {
+  /** The machines that join the machine "one", by name, with their flags. */
+  readonly joining: Readonly<Record<string, string>>;
+  /** The names of additional hosts, on which nothing is started. */
+  readonly clients?: readonly string[];
+  /** Environment variables for the machine "one". */
+  readonly settings?: Readonly<Record<string, string>>;
+}
+
+/** Starts a cluster whose machines are network namespaces. Gateways listen on port 8080. Rejects without root. */
+export async function startLan(
+  build: Build,
+  layout: Layout,
+  place: Place,
+  { joining, clients = [], settings = {} }: LanPlan,
+): Promise<{ lan: Lan; first: Server; admin: EdgeClient; pids: readonly number[] }> {
+  const missing = await Lan.missing();
+  if (missing !== undefined) throw new Error(`Hosts in network namespaces are not available: ${missing}`);
+  await clearLeftovers();
+  const names = ["one", ...Object.keys(joining), ...clients];
+  const lan = place.cleanup.adopt(await Lan.create(names), (made) => made.destroy());
+  const start = (name: string, flags: string, variables: Readonly<Record<string, string>>) => {
+    const own = `--name ${name} --advertise-host ${lan.addressOf(name)} --host 0.0.0.0 --base-port 7300`;
+    const command = lan.inside(name, npmStart(build, `${own} ${flags}`));
+    return launch({ ...place, folder: path.join(place.folder, name) }, command, layout, variables);
+  };
+  const first = await start("one", "--masters 1 --chunkservers 1 --preset production", { ...account, ...settings });
+  const admin = await signIn(`http://${lan.addressOf("one")}:8080`);
+  const pids = [first.pid];
+  for (const [name, flags] of Object.entries(joining)) {
+    const line = await runCommandLine(build, admin, place, ["admin", "machine", "add"]);
+    pids.push((await start(name, flags, { HOLDFAST_JOIN: /hfj_\S+/.exec(line)?.[0] ?? "" })).pid);
+  }
+  return { lan, first, admin, pids };
 }
 
 function npmStart({ checkout }: Build, flags: string): readonly string[] {

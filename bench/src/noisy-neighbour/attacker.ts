@@ -1,0 +1,17 @@
+/** The process of one attacker. It reads an `AttackPlan` from standard input, attacks, and prints what came of it as JSON. */
+import { json } from "node:stream/consumers";
+import { setTimeout as delay } from "node:timers/promises";
+import { type AttackPlan, attacks } from "./attacks.ts";
+
+const plan = (await json(process.stdin)) as AttackPlan;
+const counts: Record<string, number> = {};
+for (const name of plan.attacks) {
+  attacks[name](plan, (outcome) => {
+    const key = `${name} by the ${plan.attacker}: ${outcome}`;
+    counts[key] = (counts[key] ?? 0) + 1;
+  });
+  // Its connections are established before those of the next attack.
+  await delay(50);
+}
+await delay(plan.durationMs);
+process.stdout.write(JSON.stringify(counts), () => process.exit());

@@ -1,0 +1,153 @@
+import { execFile } from "node:child_process";
+import { randomBytes } from "node:crypto";
+import { writeFile } from "node:fs/promises";
+import path from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
+import { promisify } from "node:util";
+import { type EdgeClient, signInAsNewUser } from "@holdfast/tests-conformance";
+import { docxOf, run } from "../../../packages/thumbnails/src/testing/documents.ts";
+import type { Lan } from "../../../tests/chaos/src/cluster/lan.ts";
+import { cpuMsOf, memoryOf } from "../process-tree.ts";
+import { describeMachine, describeSteal } from "../report.ts";
+import { Connection } from "../versus/connection.ts";
+import { startLan, thisBuild } from "../versus/holdfast.ts";
+import { makeScratchFolder, type Place, requireRoom } from "../versus/store.ts";
+import { attackerNames, type AttackName, type AttackPlan } from "./attacks.ts";
+import { DriveRequests } from "./drive-requests.ts";
+import { OrdinaryAccount, type Sample } from "./ordinary-account.ts";
+import { judge } from "./verdict.ts";
+
+export interface NoisyNeighbourOptions {
+  readonly attacks: readonly AttackName[];
+  /** Multiplies the durations of the phases. */
+  readonly scale: number;
+  readonly hasProcesses: boolean;
+}
+
+/** What the attackers have before their first phase. */
+type Targets = Omit<AttackPlan, "attacker" | "attacks" | "durationMs" | "downloadCount" | "folderId">;
+
+interface Scene {
+  readonly lan: Lan;
+  readonly pids: readonly number[];
+  readonly hostile: EdgeClient;
+  readonly targets: Targets;
+  /** How often each attack had each outcome. */
+  readonly outcomes: Map<string, number>;
+}
+
+interface Phases {
+  readonly samples: Sample[];
+  cpuMs: number;
+  durationMs: number;
+}
+
+const phaseMs = 20_000;
+const roundCount = 3;
+const s3Port = 9000;
+
+/** Times one account's requests with and without attacks, and prints the results. Returns whether all goals were met. */
+export async function measureNoisyNeighbour({ attacks, scale, hasProcesses }: NoisyNeighbourOptions): Promise<boolean> {
+  await requireRoom(5e9 * scale);
+  await using cleanup = new AsyncDisposableStack();
+  const { scene, ordinary } = await start({ folder: await makeScratchFolder(cleanup), cleanup }, hasProcesses);
+  const durationMs = phaseMs * scale;
+  // This comes first, so that workers which end meanwhile do not hide growth.
+  const growthMebibytes = attacks.includes("stalled-downloads") ? await measureGrowth(scene, durationMs) : undefined;
+  await ordinary.prepare();
+  await ordinary.work(durationMs / 4);
+  const quiet: Phases = { samples: [], cpuMs: 0, durationMs: 0 };
+  const noisy: Phases = { samples: [], cpuMs: 0, durationMs: 0 };
+  const time = async (phases: Phases): Promise<void> => {
+    const [cpuMs, startedAtMs] = [cpuMsOf(scene.pids), performance.now()];
+    phases.samples.push(...(await ordinary.work(durationMs)));
+    phases.cpuMs += cpuMsOf(scene.pids) - cpuMs;
+    phases.durationMs += performance.now() - startedAtMs;
+  };
+  for (let round = 1; round <= roundCount; round++) {
+    console.error(`round ${round} of ${roundCount} ...`);
+    await untilAtRest(scene.pids, 2 * durationMs);
+    await time(quiet);
+    const { entry } = await scene.hostile.drive.createFolder({ name: "bench" });
+    const plan = { attacks, durationMs, downloadCount: 300, folderId: String(entry?.entryId) };
+    await Promise.all([time(noisy), ...attackerNames.map((attacker) => attack(scene, { ...plan, attacker }))]);
+    // Otherwise the cluster would index the heavy documents during the next quiet phase.
+    await scene.hostile.drive.purgeEntry({ entryId: entry?.entryId ?? 0n });
+  }
+  const { text, areGoalsMet } = judge({ quiet: quiet.samples, noisy: noisy.samples, growthMebibytes });
+  const load = ({ cpuMs, durationMs }: Phases) => `${(cpuMs / 1000).toFixed(1)} s in ${Math.round(durationMs / 1000)} s`;
+  console.log(`\n${text}\n\nProcessor time of the cluster: ${load(quiet)} quiet, ${load(noisy)} noisy.`);
+  console.log(`${describeMachine()}. ${describeSteal()}${scale === 1 ? "" : ` Times were scaled by ${scale}.`}\n`);
+  for (const outcome of [...scene.outcomes.keys()].sort()) console.log(`- ${outcome} (${scene.outcomes.get(outcome)})`);
+  return areGoalsMet;
+}
+
+async function start(place: Place, hasProcesses: boolean): Promise<{ scene: Scene; ordinary: OrdinaryAccount }> {
+  const { lan, first, admin, pids } = await startLan(thisBuild, { hasProcesses, hasHosts: true }, place, {
+    joining: { two: "--master yes", three: "--master yes" },
+    clients: attackerNames,
+    settings: { HOLDFAST_S3_PORT: String(s3Port) },
+  });
+  await first.until("three masters and three replicas", async () => {
+    const { masters = [], replication } = (await admin.admin.getStatus({})).status ?? {};
+    return masters.filter(({ isLearner }) => !isLearner).length === 3 && replication === 3;
+  });
+  const hostile = await signInAsNewUser(admin);
+  const targets = await prepareTargets(hostile, path.join(place.folder, "heavy.docx"));
+  const scene = { lan, pids, hostile, targets, outcomes: new Map<string, number>() };
+  return { scene, ordinary: new OrdinaryAccount(await signInAsNewUser(admin)) };
+}
+
+async function prepareTargets(hostile: EdgeClient, documentFile: string): Promise<Targets> {
+  const { origin, token } = hostile;
+  await writeFile(documentFile, docxOf(`<w:p>${run("a")}</w:p>`.repeat(1_500_000)));
+  const { accessKeyId, secretAccessKey } = await hostile.devices.createS3Key({ name: "bench" });
+  await hostile.drive.createFolder({ name: "inbox" });
+  const drive = new DriveRequests(token);
+  using connection = await Connection.open(origin);
+  const largeFileId = await drive.upload(connection, "0", "large.bin", [randomBytes(40 * 2 ** 20)]);
+  const createLink = async (request: object): Promise<string> => {
+    const answer = await drive.callService(connection, "holdfast.sharing.v1.LinkService/CreateLink", request);
+    return new URL((JSON.parse(answer) as { link: { address: string } }).link.address, origin).pathname;
+  };
+  return {
+    origin,
+    token,
+    s3: { origin: `http://${new URL(origin).hostname}:${s3Port}`, accessKeyId, secretAccessKey },
+    largeFileId,
+    uploadLink: await createLink({ entryId: await drive.idOf(connection, "/inbox"), isUploadOnly: true }),
+    downloadLink: await createLink({ entryId: largeFileId }),
+    documentFile,
+  };
+}
+
+/** Runs one attacker on its own host until its time is over. */
+async function attack({ lan, targets, outcomes }: Scene, phase: Omit<AttackPlan, keyof Targets>): Promise<void> {
+  const script = path.join(import.meta.dirname, "attacker.ts");
+  const [program = "", ...parameters] = lan.inside(phase.attacker, [process.execPath, script]);
+  const running = promisify(execFile)(program, parameters, { env: { PATH: process.env["PATH"] } });
+  running.child.stdin?.end(JSON.stringify({ ...targets, ...phase } satisfies AttackPlan));
+  for (const [outcome, count] of Object.entries(JSON.parse((await running).stdout) as Record<string, number>))
+    outcomes.set(outcome, (outcomes.get(outcome) ?? 0) + count);
+}
+
+/** How far the memory of all machines rises above its value at rest while a link has 600 stalled downloads, in MiB. */
+async function measureGrowth(scene: Scene, durationMs: number): Promise<number> {
+  await untilAtRest(scene.pids, durationMs);
+  const atRest = memoryOf(scene.pids).mebibytes;
+  let peak = atRest;
+  const sampling = setInterval(() => (peak = Math.max(peak, memoryOf(scene.pids).mebibytes)), 500);
+  const plan = { attacker: "visitor", attacks: ["stalled-downloads"], downloadCount: 600, folderId: "0" } as const;
+  await attack(scene, { ...plan, durationMs }).finally(() => clearInterval(sampling));
+  return peak - atRest;
+}
+
+/** Waits until the cluster uses less than a fifth of a core. Leftover work would make the quiet values look worse. */
+async function untilAtRest(pids: readonly number[], waitMsMax: number): Promise<void> {
+  for (let waitedMs = 0; waitedMs < waitMsMax; waitedMs += 1000) {
+    const cpuMs = cpuMsOf(pids);
+    await delay(1000);
+    if (cpuMsOf(pids) - cpuMs < 200) return;
+  }
+  console.error("The cluster is still busy, so the next quiet phase may be slower than it should be.");
+}
