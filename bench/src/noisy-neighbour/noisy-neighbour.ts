@@ -55,7 +55,6 @@ export async function measureNoisyNeighbour({ attacks, scale, hasProcesses }: No
   // This comes first, so that workers which end meanwhile do not hide growth.
   const growthMebibytes = attacks.includes("stalled-downloads") ? await measureGrowth(scene, durationMs) : undefined;
   await ordinary.prepare();
-  await ordinary.work(durationMs / 4);
   const quiet: Phases = { samples: [], cpuMs: 0, durationMs: 0 };
   const noisy: Phases = { samples: [], cpuMs: 0, durationMs: 0 };
   const time = async (phases: Phases): Promise<void> => {
@@ -67,6 +66,8 @@ export async function measureNoisyNeighbour({ attacks, scale, hasProcesses }: No
   for (let round = 1; round <= roundCount; round++) {
     console.error(`round ${round} of ${roundCount} ...`);
     await untilAtRest(scene.pids, 2 * durationMs);
+    // Starting a worker or compiling code would inflate the quiet p99. Only failures of this warm-up count.
+    quiet.samples.push(...(await ordinary.work(durationMs / 8)).filter(({ failure }) => failure !== undefined));
     await time(quiet);
     const { entry } = await scene.hostile.drive.createFolder({ name: "bench" });
     const plan = { attacks, durationMs, downloadCount: 300, folderId: String(entry?.entryId) };

@@ -33,6 +33,12 @@ export function anonymousClient(ip: string | undefined): ClientId {
   return `anonymous/${network.replace(/[.:][^.:]*$/, "")}/${network}` as ClientId;
 }
 
+/** Returns the top level of a client, such as "all links of one account". */
+export function topLevelOf(client: ClientId): ClientId {
+  const slash = client.indexOf("/");
+  return slash < 0 ? client : (client.slice(0, slash) as ClientId);
+}
+
 /** Returns an IPv4 address unchanged, and the /64 prefix of an IPv6 address, because one subscriber owns all of it. */
 export function networkOf(ip: string): string {
   // A proxy may report any text as the address.

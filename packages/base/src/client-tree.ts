@@ -11,6 +11,8 @@ interface Level<T> {
   weight: number;
 }
 
+type Choice<T> = (oldestFirst: ReadonlySet<T>) => T | undefined;
+
 /**
  * A set of weighted items, grouped by the levels of their clients. It answers the questions that fair division asks:
  * how much a client holds, which client holds the most, and whose turn is next. Items must be distinct.
@@ -75,9 +77,12 @@ export class ClientTree<T> {
     return level?.items ?? new Set();
   }
 
-  /** Removes and returns the oldest item of the next client in round-robin order whose oldest item `isReady`. */
-  takeInTurn(isReady: (item: T) => boolean): T | undefined {
-    const item = firstReady(this.#root, isReady);
+  /**
+   * Removes and returns the next item of the first client in round-robin order whose next item `isReady`. `choose` selects
+   * the next among a client's items, by default the oldest.
+   */
+  takeInTurn(isReady: (item: T) => boolean, choose: Choice<T> = ([oldest]) => oldest): T | undefined {
+    const item = firstReady(this.#root, isReady, choose);
     if (item === undefined) return undefined;
     for (let at = this.#places.get(item)?.level; at?.parent !== undefined; at = at.parent) {
       at.parent.children.delete(at);
@@ -103,11 +108,11 @@ function newLevel<T>(path: string, parent: Level<T> | undefined): Level<T> {
   return { path, parent, children: new Set(), items: new Set(), weight: 0 };
 }
 
-function firstReady<T>({ items, children }: Level<T>, isReady: (item: T) => boolean): T | undefined {
-  const [oldest] = items;
-  if (oldest !== undefined && isReady(oldest)) return oldest;
+function firstReady<T>({ items, children }: Level<T>, isReady: (item: T) => boolean, choose: Choice<T>): T | undefined {
+  const next = choose(items);
+  if (next !== undefined && isReady(next)) return next;
   for (const child of children) {
-    const item = firstReady(child, isReady);
+    const item = firstReady(child, isReady, choose);
     if (item !== undefined) return item;
   }
   return undefined;

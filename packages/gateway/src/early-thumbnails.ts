@@ -1,9 +1,10 @@
-import { isHoldfastError, kindOf, toHex } from "@holdfast/base";
+import { FairQueue, isHoldfastError, kindOf, must, toHex } from "@holdfast/base";
 import { create } from "@bufbuild/protobuf";
 import type { Logger } from "@holdfast/observability";
 import { GetEntryRequestSchema } from "@holdfast/proto/master/v1/master";
 import type { Random, Timers } from "@holdfast/runtime";
 import type { Thumbnails } from "@holdfast/thumbnails";
+import { clientOf } from "./fs/client-of.ts";
 import type { StoredNote } from "./fs/deps.ts";
 import type { FileSystem } from "./fs/file-system.ts";
 import type { Caller, Masters, RequestScope } from "./fs/ports.ts";
@@ -26,12 +27,14 @@ const quietMs = 1000;
 
 /**
  * Makes the small thumbnails of files that were stored through this gateway, before anybody asks: one at a time, in the
- * pauses between transfers, behind the jobs that people wait for. What waits is forgotten when the gateway stops.
+ * pauses between transfers, behind the jobs that people wait for. Clients take turns. What waits is forgotten when the
+ * gateway stops.
  */
 export class EarlyThumbnails {
   readonly #deps: EarlyThumbnailsDeps;
-  /** Who stored each file, by its id; oldest first. */
-  readonly #waiting = new Map<bigint, Caller>();
+  /** Who stored each waiting file, by its id. */
+  readonly #callers = new Map<bigint, Caller>();
+  readonly #waiting = new FairQueue<bigint>({ perClientMax: waitingMax, totalMax: waitingMax });
   readonly #stopping = new AbortController();
   #working: Promise<void> | undefined;
   #isQuiet = true;
@@ -43,8 +46,10 @@ export class EarlyThumbnails {
   /** Notes a stored file. One whose name promises no thumbnail costs only this call. */
   add(caller: Caller, { entryId, name }: StoredNote): void {
     this.#isQuiet = false;
-    if (this.#waiting.size >= waitingMax || !mayHaveThumbnail(name)) return;
-    this.#waiting.set(entryId, caller);
+    if (!mayHaveThumbnail(name)) return;
+    this.#callers.set(entryId, caller);
+    const droppedId = this.#waiting.push(clientOf(caller), entryId);
+    if (droppedId !== undefined) this.#callers.delete(droppedId);
     this.#working ??= this.#work();
   }
 
@@ -57,14 +62,15 @@ export class EarlyThumbnails {
   async #work(): Promise<void> {
     const { timers, logger, isTransferring } = this.#deps;
     const { signal } = this.#stopping;
-    // The iterator also gives what is added meanwhile.
-    for (const [entryId, caller] of this.#waiting) {
+    while (this.#waiting.size > 0) {
       try {
         while (!this.#isQuiet || isTransferring()) {
           this.#isQuiet = true;
           await timers.sleep(quietMs, signal);
         }
-        this.#waiting.delete(entryId);
+        const entryId = must(this.#waiting.shift(), "a file is waiting");
+        const caller = must(this.#callers.get(entryId), "a waiting file has a caller");
+        this.#callers.delete(entryId);
         await this.#make(caller, entryId);
       } catch (thrown) {
         if (signal.aborted) return;

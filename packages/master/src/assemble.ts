@@ -31,6 +31,7 @@ import { ChangeFeed } from "./projections/change-feed.ts";
 import { createQueryServices, viewMasters } from "./query-services.ts";
 import { recordHistory } from "./record-history.ts";
 import { createBackupService } from "./services/backup-service.ts";
+import { ClientScheduler } from "./services/client-scheduler.ts";
 import { createCommandService } from "./services/command-service.ts";
 import { createFleetControlService } from "./services/fleet-control-service.ts";
 import { createFleet } from "./services/fleet-service.ts";
@@ -82,9 +83,11 @@ export function assemble(core: Core): MasterDeps {
   const { snapshots } = stateMachine;
   const backups = { backup: ports.backup, snapshots, gate: common.gate, members, clock: clusterClock };
   const listings = new ListingSnapshots({ ...ports, store });
+  const scheduler = new ClientScheduler(ports);
+  const queryDeps = { ...common, ...views, clocks, progress, fleetProgress, history, guard, listings, scheduler };
   const services = [
-    createCommandService({ ...common, store, guarded: guard.guard(submitter), freedSpace }),
-    ...createQueryServices(core, { ...common, ...views, clocks, progress, fleetProgress, history, guard, listings }),
+    createCommandService({ ...common, store, scheduler, guarded: guard.guard(submitter), freedSpace }),
+    ...createQueryServices(core, queryDeps),
     createWatchService(feed),
     createFleetControlService({ ...views, raft, store, leadership, sendCommand }),
     createFsckService({ ...ports, ...common, store, copySets, search }),

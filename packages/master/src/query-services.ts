@@ -14,6 +14,7 @@ import { readerOf } from "./domain/store/tables.ts";
 import type { History } from "./history/history.ts";
 import { masterNames } from "./master-names.ts";
 import { cached } from "./services/cached.ts";
+import type { ClientScheduler } from "./services/client-scheduler.ts";
 import { createClusterStatus, type ClusterStatus } from "./services/cluster-status.ts";
 import { createFleetQueryService } from "./services/fleet-query-service.ts";
 import { createPlaceRanker } from "./services/fleet/rank-places.ts";
@@ -31,6 +32,7 @@ interface QueryDeps extends Omit<Common, "submitter"> {
   readonly history: History;
   readonly guard: DiskGuard;
   readonly listings: ListingSnapshots;
+  readonly scheduler: ClientScheduler;
 }
 
 /** How this master sees itself and the other masters. */
@@ -68,6 +70,7 @@ function queryService(
   const { config, ports, store, hashes, raft } = core;
   const { gate, clock, self, observer, writeCopiesMin } = deps;
   return createQueryService({
+    scheduler: deps.scheduler,
     snapshots: deps.listings,
     raft,
     gate,

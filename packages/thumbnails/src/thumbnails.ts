@@ -1,3 +1,4 @@
+import type { ClientId } from "@holdfast/base";
 import type { ByteRange } from "./core/byte-plan.ts";
 import type { DocumentText } from "./core/document-text.ts";
 import type { FailureReason } from "./core/failure.ts";
@@ -51,6 +52,8 @@ export interface ThumbnailSource {
   readonly origin: Origin | undefined;
   /** A worker process that has read files of one owner never gets those of another. */
   readonly owner: string;
+  /** Who asks. Workers are divided between clients. */
+  readonly client: ClientId;
   readonly name: string;
   readonly sizeBytes: number;
   /** The range must be within the file. */
@@ -69,7 +72,7 @@ export type Outcome =
     };
 
 /**
- * A job that nobody waits for. Such jobs start only while nobody waits for a worker, and have no limit on their wait.
+ * A job that nobody waits for. Such jobs start only while their client waits for no worker, and can wait without limit.
  * "background" jobs run one at a time. Those with `onStart` have one more worker, and the caller keeps them brief: it is
  * called when a worker is at the job, and aborting the job frees that worker at once.
  */

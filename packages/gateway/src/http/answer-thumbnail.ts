@@ -50,6 +50,7 @@ export function thumbnailSourceOf(file: OpenFile, requestId: string): ThumbnailS
     // The change feed does not tell when an older version is deleted.
     origin: file.versionId === versionId ? origin : undefined,
     owner: String(file.entry.ownerId),
+    client: file.client,
     name: file.entry.name,
     sizeBytes: file.sizeBytes,
     read: (range, signal) => file.read(range, { requestId, signal }),

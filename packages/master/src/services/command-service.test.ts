@@ -4,6 +4,7 @@ import type { ServedService } from "@holdfast/rpc";
 import { beforeEach, describe, expect, it } from "vitest";
 import { callService } from "../testing/call-service.ts";
 import { TestMaster } from "../testing/test-master.ts";
+import { ClientScheduler } from "./client-scheduler.ts";
 import { createCommandService } from "./command-service.ts";
 
 let master: TestMaster;
@@ -18,6 +19,7 @@ beforeEach(async () => {
   const freedSpace = { isComing: () => false };
   commands = createCommandService({
     store,
+    scheduler: new ClientScheduler({ clock: master.clock, timers: { after: () => ({ cancel: () => undefined }) } }),
     submitter: handler,
     planInPlace: () => ({ isLowOnSpace: false, packId: undefined, blockedBytes: 0 }),
     guarded: handler,
@@ -64,12 +66,17 @@ describe("command service", () => {
     expect(inFlightMax).toBeLessThanOrEqual(32);
   });
 
-  it("refuses calls when thousands are waiting, and takes them again afterwards", async () => {
+  it("refuses the calls of an account that has a thousand waiting, but serves others first", async () => {
     const command = { command: { case: "emptyTrash", value: { userId: BigInt(userId) } } };
-    const send = (number: number) => execute({ requestId: `r${number}`, actor: "user:1", command });
-    const results = await Promise.allSettled(Array.from({ length: 4200 }, (_, number) => send(number)));
+    const principal = { kind: { case: "account", value: { userId: BigInt(userId) } } };
+    const send = (number: number) => execute({ requestId: `r${number}`, actor: "user:1", principal, command });
+    let answeredCount = 0;
+    const flood = Array.from({ length: 1100 }, (_, number) => send(number).then(() => answeredCount++));
+    const ofOther = execute({ requestId: "other", actor: "gateway:1", command }).then(() => answeredCount);
+    const results = await Promise.allSettled(flood);
+    expect(await ofOther).toBeLessThan(64);
     const refusals = results.flatMap((result): unknown[] => (result.status === "rejected" ? [result.reason] : []));
-    expect(refusals).toHaveLength(4200 - 4096 - 32);
+    expect(refusals).toHaveLength(1100 - 1024 - 32);
     expect(refusals[0]).toMatchObject({ kind: "tooBusy" });
     await expect(send(4200)).resolves.toBeDefined();
   });

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { formatBytes, HoldfastError, isHoldfastError, makingRoomMessage, type Principal } from "@holdfast/base";
+import { anonymousClient, formatBytes, HoldfastError, isHoldfastError, makingRoomMessage, type ClientId, type Principal } from "@holdfast/base";
 import {
   CommandService,
   ContentComparisonSchema,
@@ -10,7 +10,7 @@ import {
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { plainOf } from "@holdfast/proto/plain";
 import { serve, type CallContext, type ServedService } from "@holdfast/rpc";
-import { Semaphore, type KeyValueStore } from "@holdfast/runtime";
+import type { KeyValueStore } from "@holdfast/runtime";
 import type { CommandHandler } from "../application/command-handler.ts";
 import type { FreedSpace } from "../application/freed-space.ts";
 import { fingerprintOf } from "../application/request-fingerprint.ts";
@@ -27,17 +27,11 @@ import type { CommandOutcome, DomainCommand } from "../domain/kernel/commands.ts
 import { featureLevels, hasLevel } from "../domain/kernel/feature-level.ts";
 import { readerOf, type TableReader } from "../domain/store/tables.ts";
 import { commandFromWire, outcomeToWire, principalFromWire } from "../wire/command.ts";
+import { clientOfPrincipal, type ClientScheduler } from "./client-scheduler.ts";
 import { answerOfGroup, isOneSmallChange, requestsOfGroup } from "./command-group.ts";
 import { prepareFleetCommand } from "./prepare-fleet-command.ts";
 
 const actorLengthMax = 128;
-/**
- * Calls that are executed at a time; the others wait in order. A leader that decided hundreds in one turn of the event
- * loop would miss its heartbeats and lose the lead, and the retries would then depose each next leader in the same way.
- */
-const callsAtOnceMax = 32;
-/** Beyond this number, calls are refused with `tooBusy`. */
-const callsWaitingMax = 4096;
 
 /** Nodes may only report damaged replicas, and only under their own name. */
 function requireOwnReport({ actor, command }: ExecuteRequest, nodeId: number | undefined): void {
@@ -68,6 +62,7 @@ function storedEtag(tables: TableReader, { entryId = 0, versionId = 0, isReplace
 
 export interface CommandServiceOptions {
   readonly store: KeyValueStore;
+  readonly scheduler: ClientScheduler;
   readonly submitter: Pick<CommandHandler, "submit" | "inOneEntry">;
   /** Refuses changes while the master's disk is nearly full. */
   readonly guarded: Submitter;
@@ -87,24 +82,15 @@ function explainNoSpace(refusal: HoldfastError, { freedSpace, planInPlace }: Com
   return new HoldfastError("noSpace", `${refusal.message} ${blocked}`, { cause: refusal });
 }
 
-/** Returns a function that runs a call when its turn has come. Errors: `tooBusy`. */
-function createCallQueue(): <T>(call: () => Promise<T>) => Promise<T> {
-  const running = new Semaphore(callsAtOnceMax);
-  let callCount = 0;
-  return async (call) => {
-    if (callCount >= callsAtOnceMax + callsWaitingMax)
-      throw new HoldfastError(
-        "tooBusy",
-        "The leader has too many changes waiting. Nothing was changed; retry in a moment.",
-      );
-    callCount++;
-    return running.run(call).finally(() => callCount--);
-  };
+/** Anybody can cause sign-in attempts, so they must not share a queue with the cluster's own commands. */
+function clientOfCommand(request: ExecuteRequest | undefined): ClientId {
+  const isAttempt = request?.command?.command.case === "countAttempts";
+  return isAttempt ? anonymousClient(undefined) : clientOfPrincipal(request?.principal);
 }
 
 /** Executes commands at the leader. If a caller cancels, a change in flight continues, and a retry gets its outcome. */
 export function createCommandService(options: CommandServiceOptions): ServedService {
-  const { store, submitter, guarded } = options;
+  const { store, submitter, guarded, scheduler } = options;
   const submit = async (command: DomainCommand, submission: Submission): Promise<SubmitResult> => {
     if (!isRefusedOnFullDisk(readerOf(store), command)) return submitter.submit(submission);
     try {
@@ -147,20 +133,21 @@ export function createCommandService(options: CommandServiceOptions): ServedServ
       outcome: outcomeToWire(result.outcome),
     });
   };
-  const inTurn = createCallQueue();
   return serve(CommandService, {
-    async execute(request, { caller }: Pick<CallContext, "caller">) {
+    async execute(request, context: Pick<CallContext, "caller" | "signal">) {
+      const { caller } = context;
       if (caller?.role === "node") requireOwnReport(request, ownNodeId(readerOf(store), caller.id));
       // As a group of one, it is folded once instead of twice.
-      return inTurn(() =>
+      return scheduler.run("command", { client: clientOfCommand(request), context }, () =>
         isOneSmallChange(request) ? submitter.inOneEntry(() => execute(request)) : execute(request),
       );
     },
-    async executeGroup(group, { caller }: Pick<CallContext, "caller">) {
-      if (caller?.role === "node")
+    async executeGroup(group, context: Pick<CallContext, "caller" | "signal">) {
+      if (context.caller?.role === "node")
         throw new HoldfastError("denied", "A node may not store files. Nothing was changed.");
       const requests = requestsOfGroup(group);
-      return answerOfGroup(await inTurn(() => Promise.allSettled(submitter.inOneEntry(() => requests.map(execute)))));
+      const executeAll = () => Promise.allSettled(submitter.inOneEntry(() => requests.map(execute)));
+      return answerOfGroup(await scheduler.run("command", { client: clientOfCommand(requests[0]), context }, executeAll));
     },
   });
 }

@@ -1,4 +1,5 @@
 import { create } from "@bufbuild/protobuf";
+import { accountClient } from "@holdfast/base";
 import { ListFolderResponseSchema } from "@holdfast/proto/master/v1/master";
 import type { KeyValueSnapshot } from "@holdfast/runtime";
 import { createMemoryStore, createSimWorld } from "@holdfast/runtime/sim";
@@ -8,6 +9,7 @@ import { ListingSnapshots } from "./listing-snapshots.ts";
 it("snapshots are closed after the last page, an error or a silence, when there are too many, and at the stop", async () => {
   const world = createSimWorld(1);
   const { clock, timers } = world.machine("master-1").startProcess();
+  const client = accountClient(1);
   let openCount = 0;
   const snapshot = async (): Promise<KeyValueSnapshot> => {
     openCount++;
@@ -15,14 +17,18 @@ it("snapshots are closed after the last page, an error or a silence, when there 
   };
   const snapshots = new ListingSnapshots({ store: { snapshot }, clock, timers });
   const more = async () => create(ListFolderResponseSchema, { cursor: Uint8Array.of(1) });
-  const begin = async () => (await snapshots.read(undefined, more)).snapshotId;
-  const second = await snapshots.read(await begin(), more);
+  const begin = async () => (await snapshots.read(client, undefined, more)).snapshotId;
+  const second = await snapshots.read(client, await begin(), more);
   expect(openCount).toBe(1);
-  await snapshots.read(second.snapshotId, async () => create(ListFolderResponseSchema));
-  await expect(snapshots.read(await begin(), () => Promise.reject(new Error("failed")))).rejects.toThrow("failed");
+  await snapshots.read(client, second.snapshotId, async () => create(ListFolderResponseSchema));
+  await expect(snapshots.read(client, await begin(), () => Promise.reject(new Error("failed")))).rejects.toThrow("failed");
   expect(openCount).toBe(0);
+  const ofOther = await snapshots.read(accountClient(2), undefined, more);
   for (let count = 0; count < 40; count++) await begin();
   expect(openCount).toBe(32);
+  // The other client's snapshot is the oldest, and is still open.
+  await snapshots.read(accountClient(2), ofOther.snapshotId, async () => create(ListFolderResponseSchema));
+  expect(openCount).toBe(31);
   await world.runFor(21_000);
   expect(openCount).toBe(0);
   await begin();

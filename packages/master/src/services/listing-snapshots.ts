@@ -1,3 +1,4 @@
+import { ClientTree, type ClientId } from "@holdfast/base";
 import type { ListFolderResponse } from "@holdfast/proto/master/v1/master";
 import type { Clock, KeyValueSnapshot, KeyValueStore, Timer, Timers } from "@holdfast/runtime";
 
@@ -19,12 +20,14 @@ export interface ListingSnapshotsOptions {
 
 /**
  * Keeps the snapshots of listings between their pages. Losing one is harmless: the next page comes from a new one, and the
- * gateway sees by its index and the folder's ETag whether the pages belong together.
+ * gateway sees by its index and the folder's ETag whether the pages belong together. When there are too many,
+ * the client that has the most loses its oldest.
  */
 export class ListingSnapshots {
   readonly #options: ListingSnapshotsOptions;
-  /** Oldest first. A snapshot is not here while a page is read from it. */
+  /** A snapshot is not here while a page is read from it. */
   readonly #waiting = new Map<bigint, Open & { readonly timer: Timer }>();
+  readonly #idsByClient = new ClientTree<bigint>();
   #lastId: bigint;
 
   constructor(options: ListingSnapshotsOptions) {
@@ -35,6 +38,7 @@ export class ListingSnapshots {
 
   /** Reads a page from the snapshot with this id, or else from a new one. If more pages follow, it names the snapshot. */
   async read(
+    client: ClientId,
     snapshotId: bigint | undefined,
     readPage: (snapshot: KeyValueSnapshot) => Promise<ListFolderResponse>,
   ): Promise<ListFolderResponse> {
@@ -46,7 +50,7 @@ export class ListingSnapshots {
     let page: ListFolderResponse | undefined;
     try {
       page = await readPage(open.snapshot);
-      if (page.cursor.length > 0) page.snapshotId = this.#keep(open);
+      if (page.cursor.length > 0) page.snapshotId = this.#keep(client, open);
       return page;
     } finally {
       if (page?.snapshotId === undefined) await open.snapshot.close();
@@ -58,12 +62,13 @@ export class ListingSnapshots {
     for (const id of this.#waiting.keys()) this.#drop(id);
   }
 
-  #keep(open: Open): bigint {
+  #keep(client: ClientId, open: Open): bigint {
     const { clock, timers } = this.#options;
-    if (this.#waiting.size === snapshotsMax) this.#drop(this.#waiting.keys().next().value);
+    if (this.#waiting.size === snapshotsMax) this.#drop(this.#idsByClient.itemsOfLargest().values().next().value);
     const id = ++this.#lastId;
     const leftMs = Math.max(0, Math.min(idleMsMax, open.endsAtMs - clock.monotonicMs()));
     this.#waiting.set(id, { ...open, timer: timers.after(leftMs, () => this.#drop(id)) });
+    this.#idsByClient.set(id, client);
     return id;
   }
 
@@ -71,6 +76,7 @@ export class ListingSnapshots {
     const open = this.#waiting.get(id);
     open?.timer.cancel();
     this.#waiting.delete(id);
+    this.#idsByClient.delete(id);
     return open;
   }
 

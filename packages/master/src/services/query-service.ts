@@ -37,6 +37,7 @@ import { judgeHits } from "../projections/search/judge-hits.ts";
 import type { NameIndex } from "../projections/search/name-index.ts";
 import { search, searchAccess, type Asker } from "../projections/search/search.ts";
 import { principalFromWire } from "../wire/command.ts";
+import { clientOfPrincipal, type ClientScheduler, type ScheduledCall } from "./client-scheduler.ts";
 import { inSlices } from "./fleet-query/in-slices.ts";
 import { listEvents } from "./list-events.ts";
 import type { ListingSnapshots } from "./listing-snapshots.ts";
@@ -46,6 +47,7 @@ export interface QueryServiceOptions {
   readonly gate: ReadGate;
   readonly store: KeyValueStore;
   readonly clock: Clock;
+  readonly scheduler: ClientScheduler;
   readonly snapshots: ListingSnapshots;
   /** This machine's clock, uncorrected, for comparison by other masters. */
   readonly machine: Pick<Clock, "wallMs">;
@@ -86,13 +88,16 @@ export function createQueryService(options: QueryServiceOptions): ServedService 
   const declared = Object.fromEntries(
     [...queryRules].map(([method, rules]) => [
       method,
-      async (request: Read, { signal }: CallContext) => {
-        await untilFresh(options, request, signal);
-        if (request.isListing === true) return answerListing(options, request, signal);
+      async (request: Read, context: CallContext) => {
+        await untilFresh(options, request, context.signal);
+        const call = { client: clientOfPrincipal(request.principal), context };
+        if (request.isListing === true) return answerListing(options, request, call);
         const slicesOn = (on: TableReader) =>
           answerQuery(on, { method, request }, principalOf(request), contextOf(options, on));
-        const answer = slicesOn(rows.current()).next().value ?? (await answerOnSnapshot(options, slicesOn, signal));
-        if (rules.files !== "none") await markFiles(options, rules.files(answer), signal);
+        const answer =
+          (await options.scheduler.run("step", call, () => slicesOn(rows.current()).next().value)) ??
+          (await answerOnSnapshot(options, slicesOn, call));
+        if (rules.files !== "none") await markFiles(options, rules.files(answer), call);
         return answer;
       },
     ]),
@@ -100,10 +105,10 @@ export function createQueryService(options: QueryServiceOptions): ServedService 
   const catchUp = (request: Read, { signal }: CallContext) => untilFresh(options, request, signal);
   return serve(QueryService, {
     ...declared,
-    search: (request, { signal }) =>
-      answerSearch(options, request, signal, (asker) => search(tables, options.names, request, asker)),
-    judgeHits: (request, { signal }) =>
-      answerSearch(options, request, signal, (asker) => judgeHits(tables, options.names, request, asker)),
+    search: (request, context) =>
+      answerSearch(options, request, context, (asker) => search(tables, options.names, request, asker)),
+    judgeHits: (request, context) =>
+      answerSearch(options, request, context, (asker) => judgeHits(tables, options.names, request, asker)),
     async listFileVersions(request, context) {
       await catchUp({}, context);
       return listFileVersions(options.store, request);
@@ -143,31 +148,54 @@ export function createQueryService(options: QueryServiceOptions): ServedService 
 async function answerSearch<A extends { readonly entries: readonly FoundEntry[] }>(
   options: QueryServiceOptions,
   request: Read,
-  signal: AbortSignal,
+  context: CallContext,
   slicesFor: (asker: Asker) => Slices<A>,
 ): Promise<A> {
-  await untilFresh(options, request, signal);
-  const granted = grant(readerOf(options.store), principalOf(request), searchAccess);
-  if (!granted.ok) throw queryError(granted.error);
-  const found = await inSlices(slicesFor(granted.value), { pause: options.pause, signal });
+  await untilFresh(options, request, context.signal);
+  const call = { client: clientOfPrincipal(request.principal), context };
+  const found = await options.scheduler.run("longQuery", call, () => {
+    const granted = grant(readerOf(options.store), principalOf(request), searchAccess);
+    if (!granted.ok) throw queryError(granted.error);
+    const slices = slicesFor(granted.value);
+    return inTurns(options, call, () => slices.next());
+  });
   const files = found.entries.map(({ entry }) => entry);
-  await markFiles(options, files, signal);
+  await markFiles(options, files, call);
   return found;
+}
+
+/** Runs the slices of a query, each when it is its client's turn. Errors: `cancelled`, `tooBusy`, and those of the query. */
+async function inTurns<T>(
+  { scheduler, pause }: QueryServiceOptions,
+  call: ScheduledCall,
+  nextSlice: () => IteratorResult<undefined, T>,
+): Promise<T> {
+  // The scheduler may be measuring the caller, and would otherwise charge the first slice twice.
+  await Promise.resolve();
+  for (;;) {
+    const slice = await scheduler.run("step", call, nextSlice);
+    if (slice.done === true) return slice.value;
+    await pause();
+    call.context.signal.throwIfAborted();
+  }
 }
 
 /** An answer that does not fit into one slice is begun again on a snapshot, so that it shows one moment. */
 async function answerOnSnapshot(
-  { store, pause }: QueryServiceOptions,
+  options: QueryServiceOptions,
   slicesOn: (tables: TableReader) => ReturnType<typeof answerQuery>,
-  signal: AbortSignal,
+  call: ScheduledCall,
 ): Promise<object> {
-  const snapshot = await store.snapshot();
-  return inSlices(slicesOn(readerOf(snapshot)), { pause, signal }).finally(() => snapshot.close());
+  return options.scheduler.run("longQuery", call, async () => {
+    const snapshot = await options.store.snapshot();
+    const slices = slicesOn(readerOf(snapshot));
+    return inTurns(options, call, () => slices.next()).finally(() => snapshot.close());
+  });
 }
 
 /** All pages of a listing are read from the snapshot of the first. A folder that fits into one slice needs none. */
-async function answerListing(options: QueryServiceOptions, request: Read, signal: AbortSignal): Promise<object> {
-  const { store, snapshots, pause } = options;
+async function answerListing(options: QueryServiceOptions, request: Read, call: ScheduledCall): Promise<object> {
+  const { store, snapshots, scheduler } = options;
   const slicesOn = (tables: TableReader) =>
     answerQuery(
       tables,
@@ -176,22 +204,20 @@ async function answerListing(options: QueryServiceOptions, request: Read, signal
       contextOf(options, tables),
     ) as Slices<ListFolderResponse>;
   if (request.snapshotId === undefined) {
-    const { value } = slicesOn(readerOf(store)).next();
+    const { value } = await scheduler.run("step", call, () => slicesOn(readerOf(store)).next());
     if (value?.cursor.length === 0) return value;
   }
-  return snapshots.read(request.snapshotId, async (snapshot) => {
+  const readPage = (snapshot: ByteView): Promise<ListFolderResponse> => {
     const { appliedIndex } = readProgress(readerOf(snapshot));
     let source: ByteView = snapshot;
     const slices = slicesOn(readerOf({ get: (key) => source.get(key) }));
-    for (;;) {
+    return inTurns(options, call, () => {
       // While nothing was applied since, the store has the same rows, and many of them in its cache.
       source = readProgress(readerOf(store)).appliedIndex === appliedIndex ? store : snapshot;
-      const { value } = slices.next();
-      if (value !== undefined) return value;
-      await pause();
-      signal.throwIfAborted();
-    }
-  });
+      return slices.next();
+    });
+  };
+  return scheduler.run("longQuery", call, () => snapshots.read(call.client, request.snapshotId, readPage));
 }
 
 function untilFresh({ gate }: QueryServiceOptions, { atLeastIndex = 0n }: Read, signal: AbortSignal): Promise<void> {
@@ -210,11 +236,13 @@ function principalOf(request: Read): Principal {
 
 /** Marks the files that can't be read. That costs nothing while the cluster has none. */
 async function markFiles(
-  { store, hasUnreadableChunks, pause }: QueryServiceOptions,
+  options: QueryServiceOptions,
   files: readonly (FileMessage | undefined)[],
-  signal: AbortSignal,
+  call: ScheduledCall,
 ): Promise<void> {
-  if (await hasUnreadableChunks()) await inSlices(markUnreadable(readerOf(store), files), { pause, signal });
+  if (!(await options.hasUnreadableChunks())) return;
+  const slices = markUnreadable(readerOf(options.store), files);
+  await inTurns(options, call, () => slices.next());
 }
 
 function noEncryptionKeys(): HoldfastError {

@@ -5,6 +5,7 @@ import { MasterSchema } from "@holdfast/proto/model/v1/model";
 import type { ServedService } from "@holdfast/rpc";
 import { ReadGate } from "../application/read-gate.ts";
 import { NameIndex } from "../projections/search/name-index.ts";
+import { ClientScheduler } from "../services/client-scheduler.ts";
 import { ListingSnapshots } from "../services/listing-snapshots.ts";
 import { createQueryService } from "../services/query-service.ts";
 import type { TestMaster } from "./test-master.ts";
@@ -12,11 +13,13 @@ import type { TestMaster } from "./test-master.ts";
 /** The query service on a master's tables, with fixed answers about the rest of the cluster. */
 export function queryServiceOf(master: TestMaster): ServedService {
   const { raft, store, clock } = master;
+  const timers = { after: () => ({ cancel: () => undefined }) };
   return createQueryService({
+    scheduler: new ClientScheduler({ clock, timers }),
     raft,
     store,
     clock,
-    snapshots: new ListingSnapshots({ store, clock, timers: { after: () => ({ cancel: () => undefined }) } }),
+    snapshots: new ListingSnapshots({ store, clock, timers }),
     machine: clock,
     hashes: { list: () => [{ index: 64, stateHash: new Uint8Array(32).fill(7) }], listDigests: () => [] },
     names: new NameIndex({ store, logger: silentLogger, pause: async () => undefined }),

@@ -56,8 +56,10 @@ export function principalFromWire(wire: WirePrincipal | undefined, older: OlderF
   }
   const { kind } = plainOf(PrincipalSchema, wire);
   if (kind.case === "account") return { kind: "account", ...kind.value };
-  if (kind.case === "link")
-    return { kind: "link", ...kind.value, role: kind.value.isUploadOnly ? "uploader" : "viewer" };
+  if (kind.case === "link") {
+    const { client: _client, ...link } = kind.value;
+    return { kind: "link", ...link, role: link.isUploadOnly ? "uploader" : "viewer" };
+  }
   return { kind: "cluster" };
 }
 

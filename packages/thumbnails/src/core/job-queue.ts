@@ -1,74 +1,140 @@
-import { NewestFirstQueue } from "./newest-first-queue.ts";
+import { ClientTree, must, type ClientId } from "@holdfast/base";
 
-/** Jobs of one lane wait for each other. The lanes are in the order of their priority. */
+/** The kinds of jobs, in the order of their priority. */
 const lanes = ["pictures", "documents", "conversions", "brief", "background", "ocr"] as const;
 export type Lane = (typeof lanes)[number];
 
 /**
+ * Additional workers for clients that have no job running, so that they do not wait for the long jobs of others. There
+ * are two, because an account and its links are separate clients.
+ */
+export const reserveWorkers = 2;
+
+/** Jobs that share workers. */
+interface Pool<T> {
+  readonly waiting: ClientTree<T>;
+  readonly running: ClientTree<T>;
+  readonly reserveWorkers: number;
+  /** A client's jobs do not start while the same client has jobs waiting in one of these pools. */
+  readonly after: readonly Pool<T>[];
+}
+
+/**
  * Decides which job starts next. Pictures and documents share the workers. Each other lane has one more worker, so that
- * its long jobs never keep a short one waiting; those from "brief" on start nothing while people wait for a worker.
+ * its long jobs never keep a short one waiting.
+ *
+ * A free worker goes to the client with the fewest running jobs, and then round-robin. Each client's newest job comes
+ * first, because it belongs to what the user sees now; older ones have mostly been scrolled away.
  */
 export class JobQueue<T> {
-  readonly #waiting: Readonly<Record<Lane, NewestFirstQueue<T>>>;
-  readonly #running = new Map<T, Lane>();
+  readonly #waitingMax: number;
+  readonly #pools: Readonly<Record<Lane, Pool<T>>>;
+  /** Waiting and running jobs. */
+  readonly #jobs = new Map<T, { readonly lane: Lane; readonly client: ClientId; isRunning: boolean }>();
 
-  /** `waitingMax` is for each lane. */
+  /** `waitingMax` applies to each pool of workers. */
   constructor(waitingMax: number) {
-    const queue = () => new NewestFirstQueue<T>(waitingMax);
-    this.#waiting = {
-      pictures: queue(),
-      documents: queue(),
-      conversions: queue(),
-      brief: queue(),
-      background: queue(),
-      ocr: queue(),
-    };
+    this.#waitingMax = waitingMax;
+    const pool = (reserve: number, ...after: Pool<T>[]): Pool<T> => ({
+      waiting: new ClientTree(),
+      running: new ClientTree(),
+      reserveWorkers: reserve,
+      after,
+    });
+    const shared = pool(reserveWorkers);
+    const [brief, background] = [pool(0, shared), pool(0, shared)];
+    // LibreOffice needs much memory, so conversions have a smaller reserve.
+    const [conversions, ocr] = [pool(1), pool(0, shared, brief, background)];
+    this.#pools = { pictures: shared, documents: shared, conversions, brief, background, ocr };
   }
 
   get waitingCount(): number {
-    return lanes.reduce((sum, lane) => sum + this.#waiting[lane].size, 0);
+    return this.#distinctPools().reduce((sum, { waiting }) => sum + waiting.weight, 0);
   }
 
-  /** Adds a job, or makes a known one the newest, in the better of its lanes. Returns a job that was dropped for it. */
-  add(job: T, lane: Lane): T | undefined {
-    if (this.#running.has(job)) return undefined;
-    const better = lanes.find((other) => this.#waiting[other].has(job) || other === lane) ?? lane;
+  /**
+   * Adds a job, or makes a known one the newest, in the better of its lanes. If the queue is full, the oldest job of the
+   * client with the most jobs is dropped and returned.
+   */
+  add(job: T, lane: Lane, client: ClientId): T | undefined {
+    const known = this.#jobs.get(job);
+    if (known?.isRunning === true) return undefined;
     this.remove(job);
-    return this.#waiting[better].add(job);
+    const asked = { lane, client, isRunning: false };
+    const chosen = known !== undefined && this.#isBetter(known, asked) ? known : asked;
+    const { waiting } = this.#pools[chosen.lane];
+    this.#jobs.set(job, chosen);
+    waiting.set(job, chosen.client);
+    if (waiting.weight <= this.#waitingMax) return undefined;
+    const [oldest = job] = waiting.itemsOfLargest();
+    this.remove(oldest);
+    return oldest;
   }
 
   /** Returns whether the job was waiting. */
   remove(job: T): boolean {
-    return lanes.some((lane) => this.#waiting[lane].remove(job));
+    const known = this.#jobs.get(job);
+    return known !== undefined && this.#pools[known.lane].waiting.delete(job) && this.#jobs.delete(job);
   }
 
   /** The job that may start now. It counts as running until `finish`. */
   start(sharedWorkersMax: number): T | undefined {
-    const lane = lanes.find((lane) => this.#waiting[lane].size > 0 && this.#mayStart(lane, sharedWorkersMax));
-    const job = lane === undefined ? undefined : this.#waiting[lane].take();
-    if (lane !== undefined && job !== undefined) this.#running.set(job, lane);
-    return job;
+    for (const pool of this.#distinctPools()) {
+      const job = this.#take(pool, pool === this.#pools.pictures ? sharedWorkersMax : 1);
+      if (job === undefined) continue;
+      const known = this.#known(job);
+      known.isRunning = true;
+      pool.running.set(job, known.client);
+      return job;
+    }
+    return undefined;
   }
 
   /** Undefined unless the job runs. */
   runningIn(job: T): Lane | undefined {
-    return this.#running.get(job);
+    const known = this.#jobs.get(job);
+    return known?.isRunning === true ? known.lane : undefined;
   }
 
   finish(job: T): void {
-    this.#running.delete(job);
+    this.#pools[this.#known(job).lane].running.delete(job);
+    this.#jobs.delete(job);
   }
 
-  #mayStart(lane: Lane, sharedWorkersMax: number): boolean {
-    const running = [...this.#running.values()];
-    if (isShared(lane)) return running.filter(isShared).length < sharedWorkersMax;
-    if (running.includes(lane)) return false;
-    if (lane === "conversions") return true;
-    const before = lane === "ocr" ? this.#waiting.brief.size + this.#waiting.background.size : 0;
-    return this.#waiting.pictures.size + this.#waiting.documents.size + before === 0;
+  #take({ waiting, running, reserveWorkers: reserve, after }: Pool<T>, workersMax: number): T | undefined {
+    if (running.weight >= workersMax + reserve) return undefined;
+    const newest = (jobs: ReadonlySet<T>): T | undefined => {
+      const all = [...jobs];
+      return all.findLast((job) => this.#known(job).lane === "pictures") ?? all.at(-1);
+    };
+    const ownCountMax = running.weight < workersMax ? running.weight : 0;
+    for (let ownCount = 0; ownCount <= ownCountMax; ownCount++) {
+      const job = waiting.takeInTurn((next) => {
+        const { client } = this.#known(next);
+        return shareOf(running, client) <= ownCount && after.every((pool) => shareOf(pool.waiting, client) === 0);
+      }, newest);
+      if (job !== undefined) return job;
+    }
+    return undefined;
+  }
+
+  /** When two clients want the same job, it waits with the one that has fewer jobs, so that the other cannot delay it. */
+  #isBetter(one: { lane: Lane; client: ClientId }, other: { lane: Lane; client: ClientId }): boolean {
+    if (one.lane !== other.lane) return lanes.indexOf(one.lane) < lanes.indexOf(other.lane);
+    const { waiting } = this.#pools[one.lane];
+    return shareOf(waiting, one.client) < shareOf(waiting, other.client);
+  }
+
+  #known(job: T) {
+    return must(this.#jobs.get(job), "the job is waiting or running");
+  }
+
+  #distinctPools(): readonly Pool<T>[] {
+    return [...new Set(Object.values(this.#pools))];
   }
 }
 
-function isShared(lane: Lane): boolean {
-  return lane === "pictures" || lane === "documents";
+/** Counts the jobs of a client's top level. */
+function shareOf<T>(jobs: ClientTree<T>, client: ClientId): number {
+  return jobs.weightsOf(client)[0] ?? 0;
 }

@@ -1,6 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { mkdir, open, readdir, readFile, rename, rm, statfs, utimes, writeFile } from "node:fs/promises";
 import path from "node:path";
+import { accountClient, ClientTree, systemClient } from "@holdfast/base";
 import type { CachedOrigins, Origin } from "../thumbnails.ts";
 import { decodeRecord, encodeRecord, headBytes, originIn, type CacheRecord } from "./cache-record.ts";
 
@@ -20,17 +21,17 @@ interface Kept {
 
 /**
  * Caches thumbnails and failures in a folder that may be deleted at any time. It uses at most `bytesMax`, less on a
- * full disk, and deletes the least recently used files first. Errors are ignored, because everything can be created
- * again.
+ * full disk, and deletes the least recently used files of the owner who has the most first. Errors are ignored, because
+ * everything can be created again.
  */
 export class DiskCache implements CachedOrigins {
   onAdded: CachedOrigins["onAdded"];
   readonly #loaded: Promise<void>;
   readonly #directory: string;
   readonly #bytesMax: number;
-  /** Least recently used first. */
   readonly #kept = new Map<string, Kept>();
-  #usedBytes = 0;
+  /** The keys, weighted by their bytes; least recently used first. */
+  readonly #byOwner = new ClientTree<string>();
 
   constructor(directory: string, bytesMax: number) {
     this.#directory = directory;
@@ -39,7 +40,7 @@ export class DiskCache implements CachedOrigins {
   }
 
   get usedBytes(): number {
-    return this.#usedBytes;
+    return this.#byOwner.weight;
   }
 
   async list(): Promise<Origin[]> {
@@ -101,16 +102,17 @@ export class DiskCache implements CachedOrigins {
     }
     this.#keep(key, { sizeBytes: encoded.length, usedAtMs: nowMs, origin: originOf(record) });
     if (record.kind === "made") this.onAdded?.(record.origin);
-    if (this.#usedBytes > this.#bytesMax) await this.trim();
+    if (this.usedBytes > this.#bytesMax) await this.trim();
   }
 
-  /** Deletes the least recently used files until the rest fits. */
+  /** Deletes files until the rest fits. */
   async trim(): Promise<void> {
     const disk = await statfs(this.#directory).catch(() => undefined);
     const freeBytes = disk === undefined ? Infinity : disk.bavail * disk.bsize;
-    const bytesMax = Math.min(this.#bytesMax, (freeBytes + this.#usedBytes) * shareOfFreeMax);
-    for (const key of this.#kept.keys()) {
-      if (this.#usedBytes <= bytesMax) return;
+    const bytesMax = Math.min(this.#bytesMax, (freeBytes + this.usedBytes) * shareOfFreeMax);
+    while (this.usedBytes > bytesMax) {
+      const [key] = this.#byOwner.itemsOfLargest();
+      if (key === undefined) return;
       await this.#delete(key);
     }
   }
@@ -121,13 +123,12 @@ export class DiskCache implements CachedOrigins {
   }
 
   #keep(key: string, kept: Kept): void {
-    this.#forget(key);
     this.#kept.set(key, kept);
-    this.#usedBytes += kept.sizeBytes;
+    this.#byOwner.set(key, kept.origin === undefined ? systemClient : accountClient(kept.origin.ownerId), kept.sizeBytes);
   }
 
   #forget(key: string): void {
-    this.#usedBytes -= this.#kept.get(key)?.sizeBytes ?? 0;
+    this.#byOwner.delete(key);
     this.#kept.delete(key);
   }
 

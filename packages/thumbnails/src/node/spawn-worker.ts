@@ -66,7 +66,7 @@ export function spawnWorker(limits: KernelLimits): ChildProcess {
 }
 
 /** Gives other processes more CPU time, and makes the kernel kill this one first if memory runs out. */
-async function lowerPriority(pid: number, niceness: number): Promise<void> {
+export async function lowerPriority(pid: number, niceness: number): Promise<void> {
   try {
     setPriority(pid, niceness);
     await writeFile(`/proc/${pid}/oom_score_adj`, "1000");

@@ -3,7 +3,7 @@ import type { Logger, Metrics } from "@holdfast/observability";
 import { alignedInterval, type Clock, type Timer, type Timers } from "@holdfast/runtime";
 import { outcomeOfRecord, type CacheRecord } from "./cache-record.ts";
 import { rememberedMsByReason } from "../core/failure.ts";
-import { JobQueue, type Lane } from "../core/job-queue.ts";
+import { JobQueue, reserveWorkers, type Lane } from "../core/job-queue.ts";
 import {
   isDocumentJob,
   type Capabilities,
@@ -21,9 +21,12 @@ import { tooBusy, ThumbnailRequest } from "./thumbnail-request.ts";
 import { Worker, type WorkerLimits } from "./worker.ts";
 
 export interface MakerLimits extends WorkerLimits {
-  /** Maximum number of workers for pictures and texts that people wait for; only one while `isYielding` returns true. */
+  /**
+   * The number of workers for pictures and texts that people wait for; only one while `isYielding` returns true. Clients
+   * that have none of them can use `reserveWorkers` more.
+   */
   readonly workersMax: number;
-  /** Maximum length of the queue; then the oldest request is dropped. */
+  /** Maximum length of the queue; then the client with the most requests loses its oldest. */
   readonly waitingMax: number;
   /** Maximum time in the queue. It must be shorter than the timeouts of connections. */
   readonly waitMsMax: number;
@@ -50,6 +53,8 @@ const unavailableMs = 300_000;
 const capabilitiesMs = 300_000;
 /** Long enough for a caller who was told to ask again, and for others who open the same link. */
 const lastPagesMs = 60_000;
+/** The last conversion is kept for this many owners, so that one owner's files do not displace those of another. */
+const lastPagesOwnersMax = 3;
 
 /** Has jobs done by worker processes. Pictures, tags and all failures are cached on disk; what documents say is not. */
 export class ThumbnailMaker implements Thumbnails {
@@ -64,7 +69,8 @@ export class ThumbnailMaker implements Thumbnails {
   readonly #stopping = new AbortController();
   readonly #upkeep: Timer;
   #capabilities: { readonly found: Promise<Capabilities>; readonly untilMs: number } | undefined;
-  #lastPages: { readonly key: string; readonly outcome: Outcome; readonly untilMs: number } | undefined;
+  /** By owner, oldest first. */
+  readonly #lastPages = new Map<string, { readonly key: string; readonly outcome: Outcome; readonly untilMs: number }>();
   #unavailableUntilMs = -Infinity;
 
   constructor(deps: MakerDeps) {
@@ -78,7 +84,8 @@ export class ThumbnailMaker implements Thumbnails {
   async get(source: ThumbnailSource, wanted: Wanted, signal: AbortSignal, priority?: Priority): Promise<Outcome> {
     if ((wanted === "pages" || wanted === "ocr") && !(await this.capabilities())[wanted]) return { kind: "none" };
     const key = `${source.contentKey}-${wanted}`;
-    if (this.#lastPages?.key === key) return this.#lastPages.outcome;
+    const lastPages = this.#lastPages.get(source.owner);
+    if (lastPages?.key === key) return lastPages.outcome;
     const record = await this.#deps.cache.read(key, this.#deps.clock.wallMs());
     const known =
       record === undefined ? undefined : outcomeOfRecord(record, extensionOf(source.name), this.#deps.clock.wallMs());
@@ -89,7 +96,7 @@ export class ThumbnailMaker implements Thumbnails {
       new ThumbnailRequest({ key, source, wanted, onAbandoned: () => this.#forget(request) });
     this.#requests.set(key, request);
     const lane = laneOf(wanted, priority);
-    const oldest = this.#queue.add(request, lane);
+    const oldest = this.#queue.add(request, lane, source.client);
     if (oldest !== undefined) {
       this.#requests.delete(oldest.key);
       oldest.reject(tooBusy());
@@ -181,7 +188,11 @@ export class ThumbnailMaker implements Thumbnails {
     const record =
       isDocumentJob(wanted) && outcome.kind !== "failed" ? undefined : recordOf(outcome, source, clock.wallMs());
     if (record !== undefined) await cache.write(key, record, clock.wallMs());
-    else if (wanted === "pages") this.#lastPages = { key, outcome, untilMs: clock.monotonicMs() + lastPagesMs };
+    else if (wanted === "pages") {
+      this.#lastPages.delete(source.owner);
+      this.#lastPages.set(source.owner, { key, outcome, untilMs: clock.monotonicMs() + lastPagesMs });
+      for (const owner of [...this.#lastPages.keys()].slice(0, -lastPagesOwnersMax)) this.#lastPages.delete(owner);
+    }
   }
 
   async #make(request: ThumbnailRequest): Promise<Outcome> {
@@ -197,9 +208,19 @@ export class ThumbnailMaker implements Thumbnails {
     } finally {
       signal.removeEventListener("abort", kill);
       this.#working.delete(worker);
-      if (worker.isUsable) this.#idle.push({ worker, sinceMs: this.#deps.clock.monotonicMs() });
-      if (this.#idle.length > this.#deps.limits.workersMax) this.#idle.shift()?.worker.kill();
+      if (worker.isUsable) this.#keepIdle(worker);
+      else worker.kill();
     }
+  }
+
+  /** If too many workers are idle, an owner who has several loses one first, because starting a worker is slow. */
+  #keepIdle(worker: Worker): void {
+    const { clock, limits } = this.#deps;
+    if (this.#idle.push({ worker, sinceMs: clock.monotonicMs() }) <= limits.workersMax) return;
+    const owners = this.#idle.map((idle) => idle.worker.owner);
+    const duplicate = owners.findIndex((owner, position) => owners.lastIndexOf(owner) > position);
+    if (duplicate >= 0 || owners.length > limits.workersMax + reserveWorkers)
+      this.#idle.splice(Math.max(0, duplicate), 1)[0]?.worker.kill();
   }
 
   /** Returns a worker that is ready. Errors: precondition if workers cannot start on this machine, cancelled. */
@@ -229,7 +250,7 @@ export class ThumbnailMaker implements Thumbnails {
     const { cache, clock, limits } = this.#deps;
     const unusedSinceMs = clock.monotonicMs() - limits.idleMsMax;
     while ((this.#idle[0]?.sinceMs ?? Infinity) < unusedSinceMs) this.#idle.shift()?.worker.kill();
-    if ((this.#lastPages?.untilMs ?? Infinity) <= clock.monotonicMs()) this.#lastPages = undefined;
+    for (const [owner, { untilMs }] of this.#lastPages) if (untilMs <= clock.monotonicMs()) this.#lastPages.delete(owner);
     void cache.trim();
     this.#meter.cache(cache.usedBytes);
   }

@@ -7,7 +7,7 @@ import type { ByteRange } from "../core/byte-plan.ts";
 import type { Outcome, ThumbnailSource, Wanted } from "../thumbnails.ts";
 import { receiveFrames, sendFrame, type Frame, type FromWorker } from "./frames.ts";
 import { convertedBytesMax } from "./libreoffice.ts";
-import { spawnWorker, type KernelLimits } from "./spawn-worker.ts";
+import { lowerPriority, spawnWorker, type KernelLimits } from "./spawn-worker.ts";
 
 /** A worker that exceeds a limit is killed. */
 export interface WorkerLimits extends KernelLimits {
@@ -20,6 +20,8 @@ export interface WorkerLimits extends KernelLimits {
 }
 
 const usageCheckIntervalMs = 200;
+/** A job that has used this much CPU time continues at a lower priority, so that it does not slow down short jobs. */
+const longJob = { cpuMs: 2000, addedNiceness: 7 };
 const answerBytesMax = convertedBytesMax + 1024;
 
 /** A worker process that decodes one file at a time. */
@@ -35,6 +37,8 @@ export class Worker {
   /** Settles when the process has ended. */
   readonly ended: Promise<void>;
   #isReady = false;
+  /** A process cannot regain its priority, so it gets no further job. */
+  #isDemoted = false;
   #lastWords = "";
 
   /** The worker only gets files of `owner`. */
@@ -61,7 +65,7 @@ export class Worker {
 
   /** Whether it can decode another file. */
   get isUsable(): boolean {
-    return !this.#hasEnded && this.#verdict === undefined;
+    return !this.#hasEnded && this.#verdict === undefined && !this.#isDemoted;
   }
 
   /** Waits until the process has started. Errors: precondition with its last output if it cannot start. */
@@ -155,6 +159,10 @@ export class Worker {
     const { cpuMs, residentBytes } = await usageOf(this.#child.pid);
     if (residentBytes > this.#limits.residentBytesMax) this.kill("tooMuchMemory");
     if (cpuMs - cpuMsBefore > this.#limits.cpuMsMax) this.kill("tookTooLong");
+    const { pid } = this.#child;
+    if (cpuMs - cpuMsBefore <= longJob.cpuMs || !this.isUsable || pid === undefined) return;
+    this.#isDemoted = true;
+    await lowerPriority(pid, Math.min(19, this.#limits.niceness + longJob.addedNiceness));
   }
 
   /** Kills the process and its children. Idempotent. */

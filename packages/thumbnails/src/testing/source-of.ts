@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import { accountClient } from "@holdfast/base";
 import type { ThumbnailSource } from "../thumbnails.ts";
 
 /** Wraps bytes as a file that counts how much of it was read. */
@@ -8,6 +9,7 @@ export function sourceOf(name: string, bytes: Uint8Array): ThumbnailSource & { r
     name,
     sizeBytes: bytes.length,
     owner: "1",
+    client: accountClient(1),
     origin: { ownerId: 1, entryId: 1, versionId: 1 },
     contentKey: createHash("sha256").update(bytes).digest("hex"),
     async *read({ offsetBytes, lengthBytes }) {
