@@ -5,6 +5,7 @@ import { mkdtemp, open, readFile, rm, stat } from "node:fs/promises";
 import { getPriority, tmpdir } from "node:os";
 import path from "node:path";
 import { silentLogger } from "@holdfast/observability";
+import { accountClient } from "@holdfast/base";
 import { createMetrics } from "@holdfast/observability/node";
 import { createNodeClock, createNodeTimers } from "@holdfast/runtime/node";
 import type { Thumbnails, ThumbnailSource } from "@holdfast/thumbnails";
@@ -92,6 +93,7 @@ async function sourceOf(file: string): Promise<ThumbnailSource> {
   return {
     name: path.basename(file),
     owner: "1",
+    client: accountClient(1),
     origin: { ownerId: 1, entryId: 1, versionId: 1 },
     contentKey: createHash("sha256").update(file).digest("hex"),
     sizeBytes: (await stat(file)).size,

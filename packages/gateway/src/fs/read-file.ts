@@ -1,8 +1,9 @@
 import { createHash } from "node:crypto";
-import { assert, equalBytes, HoldfastError, must } from "@holdfast/base";
+import { assert, equalBytes, HoldfastError, must, type ClientId } from "@holdfast/base";
 import type { LocalFileUse } from "@holdfast/client";
 import type { GetFileLayoutResponse } from "@holdfast/proto/master/v1/master";
 import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
+import { clientOf } from "./client-of.ts";
 import type { FileSystemDeps } from "./deps.ts";
 import type { ByteRange, LocatedFile, RequestScope } from "./ports.ts";
 import type { Requester } from "./requester.ts";
@@ -13,6 +14,8 @@ export interface OpenFile {
   readonly entry: Entry;
   /** Otherwise the caller's access can end at any moment, so nothing of it may be cached. */
   readonly isOwn: boolean;
+  /** The client that has opened it. */
+  readonly client: ClientId;
   readonly versionId: bigint;
   readonly sizeBytes: number;
   /** Modification time of this version, or the time of its upload if unknown. */
@@ -79,6 +82,7 @@ export function openLayout(
   return {
     entry,
     isOwn,
+    client: clientOf(caller),
     versionId: versionId === 0n ? entry.versionId : versionId,
     sizeBytes,
     modifiedAtMs: Number(layout.modifiedAtMs),

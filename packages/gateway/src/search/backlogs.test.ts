@@ -10,3 +10,16 @@ test("owners take turns, and one with a new file comes first, however long the b
   backlogs.markFresh(1);
   expect(served(35, 39, 40.5)).toEqual([1, 1, 3]);
 });
+
+test("an owner who uploads constantly delays neither the backlog nor the scans of another", () => {
+  const backlogs = new Backlogs();
+  backlogs.set(1, { text: 0, scan: 0 });
+  backlogs.set(2, { text: 0 });
+  backlogs.set(3, { scan: 0 });
+  const served = Array.from({ length: 120 }, (_, second) => {
+    backlogs.markFresh(1);
+    return backlogs.next("text", second * 1000);
+  });
+  expect(served.filter((ownerId) => ownerId === 2).length).toBeGreaterThan(40);
+  expect(backlogs.next("scan", 120_000)).toBe(3);
+});

@@ -2,7 +2,10 @@ import type { Backlog, Step } from "./search-index.ts";
 
 /** An owner with a new file comes first, until this long after they were served. */
 const freshMs = 5000;
-/** Otherwise an owner's turn lasts this long, because each owner needs a worker process of their own. */
+/**
+ * Otherwise an owner's turn lasts this long, because each owner needs a worker process of their own. An owner who
+ * still has a backlog cannot come first again for as long, so that constant uploads do not starve the others.
+ */
 const turnMs = 20_000;
 
 /** The work that is left for each owner, and whose files are read next. Times are in ms since 1970. */
@@ -11,7 +14,13 @@ export class Backlogs {
   readonly #dueAtMs = new Map<number, Backlog["dueAtMs"]>();
   /** Who was served last comes last. */
   readonly #freshUntilMs = new Map<number, number>();
+  readonly #isPaused: (ownerId: number) => boolean;
   #turnEndMs = 0;
+
+  /** Nothing is due for an owner who `isPaused`. */
+  constructor(isPaused: (ownerId: number) => boolean = () => false) {
+    this.#isPaused = isPaused;
+  }
 
   set(ownerId: number, dueAtMs: Backlog["dueAtMs"]): void {
     if (Object.keys(dueAtMs).length === 0) this.#dueAtMs.delete(ownerId);
@@ -19,7 +28,7 @@ export class Backlogs {
   }
 
   markFresh(ownerId: number): void {
-    this.#freshUntilMs.set(ownerId, Infinity);
+    if (!this.#freshUntilMs.has(ownerId) || !this.has(ownerId, "text")) this.#freshUntilMs.set(ownerId, Infinity);
   }
 
   has(ownerId: number, step: Step): boolean {
@@ -32,15 +41,15 @@ export class Backlogs {
   }
 
   /** When a step is due first; Infinity = never. */
-  dueAtMs(step: Step): number {
-    return [...this.#dueAtMs.values()].reduce((first, one) => Math.min(first, one[step] ?? Infinity), Infinity);
+  dueAtMs(step: Step, nowMs: number): number {
+    return [...this.#dueAtMs.keys()].reduce((first, id) => Math.min(first, this.#dueAtMsOf(id, step, nowMs)), Infinity);
   }
 
   /** The owner whose files get a step now; undefined if it is due for nobody. */
   next(step: Step, nowMs: number): number | undefined {
-    const isDue = (ownerId: number) => (this.#dueAtMs.get(ownerId)?.[step] ?? Infinity) <= nowMs;
-    for (const [ownerId, untilMs] of this.#freshUntilMs) if (untilMs < nowMs) this.#freshUntilMs.delete(ownerId);
-    const freshId = [...this.#freshUntilMs.keys()].find(isDue);
+    const isDue = (ownerId: number) => this.#dueAtMsOf(ownerId, step, nowMs) <= nowMs;
+    for (const [ownerId, untilMs] of this.#freshUntilMs) if (untilMs + turnMs < nowMs) this.#freshUntilMs.delete(ownerId);
+    const [freshId] = [...this.#freshUntilMs].find(([id, untilMs]) => untilMs >= nowMs && isDue(id)) ?? [];
     if (freshId !== undefined) {
       if (this.#freshUntilMs.get(freshId) === Infinity) this.#freshUntilMs.set(freshId, nowMs + freshMs);
       return moveToEnd(this.#freshUntilMs, freshId);
@@ -49,6 +58,13 @@ export class Backlogs {
     if (ownerId === undefined || nowMs < this.#turnEndMs) return ownerId;
     this.#turnEndMs = nowMs + turnMs;
     return moveToEnd(this.#dueAtMs, ownerId);
+  }
+
+  /** An owner's scans and retries wait until none of the same owner's texts is due. */
+  #dueAtMsOf(ownerId: number, step: Step, nowMs: number): number {
+    const { [step]: dueAtMs = Infinity, text = Infinity } = this.#dueAtMs.get(ownerId) ?? {};
+    const isBehindText = (step === "scan" || step === "retry") && text <= nowMs;
+    return isBehindText || this.#isPaused(ownerId) ? Infinity : dueAtMs;
   }
 }
 

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { extensionOf } from "@holdfast/base";
+import { extensionOf, type ClientId } from "@holdfast/base";
 import {
   ListFileVersionsRequestSchema,
   type EntryChanged,
@@ -13,7 +13,8 @@ import { backgroundWork, type IndexerDeps, type WorkDeps } from "./background-wo
 import { Backlogs } from "./backlogs.ts";
 import { Cleaner } from "./cleaner.ts";
 import { firstStepOf } from "./core/first-step.ts";
-import type { Backlog, IndexedFile, SearchIndex, Step, Version } from "./search-index.ts";
+import { createScrubber, firstScrubMs } from "./scrubber.ts";
+import { resumeShare, type Backlog, type IndexedFile, type SearchIndex, type Step, type Version } from "./search-index.ts";
 import { readBatch } from "./text-reader.ts";
 
 type ChangedFile = IndexedFile & { readonly ownerId: number };
@@ -31,8 +32,9 @@ export class Indexer {
   readonly index: SearchIndex;
   readonly #deps: WorkDeps;
   readonly #stopping = new AbortController();
-  readonly #backlogs = new Backlogs();
+  readonly #backlogs = new Backlogs((ownerId) => this.#isFull(ownerId));
   readonly #cleaner: Cleaner;
+  readonly #scrubbing: OnDemandWork;
   readonly #noting: OnDemandWork;
   readonly #reading: OnDemandWork;
   /** These two are apart from `#reading`, so that a new file does not wait for them. One scan can take minutes. */
@@ -45,7 +47,10 @@ export class Indexer {
   /** The walk in progress. */
   #walk: { afterEntryId: bigint } | undefined = { afterEntryId: 0n };
   #isOpen = false;
-  #isFull = false;
+  /** See `SearchIndex.checkRoom`. */
+  #ownerBytesMax = Infinity;
+  /** The owners whose files are skipped for lack of room, until a walk makes up for it. */
+  readonly #fullOwnerIds = new Set<number>();
   #hasOcr = false;
   #roomDueAtMs = 0;
   /** How often files that wait for their text were noted. */
@@ -56,6 +61,7 @@ export class Indexer {
     this.index = deps.index;
     this.#deps = { ...deps, signal: this.#stopping.signal };
     this.#cleaner = new Cleaner(this.#deps);
+    this.#scrubbing = createScrubber(this.#deps);
     this.#noting = backgroundWork(this.#deps, 1000, () => this.#noteSome());
     this.#reading = backgroundWork(this.#deps, 1500, () => this.#readSome(["text"]));
     this.#readingSlowly = backgroundWork(this.#deps, 30_000, () => this.#readSome(["slow"]));
@@ -63,10 +69,10 @@ export class Indexer {
       this.#readSome(this.#hasOcr ? ["retry", "scan"] : ["retry"]),
     );
     deps.feed.listen((message) => this.#onMessage(message));
-    for (const work of this.#works()) work.start();
+    for (const work of this.#works()) work.start(work === this.#scrubbing ? firstScrubMs : 0);
     const gauge = (name: string, help: string) => deps.metrics.gauge({ name: `holdfast_search_${name}`, help });
     deps.metrics.beforeRender(() => {
-      gauge("index_full", "1 while the search index has no room for more files.").set(Number(this.#isFull));
+      gauge("index_full", "1 while the search index has no room for more files of its largest owners.").set(Number(this.#ownerBytesMax < Infinity));
       gauge("index_walking", "1 while the search index is compared with all files.").set(
         Number(this.#walk !== undefined),
       );
@@ -77,19 +83,20 @@ export class Indexer {
   }
 
   /** `walking`: the index may lack files of which it does not know. `full`: it does. */
-  get state(): "following" | "walking" | "full" {
+  stateFor(ownerIds: ReadonlySet<number>): "following" | "walking" | "full" {
     this.#watchRoom();
-    return this.#isFull ? "full" : this.#walk === undefined ? "following" : "walking";
+    if ([...ownerIds].some((ownerId) => this.#isFull(ownerId))) return "full";
+    return this.#walk === undefined ? "following" : "walking";
   }
 
   /** The files of these owners that wait for a step, in growing pages of at most 20,000. Errors: unavailable. */
-  async *waiting(ownerIds: ReadonlySet<number>, step: Step): AsyncGenerator<readonly Version[]> {
+  async *waiting(client: ClientId, ownerIds: ReadonlySet<number>, step: Step): AsyncGenerator<readonly Version[]> {
     const changed = [...this.#changed.values()].filter((file) => file.step === step && ownerIds.has(file.ownerId));
     if (changed.length > 0) yield changed;
     if (step === "scan" && !this.#hasOcr) return;
     for (const ownerId of ownerIds)
       for (let afterEntryId = 0, limit = 200; this.#backlogs.has(ownerId, step); limit = changedMax) {
-        const files: readonly Version[] = await this.index.ask(ownerId, "files", { afterEntryId, limit, step });
+        const files: readonly Version[] = await this.index.ask(client, ownerId, "files", { afterEntryId, limit, step });
         yield files;
         if (files.length < limit) break;
         afterEntryId = files.at(-1)?.entryId ?? 0;
@@ -102,7 +109,7 @@ export class Indexer {
   }
 
   #works(): readonly OnDemandWork[] {
-    return [this.#noting, this.#reading, this.#readingSlowly, this.#scanning, this.#cleaner.work];
+    return [this.#noting, this.#reading, this.#readingSlowly, this.#scanning, this.#cleaner.work, this.#scrubbing];
   }
 
   /** This runs for every change in the cluster, so it only takes notes in memory. */
@@ -126,7 +133,7 @@ export class Indexer {
     if (entry.kind === EntryKind.FOLDER && entry.trashedAtMs > 0n && sourceParentId === 0n) this.#beginWalk();
     // It may have had text before.
     if (entry.kind === EntryKind.FILE && entry.sizeBytes === 0n) this.#cleaner.planForReplaced(Number(entry.ownerId));
-    const file = this.#isFull ? undefined : this.#changedFileOf(entry);
+    const file = this.#changedFileOf(entry);
     if (file === undefined) return;
     this.#changed.set(file.entryId, file);
     this.#noting.wake();
@@ -138,6 +145,7 @@ export class Indexer {
   #changedFileOf(file: Omit<FileVersion, "$typeName">): ChangedFile | undefined {
     const step = firstStepOf(file.name, Number(file.sizeBytes));
     if (step === undefined || (step === "scan" && !this.#hasOcr)) return undefined;
+    if (this.#isFull(Number(file.ownerId))) return undefined;
     return {
       entryId: Number(file.entryId),
       versionId: Number(file.versionId),
@@ -164,15 +172,20 @@ export class Indexer {
     if (this.#deps.clock.monotonicMs() >= this.#roomDueAtMs) this.#noting.wake();
   }
 
-  async #hasRoom(): Promise<boolean> {
+  /** Whether an owner's index takes no more files. If so, the owner is remembered until there is room again. */
+  #isFull(ownerId: number): boolean {
+    if (this.index.sizeBytesOf(ownerId) >= this.#ownerBytesMax) this.#fullOwnerIds.add(ownerId);
+    return this.#fullOwnerIds.has(ownerId);
+  }
+
+  async #checkRoom(): Promise<void> {
     this.#roomDueAtMs = this.#deps.clock.monotonicMs() + roomIntervalMs;
-    const isFull = !(await this.index.hasRoom());
-    if (isFull === this.#isFull) return !isFull;
-    this.#isFull = isFull;
-    this.#changed.clear();
-    if (isFull) this.#deps.logger.warn("search.index_full", {});
-    else this.#beginWalk();
-    return !isFull;
+    const bytesMax = await this.index.checkRoom();
+    if (bytesMax < Infinity && this.#ownerBytesMax === Infinity) this.#deps.logger.warn("search.index_full", {});
+    this.#ownerBytesMax = bytesMax;
+    const resumedIds = [...this.#fullOwnerIds].filter((id) => this.index.sizeBytesOf(id) < resumeShare * bytesMax);
+    for (const ownerId of resumedIds) this.#fullOwnerIds.delete(ownerId);
+    if (resumedIds.length > 0) this.#beginWalk();
   }
 
   /** Notes what has changed, and one page of the walk. */
@@ -186,13 +199,13 @@ export class Indexer {
       this.#hasOcr = (await thumbnails.capabilities()).ocr;
       await this.#open((await list(0n)).clusterId);
     }
-    if (!(await this.#hasRoom())) return untilWoken;
+    await this.#checkRoom();
     const changed = [...this.#changed.values()];
     for (const ownerId of new Set(changed.map((file) => file.ownerId))) this.#backlogs.markFresh(ownerId);
     await this.#note(changed);
     for (const file of changed) if (this.#changed.get(file.entryId) === file) this.#changed.delete(file.entryId);
     const walk = this.#walk;
-    if (walk === undefined) return untilWoken;
+    if (walk === undefined || this.#ownerBytesMax === 0) return untilWoken;
     const page = await list(walk.afterEntryId);
     await this.#note(page.files.flatMap((file) => this.#changedFileOf(file) ?? []));
     walk.afterEntryId = page.afterEntryId;
@@ -219,23 +232,22 @@ export class Indexer {
 
   async #note(files: readonly ChangedFile[]): Promise<void> {
     for (const [ownerId, own] of Map.groupBy(files, (file) => file.ownerId))
-      await this.index.change(ownerId, "note", own);
+      if (!this.#isFull(ownerId)) await this.index.change(ownerId, "note", own);
     if (files.some(({ step }) => step === "text")) this.#notedCount++;
   }
 
-  /** One batch of the first of these steps that is due. Scans and retries wait until no text is. */
+  /** One batch of the first of these steps that is due. */
   async #readSome(steps: readonly Step[]): Promise<number> {
     const nowMs = this.#deps.clock.wallMs();
-    if (steps.includes("retry") && this.#backlogs.dueAtMs("text") <= nowMs) return untilWoken;
     for (const step of steps) {
       const ownerId = this.#backlogs.next(step, nowMs);
       if (ownerId === undefined) continue;
-      if (this.#isFull) return untilWoken;
       const notedCount = this.#notedCount;
       const areOthersWaiting = () => this.#notedCount > notedCount || this.#backlogs.count("text") > 1;
       await readBatch(this.#deps, { ownerId, step, unchangedIds: this.#unchangedIds, areOthersWaiting });
-      return (await this.#hasRoom()) ? 0 : untilWoken;
+      await this.#checkRoom();
+      return 0;
     }
-    return Math.min(...steps.map((step) => this.#backlogs.dueAtMs(step))) - nowMs;
+    return Math.min(...steps.map((step) => this.#backlogs.dueAtMs(step, nowMs))) - nowMs;
   }
 }

@@ -11,6 +11,7 @@ import {
   type JudgeHitsRequest,
   type SearchResponse,
 } from "@holdfast/proto/master/v1/master";
+import { clientOf } from "../fs/client-of.ts";
 import type { Requester } from "../fs/requester.ts";
 import { parseTextQuery, type TextQuery } from "./core/query.ts";
 import { scoreMax, type Hit, type Rank } from "./core/ranking.ts";
@@ -63,7 +64,7 @@ export async function searchFiles(
 }
 
 async function stateOf(search: Search): Promise<IndexState> {
-  const { state } = search.indexer;
+  const state = search.indexer.stateFor(search.ownerIds);
   if (state === "full") return IndexState.FULL;
   if (state === "walking" || (await isWaiting(search, "text")) || (await isWaiting(search, "slow")))
     return IndexState.FILLING;
@@ -72,7 +73,7 @@ async function stateOf(search: Search): Promise<IndexState> {
 
 /** Whether a file that could be a hit for the caller waits for a step. */
 async function isWaiting(search: Search, step: Step): Promise<boolean> {
-  for await (const files of search.indexer.waiting(search.ownerIds, step))
+  for await (const files of search.indexer.waiting(clientOf(search.requester.caller), search.ownerIds, step))
     if ((await judge(search, files, { limit: 1 })).entries.length > 0) return true;
   return false;
 }
@@ -90,7 +91,7 @@ function judge({ requester, request, query }: Search, files: readonly Version[],
 /** All hits after a rank, the best first, in batches. */
 function hitsAfter({ indexer: { index }, ownerIds, query, requester }: Search, rank: Rank): AsyncGenerator<Hit[]> {
   const ask = async (ownerId: number, after: Rank, limit: number) =>
-    index.ownerIds().has(ownerId) ? index.ask(ownerId, "hits", { phrases: query.phrases, after, limit }) : [];
+    index.ownerIds().has(ownerId) ? index.ask(clientOf(requester.caller), ownerId, "hits", { phrases: query.phrases, after, limit }) : [];
   return hitBatches(ask, { ownerIds, after: rank, signal: requester.scope.signal });
 }
 
@@ -136,7 +137,7 @@ async function sortedPage(search: Search, names: SearchResponse): Promise<Search
 
 /** Each excerpt is of the very version that the masters have shown to the caller. */
 async function withExcerpts(
-  { indexer: { index }, query }: Search,
+  { indexer: { index }, query, requester }: Search,
   entries: readonly FoundEntry[],
   names: SearchResponse,
 ): Promise<FoundEntry[]> {
@@ -147,7 +148,7 @@ async function withExcerpts(
       versionId: Number(found.entry?.versionId),
       isHit: !names.entries.includes(found),
     }));
-    const parts = await index.ask(ownerId, "excerpts", { phrases: query.phrases, files });
+    const parts = await index.ask(clientOf(requester.caller), ownerId, "excerpts", { phrases: query.phrases, files });
     for (const [position, found] of own.entries())
       excerpts.set(found, parts[position]?.map((part) => create(ExcerptPartSchema, part)) ?? []);
   };

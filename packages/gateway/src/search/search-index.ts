@@ -1,6 +1,10 @@
+import type { ClientId } from "@holdfast/base";
 import type { ExcerptPart } from "./core/excerpt.ts";
 import type { Phrase } from "./core/query.ts";
 import type { Hit, HitsRequest } from "./core/ranking.ts";
+
+/** A full index takes files again below this share of its limit. */
+export const resumeShare = 0.9;
 
 /** A version of a file. */
 export type Version = Pick<Hit, "entryId" | "versionId">;
@@ -47,6 +51,12 @@ export interface Backlog {
   readonly needsErasing: boolean;
 }
 
+/** Where the scrub of an index continues: at a token of a file's text. */
+export interface ScrubPosition {
+  readonly entryId: number;
+  readonly tokenOffset: number;
+}
+
 /** The questions to one owner's index. */
 export interface IndexQueries {
   hits(request: HitsRequest): Hit[];
@@ -61,6 +71,11 @@ export interface IndexQueries {
   due(request: { readonly step: Step; readonly nowMs: number; readonly limit: number }): DueFile[];
   /** The text of a file's twin; undefined if it has none any more. */
   twinText(entryId: number): string | undefined;
+  /**
+   * Verifies a part of the index, and fails if it is damaged. A scrub begins without a position, and is complete when none
+   * is returned. The index may change between the calls.
+   */
+  scrubSome(position: ScrubPosition | undefined): ScrubPosition | undefined;
 }
 
 /** The changes of one owner's index. Each is atomic. */
@@ -89,7 +104,9 @@ export interface SearchIndex {
   ownerIds(): ReadonlySet<number>;
   /** On the disk; 0 if the owner has no index. */
   sizeBytesOf(ownerId: number): number;
+  /** Clients take turns. */
   ask<N extends keyof IndexQueries>(
+    client: ClientId,
     ownerId: number,
     name: N,
     request: Parameters<IndexQueries[N]>[0],
@@ -101,7 +118,10 @@ export interface SearchIndex {
   ): Promise<void>;
   /** Overwrites the words of what was removed. It rewrites the owner's index, and deletes it if it is empty. */
   erase(ownerId: number): Promise<void>;
-  /** Whether more may be added. If the index is far too large for its disk, parts of it are deleted. */
-  hasRoom(): Promise<boolean>;
+  /**
+   * Returns the size in bytes up to which the index of one owner may grow. It is Infinity while there is room, an equal share
+   * when the index is full, and 0 when the disk is. If the index is far too large, its largest parts are deleted.
+   */
+  checkRoom(): Promise<number>;
   stop(): Promise<void>;
 }

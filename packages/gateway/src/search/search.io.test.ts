@@ -159,6 +159,21 @@ test("an index that is damaged or has vanished is rebuilt, and meanwhile names a
   }
 });
 
+test("the scrub finds a flipped bit that hides a word, and the index is rebuilt", async () => {
+  await edge.write("rare.txt", "qpangolin");
+  expect(await edge.names("qpangolin")).toEqual(["rare.txt"]);
+  const switchOn = await edge.switchOff();
+  for (const [file, bytes] of await edge.indexFiles())
+    await writeFile(file, bytes.replaceAll("pangolin", "pangomin"), "latin1");
+  await switchOn();
+  expect(await edge.names("qpangolin")).toEqual([]);
+  edge.heldNames.add("rare.txt");
+  SCRUB
+  await edge.search({ text: "qpangolin" }, undefined, IndexState.FILLING);
+  edge.heldNames.clear();
+  expect(await edge.names("qpangolin")).toEqual(["rare.txt"]);
+});
+
 test("after a restart only what has changed is read, and what was deleted meanwhile is erased", async () => {
   const entryId = await edge.write("gone.txt", "xnumbat");
   await edge.names("xnumbat");
@@ -182,14 +197,17 @@ test("after a restore from a backup, the words are those of the backup", async (
   expect(await edge.names("xokapi")).toEqual([]);
 });
 
-test("an index that is full says so, and takes no more", async () => {
-  const small = await startSearchingGateway(60_000);
+test("an index that is full says so, and takes only the files of owners who use less than their share", async () => {
+  const small = await startSearchingGateway(150_000);
   try {
     await small.write("large.txt", Array.from({ length: 20_000 }, (_, number) => `w${number}`).join(" "));
     expect(namesOf(await small.search({ text: "w77" }, undefined, IndexState.FULL))).toEqual(["large.txt"]);
     await small.write("more.txt", "w77");
     expect(namesOf(await small.search({ text: "w77" }, undefined, IndexState.FULL))).toEqual(["large.txt"]);
     expect(small.jobs).toEqual(["text large.txt"]);
+    const other = await small.addPerson("other@example.org");
+    await small.write("own.txt", "w77", 0n, other);
+    expect(await small.names("w77", other)).toEqual(["own.txt"]);
   } finally {
     await small.stop();
   }

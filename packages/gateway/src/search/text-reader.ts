@@ -1,4 +1,4 @@
-import { isHoldfastError, toHex, type HoldfastError } from "@holdfast/base";
+import { isHoldfastError, systemClient, toHex, type HoldfastError } from "@holdfast/base";
 import { linkAbort, type Timer } from "@holdfast/runtime";
 import { parseDocumentText, searchableText, type Outcome, type Priority } from "@holdfast/thumbnails";
 import type { Caller } from "../fs/ports.ts";
@@ -40,7 +40,7 @@ export async function readBatch(deps: WorkDeps, batch: Batch): Promise<void> {
   const { ownerId, step, unchangedIds } = batch;
   const { index, clock, pace, metrics } = deps;
   const { durationMs, concurrency, limit } = batches[pace.isBusy || step !== "text" ? "busy" : "quiet"];
-  const due = await index.ask(ownerId, "due", { step, nowMs: clock.wallMs(), limit });
+  const due = await index.ask(systemClient, ownerId, "due", { step, nowMs: clock.wallMs(), limit });
   const endMs = clock.monotonicMs() + durationMs;
   const readings: Reading[] = [];
   const errors: HoldfastError[] = [];
@@ -114,7 +114,7 @@ async function readInTurn(
 async function read(deps: WorkDeps, job: Job, priority: Priority): Promise<Result> {
   const { index, thumbnails, clock, random, signal } = deps;
   const { ownerId, entryId, versionId, step } = job;
-  const text = job.hasTwin ? await index.ask(ownerId, "twinText", entryId) : undefined;
+  const text = job.hasTwin ? await index.ask(systemClient, ownerId, "twinText", entryId) : undefined;
   if (text !== undefined) return { text };
   const requestId = toHex(random.bytes(16));
   const requester = new Requester(deps.masters, ownerAsCaller(ownerId), { requestId, signal });

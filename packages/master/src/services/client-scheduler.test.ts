@@ -64,8 +64,8 @@ test.each([
 
 test.each([
   ["command", 32],
-  ["longQuery", 64],
-] as const)("a lone client gets all slots of the kind %s, and eight once another is active", async (kind, slotCount) => {
+  ["longQuery", 8],
+] as const)("of the kind %s, a client runs %i at once, and eight when another is active", async (kind, slotCount) => {
   const world = createWorld();
   const started: ClientId[] = [];
   const running: (() => void)[] = [];
@@ -75,8 +75,8 @@ test.each([
       return new Promise((resolve) => running.push(resolve));
     });
   const calls = Array.from({ length: 200 }, () => begin(flooder));
-  void begin(other);
   expect(started.splice(0)).toHaveLength(slotCount);
+  void begin(other);
   for (const finish of running.splice(0)) finish();
   await Promise.all(calls.slice(0, slotCount));
   expect(started).toEqual([other, ...Array.from({ length: 8 }, () => flooder)]);

@@ -11,19 +11,19 @@ import type { Principal } from "@holdfast/proto/master/v1/master";
 import type { Clock, Timer, Timers } from "@holdfast/runtime";
 
 /**
- * `runningMax` applies to all clients together, and `contendedRunningMax` to one client while others are active. The
- * numbers of waiting calls add up to less than the 4,096 calls that a server accepts.
+ * `runningMax` applies to all clients together. One client can have `aloneMax`, or `contendedMax` while others are active.
+ * The numbers of waiting calls add up to less than the 4,096 calls that a server accepts.
  */
 const limitsByKind = {
   /** A short query, or one slice of a long one. It is synchronous, so it never counts as running. */
-  step: { runningMax: Infinity, contendedRunningMax: Infinity, perClientMax: 512, totalMax: 1024 },
+  step: { runningMax: Infinity, aloneMax: Infinity, contendedMax: Infinity, perClientMax: 512, totalMax: 1024 },
   /**
    * A command, from its decision until it is applied. A leader that decided hundreds in one turn of the event loop would
    * miss its heartbeats and lose the lead, and the retries would then depose each next leader in the same way.
    */
-  command: { runningMax: 32, contendedRunningMax: 8, perClientMax: 1024, totalMax: 2048 },
-  /** A query that needs several slices, and holds a snapshot or partial results meanwhile. */
-  longQuery: { runningMax: 64, contendedRunningMax: 8, perClientMax: 256, totalMax: 512 },
+  command: { runningMax: 32, aloneMax: 32, contendedMax: 8, perClientMax: 1024, totalMax: 2048 },
+  /** A query that needs several slices, and holds a snapshot or partial results. More at once would be no faster. */
+  longQuery: { runningMax: 64, aloneMax: 8, contendedMax: 8, perClientMax: 256, totalMax: 512 },
 } as const;
 type Kind = keyof typeof limitsByKind;
 const kinds = Object.keys(limitsByKind) as Kind[];
@@ -149,11 +149,11 @@ export class ClientScheduler {
 
   /** Undefined if the client may start now. Infinity if it has to wait until running work ends. */
   #waitMsOf(kind: Kind, share: Share, nowMs: number): number | undefined {
-    const { runningMax, contendedRunningMax } = limitsByKind[kind];
+    const { runningMax, aloneMax, contendedMax } = limitsByKind[kind];
     if (this.#running[kind] >= runningMax) return Infinity;
     if (share === this.#system) return undefined;
     const isContended = this.#isContended(share, nowMs);
-    if (isContended && share.running[kind] >= contendedRunningMax) return Infinity;
+    if (share.running[kind] >= (isContended ? contendedMax : aloneMax)) return Infinity;
     const excessMs = share.paidAtMs - nowMs - debtMsAllowed;
     if (excessMs <= 0) return undefined;
     return isContended ? Math.min(Math.ceil(excessMs), activeMs) : 0;

@@ -27,3 +27,15 @@ test("pictures are erased by their origin, also after a restart; one whose origi
   await second.erase(new Set(listed.filter(({ entryId }) => entryId === 2)));
   expect((await files()).map((file) => path.basename(file))).toEqual([`aa${2 ** 40}0-small`]);
 });
+
+test("an owner who fills the cache loses their own oldest pictures, not those of others", async () => {
+  const directory = await mkdtemp(path.join(tmpdir(), "holdfast-thumbnails-"));
+  onTestFinished(() => rm(directory, { recursive: true }));
+  const cache = new DiskCache(directory, 3500);
+  await cache.list();
+  for (const [entryId, ownerId] of [1, 2, 2, 2, 2].entries()) {
+    const origin = { ownerId, entryId, versionId: 1 };
+    await cache.write(`aa${entryId}-small`, { kind: "made", bytes: new Uint8Array(1000), origin }, 0);
+  }
+  expect((await cache.list()).map(({ entryId }) => entryId)).toEqual([0, 3, 4]);
+});

@@ -1,17 +1,15 @@
 import { mkdir, readdir, rm, stat, statfs } from "node:fs/promises";
 import path from "node:path";
-import { HoldfastError, masterReserveBytes } from "@holdfast/base";
+import { HoldfastError, masterReserveBytes, systemClient, type ClientId } from "@holdfast/base";
 import type { Gauge, Logger, Metrics } from "@holdfast/observability";
 import type { Timers } from "@holdfast/runtime";
-import type { Backlog, IndexChanges, IndexListener, IndexQueries, SearchIndex } from "../search-index.ts";
+import { resumeShare, type Backlog, type IndexChanges, type IndexListener, type IndexQueries, type SearchIndex } from "../search-index.ts";
 import { IndexProcess, type IndexCall } from "./index-process.ts";
 
 /** Raise it when files are read, cut into words or stored differently. Everything is then read again. */
 const recipe = 3;
 /** The index may use this share of the room that is free beyond the masters' reserve, its own included. */
 const shareOfFreeMax = 0.1;
-/** A full index takes files again below this share of its limit. */
-const resumeShare = 0.9;
 /** One batch may go beyond the limit by this much. */
 const slackBytes = 16 * 1024 * 1024;
 
@@ -86,12 +84,13 @@ class IndexFolder implements SearchIndex {
   }
 
   async ask<N extends keyof IndexQueries>(
+    client: ClientId,
     ownerId: number,
     name: N,
     request: Parameters<IndexQueries[N]>[0],
   ): Promise<ReturnType<IndexQueries[N]>> {
     const call = { name, request, isNew: false, isChange: false };
-    return (await this.#call(ownerId, call)) as ReturnType<IndexQueries[N]>;
+    return (await this.#call(client, ownerId, call)) as ReturnType<IndexQueries[N]>;
   }
 
   change(ownerId: number, name: keyof IndexChanges, request: unknown): Promise<void> {
@@ -110,7 +109,7 @@ class IndexFolder implements SearchIndex {
     });
   }
 
-  async hasRoom(): Promise<boolean> {
+  async checkRoom(): Promise<number> {
     const disk = await statfs(this.#options.directory).catch(() => undefined);
     const spareBytes = disk ? disk.bavail * disk.bsize - masterReserveBytes(disk.blocks * disk.bsize) : Infinity;
     const limitBytes = Math.min(this.#options.bytesMax, (spareBytes + this.#usedBytes()) * shareOfFreeMax);
@@ -119,8 +118,10 @@ class IndexFolder implements SearchIndex {
       for (const [ownerId] of [...this.#sizesBytes].sort((one, other) => other[1] - one[1]))
         if (this.#usedBytes() > keptBytesMax) await this.#inTurn(ownerId, () => this.#lose(ownerId, "no room"));
     // It stops well before it has to give way. Otherwise it would fill the room that its deletion has made, again and again.
-    this.#isFull = spareBytes < 2 * slackBytes || this.#usedBytes() >= limitBytes * (this.#isFull ? resumeShare : 1);
-    return !this.#isFull;
+    const isDiskFull = spareBytes < 2 * slackBytes;
+    this.#isFull = isDiskFull || this.#usedBytes() >= limitBytes * (this.#isFull ? resumeShare : 1);
+    if (!this.#isFull) return Infinity;
+    return isDiskFull ? 0 : limitBytes / Math.max(1, this.#ownerIds.size);
   }
 
   stop(): Promise<void> {
@@ -135,14 +136,14 @@ class IndexFolder implements SearchIndex {
 
   async #change(ownerId: number, name: IndexCall["name"], request: unknown) {
     const call = { name, request, isNew: !this.#ownerIds.has(ownerId), isChange: true };
-    const backlog = (await this.#call(ownerId, call)) as Backlog & { readonly isEmpty: boolean };
+    const backlog = (await this.#call(systemClient, ownerId, call)) as Backlog & { readonly isEmpty: boolean };
     await this.#measure(ownerId);
     this.#listener?.onBacklog(ownerId, backlog);
     return backlog;
   }
 
-  async #call(ownerId: number, call: Omit<IndexCall, "file">): Promise<unknown> {
-    const answer = await this.#process.call({ ...call, file: this.#fileOf(ownerId) });
+  async #call(client: ClientId, ownerId: number, call: Omit<IndexCall, "file">): Promise<unknown> {
+    const answer = await this.#process.call(client, { ...call, file: this.#fileOf(ownerId) });
     if ("result" in answer) return answer.result;
     await this.#lose(ownerId, answer.failure);
     throw new HoldfastError("unavailable", `A file of the search index can't be used: ${answer.failure}`);

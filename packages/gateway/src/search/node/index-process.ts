@@ -1,6 +1,6 @@
 import { fork, type ChildProcess } from "node:child_process";
 import { writeFile } from "node:fs/promises";
-import { HoldfastError } from "@holdfast/base";
+import { FairQueue, HoldfastError, type ClientId } from "@holdfast/base";
 import type { Timer, Timers } from "@holdfast/runtime";
 import type { IndexChanges, IndexQueries } from "../search-index.ts";
 
@@ -18,6 +18,14 @@ export interface IndexCall {
 /** `failure`: why the file can't be used. */
 export type IndexAnswer = { readonly result: unknown } | { readonly failure: string };
 
+interface PendingCall extends PromiseWithResolvers<IndexAnswer> {
+  readonly call: IndexCall;
+}
+
+/** One search makes a call for each owner who shares something with its caller. */
+const waitingLimits = { perClientMax: 4096, totalMax: 16_384 };
+/** The process does one call at a time. A second one is sent ahead, so that it does not idle between calls. */
+const sentCallsMax = 2;
 const idleMsMax = 60_000;
 /** A process that has work and gives no answer for this long is killed. */
 const silenceMsMax = 120_000;
@@ -25,7 +33,9 @@ const silenceMsMax = 120_000;
 /** Runs `main.ts` while it is needed. */
 export class IndexProcess {
   readonly #timers: Timers;
-  readonly #calls = new Map<number, PromiseWithResolvers<IndexAnswer>>();
+  readonly #waiting = new FairQueue<PendingCall>(waitingLimits);
+  /** The calls that were sent, by id. */
+  readonly #calls = new Map<number, PendingCall>();
   #running: { readonly child: ChildProcess; readonly ended: Promise<void> } | undefined;
   #timer: Timer | undefined;
   #lastId = 0;
@@ -35,17 +45,17 @@ export class IndexProcess {
     this.#timers = timers;
   }
 
-  /** Calls are answered in order. Errors: unavailable (the process has died, or was stopped). */
-  async call(call: IndexCall): Promise<IndexAnswer> {
+  /** Clients take turns. Errors: unavailable (the process has died or was stopped, or too many calls are waiting). */
+  async call(client: ClientId, call: IndexCall): Promise<IndexAnswer> {
     // The process may be on its way out.
     if (this.#running?.child.killed === true) await this.#running.ended;
     if (this.#isStopped) throw processEnded();
     const { child } = (this.#running ??= this.#start());
-    const answer = Promise.withResolvers<IndexAnswer>();
-    this.#calls.set(++this.#lastId, answer);
-    if (this.#calls.size === 1) this.#watch(child);
-    child.send({ ...call, id: this.#lastId }, (error) => error !== null && child.kill("SIGKILL"));
-    return answer.promise;
+    const pending = { ...Promise.withResolvers<IndexAnswer>(), call };
+    const dropped = this.#waiting.push(client, pending);
+    dropped?.reject(new HoldfastError("unavailable", "Too many searches are waiting. Try again in a moment."));
+    this.#sendWaiting(child);
+    return pending.promise;
   }
 
   /** A transaction that is cut off is rolled back when its file is opened again. */
@@ -53,6 +63,16 @@ export class IndexProcess {
     this.#isStopped = true;
     this.#running?.child.kill("SIGKILL");
     await this.#running?.ended;
+  }
+
+  #sendWaiting(child: ChildProcess): void {
+    while (this.#calls.size < sentCallsMax) {
+      const next = this.#waiting.shift();
+      if (next === undefined) return;
+      this.#calls.set(++this.#lastId, next);
+      if (this.#calls.size === 1) this.#watch(child);
+      child.send({ ...next.call, id: this.#lastId }, (error) => error !== null && child.kill("SIGKILL"));
+    }
   }
 
   #start(): { readonly child: ChildProcess; readonly ended: Promise<void> } {
@@ -68,12 +88,14 @@ export class IndexProcess {
       this.#calls.get(id)?.resolve(answer);
       this.#calls.delete(id);
       this.#watch(child);
+      this.#sendWaiting(child);
     });
     const ended = new Promise<unknown>((resolve) => child.on("close", resolve).on("error", resolve)).then(() => {
       this.#running = undefined;
       this.#timer?.cancel();
       for (const { reject } of this.#calls.values()) reject(processEnded());
       this.#calls.clear();
+      while (this.#waiting.size > 0) this.#waiting.shift()?.reject(processEnded());
     });
     return { child, ended };
   }

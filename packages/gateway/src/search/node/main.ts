@@ -1,6 +1,7 @@
 /** The process that holds the index files, because `node:sqlite` blocks its thread. It ends with its channel to the gateway. */
 import { existsSync, mkdirSync } from "node:fs";
 import { flushCompileCache } from "node:module";
+import { getPriority, setPriority } from "node:os";
 import path from "node:path";
 import type { IndexAnswer, IndexCall } from "./index-process.ts";
 import { OwnerFile } from "./owner-file.ts";
@@ -12,6 +13,8 @@ const openFiles = new Map<string, { readonly index: OwnerFile; readonly timer: N
 // Node keeps compiled code only at a clean exit, and this process is killed.
 flushCompileCache();
 process.umask(0o077);
+// Masters and transfers on the same machine come first. 19 is the lowest priority.
+setPriority(Math.min(19, getPriority() + 5));
 process.on("message", ({ id, ...call }: IndexCall & { readonly id: number }) => {
   // If the gateway has gone, nobody waits for the answer.
   process.send?.({ id, ...answer(call) }, () => undefined);

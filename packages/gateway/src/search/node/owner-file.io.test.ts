@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { deflateSync } from "node:zlib";
@@ -125,3 +125,46 @@ test("several files are replaced, and removed, in one change", () => {
   index.remove([1, 2]);
   expect([found("old"), found("new")]).toEqual([[], [3]]);
 });
+
+function scrub(file: OwnerFile): void {
+  for (let position = file.scrubSome(undefined); position !== undefined;) position = file.scrubSome(position);
+}
+
+test("the scrub accepts a healthy index, including long, replaced and wordless texts", () => {
+  fill(["old words", "more of them"]);
+  fill([Array.from({ length: 5000 }, (_, number) => `w${number % 700}`).join(" "), "!?", 'a "b" 山田 Straße ｶﾞｽ \u0640'], 2);
+  expect(() => scrub(index)).not.toThrow();
+});
+
+test("the scrub finds every flipped bit in the words, texts and versions that changes an answer", () => {
+  const versionId = 0x5a6b7c;
+  fill(["quokka eats leaves", "wombat eats roots roots"], versionId);
+  const answers = () => JSON.stringify(["quokka", '"eats roots"', "eats", "wombat"].map((text) => excerpts(text, found(text), versionId)));
+  const [file, healthyAnswers] = [path.join(folder, "1.sqlite"), answers()];
+  const healthy = readFileSync(file);
+  const places = [
+    [healthy.indexOf("eats") - 4, 64],
+    [healthy.indexOf(deflateSync("quokka eats leaves")) - 4, 16],
+    [healthy.indexOf(Buffer.from("5a6b7c", "hex")), 3],
+  ] as const;
+  let hiddenCount = 0;
+  for (const [start, length] of places)
+    for (let offset = start; offset < start + length; offset++) {
+      index[Symbol.dispose]();
+      writeFileSync(file, healthy.with(offset, healthy.readUInt8(offset) ^ 1));
+      index = new OwnerFile(file, { isNew: false });
+      // An error is no silent damage, because the gateway rebuilds the index after any error.
+      if (attempt(answers) === healthyAnswers || attempt(answers) === "failed") continue;
+      hiddenCount++;
+      expect([offset - start, attempt(() => scrub(index))]).toEqual([offset - start, "failed"]);
+    }
+  expect(hiddenCount).toBeGreaterThan(20);
+});
+
+function attempt<T>(work: () => T): T | "failed" {
+  try {
+    return work();
+  } catch {
+    return "failed";
+  }
+}

@@ -2,7 +2,10 @@ import { DatabaseSync, type SQLInputValue, type StatementSync } from "node:sqlit
 import { deflateSync, inflateSync } from "node:zlib";
 import { excerptOf } from "../core/excerpt.ts";
 import { bestRanks, matchOf, tokensOf, type Matcher } from "../core/ranking.ts";
-import type { Backlog, DueFile, IndexChanges, IndexQueries, Version } from "../search-index.ts";
+import type { Backlog, DueFile, IndexChanges, IndexQueries, ScrubPosition, Version } from "../search-index.ts";
+
+/** No query needs this index. It is a second copy of the versions, with which the scrub compares them. */
+const versionsIndex = "CREATE INDEX IF NOT EXISTS versions ON files (entry_id, version_id);";
 
 /** `step` is null when a file is done. The rowid of `words` is the entry id. `user_version` is 1 until words are erased. */
 const schema = `
@@ -12,6 +15,7 @@ const schema = `
   CREATE INDEX IF NOT EXISTS unfinished ON files (step, version_id, due_at_ms) WHERE step IS NOT NULL;
   CREATE INDEX IF NOT EXISTS waiting ON files (step, entry_id) WHERE step IS NOT NULL;
   CREATE INDEX IF NOT EXISTS twins ON files (sha256) WHERE step IS NULL;
+  ${versionsIndex}
   CREATE TABLE IF NOT EXISTS texts (entry_id INTEGER PRIMARY KEY, deflated BLOB NOT NULL);
   CREATE VIRTUAL TABLE IF NOT EXISTS words USING fts5 (tokens, content = '', contentless_delete = 1, tokenize = ascii);`;
 
@@ -20,6 +24,8 @@ const twinOfFile = `
 
 /** Pages of 4 KiB that one step of erasing writes: some tens of milliseconds. */
 const erasePages = 250;
+/** Tokens that one step of a scrub looks up, and how many of them form one query. A step takes some tens of milliseconds. */
+const [scrubStepTokens, scrubPhraseTokens] = [4000, 200];
 
 type Request<N extends keyof (IndexQueries & IndexChanges)> = Parameters<(IndexQueries & IndexChanges)[N]>[0];
 
@@ -97,6 +103,29 @@ export class OwnerFile implements IndexQueries, IndexChanges, Disposable {
     return typeof twinId === "number" ? this.#textOf(twinId) : undefined;
   }
 
+  /** Each stored text has the checksum of zlib, and must be found by all of its tokens in their order. */
+  scrubSome(position: Request<"scrubSome">): ScrubPosition | undefined {
+    if (position === undefined) {
+      this.#checkTables();
+      return { entryId: 0, tokenOffset: 0 };
+    }
+    return this.#atomically(() => {
+      let { entryId, tokenOffset } = position;
+      for (let leftCount = scrubStepTokens; leftCount > 0;) {
+        const nextId = this.#value<number>("SELECT entry_id FROM texts WHERE entry_id >= ? ORDER BY entry_id LIMIT 1", entryId);
+        if (nextId === undefined) return undefined;
+        if (nextId !== entryId) [entryId, tokenOffset] = [nextId, 0];
+        const tokens = tokensOf(this.#textOf(entryId)).split(" ");
+        const checked = tokens.slice(tokenOffset, tokenOffset + leftCount);
+        this.#requireFound(entryId, checked);
+        leftCount -= Math.max(checked.length, scrubPhraseTokens / 10);
+        tokenOffset += checked.length;
+        if (tokenOffset >= tokens.length) [entryId, tokenOffset] = [entryId + 1, 0];
+      }
+      return { entryId, tokenOffset };
+    });
+  }
+
   note(files: Request<"note">): void {
     const isKnown = "SELECT 1 FROM files WHERE entry_id = ? AND version_id = ? AND extension = ?";
     this.#atomically(() => {
@@ -154,6 +183,27 @@ export class OwnerFile implements IndexQueries, IndexChanges, Disposable {
       needsErasing: this.#value("PRAGMA user_version") === 1,
       isEmpty: this.#value("SELECT 1 FROM files LIMIT 1") === undefined,
     };
+  }
+
+  #checkTables(): void {
+    // Files of release 0.1.0 do not have this index.
+    this.#database.exec(versionsIndex);
+    for (const table of ["files", "texts"]) {
+      const verdict = this.#value<string>(`PRAGMA integrity_check(${table})`);
+      if (verdict !== "ok") throw new Error(`the table ${table} is damaged: ${verdict}`);
+    }
+    if (this.#value("SELECT (SELECT count(*) FROM texts) = (SELECT count(*) FROM words_docsize)") !== 1)
+      throw new Error("the texts and their words do not match");
+  }
+
+  #requireFound(entryId: number, tokens: readonly string[]): void {
+    for (let start = 0; start < tokens.length; start += scrubPhraseTokens) {
+      const phrase = tokens.slice(start, start + scrubPhraseTokens).join(" ");
+      // A text can consist of punctuation alone.
+      if (phrase.trim() === "") continue;
+      if (this.#value("SELECT 1 FROM words WHERE words MATCH ? AND rowid = ?", `"${phrase}"`, entryId) === undefined)
+        throw new Error(`words of the file with id ${entryId} are missing`);
+    }
   }
 
   /** The column `value` of a query. It comes as JSON, which takes a fraction of the time of a row for each. */

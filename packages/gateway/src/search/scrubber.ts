@@ -1,0 +1,47 @@
+import { systemClient } from "@holdfast/base";
+import type { OnDemandWork } from "@holdfast/runtime";
+import { backgroundWork, type WorkDeps } from "./background-work.ts";
+import type { ScrubPosition } from "./search-index.ts";
+
+const minuteMs = 60_000;
+/** The first pass begins this long after the gateway has started. */
+export const firstScrubMs = minuteMs;
+/** The pause between two passes is at least this long. */
+const pauseMsMin = 60 * minuteMs;
+/** A pass rests this many times as long as each step took, and the pause after it is at least as long as the pass. */
+const restFactor = 19;
+
+/**
+ * Periodically verifies the index of every owner, because SQLite has no checksums and a flipped bit can hide a word. The
+ * index deletes a file that fails, and the indexer then rebuilds it.
+ */
+export function createScrubber(deps: WorkDeps): OnDemandWork {
+  const { index, clock, metrics } = deps;
+  const passes = metrics.counter({
+    name: "holdfast_search_scrubs_total",
+    help: "Completed checks of the whole search index.",
+  });
+  let pass: { readonly ownerIds: number[]; readonly startedAtMs: number; position?: ScrubPosition } | undefined;
+  let nextPassAtMs = 0;
+  return backgroundWork(deps, 10_000, async () => {
+    const startedAtMs = clock.monotonicMs();
+    if (startedAtMs < nextPassAtMs) return nextPassAtMs - startedAtMs;
+    const current = (pass ??= { ownerIds: [...index.ownerIds()], startedAtMs });
+    const ownerId = current.ownerIds.at(-1);
+    if (ownerId === undefined) {
+      passes.add();
+      pass = undefined;
+      nextPassAtMs = startedAtMs + Math.max(pauseMsMin, startedAtMs - current.startedAtMs);
+      return 0;
+    }
+    const position = index.ownerIds().has(ownerId)
+      ? await index.ask(systemClient, ownerId, "scrubSome", current.position)
+      : undefined;
+    if (position !== undefined) current.position = position;
+    else {
+      delete current.position;
+      current.ownerIds.pop();
+    }
+    return restFactor * (clock.monotonicMs() - startedAtMs);
+  });
+}
