@@ -17,17 +17,26 @@ export class DriveRequests {
   async callService(connection: Connection, method: string, message: object): Promise<string> {
     const headers = `${this.#authorization}Content-Type: application/json\r\n`;
     const body = [Buffer.from(JSON.stringify(message))];
-    return (await connection.send({ method: "POST", target: `/${method}`, headers, body, isBodyKept: true })).body.toString();
+    return (
+      await connection.send({ method: "POST", target: `/${method}`, headers, body, isBodyKept: true })
+    ).body.toString();
   }
 
   async idOf(connection: Connection, path: string): Promise<string> {
-    return (JSON.parse(await this.call(connection, "GetEntry", { path })) as { entry: { entryId: string } }).entry.entryId;
+    return (JSON.parse(await this.call(connection, "GetEntry", { path })) as { entry: { entryId: string } }).entry
+      .entryId;
   }
 
   /** Creates or replaces a file, and returns its id. */
   async upload(connection: Connection, parentId: string, name: string, body: readonly Uint8Array[]): Promise<string> {
     const target = `/api/v1/files?parent=${parentId}&name=${name}&conflict=replace`;
-    const response = await connection.send({ method: "PUT", target, headers: this.#authorization, body, isBodyKept: true });
+    const response = await connection.send({
+      method: "PUT",
+      target,
+      headers: this.#authorization,
+      body,
+      isBodyKept: true,
+    });
     return (JSON.parse(response.body.toString()) as { entryId: string }).entryId;
   }
 

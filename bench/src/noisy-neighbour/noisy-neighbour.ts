@@ -76,7 +76,8 @@ export async function measureNoisyNeighbour({ attacks, scale, hasProcesses }: No
     await scene.hostile.drive.purgeEntry({ entryId: entry?.entryId ?? 0n });
   }
   const { text, areGoalsMet } = judge({ quiet: quiet.samples, noisy: noisy.samples, growthMebibytes });
-  const load = ({ cpuMs, durationMs }: Phases) => `${(cpuMs / 1000).toFixed(1)} s in ${Math.round(durationMs / 1000)} s`;
+  const load = ({ cpuMs, durationMs }: Phases) =>
+    `${(cpuMs / 1000).toFixed(1)} s in ${Math.round(durationMs / 1000)} s`;
   console.log(`\n${text}\n\nProcessor time of the cluster: ${load(quiet)} quiet, ${load(noisy)} noisy.`);
   console.log(`${describeMachine()}. ${describeSteal()}${scale === 1 ? "" : ` Times were scaled by ${scale}.`}\n`);
   for (const outcome of [...scene.outcomes.keys()].sort()) console.log(`- ${outcome} (${scene.outcomes.get(outcome)})`);

@@ -18,7 +18,15 @@ export { decodeBucketDigests, encodeBucketDigests } from "./bucket-digests.ts";
 export { ByteReader } from "./byte-reader.ts";
 export { ByteWriter } from "./byte-writer.ts";
 export { compareBytes, concatBytes, equalBytes, fromHex, joinBytes, plainBytes, toHex } from "./bytes.ts";
-export { accountClient, anonymousClient, linkClient, networkOf, systemClient, topLevelOf, type ClientId } from "./client-id.ts";
+export {
+  accountClient,
+  anonymousClient,
+  linkClient,
+  networkOf,
+  systemClient,
+  topLevelOf,
+  type ClientId,
+} from "./client-id.ts";
 export { ClientTree } from "./client-tree.ts";
 export { FairQueue, type FairQueueLimits } from "./fair-queue.ts";
 export { compile } from "./compile.ts";

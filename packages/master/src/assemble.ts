@@ -82,12 +82,10 @@ export function assemble(core: Core): MasterDeps {
   const issuer = ports.certificates?.issuer;
   const { snapshots } = stateMachine;
   const backups = { backup: ports.backup, snapshots, gate: common.gate, members, clock: clusterClock };
-  const listings = new ListingSnapshots({ ...ports, store });
-  const scheduler = new ClientScheduler(ports);
-  const queryDeps = { ...common, ...views, clocks, progress, fleetProgress, history, guard, listings, scheduler };
+  const perClient = { listings: new ListingSnapshots({ ...ports, store }), scheduler: new ClientScheduler(ports) };
   const services = [
-    createCommandService({ ...common, store, scheduler, guarded: guard.guard(submitter), freedSpace }),
-    ...createQueryServices(core, queryDeps),
+    createCommandService({ ...common, ...perClient, store, guarded: guard.guard(submitter), freedSpace }),
+    ...createQueryServices(core, { ...common, ...views, ...perClient, clocks, progress, fleetProgress, history, guard }),
     createWatchService(feed),
     createFleetControlService({ ...views, raft, store, leadership, sendCommand }),
     createFsckService({ ...ports, ...common, store, copySets, search }),
@@ -103,7 +101,7 @@ export function assemble(core: Core): MasterDeps {
     staging: common.staging,
     fleet,
     feed,
-    listings,
+    listings: perClient.listings,
     observer,
     machines: common.machines,
     guard,

@@ -48,7 +48,8 @@ export class Backlogs {
   /** The owner whose files get a step now; undefined if it is due for nobody. */
   next(step: Step, nowMs: number): number | undefined {
     const isDue = (ownerId: number) => this.#dueAtMsOf(ownerId, step, nowMs) <= nowMs;
-    for (const [ownerId, untilMs] of this.#freshUntilMs) if (untilMs + turnMs < nowMs) this.#freshUntilMs.delete(ownerId);
+    for (const [ownerId, untilMs] of this.#freshUntilMs)
+      if (untilMs + turnMs < nowMs) this.#freshUntilMs.delete(ownerId);
     const [freshId] = [...this.#freshUntilMs].find(([id, untilMs]) => untilMs >= nowMs && isDue(id)) ?? [];
     if (freshId !== undefined) {
       if (this.#freshUntilMs.get(freshId) === Infinity) this.#freshUntilMs.set(freshId, nowMs + freshMs);

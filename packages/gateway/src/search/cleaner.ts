@@ -80,7 +80,9 @@ export class Cleaner {
   /** For one page of the owner's files. Returns where the next begins; undefined after the last. */
   async #removeGone(ownerId: number, afterEntryId: number): Promise<number | undefined> {
     const { index, masters, signal } = this.#deps;
-    const entryIds = (await index.ask(systemClient, ownerId, "files", { afterEntryId, limit: pageFiles })).map((one) => one.entryId);
+    const entryIds = (await index.ask(systemClient, ownerId, "files", { afterEntryId, limit: pageFiles })).map(
+      (one) => one.entryId,
+    );
     const request = create(ListFileVersionsRequestSchema, { entryIds: entryIds.map(BigInt) });
     const files = entryIds.length === 0 ? [] : (await masters.queries.listFileVersions(request, { signal })).files;
     const kept = files.filter(

@@ -13,8 +13,15 @@ import { backgroundWork, type IndexerDeps, type WorkDeps } from "./background-wo
 import { Backlogs } from "./backlogs.ts";
 import { Cleaner } from "./cleaner.ts";
 import { firstStepOf } from "./core/first-step.ts";
-import { createScrubber, firstScrubMs } from "./scrubber.ts";
-import { resumeShare, type Backlog, type IndexedFile, type SearchIndex, type Step, type Version } from "./search-index.ts";
+import { createScrubber } from "./scrubber.ts";
+import {
+  resumeShare,
+  type Backlog,
+  type IndexedFile,
+  type SearchIndex,
+  type Step,
+  type Version,
+} from "./search-index.ts";
 import { readBatch } from "./text-reader.ts";
 
 type ChangedFile = IndexedFile & { readonly ownerId: number };
@@ -61,7 +68,7 @@ export class Indexer {
     this.index = deps.index;
     this.#deps = { ...deps, signal: this.#stopping.signal };
     this.#cleaner = new Cleaner(this.#deps);
-    this.#scrubbing = createScrubber(this.#deps);
+    this.#scrubbing = createScrubber(this.#deps, () => this.#isOpen);
     this.#noting = backgroundWork(this.#deps, 1000, () => this.#noteSome());
     this.#reading = backgroundWork(this.#deps, 1500, () => this.#readSome(["text"]));
     this.#readingSlowly = backgroundWork(this.#deps, 30_000, () => this.#readSome(["slow"]));
@@ -69,10 +76,12 @@ export class Indexer {
       this.#readSome(this.#hasOcr ? ["retry", "scan"] : ["retry"]),
     );
     deps.feed.listen((message) => this.#onMessage(message));
-    for (const work of this.#works()) work.start(work === this.#scrubbing ? firstScrubMs : 0);
+    for (const work of this.#works()) work.start();
     const gauge = (name: string, help: string) => deps.metrics.gauge({ name: `holdfast_search_${name}`, help });
     deps.metrics.beforeRender(() => {
-      gauge("index_full", "1 while the search index has no room for more files of its largest owners.").set(Number(this.#ownerBytesMax < Infinity));
+      gauge("index_full", "1 while the search index has no room for more files of its largest owners.").set(
+        Number(this.#ownerBytesMax < Infinity),
+      );
       gauge("index_walking", "1 while the search index is compared with all files.").set(
         Number(this.#walk !== undefined),
       );
@@ -227,6 +236,7 @@ export class Indexer {
     };
     await this.index.open(clusterId, { onBacklog, onLost });
     this.#isOpen = true;
+    this.#scrubbing.wake();
     this.#compareAll();
   }
 

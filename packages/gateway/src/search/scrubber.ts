@@ -1,21 +1,20 @@
 import { systemClient } from "@holdfast/base";
-import type { OnDemandWork } from "@holdfast/runtime";
+import { untilWoken, type OnDemandWork } from "@holdfast/runtime";
 import { backgroundWork, type WorkDeps } from "./background-work.ts";
 import type { ScrubPosition } from "./search-index.ts";
 
-const minuteMs = 60_000;
-/** The first pass begins this long after the gateway has started. */
-export const firstScrubMs = minuteMs;
 /** The pause between two passes is at least this long. */
-const pauseMsMin = 60 * minuteMs;
+const pauseMsMin = 3_600_000;
 /** A pass rests this many times as long as each step took, and the pause after it is at least as long as the pass. */
 const restFactor = 19;
+/** A step that took long has mostly waited for the index process. */
+const restMsMax = 2000;
 
 /**
  * Periodically verifies the index of every owner, because SQLite has no checksums and a flipped bit can hide a word. The
- * index deletes a file that fails, and the indexer then rebuilds it.
+ * index deletes a file that fails, and the indexer then rebuilds it. Wake it when the index has been opened.
  */
-export function createScrubber(deps: WorkDeps): OnDemandWork {
+export function createScrubber(deps: WorkDeps, isOpen: () => boolean): OnDemandWork {
   const { index, clock, metrics } = deps;
   const passes = metrics.counter({
     name: "holdfast_search_scrubs_total",
@@ -24,6 +23,7 @@ export function createScrubber(deps: WorkDeps): OnDemandWork {
   let pass: { readonly ownerIds: number[]; readonly startedAtMs: number; position?: ScrubPosition } | undefined;
   let nextPassAtMs = 0;
   return backgroundWork(deps, 10_000, async () => {
+    if (!isOpen()) return untilWoken;
     const startedAtMs = clock.monotonicMs();
     if (startedAtMs < nextPassAtMs) return nextPassAtMs - startedAtMs;
     const current = (pass ??= { ownerIds: [...index.ownerIds()], startedAtMs });
@@ -42,6 +42,6 @@ export function createScrubber(deps: WorkDeps): OnDemandWork {
       delete current.position;
       current.ownerIds.pop();
     }
-    return restFactor * (clock.monotonicMs() - startedAtMs);
+    return Math.min(restMsMax, restFactor * (clock.monotonicMs() - startedAtMs));
   });
 }

@@ -91,7 +91,9 @@ function judge({ requester, request, query }: Search, files: readonly Version[],
 /** All hits after a rank, the best first, in batches. */
 function hitsAfter({ indexer: { index }, ownerIds, query, requester }: Search, rank: Rank): AsyncGenerator<Hit[]> {
   const ask = async (ownerId: number, after: Rank, limit: number) =>
-    index.ownerIds().has(ownerId) ? index.ask(clientOf(requester.caller), ownerId, "hits", { phrases: query.phrases, after, limit }) : [];
+    index.ownerIds().has(ownerId)
+      ? index.ask(clientOf(requester.caller), ownerId, "hits", { phrases: query.phrases, after, limit })
+      : [];
   return hitBatches(ask, { ownerIds, after: rank, signal: requester.scope.signal });
 }
 

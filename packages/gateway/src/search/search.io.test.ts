@@ -1,8 +1,8 @@
 import { rm, writeFile } from "node:fs/promises";
-import { must } from "@holdfast/base";
+import { must, systemClient } from "@holdfast/base";
 import { IndexState, type SearchResponse } from "@holdfast/proto/drive/v1/drive";
 import { SortKey } from "@holdfast/proto/master/v1/master";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import type { Caller } from "../fs/ports.ts";
 import { Requester } from "../fs/requester.ts";
 import { scanMark, startSearchingGateway, type SearchingGateway } from "../testing/searching-gateway.ts";
@@ -125,7 +125,7 @@ test("a file that its owner can't open, as below a delete marker, is not tried f
   const [ownerId, entryId] = [Number(edge.caller.userId), 1e9];
   const late = { entryId, versionId: 1, extension: "txt", sha256: new Uint8Array(), step: "text" } as const;
   await index.change(ownerId, "note", [late]);
-  await expect.poll(() => index.ask(ownerId, "files", { afterEntryId: entryId - 1, limit: 1 }), patiently).toEqual([]);
+  await expect.poll(() => index.ask(systemClient, ownerId, "files", { afterEntryId: entryId - 1, limit: 1 }), patiently).toEqual([]);
 });
 
 test("files follow their owner: into a team folder, by a transfer, and to an heir", async () => {
@@ -160,18 +160,19 @@ test("an index that is damaged or has vanished is rebuilt, and meanwhile names a
 });
 
 test("the scrub finds a flipped bit that hides a word, and the index is rebuilt", async () => {
-  await edge.write("rare.txt", "qpangolin");
-  expect(await edge.names("qpangolin")).toEqual(["rare.txt"]);
-  const switchOn = await edge.switchOff();
-  for (const [file, bytes] of await edge.indexFiles())
+  const own = await startSearchingGateway();
+  onTestFinished(() => own.stop());
+  await own.write("rare.txt", "qpangolin");
+  expect(await own.names("qpangolin")).toEqual(["rare.txt"]);
+  const switchOn = await own.switchOff();
+  for (const [file, bytes] of await own.indexFiles())
     await writeFile(file, bytes.replaceAll("pangolin", "pangomin"), "latin1");
+  own.slowNames.add("rare.txt");
   await switchOn();
-  expect(await edge.names("qpangolin")).toEqual([]);
-  edge.heldNames.add("rare.txt");
-  SCRUB
-  await edge.search({ text: "qpangolin" }, undefined, IndexState.FILLING);
-  edge.heldNames.clear();
-  expect(await edge.names("qpangolin")).toEqual(["rare.txt"]);
+  await expect.poll(() => own.jobs, patiently).toEqual(["text rare.txt", "text rare.txt"]);
+  expect((await own.api().search({ text: "qpangolin" })).indexState).toBe(IndexState.FILLING);
+  own.slowNames.clear();
+  expect(await own.names("qpangolin")).toEqual(["rare.txt"]);
 });
 
 test("after a restart only what has changed is read, and what was deleted meanwhile is erased", async () => {

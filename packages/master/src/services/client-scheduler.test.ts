@@ -90,6 +90,8 @@ test("a full queue refuses only the flooding client, and cancelled calls are ski
   const settled = Promise.allSettled([cancelled, ...flood]);
   expect(await world.work(other, 1)).toBe(101);
   world.runTimers();
-  const refusals = (await settled).flatMap((result): unknown[] => (result.status === "rejected" ? [result.reason] : []));
+  const refusals = (await settled).flatMap((result): unknown[] =>
+    result.status === "rejected" ? [result.reason] : [],
+  );
   expect(refusals).toMatchObject([{ kind: "cancelled" }, { kind: "tooBusy" }]);
 });

@@ -107,7 +107,8 @@ export class ClientScheduler {
     const { promise, resolve, reject } = Promise.withResolvers<T>();
     const start = (): void => {
       try {
-        if (context.signal.aborted) throw new HoldfastError("cancelled", "The request was cancelled before it started.");
+        if (context.signal.aborted)
+          throw new HoldfastError("cancelled", "The request was cancelled before it started.");
         resolve(this.#start(kind, share, work));
       } catch (error) {
         reject(error);

@@ -1,5 +1,13 @@
 import { create } from "@bufbuild/protobuf";
-import { anonymousClient, formatBytes, HoldfastError, isHoldfastError, makingRoomMessage, type ClientId, type Principal } from "@holdfast/base";
+import {
+  anonymousClient,
+  formatBytes,
+  HoldfastError,
+  isHoldfastError,
+  makingRoomMessage,
+  type ClientId,
+  type Principal,
+} from "@holdfast/base";
 import {
   CommandService,
   ContentComparisonSchema,
@@ -147,7 +155,9 @@ export function createCommandService(options: CommandServiceOptions): ServedServ
         throw new HoldfastError("denied", "A node may not store files. Nothing was changed.");
       const requests = requestsOfGroup(group);
       const executeAll = () => Promise.allSettled(submitter.inOneEntry(() => requests.map(execute)));
-      return answerOfGroup(await scheduler.run("command", { client: clientOfCommand(requests[0]), context }, executeAll));
+      return answerOfGroup(
+        await scheduler.run("command", { client: clientOfCommand(requests[0]), context }, executeAll),
+      );
     },
   });
 }

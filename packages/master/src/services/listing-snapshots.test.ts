@@ -21,7 +21,9 @@ it("snapshots are closed after the last page, an error or a silence, when there 
   const second = await snapshots.read(client, await begin(), more);
   expect(openCount).toBe(1);
   await snapshots.read(client, second.snapshotId, async () => create(ListFolderResponseSchema));
-  await expect(snapshots.read(client, await begin(), () => Promise.reject(new Error("failed")))).rejects.toThrow("failed");
+  await expect(snapshots.read(client, await begin(), () => Promise.reject(new Error("failed")))).rejects.toThrow(
+    "failed",
+  );
   expect(openCount).toBe(0);
   const ofOther = await snapshots.read(accountClient(2), undefined, more);
   for (let count = 0; count < 40; count++) await begin();

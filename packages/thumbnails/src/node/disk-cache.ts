@@ -124,7 +124,11 @@ export class DiskCache implements CachedOrigins {
 
   #keep(key: string, kept: Kept): void {
     this.#kept.set(key, kept);
-    this.#byOwner.set(key, kept.origin === undefined ? systemClient : accountClient(kept.origin.ownerId), kept.sizeBytes);
+    this.#byOwner.set(
+      key,
+      kept.origin === undefined ? systemClient : accountClient(kept.origin.ownerId),
+      kept.sizeBytes,
+    );
   }
 
   #forget(key: string): void {

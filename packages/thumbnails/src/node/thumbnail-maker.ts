@@ -70,7 +70,10 @@ export class ThumbnailMaker implements Thumbnails {
   readonly #upkeep: Timer;
   #capabilities: { readonly found: Promise<Capabilities>; readonly untilMs: number } | undefined;
   /** By owner, oldest first. */
-  readonly #lastPages = new Map<string, { readonly key: string; readonly outcome: Outcome; readonly untilMs: number }>();
+  readonly #lastPages = new Map<
+    string,
+    { readonly key: string; readonly outcome: Outcome; readonly untilMs: number }
+  >();
   #unavailableUntilMs = -Infinity;
 
   constructor(deps: MakerDeps) {
@@ -250,7 +253,8 @@ export class ThumbnailMaker implements Thumbnails {
     const { cache, clock, limits } = this.#deps;
     const unusedSinceMs = clock.monotonicMs() - limits.idleMsMax;
     while ((this.#idle[0]?.sinceMs ?? Infinity) < unusedSinceMs) this.#idle.shift()?.worker.kill();
-    for (const [owner, { untilMs }] of this.#lastPages) if (untilMs <= clock.monotonicMs()) this.#lastPages.delete(owner);
+    for (const [owner, { untilMs }] of this.#lastPages)
+      if (untilMs <= clock.monotonicMs()) this.#lastPages.delete(owner);
     void cache.trim();
     this.#meter.cache(cache.usedBytes);
   }

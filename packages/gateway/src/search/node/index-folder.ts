@@ -3,7 +3,14 @@ import path from "node:path";
 import { HoldfastError, masterReserveBytes, systemClient, type ClientId } from "@holdfast/base";
 import type { Gauge, Logger, Metrics } from "@holdfast/observability";
 import type { Timers } from "@holdfast/runtime";
-import { resumeShare, type Backlog, type IndexChanges, type IndexListener, type IndexQueries, type SearchIndex } from "../search-index.ts";
+import {
+  resumeShare,
+  type Backlog,
+  type IndexChanges,
+  type IndexListener,
+  type IndexQueries,
+  type SearchIndex,
+} from "../search-index.ts";
 import { IndexProcess, type IndexCall } from "./index-process.ts";
 
 /** Raise it when files are read, cut into words or stored differently. Everything is then read again. */

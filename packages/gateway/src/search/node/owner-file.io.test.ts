@@ -132,14 +132,18 @@ function scrub(file: OwnerFile): void {
 
 test("the scrub accepts a healthy index, including long, replaced and wordless texts", () => {
   fill(["old words", "more of them"]);
-  fill([Array.from({ length: 5000 }, (_, number) => `w${number % 700}`).join(" "), "!?", 'a "b" 山田 Straße ｶﾞｽ \u0640'], 2);
+  fill(
+    [Array.from({ length: 5000 }, (_, number) => `w${number % 700}`).join(" "), "!?", 'a "b" 山田 Straße ｶﾞｽ \u0640'],
+    2,
+  );
   expect(() => scrub(index)).not.toThrow();
 });
 
 test("the scrub finds every flipped bit in the words, texts and versions that changes an answer", () => {
   const versionId = 0x5a6b7c;
   fill(["quokka eats leaves", "wombat eats roots roots"], versionId);
-  const answers = () => JSON.stringify(["quokka", '"eats roots"', "eats", "wombat"].map((text) => excerpts(text, found(text), versionId)));
+  const answers = () =>
+    JSON.stringify(["quokka", '"eats roots"', "eats", "wombat"].map((text) => excerpts(text, found(text), versionId)));
   const [file, healthyAnswers] = [path.join(folder, "1.sqlite"), answers()];
   const healthy = readFileSync(file);
   const places = [

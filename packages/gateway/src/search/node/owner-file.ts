@@ -112,7 +112,10 @@ export class OwnerFile implements IndexQueries, IndexChanges, Disposable {
     return this.#atomically(() => {
       let { entryId, tokenOffset } = position;
       for (let leftCount = scrubStepTokens; leftCount > 0;) {
-        const nextId = this.#value<number>("SELECT entry_id FROM texts WHERE entry_id >= ? ORDER BY entry_id LIMIT 1", entryId);
+        const nextId = this.#value<number>(
+          "SELECT entry_id FROM texts WHERE entry_id >= ? ORDER BY entry_id LIMIT 1",
+          entryId,
+        );
         if (nextId === undefined) return undefined;
         if (nextId !== entryId) [entryId, tokenOffset] = [nextId, 0];
         const tokens = tokensOf(this.#textOf(entryId)).split(" ");
