@@ -82,10 +82,10 @@ export function assemble(core: Core): MasterDeps {
   const issuer = ports.certificates?.issuer;
   const { snapshots } = stateMachine;
   const backups = { backup: ports.backup, snapshots, gate: common.gate, members, clock: clusterClock };
-  const perClient = { listings: new ListingSnapshots({ ...ports, store }), scheduler: new ClientScheduler(ports) };
+  const listings = new ListingSnapshots({ ...ports, store });
   const services = [
-    createCommandService({ ...common, ...perClient, store, guarded: guard.guard(submitter), freedSpace }),
-    ...createQueryServices(core, { ...common, ...views, ...perClient, clocks, progress, fleetProgress, history, guard }),
+    createCommandService({ ...common, store, guarded: guard.guard(submitter), freedSpace }),
+    ...createQueryServices(core, { ...common, ...views, clocks, progress, fleetProgress, history, guard, listings }),
     createWatchService(feed),
     createFleetControlService({ ...views, raft, store, leadership, sendCommand }),
     createFsckService({ ...ports, ...common, store, copySets, search }),
@@ -101,7 +101,7 @@ export function assemble(core: Core): MasterDeps {
     staging: common.staging,
     fleet,
     feed,
-    listings: perClient.listings,
+    listings,
     observer,
     machines: common.machines,
     guard,
@@ -154,6 +154,7 @@ function createCommon({ config, ports, store, packs, stateMachine, raft }: Core)
     submitter,
     commitTimes,
     gate: new ReadGate(raft),
+    scheduler: new ClientScheduler(ports),
     planInPlace: (skippedPackIds = []) =>
       planInPlace(tables, {
         packs: packs.packs() ?? [],

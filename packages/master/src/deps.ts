@@ -30,6 +30,7 @@ import type { FleetObserver } from "./observed/fleet-observer.ts";
 import type { leadershipOf } from "./observed/leadership.ts";
 import type { MachineObserver } from "./observed/machine-observer.ts";
 import type { ChangeFeed } from "./projections/change-feed.ts";
+import type { ClientScheduler } from "./services/client-scheduler.ts";
 import type { ListingSnapshots } from "./services/listing-snapshots.ts";
 import type { NameIndex } from "./projections/search/name-index.ts";
 import type { BackupPorts } from "./services/backup-service.ts";
@@ -79,6 +80,7 @@ export interface Common {
   readonly submitter: CommandHandler;
   readonly commitTimes: CommitTimes;
   readonly gate: ReadGate;
+  readonly scheduler: ClientScheduler;
   readonly staging: StagingController;
   /** What compaction can do now for nodes that are low on space, without the packs to skip. */
   readonly planInPlace: (skippedPackIds?: readonly number[]) => InPlacePlan;

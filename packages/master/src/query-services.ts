@@ -14,7 +14,6 @@ import { readerOf } from "./domain/store/tables.ts";
 import type { History } from "./history/history.ts";
 import { masterNames } from "./master-names.ts";
 import { cached } from "./services/cached.ts";
-import type { ClientScheduler } from "./services/client-scheduler.ts";
 import { createClusterStatus, type ClusterStatus } from "./services/cluster-status.ts";
 import { createFleetQueryService } from "./services/fleet-query-service.ts";
 import { createPlaceRanker } from "./services/fleet/rank-places.ts";
@@ -32,7 +31,6 @@ interface QueryDeps extends Omit<Common, "submitter"> {
   readonly history: History;
   readonly guard: DiskGuard;
   readonly listings: ListingSnapshots;
-  readonly scheduler: ClientScheduler;
 }
 
 /** How this master sees itself and the other masters. */

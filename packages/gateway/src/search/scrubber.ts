@@ -3,9 +3,9 @@ import { untilWoken, type OnDemandWork } from "@holdfast/runtime";
 import { backgroundWork, type WorkDeps } from "./background-work.ts";
 import type { ScrubPosition } from "./search-index.ts";
 
-/** The pause between two passes is at least this long. */
-const pauseMsMin = 3_600_000;
-/** A pass rests this many times as long as each step took, and the pause after it is at least as long as the pass. */
+/** The pause between two passes is a multiple of the duration of a pass, and has a minimum. */
+const [pauseFactor, pauseMsMin] = [3, 3_600_000];
+/** A pass rests this many times as long as each step took. */
 const restFactor = 19;
 /** A step that took long has mostly waited for the index process. */
 const restMsMax = 2000;
@@ -31,7 +31,7 @@ export function createScrubber(deps: WorkDeps, isOpen: () => boolean): OnDemandW
     if (ownerId === undefined) {
       passes.add();
       pass = undefined;
-      nextPassAtMs = startedAtMs + Math.max(pauseMsMin, startedAtMs - current.startedAtMs);
+      nextPassAtMs = startedAtMs + Math.max(pauseMsMin, pauseFactor * (startedAtMs - current.startedAtMs));
       return 0;
     }
     const position = index.ownerIds().has(ownerId)

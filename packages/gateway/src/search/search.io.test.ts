@@ -125,7 +125,9 @@ test("a file that its owner can't open, as below a delete marker, is not tried f
   const [ownerId, entryId] = [Number(edge.caller.userId), 1e9];
   const late = { entryId, versionId: 1, extension: "txt", sha256: new Uint8Array(), step: "text" } as const;
   await index.change(ownerId, "note", [late]);
-  await expect.poll(() => index.ask(systemClient, ownerId, "files", { afterEntryId: entryId - 1, limit: 1 }), patiently).toEqual([]);
+  await expect
+    .poll(() => index.ask(systemClient, ownerId, "files", { afterEntryId: entryId - 1, limit: 1 }), patiently)
+    .toEqual([]);
 });
 
 test("files follow their owner: into a team folder, by a transfer, and to an heir", async () => {

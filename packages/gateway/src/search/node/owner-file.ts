@@ -25,7 +25,7 @@ const twinOfFile = `
 /** Pages of 4 KiB that one step of erasing writes: some tens of milliseconds. */
 const erasePages = 250;
 /** Tokens that one step of a scrub looks up, and how many of them form one query. A step takes some tens of milliseconds. */
-const [scrubStepTokens, scrubPhraseTokens] = [4000, 200];
+const [scrubStepTokens, scrubPhraseTokens] = [1000, 200];
 
 type Request<N extends keyof (IndexQueries & IndexChanges)> = Parameters<(IndexQueries & IndexChanges)[N]>[0];
 
@@ -33,6 +33,8 @@ type Request<N extends keyof (IndexQueries & IndexChanges)> = Parameters<(IndexQ
 export class OwnerFile implements IndexQueries, IndexChanges, Disposable {
   readonly #database: DatabaseSync;
   readonly #statements = new Map<string, StatementSync>();
+  /** The text that is being scrubbed. A long one takes many steps. */
+  #scrubbed: { readonly entryId: number; readonly tokens: readonly string[] } | undefined;
   readonly #matcher: Matcher = {
     all: (match) => this.#numbers("SELECT rowid value FROM words WHERE words MATCH ? ORDER BY rowid", match),
     last: (...values) =>
@@ -118,7 +120,9 @@ export class OwnerFile implements IndexQueries, IndexChanges, Disposable {
         );
         if (nextId === undefined) return undefined;
         if (nextId !== entryId) [entryId, tokenOffset] = [nextId, 0];
-        const tokens = tokensOf(this.#textOf(entryId)).split(" ");
+        if (this.#scrubbed?.entryId !== entryId)
+          this.#scrubbed = { entryId, tokens: tokensOf(this.#textOf(entryId)).split(" ") };
+        const { tokens } = this.#scrubbed;
         const checked = tokens.slice(tokenOffset, tokenOffset + leftCount);
         this.#requireFound(entryId, checked);
         leftCount -= Math.max(checked.length, scrubPhraseTokens / 10);
@@ -235,6 +239,7 @@ export class OwnerFile implements IndexQueries, IndexChanges, Disposable {
   }
 
   #removeText(entryId: number): void {
+    this.#scrubbed = undefined;
     if (this.#run("DELETE FROM texts WHERE entry_id = ?", entryId) === 0) return;
     this.#run("DELETE FROM words WHERE rowid = ?", entryId);
     this.#database.exec("PRAGMA user_version = 1");
