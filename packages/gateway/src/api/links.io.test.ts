@@ -238,7 +238,10 @@ test("line 18: uploads resume, are their visitor's own, and end at the limit of 
   ]).toEqual([200, 404, 507]);
   for (const method of ["GetUpload", "AbortUpload", "CommitUpload"])
     expect((await ilvo.call(method, { uploadId, sizeBytes: 6 })).status).toBe(404);
-  expect((await drive.listUploads({})).uploads).toEqual([]);
+  expect((await drive.listUploads({})).uploads).toMatchObject([
+    { name: "a.txt", linkId, storedBytes: 6n },
+    { name: "b", linkId },
+  ]);
   expect((await jonna.call("GetUpload", { uploadId })).json["upload"]).toMatchObject({ parts: [{ lengthBytes: 6 }] });
   expect((await jonna.call("CommitUpload", { uploadId, sizeBytes: 6 })).json["entry"]).toMatchObject({ name: "a.txt" });
   expect([(await ilvo.put("d", "12345")).status, await part(ilvo, otherId, "1234")]).toEqual([507, 200]);

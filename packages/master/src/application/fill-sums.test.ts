@@ -2,6 +2,7 @@ import { createMemoryStore } from "@holdfast/runtime/sim";
 import { describe, expect, it } from "vitest";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { decideContinuePurge } from "../domain/files/entries/decide-purge.ts";
+import { rowBytes } from "../domain/files/usage/metadata.ts";
 import { orderedPage } from "../domain/store/ordered-index.ts";
 import { isDerivedKey, readerOf } from "../domain/store/tables.ts";
 import { uploadsOfUserSet } from "../domain/files/uploads/state.ts";
@@ -47,13 +48,20 @@ describe("sums of used space", () => {
       bytes: 2 * largeFileBytesMin + 10,
       oldBytes: largeFileBytesMin + 1000,
       folderCount: 3,
+      metadataBytes: 192 * rowBytes,
     };
     expect([sums(rootId), sums(folder)]).toEqual([both, { ...both, folderCount: 1 }]);
     world.must(startUpload({ userId, parentId: rootId, name: "u", uploadId: "a".repeat(32), partSizeBytes: 1024 }));
 
     world.must(moveEntry({ userId, entryId: inner, targetParentId: other }));
-    const moved = { fileCount: 1, bytes: 2 * largeFileBytesMin, oldBytes: largeFileBytesMin + 1000, folderCount: 1 };
-    const left = { fileCount: 1, bytes: 10, oldBytes: 0, folderCount: 0 };
+    const moved = {
+      fileCount: 1,
+      bytes: 2 * largeFileBytesMin,
+      oldBytes: largeFileBytesMin + 1000,
+      folderCount: 1,
+      metadataBytes: 192 * rowBytes,
+    };
+    const left = { fileCount: 1, bytes: 10, oldBytes: 0, folderCount: 0, metadataBytes: 0 };
     expect([sums(rootId), sums(folder), sums(other)]).toEqual([both, left, moved]);
     let [kept, filled] = await sumsBothWays(world);
     expect(kept).toEqual(filled);

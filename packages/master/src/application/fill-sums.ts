@@ -2,10 +2,12 @@ import type { KeyValueStore } from "@holdfast/runtime";
 import type { EntryRecord } from "../domain/files/entries/entry-record.ts";
 import { isGone } from "../domain/files/entries/lookup.ts";
 import { entryKind, entryTable } from "../domain/files/entries/state.ts";
-import { uploadExpiryKey, uploadsOfUserSet, uploadTable } from "../domain/files/uploads/state.ts";
+import { uploadExpiryKey, uploadMetadataTable, uploadsOfUserSet, uploadTable } from "../domain/files/uploads/state.ts";
+import { updateUploadTotals } from "../domain/files/uploads/totals.ts";
+import { folderMetadataBytes } from "../domain/files/usage/metadata.ts";
 import { folderSumsTable, sumsFilledTable, trashSumsTable, type SumsRecord } from "../domain/files/usage/state.ts";
 import { addSums, noSums, noteFileSize, setSums, sumsOf } from "../domain/files/usage/sums.ts";
-import { orderedInsert } from "../domain/store/ordered-index.ts";
+import { orderedCursorTable, orderedFamily, orderedInsert, orderedNodeTable } from "../domain/store/ordered-index.ts";
 import { readerOf, tablesOf, type TableReader } from "../domain/store/tables.ts";
 import { tableRange } from "./table-range.ts";
 import { WriteBuffer } from "./write-buffer.ts";
@@ -14,7 +16,7 @@ const batchRowsMax = 1024;
 
 /** Whether the tables contain the sums of `domain/usage`. Tables of earlier releases lack some or all. */
 export function areSumsFilled(tables: TableReader): boolean {
-  return tables.get(sumsFilledTable, [])?.hasCounts === true;
+  return tables.get(sumsFilledTable, [])?.hasMetadata === true;
 }
 
 /**
@@ -31,6 +33,7 @@ export async function fillSums(store: KeyValueStore): Promise<void> {
   for await (const [[entryId], entry] of tableRange(store, entryTable)) {
     if (entry.kind === entryKind.folder) {
       folders.set(entryId, entry);
+      add(direct, entryId, { metadataBytes: folderMetadataBytes(reader, entryId, entry) });
       if (entry.parentId !== 0) add(direct, entry.parentId, { folderCount: 1 });
       else if (entry.trashedAtMs > 0 && !isGone(reader, entry)) add(trashes, entry.ownerId, { folderCount: 1 });
       continue;
@@ -49,13 +52,26 @@ export async function fillSums(store: KeyValueStore): Promise<void> {
     await output.passOn();
   }
   for (const [ownerId, sums] of trashes) setSums(output.tables, trashSumsTable, ownerId, sums);
-  for await (const [[uploadId], { ownerId, expiresAtMs }] of tableRange(store, uploadTable)) {
+  await clearUploadTotals(store, output);
+  for await (const [[uploadId], upload] of tableRange(store, uploadTable)) {
+    const { ownerId, expiresAtMs } = upload;
     if (expiresAtMs > 0)
       orderedInsert(output.tables, uploadsOfUserSet(ownerId), uploadExpiryKey(expiresAtMs, uploadId));
+    updateUploadTotals(output.tables, uploadId, undefined, upload);
     await output.passOn();
   }
-  output.tables.set(sumsFilledTable, [], { hasCounts: true });
+  output.tables.set(sumsFilledTable, [], { hasCounts: true, hasMetadata: true });
   await output.finish();
+}
+
+/** An earlier release may have ended uploads since the last computation, without updating these rows. */
+async function clearUploadTotals(store: KeyValueStore, output: BatchedOutput): Promise<void> {
+  const prefix: [number] = [orderedFamily.linkUploads];
+  for await (const [key] of tableRange(store, uploadMetadataTable)) output.tables.delete(uploadMetadataTable, key);
+  for await (const [key] of tableRange(store, orderedNodeTable, { prefix }))
+    output.tables.delete(orderedNodeTable, key);
+  for await (const [key] of tableRange(store, orderedCursorTable, { prefix }))
+    output.tables.delete(orderedCursorTable, key);
 }
 
 function add(sums: Map<number, SumsRecord>, id: number, change: Partial<SumsRecord>): void {

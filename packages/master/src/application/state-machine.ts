@@ -3,6 +3,7 @@ import type { Logger } from "@holdfast/observability";
 import type { CommittedEntry, LogIndex, SnapshotSupport, StateMachine, StateSnapshot } from "@holdfast/raft";
 import type { KeyValueStore } from "@holdfast/runtime";
 import { dataFormat, formatOfEntry, formatOfLevel, formatOfRows, levelZeroFormat } from "../data-format/data-format.ts";
+import { featureLevels, hasLevel } from "../domain/kernel/feature-level.ts";
 import { progressTable } from "../domain/kernel/state.ts";
 import { readerOf, tablesOf } from "../domain/store/tables.ts";
 import type { StateHashes } from "./state-hashes.ts";
@@ -57,6 +58,7 @@ export class ProjectionsStateMachine implements StateMachine {
   private readonly options: ProjectionsOptions;
   private readonly listeners = new Set<AppliedListener>();
   private readonly replacedListeners = new Set<ReplacedListener>();
+  private hasFilledSums = false;
   private readonly writtenListeners: (() => void)[] = [];
   private readonly voids = new Set<number>();
   readonly snapshots?: SnapshotSupport;
@@ -78,6 +80,7 @@ export class ProjectionsStateMachine implements StateMachine {
         replacing.forget();
         this.applied = index;
         this.voids.clear();
+        this.hasFilledSums = false;
         for (const listener of this.replacedListeners) listener(index);
         for (const listener of this.writtenListeners) listener();
       },
@@ -130,7 +133,7 @@ export class ProjectionsStateMachine implements StateMachine {
   }
 
   async apply(entries: readonly CommittedEntry[], throughIndex: LogIndex): Promise<void> {
-    if (!areSumsFilled(readerOf(this.options.store))) await this.fillSums();
+    if (!this.areSumsCurrent()) await this.fillSums();
     let start = 0;
     while (start < entries.length) {
       const { buffer, end } = this.foldStep(entries, start);
@@ -178,6 +181,13 @@ export class ProjectionsStateMachine implements StateMachine {
   private async fillSums(): Promise<void> {
     await this.options.formats?.raiseFormat(levelZeroFormat);
     await fillSums(this.options.store);
+    this.hasFilledSums = true;
+  }
+
+  /** Below feature level 10, a release that does not count metadata may have written the tables since they were filled. */
+  private areSumsCurrent(): boolean {
+    const tables = readerOf(this.options.store);
+    return areSumsFilled(tables) && (this.hasFilledSums || hasLevel(tables, featureLevels.isolation));
   }
 
   /** Synchronous until the changes are handed to the store, so nobody sees a part of them. */

@@ -34,6 +34,7 @@ import { starsFeature } from "./files/stars/feature.ts";
 import { transfersFeature } from "./files/transfers/feature.ts";
 import { uploadsFeature } from "./files/uploads/feature.ts";
 import { usageFeature } from "./files/usage/feature.ts";
+import { judgeMetadata } from "./files/usage/judge.ts";
 import { versioningFeature } from "./files/versioning/feature.ts";
 import { checkObjectLock, sparingProtected } from "./files/versioning/judge.ts";
 import { versionsFeature } from "./files/versions/feature.ts";
@@ -143,6 +144,8 @@ export function decide(
   if (!decided.ok) return refused(refusalFor(principal, decided.error));
   const retained = checkObjectLock(tables, decided.value.events, { atMs: context.atMs, evolve });
   if (retained !== undefined) return retained;
+  const tooMuch = judgeMetadata(tables, decided.value.events, { evolve });
+  if (tooMuch !== undefined) return refused(refusalFor(principal, tooMuch.error));
   const judged = hasLocks(tables)
     ? judgeLocks(tables, decided.value, { principal, atMs: context.atMs, rulesOfEvent })
     : decided;

@@ -20,6 +20,7 @@ import { readVersion } from "../domain/files/entries/versions.ts";
 import { heightOf, heightTable } from "../domain/files/entries/heights.ts";
 import { childrenByKeySet } from "../domain/files/objects/state.ts";
 import { unfinishedTable, uploadPartTable, uploadTable } from "../domain/files/uploads/state.ts";
+import { folderMetadataBytes } from "../domain/files/usage/metadata.ts";
 import { trashSumsTable, type SumsRecord } from "../domain/files/usage/state.ts";
 import { addSums, noSums, sumsOf } from "../domain/files/usage/sums.ts";
 import { hiddenSet } from "../domain/files/versioning/state.ts";
@@ -161,7 +162,9 @@ function checkSums(world: DomainWorld, entries: ReadonlyMap<number, EntryRecord>
   const trashes = new Map<number, SumsRecord>();
   for (const [entryId, entry] of entries) {
     const isFolder = entry.kind === entryKind.folder;
-    const sums = isFolder ? { folderCount: 1 } : sumsOf(world.tables, entryId, entry);
+    const sums = isFolder
+      ? { folderCount: 1, metadataBytes: folderMetadataBytes(world.tables, entryId, entry) }
+      : sumsOf(world.tables, entryId, entry);
     if (isFolder) expected.set(entryId, addSums(expected.get(entryId) ?? noSums, sums));
     let top = entry;
     for (let id = entry.parentId; id !== 0; id = top.parentId) {

@@ -166,7 +166,12 @@ function objectCommandOf(
   }
   if (what === "deleteObjects")
     return { kind: what, userId, bucket, objects: keys.slice(pick % 3).map((key) => ({ key })) };
-  const object = { bucket, key: keys[pick % keys.length] ?? "", etag: "etag", metadata: new Uint8Array(0) };
+  const object = {
+    bucket,
+    key: keys[pick % keys.length] ?? "",
+    etag: "etag",
+    metadata: new Uint8Array(other % 3 === 0 ? 0 : other),
+  };
   return commitFile(
     object.key.endsWith("/") ? { userId, object } : { userId, object, sizeBytes: 9, chunks: written(9) },
   );

@@ -95,6 +95,8 @@ export const orderedFamily = {
   notificationEmails: 57,
   largeFiles: firstDerivedTag,
   uploadsOfUser: firstDerivedTag + 1,
+  linkUploads: firstDerivedTag + 2,
+  linkArchives: 84,
 } as const;
 
 const rootNumber = 0;

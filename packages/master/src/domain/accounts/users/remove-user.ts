@@ -13,6 +13,7 @@ import { forgetRecent } from "../../files/recent/feature.ts";
 import { forgetVacatedNames } from "../../files/saving/vacated-names.ts";
 import { reindexName, unindexGrantee, unindexPurged } from "../../files/shares/indexes.ts";
 import { forgetStars } from "../../files/stars/feature.ts";
+import { folderSumsTable } from "../../files/usage/state.ts";
 import { addToFolders, addToTrash, sumsOf } from "../../files/usage/sums.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult, Decision, Refusal } from "../../kernel/decision.ts";
@@ -132,6 +133,7 @@ export function passFilesToHeir(tables: Tables, inheritance: Inheritance, contex
   const root = entryOf(tables, rootEntryId);
   if (heirId === 0) {
     unindexPurged(tables, rootEntryId, root, context);
+    tables.delete(folderSumsTable, [rootEntryId]);
     return deleteEntryRows(tables, rootEntryId);
   }
   const newOwner = must(personOf(tables, heirId), "an event names a new owner that is there");

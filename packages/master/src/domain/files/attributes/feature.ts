@@ -9,8 +9,9 @@ import { entryOf } from "../entries/evolve.ts";
 import { entryName } from "../entries/lookup.ts";
 import { entryKind, entryTable } from "../entries/state.ts";
 import { readVersion, writeVersion } from "../entries/versions.ts";
+import { addMetadata } from "../usage/sums.ts";
 import { decideSetAttributes } from "./decide.ts";
-import { propertiesOf, propertiesTable, withChanges } from "./properties.ts";
+import { propertiesOf, propertiesTable, propertyBytes, withChanges } from "./properties.ts";
 
 type AttributesSet = EventOf<"attributesSet">;
 
@@ -38,6 +39,8 @@ function evolveProperties(tables: Tables, { entryId, propertiesSourceId, propert
   const sourceId = propertiesSourceId ?? entryId;
   const before = sourceId === 0 ? [] : propertiesOf(tables, sourceId, entryOf(tables, sourceId));
   const properties = withChanges(before, propertyChanges);
+  const replaced = propertiesOf(tables, entryId, entryOf(tables, entryId));
+  addMetadata(tables, entryId, propertyBytes(properties) - propertyBytes(replaced));
   const hasProperties = properties.length > 0 || undefined;
   if (hasProperties) tables.set(propertiesTable, [entryId], { properties });
   else tables.delete(propertiesTable, [entryId]);

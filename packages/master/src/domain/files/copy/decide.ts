@@ -15,6 +15,7 @@ import { heightOf } from "../entries/heights.ts";
 import { locate, trashing, type LocatedEntry } from "../entries/locate.ts";
 import { entryKind } from "../entries/state.ts";
 import { starHandedOver } from "../stars/feature.ts";
+import { judgeMetadata } from "../usage/judge.ts";
 import { checkEntryLimit } from "../usage/limits.ts";
 import { fitsQuota, quotaRefusal } from "../usage/quota.ts";
 import { sumsOf } from "../usage/sums.ts";
@@ -132,6 +133,11 @@ export function decideContinueCopy(tables: TableReader, context: Omit<Controller
     };
   const draft = createDraft(tables, context);
   const refusal = mayFill(tables, copy, entryId) ? copyStep(draft, copy) : notFound("The copy").error;
+  if (judgeMetadata(tables, draft.events, context) !== undefined)
+    return {
+      events: [{ kind: "copyEnded", entryId, failure: "the account has reached its limit of metadata" }],
+      outcome: {},
+    };
   if (refusal !== undefined) draft.add([{ kind: "copyEnded", entryId, failure: failureOf(refusal) }]);
   return { events: draft.events, outcome: {} };
 }

@@ -8,7 +8,7 @@ import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import type { MayDraft } from "../../kernel/feature.ts";
 import { invalid } from "../../kernel/refusals.ts";
-import { nextIds } from "../../kernel/state.ts";
+import { clusterTable, nextIds } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { withTimes } from "../attributes/decide.ts";
 import { contentOf } from "../content/content.ts";
@@ -17,7 +17,8 @@ import { compareContent, type IncomingContent } from "../content/same-content.ts
 import { checkStagingRoom } from "../content/staging.ts";
 import { continuedFile, decideContinuing, dropReplaced } from "../saving/decide.ts";
 import { transience, type MayBeSaving } from "../saving/transient.ts";
-import { checkEntryLimit } from "../usage/limits.ts";
+import { checkEntryLimit, checkMetadataLimit } from "../usage/limits.ts";
+import { chunkListBytes } from "../usage/metadata.ts";
 import { fitsQuota, olderVersionBytes, quotaRefusal } from "../usage/quota.ts";
 import { isVersioningEnabled } from "../versioning/state.ts";
 import { decideRoom } from "../versions/eviction.ts";
@@ -310,7 +311,11 @@ export function checkPlannedQuota(
     entry === undefined
       ? decideRoomForFile(tables, ownerId, sizeBytes, context)
       : decideRoomForVersion(tables, { ownerId, entry, sizeBytes, needsRoom: true }, context);
-  return room.ok ? undefined : room;
+  if (!room.ok) return room;
+  // Versions that are deleted for the file free metadata too, so only the commit can tell.
+  if (room.value.length > 0) return undefined;
+  const chunkCount = Math.ceil(sizeBytes / (tables.get(clusterTable, [])?.chunkSizeBytes ?? Infinity));
+  return checkMetadataLimit(tables, ownerId, chunkListBytes(chunkCount));
 }
 
 /**

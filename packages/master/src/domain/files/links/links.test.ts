@@ -1,4 +1,4 @@
-import type { LinkPrincipal } from "@holdfast/base";
+import { asAccount, type LinkPrincipal } from "@holdfast/base";
 import { expect, test } from "vitest";
 import { fingerprintOf, isSameRequest } from "../../../application/request-fingerprint.ts";
 import { DomainWorld, startUpload } from "../../../testing/domain-world.ts";
@@ -7,8 +7,11 @@ import type { CommandOf, DomainCommand } from "../../kernel/commands.ts";
 import { orderedCount } from "../../store/ordered-index.ts";
 import { decideExpireUploads } from "../uploads/decide.ts";
 import { unfinishedTable } from "../uploads/state.ts";
+import { archivesMax, linkArchivesMax } from "../zip/feature.ts";
+import { archivesSet } from "../zip/state.ts";
 import { decideRemoveOrphanedLinks } from "./decide.ts";
 import { goneLinkedEntriesSet, linksSet, linkTokensSet, visitsOf } from "./state.ts";
+import { idleUploadMs } from "./visitor-uploads.ts";
 
 const visit = { kind: "recordLinkVisit", isTransfer: true, ip: "", client: "", originId: 0 } as const;
 
@@ -84,47 +87,112 @@ test("an entry has at most 20 links, which go in steps when it is deleted perman
   ]);
 });
 
-/** Two upload-only links of one folder, whose owner has a quota of 100 bytes and may have 3 unfinished uploads. */
-function twoInboxes() {
+/** Upload-only links of one folder, whose owner has a quota of 100 bytes and may have 3 unfinished uploads. */
+function inboxes() {
   const { world, userId, entryId, linkId, another, asVisitor } = linked({ isUploadOnly: true });
-  const { linkId: otherId = 0 } = world.must(another());
+  const linkIds = [linkId, ...[1, 2, 3, 4].map(() => world.must(another()).linkId)];
   world.must({ kind: "changeUser", userId, quotaBytes: 100, uploadsMax: 3 });
-  const send = (through: number, command: DomainCommand) => {
-    const result = asVisitor(1, command, through);
-    return typeof result === "number" ? "ok" : result;
-  };
-  /** Upload `number` goes through one link if it is odd, and otherwise through the other. */
-  const uploadOf = (number: number) => {
-    const [uploadId, through] = [String(number).repeat(32), number % 2 === 1 ? linkId : otherId];
+  const uploadOf = (number: number, { link = 0, visitorId = 1 } = {}) => {
+    const uploadId = String(number).padStart(32, "0");
+    const send = (command: DomainCommand) => {
+      const result = asVisitor(visitorId, command, linkIds[link]);
+      return typeof result === "number" ? "ok" : result;
+    };
     const part = { kind: "storeUploadPart", userId: 0, uploadId, sha256: new Uint8Array(32) } as const;
     return {
-      start: () => send(through, startUpload({ uploadId, parentId: entryId })),
+      uploadId,
+      start: () => send(startUpload({ uploadId, parentId: entryId })),
       store: (position: number, lengthBytes: number) =>
-        send(through, { ...part, part: position, lengthBytes, chunks: world.written(lengthBytes) }),
+        send({ ...part, part: position, lengthBytes, chunks: world.written(lengthBytes) }),
     };
   };
-  return { world, userId, entryId, uploadOf };
+  const listedFor = (who = asAccount(userId)) =>
+    world.ask(who, "listUploads", {}).uploads.map(({ uploadId }) => Number(uploadId));
+  return { world, userId, entryId, linkIds, uploadOf, listedFor };
 }
 
-test("line 18: the unfinished uploads of all links of an owner share one bound, which follows a transfer", () => {
-  const { world, userId, entryId, uploadOf } = twoInboxes();
+test("a visitor who fills one link with unfinished uploads does not block the owner's other links", () => {
+  const { uploadOf, listedFor } = inboxes();
   expect([1, 2, 3, 4].map((number) => uploadOf(number).start())).toEqual(["ok", "ok", "ok", "quotaExceeded"]);
-  expect([uploadOf(1).store(0, 60), uploadOf(2).store(0, 41), uploadOf(2).store(0, 40)]).toEqual([
-    "ok",
-    "quotaExceeded",
-    "ok",
-  ]);
+  expect([uploadOf(1).store(0, 100), uploadOf(2).store(0, 1)]).toEqual(["ok", "quotaExceeded"]);
+  const other = uploadOf(5, { link: 1 });
+  expect([other.start(), other.store(0, 100)]).toEqual(["ok", "ok"]);
+  expect(listedFor()).toEqual([1, 2, 3, 5]);
+});
 
+test("on a full link, the visitor who holds the most gives way to another visitor", () => {
+  const { uploadOf, listedFor } = inboxes();
+  for (const number of [1, 2, 3]) uploadOf(number).start();
+  uploadOf(1).store(0, 90);
+  const other = uploadOf(4, { visitorId: 2 });
+  expect([other.start(), listedFor()]).toEqual(["ok", [1, 3, 4]]);
+  expect([other.store(0, 20), listedFor()]).toEqual(["ok", [3, 4]]);
+  expect(uploadOf(3).store(0, 81)).toBe("quotaExceeded");
+});
+
+test("on a full link, an upload without a new part for an hour gives way", () => {
+  const { world, uploadOf, listedFor } = inboxes();
+  for (const number of [1, 2, 3]) uploadOf(number, { visitorId: number }).start();
+  expect(uploadOf(4, { visitorId: 4 }).start()).toBe("quotaExceeded");
+  world.atMs += idleUploadMs;
+  uploadOf(1).store(0, 1);
+  expect([uploadOf(4, { visitorId: 4 }).start(), listedFor()]).toEqual(["ok", [1, 3, 4]]);
+});
+
+test("all links of an owner hold as much as four full links, and the fullest link gives way", () => {
+  const { uploadOf, listedFor } = inboxes();
+  const filling = [0, 1, 2, 3].map((link) => uploadOf(link + 1, { link }));
+  expect(filling.flatMap((upload) => [upload.start(), upload.store(0, 100)])).not.toContain("quotaExceeded");
+  const last = uploadOf(5, { link: 4 });
+  expect([last.start(), last.store(0, 100), last.store(0, 10)]).toEqual(["ok", "quotaExceeded", "ok"]);
+  expect(listedFor()).toEqual([2, 3, 4, 5]);
+});
+
+test("the owner sees and cancels a visitor's upload, but an editor and a restricted app password do not", () => {
+  const { world, userId, entryId, linkIds, uploadOf, listedFor } = inboxes();
+  const { userId: editorId } = world.user("editor@example.org");
+  world.must({ kind: "setShares", userId, entryId, granteeIds: [editorId], granteeNames: [], role: 2 });
+  const { uploadId, start, store } = uploadOf(1);
+  start();
+  expect([listedFor(asAccount(editorId)), listedFor({ ...asAccount(userId), appPasswordId: 7 })]).toEqual([[], []]);
+  world.run({ kind: "abortUpload", userId: editorId, uploadId });
+  world.writer = { folderId: 0, appPasswordId: 7 };
+  world.run({ kind: "abortUpload", userId, uploadId });
+  world.writer = { folderId: 0 };
+  expect(world.ask(asAccount(userId), "listUploads", {}).uploads).toMatchObject([
+    { name: "file", folderPath: "/Trips", linkId: BigInt(linkIds[0] ?? 0) },
+  ]);
+  world.must({ kind: "abortUpload", userId, uploadId });
+  expect([listedFor(), store(0, 1)]).toEqual([[], "notFound"]);
+});
+
+test("a visitor's upload passes to the folder's new owner with its next part", () => {
+  const { world, userId, entryId, uploadOf, listedFor } = inboxes();
+  expect([uploadOf(1).start(), uploadOf(1).store(0, 60)]).toEqual(["ok", "ok"]);
   const { userId: heirId } = world.user("heir@example.org");
   world.must({ kind: "changeUser", userId: heirId, quotaBytes: 70 });
   world.must({ kind: "offerTransfer", userId, entryId, receiverName: "heir@example.org", keptRole: 0 });
   world.must({ kind: "acceptTransfer", userId: heirId, entryId });
   expect([uploadOf(1).store(1, 11), uploadOf(1).store(1, 10)]).toEqual(["quotaExceeded", "ok"]);
-  expect([userId, heirId].map((id) => world.tables.get(unfinishedTable, [id])?.linkBytes)).toEqual([40, 70]);
+  expect([userId, heirId].map((id) => world.tables.get(unfinishedTable, [id])?.linkBytes)).toEqual([undefined, 70]);
+  expect([listedFor(), listedFor(asAccount(heirId))]).toEqual([[], [1]]);
+});
+
+test("all links of an owner share a limit of zip downloads, and the link with the most gives way", () => {
+  const { world, linkId, another, asVisitor } = linked();
+  let count = 0;
+  const keep = (through: number) => {
+    const archiveId = String(++count).padStart(32, "0");
+    asVisitor(1, { kind: "keepArchive", userId: 0, archiveId, manifest: Uint8Array.of(1) }, through);
+  };
+  keep(linkId);
+  for (const otherId of [1, 2, 3, 4, 5, 6].map(() => world.must(another()).linkId ?? 0))
+    for (let number = 0; number < archivesMax; number++) keep(otherId);
+  expect([0, linkId].map((id) => orderedCount(world.tables, archivesSet(id)))).toEqual([linkArchivesMax, 1]);
 });
 
 test.each(["purgeEntry", "endAccountShares"] as const)("links that end by %s free their unfinished uploads", (kind) => {
-  const { world, userId, entryId, uploadOf } = twoInboxes();
+  const { world, userId, entryId, uploadOf } = inboxes();
   expect([uploadOf(1).start(), uploadOf(1).store(0, 60)]).toEqual(["ok", "ok"]);
   expect(world.tables.get(unfinishedTable, [userId])).toMatchObject({ linkBytes: 60, linkUploadCount: 1 });
   world.must(kind === "purgeEntry" ? { kind, userId, entryId } : { kind, accountId: userId });

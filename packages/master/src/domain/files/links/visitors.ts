@@ -6,17 +6,17 @@ import { checkName, formatBytes, must, ok, refused, type LinkPrincipal } from "@
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { CommandOf, DomainCommand } from "../../kernel/commands.ts";
 import type { DecideResult, Decision } from "../../kernel/decision.ts";
-import type { DomainEvent, EventOf } from "../../kernel/events.ts";
+import type { DomainEvent } from "../../kernel/events.ts";
 import { refuse, type Refused } from "../../kernel/refusals.ts";
 import { usersTable } from "../../kernel/users.ts";
-import { orderedCount } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { childNamed } from "../entries/children.ts";
 import { keepBothName } from "../entries/keep-both.ts";
 import { locate } from "../entries/locate.ts";
-import { unfinishedTable, uploadPartTable, uploadsOfUserSet, uploadTable } from "../uploads/state.ts";
-import { entriesMaxOf, uploadsMaxOf } from "../usage/limits.ts";
+import { uploadTable } from "../uploads/state.ts";
+import { entriesMaxOf } from "../usage/limits.ts";
 import { workingLink, type FoundLink } from "./access.ts";
+import { uploadsToCancel, type UploadGrowth } from "./visitor-uploads.ts";
 
 const allowedRequests: Readonly<Record<LinkPrincipal["role"], ReadonlySet<string>>> = {
   viewer: new Set([
@@ -44,8 +44,6 @@ const allowedRequests: Readonly<Record<LinkPrincipal["role"], ReadonlySet<string
 };
 const notAllowed = refuse("denied", "This can't be done through this link.");
 
-/** Unfinished uploads of all visitors of a link. Its removal gives them up in one batch. */
-const uploadsMax = 100;
 /** Files and folders that a link accepts, and at most half of what its owner may have. */
 const entriesMax = 100_000;
 
@@ -74,7 +72,8 @@ export function decideForVisitor(
   const result = decideUsually(withoutConflicts(tables, command, principal.visitorId));
   if (!result.ok || principal.role === "viewer") return result;
   const tooMuch = result.value.events.map((event) => checkLimits(tables, link.value, event)).find(Boolean);
-  return tooMuch ?? ok(asUploaded(result.value, principal, nameAsSent(tables, command)));
+  if (tooMuch !== undefined) return tooMuch;
+  return withRoomForUpload(tables, asUploaded(result.value, principal, nameAsSent(tables, command)), link.value, atMs);
 }
 
 function withoutConflicts(tables: TableReader, command: DomainCommand, visitorId: number): DomainCommand {
@@ -117,44 +116,29 @@ function asUploaded({ events, outcome }: Decision, principal: LinkPrincipal, nam
   return { events: noted, outcome: outcome.name === undefined ? outcome : { ...outcome, name } };
 }
 
-/** The refusal if an event would take a link beyond its limits, or all links of its owner; otherwise undefined. */
+/** The refusal if an event would take a link beyond its limits; otherwise undefined. */
 function checkLimits(tables: TableReader, link: FoundLink, event: DomainEvent): Refused | undefined {
-  const ownerId = locate(tables, link.entryId)?.ownerId ?? 0;
-  const owner = tables.get(usersTable, [ownerId]);
-  const leftBytes = link.uploadBytesMax - link.uploadedBytes;
-  if (event.kind === "versionCommitted") return checkSize(event.sizeBytes, leftBytes);
-  if (event.kind === "uploadPartStored") {
-    const held = heldWith(tables, event, ownerId);
-    // Unfinished uploads count for no quota, so they are held to its size here.
-    const fits = held.linkBytes <= leftBytes && held.ownerBytes <= (owner?.quotaBytes || Infinity);
-    return fits ? undefined : full("It has no room for more.");
-  }
-  if (event.kind === "uploadStarted") {
-    const ownerCount = tables.get(unfinishedTable, [ownerId])?.linkUploadCount ?? 0;
-    const fits =
-      orderedCount(tables, uploadsOfUserSet(link.linkId)) < uploadsMax &&
-      ownerCount < (owner === undefined ? 0 : uploadsMaxOf(owner));
-    return fits ? checkSize(event.sizeBytes, leftBytes) : full("It has too many unfinished uploads.");
-  }
+  if (event.kind === "versionCommitted" || event.kind === "uploadStarted")
+    return checkSize(event.sizeBytes, link.uploadBytesMax - link.uploadedBytes);
   if (event.kind !== "fileCreated" && event.kind !== "folderCreated") return undefined;
-  const countMax = Math.min(entriesMax, owner === undefined ? 0 : entriesMaxOf(owner) / 2);
+  const countMax = Math.min(entriesMax, entriesMaxOf(ownerOfLink(tables, link)) / 2);
   return link.uploadedFileCount + link.uploadedFolderCount >= countMax ? full("It accepts no more files.") : undefined;
 }
 
-/** The bytes in the unfinished uploads of a link, and of all links of its owner, once a part is stored. */
-function heldWith(
-  tables: TableReader,
-  { uploadId, part, lengthBytes }: EventOf<"uploadPartStored">,
-  ownerId: number,
-): { readonly linkBytes: number; readonly ownerBytes: number } {
-  const upload = must(tables.get(uploadTable, [uploadId]), "a part belongs to an upload that is there");
-  const moreBytes = lengthBytes - (tables.get(uploadPartTable, [uploadId, part])?.lengthBytes ?? 0);
-  // After a transfer, the earlier parts pass to the new owner with this one.
-  const passedBytes = upload.receiverId === ownerId ? 0 : upload.storedBytes;
-  return {
-    linkBytes: (tables.get(unfinishedTable, [upload.ownerId])?.bytes ?? 0) + moreBytes,
-    ownerBytes: (tables.get(unfinishedTable, [ownerId])?.linkBytes ?? 0) + passedBytes + moreBytes,
-  };
+/** A decision that starts an upload or stores a part, together with the cancellation of uploads that give way to it. */
+function withRoomForUpload(tables: TableReader, decision: Decision, link: FoundLink, atMs: number): DecideResult {
+  const event = decision.events.find((one) => one.kind === "uploadStarted" || one.kind === "uploadPartStored");
+  if (event === undefined) return ok(decision);
+  const uploadIds = uploadsToCancel(tables, { event, link, owner: ownerOfLink(tables, link), atMs });
+  if (uploadIds === undefined)
+    return full(event.kind === "uploadStarted" ? "It has too many unfinished uploads." : "It has no room for more.");
+  const cancelled = uploadIds.map((uploadId): DomainEvent => ({ kind: "uploadGivenUp", uploadId }));
+  return ok({ ...decision, events: [...cancelled, ...decision.events] });
+}
+
+function ownerOfLink(tables: TableReader, { entryId }: FoundLink): UploadGrowth["owner"] {
+  const { ownerId } = must(locate(tables, entryId), "a working link has an entry");
+  return { ...must(tables.get(usersTable, [ownerId]), "a working link has an owner"), ownerId };
 }
 
 function checkSize(sizeBytes: number, leftBytes: number): Refused | undefined {

@@ -1,11 +1,11 @@
 /** Decisions that remove objects, and the implied folders that they leave empty. */
-import { checkKey, must, ok, type AccountPrincipal, type Result } from "@holdfast/base";
+import { checkKey, must, ok, refused, type AccountPrincipal, type Result } from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult, Refusal } from "../../kernel/decision.ts";
 import { createDraft, type Draft } from "../../kernel/draft.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
 import type { MayDraft, SparesFolders } from "../../kernel/feature.ts";
-import { refuse, type Refused } from "../../kernel/refusals.ts";
+import { refusalFor, refuse, type Refused } from "../../kernel/refusals.ts";
 import { findFirst } from "../../kernel/sequences.ts";
 import { nextIds } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
@@ -18,7 +18,8 @@ import { entryKind, type EntryRecord } from "../entries/entry-record.ts";
 import { hiddenIn, locateFolder, trashing, type LocatedEntry } from "../entries/locate.ts";
 import { entryTable } from "../entries/state.ts";
 import { versionsOf } from "../entries/versions.ts";
-import { checkEntryLimit, checkMarkerLimit } from "../usage/limits.ts";
+import { checkEntryLimit, checkMarkerLimit, checkMetadataLimit } from "../usage/limits.ts";
+import { markerBytes } from "../usage/metadata.ts";
 import { checkObjectLock } from "../versioning/judge.ts";
 import { versioningIn } from "../versioning/state.ts";
 import { freeWayTo, refuseFor } from "./access.ts";
@@ -32,6 +33,8 @@ const keysMax = 250;
 const rowsMax = 700;
 /** Up to this many implied folders are removed one by one with their last object. */
 const singleRemovalsMax = 8;
+/** A command also stops once its error messages are this long, because the masters keep the outcome for retries. */
+const errorsLengthMax = 2000;
 const noBytes = new Uint8Array(0);
 
 interface DeleteContext extends MayDraft, SparesFolders {
@@ -63,14 +66,16 @@ export function decideDeleteObjects(
   const { entryId, entry } = context.bucket;
   const isVersioned = entry.protectedUntilMs !== undefined || versioningIn(tables, entryId) !== undefined;
   const objectResults = [];
+  let errorsLength = 0;
   for (const object of command.objects.slice(0, keysMax)) {
-    if (all.rowCount() >= rowsMax) break;
+    if (all.rowCount() >= rowsMax || errorsLength >= errorsLengthMax) break;
     // With versions a deletion has several steps, and a later one may be refused.
     const draft = isVersioned ? createDraft(all.tables, context) : all;
     let result = deleteObject({ ...context, draft, isInUse, isBypassing }, object);
     if (isVersioned && result.ok) result = checkObjectLock(all.tables, draft.events, context) ?? result;
     if (isVersioned && result.ok) all.add(draft.events);
     const error = result.ok ? undefined : result.error;
+    errorsLength += error?.message.length ?? 0;
     const markerId = result.ok ? result.value : undefined;
     objectResults.push({ errorKind: error?.kind, errorMessage: error?.message, errorReason: error?.reason, markerId });
   }
@@ -130,12 +135,10 @@ function addMarker(deletion: Deletion, key: string, isNull: boolean): Deleted {
   if (checkKey(key) !== undefined) return ok(undefined);
   const former = isNull ? findItem(draft.tables, placeOf(deletion, key), "null") : undefined;
   if (former !== undefined && mayDelete(deletion, former)) removeItem(deletion, key, former);
-  const tooMany = checkMarkerLimit(
-    draft.tables,
-    bucket.ownerId,
-    draft.tables.get(entryTable, [bucket.entryId])?.hiddenCount ?? 0,
-  );
-  if (tooMany !== undefined) return tooMany;
+  const tooMany =
+    checkMarkerLimit(draft.tables, bucket.ownerId, draft.tables.get(entryTable, [bucket.entryId])?.hiddenCount ?? 0) ??
+    checkMetadataLimit(draft.tables, bucket.ownerId, markerBytes(key));
+  if (tooMany !== undefined) return refused(refusalFor(deletion.writer, tooMany.error));
   const [markerId = 0] = nextIds(draft.tables, "version");
   const marker = { bucketId: bucket.entryId, key, markerId };
   draft.add([{ kind: "deleteMarkerAdded", ...marker, isNull }]);

@@ -18,6 +18,7 @@ import { entryOf } from "../entries/evolve.ts";
 import { entryName } from "../entries/lookup.ts";
 import { entryTable } from "../entries/state.ts";
 import { readVersion, writeVersion } from "../entries/versions.ts";
+import { addMetadata } from "../usage/sums.ts";
 import { versioningIn } from "../versioning/state.ts";
 import { accessToPut, bucketNamed, topFolder } from "./access.ts";
 import { bucketOf, decideCreateBucket, decideSetBucketSettings, listBuckets, settingsOf } from "./buckets.ts";
@@ -59,8 +60,10 @@ function getObject(
 }
 
 function evolveFolderMarked(tables: Tables, event: EventOf<"folderMarked">, context: EvolveContext): void {
+  const folder = entryOf(tables, event.entryId);
+  addMetadata(tables, event.entryId, event.objectMetadata.length - (folder.objectMetadata?.length ?? 0));
   tables.set(entryTable, [event.entryId], {
-    ...entryOf(tables, event.entryId),
+    ...folder,
     isImplied: event.isImplied || undefined,
     objectMetadata: storedMetadata(event.objectMetadata),
     storedAtMs: dateOf(context),
@@ -70,12 +73,15 @@ function evolveFolderMarked(tables: Tables, event: EventOf<"folderMarked">, cont
 function evolveObjectMetadataSet(tables: Tables, event: EventOf<"objectMetadataSet">): void {
   const { entryId, versionId } = event;
   const objectMetadata = storedMetadata(event.objectMetadata);
-  if (versionId === 0) return tables.set(entryTable, [entryId], { ...entryOf(tables, entryId), objectMetadata });
-  const version = must(readVersion(tables, versionId), "an event changes a version that is there");
-  writeVersion(tables, versionId, { ...version, objectMetadata });
+  const entry = entryOf(tables, entryId);
+  const version = versionId === 0 ? undefined : must(readVersion(tables, versionId), "a changed version is there");
+  addMetadata(tables, entryId, event.objectMetadata.length - ((version ?? entry).objectMetadata?.length ?? 0));
+  if (version === undefined) tables.set(entryTable, [entryId], { ...entry, objectMetadata });
+  else writeVersion(tables, versionId, { ...version, objectMetadata });
 }
 
 function evolveBucketSettingsSet(tables: Tables, { entryId, settings }: EventOf<"bucketSettingsSet">): void {
+  addMetadata(tables, entryId, settings.length - (tables.get(bucketSettingsTable, [entryId])?.settings.length ?? 0));
   const hasBucketSettings = settings.length > 0 || undefined;
   if (hasBucketSettings) tables.set(bucketSettingsTable, [entryId], { settings });
   else tables.delete(bucketSettingsTable, [entryId]);

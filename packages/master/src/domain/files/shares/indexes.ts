@@ -9,6 +9,8 @@ import { touchFolders } from "../entries/etags.ts";
 import { entryKind, entryTable } from "../entries/state.ts";
 import { goneLinkedEntriesSet } from "../links/state.ts";
 import { forgetRecipient } from "../notifications/state.ts";
+import { sharingBytes } from "../usage/metadata.ts";
+import { addMetadata } from "../usage/sums.ts";
 import { forgetMemberships, nameFamilyOf, rememberName } from "./history.ts";
 import { familyOf } from "./names.ts";
 import {
@@ -33,6 +35,7 @@ export function countSharing(
   const linkCount = (before.linkCount ?? 0) + links || undefined;
   const after = { ...before, shareCount, linkCount, revision: context.index };
   tables.set(entryTable, [entryId], after);
+  addMetadata(tables, entryId, sharingBytes(after) - sharingBytes(before));
   reindexOwner(tables, entryId, before, after);
   reindexName(tables, entryId, { before, after }, context);
   touchFolders(tables, after.kind === entryKind.folder ? entryId : after.parentId, context);

@@ -1,10 +1,11 @@
-import { equalBytes, mayUseOwn, ok, toHex, type AccountPrincipal } from "@holdfast/base";
+import { equalBytes, mayUseOwn, ok, toHex, type AccountPrincipal, type Principal } from "@holdfast/base";
 import type { Resource } from "../../kernel/feature.ts";
 import { notFound } from "../../kernel/refusals.ts";
 import { optional, ownWriter, writerOf } from "../../kernel/resources.ts";
 import { orderedPageAfter } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { destination, fileDestination, type Destination, type FilePlace } from "../entries/access.ts";
+import { managedLink } from "../links/access.ts";
 import { namedUploadKey, namedUploadsSet, uploadTable, type UploadRecord } from "./state.ts";
 
 /** The upload with an id that a request names, whoever started it. */
@@ -29,6 +30,21 @@ export function ownUpload(uploadId: string): Resource<UploadRecord | undefined> 
       return ok(undefined);
     const isOutside = writer.folderId !== 0 && !destination(upload.parentId)(tables, principal).ok;
     return isOutside || isOthers(writer, upload) ? notFound("The upload") : ok(upload);
+  };
+}
+
+/** Whether a principal may see and cancel an upload that a visitor sends through a link. */
+export function managesUpload(tables: TableReader, principal: Principal, upload: UploadRecord): boolean {
+  if (principal.kind !== "account" || isOthers(principal, upload)) return false;
+  return managedLink(upload.ownerId)(tables, principal).ok;
+}
+
+/** As `ownUpload`, or a visitor's upload through a link that the principal manages. */
+export function cancellableUpload(uploadId: string): Resource<UploadRecord | undefined> {
+  return (tables, principal) => {
+    const upload = readUpload(tables, uploadId);
+    const isManaged = upload !== undefined && managesUpload(tables, principal, upload);
+    return isManaged ? ok(upload) : ownUpload(uploadId)(tables, principal);
   };
 }
 

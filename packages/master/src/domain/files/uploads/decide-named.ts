@@ -19,7 +19,7 @@ import { checkPartialUpload, checkPlannedQuota, decideContent, type SaveContext 
 import { named } from "../entries/decide.ts";
 import type { LocatedEntry } from "../entries/locate.ts";
 import { holderOf, receivedIds } from "../shares/held.ts";
-import { checkUploadLimit } from "../usage/limits.ts";
+import { checkUploadLimit, checkUploadMetadata } from "../usage/limits.ts";
 import { checkUnfinishedUploads } from "../usage/quota.ts";
 import type { FoundUpload } from "./access.ts";
 import {
@@ -185,7 +185,7 @@ function checkGrowth(
   // Each piece may end with a short chunk, which the estimate counts twice at worst.
   const chunkCount = chunkCountMax({ partCount, storedBytes }, chunkSizeOf(tables));
   if (upload.partLimit >= fileChunksMax || chunkCount > 2 * fileChunksMax) return tooLarge();
-  const tooTiny = checkTinyParts(upload, storedBytes);
+  const tooTiny = checkTinyParts(upload, storedBytes) ?? checkUploadMetadata(tables, userId);
   if (tooTiny !== undefined) return tooTiny;
   const ownerId = upload.name === "" ? undefined : context.target?.folder.ownerId;
   if (ownerId === undefined)

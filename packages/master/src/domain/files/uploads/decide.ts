@@ -25,7 +25,7 @@ import {
 import { freedAtOnceMax } from "../entries/decide-purge.ts";
 import { locate, type LocatedEntry } from "../entries/locate.ts";
 import { nameTaken } from "../entries/lookup.ts";
-import { checkUploadLimit } from "../usage/limits.ts";
+import { checkUploadLimit, checkUploadMetadata } from "../usage/limits.ts";
 import { checkUnfinishedUploads } from "../usage/quota.ts";
 import {
   hasPieces,
@@ -182,6 +182,7 @@ export function decideStoreUploadPart(
   const ownerId = target?.folder.ownerId ?? upload.ownerId;
   const tooMuch =
     checkTinyParts(upload, storedBytes + lengthBytes) ??
+    (former === undefined ? checkUploadMetadata(tables, upload.ownerId) : undefined) ??
     checkPartialUpload(tables, ownerId, { ...upload, sizeBytes: storedBytes + lengthBytes }, context) ??
     checkUnfinishedUploads(tables, { userId: upload.ownerId, ownerId }, upload.isCounted ? upload.storedBytes : 0);
   if (tooMuch !== undefined) return tooMuch;

@@ -1,5 +1,6 @@
 import { must } from "@holdfast/base";
 import type { EventOf } from "../../kernel/events.ts";
+import type { EvolveContext } from "../../kernel/evolve-context.ts";
 import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
 import type { Tables } from "../../store/tables.ts";
@@ -20,6 +21,7 @@ import {
   type UploadPartRecord,
   type UploadRecord,
 } from "./state.ts";
+import { updateUploadTotals } from "./totals.ts";
 
 /** Adds an upload without parts. */
 export function evolveUploadStarted(tables: Tables, event: EventOf<"uploadStarted">): void {
@@ -28,8 +30,10 @@ export function evolveUploadStarted(tables: Tables, event: EventOf<"uploadStarte
   const isThroughLink = tables.get(linkTable, [event.ownerId]) !== undefined;
   const receiver = isThroughLink && { receiverId: locate(tables, event.parentId)?.ownerId };
   const upload = { ...fields, ...receiver, partCount: 0, partLimit: 0, storedBytes: 0, isCounted };
-  changeUpload(tables, uploadId, undefined, objectWrite === undefined ? upload : { ...upload, isMultipart: true });
+  const started = objectWrite === undefined ? upload : { ...upload, isMultipart: true };
+  changeUpload(tables, uploadId, undefined, started);
   if (objectWrite !== undefined) tables.set(multipartUploadTable, [uploadId], { objectWrite });
+  updateUploadTotals(tables, uploadId, undefined, started);
   orderedInsert(tables, uploadExpirySet, uploadExpiryKey(event.expiresAtMs, uploadId));
   orderedInsert(tables, uploadsOfUserSet(event.ownerId), uploadExpiryKey(event.expiresAtMs, uploadId));
   if (event.clientName !== undefined)
@@ -37,7 +41,11 @@ export function evolveUploadStarted(tables: Tables, event: EventOf<"uploadStarte
 }
 
 /** Adds a part or replaces it. Returns the chunks of the replaced part, which are not needed any more. */
-export function evolveUploadPartStored(tables: Tables, event: EventOf<"uploadPartStored">): readonly number[] {
+export function evolveUploadPartStored(
+  tables: Tables,
+  event: EventOf<"uploadPartStored">,
+  { atMs }: EvolveContext,
+): readonly number[] {
   const { uploadId, part, chunkIds, lengthBytes, sha256, crc32, pieceNumber, writeId, segment } = event;
   const upload = must(tables.get(uploadTable, [uploadId]), "a part belongs to an upload that is there");
   const former = tables.get(uploadPartTable, [uploadId, part]);
@@ -56,6 +64,7 @@ export function evolveUploadPartStored(tables: Tables, event: EventOf<"uploadPar
   changeUpload(tables, uploadId, upload, {
     ...upload,
     ...(upload.receiverId !== undefined && { receiverId: locate(tables, upload.parentId)?.ownerId }),
+    ...(upload.receiverId !== undefined && hasLevel(tables, featureLevels.isolation) && { activeAtMs: atMs }),
     partCount: upload.partCount + (former === undefined ? 1 : 0),
     partLimit: Math.max(upload.partLimit, part + 1),
     storedBytes: upload.storedBytes + lengthBytes - (former?.lengthBytes ?? 0),
@@ -94,6 +103,7 @@ export function evolveUploadGivenUp(tables: Tables, { uploadId }: EventOf<"uploa
   orderedRemove(tables, uploadsOfUserSet(upload.ownerId), uploadExpiryKey(upload.expiresAtMs, uploadId));
   orderedInsert(tables, uploadExpirySet, uploadExpiryKey(0, uploadId));
   tables.set(uploadTable, [uploadId], { ...upload, expiresAtMs: 0 });
+  updateUploadTotals(tables, uploadId, upload, { ...upload, expiresAtMs: 0 });
 }
 
 /** Removes a part. Returns its chunks, which are not needed any more. */
@@ -142,6 +152,8 @@ function changeUpload(
 ): void {
   if (after === undefined) tables.delete(uploadTable, [uploadId]);
   else tables.set(uploadTable, [uploadId], after);
+  // The totals of a new upload depend on a row that is written after this one.
+  if (before !== undefined) updateUploadTotals(tables, uploadId, before, after);
   const { ownerId, isCounted } = must(before ?? after, "an upload changes");
   const bytes = (after?.storedBytes ?? 0) - (before?.storedBytes ?? 0);
   if (isCounted && bytes !== 0) addUnfinished(tables, ownerId, { bytes });

@@ -16,7 +16,7 @@ import { holdForUpload, releaseForUpload } from "../content/holders.ts";
 import { accessToStore, destination, ownView } from "../entries/access.ts";
 import { decideIn, named } from "../entries/decide.ts";
 import { identifyContent, identifyPlace } from "../entries/identify.ts";
-import { accessToContinue, ownUpload, ownUploadsNamed, plannedDestination } from "./access.ts";
+import { accessToContinue, cancellableUpload, ownUpload, ownUploadsNamed, plannedDestination } from "./access.ts";
 import {
   decideCommitNamedUpload,
   decideDeleteUploadPiece,
@@ -79,7 +79,7 @@ export const uploadsFeature = [
     since: "first",
     onFullDisk: "allow",
     identify: ({ uploadId }) => [uploadId],
-    access: ({ uploadId }) => ({ upload: ownUpload(uploadId) }),
+    access: ({ uploadId }) => ({ upload: cancellableUpload(uploadId) }),
     decide: decideAbortUpload,
   }),
 
@@ -128,7 +128,7 @@ export const uploadsFeature = [
     ...unannounced,
     since: "first",
     evolve: (tables, event, context) => {
-      const replaced = evolveUploadPartStored(tables, event);
+      const replaced = evolveUploadPartStored(tables, event, context);
       holdForUpload(tables, event);
       releaseForUpload(tables, replaced, context);
     },

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { sharedWithMeId, sharedWithMeName, toHex, type AccountPrincipal } from "@holdfast/base";
+import { compareBytes, sharedWithMeId, sharedWithMeName, toHex, type AccountPrincipal } from "@holdfast/base";
 import {
   GetFileLayoutResponseSchema,
   GetUploadResponseSchema,
@@ -14,22 +14,27 @@ import {
 } from "@holdfast/proto/master/v1/master";
 import { messageOf } from "@holdfast/proto/plain";
 import type { QueryContext } from "../../kernel/feature.ts";
+import { idsIn } from "../../kernel/groups.ts";
 import { absent } from "../../kernel/refusals.ts";
 import { pageLimit } from "../../kernel/request.ts";
+import { firstVisitorWriterId } from "../../kernel/resources.ts";
 import { clusterTable } from "../../kernel/state.ts";
-import { orderedPageAfter } from "../../store/ordered-index.ts";
+import { teamOf, teamsSet } from "../../kernel/users.ts";
+import { orderedCount, orderedPageAfter } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { restOfTimeKey } from "../../store/time-key.ts";
 import { wholeChunk } from "../content/content.ts";
 import { extentLayout } from "../content/layout.ts";
 import type { View } from "../entries/access.ts";
 import { childNamed } from "../entries/children.ts";
+import { ownersOf } from "../entries/new-owners.ts";
 import { shownEntry, shownFormerPath } from "../entries/shown.ts";
 import { entryTable } from "../entries/state.ts";
-import { isOthers, type FoundUpload } from "./access.ts";
+import { visitsOf } from "../links/state.ts";
+import { isOthers, managesUpload, type FoundUpload } from "./access.ts";
 import { isOpen, uploadLifetimeMs } from "./decide.ts";
 import { completePieces } from "./pieces.ts";
-import { uploadPartTable, uploadsOfUserSet, uploadTable, type UploadRecord } from "./state.ts";
+import { linkUploadsSet, uploadPartTable, uploadsOfUserSet, uploadTable, type UploadRecord } from "./state.ts";
 
 interface Found {
   readonly upload: UploadRecord | undefined;
@@ -76,20 +81,25 @@ export function getUpload(
   });
 }
 
-/** A page of an account's unfinished uploads. */
+/** A page of an account's unfinished uploads, and of those that visitors send to its folders and its team folders. */
 export function listUploads(
   tables: TableReader,
   request: ListUploadsRequest,
   { account, view, nowMs }: QueryContext & { readonly account: AccountPrincipal; readonly view: View },
 ): ListUploadsResponse {
   const limit = pageLimit(request.limit, { whenZero: 200, max: 1000 });
-  const set = uploadsOfUserSet(account.userId);
-  const keys = orderedPageAfter(tables, set, { key: request.cursor, limit });
+  const receiverIds = [...ownersOf(tables, account.userId), ...teamsWithLinkUploads(tables, view)];
+  const keys = [uploadsOfUserSet(account.userId), ...receiverIds.map(linkUploadsSet)]
+    .flatMap((set) => orderedPageAfter(tables, set, { key: request.cursor, limit }))
+    .toSorted(compareBytes)
+    .slice(0, limit);
   const uploads = keys.flatMap((key) => {
     const uploadId = toHex(restOfTimeKey(key));
     const upload = tables.get(uploadTable, [uploadId]);
     if (upload === undefined || upload.expiresAtMs <= nowMs || isOthers(account, upload)) return [];
     if (account.folderId !== 0 && view.find(upload.parentId) === undefined) return [];
+    const isThroughLink = upload.ownerId !== account.userId;
+    if (isThroughLink && !managesUpload(tables, account, upload)) return [];
     const { parentId, name } = shownPlace(tables, view, upload);
     const isReceived = Number(parentId) === sharedWithMeId;
     const folderPath = isReceived ? `/${sharedWithMeName}` : shownFormerPath(tables, view, upload.parentId);
@@ -101,10 +111,24 @@ export function listUploads(
         name: name || (upload.clientName ?? ""),
         folderPath: name === "" ? "" : folderPath,
         startedAtMs: upload.expiresAtMs - uploadLifetimeMs,
+        ...(isThroughLink && { linkId: upload.ownerId, senderName: senderOf(tables, upload) }),
       },
     ];
   });
   return messageOf(ListUploadsResponseSchema, { uploads, cursor: keys.length === limit ? keys.at(-1) : undefined });
+}
+
+function teamsWithLinkUploads(tables: TableReader, view: View): readonly number[] {
+  return idsIn(tables, teamsSet).filter(
+    (teamId) =>
+      orderedCount(tables, linkUploadsSet(teamId)) > 0 &&
+      view.find(teamOf(tables, teamId)?.rootEntryId ?? 0) !== undefined,
+  );
+}
+
+function senderOf(tables: TableReader, { ownerId: linkId, appPasswordId }: UploadRecord): string | undefined {
+  const visit = visitsOf(tables, linkId).find(({ visitorId }) => firstVisitorWriterId + visitorId === appPasswordId);
+  return visit?.senderName || undefined;
 }
 
 /**

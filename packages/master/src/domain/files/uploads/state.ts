@@ -14,7 +14,7 @@ import {
   uint,
 } from "../../store/value-codec.ts";
 import { orderedFamily, type OrderedSet } from "../../store/ordered-index.ts";
-import { defineTable } from "../../store/tables.ts";
+import { defineTable, firstDerivedTag } from "../../store/tables.ts";
 import { oldestFirstKey } from "../../store/time-key.ts";
 
 /** An upload in parts. Users don't see it before the commit. */
@@ -47,6 +47,8 @@ export interface UploadRecord {
   readonly clientName?: string | undefined;
   /** It has a row in `multipartUploadTable`. `parentId` is its bucket, and `name` its key. */
   readonly isMultipart?: boolean | undefined;
+  /** Leader time at which an upload through a link got its last part; from feature level 10. */
+  readonly activeAtMs?: number | undefined;
 }
 
 /** Whether its parts are the segments of pieces. */
@@ -77,6 +79,7 @@ export const uploadTable = defineTable({
     receiverId: later(optionalUint),
     clientName: later(optionalText),
     isMultipart: later(optionalFlag),
+    activeAtMs: later(optionalUint),
   }),
 });
 
@@ -108,6 +111,14 @@ export const unfinishedTable = defineTable({
     linkBytes: later(optionalUint),
     linkUploadCount: later(optionalUint),
   }),
+});
+
+/** The metadata of the unfinished uploads of an account or a link; key: its id. Derived from `uploadTable`. */
+export const uploadMetadataTable = defineTable({
+  name: "uploadMetadata",
+  tag: firstDerivedTag + 3,
+  keyParts: [idPart],
+  value: record<{ readonly bytes: number }>({ bytes: uint }),
 });
 
 /** A stored part. */
@@ -189,6 +200,11 @@ export const uploadExpirySet: OrderedSet = { family: orderedFamily.uploadExpiry,
 /** An account's uploads, without those that were aborted; keys by `uploadExpiryKey`. Derived from `uploadTable`. */
 export function uploadsOfUserSet(ownerId: number): OrderedSet {
   return { family: orderedFamily.uploadsOfUser, group: ownerId };
+}
+
+/** The uploads with this `receiverId`, without those that were aborted; keys by `uploadExpiryKey`. Derived from `uploadTable`. */
+export function linkUploadsSet(receiverId: number): OrderedSet {
+  return { family: orderedFamily.linkUploads, group: receiverId };
 }
 
 /** The expiry time, then the 16 bytes of the id. */

@@ -1,4 +1,4 @@
-import { distinctBytesFormat, refused } from "@holdfast/base";
+import { distinctBytesFormat, formatBytes, refused } from "@holdfast/base";
 import type { Refusal } from "../../kernel/decision.ts";
 import { usersTable } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
@@ -67,14 +67,22 @@ export function quotaRefusal(
   ]);
   const held = heldInWords.get(heldBytes) ?? format(heldBytes);
   const advice =
-    heldBytes === 0
+    trashAdvice(tables, ownerId, moreBytes) ??
+    (heldBytes === 0
       ? "Delete files and empty the trash"
-      : `Older versions hold ${held}${whyVersionsStay(writer)}. Delete versions or files and empty the trash`;
+      : `Older versions hold ${held}${whyVersionsStay(writer)}. Delete versions or files and empty the trash`);
   return refused({
     kind: "quotaExceeded",
     accountId: ownerId,
     message: `This needs ${needed}, and ${left}. It was not stored. ${advice}, or ask an administrator for more.`,
   });
+}
+
+/** The advice if emptying the trash would make enough room; otherwise undefined. */
+function trashAdvice(tables: TableReader, ownerId: number, moreBytes: number): string | undefined {
+  const { bytes, oldBytes } = tables.get(trashSumsTable, [ownerId]) ?? noSums;
+  if (bytes + oldBytes === 0 || bytesOverQuota(tables, ownerId) + moreBytes > bytes + oldBytes) return undefined;
+  return `Deleted files in the trash still use ${formatBytes(bytes + oldBytes)}. Empty the trash, give your backup app an app password that bypasses the trash`;
 }
 
 function whyVersionsStay(writer: Writer | undefined): string {

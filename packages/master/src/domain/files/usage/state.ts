@@ -15,11 +15,19 @@ export interface SumsRecord {
   /** Size of the older versions. */
   readonly oldBytes: number;
   readonly folderCount: number;
+  /** See `usage/metadata.ts`. A folder's row includes the folder's own metadata. */
+  readonly metadataBytes: number;
 }
 
-const sums = record<SumsRecord>({ fileCount: uint, bytes: uint, oldBytes: uint, folderCount: later(uint) });
+const sums = record<SumsRecord>({
+  fileCount: uint,
+  bytes: uint,
+  oldBytes: uint,
+  folderCount: later(uint),
+  metadataBytes: later(uint),
+});
 
-/** Totals of everything below a folder; key: folder. Empty folders have no row. */
+/** Totals of everything below a folder; key: folder. Empty folders without metadata have no row. */
 export const folderSumsTable = defineTable({
   name: "folderSums",
   tag: firstDerivedTag,
@@ -35,12 +43,15 @@ export const trashSumsTable = defineTable({
   value: sums,
 });
 
-/** One row, which exists when all totals were computed. Earlier releases counted neither folders nor uploads. */
+/** One row, which exists when all totals were computed. Earlier releases did not count folders, uploads or metadata. */
 export const sumsFilledTable = defineTable({
   name: "sumsFilled",
   tag: firstDerivedTag + 2,
   keyParts: [],
-  value: record<{ readonly hasCounts: boolean }>({ hasCounts: later(flag) }),
+  value: record<{ readonly hasCounts: boolean; readonly hasMetadata: boolean }>({
+    hasCounts: later(flag),
+    hasMetadata: later(flag),
+  }),
 });
 
 /** Smaller files are not indexed by size, because that would cost more than it is worth. */

@@ -6,20 +6,22 @@ import type { EntryRecord } from "../entries/entry-record.ts";
 import { isGone } from "../entries/lookup.ts";
 import { entryKind, entryTable } from "../entries/state.ts";
 import { olderBytesOf, versionsOf } from "../entries/versions.ts";
+import { entryMetadataBytes, versionMetadataBytes } from "./metadata.ts";
 import { folderSumsTable, largeFileBytesMin, largeFilesSet, trashSumsTable, type SumsRecord } from "./state.ts";
 
 /** Totals of nothing. */
-export const noSums: SumsRecord = { fileCount: 0, bytes: 0, oldBytes: 0, folderCount: 0 };
+export const noSums: SumsRecord = { fileCount: 0, bytes: 0, oldBytes: 0, folderCount: 0, metadataBytes: 0 };
 
 /** Adds one total to another, or subtracts it. */
 export function addSums(one: SumsRecord, other: Partial<SumsRecord>, sign: 1 | -1 = 1): SumsRecord {
-  const { fileCount = 0, bytes = 0, oldBytes = 0, folderCount = 0 } = other;
+  const { fileCount = 0, bytes = 0, oldBytes = 0, folderCount = 0, metadataBytes = 0 } = other;
   // Before all sums were computed, more may be subtracted than was added.
   return {
     fileCount: Math.max(0, one.fileCount + sign * fileCount),
     bytes: Math.max(0, one.bytes + sign * bytes),
     oldBytes: Math.max(0, one.oldBytes + sign * oldBytes),
     folderCount: Math.max(0, one.folderCount + sign * folderCount),
+    metadataBytes: Math.max(0, one.metadataBytes + sign * metadataBytes),
   };
 }
 
@@ -27,13 +29,19 @@ export function addSums(one: SumsRecord, other: Partial<SumsRecord>, sign: 1 | -
 export function sumsOf(tables: TableReader, entryId: number, entry: EntryRecord): SumsRecord {
   if (entry.kind === entryKind.folder)
     return addSums(tables.get(folderSumsTable, [entryId]) ?? noSums, { folderCount: 1 });
-  const oldBytes = entry.versionCount < 2 ? 0 : olderBytesOf([...versionsOf(tables, entry)]);
-  return { ...noSums, ...asCounted(entry, { fileCount: 1, bytes: entry.sizeBytes, oldBytes }) };
+  const versions = [...versionsOf(tables, entry)];
+  const metadataBytes = versions.reduce(
+    (sum, version) => sum + versionMetadataBytes(version),
+    entryMetadataBytes(tables, entryId, entry),
+  );
+  const sums = { fileCount: 1, bytes: entry.sizeBytes, oldBytes: olderBytesOf(versions), metadataBytes };
+  return { ...noSums, ...asCounted(entry, sums) };
 }
 
 /** All versions of a file below a delete marker count as older ones. */
 function asCounted({ hiddenKey }: EntryRecord, sums: Partial<SumsRecord>): Partial<SumsRecord> {
-  return hiddenKey === undefined ? sums : { oldBytes: (sums.bytes ?? 0) + (sums.oldBytes ?? 0) };
+  if (hiddenKey === undefined) return sums;
+  return { oldBytes: (sums.bytes ?? 0) + (sums.oldBytes ?? 0), metadataBytes: sums.metadataBytes ?? 0 };
 }
 
 /** Changes the totals of a folder, of all folders above it, and of the trash if they are in it. */
@@ -65,6 +73,13 @@ export function addAboveFile(tables: Tables, file: EntryRecord, change: Partial<
   else addToFolders(tables, file.parentId, asCounted(file, change), sign);
 }
 
+/** Records that the metadata of a file or folder has grown by some bytes. They are negative if it has shrunk. */
+export function addMetadata(tables: Tables, entryId: number, metadataBytes: number): void {
+  const entry = metadataBytes === 0 ? undefined : tables.get(entryTable, [entryId]);
+  if (entry?.kind === entryKind.file) addAboveFile(tables, entry, { metadataBytes });
+  else if (entry !== undefined) addToFolders(tables, entryId, { metadataBytes });
+}
+
 /** Changes the totals of a user's trash. */
 export function addToTrash(tables: Tables, ownerId: number, change: Partial<SumsRecord>, sign: 1 | -1 = 1): void {
   setSums(tables, trashSumsTable, ownerId, addSums(tables.get(trashSumsTable, [ownerId]) ?? noSums, change, sign));
@@ -76,8 +91,9 @@ export function setSums(tables: Tables, table: typeof folderSumsTable, id: numbe
   else tables.set(table, [id], sums);
 }
 
-function isNothing({ fileCount = 0, bytes = 0, oldBytes = 0, folderCount = 0 }: Partial<SumsRecord>): boolean {
-  return fileCount === 0 && bytes === 0 && oldBytes === 0 && folderCount === 0;
+function isNothing(sums: Partial<SumsRecord>): boolean {
+  const { fileCount = 0, bytes = 0, oldBytes = 0, folderCount = 0, metadataBytes = 0 } = sums;
+  return fileCount === 0 && bytes === 0 && oldBytes === 0 && folderCount === 0 && metadataBytes === 0;
 }
 
 /** Updates the index of large files after a change of size; 0 = the file was deleted. */

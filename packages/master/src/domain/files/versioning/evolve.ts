@@ -10,7 +10,8 @@ import { restoreMarkFor, touchFolders } from "../entries/etags.ts";
 import { entryOf, leavingEntry } from "../entries/evolve.ts";
 import { entryTable } from "../entries/state.ts";
 import { versionWithId, writeVersion } from "../entries/versions.ts";
-import { addToFolders, sumsOf } from "../usage/sums.ts";
+import { markerBytes } from "../usage/metadata.ts";
+import { addMetadata, addToFolders, sumsOf } from "../usage/sums.ts";
 import { forgetIfPurged } from "../versions/evolve.ts";
 import { defaultRetention, noteProtection, protectionEndOf } from "./protection.ts";
 import {
@@ -56,12 +57,14 @@ export function evolveMarkerAdded(tables: Tables, event: EventOf<"deleteMarkerAd
   noteId(tables, "version", event.markerId);
   const kind = event.isNull ? hiddenKind.nullMarker : hiddenKind.marker;
   changeHidden(tables, event.bucketId, hiddenKeyOf({ ...event, kind, value: dateOf(context) }), 1);
+  addMetadata(tables, event.bucketId, markerBytes(event.key));
 }
 
 /** Removes a delete marker. */
 export function evolveMarkerRemoved(tables: Tables, { bucketId, key, markerId }: EventOf<"deleteMarkerRemoved">): void {
   const found = orderedFirstWithPrefix(tables, hiddenSet(bucketId), markerPrefix(key, markerId));
   changeHidden(tables, bucketId, must(found, "a removed marker was there"), -1);
+  addMetadata(tables, bucketId, -markerBytes(key));
   forgetIfPurged(tables, bucketId);
 }
 

@@ -36,8 +36,9 @@ import {
   type Version,
 } from "../entries/versions.ts";
 import { unindexPurged } from "../shares/indexes.ts";
+import { hiddenFileBytes, olderVersionSurcharge, versionMetadataBytes } from "../usage/metadata.ts";
 import { folderSumsTable, trashSumsTable } from "../usage/state.ts";
-import { addAboveFile, addToTrash, noteFileSize, sumsOf } from "../usage/sums.ts";
+import { addAboveFile, addMetadata, addToTrash, noteFileSize, sumsOf } from "../usage/sums.ts";
 import { defaultRetention, forgetProtection, noteProtection, protectionEndOf } from "../versioning/protection.ts";
 import { versioningIn } from "../versioning/state.ts";
 import { indexVersion, olderVersionsOf, unindexVersion } from "./eviction-index.ts";
@@ -103,7 +104,8 @@ export function evolveVersionCommitted(
   addToUsage(tables, entry.ownerId, { files: 0, bytes: sizeBytes });
   // Restored content counted among the older versions until now.
   const oldBytes = entry.sizeBytes - (version.contentId === undefined ? 0 : sizeBytes);
-  addAboveFile(tables, entry, { fileCount: 0, bytes: sizeBytes - entry.sizeBytes, oldBytes });
+  const metadataBytes = versionMetadataBytes(version) + (former === undefined ? 0 : olderVersionSurcharge(former));
+  addAboveFile(tables, entry, { bytes: sizeBytes - entry.sizeBytes, oldBytes, metadataBytes });
   noteFileSize(tables, entryId, entry, sizeBytes);
   touchFolders(tables, entry.parentId, context);
   noteProtection(tables, entryId, { id: versionId, afterMs: protectionEndOf(version) });
@@ -149,7 +151,9 @@ export function evolveVersionResaved(tables: Tables, event: EventOf<"versionResa
   // What was also stored in another way is not S3's to delete permanently, whichever came first.
   const asObject =
     event.isFromS3 === true ? { objectEtag, objectMetadata, storedAtMs: dateOf(context) } : { isFromS3: undefined };
+  const formerBytes = versionMetadataBytes(version);
   version = { ...version, ...change, ...asObject };
+  addMetadata(tables, event.entryId, versionMetadataBytes(version) - formerBytes);
   writeVersion(tables, versionId, version);
   const now = entryOf(tables, event.entryId);
   tables.set(entryTable, [event.entryId], {
@@ -210,7 +214,8 @@ export function evolveVersionPurged(
   tables.set(entryTable, [entryId], { ...entry, versionCount: entry.versionCount - 1, oldestVersionId });
   addToUsage(tables, ownerId, { files: 0, bytes: -version.sizeBytes });
   if (next === undefined && previous !== undefined) makeCurrent(tables, previous, context);
-  if (!isShared) addAboveFile(tables, entry, { oldBytes: version.sizeBytes }, -1);
+  const freed = { oldBytes: isShared ? 0 : version.sizeBytes, metadataBytes: versionMetadataBytes(version) };
+  addAboveFile(tables, entry, freed, -1);
   noteProtection(tables, entryId, { id: versionId, beforeMs: protectionEndOf(version) });
   return forgetVersion(tables, { versionId, version, isFreedLater: event.isFreedLater });
 }
@@ -229,7 +234,11 @@ function makeCurrent(tables: Tables, version: Version, context: EvolveContext): 
     ...objectFieldsInEntry(version, undefined),
     ...stamp(context),
   });
-  addAboveFile(tables, entry, { bytes: sizeBytes - entry.sizeBytes, oldBytes: entry.sizeBytes - sizeBytes });
+  addAboveFile(tables, entry, {
+    bytes: sizeBytes - entry.sizeBytes,
+    oldBytes: entry.sizeBytes - sizeBytes,
+    metadataBytes: hiddenFileBytes({ ...entry, sizeBytes }) - hiddenFileBytes(entry) - olderVersionSurcharge(version),
+  });
   noteFileSize(tables, entryId, entry, sizeBytes);
   touchFolders(tables, entry.parentId, context);
 }

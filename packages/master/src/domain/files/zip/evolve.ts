@@ -1,12 +1,24 @@
+import { concatBytes } from "@holdfast/base";
 import type { EventOf } from "../../kernel/events.ts";
+import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
-import type { Tables } from "../../store/tables.ts";
-import { archiveKey, archivesSet, archiveTable } from "./state.ts";
+import type { TableReader, Tables } from "../../store/tables.ts";
+import { idKey } from "../../store/time-key.ts";
+import { locate } from "../entries/locate.ts";
+import { linkTable } from "../links/state.ts";
+import { archiveKey, archivesSet, archiveTable, linkArchivesSet } from "./state.ts";
 
 /** Stores the list of a zip's contents. */
 export function evolveArchiveSaved(tables: Tables, event: EventOf<"archiveKept">): void {
   const { archiveId, ownerId, manifest, expiresAtMs } = event;
-  tables.set(archiveTable, [archiveId], { ownerId, manifest, expiresAtMs });
+  const linkOwnerId = hasLevel(tables, featureLevels.isolation) ? linkOwnerOf(tables, ownerId) : undefined;
+  tables.set(archiveTable, [archiveId], { ownerId, manifest, expiresAtMs, linkOwnerId });
+  if (linkOwnerId !== undefined)
+    orderedInsert(
+      tables,
+      linkArchivesSet(linkOwnerId),
+      concatBytes([archiveKey(expiresAtMs, archiveId), idKey(ownerId)]),
+    );
   for (const group of [ownerId, 0]) orderedInsert(tables, archivesSet(group), archiveKey(expiresAtMs, archiveId));
 }
 
@@ -17,4 +29,12 @@ export function evolveArchiveEnded(tables: Tables, { archiveId }: EventOf<"archi
   tables.delete(archiveTable, [archiveId]);
   const key = archiveKey(archive.expiresAtMs, archiveId);
   for (const group of [archive.ownerId, 0]) orderedRemove(tables, archivesSet(group), key);
+  if (archive.linkOwnerId !== undefined)
+    orderedRemove(tables, linkArchivesSet(archive.linkOwnerId), concatBytes([key, idKey(archive.ownerId)]));
+}
+
+/** The owner of a link's entry; undefined if the id is not that of a link. */
+export function linkOwnerOf(tables: TableReader, linkId: number): number | undefined {
+  const link = tables.get(linkTable, [linkId]);
+  return link && locate(tables, link.entryId)?.ownerId;
 }

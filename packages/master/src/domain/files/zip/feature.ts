@@ -18,18 +18,20 @@ import { ownWriter, writerOf } from "../../kernel/resources.ts";
 import { userName, usersTable } from "../../kernel/users.ts";
 import { orderedCount, orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { earliestTimeMs, restOfTimeKey } from "../../store/time-key.ts";
+import { earliestTimeMs, idAtEnd, restOfTimeKey } from "../../store/time-key.ts";
 import { ownView } from "../entries/access.ts";
 import { decideSaveChecksums, evolveVersionChecksummed } from "../entries/checksums.ts";
 import { linkTable } from "../links/state.ts";
-import { evolveArchiveEnded, evolveArchiveSaved } from "./evolve.ts";
-import { archivesSet, archiveTable, type ArchiveRecord } from "./state.ts";
+import { evolveArchiveEnded, evolveArchiveSaved, linkOwnerOf } from "./evolve.ts";
+import { archivesSet, archiveTable, linkArchivesSet, type ArchiveRecord } from "./state.ts";
 import { getTree } from "./tree.ts";
 
 /** How long a download can be taken up again. */
 export const archiveLifetimeMs = 24 * 3_600_000;
 /** Archives that an account has at most; one more ends the oldest. */
 export const archivesMax = 20;
+/** Archives of all links of one owner; one more ends the oldest of the link that has the most. */
+export const linkArchivesMax = 100;
 /** Bytes of a manifest: some 300,000 files. */
 const manifestBytesMax = 6 * 2 ** 20;
 
@@ -51,8 +53,18 @@ export function decideSaveArchive(
   const excess = Math.max(0, orderedCount(tables, own) + 1 - archivesMax);
   for (const key of orderedPage(tables, own, { offset: 0, limit: excess }))
     events.push({ kind: "archiveEnded", archiveId: toHex(restOfTimeKey(key)) });
+  if (excess === 0) events.push(...roomAmongLinks(tables, linkOwnerOf(tables, ownerId)));
   events.push({ kind: "archiveKept", archiveId, ownerId, manifest, expiresAtMs: context.atMs + archiveLifetimeMs });
   return ok({ events, outcome: {} });
+}
+
+function roomAmongLinks(tables: TableReader, linkOwnerId: number | undefined): readonly DomainEvent[] {
+  if (linkOwnerId === undefined || orderedCount(tables, linkArchivesSet(linkOwnerId)) < linkArchivesMax) return [];
+  const keys = orderedPage(tables, linkArchivesSet(linkOwnerId), { offset: 0, limit: linkArchivesMax });
+  const [ofFullestLink = []] = [...Map.groupBy(keys, idAtEnd).values()].sort((one, other) => other.length - one.length);
+  return ofFullestLink
+    .slice(0, 1)
+    .map((key) => ({ kind: "archiveEnded", archiveId: toHex(restOfTimeKey(key.subarray(0, -8))) }));
 }
 
 /** The end of archives whose time is over, at most so many. For a controller. */

@@ -1,0 +1,151 @@
+/**
+ * Limits for the unfinished uploads of visitors. Each link has its own, and all links of an owner share a larger one. When
+ * a limit is reached, uploads that are idle or take more than their share are cancelled to make room.
+ */
+import { must, toHex } from "@holdfast/base";
+import type { EventOf } from "../../kernel/events.ts";
+import type { UserRecord } from "../../kernel/users.ts";
+import { orderedPage, type OrderedSet } from "../../store/ordered-index.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { restOfTimeKey } from "../../store/time-key.ts";
+import { uploadLifetimeMs } from "../uploads/decide.ts";
+import { linkUploadsSet, uploadPartTable, uploadsOfUserSet, uploadTable, type UploadRecord } from "../uploads/state.ts";
+import { partMetadataBytes, uploadMetadataBytes } from "../uploads/totals.ts";
+import { metadataBytesMaxOf, uploadsMaxOf } from "../usage/limits.ts";
+import type { FoundLink } from "./access.ts";
+
+/** Unfinished uploads of all visitors of a link. Its removal gives them up in one batch. */
+const uploadsOfLinkMax = 100;
+/** All links of an owner may hold as much as this many full links. */
+const fullLinksMax = 4;
+/** An upload that has not received a part for this long is the first to be cancelled. */
+export const idleUploadMs = 3_600_000;
+
+const measures = ["count", "bytes", "metadataBytes"] as const;
+type Amounts = Readonly<Record<(typeof measures)[number], number>>;
+
+interface HeldUpload extends Amounts {
+  readonly uploadId: string;
+  readonly linkId: number;
+  readonly visitorId: number;
+  readonly activeAtMs: number;
+}
+
+/** A visitor starts an upload or stores a part. */
+export interface UploadGrowth {
+  readonly event: EventOf<"uploadStarted" | "uploadPartStored">;
+  readonly link: FoundLink;
+  /** The account or team folder that owns the link's folder. */
+  readonly owner: UserRecord & { readonly ownerId: number };
+  readonly atMs: number;
+}
+
+/** The ids of the uploads that must be cancelled to make room; undefined if that is not possible. */
+export function uploadsToCancel(tables: TableReader, growth: UploadGrowth): readonly string[] | undefined {
+  const { link, owner, atMs } = growth;
+  const growing = afterEvent(tables, growth);
+  const ofOneLink = {
+    count: Math.min(uploadsOfLinkMax, uploadsMaxOf(owner)),
+    // Unfinished uploads count for no quota, so they are held to its size here.
+    bytes: owner.quotaBytes || Infinity,
+    metadataBytes: metadataBytesMaxOf(owner),
+  };
+  const ofLink = { ...ofOneLink, bytes: Math.min(ofOneLink.bytes, link.uploadBytesMax - link.uploadedBytes) };
+  const ofOwner = {
+    count: fullLinksMax * ofOneLink.count,
+    bytes: fullLinksMax * ofOneLink.bytes,
+    metadataBytes: fullLinksMax * ofOneLink.metadataBytes,
+  };
+  const others = (set: OrderedSet, exceptIds: readonly string[]) =>
+    heldIn(tables, set).filter(({ uploadId }) => uploadId !== growing.uploadId && !exceptIds.includes(uploadId));
+  const inLink = makeRoom(others(uploadsOfUserSet(link.linkId), []), growing, { max: ofLink, by: "visitorId", atMs });
+  if (inLink === undefined) return undefined;
+  const inOwner = makeRoom(others(linkUploadsSet(owner.ownerId), inLink), growing, {
+    max: ofOwner,
+    by: "linkId",
+    atMs,
+  });
+  return inOwner && [...inLink, ...inOwner];
+}
+
+interface Pool {
+  readonly max: Amounts;
+  /** Who gets an equal share of it. */
+  readonly by: "visitorId" | "linkId";
+  readonly atMs: number;
+}
+
+function makeRoom(others: readonly HeldUpload[], growing: HeldUpload, pool: Pool): readonly string[] | undefined {
+  const left = others.toSorted((one, other) => one.activeAtMs - other.activeAtMs);
+  const cancelledIds: string[] = [];
+  for (const measure of measures)
+    while (total([...left, growing], measure) > pool.max[measure]) {
+      const holding = left.filter((upload) => upload[measure] > 0);
+      const cancelled =
+        holding.find(({ activeAtMs }) => activeAtMs + idleUploadMs <= pool.atMs) ??
+        ofLargestHolder(holding, growing, { by: pool.by, measure });
+      if (cancelled === undefined) return undefined;
+      left.splice(left.indexOf(cancelled), 1);
+      // An earlier release or a lower limit may have left too many for one batch. The pool still shrinks.
+      if (cancelledIds.push(cancelled.uploadId) === uploadsOfLinkMax && measure === "count") break;
+    }
+  return cancelledIds;
+}
+
+/**
+ * The least recently active upload of whoever holds the most, if that is more than twice what the asker would hold. The
+ * margin keeps two visitors with similar uploads from cancelling each other's.
+ */
+function ofLargestHolder(
+  uploads: readonly HeldUpload[],
+  growing: HeldUpload,
+  { by, measure }: Pick<Pool, "by"> & { readonly measure: keyof Amounts },
+): HeldUpload | undefined {
+  const holders = Map.groupBy(uploads, (upload) => upload[by]);
+  let largestAmount = 2 * total([...(holders.get(growing[by]) ?? []), growing], measure);
+  let found: HeldUpload | undefined;
+  for (const held of holders.values()) {
+    const amount = total(held, measure);
+    if (amount > largestAmount) [largestAmount, found] = [amount, held[0]];
+  }
+  return found;
+}
+
+function total(uploads: readonly HeldUpload[], measure: keyof Amounts): number {
+  return uploads.reduce((sum, upload) => sum + upload[measure], 0);
+}
+
+function heldIn(tables: TableReader, set: OrderedSet): readonly HeldUpload[] {
+  return orderedPage(tables, set, { offset: 0, limit: Infinity }).map((key) => {
+    const uploadId = toHex(restOfTimeKey(key));
+    return asHeld(tables, uploadId, must(tables.get(uploadTable, [uploadId]), "a listed upload is there"));
+  });
+}
+
+function asHeld(tables: TableReader, uploadId: string, upload: UploadRecord): HeldUpload {
+  return {
+    uploadId,
+    linkId: upload.ownerId,
+    visitorId: upload.appPasswordId ?? 0,
+    activeAtMs: upload.activeAtMs ?? upload.expiresAtMs - uploadLifetimeMs,
+    count: 1,
+    bytes: upload.storedBytes,
+    metadataBytes: uploadMetadataBytes(tables, uploadId, upload),
+  };
+}
+
+/** The visitor's upload as it will be after the event. */
+function afterEvent(tables: TableReader, { event, atMs }: UploadGrowth): HeldUpload {
+  const { uploadId } = event;
+  if (event.kind === "uploadStarted") {
+    const { ownerId: linkId, appPasswordId: visitorId = 0 } = event;
+    return { uploadId, linkId, visitorId, activeAtMs: atMs, count: 1, bytes: 0, metadataBytes: partMetadataBytes };
+  }
+  const upload = must(tables.get(uploadTable, [uploadId]), "a part belongs to an upload that is there");
+  const former = tables.get(uploadPartTable, [uploadId, event.part]);
+  return asHeld(tables, uploadId, {
+    ...upload,
+    storedBytes: upload.storedBytes + event.lengthBytes - (former?.lengthBytes ?? 0),
+    partCount: upload.partCount + (former === undefined ? 1 : 0),
+  });
+}

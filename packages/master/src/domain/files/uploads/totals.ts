@@ -1,0 +1,40 @@
+/** What is derived from the rows of unfinished uploads: their metadata, and the lists of uploads through links. */
+import { orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
+import type { TableReader, Tables } from "../../store/tables.ts";
+import { rowBytes } from "../usage/metadata.ts";
+import {
+  linkUploadsSet,
+  multipartUploadTable,
+  uploadExpiryKey,
+  uploadMetadataTable,
+  type UploadRecord,
+} from "./state.ts";
+
+/** The metadata of an upload, or of one part with its chunk, in bytes. */
+export const partMetadataBytes = 2 * rowBytes;
+
+/** The metadata of an upload and its parts, in bytes. An aborted upload has none, because it is about to be deleted. */
+export function uploadMetadataBytes(tables: TableReader, uploadId: string, upload: UploadRecord | undefined): number {
+  if (upload === undefined || upload.expiresAtMs === 0) return 0;
+  const write = upload.isMultipart === true ? tables.get(multipartUploadTable, [uploadId])?.objectWrite : undefined;
+  return (1 + upload.partCount) * partMetadataBytes + (write?.length ?? 0);
+}
+
+/** Updates the derived rows after an upload has started (`before` is undefined), changed or ended. */
+export function updateUploadTotals(
+  tables: Tables,
+  uploadId: string,
+  before: UploadRecord | undefined,
+  after: UploadRecord | undefined,
+): void {
+  const ownerId = (before ?? after)?.ownerId ?? 0;
+  const addedBytes = uploadMetadataBytes(tables, uploadId, after) - uploadMetadataBytes(tables, uploadId, before);
+  const bytes = (tables.get(uploadMetadataTable, [ownerId])?.bytes ?? 0) + addedBytes;
+  if (bytes > 0) tables.set(uploadMetadataTable, [ownerId], { bytes });
+  else tables.delete(uploadMetadataTable, [ownerId]);
+  if (before?.receiverId === after?.receiverId && before?.expiresAtMs === after?.expiresAtMs) return;
+  if (before?.receiverId !== undefined)
+    orderedRemove(tables, linkUploadsSet(before.receiverId), uploadExpiryKey(before.expiresAtMs, uploadId));
+  if (after?.receiverId !== undefined && after.expiresAtMs !== 0)
+    orderedInsert(tables, linkUploadsSet(after.receiverId), uploadExpiryKey(after.expiresAtMs, uploadId));
+}
