@@ -48,6 +48,7 @@ import { join } from "./commands/join.ts";
 import { locksBreak, locksLs } from "./commands/locks.ts";
 import { login } from "./commands/login.ts";
 import { masterRecover } from "./commands/master-recover.ts";
+import { metadataClear, metadataLs } from "./commands/metadata.ts";
 import { nodeStart } from "./commands/node.ts";
 import { put } from "./commands/put.ts";
 import { search } from "./commands/search.ts";
@@ -91,9 +92,9 @@ export const commandGroups: readonly CommandGroup[] = [
       s3KeyRm,
     ],
   },
-  { title: "Looking around", commands: [ls, stat, search, du, df, activity, notifications] },
+  { title: "Looking around", commands: [ls, stat, search, du, df, metadataLs, activity, notifications] },
   { title: "Uploading and downloading", commands: [put, get, cat, uploadsLs, uploadsCancel] },
-  { title: "Organising", commands: [mkdir, mv, cp, rm, star, unstar, locksLs, locksBreak] },
+  { title: "Organising", commands: [mkdir, mv, cp, rm, star, unstar, locksLs, locksBreak, metadataClear] },
   { title: "Sharing", commands: [shareAdd, shareRm, shareLs, shareHide, shareUnhide] },
   { title: "Team folders and owners", commands: [teamLs, shareTransfer, shareOffers, shareAccept, shareDecline] },
   {

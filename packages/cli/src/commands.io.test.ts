@@ -140,6 +140,27 @@ test("a program gets a password of its own, for one folder and for reading", asy
   expect(await codeOf("ls", "/")).toBe(5);
 });
 
+test("an app password can bypass the trash", async () => {
+  expect(await codeOf("app-password", "create", "Backup", "--bypass-trash")).toBe(2);
+  const token = await linesOf("app-password", "create", "Backup", "--bypass-trash", "--allow-permanent-delete");
+  expect(await linesOf("app-password", "ls")).toContain("bypasses the trash");
+  useToken(token);
+  await run(["put", await localFile("old"), "/pruned"]);
+  await run(["rm", "/pruned"]);
+  expect(await linesOf("trash", "ls")).not.toContain("pruned");
+});
+
+test("custom properties are listed as metadata, and can be removed from a whole folder", async () => {
+  await run(["mkdir", "-p", "/tagged/inner"]);
+  const properties = [{ namespace: "", name: "p", value: "x".repeat(1999) }];
+  for (const folder of ["/tagged", "/tagged/inner"])
+    await cluster.gateway.files(cluster.caller, cluster.scope()).setAttributes({ path: folder }, { properties });
+  expect(await linesOf("df")).toMatch(/kB of 5(\.0)? GB metadata/);
+  expect(await linesOf("metadata", "ls")).toMatch(/2(\.0)? kB +\/tagged\/inner/);
+  expect(await linesOf("metadata", "clear", "/tagged")).toContain("2 items");
+  expect(await linesOf("metadata", "ls", "/tagged")).toBe("Nothing here uses metadata.");
+});
+
 test("logout ends the session", async () => {
   useToken(undefined, "ada");
   await logIn(ada.email, ada.password);

@@ -25,14 +25,19 @@ export const appPasswordCreate = defineCommand({
   details:
     "It gives access to files only. The program takes it as its password, or this command line as HOLDFAST_TOKEN.",
   arguments: { name: { value: anyText(), help: "what it is for; the list shows this" } },
-  options: limitOptions,
+  options: {
+    ...limitOptions,
+    bypassTrash: { help: "its deletions are permanent and free space immediately; needs --allow-permanent-delete" },
+  },
   examples: [
     "holdfast app-password create Backup",
     'holdfast app-password create "Photo frame" --read-only --folder /Trips',
   ],
   async run(given, { output }) {
+    if (given.bypassTrash && !given.allowPermanentDelete)
+      throw new UsageError("--bypass-trash deletes files permanently, so it also needs --allow-permanent-delete.");
     const { session, request } = await prepare(given);
-    const { password } = await session.security.createAppPassword(request);
+    const { password } = await session.security.createAppPassword({ ...request, bypassesTrash: given.bypassTrash });
     output.document({ name: given.name, password });
     output.line(password);
     if (!output.isJson)
@@ -155,6 +160,7 @@ function documentOf(appPassword: AppPasswordInfo): object {
     name,
     isReadOnly,
     mayDeletePermanently: appPassword.mayDeletePermanently,
+    bypassesTrash: appPassword.bypassesTrash,
     folder: folderId === 0n ? "/" : folderPath,
     createdAtMs,
     expiresAtMs: expiresAtMs === 0n ? undefined : expiresAtMs,
@@ -169,7 +175,7 @@ function rowOf(appPassword: AppPasswordInfo): string[] {
   const used = lastUsedAtMs === 0n ? "never" : formatTime(Number(lastUsedAtMs));
   return [
     name,
-    [where, isReadOnly && "read only", appPassword.mayDeletePermanently && "may delete permanently"]
+    [where, isReadOnly && "read only", appPassword.mayDeletePermanently && "may delete permanently", appPassword.bypassesTrash && "bypasses the trash"]
       .filter(Boolean)
       .join(", "),
     expiresAtMs === 0n ? "never" : formatTime(Number(expiresAtMs)),

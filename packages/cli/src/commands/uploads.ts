@@ -28,9 +28,14 @@ function pathOf({ folderPath, name }: UnfinishedUpload): string {
   return folderPath === "" ? name : joinPath(folderPath, name);
 }
 
+function senderOf({ linkId, senderName = "a visitor" }: UnfinishedUpload): string {
+  return linkId === undefined ? "you" : `${senderName} (link ${linkId})`;
+}
+
 export const uploadsLs = defineCommand({
   name: "uploads ls",
   summary: "list your unfinished uploads, the oldest first",
+  details: "The list includes what visitors are sending through your upload-only links.",
   examples: ["holdfast uploads ls"],
   async run(_given, { output }) {
     const all = await unfinished(await openSession());
@@ -38,6 +43,8 @@ export const uploadsLs = defineCommand({
       uploads: all.map((upload) => ({
         uploadId: upload.uploadId,
         path: pathOf(upload),
+        linkId: upload.linkId?.toString(),
+        senderName: upload.senderName,
         sizeBytes: upload.sizeBytes === 0n ? undefined : Number(upload.sizeBytes),
         storedBytes: Number(upload.storedBytes),
         startedAt: new Date(Number(upload.startedAtMs)).toISOString(),
@@ -49,10 +56,11 @@ export const uploadsLs = defineCommand({
       formatBytes(Number(upload.storedBytes)),
       upload.sizeBytes === 0n ? "?" : formatBytes(Number(upload.sizeBytes)),
       formatTime(Number(upload.startedAtMs)),
+      senderOf(upload),
       pathOf(upload),
     ]);
     output.line(
-      all.length === 0 ? "No upload is unfinished." : formatTable(["ID", "STORED", "OF", "STARTED", "PATH"], rows),
+      all.length === 0 ? "No upload is unfinished." : formatTable(["ID", "STORED", "OF", "STARTED", "FROM", "PATH"], rows),
     );
   },
 });

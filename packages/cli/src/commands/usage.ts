@@ -74,18 +74,21 @@ export const df = defineCommand({
     if (limits === undefined) return;
     const { entryCount, entriesMax, uploadCount, uploadsMax } = limits;
     output.line(`${entryCount} of ${entriesMax} files and folders, ${uploadCount} of ${uploadsMax} unfinished uploads`);
+    output.line(`${formatBytes(limits.metadataBytes)} of ${formatBytes(limits.metadataBytesMax)} metadata`);
   },
 });
 
 /** As `--json` prints them. Undefined if the server does not tell. */
 export function limitsOf(
   limits: AccountLimits | undefined,
-): Record<"entryCount" | "entriesMax" | "uploadCount" | "uploadsMax", number> | undefined {
+): Record<Exclude<keyof AccountLimits, "$typeName" | "$unknown">, number> | undefined {
   if (limits === undefined) return undefined;
   return {
     entryCount: Number(limits.entryCount),
     entriesMax: Number(limits.entriesMax),
     uploadCount: Number(limits.uploadCount),
     uploadsMax: Number(limits.uploadsMax),
+    metadataBytes: Number(limits.metadataBytes),
+    metadataBytesMax: Number(limits.metadataBytesMax),
   };
 }

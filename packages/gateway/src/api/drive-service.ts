@@ -44,6 +44,11 @@ export const driveHandlers: Handlers<typeof DriveService> = {
   getUsage: { requires: "read", handle: (_request, { files }) => files.usage() },
   getUsageBreakdown: { requires: "readAll", handle: (_request, { query }) => query("getUsageBreakdown", {}) },
   listLargest: { requires: "readAll", handle: (request, { query }) => query("listLargest", request) },
+  listMetadata: { requires: "readAll", handle: (request, { query }) => query("listMetadata", request) },
+  removeProperties: {
+    requires: "purgeAll",
+    handle: async ({ entryId }, { files }) => ({ entryCount: await files.removeProperties(entryId) }),
+  },
   watch: { requires: "read", handle: ({ fromIndex }, { files }) => files.watch(fromIndex) },
 
   createFolder: {

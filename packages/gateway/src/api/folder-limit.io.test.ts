@@ -67,6 +67,8 @@ const reachingOut: {
   listRecent: () => [],
   emptyTrash: () => [{}],
   listTrash: () => [{}],
+  listMetadata: ({ outsideFolderId }) => [{ entryId: outsideFolderId }],
+  removeProperties: ({ outsideFolderId }) => [{ entryId: outsideFolderId }],
   listLargest: () => [{ kind: 2 }],
   startUpload: ({ outsideFolderId }) => [{ uploadId: "c".repeat(32), parentId: outsideFolderId, name: "x" }],
   getUpload: ({ outsideUploadId }) => [{ uploadId: outsideUploadId }],

@@ -18,6 +18,8 @@ export interface AppPasswordRequest {
   readonly isReadOnly: boolean;
   /** Default false. */
   readonly mayDeletePermanently?: boolean;
+  /** Default false. Needs `mayDeletePermanently`. */
+  readonly bypassesTrash?: boolean;
   /** The only folder that it gives access to; 0 = all files. */
   readonly folderId: bigint;
   /** 0 = no limit. */

@@ -57,8 +57,11 @@ export interface MkdirOptions extends SavingRules {
   readonly modifiedAtMs?: bigint;
 }
 
-/** `isPermanent`: instead of moving it to the trash. That can't be limited to empty folders; state their ETag. */
-export type RemoveOptions = SavingRules & { readonly ifEtag?: string | undefined } & (
+/**
+ * `isPermanent`: instead of moving it to the trash. That can't be limited to empty folders; state their ETag.
+ * `bypassesTrash`: delete it permanently if the caller may do that, and move it to the trash otherwise.
+ */
+export type RemoveOptions = SavingRules & { readonly ifEtag?: string | undefined; readonly bypassesTrash?: boolean } & (
     | { readonly isPermanent?: false; readonly onlyIfEmpty?: boolean; readonly onlyIfTrashed?: never }
     | { readonly isPermanent: true; readonly onlyIfEmpty?: never; readonly onlyIfTrashed?: boolean }
   );
@@ -167,6 +170,20 @@ export class FileSystem {
     return entryAfter(this.#requester, await this.#requester.execute("setAttributes", fields));
   }
 
+  /**
+   * Removes the dead properties of up to 200 entries in and below an entry (0 = the root folder). Returns the number of
+   * these entries. Errors: denied (the caller neither owns nor manages it).
+   */
+  async removeProperties(entryId: bigint): Promise<number> {
+    const { entries } = await this.#requester.query("listMetadata", { entryId, limit: 200, onlyWithProperties: true });
+    for (const use of entries) {
+      const entry = must(use.entry, "a listed entry is in the answer");
+      const properties = (await this.properties(entry)).map(({ namespace, name }) => ({ namespace, name }));
+      await this.next().setAttributes({ id: entry.entryId }, { properties });
+    }
+    return entries.length;
+  }
+
   /** Opens a version; 0 = the current one, the only one that a link has. Errors: invalidArgument (a folder), dataLoss. */
   async open(file: Ref, versionId = 0n): Promise<OpenFile> {
     let opened: OpenFile;
@@ -244,8 +261,10 @@ export class FileSystem {
   async remove(at: Ref, options: RemoveOptions = {}): Promise<void> {
     const { ifEtag: ifTag, onlyIfEmpty = false, onlyIfTrashed, isPermanent } = options;
     const { execute, caller } = this.#requester;
+    const isBypassWanted = options.bypassesTrash === true || caller.access.bypassesTrash === true;
+    const bypassesTrash = (isBypassWanted && caller.access.mayDeletePermanently) || undefined;
     if (isPermanent === true) await execute("purgeEntry", { ...entryFields(at), ifTag, onlyIfTrashed });
-    else await execute("trashEntry", { ...entryFields(at), ifTag, onlyIfEmpty, clientId: clientIdOf(caller, options) });
+    else await execute("trashEntry", { ...entryFields(at), ifTag, onlyIfEmpty, bypassesTrash, clientId: clientIdOf(caller, options) });
   }
 
   /** Stores the content of an older version as a new version. Errors: quotaExceeded. */

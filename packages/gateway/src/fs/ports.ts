@@ -20,6 +20,8 @@ export interface Access {
   readonly isReadOnly: boolean;
   /** Also: empty the trash, and delete or unpin versions. */
   readonly mayDeletePermanently: boolean;
+  /** Its deletions bypass the trash wherever it may delete permanently. Default false. */
+  readonly bypassesTrash?: boolean;
   /** The only folder that can be used; 0 = all files. */
   readonly folderId: bigint;
 }

@@ -37,13 +37,14 @@ export async function explainMissingFolder({ files }: DavRequest, to: Target, th
   return new DavError(409, "The folder that it is to go into does not exist. Nothing was changed; make it first.");
 }
 
-/** Moves a file or folder to the trash. */
+/** Moves a file or folder to the trash, unless Nextcloud's header or the app password bypasses it. */
 export async function remove(request: DavRequest, place: Place): Promise<void> {
   const { exchange, files, isSaving } = request;
   if (place.target === undefined) throw refusal("The top folder can't be deleted.");
   if (depthOf(exchange) !== Infinity) requireWholeFolder(await entryAt(request, place));
   const seen = await checkConditions(request, place);
-  await files.remove({ path: place.path }, { isSaving, ifEtag: etagAsSeen(seen, place) }).catch((thrown: unknown) => {
+  const bypassesTrash = header(exchange.request, "x-nc-skip-trashbin")?.toLowerCase() === "true";
+  await files.remove({ path: place.path }, { isSaving, bypassesTrash, ifEtag: etagAsSeen(seen, place) }).catch((thrown: unknown) => {
     throw explainCopying(thrown);
   });
   exchange.response.writeHead(204).end();

@@ -1,5 +1,5 @@
 import { blobPart } from "../store/key-codec.ts";
-import { blob, flag, later, record, text, uint } from "../store/value-codec.ts";
+import { blob, flag, later, optionalFlag, record, text, uint } from "../store/value-codec.ts";
 import { orderedFamily, type OrderedSet } from "../store/ordered-index.ts";
 import { defineTable } from "../store/tables.ts";
 
@@ -15,6 +15,7 @@ export interface AppPasswordRecord {
   readonly lastUsedAtMs: number;
   readonly lastAddress: string;
   readonly mayDeletePermanently: boolean;
+  readonly bypassesTrash?: boolean | undefined;
 }
 
 /** App passwords, also expired ones; key: SHA-256 of the password, or see `s3KeyTable`. */
@@ -32,6 +33,7 @@ export const appPasswordTable = defineTable({
     lastUsedAtMs: uint,
     lastAddress: text,
     mayDeletePermanently: later(flag),
+    bypassesTrash: later(optionalFlag),
   }),
 });
 

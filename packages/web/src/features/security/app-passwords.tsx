@@ -74,6 +74,7 @@ function tagsOf({
   folderPath,
   isReadOnly,
   mayDeletePermanently,
+  bypassesTrash,
   expiresAtMs,
 }: AppPasswordInfo): readonly string[] {
   const folderName = folderPath.slice(folderPath.lastIndexOf("/") + 1);
@@ -83,6 +84,7 @@ function tagsOf({
     place,
     ...(isReadOnly ? ["Read only"] : []),
     ...(mayDeletePermanently ? ["Can delete permanently"] : []),
+    ...(bypassesTrash ? ["Bypasses the trash"] : []),
     ...(end === 0 ? [] : [end <= nowMs() ? "Expired" : `Ends ${formatWhen(end, nowMs())}`]),
   ];
 }

@@ -53,13 +53,15 @@ export function NewAppPasswordDialog({ kind, onClose }: NewAppPasswordDialogProp
   const [isReadOnly, setReadOnly] = useState(false);
   const [isDeleteChosen, setDeleteChosen] = useState(false);
   const mayDeletePermanently = isDeleteChosen && !isReadOnly;
+  const [isBypassChosen, setBypassChosen] = useState(false);
+  const bypassesTrash = isBypassChosen && mayDeletePermanently;
   const [lifetimeMs, setLifetimeMs] = useState(0);
   const first = useRef<HTMLInputElement>(null);
   const { mutate, data, error, isPending } = useMutation({
     mutationFn: async () => {
       const limits = { isReadOnly, mayDeletePermanently, folderId: BigInt(folderId), lifetimeMs: BigInt(lifetimeMs) };
       const request = { name: name.trim(), ...limits };
-      return kind === "s3Key" ? devices.createS3Key(request) : security.createAppPassword(request);
+      return kind === "s3Key" ? devices.createS3Key(request) : security.createAppPassword({ ...request, bypassesTrash });
     },
     onSuccess: reloadSecurity,
   });
@@ -129,6 +131,14 @@ export function NewAppPasswordDialog({ kind, onClose }: NewAppPasswordDialogProp
             isDisabled={isReadOnly}
             onChange={setDeleteChosen}
           />
+          {kind === "password" && (
+            <Choice
+              label="Bypass the trash, so that a backup app can free space. Deleted files can’t be restored"
+              isChecked={bypassesTrash}
+              isDisabled={!mayDeletePermanently}
+              onChange={setBypassChosen}
+            />
+          )}
         </fieldset>
         <Field label="Works for">
           <select value={lifetimeMs} onChange={(event) => setLifetimeMs(Number(event.target.value))}>

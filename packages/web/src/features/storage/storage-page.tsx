@@ -11,6 +11,7 @@ import { FileList, ViewButtons } from "../files/file-list.tsx";
 import { useListing, type ListingPage } from "../files/listing.tsx";
 import { TeamFoldersSection } from "../sharing/team-folders.tsx";
 import { ComesBack } from "./comes-back.tsx";
+import { MetadataUse } from "./metadata-use.tsx";
 import styles from "./storage-page.module.css";
 import { UnfinishedUploads } from "./unfinished-uploads.tsx";
 import { partsByType } from "./usage-parts.ts";
@@ -27,6 +28,9 @@ export function StoragePage(): ReactNode {
         {usage !== undefined && <Sum usage={usage} breakdown={breakdown} />}
         <TeamFoldersSection />
         <UnfinishedUploads onCancel={() => page.current?.focus()} />
+        {usage !== undefined && usage.metadataBytes > usage.metadataBytesMax / 2 && (
+          <MetadataUse usage={usage} onRemove={() => page.current?.focus()} />
+        )}
         <div className={styles["columns"]}>
           <Largest />
           {usage !== undefined && <ComesBack usage={usage} olderVersions={breakdown?.olderVersions} />}
@@ -87,6 +91,9 @@ function Sum({ usage, breakdown }: SumProps): ReactNode {
         {usage.entries !== undefined && (
           <li className={styles["free"]}>
             <span>{`${formatCount(usage.entries.count)} of ${formatCount(usage.entries.max)} files and folders`}</span>
+            {usage.metadataBytesMax > 0 && (
+              <span>{`· ${formatBytes(usage.metadataBytes)} of ${formatBytes(usage.metadataBytesMax)} metadata`}</span>
+            )}
           </li>
         )}
       </ul>

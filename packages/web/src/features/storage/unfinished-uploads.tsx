@@ -14,7 +14,7 @@ interface UnfinishedUploadsProps {
   readonly onCancel: () => void;
 }
 
-/** The account's uploads in parts that are not finished, from any device, with buttons to cancel them. Hidden if none is. */
+/** The account's uploads in parts that are not finished, from any device or visitor, with buttons to cancel them. Hidden if none is. */
 export function UnfinishedUploads({ onCancel }: UnfinishedUploadsProps): ReactNode {
   const query = useQuery({ queryKey: ["uploads"], queryFn: loadUploads });
   const {
@@ -82,12 +82,14 @@ async function loadUploads(): Promise<readonly UnfinishedUpload[]> {
   return all;
 }
 
-function describe({ storedBytes, sizeBytes, startedAtMs, folderPath, clientName }: UnfinishedUpload): string {
+function describe(upload: UnfinishedUpload): string {
+  const { storedBytes, sizeBytes, startedAtMs, folderPath, clientName, linkId, senderName = "a visitor" } = upload;
   const withoutFolder = clientName === undefined ? "its folder is gone" : "from a sync app";
   const stored = formatBytes(safeInteger(storedBytes));
   const started = formatExactDate(safeInteger(startedAtMs));
   return [
     sizeBytes === 0n ? `${stored} so far` : `${stored} of ${formatBytes(safeInteger(sizeBytes))}`,
+    ...(linkId === undefined ? [] : [`from ${senderName} through a link`]),
     `began ${started}`,
     folderPath === "" ? withoutFolder : formatFolderPath(folderPath),
   ].join(" · ");

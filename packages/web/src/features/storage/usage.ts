@@ -17,6 +17,9 @@ export interface Usage {
   readonly trashCount: number;
   /** Files and folders with the trash, and their limit. Undefined if the server does not tell. */
   readonly entries: { readonly count: number; readonly max: number } | undefined;
+  /** Properties, S3 tags, older versions, shares and links, and their limit. Both are 0 if the server does not tell. */
+  readonly metadataBytes: number;
+  readonly metadataBytesMax: number;
 }
 
 const reloadEveryMs = 1000;
@@ -65,6 +68,8 @@ function usageFromWire(wire: GetUsageResponse): Usage {
     oldVersionsBytes: safeInteger(wire.oldVersions?.bytes ?? 0n),
     trashBytes: safeInteger(wire.trash?.bytes ?? 0n),
     trashCount: safeInteger(wire.trash?.fileCount ?? 0n),
+    metadataBytes: safeInteger(wire.limits?.metadataBytes ?? 0n),
+    metadataBytesMax: safeInteger(wire.limits?.metadataBytesMax ?? 0n),
     entries: wire.limits && { count: safeInteger(wire.limits.entryCount), max: safeInteger(wire.limits.entriesMax) },
   };
 }

@@ -29,8 +29,13 @@ export function decideCreateAppPassword(
   const permission = command.mayDeletePermanently === true ? { mayDeletePermanently: true } : undefined;
   const fields = admit(tables, command, context, "app password");
   if (!fields.ok) return fields;
-  const tooEarly = permission && checkFeatureLevel(tables, featureLevels.integrity);
-  return tooEarly ?? ok({ events: [{ kind: "appPasswordCreated", ...fields.value, ...permission }], outcome: {} });
+  const bypass = command.bypassesTrash === true ? { bypassesTrash: true } : undefined;
+  if (bypass !== undefined && permission === undefined)
+    return invalid("An app password can only bypass the trash if it may delete permanently");
+  const tooEarly =
+    (permission && checkFeatureLevel(tables, featureLevels.integrity)) ??
+    (bypass && checkFeatureLevel(tables, featureLevels.isolation));
+  return tooEarly ?? ok({ events: [{ kind: "appPasswordCreated", ...fields.value, ...permission, ...bypass }], outcome: {} });
 }
 
 /** A new app password that signs S3 requests. */

@@ -129,6 +129,7 @@ function addAppPassword(
     createdAtMs,
     lastUsedAtMs: 0,
     lastAddress: "",
+    bypassesTrash: event.kind === "appPasswordCreated" ? event.bypassesTrash : undefined,
   });
   orderedInsert(tables, appPasswordsSet(userId), newestFirstKey(createdAtMs, tokenSha256));
 }

@@ -11,6 +11,7 @@ import { removalOf, vacating } from "../saving/decide.ts";
 import { findFor, type Destination } from "./access.ts";
 import { holdsAnything } from "./children.ts";
 import type { SaveContext } from "./decide-commit.ts";
+import { purgeEvents } from "./decide-purge.ts";
 import { checkEtag, chooseName } from "./decide.ts";
 import { checkSubtreeFits } from "./depth.ts";
 import { entryKind, type EntryRecord } from "./entry-record.ts";
@@ -20,7 +21,7 @@ import { ownerOf } from "./new-owners.ts";
 import { planMerge, remakeFolders } from "./remade-folders.ts";
 import { entryTable } from "./state.ts";
 
-/** Into its owner's trash, with everything below it. An entry of "Shared with me" is only hidden. */
+/** Into its owner's trash with everything below it, unless that is bypassed. An entry of "Shared with me" is only hidden. */
 export function decideTrashEntry(
   tables: TableReader,
   command: CommandOf<"trashEntry">,
@@ -32,6 +33,8 @@ export function decideTrashEntry(
   if (unmet !== undefined) return unmet;
   if (command.onlyIfEmpty && holdsAnything(entry))
     return refuse("notEmpty", `The folder "${entry.name}" is not empty.`);
+  if (command.bypassesTrash === true && mayPurge(tables, writer, entryId))
+    return ok({ events: purgeEvents(tables, entryId, entry), outcome: { entryId } });
   const step = { writer, atMs, clientId: command.clientId };
   const events = isReceived
     ? [{ kind: "shareHidden", userId: writer.userId, entryId, isHidden: true } as const]
@@ -43,6 +46,10 @@ interface RestoreContext extends MayDraft, SparesFolders {
   readonly account: AccountPrincipal;
   readonly found: LocatedEntry;
   readonly target: Destination;
+}
+
+function mayPurge(tables: TableReader, writer: AccountPrincipal, entryId: number): boolean {
+  return writer.appPasswordId === undefined && findFor(tables, writer, "purge", entryId) !== undefined;
 }
 
 /**

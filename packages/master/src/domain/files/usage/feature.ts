@@ -25,7 +25,7 @@ import { usersTable, type UserRecord } from "../../kernel/users.ts";
 import { orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
-import { fileDestination, ownView, type Destination, type View } from "../entries/access.ts";
+import { aliveEntry, fileDestination, idOrPath, ownView, type Destination, type View } from "../entries/access.ts";
 import { checkPlannedQuota } from "../entries/decide-commit.ts";
 import { entryToWire } from "../entries/entry-message.ts";
 import type { EntryRecord } from "../entries/entry-record.ts";
@@ -35,6 +35,7 @@ import { checkPlannedFile } from "../locks/judge.ts";
 import { countOlderVersions } from "../versions/purge-older.ts";
 import { usageByExtension } from "./by-extension.ts";
 import { limitsOf } from "./limits.ts";
+import { listMetadata } from "./list-metadata.ts";
 import { largeFilesSet, trashSumsTable } from "./state.ts";
 import { noSums, sumsOf } from "./sums.ts";
 import { accessToPut } from "../objects/access.ts";
@@ -189,6 +190,14 @@ export const usageFeature = [
       const olderVersions = yield* countOlderVersions(tables, { userId, view, nowMs });
       return messageOf(GetUsageBreakdownResponseSchema, { ...byExtension, olderVersions });
     },
+    files: "none",
+  }),
+  defineQuery("listMetadata", {
+    access: ({ entryId }) => ({
+      top: aliveEntry("share", idOrPath(entryId, entryId === 0n ? "/" : undefined)),
+      view: ownView,
+    }),
+    answer: listMetadata,
     files: "none",
   }),
   defineQuery("listLargest", {

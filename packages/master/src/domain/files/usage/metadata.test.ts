@@ -142,3 +142,18 @@ test("the metadata of unfinished uploads is limited, and is released when they a
   world.must({ kind: "abortUpload", userId, uploadId: idOf(1) });
   world.must(start);
 });
+
+test("the owner can list what uses the most metadata, but an editor cannot", () => {
+  const { world, userId, rootId, setProperty } = smallAccount();
+  const { userId: editorId } = world.user("bob@example.org");
+  const entryId = world.folder(userId, rootId, "shared");
+  world.must({ kind: "setShares", userId, entryId, granteeIds: [editorId], granteeNames: [], role: roles.editor });
+  const innerId = world.folder(userId, entryId, "inner");
+  for (const lengthBytes of [10, 3000, 500])
+    world.must(setProperty(world.file(userId, innerId, `f${lengthBytes}`), lengthBytes, editorId));
+  const listed = (request: { limit?: number; onlyWithProperties?: boolean }) =>
+    world.ask(asAccount(userId), "listMetadata", request).entries.map((one) => `${one.path} ${one.metadataBytes}`);
+  expect(listed({ limit: 3 })).toEqual(["/shared/inner/f3000 3000", "/shared/inner/f500 500", "/shared 250"]);
+  expect(listed({ onlyWithProperties: true }).at(2)).toBe("/shared/inner/f10 10");
+  expect(() => world.ask(asAccount(editorId), "listMetadata", { entryId: BigInt(entryId) })).toThrow("may not");
+});

@@ -1,0 +1,48 @@
+import { formatBytes } from "@holdfast/base";
+import { defineCommand } from "../command.ts";
+import { formatTable } from "../output.ts";
+import { entryAt, remoteEntry } from "../remote-path.ts";
+import { openSession } from "../session.ts";
+import { newRequestId, withRetries } from "../transfer/retry.ts";
+
+export const metadataLs = defineCommand({
+  name: "metadata ls",
+  summary: "list the files and folders that use the most metadata",
+  details: 'Metadata includes custom properties, S3 tags, older versions, shares and links. "holdfast df" shows your limit.',
+  arguments: { path: { value: remoteEntry, default: "/", help: "a file, or a folder with everything in it" } },
+  examples: ["holdfast metadata ls"],
+  async run({ path }, { output }) {
+    const session = await openSession();
+    const { entryId } = await entryAt(session, path);
+    const listed = await withRetries(() => session.drive.listMetadata({ entryId }));
+    const entries = listed.entries.map((use) => ({
+      path: use.path,
+      metadataBytes: Number(use.metadataBytes),
+      propertyBytes: Number(use.propertyBytes),
+    }));
+    output.document({ entries });
+    if (entries.length === 0) return output.line("Nothing here uses metadata.");
+    const rows = entries.map((use) => [formatBytes(use.metadataBytes), formatBytes(use.propertyBytes), use.path]);
+    output.line(formatTable(["METADATA", "PROPERTIES", "PATH"], rows));
+  },
+});
+
+export const metadataClear = defineCommand({
+  name: "metadata clear",
+  summary: "remove the custom properties that WebDAV apps have stored",
+  details: "Contents, versions, shares and links are not changed. This cannot be undone.",
+  arguments: { path: { value: remoteEntry, help: "a file, or a folder with everything in it" } },
+  examples: ["holdfast metadata clear /Projects"],
+  async run({ path }, { output, signal }) {
+    const session = await openSession();
+    const { entryId } = await entryAt(session, path);
+    let clearedCount = 0;
+    for (let entryCount = 1; entryCount > 0; clearedCount += entryCount)
+      ({ entryCount } = await withRetries(
+        () => session.drive.removeProperties({ requestId: newRequestId(), entryId }),
+        signal,
+      ));
+    output.document({ path, clearedCount });
+    output.line(`Removed the custom properties of ${clearedCount} ${clearedCount === 1 ? "item" : "items"}.`);
+  },
+});

@@ -1,0 +1,90 @@
+/** Finds the files and folders that use an account's metadata, so that the owner can free it. */
+import { create } from "@bufbuild/protobuf";
+import { must } from "@holdfast/base";
+import {
+  ListMetadataResponseSchema,
+  MetadataUseSchema,
+  type ListMetadataRequest,
+  type ListMetadataResponse,
+} from "@holdfast/proto/master/v1/master";
+import type { Slices } from "../../kernel/feature.ts";
+import { pageLimit } from "../../kernel/request.ts";
+import { orderedPageAfter } from "../../store/ordered-index.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { idAtEnd } from "../../store/time-key.ts";
+import { propertiesOf, propertyBytes } from "../attributes/properties.ts";
+import type { View } from "../entries/access.ts";
+import type { EntryRecord } from "../entries/entry-record.ts";
+import type { LocatedEntry } from "../entries/locate.ts";
+import { shownEntry, shownFormerPath } from "../entries/shown.ts";
+import { childrenSet, entryTable } from "../entries/state.ts";
+import { sumsOf } from "./sums.ts";
+
+/** Entries that are read before other work gets a turn. */
+const sliceEntries = 200;
+
+interface Holder {
+  readonly entryId: number;
+  readonly entry: EntryRecord;
+  readonly metadataBytes: number;
+}
+
+/** See `holdfast.master.v1.ListMetadataRequest`. It skips folders whose total is too small to change the answer. */
+export function* listMetadata(
+  tables: TableReader,
+  request: ListMetadataRequest,
+  { top, view }: { readonly top: LocatedEntry; readonly view: View },
+): Slices<ListMetadataResponse> {
+  const limit = pageLimit(request.limit, { whenZero: 50, max: 200 });
+  const { onlyWithProperties } = request;
+  const largest: Holder[] = [];
+  const bytesToBeat = () => largest[limit - 1]?.metadataBytes ?? 0;
+  const isComplete = () => onlyWithProperties && largest.length === limit;
+  const consider = (holder: Holder): void => {
+    if (holder.metadataBytes <= bytesToBeat() || (onlyWithProperties && holder.entry.hasProperties !== true)) return;
+    largest.push(holder);
+    largest.sort((one, other) => other.metadataBytes - one.metadataBytes).splice(limit);
+  };
+  const pending = [withTotal(tables, top.entryId)];
+  for (let folder = pending.pop(); folder !== undefined && !isComplete(); folder = pending.pop()) {
+    if (folder.metadataBytes <= bytesToBeat()) continue;
+    let ownBytes = folder.metadataBytes;
+    for (const children of childrenOf(tables, folder.entryId)) {
+      for (const child of children) {
+        ownBytes -= child.metadataBytes;
+        if (child.entry.childCount === 0) consider(child);
+        else if (child.metadataBytes > bytesToBeat()) pending.push(child);
+      }
+      yield;
+    }
+    consider({ ...folder, metadataBytes: ownBytes });
+  }
+  const entries = [];
+  for (const holder of largest) {
+    entries.push(toWire(tables, view, holder));
+    yield;
+  }
+  return create(ListMetadataResponseSchema, { entries });
+}
+
+function* childrenOf(tables: TableReader, folderId: number): Generator<readonly Holder[], void, undefined> {
+  for (let key: Uint8Array | undefined = new Uint8Array(0); key !== undefined;) {
+    const keys: readonly Uint8Array[] = orderedPageAfter(tables, childrenSet(folderId), { key, limit: sliceEntries });
+    yield keys.map((one) => withTotal(tables, idAtEnd(one)));
+    key = keys[sliceEntries - 1];
+  }
+}
+
+function withTotal(tables: TableReader, entryId: number): Holder {
+  const entry = must(tables.get(entryTable, [entryId]), "a listed entry exists");
+  return { entryId, entry, metadataBytes: sumsOf(tables, entryId, entry).metadataBytes };
+}
+
+function toWire(tables: TableReader, view: View, { entryId, entry, metadataBytes }: Holder) {
+  return create(MetadataUseSchema, {
+    entry: shownEntry(tables, view, must(view.find(entryId), "whoever manages a folder can read everything in it")),
+    path: shownFormerPath(tables, view, entryId),
+    metadataBytes: BigInt(metadataBytes),
+    propertyBytes: BigInt(propertyBytes(propertiesOf(tables, entryId, entry))),
+  });
+}

@@ -1,0 +1,84 @@
+import { formatBytes, safeInteger } from "@holdfast/base";
+import type { MetadataUse as Use } from "@holdfast/proto/master/v1/master";
+import type { ReactNode } from "react";
+import { problemOf, useMutation, useQuery } from "../../lib/query.ts";
+import { randomHex } from "../../lib/random.ts";
+import { drive } from "../../lib/rpc.ts";
+import { Button } from "../../ui/button.tsx";
+import { openDialog } from "../../ui/overlay-store.ts";
+import styles from "./storage-page.module.css";
+import { reloadUsage, type Usage } from "./usage.ts";
+
+interface MetadataUseProps {
+  readonly usage: Usage;
+  /** The button with the focus may be about to vanish. */
+  readonly onRemove: () => void;
+}
+
+/** The files and folders that use the most metadata, with buttons that remove their custom properties. */
+export function MetadataUse({ usage, onRemove }: MetadataUseProps): ReactNode {
+  const query = useQuery({ queryKey: ["usage", "metadata"], queryFn: () => drive.listMetadata({}) });
+  const { mutate, error, isPending } = useMutation({
+    onMutate: onRemove,
+    mutationFn: async (entryId: bigint) => {
+      while ((await drive.removeProperties({ requestId: randomHex(), entryId })).entryCount > 0);
+    },
+    onSettled: reloadUsage,
+  });
+  const askToRemove = (entryId: bigint, what: string) =>
+    openDialog({
+      kind: "confirm",
+      title: `Remove the custom properties of ${what}?`,
+      text: "WebDAV apps store labels and other notes in these properties. File contents are not changed. This cannot be undone.",
+      verb: "Remove properties",
+      onConfirm: () => mutate(entryId),
+    });
+  const uses = query.data?.entries ?? [];
+  const problem = problemOf(error ?? query.error);
+  return (
+    <section className={styles["uploads"]} aria-label="Metadata">
+      <header className={styles["head"]}>
+        <h2>{`${formatBytes(usage.metadataBytes)} of ${formatBytes(usage.metadataBytesMax)} metadata used`}</h2>
+        {uses.some(({ propertyBytes }) => propertyBytes > 0n) && (
+          <Button disabled={isPending} onClick={() => askToRemove(0n, "all your files and folders")}>
+            Remove all properties
+          </Button>
+        )}
+      </header>
+      <p className={styles["quiet"]}>
+        Custom properties, S3 tags, older versions, shares and links count as metadata, also in the trash. At the limit,
+        you can’t add more of them or save new versions. These items use the most.
+      </p>
+      {problem !== "" && <p role="alert">{problem}</p>}
+      <ul tabIndex={0} aria-label="Items with the most metadata">
+        {uses.map((use) => (
+          <li key={use.path}>
+            <span className={styles["name"]}>
+              {use.path}
+              <small>{describe(use)}</small>
+            </span>
+            {use.entry !== undefined && use.propertyBytes > 0n && (
+              <Button
+                look="quiet"
+                aria-label={`Remove properties of ${use.path}`}
+                disabled={isPending}
+                onClick={() => askToRemove(use.entry?.entryId ?? 0n, nameOf(use))}
+              >
+                Remove properties
+              </Button>
+            )}
+          </li>
+        ))}
+      </ul>
+    </section>
+  );
+}
+
+function nameOf({ path, entry }: Use): string {
+  return (entry?.childCount ?? 0) > 0 ? `${path} and everything in it` : path;
+}
+
+function describe({ metadataBytes, propertyBytes }: Use): string {
+  const total = formatBytes(safeInteger(metadataBytes));
+  return propertyBytes === 0n ? total : `${total} · ${formatBytes(safeInteger(propertyBytes))} in custom properties`;
+}
