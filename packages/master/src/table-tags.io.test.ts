@@ -1,6 +1,7 @@
 import { globSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
+import { orderedFamily } from "./domain/store/ordered-index.ts";
 import { isProjectionTag } from "./domain/store/tables.ts";
 
 /** Read from the sources, because many tables are private to their file. */
@@ -21,4 +22,13 @@ test("tables have unique tags and names", () => {
 
 test("no table of the domain has a projection's tag, whose rows masters do not compare", () => {
   expect(tables.filter(({ file, tag }) => file.startsWith("domain") && isProjectionTag(Number(tag)))).toEqual([]);
+});
+
+test("docs/reference/formats/table-bounds.md says what limits the size of every table and ordered set", () => {
+  const page = readFileSync(path.join(import.meta.dirname, "../../../docs/reference/formats/table-bounds.md"), "utf8");
+  const [ofTables = "", ofSets = ""] = page.split("## Ordered sets");
+  const isMissingIn = (section: string) => (name: string | undefined) =>
+    !new RegExp(`^\\|[^|]*\`${name}\`[^|]*\\| \\S`, "m").test(section);
+  expect(tables.map(({ name }) => name).filter(isMissingIn(ofTables))).toEqual([]);
+  expect(Object.keys(orderedFamily).filter(isMissingIn(ofSets))).toEqual([]);
 });

@@ -16,13 +16,15 @@ import { entryKind } from "../entries/state.ts";
 import { hiddenFor } from "./held.ts";
 import { checkManagerLeft } from "./managers.ts";
 import { aliasFor } from "./names.ts";
-import { goneEntriesSet, goneGranteesSet, granteesSet, receivedSet, shareTable } from "./state.ts";
+import { goneEntriesSet, goneGranteesSet, granteesSet, receivedSet, sharedBySet, shareTable } from "./state.ts";
 
 const granteesAtOnceMax = 100;
 /** Beyond this, people belong into a group. */
 export const sharesOfEntryMax = 2000;
 /** "Shared with me" is worked out whenever it is listed. */
 export const sharesOfGranteeMax = 5000;
+/** Owners with fewer shared entries may go up to twice that limit, so that one account can't use it up for all others. */
+const fewSharedEntries = 1000;
 
 /** An entry, and who changes its shares. */
 export interface Sharing {
@@ -57,6 +59,8 @@ export function decideSetShares(
     );
   const events: DomainEvent[] = [];
   const seenIds = new Set<number>();
+  const sharesLittle = orderedCount(tables, sharedBySet(found.ownerId)) < fewSharedEntries;
+  const receivedMax = sharesLittle ? 2 * sharesOfGranteeMax : sharesOfGranteeMax;
   let shareCount = entry.shareCount ?? 0;
   for (const idOrName of wanted) {
     const grantee = findGrantee(tables, idOrName);
@@ -69,8 +73,8 @@ export function decideSetShares(
     seenIds.add(granteeId);
     if (formerRole === 0 && ++shareCount > sharesOfEntryMax)
       return refuse("precondition", `A file or folder can have ${sharesOfEntryMax} shares. Share it with a group.`);
-    if (formerRole === 0 && orderedCount(tables, receivedSet(granteeId)) >= sharesOfGranteeMax)
-      return refuse("precondition", `${name} has ${sharesOfGranteeMax} shares, and can't receive more.`);
+    if (formerRole === 0 && orderedCount(tables, receivedSet(granteeId)) >= receivedMax)
+      return refuse("precondition", `${name} has ${receivedMax} shares, and can't receive more.`);
     const alias = formerRole === 0 ? aliasFor(tables, granteeId, entryId, entry) : "";
     events.push({ kind: "shareSet", entryId, granteeId, role, userId, alias, formerRole });
   }
