@@ -175,7 +175,12 @@ function rowOf(appPassword: AppPasswordInfo): string[] {
   const used = lastUsedAtMs === 0n ? "never" : formatTime(Number(lastUsedAtMs));
   return [
     name,
-    [where, isReadOnly && "read only", appPassword.mayDeletePermanently && "may delete permanently", appPassword.bypassesTrash && "bypasses the trash"]
+    [
+      where,
+      isReadOnly && "read only",
+      appPassword.mayDeletePermanently && "may delete permanently",
+      appPassword.bypassesTrash && "bypasses the trash",
+    ]
       .filter(Boolean)
       .join(", "),
     expiresAtMs === 0n ? "never" : formatTime(Number(expiresAtMs)),

@@ -8,7 +8,8 @@ import { newRequestId, withRetries } from "../transfer/retry.ts";
 export const metadataLs = defineCommand({
   name: "metadata ls",
   summary: "list the files and folders that use the most metadata",
-  details: 'Metadata includes custom properties, S3 tags, older versions, shares and links. "holdfast df" shows your limit.',
+  details:
+    'Metadata includes custom properties, S3 tags, older versions, shares and links. "holdfast df" shows your limit.',
   arguments: { path: { value: remoteEntry, default: "/", help: "a file, or a folder with everything in it" } },
   examples: ["holdfast metadata ls"],
   async run({ path }, { output }) {

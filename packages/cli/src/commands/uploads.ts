@@ -60,7 +60,9 @@ export const uploadsLs = defineCommand({
       pathOf(upload),
     ]);
     output.line(
-      all.length === 0 ? "No upload is unfinished." : formatTable(["ID", "STORED", "OF", "STARTED", "FROM", "PATH"], rows),
+      all.length === 0
+        ? "No upload is unfinished."
+        : formatTable(["ID", "STORED", "OF", "STARTED", "FROM", "PATH"], rows),
     );
   },
 });

@@ -264,7 +264,14 @@ export class FileSystem {
     const isBypassWanted = options.bypassesTrash === true || caller.access.bypassesTrash === true;
     const bypassesTrash = (isBypassWanted && caller.access.mayDeletePermanently) || undefined;
     if (isPermanent === true) await execute("purgeEntry", { ...entryFields(at), ifTag, onlyIfTrashed });
-    else await execute("trashEntry", { ...entryFields(at), ifTag, onlyIfEmpty, bypassesTrash, clientId: clientIdOf(caller, options) });
+    else
+      await execute("trashEntry", {
+        ...entryFields(at),
+        ifTag,
+        onlyIfEmpty,
+        bypassesTrash,
+        clientId: clientIdOf(caller, options),
+      });
   }
 
   /** Stores the content of an older version as a new version. Errors: quotaExceeded. */

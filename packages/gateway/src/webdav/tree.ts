@@ -44,9 +44,11 @@ export async function remove(request: DavRequest, place: Place): Promise<void> {
   if (depthOf(exchange) !== Infinity) requireWholeFolder(await entryAt(request, place));
   const seen = await checkConditions(request, place);
   const bypassesTrash = header(exchange.request, "x-nc-skip-trashbin")?.toLowerCase() === "true";
-  await files.remove({ path: place.path }, { isSaving, bypassesTrash, ifEtag: etagAsSeen(seen, place) }).catch((thrown: unknown) => {
-    throw explainCopying(thrown);
-  });
+  await files
+    .remove({ path: place.path }, { isSaving, bypassesTrash, ifEtag: etagAsSeen(seen, place) })
+    .catch((thrown: unknown) => {
+      throw explainCopying(thrown);
+    });
   exchange.response.writeHead(204).end();
 }
 

@@ -61,7 +61,9 @@ export function NewAppPasswordDialog({ kind, onClose }: NewAppPasswordDialogProp
     mutationFn: async () => {
       const limits = { isReadOnly, mayDeletePermanently, folderId: BigInt(folderId), lifetimeMs: BigInt(lifetimeMs) };
       const request = { name: name.trim(), ...limits };
-      return kind === "s3Key" ? devices.createS3Key(request) : security.createAppPassword({ ...request, bypassesTrash });
+      return kind === "s3Key"
+        ? devices.createS3Key(request)
+        : security.createAppPassword({ ...request, bypassesTrash });
     },
     onSuccess: reloadSecurity,
   });

@@ -35,7 +35,9 @@ export function decideCreateAppPassword(
   const tooEarly =
     (permission && checkFeatureLevel(tables, featureLevels.integrity)) ??
     (bypass && checkFeatureLevel(tables, featureLevels.isolation));
-  return tooEarly ?? ok({ events: [{ kind: "appPasswordCreated", ...fields.value, ...permission, ...bypass }], outcome: {} });
+  return (
+    tooEarly ?? ok({ events: [{ kind: "appPasswordCreated", ...fields.value, ...permission, ...bypass }], outcome: {} })
+  );
 }
 
 /** A new app password that signs S3 requests. */
