@@ -47,7 +47,23 @@ describe.skipIf(mustSkipBrowser("links"))("links", () => {
     await (await openLinks(page, "Design")).getByRole("switch").click();
     address = await lastAddress();
     await set("End date", "Last day", "2099-01-17");
-    await set("Password", "New password of the link", "open sesame");
+    // Neither Copy, Close, Escape nor a click beside the dialog drops a typed password, also when saving fails.
+    const password = page.getByLabel("New password of the link");
+    await button(page, "Password").click();
+    await password.fill("open sesame");
+    await page.keyboard.press("Escape");
+    await page.getByText("This password is not saved yet").waitFor();
+    await page.mouse.click(2, 2);
+    await page.getByRole("dialog").getByRole("button", { name: "Close", exact: true }).click();
+    await button(page, "Copy").click();
+    const refusal = { status: 403, json: { code: "permission_denied", message: "Saving is refused." } };
+    await page.route("**/UpdateLink", (route) => route.fulfill(refusal), { times: 1 });
+    await button(page, "Save").click();
+    await page.locator("form [aria-live]", { hasNotText: "Visitors who are there now" }).last().waitFor();
+    await button(page, "Copy").waitFor();
+    await button(page, "Save").click();
+    await button(page, "Copied").waitFor();
+    await button(page, "Password set").waitFor();
     await set("Visitor limit", "Visitors at most", "1");
     await page.keyboard.press("Escape");
     await openLinks(page, "Design");

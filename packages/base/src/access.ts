@@ -23,6 +23,8 @@ export interface AccountPrincipal {
   readonly folderId: number;
   /** Set for a restricted app password, one that may not delete permanently. */
   readonly appPasswordId?: number | undefined;
+  /** Set for an S3 key with the Object Lock permission. */
+  readonly mayLockObjects?: boolean | undefined;
   /** The lock tokens that the request presents. */
   readonly lockTokens?: readonly string[];
 }
@@ -37,16 +39,18 @@ export const sharedWithMeId = 2 ** 52;
 export const sharedWithMeName = "Shared with me";
 
 /**
+ * - `readHistory` lists or reads anything but the current version of a file.
  * - `add` puts something into a folder.
  * - `edit` stores or pins a version of a file.
  * - `change` renames, moves, trashes or restores the entry itself.
  * - `share` changes its shares and links.
  * - `purge` deletes it, or a version of it, permanently.
  */
-export type Action = "read" | "add" | "edit" | "change" | "share" | "purge";
+export type Action = "read" | "readHistory" | "add" | "edit" | "change" | "share" | "purge";
 
 const roleNeeded: Readonly<Record<Action, number>> = {
   read: roles.viewer,
+  readHistory: roles.editor,
   add: roles.editor,
   edit: roles.editor,
   change: roles.editor,

@@ -80,6 +80,7 @@ export { checkName, checkPath, nameBytesMax, normaliseGranteeName, normaliseName
 export { nameCollisionKey, portableName } from "./portable-name.ts";
 export { describeCheck, describeReplicas, type ReplicaState } from "./replica-words.ts";
 export { ok, refused } from "./result.ts";
+export { retentionDaysMax } from "./retention-days.ts";
 export type { Result } from "./result.ts";
 export { parseSearch, searchForm, searchTerms } from "./search-query.ts";
 export { errorKindOfStatusCode } from "./status-code.ts";

@@ -50,11 +50,20 @@ import { login } from "./commands/login.ts";
 import { masterRecover } from "./commands/master-recover.ts";
 import { metadataClear, metadataLs } from "./commands/metadata.ts";
 import { nodeStart } from "./commands/node.ts";
+import { adminMaxRetention, objectLockEnable } from "./commands/object-lock.ts";
 import { put } from "./commands/put.ts";
 import { search } from "./commands/search.ts";
 import { serviceInstall } from "./commands/service.ts";
+import { shareReview } from "./commands/share-review.ts";
 import { shareAccept, shareDecline, shareOffers, shareTransfer } from "./commands/share-transfer.ts";
-import { shareLink, shareLinksLs, shareLinksRm, shareLinksSet, shareLinksVisits } from "./commands/share-link.ts";
+import {
+  shareLink,
+  shareLinksLs,
+  shareLinksRm,
+  shareLinksSet,
+  shareLinksVisits,
+  shareLinksTakeOver,
+} from "./commands/share-link.ts";
 import { shareAdd, shareHide, shareLs, shareRm, shareUnhide } from "./commands/share.ts";
 import { star, unstar } from "./commands/stars.ts";
 import { teamAppoint, teamCreate, teamLs, teamRemove, teamSet } from "./commands/team.ts";
@@ -90,18 +99,22 @@ export const commandGroups: readonly CommandGroup[] = [
       s3KeyCreate,
       s3KeyLs,
       s3KeyRm,
+      objectLockEnable,
     ],
   },
   { title: "Looking around", commands: [ls, stat, search, du, df, metadataLs, activity, notifications] },
   { title: "Uploading and downloading", commands: [put, get, cat, uploadsLs, uploadsCancel] },
   { title: "Organising", commands: [mkdir, mv, cp, rm, star, unstar, locksLs, locksBreak, metadataClear] },
-  { title: "Sharing", commands: [shareAdd, shareRm, shareLs, shareHide, shareUnhide] },
+  { title: "Sharing", commands: [shareAdd, shareRm, shareLs, shareReview, shareHide, shareUnhide] },
   { title: "Team folders and owners", commands: [teamLs, shareTransfer, shareOffers, shareAccept, shareDecline] },
   {
     title: "Trash and versions",
     commands: [trashLs, trashRestore, trashPurge, versionsLs, versionsGet, versionsRestore, versionsKeep, versionsRm],
   },
-  { title: "Links", commands: [shareLink, shareLinksLs, shareLinksSet, shareLinksRm, shareLinksVisits] },
+  {
+    title: "Links",
+    commands: [shareLink, shareLinksLs, shareLinksSet, shareLinksTakeOver, shareLinksRm, shareLinksVisits],
+  },
   { title: "On this machine", commands: [join, serviceInstall, nodeStart, masterRecover, completion] },
   {
     title: "Accounts",
@@ -135,7 +148,16 @@ export const commandGroups: readonly CommandGroup[] = [
   {
     title: "Data",
     isForAdministrators: true,
-    commands: [adminBackup, adminFsck, adminRepair, adminBalance, adminReplication, adminTrash, adminChunk],
+    commands: [
+      adminBackup,
+      adminFsck,
+      adminRepair,
+      adminBalance,
+      adminReplication,
+      adminTrash,
+      adminMaxRetention,
+      adminChunk,
+    ],
   },
   {
     title: "Machines",

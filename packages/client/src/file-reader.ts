@@ -149,6 +149,7 @@ async function findAgain(
     readsExtents: true,
     entryId: layout.entry.entryId,
     versionId: layout.versionId,
+    isContinuing: true,
     userId,
     principal: visitor ?? { kind: { case: "account", value: { userId } } },
   });

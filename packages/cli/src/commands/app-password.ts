@@ -63,6 +63,7 @@ export const appPasswordRevoke = defineCommand({
   name: "app-password revoke",
   aliases: ["app-password end"],
   summary: "take a program's access away",
+  details: "Public links that the program created stop working until you take them over.",
   arguments: { name: { value: anyText("NAME", "appPassword"), help: "the name of its app password" } },
   examples: ['holdfast app-password revoke "Photo frame"'],
   async run({ name }, { output }) {
@@ -84,11 +85,21 @@ export const s3KeyCreate = defineCommand({
     ...limitOptions,
     allowPermanentDelete: { help: "it may also delete permanently what was not stored through S3" },
     folder: { ...limitOptions.folder, help: "its buckets are only this folder and the folders in it" },
+    allowObjectLock: {
+      help: "it may turn on Object Lock, set a default retention, and lock objects beyond that default",
+    },
   },
-  examples: ["holdfast s3-key create restic --folder /backups", "holdfast s3-key create DuckDB --read-only --json"],
+  examples: [
+    "holdfast s3-key create restic --folder /backups",
+    "holdfast s3-key create Kopia --allow-object-lock",
+    "holdfast s3-key create DuckDB --read-only --json",
+  ],
   async run(given, { output }) {
     const { session, request } = await prepare(given);
-    const { name, accessKeyId, secretAccessKey, s3Endpoint } = await session.devices.createS3Key(request);
+    const { name, accessKeyId, secretAccessKey, s3Endpoint } = await session.devices.createS3Key({
+      ...request,
+      mayLockObjects: given.allowObjectLock,
+    });
     output.document({ name, accessKeyId, secretAccessKey, endpoint: s3Endpoint || undefined, region: s3Region });
     output.line(`AWS_ACCESS_KEY_ID=${accessKeyId}`);
     output.line(`AWS_SECRET_ACCESS_KEY=${secretAccessKey}`);
@@ -106,7 +117,13 @@ export const s3KeyLs = defineCommand({
   examples: ["holdfast s3-key ls"],
   async run(_given, { output }) {
     const { s3Keys } = await listOwn(await openSession());
-    output.document({ s3Keys: s3Keys.map((key) => ({ accessKeyId: key.accessKeyId, ...documentOf(key) })) });
+    output.document({
+      s3Keys: s3Keys.map((key) => ({
+        accessKeyId: key.accessKeyId,
+        mayLockObjects: key.mayLockObjects,
+        ...documentOf(key),
+      })),
+    });
     if (s3Keys.length === 0) return output.line("There is no S3 key.");
     const rows = s3Keys.map((key) => rowOf(key).toSpliced(1, 0, key.accessKeyId));
     output.line(formatTable(["NAME", "ACCESS KEY ID", "ACCESS", "EXPIRES", "LAST USED"], rows));
@@ -180,6 +197,7 @@ function rowOf(appPassword: AppPasswordInfo): string[] {
       isReadOnly && "read only",
       appPassword.mayDeletePermanently && "may delete permanently",
       appPassword.bypassesTrash && "bypasses the trash",
+      appPassword.mayLockObjects && "may use Object Lock",
     ]
       .filter(Boolean)
       .join(", "),

@@ -14,6 +14,8 @@ const stateWords: ReadonlyMap<LinkState, readonly [string, string]> = new Map([
   [LinkState.FORBIDDEN, ["forbidden", "links are off"]],
   [LinkState.NEEDS_PASSWORD, ["needsPassword", "needs a password"]],
   [LinkState.NEEDS_EXPIRY, ["needsExpiry", "needs an earlier end"]],
+  [LinkState.CREATOR_LOST_ACCESS, ["creatorLostAccess", "stopped: creator lost access"]],
+  [LinkState.APP_PASSWORD_REVOKED, ["appPasswordRevoked", "stopped: app password revoked"]],
 ]);
 
 /** Whether a link works, for people. */

@@ -119,6 +119,23 @@ export const shareLinksSet = defineCommand({
   },
 });
 
+export const shareLinksTakeOver = defineCommand({
+  name: "share links take-over",
+  summary: "become the creator of a link, so that a stopped link works again",
+  details:
+    "A link stops when its creator may no longer share, or when the app password that created it is revoked. Taking it over keeps its URL, which the former creator still knows.",
+  arguments: { link: linkArgument },
+  examples: ["holdfast share links take-over 12"],
+  async run({ link: typed }, { output, signal }) {
+    const session = await openSession();
+    const request = { requestId: newRequestId(), linkId: await findLinkId(session, typed) };
+    const answer = await withRetries(() => session.links.takeOverLink(request, { signal }), signal);
+    const link = withServerPath(session, must(answer.link, "a link that was taken over is in the answer"));
+    output.document(linkDocument(link));
+    output.line(`You have taken over link ${link.linkId} (${stateLabel(link)}).`);
+  },
+});
+
 export const shareLinksRm = defineCommand({
   name: "share links rm",
   summary: "end a link permanently",

@@ -18,7 +18,7 @@ export const shareTransfer = defineCommand({
   name: "share transfer",
   summary: "give a folder or file to another owner",
   details:
-    'The receiver has 14 days for "share accept". A team folder that you manage gets it at once. Versions, shares and links stay; who had access through a folder above it loses that.',
+    'The receiver has 14 days for "share accept". A team folder that you manage gets it at once. Versions, shares and links stay, but your own links stop until the new owner takes them over, unless you remain a manager. People who had access through a folder above it lose that access.',
   arguments: {
     path: { value: remoteEntry, help: "a folder or a file of yours" },
     to: { value: anyText("TO", "grantee"), help: "an e-mail address, or the name of a team folder of yours" },

@@ -1,4 +1,5 @@
 import { didYouMean, HoldfastError, normaliseGranteeName, roles } from "@holdfast/base";
+import type { Share } from "@holdfast/proto/master/v1/master";
 import { ProfileKind, type Profile } from "@holdfast/proto/model/v1/model";
 
 const roleNames = new Map<number | undefined, string>(Object.entries(roles).map(([name, role]) => [role, name]));
@@ -31,4 +32,25 @@ export function findNamed<T extends { readonly name: string }>(all: readonly T[]
   if (found !== undefined) return found;
   const names = all.map(({ name }) => name);
   throw new HoldfastError("notFound", `${lack} named "${word}".${didYouMean(word, names)}`);
+}
+
+/** A share for `--json`. */
+export function shareDocument({
+  grantee,
+  role,
+  isInherited,
+  entryName,
+  sharedBy,
+  sharedAtMs,
+  isSharerGone,
+}: Share): Record<string, unknown> {
+  return {
+    ...profileDocument(grantee),
+    role: roleName(role),
+    isInherited,
+    ...(isInherited ? { inheritedFrom: entryName || null } : {}),
+    sharedBy: profileDocument(sharedBy),
+    ...(isSharerGone && { isSharerGone }),
+    sharedAt: new Date(Number(sharedAtMs)).toISOString(),
+  };
 }

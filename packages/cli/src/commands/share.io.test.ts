@@ -150,3 +150,38 @@ test("administrators set the policy, and end a link by its address", async () =>
   await run("ada", "admin", "links", "rm", address);
   expect(await json("bob", "share", "links", "ls")).toEqual({ links: [] });
 });
+
+test("removing a manager names their links, which the owner takes over or revokes", async () => {
+  await run("ada", "mkdir", "/Clients");
+  await run("ada", "share", "add", "/Clients", bob.email, "--role", "manager");
+  const [address = ""] = await lines("bob", "share", "link", `${shared}/Clients`);
+  const status = async () => (await fetch(`${address}/download`)).status;
+  expect((await run("ada", "share", "rm", "/Clients", bob.email)).notes.join()).toMatch(
+    /creator lost access.*--revoke-links/s,
+  );
+  expect(await status()).toBe(404);
+  expect(await json("ada", "share", "links", "take-over", address)).toMatchObject({ createdBy: { email: ada.email } });
+  expect(await status()).toBe(200);
+  await run("ada", "share", "review", "/Clients", bob.email, "--revoke-links");
+  expect(await status()).toBe(404);
+});
+
+test("a link that was created with an app password stops when that password is revoked", async () => {
+  const session = tokens.ada;
+  [tokens.ada = ""] = await lines("ada", "app-password", "create", "Phone");
+  const [address = ""] = await lines("ada", "share", "link", "/Clients");
+  tokens.ada = session;
+  await run("ada", "app-password", "revoke", "Phone");
+  expect(await json("ada", "share", "links", "ls", "/Clients")).toMatchObject({
+    links: [{ address, state: "appPasswordRevoked" }],
+  });
+});
+
+test("the owner turns on Object Lock, within the administrator's maximum", async () => {
+  const enable = ["object-lock", "enable", "/Clients", "--days", "400", "--mode", "compliance"];
+  await expect(run("ada", ...enable)).rejects.toThrow("at most 366 days");
+  expect(await json("ada", "admin", "max-retention", "400")).toEqual({ days: 400 });
+  expect(await exitCode("ada", ...enable)).toBe(0);
+  await run("ada", "s3-key", "create", "Kopia", "--allow-object-lock");
+  expect(await json("ada", "s3-key", "ls")).toMatchObject({ s3Keys: [{ mayLockObjects: true }] });
+});

@@ -1,5 +1,5 @@
 import { HoldfastError, ignoringKinds, listWords, must, roles, sharedWithMeName } from "@holdfast/base";
-import type { ReceivedShare, Share, SharedEntry } from "@holdfast/proto/master/v1/master";
+import type { ReceivedShare, SharedEntry } from "@holdfast/proto/master/v1/master";
 import { ProfileKind, type Entry } from "@holdfast/proto/model/v1/model";
 import { defineCommand, type Command } from "../command.ts";
 import { formatTable, type Output } from "../output.ts";
@@ -9,7 +9,8 @@ import { newRequestId, withRetries } from "../transfer/retry.ts";
 import { anyText, oneOf } from "../values.ts";
 import { linkDocument, linkTable } from "./link-words.ts";
 import { linksReaching } from "./share-link.ts";
-import { profileDocument, profileLabel, roleName } from "./share-words.ts";
+import { withReview } from "./share-review.ts";
+import { profileDocument, profileLabel, roleName, shareDocument } from "./share-words.ts";
 
 const shareArguments = {
   path: { value: remoteEntry, help: "a file or a folder" },
@@ -20,7 +21,7 @@ export const shareAdd = defineCommand({
   name: "share add",
   summary: "share with people or groups, or change their role",
   details:
-    "A viewer reads, downloads and copies. An editor also adds, replaces, renames, moves and deletes. A manager also shares. If one name is unknown, nothing is shared.",
+    "A viewer reads, downloads and copies the current version. An editor also adds, replaces, renames, moves and deletes, and sees the version history. A manager also shares. If one name is unknown, nothing is shared.",
   arguments: shareArguments,
   options: { role: { value: oneOf("viewer", "editor", "manager"), default: "viewer", help: "what they may do" } },
   examples: ["holdfast share add /Trips jonna@example.org --role editor", "holdfast share add /Minutes.odt Board"],
@@ -28,9 +29,11 @@ export const shareAdd = defineCommand({
     const session = await openSession();
     const { entryId } = await entryAt(session, path);
     const request = { requestId: newRequestId(), entryId, granteeNames: [...who], role: roles[role] };
-    await withRetries(() => session.shares.setShares(request, { signal }), signal);
-    output.document({ path, entryId: String(entryId), who, role });
-    output.line(`${path} is shared with ${listWords(who)} as ${role}.`);
+    await withReview({ session, output }, { entryId, path, who: role === "manager" ? [] : who }, async () => {
+      await withRetries(() => session.shares.setShares(request, { signal }), signal);
+      output.document({ path, entryId: String(entryId), who, role });
+      output.line(`${path} is shared with ${listWords(who)} as ${role}.`);
+    });
   },
 });
 
@@ -42,12 +45,14 @@ export const shareRm = defineCommand({
   async run({ path, who }, { output, signal }) {
     const session = await openSession();
     const { entryId } = await entryAt(session, path);
-    for (const granteeName of who) {
-      const request = { requestId: newRequestId(), entryId, granteeName };
-      await withRetries(() => session.shares.removeShare(request, { signal }), signal);
-      output.record({ path, entryId: String(entryId), who: granteeName });
-      output.line(`The share of ${path} with ${granteeName} has ended.`);
-    }
+    await withReview({ session, output }, { entryId, path, who }, async () => {
+      for (const granteeName of who) {
+        const request = { requestId: newRequestId(), entryId, granteeName };
+        await withRetries(() => session.shares.removeShare(request, { signal }), signal);
+        output.record({ path, entryId: String(entryId), who: granteeName });
+        output.line(`The share of ${path} with ${granteeName} has ended.`);
+      }
+    });
   },
 });
 
@@ -81,18 +86,9 @@ async function listAccess(session: Session, path: string, output: Output): Promi
     share.isInherited ? `from ${share.entryName || "a folder above"}` : "",
   ]);
   output.line(formatTable(["WHO", "ROLE", "INHERITED"], [[profileLabel(owner), "owner", ""], ...rows]));
+  if (shares.some(({ isSharerGone }) => isSharerGone))
+    output.note(`Some shares were added by people who can no longer share. See: holdfast share review "${path}"`);
   if (links !== undefined && links.length > 0) output.line(`\n${linkTable(links)}`);
-}
-
-function shareDocument({ grantee, role, isInherited, entryName, sharedBy, sharedAtMs }: Share) {
-  return {
-    ...profileDocument(grantee),
-    role: roleName(role),
-    isInherited,
-    ...(isInherited ? { inheritedFrom: entryName || null } : {}),
-    sharedBy: profileDocument(sharedBy),
-    sharedAt: new Date(Number(sharedAtMs)).toISOString(),
-  };
 }
 
 async function listAll(session: Session, output: Output): Promise<void> {

@@ -165,7 +165,8 @@ function channelsOf(text: string): string[] {
 export const userDisable = defineCommand({
   name: "user disable",
   summary: "keep somebody out; their files stay",
-  details: "Its shares go on working, and links to its files pause. Enabling it again brings everything back.",
+  details:
+    "Its shares keep working, and links to its files pause until it is enabled again. Links that it created to other people's files stop until somebody takes them over.",
   arguments: emailArgument,
   options: { shares: sharesOption },
   examples: ["holdfast user disable ada@example.org"],

@@ -17,6 +17,7 @@
  *     w  see who has access                                  m  rename, move, trash, restore
  *     c  copy a file, star it, have it among the recent      s  share, revoke, make and see links
  *     b  break a lock that the owner holds                   p  delete permanently, also a version
+ *     h  read earlier versions of a file
  *
  * All else is refused and changes nothing. With "-" the answers are those for an entry that never existed, and no answer
  * has its name, its content or its id. Rows marked "soak" run only in `npm run soak -- long-forms`.
@@ -31,28 +32,28 @@ import { namesAsThumbnails } from "../testing/fake-thumbnails.ts";
 import { startHttpGateway, type HttpGateway } from "../testing/http-gateway.ts";
 
 const table = `
-  who                            | folder   subfolder file      alone     above    beside    trashed deleted
-  owner                          | rvwamsbp rvwamsbp  rvwcemsbp rvwcemsbp rvwamsbp rvwcemsbp rvmp    rvmp
-  manager                        | rvwasb   rvwamsb   rvwcemsb  rvwcesb   -        -         -       rvm
-  editor                         | rvwa     rvwam     rvwcem    rvwce     -        -         -       rvm
-  viewer                         | rvw      rvw       rvwc      rvwc      -        -         -       -
-  editor through a group         | rvwa     rvwam     rvwcem    rvwce     -        -         -       rvm
-  former editor                  | -        -         -         -         -        -         -       -
-  former member of a group       | -        -         -         -         -        -         -       -       | soak
-  stranger                       | -        -         -         -         -        -         -       -       | soak
-  administrator                  | -        -         -         -         -        -         -       -
-  team folder: manager           | rvwamsbp rvwamsbp  rvwcemsbp rvwcemsbp rvwamsbp rvwcemsbp rvmp    rvmp
-  team folder: editor            | rvwam    rvwam     rvwcem    rvwcem    rvwam    rvwcem    -       rvm     | soak
-  team folder: viewer            | rvw      rvw       rvwc      rvwc      rvw      rvwc      -       -       | soak
-  team folder: administrator     | -        -         -         -         -        -         -       -       | soak
-  team folder: restricted app    | rvwamsb  rvwamsb   rvwcemsb  rvwcemsb  rvwamsb  rvwcemsb  rvm     rvm     | soak
-  manager's read-only app        | rvw      rvw       rvw       rvw       -        -         -       rv
-  editor's app that may delete   | rvwa     rvwam     rvwcem    rvwce     -        -         -       rvm     | soak
-  manager's app for the folder   | rvab     rvamb     rvcemb    -         -        -         -       -
-  former editor's app for it     | -        -         -         -         -        -         -       -       | soak
-  view link of the folder        | r        r         r         -         -        -         -       -
-  view link of the file alone    | -        -         -         r         -        -         -       -       | soak
-  upload link of the folder      | a        -         -         -         -        -         -       -
+  who                            | folder   subfolder file       alone      above    beside     trashed deleted
+  owner                          | rvwamsbp rvwamsbp  rvhwcemsbp rvhwcemsbp rvwamsbp rvhwcemsbp rvhmp   rvhmp
+  manager                        | rvwasb   rvwamsb   rvhwcemsb  rvhwcesb   -        -          -       rvhm
+  editor                         | rvwa     rvwam     rvhwcem    rvhwce     -        -          -       rvhm
+  viewer                         | rvw      rvw       rvwc       rvwc       -        -          -       -
+  editor through a group         | rvwa     rvwam     rvhwcem    rvhwce     -        -          -       rvhm
+  former editor                  | -        -         -          -          -        -          -       -
+  former member of a group       | -        -         -          -          -        -          -       -       | soak
+  stranger                       | -        -         -          -          -        -          -       -       | soak
+  administrator                  | -        -         -          -          -        -          -       -
+  team folder: manager           | rvwamsbp rvwamsbp  rvhwcemsbp rvhwcemsbp rvwamsbp rvhwcemsbp rvhmp   rvhmp
+  team folder: editor            | rvwam    rvwam     rvhwcem    rvhwcem    rvwam    rvhwcem    -       rvhm    | soak
+  team folder: viewer            | rvw      rvw       rvwc       rvwc       rvw      rvwc       -       -       | soak
+  team folder: administrator     | -        -         -          -          -        -          -       -       | soak
+  team folder: restricted app    | rvwamsb  rvwamsb   rvhwcemsb  rvhwcemsb  rvwamsb  rvhwcemsb  rvhm    rvhm    | soak
+  manager's read-only app        | rvw      rvw       rvhw       rvhw       -        -          -       rvh
+  editor's app that may delete   | rvwa     rvwam     rvhwcem    rvhwce     -        -          -       rvhm    | soak
+  manager's app for the folder   | rvab     rvamb     rvhcemb    -          -        -          -       -
+  former editor's app for it     | -        -         -          -          -        -          -       -       | soak
+  view link of the folder        | r        r         r          -          -        -          -       -
+  view link of the file alone    | -        -         -          r          -        -          -       -       | soak
+  upload link of the folder      | a        -         -          -          -        -          -       -
 `;
 
 const guestId = ({ guest }: Scene) => guest.caller.userId;

@@ -78,7 +78,7 @@ describe("every method that is served", () => {
         "ListSharedByMe",
         "PreviewMove",
       ],
-      ...["CreateLink", "UpdateLink", "ListLinks", "ListLinkVisits", "RemoveLink"],
+      ...["CreateLink", "UpdateLink", "ListLinks", "ListLinkVisits", "RemoveLink", "TakeOverLink", "ReviewAccess"],
       ...["ListActivity", "ListNotifications", "MarkNotificationsRead", "ListLocks", "BreakLocks", "ListTeamFolders"],
     ]);
   });

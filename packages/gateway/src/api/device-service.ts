@@ -33,6 +33,10 @@ export const deviceHandlers: Handlers<typeof DeviceService> = {
       return { ...key, name, s3Endpoint: s3EndpointOf(gateway.s3Listener(), info.address) };
     },
   },
+  enableObjectLock: {
+    requires: "confirmedPerson",
+    handle: (request, { execute }) => execute("enableObjectLock", request),
+  },
   getDeviceRequest: {
     requires: "person",
     async handle({ request }, { gateway, scope, info }) {

@@ -120,6 +120,7 @@ describe("an app password for one folder", () => {
       {
         $typeName: "holdfast.master.v1.GetTreeRequest",
         entryIds: [edge.caller.rootEntryId],
+        versionIds: [],
         userId: edge.caller.userId,
         atLeastIndex: 0n,
         withinFolderId: 0n,

@@ -15,6 +15,11 @@ export const linkHandlers: Handlers<typeof LinkService> = {
     handle: async (request, call) => ({ link: await sharingOf(call).updateLink(request) }),
   },
   removeLink: { requires: "writeAll", handle: ({ linkId }, call) => sharingOf(call).removeLink(linkId) },
+  takeOverLink: {
+    requires: "writeAll",
+    handle: async ({ linkId }, call) => ({ link: await sharingOf(call).takeOverLink(linkId) }),
+  },
+  reviewAccess: { requires: "writeAll", handle: (request, { query }) => query("reviewAccess", request) },
   listLinks: { requires: "writeAll", handle: ({ entryId }, call) => sharingOf(call).links(entryId) },
   listLinkVisits: { requires: "writeAll", handle: (request, { query }) => query("getLink", request) },
 };

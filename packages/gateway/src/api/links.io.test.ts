@@ -321,7 +321,7 @@ test("the policy holds for new links, and existing ones sleep until they comply"
   expect(await visitorOf(link).status("/download", basic("sesame"))).toBe(200);
 });
 
-test("line 5: a link outlasts the manager who made it, and sleeps while its owner is disabled", async () => {
+test("line 5: a former manager's link stops until the owner takes it over, and pauses while the owner is disabled", async () => {
   const api = () => apiOf(edge.gateway, edge.caller, edge.scope());
   const bob = { email: "bob@example.org", password: "battery staple" };
   await api().createUser(bob);
@@ -335,6 +335,8 @@ test("line 5: a link outlasts the manager who made it, and sleeps while its owne
   expect(await outcomeOf(links, "listLinks", { entryId })).toBe("denied");
   expect(await outcomeOf(links, "removeLink", { linkId: link.linkId })).toBe("notFound");
   expect(await outcomeOf(clientOf(edge, LinkAdminService, token), "listAllLinks")).toBe("denied");
+  expect(await visitorOf(link).status()).toBe(404);
+  await clientOf(edge, LinkService, token).takeOverLink({ linkId: link.linkId });
   expect(await visitorOf(link).status()).toBe(200);
   const setDisabled = (isDisabled: boolean) => api().changeUser({ userId: caller.userId, isDisabled });
   await setDisabled(true);

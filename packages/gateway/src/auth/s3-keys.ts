@@ -44,7 +44,11 @@ export class S3Keys {
   }
 
   /** Returns the secret, for the only time. Errors: those of `AppPasswords.create`. */
-  async create(caller: Caller, request: AppPasswordRequest, scope: RequestScope): Promise<Omit<S3Key, "caller">> {
+  async create(
+    caller: Caller,
+    request: AppPasswordRequest & { readonly mayLockObjects?: boolean },
+    scope: RequestScope,
+  ): Promise<Omit<S3Key, "caller">> {
     const { masters, encryptor, random } = this.#deps;
     const key = newS3Key(random);
     const { accessKeyId } = key;

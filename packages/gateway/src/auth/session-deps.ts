@@ -72,13 +72,14 @@ export function callerOf(
 
 /** Combines an account and an app password to a `Caller`, who is never an administrator. */
 export function callerOfApp(user: User, appPassword: AppPassword): Caller {
-  const { tokenSha256, isReadOnly, mayDeletePermanently, bypassesTrash, folderId, expiresAtMs } = appPassword;
+  const { tokenSha256, isReadOnly, mayDeletePermanently, bypassesTrash, mayLockObjects, folderId, expiresAtMs } =
+    appPassword;
   return {
     userId: user.userId,
     email: user.email,
     isAdmin: false,
     rootEntryId: folderId === 0n ? user.rootEntryId : folderId,
-    access: { isApp: true, isReadOnly, mayDeletePermanently, bypassesTrash, folderId },
+    access: { isApp: true, isReadOnly, mayDeletePermanently, bypassesTrash, mayLockObjects, folderId },
     appPasswordCreatedAtMs: Number(appPassword.createdAtMs),
     confirmedAtMs: 0,
     lastUse: { atMs: Number(appPassword.lastUsedAtMs), address: appPassword.lastAddress },

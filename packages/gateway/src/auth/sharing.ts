@@ -37,7 +37,12 @@ export class Sharing {
   ): Promise<Numbered<Link>> {
     const passwordHash = await this.#secrets.hashPassword(settings.password);
     const token = await this.#secrets.newToken(this.#requester.scope.signal);
-    const { outcome } = await this.#requester.execute("createLink", { ...settings, ...token, passwordHash });
+    const { outcome } = await this.#requester.execute("createLink", {
+      ...settings,
+      ...token,
+      ...this.#credential(),
+      passwordHash,
+    });
     return this.link(outcome?.linkId ?? 0n);
   }
 
@@ -52,6 +57,12 @@ export class Sharing {
     const passwordHash = password === undefined ? undefined : await this.#secrets.hashPassword(password);
     const { outcome } = await this.#requester.execute("updateLink", { ...changes, passwordHash });
     return this.link(outcome?.linkId || linkId);
+  }
+
+  /** Makes the caller the link's creator, which starts a stopped link again. */
+  async takeOverLink(linkId: bigint): Promise<Numbered<Link>> {
+    await this.#requester.execute("takeOverLink", { linkId, ...this.#credential() });
+    return this.link(linkId);
   }
 
   async removeLink(linkId: bigint): Promise<void> {
@@ -121,6 +132,12 @@ export class Sharing {
   /** The entries of "Shared with me". */
   async sharedWithMe(): Promise<readonly ReceivedShare[]> {
     return (await this.#requester.query("listSharedWithMe", {})).shares.filter(({ isHidden }) => !isHidden);
+  }
+
+  /** A link depends on the app password with which it is created. */
+  #credential(): { readonly appPasswordSha256: Uint8Array | undefined } {
+    const { access, tokenSha256 } = this.#requester.caller;
+    return { appPasswordSha256: access.isApp ? tokenSha256 : undefined };
   }
 
   async #withAddress(sealed: SealedLink): Promise<Numbered<Link>> {

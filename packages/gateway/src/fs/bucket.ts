@@ -248,7 +248,8 @@ export class Bucket {
     const answer = await this.#requester.query("getObject", { bucket: this.#name, key, versionId: wanted, withLayout });
     const { versionId, layout } = answer;
     // The file may be below a delete marker, where only S3 finds it.
-    const recheck = (requester: Requester) => requester.query("getObject", { bucket: this.#name, key, versionId });
+    const recheck = (requester: Requester) =>
+      requester.query("getObject", { bucket: this.#name, key, versionId, isContinuing: wanted === undefined });
     return {
       etag: answer.etag,
       sizeBytes: Number(answer.sizeBytes),

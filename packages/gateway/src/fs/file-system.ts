@@ -184,7 +184,10 @@ export class FileSystem {
     return entries.length;
   }
 
-  /** Opens a version; 0 = the current one, the only one that a link has. Errors: invalidArgument (a folder), dataLoss. */
+  /**
+   * Opens a version; 0 = the current one, which is the only one that viewers and links get. Errors: invalidArgument (a
+   * folder), dataLoss.
+   */
   async open(file: Ref, versionId = 0n): Promise<OpenFile> {
     let opened: OpenFile;
     try {
@@ -194,7 +197,7 @@ export class FileSystem {
       if ("id" in file || !isHoldfastError(error, "notFound")) throw error;
       return this.open({ id: (await this.stat(file)).entry.entryId }, versionId);
     }
-    // Not up to the masters, because a zip goes on with the versions that it began with.
+    // A leader before feature level 10 leaves this to the gateway.
     if (this.#requester.caller.visitor !== undefined && opened.versionId !== opened.entry.versionId)
       throw new HoldfastError("notFound", "The version does not exist (any more).");
     return opened;

@@ -22,6 +22,8 @@ export interface Access {
   readonly mayDeletePermanently: boolean;
   /** Its deletions bypass the trash wherever it may delete permanently. Default false. */
   readonly bypassesTrash?: boolean;
+  /** An S3 key with the Object Lock permission. Default false. */
+  readonly mayLockObjects?: boolean;
   /** The only folder that can be used; 0 = all files. */
   readonly folderId: bigint;
 }

@@ -44,10 +44,18 @@ export interface OpenFile {
 export async function openFile(
   deps: FileSystemDeps,
   requester: Requester,
-  which: { readonly entryId: bigint; readonly path?: string; readonly versionId: bigint },
+  which: { readonly entryId: bigint; readonly path?: string; readonly versionId: bigint; readonly isContinuing?: true },
 ): Promise<OpenFile> {
   const layout = await requester.query("getFileLayout", { readsExtents: true, ...which });
-  return openLayout(deps, requester, layout, { versionId: which.versionId });
+  const { entryId, versionId } = which;
+  const isHistory = versionId !== 0n && versionId !== layout.entry?.versionId && which.isContinuing !== true;
+  if (!isHistory) return openLayout(deps, requester, layout, { versionId });
+  // An editor who becomes a viewer keeps the file, but loses its earlier versions.
+  const recheck = async ({ query }: Requester) => {
+    await query("getEntry", { entryId: layout.entry?.entryId ?? entryId });
+    await query("getTree", { versionIds: [versionId], isCheck: true });
+  };
+  return openLayout(deps, requester, layout, { versionId, recheck });
 }
 
 interface LayoutOptions {

@@ -123,6 +123,7 @@ function identityOf(caller: Caller, lockTokens: readonly string[] = []) {
     userId,
     folderId: access.folderId,
     appPasswordId: restrictedId(caller),
+    mayLockObjects: access.mayLockObjects,
     lockTokens: [...lockTokens],
   };
   const principal = create(PrincipalSchema, { kind: { case: "account", value: account } });

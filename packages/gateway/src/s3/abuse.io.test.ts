@@ -4,6 +4,7 @@
  */
 import { hash } from "node:crypto";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { Requester } from "../fs/requester.ts";
 import { newPerson } from "../testing/access-table/scene.ts";
 import { startHttpGateway, type HttpGateway } from "../testing/http-gateway.ts";
 import { connectS3, S3Client, type S3Answer } from "../testing/s3-client.ts";
@@ -22,8 +23,7 @@ const bodies: Readonly<Record<string, string>> = {
   PutBucketVersioning: "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>",
   PutObjectLockConfiguration:
     "<ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled></ObjectLockConfiguration>",
-  PutObjectRetention:
-    "<Retention><Mode>GOVERNANCE</Mode><RetainUntilDate>2099-01-01T00:00:00Z</RetainUntilDate></Retention>",
+  PutObjectRetention: `<Retention><Mode>GOVERNANCE</Mode><RetainUntilDate>${new Date(Date.now() + 86_400_000).toISOString()}</RetainUntilDate></Retention>`,
   PutObjectLegalHold: "<LegalHold><Status>OFF</Status></LegalHold>",
   DeleteObjects: "<Delete><Object><Key>object</Key></Object></Delete>",
   UploadPart: partBody,
@@ -77,9 +77,16 @@ async function fillBucket(bucket: string): Promise<Required<Aim>> {
   return aim;
 }
 
+/** The e-mail about Object Lock would be sent while the tests watch for changes. */
+const connectWithoutEmails: typeof connectS3 = async (account, ...rest) => {
+  const requester = new Requester(account.masters, account.caller, account.scope());
+  await requester.execute("setNotificationEmails", { wantsEmails: false });
+  return connectS3(account, ...rest);
+};
+
 beforeAll(async () => {
   http = await startHttpGateway();
-  owner = await connectS3(http, await http.serveS3());
+  owner = await connectWithoutEmails(http, await http.serveS3(), { mayLockObjects: true });
   victim = await fillBucket("victim");
   http.cluster.onApplied(({ actor }) => void (actor.startsWith("controller:") || actors.push(actor)));
 });
@@ -144,12 +151,20 @@ async function expectRefused(
 /** Keys with a bucket "own" that have no business with the victim's. */
 const outsiders: Record<string, () => Promise<S3Client>> = {
   "another account's key": async () =>
-    connectS3({ ...http, caller: (await newPerson(http)).caller }, owner.origin, { mayDeletePermanently: true }),
+    connectWithoutEmails({ ...http, caller: (await newPerson(http)).caller }, owner.origin, {
+      mayDeletePermanently: true,
+      mayLockObjects: true,
+    }),
   async "a key for another folder"() {
     const { entryId } = await http.gateway
       .files(http.caller, http.scope())
       .mkdir({ parent: { path: "/" }, name: "limit" });
-    return connectS3(http, owner.origin, { name: "limited", folderId: entryId, mayDeletePermanently: true });
+    return connectS3(http, owner.origin, {
+      name: "limited",
+      folderId: entryId,
+      mayDeletePermanently: true,
+      mayLockObjects: true,
+    });
   },
 };
 

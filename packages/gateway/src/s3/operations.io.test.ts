@@ -9,7 +9,7 @@ let s3: S3Client;
 
 beforeAll(async () => {
   http = await startHttpGateway();
-  s3 = await connectS3(http, await http.serveS3());
+  s3 = await connectS3(http, await http.serveS3(), { mayLockObjects: true });
   await s3.send("PUT", "/bucket");
   await s3.send("PUT", "/bucket/digits", { body: "0123456789", headers: { "x-amz-sdk-checksum-algorithm": "SHA1" } });
 });
@@ -237,8 +237,11 @@ test("CORS: a bucket's rules judge presigned preflights, and who may read an ans
 test("a locked version outlasts a delete marker and a deletion, until its owner bypasses governance mode", async () => {
   const retention = {
     "x-amz-object-lock-mode": "GOVERNANCE",
-    "x-amz-object-lock-retain-until-date": "2999-01-01T00:00:00Z",
+    "x-amz-object-lock-retain-until-date": new Date(Date.now() + 86_400_000).toISOString(),
   };
+  const ordinary = await connectS3(http, s3.origin, { name: "ordinary" });
+  const refused = await ordinary.send("PUT", "/locked", { headers: { "x-amz-bucket-object-lock-enabled": "true" } });
+  expect([refused.status, refused.text]).toEqual([403, expect.stringContaining("--allow-object-lock")]);
   expect(await outcomeOf("PUT", "/bucket/unlocked", { headers: retention })).toBe("400 InvalidRequest");
   await s3.send("PUT", "/locked", { headers: { "x-amz-bucket-object-lock-enabled": "true" } });
   await s3.send("PUT", "/locked/in/key", { body: "kept", headers: retention });
@@ -260,7 +263,7 @@ test("a locked version outlasts a delete marker and a deletion, until its owner 
     "409 BucketNotEmpty",
   ]);
   expect((await s3.send("GET", "/locked/in/key?retention")).all("RetainUntilDate")).toEqual([
-    "2999-01-01T00:00:00.000Z",
+    retention["x-amz-object-lock-retain-until-date"],
   ]);
   const suspension = "<VersioningConfiguration><Status>Suspended</Status></VersioningConfiguration>";
   expect(await outcomeOf("PUT", "/locked?versioning", { body: suspension })).toBe("409 InvalidBucketState");

@@ -108,7 +108,7 @@ export class S3Client {
 export async function connectS3(
   { gateway, caller, scope }: HttpGateway,
   origin: string,
-  limits: Partial<AppPasswordRequest> = {},
+  limits: Partial<AppPasswordRequest> & { readonly mayLockObjects?: boolean } = {},
 ): Promise<S3Client> {
   const request = { name: "test", isReadOnly: false, folderId: 0n, lifetimeMs: 0n, ...limits };
   return new S3Client(origin, await gateway.s3Keys.create(caller, request, scope()));

@@ -19,6 +19,7 @@ import { copyFeature } from "./files/copy/feature.ts";
 import { journalChange } from "./files/entries/change-journal.ts";
 import { entriesFeature } from "./files/entries/feature.ts";
 import { linksFeature } from "./files/links/feature.ts";
+import { scheduleLinkReview, withDueStops } from "./files/links/review.ts";
 import { checkVisitorQuery, decideForVisitor } from "./files/links/visitors.ts";
 import { locksFeature } from "./files/locks/feature.ts";
 import { judgeLocks } from "./files/locks/judge.ts";
@@ -149,7 +150,7 @@ export function decide(
   const judged = hasLocks(tables)
     ? judgeLocks(tables, decided.value, { principal, atMs: context.atMs, rulesOfEvent })
     : decided;
-  return judged.ok ? applyEventRules(tables, judged.value) : judged;
+  return judged.ok ? applyEventRules(tables, withDueStops(tables, judged.value, context.atMs)) : judged;
 }
 
 /** The answer to a principal's query, in slices. Errors: those of its resources and of its `answer`. */
@@ -226,6 +227,7 @@ export function evolve(tables: Tables, event: DomainEvent, context: EvolveContex
   const rules = rulesOfEvent(event);
   recordActivity(tables, event, context);
   notifyOfEvent(tables, event, context);
+  scheduleLinkReview(tables, event);
   rules.evolve(tables, event, context);
   if (rules.journal !== "none") journalChange(tables, rules.journal(event, tables), context);
 }

@@ -1,5 +1,6 @@
 import type { DomainEvent } from "../domain/kernel/events.ts";
 import { epochSampleEvents } from "./sample-epoch-events.ts";
+import { accessSampleEvents } from "./sample-access-events.ts";
 import { attributeSampleEvents } from "./sample-attribute-events.ts";
 import { activitySampleEvents } from "./sample-activity-events.ts";
 import { fleetSampleEvents } from "./sample-fleet-events.ts";
@@ -336,6 +337,7 @@ export const sampleEvents: readonly DomainEvent[] = [
   ...heightSampleEvents,
   ...shareHistorySampleEvents,
   ...epochSampleEvents,
+  ...accessSampleEvents,
 ];
 
 /** Name of the file with the encoded event. */

@@ -13,7 +13,7 @@ import { MoveDialog } from "../features/files/move-dialog.tsx";
 import { VersionNameDialog } from "../features/files/versions/version-name-dialog.tsx";
 import { PasswordDialog } from "../features/security/password-dialog.tsx";
 import { MenuHost } from "../ui/menu-host.tsx";
-import { closeDialog, openDialog, useOverlays } from "../ui/overlay-store.ts";
+import { openDialog, useOverlays } from "../ui/overlay-store.ts";
 import { usePasswordQuestion } from "../ui/password-question.ts";
 import { Toasts } from "../ui/toasts.tsx";
 import { TooltipHost } from "../ui/tooltip-host.tsx";
@@ -76,5 +76,8 @@ function useKeptDraft(account: string | undefined, isDialogOpen: boolean): void 
     if (draft !== undefined) openDialog({ kind: "editor", entryId: draft.entryId, encoding: draft.format.encoding });
   }, [account, isDialogOpen]);
   // Whoever signs in next must not find a dialog of this session.
-  useEffect(() => () => void (useSession.getState().signedIn === undefined && closeDialog()), []);
+  useEffect(
+    () => () => void (useSession.getState().signedIn === undefined && useOverlays.setState({ dialog: undefined })),
+    [],
+  );
 }

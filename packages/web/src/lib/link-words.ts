@@ -12,7 +12,14 @@ const obstacles: Partial<Record<LinkState, string>> = {
   [LinkState.FORBIDDEN]: "Paused while links are forbidden",
   [LinkState.NEEDS_PASSWORD]: "Paused until it has a password",
   [LinkState.NEEDS_EXPIRY]: "Paused until it has an end date that the policy allows",
+  [LinkState.CREATOR_LOST_ACCESS]: "Stopped, because its creator can no longer share this",
+  [LinkState.APP_PASSWORD_REVOKED]: "Stopped, because the app password that created it was revoked or has expired",
 };
+
+/** Whether a link works again only if somebody takes it over. */
+export function isStopped({ state }: Pick<Link, "state">): boolean {
+  return state === LinkState.CREATOR_LOST_ACCESS || state === LinkState.APP_PASSWORD_REVOKED;
+}
 
 /** Why a link does not work; empty if it does. */
 export function obstacleOf({ state }: Pick<Link, "state">): string {

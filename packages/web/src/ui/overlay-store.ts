@@ -1,6 +1,7 @@
 import type { Encoding } from "@holdfast/text";
 import type { ComponentType } from "react";
 import { create } from "zustand";
+import { afterUnsavedInput } from "./unsaved-input.ts";
 
 export interface MenuItem {
   readonly label: string;
@@ -69,7 +70,7 @@ export function openMenu(menu: OpenMenu): void {
 }
 
 export function openDialog(dialog: OpenDialog): void {
-  useOverlays.setState({ dialog });
+  afterUnsavedInput(() => useOverlays.setState({ dialog }));
 }
 
 export function closeMenu(): void {
@@ -79,5 +80,5 @@ export function closeMenu(): void {
 }
 
 export function closeDialog(): void {
-  useOverlays.setState({ dialog: undefined });
+  afterUnsavedInput(() => useOverlays.setState({ dialog: undefined }));
 }

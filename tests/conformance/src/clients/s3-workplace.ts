@@ -36,12 +36,12 @@ export function largeContent(shortFormMiB = 1): Buffer {
 
 /**
  * Returns a client's `prepare`. It makes the folder "data" in the Drive and a key, and sets the variables that
- * `holdfast s3-key create` prints. Programs are looked for in `bin` first.
+ * `holdfast s3-key create --allow-object-lock` prints. Programs are looked for in `bin` first.
  */
 export function prepareS3(bin: string): (workplace: Workplace) => Promise<void> {
   return async ({ api, drive: { s3Endpoint = "", certificateFile }, environment }) => {
     await api.drive.createFolder({ parentId: api.rootId, name: "data" });
-    const key = await api.devices.createS3Key({ name: "a program" });
+    const key = await api.devices.createS3Key({ name: "a program", mayLockObjects: true });
     for (const [name = "", value = ""] of s3Variables({ ...key, s3Endpoint }).map((line) => line.split("=")))
       environment[name] = value;
     environment["PATH"] = `${bin}:${environment["PATH"]}`;

@@ -78,7 +78,7 @@ export interface Archives {
     selection: Selection,
     scope: RequestScope,
   ): Promise<Archive & { readonly leftOut: readonly LeftOut[] }>;
-  /** Errors: notFound (it has expired, or something in it is no longer shared). */
+  /** Errors: notFound (it has expired, or something in it is no longer shared or, for a viewer, has changed). */
   open(caller: Caller, archiveId: string, scope: RequestScope): Promise<OpenArchive>;
   /** The zip of a folder as it is now. Nothing is kept: it has the same tag as long as the folder is the same. */
   current(caller: Caller, entryId: bigint, scope: RequestScope): Promise<OpenArchive>;
@@ -117,7 +117,12 @@ export function createArchives(deps: FileSystemDeps): Archives {
       // The names in it may come from all of the account's files.
       if (caller.access.folderId !== 0n && caller.access.folderId !== archive.manifest.folderId)
         throw new HoldfastError("notFound", "There is no such download (any more). Start it again.");
-      return openArchive(deps, new Requester(deps.masters, caller, scope), archive);
+      const requester = new Requester(deps.masters, caller, scope);
+      const { entries, guestEntryIds } = archive.manifest;
+      // A viewer must not get versions that were replaced after the zip was prepared.
+      const versionIds = guestEntryIds.length === 0 ? [] : entries.map(({ versionId }) => versionId).filter(Boolean);
+      if (versionIds.length > 0) await requester.query("getTree", { versionIds, isCheck: true });
+      return openArchive(deps, requester, archive);
     },
 
     async current(caller, entryId, scope) {
@@ -164,7 +169,7 @@ async function openArchive(
     read: (range, readScope) => {
       const open = async (entryIndex: number, openScope: RequestScope) => {
         const { entryId = 0n, versionId = 0n } = manifest.entries[entryIndex] ?? {};
-        return openFile(deps, requester.with(openScope), { entryId, versionId });
+        return openFile(deps, requester.with(openScope), { entryId, versionId, isContinuing: true });
       };
       const content = readZip({ layout, open }, range, readScope);
       if (entryIds.length === 0) return content;

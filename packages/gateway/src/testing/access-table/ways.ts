@@ -138,7 +138,7 @@ export const ways: readonly Way[] = [
 
   way("v", "versions", allFiles, about("ListVersions")),
   way(
-    "v",
+    "h",
     "older bytes",
     allFiles,
     fileRoute(({ olderVersionId }) => `content?version=${olderVersionId}`),

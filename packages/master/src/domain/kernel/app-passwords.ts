@@ -1,7 +1,7 @@
 import { blobPart } from "../store/key-codec.ts";
 import { blob, flag, later, optionalFlag, record, text, uint } from "../store/value-codec.ts";
 import { orderedFamily, type OrderedSet } from "../store/ordered-index.ts";
-import { defineTable } from "../store/tables.ts";
+import { defineTable, type TableReader } from "../store/tables.ts";
 
 /** A password for a program. See `holdfast.master.v1.AppPassword`. */
 export interface AppPasswordRecord {
@@ -16,6 +16,7 @@ export interface AppPasswordRecord {
   readonly lastAddress: string;
   readonly mayDeletePermanently: boolean;
   readonly bypassesTrash?: boolean | undefined;
+  readonly mayLockObjects: boolean;
 }
 
 /** App passwords, also expired ones; key: SHA-256 of the password, or see `s3KeyTable`. */
@@ -34,8 +35,15 @@ export const appPasswordTable = defineTable({
     lastAddress: text,
     mayDeletePermanently: later(flag),
     bypassesTrash: later(optionalFlag),
+    mayLockObjects: later(flag),
   }),
 });
+
+/** Whether an app password has neither been revoked nor expired. */
+export function isAppPasswordValid(tables: TableReader, tokenSha256: Uint8Array, nowMs: number): boolean {
+  const password = tables.get(appPasswordTable, [tokenSha256]);
+  return password !== undefined && (password.expiresAtMs === 0 || password.expiresAtMs > nowMs);
+}
 
 /** An account's app passwords, newest first; keys: time, password hash. */
 export function appPasswordsSet(userId: number): OrderedSet {

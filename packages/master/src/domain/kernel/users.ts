@@ -104,3 +104,8 @@ export function userKey(email: string, userId: number): Uint8Array {
   }
   return key;
 }
+
+/** Whether an account exists and is not disabled. */
+export function isEnabledPerson(tables: TableReader, userId: number): boolean {
+  return personOf(tables, userId)?.isDisabled === false;
+}

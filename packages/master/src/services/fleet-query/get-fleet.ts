@@ -11,6 +11,7 @@ import {
 } from "@holdfast/proto/fleet/v1/fleet";
 import { messageOf } from "@holdfast/proto/plain";
 import type { FleetProgress } from "../../controllers/fleet-progress.ts";
+import { readRetentionLimitDays } from "../../domain/cluster/setup/retention-limit.ts";
 import { drillKindToWire } from "../fleet/drill-kind.ts";
 import { listDrills, type DrillRow } from "../../domain/cluster/nodes/drills.ts";
 import { joinTokenState, listJoinTokens, type JoinTokenRow } from "../../domain/cluster/nodes/join-tokens.ts";
@@ -43,6 +44,7 @@ export function getFleet({ tables, index, nowMs, preset }: FleetRead, progress: 
     repairDelayMs: BigInt(repair.delayMs),
     trashRetentionMs: BigInt(trashRetentionMs),
     trashDays: readTrashRetention(tables, nowMs)?.days,
+    retentionLimitDays: readRetentionLimitDays(tables),
     tuning: messageOf(TuningSchema, readTuning(tables)),
     presetTuning: messageOf(TuningSchema, untuned),
     suspectAfterMs: BigInt(liveness.suspectAfterMs),

@@ -75,6 +75,7 @@ function tagsOf({
   isReadOnly,
   mayDeletePermanently,
   bypassesTrash,
+  mayLockObjects,
   expiresAtMs,
 }: AppPasswordInfo): readonly string[] {
   const folderName = folderPath.slice(folderPath.lastIndexOf("/") + 1);
@@ -85,6 +86,7 @@ function tagsOf({
     ...(isReadOnly ? ["Read only"] : []),
     ...(mayDeletePermanently ? ["Can delete permanently"] : []),
     ...(bypassesTrash ? ["Bypasses the trash"] : []),
+    ...(mayLockObjects ? ["Can use Object Lock"] : []),
     ...(end === 0 ? [] : [end <= nowMs() ? "Expired" : `Ends ${formatWhen(end, nowMs())}`]),
   ];
 }

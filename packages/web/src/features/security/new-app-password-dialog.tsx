@@ -55,6 +55,8 @@ export function NewAppPasswordDialog({ kind, onClose }: NewAppPasswordDialogProp
   const mayDeletePermanently = isDeleteChosen && !isReadOnly;
   const [isBypassChosen, setBypassChosen] = useState(false);
   const bypassesTrash = isBypassChosen && mayDeletePermanently;
+  const [isLockChosen, setLockChosen] = useState(false);
+  const mayLockObjects = isLockChosen && !isReadOnly;
   const [lifetimeMs, setLifetimeMs] = useState(0);
   const first = useRef<HTMLInputElement>(null);
   const { mutate, data, error, isPending } = useMutation({
@@ -62,7 +64,7 @@ export function NewAppPasswordDialog({ kind, onClose }: NewAppPasswordDialogProp
       const limits = { isReadOnly, mayDeletePermanently, folderId: BigInt(folderId), lifetimeMs: BigInt(lifetimeMs) };
       const request = { name: name.trim(), ...limits };
       return kind === "s3Key"
-        ? devices.createS3Key(request)
+        ? devices.createS3Key({ ...request, mayLockObjects })
         : security.createAppPassword({ ...request, bypassesTrash });
     },
     onSuccess: reloadSecurity,
@@ -139,6 +141,14 @@ export function NewAppPasswordDialog({ kind, onClose }: NewAppPasswordDialogProp
               isChecked={bypassesTrash}
               isDisabled={!mayDeletePermanently}
               onChange={setBypassChosen}
+            />
+          )}
+          {kind === "s3Key" && (
+            <Choice
+              label="Can turn on Object Lock and lock files, so that not even you can delete them"
+              isChecked={mayLockObjects}
+              isDisabled={isReadOnly}
+              onChange={setLockChosen}
             />
           )}
         </fieldset>

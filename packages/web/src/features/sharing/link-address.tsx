@@ -4,6 +4,7 @@ import { useEffect, useRef, useState, type MouseEvent, type ReactNode } from "re
 import { gatewayUrl } from "../../lib/base-path.ts";
 import { copyText } from "../../lib/copy-text.ts";
 import { after } from "../../lib/time.ts";
+import { afterUnsavedInput } from "../../ui/unsaved-input.ts";
 import styles from "./link-section.module.css";
 
 const copiedMs = 2000;
@@ -17,8 +18,12 @@ export function LinkAddress({ address: told }: { readonly address: string }): Re
   useEffect(() => (isCopied ? after(copiedMs, () => setCopied(false)) : undefined), [isCopied]);
   if (address === "")
     return <p className={styles["note"]}>Its address can’t be shown again, because the cluster has a new key.</p>;
+  // Whoever copies the URL is about to send it, and expects the settings on screen to be in force.
   const copy = ({ currentTarget }: MouseEvent) =>
-    void copyText(address, currentTarget).then((isDone) => (isDone ? setCopied(true) : input.current?.select()));
+    afterUnsavedInput(
+      () =>
+        void copyText(address, currentTarget).then((isDone) => (isDone ? setCopied(true) : input.current?.select())),
+    );
   const Icon = isCopied ? Check : Copy;
   return (
     <>

@@ -1,7 +1,8 @@
 import type { Link, LinkPolicy } from "@holdfast/proto/model/v1/link";
 import { FolderUp, Inbox, Link2, Plus } from "lucide-react";
 import { useId, useRef, useState, type ReactNode } from "react";
-import { demandsOf, obstacleOf, usageOf } from "../../lib/link-words.ts";
+import { demandsOf, isStopped, obstacleOf, usageOf } from "../../lib/link-words.ts";
+import { nameOf } from "../../lib/profile-words.ts";
 import { problemOf, useQuery } from "../../lib/query.ts";
 import { Button } from "../../ui/button.tsx";
 import { useNow } from "../../ui/use-now.ts";
@@ -123,6 +124,7 @@ function LinkCard({ entry, link, policy }: LinkCardProps): ReactNode {
         <div key={link.linkId} className={styles["card"]}>
           {isEnding && <EndQuestion link={link} onClose={closeQuestion} />}
           {obstacleOf(link) !== "" && <p className={styles["obstacle"]}>{obstacleOf(link)}.</p>}
+          {isStopped(link) && <TakeOver link={link} />}
           <LinkAddress address={link.address} />
           <LinkSettings link={link} policy={policy} />
           {link.visitCount > 0 && <LinkVisits link={link} />}
@@ -134,6 +136,22 @@ function LinkCard({ entry, link, policy }: LinkCardProps): ReactNode {
 
 function Usage({ link }: { readonly link: Link }): ReactNode {
   return <p className={styles["note"]}>{usageOf(link, useNow())}</p>;
+}
+
+function TakeOver({ link: { linkId, creator } }: { readonly link: Link }): ReactNode {
+  const takeOver = useLinkChange((requestId) => links.takeOverLink({ requestId, linkId }));
+  return (
+    <div className={styles["form"]}>
+      <div className={styles["buttons"]}>
+        <Button onClick={() => takeOver.isPending || takeOver.mutate()}>Take over this link</Button>
+      </div>
+      <p className={styles["note"]}>
+        It was created by {creator === undefined ? "a removed account" : nameOf(creator)}. If you take it over, it works
+        again for everyone who knows its URL.
+      </p>
+      <Problem error={takeOver.error} />
+    </div>
+  );
 }
 
 /** Switching off can't be undone: the next link has another address. */

@@ -3,17 +3,15 @@ import { formatBytes } from "@holdfast/base";
 import type { Link, LinkPolicy } from "@holdfast/proto/model/v1/link";
 import type { UpdateLinkRequest } from "@holdfast/proto/sharing/v1/links";
 import { CalendarDays, HardDrive, LockKeyhole, Users } from "lucide-react";
-import { useId, useRef, useState, type ComponentProps, type ReactNode } from "react";
+import { useRef, useState, type ReactNode, type Ref } from "react";
 import { formatAmount, parseAmount } from "../../lib/amount.ts";
 import { formatDay, formatLastMinute } from "../../lib/format.ts";
 import { placesOf } from "../../lib/link-words.ts";
-import { problemOf, useMutation } from "../../lib/query.ts";
 import { nowMs } from "../../lib/time.ts";
-import { Button } from "../../ui/button.tsx";
-import { PasswordInput } from "../../ui/password-input.tsx";
 import { links, useLinkChange } from "./link-client.ts";
 import styles from "./link-section.module.css";
 import { dayAfter, endOfDayMs, lastDayOf } from "./model/end-date.ts";
+import { SettingForm, type LeaveForm, type SettingFormProps } from "./setting-form.tsx";
 
 type Change = Partial<Pick<UpdateLinkRequest, "password" | "expiresAtMs" | "visitorsMax" | "uploadBytesMax">>;
 
@@ -21,6 +19,7 @@ interface SettingProps {
   readonly link: Link;
   readonly policy: LinkPolicy;
   readonly save: (change: Change) => Promise<unknown>;
+  readonly leave: Ref<LeaveForm>;
   readonly onClose: () => void;
 }
 
@@ -39,6 +38,7 @@ function daysMaxOf({ requiresExpiry, expiryDaysMax }: LinkPolicy): number | unde
 export function LinkSettings({ link, policy }: Pick<SettingProps, "link" | "policy">): ReactNode {
   const [openName, setOpenName] = useState("");
   const opener = useRef<HTMLElement>(undefined);
+  const leave = useRef<LeaveForm>(null);
   const update = useLinkChange((requestId, change: Change) =>
     links.updateLink({ requestId, linkId: link.linkId, ...change }),
   );
@@ -66,8 +66,12 @@ export function LinkSettings({ link, policy }: Pick<SettingProps, "link" | "poli
             data-on={value !== ""}
             aria-expanded={name === openName}
             onClick={({ currentTarget }) => {
-              opener.current = currentTarget;
-              setOpenName(name === openName ? "" : name);
+              const open = () => {
+                opener.current = currentTarget;
+                setOpenName(name === openName ? "" : name);
+              };
+              if (leave.current === null) open();
+              else leave.current(open);
             }}
           >
             <Icon size={16} aria-hidden />
@@ -75,12 +79,14 @@ export function LinkSettings({ link, policy }: Pick<SettingProps, "link" | "poli
           </button>
         ))}
       </div>
-      {Open !== undefined && <Open link={link} policy={policy} save={update.mutateAsync} onClose={close} />}
+      {Open !== undefined && (
+        <Open link={link} policy={policy} save={update.mutateAsync} leave={leave} onClose={close} />
+      )}
     </>
   );
 }
 
-function EndSetting({ link, policy, save, onClose }: SettingProps): ReactNode {
+function EndSetting({ link, policy, save, ...form }: SettingProps): ReactNode {
   const setMs = Number(link.expiresAtMs);
   const [day, setDay] = useState(() => lastDayOf(setMs > nowMs() ? setMs : defaultEndMs(policy)));
   // One that was set in another time zone, or by a program, stays as it is unless another day is chosen.
@@ -89,6 +95,8 @@ function EndSetting({ link, policy, save, onClose }: SettingProps): ReactNode {
   const zone = Intl.DateTimeFormat().resolvedOptions().timeZone.replaceAll("_", " ");
   return (
     <SettingForm
+      name="end date"
+      isUnsaved={endMs !== setMs}
       label="Last day"
       input={{
         type: "date",
@@ -100,23 +108,23 @@ function EndSetting({ link, policy, save, onClose }: SettingProps): ReactNode {
       hint={endMs === undefined ? "Choose a day." : `It works until ${formatLastMinute(endMs)} (${zone}).`}
       onSave={endMs === undefined ? undefined : () => save({ expiresAtMs: BigInt(endMs) })}
       onRemove={setMs > 0 && !policy.requiresExpiry ? () => save({ expiresAtMs: 0n }) : undefined}
-      onClose={onClose}
+      {...form}
     />
   );
 }
 
-function PasswordSetting({ link, policy, save, onClose }: SettingProps): ReactNode {
+function PasswordSetting({ link, policy, save, ...form }: SettingProps): ReactNode {
   return (
     <PasswordForm
       hint="Visitors who are there now must give it too. It can’t be shown again."
       onSave={(password) => save({ password })}
       onRemove={link.hasPassword && !policy.requiresPassword ? () => save({ password: "" }) : undefined}
-      onClose={onClose}
+      {...form}
     />
   );
 }
 
-type PasswordFormProps = Pick<SettingFormProps, "hint" | "verb" | "onRemove" | "onClose"> & {
+type PasswordFormProps = Pick<SettingFormProps, "hint" | "verb" | "leave" | "onRemove" | "onClose"> & {
   readonly onSave: (password: string) => Promise<unknown>;
 };
 
@@ -124,6 +132,8 @@ export function PasswordForm({ onSave, ...rest }: PasswordFormProps): ReactNode 
   const [password, setPassword] = useState("");
   return (
     <SettingForm
+      name="password"
+      isUnsaved={password !== ""}
       label="New password of the link"
       input={{
         type: "password",
@@ -138,11 +148,14 @@ export function PasswordForm({ onSave, ...rest }: PasswordFormProps): ReactNode 
   );
 }
 
-function VisitorsSetting({ link, save, onClose }: SettingProps): ReactNode {
+function VisitorsSetting({ link, save, leave, onClose }: SettingProps): ReactNode {
   const [text, setText] = useState(String(link.visitorsMax || 1));
   const [first, span] = link.isUploadOnly ? ["upload", "a week"] : ["preview or download", "12 hours"];
   return (
     <SettingForm
+      name="visitor limit"
+      isUnsaved={text !== String(link.visitorsMax)}
+      leave={leave}
       label="Visitors at most"
       input={{ type: "number", min: 1, max: 1000, value: text, onChange: ({ target }) => setText(target.value) }}
       hint={`A visitor counts with their first ${first}, and can go on for ${span}. Opening the address costs nothing.`}
@@ -153,69 +166,21 @@ function VisitorsSetting({ link, save, onClose }: SettingProps): ReactNode {
   );
 }
 
-function SizeSetting({ link, save, onClose }: SettingProps): ReactNode {
-  const [text, setText] = useState(formatAmount(Number(link.uploadBytesMax), gigabyte));
+function SizeSetting({ link, save, leave, onClose }: SettingProps): ReactNode {
+  const savedText = formatAmount(Number(link.uploadBytesMax), gigabyte);
+  const [text, setText] = useState(savedText);
   const sizeBytes = parseAmount(text, gigabyte) ?? 0;
   const received = `It has received ${formatBytes(Number(link.uploadedBytes))}. That counts for the folder’s owner.`;
   return (
     <SettingForm
+      name="size limit"
+      isUnsaved={text !== savedText}
+      leave={leave}
       label="GB in all"
       input={{ inputMode: "decimal", value: text, onChange: ({ target }) => setText(target.value) }}
       hint={sizeBytes === 0 ? "Give a number above 0, such as 0.5." : received}
       onSave={sizeBytes === 0 ? undefined : () => save({ uploadBytesMax: BigInt(sizeBytes) })}
       onClose={onClose}
     />
-  );
-}
-
-interface SettingFormProps {
-  readonly label: string;
-  readonly input: ComponentProps<"input">;
-  readonly hint: string;
-  /** Default: "Save". */
-  readonly verb?: string;
-  /** Undefined while the value is invalid. What it throws is shown. */
-  readonly onSave: (() => Promise<unknown>) | undefined;
-  readonly onRemove?: (() => Promise<unknown>) | undefined;
-  readonly onClose: () => void;
-}
-
-/** One field with its buttons. Esc closes it, and leaves the dialog open. */
-function SettingForm({ label, input, hint, verb = "Save", onSave, onRemove, onClose }: SettingFormProps): ReactNode {
-  const id = useId();
-  const { mutate, error, isPending } = useMutation({
-    mutationFn: (action: () => Promise<unknown>) => action(),
-    onSuccess: onClose,
-  });
-  const Input = input.type === "password" ? PasswordInput : "input";
-  return (
-    <form
-      className={styles["form"]}
-      onSubmit={(event) => {
-        event.preventDefault();
-        if (onSave !== undefined && !isPending) mutate(onSave);
-      }}
-      onKeyDown={(event) => {
-        if (event.key !== "Escape") return;
-        event.stopPropagation();
-        onClose();
-      }}
-    >
-      <label htmlFor={id}>{label}</label>
-      <div className={styles["buttons"]}>
-        <Input id={id} autoFocus required aria-invalid={onSave === undefined} aria-describedby={`${id}h`} {...input} />
-        <Button look="primary" type="submit">
-          {verb}
-        </Button>
-        {onRemove === undefined ? (
-          <Button onClick={onClose}>Cancel</Button>
-        ) : (
-          <Button onClick={() => mutate(onRemove)}>Remove</Button>
-        )}
-      </div>
-      <p id={`${id}h`} aria-live="polite" className={styles[error === null ? "note" : "problem"]}>
-        {problemOf(error) || hint}
-      </p>
-    </form>
   );
 }

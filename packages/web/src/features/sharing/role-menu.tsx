@@ -8,8 +8,8 @@ import overlay from "../../ui/overlay.module.css";
 import styles from "./share-dialog.module.css";
 
 const choices = [
-  { role: roles.viewer, hint: "Open, download and copy" },
-  { role: roles.editor, hint: "Also add, change and delete" },
+  { role: roles.viewer, hint: "Open, download and copy the current version" },
+  { role: roles.editor, hint: "Also add, change, delete and see version history" },
   { role: roles.manager, hint: "Also share with others" },
 ];
 

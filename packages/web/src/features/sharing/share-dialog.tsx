@@ -1,6 +1,6 @@
 import { Dialog } from "@base-ui/react/dialog";
 import { listFewWords, must, roles } from "@holdfast/base";
-import type { Role } from "@holdfast/proto/model/v1/model";
+import type { Profile, Role } from "@holdfast/proto/model/v1/model";
 import { X } from "lucide-react";
 import { useRef, useState, type FormEvent, type ReactNode, type RefObject } from "react";
 import { explainFailure } from "../../lib/failure.ts";
@@ -17,6 +17,7 @@ import { SmallThumbnail } from "../../ui/thumbnail.tsx";
 import { entriesOf } from "../files/drive-store.ts";
 import { entryFromWire, formatSize, type DriveEntry } from "../files/model/entry.ts";
 import { AccessList } from "./access-list.tsx";
+import { AccessReview } from "./access-review.tsx";
 import { GranteeField, withGrantees, type Chosen, type Grantee } from "./grantee-field.tsx";
 import { LinkSection } from "./link-section.tsx";
 import type { Access } from "./model/access.ts";
@@ -36,7 +37,7 @@ export function ShareDialog({ entryId }: { readonly entryId: number }): ReactNod
   const input = useRef<HTMLInputElement>(null);
   const popup = useRef<HTMLDivElement>(null);
   const mayShare = !failureHides(error) && (access?.role ?? entry?.role ?? roles.owner) >= roles.manager;
-  const { change, outcome, tell } = useShareChange(entryId);
+  const { change, outcome, tell, formerManager } = useShareChange(entryId);
   return (
     <Dialog.Root open onOpenChange={(isOpen) => !isOpen && closeDialog()}>
       <Dialog.Portal>
@@ -51,12 +52,18 @@ export function ShareDialog({ entryId }: { readonly entryId: number }): ReactNod
           <div className={styles["body"]} aria-busy={data === undefined && error === null}>
             {mayShare && <AddForm entryId={entryId} input={input} onShared={tell} />}
             {outcome}
+            {mayShare && <AccessReview entryId={entryId} formerManager={formerManager} />}
             {error !== null && (
               <p role="alert" className={styles["problem"]}>
                 {failureHides(error) ? "You no longer have access to it, or it was deleted." : problemOf(error)}
               </p>
             )}
             {access !== undefined && <AccessList access={access} onChange={mayShare ? change : undefined} />}
+            {access !== undefined && mayShare && (
+              <p className={styles["status"]}>
+                Editors and managers can see the version history. Viewers see only the current version.
+              </p>
+            )}
             {access !== undefined && !mayShare && (
               <p className={styles["status"]}>Only its owner and its managers can share it.</p>
             )}
@@ -119,7 +126,9 @@ async function setShares(entryId: number, grantees: readonly Grantee[], role: Ro
   }
 }
 
-const reloadAccess = () => queryClient.invalidateQueries({ queryKey: ["access"] });
+/** A change of roles can stop links, too. */
+const reloadAccess = () =>
+  Promise.all(["access", "links"].map((key) => queryClient.invalidateQueries({ queryKey: [key] })));
 
 interface AddFormProps {
   readonly entryId: number;
@@ -172,6 +181,7 @@ function AddForm({ entryId, input, onShared }: AddFormProps): ReactNode {
 /** Changes or ends a share. `outcome` is the line that says what was done last; after an end it has the focus and an undo. */
 function useShareChange(entryId: number) {
   const [told, setTold] = useState<{ readonly text: string; readonly ended?: Access }>({ text: "" });
+  const [formerManager, setFormerManager] = useState<Profile>();
   const line = useRef<HTMLDivElement>(null);
   const { mutate, error, reset } = useMutation({
     mutationFn: async ({ one: { grantee }, role }: { one: Access; role: Role }) => {
@@ -180,6 +190,8 @@ function useShareChange(entryId: number) {
     },
     onSuccess: (_answer, { one, role }) => {
       const name = nameOf(one.grantee);
+      if (role === roles.manager) setFormerManager((known) => (known?.id === one.grantee.id ? undefined : known));
+      else if (one.ownRole === roles.manager) setFormerManager(one.grantee);
       setTold(
         role === 0
           ? { text: `The share with ${name} has ended.`, ended: one }
@@ -207,5 +219,5 @@ function useShareChange(entryId: number) {
     reset();
     setTold({ text: message });
   };
-  return { outcome, tell, change: (one: Access, role: Role) => mutate({ one, role }) };
+  return { outcome, tell, formerManager, change: (one: Access, role: Role) => mutate({ one, role }) };
 }

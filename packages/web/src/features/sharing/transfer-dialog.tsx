@@ -90,6 +90,9 @@ export function TransferDialog({ entryId }: { readonly entryId: number }): React
             ))}
             <option value={0}>keep no share of it</option>
           </select>
+          <span className={styles["note"]}>
+            Unless you can manage it, your links stop until the new owner takes them over.
+          </span>
         </label>
         {names.length > 0 && (
           <p className={styles["note"]}>Access through a folder above it ends for {listWords(names)}.</p>

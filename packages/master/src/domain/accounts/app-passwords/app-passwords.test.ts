@@ -32,6 +32,7 @@ describe("an app password", () => {
       name: "Photo frame",
       isReadOnly: true,
       mayDeletePermanently: false,
+      mayLockObjects: false,
       folderId,
       createdAtMs,
       expiresAtMs: createdAtMs - 1 + hourMs,

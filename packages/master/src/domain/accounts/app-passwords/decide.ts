@@ -52,7 +52,10 @@ export function decideCreateS3Key(
   const fields = admit(tables, command, context, "S3 key");
   if (!fields.ok) return fields;
   const event = { kind: "s3KeyCreated", ...fields.value, mayDeletePermanently, accessKeyId, sealedSecret } as const;
-  return ok({ events: [event], outcome: {} });
+  if (command.mayLockObjects !== true) return ok({ events: [event], outcome: {} });
+  if (command.isReadOnly) return invalid("A read-only S3 key can't have the Object Lock permission");
+  const tooEarly = checkFeatureLevel(tables, featureLevels.isolation);
+  return tooEarly ?? ok({ events: [{ ...event, mayLockObjects: true }], outcome: {} });
 }
 
 /** The same secret under a newer encryption key. */

@@ -121,7 +121,8 @@ function addAppPassword(
 ): void {
   const { tokenSha256, userId, name, isReadOnly, folderId, expiresAtMs, mayDeletePermanently = false } = event;
   const createdAtMs = dateOf(context);
-  const limits = { isReadOnly, folderId, expiresAtMs, mayDeletePermanently };
+  const mayLockObjects = event.kind === "s3KeyCreated" && event.mayLockObjects === true;
+  const limits = { isReadOnly, folderId, expiresAtMs, mayDeletePermanently, mayLockObjects };
   tables.set(appPasswordTable, [tokenSha256], {
     userId,
     name,

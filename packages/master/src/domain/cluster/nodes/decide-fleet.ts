@@ -3,6 +3,7 @@ import type { FleetCommand } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult } from "../../kernel/decision.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { decideRemoveMachine, decideSetRoles } from "../machines/decide-commands.ts";
+import { decideRetentionLimit } from "../setup/retention-limit.ts";
 import { decideTrashRetention } from "../setup/trash-retention.ts";
 import { decideStartDrill, decideStopDrill } from "./decide-drills.ts";
 import { decideActivate, decideDrain, decideFail, decideMaintenance, decideRemove } from "./decide-intents.ts";
@@ -37,6 +38,8 @@ export function decideFleet(tables: TableReader, command: FleetCommand, context:
       return decideTuning(tables, request.value);
     case "setTrashRetention":
       return decideTrashRetention(tables, request.value, context);
+    case "setRetentionLimit":
+      return decideRetentionLimit(tables, request.value);
     case "issueJoinToken":
       return decideIssueJoinToken(tables, request.value, context);
     case "revokeJoinToken":

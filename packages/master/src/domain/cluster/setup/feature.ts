@@ -4,6 +4,7 @@ import { clusterChange, defineEvent, unannounced } from "../../kernel/feature.ts
 import { clusterTable } from "../../kernel/state.ts";
 import { replicasText } from "../nodes/refusals.ts";
 import { evolveClusterRecovered } from "./recovery.ts";
+import { evolveRetentionLimitChanged } from "./retention-limit.ts";
 import { evolveTrashRetention } from "./trash-retention.ts";
 
 /** The beginning of a cluster, its recovery, its feature level, and how long the trash keeps files. */
@@ -43,6 +44,13 @@ export const setupFeature = [
     since: "housekeeping",
     evolve: evolveTrashRetention,
     describe: () => "The time was noted for the trash",
+  }),
+  defineEvent("retentionLimitChanged", {
+    ...unannounced,
+    since: "isolation",
+    evolve: evolveRetentionLimitChanged,
+    describe: ({ days }) => `The maximum retention of Object Lock is now ${days === 1 ? "1 day" : `${days} days`}`,
+    timeline: clusterChange,
   }),
   defineEvent("featureLevelRaised", {
     ...unannounced,

@@ -1,11 +1,14 @@
 /** Which events are activity, and whose. */
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
+import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { usersTable } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { folderCopyTable } from "../copy/state.ts";
 import { locate, type LocatedEntry } from "../entries/locate.ts";
 import { wayBack } from "../entries/lookup.ts";
 import { entryKind, entryTable } from "../entries/state.ts";
+import { isLocking } from "../versioning/protection.ts";
+import { haveSameDefault, versioningTable } from "../versioning/state.ts";
 import { clusterActorId, visitorActorId, type ActivityItem, type ActivityKind } from "./state.ts";
 
 /** The kinds that programs cause when they save. */
@@ -30,13 +33,31 @@ export interface Action extends Partial<Pick<ActivityItem, "formerName" | "grant
 export function actionsOf(tables: TableReader, event: DomainEvent): readonly Action[] {
   if (event.kind !== "entryTransferred") {
     const action = actionOf(tables, event);
-    return action === undefined || isUnnoticed(tables, event, action) ? [] : [action];
+    const locking = lockActionsOf(tables, event);
+    return action === undefined || isUnnoticed(tables, event, action) ? locking : [action, ...locking];
   }
   const { entryId, ownerId, targetParentId, targetName } = event;
   const found = locate(tables, entryId);
   if (found === undefined) return [];
   const left = { ...actionOn(tables, "handedOver", found), granteeId: ownerId };
   return [left, { ...left, ownerId, name: targetName, folder: locate(tables, targetParentId) }];
+}
+
+/** What an event does with Object Lock. Earlier releases did not record this. */
+function lockActionsOf(tables: TableReader, event: DomainEvent): readonly Action[] {
+  const on = (entryId: number, kind: ActivityKind) => {
+    const found = hasLevel(tables, featureLevels.isolation) ? locate(tables, entryId) : undefined;
+    return found === undefined ? [] : [actionOn(tables, kind, found)];
+  };
+  if (event.kind === "versioningSet" && event.hasObjectLock === true) {
+    const before = tables.get(versioningTable, [event.entryId]) ?? {};
+    const changed = event.defaultMode === undefined ? "defaultRetentionRemoved" : "defaultRetentionSet";
+    return [
+      ...(before.hasObjectLock === true ? [] : on(event.entryId, "objectLockEnabled")),
+      ...(haveSameDefault(before, event) ? [] : on(event.entryId, changed)),
+    ];
+  }
+  return isLocking(tables, event) ? on(event.entryId, "versionsLocked") : [];
 }
 
 /** Whether it is only a program's own business: a step of a save, or work on a transient entry or in one. */
@@ -93,6 +114,7 @@ function actionOf(tables: TableReader, event: DomainEvent): Action | undefined {
     return on("lockBroken", event.entryId, { granteeId: event.brokenHolderId });
   if (event.kind === "linkCreated") return on("linkCreated", event.entryId);
   if (event.kind === "linkUpdated") return on("linkChanged", event.entryId);
+  if (event.kind === "linkStopped" || event.kind === "linkTakenOver") return on(event.kind, event.entryId);
   if (event.kind === "linkRemoved" && event.userId !== 0) return on("linkEnded", event.entryId);
   return undefined;
 }
@@ -134,6 +156,8 @@ export function userIdOf(actor: string): number | undefined {
  * with the copy of a folder for whoever began it.
  */
 export function actorIdOf(tables: TableReader, actor: string, event: DomainEvent, action: Action): number | undefined {
+  // A stop can be part of any command that changes access.
+  if (event.kind === "linkStopped") return clusterActorId;
   if (actor.startsWith("user:")) return userIdOf(actor);
   // It follows the events that make the entry, and has the sender's name.
   if (actor.startsWith("link:")) return event.kind === "linkUploaded" ? visitorActorId : undefined;

@@ -34,6 +34,8 @@ const neverCounted: ReadonlySet<ActivityKind> = new Set([
   "linkCreated",
   "linkChanged",
   "linkEnded",
+  "linkStopped",
+  "linkTakenOver",
   "handedOver",
   "lockBroken",
 ]);

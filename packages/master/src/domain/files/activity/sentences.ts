@@ -113,6 +113,12 @@ function predicateOf(
     linkCreated: () => `made a link to ${it}`,
     linkChanged: () => `changed a link to ${it}`,
     linkEnded: () => `ended a link to ${it}`,
+    linkStopped: () => `stopped a link to ${it}, because the access that it was created with has ended`,
+    linkTakenOver: () => `took over a link to ${it}`,
+    objectLockEnabled: () => `turned on Object Lock for ${what}`,
+    defaultRetentionSet: () => `set a default retention for ${what} (Object Lock)`,
+    defaultRetentionRemoved: () => `removed the default retention of ${what} (Object Lock)`,
+    versionsLocked: () => `locked ${what}${at("in")} with Object Lock`,
     lockBroken: () => `broke the lock that ${whom()} held on ${it}`,
     handedOver: () => (actorId === first.granteeId ? `became the owner of ${it}` : `transferred ${it} to ${whom()}`),
   };

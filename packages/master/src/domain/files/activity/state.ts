@@ -19,6 +19,12 @@ export type ActivityKind =
   | "linkCreated"
   | "linkChanged"
   | "linkEnded"
+  | "linkStopped"
+  | "linkTakenOver"
+  | "objectLockEnabled"
+  | "defaultRetentionSet"
+  | "defaultRetentionRemoved"
+  | "versionsLocked"
   | "handedOver"
   | "lockBroken";
 

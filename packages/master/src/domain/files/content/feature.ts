@@ -45,8 +45,8 @@ export const contentFeature = [
   }),
 
   defineQuery("getFileLayout", {
-    access: ({ entryId, path, versionId }) => ({
-      found: fileToRead(idOrPath(entryId, path), versionId),
+    access: (request) => ({
+      found: fileToRead(idOrPath(request.entryId, request.path), request),
       view: ownView,
     }),
     answer: getFileLayout,

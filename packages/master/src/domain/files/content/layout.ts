@@ -1,12 +1,12 @@
 import { HoldfastError, ok } from "@holdfast/base";
 import type { ChunkLayout, GetFileLayoutRequest, GetFileLayoutResponse } from "@holdfast/proto/master/v1/master";
 import { chunkAvailability } from "../../cluster/chunks/availability.ts";
-import type { QueryContext, RankPlaces, Resource } from "../../kernel/feature.ts";
-import { absent } from "../../kernel/refusals.ts";
+import { type Slices, type QueryContext, type RankPlaces, type Resource } from "../../kernel/feature.ts";
+import { absent, notFound } from "../../kernel/refusals.ts";
 import { requestInteger } from "../../kernel/request.ts";
 import { clusterTable } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { aliveEntry, anyEntry, type EntryRef } from "../entries/access.ts";
+import { aliveEntry, anyEntry, type EntryRef, mayReadHistory, type View } from "../entries/access.ts";
 import { unreadableToWire } from "../entries/entry-message.ts";
 import { entryKind } from "../entries/entry-record.ts";
 import { hiddenIn, type LocatedEntry } from "../entries/locate.ts";
@@ -16,17 +16,49 @@ import { modificationTimeOf, readVersion } from "../entries/versions.ts";
 import { extentsOf, type Extent } from "./content.ts";
 
 /**
- * As `anyEntry` for reading. A download through S3 may have to ask again for the places of a version that is below a delete
- * marker, so an account that may read the bucket finds that by its two ids.
+ * As `anyEntry` for reading. Only editors get a version other than the current one, unless a running download continues
+ * with it. A download through S3 may have to ask again for the places of a version that is below a delete marker, so an
+ * account finds that by its two ids.
  */
-export function fileToRead(ref: EntryRef, versionId: bigint): Resource<LocatedEntry> {
+export function fileToRead(
+  ref: EntryRef,
+  { versionId, isContinuing }: Pick<GetFileLayoutRequest, "versionId" | "isContinuing">,
+): Resource<LocatedEntry> {
   return (tables, principal) => {
     const found = anyEntry("read", ref)(tables, principal);
-    if (found.ok || typeof ref !== "number" || versionId === 0n || principal.kind !== "account") return found;
+    if (versionId === 0n) return found;
+    if (found.ok) {
+      const isCurrent = versionId === BigInt(found.value.entry.versionId);
+      return isCurrent || isContinuing === true || mayReadHistory(principal, found.value)
+        ? found
+        : notFound("The version");
+    }
+    if (typeof ref !== "number" || principal.kind !== "account") return found;
     const entry = tables.get(entryTable, [ref]);
-    const bucket = entry?.hiddenKey && aliveEntry("read", entry.parentId)(tables, principal);
+    const action = isContinuing === true ? "read" : "readHistory";
+    const bucket = entry?.hiddenKey && aliveEntry(action, entry.parentId)(tables, principal);
     return entry !== undefined && bucket?.ok === true ? ok(hiddenIn(bucket.value, { entryId: ref, entry })) : found;
   };
+}
+
+/** Versions that are checked before other work gets a turn. */
+const sliceVersions = 500;
+
+/** See `GetTreeRequest.version_ids`. Errors: `notFound`. */
+export function* requireReadable(
+  tables: TableReader,
+  versionIds: readonly bigint[],
+  { principal }: View,
+): Slices<void> {
+  for (const [position, versionId] of versionIds.entries()) {
+    if (position > 0 && position % sliceVersions === 0) yield;
+    const version = readVersion(tables, requestInteger(versionId, "version_ids"));
+    if (version === undefined || fileToRead(version.entryId, { versionId })(tables, principal).ok) continue;
+    throw new HoldfastError(
+      "notFound",
+      "A file in this download has changed or is no longer shared. Start the download again.",
+    );
+  }
 }
 
 /** Where a version's bytes are. */

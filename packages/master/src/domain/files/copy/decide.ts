@@ -5,6 +5,7 @@ import { createDraft } from "../../kernel/draft.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import type { ControllerContext, MayDraft } from "../../kernel/feature.ts";
 import { invalid, notFound, refuse, type Refused } from "../../kernel/refusals.ts";
+import { isEnabledPerson } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { checkNotLost } from "../content/lost.ts";
 import { findFor } from "../entries/access.ts";
@@ -124,6 +125,11 @@ export function decideContinueCopy(tables: TableReader, context: Omit<Controller
   if (context.isDiskLow)
     return {
       events: [{ kind: "copyEnded", entryId, failure: "the leading master's disk is nearly full" }],
+      outcome: {},
+    };
+  if (!isEnabledPerson(tables, copy.userId))
+    return {
+      events: [{ kind: "copyEnded", entryId, failure: "the account that started it was disabled or removed" }],
       outcome: {},
     };
   if (findFor(tables, { userId: copy.userId, folderId: 0 }, "read", sourceIdOf(copy)) === undefined)

@@ -197,6 +197,7 @@ function judge(
 /** What a guest is told with a refusal. */
 const whoMay: Readonly<Record<Action, string>> = {
   read: "",
+  readHistory: " Only its editors can see its version history.",
   add: " Only its editors can add to it.",
   edit: " Only its editors can change it.",
   change: " Only editors of the folder that it is in can rename, move or delete it.",
@@ -268,4 +269,9 @@ export function accessToTransfer(action: Action, command: CommandOf<"moveEntry" 
     source: aliveEntry(action, source),
     target: destination(target === 0 ? { parentOf: source } : target, command.createParents),
   };
+}
+
+/** Whether the principal may see the earlier versions and delete markers of an entry that they have found. */
+export function mayReadHistory(principal: Principal, found: LocatedEntry): boolean {
+  return judgeAccess(principal, "readHistory", found) === "allowed";
 }

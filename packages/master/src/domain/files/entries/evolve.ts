@@ -10,13 +10,13 @@ import { bucketSettingsTable, keyIndexingTable } from "../objects/state.ts";
 import { reindexName, reindexOwner, unindexTrashed } from "../shares/indexes.ts";
 import { trashedByGuestSet } from "../shares/state.ts";
 import { addNestedFolders, addToFolders, addToTrash, noSums, noteFileSize, sumsOf } from "../usage/sums.ts";
-import { versioningTable } from "../versioning/state.ts";
+import { forgetDefaultRetention, versioningTable } from "../versioning/state.ts";
 import { indexVersion, olderVersionsOf, unindexVersion } from "../versions/eviction-index.ts";
 import { attach, countTrashedChild, detach, holdsAnything } from "./children.ts";
 import type { EntryRecord } from "./entry-record.ts";
 import { restoreMarkFor, touchFolders } from "./etags.ts";
 import { forgetHeight } from "./heights.ts";
-import { isPending, markPending, ownerOf } from "./new-owners.ts";
+import { isPending, markPending, ownerOf, resolveOwnerId } from "./new-owners.ts";
 import { emptiedTable, entryKind, entryTable, trashSet } from "./state.ts";
 import { versionsOf } from "./versions.ts";
 
@@ -195,6 +195,8 @@ export function changeOwner(tables: Tables, entryId: number, entry: EntryRecord,
   if (entry.ownerId === ownerId) return entry;
   const owned = { ...entry, ownerId };
   reindexOwner(tables, entryId, entry, owned);
+  if (entry.hasVersioning === true && resolveOwnerId(tables, entry.ownerId).ownerId !== ownerId)
+    forgetDefaultRetention(tables, entryId);
   if (entry.kind === entryKind.folder) return owned;
   const bytes = [...versionsOf(tables, entry)].reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
   addToUsage(tables, entry.ownerId, { files: -1, bytes: -bytes });

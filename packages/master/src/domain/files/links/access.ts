@@ -1,6 +1,7 @@
 /** Whether a link works, and who may manage it. */
 import { linkGoneMessage, ok, refused, type LinkPrincipal, type Result } from "@holdfast/base";
 import { LinkState } from "@holdfast/proto/model/v1/link";
+import { isAppPasswordValid } from "../../kernel/app-passwords.ts";
 import type { Refusal } from "../../kernel/decision.ts";
 import type { Resource } from "../../kernel/feature.ts";
 import { notFound, refuse } from "../../kernel/refusals.ts";
@@ -9,8 +10,9 @@ import { orderedFirstWithPrefix } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
 import { anyEntry } from "../entries/access.ts";
-import { locate } from "../entries/locate.ts";
-import { linkTable, linkTokensSet, readLinkPolicy, type LinkPolicy, type LinkRecord } from "./state.ts";
+import { locate, type LocatedEntry } from "../entries/locate.ts";
+import { mayShare } from "../shares/held.ts";
+import { linkTable, linkTokensSet, readLinkPolicy, type LinkPolicy, type LinkRecord, stopReason } from "./state.ts";
 
 const dayMs = 24 * 3_600_000;
 
@@ -41,10 +43,30 @@ export function stateOf(tables: TableReader, link: LinkRecord, nowMs: number): L
   if (policy.isForbidden) return LinkState.FORBIDDEN;
   if (found === undefined || found.isInTrash) return LinkState.IN_TRASH;
   if (tables.get(usersTable, [found.ownerId])?.isDisabled !== false) return LinkState.OWNER_DISABLED;
+  const reason = link.stopReason ?? reasonToStop(tables, link, found, nowMs);
+  if (reason !== undefined)
+    return reason === stopReason.appPasswordRevoked ? LinkState.APP_PASSWORD_REVOKED : LinkState.CREATOR_LOST_ACCESS;
   if (link.expiresAtMs !== 0 && link.expiresAtMs <= nowMs) return LinkState.EXPIRED;
   if (policy.requiresPassword && link.passwordHash === "") return LinkState.NEEDS_PASSWORD;
   if (!isExpiryAllowed(policy, link)) return LinkState.NEEDS_EXPIRY;
   return link.visitorsMax !== 0 && link.visitorCount >= link.visitorsMax ? LinkState.USED_UP : LinkState.ACTIVE;
+}
+
+/** The `stopReason` if the access with which a link was created has ended. `found` is its entry, outside the trash. */
+export function reasonToStop(
+  tables: TableReader,
+  { userId, appPasswordSha256 }: LinkRecord,
+  found: LocatedEntry,
+  nowMs: number,
+): number | undefined {
+  if (!mayShare(tables, userId, found)) return stopReason.creatorLostAccess;
+  const isRevoked = appPasswordSha256 !== undefined && !isAppPasswordValid(tables, appPasswordSha256, nowMs);
+  return isRevoked ? stopReason.appPasswordRevoked : undefined;
+}
+
+/** Whether a link in this state needs somebody to take it over. */
+export function isStopped(state: LinkState): boolean {
+  return state === LinkState.CREATOR_LOST_ACCESS || state === LinkState.APP_PASSWORD_REVOKED;
 }
 
 /** The policy's days are followed by the rest of the last one, wherever on earth it ends. */

@@ -1,7 +1,9 @@
 import { ok, toHex, type AccountPrincipal } from "@holdfast/base";
+import { appPasswordTable } from "../../kernel/app-passwords.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Decision } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
+import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { decided, invalid, refuse, unchanged, type Refused } from "../../kernel/refusals.ts";
 import { nextIds } from "../../kernel/state.ts";
 import { orderedPage } from "../../store/ordered-index.ts";
@@ -10,7 +12,15 @@ import { idAtEnd, restOfTimeKey } from "../../store/time-key.ts";
 import { entryKind, entryTable } from "../entries/state.ts";
 import { checkShareable, type Sharing } from "../shares/decide.ts";
 import { uploadsOfUserSet } from "../uploads/state.ts";
-import { isExpiryAllowed, linkByToken, needsPlace, type FoundLink, type Visitor } from "./access.ts";
+import {
+  isExpiryAllowed,
+  linkByToken,
+  needsPlace,
+  type FoundLink,
+  type Visitor,
+  isStopped,
+  stateOf,
+} from "./access.ts";
 import { goneLinkedEntriesSet, linkIdsOf, openPolicy, readLinkPolicy, visitMs, visitsMax, visitsOf } from "./state.ts";
 
 const hourMs = 3_600_000;
@@ -50,7 +60,29 @@ export function decideCreateLink(
     return refuse("precondition", `A file or folder can have ${linksOfEntryMax} links. Remove one first.`);
   const [linkId = 0] = nextIds(tables, "user");
   const uploadBytesMax = isUploadOnly ? command.uploadBytesMax || defaultUploadBytesMax : 0;
-  return ok({ events: [{ ...command, kind: "linkCreated", linkId, userId, uploadBytesMax }], outcome: { linkId } });
+  const appPasswordSha256 = hasLevel(tables, featureLevels.isolation) ? command.appPasswordSha256 : undefined;
+  const created = { ...command, kind: "linkCreated", linkId, userId, uploadBytesMax, appPasswordSha256 } as const;
+  return checkAppPassword(tables, command, userId) ?? ok({ events: [created], outcome: { linkId } });
+}
+
+/** From now on the link depends on the access of whoever asks. */
+export function decideTakeOverLink(
+  tables: TableReader,
+  command: CommandOf<"takeOverLink">,
+  { account: { userId }, link }: { readonly account: AccountPrincipal; readonly link: FoundLink },
+): DecideResult {
+  const event = { ...command, kind: "linkTakenOver", entryId: link.entryId, userId } as const;
+  return checkAppPassword(tables, command, userId) ?? decided(event);
+}
+
+function checkAppPassword(
+  tables: TableReader,
+  { appPasswordSha256: hash }: Pick<CommandOf<"createLink">, "appPasswordSha256">,
+  userId: number,
+): Refused | undefined {
+  if (hash === undefined || (hash.length === 32 && tables.get(appPasswordTable, [hash])?.userId === userId))
+    return undefined;
+  return refuse("unauthenticated", "This app password has been revoked.");
 }
 
 /** Changes the settings that the command has. */
@@ -74,7 +106,7 @@ function replaceByUploadOnly(
   changes: Settings,
   { link, userId, atMs }: Clock & { readonly link: FoundLink; readonly userId: number },
 ): DecideResult {
-  const { entryId, tokenSha256, sealedToken } = link;
+  const { entryId, tokenSha256, sealedToken, appPasswordSha256 } = link;
   const settings = {
     passwordHash: changes.passwordHash ?? link.passwordHash,
     expiresAtMs: changes.expiresAtMs ?? link.expiresAtMs,
@@ -82,12 +114,15 @@ function replaceByUploadOnly(
     uploadBytesMax: changes.uploadBytesMax || defaultUploadBytesMax,
   };
   if (readLinkPolicy(tables).isForbidden) return linksForbidden;
+  if (isStopped(stateOf(tables, link, atMs)) || link.stopReason !== undefined)
+    return refuse("precondition", "This link has been stopped. Take it over first, or create a new link.");
   if (tables.get(entryTable, [entryId])?.kind !== entryKind.folder)
     return invalid("Only a folder can have an upload-only link");
   const problem = checkSettings(tables, settings, { isUploadOnly: true, atMs });
   if (problem !== undefined) return problem;
   const [linkId = 0] = nextIds(tables, "user");
-  const created = { ...settings, linkId, entryId, userId, tokenSha256, sealedToken, isUploadOnly: true };
+  const creator = { userId: link.userId, appPasswordSha256 };
+  const created = { ...settings, ...creator, linkId, entryId, tokenSha256, sealedToken, isUploadOnly: true };
   return ok({
     events: [...linkEnding(tables, link, userId), { kind: "linkCreated", ...created }],
     outcome: { linkId },
@@ -123,10 +158,13 @@ export function linkEnding(
   { linkId, entryId }: Pick<FoundLink, "linkId" | "entryId">,
   userId: number,
 ): readonly DomainEvent[] {
-  const givenUp = orderedPage(tables, uploadsOfUserSet(linkId), { offset: 0, limit: Infinity }).map(
-    (key): DomainEvent => ({ kind: "uploadGivenUp", uploadId: toHex(restOfTimeKey(key)) }),
-  );
-  return [{ kind: "linkRemoved", linkId, entryId, userId }, ...givenUp];
+  return [{ kind: "linkRemoved", linkId, entryId, userId }, ...givingUpUploads(tables, linkId)];
+}
+
+/** The events that give up the unfinished uploads of a link's visitors. */
+export function givingUpUploads(tables: TableReader, linkId: number): readonly DomainEvent[] {
+  const keys = orderedPage(tables, uploadsOfUserSet(linkId), { offset: 0, limit: Infinity });
+  return keys.map((key) => ({ kind: "uploadGivenUp", uploadId: toHex(restOfTimeKey(key)) }));
 }
 
 /** The next links of entries that were deleted permanently. The last may go beyond `eventsMax`. For a controller. */

@@ -14,6 +14,7 @@ import {
   linkTable,
   linkTokensSet,
   linkVisitsTable,
+  stopReason,
   tokenKey,
   visitMs,
   visitsMax,
@@ -102,6 +103,18 @@ export function evolveLinkUploaded(tables: Tables, event: EventOf<"linkUploaded"
     tables.set(linkVisitsTable, [linkId], {
       visits: visits.with(position, { ...visit, ...withFile(visit), senderName }),
     });
+}
+
+/** The link stays stopped even if its creator gets access again. */
+export function evolveLinkStopped(tables: Tables, { linkId, isAppPasswordRevoked }: EventOf<"linkStopped">): void {
+  const reason = isAppPasswordRevoked ? stopReason.appPasswordRevoked : stopReason.creatorLostAccess;
+  changeLink(tables, linkId, () => ({ stopReason: reason }));
+}
+
+/** Gives a link another creator, and starts it again. */
+export function evolveLinkTakenOver(tables: Tables, event: EventOf<"linkTakenOver">): void {
+  const { linkId, userId, appPasswordSha256 } = event;
+  changeLink(tables, linkId, () => ({ userId, appPasswordSha256, stopReason: undefined }));
 }
 
 /** Replaces the sealed token. */

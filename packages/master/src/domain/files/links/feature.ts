@@ -14,7 +14,7 @@ import { requestInteger } from "../../kernel/request.ts";
 import { permittedByGateway, wholeAccount } from "../../kernel/resources.ts";
 import { aliveEntry, idOrPath, ownView } from "../entries/access.ts";
 import { entryName } from "../entries/lookup.ts";
-import { toldOfUpload } from "../notifications/notify.ts";
+import { ownersNotified, toldOfUpload } from "../notifications/notify.ts";
 import { managedLink, ownVisit, readLink } from "./access.ts";
 import {
   decideCreateLink,
@@ -22,18 +22,23 @@ import {
   decideRemoveLink,
   decideRemoveOrphanedLinks,
   decideSetLinkPolicy,
+  decideTakeOverLink,
   decideUpdateLink,
 } from "./decide.ts";
 import {
   evolveLinkCreated,
   evolveLinkRemoved,
   evolveLinkResealed,
+  evolveLinkStopped,
+  evolveLinkTakenOver,
   evolveLinkUpdated,
   evolveLinkUploaded,
   evolveLinkVisited,
 } from "./evolve.ts";
 import { findShare } from "./find-share.ts";
 import { getLink, listAllLinks, listLinks, resolveLink } from "./queries.ts";
+import { reviewAccess } from "./review-access.ts";
+import { decideReviewLinks, evolveLinkReviewAdvanced } from "./review.ts";
 import { linkPolicyTable, type LinkPolicy } from "./state.ts";
 
 /** Removing a link changes more rows than most events do. */
@@ -75,6 +80,13 @@ export const linksFeature = [
     identify: ({ linkId }) => [linkId],
     access: ({ linkId }) => ({ account: wholeAccount, link: managedLink(linkId) }),
     decide: (tables, _command, { account, link }) => decideRemoveLink(tables, link, account.userId),
+  }),
+  defineCommand("takeOverLink", {
+    since: "isolation",
+    onFullDisk: "allow",
+    identify: ({ linkId }) => [linkId],
+    access: ({ linkId }) => ({ account: wholeAccount, link: managedLink(linkId) }),
+    decide: decideTakeOverLink,
   }),
   defineCommand("removeAnyLink", {
     since: "sharing",
@@ -125,6 +137,25 @@ export const linksFeature = [
     evolve: evolveLinkRemoved,
     describe: ({ linkId, entryId }, tables) => `Link ${linkId} to ${entryName(tables, entryId)} removed`,
   }),
+  defineEvent("linkStopped", {
+    ...aboutLink,
+    since: "isolation",
+    evolve: evolveLinkStopped,
+    describe: ({ linkId, entryId }, tables) => `Link ${linkId} to ${entryName(tables, entryId)} stopped`,
+    changes: ({ entryId }, tables) => [{ kind: "entry", entryId }, ...ownersNotified(tables, entryId)],
+  }),
+  defineEvent("linkTakenOver", {
+    ...aboutLink,
+    since: "isolation",
+    evolve: evolveLinkTakenOver,
+    describe: ({ linkId, entryId }, tables) => `Link ${linkId} to ${entryName(tables, entryId)} taken over`,
+  }),
+  defineEvent("linkReviewAdvanced", {
+    ...unannounced,
+    since: "isolation",
+    evolve: evolveLinkReviewAdvanced,
+    describe: ({ nextLinkId }) => `Links ${nextLinkId === 0 ? "were" : "are being"} checked after a change of access`,
+  }),
   defineEvent("linkPolicySet", {
     ...unannounced,
     since: "sharing",
@@ -164,6 +195,11 @@ export const linksFeature = [
     answer: (tables, _request, context) => listLinks(tables, context),
     files: "none",
   }),
+  defineQuery("reviewAccess", {
+    access: ({ entryId }) => ({ account: wholeAccount, view: ownView, found: aliveEntry("share", idOrPath(entryId)) }),
+    answer: reviewAccess,
+    files: "none",
+  }),
   defineQuery("findShare", {
     access: () => ({ account: wholeAccount }),
     answer: (tables, { shareNumber }, { account }) => findShare(tables, shareNumber, account),
@@ -171,6 +207,11 @@ export const linksFeature = [
   }),
   defineQuery("listAllLinks", { access: permittedByGateway, answer: listAllLinks, files: "none" }),
 
+  defineController("link-review", {
+    interval: "purgeIntervalMs",
+    dueAtMs: "never",
+    decide: (tables, { atMs }) => decideReviewLinks(tables, atMs),
+  }),
   defineController("orphaned-links", {
     interval: "expiryIntervalMs",
     dueAtMs: "never",

@@ -1,4 +1,4 @@
-import { asAccount, type LinkPrincipal } from "@holdfast/base";
+import { asAccount, roles, type LinkPrincipal } from "@holdfast/base";
 import { expect, test } from "vitest";
 import { fingerprintOf, isSameRequest } from "../../../application/request-fingerprint.ts";
 import { DomainWorld, startUpload } from "../../../testing/domain-world.ts";
@@ -171,7 +171,7 @@ test("a visitor's upload passes to the folder's new owner with its next part", (
   expect([uploadOf(1).start(), uploadOf(1).store(0, 60)]).toEqual(["ok", "ok"]);
   const { userId: heirId } = world.user("heir@example.org");
   world.must({ kind: "changeUser", userId: heirId, quotaBytes: 70 });
-  world.must({ kind: "offerTransfer", userId, entryId, receiverName: "heir@example.org", keptRole: 0 });
+  world.must({ kind: "offerTransfer", userId, entryId, receiverName: "heir@example.org", keptRole: roles.manager });
   world.must({ kind: "acceptTransfer", userId: heirId, entryId });
   expect([uploadOf(1).store(1, 11), uploadOf(1).store(1, 10)]).toEqual(["quotaExceeded", "ok"]);
   expect([userId, heirId].map((id) => world.tables.get(unfinishedTable, [id])?.linkBytes)).toEqual([undefined, 70]);

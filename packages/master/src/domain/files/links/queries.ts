@@ -69,13 +69,13 @@ function entryForVisitor(tables: TableReader, link: FoundLink, found: LocatedEnt
 
 /** A link with its visits. */
 export function getLink(tables: TableReader, link: FoundLink, nowMs: number): GetLinkResponse {
-  const [described] = describe(tables, link.linkId, nowMs);
+  const [described] = describeLink(tables, link.linkId, nowMs);
   return messageOf(GetLinkResponseSchema, { link: described, visits: visitsOf(tables, link.linkId) });
 }
 
 /** An entry's links, and those for viewing of the folders above it that the principal may share. */
 export function listLinks(tables: TableReader, { found, view, nowMs }: QueryContext & SeenEntry): ListLinksResponse {
-  const linksOf = (entryId: number) => linkIdsOf(tables, entryId).flatMap((id) => describe(tables, id, nowMs));
+  const linksOf = (entryId: number) => linkIdsOf(tables, entryId).flatMap((id) => describeLink(tables, id, nowMs));
   const inheritedLinks = found.ancestorIds
     .filter((id) => orderedCount(tables, linksSet(id)) > 0 && aliveEntry("share", id)(tables, view.principal).ok)
     .flatMap(linksOf)
@@ -94,7 +94,7 @@ export function* listAllLinks(
   const totalCount = orderedCount(tables, linksSet(0));
   const always = { totalCount, policy: readLinkPolicy(tables) };
   if (request.tokenSha256.length > 0) {
-    const links = describe(tables, linkByToken(tables, request.tokenSha256)?.linkId ?? 0, nowMs);
+    const links = describeLink(tables, linkByToken(tables, request.tokenSha256)?.linkId ?? 0, nowMs);
     return messageOf(ListAllLinksResponseSchema, { ...always, links });
   }
   const end = request.cursor.length === 0 ? totalCount : orderedRank(tables, linksSet(0), request.cursor);
@@ -103,13 +103,13 @@ export function* listAllLinks(
   const links = [];
   for (const [position, key] of keys.toReversed().entries()) {
     if (position > 0 && position % sliceLinks === 0) yield;
-    links.push(...describe(tables, idAtEnd(key), nowMs));
+    links.push(...describeLink(tables, idAtEnd(key), nowMs));
   }
   return messageOf(ListAllLinksResponseSchema, { ...always, links, cursor: offset === 0 ? undefined : keys[0] });
 }
 
 /** A `SealedLink` as plain data; none if the link or its entry is gone. */
-function describe(tables: TableReader, linkId: number, nowMs: number) {
+export function describeLink(tables: TableReader, linkId: number, nowMs: number) {
   const link = readLink(tables, linkId);
   const found = link && locate(tables, link.entryId);
   if (link === undefined || found === undefined) return [];

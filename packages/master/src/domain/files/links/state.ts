@@ -4,7 +4,18 @@ import { idPart } from "../../store/key-codec.ts";
 import { orderedFamily, type OrderedSet } from "../../store/ordered-index.ts";
 import { defineTable, type TableReader } from "../../store/tables.ts";
 import { idKey } from "../../store/time-key.ts";
-import { blob, flag, listOf, nested, record, text, uint } from "../../store/value-codec.ts";
+import {
+  blob,
+  flag,
+  listOf,
+  nested,
+  record,
+  text,
+  uint,
+  later,
+  optionalBlob,
+  optionalUint,
+} from "../../store/value-codec.ts";
 
 /** One of the places of a link with a limit of visitors. */
 export interface Place {
@@ -14,10 +25,13 @@ export interface Place {
   readonly untilMs: number;
 }
 
+/** Why a link was stopped. The numbers are stored. */
+export const stopReason = { creatorLostAccess: 1, appPasswordRevoked: 2 } as const;
+
 /** See `holdfast.events.v1.LinkCreated` and `holdfast.model.v1.Link`. Times are the leader's. */
 export interface LinkRecord {
   readonly entryId: number;
-  /** Who made it. The link does not depend on that account. */
+  /** Who created it or last took it over. The link works only while that account may share the entry. */
   readonly userId: number;
   readonly createdAtMs: number;
   readonly isUploadOnly: boolean;
@@ -38,6 +52,10 @@ export interface LinkRecord {
   readonly uploadedFolderCount: number;
   readonly visitCount: number;
   readonly lastVisitAtMs: number;
+  /** The app password with which `userId` did that; absent for a session. */
+  readonly appPasswordSha256?: Uint8Array | undefined;
+  /** One of `stopReason`, from `LinkStopped` until the link is taken over. */
+  readonly stopReason?: number | undefined;
 }
 
 /** Links; key: link id. The ids are of the kind "user", so that a link has unfinished uploads and zips of its own. */
@@ -65,6 +83,8 @@ export const linkTable = defineTable({
     uploadedFolderCount: uint,
     visitCount: uint,
     lastVisitAtMs: uint,
+    appPasswordSha256: later(optionalBlob),
+    stopReason: later(optionalUint),
   }),
 });
 

@@ -3,13 +3,13 @@
  * can't forget it. RFC 4918, section 7, says what a lock protects: an entry's content, and the names in a folder.
  */
 import { ok, spanText, type Principal } from "@holdfast/base";
-import { appPasswordTable } from "../../kernel/app-passwords.ts";
+import { isAppPasswordValid } from "../../kernel/app-passwords.ts";
 import type { DecideResult, Decision } from "../../kernel/decision.ts";
 import type { DomainEvent, EventKind, EventOf } from "../../kernel/events.ts";
 import type { EventRules, FeedChange } from "../../kernel/feature.ts";
 import { refuse, type Refused } from "../../kernel/refusals.ts";
 import { readCounter } from "../../kernel/state.ts";
-import { personOf } from "../../kernel/users.ts";
+import { isEnabledPerson } from "../../kernel/users.ts";
 import { orderedPage, orderedPageAfter } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd, idKey } from "../../store/time-key.ts";
@@ -146,11 +146,8 @@ export function isActive(tables: TableReader, lock: PlacedLock, atMs: number): b
 /** Whether the holder of a lock could still take it. */
 export function hasAccess(tables: TableReader, lock: PlacedLock, atMs: number): boolean {
   const { holderId: userId, appPasswordSha256 } = lock;
-  if (personOf(tables, userId)?.isDisabled !== false) return false;
-  if (appPasswordSha256.length > 0) {
-    const password = tables.get(appPasswordTable, [appPasswordSha256]);
-    if (password === undefined || (password.expiresAtMs !== 0 && password.expiresAtMs <= atMs)) return false;
-  }
+  if (!isEnabledPerson(tables, userId)) return false;
+  if (appPasswordSha256.length > 0 && !isAppPasswordValid(tables, appPasswordSha256, atMs)) return false;
   return findFor(tables, { userId, folderId: 0 }, "edit", lock.entryId)?.isInTrash === false;
 }
 

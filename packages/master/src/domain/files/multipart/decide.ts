@@ -51,7 +51,7 @@ export function decideCreateMultipartUpload(
   const refusal =
     checkNewUpload(tables, { uploadId, sizeBytes: 0 }) ??
     checkMetadata(write.metadata) ??
-    checkStatedLock(write.lock ?? {}, atMs) ??
+    checkStatedLock(tables, write.lock ?? {}, { folder: target.folder, writer, atMs }) ??
     checkUploadLimit(tables, writer.userId);
   if (refusal !== undefined) return refusal;
   const started: EventOf<"uploadStarted"> = {

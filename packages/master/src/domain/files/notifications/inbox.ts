@@ -9,10 +9,14 @@ import { viewOf } from "../entries/access.ts";
 import { entryWithFolderPath } from "../entries/shown.ts";
 import { holderOf } from "../shares/held.ts";
 import { offerOf } from "../transfers/offers.ts";
+import { defaultDaysOf, versioningIn, type Versioning } from "../versioning/state.ts";
 import { inboxTable, recipientOf, type StoredNotification } from "./state.ts";
 
 /** Notifications of one person or group. */
 export const inboxMax = 100;
+
+/** People are told of these even if their own account did it, because somebody else may have their key. */
+const objectLockKinds: ReadonlySet<string> = new Set(["objectLockSet", "versionsLocked"]);
 
 /** A person's own notifications and those of their groups since they joined, newest first. */
 export function storedFor(
@@ -22,7 +26,7 @@ export function storedFor(
   return holderOf(tables, userId)
     .grantees.flatMap(({ granteeId, sinceMs }) =>
       (tables.get(inboxTable, [granteeId])?.notifications ?? [])
-        .filter(({ atMs, actorId }) => atMs >= sinceMs && actorId !== userId)
+        .filter(({ kind, atMs, actorId }) => atMs >= sinceMs && (actorId !== userId || objectLockKinds.has(kind)))
         .map((one) => ({ ...one, granteeId })),
     )
     .toSorted((one, other) => other.number - one.number);
@@ -44,7 +48,7 @@ export function notificationsFor(
     const { name, owner, ...place } = target;
     const groupName = kind === "shared" ? tables.get(groupTable, [one.granteeId])?.name : undefined;
     const whom = groupName === undefined ? owner : `your group ${groupName}`;
-    const words = { who: subjectOf(tables, one, userId), text: predicateOf(one, name, whom) };
+    const words = { who: subjectOf(tables, one, userId), text: predicateOf(tables, one, name, whom) };
     shown.push({
       number,
       kind,
@@ -75,8 +79,8 @@ function targetOf(tables: TableReader, userId: number, { kind, entryId, actorId 
   const role = roleOf(userId, found);
   // A group may be given what is a member's own.
   if (kind === "shared" && found.ownerId === userId) return undefined;
-  if ((kind === "filesReceived" && role < roles.manager) || (kind === "handedOver" && role < roles.owner))
-    return undefined;
+  if ((kind === "filesReceived" || kind === "linksStopped") && role < roles.manager) return undefined;
+  if ((kind === "handedOver" || objectLockKinds.has(kind)) && role < roles.owner) return undefined;
   return {
     entryId,
     folderId: entry.kind === EntryKind.FOLDER ? entryId : Number(entry.parentId),
@@ -86,7 +90,20 @@ function targetOf(tables: TableReader, userId: number, { kind, entryId, actorId 
   };
 }
 
-function predicateOf({ kind, role, count }: StoredNotification, name: string, whom: string): string {
+function predicateOf(tables: TableReader, notification: StoredNotification, name: string, whom: string): string {
+  const { kind, role, count, entryId } = notification;
+  if (kind === "linksStopped")
+    return `stopped ${counted(count, "link")} to ${name}, because the creator lost access or an app password was revoked. Open Share to take over or revoke ${count === 1 ? "it" : "them"}`;
+  if (kind === "versionsLocked") return `locked files in ${name} with Object Lock`;
+  if (kind === "objectLockSet") {
+    const settings: Versioning = versioningIn(tables, entryId) ?? {};
+    const days = counted(Math.round(defaultDaysOf(settings)), "day");
+    const retention =
+      settings.defaultMode === undefined
+        ? "no default retention"
+        : `a default retention of ${days} (${settings.defaultMode})`;
+    return `set up Object Lock for ${name}, which now has ${retention}`;
+  }
   if (kind === "filesReceived") return `sent ${counted(count, "file")} to ${name} through a link`;
   if (kind === "offered") return `offers to transfer ${name} to ${whom}`;
   if (kind === "accepted") return `accepted ${name}, and owns it now`;

@@ -3,6 +3,7 @@ import { ProfileKind } from "@holdfast/proto/model/v1/model";
 import type { DomainEvent } from "../../kernel/events.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
 import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
+import type { FeedChange } from "../../kernel/feature.ts";
 import { idsIn, profileOf } from "../../kernel/groups.ts";
 import { addToCounter, readCounter } from "../../kernel/state.ts";
 import { teamOf } from "../../kernel/users.ts";
@@ -12,12 +13,16 @@ import { clusterActorId, visitorActorId } from "../activity/state.ts";
 import { locate } from "../entries/locate.ts";
 import { linkTable } from "../links/state.ts";
 import { granteesSet, shareTable } from "../shares/state.ts";
+import { isLocking } from "../versioning/protection.ts";
+import { versioningIn } from "../versioning/state.ts";
 import { queueEmail } from "./emails.ts";
 import { inboxMax } from "./inbox.ts";
 import { inboxTable, notificationCounter, recipientOf, type StoredNotification } from "./state.ts";
 
 /** The e-mail about received files waits so long for more of them. */
 const gatheringMs = 5 * 60_000;
+/** Backup tools lock files every night. */
+const lockingPauseMs = 7 * 86_400_000;
 const toldManagersMax = 20;
 
 type News = Pick<StoredNotification, "kind" | "actorId" | "entryId"> &
@@ -43,7 +48,39 @@ export function notifyOfEvent(tables: Tables, event: DomainEvent, context: Evolv
   } else if (event.kind === "userRemoved" && event.heirId !== 0 && hasLevel(tables, featureLevels.sharing)) {
     const news = { kind: "handedOver", actorId: userIdOf(context.actor) ?? clusterActorId, entryId: event.rootEntryId };
     for (const id of actingFor(tables, event.heirId)) notify(tables, id, news, context);
-  }
+  } else if (event.kind === "linkStopped") {
+    const news = { kind: "linksStopped", actorId: clusterActorId, entryId: event.entryId };
+    for (const id of ownersOfEntry(tables, event.entryId)) notify(tables, id, news, context);
+  } else notifyOfObjectLock(tables, event, context);
+}
+
+/** Owners are told of every change of a bucket's settings, and at most once a week that somebody locks files in it. */
+function notifyOfObjectLock(tables: Tables, event: DomainEvent, context: EvolveContext): void {
+  const isSetting = event.kind === "versioningSet" && event.hasObjectLock === true;
+  if (!(isSetting || isLocking(tables, event)) || !hasLevel(tables, featureLevels.isolation)) return;
+  const entryId = versioningIn(tables, event.entryId)?.entryId ?? event.entryId;
+  const actorId = userIdOf(context.actor) ?? clusterActorId;
+  const news = isSetting
+    ? { kind: "objectLockSet", actorId, entryId: event.entryId }
+    : { kind: "versionsLocked", actorId, entryId };
+  const isRecent = (one: StoredNotification) => isSameNews(one, news) && context.atMs - one.atMs < lockingPauseMs;
+  for (const id of ownersOfEntry(tables, news.entryId))
+    if (isSetting || tables.get(inboxTable, [id])?.notifications.some(isRecent) !== true)
+      notify(tables, id, news, context);
+}
+
+/** The change feed's part of notifying those who own an entry. */
+export function ownersNotified(tables: TableReader, entryId: number): readonly FeedChange[] {
+  return ownersOfEntry(tables, entryId).map((userId) => ({ kind: "personalList", userId, list: "notifications" }));
+}
+
+function ownersOfEntry(tables: TableReader, entryId: number): readonly number[] {
+  const ownerId = locate(tables, entryId)?.ownerId;
+  return ownerId === undefined ? [] : actingFor(tables, ownerId);
+}
+
+function isSameNews(one: StoredNotification, { kind, actorId, entryId, sender = "" }: News): boolean {
+  return one.kind === kind && one.actorId === actorId && one.entryId === entryId && one.sender === sender;
 }
 
 /** The person, or the first people and groups that manage the team folder. */
@@ -66,9 +103,7 @@ function notify(tables: Tables, recipientId: number, news: News, context: Evolve
   const { kind, actorId, entryId, sender = "", role = 0 } = news;
   const { atMs } = context;
   const before = tables.get(inboxTable, [recipientId])?.notifications ?? [];
-  const same = before.find(
-    (one) => one.kind === kind && one.actorId === actorId && one.entryId === entryId && one.sender === sender,
-  );
+  const same = before.find((one) => isSameNews(one, news));
   const isUnread = same !== undefined && same.number > recipientOf(tables, recipientId).readThroughNumber;
   addToCounter(tables, notificationCounter, 1);
   const number = readCounter(tables, notificationCounter);

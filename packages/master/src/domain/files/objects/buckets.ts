@@ -1,6 +1,6 @@
 /** Folders as buckets. */
 import { fromBinary, toBinary } from "@bufbuild/protobuf";
-import { must, ok } from "@holdfast/base";
+import { must, ok, type AccountPrincipal } from "@holdfast/base";
 import { BucketSettingsSchema, type Bucket, type BucketSettings } from "@holdfast/proto/model/v1/objects";
 import { messageOf, plainOf, type PlainOf } from "@holdfast/proto/plain";
 import type { CommandOf } from "../../kernel/commands.ts";
@@ -17,6 +17,7 @@ import { childrenSet, entryKind, entryTable } from "../entries/state.ts";
 import { versioningIn } from "../versioning/state.ts";
 import { refuseFor, type TopFolder } from "./access.ts";
 import { decideNewFolder } from "./decide-store.ts";
+import { checkConsent, versioningIsInherited } from "./object-lock.ts";
 import { bucketSettingsTable } from "./state.ts";
 
 const listedBucketsMax = 10_000;
@@ -29,7 +30,7 @@ const firstFileKey = Uint8Array.of(1);
 export function decideCreateBucket(
   tables: TableReader,
   { bucket, hasObjectLock }: CommandOf<"createBucket">,
-  { top, target }: { readonly top: TopFolder; readonly target: Destination },
+  { top, target, writer }: { readonly top: TopFolder; readonly target: Destination; readonly writer: AccountPrincipal },
 ): DecideResult {
   // Before the name is judged: rclone creates its bucket before each upload.
   const present = childNamed(tables, top.entryId, bucket)?.entry;
@@ -44,12 +45,9 @@ export function decideCreateBucket(
     return refuseFor("nameTaken", "BucketAlreadyExists", "A file has the name of this bucket.");
   const created = decideNewFolder(tables, target.folder, bucket, {});
   if (!created.ok || hasObjectLock !== true) return created;
-  if (versioningIn(tables, top.entryId) !== undefined)
-    return refuseFor(
-      "precondition",
-      "InvalidBucketState",
-      "A folder above this bucket has versioning, and its settings hold here too.",
-    );
+  if (versioningIn(tables, top.entryId) !== undefined) return versioningIsInherited;
+  const refusal = checkConsent(target.folder, writer, "create a bucket with Object Lock");
+  if (refusal !== undefined) return refusal;
   const { events, outcome } = created.value;
   const entryId = must(outcome.entryId, "a folder has an id");
   return ok({ events: [...events, { kind: "versioningSet", entryId, hasObjectLock }], outcome });

@@ -52,8 +52,10 @@ export function decideStoreObject(
   decideFile: DecideFile,
 ): DecideResult {
   const versioning = versioningIn(tables, context.target.folder.entryId);
+  const { folder } = context.target;
   const stored =
-    (write.lock && checkStatedLock(write.lock, context.atMs)) ?? decideAtKey(tables, write, context, decideFile);
+    (write.lock && checkStatedLock(tables, write.lock, { ...context, folder })) ??
+    decideAtKey(tables, write, context, decideFile);
   if (!stored.ok || versioning === undefined || stored.value.events.length === 0 || write.key.endsWith("/"))
     return stored;
   const { events, outcome } = stored.value;

@@ -10,7 +10,7 @@ import { messageOf } from "@holdfast/proto/plain";
 import type { EventOf } from "../../kernel/events.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
 import { defineCommand, defineEvent, defineQuery, unannounced, type QueryContext } from "../../kernel/feature.ts";
-import { ownAccount } from "../../kernel/resources.ts";
+import { ownAccount, wholeAccount } from "../../kernel/resources.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { getFileLayout } from "../content/layout.ts";
 import { aliveEntry, destination, ownView, type View } from "../entries/access.ts";
@@ -30,7 +30,7 @@ import { decideIndexKeys, evolveKeysIndexed } from "./key-order.ts";
 import { listObjects } from "./list-objects.ts";
 import { listObjectVersions } from "./list-versions.ts";
 import { foreignModifiedAtMs, metadataOf, storedMetadata } from "./metadata.ts";
-import { decideSetObjectLock, decideSetVersioning } from "./object-lock.ts";
+import { decideEnableObjectLock, decideSetObjectLock, decideSetVersioning } from "./object-lock.ts";
 import { bucketSettingsTable } from "./state.ts";
 
 function getObject(
@@ -94,7 +94,7 @@ export const objectsFeature = [
     since: "objects",
     onFullDisk: "refuse",
     identify: ({ bucket, hasObjectLock }) => [bucket, hasObjectLock],
-    access: () => ({ top: topFolder, target: destination({ path: "/" }) }),
+    access: () => ({ top: topFolder, target: destination({ path: "/" }), writer: ownAccount }),
     decide: decideCreateBucket,
   }),
   defineCommand("deleteBucket", {
@@ -147,8 +147,15 @@ export const objectsFeature = [
     since: "objects",
     onFullDisk: "refuse",
     identify: ({ bucket, versioning }) => [bucket, JSON.stringify(versioning)],
-    access: ({ bucket }) => ({ bucket: bucketNamed("share", bucket) }),
+    access: ({ bucket }) => ({ writer: ownAccount, bucket: bucketNamed("share", bucket) }),
     decide: decideSetVersioning,
+  }),
+  defineCommand("enableObjectLock", {
+    since: "isolation",
+    onFullDisk: "refuse",
+    identify: ({ entryId, defaultMode, defaultDays }) => [entryId, defaultMode, defaultDays],
+    access: ({ entryId }) => ({ writer: wholeAccount, bucket: aliveEntry("share", entryId) }),
+    decide: decideEnableObjectLock,
   }),
   defineCommand("setObjectLock", {
     since: "objects",
@@ -219,7 +226,7 @@ export const objectsFeature = [
     files: "none",
   }),
   defineQuery("listObjectVersions", {
-    access: ({ bucket }) => ({ bucket: bucketNamed("read", bucket) }),
+    access: ({ bucket }) => ({ bucket: bucketNamed("read", bucket), view: ownView }),
     answer: listObjectVersions,
     files: "none",
   }),

@@ -8,7 +8,7 @@ import type { Resource } from "../../kernel/feature.ts";
 import { findFirst, takeFirst } from "../../kernel/sequences.ts";
 import { orderedFirstWithPrefix } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { aliveEntry } from "../entries/access.ts";
+import { aliveEntry, mayReadHistory } from "../entries/access.ts";
 import { entryKind, listedAs, type EntryRecord } from "../entries/entry-record.ts";
 import { hiddenIn, type LocatedEntry } from "../entries/locate.ts";
 import { entryTable } from "../entries/state.ts";
@@ -159,6 +159,8 @@ interface VersionName {
   readonly bucket: string;
   readonly key: string;
   readonly versionId?: string | undefined;
+  /** See `GetObjectRequest.is_continuing`. */
+  readonly isContinuing?: boolean | undefined;
 }
 
 /** What a name leads to. The entry of `found` is `entryAt` the version. */
@@ -167,14 +169,24 @@ export type Named = { readonly bucket: LocatedEntry } & (
   | { readonly item: MarkerItem; readonly found?: undefined }
 );
 
+/** Whether an item is the object that its key has now, which is all that a viewer sees of the key. */
+function isCurrent({ id, entry }: Item): boolean {
+  return entry !== undefined && entry.hiddenKey === undefined && id === entry.versionId;
+}
+
 /** A version to which the principal may do this, or a delete marker. Errors: those of `bucketNamed`. */
-export function itemNamed(action: Action, { bucket: name, key, versionId }: VersionName): Resource<Named> {
+export function itemNamed(
+  action: Action,
+  { bucket: name, key, versionId, isContinuing }: VersionName,
+): Resource<Named> {
   return (tables, principal) => {
     const named = bucketNamed("read", name)(tables, principal);
     if (!named.ok) return named;
     const bucket = named.value;
     const item = findItem(tables, keyIn(tables, bucket, key), versionId);
-    if (item === undefined) return versionId === undefined ? noSuchKey : noSuchVersion;
+    const isShown =
+      item !== undefined && (isCurrent(item) || isContinuing === true || mayReadHistory(principal, bucket));
+    if (!isShown) return versionId === undefined ? noSuchKey : noSuchVersion;
     if (item.entry === undefined) return ok({ bucket, item });
     const isHidden = item.entry.hiddenKey !== undefined;
     if (isHidden && versionId === undefined) return noSuchKey;

@@ -6,7 +6,9 @@ import {
 } from "@holdfast/proto/master/v1/master";
 import { messageOf, type PlainOf } from "@holdfast/proto/plain";
 import type { Slices } from "../../kernel/feature.ts";
+import { takeFirst } from "../../kernel/sequences.ts";
 import type { TableReader } from "../../store/tables.ts";
+import { mayReadHistory, type View } from "../entries/access.ts";
 import type { LocatedEntry } from "../entries/locate.ts";
 import { hiddenAfter } from "../versioning/state.ts";
 import type { Child } from "./access.ts";
@@ -25,16 +27,17 @@ interface Line {
   readonly isLatest?: boolean;
 }
 
-/** A page of a bucket's versions and delete markers. */
+/** A page of a bucket's versions and delete markers. A viewer gets only the current versions. */
 export function* listObjectVersions(
   tables: TableReader,
   request: ListObjectVersionsRequest,
-  { bucket }: { readonly bucket: LocatedEntry },
+  { bucket, view }: { readonly bucket: LocatedEntry; readonly view: View },
 ): Slices<ListObjectVersionsResponse> {
   const limit = Math.min(request.limit, pageItemsMax);
   const walk = new KeyWalk(tables, bucket);
+  const hasHistory = mayReadHistory(view.principal, bucket);
   const lines: Line[] = [];
-  for (const line of limit === 0 ? [] : linesOf(tables, request, { bucket, walk })) {
+  for (const line of limit === 0 ? [] : linesOf(tables, request, { bucket, walk, hasHistory })) {
     if (lines.push(line) > limit) break;
     if (lines.length % sliceItems === 0) yield;
   }
@@ -65,12 +68,18 @@ export function* listObjectVersions(
 function* linesOf(
   tables: TableReader,
   request: ListObjectVersionsRequest,
-  { bucket, walk }: { readonly bucket: Child; readonly walk: KeyWalk },
+  { bucket, walk, hasHistory }: { readonly bucket: Child; readonly walk: KeyWalk; readonly hasHistory: boolean },
 ): Generator<Line, undefined> {
   const { prefix, after, afterVersionId } = request;
-  if (afterVersionId !== undefined && after.startsWith(prefix) && commonPrefixOf(after, request) === undefined)
+  if (
+    hasHistory &&
+    afterVersionId !== undefined &&
+    after.startsWith(prefix) &&
+    commonPrefixOf(after, request) === undefined
+  )
     for (const item of historyBelow(tables, keyIn(tables, bucket, after), afterVersionId)) yield { key: after, item };
-  const hiddenFrom = (from: Uint8Array) => hiddenAfter(tables, bucket.entryId, from).next().value?.key;
+  const hiddenFrom = (from: Uint8Array) =>
+    hasHistory ? hiddenAfter(tables, bucket.entryId, from).next().value?.key : undefined;
   walk.seek(startOf(request));
   let present = walk.next();
   let hiddenKey = hiddenFrom(startOf(request));
@@ -91,7 +100,7 @@ function* linesOf(
     const object = isHiddenFirst || present?.entry.isImplied === true ? undefined : present;
     const place = { bucket: key === hiddenKey ? bucket : withoutHidden(bucket), key, object };
     let count = 0;
-    for (const item of historyOf(tables, place))
+    for (const item of hasHistory ? historyOf(tables, place) : takeFirst(historyOf(tables, place), 1))
       yield { key, item, isLatest: count++ === 0 && item.entry?.hiddenKey === undefined };
     if (key === hiddenKey) hiddenKey = hiddenFrom(encodeUtf8(`${key}\u0001`));
     if (isHiddenFirst || present === undefined) continue;

@@ -1,19 +1,21 @@
 /** Decisions about versioning, retention and legal holds. What Object Lock refuses says `versioning/judge.ts`. */
 import { roleOf, roles, type AccountPrincipal } from "@holdfast/base";
+import { readRetentionLimitDays } from "../../cluster/setup/retention-limit.ts";
+import { dayMs } from "../../cluster/setup/trash-retention.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
-import { decided, invalid, refuse, type Refused } from "../../kernel/refusals.ts";
+import { decided, invalid, refuse, unchanged, type Refused } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
-import type { ObjectLock } from "../entries/entry-record.ts";
+import { entryKind, type ObjectLock } from "../entries/entry-record.ts";
 import type { LocatedEntry } from "../entries/locate.ts";
-import { versioningIn } from "../versioning/state.ts";
+import { defaultRetention } from "../versioning/protection.ts";
+import { defaultDaysOf, haveSameDefault, versioningIn, versioningTable, type Versioning } from "../versioning/state.ts";
 import { noObjectLock, refuseFor } from "./access.ts";
 import type { StoredItem } from "./history.ts";
 
 const modes: ReadonlySet<string | undefined> = new Set(["GOVERNANCE", "COMPLIANCE"]);
-const defaultDaysMax = 36_525;
-/** The last time with a year of four digits. */
-const retainUntilMsMax = 253_402_300_799_999;
+/** A client computes a date by its own clock, which S3 allows to be this far off. */
+const clockSkewMs = 15 * 60_000;
 
 /** The refusal of a retention or a legal hold for a folder. */
 export const folderHasNoLock = invalid('A key that ends with "/" is a folder, which has no versions to lock');
@@ -23,37 +25,112 @@ export function isOwnerOf(bucket: LocatedEntry, { userId }: AccountPrincipal): b
   return roleOf(userId, bucket) === roles.owner;
 }
 
+/** The refusal unless the owner of a folder asks, with a key that has the Object Lock permission. `deed` is a verb phrase. */
+export function checkConsent(folder: LocatedEntry, writer: AccountPrincipal, deed: string): Refused | undefined {
+  if (!isOwnerOf(folder, writer))
+    return refuse("denied", `Only the owner can ${deed}. In a team folder, its managers can.`);
+  if (writer.mayLockObjects === true) return undefined;
+  return refuse(
+    "denied",
+    `This S3 key needs the Object Lock permission to ${deed}. Create a key with that permission under Security, or with "holdfast s3-key create NAME --allow-object-lock".`,
+  );
+}
+
+interface BucketRequest {
+  readonly bucket: LocatedEntry;
+  readonly writer: AccountPrincipal;
+}
+
+const wrongState = (message: string) => refuseFor("precondition", "InvalidBucketState", message);
+/** The refusal of settings for a folder that has those of a folder above it. */
+export const versioningIsInherited = wrongState(
+  "A folder above this bucket has versioning, and its settings hold here too.",
+);
+
 /** Sets versioning or Object Lock, and keeps the other. */
 export function decideSetVersioning(
   tables: TableReader,
   { versioning: wanted = {} }: CommandOf<"setVersioning">,
-  { bucket: { entryId } }: { readonly bucket: LocatedEntry },
+  { bucket, writer }: BucketRequest,
 ): DecideResult {
-  const wrongState = (message: string) => refuseFor("precondition", "InvalidBucketState", message);
+  const { entryId } = bucket;
   const present = versioningIn(tables, entryId);
-  if (present !== undefined && present.entryId !== entryId)
-    return wrongState("A folder above this bucket has versioning, and its settings hold here too.");
+  if (present !== undefined && present.entryId !== entryId) return versioningIsInherited;
   if (wanted.hasObjectLock !== true) {
     const isSuspended = wanted.isSuspended === true || undefined;
-    if (isSuspended && present?.hasObjectLock === true)
-      return wrongState("With Object Lock, versioning can't be suspended.");
-    return decided({ kind: "versioningSet", ...present, entryId, isSuspended });
+    if (present?.hasObjectLock !== true) return decided({ kind: "versioningSet", entryId, isSuspended });
+    return isSuspended ? wrongState("With Object Lock, versioning can't be suspended.") : unchanged;
   }
   if (present === undefined || present.isSuspended === true)
     return wrongState("Object Lock needs versioning to be enabled.");
-  const { defaultMode, defaultDays, defaultYears } = wanted;
-  const days = (defaultDays ?? 0) + 365 * (defaultYears ?? 0);
-  if (defaultMode === undefined ? days > 0 : !modes.has(defaultMode) || days < 1 || days > defaultDaysMax)
-    return invalid("A default retention has a mode, and lasts from one day to 100 years");
-  return decided({ kind: "versioningSet", entryId, hasObjectLock: true, defaultMode, defaultDays, defaultYears });
+  return decideLockSettings(tables, wanted, { bucket, writer });
 }
 
-/** The refusal of a retention that is malformed or over; otherwise undefined. */
-export function checkStatedLock({ retentionMode, retainUntilMs }: ObjectLock, atMs: number): Refused | undefined {
-  if (retentionMode === undefined && retainUntilMs === undefined) return undefined;
-  if (!modes.has(retentionMode) || retainUntilMs === undefined || retainUntilMs > retainUntilMsMax)
+/** Turns on versioning and Object Lock together, for an owner who has just entered their password. */
+export function decideEnableObjectLock(
+  tables: TableReader,
+  command: CommandOf<"enableObjectLock">,
+  { bucket, writer }: BucketRequest,
+): DecideResult {
+  const { entryId, entry, ownerId } = bucket;
+  if (entry.kind !== entryKind.folder || (entry.parentId === 0 && ownerId === writer.userId))
+    return invalid("Object Lock is a setting of one folder. Choose a folder among your files");
+  if ((versioningIn(tables, entryId)?.entryId ?? entryId) !== entryId) return versioningIsInherited;
+  return decideLockSettings(tables, command, { bucket, writer: { ...writer, mayLockObjects: true } });
+}
+
+/** Any key may repeat the present settings, as tools do that apply a whole configuration. */
+function decideLockSettings(tables: TableReader, wanted: Versioning, { bucket, writer }: BucketRequest): DecideResult {
+  const { entryId } = bucket;
+  const { defaultMode, defaultDays, defaultYears } = wanted;
+  const days = defaultDaysOf(wanted);
+  if (defaultMode === undefined ? days > 0 : !modes.has(defaultMode) || days < 1)
+    return invalid("A default retention has the mode GOVERNANCE or COMPLIANCE, and lasts for at least one day");
+  const stored = tables.get(versioningTable, [entryId]);
+  if (stored?.hasObjectLock === true && haveSameDefault(stored, wanted)) return unchanged;
+  return (
+    checkConsent(bucket, writer, "turn on Object Lock or change a default retention") ??
+    checkLimit(tables, days) ??
+    decided({ kind: "versioningSet", entryId, hasObjectLock: true, defaultMode, defaultDays, defaultYears })
+  );
+}
+
+function checkLimit(tables: TableReader, days: number): Refused | undefined {
+  const limitDays = readRetentionLimitDays(tables);
+  if (days <= limitDays) return undefined;
+  const limit = limitDays === 1 ? "1 day" : `${limitDays} days`;
+  return invalid(
+    `A retention can last for at most ${limit}. Choose a shorter one, or ask an administrator to raise the maximum`,
+  );
+}
+
+/**
+ * The refusal of a lock that is malformed, over, or longer than the administrator allows; otherwise undefined. Whatever
+ * goes beyond the default retention in `folder` needs the owner's consent. `present` is the lock that the version has.
+ */
+export function checkStatedLock(
+  tables: TableReader,
+  { retentionMode, retainUntilMs, hasLegalHold }: ObjectLock,
+  context: { readonly folder: LocatedEntry; readonly writer: AccountPrincipal; readonly atMs: number },
+  present: ObjectLock = {},
+): Refused | undefined {
+  const { folder, writer, atMs } = context;
+  const isNewHold = hasLegalHold === true && present.hasLegalHold !== true;
+  const holdRefusal = isNewHold ? checkConsent(folder, writer, "set a legal hold") : undefined;
+  if (holdRefusal !== undefined || (retentionMode === undefined && retainUntilMs === undefined)) return holdRefusal;
+  if (!modes.has(retentionMode) || retainUntilMs === undefined)
     return invalid("A retention has the mode GOVERNANCE or COMPLIANCE, and a date");
-  return retainUntilMs > atMs ? undefined : invalid("The date of a retention must be in the future");
+  if (retainUntilMs <= atMs) return invalid("The date of a retention must be in the future");
+  const isWithin = (lock: ObjectLock) =>
+    retainUntilMs <= (lock.retainUntilMs ?? 0) &&
+    (retentionMode === "GOVERNANCE" || lock.retentionMode === "COMPLIANCE");
+  if (isWithin(present)) return undefined;
+  const clientAtMs = atMs + clockSkewMs;
+  const isConsented = isWithin(defaultRetention(versioningIn(tables, folder.entryId), clientAtMs));
+  return (
+    (isConsented ? undefined : checkConsent(folder, writer, "lock an object beyond the bucket's default retention")) ??
+    checkLimit(tables, (retainUntilMs - clientAtMs) / dayMs)
+  );
 }
 
 /** Sets the retention or the legal hold of a version, and keeps the other. */
@@ -78,7 +155,7 @@ export function decideSetObjectLock(
   const { hasLegalHold = version.hasLegalHold } = lock;
   const isBypassed = (bypassesGovernance && isOwnerOf(bucket, writer)) || undefined;
   return (
-    checkStatedLock(lock, atMs) ??
+    checkStatedLock(tables, lock, { folder: bucket, writer, atMs }, version) ??
     decided({ kind: "versionLockSet", entryId, versionId, retentionMode, retainUntilMs, hasLegalHold, isBypassed })
   );
 }

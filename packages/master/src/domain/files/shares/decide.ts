@@ -3,6 +3,7 @@ import { ProfileKind } from "@holdfast/proto/model/v1/model";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult, Decision, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
+import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { groupIdsByName, idsIn, profileName, profileOf } from "../../kernel/groups.ts";
 import { decided, invalid, refuse, unchanged, type Refused } from "../../kernel/refusals.ts";
 import { userByEmailTable, usersSet, usersTable } from "../../kernel/users.ts";
@@ -13,7 +14,7 @@ import { childNamed } from "../entries/children.ts";
 import { keepBothName } from "../entries/keep-both.ts";
 import type { LocatedEntry } from "../entries/locate.ts";
 import { entryKind } from "../entries/state.ts";
-import { hiddenFor } from "./held.ts";
+import { hiddenFor, mayShare } from "./held.ts";
 import { checkManagerLeft } from "./managers.ts";
 import { aliasFor } from "./names.ts";
 import { goneEntriesSet, goneGranteesSet, granteesSet, receivedSet, sharedBySet, shareTable } from "./state.ts";
@@ -68,8 +69,12 @@ export function decideSetShares(
     const granteeId = grantee.value;
     const name = profileName(tables, granteeId);
     if (granteeId === found.ownerId) return invalid(`"${entry.name}" belongs to ${name}, who needs no share`);
-    const formerRole = tables.get(shareTable, [entryId, granteeId])?.role ?? 0;
-    if (formerRole === role || seenIds.has(granteeId)) continue;
+    const present = tables.get(shareTable, [entryId, granteeId]);
+    const formerRole = present?.role ?? 0;
+    // Sharing again confirms a share that a former manager added.
+    const isConfirmed =
+      present !== undefined && hasLevel(tables, featureLevels.isolation) && !mayShare(tables, present.userId, found);
+    if ((formerRole === role && !isConfirmed) || seenIds.has(granteeId)) continue;
     seenIds.add(granteeId);
     if (formerRole === 0 && ++shareCount > sharesOfEntryMax)
       return refuse("precondition", `A file or folder can have ${sharesOfEntryMax} shares. Share it with a group.`);
@@ -80,6 +85,22 @@ export function decideSetShares(
   }
   const unmanaged = role === roles.manager ? undefined : checkManagerLeft(tables, found, seenIds);
   return unmanaged ?? ok({ events, outcome: {} });
+}
+
+/**
+ * As `decideSetShares`, for a request. Managers can't add or raise a share of their own, because it would outlast the
+ * share or the group membership that made them a manager.
+ */
+export function decideShareWithOthers(
+  tables: TableReader,
+  command: CommandOf<"setShares">,
+  sharing: Sharing,
+): DecideResult {
+  const decision = decideSetShares(tables, command, sharing);
+  const isOwnGain = (event: DomainEvent) =>
+    event.kind === "shareSet" && event.granteeId === event.userId && event.role >= event.formerRole;
+  if (!decision.ok || !decision.value.events.some(isOwnGain)) return decision;
+  return refuse("denied", "You can't share with yourself. Ask the owner or another manager.");
 }
 
 /** Whether all grantees have a share of the entry already, with this role or a stronger one. */

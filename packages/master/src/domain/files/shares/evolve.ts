@@ -1,5 +1,6 @@
 import type { EventOf } from "../../kernel/events.ts";
 import type { EvolveContext } from "../../kernel/evolve-context.ts";
+import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { addToCounter } from "../../kernel/state.ts";
 import { orderedCount, orderedHas, orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
 import type { Tables } from "../../store/tables.ts";
@@ -23,7 +24,9 @@ export function evolveShareSet(tables: Tables, event: EventOf<"shareSet">, conte
   const { entryId, granteeId, role, userId, alias } = event;
   const present = tables.get(shareTable, [entryId, granteeId]);
   const aliasOf = alias === "" ? "" : entryOf(tables, entryId).name;
-  tables.set(shareTable, [entryId, granteeId], { userId, atMs: context.atMs, alias, aliasOf, ...present, role });
+  const isGranted = role >= (present?.role ?? 0) && hasLevel(tables, featureLevels.isolation);
+  const share = { userId, atMs: context.atMs, alias, aliasOf, ...present, role };
+  tables.set(shareTable, [entryId, granteeId], isGranted ? { ...share, userId } : share);
   countSharing(tables, entryId, { shares: present === undefined ? 1 : 0 }, context);
   if (present !== undefined) return;
   orderedInsert(tables, granteesSet(entryId), idKey(granteeId));

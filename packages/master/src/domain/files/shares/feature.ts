@@ -17,7 +17,13 @@ import { userName } from "../../kernel/users.ts";
 import { aliveEntry, destination, idOrPath, ownView } from "../entries/access.ts";
 import type { LocatedEntry } from "../entries/locate.ts";
 import { entryName } from "../entries/lookup.ts";
-import { decideRemoveOrphans, decideRemoveShare, decideSetShareHidden, decideSetShares, isLowering } from "./decide.ts";
+import {
+  decideRemoveOrphans,
+  decideRemoveShare,
+  decideSetShareHidden,
+  decideShareWithOthers,
+  isLowering,
+} from "./decide.ts";
 import { evolveShareHidden, evolveShareRemoved, evolveShareSet } from "./evolve.ts";
 import { decideExpireHistories, evolveShareHistoryExpired, firstHistoryExpiryMs } from "./history.ts";
 import { previewMove } from "./preview-move.ts";
@@ -33,7 +39,7 @@ export const sharesFeature = [
     onFullDisk: (command, tables) => (isLowering(tables, command) ? "allow" : "refuse"),
     identify: ({ entryId, granteeIds, granteeNames, role }) => [entryId, granteeIds, granteeNames, role],
     access: ({ entryId }) => ({ account: wholeAccount, found: aliveEntry("share", entryId) }),
-    decide: decideSetShares,
+    decide: decideShareWithOthers,
   }),
   defineCommand("removeShare", {
     since: "sharing",

@@ -1,7 +1,7 @@
 /** Which shares a person holds. `judgeAccess` says what follows from them. */
-import { roles, type HeldShare } from "@holdfast/base";
+import { asAccount, judgeAccess, roles, type HeldShare } from "@holdfast/base";
 import { idsIn, membershipsOf } from "../../kernel/groups.ts";
-import { usersTable } from "../../kernel/users.ts";
+import { isEnabledPerson, usersTable } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { locate, type LocatedEntry } from "../entries/locate.ts";
 import { wayBack } from "../entries/lookup.ts";
@@ -58,6 +58,14 @@ function sharesAmong(tables: TableReader, holder: Holder, located: LocatedEntry)
     // The only root folders with shares are team folders, whose managers stand in for an owner.
     return { entryId, role: entryId === rootId && role === roles.manager ? roles.owner : role };
   });
+}
+
+/** Whether a person owns an entry outside the trash, or manages it with an account that is enabled. */
+export function mayShare(tables: TableReader, userId: number, located: LocatedEntry): boolean {
+  if (userId === located.ownerId) return true;
+  if (!isEnabledPerson(tables, userId)) return false;
+  const shares = sharesAmong(tables, holderOf(tables, userId), located);
+  return judgeAccess(asAccount(userId), "share", { ...located, shares }) === "allowed";
 }
 
 /** The entries that are shared with a person or with their groups, also those that sleep or are gone. */

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { compareBytes, roleOf, type AccountPrincipal } from "@holdfast/base";
+import { compareBytes, roleOf, type AccountPrincipal, roles } from "@holdfast/base";
 import {
   FindGranteesResponseSchema,
   ListHeldSharesResponseSchema,
@@ -29,7 +29,7 @@ import { fold } from "../entries/collation.ts";
 import type { LocatedEntry } from "../entries/locate.ts";
 import { ownersOf } from "../entries/new-owners.ts";
 import { entryWithFolderPath, receivedEntry, shownEntry } from "../entries/shown.ts";
-import { holderOf, shareOf } from "./held.ts";
+import { holderOf, shareOf, mayShare } from "./held.ts";
 import { allReceived, inFolderOrder } from "./received.ts";
 import { granteesSet, sharedBySet, shareTable } from "./state.ts";
 
@@ -53,8 +53,11 @@ export function* listShares(
     const source = view.find(sharedId);
     const entryName = source === undefined ? "" : shownEntry(tables, view, source).name;
     const origin = { isInherited: sharedId !== found.entryId, entryId: source?.entryId ?? 0, entryName };
-    for (const share of sharesOn(tables, sharedId, Infinity))
-      if (shares.push({ ...share, ...origin }) % sliceRows === 0) yield;
+    const isManaged = source !== undefined && roleOf(account.userId, source) >= roles.manager;
+    for (const share of sharesOn(tables, sharedId, Infinity)) {
+      const isSharerGone = isManaged && !mayShare(tables, share.sharedBy?.id ?? 0, source);
+      if (shares.push({ ...share, ...origin, isSharerGone }) % sliceRows === 0) yield;
+    }
   }
   const owner = profileOf(tables, found.ownerId);
   return messageOf(ListSharesResponseSchema, { owner, shares, role: roleOf(account.userId, found) });
@@ -67,7 +70,8 @@ export function* sharesOn(tables: TableReader, entryId: number, limit: number): 
     const grantee = profileOf(tables, granteeId);
     if (share === undefined || grantee === undefined) continue;
     const sharedBy = profileOf(tables, share.userId);
-    yield { grantee, role: share.role, isInherited: false, entryId, entryName: "", sharedBy, sharedAtMs: share.atMs };
+    const origin = { isInherited: false, entryId, entryName: "" };
+    yield { grantee, role: share.role, ...origin, sharedBy, sharedAtMs: share.atMs, isSharerGone: false };
   }
 }
 

@@ -6,7 +6,7 @@ import { later, listOf, nested, record, text, uint } from "../../store/value-cod
 export interface ShareRecord {
   /** One of `roles`, below that of the owner. */
   readonly role: number;
-  /** Who made it. The share does not depend on that account. */
+  /** Who added it, or last raised or confirmed it. The share does not depend on that account. */
   readonly userId: number;
   /** Leader time at which it was made. */
   readonly atMs: number;

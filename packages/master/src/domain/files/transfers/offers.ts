@@ -9,7 +9,7 @@ import { batchCostMax, type MayDraft, type Resource, type Slices } from "../../k
 import { idsIn, profileName, profileOf, teamIdNamed } from "../../kernel/groups.ts";
 import { invalid, notFound, refuse } from "../../kernel/refusals.ts";
 import { wholeAccount } from "../../kernel/resources.ts";
-import { personOf, teamOf, teamsSet, usersTable } from "../../kernel/users.ts";
+import { personOf, teamOf, teamsSet, usersTable, isEnabledPerson } from "../../kernel/users.ts";
 import { idPart } from "../../store/key-codec.ts";
 import {
   orderedCount,
@@ -71,6 +71,7 @@ interface OpenOffer {
 function openOffer(tables: TableReader, entryId: number): OpenOffer | undefined {
   const offer = tables.get(offerTable, [entryId]);
   if (offer === undefined || tables.get(usersTable, [offer.receiverId]) === undefined) return undefined;
+  if (!isEnabledPerson(tables, offer.userId)) return undefined;
   const found = findFor(tables, { userId: offer.userId, folderId: 0 }, "purge", entryId);
   return found?.isInTrash === false && found.ownerId === offer.ownerId
     ? { offer: { ...offer, entryId }, found }

@@ -68,7 +68,7 @@ test("line 5: a transfer waits for consent, and keeps ids, versions and shares",
   expect(offersOf(bob)).toEqual([]);
 });
 
-test("line 5: a link follows a transfer and a removal, sleeps with its present owner, and can be ended", () => {
+test("line 5: a new owner can take over a link, which then pauses with their account, and can be ended", () => {
   const settings = { isUploadOnly: false, passwordHash: "", expiresAtMs: 0, visitorsMax: 0, uploadBytesMax: 0 };
   const tokens = { tokenSha256: world.token(), sealedToken: Uint8Array.of(1) };
   const link = { kind: "createLink", userId: ann, entryId: innerId, ...settings, ...tokens } as const;
@@ -79,13 +79,24 @@ test("line 5: a link follows a transfer and a removal, sleeps with its present o
     return found && stateOf(world.tables, found, world.atMs);
   };
   giveTrips();
+  const takeOver = (userId: number) => ({ kind: "takeOverLink", userId, linkId }) as const;
   expect([
+    stateAfter(takeOver(bob)),
     stateAfter({ kind: "changeUser", userId: ann, isDisabled: true }),
     stateAfter({ kind: "endAccountShares", accountId: ann }),
     stateAfter({ kind: "changeUser", userId: bob, isDisabled: true }),
     stateAfter({ kind: "removeUser", userId: bob, heirId: cy }),
+    stateAfter(takeOver(cy)),
     stateAfter({ kind: "endAccountShares", accountId: cy }),
-  ]).toEqual([LinkState.ACTIVE, LinkState.ACTIVE, LinkState.OWNER_DISABLED, LinkState.ACTIVE, undefined]);
+  ]).toEqual([
+    LinkState.ACTIVE,
+    LinkState.ACTIVE,
+    LinkState.ACTIVE,
+    LinkState.OWNER_DISABLED,
+    LinkState.CREATOR_LOST_ACCESS,
+    LinkState.ACTIVE,
+    undefined,
+  ]);
 });
 
 test("it waits for its owner's copy, and an upload under way arrives at the new owner's", () => {

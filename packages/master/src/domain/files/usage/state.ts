@@ -63,4 +63,4 @@ export function largeFilesSet(ownerId: number): OrderedSet {
 }
 
 /** The limits of whoever stores something. They decide which older versions may give way to it. */
-export type Writer = Pick<AccountPrincipal, "folderId" | "appPasswordId">;
+export type Writer = Pick<AccountPrincipal, "folderId" | "appPasswordId" | "mayLockObjects">;

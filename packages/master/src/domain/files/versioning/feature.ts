@@ -1,5 +1,6 @@
 import { aboutFiles, defineEvent, unannounced } from "../../kernel/feature.ts";
 import { entryName } from "../entries/lookup.ts";
+import { ownersNotified } from "../notifications/notify.ts";
 import {
   evolveFileHidden,
   evolveFileRevealed,
@@ -16,6 +17,7 @@ export const versioningFeature = [
     since: "objects",
     evolve: evolveVersioningSet,
     describe: ({ entryId }, tables) => `Versioning or Object Lock of ${entryName(tables, entryId)} changed`,
+    changes: ({ entryId, hasObjectLock }, tables) => (hasObjectLock === true ? ownersNotified(tables, entryId) : []),
   }),
   defineEvent("versionLockSet", {
     ...aboutFiles,

@@ -11,7 +11,7 @@ import { refuse, type Refused } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { sourceIdOf } from "../copy/step.ts";
 import { entryKind } from "../entries/entry-record.ts";
-import { lineageOf } from "../entries/lookup.ts";
+import { lineageOf, wayBack } from "../entries/lookup.ts";
 import { entryTable } from "../entries/state.ts";
 import { readVersion } from "../entries/versions.ts";
 import { legalHoldEndMs, protectionEndOf } from "./protection.ts";
@@ -51,9 +51,13 @@ export function sparingProtected(tables: TableReader, step: Decision, atMs: numb
 }
 
 function threatOf(tables: TableReader, event: DomainEvent, atMs: number): Refused | undefined {
-  if (event.kind === "entryTrashed" || event.kind === "entryTransferred")
-    return checkLeaving(tables, event.entryId, atMs);
-  if (event.kind === "entryMoved") return checkLeaving(tables, event.entryId, atMs) ?? checkArriving(tables, event);
+  if (event.kind === "entryTrashed") return checkLeaving(tables, event.entryId, atMs);
+  if (event.kind === "entryMoved" || event.kind === "entryTransferred")
+    return checkLeaving(tables, event.entryId, atMs) ?? checkArriving(tables, event);
+  if (event.kind === "entryRestored") {
+    const entry = tables.get(entryTable, [event.entryId]);
+    return entry && checkArriving(tables, { ...event, sourceParentId: wayBack(tables, entry).folderId });
+  }
   // A move to another owner copies first. It is refused now, so that nobody waits for it.
   if (event.kind === "copyAdvanced" && event.trashesSource === true)
     return checkLeaving(tables, sourceIdOf(event), atMs);
@@ -71,11 +75,14 @@ function checkLeaving(tables: TableReader, entryId: number, atMs: number): Refus
   return refuse("denied", `${what} ${lockText(endMs)}, so "${entry.name}" can't be deleted, moved or renamed.`);
 }
 
-/** One command can't give a retention to all files of a folder. */
-function checkArriving(tables: TableReader, move: EventOf<"entryMoved">): Refused | undefined {
+/** One command can't give a retention to all files of a folder, and a bucket would bring its own settings with it. */
+function checkArriving(
+  tables: TableReader,
+  move: Pick<EventOf<"entryMoved">, "entryId" | "sourceParentId" | "targetParentId">,
+): Refused | undefined {
   const target = versioningIn(tables, move.targetParentId);
-  if (target?.defaultMode === undefined || (tables.get(entryTable, [move.entryId])?.childCount ?? 0) === 0)
-    return undefined;
+  const { childCount = 0, hasVersioning = false } = tables.get(entryTable, [move.entryId]) ?? {};
+  if (target?.defaultMode === undefined || (childCount === 0 && !hasVersioning)) return undefined;
   if (versioningIn(tables, move.sourceParentId)?.entryId === target.entryId) return undefined;
   return refuse(
     "denied",

@@ -3,6 +3,7 @@
  * protected children. The first of each set is the entry's `protectedUntilMs`, so one row answers for a whole tree.
  */
 import { concatBytes, must } from "@holdfast/base";
+import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import {
   orderedFamily,
   orderedInsert,
@@ -10,11 +11,12 @@ import {
   orderedRemove,
   type OrderedSet,
 } from "../../store/ordered-index.ts";
-import type { Tables } from "../../store/tables.ts";
+import type { TableReader, Tables } from "../../store/tables.ts";
 import { idAtEnd, idKey } from "../../store/time-key.ts";
 import type { ObjectLock } from "../entries/entry-record.ts";
 import { entryTable } from "../entries/state.ts";
-import type { Versioning } from "./state.ts";
+import { readVersion } from "../entries/versions.ts";
+import { defaultDaysOf, type Versioning } from "./state.ts";
 
 /** The end of a legal hold: later than any retention. */
 export const legalHoldEndMs = 2 ** 52;
@@ -25,11 +27,10 @@ export function protectionEndOf({ hasLegalHold, retainUntilMs }: ObjectLock): nu
   return hasLegalHold === true ? legalHoldEndMs : retainUntilMs;
 }
 
-/** The retention that a bucket gives to what comes into it now. A year has 365.25 days. */
+/** The retention that a bucket gives to what comes into it now. */
 export function defaultRetention(versioning: Versioning | undefined, atMs: number): ObjectLock {
-  const { defaultMode: retentionMode, defaultDays = 0, defaultYears = 0 } = versioning ?? {};
-  if (retentionMode === undefined) return {};
-  return { retentionMode, retainUntilMs: atMs + (defaultDays + 365.25 * defaultYears) * dayMs };
+  if (versioning?.defaultMode === undefined) return {};
+  return { retentionMode: versioning.defaultMode, retainUntilMs: atMs + defaultDaysOf(versioning) * dayMs };
 }
 
 /** A version of a file, or a child of a folder, whose protection has another end. Undefined = none. */
@@ -65,4 +66,15 @@ export function forgetProtection(tables: Tables, entryId: number, version: Objec
 
 function keyOf(endMs: number, id: number): Uint8Array {
   return concatBytes([idKey(legalHoldEndMs - endMs), idKey(id)]);
+}
+
+/** Whether an event that is about to be applied locks a version on request, or makes its lock last longer. */
+export function isLocking(
+  tables: TableReader,
+  event: DomainEvent,
+): event is EventOf<"versionCommitted" | "versionLockSet"> {
+  if (event.kind === "versionCommitted") return protectionEndOf(event) !== undefined;
+  if (event.kind !== "versionLockSet") return false;
+  const { hasLegalHold, retainUntilMs = 0 } = readVersion(tables, event.versionId) ?? {};
+  return (event.hasLegalHold === true && hasLegalHold !== true) || (event.retainUntilMs ?? 0) > retainUntilMs;
 }

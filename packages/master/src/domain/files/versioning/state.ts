@@ -1,10 +1,13 @@
-import { ByteWriter, concatBytes, decodeUtf8, encodeUtf8 } from "@holdfast/base";
+import { ByteWriter, concatBytes, decodeUtf8, encodeUtf8, must } from "@holdfast/base";
+import { readRetentionLimitDays } from "../../cluster/setup/retention-limit.ts";
+import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { readCounter } from "../../kernel/state.ts";
 import { idPart } from "../../store/key-codec.ts";
 import { orderedFamily, orderedPageAfter, type OrderedSet } from "../../store/ordered-index.ts";
-import { defineTable, type TableReader } from "../../store/tables.ts";
+import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
 import { later, optionalFlag, optionalText, optionalUint, record } from "../../store/value-codec.ts";
+import { ownerOf, resolveOwnerId } from "../entries/new-owners.ts";
 import { entryTable } from "../entries/state.ts";
 
 /** See `holdfast.model.v1.Versioning`. */
@@ -38,22 +41,60 @@ export function isVersioningUsed(tables: TableReader): boolean {
   return readCounter(tables, versioningCounter) > 0;
 }
 
+/** Versioning with the id of the folder that has it. */
+export type PlacedVersioning = Versioning & { readonly entryId: number };
+
 /**
- * The versioning that holds in a folder, with the id of the folder that has it: the nearest with Object Lock, which nothing
- * above can turn off, or else the outermost.
+ * The versioning that holds in a folder: that of the nearest folder with Object Lock, which nothing above can turn off, or
+ * else that of the outermost. Its default retention is the one in force: see `strictestDefault`.
  */
-export function versioningIn(
-  tables: TableReader,
-  folderId: number,
-): (Versioning & { readonly entryId: number }) | undefined {
+export function versioningIn(tables: TableReader, folderId: number): PlacedVersioning | undefined {
   if (!isVersioningUsed(tables)) return undefined;
-  let found: (Versioning & { readonly entryId: number }) | undefined;
-  for (let id = folderId; id !== 0 && found?.hasObjectLock !== true;) {
+  const all: PlacedVersioning[] = [];
+  for (let id = folderId; id !== 0;) {
     const folder = tables.get(entryTable, [id]);
-    if (folder?.hasVersioning === true) found = { ...tables.get(versioningTable, [id]), entryId: id };
+    if (folder?.hasVersioning === true) all.push({ ...tables.get(versioningTable, [id]), entryId: id });
     id = folder?.parentId ?? 0;
   }
-  return found;
+  const locked = all.find(({ hasObjectLock }) => hasObjectLock === true);
+  if (locked === undefined || !hasLevel(tables, featureLevels.isolation)) return locked ?? all.at(-1);
+  return { entryId: locked.entryId, hasObjectLock: true, ...strictestDefault(tables, all) };
+}
+
+/**
+ * The strictest mode and the longest time among the default retentions of nested buckets, up to the administrator's limit.
+ * A bucket that is passing to a new owner counts as if `forgetDefaultRetention` had reached it already.
+ */
+function strictestDefault(tables: TableReader, buckets: readonly PlacedVersioning[]): Versioning {
+  const isTransferred = (entryId: number) => {
+    const folder = must(tables.get(entryTable, [entryId]), "a bucket is there");
+    return resolveOwnerId(tables, folder.ownerId).ownerId !== ownerOf(tables, folder);
+  };
+  const defaults = buckets.filter(({ defaultMode, entryId }) => defaultMode !== undefined && !isTransferred(entryId));
+  const [longest] = defaults.toSorted((one, other) => defaultDaysOf(other) - defaultDaysOf(one));
+  if (longest === undefined) return {};
+  const defaultMode = defaults.some((one) => one.defaultMode === "COMPLIANCE") ? "COMPLIANCE" : "GOVERNANCE";
+  const limitDays = readRetentionLimitDays(tables);
+  const { defaultDays, defaultYears } = longest;
+  return defaultDaysOf(longest) > limitDays
+    ? { defaultMode, defaultDays: limitDays }
+    : { defaultMode, defaultDays, defaultYears };
+}
+
+/** The length of a default retention; 0 without one. A year has 365.25 days. */
+export function defaultDaysOf({ defaultDays = 0, defaultYears = 0 }: Versioning): number {
+  return defaultDays + 365.25 * defaultYears;
+}
+
+/** Whether two folders have the same default retention, or both none. */
+export function haveSameDefault(one: Versioning, other: Versioning): boolean {
+  return one.defaultMode === other.defaultMode && defaultDaysOf(one) === defaultDaysOf(other);
+}
+
+/** Removes the default retention of a bucket that is transferred, because its new owner has not agreed to it. */
+export function forgetDefaultRetention(tables: Tables, entryId: number): void {
+  if (tables.get(versioningTable, [entryId])?.defaultMode !== undefined && hasLevel(tables, featureLevels.isolation))
+    tables.set(versioningTable, [entryId], { hasObjectLock: true });
 }
 
 /** Whether every write in a folder makes a version that stays. */

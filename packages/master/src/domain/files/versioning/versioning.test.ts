@@ -23,6 +23,7 @@ let bucketId: number;
 
 function start(): void {
   world = new DomainWorld();
+  world.writer = { folderId: 0, mayLockObjects: true };
   ({ rootId } = world.user());
   world.user("bob@example.org");
   bucketId = world.must({ kind: "createBucket", userId, bucket }).entryId;
@@ -158,9 +159,9 @@ test("versions that come another way are never pushed out, thinned or evicted, a
 describe("a bucket in a bucket", () => {
   const inner = { userId, bucket: "inner" };
   const asInner = (command: DomainCommand) => {
-    world.writer = { folderId: bucketId };
+    world.writer = { ...world.writer, folderId: bucketId };
     world.must(command);
-    world.writer = { folderId: 0 };
+    world.writer = { ...world.writer, folderId: 0 };
   };
   beforeEach(() => asInner({ kind: "createBucket", ...inner, hasObjectLock: true }));
 

@@ -12,6 +12,7 @@ import {
   defineQuery,
   unannounced,
   type Resource,
+  type QueryContext,
 } from "../../kernel/feature.ts";
 import { invalid, notFound, refuse } from "../../kernel/refusals.ts";
 import { firstVisitorWriterId, ownAccount, purgingAccount } from "../../kernel/resources.ts";
@@ -21,13 +22,21 @@ import type { TableReader } from "../../store/tables.ts";
 import { contentOf } from "../content/content.ts";
 import { holdForVersion, releaseForVersions } from "../content/holders.ts";
 import { isLost } from "../content/lost.ts";
-import { aliveEntry, anyEntry, idOrPath } from "../entries/access.ts";
+import { aliveEntry, anyEntry, idOrPath, mayReadHistory, ownView } from "../entries/access.ts";
 import { decideContent, type ContentContext } from "../entries/decide-commit.ts";
 import { versionPurged } from "../entries/decide-purge.ts";
 import { entryKind, type EntryRecord } from "../entries/entry-record.ts";
 import { locateFolder } from "../entries/locate.ts";
 import { entryName } from "../entries/lookup.ts";
-import { countedOlder, modificationTimeOf, readVersion, versionsOf, type Version } from "../entries/versions.ts";
+import type { SeenEntry } from "../entries/shown.ts";
+import {
+  countedOlder,
+  modificationTimeOf,
+  readVersion,
+  versionsOf,
+  type Version,
+  versionWithId,
+} from "../entries/versions.ts";
 import { noteSave } from "../recent/feature.ts";
 import { evolveVersionsIndexed } from "./eviction-index.ts";
 import { decideContinueEviction, evictingKey, evictingSet } from "./eviction.ts";
@@ -110,11 +119,13 @@ function decidePurgeVersion({ entry, version }: FileVersion): DecideResult {
   return ok({ events: [versionPurged(version)], outcome: { entryId: version.entryId } });
 }
 
-/** A file's versions, newest first. */
-function listVersions(tables: TableReader, entry: EntryRecord, nowMs: number): ListVersionsResponse {
+/** A file's versions, newest first. A viewer gets only the current one. */
+function listVersions(tables: TableReader, { found, view, nowMs }: QueryContext & SeenEntry): ListVersionsResponse {
+  const { entry } = found;
   if (entry.kind !== entryKind.file)
     throw new HoldfastError("invalidArgument", "A folder has no versions; its files do.");
-  const all = [...versionsOf(tables, entry)];
+  const hasHistory = mayReadHistory(view.principal, found);
+  const all = hasHistory ? [...versionsOf(tables, entry)] : [versionWithId(tables, entry.versionId)];
   const counted = new Set(countedOlder(all));
   const versions = all.toReversed().map((version) => ({
     ...version,
@@ -127,7 +138,7 @@ function listVersions(tables: TableReader, entry: EntryRecord, nowMs: number): L
     isVersioned: version.listedAs === undefined ? undefined : true,
     isCurrent: version.versionId === entry.versionId,
     isShared: version.versionId !== entry.versionId && !counted.has(version),
-    originVersionId: version.contentId === version.versionId ? undefined : version.contentId,
+    originVersionId: !hasHistory || version.contentId === version.versionId ? undefined : version.contentId,
   }));
   return messageOf(ListVersionsResponseSchema, { versions });
 }
@@ -228,8 +239,8 @@ export const versionsFeature = [
   }),
 
   defineQuery("listVersions", {
-    access: ({ entryId }) => ({ found: anyEntry("read", idOrPath(entryId)) }),
-    answer: (tables, _request, { found, nowMs }) => listVersions(tables, found.entry, nowMs),
+    access: ({ entryId }) => ({ found: anyEntry("read", idOrPath(entryId)), view: ownView }),
+    answer: (tables, _request, context) => listVersions(tables, context),
     files: ({ versions }) => versions,
   }),
 

@@ -19,6 +19,7 @@ import { userName, usersTable } from "../../kernel/users.ts";
 import { orderedCount, orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { earliestTimeMs, idAtEnd, restOfTimeKey } from "../../store/time-key.ts";
+import { requireReadable } from "../content/layout.ts";
 import { ownView } from "../entries/access.ts";
 import { decideSaveChecksums, evolveVersionChecksummed } from "../entries/checksums.ts";
 import { linkTable } from "../links/state.ts";
@@ -131,7 +132,14 @@ export const zipFeature = [
     describe: () => "Checksum of a file found out",
   }),
 
-  defineQuery("getTree", { access: () => ({ view: ownView }), answer: getTree, files: ({ entries }) => entries }),
+  defineQuery("getTree", {
+    access: () => ({ view: ownView }),
+    *answer(tables, request, context) {
+      yield* requireReadable(tables, request.versionIds, context.view);
+      return yield* getTree(tables, request, context);
+    },
+    files: ({ entries }) => entries,
+  }),
   defineQuery("getArchive", {
     access: ({ archiveId }) => ({ archive: ownArchive(archiveId) }),
     answer: (_tables, _request, { archive, nowMs }) => {

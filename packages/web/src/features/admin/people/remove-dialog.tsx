@@ -81,7 +81,10 @@ export function RemoveDialog({ person }: { readonly person: Person }): ReactNode
             </span>
           </label>
         )}
-        <AccountShares person={person} keeping="They go on working, under the new owner." />
+        <AccountShares
+          person={person}
+          keeping="Shares keep working. The links that this person created stop until the new owner takes them over."
+        />
         <Problem text={problemOf(error)} />
       </form>
     </Modal>

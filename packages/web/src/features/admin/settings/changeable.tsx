@@ -1,4 +1,5 @@
 /** The settings that are kept in the log, and so can be changed while the cluster runs. */
+import { retentionDaysMax } from "@holdfast/base";
 import { useState, type ReactNode } from "react";
 import { formatDuration, formatItems, formatRate } from "../../../lib/format.ts";
 import { CommandForm, InlineForm } from "../actions/command-form.tsx";
@@ -154,6 +155,41 @@ export function TrashSetting({ days }: { readonly days: number | undefined }): R
             command={{ case: "setTrashRetention", value: { days: wanted } }}
             leavesReplicas
             done="The trash follows the new setting"
+          />
+        </InlineForm>
+      )}
+    </Setting>
+  );
+}
+
+export function RetentionLimitSetting({ days }: { readonly days: number }): ReactNode {
+  const [typed, setTyped] = useState<string>();
+  const text = typed ?? String(days);
+  const wanted = /^\s*\d+\s*$/.test(text) ? Number(text) : 0;
+  const isValid = wanted >= 1 && wanted <= retentionDaysMax;
+  return (
+    <Setting
+      title="Object Lock"
+      text="Nobody can delete a locked file before its retention ends, so it uses space for at least that long."
+    >
+      <div className={styles["fields"]}>
+        <NumberField
+          label="Maximum retention in days"
+          text={text}
+          hint={isValid ? "Existing locks keep their dates." : `Enter a whole number from 1 to ${retentionDaysMax}.`}
+          isValid={isValid}
+          onChange={setTyped}
+        />
+      </div>
+      {isValid && wanted !== days && (
+        <InlineForm value={() => setTyped(undefined)}>
+          <CommandForm
+            title="Object Lock"
+            text={`New locks, extensions and default retentions can last for at most ${formatItems(wanted, "day")}.`}
+            verb="Save"
+            command={{ case: "setRetentionLimit", value: { days: wanted } }}
+            leavesReplicas
+            done="The maximum retention was changed"
           />
         </InlineForm>
       )}

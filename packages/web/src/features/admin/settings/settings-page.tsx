@@ -15,7 +15,7 @@ import { ActionForm, AdminSheet } from "../parts/admin-sheet.tsx";
 import pages from "../parts/pages.module.css";
 import { notKnown, Properties, type Property } from "../parts/properties.tsx";
 import { useAdmin } from "../use-admin.ts";
-import { ReplicationSetting, TrashSetting, TuningSetting } from "./changeable.tsx";
+import { ReplicationSetting, TrashSetting, TuningSetting, RetentionLimitSetting } from "./changeable.tsx";
 import { Setting } from "./setting.tsx";
 import styles from "./settings.module.css";
 
@@ -32,6 +32,7 @@ export function SettingsPage(): ReactNode {
         <TuningSetting tuning={fleet.tuning} preset={fleet.presetTuning} />
       )}
       {fleet !== undefined && <TrashSetting days={fleet.trashDays} />}
+      {fleet !== undefined && <RetentionLimitSetting days={fleet.retentionLimitDays} />}
       <Setting
         title="Backups"
         text={

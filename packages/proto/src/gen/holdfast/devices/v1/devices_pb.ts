@@ -10,7 +10,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/devices/v1/devices.proto.
  */
 export const file_holdfast_devices_v1_devices: GenFile = /*@__PURE__*/
-  fileDesc("CiFob2xkZmFzdC9kZXZpY2VzL3YxL2RldmljZXMucHJvdG8SE2hvbGRmYXN0LmRldmljZXMudjEiGgoYR2V0RGV2aWNlU2V0dGluZ3NSZXF1ZXN0IlUKGUdldERldmljZVNldHRpbmdzUmVzcG9uc2USDwoHYWRkcmVzcxgBIAEoCRISCgpsb2dpbl9uYW1lGAIgASgJEhMKC3MzX2VuZHBvaW50GAMgASgJIkQKFENvbm5lY3REZXZpY2VSZXF1ZXN0EgwKBG5hbWUYASABKAkSHgoWbWF5X2RlbGV0ZV9wZXJtYW5lbnRseRgCIAEoCCI3ChVDb25uZWN0RGV2aWNlUmVzcG9uc2USEAoIcGFzc3dvcmQYASABKAkSDAoEbmFtZRgCIAEoCSKZAQoSQ3JlYXRlUzNLZXlSZXF1ZXN0EgwKBG5hbWUYASABKAkSFAoMaXNfcmVhZF9vbmx5GAIgASgIEhEKCWZvbGRlcl9pZBgDIAEoBBITCgtsaWZldGltZV9tcxgEIAEoBBIeChZtYXlfZGVsZXRlX3Blcm1hbmVudGx5GAUgASgIEhcKD21heV9udW1iZXJfbmFtZRgGIAEoCCJqChNDcmVhdGVTM0tleVJlc3BvbnNlEhUKDWFjY2Vzc19rZXlfaWQYASABKAkSGQoRc2VjcmV0X2FjY2Vzc19rZXkYAiABKAkSDAoEbmFtZRgDIAEoCRITCgtzM19lbmRwb2ludBgEIAEoCSIqChdHZXREZXZpY2VSZXF1ZXN0UmVxdWVzdBIPCgdyZXF1ZXN0GAEgASgJImEKGEdldERldmljZVJlcXVlc3RSZXNwb25zZRIMCgRuYW1lGAEgASgJEgoKAmlwGAIgASgJEhQKDGlzX2Vsc2V3aGVyZRgDIAEoCBIVCg1zdGFydGVkX2F0X21zGAQgASgEIkcKFEFwcHJvdmVEZXZpY2VSZXF1ZXN0Eg8KB3JlcXVlc3QYASABKAkSHgoWbWF5X2RlbGV0ZV9wZXJtYW5lbnRseRgCIAEoCCIlChVBcHByb3ZlRGV2aWNlUmVzcG9uc2USDAoEbmFtZRgBIAEoCSInChREZWNsaW5lRGV2aWNlUmVxdWVzdBIPCgdyZXF1ZXN0GAEgASgJIhcKFURlY2xpbmVEZXZpY2VSZXNwb25zZTKOBQoNRGV2aWNlU2VydmljZRJyChFHZXREZXZpY2VTZXR0aW5ncxItLmhvbGRmYXN0LmRldmljZXMudjEuR2V0RGV2aWNlU2V0dGluZ3NSZXF1ZXN0Gi4uaG9sZGZhc3QuZGV2aWNlcy52MS5HZXREZXZpY2VTZXR0aW5nc1Jlc3BvbnNlEmYKDUNvbm5lY3REZXZpY2USKS5ob2xkZmFzdC5kZXZpY2VzLnYxLkNvbm5lY3REZXZpY2VSZXF1ZXN0GiouaG9sZGZhc3QuZGV2aWNlcy52MS5Db25uZWN0RGV2aWNlUmVzcG9uc2USYAoLQ3JlYXRlUzNLZXkSJy5ob2xkZmFzdC5kZXZpY2VzLnYxLkNyZWF0ZVMzS2V5UmVxdWVzdBooLmhvbGRmYXN0LmRldmljZXMudjEuQ3JlYXRlUzNLZXlSZXNwb25zZRJvChBHZXREZXZpY2VSZXF1ZXN0EiwuaG9sZGZhc3QuZGV2aWNlcy52MS5HZXREZXZpY2VSZXF1ZXN0UmVxdWVzdBotLmhvbGRmYXN0LmRldmljZXMudjEuR2V0RGV2aWNlUmVxdWVzdFJlc3BvbnNlEmYKDUFwcHJvdmVEZXZpY2USKS5ob2xkZmFzdC5kZXZpY2VzLnYxLkFwcHJvdmVEZXZpY2VSZXF1ZXN0GiouaG9sZGZhc3QuZGV2aWNlcy52MS5BcHByb3ZlRGV2aWNlUmVzcG9uc2USZgoNRGVjbGluZURldmljZRIpLmhvbGRmYXN0LmRldmljZXMudjEuRGVjbGluZURldmljZVJlcXVlc3QaKi5ob2xkZmFzdC5kZXZpY2VzLnYxLkRlY2xpbmVEZXZpY2VSZXNwb25zZWIGcHJvdG8z");
+  fileDesc("CiFob2xkZmFzdC9kZXZpY2VzL3YxL2RldmljZXMucHJvdG8SE2hvbGRmYXN0LmRldmljZXMudjEiGgoYR2V0RGV2aWNlU2V0dGluZ3NSZXF1ZXN0IlUKGUdldERldmljZVNldHRpbmdzUmVzcG9uc2USDwoHYWRkcmVzcxgBIAEoCRISCgpsb2dpbl9uYW1lGAIgASgJEhMKC3MzX2VuZHBvaW50GAMgASgJIkQKFENvbm5lY3REZXZpY2VSZXF1ZXN0EgwKBG5hbWUYASABKAkSHgoWbWF5X2RlbGV0ZV9wZXJtYW5lbnRseRgCIAEoCCI3ChVDb25uZWN0RGV2aWNlUmVzcG9uc2USEAoIcGFzc3dvcmQYASABKAkSDAoEbmFtZRgCIAEoCSKzAQoSQ3JlYXRlUzNLZXlSZXF1ZXN0EgwKBG5hbWUYASABKAkSFAoMaXNfcmVhZF9vbmx5GAIgASgIEhEKCWZvbGRlcl9pZBgDIAEoBBITCgtsaWZldGltZV9tcxgEIAEoBBIeChZtYXlfZGVsZXRlX3Blcm1hbmVudGx5GAUgASgIEhcKD21heV9udW1iZXJfbmFtZRgGIAEoCBIYChBtYXlfbG9ja19vYmplY3RzGAcgASgIImoKE0NyZWF0ZVMzS2V5UmVzcG9uc2USFQoNYWNjZXNzX2tleV9pZBgBIAEoCRIZChFzZWNyZXRfYWNjZXNzX2tleRgCIAEoCRIMCgRuYW1lGAMgASgJEhMKC3MzX2VuZHBvaW50GAQgASgJIpcBChdFbmFibGVPYmplY3RMb2NrUmVxdWVzdBISCgpyZXF1ZXN0X2lkGAEgASgJEhAKCGVudHJ5X2lkGAIgASgEEhkKDGRlZmF1bHRfbW9kZRgDIAEoCUgAiAEBEhkKDGRlZmF1bHRfZGF5cxgEIAEoDUgBiAEBQg8KDV9kZWZhdWx0X21vZGVCDwoNX2RlZmF1bHRfZGF5cyIaChhFbmFibGVPYmplY3RMb2NrUmVzcG9uc2UiKgoXR2V0RGV2aWNlUmVxdWVzdFJlcXVlc3QSDwoHcmVxdWVzdBgBIAEoCSJhChhHZXREZXZpY2VSZXF1ZXN0UmVzcG9uc2USDAoEbmFtZRgBIAEoCRIKCgJpcBgCIAEoCRIUCgxpc19lbHNld2hlcmUYAyABKAgSFQoNc3RhcnRlZF9hdF9tcxgEIAEoBCJHChRBcHByb3ZlRGV2aWNlUmVxdWVzdBIPCgdyZXF1ZXN0GAEgASgJEh4KFm1heV9kZWxldGVfcGVybWFuZW50bHkYAiABKAgiJQoVQXBwcm92ZURldmljZVJlc3BvbnNlEgwKBG5hbWUYASABKAkiJwoURGVjbGluZURldmljZVJlcXVlc3QSDwoHcmVxdWVzdBgBIAEoCSIXChVEZWNsaW5lRGV2aWNlUmVzcG9uc2Uy/wUKDURldmljZVNlcnZpY2UScgoRR2V0RGV2aWNlU2V0dGluZ3MSLS5ob2xkZmFzdC5kZXZpY2VzLnYxLkdldERldmljZVNldHRpbmdzUmVxdWVzdBouLmhvbGRmYXN0LmRldmljZXMudjEuR2V0RGV2aWNlU2V0dGluZ3NSZXNwb25zZRJmCg1Db25uZWN0RGV2aWNlEikuaG9sZGZhc3QuZGV2aWNlcy52MS5Db25uZWN0RGV2aWNlUmVxdWVzdBoqLmhvbGRmYXN0LmRldmljZXMudjEuQ29ubmVjdERldmljZVJlc3BvbnNlEmAKC0NyZWF0ZVMzS2V5EicuaG9sZGZhc3QuZGV2aWNlcy52MS5DcmVhdGVTM0tleVJlcXVlc3QaKC5ob2xkZmFzdC5kZXZpY2VzLnYxLkNyZWF0ZVMzS2V5UmVzcG9uc2USbwoQRW5hYmxlT2JqZWN0TG9jaxIsLmhvbGRmYXN0LmRldmljZXMudjEuRW5hYmxlT2JqZWN0TG9ja1JlcXVlc3QaLS5ob2xkZmFzdC5kZXZpY2VzLnYxLkVuYWJsZU9iamVjdExvY2tSZXNwb25zZRJvChBHZXREZXZpY2VSZXF1ZXN0EiwuaG9sZGZhc3QuZGV2aWNlcy52MS5HZXREZXZpY2VSZXF1ZXN0UmVxdWVzdBotLmhvbGRmYXN0LmRldmljZXMudjEuR2V0RGV2aWNlUmVxdWVzdFJlc3BvbnNlEmYKDUFwcHJvdmVEZXZpY2USKS5ob2xkZmFzdC5kZXZpY2VzLnYxLkFwcHJvdmVEZXZpY2VSZXF1ZXN0GiouaG9sZGZhc3QuZGV2aWNlcy52MS5BcHByb3ZlRGV2aWNlUmVzcG9uc2USZgoNRGVjbGluZURldmljZRIpLmhvbGRmYXN0LmRldmljZXMudjEuRGVjbGluZURldmljZVJlcXVlc3QaKi5ob2xkZmFzdC5kZXZpY2VzLnYxLkRlY2xpbmVEZXZpY2VSZXNwb25zZWIGcHJvdG8z");
 
 /**
  * @generated from message holdfast.devices.v1.GetDeviceSettingsRequest
@@ -147,6 +147,13 @@ export type CreateS3KeyRequest = Message<"holdfast.devices.v1.CreateS3KeyRequest
    * @generated from field: bool may_number_name = 6;
    */
   mayNumberName: boolean;
+
+  /**
+   * The key may turn on Object Lock in your buckets, set a default retention, and lock objects beyond that default.
+   *
+   * @generated from field: bool may_lock_objects = 7;
+   */
+  mayLockObjects: boolean;
 };
 
 /**
@@ -195,6 +202,55 @@ export const CreateS3KeyResponseSchema: GenMessage<CreateS3KeyResponse> = /*@__P
   messageDesc(file_holdfast_devices_v1_devices, 5);
 
 /**
+ * @generated from message holdfast.devices.v1.EnableObjectLockRequest
+ */
+export type EnableObjectLockRequest = Message<"holdfast.devices.v1.EnableObjectLockRequest"> & {
+  /**
+   * The same for all retries: 32 random hex digits or a UUID.
+   *
+   * @generated from field: string request_id = 1;
+   */
+  requestId: string;
+
+  /**
+   * @generated from field: uint64 entry_id = 2;
+   */
+  entryId: bigint;
+
+  /**
+   * "GOVERNANCE" or "COMPLIANCE"; absent = no default retention.
+   *
+   * @generated from field: optional string default_mode = 3;
+   */
+  defaultMode?: string | undefined;
+
+  /**
+   * @generated from field: optional uint32 default_days = 4;
+   */
+  defaultDays?: number | undefined;
+};
+
+/**
+ * Describes the message holdfast.devices.v1.EnableObjectLockRequest.
+ * Use `create(EnableObjectLockRequestSchema)` to create a new message.
+ */
+export const EnableObjectLockRequestSchema: GenMessage<EnableObjectLockRequest> = /*@__PURE__*/
+  messageDesc(file_holdfast_devices_v1_devices, 6);
+
+/**
+ * @generated from message holdfast.devices.v1.EnableObjectLockResponse
+ */
+export type EnableObjectLockResponse = Message<"holdfast.devices.v1.EnableObjectLockResponse"> & {
+};
+
+/**
+ * Describes the message holdfast.devices.v1.EnableObjectLockResponse.
+ * Use `create(EnableObjectLockResponseSchema)` to create a new message.
+ */
+export const EnableObjectLockResponseSchema: GenMessage<EnableObjectLockResponse> = /*@__PURE__*/
+  messageDesc(file_holdfast_devices_v1_devices, 7);
+
+/**
  * @generated from message holdfast.devices.v1.GetDeviceRequestRequest
  */
 export type GetDeviceRequestRequest = Message<"holdfast.devices.v1.GetDeviceRequestRequest"> & {
@@ -211,7 +267,7 @@ export type GetDeviceRequestRequest = Message<"holdfast.devices.v1.GetDeviceRequ
  * Use `create(GetDeviceRequestRequestSchema)` to create a new message.
  */
 export const GetDeviceRequestRequestSchema: GenMessage<GetDeviceRequestRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_devices_v1_devices, 6);
+  messageDesc(file_holdfast_devices_v1_devices, 8);
 
 /**
  * @generated from message holdfast.devices.v1.GetDeviceRequestResponse
@@ -251,7 +307,7 @@ export type GetDeviceRequestResponse = Message<"holdfast.devices.v1.GetDeviceReq
  * Use `create(GetDeviceRequestResponseSchema)` to create a new message.
  */
 export const GetDeviceRequestResponseSchema: GenMessage<GetDeviceRequestResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_devices_v1_devices, 7);
+  messageDesc(file_holdfast_devices_v1_devices, 9);
 
 /**
  * @generated from message holdfast.devices.v1.ApproveDeviceRequest
@@ -277,7 +333,7 @@ export type ApproveDeviceRequest = Message<"holdfast.devices.v1.ApproveDeviceReq
  * Use `create(ApproveDeviceRequestSchema)` to create a new message.
  */
 export const ApproveDeviceRequestSchema: GenMessage<ApproveDeviceRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_devices_v1_devices, 8);
+  messageDesc(file_holdfast_devices_v1_devices, 10);
 
 /**
  * @generated from message holdfast.devices.v1.ApproveDeviceResponse
@@ -296,7 +352,7 @@ export type ApproveDeviceResponse = Message<"holdfast.devices.v1.ApproveDeviceRe
  * Use `create(ApproveDeviceResponseSchema)` to create a new message.
  */
 export const ApproveDeviceResponseSchema: GenMessage<ApproveDeviceResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_devices_v1_devices, 9);
+  messageDesc(file_holdfast_devices_v1_devices, 11);
 
 /**
  * @generated from message holdfast.devices.v1.DeclineDeviceRequest
@@ -315,7 +371,7 @@ export type DeclineDeviceRequest = Message<"holdfast.devices.v1.DeclineDeviceReq
  * Use `create(DeclineDeviceRequestSchema)` to create a new message.
  */
 export const DeclineDeviceRequestSchema: GenMessage<DeclineDeviceRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_devices_v1_devices, 10);
+  messageDesc(file_holdfast_devices_v1_devices, 12);
 
 /**
  * @generated from message holdfast.devices.v1.DeclineDeviceResponse
@@ -328,7 +384,7 @@ export type DeclineDeviceResponse = Message<"holdfast.devices.v1.DeclineDeviceRe
  * Use `create(DeclineDeviceResponseSchema)` to create a new message.
  */
 export const DeclineDeviceResponseSchema: GenMessage<DeclineDeviceResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_devices_v1_devices, 11);
+  messageDesc(file_holdfast_devices_v1_devices, 13);
 
 /**
  * Gives phones, sync programs and file managers their app passwords (ADR 61). Not for app passwords.
@@ -366,6 +422,17 @@ export const DeviceService: GenService<{
     methodKind: "unary";
     input: typeof CreateS3KeyRequestSchema;
     output: typeof CreateS3KeyResponseSchema;
+  },
+  /**
+   * Turns on versioning and Object Lock for a folder permanently, and replaces its default retention. Only for its owner,
+   * who has entered their password within 10 minutes. Errors: notFound, denied, invalidArgument, precondition.
+   *
+   * @generated from rpc holdfast.devices.v1.DeviceService.EnableObjectLock
+   */
+  enableObjectLock: {
+    methodKind: "unary";
+    input: typeof EnableObjectLockRequestSchema;
+    output: typeof EnableObjectLockResponseSchema;
   },
   /**
    * Describes an app that waits for approval. Errors: notFound (the request is damaged, has expired or was answered).

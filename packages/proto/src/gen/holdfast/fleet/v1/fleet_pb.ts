@@ -12,7 +12,7 @@ import type { Message, UnknownEnum } from "@bufbuild/protobuf";
  * Describes the file holdfast/fleet/v1/fleet.proto.
  */
 export const file_holdfast_fleet_v1_fleet: GenFile = /*@__PURE__*/
-  fileDesc("Ch1ob2xkZmFzdC9mbGVldC92MS9mbGVldC5wcm90bxIRaG9sZGZhc3QuZmxlZXQudjEiswcKDEZsZWV0Q29tbWFuZBIyCgpkcmFpbl9ub2RlGAEgASgLMhwuaG9sZGZhc3QuZmxlZXQudjEuRHJhaW5Ob2RlSAASOAoNYWN0aXZhdGVfbm9kZRgCIAEoCzIfLmhvbGRmYXN0LmZsZWV0LnYxLkFjdGl2YXRlTm9kZUgAEkAKEXN0YXJ0X21haW50ZW5hbmNlGAMgASgLMiMuaG9sZGZhc3QuZmxlZXQudjEuU3RhcnRNYWludGVuYW5jZUgAEjAKCWZhaWxfbm9kZRgEIAEoCzIbLmhvbGRmYXN0LmZsZWV0LnYxLkZhaWxOb2RlSAASNAoLcmVtb3ZlX25vZGUYBSABKAsyHS5ob2xkZmFzdC5mbGVldC52MS5SZW1vdmVOb2RlSAASMgoKbGFiZWxfbm9kZRgGIAEoCzIcLmhvbGRmYXN0LmZsZWV0LnYxLkxhYmVsTm9kZUgAEjwKD3NldF9yZXBsaWNhdGlvbhgHIAEoCzIhLmhvbGRmYXN0LmZsZWV0LnYxLlNldFJlcGxpY2F0aW9uSAASPgoQc2V0X2hvdXNla2VlcGluZxgIIAEoCzIiLmhvbGRmYXN0LmZsZWV0LnYxLlNldEhvdXNla2VlcGluZ0gAEj0KEGlzc3VlX2pvaW5fdG9rZW4YCSABKAsyIS5ob2xkZmFzdC5mbGVldC52MS5Jc3N1ZUpvaW5Ub2tlbkgAEj8KEXJldm9rZV9qb2luX3Rva2VuGAogASgLMiIuaG9sZGZhc3QuZmxlZXQudjEuUmV2b2tlSm9pblRva2VuSAASNAoLc3RhcnRfZHJpbGwYCyABKAsyHS5ob2xkZmFzdC5mbGVldC52MS5TdGFydERyaWxsSAASMgoKc3RvcF9kcmlsbBgMIAEoCzIcLmhvbGRmYXN0LmZsZWV0LnYxLlN0b3BEcmlsbEgAEjAKCXNldF9yb2xlcxgNIAEoCzIbLmhvbGRmYXN0LmZsZWV0LnYxLlNldFJvbGVzSAASOgoOcmVtb3ZlX21hY2hpbmUYDiABKAsyIC5ob2xkZmFzdC5mbGVldC52MS5SZW1vdmVNYWNoaW5lSAASRAoTc2V0X3RyYXNoX3JldGVudGlvbhjeAiABKAsyJC5ob2xkZmFzdC5mbGVldC52MS5TZXRUcmFzaFJldGVudGlvbkgAEjAKCnNldF90dW5pbmcYwAIgASgLMhkuaG9sZGZhc3QuZmxlZXQudjEuVHVuaW5nSABCCQoHY29tbWFuZCJgCghTZXRSb2xlcxISCgptYWNoaW5lX2lkGAEgASgNEhMKBm1hc3RlchgCIAEoCEgAiAEBEhQKB2dhdGV3YXkYAyABKAhIAYgBAUIJCgdfbWFzdGVyQgoKCF9nYXRld2F5IjYKDVJlbW92ZU1hY2hpbmUSEgoKbWFjaGluZV9pZBgBIAEoDRIRCglpc19mb3JjZWQYAiABKAgiNwoMRmxlZXRPdXRjb21lEhUKDWpvaW5fdG9rZW5faWQYASABKA0SEAoIZHJpbGxfaWQYAiABKAQiLAoJRHJhaW5Ob2RlEg8KB25vZGVfaWQYASABKA0SDgoGcmVhc29uGAIgASgJIh8KDEFjdGl2YXRlTm9kZRIPCgdub2RlX2lkGAEgASgNIlsKEFN0YXJ0TWFpbnRlbmFuY2USDwoHbm9kZV9pZBgBIAEoDRITCgtkdXJhdGlvbl9tcxgCIAEoBBIOCgZyZWFzb24YAyABKAkSEQoJaXNfZm9yY2VkGAQgASgIIj4KCEZhaWxOb2RlEg8KB25vZGVfaWQYASABKA0SDgoGcmVhc29uGAIgASgJEhEKCWlzX2ZvcmNlZBgDIAEoCCIwCgpSZW1vdmVOb2RlEg8KB25vZGVfaWQYASABKA0SEQoJaXNfZm9yY2VkGAIgASgIIjgKCUxhYmVsTm9kZRIPCgdub2RlX2lkGAEgASgNEgwKBHpvbmUYAiABKAkSDAoEcmFjaxgDIAEoCSIlCg5TZXRSZXBsaWNhdGlvbhITCgtyZXBsaWNhdGlvbhgBIAEoDSIhChFTZXRUcmFzaFJldGVudGlvbhIMCgRkYXlzGAEgASgNIrkBCg9TZXRIb3VzZWtlZXBpbmcSHgoRaXNfYmFsYW5jZV9wYXVzZWQYASABKAhIAIgBARIdChBpc19yZXBhaXJfcGF1c2VkGAIgASgISAGIAQESIgoVaXNfbWFzc19sb3NzX2FjY2VwdGVkGAMgASgISAKIAQFCFAoSX2lzX2JhbGFuY2VfcGF1c2VkQhMKEV9pc19yZXBhaXJfcGF1c2VkQhgKFl9pc19tYXNzX2xvc3NfYWNjZXB0ZWQiZAoGVHVuaW5nEhcKD3JlcGFpcl9kZWxheV9tcxgBIAEoBBIfChdyZXBhaXJfYnl0ZXNfcGVyX3NlY29uZBgCIAEoBBIgChhiYWxhbmNlX2J5dGVzX3Blcl9zZWNvbmQYAyABKAQieAoOSXNzdWVKb2luVG9rZW4SFAoMdG9rZW5fc2hhMjU2GAEgASgMEhMKC2xpZmV0aW1lX21zGAIgASgEEg0KBWxhYmVsGAMgASgJEhgKEHJlcGxhY2VzX25vZGVfaWQYBCABKA0SEgoKZ2l2ZXNfa2V5cxgFIAEoCCI4Cg9SZXZva2VKb2luVG9rZW4SFQoNam9pbl90b2tlbl9pZBgBIAEoDRIOCgZpc19hbGwYAiABKAgicAoKU3RhcnREcmlsbBIPCgdub2RlX2lkGAEgASgNEioKBGtpbmQYAiABKA4yHC5ob2xkZmFzdC5mbGVldC52MS5EcmlsbEtpbmQSEwoLZHVyYXRpb25fbXMYAyABKAQSEAoIZGVsYXlfbXMYBCABKA0iLgoJU3RvcERyaWxsEhAKCGRyaWxsX2lkGAEgASgEEg8KB25vZGVfaWQYAiABKA0iogEKBURyaWxsEhAKCGRyaWxsX2lkGAEgASgEEg8KB25vZGVfaWQYAiABKA0SKgoEa2luZBgDIAEoDjIcLmhvbGRmYXN0LmZsZWV0LnYxLkRyaWxsS2luZBIVCg1zdGFydGVkX2F0X21zGAQgASgEEhIKCmVuZHNfYXRfbXMYBSABKAQSEAoIZGVsYXlfbXMYBiABKA0SDQoFYWN0b3IYByABKAkioAEKCUpvaW5Ub2tlbhIVCg1qb2luX3Rva2VuX2lkGAEgASgNEg0KBWxhYmVsGAIgASgJEhQKDGlzc3VlZF9hdF9tcxgDIAEoBBIVCg1leHBpcmVzX2F0X21zGAQgASgEEhcKD3VzZWRfYnlfbm9kZV9pZBgFIAEoDRINCgVhY3RvchgGIAEoCRIYChByZXBsYWNlc19ub2RlX2lkGAcgASgNIooCCghOb2RlVGFzaxIPCgdub2RlX2lkGAEgASgNEgwKBGtpbmQYAiABKAkSFQoNc3RhcnRlZF9hdF9tcxgDIAEoBBISCgplbmRzX2F0X21zGAQgASgEEhQKDGNvcGllc190b3RhbBgFIAEoBBITCgtjb3BpZXNfbGVmdBgGIAEoBBISCgpieXRlc19sZWZ0GAcgASgEEhQKDHJlbWFpbmluZ19tcxgIIAEoBBIXCg9ibG9ja2VkX3JlYXNvbnMYCSADKAkSDgoGcmVhc29uGAogASgJEhkKEWlzX3NhZmVfdG9fcmVtb3ZlGAsgASgIEhsKE3JlcGxhY2VkX2J5X25vZGVfaWQYDCABKA0ixQEKDUJhbGFuY2VTdGF0dXMSEQoJaXNfcGF1c2VkGAEgASgIEhUKDXBsYW5uZWRfbW92ZXMYAiABKAQSFAoMYWN0aXZlX21vdmVzGAMgASgEEhIKCmRvbmVfbW92ZXMYBCABKAQSGAoQYnl0ZXNfcGVyX3NlY29uZBgFIAEoBBIUCgxyZW1haW5pbmdfbXMYBiABKAQSGAoQc3ByZWFkX3Blcl9taWxsZRgHIAEoDRIWCg5zdG9wcGVkX3JlYXNvbhgIIAEoCSKXAQoOUHJlZGljdFJlcXVlc3QSMAoKbG9zdF9ub2RlcxgBIAEoCzIaLmhvbGRmYXN0LmZsZWV0LnYxLk5vZGVTZXRIABITCglsb3N0X3pvbmUYAiABKAlIABIyCgdjb21tYW5kGAMgASgLMh8uaG9sZGZhc3QuZmxlZXQudjEuRmxlZXRDb21tYW5kSABCCgoIcXVlc3Rpb24iGwoHTm9kZVNldBIQCghub2RlX2lkcxgBIAMoDSKZAgoPUHJlZGljdFJlc3BvbnNlEhIKCmZpbGVzX2xvc3QYASABKAQSGwoTZmlsZXNfbG9zdF9leGFtcGxlcxgCIAMoCRIdChVjaHVua3NfYnlfY29waWVzX2xlZnQYAyADKAQSFQoNYnl0ZXNfdG9fY29weRgEIAEoBBIRCglyZXBhaXJfbXMYBSABKAQSLwoFZmlsbHMYBiADKAsyIC5ob2xkZmFzdC5mbGVldC52MS5QcmVkaWN0ZWRGaWxsEhUKDWlzX3JlcGFpcmFibGUYByABKAgSEwoLaXNfd3JpdGFibGUYCCABKAgSDwoHcmVmdXNhbBgJIAEoCRIPCgdzdW1tYXJ5GAogASgJEg0KBWluZGV4GAsgASgEImIKDVByZWRpY3RlZEZpbGwSDwoHbm9kZV9pZBgBIAEoDRISCgp1c2VkX2J5dGVzGAIgASgEEhYKDmNhcGFjaXR5X2J5dGVzGAMgASgEEhQKC2FkZGVkX2J5dGVzGMACIAEoBCITChFHZXRXZWFrZXN0UmVxdWVzdCLTAQoSR2V0V2Vha2VzdFJlc3BvbnNlEioKBHBhaXIYASABKAsyHC5ob2xkZmFzdC5mbGVldC52MS5XZWFrUG9pbnQSKgoEem9uZRgCIAEoCzIcLmhvbGRmYXN0LmZsZWV0LnYxLldlYWtQb2ludBIqCgRub2RlGAMgASgLMhwuaG9sZGZhc3QuZmxlZXQudjEuV2Vha1BvaW50Eg0KBWluZGV4GAQgASgEEioKBGRpc2sYBSABKAsyHC5ob2xkZmFzdC5mbGVldC52MS5XZWFrUG9pbnQiawoJV2Vha1BvaW50EhAKCG5vZGVfaWRzGAEgAygNEgwKBHpvbmUYAiABKAkSEwoLY2h1bmtzX2xvc3QYAyABKAQSFQoNY2h1bmtzX2F0X29uZRgEIAEoBBISCgpmaWxlc19sb3N0GAUgASgEIhEKD0dldEZsZWV0UmVxdWVzdCKUBAoQR2V0RmxlZXRSZXNwb25zZRIqCgV0YXNrcxgBIAMoCzIbLmhvbGRmYXN0LmZsZWV0LnYxLk5vZGVUYXNrEjEKB2JhbGFuY2UYAiABKAsyIC5ob2xkZmFzdC5mbGVldC52MS5CYWxhbmNlU3RhdHVzEigKBmRyaWxscxgDIAMoCzIYLmhvbGRmYXN0LmZsZWV0LnYxLkRyaWxsEjEKC2pvaW5fdG9rZW5zGAQgAygLMhwuaG9sZGZhc3QuZmxlZXQudjEuSm9pblRva2VuEhgKEGlzX3JlcGFpcl9wYXVzZWQYBSABKAgSDgoGcHJlc2V0GAYgASgJEhkKEGlzX3ByZXNldF9jaG9zZW4YhAIgASgIEhgKD3JlcGFpcl9kZWxheV9tcxiFAiABKAQSGwoSdHJhc2hfcmV0ZW50aW9uX21zGIYCIAEoBBIYCgp0cmFzaF9kYXlzGN4CIAEoDUgAiAEBEioKBnR1bmluZxjAAiABKAsyGS5ob2xkZmFzdC5mbGVldC52MS5UdW5pbmcSMQoNcHJlc2V0X3R1bmluZxjBAiABKAsyGS5ob2xkZmFzdC5mbGVldC52MS5UdW5pbmcSGQoQc3VzcGVjdF9hZnRlcl9tcxjCAiABKAQSFgoNZGVhZF9hZnRlcl9tcxjDAiABKAQSDQoFaW5kZXgYByABKARCDQoLX3RyYXNoX2RheXMiSQoRR2V0SGlzdG9yeVJlcXVlc3QSEAoIYWZ0ZXJfbXMYASABKAQSEAoIcmFuZ2VfbXMYAiABKAQSEAoIbm9kZV9pZHMYAyADKA0ingEKEkdldEhpc3RvcnlSZXNwb25zZRITCgtpbnRlcnZhbF9tcxgBIAEoDRIxCgdzYW1wbGVzGAIgAygLMiAuaG9sZGZhc3QuZmxlZXQudjEuSGlzdG9yeVNhbXBsZRIOCgZub3dfbXMYAyABKAQSMAoGbmV3ZXN0GAQgASgLMiAuaG9sZGZhc3QuZmxlZXQudjEuSGlzdG9yeVNhbXBsZSKrBwoNSGlzdG9yeVNhbXBsZRINCgVhdF9tcxgBIAEoBBIWCg5jaHVua3NfaGVhbHRoeRgCIAEoBBIUCgxjaHVua3NfdW5kZXIYAyABKAQSEwoLY2h1bmtzX292ZXIYBCABKAQSFgoOY2h1bmtzX21pc3NpbmcYBSABKAQSFgoOcmVwYWlyX3dhaXRpbmcYBiABKAQSFQoNcmVwYWlyX2FjdGl2ZRgHIAEoBBIdChVjb3B5X2J5dGVzX3Blcl9zZWNvbmQYCCABKAQSEgoKbm9kZXNfbGl2ZRgJIAEoDRITCgtub2Rlc190b3RhbBgKIAEoDRISCgp1c2VkX2J5dGVzGAsgASgEEhYKDmNhcGFjaXR5X2J5dGVzGAwgASgEEhsKE2NvbW1hbmRzX3Blcl9zZWNvbmQYDSABKA0SLAoFbm9kZXMYDiADKAsyHS5ob2xkZmFzdC5mbGVldC52MS5Ob2RlU2FtcGxlEhUKDXdhaXRpbmdfYnl0ZXMYDyABKAQSDwoHZnJvbV9tcxgQIAEoBBIVCg1jb3VudGVkX2F0X21zGBEgASgEEhoKEmNodW5rc19ieV9yZXBsaWNhcxgSIAMoBBISCgpmaWxlX2NvdW50GBMgASgEEh8KF3JlcGFpcl9ieXRlc19wZXJfc2Vjb25kGBQgASgEEhkKEXJlcGFpcl9sZWZ0X2J5dGVzGBUgASgEEh0KFXJlYWRfYnl0ZXNfcGVyX3NlY29uZBgWIAEoBBIeChZ3cml0ZV9ieXRlc19wZXJfc2Vjb25kGBcgASgEEjMKEGxhdGVuY3lfdGVudGhfbXMYGCABKAsyGS5ob2xkZmFzdC5mbGVldC52MS5TcHJlYWQSMAoNYnVzeV9wZXJtaWxsZRgZIAEoCzIZLmhvbGRmYXN0LmZsZWV0LnYxLlNwcmVhZBIcCg9mYWlsZWRfcmVxdWVzdHMYGiABKARIAIgBARIRCglsZWFkZXJfaWQYGyABKA0SDAoEdGVybRgcIAEoBBIUCgxtYXN0ZXJzX2xpdmUYHSABKA0SFQoNbWFzdGVyc190b3RhbBgeIAEoDRIWCg5tYWNoaW5lc190b3RhbBgfIAEoDRIRCgltdXN0X3N0YXkYICADKAkSFQoNaGFzX2FsbF9ub2RlcxghIAEoCBIvCgxwOTlfdGVudGhfbXMYIiABKAsyGS5ob2xkZmFzdC5mbGVldC52MS5TcHJlYWRCEgoQX2ZhaWxlZF9yZXF1ZXN0cyI7CgZTcHJlYWQSDgoGbWVkaWFuGAEgASgNEg0KBXdvcnN0GAIgASgNEhIKCndvcnN0X25vZGUYAyABKAki2wIKCk5vZGVTYW1wbGUSDwoHbm9kZV9pZBgBIAEoDRISCgp1c2VkX2J5dGVzGAIgASgEEhMKC2NodW5rX2NvdW50GAMgASgEEh4KFndyaXRlX2J5dGVzX3Blcl9zZWNvbmQYBCABKAQSHQoVcmVhZF9ieXRlc19wZXJfc2Vjb25kGAUgASgEEhoKEndyaXRlX3A5NV90ZW50aF9tcxgGIAEoDRIZChFyZWFkX3A5NV90ZW50aF9tcxgHIAEoDRIQCghsaXZlbmVzcxgIIAEoDRIOCgZpbnRlbnQYCSABKA0SDAoEbmFtZRgKIAEoCRIaCg1idXN5X3Blcm1pbGxlGAsgASgNSACIAQESEwoLaXNfZmV0Y2hpbmcYDCABKAgSGQoMcDk5X3RlbnRoX21zGA0gASgNSAGIAQFCEAoOX2J1c3lfcGVybWlsbGVCDwoNX3A5OV90ZW50aF9tcyIpChVHZXRDaHVua0xlZGdlclJlcXVlc3QSEAoIY2h1bmtfaWQYASABKAQifgoWR2V0Q2h1bmtMZWRnZXJSZXNwb25zZRIvCgdlbnRyaWVzGAEgAygLMh4uaG9sZGZhc3QuZmxlZXQudjEuTGVkZ2VyRW50cnkSFwoPcGxhY2VkX25vZGVfaWRzGAIgAygNEhoKEmNvbmZpcm1lZF9ub2RlX2lkcxgDIAMoDSKSAQoLTGVkZ2VyRW50cnkSDQoFaW5kZXgYASABKAQSDQoFYXRfbXMYAiABKAQSDAoEa2luZBgDIAEoCRIPCgdub2RlX2lkGAQgASgNEg4KBnJlYXNvbhgFIAEoCRINCgVhY3RvchgGIAEoCRIZChFldmlkZW5jZV9ub2RlX2lkcxgHIAMoDRIMCgR0ZXJtGAggASgEIhgKFkxpc3RGaWxlc0F0Umlza1JlcXVlc3QiWQoXTGlzdEZpbGVzQXRSaXNrUmVzcG9uc2USLAoFZmlsZXMYASADKAsyHS5ob2xkZmFzdC5mbGVldC52MS5GaWxlQXRSaXNrEhAKCGhhc19tb3JlGAIgASgIIpQBCgpGaWxlQXRSaXNrEhIKCnZlcnNpb25faWQYASABKAQSDAoEcGF0aBgCIAEoCRITCgtvd25lcl9lbWFpbBgDIAEoCRISCgpzaXplX2J5dGVzGAQgASgEEhIKCmlzX2N1cnJlbnQYBSABKAgSEAoIY2h1bmtfaWQYBiABKAQSFQoNcmVwbGljYV9jb3VudBgHIAEoDSIuChlUcmFuc2ZlckxlYWRlcnNoaXBSZXF1ZXN0EhEKCW1hc3Rlcl9pZBgBIAEoDSIcChpUcmFuc2ZlckxlYWRlcnNoaXBSZXNwb25zZSIlChFTdGFydFNjcnViUmVxdWVzdBIQCghub2RlX2lkcxgBIAMoDSJEChJTdGFydFNjcnViUmVzcG9uc2USFQoNc3RhcnRlZF9jb3VudBgBIAEoDRIXCg91bnJlYWNoZWRfbm9kZXMYAiADKAkqgwEKCURyaWxsS2luZBIaChZEUklMTF9LSU5EX1VOU1BFQ0lGSUVEEAASEwoPRFJJTExfS0lORF9TVE9QEAESGAoURFJJTExfS0lORF9QQVJUSVRJT04QAhITCg9EUklMTF9LSU5EX1NMT1cQAxIWChJEUklMTF9LSU5EX0NPUlJVUFQQBDLBBAoRRmxlZXRRdWVyeVNlcnZpY2USUwoIR2V0RmxlZXQSIi5ob2xkZmFzdC5mbGVldC52MS5HZXRGbGVldFJlcXVlc3QaIy5ob2xkZmFzdC5mbGVldC52MS5HZXRGbGVldFJlc3BvbnNlElAKB1ByZWRpY3QSIS5ob2xkZmFzdC5mbGVldC52MS5QcmVkaWN0UmVxdWVzdBoiLmhvbGRmYXN0LmZsZWV0LnYxLlByZWRpY3RSZXNwb25zZRJZCgpHZXRXZWFrZXN0EiQuaG9sZGZhc3QuZmxlZXQudjEuR2V0V2Vha2VzdFJlcXVlc3QaJS5ob2xkZmFzdC5mbGVldC52MS5HZXRXZWFrZXN0UmVzcG9uc2USWQoKR2V0SGlzdG9yeRIkLmhvbGRmYXN0LmZsZWV0LnYxLkdldEhpc3RvcnlSZXF1ZXN0GiUuaG9sZGZhc3QuZmxlZXQudjEuR2V0SGlzdG9yeVJlc3BvbnNlEmUKDkdldENodW5rTGVkZ2VyEiguaG9sZGZhc3QuZmxlZXQudjEuR2V0Q2h1bmtMZWRnZXJSZXF1ZXN0GikuaG9sZGZhc3QuZmxlZXQudjEuR2V0Q2h1bmtMZWRnZXJSZXNwb25zZRJoCg9MaXN0RmlsZXNBdFJpc2sSKS5ob2xkZmFzdC5mbGVldC52MS5MaXN0RmlsZXNBdFJpc2tSZXF1ZXN0GiouaG9sZGZhc3QuZmxlZXQudjEuTGlzdEZpbGVzQXRSaXNrUmVzcG9uc2Uy4wEKE0ZsZWV0Q29udHJvbFNlcnZpY2UScQoSVHJhbnNmZXJMZWFkZXJzaGlwEiwuaG9sZGZhc3QuZmxlZXQudjEuVHJhbnNmZXJMZWFkZXJzaGlwUmVxdWVzdBotLmhvbGRmYXN0LmZsZWV0LnYxLlRyYW5zZmVyTGVhZGVyc2hpcFJlc3BvbnNlElkKClN0YXJ0U2NydWISJC5ob2xkZmFzdC5mbGVldC52MS5TdGFydFNjcnViUmVxdWVzdBolLmhvbGRmYXN0LmZsZWV0LnYxLlN0YXJ0U2NydWJSZXNwb25zZWIGcHJvdG8z");
+  fileDesc("Ch1ob2xkZmFzdC9mbGVldC92MS9mbGVldC5wcm90bxIRaG9sZGZhc3QuZmxlZXQudjEi+AcKDEZsZWV0Q29tbWFuZBIyCgpkcmFpbl9ub2RlGAEgASgLMhwuaG9sZGZhc3QuZmxlZXQudjEuRHJhaW5Ob2RlSAASOAoNYWN0aXZhdGVfbm9kZRgCIAEoCzIfLmhvbGRmYXN0LmZsZWV0LnYxLkFjdGl2YXRlTm9kZUgAEkAKEXN0YXJ0X21haW50ZW5hbmNlGAMgASgLMiMuaG9sZGZhc3QuZmxlZXQudjEuU3RhcnRNYWludGVuYW5jZUgAEjAKCWZhaWxfbm9kZRgEIAEoCzIbLmhvbGRmYXN0LmZsZWV0LnYxLkZhaWxOb2RlSAASNAoLcmVtb3ZlX25vZGUYBSABKAsyHS5ob2xkZmFzdC5mbGVldC52MS5SZW1vdmVOb2RlSAASMgoKbGFiZWxfbm9kZRgGIAEoCzIcLmhvbGRmYXN0LmZsZWV0LnYxLkxhYmVsTm9kZUgAEjwKD3NldF9yZXBsaWNhdGlvbhgHIAEoCzIhLmhvbGRmYXN0LmZsZWV0LnYxLlNldFJlcGxpY2F0aW9uSAASPgoQc2V0X2hvdXNla2VlcGluZxgIIAEoCzIiLmhvbGRmYXN0LmZsZWV0LnYxLlNldEhvdXNla2VlcGluZ0gAEj0KEGlzc3VlX2pvaW5fdG9rZW4YCSABKAsyIS5ob2xkZmFzdC5mbGVldC52MS5Jc3N1ZUpvaW5Ub2tlbkgAEj8KEXJldm9rZV9qb2luX3Rva2VuGAogASgLMiIuaG9sZGZhc3QuZmxlZXQudjEuUmV2b2tlSm9pblRva2VuSAASNAoLc3RhcnRfZHJpbGwYCyABKAsyHS5ob2xkZmFzdC5mbGVldC52MS5TdGFydERyaWxsSAASMgoKc3RvcF9kcmlsbBgMIAEoCzIcLmhvbGRmYXN0LmZsZWV0LnYxLlN0b3BEcmlsbEgAEjAKCXNldF9yb2xlcxgNIAEoCzIbLmhvbGRmYXN0LmZsZWV0LnYxLlNldFJvbGVzSAASOgoOcmVtb3ZlX21hY2hpbmUYDiABKAsyIC5ob2xkZmFzdC5mbGVldC52MS5SZW1vdmVNYWNoaW5lSAASRAoTc2V0X3RyYXNoX3JldGVudGlvbhjeAiABKAsyJC5ob2xkZmFzdC5mbGVldC52MS5TZXRUcmFzaFJldGVudGlvbkgAEjAKCnNldF90dW5pbmcYwAIgASgLMhkuaG9sZGZhc3QuZmxlZXQudjEuVHVuaW5nSAASQwoTc2V0X3JldGVudGlvbl9saW1pdBh4IAEoCzIkLmhvbGRmYXN0LmZsZWV0LnYxLlNldFJldGVudGlvbkxpbWl0SABCCQoHY29tbWFuZCJgCghTZXRSb2xlcxISCgptYWNoaW5lX2lkGAEgASgNEhMKBm1hc3RlchgCIAEoCEgAiAEBEhQKB2dhdGV3YXkYAyABKAhIAYgBAUIJCgdfbWFzdGVyQgoKCF9nYXRld2F5IjYKDVJlbW92ZU1hY2hpbmUSEgoKbWFjaGluZV9pZBgBIAEoDRIRCglpc19mb3JjZWQYAiABKAgiNwoMRmxlZXRPdXRjb21lEhUKDWpvaW5fdG9rZW5faWQYASABKA0SEAoIZHJpbGxfaWQYAiABKAQiLAoJRHJhaW5Ob2RlEg8KB25vZGVfaWQYASABKA0SDgoGcmVhc29uGAIgASgJIh8KDEFjdGl2YXRlTm9kZRIPCgdub2RlX2lkGAEgASgNIlsKEFN0YXJ0TWFpbnRlbmFuY2USDwoHbm9kZV9pZBgBIAEoDRITCgtkdXJhdGlvbl9tcxgCIAEoBBIOCgZyZWFzb24YAyABKAkSEQoJaXNfZm9yY2VkGAQgASgIIj4KCEZhaWxOb2RlEg8KB25vZGVfaWQYASABKA0SDgoGcmVhc29uGAIgASgJEhEKCWlzX2ZvcmNlZBgDIAEoCCIwCgpSZW1vdmVOb2RlEg8KB25vZGVfaWQYASABKA0SEQoJaXNfZm9yY2VkGAIgASgIIjgKCUxhYmVsTm9kZRIPCgdub2RlX2lkGAEgASgNEgwKBHpvbmUYAiABKAkSDAoEcmFjaxgDIAEoCSIlCg5TZXRSZXBsaWNhdGlvbhITCgtyZXBsaWNhdGlvbhgBIAEoDSIhChFTZXRUcmFzaFJldGVudGlvbhIMCgRkYXlzGAEgASgNIiEKEVNldFJldGVudGlvbkxpbWl0EgwKBGRheXMYASABKA0iuQEKD1NldEhvdXNla2VlcGluZxIeChFpc19iYWxhbmNlX3BhdXNlZBgBIAEoCEgAiAEBEh0KEGlzX3JlcGFpcl9wYXVzZWQYAiABKAhIAYgBARIiChVpc19tYXNzX2xvc3NfYWNjZXB0ZWQYAyABKAhIAogBAUIUChJfaXNfYmFsYW5jZV9wYXVzZWRCEwoRX2lzX3JlcGFpcl9wYXVzZWRCGAoWX2lzX21hc3NfbG9zc19hY2NlcHRlZCJkCgZUdW5pbmcSFwoPcmVwYWlyX2RlbGF5X21zGAEgASgEEh8KF3JlcGFpcl9ieXRlc19wZXJfc2Vjb25kGAIgASgEEiAKGGJhbGFuY2VfYnl0ZXNfcGVyX3NlY29uZBgDIAEoBCJ4Cg5Jc3N1ZUpvaW5Ub2tlbhIUCgx0b2tlbl9zaGEyNTYYASABKAwSEwoLbGlmZXRpbWVfbXMYAiABKAQSDQoFbGFiZWwYAyABKAkSGAoQcmVwbGFjZXNfbm9kZV9pZBgEIAEoDRISCgpnaXZlc19rZXlzGAUgASgIIjgKD1Jldm9rZUpvaW5Ub2tlbhIVCg1qb2luX3Rva2VuX2lkGAEgASgNEg4KBmlzX2FsbBgCIAEoCCJwCgpTdGFydERyaWxsEg8KB25vZGVfaWQYASABKA0SKgoEa2luZBgCIAEoDjIcLmhvbGRmYXN0LmZsZWV0LnYxLkRyaWxsS2luZBITCgtkdXJhdGlvbl9tcxgDIAEoBBIQCghkZWxheV9tcxgEIAEoDSIuCglTdG9wRHJpbGwSEAoIZHJpbGxfaWQYASABKAQSDwoHbm9kZV9pZBgCIAEoDSKiAQoFRHJpbGwSEAoIZHJpbGxfaWQYASABKAQSDwoHbm9kZV9pZBgCIAEoDRIqCgRraW5kGAMgASgOMhwuaG9sZGZhc3QuZmxlZXQudjEuRHJpbGxLaW5kEhUKDXN0YXJ0ZWRfYXRfbXMYBCABKAQSEgoKZW5kc19hdF9tcxgFIAEoBBIQCghkZWxheV9tcxgGIAEoDRINCgVhY3RvchgHIAEoCSKgAQoJSm9pblRva2VuEhUKDWpvaW5fdG9rZW5faWQYASABKA0SDQoFbGFiZWwYAiABKAkSFAoMaXNzdWVkX2F0X21zGAMgASgEEhUKDWV4cGlyZXNfYXRfbXMYBCABKAQSFwoPdXNlZF9ieV9ub2RlX2lkGAUgASgNEg0KBWFjdG9yGAYgASgJEhgKEHJlcGxhY2VzX25vZGVfaWQYByABKA0iigIKCE5vZGVUYXNrEg8KB25vZGVfaWQYASABKA0SDAoEa2luZBgCIAEoCRIVCg1zdGFydGVkX2F0X21zGAMgASgEEhIKCmVuZHNfYXRfbXMYBCABKAQSFAoMY29waWVzX3RvdGFsGAUgASgEEhMKC2NvcGllc19sZWZ0GAYgASgEEhIKCmJ5dGVzX2xlZnQYByABKAQSFAoMcmVtYWluaW5nX21zGAggASgEEhcKD2Jsb2NrZWRfcmVhc29ucxgJIAMoCRIOCgZyZWFzb24YCiABKAkSGQoRaXNfc2FmZV90b19yZW1vdmUYCyABKAgSGwoTcmVwbGFjZWRfYnlfbm9kZV9pZBgMIAEoDSLFAQoNQmFsYW5jZVN0YXR1cxIRCglpc19wYXVzZWQYASABKAgSFQoNcGxhbm5lZF9tb3ZlcxgCIAEoBBIUCgxhY3RpdmVfbW92ZXMYAyABKAQSEgoKZG9uZV9tb3ZlcxgEIAEoBBIYChBieXRlc19wZXJfc2Vjb25kGAUgASgEEhQKDHJlbWFpbmluZ19tcxgGIAEoBBIYChBzcHJlYWRfcGVyX21pbGxlGAcgASgNEhYKDnN0b3BwZWRfcmVhc29uGAggASgJIpcBCg5QcmVkaWN0UmVxdWVzdBIwCgpsb3N0X25vZGVzGAEgASgLMhouaG9sZGZhc3QuZmxlZXQudjEuTm9kZVNldEgAEhMKCWxvc3Rfem9uZRgCIAEoCUgAEjIKB2NvbW1hbmQYAyABKAsyHy5ob2xkZmFzdC5mbGVldC52MS5GbGVldENvbW1hbmRIAEIKCghxdWVzdGlvbiIbCgdOb2RlU2V0EhAKCG5vZGVfaWRzGAEgAygNIpkCCg9QcmVkaWN0UmVzcG9uc2USEgoKZmlsZXNfbG9zdBgBIAEoBBIbChNmaWxlc19sb3N0X2V4YW1wbGVzGAIgAygJEh0KFWNodW5rc19ieV9jb3BpZXNfbGVmdBgDIAMoBBIVCg1ieXRlc190b19jb3B5GAQgASgEEhEKCXJlcGFpcl9tcxgFIAEoBBIvCgVmaWxscxgGIAMoCzIgLmhvbGRmYXN0LmZsZWV0LnYxLlByZWRpY3RlZEZpbGwSFQoNaXNfcmVwYWlyYWJsZRgHIAEoCBITCgtpc193cml0YWJsZRgIIAEoCBIPCgdyZWZ1c2FsGAkgASgJEg8KB3N1bW1hcnkYCiABKAkSDQoFaW5kZXgYCyABKAQiYgoNUHJlZGljdGVkRmlsbBIPCgdub2RlX2lkGAEgASgNEhIKCnVzZWRfYnl0ZXMYAiABKAQSFgoOY2FwYWNpdHlfYnl0ZXMYAyABKAQSFAoLYWRkZWRfYnl0ZXMYwAIgASgEIhMKEUdldFdlYWtlc3RSZXF1ZXN0ItMBChJHZXRXZWFrZXN0UmVzcG9uc2USKgoEcGFpchgBIAEoCzIcLmhvbGRmYXN0LmZsZWV0LnYxLldlYWtQb2ludBIqCgR6b25lGAIgASgLMhwuaG9sZGZhc3QuZmxlZXQudjEuV2Vha1BvaW50EioKBG5vZGUYAyABKAsyHC5ob2xkZmFzdC5mbGVldC52MS5XZWFrUG9pbnQSDQoFaW5kZXgYBCABKAQSKgoEZGlzaxgFIAEoCzIcLmhvbGRmYXN0LmZsZWV0LnYxLldlYWtQb2ludCJrCglXZWFrUG9pbnQSEAoIbm9kZV9pZHMYASADKA0SDAoEem9uZRgCIAEoCRITCgtjaHVua3NfbG9zdBgDIAEoBBIVCg1jaHVua3NfYXRfb25lGAQgASgEEhIKCmZpbGVzX2xvc3QYBSABKAQiEQoPR2V0RmxlZXRSZXF1ZXN0IrIEChBHZXRGbGVldFJlc3BvbnNlEioKBXRhc2tzGAEgAygLMhsuaG9sZGZhc3QuZmxlZXQudjEuTm9kZVRhc2sSMQoHYmFsYW5jZRgCIAEoCzIgLmhvbGRmYXN0LmZsZWV0LnYxLkJhbGFuY2VTdGF0dXMSKAoGZHJpbGxzGAMgAygLMhguaG9sZGZhc3QuZmxlZXQudjEuRHJpbGwSMQoLam9pbl90b2tlbnMYBCADKAsyHC5ob2xkZmFzdC5mbGVldC52MS5Kb2luVG9rZW4SGAoQaXNfcmVwYWlyX3BhdXNlZBgFIAEoCBIOCgZwcmVzZXQYBiABKAkSGQoQaXNfcHJlc2V0X2Nob3NlbhiEAiABKAgSGAoPcmVwYWlyX2RlbGF5X21zGIUCIAEoBBIbChJ0cmFzaF9yZXRlbnRpb25fbXMYhgIgASgEEhgKCnRyYXNoX2RheXMY3gIgASgNSACIAQESHAoUcmV0ZW50aW9uX2xpbWl0X2RheXMYeCABKA0SKgoGdHVuaW5nGMACIAEoCzIZLmhvbGRmYXN0LmZsZWV0LnYxLlR1bmluZxIxCg1wcmVzZXRfdHVuaW5nGMECIAEoCzIZLmhvbGRmYXN0LmZsZWV0LnYxLlR1bmluZxIZChBzdXNwZWN0X2FmdGVyX21zGMICIAEoBBIWCg1kZWFkX2FmdGVyX21zGMMCIAEoBBINCgVpbmRleBgHIAEoBEINCgtfdHJhc2hfZGF5cyJJChFHZXRIaXN0b3J5UmVxdWVzdBIQCghhZnRlcl9tcxgBIAEoBBIQCghyYW5nZV9tcxgCIAEoBBIQCghub2RlX2lkcxgDIAMoDSKeAQoSR2V0SGlzdG9yeVJlc3BvbnNlEhMKC2ludGVydmFsX21zGAEgASgNEjEKB3NhbXBsZXMYAiADKAsyIC5ob2xkZmFzdC5mbGVldC52MS5IaXN0b3J5U2FtcGxlEg4KBm5vd19tcxgDIAEoBBIwCgZuZXdlc3QYBCABKAsyIC5ob2xkZmFzdC5mbGVldC52MS5IaXN0b3J5U2FtcGxlIqsHCg1IaXN0b3J5U2FtcGxlEg0KBWF0X21zGAEgASgEEhYKDmNodW5rc19oZWFsdGh5GAIgASgEEhQKDGNodW5rc191bmRlchgDIAEoBBITCgtjaHVua3Nfb3ZlchgEIAEoBBIWCg5jaHVua3NfbWlzc2luZxgFIAEoBBIWCg5yZXBhaXJfd2FpdGluZxgGIAEoBBIVCg1yZXBhaXJfYWN0aXZlGAcgASgEEh0KFWNvcHlfYnl0ZXNfcGVyX3NlY29uZBgIIAEoBBISCgpub2Rlc19saXZlGAkgASgNEhMKC25vZGVzX3RvdGFsGAogASgNEhIKCnVzZWRfYnl0ZXMYCyABKAQSFgoOY2FwYWNpdHlfYnl0ZXMYDCABKAQSGwoTY29tbWFuZHNfcGVyX3NlY29uZBgNIAEoDRIsCgVub2RlcxgOIAMoCzIdLmhvbGRmYXN0LmZsZWV0LnYxLk5vZGVTYW1wbGUSFQoNd2FpdGluZ19ieXRlcxgPIAEoBBIPCgdmcm9tX21zGBAgASgEEhUKDWNvdW50ZWRfYXRfbXMYESABKAQSGgoSY2h1bmtzX2J5X3JlcGxpY2FzGBIgAygEEhIKCmZpbGVfY291bnQYEyABKAQSHwoXcmVwYWlyX2J5dGVzX3Blcl9zZWNvbmQYFCABKAQSGQoRcmVwYWlyX2xlZnRfYnl0ZXMYFSABKAQSHQoVcmVhZF9ieXRlc19wZXJfc2Vjb25kGBYgASgEEh4KFndyaXRlX2J5dGVzX3Blcl9zZWNvbmQYFyABKAQSMwoQbGF0ZW5jeV90ZW50aF9tcxgYIAEoCzIZLmhvbGRmYXN0LmZsZWV0LnYxLlNwcmVhZBIwCg1idXN5X3Blcm1pbGxlGBkgASgLMhkuaG9sZGZhc3QuZmxlZXQudjEuU3ByZWFkEhwKD2ZhaWxlZF9yZXF1ZXN0cxgaIAEoBEgAiAEBEhEKCWxlYWRlcl9pZBgbIAEoDRIMCgR0ZXJtGBwgASgEEhQKDG1hc3RlcnNfbGl2ZRgdIAEoDRIVCg1tYXN0ZXJzX3RvdGFsGB4gASgNEhYKDm1hY2hpbmVzX3RvdGFsGB8gASgNEhEKCW11c3Rfc3RheRggIAMoCRIVCg1oYXNfYWxsX25vZGVzGCEgASgIEi8KDHA5OV90ZW50aF9tcxgiIAEoCzIZLmhvbGRmYXN0LmZsZWV0LnYxLlNwcmVhZEISChBfZmFpbGVkX3JlcXVlc3RzIjsKBlNwcmVhZBIOCgZtZWRpYW4YASABKA0SDQoFd29yc3QYAiABKA0SEgoKd29yc3Rfbm9kZRgDIAEoCSLbAgoKTm9kZVNhbXBsZRIPCgdub2RlX2lkGAEgASgNEhIKCnVzZWRfYnl0ZXMYAiABKAQSEwoLY2h1bmtfY291bnQYAyABKAQSHgoWd3JpdGVfYnl0ZXNfcGVyX3NlY29uZBgEIAEoBBIdChVyZWFkX2J5dGVzX3Blcl9zZWNvbmQYBSABKAQSGgoSd3JpdGVfcDk1X3RlbnRoX21zGAYgASgNEhkKEXJlYWRfcDk1X3RlbnRoX21zGAcgASgNEhAKCGxpdmVuZXNzGAggASgNEg4KBmludGVudBgJIAEoDRIMCgRuYW1lGAogASgJEhoKDWJ1c3lfcGVybWlsbGUYCyABKA1IAIgBARITCgtpc19mZXRjaGluZxgMIAEoCBIZCgxwOTlfdGVudGhfbXMYDSABKA1IAYgBAUIQCg5fYnVzeV9wZXJtaWxsZUIPCg1fcDk5X3RlbnRoX21zIikKFUdldENodW5rTGVkZ2VyUmVxdWVzdBIQCghjaHVua19pZBgBIAEoBCJ+ChZHZXRDaHVua0xlZGdlclJlc3BvbnNlEi8KB2VudHJpZXMYASADKAsyHi5ob2xkZmFzdC5mbGVldC52MS5MZWRnZXJFbnRyeRIXCg9wbGFjZWRfbm9kZV9pZHMYAiADKA0SGgoSY29uZmlybWVkX25vZGVfaWRzGAMgAygNIpIBCgtMZWRnZXJFbnRyeRINCgVpbmRleBgBIAEoBBINCgVhdF9tcxgCIAEoBBIMCgRraW5kGAMgASgJEg8KB25vZGVfaWQYBCABKA0SDgoGcmVhc29uGAUgASgJEg0KBWFjdG9yGAYgASgJEhkKEWV2aWRlbmNlX25vZGVfaWRzGAcgAygNEgwKBHRlcm0YCCABKAQiGAoWTGlzdEZpbGVzQXRSaXNrUmVxdWVzdCJZChdMaXN0RmlsZXNBdFJpc2tSZXNwb25zZRIsCgVmaWxlcxgBIAMoCzIdLmhvbGRmYXN0LmZsZWV0LnYxLkZpbGVBdFJpc2sSEAoIaGFzX21vcmUYAiABKAgilAEKCkZpbGVBdFJpc2sSEgoKdmVyc2lvbl9pZBgBIAEoBBIMCgRwYXRoGAIgASgJEhMKC293bmVyX2VtYWlsGAMgASgJEhIKCnNpemVfYnl0ZXMYBCABKAQSEgoKaXNfY3VycmVudBgFIAEoCBIQCghjaHVua19pZBgGIAEoBBIVCg1yZXBsaWNhX2NvdW50GAcgASgNIi4KGVRyYW5zZmVyTGVhZGVyc2hpcFJlcXVlc3QSEQoJbWFzdGVyX2lkGAEgASgNIhwKGlRyYW5zZmVyTGVhZGVyc2hpcFJlc3BvbnNlIiUKEVN0YXJ0U2NydWJSZXF1ZXN0EhAKCG5vZGVfaWRzGAEgAygNIkQKElN0YXJ0U2NydWJSZXNwb25zZRIVCg1zdGFydGVkX2NvdW50GAEgASgNEhcKD3VucmVhY2hlZF9ub2RlcxgCIAMoCSqDAQoJRHJpbGxLaW5kEhoKFkRSSUxMX0tJTkRfVU5TUEVDSUZJRUQQABITCg9EUklMTF9LSU5EX1NUT1AQARIYChREUklMTF9LSU5EX1BBUlRJVElPThACEhMKD0RSSUxMX0tJTkRfU0xPVxADEhYKEkRSSUxMX0tJTkRfQ09SUlVQVBAEMsEEChFGbGVldFF1ZXJ5U2VydmljZRJTCghHZXRGbGVldBIiLmhvbGRmYXN0LmZsZWV0LnYxLkdldEZsZWV0UmVxdWVzdBojLmhvbGRmYXN0LmZsZWV0LnYxLkdldEZsZWV0UmVzcG9uc2USUAoHUHJlZGljdBIhLmhvbGRmYXN0LmZsZWV0LnYxLlByZWRpY3RSZXF1ZXN0GiIuaG9sZGZhc3QuZmxlZXQudjEuUHJlZGljdFJlc3BvbnNlElkKCkdldFdlYWtlc3QSJC5ob2xkZmFzdC5mbGVldC52MS5HZXRXZWFrZXN0UmVxdWVzdBolLmhvbGRmYXN0LmZsZWV0LnYxLkdldFdlYWtlc3RSZXNwb25zZRJZCgpHZXRIaXN0b3J5EiQuaG9sZGZhc3QuZmxlZXQudjEuR2V0SGlzdG9yeVJlcXVlc3QaJS5ob2xkZmFzdC5mbGVldC52MS5HZXRIaXN0b3J5UmVzcG9uc2USZQoOR2V0Q2h1bmtMZWRnZXISKC5ob2xkZmFzdC5mbGVldC52MS5HZXRDaHVua0xlZGdlclJlcXVlc3QaKS5ob2xkZmFzdC5mbGVldC52MS5HZXRDaHVua0xlZGdlclJlc3BvbnNlEmgKD0xpc3RGaWxlc0F0UmlzaxIpLmhvbGRmYXN0LmZsZWV0LnYxLkxpc3RGaWxlc0F0Umlza1JlcXVlc3QaKi5ob2xkZmFzdC5mbGVldC52MS5MaXN0RmlsZXNBdFJpc2tSZXNwb25zZTLjAQoTRmxlZXRDb250cm9sU2VydmljZRJxChJUcmFuc2ZlckxlYWRlcnNoaXASLC5ob2xkZmFzdC5mbGVldC52MS5UcmFuc2ZlckxlYWRlcnNoaXBSZXF1ZXN0Gi0uaG9sZGZhc3QuZmxlZXQudjEuVHJhbnNmZXJMZWFkZXJzaGlwUmVzcG9uc2USWQoKU3RhcnRTY3J1YhIkLmhvbGRmYXN0LmZsZWV0LnYxLlN0YXJ0U2NydWJSZXF1ZXN0GiUuaG9sZGZhc3QuZmxlZXQudjEuU3RhcnRTY3J1YlJlc3BvbnNlYgZwcm90bzM");
 
 /**
  * An administrator's request. It is one command, whose events are committed together.
@@ -119,6 +119,12 @@ export type FleetCommand = Message<"holdfast.fleet.v1.FleetCommand"> & {
      */
     value: Tuning;
     case: "setTuning";
+  } | {
+    /**
+     * @generated from field: holdfast.fleet.v1.SetRetentionLimit set_retention_limit = 120;
+     */
+    value: SetRetentionLimit;
+    case: "setRetentionLimit";
   } | { case: undefined; value?: undefined };
 };
 
@@ -434,6 +440,28 @@ export const SetTrashRetentionSchema: GenMessage<SetTrashRetention> = /*@__PURE_
   messageDesc(file_holdfast_fleet_v1_fleet, 11);
 
 /**
+ * Sets the longest retention that Object Lock accepts. Existing locks keep their dates.
+ * Errors: invalidArgument, precondition (not all machines are upgraded).
+ *
+ * @generated from message holdfast.fleet.v1.SetRetentionLimit
+ */
+export type SetRetentionLimit = Message<"holdfast.fleet.v1.SetRetentionLimit"> & {
+  /**
+   * 1 to 36525.
+   *
+   * @generated from field: uint32 days = 1;
+   */
+  days: number;
+};
+
+/**
+ * Describes the message holdfast.fleet.v1.SetRetentionLimit.
+ * Use `create(SetRetentionLimitSchema)` to create a new message.
+ */
+export const SetRetentionLimitSchema: GenMessage<SetRetentionLimit> = /*@__PURE__*/
+  messageDesc(file_holdfast_fleet_v1_fleet, 12);
+
+/**
  * Pauses and resumes automatic work. Absent fields don't change.
  *
  * @generated from message holdfast.fleet.v1.SetHousekeeping
@@ -462,7 +490,7 @@ export type SetHousekeeping = Message<"holdfast.fleet.v1.SetHousekeeping"> & {
  * Use `create(SetHousekeepingSchema)` to create a new message.
  */
 export const SetHousekeepingSchema: GenMessage<SetHousekeeping> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 12);
+  messageDesc(file_holdfast_fleet_v1_fleet, 13);
 
 /**
  * Times and rates that take the place of those of the preset and of the masters' flags; 0 = they don't. As a command it
@@ -498,7 +526,7 @@ export type Tuning = Message<"holdfast.fleet.v1.Tuning"> & {
  * Use `create(TuningSchema)` to create a new message.
  */
 export const TuningSchema: GenMessage<Tuning> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 13);
+  messageDesc(file_holdfast_fleet_v1_fleet, 14);
 
 /**
  * Issues a join token, with which one new node may join. Outcome: join_token_id. Errors: invalidArgument, tooBusy
@@ -550,7 +578,7 @@ export type IssueJoinToken = Message<"holdfast.fleet.v1.IssueJoinToken"> & {
  * Use `create(IssueJoinTokenSchema)` to create a new message.
  */
 export const IssueJoinTokenSchema: GenMessage<IssueJoinToken> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 14);
+  messageDesc(file_holdfast_fleet_v1_fleet, 15);
 
 /**
  * Revokes a join token. A node that has already joined with it stays. Revoking an unknown or used token succeeds.
@@ -576,7 +604,7 @@ export type RevokeJoinToken = Message<"holdfast.fleet.v1.RevokeJoinToken"> & {
  * Use `create(RevokeJoinTokenSchema)` to create a new message.
  */
 export const RevokeJoinTokenSchema: GenMessage<RevokeJoinToken> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 15);
+  messageDesc(file_holdfast_fleet_v1_fleet, 16);
 
 /**
  * Starts a drill. Outcome: drill_id. Errors: notFound, precondition (another drill is running, or chunks would have no
@@ -613,7 +641,7 @@ export type StartDrill = Message<"holdfast.fleet.v1.StartDrill"> & {
  * Use `create(StartDrillSchema)` to create a new message.
  */
 export const StartDrillSchema: GenMessage<StartDrill> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 16);
+  messageDesc(file_holdfast_fleet_v1_fleet, 17);
 
 /**
  * Ends a drill. Ending one that is over succeeds.
@@ -641,7 +669,7 @@ export type StopDrill = Message<"holdfast.fleet.v1.StopDrill"> & {
  * Use `create(StopDrillSchema)` to create a new message.
  */
 export const StopDrillSchema: GenMessage<StopDrill> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 17);
+  messageDesc(file_holdfast_fleet_v1_fleet, 18);
 
 /**
  * A running drill.
@@ -694,7 +722,7 @@ export type Drill = Message<"holdfast.fleet.v1.Drill"> & {
  * Use `create(DrillSchema)` to create a new message.
  */
 export const DrillSchema: GenMessage<Drill> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 18);
+  messageDesc(file_holdfast_fleet_v1_fleet, 19);
 
 /**
  * A valid or used join token.
@@ -753,7 +781,7 @@ export type JoinToken = Message<"holdfast.fleet.v1.JoinToken"> & {
  * Use `create(JoinTokenSchema)` to create a new message.
  */
 export const JoinTokenSchema: GenMessage<JoinToken> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 19);
+  messageDesc(file_holdfast_fleet_v1_fleet, 20);
 
 /**
  * What a node that is not active is doing.
@@ -849,7 +877,7 @@ export type NodeTask = Message<"holdfast.fleet.v1.NodeTask"> & {
  * Use `create(NodeTaskSchema)` to create a new message.
  */
 export const NodeTaskSchema: GenMessage<NodeTask> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 20);
+  messageDesc(file_holdfast_fleet_v1_fleet, 21);
 
 /**
  * Status of balancing.
@@ -917,7 +945,7 @@ export type BalanceStatus = Message<"holdfast.fleet.v1.BalanceStatus"> & {
  * Use `create(BalanceStatusSchema)` to create a new message.
  */
 export const BalanceStatusSchema: GenMessage<BalanceStatus> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 21);
+  messageDesc(file_holdfast_fleet_v1_fleet, 22);
 
 /**
  * @generated from message holdfast.fleet.v1.PredictRequest
@@ -958,7 +986,7 @@ export type PredictRequest = Message<"holdfast.fleet.v1.PredictRequest"> & {
  * Use `create(PredictRequestSchema)` to create a new message.
  */
 export const PredictRequestSchema: GenMessage<PredictRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 22);
+  messageDesc(file_holdfast_fleet_v1_fleet, 23);
 
 /**
  * @generated from message holdfast.fleet.v1.NodeSet
@@ -975,7 +1003,7 @@ export type NodeSet = Message<"holdfast.fleet.v1.NodeSet"> & {
  * Use `create(NodeSetSchema)` to create a new message.
  */
 export const NodeSetSchema: GenMessage<NodeSet> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 23);
+  messageDesc(file_holdfast_fleet_v1_fleet, 24);
 
 /**
  * @generated from message holdfast.fleet.v1.PredictResponse
@@ -1064,7 +1092,7 @@ export type PredictResponse = Message<"holdfast.fleet.v1.PredictResponse"> & {
  * Use `create(PredictResponseSchema)` to create a new message.
  */
 export const PredictResponseSchema: GenMessage<PredictResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 24);
+  messageDesc(file_holdfast_fleet_v1_fleet, 25);
 
 /**
  * @generated from message holdfast.fleet.v1.PredictedFill
@@ -1098,7 +1126,7 @@ export type PredictedFill = Message<"holdfast.fleet.v1.PredictedFill"> & {
  * Use `create(PredictedFillSchema)` to create a new message.
  */
 export const PredictedFillSchema: GenMessage<PredictedFill> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 25);
+  messageDesc(file_holdfast_fleet_v1_fleet, 26);
 
 /**
  * @generated from message holdfast.fleet.v1.GetWeakestRequest
@@ -1111,7 +1139,7 @@ export type GetWeakestRequest = Message<"holdfast.fleet.v1.GetWeakestRequest"> &
  * Use `create(GetWeakestRequestSchema)` to create a new message.
  */
 export const GetWeakestRequestSchema: GenMessage<GetWeakestRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 26);
+  messageDesc(file_holdfast_fleet_v1_fleet, 27);
 
 /**
  * The groups of nodes whose loss would be worst.
@@ -1156,7 +1184,7 @@ export type GetWeakestResponse = Message<"holdfast.fleet.v1.GetWeakestResponse">
  * Use `create(GetWeakestResponseSchema)` to create a new message.
  */
 export const GetWeakestResponseSchema: GenMessage<GetWeakestResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 27);
+  messageDesc(file_holdfast_fleet_v1_fleet, 28);
 
 /**
  * A group of nodes, and the consequences of its loss.
@@ -1203,7 +1231,7 @@ export type WeakPoint = Message<"holdfast.fleet.v1.WeakPoint"> & {
  * Use `create(WeakPointSchema)` to create a new message.
  */
 export const WeakPointSchema: GenMessage<WeakPoint> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 28);
+  messageDesc(file_holdfast_fleet_v1_fleet, 29);
 
 /**
  * @generated from message holdfast.fleet.v1.GetFleetRequest
@@ -1216,7 +1244,7 @@ export type GetFleetRequest = Message<"holdfast.fleet.v1.GetFleetRequest"> & {
  * Use `create(GetFleetRequestSchema)` to create a new message.
  */
 export const GetFleetRequestSchema: GenMessage<GetFleetRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 29);
+  messageDesc(file_holdfast_fleet_v1_fleet, 30);
 
 /**
  * @generated from message holdfast.fleet.v1.GetFleetResponse
@@ -1289,6 +1317,13 @@ export type GetFleetResponse = Message<"holdfast.fleet.v1.GetFleetResponse"> & {
   trashDays?: number | undefined;
 
   /**
+   * See SetRetentionLimit.
+   *
+   * @generated from field: uint32 retention_limit_days = 120;
+   */
+  retentionLimitDays: number;
+
+  /**
    * What administrators have set.
    *
    * @generated from field: holdfast.fleet.v1.Tuning tuning = 320;
@@ -1329,7 +1364,7 @@ export type GetFleetResponse = Message<"holdfast.fleet.v1.GetFleetResponse"> & {
  * Use `create(GetFleetResponseSchema)` to create a new message.
  */
 export const GetFleetResponseSchema: GenMessage<GetFleetResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 30);
+  messageDesc(file_holdfast_fleet_v1_fleet, 31);
 
 /**
  * @generated from message holdfast.fleet.v1.GetHistoryRequest
@@ -1362,7 +1397,7 @@ export type GetHistoryRequest = Message<"holdfast.fleet.v1.GetHistoryRequest"> &
  * Use `create(GetHistoryRequestSchema)` to create a new message.
  */
 export const GetHistoryRequestSchema: GenMessage<GetHistoryRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 31);
+  messageDesc(file_holdfast_fleet_v1_fleet, 32);
 
 /**
  * The masters keep the samples themselves, also after a change of leader and a restart. Times are ms since 1970.
@@ -1402,7 +1437,7 @@ export type GetHistoryResponse = Message<"holdfast.fleet.v1.GetHistoryResponse">
  * Use `create(GetHistoryResponseSchema)` to create a new message.
  */
 export const GetHistoryResponseSchema: GenMessage<GetHistoryResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 32);
+  messageDesc(file_holdfast_fleet_v1_fleet, 33);
 
 /**
  * The cluster from from_ms to at_ms. Rates are means. The numbers of files, chunks, nodes and masters are those of
@@ -1625,7 +1660,7 @@ export type HistorySample = Message<"holdfast.fleet.v1.HistorySample"> & {
  * Use `create(HistorySampleSchema)` to create a new message.
  */
 export const HistorySampleSchema: GenMessage<HistorySample> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 33);
+  messageDesc(file_holdfast_fleet_v1_fleet, 34);
 
 /**
  * A value that every live node has.
@@ -1658,7 +1693,7 @@ export type Spread = Message<"holdfast.fleet.v1.Spread"> & {
  * Use `create(SpreadSchema)` to create a new message.
  */
 export const SpreadSchema: GenMessage<Spread> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 34);
+  messageDesc(file_holdfast_fleet_v1_fleet, 35);
 
 /**
  * A node in a HistorySample. Latencies and busy_permille are the highest in that time. Only a live node has values.
@@ -1751,7 +1786,7 @@ export type NodeSample = Message<"holdfast.fleet.v1.NodeSample"> & {
  * Use `create(NodeSampleSchema)` to create a new message.
  */
 export const NodeSampleSchema: GenMessage<NodeSample> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 35);
+  messageDesc(file_holdfast_fleet_v1_fleet, 36);
 
 /**
  * @generated from message holdfast.fleet.v1.GetChunkLedgerRequest
@@ -1768,7 +1803,7 @@ export type GetChunkLedgerRequest = Message<"holdfast.fleet.v1.GetChunkLedgerReq
  * Use `create(GetChunkLedgerRequestSchema)` to create a new message.
  */
 export const GetChunkLedgerRequestSchema: GenMessage<GetChunkLedgerRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 36);
+  messageDesc(file_holdfast_fleet_v1_fleet, 37);
 
 /**
  * @generated from message holdfast.fleet.v1.GetChunkLedgerResponse
@@ -1801,7 +1836,7 @@ export type GetChunkLedgerResponse = Message<"holdfast.fleet.v1.GetChunkLedgerRe
  * Use `create(GetChunkLedgerResponseSchema)` to create a new message.
  */
 export const GetChunkLedgerResponseSchema: GenMessage<GetChunkLedgerResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 37);
+  messageDesc(file_holdfast_fleet_v1_fleet, 38);
 
 /**
  * An event in the history of a chunk's replicas.
@@ -1867,7 +1902,7 @@ export type LedgerEntry = Message<"holdfast.fleet.v1.LedgerEntry"> & {
  * Use `create(LedgerEntrySchema)` to create a new message.
  */
 export const LedgerEntrySchema: GenMessage<LedgerEntry> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 38);
+  messageDesc(file_holdfast_fleet_v1_fleet, 39);
 
 /**
  * @generated from message holdfast.fleet.v1.ListFilesAtRiskRequest
@@ -1880,7 +1915,7 @@ export type ListFilesAtRiskRequest = Message<"holdfast.fleet.v1.ListFilesAtRiskR
  * Use `create(ListFilesAtRiskRequestSchema)` to create a new message.
  */
 export const ListFilesAtRiskRequestSchema: GenMessage<ListFilesAtRiskRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 39);
+  messageDesc(file_holdfast_fleet_v1_fleet, 40);
 
 /**
  * @generated from message holdfast.fleet.v1.ListFilesAtRiskResponse
@@ -1906,7 +1941,7 @@ export type ListFilesAtRiskResponse = Message<"holdfast.fleet.v1.ListFilesAtRisk
  * Use `create(ListFilesAtRiskResponseSchema)` to create a new message.
  */
 export const ListFilesAtRiskResponseSchema: GenMessage<ListFilesAtRiskResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 40);
+  messageDesc(file_holdfast_fleet_v1_fleet, 41);
 
 /**
  * A version of a file with a chunk that has too few replicas.
@@ -1961,7 +1996,7 @@ export type FileAtRisk = Message<"holdfast.fleet.v1.FileAtRisk"> & {
  * Use `create(FileAtRiskSchema)` to create a new message.
  */
 export const FileAtRiskSchema: GenMessage<FileAtRisk> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 41);
+  messageDesc(file_holdfast_fleet_v1_fleet, 42);
 
 /**
  * @generated from message holdfast.fleet.v1.TransferLeadershipRequest
@@ -1978,7 +2013,7 @@ export type TransferLeadershipRequest = Message<"holdfast.fleet.v1.TransferLeade
  * Use `create(TransferLeadershipRequestSchema)` to create a new message.
  */
 export const TransferLeadershipRequestSchema: GenMessage<TransferLeadershipRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 42);
+  messageDesc(file_holdfast_fleet_v1_fleet, 43);
 
 /**
  * @generated from message holdfast.fleet.v1.TransferLeadershipResponse
@@ -1991,7 +2026,7 @@ export type TransferLeadershipResponse = Message<"holdfast.fleet.v1.TransferLead
  * Use `create(TransferLeadershipResponseSchema)` to create a new message.
  */
 export const TransferLeadershipResponseSchema: GenMessage<TransferLeadershipResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 43);
+  messageDesc(file_holdfast_fleet_v1_fleet, 44);
 
 /**
  * @generated from message holdfast.fleet.v1.StartScrubRequest
@@ -2010,7 +2045,7 @@ export type StartScrubRequest = Message<"holdfast.fleet.v1.StartScrubRequest"> &
  * Use `create(StartScrubRequestSchema)` to create a new message.
  */
 export const StartScrubRequestSchema: GenMessage<StartScrubRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 44);
+  messageDesc(file_holdfast_fleet_v1_fleet, 45);
 
 /**
  * @generated from message holdfast.fleet.v1.StartScrubResponse
@@ -2036,7 +2071,7 @@ export type StartScrubResponse = Message<"holdfast.fleet.v1.StartScrubResponse">
  * Use `create(StartScrubResponseSchema)` to create a new message.
  */
 export const StartScrubResponseSchema: GenMessage<StartScrubResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_fleet_v1_fleet, 45);
+  messageDesc(file_holdfast_fleet_v1_fleet, 46);
 
 /**
  * A failure that Holdfast injects for a limited time.

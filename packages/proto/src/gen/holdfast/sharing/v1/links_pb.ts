@@ -6,6 +6,8 @@
 
 import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
+import type { Share } from "../../master/v1/master_pb.ts";
+import { file_holdfast_master_v1_master } from "../../master/v1/master_pb.ts";
 import type { Link, LinkPolicy, LinkVisit } from "../../model/v1/link_pb.ts";
 import { file_holdfast_model_v1_link } from "../../model/v1/link_pb.ts";
 import type { Entry } from "../../model/v1/model_pb.ts";
@@ -16,7 +18,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/sharing/v1/links.proto.
  */
 export const file_holdfast_sharing_v1_links: GenFile = /*@__PURE__*/
-  fileDesc("Ch9ob2xkZmFzdC9zaGFyaW5nL3YxL2xpbmtzLnByb3RvEhNob2xkZmFzdC5zaGFyaW5nLnYxIqoBChFDcmVhdGVMaW5rUmVxdWVzdBISCgpyZXF1ZXN0X2lkGAEgASgJEhAKCGVudHJ5X2lkGAIgASgEEhYKDmlzX3VwbG9hZF9vbmx5GAMgASgIEhAKCHBhc3N3b3JkGAQgASgJEhUKDWV4cGlyZXNfYXRfbXMYBSABKAQSFAoMdmlzaXRvcnNfbWF4GAYgASgNEhgKEHVwbG9hZF9ieXRlc19tYXgYByABKAQiOwoSQ3JlYXRlTGlua1Jlc3BvbnNlEiUKBGxpbmsYASABKAsyFy5ob2xkZmFzdC5tb2RlbC52MS5MaW5rIuoBChFVcGRhdGVMaW5rUmVxdWVzdBISCgpyZXF1ZXN0X2lkGAEgASgJEg8KB2xpbmtfaWQYAiABKAQSFQoIcGFzc3dvcmQYAyABKAlIAIgBARIaCg1leHBpcmVzX2F0X21zGAQgASgESAGIAQESGQoMdmlzaXRvcnNfbWF4GAUgASgNSAKIAQESHQoQdXBsb2FkX2J5dGVzX21heBgGIAEoBEgDiAEBQgsKCV9wYXNzd29yZEIQCg5fZXhwaXJlc19hdF9tc0IPCg1fdmlzaXRvcnNfbWF4QhMKEV91cGxvYWRfYnl0ZXNfbWF4IjsKElVwZGF0ZUxpbmtSZXNwb25zZRIlCgRsaW5rGAEgASgLMhcuaG9sZGZhc3QubW9kZWwudjEuTGluayI4ChFSZW1vdmVMaW5rUmVxdWVzdBISCgpyZXF1ZXN0X2lkGAEgASgJEg8KB2xpbmtfaWQYAiABKAQiFAoSUmVtb3ZlTGlua1Jlc3BvbnNlIiQKEExpc3RMaW5rc1JlcXVlc3QSEAoIZW50cnlfaWQYASABKAQinAEKEUxpc3RMaW5rc1Jlc3BvbnNlEiYKBWxpbmtzGAEgAygLMhcuaG9sZGZhc3QubW9kZWwudjEuTGluaxIwCg9pbmhlcml0ZWRfbGlua3MYAiADKAsyFy5ob2xkZmFzdC5tb2RlbC52MS5MaW5rEi0KBnBvbGljeRgDIAEoCzIdLmhvbGRmYXN0Lm1vZGVsLnYxLkxpbmtQb2xpY3kiKAoVTGlzdExpbmtWaXNpdHNSZXF1ZXN0Eg8KB2xpbmtfaWQYASABKAQiRgoWTGlzdExpbmtWaXNpdHNSZXNwb25zZRIsCgZ2aXNpdHMYASADKAsyHC5ob2xkZmFzdC5tb2RlbC52MS5MaW5rVmlzaXQiRQoTTGlzdEFsbExpbmtzUmVxdWVzdBINCgVsaW1pdBgBIAEoDRIOCgZjdXJzb3IYAiABKAwSDwoHYWRkcmVzcxgDIAEoCSKSAQoUTGlzdEFsbExpbmtzUmVzcG9uc2USJgoFbGlua3MYASADKAsyFy5ob2xkZmFzdC5tb2RlbC52MS5MaW5rEg4KBmN1cnNvchgCIAEoDBITCgt0b3RhbF9jb3VudBgDIAEoDRItCgZwb2xpY3kYBCABKAsyHS5ob2xkZmFzdC5tb2RlbC52MS5MaW5rUG9saWN5IjsKFFJlbW92ZUFueUxpbmtSZXF1ZXN0EhIKCnJlcXVlc3RfaWQYASABKAkSDwoHbGlua19pZBgCIAEoBCIXChVSZW1vdmVBbnlMaW5rUmVzcG9uc2UiWQoUU2V0TGlua1BvbGljeVJlcXVlc3QSEgoKcmVxdWVzdF9pZBgBIAEoCRItCgZwb2xpY3kYAiABKAsyHS5ob2xkZmFzdC5tb2RlbC52MS5MaW5rUG9saWN5IhcKFVNldExpbmtQb2xpY3lSZXNwb25zZSJKCgxWaXNpdFJlcXVlc3QSEAoIcGFzc3dvcmQYASABKAkSGAoLc2VuZGVyX25hbWUYAiABKAlIAIgBAUIOCgxfc2VuZGVyX25hbWUi7gEKDVZpc2l0UmVzcG9uc2USFgoObmVlZHNfcGFzc3dvcmQYASABKAgSFgoOaXNfdXBsb2FkX29ubHkYAiABKAgSJwoFZW50cnkYAyABKAsyGC5ob2xkZmFzdC5tb2RlbC52MS5FbnRyeRITCgtzaGFyZXJfbmFtZRgEIAEoCRIVCg1leHBpcmVzX2F0X21zGAUgASgEEhMKC25lZWRzX3BsYWNlGAYgASgIEhMKC3BsYWNlc19sZWZ0GAcgASgNEhkKEXVwbG9hZF9ieXRlc19sZWZ0GAggASgEEhMKC3NlbmRlcl9uYW1lGAkgASgJMvEDCgtMaW5rU2VydmljZRJdCgpDcmVhdGVMaW5rEiYuaG9sZGZhc3Quc2hhcmluZy52MS5DcmVhdGVMaW5rUmVxdWVzdBonLmhvbGRmYXN0LnNoYXJpbmcudjEuQ3JlYXRlTGlua1Jlc3BvbnNlEl0KClVwZGF0ZUxpbmsSJi5ob2xkZmFzdC5zaGFyaW5nLnYxLlVwZGF0ZUxpbmtSZXF1ZXN0GicuaG9sZGZhc3Quc2hhcmluZy52MS5VcGRhdGVMaW5rUmVzcG9uc2USWgoJTGlzdExpbmtzEiUuaG9sZGZhc3Quc2hhcmluZy52MS5MaXN0TGlua3NSZXF1ZXN0GiYuaG9sZGZhc3Quc2hhcmluZy52MS5MaXN0TGlua3NSZXNwb25zZRJpCg5MaXN0TGlua1Zpc2l0cxIqLmhvbGRmYXN0LnNoYXJpbmcudjEuTGlzdExpbmtWaXNpdHNSZXF1ZXN0GisuaG9sZGZhc3Quc2hhcmluZy52MS5MaXN0TGlua1Zpc2l0c1Jlc3BvbnNlEl0KClJlbW92ZUxpbmsSJi5ob2xkZmFzdC5zaGFyaW5nLnYxLlJlbW92ZUxpbmtSZXF1ZXN0GicuaG9sZGZhc3Quc2hhcmluZy52MS5SZW1vdmVMaW5rUmVzcG9uc2UyxwIKEExpbmtBZG1pblNlcnZpY2USYwoMTGlzdEFsbExpbmtzEiguaG9sZGZhc3Quc2hhcmluZy52MS5MaXN0QWxsTGlua3NSZXF1ZXN0GikuaG9sZGZhc3Quc2hhcmluZy52MS5MaXN0QWxsTGlua3NSZXNwb25zZRJmCg1SZW1vdmVBbnlMaW5rEikuaG9sZGZhc3Quc2hhcmluZy52MS5SZW1vdmVBbnlMaW5rUmVxdWVzdBoqLmhvbGRmYXN0LnNoYXJpbmcudjEuUmVtb3ZlQW55TGlua1Jlc3BvbnNlEmYKDVNldExpbmtQb2xpY3kSKS5ob2xkZmFzdC5zaGFyaW5nLnYxLlNldExpbmtQb2xpY3lSZXF1ZXN0GiouaG9sZGZhc3Quc2hhcmluZy52MS5TZXRMaW5rUG9saWN5UmVzcG9uc2ViBnByb3RvMw", [file_holdfast_model_v1_link, file_holdfast_model_v1_model]);
+  fileDesc("Ch9ob2xkZmFzdC9zaGFyaW5nL3YxL2xpbmtzLnByb3RvEhNob2xkZmFzdC5zaGFyaW5nLnYxIqoBChFDcmVhdGVMaW5rUmVxdWVzdBISCgpyZXF1ZXN0X2lkGAEgASgJEhAKCGVudHJ5X2lkGAIgASgEEhYKDmlzX3VwbG9hZF9vbmx5GAMgASgIEhAKCHBhc3N3b3JkGAQgASgJEhUKDWV4cGlyZXNfYXRfbXMYBSABKAQSFAoMdmlzaXRvcnNfbWF4GAYgASgNEhgKEHVwbG9hZF9ieXRlc19tYXgYByABKAQiOwoSQ3JlYXRlTGlua1Jlc3BvbnNlEiUKBGxpbmsYASABKAsyFy5ob2xkZmFzdC5tb2RlbC52MS5MaW5rIuoBChFVcGRhdGVMaW5rUmVxdWVzdBISCgpyZXF1ZXN0X2lkGAEgASgJEg8KB2xpbmtfaWQYAiABKAQSFQoIcGFzc3dvcmQYAyABKAlIAIgBARIaCg1leHBpcmVzX2F0X21zGAQgASgESAGIAQESGQoMdmlzaXRvcnNfbWF4GAUgASgNSAKIAQESHQoQdXBsb2FkX2J5dGVzX21heBgGIAEoBEgDiAEBQgsKCV9wYXNzd29yZEIQCg5fZXhwaXJlc19hdF9tc0IPCg1fdmlzaXRvcnNfbWF4QhMKEV91cGxvYWRfYnl0ZXNfbWF4IjsKElVwZGF0ZUxpbmtSZXNwb25zZRIlCgRsaW5rGAEgASgLMhcuaG9sZGZhc3QubW9kZWwudjEuTGluayI4ChFSZW1vdmVMaW5rUmVxdWVzdBISCgpyZXF1ZXN0X2lkGAEgASgJEg8KB2xpbmtfaWQYAiABKAQiFAoSUmVtb3ZlTGlua1Jlc3BvbnNlIjoKE1Rha2VPdmVyTGlua1JlcXVlc3QSEgoKcmVxdWVzdF9pZBgBIAEoCRIPCgdsaW5rX2lkGAIgASgEIj0KFFRha2VPdmVyTGlua1Jlc3BvbnNlEiUKBGxpbmsYASABKAsyFy5ob2xkZmFzdC5tb2RlbC52MS5MaW5rIlEKE1Jldmlld0FjY2Vzc1JlcXVlc3QSEAoIZW50cnlfaWQYASABKAQSEgoKZ3JhbnRlZV9pZBgCIAEoBBIUCgxncmFudGVlX25hbWUYAyABKAkitgEKFFJldmlld0FjY2Vzc1Jlc3BvbnNlEiYKBWxpbmtzGAEgAygLMhcuaG9sZGZhc3QubW9kZWwudjEuTGluaxIvCgxhZGRlZF9zaGFyZXMYAiADKAsyGS5ob2xkZmFzdC5tYXN0ZXIudjEuU2hhcmUSMwoQcmVtYWluaW5nX3NoYXJlcxgDIAMoCzIZLmhvbGRmYXN0Lm1hc3Rlci52MS5TaGFyZRIQCghoYXNfbW9yZRgEIAEoCCIkChBMaXN0TGlua3NSZXF1ZXN0EhAKCGVudHJ5X2lkGAEgASgEIpwBChFMaXN0TGlua3NSZXNwb25zZRImCgVsaW5rcxgBIAMoCzIXLmhvbGRmYXN0Lm1vZGVsLnYxLkxpbmsSMAoPaW5oZXJpdGVkX2xpbmtzGAIgAygLMhcuaG9sZGZhc3QubW9kZWwudjEuTGluaxItCgZwb2xpY3kYAyABKAsyHS5ob2xkZmFzdC5tb2RlbC52MS5MaW5rUG9saWN5IigKFUxpc3RMaW5rVmlzaXRzUmVxdWVzdBIPCgdsaW5rX2lkGAEgASgEIkYKFkxpc3RMaW5rVmlzaXRzUmVzcG9uc2USLAoGdmlzaXRzGAEgAygLMhwuaG9sZGZhc3QubW9kZWwudjEuTGlua1Zpc2l0IkUKE0xpc3RBbGxMaW5rc1JlcXVlc3QSDQoFbGltaXQYASABKA0SDgoGY3Vyc29yGAIgASgMEg8KB2FkZHJlc3MYAyABKAkikgEKFExpc3RBbGxMaW5rc1Jlc3BvbnNlEiYKBWxpbmtzGAEgAygLMhcuaG9sZGZhc3QubW9kZWwudjEuTGluaxIOCgZjdXJzb3IYAiABKAwSEwoLdG90YWxfY291bnQYAyABKA0SLQoGcG9saWN5GAQgASgLMh0uaG9sZGZhc3QubW9kZWwudjEuTGlua1BvbGljeSI7ChRSZW1vdmVBbnlMaW5rUmVxdWVzdBISCgpyZXF1ZXN0X2lkGAEgASgJEg8KB2xpbmtfaWQYAiABKAQiFwoVUmVtb3ZlQW55TGlua1Jlc3BvbnNlIlkKFFNldExpbmtQb2xpY3lSZXF1ZXN0EhIKCnJlcXVlc3RfaWQYASABKAkSLQoGcG9saWN5GAIgASgLMh0uaG9sZGZhc3QubW9kZWwudjEuTGlua1BvbGljeSIXChVTZXRMaW5rUG9saWN5UmVzcG9uc2UiSgoMVmlzaXRSZXF1ZXN0EhAKCHBhc3N3b3JkGAEgASgJEhgKC3NlbmRlcl9uYW1lGAIgASgJSACIAQFCDgoMX3NlbmRlcl9uYW1lIu4BCg1WaXNpdFJlc3BvbnNlEhYKDm5lZWRzX3Bhc3N3b3JkGAEgASgIEhYKDmlzX3VwbG9hZF9vbmx5GAIgASgIEicKBWVudHJ5GAMgASgLMhguaG9sZGZhc3QubW9kZWwudjEuRW50cnkSEwoLc2hhcmVyX25hbWUYBCABKAkSFQoNZXhwaXJlc19hdF9tcxgFIAEoBBITCgtuZWVkc19wbGFjZRgGIAEoCBITCgtwbGFjZXNfbGVmdBgHIAEoDRIZChF1cGxvYWRfYnl0ZXNfbGVmdBgIIAEoBBITCgtzZW5kZXJfbmFtZRgJIAEoCTK7BQoLTGlua1NlcnZpY2USXQoKQ3JlYXRlTGluaxImLmhvbGRmYXN0LnNoYXJpbmcudjEuQ3JlYXRlTGlua1JlcXVlc3QaJy5ob2xkZmFzdC5zaGFyaW5nLnYxLkNyZWF0ZUxpbmtSZXNwb25zZRJdCgpVcGRhdGVMaW5rEiYuaG9sZGZhc3Quc2hhcmluZy52MS5VcGRhdGVMaW5rUmVxdWVzdBonLmhvbGRmYXN0LnNoYXJpbmcudjEuVXBkYXRlTGlua1Jlc3BvbnNlEloKCUxpc3RMaW5rcxIlLmhvbGRmYXN0LnNoYXJpbmcudjEuTGlzdExpbmtzUmVxdWVzdBomLmhvbGRmYXN0LnNoYXJpbmcudjEuTGlzdExpbmtzUmVzcG9uc2USaQoOTGlzdExpbmtWaXNpdHMSKi5ob2xkZmFzdC5zaGFyaW5nLnYxLkxpc3RMaW5rVmlzaXRzUmVxdWVzdBorLmhvbGRmYXN0LnNoYXJpbmcudjEuTGlzdExpbmtWaXNpdHNSZXNwb25zZRJdCgpSZW1vdmVMaW5rEiYuaG9sZGZhc3Quc2hhcmluZy52MS5SZW1vdmVMaW5rUmVxdWVzdBonLmhvbGRmYXN0LnNoYXJpbmcudjEuUmVtb3ZlTGlua1Jlc3BvbnNlEmMKDFRha2VPdmVyTGluaxIoLmhvbGRmYXN0LnNoYXJpbmcudjEuVGFrZU92ZXJMaW5rUmVxdWVzdBopLmhvbGRmYXN0LnNoYXJpbmcudjEuVGFrZU92ZXJMaW5rUmVzcG9uc2USYwoMUmV2aWV3QWNjZXNzEiguaG9sZGZhc3Quc2hhcmluZy52MS5SZXZpZXdBY2Nlc3NSZXF1ZXN0GikuaG9sZGZhc3Quc2hhcmluZy52MS5SZXZpZXdBY2Nlc3NSZXNwb25zZTLHAgoQTGlua0FkbWluU2VydmljZRJjCgxMaXN0QWxsTGlua3MSKC5ob2xkZmFzdC5zaGFyaW5nLnYxLkxpc3RBbGxMaW5rc1JlcXVlc3QaKS5ob2xkZmFzdC5zaGFyaW5nLnYxLkxpc3RBbGxMaW5rc1Jlc3BvbnNlEmYKDVJlbW92ZUFueUxpbmsSKS5ob2xkZmFzdC5zaGFyaW5nLnYxLlJlbW92ZUFueUxpbmtSZXF1ZXN0GiouaG9sZGZhc3Quc2hhcmluZy52MS5SZW1vdmVBbnlMaW5rUmVzcG9uc2USZgoNU2V0TGlua1BvbGljeRIpLmhvbGRmYXN0LnNoYXJpbmcudjEuU2V0TGlua1BvbGljeVJlcXVlc3QaKi5ob2xkZmFzdC5zaGFyaW5nLnYxLlNldExpbmtQb2xpY3lSZXNwb25zZWIGcHJvdG8z", [file_holdfast_master_v1_master, file_holdfast_model_v1_link, file_holdfast_model_v1_model]);
 
 /**
  * @generated from message holdfast.sharing.v1.CreateLinkRequest
@@ -197,6 +199,110 @@ export const RemoveLinkResponseSchema: GenMessage<RemoveLinkResponse> = /*@__PUR
   messageDesc(file_holdfast_sharing_v1_links, 5);
 
 /**
+ * @generated from message holdfast.sharing.v1.TakeOverLinkRequest
+ */
+export type TakeOverLinkRequest = Message<"holdfast.sharing.v1.TakeOverLinkRequest"> & {
+  /**
+   * The same for all retries: 32 random hex digits or a UUID.
+   *
+   * @generated from field: string request_id = 1;
+   */
+  requestId: string;
+
+  /**
+   * @generated from field: uint64 link_id = 2;
+   */
+  linkId: bigint;
+};
+
+/**
+ * Describes the message holdfast.sharing.v1.TakeOverLinkRequest.
+ * Use `create(TakeOverLinkRequestSchema)` to create a new message.
+ */
+export const TakeOverLinkRequestSchema: GenMessage<TakeOverLinkRequest> = /*@__PURE__*/
+  messageDesc(file_holdfast_sharing_v1_links, 6);
+
+/**
+ * @generated from message holdfast.sharing.v1.TakeOverLinkResponse
+ */
+export type TakeOverLinkResponse = Message<"holdfast.sharing.v1.TakeOverLinkResponse"> & {
+  /**
+   * @generated from field: holdfast.model.v1.Link link = 1;
+   */
+  link?: Link | undefined;
+};
+
+/**
+ * Describes the message holdfast.sharing.v1.TakeOverLinkResponse.
+ * Use `create(TakeOverLinkResponseSchema)` to create a new message.
+ */
+export const TakeOverLinkResponseSchema: GenMessage<TakeOverLinkResponse> = /*@__PURE__*/
+  messageDesc(file_holdfast_sharing_v1_links, 7);
+
+/**
+ * @generated from message holdfast.sharing.v1.ReviewAccessRequest
+ */
+export type ReviewAccessRequest = Message<"holdfast.sharing.v1.ReviewAccessRequest"> & {
+  /**
+   * @generated from field: uint64 entry_id = 1;
+   */
+  entryId: bigint;
+
+  /**
+   * Optional: the person or group that was a manager, by id or else by e-mail address or name.
+   *
+   * @generated from field: uint64 grantee_id = 2;
+   */
+  granteeId: bigint;
+
+  /**
+   * @generated from field: string grantee_name = 3;
+   */
+  granteeName: string;
+};
+
+/**
+ * Describes the message holdfast.sharing.v1.ReviewAccessRequest.
+ * Use `create(ReviewAccessRequestSchema)` to create a new message.
+ */
+export const ReviewAccessRequestSchema: GenMessage<ReviewAccessRequest> = /*@__PURE__*/
+  messageDesc(file_holdfast_sharing_v1_links, 8);
+
+/**
+ * See holdfast.master.v1.ReviewAccessResponse.
+ *
+ * @generated from message holdfast.sharing.v1.ReviewAccessResponse
+ */
+export type ReviewAccessResponse = Message<"holdfast.sharing.v1.ReviewAccessResponse"> & {
+  /**
+   * @generated from field: repeated holdfast.model.v1.Link links = 1;
+   */
+  links: Link[];
+
+  /**
+   * @generated from field: repeated holdfast.master.v1.Share added_shares = 2;
+   */
+  addedShares: Share[];
+
+  /**
+   * @generated from field: repeated holdfast.master.v1.Share remaining_shares = 3;
+   */
+  remainingShares: Share[];
+
+  /**
+   * @generated from field: bool has_more = 4;
+   */
+  hasMore: boolean;
+};
+
+/**
+ * Describes the message holdfast.sharing.v1.ReviewAccessResponse.
+ * Use `create(ReviewAccessResponseSchema)` to create a new message.
+ */
+export const ReviewAccessResponseSchema: GenMessage<ReviewAccessResponse> = /*@__PURE__*/
+  messageDesc(file_holdfast_sharing_v1_links, 9);
+
+/**
  * @generated from message holdfast.sharing.v1.ListLinksRequest
  */
 export type ListLinksRequest = Message<"holdfast.sharing.v1.ListLinksRequest"> & {
@@ -211,7 +317,7 @@ export type ListLinksRequest = Message<"holdfast.sharing.v1.ListLinksRequest"> &
  * Use `create(ListLinksRequestSchema)` to create a new message.
  */
 export const ListLinksRequestSchema: GenMessage<ListLinksRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_links, 6);
+  messageDesc(file_holdfast_sharing_v1_links, 10);
 
 /**
  * @generated from message holdfast.sharing.v1.ListLinksResponse
@@ -242,7 +348,7 @@ export type ListLinksResponse = Message<"holdfast.sharing.v1.ListLinksResponse">
  * Use `create(ListLinksResponseSchema)` to create a new message.
  */
 export const ListLinksResponseSchema: GenMessage<ListLinksResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_links, 7);
+  messageDesc(file_holdfast_sharing_v1_links, 11);
 
 /**
  * @generated from message holdfast.sharing.v1.ListLinkVisitsRequest
@@ -259,7 +365,7 @@ export type ListLinkVisitsRequest = Message<"holdfast.sharing.v1.ListLinkVisitsR
  * Use `create(ListLinkVisitsRequestSchema)` to create a new message.
  */
 export const ListLinkVisitsRequestSchema: GenMessage<ListLinkVisitsRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_links, 8);
+  messageDesc(file_holdfast_sharing_v1_links, 12);
 
 /**
  * @generated from message holdfast.sharing.v1.ListLinkVisitsResponse
@@ -278,7 +384,7 @@ export type ListLinkVisitsResponse = Message<"holdfast.sharing.v1.ListLinkVisits
  * Use `create(ListLinkVisitsResponseSchema)` to create a new message.
  */
 export const ListLinkVisitsResponseSchema: GenMessage<ListLinkVisitsResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_links, 9);
+  messageDesc(file_holdfast_sharing_v1_links, 13);
 
 /**
  * @generated from message holdfast.sharing.v1.ListAllLinksRequest
@@ -311,7 +417,7 @@ export type ListAllLinksRequest = Message<"holdfast.sharing.v1.ListAllLinksReque
  * Use `create(ListAllLinksRequestSchema)` to create a new message.
  */
 export const ListAllLinksRequestSchema: GenMessage<ListAllLinksRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_links, 10);
+  messageDesc(file_holdfast_sharing_v1_links, 14);
 
 /**
  * @generated from message holdfast.sharing.v1.ListAllLinksResponse
@@ -345,7 +451,7 @@ export type ListAllLinksResponse = Message<"holdfast.sharing.v1.ListAllLinksResp
  * Use `create(ListAllLinksResponseSchema)` to create a new message.
  */
 export const ListAllLinksResponseSchema: GenMessage<ListAllLinksResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_links, 11);
+  messageDesc(file_holdfast_sharing_v1_links, 15);
 
 /**
  * @generated from message holdfast.sharing.v1.RemoveAnyLinkRequest
@@ -369,7 +475,7 @@ export type RemoveAnyLinkRequest = Message<"holdfast.sharing.v1.RemoveAnyLinkReq
  * Use `create(RemoveAnyLinkRequestSchema)` to create a new message.
  */
 export const RemoveAnyLinkRequestSchema: GenMessage<RemoveAnyLinkRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_links, 12);
+  messageDesc(file_holdfast_sharing_v1_links, 16);
 
 /**
  * @generated from message holdfast.sharing.v1.RemoveAnyLinkResponse
@@ -382,7 +488,7 @@ export type RemoveAnyLinkResponse = Message<"holdfast.sharing.v1.RemoveAnyLinkRe
  * Use `create(RemoveAnyLinkResponseSchema)` to create a new message.
  */
 export const RemoveAnyLinkResponseSchema: GenMessage<RemoveAnyLinkResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_links, 13);
+  messageDesc(file_holdfast_sharing_v1_links, 17);
 
 /**
  * @generated from message holdfast.sharing.v1.SetLinkPolicyRequest
@@ -406,7 +512,7 @@ export type SetLinkPolicyRequest = Message<"holdfast.sharing.v1.SetLinkPolicyReq
  * Use `create(SetLinkPolicyRequestSchema)` to create a new message.
  */
 export const SetLinkPolicyRequestSchema: GenMessage<SetLinkPolicyRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_links, 14);
+  messageDesc(file_holdfast_sharing_v1_links, 18);
 
 /**
  * @generated from message holdfast.sharing.v1.SetLinkPolicyResponse
@@ -419,7 +525,7 @@ export type SetLinkPolicyResponse = Message<"holdfast.sharing.v1.SetLinkPolicyRe
  * Use `create(SetLinkPolicyResponseSchema)` to create a new message.
  */
 export const SetLinkPolicyResponseSchema: GenMessage<SetLinkPolicyResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_links, 15);
+  messageDesc(file_holdfast_sharing_v1_links, 19);
 
 /**
  * The JSON body of `POST ADDRESS/visit`, with which a visitor begins. It may be repeated at any time. Errors: notFound,
@@ -448,7 +554,7 @@ export type VisitRequest = Message<"holdfast.sharing.v1.VisitRequest"> & {
  * Use `create(VisitRequestSchema)` to create a new message.
  */
 export const VisitRequestSchema: GenMessage<VisitRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_links, 16);
+  messageDesc(file_holdfast_sharing_v1_links, 20);
 
 /**
  * The JSON answer of `POST ADDRESS/visit`.
@@ -524,7 +630,7 @@ export type VisitResponse = Message<"holdfast.sharing.v1.VisitResponse"> & {
  * Use `create(VisitResponseSchema)` to create a new message.
  */
 export const VisitResponseSchema: GenMessage<VisitResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_sharing_v1_links, 17);
+  messageDesc(file_holdfast_sharing_v1_links, 21);
 
 /**
  * For an entry's owner and its managers. It is served like holdfast.drive.v1. Changes work from feature level 7.
@@ -582,6 +688,26 @@ export const LinkService: GenService<{
     methodKind: "unary";
     input: typeof RemoveLinkRequestSchema;
     output: typeof RemoveLinkResponseSchema;
+  },
+  /**
+   * Makes the caller the creator of a link. A stopped link works again, with the same URL. Errors: notFound, denied.
+   *
+   * @generated from rpc holdfast.sharing.v1.LinkService.TakeOverLink
+   */
+  takeOverLink: {
+    methodKind: "unary";
+    input: typeof TakeOverLinkRequestSchema;
+    output: typeof TakeOverLinkResponseSchema;
+  },
+  /**
+   * Lists the links and shares that former managers leave behind on an entry and below it. Errors: notFound, denied.
+   *
+   * @generated from rpc holdfast.sharing.v1.LinkService.ReviewAccess
+   */
+  reviewAccess: {
+    methodKind: "unary";
+    input: typeof ReviewAccessRequestSchema;
+    output: typeof ReviewAccessResponseSchema;
   },
 }> = /*@__PURE__*/
   serviceDesc(file_holdfast_sharing_v1_links, 0);

@@ -1,0 +1,57 @@
+import { retentionDaysMax } from "@holdfast/base";
+import { sendCommand } from "../admin/carry-out.ts";
+import { defineCommand } from "../command.ts";
+import { UsageError } from "../exit-code.ts";
+import { folderAt, remoteFolderPath } from "../remote-path.ts";
+import { openSession } from "../session.ts";
+import { confirm } from "../terminal.ts";
+import { newRequestId, withRetries } from "../transfer/retry.ts";
+import { oneOf, wholeNumber, yesOption } from "../values.ts";
+
+export const objectLockEnable = defineCommand({
+  name: "object-lock enable",
+  summary: "turn on Object Lock for a folder of yours, or change its default retention",
+  details:
+    "Object Lock can't be turned off again. With a default retention, every file that anybody stores in the folder is locked for that long. In compliance mode, not even you can delete it earlier. Without --days, new files get no retention.",
+  arguments: {
+    path: { value: remoteFolderPath, help: "a folder that you own, or one in a team folder that you manage" },
+  },
+  options: {
+    days: { value: wholeNumber(retentionDaysMax), help: "the default retention" },
+    mode: { value: oneOf("governance", "compliance"), help: "its mode; you can bypass governance mode through S3" },
+    yes: yesOption,
+  },
+  examples: ["holdfast object-lock enable /vault --days 30 --mode compliance"],
+  async run({ path, days, mode, yes }, { output, terminal }) {
+    if ((days === undefined) !== (mode === undefined)) throw new UsageError("Use --days and --mode together.");
+    const session = await openSession();
+    const { entryId } = await folderAt(session, path);
+    if (terminal.isInteractive && !yes)
+      await confirm(terminal, `Turn on Object Lock for ${path}? This can't be undone.`);
+    const request = { requestId: newRequestId(), entryId, defaultMode: mode?.toUpperCase(), defaultDays: days };
+    await withRetries(() => session.devices.enableObjectLock(request));
+    output.document({ path, entryId: String(entryId), days: days ?? null, mode: mode ?? null });
+    const retention =
+      days === undefined ? "no default retention" : `a default retention of ${daysText(days)} (${mode})`;
+    output.line(`${path} has Object Lock with ${retention}.`);
+  },
+});
+
+export const adminMaxRetention = defineCommand({
+  name: "admin max-retention",
+  summary: "show or set the longest retention that Object Lock accepts",
+  details: "It applies to default retentions, explicit dates and extensions. Existing locks keep their dates.",
+  arguments: { days: { value: wholeNumber(retentionDaysMax), isOptional: true, help: "a number of days" } },
+  examples: ["holdfast admin max-retention", "holdfast admin max-retention 3650"],
+  async run({ days }, context) {
+    const session = await openSession();
+    if (days !== undefined) await sendCommand(session, { case: "setRetentionLimit", value: { days } }, context);
+    const { retentionLimitDays } = await withRetries(() => session.fleet.getFleet({}));
+    context.output.document({ days: retentionLimitDays });
+    context.output.line(`Object Lock accepts a retention of at most ${daysText(retentionLimitDays)}.`);
+  },
+});
+
+function daysText(days: number): string {
+  return days === 1 ? "1 day" : `${days} days`;
+}

@@ -1,0 +1,99 @@
+import { ignoringKinds, roles } from "@holdfast/base";
+import type { Share } from "@holdfast/proto/master/v1/master";
+import type { ReviewAccessResponse } from "@holdfast/proto/sharing/v1/links";
+import { defineCommand } from "../command.ts";
+import { formatTable, type Output } from "../output.ts";
+import { entryAt, remoteEntry } from "../remote-path.ts";
+import { openSession, type Session } from "../session.ts";
+import { newRequestId, withRetries } from "../transfer/retry.ts";
+import { anyText } from "../values.ts";
+import { linkDocument, stateLabel } from "./link-words.ts";
+import { profileLabel, roleName, shareDocument } from "./share-words.ts";
+
+export const shareReview = defineCommand({
+  name: "share review",
+  summary: "list the links and shares that former managers have left behind",
+  details:
+    "It covers the file or folder and everything in it. With WHO it also lists the links whose URLs they could see, and the shares through which they still have access. To keep a share that a former manager added, add it again.",
+  arguments: {
+    path: { value: remoteEntry, help: "a file or a folder" },
+    who: { value: anyText("WHO", "grantee"), isOptional: true, help: "the person or group that was a manager" },
+  },
+  options: { revokeLinks: { help: "permanently revoke all links in the list" } },
+  examples: ["holdfast share review /Clients", "holdfast share review /Clients jonna@example.org --revoke-links"],
+  async run({ path, who = "", revokeLinks }, { output, signal }) {
+    const session = await openSession();
+    const request = { entryId: (await entryAt(session, path)).entryId, granteeName: who };
+    const review = await withRetries(() => session.links.reviewAccess(request, { signal }), signal);
+    for (const { linkId } of revokeLinks ? review.links : []) {
+      const removal = { requestId: newRequestId(), linkId };
+      await withRetries(() => session.links.removeLink(removal, { signal }), signal);
+    }
+    const withEntry = (share: Share) => ({ ...shareDocument(share), entryId: String(share.entryId) });
+    output.document({
+      [revokeLinks ? "revokedLinks" : "links"]: review.links.map(linkDocument),
+      addedShares: review.addedShares.map(withEntry),
+      remainingShares: review.remainingShares.map(withEntry),
+      hasMore: review.hasMore,
+    });
+    const linksTitle = who === "" ? "Stopped links:" : `Links whose URLs ${who} could see as a manager:`;
+    output.line(
+      reviewText(review, revokeLinks ? "These links were revoked:" : linksTitle) || "There is nothing to review.",
+    );
+  },
+});
+
+/**
+ * Runs a change of shares, and then names what those who are no longer managers have left behind. The notes go to standard
+ * error, so scripts see the same output as before.
+ */
+export async function withReview(
+  { session, output }: { readonly session: Session; readonly output: Output },
+  { entryId, path, who }: { readonly entryId: bigint; readonly path: string; readonly who: readonly string[] },
+  change: () => Promise<void>,
+): Promise<void> {
+  const { shares } = await withRetries(() => session.shares.listShares({ entryId }));
+  const managers = shares.filter(({ role, isInherited }) => !isInherited && role === roles.manager);
+  const managerNames = new Set(managers.map(({ grantee }) => (grantee?.email || grantee?.name)?.toLowerCase()));
+  await change();
+  for (const granteeName of who.filter((name) => managerNames.has(name.trim().toLowerCase()))) {
+    // Managers who have removed themselves may not ask any more.
+    const review = await withRetries(() => session.links.reviewAccess({ entryId, granteeName })).catch(
+      ignoringKinds("denied", "notFound"),
+    );
+    const text = review && reviewText(review, `Links whose URLs ${granteeName} could see as a manager:`);
+    if (text) output.note(text);
+    if (review?.links.length)
+      output.note(`To revoke these links, run: holdfast share review "${path}" "${granteeName}" --revoke-links`);
+  }
+}
+
+function reviewText(
+  { links, addedShares, remainingShares, hasMore }: ReviewAccessResponse,
+  linksTitle: string,
+): string {
+  const linkRows = links.map((link) => [
+    String(link.linkId),
+    link.entryName,
+    profileLabel(link.creator),
+    stateLabel(link),
+  ]);
+  const shareTable = (shares: readonly Share[]) =>
+    formatTable(
+      ["WHO", "ROLE", "OF", "ADDED BY"],
+      shares.map((share) => [
+        profileLabel(share.grantee),
+        roleName(share.role),
+        share.entryName || "a folder above",
+        profileLabel(share.sharedBy),
+      ]),
+    );
+  return [
+    links.length > 0 && `${linksTitle}\n${formatTable(["LINK", "TO", "CREATED BY", "STATE"], linkRows)}`,
+    addedShares.length > 0 && `Shares added by people who can no longer share:\n${shareTable(addedShares)}`,
+    remainingShares.length > 0 && `They still have access through these shares:\n${shareTable(remainingShares)}`,
+    hasMore && "There are more. Run the review again after dealing with these.",
+  ]
+    .filter(Boolean)
+    .join("\n\n");
+}

@@ -1,0 +1,80 @@
+/** What a former manager leaves behind: links, the shares that they added, and their other ways in. */
+import {
+  ReviewAccessResponseSchema,
+  type ReviewAccessRequest,
+  type ReviewAccessResponse,
+} from "@holdfast/proto/master/v1/master";
+import { messageOf } from "@holdfast/proto/plain";
+import type { QueryContext, Slices } from "../../kernel/feature.ts";
+import { idsIn, peopleOf } from "../../kernel/groups.ts";
+import { queryError } from "../../kernel/refusals.ts";
+import { requestInteger } from "../../kernel/request.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { locate, type LocatedEntry } from "../entries/locate.ts";
+import { ownersOf } from "../entries/new-owners.ts";
+import { shownEntry, type SeenEntry } from "../entries/shown.ts";
+import { findGrantee } from "../shares/decide.ts";
+import { holderOf, mayShare } from "../shares/held.ts";
+import { sharesOn } from "../shares/queries.ts";
+import { sharedBySet } from "../shares/state.ts";
+import { isStopped } from "./access.ts";
+import { describeLink } from "./queries.ts";
+import { linkIdsOf } from "./state.ts";
+
+const listedMax = 200;
+/** Rows that are read before other work gets a turn. */
+const sliceRows = 200;
+
+/** See `holdfast.master.v1.ReviewAccessResponse`. Errors: `notFound` (the grantee). */
+export function* reviewAccess(
+  tables: TableReader,
+  request: ReviewAccessRequest,
+  { found, view, nowMs }: QueryContext & SeenEntry,
+): Slices<ReviewAccessResponse> {
+  const routeIds = routesOf(tables, requestInteger(request.granteeId, "grantee_id") || request.granteeName);
+  const links = [];
+  const addedShares = [];
+  const remainingShares = [];
+  let rowCount = 0;
+  for (const entryId of entriesToReview(tables, found)) {
+    if (++rowCount % sliceRows === 0) yield;
+    const located = locate(tables, entryId);
+    const isInherited = entryId !== found.entryId && found.sharedIds.includes(entryId);
+    const isWithin = entryId === found.entryId || located?.ancestorIds.includes(found.entryId) === true;
+    if (located === undefined || !(isWithin || isInherited)) continue;
+    const seen = view.find(entryId);
+    const origin = { isInherited, entryId: seen?.entryId ?? 0, entryName: seen && shownEntry(tables, view, seen).name };
+    for (const { link } of isWithin ? linkIdsOf(tables, entryId).flatMap((id) => describeLink(tables, id, nowMs)) : [])
+      if (routeIds.size > 0 || isStopped(link.state)) links.push({ ...link, entryName: origin.entryName });
+    for (const share of sharesOn(tables, entryId, Infinity)) {
+      if (++rowCount % sliceRows === 0) yield;
+      const isSharerGone = isWithin && !mayShare(tables, share.sharedBy?.id ?? 0, located);
+      if (routeIds.has(share.grantee?.id ?? 0)) remainingShares.push({ ...share, ...origin, isSharerGone });
+      else if (isSharerGone) addedShares.push({ ...share, ...origin, isSharerGone });
+    }
+  }
+  return messageOf(ReviewAccessResponseSchema, {
+    links: links.slice(0, listedMax),
+    addedShares: addedShares.slice(0, listedMax),
+    remainingShares: remainingShares.slice(0, listedMax),
+    hasMore: [links, addedShares, remainingShares].some(({ length }) => length > listedMax),
+  });
+}
+
+/** The grantees whose shares reach a person or the members of a group; none for the empty name. */
+function routesOf(tables: TableReader, idOrName: number | string): ReadonlySet<number> {
+  if (idOrName === "") return new Set();
+  const grantee = findGrantee(tables, idOrName);
+  if (!grantee.ok) throw queryError(grantee.error);
+  const reaching = peopleOf(tables, grantee.value).flatMap((userId) => holderOf(tables, userId).grantees);
+  return new Set([grantee.value, ...reaching.map(({ granteeId }) => granteeId)]);
+}
+
+/** Entries with shares or links that may be above or below an entry. Only a folder needs those of its whole owner. */
+function entriesToReview(
+  tables: TableReader,
+  { entryId, entry, ownerId, sharedIds }: LocatedEntry,
+): ReadonlySet<number> {
+  const ownerIds = entry.childCount === 0 ? [] : [...ownersOf(tables, ownerId)];
+  return new Set([entryId, ...sharedIds, ...ownerIds.flatMap((id) => idsIn(tables, sharedBySet(id)))]);
+}

@@ -1,0 +1,103 @@
+/**
+ * A link stops working as soon as its creator may no longer share, because `stateOf` checks that on every request. The
+ * review then records the stop, so that the owner is notified and the link does not start again if the access returns.
+ */
+import { roles } from "@holdfast/base";
+import type { Decision } from "../../kernel/decision.ts";
+import type { DomainEvent, EventKind, EventOf } from "../../kernel/events.ts";
+import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
+import { batchCostMax } from "../../kernel/feature.ts";
+import { counterTable, readCounter } from "../../kernel/state.ts";
+import { orderedCount, orderedPageAfter } from "../../store/ordered-index.ts";
+import type { TableReader, Tables } from "../../store/tables.ts";
+import { idAtEnd, idKey } from "../../store/time-key.ts";
+import { locate } from "../entries/locate.ts";
+import { readLink, reasonToStop } from "./access.ts";
+import { givingUpUploads } from "./decide.ts";
+import { linksSet, stopReason } from "./state.ts";
+
+/** The link at which the review continues; 0 = no review is running. */
+const nextLinkCounter = "links:review";
+/** 1 if access has changed again since the running review passed its first links. */
+const repeatCounter = "links:reviewAgain";
+/** Links that one step checks. */
+const stepLinksMax = 200;
+/** Each stop also writes activity and notifications. */
+const stepEventsMax = batchCostMax / 8;
+
+const accessEvents: ReadonlySet<EventKind> = new Set([
+  "shareRemoved",
+  "groupMembersChanged",
+  "groupRemoved",
+  "managerAppointed",
+  "teamFolderRemoved",
+  "userChanged",
+  "userDisabled",
+  "userReplaced",
+  "userRemoved",
+  "appPasswordEnded",
+  "entryTransferred",
+  "entryRestored",
+  // Earlier releases did not stop links.
+  "featureLevelRaised",
+]);
+
+/** Whether an event that is about to be applied may change who can share something. */
+function changesAccess(tables: TableReader, event: DomainEvent): boolean {
+  if (event.kind === "shareSet") return event.role === roles.manager || event.formerRole === roles.manager;
+  if (event.kind !== "entryMoved") return accessEvents.has(event.kind);
+  if (event.sourceParentId === event.targetParentId) return false;
+  const sharedAbove = (folderId: number) => locate(tables, folderId)?.sharedIds.join();
+  return sharedAbove(event.sourceParentId) !== sharedAbove(event.targetParentId);
+}
+
+/** Starts a review if an event calls for one. Call it before the event is applied. */
+export function scheduleLinkReview(tables: Tables, event: DomainEvent): void {
+  if (!changesAccess(tables, event) || orderedCount(tables, linksSet(0)) === 0) return;
+  const isUpgrade = event.kind === "featureLevelRaised" && event.level >= featureLevels.isolation;
+  if (!isUpgrade && !hasLevel(tables, featureLevels.isolation)) return;
+  // A running review is never set back, so frequent changes can't keep it from reaching the last link.
+  tables.set(counterTable, [readCounter(tables, nextLinkCounter) > 1 ? repeatCounter : nextLinkCounter], { value: 1 });
+}
+
+/** The next step of the review; no events if none is running. For a controller. */
+export function decideReviewLinks(tables: TableReader, atMs: number): Decision {
+  if (readCounter(tables, nextLinkCounter) === 0) return { events: [], outcome: {} };
+  const { stops, nextLinkId } = reviewStep(tables, atMs);
+  return { events: [...stops, { kind: "linkReviewAdvanced", nextLinkId }], outcome: {} };
+}
+
+/** Adds the stops that are due to a decision that could give access back before the controller has recorded them. */
+export function withDueStops(tables: TableReader, decision: Decision, atMs: number): Decision {
+  if (readCounter(tables, nextLinkCounter) === 0 || !decision.events.some((event) => changesAccess(tables, event)))
+    return decision;
+  // The stops could name the same links or uploads.
+  if (decision.events.some(({ kind }) => kind === "linkRemoved" || kind === "uploadGivenUp")) return decision;
+  // They come last, because the change feed takes from an entry's first event where it was.
+  return { ...decision, events: [...decision.events, ...reviewStep(tables, atMs).stops] };
+}
+
+function reviewStep(tables: TableReader, atMs: number) {
+  const page = { key: idKey(readCounter(tables, nextLinkCounter) - 1), limit: stepLinksMax + 1 };
+  const stops: DomainEvent[] = [];
+  for (const [position, linkId] of orderedPageAfter(tables, linksSet(0), page).map(idAtEnd).entries()) {
+    if (position === stepLinksMax || stops.length >= stepEventsMax) return { stops, nextLinkId: linkId };
+    const link = readLink(tables, linkId);
+    const found = link && locate(tables, link.entryId);
+    // A link in the trash is checked when its entry is restored.
+    if (link === undefined || link.stopReason !== undefined || found?.isInTrash !== false) continue;
+    const reason = reasonToStop(tables, link, found, atMs);
+    if (reason === undefined) continue;
+    const isAppPasswordRevoked = reason === stopReason.appPasswordRevoked;
+    stops.push({ kind: "linkStopped", linkId, entryId: link.entryId, isAppPasswordRevoked });
+    stops.push(...givingUpUploads(tables, linkId));
+  }
+  return { stops, nextLinkId: 0 };
+}
+
+/** Stores how far the review is. After the last link it starts again if access has changed in the meantime. */
+export function evolveLinkReviewAdvanced(tables: Tables, { nextLinkId }: EventOf<"linkReviewAdvanced">): void {
+  const isRepeated = nextLinkId === 0 && readCounter(tables, repeatCounter) !== 0;
+  if (isRepeated) tables.set(counterTable, [repeatCounter], { value: 0 });
+  tables.set(counterTable, [nextLinkCounter], { value: isRepeated ? 1 : nextLinkId });
+}
