@@ -1,14 +1,18 @@
 import { createMemoryStore } from "@holdfast/runtime/sim";
-import { describe, expect, it } from "vitest";
+import fc from "fast-check";
+import { describe, expect, inject, it } from "vitest";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { decideContinuePurge } from "../domain/files/entries/decide-purge.ts";
+import { metadataBytesOf } from "../domain/files/usage/limits.ts";
 import { rowBytes } from "../domain/files/usage/metadata.ts";
 import { orderedPage } from "../domain/store/ordered-index.ts";
-import { isDerivedKey, readerOf } from "../domain/store/tables.ts";
-import { uploadsOfUserSet } from "../domain/files/uploads/state.ts";
+import { isDerivedKey, readerOf, tablesOf } from "../domain/store/tables.ts";
+import { uploadMetadataTable, uploadsOfUserSet } from "../domain/files/uploads/state.ts";
 import { folderSumsTable, largeFileBytesMin, largeFilesSet, trashSumsTable } from "../domain/files/usage/state.ts";
 import { commitFile, DomainWorld, moveEntry, startUpload } from "../testing/domain-world.ts";
+import { commandOf, operation } from "../testing/random-file-commands.ts";
 import { fillSums } from "./fill-sums.ts";
+import { WriteBuffer } from "./write-buffer.ts";
 
 /** The sums of a world as its events left them, and as they are worked out from its entries alone. */
 async function sumsBothWays(world: DomainWorld): Promise<readonly [kept: unknown, filled: unknown]> {
@@ -82,4 +86,28 @@ describe("sums of used space", () => {
     [kept, filled] = await sumsBothWays(world);
     expect(kept).toEqual(filled);
   });
+});
+
+it("a recount after any commands gives the totals that the events kept, and replaces outdated ones", async () => {
+  const operations = fc.array(operation, { minLength: 60, maxLength: 120, size: "max" });
+  const property = fc.asyncProperty(operations, async (played) => {
+    const world = new DomainWorld();
+    for (const email of ["ann@example.org", "bob@example.org"]) world.user(email);
+    const stage = { tables: world.tables, written: (lengthBytes: number) => world.written(lengthBytes) };
+    for (const one of played) {
+      const command = commandOf(stage, one);
+      if (command !== undefined) world.run(command);
+    }
+    const store = createMemoryStore();
+    const outdated = new WriteBuffer(store);
+    tablesOf(outdated).set(uploadMetadataTable, [1], { bytes: 7 });
+    const rows = world.view.all().filter(([key]) => !isDerivedKey(key));
+    await store.write([...rows.map(([key, value]) => ({ key, value })), ...outdated.changes()]);
+    await fillSums(store);
+    const [kept, filled] = [world.tables, readerOf(store)].map((tables) =>
+      [1, 2].map((userId) => [metadataBytesOf(tables, userId), tables.get(uploadMetadataTable, [userId])]),
+    );
+    expect(filled).toEqual(kept);
+  });
+  await fc.assert(property, { numRuns: inject("isSoak") ? 200 : 10 });
 });

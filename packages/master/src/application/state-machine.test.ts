@@ -4,10 +4,11 @@ import type { CommittedEntry, LogIndex } from "@holdfast/raft";
 import type { KeyValueStore } from "@holdfast/runtime";
 import { createMemoryStore } from "@holdfast/runtime/sim";
 import { describe, expect, it } from "vitest";
+import { folderSumsTable } from "../domain/files/usage/state.ts";
 import type { DomainEvent } from "../domain/kernel/events.ts";
 import { entryTable } from "../domain/files/entries/state.ts";
-import { folderSumsTable } from "../domain/files/usage/state.ts";
-import { readerOf, tablesOf, type Tables } from "../domain/store/tables.ts";
+import { featureLevels } from "../domain/kernel/feature-level.ts";
+import { readerOf, tableKey, tablesOf, type Tables } from "../domain/store/tables.ts";
 import { encodeBatch } from "../event-codec/event-codec.ts";
 import { eventLogProjection, listBatches, listedBatchesMax } from "../projections/event-log.ts";
 import { areSumsFilled } from "./fill-sums.ts";
@@ -84,6 +85,17 @@ describe("state machine", () => {
     await new ProjectionsStateMachine(options).apply([], at(1));
     expect(areSumsFilled(readerOf(store))).toBe(true);
     expect(formats.format).toBe(3);
+  });
+
+  it.each([
+    [featureLevels.objects, 1],
+    [featureLevels.isolation, undefined],
+  ])("recounts at a restart only while an earlier release may have written (level %i)", async (level, folderCount) => {
+    const store = createMemoryStore();
+    await open(store).apply([entry(1, [account, folder(2), { kind: "featureLevelRaised", level }])], at(1));
+    await store.write([{ key: tableKey(folderSumsTable, [1]), value: undefined }]);
+    await open(store).apply([], at(2));
+    expect(readerOf(store).get(folderSumsTable, [1])?.folderCount).toBe(folderCount);
   });
 
   it("leaves the data to the version before until the feature level is raised", async () => {

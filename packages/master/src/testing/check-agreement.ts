@@ -19,7 +19,8 @@ import {
 import { readVersion } from "../domain/files/entries/versions.ts";
 import { heightOf, heightTable } from "../domain/files/entries/heights.ts";
 import { childrenByKeySet } from "../domain/files/objects/state.ts";
-import { unfinishedTable, uploadPartTable, uploadTable } from "../domain/files/uploads/state.ts";
+import { unfinishedTable, uploadMetadataTable, uploadPartTable, uploadTable } from "../domain/files/uploads/state.ts";
+import { uploadMetadataBytes } from "../domain/files/uploads/totals.ts";
 import { folderMetadataBytes } from "../domain/files/usage/metadata.ts";
 import { trashSumsTable, type SumsRecord } from "../domain/files/usage/state.ts";
 import { addSums, noSums, sumsOf } from "../domain/files/usage/sums.ts";
@@ -144,16 +145,21 @@ function checkEvictionIndex({ tables }: DomainWorld, entries: ReadonlyMap<number
 
 function checkUploads(world: DomainWorld): void {
   const unfinished = new Map<number, number>();
+  const metadata = new Map<number, number>();
   for (const key of rows(world, uploadTable.tag)) {
     const [uploadId] = parseTableKey(uploadTable, key);
     const upload = world.tables.get(uploadTable, [uploadId]);
     const parts = [0, 1].flatMap((part) => world.tables.get(uploadPartTable, [uploadId, part]) ?? []);
     const storedBytes = parts.reduce((sum, part) => sum + part.lengthBytes, 0);
     expect(upload).toMatchObject({ partCount: parts.length, storedBytes });
+    const ownerId = upload?.ownerId ?? 0;
+    metadata.set(ownerId, (metadata.get(ownerId) ?? 0) + uploadMetadataBytes(world.tables, uploadId, upload));
     if (upload?.isCounted === true) unfinished.set(upload.ownerId, (unfinished.get(upload.ownerId) ?? 0) + storedBytes);
   }
-  for (const owner of ownerIds)
+  for (const owner of ownerIds) {
     expect(world.tables.get(unfinishedTable, [owner])?.bytes ?? 0).toBe(unfinished.get(owner) ?? 0);
+    expect(world.tables.get(uploadMetadataTable, [owner])?.bytes ?? 0).toBe(metadata.get(owner) ?? 0);
+  }
 }
 
 /** Checks that the totals of folders, trashes and accounts equal the sums of their files and folders. */

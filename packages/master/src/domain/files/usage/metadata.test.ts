@@ -5,7 +5,11 @@ import { checkAgreement } from "../../../testing/check-agreement.ts";
 import { commitFile, DomainWorld, startUpload } from "../../../testing/domain-world.ts";
 import { evolve } from "../../features.ts";
 import type { DomainCommand } from "../../kernel/commands.ts";
+import { orderedInsert } from "../../store/ordered-index.ts";
+import { idKey } from "../../store/time-key.ts";
 import { decideContinueCopy } from "../copy/decide.ts";
+import { sharesOfGranteeMax } from "../shares/decide.ts";
+import { receivedSet, sharedBySet } from "../shares/state.ts";
 import { metadataBytesOf } from "./limits.ts";
 
 /** An account with a quota of 1 MB, and so with 1 MB for metadata. */
@@ -156,4 +160,36 @@ test("the owner can list what uses the most metadata, but an editor cannot", () 
   expect(listed({ limit: 3 })).toEqual(["/shared/inner/f3000 3000", "/shared/inner/f500 500", "/shared 250"]);
   expect(listed({ onlyWithProperties: true }).at(2)).toBe("/shared/inner/f10 10");
   expect(() => world.ask(asAccount(editorId), "listMetadata", { entryId: BigInt(entryId) })).toThrow("may not");
+});
+
+test("an account that has filled somebody's limit of received shares does not keep others from sharing", () => {
+  const world = new DomainWorld();
+  const [hostile, friend] = [world.user("eve@example.org"), world.user("bob@example.org")];
+  const { userId: granteeId } = world.user();
+  for (let id = 1000; id < 1000 + sharesOfGranteeMax; id++) {
+    orderedInsert(world.tables, receivedSet(granteeId), idKey(id));
+    if (id < 2000) orderedInsert(world.tables, sharedBySet(hostile.userId), idKey(id));
+  }
+  const outcomes = [hostile, friend].map(({ userId, rootId }) => {
+    const entryId = world.folder(userId, rootId, "folder");
+    return world.run({ kind: "setShares", userId, entryId, granteeIds: [granteeId], granteeNames: [], role: 1 });
+  });
+  expect(outcomes).toEqual(["precondition", {}]);
+});
+
+test("bypassing the trash frees metadata, but not with a restricted app password or under Object Lock", () => {
+  const { world, userId, rootId, setProperty, usedBytes } = smallAccount();
+  const bypass = (entryId: number) =>
+    world.run({ kind: "trashEntry", userId, entryId, onlyIfEmpty: false, bypassesTrash: true });
+  const [firstId = 0, secondId = 0] = ["a", "b"].map((name) => world.file(userId, rootId, name));
+  for (const entryId of [firstId, secondId]) world.must(setProperty(entryId, 100));
+  bypass(firstId);
+  world.writer = { folderId: 0, appPasswordId: 7 };
+  bypass(secondId);
+  expect(usedBytes()).toBe(100);
+
+  world.writer = { folderId: 0 };
+  const bucketId = world.folder(userId, rootId, "vault");
+  world.fold([{ kind: "versioningSet", entryId: bucketId, hasObjectLock: true, defaultMode: "COMPLIANCE", defaultDays: 1 }]);
+  expect([bypass(world.file(userId, bucketId, "locked")), bypass(bucketId)]).toEqual(["denied", "denied"]);
 });
