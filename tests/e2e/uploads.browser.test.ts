@@ -207,7 +207,7 @@ describe.skipIf(mustSkipBrowser("uploads"))("uploads on the page", () => {
     },
   );
 
-  test("unfinished uploads are listed on the storage page, and can be cancelled there", async () => {
+  test("the storage page cancels unfinished uploads, and frees metadata", async () => {
     const { gateway, caller, scope } = shown.cluster;
     const file = { parentId: 0n, sizeBytes: 50_000_000n, conflict: ConflictPolicy.FAIL, modifiedAtMs: 0n };
     for (const digit of ["1", "2", "3"])
@@ -218,8 +218,19 @@ describe.skipIf(mustSkipBrowser("uploads"))("uploads on the page", () => {
       });
     const left = async () =>
       (await gateway.files(caller, scope()).uploads.list({ limit: 0, cursor: new Uint8Array() })).uploads;
+    const limitEntries = (entriesMax: bigint) =>
+      apiOf(gateway, caller, scope()).changeUser({ userId: caller.userId, entriesMax });
+    await limitEntries(1000n);
+    const properties = [{ namespace: "", name: "p", value: "x".repeat(30_000) }];
+    for (let number = 0; number < 17; number++) {
+      const to = { parent: { path: "/Tagged" }, name: `folder ${number}` };
+      const { entryId } = await gateway.files(caller, scope()).mkdir(to, { createParents: true });
+      await gateway.files(caller, scope()).setAttributes({ id: entryId }, { properties });
+    }
     const { page } = visitor;
     await goWithin(page, "/storage");
+    const metadata = page.getByRole("region", { name: "Metadata" });
+    await metadata.getByRole("button", { name: "Remove properties of /Tagged/folder 0" }).waitFor();
     const list = page.getByRole("region", { name: "Unfinished uploads" });
     await list.getByRole("button", { name: "Cancel film 2.mp4" }).click();
     await list.getByText("2 unfinished uploads").waitFor();
@@ -229,6 +240,11 @@ describe.skipIf(mustSkipBrowser("uploads"))("uploads on the page", () => {
     await list.getByRole("button", { name: "Cancel all" }).click();
     await list.waitFor({ state: "detached" });
     expect(await left()).toEqual([]);
+    await metadata.getByRole("button", { name: "Remove all properties" }).click();
+    await page.getByRole("button", { name: "Remove properties", exact: true }).click();
+    await metadata.waitFor({ state: "detached" });
+    await limitEntries(0n);
+    await gateway.files(caller, scope()).remove({ path: "/Tagged" }, { isPermanent: true });
   });
 
   test("the user is asked once about names with other content, after the comparison; other uploads continue", async () => {

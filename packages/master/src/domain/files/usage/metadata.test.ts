@@ -190,6 +190,8 @@ test("bypassing the trash frees metadata, but not with a restricted app password
 
   world.writer = { folderId: 0 };
   const bucketId = world.folder(userId, rootId, "vault");
-  world.fold([{ kind: "versioningSet", entryId: bucketId, hasObjectLock: true, defaultMode: "COMPLIANCE", defaultDays: 1 }]);
+  world.fold([
+    { kind: "versioningSet", entryId: bucketId, hasObjectLock: true, defaultMode: "COMPLIANCE", defaultDays: 1 },
+  ]);
   expect([bypass(world.file(userId, bucketId, "locked")), bypass(bucketId)]).toEqual(["denied", "denied"]);
 });
