@@ -32,6 +32,10 @@ export class ClientTree<T> {
     return this.#places.keys();
   }
 
+  has(item: T): boolean {
+    return this.#places.has(item);
+  }
+
   /** Adds an item as the newest of its client. An item that is already present is moved. */
   set(item: T, client: ClientId, weight = 1): void {
     this.delete(item);

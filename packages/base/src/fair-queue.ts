@@ -29,6 +29,10 @@ export class FairQueue<T> {
     return this.#tree.items();
   }
 
+  has(item: T): boolean {
+    return this.#tree.has(item);
+  }
+
   /**
    * Adds an item. If that exceeds a limit, the newest item of the client with the most items is removed and returned,
    * and the caller must refuse it. This can be `item` itself.

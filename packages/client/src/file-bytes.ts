@@ -51,8 +51,10 @@ export interface FileBytes {
   write(
     source: AsyncIterable<Uint8Array>,
     scope: RequestScope,
-    hashing?: Pick<FileWriterOptions, "isHashedByCaller">,
+    options?: Pick<FileWriterOptions, "isHashedByCaller" | "tryReserve">,
   ): Promise<WrittenBytes>;
+  /** Returns the cluster's chunk size. Errors: unavailable. */
+  chunkSizeBytes(): Promise<number>;
   /** For small files and folders. */
   readonly groups: GroupWriter;
   /** See `compactPacks`. */
@@ -119,7 +121,8 @@ export function createFileBytes(options: FileBytesOptions): FileBytes {
   const compaction = { ...options, clusterInfo, reader: packReader, writer: toAllReplicas };
   const exhaustedReplicas = new Set<string>();
   return {
-    write: (source, scope, hashing) => writeBytes({ ...writer, buffers, machine, ...hashing }, source, scope),
+    write: (source, scope, own) => writeBytes({ ...writer, buffers, machine, ...own }, source, scope),
+    chunkSizeBytes: async () => (await clusterInfo.get()).chunkSizeBytes,
     groups: new GroupWriter({ ...writer, masters, timers, clock }),
     compact: (signal) => compactPacks(compaction, signal),
     salvage: (signal) => salvagePacks(compaction, exhaustedReplicas, signal),

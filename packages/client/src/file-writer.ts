@@ -28,6 +28,11 @@ export interface FileWriterOptions {
   readonly machine: Pick<OwnMachine, "sha256InThread"> | undefined;
   /** The caller hashes the stream itself. `sha256` is then that of the chunks' hashes, which saves a pass over the bytes. */
   readonly isHashedByCaller?: boolean;
+  /**
+   * Reserves memory for a full chunk, so that the next one can be filled while it is being written. Returns the function
+   * that releases the memory, or undefined if there is none: the source is then not read until the chunk is written.
+   */
+  readonly tryReserve?: (bytes: number) => (() => void) | undefined;
 }
 
 /**
@@ -76,7 +81,10 @@ class Upload {
       // A stream without a full chunk has only one.
       if (this.#options.isHashedByCaller !== true && lengthOf(pieces) === chunkSizeBytes)
         this.#streamHash ??= createHash("sha256");
-      this.#startChunk(pieces);
+      const { tryReserve } = this.#options;
+      const release = tryReserve?.(lengthOf(pieces));
+      const over = this.#startChunk(pieces, release);
+      if (tryReserve !== undefined && release === undefined) await over;
       while (this.#inFlight.size >= chunksInFlightMax) await Promise.race(this.#inFlight);
     }
     this.#assertGoing();
@@ -95,9 +103,10 @@ class Upload {
     if (this.#failure !== undefined) throw this.#failure.error;
   }
 
-  #startChunk(pieces: readonly Uint8Array[]): void {
+  /** The result settles when the chunk is written or has failed, and never rejects. */
+  #startChunk(pieces: readonly Uint8Array[], release: (() => void) | undefined): Promise<void> {
     this.#sizeBytes += lengthOf(pieces);
-    const written = this.#writeChunk(pieces);
+    const written = this.#writeChunk(pieces).finally(release);
     this.#written.push(written);
     const over = written.then(
       () => void this.#inFlight.delete(over),
@@ -107,6 +116,7 @@ class Upload {
       },
     );
     this.#inFlight.add(over);
+    return over;
   }
 
   async #writeChunk(pieces: readonly Uint8Array[]): Promise<WrittenChunk> {

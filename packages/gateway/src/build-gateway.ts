@@ -37,12 +37,13 @@ import { createSingleSignOn, type SignInProvider, type SingleSignOn } from "./au
 import { EarlyThumbnails } from "./early-thumbnails.ts";
 import { FailureReporter } from "./failure-reporter.ts";
 import { createArchives, type Archives } from "./fs/archive/archives.ts";
-import { ByteBudget } from "./fs/byte-budget.ts";
 import { ChangeFeed } from "./fs/change-feed.ts";
 import { startCompaction } from "./fs/compaction.ts";
 import type { FileSystemDeps } from "./fs/deps.ts";
+import { FairBudget } from "./fs/fair-budget.ts";
 import { FileHasher } from "./fs/file-hasher.ts";
 import { FileSystem } from "./fs/file-system.ts";
+import { limitCounters, type LimitedResource } from "./fs/limit-metrics.ts";
 import type { Caller, FileBytes, Masters, RequestScope } from "./fs/ports.ts";
 import type { GatewayConfig } from "./gateway-config.ts";
 import type { S3Listener } from "./http/s3-endpoint.ts";
@@ -122,8 +123,8 @@ export interface GatewayDeps {
 
 /** Creates a gateway from its parts and starts to follow the masters' changes. */
 export function assembleGateway(config: GatewayConfig, deps: GatewayDeps): Gateway {
-  const { masters, clock, timers, random, logger, thumbnails = noThumbnails } = deps;
-  const feed = new ChangeFeed({ masters, timers, random, logger, limits: config.changeFeed });
+  const { masters, clock, timers, random, thumbnails = noThumbnails } = deps;
+  const feed = new ChangeFeed({ ...deps, limits: config.changeFeed });
   const cache = new SessionCache(clock, config.sessionCache);
   const statusFeed = new StatusFeed(masters, timers);
   feed.listen((message) => {
@@ -244,12 +245,15 @@ function assembleFiles(
   readonly isTransferring: () => boolean;
   readonly early: EarlyThumbnails | undefined;
 } {
-  const waiting = { waitingMax: config.uploadsWaitingMax, waitMsMax: config.uploadsWaitMsMax };
-  const budget = new ByteBudget({ ...waiting, heldBytesMax: config.uploadsHeldBytesMax }, timers);
-  const readBudget = new ByteBudget({ ...waiting, heldBytesMax: config.downloadsHeldBytesMax }, timers);
-  const { inlineBytesMax, partSizeBytes, segmentBytes, uploadHeldBytesMax, downloadHeldBytesMax } = config;
-  const held = { uploadHeldBytesMax, downloadHeldBytesMax, budget, readBudget };
-  const isTransferring = () => budget.heldBytes + readBudget.heldBytes > 0;
+  const { inlineBytesMax, partSizeBytes, segmentBytes, downloadHeldBytesMax } = config;
+  const waiting = { waitingMax: config.transfersWaitingMax, waitMsMax: config.transferWaitMsMax };
+  const budgetOf = (resource: LimitedResource, capacity: number) =>
+    new FairBudget({ ...waiting, capacity }, { clock, timers, counters: limitCounters(metrics, resource) });
+  const uploadMemory = budgetOf("upload_memory", config.uploadsHeldBytesMax);
+  const downloadSlots = budgetOf("download_slots", config.downloadSlotsMax);
+  const readAheadMemory = budgetOf("read_ahead_memory", config.downloadsHeldBytesMax);
+  const held = { downloadHeldBytesMax, uploadMemory, downloadSlots, readAheadMemory };
+  const isTransferring = () => uploadMemory.held + readAheadMemory.held > 0;
   const files: Gateway["files"] = (caller, scope) => new FileSystem(deps, caller, scope);
   const early =
     thumbnails && new EarlyThumbnails({ masters, thumbnails, files, isTransferring, timers, random, logger });
@@ -268,18 +272,21 @@ function assembleFiles(
     ...held,
   };
   const pace = new Pace(clock, isTransferring);
-  // With a budget of their own, the indexer's reads don't count as transfers.
-  const ownBudget = new ByteBudget({ ...waiting, heldBytesMax: downloadHeldBytesMax }, timers);
+  // With budgets of their own, the indexer's reads don't count as transfers, and use nobody's share.
+  const ownBudgets = {
+    downloadSlots: budgetOf("download_slots", config.downloadSlotsMax),
+    readAheadMemory: budgetOf("read_ahead_memory", downloadHeldBytesMax),
+  };
   return {
     files(caller, scope) {
       pace.count(1);
       return files(caller, scope);
     },
     early,
-    indexer: index && thumbnails && new Indexer({ ...deps, readBudget: ownBudget, index, thumbnails, pace, metrics }),
+    indexer: index && thumbnails && new Indexer({ ...deps, ...ownBudgets, index, thumbnails, pace, metrics }),
     archives: createArchives(deps),
-    hasher: new FileHasher({ ...deps, readBudget: ownBudget, gatewayName: config.name, pace }),
-    isReceiving: () => budget.heldBytes > 0,
+    hasher: new FileHasher({ ...deps, ...ownBudgets, gatewayName: config.name, pace }),
+    isReceiving: () => uploadMemory.held > 0,
     isTransferring,
   };
 }

@@ -27,14 +27,14 @@ export interface GatewayConfig {
   readonly segmentBytes: number;
   /** How often the masters are asked for mostly dead packs. */
   readonly compactionIntervalMs: number;
-  /** Maximum memory for one upload. */
-  readonly uploadHeldBytesMax: number;
   /** Maximum memory for all uploads. */
   readonly uploadsHeldBytesMax: number;
-  /** Uploads that may wait for memory. */
-  readonly uploadsWaitingMax: number;
-  /** Maximum wait for memory; less than the idle timeout of connections. */
-  readonly uploadsWaitMsMax: number;
+  /** The most uploads that may wait for memory, and the most downloads that may wait for a slot. */
+  readonly transfersWaitingMax: number;
+  /** The longest such wait. It is less than the idle timeout of connections. */
+  readonly transferWaitMsMax: number;
+  /** The most downloads that read at the same time. */
+  readonly downloadSlotsMax: number;
   /** Maximum memory for one download. */
   readonly downloadHeldBytesMax: number;
   /** Maximum memory for all downloads at full speed. Further ones continue with small pieces. */
@@ -59,10 +59,10 @@ export const defaultGatewayConfig = {
   partSizeBytes: 8 * mebibyte,
   segmentBytes: 128 * mebibyte,
   compactionIntervalMs: 10_000,
-  uploadHeldBytesMax: 20 * mebibyte,
   uploadsHeldBytesMax: 256 * mebibyte,
-  uploadsWaitingMax: 1024,
-  uploadsWaitMsMax: 30_000,
+  transfersWaitingMax: 1024,
+  transferWaitMsMax: 30_000,
+  downloadSlotsMax: 192,
   downloadHeldBytesMax: 20 * mebibyte,
   downloadsHeldBytesMax: 256 * mebibyte,
   sessionCache: { freshMsMax: 10_000, staleMsMax: 30_000, sessionsMax: 10_000 },

@@ -2,7 +2,7 @@ import { readFile } from "node:fs/promises";
 import { availableParallelism } from "node:os";
 import { resolve } from "node:path";
 import { HoldfastError, isHoldfastError } from "@holdfast/base";
-import type { Logger } from "@holdfast/observability";
+import type { Logger, Metrics } from "@holdfast/observability";
 import { createJsonLogger, createMetrics, measureEventLoopDelay } from "@holdfast/observability/node";
 import { createGrpcNetwork } from "@holdfast/rpc/node";
 import {
@@ -109,11 +109,11 @@ async function startS3Server(
   { s3Port: port, s3PortOptional }: GatewaySettings,
   http: HttpConfig,
   handler: HttpHandler,
-  logger: Logger,
+  { logger, metrics }: { readonly logger: Logger; readonly metrics: Metrics },
 ): Promise<HttpServer | undefined> {
   if (port === 0) return undefined;
   try {
-    return await startHttpServer({ ...http, port }, handler, "--s3-port");
+    return await startHttpServer({ ...http, port }, handler, { portFlag: "--s3-port", metrics });
   } catch (thrown) {
     if (!s3PortOptional || !isHoldfastError(thrown, "precondition")) throw thrown;
     logger.warn("gateway.s3_off", { port, advice: "The port is taken. Choose another with --s3-port." });
@@ -158,7 +158,7 @@ export const program = defineProgram({
     cleanup.defer(async () => void (await Promise.all(parts.map((part) => part.stop()))));
     const http = { ...plainHttp, tls: tls?.config };
     const config = await gatewayConfigOf(values, http, enrolment);
-    const passwordHasher = createArgon2PasswordHasher(ports.random);
+    const passwordHasher = createArgon2PasswordHasher(ports.random, metrics);
     let isReceiving = (): boolean => false;
     const thumbnails =
       values.cacheDirectory === ""
@@ -192,12 +192,12 @@ export const program = defineProgram({
     isReceiving = gateway.isReceiving;
     const handlers = createHttpHandlers(gateway, http, ports);
     // S3 first, so that it listens once /readyz answers.
-    const s3 = await startS3Server(values, http, handlers.s3, logger);
+    const s3 = await startS3Server(values, http, handlers.s3, ports);
     const servers = s3 === undefined ? [] : [s3];
     parts.push(...servers);
     if (s3 !== undefined)
       s3Listener = { port: values.s3Port, isSecure: tls !== undefined, publicUrl: http.s3PublicUrl };
-    const server = await startHttpServer(http, handlers.drive);
+    const server = await startHttpServer(http, handlers.drive, { metrics });
     parts.push(server);
     tls?.keepRenewed(server, ...servers);
     logger.info("gateway.listening", { address: server.address, s3Address: s3?.address ?? "" });

@@ -1,4 +1,4 @@
-import { roles } from "@holdfast/base";
+import { roles, systemClient } from "@holdfast/base";
 import { ShareService } from "@holdfast/proto/sharing/v1/sharing";
 import { afterAll, expect, test, vi } from "vitest";
 import type { Message } from "../../../gateway/src/messages/messages.ts";
@@ -27,7 +27,7 @@ async function run(command: Command, ...words: string[]): Promise<RecordedContex
 test("a share is in the activity, in the notifications and, with two gateways, in one e-mail", async () => {
   await cluster.serveSecond();
   const bob = { ...ada, email: "bob@example.org" };
-  const passwordHash = await cluster.gateway.passwordHasher.hash(bob.password);
+  const passwordHash = await cluster.gateway.passwordHasher.hash(bob.password, systemClient);
   const asAda = new Requester(cluster.masters, cluster.caller, cluster.scope());
   await asAda.execute("createUser", { email: bob.email, passwordHash });
   const name = "a Bcc: <b>";

@@ -10,11 +10,12 @@ import { connectNodeAdapter } from "@connectrpc/connect-node";
 import { HoldfastError, must } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import type { Gateway } from "../build-gateway.ts";
+import { clientOf } from "../fs/client-of.ts";
 import type { Caller } from "../fs/ports.ts";
 import { parseRequestId } from "../fs/request-id.ts";
 import { compressedBytesMin, isPlainUnary, serveUnary } from "../http/connect-unary.ts";
 import { logUnexpected, sendError } from "../http/error-response.ts";
-import { header, type Exchange } from "../http/exchange.ts";
+import { chargeForBody, header, type Exchange } from "../http/exchange.ts";
 import type { HttpConfig } from "../http/http-config.ts";
 import type { Mount } from "../http/http-handler.ts";
 import { Call } from "./call.ts";
@@ -59,6 +60,7 @@ async function admitAccount(gateway: Gateway, call: IncomingCall): Promise<Calle
   const { info, response } = exchange;
   const { token, ip, requestId } = info;
   const caller = await gateway.sessions.authorise({ token, ip, permission }, { requestId, signal });
+  exchange.usage.chargeTo(clientOf(caller));
   info.onSignedIn(caller);
   const { gateways } = gateway.addresses();
   // Clients move on to one of these when this gateway is away.
@@ -86,6 +88,9 @@ export function connectServer(config: HttpConfig, deps: ConnectDeps): Mount["ser
         answer(deps, { exchange, served, request: message, signal }),
       );
     if (header(request, "expect") !== undefined) response.writeContinue();
+    // Without the pause, counting would start the body's flow before the library reads it.
+    request.pause();
+    chargeForBody(exchange);
     exchanges.set(request, exchange);
     return new Promise<void>((resolve) => {
       response.once("close", resolve);

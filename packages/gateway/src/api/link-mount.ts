@@ -3,6 +3,7 @@ import { HoldfastError, must } from "@holdfast/base";
 import { DriveService } from "@holdfast/proto/drive/v1/drive";
 import type { Visit } from "../auth/link-visits.ts";
 import type { Gateway } from "../build-gateway.ts";
+import { clientOf } from "../fs/client-of.ts";
 import type { Caller } from "../fs/ports.ts";
 import { sendError } from "../http/error-response.ts";
 import { refuseMethod, type Exchange } from "../http/exchange.ts";
@@ -67,9 +68,7 @@ export function createLinkMount(gateway: Gateway, config: HttpConfig, deps: Http
   // A visitor without a cookie must stay the same one during a request. The masters judge each step of it anew.
   const visits = new WeakMap<Exchange["request"], Promise<Visit>>();
   const visitOf = (exchange: Exchange): Promise<Visit> => {
-    const visit =
-      visits.get(exchange.request) ??
-      gateway.linkVisits.open(visitorRequestOf(exchange, splitPath(exchange.url.pathname).token), exchange.scope);
+    const visit = visits.get(exchange.request) ?? openVisit(gateway, exchange);
     visits.set(exchange.request, visit);
     return visit;
   };
@@ -93,6 +92,15 @@ export function createLinkMount(gateway: Gateway, config: HttpConfig, deps: Http
 
     sendError,
   };
+}
+
+async function openVisit({ linkVisits }: Gateway, exchange: Exchange): Promise<Visit> {
+  const visit = await linkVisits.open(
+    visitorRequestOf(exchange, splitPath(exchange.url.pathname).token),
+    exchange.scope,
+  );
+  if (visit.caller !== undefined) exchange.usage.chargeTo(clientOf(visit.caller));
+  return visit;
 }
 
 type VisitOf = (exchange: Exchange) => Promise<Visit>;

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { HoldfastError, toHex } from "@holdfast/base";
+import { accountClient, anonymousClient, HoldfastError, toHex, type ClientId } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { IssuePasswordLinkSchema, SetPasswordByLinkSchema, type User } from "@holdfast/proto/master/v1/master";
 import type { Clock, Random } from "@holdfast/runtime";
@@ -54,7 +54,7 @@ const passwordLinkLifetimeMs = 3_600_000;
 /** Implements `AccountLinks` with the masters' services. */
 export function createAccountLinks(deps: AccountLinksDeps): AccountLinks {
   const { masters, hasher, random, clock } = deps;
-  const sendPasswordLink = async (email: string): Promise<void> => {
+  const sendPasswordLink = async (email: string, client: ClientId): Promise<void> => {
     // The request has ended already. The masters' client has its own deadline.
     const scope = { signal: new AbortController().signal, requestId: toHex(random.bytes(16)) };
     const user = await findUser(masters, { email }, scope);
@@ -67,7 +67,7 @@ export function createAccountLinks(deps: AccountLinksDeps): AccountLinks {
     });
     await masters.execute({ case: "issuePasswordLink", value }, { ...scope, actor: "sign-in" });
     const expiresAtMs = clock.wallMs() + passwordLinkLifetimeMs;
-    deps.messages.send({ ...passwordLinkMessage(`${deps.pageUrl}/reset#${token}`), to: email, expiresAtMs });
+    deps.messages.send({ ...passwordLinkMessage(`${deps.pageUrl}/reset#${token}`), to: email, expiresAtMs }, client);
   };
   const userOf = async (token: string, scope: RequestScope): Promise<User> => {
     if (!isTokenShaped(token)) throw linkOver();
@@ -80,7 +80,7 @@ export function createAccountLinks(deps: AccountLinksDeps): AccountLinks {
       requireEmail(email);
       const to = normalisedEmail(email);
       await deps.attempts.admit(linkAttempts(to, ip), scope.signal);
-      sendPasswordLink(to).catch((thrown: unknown) =>
+      sendPasswordLink(to, anonymousClient(ip)).catch((thrown: unknown) =>
         deps.logger.warn("gateway.password_link_not_sent", { reason: String(thrown) }),
       );
     },
@@ -94,7 +94,7 @@ export function createAccountLinks(deps: AccountLinksDeps): AccountLinks {
       const value = create(SetPasswordByLinkSchema, {
         name,
         tokenSha256: tokenSha256(token),
-        passwordHash: await hasher.hash(password),
+        passwordHash: await hasher.hash(password, accountClient(user.userId)),
       });
       await masters.execute({ case: "setPasswordByLink", value }, { ...scope, actor: `user:${user.userId}` });
       deps.onUsed();

@@ -1,5 +1,7 @@
 import { timingSafeEqual } from "node:crypto";
+import type { Metrics } from "@holdfast/observability";
 import type { Random } from "@holdfast/runtime";
+import { limitCounters } from "../fs/limit-metrics.ts";
 import { Argon2Threads } from "./node/argon2-threads.ts";
 import { boundedPasswordHasher, type PasswordHasher } from "./password-hasher.ts";
 import { formatArgon2idHash, parseArgon2idHash, type Argon2idHash } from "./phc.ts";
@@ -11,7 +13,7 @@ const tagBytes = 32;
 const limits = { runningMax: 2, waitingMax: 64 } as const;
 
 /** Argon2id by Node's OpenSSL: 19 MiB, two passes, at most two at a time. */
-export function createArgon2PasswordHasher(random: Random): PasswordHasher {
+export function createArgon2PasswordHasher(random: Random, metrics?: Metrics): PasswordHasher {
   const dummy = { ...cost, salt: random.bytes(saltBytes), tag: random.bytes(tagBytes) };
   return boundedPasswordHasher(
     {
@@ -32,6 +34,7 @@ export function createArgon2PasswordHasher(random: Random): PasswordHasher {
       dummyHash: formatArgon2idHash(dummy),
     },
     limits,
+    metrics && limitCounters(metrics, "password_checks").refused,
   );
 }
 

@@ -1,4 +1,5 @@
 import { create } from "@bufbuild/protobuf";
+import { systemClient } from "@holdfast/base";
 import { CreateUserSchema, ListUsersRequestSchema, type User } from "@holdfast/proto/master/v1/master";
 import { silentLogger } from "@holdfast/observability";
 import { describe, expect, test } from "vitest";
@@ -31,7 +32,7 @@ async function startSlowly(hashMs: number, imported: readonly (typeof bob)[] = [
   const hash = async (password: string): Promise<string> => {
     hashing.resolve();
     await simulated.process.timers.sleep(hashMs);
-    return hasher.hash(password);
+    return hasher.hash(password, systemClient);
   };
   const firstAccounts = { defaultUser: ada, imported };
   const simulated = createSimulatedGateway({ firstAccounts }, { passwordHasher: { ...hasher, hash } });
@@ -56,7 +57,7 @@ describe("while the default user is being created", () => {
   });
 
   test("others can sign in, however long it takes", async () => {
-    const passwordHash = await createMemoryPasswordHasher().hash(ada.password);
+    const passwordHash = await createMemoryPasswordHasher().hash(ada.password, systemClient);
     const { signIn } = await startSlowly(3_600_000, [{ ...bob, passwordHash, channels: [] }]);
     expect((await signIn({ ...ada, email: bob.email })).caller.email).toBe(bob.email);
   });
@@ -120,7 +121,7 @@ describe("accounts at the start", () => {
     const { masters, world, setupTokens, scope, settle } = await startSimulatedGateway({ firstAccounts: none });
     await world.runFor(1000);
     expect(setupTokens).toHaveLength(1);
-    const passwordHash = await createMemoryPasswordHasher().hash(ada.password);
+    const passwordHash = await createMemoryPasswordHasher().hash(ada.password, systemClient);
     const value = create(CreateUserSchema, { email: ada.email, passwordHash });
     await settle(masters.execute({ case: "createUser", value }, { ...scope(), actor: "test" }));
     await world.runFor(100);

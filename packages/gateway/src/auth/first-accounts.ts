@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { AsyncQueue, backOffMs, HoldfastError, isHoldfastError, toHex } from "@holdfast/base";
+import { AsyncQueue, backOffMs, HoldfastError, isHoldfastError, systemClient, toHex } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import {
   CreateUserSchema,
@@ -76,7 +76,7 @@ export async function seedFirstAccounts(
   if (defaultUser !== undefined) {
     await persistently(deps, signal, async (inner) => {
       if ((await findUser(deps.masters, { email: defaultUser.email }, { signal: inner })) !== undefined) return;
-      const passwordHash = await deps.hasher.hash(defaultUser.password);
+      const passwordHash = await deps.hasher.hash(defaultUser.password, systemClient);
       await createIfAbsent(deps, { email: defaultUser.email, passwordHash, isAdmin: true }, inner);
     });
   }

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { encodeUtf8, HoldfastError, ignoringKinds, toHex } from "@holdfast/base";
+import { encodeUtf8, HoldfastError, ignoringKinds, toHex, type ClientId } from "@holdfast/base";
 import { ListAllLinksRequestSchema, ResealLinkSchema, type SealedLink } from "@holdfast/proto/master/v1/master";
 import type { SessionsDeps } from "./session-deps.ts";
 import { newLinkToken, tokenSha256 } from "./token.ts";
@@ -32,11 +32,11 @@ export class LinkSecrets {
   }
 
   /** Empty for no password. Errors: invalidArgument, tooBusy. */
-  async hashPassword(password: string): Promise<string> {
+  async hashPassword(password: string, client: ClientId): Promise<string> {
     if (password === "") return "";
     const { min, max } = passwordCharacters;
     const { length } = Array.from(password);
-    if (length >= min && length <= max) return this.#deps.hasher.hash(password);
+    if (length >= min && length <= max) return this.#deps.hasher.hash(password, client);
     throw new HoldfastError(
       "invalidArgument",
       `A link's password has ${min} to ${max} characters. Nothing was changed.`,

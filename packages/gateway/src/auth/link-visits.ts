@@ -6,6 +6,7 @@ import {
   linkClient,
   linkGoneMessage,
   must,
+  networkOf,
   parseObject,
   toHex,
 } from "@holdfast/base";
@@ -151,8 +152,8 @@ export class LinkVisits {
     // Otherwise a neighbour of the visitor could try passwords against it without being slowed.
     this.#remembered.delete(key);
     const counted: readonly Attempt[] = [{ kind: "link", value: String(link.linkId) }, ...addressAttempts(ip)];
-    await pace.take(ip ?? key, () => attempts.admit(counted, scope.signal));
-    if (!(await hasher.verify(password, link.passwordHash)))
+    await pace.take(ip === undefined ? key : networkOf(ip), () => attempts.admit(counted, scope.signal));
+    if (!(await hasher.verify(password, link.passwordHash, linkClient(link.sharerId, link.linkId, ip))))
       throw new HoldfastError("unauthenticated", "This is not the link's password.");
     const value = create(ForgetAttemptsSchema, { keys: keysOf(counted) });
     const options = { signal: scope.signal, requestId: toHex(random.bytes(16)), actor: "sign-in" };

@@ -1,12 +1,13 @@
-import { HoldfastError } from "@holdfast/base";
-import { Semaphore } from "@holdfast/runtime";
+import { HoldfastError, type ClientId } from "@holdfast/base";
+import type { Counter } from "@holdfast/observability";
+import { FairSemaphore } from "@holdfast/runtime";
 
-/** Port for password hashing: argon2id in production, a fast one in tests. */
+/** Port for password hashing: argon2id in production, a fast one in tests. Clients take turns. */
 export interface PasswordHasher {
   /** Returns a PHC string with a new salt. Errors: tooBusy. */
-  hash(password: string): Promise<string>;
+  hash(password: string, client: ClientId): Promise<string>;
   /** Takes the same time for right and wrong passwords. Returns false for an unreadable hash. Errors: tooBusy. */
-  verify(password: string, phc: string): Promise<boolean>;
+  verify(password: string, phc: string, client: ClientId): Promise<boolean>;
   /** Used for unknown accounts, so that a sign-in takes the same time as for existing ones. */
   readonly dummyHash: string;
 }
@@ -18,19 +19,20 @@ export interface PasswordHasherLimits {
 
 /**
  * Limits how many hashes run and wait, because hashing is expensive and could be used to overload a gateway. Errors:
- * tooBusy if the queue is full.
+ * tooBusy if the queue is full and this client has the most in it. `refused` counts these.
  */
-export function boundedPasswordHasher(hasher: PasswordHasher, limits: PasswordHasherLimits): PasswordHasher {
-  const turns = new Semaphore(limits.runningMax);
-  let admittedCount = 0;
-  const inTurn = <T>(work: () => Promise<T>): Promise<T> => {
-    if (admittedCount >= limits.runningMax + limits.waitingMax) throw tooManySignIns();
-    admittedCount++;
-    return turns.run(work).finally(() => admittedCount--);
-  };
+export function boundedPasswordHasher(
+  hasher: PasswordHasher,
+  { runningMax, waitingMax }: PasswordHasherLimits,
+  refused?: Counter,
+): PasswordHasher {
+  const turns = new FairSemaphore({ runningMax, waiting: { perClientMax: waitingMax, totalMax: waitingMax } }, () => {
+    refused?.add();
+    return tooManySignIns();
+  });
   return {
-    hash: async (password) => inTurn(() => hasher.hash(password)),
-    verify: async (password, phc) => inTurn(() => hasher.verify(password, phc)),
+    hash: (password, client) => turns.run(client, () => hasher.hash(password, client)),
+    verify: (password, phc, client) => turns.run(client, () => hasher.verify(password, phc, client)),
     dummyHash: hasher.dummyHash,
   };
 }

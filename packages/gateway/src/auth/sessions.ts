@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { equalBytes, HoldfastError, toHex } from "@holdfast/base";
+import { accountClient, equalBytes, HoldfastError, toHex } from "@holdfast/base";
 import {
   ChangePasswordSchema,
   ChangeUserSchema,
@@ -172,7 +172,7 @@ async function changePassword(
   const { caller } = change;
   requirePassword(change.newPassword, caller);
   await requireOwnPassword(deps, { caller, password: change.oldPassword }, scope);
-  const passwordHash = await deps.hasher.hash(change.newPassword);
+  const passwordHash = await deps.hasher.hash(change.newPassword, accountClient(caller.userId));
   const value = create(ChangePasswordSchema, {
     userId: caller.userId,
     passwordHash,
@@ -193,6 +193,7 @@ async function requireOwnPassword(
   const attempts = [{ kind: "device", value: toHex(caller.tokenSha256) }] as const;
   await deps.attempts.admit(attempts, scope.signal);
   const user = await findUser(deps.masters, { userId: caller.userId }, scope);
-  if (await deps.hasher.verify(password, user?.passwordHash ?? deps.hasher.dummyHash)) return keysOf(attempts);
+  const phc = user?.passwordHash ?? deps.hasher.dummyHash;
+  if (await deps.hasher.verify(password, phc, accountClient(caller.userId))) return keysOf(attempts);
   throw new HoldfastError("denied", "This is not your current password. Nothing was changed. Try again.");
 }

@@ -1,8 +1,9 @@
-import { ignoringKinds, must, shareNumberOf } from "@holdfast/base";
+import { ignoringKinds, must, shareNumberOf, type ClientId } from "@holdfast/base";
 import type { ReceivedShare, SealedLink, Share } from "@holdfast/proto/master/v1/master";
 import type { Link, LinkPolicy } from "@holdfast/proto/model/v1/link";
 import type { Profile, Role } from "@holdfast/proto/model/v1/model";
 import type { ListedEntry } from "../fs/entry-lists.ts";
+import { clientOf } from "../fs/client-of.ts";
 import type { Caller, Masters, RequestScope } from "../fs/ports.ts";
 import { Requester, type CommandFields } from "../fs/requester.ts";
 import type { LinkSecrets } from "./link-secrets.ts";
@@ -20,6 +21,7 @@ export class Sharing {
   readonly #requester: Requester;
   readonly #secrets: LinkSecrets;
   readonly #address: string;
+  readonly #client: ClientId;
 
   /** `address`: the Drive's, with a slash at the end. */
   constructor(
@@ -29,13 +31,14 @@ export class Sharing {
     this.#requester = new Requester(masters, caller, scope);
     this.#secrets = linkSecrets;
     this.#address = address;
+    this.#client = clientOf(caller);
   }
 
   /** `password`: empty = none. */
   async createLink(
     settings: Omit<CommandFields<"createLink">, Secret> & { readonly password: string },
   ): Promise<Numbered<Link>> {
-    const passwordHash = await this.#secrets.hashPassword(settings.password);
+    const passwordHash = await this.#secrets.hashPassword(settings.password, this.#client);
     const token = await this.#secrets.newToken(this.#requester.scope.signal);
     const { outcome } = await this.#requester.execute("createLink", {
       ...settings,
@@ -54,7 +57,7 @@ export class Sharing {
     },
   ): Promise<Numbered<Link>> {
     const { password, linkId } = changes;
-    const passwordHash = password === undefined ? undefined : await this.#secrets.hashPassword(password);
+    const passwordHash = password === undefined ? undefined : await this.#secrets.hashPassword(password, this.#client);
     const { outcome } = await this.#requester.execute("updateLink", { ...changes, passwordHash });
     return this.link(outcome?.linkId || linkId);
   }

@@ -1,5 +1,5 @@
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
-import { HoldfastError, must, toHex } from "@holdfast/base";
+import { accountClient, anonymousClient, HoldfastError, must, toHex } from "@holdfast/base";
 import {
   CreateUserSchema,
   StartSessionSchema,
@@ -50,7 +50,9 @@ export async function signIn(
   await (isKnownBrowser ? admit() : deps.pace.take(client, admit));
   const areAccountsSeeded = await deps.readiness.untilAccountsSeeded();
   const user = await findUser(deps.masters, { email }, scope);
-  const isRight = await deps.hasher.verify(attempt.password, user?.passwordHash ?? deps.hasher.dummyHash);
+  // A browser that has signed in before does not queue with strangers, who may share its address.
+  const turn = isKnownBrowser && user !== undefined ? accountClient(user.userId) : anonymousClient(attempt.ip);
+  const isRight = await deps.hasher.verify(attempt.password, user?.passwordHash ?? deps.hasher.dummyHash, turn);
   if (!isRight || user === undefined || user.isDisabled) throw signInRefusal(areAccountsSeeded);
   if (factorsOf(user).length > 0) return beginTwoFactor(deps, { ...attempt, user }, scope);
   return startSession(deps, { ...attempt, user, attempts }, scope);
@@ -74,7 +76,7 @@ export async function setUp(deps: SessionsDeps, request: SetUpRequest, scope: Re
   if (attempts.length > 0) await deps.attempts.admit(attempts, scope.signal);
   if (!isTokenShaped(request.token))
     throw new HoldfastError("denied", "This set-up link is not valid. Use the newest one that the cluster printed.");
-  const passwordHash = await deps.hasher.hash(request.password);
+  const passwordHash = await deps.hasher.hash(request.password, anonymousClient(request.ip));
   const value = create(CreateUserSchema, {
     email: normalisedEmail(request.email),
     passwordHash,

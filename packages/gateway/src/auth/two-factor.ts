@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { HoldfastError, isHoldfastError, must, toHex, type ContactChannel } from "@holdfast/base";
+import { accountClient, HoldfastError, isHoldfastError, must, toHex, type ContactChannel } from "@holdfast/base";
 import {
   BeginSignInSchema,
   ContinueSignInSchema,
@@ -114,12 +114,15 @@ async function issueCode(
   const codeMac = await codeMacOf(deps, { ticketSha256, code }, scope);
   const value = create(IssueCodeSchema, { ticketSha256, way: factor.kind, codeMac });
   const { outcome } = await deps.masters.execute({ case: "issueCode", value }, optionsFor(deps, user, scope));
-  deps.messages.send({
-    channel: factor.kind,
-    to: factor.to,
-    ...codeMessage(factor.kind, code),
-    expiresAtMs: deps.clock.wallMs() + codeLifetimeMs,
-  });
+  deps.messages.send(
+    {
+      channel: factor.kind,
+      to: factor.to,
+      ...codeMessage(factor.kind, code),
+      expiresAtMs: deps.clock.wallMs() + codeLifetimeMs,
+    },
+    accountClient(user.userId),
+  );
   return Number(outcome?.waitMs ?? 0n);
 }
 

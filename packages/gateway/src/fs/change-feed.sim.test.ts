@@ -1,6 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { GetClusterStatusResponseSchema, type WatchResponse } from "@holdfast/proto/master/v1/master";
-import { silentLogger } from "@holdfast/observability";
+import { createMetrics, silentLogger } from "@holdfast/observability";
 import { createSimWorld } from "@holdfast/runtime/sim";
 import { expect, test } from "vitest";
 import { defaultGatewayConfig } from "../gateway-config.ts";
@@ -24,7 +24,14 @@ test("gateways do not all reconnect at the same moment after a change of leader"
         return mailbox;
       },
     } as unknown as Masters;
-    return new ChangeFeed({ masters, timers, random, logger: silentLogger, limits: defaultGatewayConfig.changeFeed });
+    return new ChangeFeed({
+      masters,
+      timers,
+      random,
+      logger: silentLogger,
+      metrics: createMetrics(),
+      limits: defaultGatewayConfig.changeFeed,
+    });
   });
   for (const feed of feeds) feed.start();
   expect(await world.runUntil(() => cameBackAtMs.length === feeds.length, 1000)).toBe(true);

@@ -1,12 +1,13 @@
 import { create } from "@bufbuild/protobuf";
-import { assert, backOffMs, HoldfastError } from "@holdfast/base";
-import type { Logger } from "@holdfast/observability";
+import { assert, backOffMs, FairQueue, HoldfastError, type ClientId } from "@holdfast/base";
+import type { Logger, Metrics } from "@holdfast/observability";
 import {
   GetClusterStatusRequestSchema,
   WatchResponseSchema,
   type WatchResponse,
 } from "@holdfast/proto/master/v1/master";
 import { linkAbort, type LinkedAbort, type Random, type Timers } from "@holdfast/runtime";
+import { limitCounters, type LimitCounters } from "./limit-metrics.ts";
 import { Mailbox } from "./mailbox.ts";
 import type { Masters } from "./ports.ts";
 
@@ -15,6 +16,7 @@ export interface ChangeFeedLimits {
   readonly replayMessagesMax: number;
   /** If a watcher is further behind, it is told to reload everything. */
   readonly behindMessagesMax: number;
+  /** Beyond this number, the client with the most watchers loses its newest one. */
   readonly watchersMax: number;
   /** After this time without a message, the connection is assumed to be dead and the feed subscribes again. */
   readonly silenceMsMax: number;
@@ -25,6 +27,7 @@ export interface ChangeFeedDeps {
   readonly timers: Timers;
   readonly random: Random;
   readonly logger: Logger;
+  readonly metrics: Metrics;
   readonly limits: ChangeFeedLimits;
 }
 
@@ -38,6 +41,8 @@ export class ChangeFeed {
   readonly #deps: ChangeFeedDeps;
   readonly #stop = new AbortController();
   readonly #watchers = new Map<Mailbox<WatchResponse>, (message: WatchResponse) => boolean>();
+  readonly #places: FairQueue<Mailbox<WatchResponse>>;
+  readonly #counters: LimitCounters;
   readonly #listeners = new Set<(message: WatchResponse) => void>();
   readonly #waitingForIndex = new Set<() => void>();
   #replay: WatchResponse[] = [];
@@ -47,6 +52,8 @@ export class ChangeFeed {
 
   constructor(deps: ChangeFeedDeps) {
     this.#deps = deps;
+    this.#places = new FairQueue({ perClientMax: deps.limits.watchersMax, totalMax: deps.limits.watchersMax });
+    this.#counters = limitCounters(deps.metrics, "watches");
   }
 
   /** Starts the subscription. Call it once. */
@@ -97,17 +104,12 @@ export class ChangeFeed {
 
   /**
    * Registers a watcher for all messages after an index (0 = from now on). If the feed does not have all of them, the
-   * first message is a reset. Call `leave` at the end. Errors: tooBusy.
+   * first message is a reset. Call `leave` at the end. Errors: tooBusy. The mailbox fails with the same error if
+   * the watcher later loses its place to another client.
    */
-  join(fromIndex: bigint, isWanted: (message: WatchResponse) => boolean): Mailbox<WatchResponse> {
+  join(client: ClientId, fromIndex: bigint, isWanted: (message: WatchResponse) => boolean): Mailbox<WatchResponse> {
     const lastIndex = this.#lastIndex;
     assert(lastIndex !== undefined, "watchers join a feed that is ready");
-    if (this.#watchers.size >= this.#deps.limits.watchersMax) {
-      throw new HoldfastError(
-        "tooBusy",
-        "This gateway has too many watchers. Nothing is wrong with your files. Try again later.",
-      );
-    }
     const mailbox = new Mailbox<WatchResponse>(this.#deps.limits.behindMessagesMax, (_held, next) => [
       resetAt(next.index),
     ]);
@@ -115,6 +117,13 @@ export class ChangeFeed {
     else if (fromIndex !== 0n)
       for (const message of this.#replay) if (message.index > fromIndex && isWanted(message)) mailbox.push(message);
     this.#watchers.set(mailbox, isWanted);
+    const dropped = this.#places.push(client, mailbox);
+    if (dropped !== undefined) {
+      this.#counters[dropped === mailbox ? "refused" : "reclaimed"].add();
+      dropped.fail(tooManyWatchers());
+      this.leave(dropped);
+    }
+    if (dropped === mailbox) throw tooManyWatchers();
     if (this.#stop.signal.aborted) mailbox.close();
     return mailbox;
   }
@@ -123,6 +132,7 @@ export class ChangeFeed {
   leave(mailbox: Mailbox<WatchResponse>): void {
     mailbox.close();
     this.#watchers.delete(mailbox);
+    this.#places.delete(mailbox);
   }
 
   async #run(): Promise<void> {
@@ -199,6 +209,13 @@ export class ChangeFeed {
     for (const listener of this.#listeners) listener(message);
     for (const [watcher, isWanted] of this.#watchers) if (message.isReset || isWanted(message)) watcher.push(message);
   }
+}
+
+function tooManyWatchers(): HoldfastError {
+  return new HoldfastError(
+    "tooBusy",
+    "This gateway has too many watchers. Nothing is wrong with your files. Try again later.",
+  );
 }
 
 function resetAt(index: bigint): WatchResponse {

@@ -1,7 +1,7 @@
 import type { Logger } from "@holdfast/observability";
 import type { Clock, Random, Timers } from "@holdfast/runtime";
-import type { ByteBudget } from "./byte-budget.ts";
 import type { ChangeFeed } from "./change-feed.ts";
+import type { FairBudget } from "./fair-budget.ts";
 import type { Caller, FileBytes, Masters } from "./ports.ts";
 
 /** A file that has just been given content. */
@@ -21,11 +21,13 @@ export interface FileSystemDeps {
   readonly logger: Logger;
   /** Called after each upload, by whichever protocol. It must be quick. */
   readonly onStored: (caller: Caller, file: StoredNote) => void;
-  /** Memory for all uploads, and for all downloads. */
-  readonly budget: ByteBudget;
-  readonly readBudget: ByteBudget;
-  /** Maximum memory for one upload, and for one download. */
-  readonly uploadHeldBytesMax: number;
+  /** The memory of all uploads, in bytes. */
+  readonly uploadMemory: FairBudget;
+  /** Every read of more than a short range needs a slot, which entitles it to one small piece at a time. */
+  readonly downloadSlots: FairBudget;
+  /** The memory for reading ahead, in bytes. Nothing waits for it. */
+  readonly readAheadMemory: FairBudget;
+  /** The memory of one download at full speed. */
   readonly downloadHeldBytesMax: number;
   /** Smaller files are stored in their event instead of in chunks. */
   readonly inlineBytesMax: number;

@@ -1,19 +1,17 @@
 import { linkAbort } from "@holdfast/runtime";
-import type { FileSystemDeps } from "./deps.ts";
 import type { RequestScope } from "./ports.ts";
+import type { UploadMemory } from "./upload-memory.ts";
 
 export interface GuardedWrite<T> {
-  /** Length stated by the client, if any. Small uploads reserve less memory. */
-  readonly lengthBytes: number | undefined;
+  /** The memory of the source that `write` reads. */
+  readonly memory: UploadMemory;
   /** Runs in parallel. If it rejects, the write is aborted and its error is thrown. */
   readonly check?: (scope: RequestScope) => Promise<void>;
   readonly write: (scope: RequestScope) => Promise<T>;
 }
 
-/** Reserves memory for a write, and aborts it if the check fails. */
-export async function writeGuarded<T>(deps: FileSystemDeps, work: GuardedWrite<T>, scope: RequestScope): Promise<T> {
-  const share = Math.min(work.lengthBytes ?? deps.uploadHeldBytesMax, deps.uploadHeldBytesMax);
-  const release = await deps.budget.acquire(share, scope.signal);
+/** Runs a write, aborts it if the check fails, and releases its memory at the end. */
+export async function writeGuarded<T>(work: GuardedWrite<T>, scope: RequestScope): Promise<T> {
   const stop = linkAbort(scope.signal);
   const inner: RequestScope = { ...scope, signal: stop.signal };
   let refusal: { readonly thrown: unknown } | undefined;
@@ -33,6 +31,6 @@ export async function writeGuarded<T>(deps: FileSystemDeps, work: GuardedWrite<T
     throw thrown;
   } finally {
     stop.release();
-    release();
+    work.memory.release();
   }
 }

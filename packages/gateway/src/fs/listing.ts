@@ -2,6 +2,7 @@ import { HoldfastError, isHoldfastError, must } from "@holdfast/base";
 import type { DeadProperty, ListFolderResponse } from "@holdfast/proto/master/v1/master";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { unpackEntries } from "@holdfast/proto/packed-entries";
+import { clientOf } from "./client-of.ts";
 import type { FileSystemDeps } from "./deps.ts";
 import { folderFields, type Ref } from "./refs.ts";
 import type { Requester } from "./requester.ts";
@@ -59,7 +60,7 @@ export async function* listFolder(
     const pages = [last];
     if (last.cursor.length === 0) return pages;
     const wantedBytes = Math.min(aheadBytesMax, last.totalCount * entryBytes + 2 * sizeOf(last));
-    release ??= deps.readBudget.tryAcquire(wantedBytes);
+    release ??= deps.readAheadMemory.tryAcquire(clientOf(caller), wantedBytes)?.release;
     for (let leftBytes = release ? wantedBytes - sizeOf(last) : 0; last.cursor.length > 0 && leftBytes > 0;) {
       pages.push((last = await after(last)));
       leftBytes -= sizeOf(last);

@@ -3,6 +3,7 @@ import { ignoringKinds } from "@holdfast/base";
 import { CommitFileSchema, type GetUploadResponse, type StoredPiece } from "@holdfast/proto/master/v1/master";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { verifying } from "./client-checksums.ts";
+import { clientOf } from "./client-of.ts";
 import type { FileSystemDeps } from "./deps.ts";
 import { entryAfter } from "./entry-after.ts";
 import type { FileBody } from "./file-commit.ts";
@@ -103,7 +104,8 @@ export class NamedUpload {
         file: requester.located(layout),
         range: { offsetBytes: 0, lengthBytes: Number(sizeBytes) },
       };
-      for await (const bytes of verifying(boundedRead(deps, whole, scope), clientChecksums)) deps.bytes.recycle(bytes);
+      const content = boundedRead(deps, clientOf(caller), whole, scope);
+      for await (const bytes of verifying(content, clientChecksums)) deps.bytes.recycle(bytes);
     }
     const { modifiedAtMs = 0n } = attributes;
     const file = create(CommitFileSchema, { ...place, ...attributes, modifiedAtMs, sizeBytes });

@@ -1,10 +1,11 @@
 import { createHash } from "node:crypto";
-import { assert, equalBytes, HoldfastError, must, type ClientId } from "@holdfast/base";
-import type { LocalFileUse } from "@holdfast/client";
+import { assert, equalBytes, HoldfastError, must, systemClient, type ClientId } from "@holdfast/base";
+import { smallExtentBytesMax, type LocalFileUse } from "@holdfast/client";
 import type { GetFileLayoutResponse } from "@holdfast/proto/master/v1/master";
 import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
 import { clientOf } from "./client-of.ts";
 import type { FileSystemDeps } from "./deps.ts";
+import type { Lease } from "./fair-budget.ts";
 import type { ByteRange, LocatedFile, RequestScope } from "./ports.ts";
 import type { Requester } from "./requester.ts";
 import { checkOfOwner, isCheckDue, whileAllowed } from "./while-allowed.ts";
@@ -29,12 +30,14 @@ export interface OpenFile {
   hashedRanges(): { readonly lengthBytes: number; readonly sha256: Uint8Array }[];
   /**
    * The range must be within the file. `verified` are its bytes, if `withLocalFile` has read them already. Errors (while
-   * iterating): dataLoss, notFound (access has ended), unavailable, cancelled.
+   * iterating): dataLoss, notFound (access has ended), tooBusy, unavailable, cancelled.
    */
   read(range: ByteRange, scope: RequestScope, verified?: Uint8Array): AsyncIterable<Uint8Array>;
+  /** The same for a worker that others wait for. It does not queue behind the caller's own downloads. */
+  readForWorker(range: ByteRange, scope: RequestScope): AsyncIterable<Uint8Array>;
   /** The same in one piece, for a short range. */
   readAtOnce(range: ByteRange, scope: RequestScope): Promise<Uint8Array>;
-  /** See `FileBytes.withLocalFile`. */
+  /** See `FileBytes.withLocalFile`. Memory for the whole file is reserved while `use` runs. */
   readonly withLocalFile: <T>(scope: RequestScope, use: LocalFileUse<T>) => Promise<T | undefined>;
   /** Lets later reads overwrite a piece that `read` has given. Optional; it saves new memory. */
   readonly recycle: (piece: Uint8Array) => void;
@@ -79,13 +82,20 @@ export function openLayout(
   verifyInlineContent(layout);
   const sizeBytes = layoutSizeBytes(layout);
   const isOwn = entry.ownerId === caller.userId;
-  const { clock, timers, bytes, readBudget } = deps;
+  const { clock, timers, bytes, readAheadMemory } = deps;
+  const client = clientOf(caller);
   const checkedAtMs = clock.monotonicMs();
   const file = requester.located(layout);
   const checkIn = (readScope: RequestScope) => {
     const ask = () =>
       recheck?.(requester.with(readScope)) ?? requester.with(readScope).query("getEntry", { entryId: entry.entryId });
     return isOwn ? checkOfOwner(ask, timers) : ask;
+  };
+  const readAs = (reader: ClientId, range: ByteRange, readScope: RequestScope, verified?: Uint8Array) => {
+    assertWithin(range, sizeBytes);
+    const known = layout.chunks.length === 0 ? inlineRange(layout, range) : verified;
+    const content = known === undefined ? boundedRead(deps, reader, { file, range }, readScope) : piecesOf(known);
+    return whileAllowed(content, { clock, check: checkIn(readScope), checkedAtMs });
   };
   return {
     entry,
@@ -99,16 +109,12 @@ export function openLayout(
       layout.chunks.length === 0
         ? [{ lengthBytes: sizeBytes, sha256: createHash("sha256").update(layout.inlineContent).digest() }]
         : layout.chunks.map(({ lengthBytes, sha256 }) => ({ lengthBytes, sha256 })),
-    read(range, readScope, verified) {
-      assertWithin(range, sizeBytes);
-      const known = layout.chunks.length === 0 ? inlineRange(layout, range) : verified;
-      const content = known === undefined ? boundedRead(deps, { file, range }, readScope) : piecesOf(known);
-      return whileAllowed(content, { clock, check: checkIn(readScope), checkedAtMs });
-    },
+    read: (range, readScope, verified) => readAs(client, range, readScope, verified),
+    readForWorker: (range, readScope) => readAs(systemClient, range, readScope),
     async readAtOnce(range, readScope) {
       assertWithin(range, sizeBytes);
-      // Without room in the budget it goes on all the same, as a larger read does with one piece.
-      const release = readBudget.tryAcquire(range.lengthBytes);
+      // A short read never waits. The number of connections limits how many there are.
+      const release = readAheadMemory.tryAcquire(client, range.lengthBytes)?.release;
       try {
         const piece =
           layout.chunks.length === 0 ? inlineRange(layout, range) : await bytes.readAtOnce(file, range, readScope);
@@ -118,8 +124,11 @@ export function openLayout(
         release?.();
       }
     },
-    withLocalFile: async (readScope, use) =>
-      isCheckDue({ clock, checkedAtMs }) ? undefined : bytes.withLocalFile(file, readScope, use),
+    async withLocalFile(readScope, use) {
+      if (layout.chunks.length !== 1 || isCheckDue({ clock, checkedAtMs })) return undefined;
+      const lease = readAheadMemory.tryAcquire(client, sizeBytes);
+      return lease && bytes.withLocalFile(file, readScope, use).finally(lease.release);
+    },
     recycle: bytes.recycle,
   };
 }
@@ -129,29 +138,39 @@ function assertWithin({ offsetBytes, lengthBytes }: ByteRange, sizeBytes: number
   assert(offsetBytes + lengthBytes <= sizeBytes, "a range ends within its file");
 }
 
-/**
- * If the memory limit is reached, downloads continue with one small piece of this size at a time instead of being
- * refused.
- */
+/** Without memory for reading ahead, a download continues with one piece of this size at a time. */
 const leanPieceBytes = 1024 * 1024;
 
-/** Reads a range of chunks within the gateway's memory limit. Errors: dataLoss, unavailable, cancelled. */
+/**
+ * Reads a range of chunks within the client's share of the gateway's memory. Errors: dataLoss, tooBusy, unavailable,
+ * cancelled.
+ */
 export async function* boundedRead(
   deps: FileSystemDeps,
+  client: ClientId,
   { file, range }: { readonly file: LocatedFile; readonly range: ByteRange },
   scope: RequestScope,
 ): AsyncGenerator<Uint8Array> {
   const endBytes = range.offsetBytes + range.lengthBytes;
-  for (let offsetBytes = range.offsetBytes; offsetBytes < endBytes;) {
-    const leftBytes = endBytes - offsetBytes;
-    const release = deps.readBudget.tryAcquire(Math.min(leftBytes, deps.downloadHeldBytesMax));
-    const lengthBytes = release === undefined ? Math.min(leftBytes, leanPieceBytes) : leftBytes;
-    try {
-      yield* deps.bytes.read(file, { offsetBytes, lengthBytes }, scope);
-    } finally {
-      release?.();
+  let slot: Lease | undefined;
+  // A stalled download stops reading by itself. One that loses its slot to another client queues for a new one.
+  const reclaimable = { stalledMs: () => 0, onReclaimed: () => (slot = undefined) };
+  try {
+    for (let offsetBytes = range.offsetBytes; offsetBytes < endBytes;) {
+      if (range.lengthBytes > smallExtentBytesMax)
+        slot ??= await deps.downloadSlots.acquire(client, 1, scope.signal, reclaimable);
+      const leftBytes = endBytes - offsetBytes;
+      const ahead = deps.readAheadMemory.tryAcquire(client, Math.min(leftBytes, deps.downloadHeldBytesMax));
+      const lengthBytes = ahead === undefined ? Math.min(leftBytes, leanPieceBytes) : leftBytes;
+      try {
+        yield* deps.bytes.read(file, { offsetBytes, lengthBytes }, scope);
+      } finally {
+        ahead?.release();
+      }
+      offsetBytes += lengthBytes;
     }
-    offsetBytes += lengthBytes;
+  } finally {
+    slot?.release();
   }
 }
 

@@ -17,6 +17,7 @@ import type { RequestScope, WrittenBytes } from "./ports.ts";
 import { clientIdOf, writeFields, type SavingRules, type Target, type WriteRules } from "./refs.ts";
 import type { Requester } from "./requester.ts";
 import { saveContent } from "./save-content.ts";
+import { UploadMemory } from "./upload-memory.ts";
 import { verifyUpload, type WholeUpload } from "./verify-upload.ts";
 
 export interface IncomingPart {
@@ -99,14 +100,15 @@ export class Uploads {
     const check = async (inner: RequestScope): Promise<void> => {
       await requester.with(inner).query("getUpload", { uploadId });
     };
+    const memory = new UploadMemory(deps, requester, { source: atMost(source, deps.partSizeBytes), lengthBytes });
     let chunks: WrittenBytes["chunks"] = [];
     const write = async (inner: RequestScope): Promise<WrittenBytes> => {
-      const written = await deps.bytes.write(atMost(source, deps.partSizeBytes), inner);
+      const written = await deps.bytes.write(memory.source, inner, { tryReserve: memory.tryReserve });
       ({ chunks } = written);
       return written;
     };
     try {
-      const written = await writeGuarded(deps, { write, lengthBytes, check }, requester.scope);
+      const written = await writeGuarded({ write, memory, check }, requester.scope);
       if (written.sizeBytes === 0)
         throw new HoldfastError("invalidArgument", "A part has at least one byte. Nothing was stored.");
       requireSha256(sha256, written.sha256);

@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { equalBytes, HoldfastError, ignoringKinds } from "@holdfast/base";
 import type { CommitUpload, GetUploadResponse } from "@holdfast/proto/master/v1/master";
+import { clientOf } from "./client-of.ts";
 import type { FileSystemDeps } from "./deps.ts";
 import { boundedRead } from "./read-file.ts";
 import type { Requester } from "./requester.ts";
@@ -34,7 +35,7 @@ export async function verifyUpload(
   if (layout === undefined || !isComplete) return undefined;
   const hash = createHash("sha256");
   const whole = { file: requester.located(layout), range: { offsetBytes: 0, lengthBytes } };
-  for await (const bytes of boundedRead(deps, whole, requester.scope)) hash.update(bytes);
+  for await (const bytes of boundedRead(deps, clientOf(requester.caller), whole, requester.scope)) hash.update(bytes);
   if (!equalBytes(hash.digest(), stated.sha256))
     throw new HoldfastError(
       "checksumMismatch",

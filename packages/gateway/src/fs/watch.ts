@@ -6,6 +6,7 @@ import {
 } from "@holdfast/proto/drive/v1/drive";
 import { WatchResponseSchema, type Change, type WatchResponse } from "@holdfast/proto/master/v1/master";
 import { ChangesWithin, type FeedMessage } from "./changes-within.ts";
+import { clientOf } from "./client-of.ts";
 import type { FileSystemDeps } from "./deps.ts";
 import type { Caller } from "./ports.ts";
 import { ReceivedChanges } from "./received-changes.ts";
@@ -43,6 +44,7 @@ async function* watchFrom(
   const { caller, scope } = requester;
   const received = await ReceivedChanges.of(requester, start.index);
   const mailbox = feed.join(
+    clientOf(caller),
     start.index,
     (message) =>
       message.index > start.index &&

@@ -8,6 +8,7 @@ import type { RequestScope, WrittenBytes } from "./ports.ts";
 import { ownRequestId, type Requester } from "./requester.ts";
 import { saveContent } from "./save-content.ts";
 import { SegmentedSource } from "./segmented-source.ts";
+import { UploadMemory } from "./upload-memory.ts";
 import { writeSegments, type OnSegment } from "./write-segments.ts";
 
 /** For larger files, the masters are asked in advance whether they would accept them. */
@@ -26,7 +27,8 @@ export async function writeChunked(
   const { lengthBytes } = body;
   const statedBytes = BigInt(lengthBytes ?? 0);
   const isMaybeLong = (lengthBytes ?? Infinity) > deps.segmentBytes;
-  const source = new SegmentedSource(body.source, { segmentBytes: deps.segmentBytes, isHashed: isMaybeLong });
+  const memory = new UploadMemory(deps, requester, body);
+  const source = new SegmentedSource(memory.source, { segmentBytes: deps.segmentBytes, isHashed: isMaybeLong });
   const long = new LongUpload(deps, requester, commit, statedBytes);
   const onSegment: OnSegment = async ({ number, isOnly, written }) => {
     if (!isOnly) return long.store(number, written);
@@ -37,9 +39,10 @@ export async function writeChunked(
   const isWorthACheck = lengthBytes === undefined || (lengthBytes >= earlyCheckBytesMin && commit.object === undefined);
   const check = (inner: RequestScope) =>
     requireAcceptable(requester.with(inner), { ...commit, sizeBytes: statedBytes });
-  const write = (inner: RequestScope): Promise<void> => writeSegments({ bytes: deps.bytes, source, onSegment }, inner);
+  const write = (inner: RequestScope): Promise<void> =>
+    writeSegments({ bytes: deps.bytes, source, memory, onSegment }, inner);
   try {
-    await writeGuarded(deps, { write, lengthBytes, ...(isWorthACheck ? { check } : {}) }, requester.scope);
+    await writeGuarded({ write, memory, ...(isWorthACheck ? { check } : {}) }, requester.scope);
     commit.sizeBytes = BigInt(source.sizeBytes);
     commit.sha256 = source.sha256() ?? commit.sha256;
     requireSha256(body.sha256, commit.sha256);

@@ -5,6 +5,7 @@ import { peekBytes, requireSha256, sha256Of } from "./incoming-bytes.ts";
 import type { CommandOptions } from "./ports.ts";
 import type { CommandFields, Requester } from "./requester.ts";
 import { answerComparisons } from "./save-content.ts";
+import { UploadMemory } from "./upload-memory.ts";
 import { earlyCheckBytesMin, requireAcceptable, writeChunked } from "./write-chunked.ts";
 
 /** Implements `FileSystem.write`: inline, in a pack with other small files, or in chunks of its own. */
@@ -35,11 +36,11 @@ export async function writeFile(
     return storedFileOf(commit, await placing(answerComparisons(deps, requester, send)));
   };
   const isPacked = !isAlone && lengthBytes > deps.inlineBytesMax && (await groups.isSmall(lengthBytes));
-  const release = isPacked ? await deps.budget.acquire(lengthBytes, requester.scope.signal) : undefined;
+  const memory = isPacked ? new UploadMemory(deps, requester, body) : undefined;
   try {
-    const { whole, source } = await peekBytes(body.source, isPacked ? lengthBytes : deps.inlineBytesMax);
+    const { whole, source } = await peekBytes((memory ?? body).source, isPacked ? lengthBytes : deps.inlineBytesMax);
     return await (whole === undefined ? writeChunked(deps, requester, commit, { ...body, source }) : store(whole));
   } finally {
-    release?.();
+    memory?.release();
   }
 }

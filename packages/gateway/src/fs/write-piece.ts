@@ -6,6 +6,7 @@ import { requireCaller, requireSha256 } from "./incoming-bytes.ts";
 import type { RequestScope, WrittenBytes } from "./ports.ts";
 import type { Requester } from "./requester.ts";
 import { SegmentedSource } from "./segmented-source.ts";
+import { UploadMemory } from "./upload-memory.ts";
 import { writeSegments, type OnSegment } from "./write-segments.ts";
 
 /** The fields of the command that stores a segment. See `holdfast.master.v1.StoreUploadPiece`. */
@@ -36,7 +37,8 @@ export async function writePiece(
 ): Promise<void> {
   const writeId = newWriteId(deps);
   const isHashed = sha256 !== undefined && (lengthBytes ?? Infinity) > deps.segmentBytes;
-  const source = new SegmentedSource(body.source, { segmentBytes: deps.segmentBytes, isHashed });
+  const memory = new UploadMemory(deps, requester, { ...body, lengthBytes });
+  const source = new SegmentedSource(memory.source, { segmentBytes: deps.segmentBytes, isHashed });
   const storeWritten = async (segment: number, written: WrittenBytes, isLast: boolean): Promise<void> => {
     const once = requester.with({ requestId: toHex(deps.random.bytes(16)) });
     try {
@@ -54,9 +56,9 @@ export async function writePiece(
     segmentCount++;
     await storeWritten(number, written, isOnly);
   };
-  const parts = { bytes: deps.bytes, source, onSegment, skipsHash: sha256 === undefined };
+  const parts = { bytes: deps.bytes, source, memory, onSegment, skipsHash: sha256 === undefined };
   const write = (inner: RequestScope) => writeSegments(parts, inner);
-  await writeGuarded(deps, { write, lengthBytes }, requester.scope);
+  await writeGuarded({ write, memory }, requester.scope);
   // Segments become durable in any order, so an empty one closes a long piece.
   if (segmentCount > 1) await storeWritten(segmentCount, { chunks: [], sizeBytes: 0, sha256: new Uint8Array(0) }, true);
 }

@@ -1,6 +1,7 @@
 import { linkAbort } from "@holdfast/runtime";
 import type { FileBytes, RequestScope, WrittenBytes } from "./ports.ts";
 import type { Segment, SegmentedSource } from "./segmented-source.ts";
+import type { UploadMemory } from "./upload-memory.ts";
 
 /** Called when a segment is durable. Calls are in the order of the segments. */
 export type OnSegment = (segment: {
@@ -17,13 +18,14 @@ export async function writeSegments(
   parts: {
     readonly bytes: FileBytes;
     readonly source: SegmentedSource;
+    readonly memory: UploadMemory;
     readonly onSegment: OnSegment;
     /** Nobody needs the SHA-256 of a segment. */
     readonly skipsHash?: boolean;
   },
   scope: RequestScope,
 ): Promise<void> {
-  const { bytes, source, onSegment, skipsHash = false } = parts;
+  const { bytes, source, memory, onSegment, skipsHash = false } = parts;
   const stop = linkAbort(scope.signal);
   const inner: RequestScope = { ...scope, signal: stop.signal };
   let failure: { readonly thrown: unknown } | undefined;
@@ -31,7 +33,8 @@ export async function writeSegments(
     // Asked when it ends: once it is durable, the next one may have been read to its end.
     const isLast = segment.ended.then(() => source.isExhausted);
     try {
-      const written = await bytes.write(segment.source, inner, { isHashedByCaller: skipsHash || source.isHashed });
+      const options = { isHashedByCaller: skipsHash || source.isHashed, tryReserve: memory.tryReserve };
+      const written = await bytes.write(segment.source, inner, options);
       await onSegment({ number, isOnly: number === 0 && (await isLast), written });
     } catch (thrown) {
       failure ??= { thrown };

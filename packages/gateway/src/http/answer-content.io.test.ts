@@ -24,7 +24,7 @@ test.each(["unauthenticated", "invalidArgument", "passwordNeeded", "internal"] a
     await using server = createServer((_request, response) => {
       const scope = { requestId: "test", signal: new AbortController().signal };
       const exchange = { response, scope, checkCallerAgain } as Partial<Exchange> as Exchange;
-      void sendRange(exchange, endless, { range: { offsetBytes: 0, lengthBytes: endless.sizeBytes }, userId: 1n })
+      void sendRange(exchange, endless, { offsetBytes: 0, lengthBytes: endless.sizeBytes })
         .catch((error: unknown) => (thrown = error))
         .then(() => response.end());
     }).listen(0, "127.0.0.1");

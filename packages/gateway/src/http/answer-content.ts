@@ -16,14 +16,10 @@ export type Content = Pick<OpenFile, "sizeBytes" | "read"> &
   Partial<Pick<OpenFile, "readAtOnce" | "recycle" | "withLocalFile">>;
 
 /**
- * Answers `GET` and `HEAD` with conditions and ranges. The caller sets the content type before. `tag` is a strong `ETag`;
- * `userId` is the user who downloads. Source: RFC 9110.
+ * Answers `GET` and `HEAD` with conditions and ranges. The caller sets the content type before. `tag` is a strong `ETag`.
+ * Source: RFC 9110.
  */
-export async function answerContent(
-  exchange: Exchange,
-  content: Content,
-  { tag, userId }: { readonly tag: string; readonly userId: bigint },
-): Promise<void> {
+export async function answerContent(exchange: Exchange, content: Content, tag: string): Promise<void> {
   const { request, response, info } = exchange;
   const { sizeBytes } = content;
   response.setHeader("ETag", tag);
@@ -64,16 +60,16 @@ export async function answerContent(
   }
   response.statusCode = requested.kind === "part" ? 206 : 200;
   if (request.method === "HEAD") response.end();
-  else await sendRange(exchange, content, { range, userId });
+  else await sendRange(exchange, content, range);
 }
 
 /** Sends a range of the content as the body. Status and headers are set before. */
 export async function sendRange(
-  { response, scope, readers, checkCallerAgain }: BareExchange & Pick<Exchange, "checkCallerAgain">,
+  { response, scope, usage, checkCallerAgain }: BareExchange & Pick<Exchange, "checkCallerAgain">,
   content: Content,
-  { range, userId }: { readonly range: ByteRange; readonly userId: bigint },
+  range: ByteRange,
 ): Promise<void> {
-  const download = { userId, readers, signal: scope.signal };
+  const download = { usage, signal: scope.signal };
   if (content.readAtOnce !== undefined && range.lengthBytes <= smallExtentBytesMax) {
     const piece = await content.readAtOnce(range, scope);
     await endOfTurn();

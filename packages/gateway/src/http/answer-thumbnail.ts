@@ -53,7 +53,7 @@ export function thumbnailSourceOf(file: OpenFile, requestId: string): ThumbnailS
     client: file.client,
     name: file.entry.name,
     sizeBytes: file.sizeBytes,
-    read: (range, signal) => file.read(range, { requestId, signal }),
+    read: (range, signal) => file.readForWorker(range, { requestId, signal }),
   };
 }
 

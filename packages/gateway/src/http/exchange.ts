@@ -2,7 +2,7 @@ import { STATUS_CODES, type IncomingMessage, type ServerResponse } from "node:ht
 import { HoldfastError, joinBytes } from "@holdfast/base";
 import type { Caller, RequestScope } from "../fs/ports.ts";
 import type { RequestInfo } from "./request-info.ts";
-import type { PausedReaders } from "./paused-readers.ts";
+import type { RequestUsage } from "./request-usage.ts";
 
 /** For mounts, which reach the network only through this folder. */
 export type { IncomingMessage, ServerResponse };
@@ -18,8 +18,7 @@ export interface Exchange {
   readonly basePath: string;
   readonly info: RequestInfo;
   readonly scope: RequestScope;
-  /** All paused downloads of this gateway. */
-  readonly readers: PausedReaders;
+  readonly usage: RequestUsage;
   /** Returns who makes the request. Not for what is open to everybody. Errors: unauthenticated (a link's password). */
   readonly caller: () => Promise<Caller>;
   /** For a request that takes long. Errors: unauthenticated, denied, unavailable. */
@@ -27,7 +26,7 @@ export interface Exchange {
 }
 
 /** What reading a body and sending content need of it. */
-export type BareExchange = Pick<Exchange, "request" | "response" | "scope" | "readers">;
+export type BareExchange = Pick<Exchange, "request" | "response" | "scope" | "usage">;
 
 /** Returns the first value of a header. */
 export function header(request: IncomingMessage, name: string): string | undefined {
@@ -63,17 +62,30 @@ export function readBody(exchange: BareExchange, bytesMax: number): Promise<Uint
   if (request.destroyed) return Promise.reject(brokenBody());
   if (Number(header(request, "content-length")) > bytesMax) return Promise.resolve(undefined);
   askForBody(exchange);
+  chargeForBody(exchange);
   return new Promise((resolve, reject) => {
     const pieces: Uint8Array[] = [];
     let lengthBytes = 0;
     request.on("data", (piece: Uint8Array) => {
       lengthBytes += piece.length;
-      if (lengthBytes > bytesMax) resolve(undefined);
-      else pieces.push(piece);
+      if (lengthBytes <= bytesMax) return void pieces.push(piece);
+      pieces.length = 0;
+      resolve(undefined);
     });
-    request.on("end", () => resolve(joinBytes(pieces)));
+    request.on("end", () => resolve(joinBytes(pieces.splice(0))));
     request.on("close", () => void (request.readableEnded || reject(brokenBody())));
   });
+}
+
+/** Each piece of a body is an object of about this size, which matters if a client sends one byte at a time. */
+export const pieceOverheadBytes = 200;
+
+/** Charges the client for a body that is being collected in memory, until it is complete or the response begins. */
+export function chargeForBody({ request, response, usage }: BareExchange): void {
+  let heldBytes = 0;
+  const charge = (bytes: number): void => void (response.headersSent || usage.setBuffered(bytes));
+  request.on("data", (piece: Uint8Array) => charge((heldBytes += piece.length + pieceOverheadBytes)));
+  request.on("end", () => charge(0));
 }
 
 function askForBody({ request, response }: BareExchange): void {

@@ -1,5 +1,5 @@
-import type { PausedReaderLimits } from "./paused-readers.ts";
 import type { PublicAddress } from "./public-address.ts";
+import type { HttpMemoryLimits } from "./request-usage.ts";
 import type { ServerCertificate } from "./tls/served-certificate.ts";
 
 export interface HttpConfig {
@@ -23,16 +23,19 @@ export interface HttpConfig {
    * they do not send into a closing connection.
    */
   readonly keepAliveTimeoutMs: number;
-  readonly pausedReaders: PausedReaderLimits;
+  readonly memory: HttpMemoryLimits;
   /** Time limit for receiving the headers of a request. */
   readonly headersTimeoutMs: number;
   readonly headerBytesMax: number;
   /** Maximum size of a Connect message. */
   readonly messageBytesMax: number;
+  /** The most open connections of one port. */
   readonly connectionsMax: number;
   /** How long requests may continue after the gateway was told to stop. */
   readonly stopGraceMs: number;
 }
+
+const mebibyte = 1024 * 1024;
 
 /** Default values. */
 export const defaultHttpConfig = {
@@ -45,7 +48,12 @@ export const defaultHttpConfig = {
   idleTimeoutMs: 60_000,
   // Caddy and Go keep connections for 90 to 120 s.
   keepAliveTimeoutMs: 130_000,
-  pausedReaders: { pauseMsMin: 5000, perAccountMax: 32, totalMax: 256 },
+  memory: {
+    pauseMsMin: 5000,
+    clientBufferBytesMax: 48 * mebibyte,
+    bufferBytesMax: 192 * mebibyte,
+    answerBytesMax: 256 * mebibyte,
+  },
   headersTimeoutMs: 15_000,
   headerBytesMax: 16_384,
   messageBytesMax: 1024 * 1024,

@@ -1,16 +1,18 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { HoldfastError, must, toHex } from "@holdfast/base";
+import { anonymousClient, HoldfastError, must, toHex } from "@holdfast/base";
 import type { Logger, Metrics } from "@holdfast/observability";
 import type { Clock, Random } from "@holdfast/runtime";
+import { clientOf } from "../fs/client-of.ts";
 import { patient, type Caller } from "../fs/ports.ts";
+import type { Connection } from "./connections.ts";
 import { endOfTurn } from "./end-of-turn.ts";
 import { logUnexpected, outsideError, sendError, statusByKind } from "./error-response.ts";
 import { header, type BareExchange, type Exchange } from "./exchange.ts";
 import type { HttpConfig } from "./http-config.ts";
 import type { HttpHandler } from "./http-server.ts";
-import { PausedReaders } from "./paused-readers.ts";
 import { pathInside } from "./public-address.ts";
 import { RequestLog, type RequestLogDeps } from "./request-log.ts";
+import { HttpMemory, RequestUsage } from "./request-usage.ts";
 import { setCommonHeaders } from "./security-headers.ts";
 import { Site } from "./site.ts";
 import { endUnreadBody } from "./unread-body.ts";
@@ -57,20 +59,20 @@ export interface PortMount extends Pick<Mount, "sendError"> {
 /** What all ports of a gateway share. */
 export interface Serving extends HttpDeps {
   readonly site: Site;
-  readonly readers: PausedReaders;
+  readonly memory: HttpMemory;
   readonly log: RequestLog;
 }
 
 /** Errors: invalidArgument (wrong configuration). */
 export function createServing(config: HttpConfig, deps: HttpDeps & RequestLogDeps): Serving {
-  const readers = new PausedReaders(config.pausedReaders, deps.metrics);
-  return { ...deps, site: new Site(config, deps.logger), readers, log: new RequestLog(deps) };
+  const memory = new HttpMemory(config.memory, deps);
+  return { ...deps, site: new Site(config, deps.logger), memory, log: new RequestLog(deps) };
 }
 
 /** Does what all requests have in common, and hands each to its mount. */
 export function serveMounts(mounts: Mounts, serving: Serving): HttpHandler {
-  const { site, readers, log } = serving;
-  return handlerOf(serving, async (request, response, requestId) => {
+  const { site, memory, log } = serving;
+  return handlerOf(serving, async (request, response, connection, requestId) => {
     setCommonHeaders(response, { isSecure: site.isAlwaysSecure, requestId });
     const { basePath } = site;
     const sentPath = pathInside(request.url?.split("?", 1)[0] ?? "", basePath);
@@ -84,20 +86,23 @@ export function serveMounts(mounts: Mounts, serving: Serving): HttpHandler {
       if (url === undefined || mount === undefined) throw badAddress();
       if (mount.isForPrograms !== true) site.requireOwnPage(request);
       const scope = { requestId, signal: signalOf(response) };
+      const info = site.infoOf(request, response, requestId);
+      const usage = new RequestUsage(memory, response, connection, anonymousClient(info.ip));
       const exchange: Exchange = {
         request,
         response,
         url,
         sentPath,
         basePath,
-        readers,
-        info: site.infoOf(request, response, requestId),
+        usage,
+        info,
         scope: mount.isForPrograms === true ? patient(scope) : scope,
         caller: async () => must(caller, "what is open to everybody has no caller"),
         checkCallerAgain: () => mount.authenticate(exchange),
       };
       await endOfTurn();
       const caller: Caller | undefined = await mount.authenticate(exchange);
+      if (caller !== undefined) usage.chargeTo(clientOf(caller));
       await mount.serve(exchange);
     } catch (thrown) {
       answerFailure(serving, response, { thrown, requestId, send: mount?.sendError ?? sendError });
@@ -109,15 +114,16 @@ export function serveMounts(mounts: Mounts, serving: Serving): HttpHandler {
 
 /** The same for a port with one protocol. Its requests wait out short trouble, and no cookie is read. */
 export function servePort(mount: PortMount, serving: Serving): HttpHandler {
-  const { site, readers, log } = serving;
-  return handlerOf(serving, async (request, response, requestId) => {
+  const { site, memory, log } = serving;
+  return handlerOf(serving, async (request, response, connection, requestId) => {
     const route = mount.route(request);
     log.follow(response, { method: request.method ?? "", route: route.name, requestId });
     try {
       const scope = patient({ requestId, signal: signalOf(response) });
       const ip = site.clientAddressOf(request);
+      const usage = new RequestUsage(memory, response, connection, anonymousClient(ip));
       await endOfTurn();
-      await route.serve({ request, response, readers, scope }, ip);
+      await route.serve({ request, response, usage, scope }, ip);
     } catch (thrown) {
       answerFailure(serving, response, { thrown, requestId, send: mount.sendError });
     } finally {
@@ -128,11 +134,16 @@ export function servePort(mount: PortMount, serving: Serving): HttpHandler {
 
 function handlerOf(
   { random, logger }: Serving,
-  serve: (request: IncomingMessage, response: ServerResponse, requestId: string) => Promise<void>,
+  serve: (
+    request: IncomingMessage,
+    response: ServerResponse,
+    connection: Connection,
+    requestId: string,
+  ) => Promise<void>,
 ): HttpHandler {
-  return (request, response) => {
+  return (request, response, connection) => {
     const requestId = toHex(random.bytes(16));
-    serve(request, response, requestId).catch((thrown: unknown) => {
+    serve(request, response, connection, requestId).catch((thrown: unknown) => {
       logUnexpected(logger, thrown, requestId);
       response.destroy();
     });

@@ -1,11 +1,10 @@
 import { once } from "node:events";
 import { connect } from "node:net";
 import { buffer } from "node:stream/consumers";
-import { createMetrics } from "@holdfast/observability";
 import { expect, test, vi } from "vitest";
+import { usageOf } from "../testing/request-usage.ts";
 import { defaultHttpConfig } from "./http-config.ts";
 import { startHttpServer, type HttpHandler } from "./http-server.ts";
-import { PausedReaders } from "./paused-readers.ts";
 import { sendBody } from "./send-body.ts";
 
 /** Sends a request, and reads nothing of the answer that has begun to come. */
@@ -52,11 +51,8 @@ test("a connection with too many waiting requests is closed", async () => {
 test("a server that stops lets a client take the last piece of its download", async () => {
   // More than the buffers of a connection hold.
   const lengthBytes = 16_000_000;
-  const readers = new PausedReaders({ pauseMsMin: 1, perAccountMax: 1, totalMax: 1 }, createMetrics());
-  const enter = vi.spyOn(readers, "enter");
+  const onPause = vi.fn<() => void>();
   const body = {
-    userId: 1n,
-    readers,
     signal: new AbortController().signal,
     range: { offsetBytes: 0, lengthBytes },
     recycle: undefined,
@@ -64,9 +60,10 @@ test("a server that stops lets a client take the last piece of its download", as
       yield new Uint8Array(lengthBytes);
     },
   };
-  const send: HttpHandler = (_, response) => void sendBody(response.setHeader("Content-Length", lengthBytes), body);
+  const send: HttpHandler = (_, response) =>
+    void sendBody(response.setHeader("Content-Length", lengthBytes), { ...body, usage: usageOf(response, 1, onPause) });
   const { server, readBody } = await ask(send, "close");
-  await expect.poll(() => enter, { timeout: 10_000 }).toHaveBeenCalled();
+  await expect.poll(() => onPause, { timeout: 10_000 }).toHaveBeenCalled();
   const stopped = server.stop();
   expect((await readBody()).length).toBe(lengthBytes);
   await stopped;

@@ -2,7 +2,10 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { createServer as createTlsServer } from "node:https";
 import type { AddressInfo, Socket } from "node:net";
 import { HoldfastError } from "@holdfast/base";
+import type { Metrics } from "@holdfast/observability";
 import { readOpenFilesMax } from "@holdfast/runtime/node";
+import { limitCounters } from "../fs/limit-metrics.ts";
+import { Connections, type Connection } from "./connections.ts";
 import type { HttpConfig } from "./http-config.ts";
 import type { ServerCertificate } from "./tls/served-certificate.ts";
 
@@ -15,13 +18,15 @@ export interface HttpServer {
 }
 
 /** Handles one request; never rejects. */
-export type HttpHandler = (request: IncomingMessage, response: ServerResponse) => void;
+export type HttpHandler = (request: IncomingMessage, response: ServerResponse, connection: Connection) => void;
+
+type Listener = (request: IncomingMessage, response: ServerResponse) => void;
 
 /** Starts an HTTP server with the configured limits. Errors: precondition if the port cannot be used. */
 export async function startHttpServer(
   config: HttpConfig,
   handler: HttpHandler,
-  portFlag = "--port",
+  { portFlag = "--port", metrics }: { readonly portFlag?: string; readonly metrics?: Metrics } = {},
 ): Promise<HttpServer> {
   const options = {
     maxHeaderSize: config.headerBytesMax,
@@ -39,15 +44,14 @@ export async function startHttpServer(
     tls &&
     createTlsServer({ ...options, handshakeTimeout: config.headersTimeoutMs, cert: tls.certificate, key: tls.key });
   const server: Server = tlsServer ?? createServer(options);
-  // Node's own list lacks connections that have not finished their TLS handshake.
-  const sockets = new Set<Socket>();
-  server.on("connection", (socket: Socket) => sockets.add(socket.once("close", () => sockets.delete(socket))));
+  // A second port, and the masters and nodes of this process, need file descriptors too.
+  const connectionsMax = Math.min(config.connectionsMax, Math.floor((await readOpenFilesMax()) / 4));
+  const connections = new Connections(connectionsMax, metrics && limitCounters(metrics, "connections").reclaimed);
+  server.on("connection", (socket: Socket) => connections.add(socket));
   // Otherwise a failed handshake would get an HTTP answer from `refuseConnection`, which can never be sent.
   tlsServer?.prependListener("tlsClientError", (_error, socket) => socket.destroy());
   server.timeout = config.idleTimeoutMs;
-  // A second port, and the masters and nodes of this process, need file descriptors too.
-  server.maxConnections = Math.min(config.connectionsMax, Math.floor((await readOpenFilesMax()) / 4));
-  const inTurn = oneAtATime(handler);
+  const inTurn = oneAtATime((request, response) => handler(request, response, connections.of(request.socket)));
   server.on("request", inTurn);
   // Without this listener, Node would request the body before the handler has checked the headers.
   server.on("checkContinue", inTurn);
@@ -59,7 +63,7 @@ export async function startHttpServer(
   return {
     address: `${config.host}:${port}`,
     useCertificate: ({ certificate, key }) => tlsServer?.setSecureContext({ cert: certificate, key }),
-    stop: () => stop(server, sockets, config.stopGraceMs),
+    stop: () => stop(server, connections, config.stopGraceMs),
   };
 }
 
@@ -69,7 +73,7 @@ const pipelinedRequestsMax = 128;
  * Starts a pipelined request when the one before it is answered. Node would start all at once, and keep their answers in
  * memory. A connection with too many is closed; its client repeats what is unanswered (RFC 9112, 9.3.2).
  */
-function oneAtATime(handler: HttpHandler): HttpHandler {
+function oneAtATime(handler: Listener): Listener {
   const waitingCounts = new WeakMap<Socket, number>();
   const count = (socket: Socket, change: number): number => {
     const waitingCount = (waitingCounts.get(socket) ?? 0) + change;
@@ -97,12 +101,10 @@ async function listen(server: Server, config: HttpConfig, portFlag: string): Pro
   });
 }
 
-async function stop(server: Server, sockets: ReadonlySet<Socket>, graceMs: number): Promise<void> {
+async function stop(server: Server, connections: Connections, graceMs: number): Promise<void> {
   const closed = new Promise<void>((resolve) => server.close(() => resolve()));
   server.closeIdleConnections();
-  const cut = setTimeout(() => {
-    for (const socket of sockets) socket.destroy();
-  }, graceMs);
+  const cut = setTimeout(() => connections.closeAll(), graceMs);
   await closed;
   clearTimeout(cut);
 }

@@ -1,16 +1,14 @@
 import type { ServerResponse } from "node:http";
 import { HoldfastError } from "@holdfast/base";
 import type { ByteRange } from "../fs/ports.ts";
-import type { PausedReaders } from "./paused-readers.ts";
+import type { RequestUsage } from "./request-usage.ts";
 import { sendInThreads, type Piece } from "./send-in-threads.ts";
 
 /** Size of the send buffer. With less, the connection would be idle while the next data is fetched. */
 const unsentBytesMax = 1024 * 1024;
 
 export interface Download {
-  /** The user who downloads it. */
-  readonly userId: bigint;
-  readonly readers: PausedReaders;
+  readonly usage: RequestUsage;
   /** Aborts when the connection is closed. */
   readonly signal: AbortSignal;
 }
@@ -35,14 +33,17 @@ export async function sendBody(response: ServerResponse, body: RereadableBody): 
   let { offsetBytes } = body.range;
   const endBytes = offsetBytes + body.range.lengthBytes;
   try {
-    for (let isPaused = offsetBytes < endBytes; isPaused;) {
+    for (let isPaused = true; isPaused && offsetBytes < endBytes;) {
       isPaused = false;
       const lengthBytes = endBytes - offsetBytes;
       for await (const piece of sendInThreads(response, body.read({ offsetBytes, lengthBytes }), lengthBytes)) {
         if (body.signal.aborted) return;
         offsetBytes += piece.bytes.length;
-        if (writeRest(response, piece, body)) continue;
-        isPaused = offsetBytes < endBytes && !(await happensSoon(response, "drain", body));
+        writeRest(response, piece, body);
+        // After the last piece it waits here too, because the source's memory is reserved until this loop ends.
+        const hasRoom = offsetBytes < endBytes && response.writableLength < unsentBytesMax;
+        if (hasRoom || !response.writableNeedDrain) continue;
+        isPaused = !(await happensSoon(response, "drain", body));
         if (isPaused) break;
       }
       if (isPaused && response.writableNeedDrain) await untilReadOn(response, "drain", body);
@@ -58,15 +59,10 @@ export async function sendBody(response: ServerResponse, body: RereadableBody): 
   await endBody(response, body);
 }
 
-/** Returns whether there is room for more. */
-function writeRest(response: ServerResponse, { bytes, sentBytes }: Piece, { recycle }: RereadableBody): boolean {
-  if (sentBytes === bytes.length) {
-    recycle?.(bytes);
-    return true;
-  }
+function writeRest(response: ServerResponse, { bytes, sentBytes }: Piece, { recycle }: RereadableBody): void {
+  if (sentBytes === bytes.length) recycle?.(bytes);
   // Until the callback, the socket still reads from the piece.
-  const hasRoom = response.write(bytes.subarray(sentBytes), (error) => void (error ?? recycle?.(bytes)));
-  return hasRoom || response.writableLength <= unsentBytesMax;
+  else response.write(bytes.subarray(sentBytes), (error) => void (error ?? recycle?.(bytes)));
 }
 
 /** Sends a piece of a generated body, and waits while the client is behind. Errors: cancelled. */
@@ -93,17 +89,13 @@ async function untilDrained(response: ServerResponse, download: Download): Promi
 type Progress = "drain" | "finish";
 
 /** Waits until the client reads on. Returns false if it takes so long that it counts as paused. */
-function happensSoon(response: ServerResponse, event: Progress, { readers, signal }: Download): Promise<boolean> {
-  return happens(response, event, { signal, timeoutMs: readers.limits.pauseMsMin });
+function happensSoon(response: ServerResponse, event: Progress, { usage, signal }: Download): Promise<boolean> {
+  return happens(response, event, { signal, timeoutMs: usage.pauseMsMin });
 }
 
 /** Waits for a paused client until it reads on or must make room for others. */
-async function untilReadOn(response: ServerResponse, event: Progress, download: Download): Promise<void> {
-  const { readers, signal, userId } = download;
-  if (signal.aborted) return;
-  const leave = readers.enter(userId, () => response.destroy());
-  await happens(response, event, { signal });
-  leave();
+async function untilReadOn(response: ServerResponse, event: Progress, { usage, signal }: Download): Promise<void> {
+  if (!signal.aborted) await usage.whilePaused(() => happens(response, event, { signal }));
 }
 
 /** Returns false if the connection is closed or the time is over first. */

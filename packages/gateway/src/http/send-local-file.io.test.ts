@@ -7,11 +7,10 @@ import { availableParallelism, tmpdir } from "node:os";
 import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { crc32 } from "node:zlib";
-import { createMetrics } from "@holdfast/observability";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { usageOf } from "../testing/request-usage.ts";
 import { sendRange, type Content } from "./answer-content.ts";
 import type { Exchange } from "./exchange.ts";
-import { PausedReaders } from "./paused-readers.ts";
 
 /** Serves a file, and answers 503 where a thread does not send it. Returns once a thread has. */
 async function serve(lengthBytes: number) {
@@ -28,15 +27,15 @@ async function serve(lengthBytes: number) {
     },
   };
   const checkCallerAgain = vi.fn<Exchange["checkCallerAgain"]>();
-  const readers = new PausedReaders({ pauseMsMin: 30, perAccountMax: 8, totalMax: 8 }, createMetrics());
-  const enter = vi.spyOn(readers, "enter");
+  const onPause = vi.fn<() => void>();
   const wereFinished: boolean[] = [];
   const server = createServer((_request, response) => {
     const { signal } = new AbortController();
     response.on("close", () => wereFinished.push(response.writableFinished));
     response.setHeader("Content-Length", lengthBytes).setHeader("x-amz-meta-city", "Köln");
-    const exchange = { response, scope: { requestId: "test", signal }, readers, checkCallerAgain } as Partial<Exchange>;
-    sendRange(exchange as Exchange, opened, { range: { offsetBytes: 0, lengthBytes }, userId: 1n }).catch(() =>
+    const usage = usageOf(response, 30, onPause);
+    const exchange = { response, scope: { requestId: "test", signal }, usage, checkCallerAgain } as Partial<Exchange>;
+    sendRange(exchange as Exchange, opened, { offsetBytes: 0, lengthBytes }).catch(() =>
       response.headersSent ? response.destroy() : response.writeHead(503, { "Content-Length": 2 }).end("no"),
     );
   }).listen(0, "127.0.0.1");
@@ -51,10 +50,10 @@ async function serve(lengthBytes: number) {
   await expect.poll(async () => (await buffer(await ask())).length, { timeout: 10_000 }).toBe(lengthBytes);
   const askAndPause = async () => {
     const answer = await ask();
-    await expect.poll(() => enter, { timeout: 10_000 }).toHaveBeenCalled();
+    await expect.poll(() => onPause, { timeout: 10_000 }).toHaveBeenCalled();
     return answer;
   };
-  enter.mockClear();
+  onPause.mockClear();
   return { askAndPause, checkCallerAgain, content, file, port, ask, wereFinished };
 }
 

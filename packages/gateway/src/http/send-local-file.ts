@@ -3,10 +3,6 @@ import { sendFileInThread } from "@holdfast/runtime/node";
 import type { RequestScope } from "../fs/ports.ts";
 import type { OpenFile } from "../fs/read-file.ts";
 
-/** Each can hold what its client has not taken of a chunk, for as long as the client pauses. */
-const downloadsMax = 16;
-let downloadCount = 0;
-
 /** Where Node keeps the head between `writeHead` and the first write. It has no public way to get it or to take it back. */
 interface PreparedHead {
   _header: string | null;
@@ -25,22 +21,17 @@ export async function sendLocalFile(
   sendRest: (verified: Uint8Array) => Promise<void>,
 ): Promise<boolean> {
   const { socket } = response;
-  if (socket === null || "encrypted" in socket || response.headersSent || downloadCount >= downloadsMax) return false;
-  downloadCount++;
-  try {
-    const rest = await withLocalFile(scope, async (file) => {
-      const prepared = response.writeHead(response.statusCode) as ServerResponse & PreparedHead;
-      const unsent = await sendFileInThread(socket, prepared._header ?? "", file);
-      if (unsent === undefined) return void Object.assign(prepared, { _header: null, statusMessage: undefined });
-      prepared._headerSent = true;
-      // The connection may still be full of the answer before this one.
-      const headBytes = Math.max(0, unsent.length - file.lengthBytes);
-      if (headBytes > 0) socket.write(unsent.subarray(0, headBytes));
-      return unsent.subarray(headBytes);
-    });
-    if (rest !== undefined) await sendRest(rest);
-    return rest !== undefined;
-  } finally {
-    downloadCount--;
-  }
+  if (socket === null || "encrypted" in socket || response.headersSent) return false;
+  const isSent = await withLocalFile(scope, async (file) => {
+    const prepared = response.writeHead(response.statusCode) as ServerResponse & PreparedHead;
+    const unsent = await sendFileInThread(socket, prepared._header ?? "", file);
+    if (unsent === undefined) return void Object.assign(prepared, { _header: null, statusMessage: undefined });
+    prepared._headerSent = true;
+    // The connection may still be full of the answer before this one.
+    const headBytes = Math.max(0, unsent.length - file.lengthBytes);
+    if (headBytes > 0) socket.write(unsent.subarray(0, headBytes));
+    await sendRest(unsent.subarray(headBytes));
+    return true;
+  });
+  return isSent === true;
 }

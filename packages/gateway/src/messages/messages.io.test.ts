@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { createServer, type Server as TcpServer } from "node:net";
 import type { AddressInfo } from "node:net";
+import { accountClient, anonymousClient, systemClient } from "@holdfast/base";
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { createRecordingLogger } from "@holdfast/observability";
 import { createMetrics } from "@holdfast/observability/node";
@@ -53,7 +54,7 @@ describe("e-mail", () => {
     const server = await mailServer();
     server.refusals.push(451, 450);
     const { messages, delaysMs, metrics } = messagesTo(server.port);
-    expect(messages.send(code)).toBeUndefined();
+    expect(messages.send(code, systemClient)).toBeUndefined();
     await vi.waitFor(() => expect(server.mails).toHaveLength(1));
     expect(delaysMs).toEqual([30_000, 120_000]);
     expect(server.mails[0]).toMatchObject({ from: "files@example.org", to: ["ann@example.org"] });
@@ -67,7 +68,7 @@ describe("e-mail", () => {
     const server = await mailServer();
     server.refusals.push(550);
     const { messages, kept, delaysMs, logger } = messagesTo(server.port);
-    messages.send(code);
+    messages.send(code, systemClient);
     await vi.waitFor(() => expect(kept).toEqual([code]));
     expect([delaysMs, server.mails]).toEqual([[], []]);
     const text = JSON.stringify(logger.records);
@@ -78,7 +79,7 @@ describe("e-mail", () => {
   test("a channel that is not set has its messages in the outbox", async () => {
     const { messages, kept, logger } = messagesTo(1);
     expect(await messages.sendNow({ ...code, channel: "sms" })).toBe("kept");
-    messages.send({ ...code, channel: "sms" });
+    messages.send({ ...code, channel: "sms" }, systemClient);
     await vi.waitFor(() => expect(kept).toHaveLength(2));
     expect(logger.records).toEqual([]);
   });
@@ -87,7 +88,7 @@ describe("e-mail", () => {
     const server = await mailServer();
     server.refusals.push(451);
     const { messages, logger } = messagesTo(server.port);
-    messages.send({ ...code, expiresAtMs: Date.now() + 29_000 });
+    messages.send({ ...code, expiresAtMs: Date.now() + 29_000 }, systemClient);
     await vi.waitFor(() => expect(logger.records).toHaveLength(1));
     expect(server.mails).toEqual([]);
   });
@@ -165,9 +166,20 @@ describe("e-mail", () => {
     });
     undo.push(() => silent.close());
     const { messages, logger } = messagesTo((silent.address() as AddressInfo).port);
-    for (let count = 0; count < waitingMessagesMax; count++) messages.send(code);
+    for (let count = 0; count < waitingMessagesMax; count++) messages.send(code, systemClient);
     expect(logger.records).toEqual([]);
-    messages.send(code);
+    messages.send(code, systemClient);
     expect(logger.records).toMatchObject([{ fields: { kind: "tooBusy" } }]);
+  });
+
+  test("a message goes ahead of another client's full queue", async () => {
+    const sent: string[] = [];
+    const outbox = { send: async ({ to }: Message) => void sent.push(to), close: () => undefined };
+    const ports = { clock: createNodeClock(), timers: createNodeTimers(), metrics: createMetrics() };
+    const messages = createMessages({ ...ports, transports: {}, outbox, logger: createRecordingLogger() });
+    for (let count = 0; count < waitingMessagesMax; count++) messages.send(code, anonymousClient("203.0.113.1"));
+    messages.send({ ...code, to: "bob@example.org" }, accountClient(2));
+    await expect.poll(() => sent.length).toBe(waitingMessagesMax);
+    expect(sent.indexOf("bob@example.org")).toBe(6);
   });
 });

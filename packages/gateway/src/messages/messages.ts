@@ -1,6 +1,6 @@
-import { HoldfastError, isHoldfastError, type ContactChannel } from "@holdfast/base";
+import { FairQueue, HoldfastError, isHoldfastError, type ClientId, type ContactChannel } from "@holdfast/base";
 import type { Logger, Metrics } from "@holdfast/observability";
-import type { Clock, Timers } from "@holdfast/runtime";
+import { FairSemaphore, linkAbort, type Clock, type LinkedAbort, type Timers } from "@holdfast/runtime";
 import { retryDelayMs } from "./policy.ts";
 
 /** A message to one person. */
@@ -29,9 +29,10 @@ export interface MessageTransport {
 export interface Messages {
   /**
    * Takes a message and returns at once. It is sent in the background, and again if the other side can't take it now.
-   * Never throws: what can't be sent is logged and counted, and kept in the outbox.
+   * Never throws: what can't be sent is logged and counted, and kept in the outbox. `client` has caused the
+   * message; clients take turns.
    */
-  send(message: Message): void;
+  send(message: Message, client: ClientId): void;
   /**
    * Sends a message and waits for the answer. "kept": it is in the outbox, because nothing is set for its channel.
    * Errors: unavailable, precondition, both with the reason.
@@ -54,13 +55,18 @@ export interface MessagesDeps {
   readonly metrics: Metrics;
 }
 
-/** Messages that may wait at the same time. */
+/** Beyond this number of waiting messages, the client with the most loses its newest one. */
 export const waitingMessagesMax = 1000;
+/** The number of connections to a mail server. More messages would queue there, without taking turns. */
+const sendingMax = 5;
 
 /** Implements `Messages` with a bounded queue in memory. */
 export function createMessages({ transports, outbox, clock, timers, logger, metrics }: MessagesDeps): Messages {
   const stopping = new AbortController();
-  let waitingCount = 0;
+  const waiting = new FairQueue<LinkedAbort>({ perClientMax: waitingMessagesMax, totalMax: waitingMessagesMax });
+  const newTurns = () =>
+    new FairSemaphore({ runningMax: sendingMax, waiting: { perClientMax: Infinity, totalMax: Infinity } }, dropped);
+  const turns = { email: newTurns(), sms: newTurns() };
   const count = (channel: ContactChannel, result: "sent" | "failed"): void =>
     metrics
       .counter({
@@ -71,21 +77,22 @@ export function createMessages({ transports, outbox, clock, timers, logger, metr
       .add();
 
   const transportOf = ({ channel }: Message): MessageTransport => transports[channel] ?? outbox;
-  const deliver = async (message: Message): Promise<void> => {
+  const deliver = async (message: Message, client: ClientId, signal: AbortSignal): Promise<void> => {
+    const send = () => (signal.aborted ? Promise.reject(dropped()) : transportOf(message).send(message));
     for (let failureCount = 1; ; failureCount++) {
       try {
-        await transportOf(message).send(message);
+        await turns[message.channel].run(client, send);
         return;
       } catch (thrown) {
         const delayMs = isHoldfastError(thrown, "unavailable") ? retryDelayMs(failureCount) : undefined;
         if (delayMs === undefined || clock.wallMs() + delayMs >= message.expiresAtMs) throw thrown;
-        await timers.sleep(delayMs, stopping.signal);
+        await timers.sleep(delayMs, signal);
       }
     }
   };
 
   return {
-    send(message) {
+    send(message, client) {
       const { channel } = message;
       const failed = async (thrown: unknown): Promise<void> => {
         count(channel, "failed");
@@ -95,17 +102,23 @@ export function createMessages({ transports, outbox, clock, timers, logger, metr
         // Wrong settings of the mail server must not keep out the administrator who could correct them.
         if (transportOf(message) !== outbox && clock.wallMs() < message.expiresAtMs) await outbox.send(message);
       };
-      if (waitingCount >= waitingMessagesMax) {
+      const place = linkAbort(stopping.signal);
+      const lost = waiting.push(client, place);
+      lost?.abort();
+      if (lost === place) {
+        place.release();
         count(channel, "failed");
         return logger.warn("gateway.message_not_sent", { channel, kind: "tooBusy" });
       }
-      waitingCount += 1;
-      deliver(message)
+      deliver(message, client, place.signal)
         .then(() => count(channel, "sent"), failed)
         .catch((thrown: unknown) => {
           if (!stopping.signal.aborted) logger.warn("gateway.message_not_kept", { channel, kind: kindOf(thrown) });
         })
-        .finally(() => (waitingCount -= 1));
+        .finally(() => {
+          waiting.delete(place);
+          place.release();
+        });
     },
 
     sendNow: async (message) => {
@@ -121,6 +134,10 @@ export function createMessages({ transports, outbox, clock, timers, logger, metr
       for (const transport of [...Object.values(transports), outbox]) transport.close();
     },
   };
+}
+
+function dropped(): HoldfastError {
+  return new HoldfastError("tooBusy", "Too many messages are waiting, so this one was not sent.");
 }
 
 function kindOf(thrown: unknown): string {

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { isHoldfastError, must, toHex } from "@holdfast/base";
+import { isHoldfastError, must, systemClient, toHex } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import {
   ClaimEmailsSchema,
@@ -95,11 +95,11 @@ export class NotificationEmails {
       const expiresAtMs = clock.wallMs() + dayMs;
       const message = { ...notificationMessage(notifications, pageUrl), to: address, expiresAtMs };
       // `send` tries again later.
-      if (isFailing) messages.send(message);
+      if (isFailing) messages.send(message, systemClient);
       else
         await messages.sendNow(message).catch((thrown: unknown) => {
           isFailing = isHoldfastError(thrown, "unavailable");
-          if (isFailing) messages.send(message);
+          if (isFailing) messages.send(message, systemClient);
           else this.#deps.logger.warn("gateway.message_not_sent", { channel: "email", kind: "precondition" });
         });
     }

@@ -1,6 +1,7 @@
 /** Who sends a request. Only a signature counts: no cookie, session or app password, and nothing is public. */
 import { hash } from "node:crypto";
 import type { S3Key } from "../auth/s3-keys.ts";
+import { clientOf } from "../fs/client-of.ts";
 import { S3Error } from "./errors.ts";
 import type { S3Exchange, S3Request } from "./request.ts";
 import { isReading } from "./routing.ts";
@@ -37,6 +38,7 @@ export function authenticate(exchange: S3Exchange, claim: Claim, key: S3Key): S3
   const payload = claim.verify(key);
   gateway.s3Keys.noteUse(key, ip);
   const { caller, accessKeyId } = key;
+  exchange.usage.chargeTo(clientOf(caller));
   const isWrite = !isReading(request.method ?? "");
   if (isWrite && caller.access.isReadOnly)
     throw new S3Error("AccessDenied", "This S3 key can only read. Nothing was changed.");

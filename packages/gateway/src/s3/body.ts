@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { concatBytes, must, plainBytes } from "@holdfast/base";
 import { requireSha256, sha256Of } from "../fs/incoming-bytes.ts";
-import { bodyOf, readBody } from "../http/exchange.ts";
+import { bodyOf, pieceOverheadBytes, readBody } from "../http/exchange.ts";
 import { AwsChunkedDecoder } from "./aws-chunked.ts";
 import {
   algorithmByHeader,
@@ -84,7 +84,9 @@ export async function readWholeBody(request: S3Request, bytesMax: number, option
   for await (const piece of source) {
     requireShort((sizeBytes += piece.length));
     pieces.push(piece);
+    request.usage.setBuffered(sizeBytes + pieces.length * pieceOverheadBytes);
   }
+  request.usage.setBuffered(0);
   const whole = concatBytes(pieces);
   if (sha256 !== undefined) requireSha256(sha256, sha256Of(whole));
   return whole;

@@ -52,7 +52,7 @@ export async function getObject(request: S3Request): Promise<void> {
   // Node spoils the bytes of this one header if it writes the head together with a whole body.
   if (/[^ -~]/.test(String(response.getHeader("content-disposition")))) response.writeHead(response.statusCode);
   if (file === undefined || range.lengthBytes === 0) response.end();
-  else await sendRange(request, file, { range, userId: request.caller.userId });
+  else await sendRange(request, file, range);
 }
 
 function setObjectHeaders({ address: { key, query }, response }: S3Request, object: ObjectInfo): void {

@@ -60,11 +60,11 @@ export async function listVersions(request: DavRequest, groups: readonly string[
 
 /** Answers GET and HEAD of a version. Errors: notFound. */
 export async function getVersion(request: DavRequest, groups: readonly string[]): Promise<void> {
-  const { exchange, files, caller } = request;
+  const { exchange, files } = request;
   const { entryId, named } = await versionsAt(request, groups);
   const file = await files.open({ id: entryId }, (named ?? refuseAbsent()).versionId);
   setDownloadHeaders(exchange, file);
-  await answerContent(exchange, file, { tag: versionEtag(file.entry, file.versionId), userId: caller.userId });
+  await answerContent(exchange, file, versionEtag(file.entry, file.versionId));
 }
 
 /** Answers MOVE to `restore`: the content becomes a new version. Errors: notFound, quotaExceeded, 400. */

@@ -153,9 +153,13 @@ async function serveGateway(
   const { port, config, requests, ...parts } = options;
   const { clock, random } = process;
   const handle = createHttpHandlers(gateway, config, { ...parts, clock, random })[port];
-  return startHttpServer(config, (request, response) => {
-    requests.add(request);
-    response.once("close", () => requests.delete(request));
-    handle(request, response);
-  });
+  return startHttpServer(
+    config,
+    (request, response, connection) => {
+      requests.add(request);
+      response.once("close", () => requests.delete(request));
+      handle(request, response, connection);
+    },
+    parts,
+  );
 }

@@ -19,7 +19,7 @@ const folderText = "This is a folder. Open this address in a program that speaks
 
 /** Answers GET and HEAD. A folder is 200 too: several programs ask for it before they save. */
 export async function get(request: DavRequest, place: Place): Promise<void> {
-  const { exchange, files, dialect, caller } = request;
+  const { exchange, files, dialect } = request;
   const { response } = exchange;
   if (header(exchange.request, "if") !== undefined) await checkConditions(request, place);
   let file: OpenFile;
@@ -45,7 +45,7 @@ export async function get(request: DavRequest, place: Place): Promise<void> {
   setDownloadHeaders(exchange, file);
   dialect.setHeaders?.(request, { entryId: entry.entryId, etag, entry });
   if (isCachedByDate(exchange, file)) return void response.writeHead(304, { ETag: etag }).end();
-  await answerContent(exchange, file, { tag: etag, userId: caller.userId });
+  await answerContent(exchange, file, etag);
 }
 
 /** Sets the headers that describe a file's content, apart from its ETag and length. */

@@ -2,6 +2,7 @@
 import { HoldfastError } from "@holdfast/base";
 import type { DeadProperty } from "@holdfast/proto/master/v1/master";
 import { header, statusLineOf } from "../http/exchange.ts";
+import type { Reservation } from "../http/request-usage.ts";
 import { endBody, writeText } from "../http/send-body.ts";
 import { malformed, type XmlElement, type XmlName } from "../http/xml-parser.ts";
 import { escapeXml, xmlContentType, xmlDeclaration } from "../http/xml-text.ts";
@@ -145,12 +146,23 @@ export function tagsOf(
  * Sends `response` elements, page by page and as fast as the client reads. If `pages` throws, the document is never
  * closed: sync clients delete what a listing lacks. The caller then cuts the connection, unless nothing was sent yet.
  */
-export async function sendMultistatus(
-  { exchange, caller, dialect }: DavRequest,
+export function sendMultistatus(
+  request: DavRequest,
   pages: AsyncIterable<Iterable<string>> | Iterable<Iterable<string>>,
 ): Promise<void> {
-  const { response, readers, scope } = exchange;
-  const download = { userId: caller.userId, readers, signal: scope.signal };
+  const { usage, scope } = request.exchange;
+  return usage.withMemory(listing, scope.signal, () => sendPages(request, pages));
+}
+
+/** The memory for one page of the masters, and for the XML that the client has not read yet. */
+const listing: Reservation = { resource: "listing_memory", bytes: 4 * 2 ** 20 };
+
+async function sendPages(
+  { exchange, dialect }: DavRequest,
+  pages: AsyncIterable<Iterable<string>> | Iterable<Iterable<string>>,
+): Promise<void> {
+  const { response, usage, scope } = exchange;
+  const download = { usage, signal: scope.signal };
   const headers = { "Content-Type": xmlContentType, "Cache-Control": "no-store" };
   const declarations = Object.entries({ ...ownNamespaces, ...dialect.namespaces }).map(
     ([prefix, namespace]) => ` xmlns:${prefix}="${namespace}"`,

@@ -1,4 +1,4 @@
-import { HoldfastError, isContactChannel, isPhoneNumber, must } from "@holdfast/base";
+import { accountClient, HoldfastError, isContactChannel, isPhoneNumber, must } from "@holdfast/base";
 import type { CreatePasswordLinkRequest, CreateUserRequest, InviteUserRequest } from "@holdfast/proto/drive/v1/drive";
 import { requireEmail, requirePassword } from "../../auth/credentials.ts";
 import { invitationMessage } from "../../auth/link-messages.ts";
@@ -30,7 +30,7 @@ export async function createUser(request: CreateUserRequest, { gateway, caller, 
       "You would no longer be an administrator. Nothing was changed; add --admin to stay one.",
     );
   }
-  const passwordHash = await gateway.passwordHasher.hash(password);
+  const passwordHash = await gateway.passwordHasher.hash(password, accountClient(caller.userId));
   const done = await execute("createUser", { email, passwordHash, isAdmin, phone, channels, isForced });
   return { userId: must(done.outcome, "a created account has an outcome").userId };
 }
@@ -48,7 +48,7 @@ export async function inviteUser(request: InviteUserRequest, { gateway, caller, 
   const { userId } = must(done.outcome, "an invitation has an outcome");
   const link = `${page}/invite#${token}`;
   const message = invitationMessage({ name: name.trim(), invitedBy: caller.email, link });
-  gateway.messages.send({ ...message, to: email, expiresAtMs });
+  gateway.messages.send({ ...message, to: email, expiresAtMs }, accountClient(caller.userId));
   return { userId, link, expiresAtMs: BigInt(expiresAtMs), isSent: gateway.messages.isSet("email") };
 }
 

@@ -5,15 +5,20 @@ import { answerContent } from "../../http/answer-content.ts";
 import { contentDisposition } from "../../http/content-disposition.ts";
 import { sendJson } from "../../http/error-response.ts";
 import { idOf, readBodyText, type Exchange } from "../../http/exchange.ts";
+import type { Reservation } from "../../http/request-usage.ts";
 
 /** Enough for the maximum number of selected entries. */
 const selectionBytesMax = 512 * 1024;
+/** Reserved while the files of a zip are being listed, which limits how many zips a client prepares at a time. */
+const preparing: Reservation = { resource: "zip_memory", bytes: 16 * 2 ** 20 };
 
 /** `POST /api/v1/archives`: creates a zip of files and folders, and returns its URL, which is valid for a day. */
 export async function postArchive(gateway: Gateway, exchange: Exchange): Promise<void> {
   const caller = await exchange.caller();
   const selection = await readSelection(exchange);
-  const archive = await gateway.archives.make(caller, selection, exchange.scope);
+  const { usage, scope } = exchange;
+  const make = () => gateway.archives.make(caller, selection, scope);
+  const archive = await usage.withMemory(preparing, scope.signal, make);
   const fileName = `${archive.name}.zip`;
   sendJson(exchange.response, 201, {
     address: `/api/v1/archives/${archive.archiveId}/${encodeURIComponent(fileName)}`,
@@ -29,16 +34,20 @@ export async function getArchive(
   exchange: Exchange,
   [archiveId = ""]: readonly string[],
 ): Promise<void> {
-  await sendArchive(exchange, await gateway.archives.open(await exchange.caller(), archiveId, exchange.scope));
+  const caller = await exchange.caller();
+  await sendArchive(exchange, () => gateway.archives.open(caller, archiveId, exchange.scope));
 }
 
-/** Answers `GET` or `HEAD` with a zip. */
-export async function sendArchive(exchange: Exchange, archive: OpenArchive): Promise<void> {
-  const { response } = exchange;
-  const caller = await exchange.caller();
-  response.setHeader("Content-Type", "application/zip");
-  response.setHeader("Content-Disposition", contentDisposition("attachment", `${archive.name}.zip`));
-  await answerContent(exchange, archive, { tag: archive.tag, userId: caller.userId });
+/** Answers `GET` or `HEAD` with a zip. `open` is called when there is memory for it. Errors: those of `open`, tooBusy. */
+export function sendArchive(exchange: Exchange, open: () => Promise<OpenArchive>): Promise<void> {
+  const { response, usage, scope } = exchange;
+  return usage.withMemory(preparing, scope.signal, async (lease) => {
+    const archive = await open();
+    lease.resize(archive.memoryBytes);
+    response.setHeader("Content-Type", "application/zip");
+    response.setHeader("Content-Disposition", contentDisposition("attachment", `${archive.name}.zip`));
+    await answerContent(exchange, archive, archive.tag);
+  });
 }
 
 async function readSelection(exchange: Exchange): Promise<Selection> {

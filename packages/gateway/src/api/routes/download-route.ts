@@ -31,7 +31,7 @@ async function download(gateway: Gateway, exchange: Exchange, at: Ref): Promise<
   const versionId = idOf(queryText(url, "version") ?? "0");
   const file = await gateway.files(caller, scope).open(at, versionId);
   setFileHeaders(exchange, file, queryText(url, "inline") === "1");
-  await answerContent(exchange, file, { tag: versionEtag(file.entry, file.versionId), userId: caller.userId });
+  await answerContent(exchange, file, versionEtag(file.entry, file.versionId));
 }
 
 function setFileHeaders({ response }: Exchange, file: OpenFile, isInline: boolean): void {

@@ -87,12 +87,20 @@ export async function getDownload(gateway: Gateway, exchange: Exchange, opening:
   const { link } = visit;
   if (link.isUploadOnly) throw new HoldfastError("denied", "This link only takes uploads. It has nothing to download.");
   const { entryId, kind } = entryOf(link);
-  const archive = kind === EntryKind.FOLDER ? await gateway.archives.current(caller, entryId, scope) : undefined;
-  if (request.method !== "HEAD") {
+  const recordTransfer = async (): Promise<void> => {
+    if (request.method === "HEAD") return;
     await visit.record({ isTransfer: true });
     if (link.hasVisitorLimit) response.setHeader("Set-Cookie", info.visitCookie(await visit.cookie()));
+  };
+  if (kind !== EntryKind.FOLDER) {
+    await recordTransfer();
+    return getContent(gateway, exchange, [String(entryId)]);
   }
-  await (archive === undefined ? getContent(gateway, exchange, [String(entryId)]) : sendArchive(exchange, archive));
+  return sendArchive(exchange, async () => {
+    const archive = await gateway.archives.current(caller, entryId, scope);
+    await recordTransfer();
+    return archive;
+  });
 }
 
 /** `GET|HEAD ADDRESS/preview`: the picture that chat programs show. It is not a visit. */

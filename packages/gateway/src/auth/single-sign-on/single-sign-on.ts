@@ -7,6 +7,7 @@ import {
   ignoringKinds,
   isHoldfastError,
   must,
+  systemClient,
   toHex,
 } from "@holdfast/base";
 import {
@@ -214,7 +215,7 @@ async function admitted(
   const { isAdmin } = admission;
   if (admission.kind === "create") {
     // Nobody knows this password. The person can choose one by a link for forgotten ones.
-    const passwordHash = await deps.hasher.hash(newToken(deps.random));
+    const passwordHash = await deps.hasher.hash(newToken(deps.random), systemClient);
     const value = create(CreateUserSchema, { email, passwordHash, isAdmin });
     const { outcome } = await execute(deps, { case: "createUser", value }, scope);
     const { userId } = must(outcome, "a created account has an outcome");

@@ -37,6 +37,9 @@ const chosenMax = 10_000;
 const manifestBytesMax = 64 * 2 ** 20;
 /** Zip layouts cached in memory, because browsers request the same one repeatedly. */
 const openArchivesMax = 8;
+/** The memory of the small files that a reader fetches ahead, and of one entry in a manifest and its layout. */
+const readerBytes = 3 * 2 ** 20;
+const entryBytes = 1024;
 
 export interface Archive {
   readonly archiveId: string;
@@ -63,6 +66,8 @@ export interface LeftOut {
 export interface OpenArchive extends Omit<Archive, "archiveId"> {
   /** Changes with any name, time, size or checksum. */
   readonly tag: string;
+  /** An estimate of the memory that its list of files and one reader need. */
+  readonly memoryBytes: number;
   /** Errors (while iterating): notFound (a file was purged), dataLoss, unavailable, cancelled. */
   read(range: ByteRange, scope: RequestScope): AsyncIterable<Uint8Array>;
 }
@@ -164,6 +169,7 @@ async function openArchive(
   const checkedAtMs = deps.clock.monotonicMs();
   return {
     tag,
+    memoryBytes: readerBytes + manifest.entries.length * entryBytes,
     name: manifest.name,
     sizeBytes: layout.sizeBytes,
     read: (range, readScope) => {

@@ -34,7 +34,9 @@ export async function openTls(
   const { authority } = source;
   const handler = plainHandler(http, trustDocuments(authority, http.publicAddress), challenges);
   const plain =
-    plan.httpPort === 0 ? undefined : await startHttpServer({ ...http, port: plan.httpPort }, handler, "--http-port");
+    plan.httpPort === 0
+      ? undefined
+      : await startHttpServer({ ...http, port: plan.httpPort }, handler, { portFlag: "--http-port" });
   const first = await source.next(undefined).catch(async (thrown: unknown) => {
     await plain?.stop();
     throw thrown;

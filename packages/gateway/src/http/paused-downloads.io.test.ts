@@ -6,6 +6,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { ada, startHttpGateway, type HttpGateway } from "../testing/http-gateway.ts";
 import type { OpenFile } from "../fs/read-file.ts";
 import type { Ref } from "../fs/refs.ts";
+import { defaultHttpConfig } from "./http-config.ts";
 
 /** More than the socket buffers of both sides can hold. */
 const bytes = randomBytes(24_000_000);
@@ -15,7 +16,10 @@ let path = "";
 let recycledBytes = 0;
 beforeAll(async () => {
   edge = await startHttpGateway({
-    http: { idleTimeoutMs, pausedReaders: { pauseMsMin: 30, perAccountMax: 2, totalMax: 10 } },
+    http: {
+      idleTimeoutMs,
+      memory: { ...defaultHttpConfig.memory, pauseMsMin: 30, clientBufferBytesMax: 2.5 * 2 ** 20 },
+    },
   });
   path = `/api/v1/files/${await edge.store("film.bin", Buffer.from("film"))}/content`;
   // The content does not come from the nodes: on a busy machine they would take longer than the idle timeout.

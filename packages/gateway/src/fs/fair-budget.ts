@@ -1,0 +1,215 @@
+import { assert, ClientTree, FairQueue, HoldfastError, type ClientId } from "@holdfast/base";
+import type { Clock, Timer, Timers } from "@holdfast/runtime";
+import type { LimitCounters } from "./limit-metrics.ts";
+
+export interface FairBudgetLimits {
+  /** The size of the budget, in bytes or slots. */
+  readonly capacity: number;
+  /** The most requests that may wait. One client may use half of these places. */
+  readonly waitingMax: number;
+  /** A request that waits longer is refused. */
+  readonly waitMsMax: number;
+}
+
+export interface FairBudgetDeps {
+  readonly clock: Clock;
+  readonly timers: Timers;
+  readonly counters: LimitCounters;
+}
+
+/** A part of a budget that one request holds. */
+export interface Lease {
+  /** Idempotent. */
+  readonly release: () => void;
+  /** Changes the amount without waiting, even if that exceeds the client's share. */
+  readonly resize: (amount: number) => void;
+}
+
+/** Lets a budget take a lease back while other requests wait. */
+export interface Reclaimable {
+  /** Returns how long the transfer has been waiting for its client without noticeable progress. */
+  readonly stalledMs: () => number;
+  /** Called after the budget has released the lease. The holder must stop using it. */
+  readonly onReclaimed: () => void;
+}
+
+interface Claim {
+  readonly client: ClientId;
+  amount: number;
+  readonly reclaimable: Reclaimable | undefined;
+}
+
+interface Holding extends Claim {
+  readonly sinceMs: number;
+}
+
+interface Waiting extends Holding {
+  readonly settle: (outcome: Lease | HoldfastError) => void;
+}
+
+/** A lease is never reclaimed sooner, and a transfer counts as stalled after this time. */
+const graceMs = 5000;
+const reclaimIntervalMs = 1000;
+/** Bounds the work of one round of reclaiming. */
+const roundMax = { reclaims: 64, clients: 16 } as const;
+
+/**
+ * Divides a fixed amount of memory or slots between clients (ADR 76).
+ *
+ * A client may hold less than what remains free, so one client gets up to half of the budget and a newcomer finds room.
+ * The second and third levels of a client, such as a link and its visitor, get up to a third and a quarter. Requests
+ * beyond that wait in round-robin order. While they wait, leases are reclaimed from stalled transfers, and from clients
+ * that hold much more than the waiting one.
+ */
+export class FairBudget {
+  readonly #limits: FairBudgetLimits;
+  readonly #deps: FairBudgetDeps;
+  readonly #held = new ClientTree<Holding>();
+  readonly #waiting: FairQueue<Waiting>;
+  /** Runs only while requests wait. */
+  #reclaiming: Timer | undefined;
+
+  constructor(limits: FairBudgetLimits, deps: FairBudgetDeps) {
+    this.#limits = limits;
+    this.#deps = deps;
+    this.#waiting = new FairQueue({ perClientMax: Math.ceil(limits.waitingMax / 2), totalMax: limits.waitingMax });
+  }
+
+  /** The sum of all leases. */
+  get held(): number {
+    return this.#held.weight;
+  }
+
+  /**
+   * Waits until the client's share has room. A request for more than the capacity gets the whole budget. Errors:
+   * tooBusy (too many requests wait, or this one has waited too long), cancelled.
+   */
+  async acquire(client: ClientId, amount: number, signal: AbortSignal, reclaimable?: Reclaimable): Promise<Lease> {
+    if (signal.aborted) throw cancelled();
+    const claim = this.#claimOf(client, amount, reclaimable);
+    return this.#fits(claim) ? this.#grant(claim) : this.#wait(claim, signal);
+  }
+
+  /** For optional uses, such as reading ahead. Returns undefined if the share has no room or any request is waiting. */
+  tryAcquire(client: ClientId, amount: number): Lease | undefined {
+    const claim = this.#claimOf(client, amount, undefined);
+    return this.#waiting.size === 0 && this.#fits(claim) ? this.#grant(claim) : undefined;
+  }
+
+  #claimOf(client: ClientId, amount: number, reclaimable: Reclaimable | undefined): Claim {
+    assert(amount >= 0, "a lease is not negative");
+    return { client, amount: Math.min(amount, this.#limits.capacity), reclaimable };
+  }
+
+  #fits({ client, amount }: Claim): boolean {
+    const freeAfter = this.#limits.capacity - this.held - amount;
+    const isWithinShare = (held: number, level: number) => held === 0 || (held + amount) * (level + 1) < freeAfter;
+    return freeAfter >= 0 && this.#held.weightsOf(client).every(isWithinShare);
+  }
+
+  #grant({ client, amount, reclaimable }: Claim): Lease {
+    const holding: Holding = { client, amount, reclaimable, sinceMs: this.#deps.clock.monotonicMs() };
+    this.#held.set(holding, client, amount);
+    return {
+      release: () => {
+        if (this.#held.delete(holding)) this.#admit();
+      },
+      resize: (newAmount) => {
+        if (!this.#held.delete(holding)) return;
+        this.#held.set(holding, client, (holding.amount = newAmount));
+        this.#admit();
+      },
+    };
+  }
+
+  #wait(claim: Claim, signal: AbortSignal): Promise<Lease> {
+    const { clock, timers, counters } = this.#deps;
+    return new Promise((resolve, reject) => {
+      const settle = (outcome: Lease | HoldfastError): void => {
+        deadline.cancel();
+        signal.removeEventListener("abort", onAbort);
+        this.#waiting.delete(waiting);
+        if (this.#waiting.size === 0) this.#reclaiming = void this.#reclaiming?.cancel();
+        if (!(outcome instanceof HoldfastError)) return resolve(outcome);
+        if (outcome.kind === "tooBusy") counters.refused.add();
+        reject(outcome);
+      };
+      const leave = (error: HoldfastError): void => {
+        settle(error);
+        this.#admit();
+      };
+      const onAbort = (): void => leave(cancelled());
+      const deadline = timers.after(this.#limits.waitMsMax, () => leave(tooBusy()));
+      const waiting: Waiting = { ...claim, sinceMs: clock.monotonicMs(), settle };
+      signal.addEventListener("abort", onAbort, { once: true });
+      this.#reclaiming ??= timers.every(reclaimIntervalMs, () => this.#reclaim());
+      this.#waiting.push(claim.client, waiting)?.settle(tooBusy());
+    });
+  }
+
+  #admit(): void {
+    while (this.#waiting.size > 0) {
+      const next = this.#waiting.shift((waiting) => this.#fits(waiting));
+      if (next === undefined) return;
+      next.settle(this.#grant(next));
+    }
+  }
+
+  /** Makes room for the waiting clients that hold the least. The transfers that have stalled longest go first. */
+  #reclaim(): void {
+    const nowMs = this.#deps.clock.monotonicMs();
+    const candidates = [...this.#held.items()]
+      .filter(({ reclaimable, sinceMs }) => reclaimable !== undefined && nowMs - sinceMs >= graceMs)
+      .map((holding) => ({ holding, stalledMs: holding.reclaimable?.stalledMs() ?? 0 }))
+      .sort((left, right) => right.stalledMs - left.stalledMs);
+    const overdue = [...this.#waiting.items()].filter(({ sinceMs }) => nowMs - sinceMs >= reclaimIntervalMs);
+    const clients = [...Map.groupBy(overdue, ({ client }) => client)]
+      .map(([client, requests]) => ({ requests, weight: sum(this.#held.weightsOf(client)) }))
+      .sort((left, right) => left.weight - right.weight)
+      .slice(0, roundMax.clients);
+    let reclaimsLeft: number = roundMax.reclaims;
+    for (const { requests } of clients)
+      for (; reclaimsLeft > 0; reclaimsLeft--) {
+        const request = requests.find((one) => this.#waiting.has(one));
+        if (request === undefined) break;
+        const at = candidates.findIndex(({ holding, stalledMs }) => this.#yieldsTo(request, holding, stalledMs));
+        if (at < 0) break;
+        for (const { holding } of candidates.splice(at, 1)) this.#takeBack(holding);
+      }
+  }
+
+  /**
+   * Two clients are compared at the first level at which they differ. A client can therefore never cause the closing of
+   * a transfer whose owner holds less than it does.
+   */
+  #yieldsTo({ client: waiter, amount }: Waiting, { client }: Holding, stalledMs: number): boolean {
+    const isStalled = stalledMs >= graceMs;
+    if (client === waiter) return isStalled;
+    const names = client.split("/");
+    const level = waiter.split("/").findIndex((name, at) => name !== names[at]);
+    const [theirs = 0, own = 0] = [client, waiter].map((one) => this.#held.weightsOf(one)[level]);
+    return isStalled ? theirs >= own : theirs > 2 * (own + amount);
+  }
+
+  #takeBack(holding: Holding): void {
+    if (!this.#held.delete(holding)) return;
+    this.#deps.counters.reclaimed.add();
+    holding.reclaimable?.onReclaimed();
+    this.#admit();
+  }
+}
+
+function sum(amounts: readonly number[]): number {
+  return amounts.reduce((total, amount) => total + amount, 0);
+}
+
+function cancelled(): HoldfastError {
+  return new HoldfastError("cancelled", "The request was cancelled while it was waiting. Nothing was changed.");
+}
+
+function tooBusy(): HoldfastError {
+  return new HoldfastError(
+    "tooBusy",
+    "Too many transfers are in progress for this account or link. Nothing was changed. Try again in a moment.",
+  );
+}

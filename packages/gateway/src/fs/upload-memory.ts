@@ -1,0 +1,93 @@
+import { HoldfastError } from "@holdfast/base";
+import { clientOf } from "./client-of.ts";
+import type { FileSystemDeps } from "./deps.ts";
+import type { Lease, Reclaimable } from "./fair-budget.ts";
+import type { FileBody } from "./file-commit.ts";
+import type { Requester } from "./requester.ts";
+
+/** An upload counts as stalled for as long as the gateway has to wait for this many bytes. */
+const progressBytesMin = 16 * 1024;
+
+/**
+ * Accounts for the memory of one upload. Nothing is reserved until its first bytes arrive. It then holds the memory for
+ * the one chunk that it is filling, whatever length it has stated. Call `release` when it has ended.
+ */
+export class UploadMemory {
+  /** The body, to be read once. Errors: those of the body; tooBusy if it got no memory, or had to give it up. */
+  readonly source: AsyncIterable<Uint8Array>;
+  readonly #deps: FileSystemDeps;
+  readonly #requester: Requester;
+  #lease: Lease | undefined;
+  #isReleased = false;
+  /** Set while the upload waits for its client. */
+  #waiting: { readonly sinceMs: number; readonly fail: (error: HoldfastError) => void } | undefined;
+  /** Since the upload last made noticeable progress. */
+  #recent = { waitedMs: 0, bytes: 0 };
+
+  constructor(deps: FileSystemDeps, requester: Requester, body: Pick<FileBody, "source" | "lengthBytes">) {
+    this.#deps = deps;
+    this.#requester = requester;
+    this.source = this.#read(body.source[Symbol.asyncIterator](), body.lengthBytes ?? Infinity);
+  }
+
+  /** See `FileWriterOptions.tryReserve`. */
+  readonly tryReserve = (bytes: number): (() => void) | undefined =>
+    this.#deps.uploadMemory.tryAcquire(clientOf(this.#requester.caller), bytes)?.release;
+
+  /** Idempotent. */
+  release(): void {
+    this.#isReleased = true;
+    this.#lease?.release();
+  }
+
+  async *#read(pieces: AsyncIterator<Uint8Array>, lengthBytes: number): AsyncGenerator<Uint8Array> {
+    try {
+      for (let step = await this.#next(pieces); step.done !== true; step = await this.#next(pieces)) {
+        this.#lease ??= await this.#reserve(lengthBytes);
+        // The write may have failed while this waited for memory.
+        if (this.#isReleased) this.release();
+        yield step.value;
+      }
+    } finally {
+      // Closing a stream waits for its pending read, which a stalled client never completes.
+      if (this.#waiting === undefined) await pieces.return?.();
+    }
+  }
+
+  async #next(pieces: AsyncIterator<Uint8Array>): Promise<IteratorResult<Uint8Array>> {
+    if (this.#isReleased) throw closedForOthers();
+    const { clock } = this.#deps;
+    const sinceMs = clock.monotonicMs();
+    const step = await new Promise<IteratorResult<Uint8Array>>((resolve, fail) => {
+      this.#waiting = { sinceMs, fail };
+      pieces.next().then(resolve, fail);
+    });
+    this.#waiting = undefined;
+    this.#recent.waitedMs += clock.monotonicMs() - sinceMs;
+    this.#recent.bytes += step.done === true ? Infinity : step.value.length;
+    if (this.#recent.bytes >= progressBytesMin) this.#recent = { waitedMs: 0, bytes: 0 };
+    return step;
+  }
+
+  async #reserve(lengthBytes: number): Promise<Lease> {
+    const { uploadMemory, bytes, clock } = this.#deps;
+    const { caller, scope } = this.#requester;
+    const reclaimable: Reclaimable = {
+      stalledMs: () =>
+        this.#waiting === undefined ? 0 : this.#recent.waitedMs + clock.monotonicMs() - this.#waiting.sinceMs,
+      onReclaimed: () => {
+        this.#isReleased = true;
+        this.#waiting?.fail(closedForOthers());
+      },
+    };
+    const chunkBytes = Math.min(lengthBytes, await bytes.chunkSizeBytes());
+    return uploadMemory.acquire(clientOf(caller), chunkBytes, scope.signal, reclaimable);
+  }
+}
+
+function closedForOthers(): HoldfastError {
+  return new HoldfastError(
+    "tooBusy",
+    "This upload was stopped because it was slow and other uploads were waiting. Nothing was stored. Try again.",
+  );
+}

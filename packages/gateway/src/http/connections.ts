@@ -1,0 +1,56 @@
+import type { Socket } from "node:net";
+import { anonymousClient, ClientTree, type ClientId } from "@holdfast/base";
+import type { Counter } from "@holdfast/observability";
+import { plainAddress } from "./trusted-proxies.ts";
+
+/** The connection of a request. */
+export interface Connection {
+  /** Makes it the most recently used connection of a client. It stays charged to that client while it is idle. */
+  chargeTo(client: ClientId): void;
+}
+
+/**
+ * The open connections of one port. A new connection is never refused, because behind a proxy its address does not say
+ * who is calling. When the port is full, the client with the most connections loses its least recently used one.
+ */
+export class Connections {
+  readonly #open = new ClientTree<Socket>();
+  readonly #countMax: number;
+  readonly #closed: Counter | undefined;
+
+  /** `closed` counts the connections that are closed to make room. */
+  constructor(countMax: number, closed: Counter | undefined) {
+    this.#countMax = countMax;
+    this.#closed = closed;
+  }
+
+  /** Adds a TCP connection that has just been accepted, before any TLS handshake. */
+  add(socket: Socket): void {
+    if (this.#open.weight >= this.#countMax) this.#closeOne();
+    this.#open.set(socket, anonymousClient(plainAddress(socket.remoteAddress ?? "")));
+    socket.once("close", () => this.#open.delete(socket));
+  }
+
+  /** Returns the connection for the socket of a request. */
+  of(requestSocket: Socket): Connection {
+    // A TLS socket has no public way to get the TCP socket below it.
+    const socket = (requestSocket as { readonly _parent?: Socket | null })._parent ?? requestSocket;
+    return {
+      chargeTo: (client) => {
+        if (this.#open.has(socket)) this.#open.set(socket, client);
+      },
+    };
+  }
+
+  closeAll(): void {
+    for (const socket of this.#open.items()) socket.destroy();
+  }
+
+  #closeOne(): void {
+    const [oldest] = this.#open.itemsOfLargest();
+    if (oldest === undefined) return;
+    this.#open.delete(oldest);
+    oldest.destroy();
+    this.#closed?.add();
+  }
+}

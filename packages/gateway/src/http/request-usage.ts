@@ -1,0 +1,162 @@
+/** Charges the connection and the buffers of each request to its client (docs/operations/limits.md). */
+import type { ServerResponse } from "node:http";
+import { ClientTree, type ClientId } from "@holdfast/base";
+import type { Counter, Gauge, Metrics } from "@holdfast/observability";
+import type { Clock } from "@holdfast/runtime";
+import { createNodeTimers } from "@holdfast/runtime/node";
+import { FairBudget, type Lease } from "../fs/fair-budget.ts";
+import { limitCounters } from "../fs/limit-metrics.ts";
+import type { Connection } from "./connections.ts";
+
+export interface HttpMemoryLimits {
+  /** A client that reads nothing for this time counts as paused, and its download stops reading ahead. */
+  readonly pauseMsMin: number;
+  /** The limits for incomplete request bodies and unsent responses: of one client, and of all clients. */
+  readonly clientBufferBytesMax: number;
+  readonly bufferBytesMax: number;
+  /** The limit for the zips that are being generated, and separately for WebDAV listings. */
+  readonly answerBytesMax: number;
+}
+
+/** Zips can be very large, so they have a budget of their own and never hold up the listings of sync clients. */
+type AnswerMemory = "zip_memory" | "listing_memory";
+
+/** The memory that a generated response needs. */
+export interface Reservation {
+  readonly resource: AnswerMemory;
+  readonly bytes: number;
+}
+
+/** Every connection may have this much in its buffers without being charged for it. */
+const unchargedBytesMax = 32 * 1024;
+const answersWaiting = { waitingMax: 1024, waitMsMax: 30_000 } as const;
+
+/** The memory that the requests of all ports share. */
+export class HttpMemory {
+  readonly limits: HttpMemoryLimits;
+  readonly clock: Clock;
+  readonly answers: Readonly<Record<AnswerMemory, FairBudget>>;
+  readonly #buffers = new ClientTree<ServerResponse>();
+  readonly #closed: Counter;
+  readonly #pausedGauge: Gauge;
+  #pausedCount = 0;
+
+  constructor(limits: HttpMemoryLimits, { clock, metrics }: { readonly clock: Clock; readonly metrics: Metrics }) {
+    this.limits = limits;
+    this.clock = clock;
+    const budgetOf = (resource: AnswerMemory) =>
+      new FairBudget(
+        { ...answersWaiting, capacity: limits.answerBytesMax },
+        { clock, timers: createNodeTimers(), counters: limitCounters(metrics, resource) },
+      );
+    this.answers = { zip_memory: budgetOf("zip_memory"), listing_memory: budgetOf("listing_memory") };
+    this.#closed = limitCounters(metrics, "buffer_memory").reclaimed;
+    this.#pausedGauge = metrics.gauge({
+      name: "holdfast_gateway_downloads_paused",
+      help: "Downloads whose readers take nothing at the moment.",
+    });
+  }
+
+  /**
+   * Records how many bytes are buffered for a request. They are in memory already, so nothing can wait for room.
+   * Instead, the client with the most bytes loses the connections that have been inactive longest.
+   */
+  setBuffered(response: ServerResponse, client: ClientId, bytes: number): void {
+    const buffers = this.#buffers;
+    if (bytes === 0) return void buffers.delete(response);
+    buffers.set(response, client, bytes);
+    const closeOldest = ([oldest]: ReadonlySet<ServerResponse>): boolean => {
+      // One response may exceed the limits by itself.
+      if (oldest === undefined || oldest === response) return false;
+      buffers.delete(oldest);
+      oldest.destroy();
+      this.#closed.add();
+      return true;
+    };
+    const { clientBufferBytesMax, bufferBytesMax } = this.limits;
+    while ((buffers.weightsOf(client)[0] ?? 0) > clientBufferBytesMax)
+      if (!closeOldest(buffers.itemsOfLargest(client))) break;
+    while (buffers.weight > bufferBytesMax) if (!closeOldest(buffers.itemsOfLargest())) break;
+  }
+
+  countPaused(change: 1 | -1): void {
+    this.#pausedGauge.set((this.#pausedCount += change));
+  }
+}
+
+/** What one request uses of the gateway's shared resources. */
+export class RequestUsage {
+  readonly #memory: HttpMemory;
+  readonly #response: ServerResponse;
+  readonly #connection: Connection;
+  #client: ClientId;
+  #hasBuffered = false;
+  #pausedAtMs: number | undefined;
+
+  /** `client` is the anonymous client of the request's address. */
+  constructor(memory: HttpMemory, response: ServerResponse, connection: Connection, client: ClientId) {
+    this.#memory = memory;
+    this.#response = response;
+    this.#connection = connection;
+    this.#client = client;
+    connection.chargeTo(client);
+    // Node emits this event when a response has been ended, and has been handed to the socket.
+    response.on("prefinish", () => this.setBuffered(response.writableLength));
+  }
+
+  get pauseMsMin(): number {
+    return this.#memory.limits.pauseMsMin;
+  }
+
+  /** Call this as soon as the caller is authenticated. */
+  chargeTo(client: ClientId): void {
+    if (client === this.#client) return;
+    this.#client = client;
+    this.#connection.chargeTo(client);
+  }
+
+  /** Records how many bytes of the request's body or of the response are in memory, waiting for the client. */
+  setBuffered(bytes: number): void {
+    const response = this.#response;
+    const chargedBytes = bytes > unchargedBytesMax && !response.destroyed ? bytes : 0;
+    if (chargedBytes === 0 && !this.#hasBuffered) return;
+    if (!this.#hasBuffered) response.once("close", () => this.setBuffered(0));
+    this.#hasBuffered = true;
+    this.#memory.setBuffered(response, this.#client, chargedBytes);
+  }
+
+  /**
+   * Marks a download as paused while `wait` runs. It may pause for any time, unless its memory is needed. It is closed
+   * then, and its client can resume it with a range request.
+   */
+  async whilePaused(wait: () => Promise<unknown>): Promise<void> {
+    this.#pausedAtMs = this.#memory.clock.monotonicMs() - this.pauseMsMin;
+    this.#memory.countPaused(1);
+    this.setBuffered(this.#response.writableLength);
+    await wait();
+    this.setBuffered(0);
+    this.#memory.countPaused(-1);
+    this.#pausedAtMs = undefined;
+  }
+
+  /**
+   * Reserves memory while `send` generates a large response. The connection is closed if the memory is reclaimed.
+   * Errors: those of `send`, tooBusy, cancelled.
+   */
+  async withMemory<T>(
+    { resource, bytes }: Reservation,
+    signal: AbortSignal,
+    send: (lease: Lease) => Promise<T>,
+  ): Promise<T> {
+    const { answers, clock } = this.#memory;
+    const lease = await answers[resource].acquire(this.#client, bytes, signal, {
+      stalledMs: () => (this.#pausedAtMs === undefined ? 0 : clock.monotonicMs() - this.#pausedAtMs),
+      onReclaimed: () => void this.#response.destroy(),
+    });
+    try {
+      return await send(lease);
+    } finally {
+      lease.release();
+    }
+  }
+}
