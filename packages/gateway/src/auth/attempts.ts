@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
-import { HoldfastError, networkOf, toHex } from "@holdfast/base";
+import { anonymousClient, FairQueue, HoldfastError, networkOf, toHex } from "@holdfast/base";
 import { AttemptKeySchema, CountAttemptsSchema, type AttemptKey } from "@holdfast/proto/master/v1/master";
-import type { Random, Timers } from "@holdfast/runtime";
+import { linkAbort, type LinkedAbort, type Random, type Timers } from "@holdfast/runtime";
 import type { Masters, RequestScope } from "../fs/ports.ts";
 import { ownsDevice } from "./device-token.ts";
 import type { Encryptor } from "./encryptor.ts";
@@ -9,7 +9,7 @@ import { tokenSha256 } from "./token.ts";
 
 /** Short waits are waited here instead of being refused, so that several devices can sign in at the same time. */
 const waitedMsMax = 4000;
-/** More requests are refused at once. */
+/** Beyond this number, the address with the most waiting requests has its newest one refused. */
 const waitingMax = 200;
 
 /** Under what an attempt is counted. `value` is only sent as a hash. */
@@ -85,7 +85,19 @@ export function createAttempts({
   readonly timers: Timers;
   readonly random: Random;
 }): Attempts {
-  let waitingCount = 0;
+  const waiting = new FairQueue<LinkedAbort>({ perClientMax: waitingMax, totalMax: waitingMax });
+  const wait = async (waitMs: number, attempts: readonly Attempt[], signal: AbortSignal): Promise<void> => {
+    const place = linkAbort(signal);
+    waiting.push(anonymousClient(attempts.find(({ kind }) => kind === "address")?.value), place)?.abort();
+    try {
+      await timers.sleep(waitMs, place.signal);
+    } catch (thrown) {
+      throw signal.aborted ? thrown : tooMany(waitMs, attempts);
+    } finally {
+      waiting.delete(place);
+      place.release();
+    }
+  };
   const count = async (attempts: readonly Attempt[], signal: AbortSignal): Promise<number> => {
     const value = create(CountAttemptsSchema, { keys: keysOf(attempts) });
     const requestId = toHex(random.bytes(16));
@@ -101,14 +113,9 @@ export function createAttempts({
       for (;;) {
         const waitMs = await count(attempts, signal);
         if (waitMs === 0) return;
-        if (waitMs > leftMs || waitingCount >= waitingMax) throw tooMany(waitMs, attempts);
+        if (waitMs > leftMs) throw tooMany(waitMs, attempts);
         leftMs -= waitMs;
-        waitingCount += 1;
-        try {
-          await timers.sleep(waitMs, signal);
-        } finally {
-          waitingCount -= 1;
-        }
+        await wait(waitMs, attempts, signal);
       }
     },
   };

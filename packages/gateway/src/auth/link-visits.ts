@@ -1,12 +1,12 @@
 import { create } from "@bufbuild/protobuf";
 import {
+  anonymousClient,
   encodeUtf8,
   HoldfastError,
   ignoringKinds,
   linkClient,
   linkGoneMessage,
   must,
-  networkOf,
   parseObject,
   toHex,
 } from "@holdfast/base";
@@ -152,7 +152,7 @@ export class LinkVisits {
     // Otherwise a neighbour of the visitor could try passwords against it without being slowed.
     this.#remembered.delete(key);
     const counted: readonly Attempt[] = [{ kind: "link", value: String(link.linkId) }, ...addressAttempts(ip)];
-    await pace.take(ip === undefined ? key : networkOf(ip), () => attempts.admit(counted, scope.signal));
+    await pace.take(ip === undefined ? key : anonymousClient(ip), () => attempts.admit(counted, scope.signal));
     if (!(await hasher.verify(password, link.passwordHash, linkClient(link.sharerId, link.linkId, ip))))
       throw new HoldfastError("unauthenticated", "This is not the link's password.");
     const value = create(ForgetAttemptsSchema, { keys: keysOf(counted) });

@@ -74,27 +74,27 @@ test.each(["ended", "disabled", "expired"])("a cached key gives no access at onc
   expect(keys).toHaveLength(how === "ended" ? 0 : 1);
 });
 
-test("unknown ids cost the leader few questions, and don't shut out other addresses", async () => {
-  const { find, gateway, key, masters, scope, settle, world } = await withKey();
+test("unknown ids reach the leader two at a time, and shut out no real key, even at the same address", async () => {
+  const { find, gateway, key, masters, scope, settle } = await withKey();
   const { getAppPassword } = masters.queries;
-  let questions = 0;
+  let [questions, openCount, openCountMax] = [0, 0, 0];
   const counted: typeof getAppPassword = async (request) => {
     questions++;
-    return getAppPassword(request);
+    openCountMax = Math.max(openCountMax, ++openCount);
+    return getAppPassword(request).finally(() => openCount--);
   };
   masters.queries = { ...masters.queries, getAppPassword: counted };
   const flood = (idOf: () => string) =>
-    settle(Promise.allSettled(Array.from({ length: 200 }, () => gateway.s3Keys.find(idOf(), "192.0.2.9", scope()))));
+    Promise.all(Array.from({ length: 100 }, () => gateway.s3Keys.find(idOf(), "192.0.2.9", scope())));
   const unknownId = () => newS3Key(gateway.random).accessKeyId;
   const wrongId = unknownId();
-  await flood(() => wrongId);
-  await flood(() => wrongId);
+  await settle(flood(() => wrongId));
+  await settle(flood(() => wrongId));
   expect(questions).toBe(1);
-  expect((await flood(unknownId)).at(-1)).toMatchObject({ reason: { kind: "tooBusy" } });
-  expect(questions).toBe(50);
-  expect(await find()).toMatchObject(key);
-  await world.runFor(2000);
-  expect(await find(unknownId(), "192.0.2.9")).toBeUndefined();
+  const flooding = flood(unknownId);
+  expect(await find(key.accessKeyId, "192.0.2.9")).toMatchObject(key);
+  await settle(flooding);
+  expect(openCountMax).toBe(2);
 });
 
 test("a secret is stored encrypted, and survives a change of the encryption key", async () => {

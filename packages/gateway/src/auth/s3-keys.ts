@@ -1,11 +1,12 @@
 import { create } from "@bufbuild/protobuf";
-import { encodeUtf8, HoldfastError, ignoringKinds, toHex, networkOf } from "@holdfast/base";
+import { anonymousClient, encodeUtf8, HoldfastError, ignoringKinds, toHex } from "@holdfast/base";
 import {
   CreateS3KeySchema,
   GetAppPasswordRequestSchema,
   ListAllS3KeysRequestSchema,
   ResealS3KeySchema,
 } from "@holdfast/proto/master/v1/master";
+import { FairSemaphore } from "@holdfast/runtime";
 import type { Caller, RequestScope } from "../fs/ports.ts";
 import { onBehalfOf } from "../fs/requester.ts";
 import type { AppPasswordRequest } from "./app-passwords.ts";
@@ -22,10 +23,13 @@ export interface S3Key {
 
 type S3KeysDeps = Pick<SessionsDeps, "masters" | "encryptor" | "cache" | "uses" | "clock" | "random">;
 
-/** For how long an id that gave no access is not asked for again, and questions are counted. */
+/** For how long an id that gave no access is not asked for again. */
 const periodMs = 2000;
-/** Questions in a period for ids that have not given access before: from one network, and from all. */
-const questionsMax = { ofNetwork: 50, total: 1000 } as const;
+/**
+ * Limits the questions about ids that have not given access before. The queue has a place for every connection, so a
+ * flood delays a real key from the same address but does not refuse it.
+ */
+const firstQuestions = { runningMax: 2, waiting: { perClientMax: 2000, totalMax: 2000 } } as const;
 const knownMax = 10_000;
 
 /** App passwords that sign S3 requests (ADR 65). `AppPasswords` lists and ends them. */
@@ -37,6 +41,7 @@ export class S3Keys {
   readonly #keys = new WeakMap<Caller, S3Key>();
   /** Questions on their way to the masters, by id. */
   readonly #asking = new Map<string, Promise<S3Key | undefined>>();
+  readonly #firstQuestions = new FairSemaphore(firstQuestions, tooManyUnknown);
   #period = newPeriod(-Infinity);
 
   constructor(deps: S3KeysDeps) {
@@ -77,10 +82,11 @@ export class S3Keys {
     const nowMs = this.#deps.clock.monotonicMs();
     if (nowMs - this.#period.beganAtMs >= periodMs) this.#period = newPeriod(nowMs);
     if (this.#period.absentIds.has(accessKeyId)) return undefined;
-    if (!this.#known.has(accessKeyId)) this.#countQuestion(ip);
     // Other requests wait for the same answer, so it does not end with this one. The masters' client has its own deadline.
     const shared = { ...scope, signal: new AbortController().signal };
-    const asking = this.#refresh(accessKeyId, shared).finally(() => this.#asking.delete(accessKeyId));
+    const ask = () => this.#refresh(accessKeyId, shared);
+    const answer = this.#known.has(accessKeyId) ? ask() : this.#firstQuestions.run(anonymousClient(ip), ask);
+    const asking = answer.finally(() => this.#asking.delete(accessKeyId));
     this.#asking.set(accessKeyId, asking);
     return asking;
   }
@@ -107,16 +113,6 @@ export class S3Keys {
       }
       ({ cursor } = page);
     } while (cursor.length > 0);
-  }
-
-  #countQuestion(ip: string | undefined): void {
-    const period = this.#period;
-    const network = ip === undefined ? "" : networkOf(ip);
-    const count = period.counts.get(network) ?? 0;
-    if (count >= questionsMax.ofNetwork || period.total >= questionsMax.total)
-      throw new HoldfastError("tooBusy", "Too many requests with unknown access keys. Try again in a moment.");
-    period.counts.set(network, count + 1);
-    period.total++;
   }
 
   async #refresh(accessKeyId: string, scope: RequestScope): Promise<S3Key | undefined> {
@@ -153,7 +149,11 @@ export class S3Keys {
 }
 
 function newPeriod(beganAtMs: number) {
-  return { beganAtMs, total: 0, counts: new Map<string, number>(), absentIds: new Set<string>() };
+  return { beganAtMs, absentIds: new Set<string>() };
+}
+
+function tooManyUnknown(): HoldfastError {
+  return new HoldfastError("tooBusy", "Too many requests with unknown access keys. Try again in a moment.");
 }
 
 /** With the id, so that an encrypted secret is worthless in the row of another key. */

@@ -1,5 +1,7 @@
+import { anonymousClient } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { expect, test } from "vitest";
+import { SignInPace } from "./sign-in-pace.ts";
 import { ada, startSimulatedGateway } from "../testing/simulated-gateway.ts";
 import { storeFile } from "../testing/calls.ts";
 
@@ -53,4 +55,12 @@ test("during an upload new browsers sign in at a limited rate, first tries befor
   end.resolve();
   await edge.settle(upload);
   expect(await signIn(4)).toEqual(["ok", "ok", "ok", "ok"]);
+});
+
+test("a flood from the many addresses of one network leaves first tries for other networks", async () => {
+  const pace = new SignInPace({ burstMax: 100, perSecond: 1 }, { monotonicMs: () => 0, wallMs: () => 0 }, () => true);
+  const take = (ip: string) => pace.take(anonymousClient(ip), async () => undefined);
+  const flood = await Promise.allSettled(Array.from({ length: 100 }, (_, count) => take(`2001:db8:1:${count}::1`)));
+  expect(flood.filter(({ status }) => status === "fulfilled")).toHaveLength(50);
+  await take("2001:db8:2::1");
 });

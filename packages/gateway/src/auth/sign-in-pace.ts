@@ -9,6 +9,8 @@ export interface SignInPaceLimits {
 
 /** Half of the bucket is kept for clients that took fewer tokens than this in the present period. */
 const firstTriesMax = 3;
+/** The same limit for all addresses of a network, because one party can own thousands of them. */
+const networkFirstTriesMax = 30;
 const periodMs = 600_000;
 const clientsMax = 10_000;
 
@@ -33,7 +35,7 @@ export class SignInPace {
 
   /**
    * Takes a token and calls `admit`. If that fails the token goes back, so that guessers who have to wait use up none.
-   * Errors: tooBusy, and those of `admit`.
+   * `client` is a `ClientId`, or any other name without slashes. Errors: tooBusy, and those of `admit`.
    */
   async take(client: string, admit: () => Promise<void>): Promise<void> {
     if (!this.#isTransferring()) return admit();
@@ -42,10 +44,13 @@ export class SignInPace {
     if (period !== this.#taken.period || this.#taken.counts.size >= clientsMax)
       this.#taken = { period, counts: new Map() };
     const count = this.#taken.counts.get(client) ?? 0;
+    const network = `${client.replace(/\/[^/]*$/, "")}/*`;
+    const networkCount = this.#taken.counts.get(network) ?? 0;
+    const isFirstTry = count < firstTriesMax && networkCount < networkFirstTriesMax;
     const intervalMs = 1000 / this.#limits.perSecond;
-    const usableMs = this.#limits.burstMax * intervalMs * (count < firstTriesMax ? 1 : 0.5);
+    const usableMs = this.#limits.burstMax * intervalMs * (isFirstTry ? 1 : 0.5);
     if (this.#fullAtMs + intervalMs > nowMs + usableMs) throw tooManySignIns();
-    this.#taken.counts.set(client, count + 1);
+    this.#taken.counts.set(client, count + 1).set(network, networkCount + 1);
     this.#fullAtMs = Math.max(this.#fullAtMs, nowMs) + intervalMs;
     try {
       await admit();

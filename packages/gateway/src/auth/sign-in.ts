@@ -46,7 +46,7 @@ export async function signIn(
   const attempts = await attemptsOf(deps, { ...attempt, email }, scope);
   const admit = (): Promise<void> => deps.attempts.admit(attempts, scope.signal);
   const isKnownBrowser = attempts.some(({ kind }) => kind === "device");
-  const client = addressAttempts(attempt.ip)[0]?.value ?? toHex(tokenSha256(email));
+  const client = attempt.ip === undefined ? toHex(tokenSha256(email)) : anonymousClient(attempt.ip);
   await (isKnownBrowser ? admit() : deps.pace.take(client, admit));
   const areAccountsSeeded = await deps.readiness.untilAccountsSeeded();
   const user = await findUser(deps.masters, { email }, scope);

@@ -80,6 +80,11 @@ export class FairBudget {
     return this.#held.weight;
   }
 
+  /** Returns the sum of the leases of a client's top level. */
+  heldBy(client: ClientId): number {
+    return this.#held.weightsOf(client)[0] ?? 0;
+  }
+
   /**
    * Waits until the client's share has room. A request for more than the capacity gets the whole budget. Errors:
    * tooBusy (too many requests wait, or this one has waited too long), cancelled.
@@ -129,7 +134,10 @@ export class FairBudget {
         deadline.cancel();
         signal.removeEventListener("abort", onAbort);
         this.#waiting.delete(waiting);
-        if (this.#waiting.size === 0) this.#reclaiming = void this.#reclaiming?.cancel();
+        if (this.#waiting.size === 0) {
+          this.#reclaiming?.cancel();
+          this.#reclaiming = undefined;
+        }
         if (!(outcome instanceof HoldfastError)) return resolve(outcome);
         if (outcome.kind === "tooBusy") counters.refused.add();
         reject(outcome);

@@ -100,7 +100,7 @@ export function openLayout(
   return {
     entry,
     isOwn,
-    client: clientOf(caller),
+    client,
     versionId: versionId === 0n ? entry.versionId : versionId,
     sizeBytes,
     modifiedAtMs: Number(layout.modifiedAtMs),
@@ -140,6 +140,8 @@ function assertWithin({ offsetBytes, lengthBytes }: ByteRange, sizeBytes: number
 
 /** Without memory for reading ahead, a download continues with one piece of this size at a time. */
 const leanPieceBytes = 1024 * 1024;
+/** A client with more downloads than this gains no speed from large pieces, so it gets small ones and no read-ahead. */
+const crowd = { downloadsMin: 32, pieceBytes: 256 * 1024 } as const;
 
 /**
  * Reads a range of chunks within the client's share of the gateway's memory. Errors: dataLoss, tooBusy, unavailable,
@@ -160,8 +162,11 @@ export async function* boundedRead(
       if (range.lengthBytes > smallExtentBytesMax)
         slot ??= await deps.downloadSlots.acquire(client, 1, scope.signal, reclaimable);
       const leftBytes = endBytes - offsetBytes;
-      const ahead = deps.readAheadMemory.tryAcquire(client, Math.min(leftBytes, deps.downloadHeldBytesMax));
-      const lengthBytes = ahead === undefined ? Math.min(leftBytes, leanPieceBytes) : leftBytes;
+      const isCrowded = deps.downloadSlots.heldBy(client) > crowd.downloadsMin;
+      const aheadBytes = Math.min(leftBytes, deps.downloadHeldBytesMax);
+      const ahead = isCrowded ? undefined : deps.readAheadMemory.tryAcquire(client, aheadBytes);
+      const pieceBytes = isCrowded ? crowd.pieceBytes : leanPieceBytes;
+      const lengthBytes = ahead === undefined ? Math.min(leftBytes, pieceBytes) : leftBytes;
       try {
         yield* deps.bytes.read(file, { offsetBytes, lengthBytes }, scope);
       } finally {

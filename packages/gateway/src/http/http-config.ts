@@ -50,8 +50,8 @@ export const defaultHttpConfig = {
   keepAliveTimeoutMs: 130_000,
   memory: {
     pauseMsMin: 5000,
-    clientBufferBytesMax: 48 * mebibyte,
-    bufferBytesMax: 192 * mebibyte,
+    clientBufferBytesMax: 32 * mebibyte,
+    bufferBytesMax: 128 * mebibyte,
     answerBytesMax: 256 * mebibyte,
   },
   headersTimeoutMs: 15_000,

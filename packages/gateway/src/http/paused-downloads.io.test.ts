@@ -18,7 +18,7 @@ beforeAll(async () => {
   edge = await startHttpGateway({
     http: {
       idleTimeoutMs,
-      memory: { ...defaultHttpConfig.memory, pauseMsMin: 30, clientBufferBytesMax: 2.5 * 2 ** 20 },
+      memory: { ...defaultHttpConfig.memory, pauseMsMin: 30, clientBufferBytesMax: 700_000 },
     },
   });
   path = `/api/v1/files/${await edge.store("film.bin", Buffer.from("film"))}/content`;

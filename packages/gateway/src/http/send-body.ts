@@ -5,7 +5,7 @@ import type { RequestUsage } from "./request-usage.ts";
 import { sendInThreads, type Piece } from "./send-in-threads.ts";
 
 /** Size of the send buffer. With less, the connection would be idle while the next data is fetched. */
-const unsentBytesMax = 1024 * 1024;
+const unsentBytesMax = 256 * 1024;
 
 export interface Download {
   readonly usage: RequestUsage;
