@@ -88,9 +88,17 @@ export async function* walk(
   folderId: bigint,
   prefix = "",
 ): AsyncIterable<{ readonly path: string; readonly entry: Entry }> {
-  for await (const entry of childrenOf(session, folderId)) {
-    const path = `${prefix}${entry.name}`;
+  const opened = (id: bigint, path: string) => ({ path, children: childrenOf(session, id)[Symbol.asyncIterator]() });
+  const open = [opened(folderId, prefix)];
+  for (let folder = open.at(-1); folder !== undefined; folder = open.at(-1)) {
+    const next = await folder.children.next();
+    if (next.done === true) {
+      open.pop();
+      continue;
+    }
+    const { value: entry } = next;
+    const path = `${folder.path}${entry.name}`;
     yield { path, entry };
-    if (isFolder(entry)) yield* walk(session, entry.entryId, `${path}/`);
+    if (isFolder(entry)) open.push(opened(entry.entryId, `${path}/`));
   }
 }

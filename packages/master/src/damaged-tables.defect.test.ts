@@ -2,14 +2,17 @@ import { create } from "@bufbuild/protobuf";
 import { must } from "@holdfast/base";
 import { GetOverviewRequestSchema, OverviewService } from "@holdfast/proto/machines/v1/machines";
 import { CreateFolderSchema, GetEntryRequestSchema, QueryService } from "@holdfast/proto/master/v1/master";
+import type { RaftNode } from "@holdfast/raft";
 import type { MemoryStoreData } from "@holdfast/runtime/sim";
 import { withPlanted } from "@holdfast/tests-defects";
 import { describe, expect, test } from "vitest";
 import { falsify } from "../test/falsify.ts";
 import { userOf } from "../test/sim-files.ts";
 import { simClusterId, SimMasters } from "../test/sim-masters.ts";
+import { readProgress } from "./application/fold-entry.ts";
 import { entryTable } from "./domain/files/entries/state.ts";
-import { tableKey } from "./domain/store/tables.ts";
+import { readerOf, tableKey } from "./domain/store/tables.ts";
+import { encodeBatch } from "./event-codec/event-codec.ts";
 import { recoverMaster } from "./recovery/recover.ts";
 
 /** The log is short, so that it does not reach back to the first entry. */
@@ -110,13 +113,13 @@ class Scene {
   }
 
   /** `holdfast master recover` for master 1. */
-  async recover() {
+  async recover(change: { readonly discardFrom?: number } = {}) {
     const { process } = this.cluster.processOn("master-1");
     const { disk, clock, random } = process;
     const openStore = (path: string) => process.openStore(path);
     const removeStore = (path: string) => process.removeStore(path);
     const options = { data: "/data", disk, clock, random, openStore, removeStore, logger: this.cluster.log };
-    return this.cluster.world.settle(recoverMaster(options, { isDryRun: false }), 10_000);
+    return this.cluster.world.settle(recoverMaster(options, { isDryRun: false, ...change }), 10_000);
   }
 }
 
@@ -268,4 +271,29 @@ describe("the only master", () => {
     await scene.start();
     await scene.expectAllFolders();
   });
+});
+
+test("a master names the entry that it cannot apply, and continues once that entry is discarded", async () => {
+  const scene = await Scene.create(1);
+  const { cluster } = scene;
+  const raft = (await cluster.leader()).master.raft as RaftNode;
+  const stored = () => readProgress(readerOf(scene.tables().map));
+  expect(await cluster.world.runUntil(() => stored().appliedIndex === raft.status().lastIndex, 60_000)).toBe(true);
+  const { leadSequence, atMs } = stored();
+  const events = [{ kind: "entryPurged", entryId: 9999, ownerId: 1, isFreedLater: false }] as const;
+  const index = raft.status().lastIndex + 1;
+  const batch = { requestId: "", actor: "test", atMs, events, outcome: new Uint8Array(0), sequence: leadSequence + 1 };
+  await cluster.world.settle(raft.propose(encodeBatch(batch)), 10_000);
+  await scene.run(1000);
+  const failures = cluster.log.records.filter(({ event }) => /^master\..*_failed$/.test(event));
+  expect(new Set(failures.map(({ event }) => event))).toEqual(new Set(["master.apply_failed"]));
+  expect(failures[0]?.fields).toMatchObject({ index, eventKinds: "entryPurged" });
+
+  scene.crashAll();
+  await expect(scene.recover()).rejects.toThrow(`cannot apply log entry ${index} (entryPurged)`);
+  await expect(scene.recover({ discardFrom: 2 })).rejects.toThrow("has already applied entry 2");
+  await scene.recover({ discardFrom: index });
+  await scene.start();
+  await scene.addFolders(1);
+  await scene.expectAllFolders();
 });

@@ -2,6 +2,7 @@ import { HoldfastError, isHoldfastError } from "@holdfast/base";
 import { openRaftNode, type RaftNode } from "@holdfast/raft";
 import type { Listener } from "@holdfast/rpc";
 import type { KeyValueStore } from "@holdfast/runtime";
+import { ApplyError } from "./application/apply-error.ts";
 import { CachedStore } from "./application/cached-store.ts";
 import { CopySetIndex } from "./application/copy-set-index.ts";
 import { NodeDigests } from "./application/node-digests.ts";
@@ -206,6 +207,12 @@ function untilFailed(raft: RaftNode, tables: Core["tables"], { health, logger }:
     raft.subscribe((event) => {
       if (event.kind !== "diskFailed") return;
       const { message, cause } = event;
+      if (cause instanceof ApplyError) {
+        const { index, eventKinds } = cause;
+        const stack = cause.cause instanceof Error ? cause.cause.stack : undefined;
+        logger.error("master.apply_failed", { index, eventKinds, message: cause.message, stack });
+        return fail(cause);
+      }
       logger.error("master.disk_failed", { message });
       // After `invalidArgument` (data of a newer version) a restart does not help. After damage it does.
       fail(new HoldfastError(isHoldfastError(cause, "invalidArgument") ? cause.kind : "internal", message, { cause }));

@@ -9,7 +9,7 @@ import {
   type ExecuteResponse,
   type GetClusterStatusResponse,
 } from "@holdfast/proto/master/v1/master";
-import { createMetrics, createRecordingLogger } from "@holdfast/observability";
+import { createMetrics, createRecordingLogger, type Logger } from "@holdfast/observability";
 import { createLeaderCaller, type LeaderCaller, type Network } from "@holdfast/rpc";
 import { createSimNetwork, type SimNetwork } from "@holdfast/rpc/sim";
 import { createSimWorld, type SimProcess, type SimWorld } from "@holdfast/runtime/sim";
@@ -69,7 +69,7 @@ export class SimMasters {
       random,
       disk,
       network,
-      logger: this.log,
+      logger: failingOnBugs(this.log),
       metrics: createMetrics(),
       openStore,
       removeStore: (path: string) => process.removeStore(path),
@@ -137,4 +137,16 @@ export class SimMasters {
 /** The host:port of a master in the simulated world. */
 export function addressOf(id: number): string {
   return `master-${id}:7000`;
+}
+
+/** A leader survives a bug in a controller's decision, but a test has to fail on it. */
+function failingOnBugs(logger: Logger): Logger {
+  return {
+    ...logger,
+    error: (event, fields) => {
+      if (event === "controller.step_crashed") throw new Error(String(fields?.["stack"]));
+      logger.error(event, fields);
+    },
+    child: (fields) => failingOnBugs(logger.child(fields)),
+  };
 }

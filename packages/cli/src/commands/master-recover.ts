@@ -3,7 +3,7 @@ import { HoldfastError } from "@holdfast/base";
 import { defineCommand } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
 import { formatTime } from "../output.ts";
-import { localFolder, yesOption } from "../values.ts";
+import { localFolder, wholeNumber, yesOption } from "../values.ts";
 import path from "node:path";
 
 const script = path.resolve(import.meta.dirname, "../../../master/src/recovery/main.ts");
@@ -31,11 +31,15 @@ export const masterRecover = defineCommand({
       isRequired: true,
       help: "the folder of the master that survived, such as data/master-1",
     },
+    discardFrom: {
+      value: wholeNumber(),
+      help: "discard the log from this entry on, if no master can apply that entry",
+    },
     dryRun: { help: "only show what this master knows" },
     yes: yesOption,
   },
   examples: ["holdfast master recover --data data/master-1 --dry-run"],
-  async run({ data: folder, dryRun, yes }, { output, terminal }) {
+  async run({ data: folder, discardFrom, dryRun, yes }, { output, terminal }) {
     const data = path.resolve(folder);
     if (existsSync(data) && statSync(data).uid !== process.getuid?.())
       throw new HoldfastError(
@@ -44,15 +48,17 @@ export const masterRecover = defineCommand({
       );
     // Imported here so that other commands start faster.
     const { askScript } = await import("@holdfast/runtime/node");
-    const known = (await askScript(script, ["inspect", data])) as Knowledge;
+    const place = discardFrom === undefined ? [data] : [data, String(discardFrom)];
+    const known = (await askScript(script, ["inspect", ...place])) as Knowledge;
     for (const line of describe(known)) output.line(line);
+    if (discardFrom !== undefined) output.line(`Entry ${discardFrom} and all later changes will be discarded.`);
     if (dryRun) return output.document({ ...known, isRecovered: false });
     if (!yes) {
       if (!terminal.isInteractive) throw new UsageError("Nothing was changed. Add --yes to go on.");
       if ((await terminal.ask('Type "recover" to go on: ')).trim() !== "recover")
         throw new HoldfastError("cancelled", "Nothing was changed.");
     }
-    const recovered = (await askScript(script, ["recover", data])) as Knowledge;
+    const recovered = (await askScript(script, ["recover", ...place])) as Knowledge;
     output.document({ ...recovered, isRecovered: true });
     const others = known.otherIds.length === 0 ? "" : "; the others join it with empty folders";
     output.line(`master-${known.id} can lead alone now. Start the cluster as before${others}.`);

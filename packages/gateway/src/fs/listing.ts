@@ -13,6 +13,8 @@ export interface ListOptions {
   readonly acceptsFile?: boolean;
   /** The root folder lists "Shared with me" even when it is empty, provided that the account has had a share. */
   readonly keepsSharedFolder?: boolean;
+  /** `ancestors` may be empty. That saves most of the work for a folder deep in a tree. */
+  readonly omitsAncestors?: boolean;
   /** The most entries on a page. Default: as many as the masters send. */
   readonly pageEntries?: number;
 }

@@ -10,6 +10,11 @@ import { readPropfind, sendMultistatus, type Responder } from "./multistatus.ts"
 import { isFolder, resourceAt, resourceResponderFor, wantsDeadProperties } from "./properties.ts";
 
 const attemptsMax = 3;
+/**
+ * Every href repeats the path above it, so the size of a listing grows with the square of its depth. Only earlier releases
+ * could create folders that are deeper than this.
+ */
+const levelsMax = 300;
 
 /** The header `Depth`; without it, infinity. Errors: 400. */
 export function depthOf({ request }: Exchange): number {
@@ -97,9 +102,10 @@ async function* walk(
     yield [respond(resource.href, { ...resource, deadProperties })];
   }
   for (let folder = pending.pop(); folder !== undefined; folder = pending.pop()) {
+    if (folder.ancestors.length - (top?.ancestors.length ?? 0) > levelsMax) throw tooDeep();
     await exchange.checkCallerAgain();
     try {
-      for await (const page of files.list({ id: folder.entry.entryId }, { withProperties })) {
+      for await (const page of files.list({ id: folder.entry.entryId }, { withProperties, omitsAncestors: true })) {
         // Otherwise something may have moved from here to a folder that is listed already.
         if (page.folder.tag !== folder.entry.tag) throw changed();
         await prepare?.(page.entries);
@@ -109,6 +115,10 @@ async function* walk(
       throw isHoldfastError(thrown, "notFound") ? changed() : thrown;
     }
   }
+}
+
+function tooDeep(): DavError {
+  return new DavError(403, `This folder is more than ${levelsMax} levels deep. List it with Depth 1 instead.`);
 }
 
 function changed(): HoldfastError {

@@ -7,7 +7,7 @@ import type { DecideContext, Decision, ObservedNode, Refusal } from "../domain/k
 import { findOutcome } from "../domain/kernel/dedup.ts";
 import type { EventBatch } from "../domain/kernel/events.ts";
 import { featureLevels, hasLevel } from "../domain/kernel/feature-level.ts";
-import { DecodedRows } from "../domain/store/decoded-rows.ts";
+import { DecodedRows, decodingOnce } from "../domain/store/decoded-rows.ts";
 import { readerOf, tablesOf, type Tables } from "../domain/store/tables.ts";
 import { encodeBatch } from "../event-codec/event-codec.ts";
 import { decodeOutcome, encodeOutcome } from "../wire/command.ts";
@@ -159,7 +159,7 @@ export class CommandHandler implements Submitter {
     this.enterTerm();
     this.checkRoom();
     const context = this.contextFor(submission);
-    const decided = submission.decide(this.group?.rows ?? readerOf(this.overlay), context);
+    const decided = submission.decide(this.group?.rows ?? decodingOnce(readerOf(this.overlay)), context);
     if (!decided.ok || decided.value.events.length === 0) return this.settleWithoutEvents(decided);
     const { events, outcome } = decided.value;
     const stored = { ...outcome, requestFingerprint: submission.fingerprint ?? [] };
@@ -252,10 +252,7 @@ export class CommandHandler implements Submitter {
       this.tail = { sequence: batch.sequence, done: group.done };
       return group.done;
     }
-    const data = encodeBatch(batch);
-    if (data.length > batchBytesMax) {
-      throw new HoldfastError("tooLarge", "The change is too large for one log entry. Nothing was changed; split it.");
-    }
+    const data = encodeWithinLimit(batch);
     const buffer = new WriteBuffer(this.overlay);
     const rows = new DecodedRows(tablesOf(buffer));
     this.evolveAhead(rows, batch);
@@ -263,7 +260,7 @@ export class CommandHandler implements Submitter {
     return this.send(batch, data, buffer);
   }
 
-  /** Leaves out the outcome, which no decision reads. */
+  /** A batch that throws here is never proposed, so it cannot stop the other masters. Leaves out the outcome. */
   private evolveAhead(tables: Tables, batch: EventBatch): void {
     const { atMs, actor } = batch;
     const index = this.options.raft.status().lastIndex + 1;
@@ -277,7 +274,7 @@ export class CommandHandler implements Submitter {
     assert(first !== undefined, "an empty group is not sent");
     const batch = { ...first, events: batches.flatMap(({ events }) => events), furtherOutcomes };
     rows.flush();
-    const data = encodeBatch(batch);
+    const data = encodeWithinLimit(batch);
     const afterIndex = raft.status().lastIndex;
     // The changes are exact only if nothing was in flight: the rows of such batches contain guessed indexes.
     if (this.inFlight === 0 && readProgress(readerOf(store)).appliedIndex === afterIndex)
@@ -352,6 +349,12 @@ export class CommandHandler implements Submitter {
 }
 
 const noBytes = new Uint8Array(0);
+
+function encodeWithinLimit(batch: EventBatch): Uint8Array {
+  const data = encodeBatch(batch);
+  if (data.length <= batchBytesMax) return data;
+  throw new HoldfastError("tooLarge", "The change is too large for one log entry. Nothing was changed; split it.");
+}
 
 function requireSameRequest({ fingerprint = [] }: Submission, first: RequestFingerprint = []): void {
   if (isSameRequest(fingerprint, first)) return;

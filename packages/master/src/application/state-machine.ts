@@ -1,4 +1,4 @@
-import { assert, must } from "@holdfast/base";
+import { assert, isHoldfastError, must } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import type { CommittedEntry, LogIndex, SnapshotSupport, StateMachine, StateSnapshot } from "@holdfast/raft";
 import type { KeyValueStore } from "@holdfast/runtime";
@@ -6,6 +6,7 @@ import { dataFormat, formatOfEntry, formatOfLevel, formatOfRows, levelZeroFormat
 import { featureLevels, hasLevel } from "../domain/kernel/feature-level.ts";
 import { progressTable } from "../domain/kernel/state.ts";
 import { readerOf, tablesOf } from "../domain/store/tables.ts";
+import { ApplyError } from "./apply-error.ts";
 import type { StateHashes } from "./state-hashes.ts";
 import { areSumsFilled, fillSums } from "./fill-sums.ts";
 import { foldEntry, readProgress, type FoldedAhead, type FoldedEntry } from "./fold-entry.ts";
@@ -207,7 +208,12 @@ export class ProjectionsStateMachine implements StateMachine {
         if (end > start) break;
         this.options.hashes.noteDigest(entry.index);
       }
-      this.foldOne(buffer, entry, sharing);
+      try {
+        this.foldOne(buffer, entry, sharing);
+      } catch (error) {
+        // Damaged tables and entries of a newer version have errors of their own.
+        throw isHoldfastError(error) ? error : new ApplyError(entry, error);
+      }
       end += 1;
     }
     return { buffer, end };

@@ -1,10 +1,13 @@
-import { HoldfastError } from "@holdfast/base";
+import { HoldfastError, must } from "@holdfast/base";
 import { createRecordingLogger } from "@holdfast/observability";
 import { untilWoken } from "@holdfast/runtime";
 import { createSimWorld } from "@holdfast/runtime/sim";
 import { describe, expect, test } from "vitest";
+import type { Decision } from "../domain/kernel/decision.ts";
+import { TestMaster } from "../testing/test-master.ts";
 import { ControllerRunner, type Controller } from "./controller.ts";
 import { planGarbage } from "./garbage/plan.ts";
+import { createStepController } from "./step-controller.ts";
 
 describe("ControllerRunner", () => {
   function runnerOf(
@@ -53,6 +56,16 @@ describe("ControllerRunner", () => {
     expect(await stepsAfter(() => runner.start())).toEqual(["plain", "observer"]);
     expect(await stepsAfter(() => runner.wakeObservers())).toEqual(["observer"]);
     expect(await stepsAfter(() => runner.wakeAll())).toEqual(["plain", "observer"]);
+  });
+
+  test("a bug in the decision of a step is logged as an error, and does not end the leader", async () => {
+    const { store, handler: submitter, clock } = new TestMaster();
+    const decide = () => must<Decision>(undefined, "the tables are as expected");
+    const { step } = createStepController({ name: "test", intervalMs: 100, store, submitter, clock, decide });
+    const { runner, world, logger } = runnerOf(step);
+    runner.start();
+    await world.runFor(61_000);
+    expect(logger.records.map(({ event }) => event)).toEqual(["controller.step_crashed", "controller.step_crashed"]);
   });
 
   test("a refused step is logged and retried; the end of leadership stops all steps, and a running one can see it", async () => {

@@ -20,6 +20,12 @@ export interface Controller {
   readonly step: (isLeading: () => boolean) => Promise<number>;
 }
 
+/** A bug in a step that keeps no state of its own, so that the master can continue without it. */
+export class StatelessStepError extends Error {}
+
+/** How long a controller waits after a `StatelessStepError`, unless the tables change. */
+const afterBugMs = 60_000;
+
 export interface ControllerRunnerOptions {
   readonly controllers: readonly Controller[];
   readonly timers: Timers;
@@ -79,11 +85,23 @@ export class ControllerRunner {
     await this.#stopped;
   }
 
-  /** After a refusal (not leader any more, too busy) the step is repeated. Other errors are bugs and end the process. */
+  /**
+   * After a refusal (not leader any more, too busy) the step is repeated. Other errors are bugs and end the process, unless
+   * they follow from the tables alone: those would end every leader in turn.
+   */
   async #step(controller: Controller, isLeading: () => boolean): Promise<number> {
     try {
       return await controller.step(isLeading);
     } catch (error) {
+      if (error instanceof StatelessStepError) {
+        const stack = error.cause instanceof Error ? error.cause.stack : undefined;
+        this.#options.logger.error("controller.step_crashed", {
+          controller: controller.name,
+          message: error.message,
+          stack,
+        });
+        return afterBugMs;
+      }
       if (!isHoldfastError(error)) throw error;
       this.#options.logger.info("controller.step_failed", {
         controller: controller.name,

@@ -1,9 +1,9 @@
-import { ok } from "@holdfast/base";
+import { isHoldfastError, ok } from "@holdfast/base";
 import { untilWoken, type Clock, type KeyValueStore } from "@holdfast/runtime";
 import type { Submitter } from "../application/submission.ts";
 import type { Decision } from "../domain/kernel/decision.ts";
 import { readerOf, type TableReader } from "../domain/store/tables.ts";
-import type { Controller } from "./controller.ts";
+import { StatelessStepError, type Controller } from "./controller.ts";
 
 export interface StepControllerOptions {
   readonly name: string;
@@ -24,20 +24,20 @@ export interface StepControllerOptions {
 export function createStepController(options: StepControllerOptions): Controller {
   const { name, intervalMs, store, submitter, clock, decide, dueAtMs } = options;
   const applied = readerOf(store);
-  return {
-    name,
-    intervalMs,
-    step: async (isLeading) => {
-      while (isLeading()) {
-        const nowMs = Math.floor(clock.wallMs());
-        if (decide(applied, nowMs).events.length === 0) return (dueAtMs?.(applied) ?? untilWoken) - nowMs;
-        const result = await submitter.submit({
-          actor: `controller:${name}`,
-          decide: (tables, context) => ok(decide(tables, context.atMs)),
-        });
-        if (result.events.length === 0) break;
-      }
-      return 0;
-    },
+  const work: Controller["step"] = async (isLeading) => {
+    while (isLeading()) {
+      const nowMs = Math.floor(clock.wallMs());
+      if (decide(applied, nowMs).events.length === 0) return (dueAtMs?.(applied) ?? untilWoken) - nowMs;
+      const result = await submitter.submit({
+        actor: `controller:${name}`,
+        decide: (tables, context) => ok(decide(tables, context.atMs)),
+      });
+      if (result.events.length === 0) break;
+    }
+    return 0;
   };
+  const classify = (error: unknown): never => {
+    throw isHoldfastError(error) ? error : new StatelessStepError(String(error), { cause: error });
+  };
+  return { name, intervalMs, step: (isLeading) => work(isLeading).catch(classify) };
 }

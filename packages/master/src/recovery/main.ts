@@ -12,9 +12,10 @@ import {
 import { decryptBackup } from "../node/backup-encryption.ts";
 import { recoverMaster, restoreMaster } from "./recover.ts";
 
-// The command line and the supervisor run this with `askScript`: inspect DATA, recover DATA, or restore DATA FILE
-// KEY_FILE MASTERS [RECORDS].
+// The command line and the supervisor run this with `askScript`: inspect or recover DATA [DISCARD_FROM], or restore
+// DATA FILE KEY_FILE MASTERS [RECORDS].
 const [action, data = "", file = "", keyFile = "", masterCount, recordsFile] = process.argv.slice(2);
+const discardFrom = Number(process.argv[4] ?? Infinity);
 const options = {
   data,
   disk: createNodeDisk(),
@@ -33,5 +34,5 @@ makeFilesPrivate();
 await answerParent(
   action === "restore"
     ? restoreMaster(options, decryptBackup(file, keyFile), { masterCount: Number(masterCount), records })
-    : recoverMaster(options, { isDryRun: action !== "recover" }),
+    : recoverMaster(options, { isDryRun: action !== "recover", discardFrom }),
 );

@@ -59,12 +59,13 @@ interface State {
 const clockBehindMsMax = 3_600_000;
 
 /**
- * Lets a master lead alone, or with `isDryRun` only says what it knows. Errors: `notFound` (no master's folder),
- * `precondition` (it runs, knows nothing, or the clock is wrong), `dataLoss`.
+ * Lets a master lead alone, or with `isDryRun` only says what it knows. The log entries from `discardFrom` on are not
+ * applied. Errors: `notFound` (no master's folder),
+ * `precondition` (it runs, knows nothing, has applied `discardFrom`, or the clock is wrong), `dataLoss`.
  */
 export async function recoverMaster(
   options: RecoveryOptions,
-  { isDryRun }: { readonly isDryRun: boolean },
+  { isDryRun, discardFrom = Infinity }: { readonly isDryRun: boolean; readonly discardFrom?: number },
 ): Promise<MasterKnowledge> {
   const directory = `${options.data}/raft`;
   await restoreIdentity(options.disk, directory);
@@ -76,14 +77,21 @@ export async function recoverMaster(
     );
   await using cleanup = new AsyncDisposableStack();
   const state = await openState(options, cleanup);
-  const survivor = await openSurvivor({ ...identity, directory }, options, state.machine).catch((error: unknown) => {
-    throw isHoldfastError(error, "dataLoss") ? onlyRestoreHelps(options, error) : error;
-  });
+  const survivor = await openSurvivor({ ...identity, directory }, options, state.machine, discardFrom).catch(
+    (error: unknown) => {
+      throw isHoldfastError(error, "dataLoss") ? onlyRestoreHelps(options, error) : error;
+    },
+  );
   cleanup.defer(() => survivor.close());
   if (knowsNothing(state, survivor))
     throw new HoldfastError(
       "precondition",
       `${options.data} is new and knows nothing. Nothing was changed. Name the master that survived.`,
+    );
+  if (discardFrom <= state.machine.appliedIndex())
+    throw new HoldfastError(
+      "precondition",
+      `This master has already applied entry ${discardFrom}, so it cannot discard it. Nothing was changed. Recover it without --discard-from.`,
     );
   const logDamage = describeLoss(state, survivor);
   if (!isDryRun) await leadAlone(options, state, survivor, { members: survivor.members, events: [] });

@@ -6,7 +6,7 @@ import {
   type GatewayPorts,
 } from "@holdfast/gateway";
 import { type MasterConfig, type MasterPorts, presets } from "@holdfast/master";
-import { createMetrics, silentLogger } from "@holdfast/observability";
+import { createMetrics, silentLogger, type Logger } from "@holdfast/observability";
 import type { HostPorts } from "./simulated-host.ts";
 import type { WorldShape } from "./world-shape.ts";
 
@@ -24,13 +24,22 @@ export const replicasVanishedWindowMs = 3_000;
 /** Maximum time for which gateways accept an ended session. */
 export const sessionStaleMsMax = 4_000;
 
+/** A leader survives a bug in a controller's decision, but a simulated run has to fail on it. */
+const strictLogger: Logger = {
+  ...silentLogger,
+  error: (event, fields) => {
+    if (event === "controller.step_crashed") throw new Error(String(fields?.["stack"]));
+  },
+  child: () => strictLogger,
+};
+
 const quietPorts = ({ process, network }: HostPorts) => ({
   clock: process.clock,
   timers: process.timers,
   random: process.random,
   disk: process.disk,
   network,
-  logger: silentLogger,
+  logger: strictLogger,
   metrics: createMetrics(),
 });
 

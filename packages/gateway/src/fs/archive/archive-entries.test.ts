@@ -87,3 +87,9 @@ it("keeps a folder and a file apart whose names differ in case", () => {
     "DOCS (3)",
   ]);
 });
+
+it("refuses a path that the zip format cannot hold", () => {
+  const tree = Array.from({ length: 256 }, (_, depth) => ({ ...item(depth, "n".repeat(255)), kind: EntryKind.FOLDER }));
+  expect(archiveEntries(tree.slice(0, -1))).toHaveLength(255);
+  expect(() => archiveEntries(tree)).toThrow(/too long for one zip/);
+});

@@ -1,27 +1,33 @@
 import { create } from "@bufbuild/protobuf";
-import { must, nameCollisionKey, portableName, utf8Length } from "@holdfast/base";
+import { HoldfastError, must, nameCollisionKey, portableName, utf8Length } from "@holdfast/base";
 import { ArchiveEntrySchema, type ArchiveEntry } from "@holdfast/proto/drive/v1/drive";
 import type { TreeEntry } from "@holdfast/proto/master/v1/master";
 import { EntryKind } from "@holdfast/proto/model/v1/model";
 
 const nameBytesMax = 255;
 const extensionBytesMax = 32;
+/** The zip format stores the length of a path in 16 bits. */
+const pathBytesMax = 0xffff;
+/** Every path repeats the folders above it, so a deep tree could otherwise fill the gateway's memory. */
+const allPathsBytesMax = 64 * 2 ** 20;
 /** The form of the second name that Windows gives to files: "PROGRA~1" for "Program Files". */
 const shortAlias = /^(?=[^.]{3,8}(?:\.|$))[^.]+~\d+(?:\.[^.]{1,3})?$/;
 
 interface OpenFolder {
   readonly path: string;
+  readonly pathBytes: number;
   readonly names: FolderNames;
 }
 
 /**
  * Converts a tree to the entries of a zip that can be unpacked on Windows and macOS too. Names that they refuse are
  * changed. A name that they would take for an earlier one of its folder gets a number, or one file would overwrite the
- * other.
+ * other. Errors: `tooLarge` if the paths are too long.
  */
 export function archiveEntries(tree: readonly TreeEntry[]): ArchiveEntry[] {
-  const folders: OpenFolder[] = [{ path: "", names: new FolderNames() }];
+  const folders: OpenFolder[] = [{ path: "", pathBytes: 0, names: new FolderNames() }];
   const entries: ArchiveEntry[] = [];
+  let allPathsBytes = 0;
   for (const item of tree) {
     folders.length = item.depth + 1;
     const folder = must(folders[item.depth], "a folder comes before what lies in it");
@@ -31,8 +37,16 @@ export function archiveEntries(tree: readonly TreeEntry[]): ArchiveEntry[] {
       folders.push(folder);
       continue;
     }
-    const path = folder.path + folder.names.take(portableName(item.name), isFolder) + (isFolder ? "/" : "");
-    if (isFolder) folders.push({ path, names: new FolderNames() });
+    const name = folder.names.take(portableName(item.name), isFolder) + (isFolder ? "/" : "");
+    const path = folder.path + name;
+    const pathBytes = folder.pathBytes + utf8Length(name);
+    allPathsBytes += pathBytes;
+    if (pathBytes > pathBytesMax || allPathsBytes > allPathsBytesMax)
+      throw new HoldfastError(
+        "tooLarge",
+        "The paths in this folder are too long for one zip. Download its subfolders separately.",
+      );
+    if (isFolder) folders.push({ path, pathBytes, names: new FolderNames() });
     const modifiedAtS = item.modifiedAtMs / 1000n;
     entries.push(
       isFolder

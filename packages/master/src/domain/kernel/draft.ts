@@ -11,6 +11,8 @@ export interface Draft {
   add(events: readonly DomainEvent[]): void;
   /** Rows that `events` change. */
   rowCount(): number;
+  /** Rows of the base that were read so far. */
+  readCount(): number;
 }
 
 /** An empty draft. It never changes `base`, and `base` must not change while the draft is in use. */
@@ -27,5 +29,6 @@ export function createDraft(base: TableReader, { evolve }: MayDraft): Draft {
       }
     },
     rowCount: () => tables.changedCount(),
+    readCount: () => tables.readCount(),
   };
 }

@@ -20,6 +20,7 @@ export class DecodedRows implements Tables {
   readonly #below: Tables;
   readonly #rowsByTag: RowsByPart[] = [];
   readonly #changed = new Set<AnyRow>();
+  #readCount = 0;
 
   constructor(below: Tables) {
     this.#below = below;
@@ -37,6 +38,11 @@ export class DecodedRows implements Tables {
 
   delete<K extends readonly unknown[], V>(table: Table<K, V>, key: K): void {
     this.set(table, key, undefined);
+  }
+
+  /** The number of different rows that were read from the tables below. */
+  readCount(): number {
+    return this.#readCount;
   }
 
   /** The number of rows that `flush` would write. */
@@ -64,6 +70,7 @@ export class DecodedRows implements Tables {
     const known = rows.get(lastPart) as AnyRow | undefined;
     if (known !== undefined) return known;
     const row = { table, key, value: isRead ? this.#below.get(table, key) : undefined } as AnyRow;
+    if (isRead) this.#readCount++;
     rows.set(lastPart, row);
     return row;
   }

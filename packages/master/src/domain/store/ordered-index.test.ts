@@ -23,6 +23,14 @@ function key(number: number): Uint8Array {
 }
 
 describe("ordered set", () => {
+  it("takes keys that are as long as an S3 key with its delete marker", () => {
+    const tables = tablesOf(new MemoryView());
+    const longKey = (number: number) => Uint8Array.from({ length: 1042 }, (_, at) => key(number)[at] ?? 0);
+    for (let step = 0; step < 200; step++) orderedInsert(tables, set, longKey((step * 77) % 200));
+    const numbers = orderedPage(tables, set, { offset: 0, limit: 1000 }).map((one) => one[1]);
+    expect(numbers).toEqual(Array.from({ length: 200 }, (_, number) => number));
+  });
+
   it("keeps keys in order after any inserts and removals", () => {
     const step = fc.record({ isInsert: fc.boolean(), number: fc.nat(1500) });
     fc.assert(

@@ -14,12 +14,12 @@ import {
   leafId,
   leafKey,
   lowerBound,
-  nodeItemsMax,
-  splitNode,
   withChildCount,
   withItem,
+  withItemOrSplit,
   withoutItem,
   type NodeBytes,
+  type NodeParts,
 } from "./ordered-node.ts";
 import {
   defineTable,
@@ -290,7 +290,7 @@ function insertBelow(tables: Tables, set: OrderedSet, visit: Visit): InsertChang
   if (isLeaf(node)) {
     const position = lowerBound(node, key);
     if (isKeyAt(node, position, key)) return undefined;
-    return store(tables, set, { number, node: withItem(node, position, key), position });
+    return storeNodes(tables, set, number, withItemOrSplit(node, position, key));
   }
   const position = childFor(node, key);
   const child = childAt(node, position);
@@ -299,26 +299,14 @@ function insertBelow(tables: Tables, set: OrderedSet, visit: Visit): InsertChang
   if (change === undefined) return undefined;
   const { right } = change;
   const counted = withChildCount(node, position, child.count + 1 - (right?.count ?? 0));
-  if (right === undefined) return store(tables, set, { number, node: counted, position });
-  const grown = withItem(counted, position + 1, childItem(right));
-  return store(tables, set, { number, node: grown, position: position + 1 });
+  const nodes = right === undefined ? { left: counted } : withItemOrSplit(counted, position + 1, childItem(right));
+  return storeNodes(tables, set, number, nodes);
 }
 
-/** Writes a node that got an item at `position`, and splits it if it is too large. */
-function store(
-  tables: Tables,
-  set: OrderedSet,
-  change: { readonly number: number; readonly node: NodeBytes; readonly position: number },
-): InsertChange {
-  const { number, node, position } = change;
-  const count = itemCount(node);
-  if (count <= nodeItemsMax) {
-    writeNode(tables, set, { number, node });
-    return { right: undefined };
-  }
-  // Keys are often added in ascending order. Then the full node stays full, and the new one begins with the new item.
-  const { left, right } = splitNode(node, position === count - 1 ? position : Math.floor(count / 2));
+/** Writes a node, or the two parts of one that was split. */
+function storeNodes(tables: Tables, set: OrderedSet, number: number, { left, right }: NodeParts): InsertChange {
   writeNode(tables, set, { number, node: left });
+  if (right === undefined) return { right };
   const rightNumber = takeNumber(tables, set);
   writeNode(tables, set, { number: rightNumber, node: right });
   const lowest = (isLeaf(right) ? leafKey(right, 0) : childLowest(right, 0)).slice();

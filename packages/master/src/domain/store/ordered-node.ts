@@ -10,7 +10,7 @@ import { assert } from "@holdfast/base";
 export type NodeBytes = Uint8Array;
 
 /** Nodes with more items are split. */
-export const nodeItemsMax = 64;
+const nodeItemsMax = 64;
 const headerBytes = 3;
 const childHeaderBytes = 8;
 /** Maximum size of all items that two-byte offsets allow. */
@@ -108,6 +108,11 @@ export function childFor(node: NodeBytes, key: Uint8Array): number {
   return low - 1;
 }
 
+/** Whether the offsets of a node can address one more item. Only keys of about 1,000 bytes can exhaust them. */
+function hasRoomFor(node: NodeBytes, item: Uint8Array): boolean {
+  return node.length - itemsStart(itemCount(node)) + item.length <= itemsBytesMax;
+}
+
 /** The node with an additional item. */
 export function withItem(node: NodeBytes, position: number, item: Uint8Array): NodeBytes {
   const count = itemCount(node);
@@ -151,8 +156,30 @@ export function withChildCount(node: NodeBytes, position: number, count: number)
   return next;
 }
 
+/** A node, or the two parts into which it was split. */
+export interface NodeParts {
+  readonly left: NodeBytes;
+  readonly right?: NodeBytes;
+}
+
+/** The node with an additional item. It is split if it would have too many items or too many bytes. */
+export function withItemOrSplit(node: NodeBytes, position: number, item: Uint8Array): NodeParts {
+  const count = itemCount(node);
+  if (!hasRoomFor(node, item)) {
+    const half = Math.floor(count / 2);
+    const { left, right } = splitNode(node, half);
+    return position < half
+      ? { left: withItem(left, position, item), right }
+      : { left, right: withItem(right, position - half, item) };
+  }
+  const grown = withItem(node, position, item);
+  if (count < nodeItemsMax) return { left: grown };
+  // Keys are often added in ascending order. Then the full node stays full, and the new one begins with the new item.
+  return splitNode(grown, position === count ? position : Math.floor((count + 1) / 2));
+}
+
 /** Splits a node before a position. */
-export function splitNode(node: NodeBytes, position: number): { readonly left: NodeBytes; readonly right: NodeBytes } {
+function splitNode(node: NodeBytes, position: number): { readonly left: NodeBytes; readonly right: NodeBytes } {
   return { left: part(node, 0, position), right: part(node, position, itemCount(node)) };
 }
 

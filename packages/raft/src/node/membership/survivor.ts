@@ -38,12 +38,14 @@ export interface Survivor {
 
 /**
  * Opens a log for recovery, or creates one for a state from a backup. Errors: `precondition` when the member runs, `dataLoss`
- * when the log begins after the state, and the others of `openRaftNode`.
+ * when the log begins after the state, and the others of `openRaftNode`. The entries from `discardedFromIndex` on are
+ * treated as if they were lost.
  */
 export async function openSurvivor(
   place: LogPlace,
   ports: Pick<RaftPorts, "clock" | "random" | "disk" | "logger">,
   stateMachine: StateMachine,
+  discardedFromIndex = Infinity,
 ): Promise<Survivor> {
   const { segmentBytesMax, applyBatchBytesMax } = resolveSettings(undefined);
   const options = { ...ports, ...place, founding: joiningStart, segmentBytesMax, windowBytesMax: 0 };
@@ -58,7 +60,10 @@ export async function openSurvivor(
     throw new HoldfastError("dataLoss", `Neither the state nor ${place.directory} has ${gap}`);
   }
   const gap = boot?.missing?.ranges.find(({ to }) => to > appliedIndex);
-  const lastIndex = (gap === undefined ? (boot?.lastIndex ?? 0) : gap.from - 1) as LogIndex;
+  const lastIndex = Math.min(
+    gap === undefined ? (boot?.lastIndex ?? 0) : gap.from - 1,
+    discardedFromIndex - 1,
+  ) as LogIndex;
   const lastVotedTerm = (boot?.hardState.term ?? 0) as Term;
   return {
     term: lastVotedTerm,

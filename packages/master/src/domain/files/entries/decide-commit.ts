@@ -20,6 +20,7 @@ import { transience, type MayBeSaving } from "../saving/transient.ts";
 import { checkEntryLimit, checkMetadataLimit } from "../usage/limits.ts";
 import { chunkListBytes } from "../usage/metadata.ts";
 import { fitsQuota, olderVersionBytes, quotaRefusal } from "../usage/quota.ts";
+import { checkVersionLimit } from "../versioning/limit.ts";
 import { isVersioningEnabled } from "../versioning/state.ts";
 import { decideRoom } from "../versions/eviction.ts";
 import { pushedOut, recentVersionsMax, withWriterIn } from "../versions/retention.ts";
@@ -154,6 +155,8 @@ function decideStoring(
     const resaved = decideResave(tables, present.entry, content, context);
     if (resaved !== undefined) return ok(resaved);
     if (!mayReplace(file)) return nameTaken(file.name);
+    const tooMany = checkVersionLimit(tables, present.entry);
+    if (tooMany !== undefined) return tooMany;
     const { entryId } = present;
     const { restoredVersionId } = content;
     const [versionId = 0] = nextIds(tables, "version");

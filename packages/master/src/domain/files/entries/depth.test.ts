@@ -109,6 +109,13 @@ test("storing and deleting a key takes work in proportion to its number of folde
   checkAgreement(world);
 });
 
+test("a listing can leave out the folders above, so that listing a whole tree does not repeat them", () => {
+  const request = { folderId: BigInt(chain("a", 3).bottomId), isListing: true };
+  const list = (omitsAncestors: boolean) => world.ask(asAccount(userId), "listFolder", { ...request, omitsAncestors });
+  expect(list(false).ancestors).toHaveLength(3);
+  expect(list(true)).toEqual({ ...list(false), ancestors: [] });
+});
+
 describe("folders of an earlier release", () => {
   beforeEach(() => start(featureLevels.objects));
   const upgrade = () => world.fold([{ kind: "featureLevelRaised", level: featureLevels.isolation }]);

@@ -16,8 +16,8 @@ import { propertiesOf, propertyBytes, type DeadProperty } from "../attributes/pr
 import { childNamed } from "./children.ts";
 import { childSortKey } from "./collation.ts";
 import { entryToWire, usualFileFields } from "./entry-message.ts";
-import { getEntry, listFolder, sliceEntries, type Listed } from "./queries.ts";
-import { showChildren } from "./shown.ts";
+import { getEntry, listFolder, sliceEntries, type Listed, type Place } from "./queries.ts";
+import { showChildren, shownEntry } from "./shown.ts";
 import { childrenSet, entryKind, entryTable } from "./state.ts";
 
 const pageLimits = { whenZero: 16_000, max: 16_000 } as const;
@@ -80,7 +80,11 @@ export function* listingPage(
   if (entry.kind !== entryKind.folder && request.acceptsFile !== true) throw absent("The folder");
   // What is read before the first turn is read again from a snapshot.
   if (entry.childCount > sliceEntries) yield;
-  const { entry: folder, ancestors, sharedFolder } = yield* getEntry(tables, context);
+  const place: Place =
+    request.omitsAncestors === true && entry.parentId !== 0
+      ? { entry: shownEntry(tables, view, found), ancestors: [] }
+      : yield* getEntry(tables, context);
+  const { entry: folder, ancestors, sharedFolder } = place;
   const set = childrenSet(entryId);
   let offset = request.cursor.length === 0 ? 0 : orderedOffsetAfter(tables, set, request.cursor);
   const endOffset = Math.min(offset + limit, orderedCount(tables, set));

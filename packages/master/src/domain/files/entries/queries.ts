@@ -34,7 +34,7 @@ export interface Listed {
 }
 
 /** `sharedFolder`: "Shared with me", if the entry is the account's root folder and the account has or had a share. */
-interface Place {
+export interface Place {
   readonly entry: Entry;
   readonly ancestors: Entry[];
   readonly sharedFolder?: Entry;

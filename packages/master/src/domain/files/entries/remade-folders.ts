@@ -10,6 +10,7 @@ import { orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
 import { starHandedOver } from "../stars/feature.ts";
+import { fileVersionsMax } from "../versioning/limit.ts";
 import { childNamed } from "./children.ts";
 import { purgeEvents } from "./decide-purge.ts";
 import { createNestedFolders } from "./decide.ts";
@@ -68,6 +69,7 @@ export function planMerge(
   const after: DomainEvent[] = [];
   const pairs = [{ fromId: found.entryId, toId: original.entryId }];
   const removals: DomainEvent[] = [];
+  let versionCount = 0;
   const inUse = new Set([userId, ownerOf(tables, original)].flatMap((id) => [...foldersInUse(tables, id)]));
   for (const { fromId, toId } of pairs) {
     const { shareCount, linkCount, hasVersioning, hiddenCount } = recordOf(tables, fromId);
@@ -78,6 +80,7 @@ export function planMerge(
     if (inUse.has(fromId) || isShared || (hasVersioning ?? hiddenCount) !== undefined) return undefined;
     for (const entryId of orderedPage(tables, childrenSet(fromId), { offset: 0, limit: batchCostMax }).map(idAtEnd)) {
       const child = recordOf(tables, entryId);
+      versionCount += child.versionCount;
       const namesake = childNamed(tables, toId, child.name);
       if (namesake === undefined) after.push(moved({ ...child, entryId }, toId, child.name));
       else if (isRemadeFor(child, namesake.entry)) pairs.push({ fromId: entryId, toId: namesake.entryId });
@@ -88,7 +91,7 @@ export function planMerge(
       ...starHandedOver(tables, userId, { fromId, toId }),
       ...purgeEvents(tables, fromId, recordOf(tables, fromId)),
     );
-    if (after.length + pairs.length >= batchCostMax) return undefined;
+    if (after.length + pairs.length >= batchCostMax || versionCount > fileVersionsMax) return undefined;
   }
   const isTaken = (one: string) => childNamed(tables, parentId, one) !== undefined;
   const freeName = keepBothName(name, { isFolder: true, isTaken });

@@ -33,6 +33,8 @@ interface Top {
   readonly receiverId?: number;
 }
 
+const noIds: ReadonlySet<number> = new Set();
+
 function topFor(tables: TableReader, principal: Principal, { shares, isInTrash }: LocatedEntry): Top {
   const entryId = topIdOf(principal);
   if (entryId !== 0 || principal.kind !== "account" || shares === undefined || isInTrash) return { entryId };
@@ -44,17 +46,20 @@ function nameOfTop(tables: TableReader, { entryId, receiverId }: Top, name: stri
   return receivedNames(tables, holderOf(tables, receiverId), name).get(entryId) ?? name;
 }
 
+/** How the message of `found`, or of a folder above it, is shown. */
+interface Presented extends SeenEntry {
+  readonly top: Top;
+  /** The entries on the way from that folder down to `found`. Their shares do not apply to it. */
+  readonly belowIds: ReadonlySet<number>;
+}
+
 /** Changes the message of an entry, which is `found` or a folder above it, to what the principal is shown. */
-function present(tables: TableReader, { found, view }: SeenEntry, top: Top, message: Entry): Entry {
+function present(tables: TableReader, { found, view, top, belowIds }: Presented, message: Entry): Entry {
   const { principal } = view;
   const entryId = Number(message.entryId);
   if (principal.kind === "link") hideSharing(message);
   if (principal.kind === "account" && found.shares !== undefined) {
-    const below =
-      entryId === found.entryId
-        ? []
-        : [found.entryId, ...found.ancestorIds.slice(0, found.ancestorIds.indexOf(entryId))];
-    const shares = found.shares.filter((share) => !below.includes(share.entryId));
+    const shares = found.shares.filter((share) => !belowIds.has(share.entryId));
     showRole(message, roleOf(principal.userId, { ownerId: found.ownerId, shares }), () =>
       holderOf(tables, principal.userId),
     );
@@ -85,7 +90,7 @@ function hideSharing(message: Entry): void {
 /** The message of an entry that the view has. */
 export function shownEntry(tables: TableReader, view: View, found: LocatedEntry): Entry {
   const message = entryToWire(tables, found.entryId, found.entry, found.restoreMark);
-  return present(tables, { found, view }, topFor(tables, view.principal, found), message);
+  return present(tables, { found, view, top: topFor(tables, view.principal, found), belowIds: noIds }, message);
 }
 
 /** Changes the messages of a folder's children to what the principal is shown. For one's own folder that is no work. */
@@ -116,11 +121,14 @@ export function receivedEntry(tables: TableReader, userId: number, { found, name
 export function entryWithAncestors(tables: TableReader, seen: SeenEntry): { entry: Entry; ancestors: Entry[] } {
   const top = topFor(tables, seen.view.principal, seen.found);
   const ids = [seen.found.entryId, ...seen.found.ancestorIds];
+  const presented = { ...seen, top, belowIds: new Set<number>() };
   const [entry, ...above] = (top.entryId === 0 ? ids : ids.slice(0, ids.indexOf(top.entryId) + 1)).map((entryId) => {
     const message = readWireEntry(tables, entryId, entryId === seen.found.entryId ? seen.found.restoreMark : 0);
     // A purged folder hides the entries that are still below it.
     if (message === undefined) throw absent("The file or folder");
-    return present(tables, seen, top, message);
+    present(tables, presented, message);
+    presented.belowIds.add(entryId);
+    return message;
   });
   const { receiverId } = top;
   if (receiverId !== undefined) above.push(bareSharedFolder(tables, receiverId), rootOf(tables, receiverId));

@@ -31,6 +31,8 @@ import { isOwnerOf } from "./object-lock.ts";
 /** A command takes no further key once it has this many, or changes this many rows. */
 const keysMax = 250;
 const rowsMax = 700;
+/** Or once it has read this many, as it does for files with many versions. */
+const readRowsMax = 5000;
 /** Up to this many implied folders are removed one by one with their last object. */
 const singleRemovalsMax = 8;
 /** A command also stops once its error messages are this long, because the masters keep the outcome for retries. */
@@ -68,7 +70,7 @@ export function decideDeleteObjects(
   const objectResults = [];
   let errorsLength = 0;
   for (const object of command.objects.slice(0, keysMax)) {
-    if (all.rowCount() >= rowsMax || errorsLength >= errorsLengthMax) break;
+    if (all.rowCount() >= rowsMax || all.readCount() >= readRowsMax || errorsLength >= errorsLengthMax) break;
     // With versions a deletion has several steps, and a later one may be refused.
     const draft = isVersioned ? createDraft(all.tables, context) : all;
     let result = deleteObject({ ...context, draft, isInUse, isBypassing }, object);

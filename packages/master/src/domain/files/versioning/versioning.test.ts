@@ -14,6 +14,7 @@ import { decideFollowTransfers } from "../transfers/transfer.ts";
 import { olderVersionBytes, usedBytes } from "../usage/quota.ts";
 import { decideThinVersions } from "../versions/thinning.ts";
 import { checkObjectLock, sparingProtected } from "./judge.ts";
+import { fileVersionsMax } from "./limit.ts";
 import type { Versioning } from "./state.ts";
 
 const [userId, bobId, bucket, dayMs] = [1, 2, "data", 86_400_000];
@@ -313,4 +314,13 @@ test("the Drive's list of versions says which ones the bucket keeps", () => {
   const entryId = BigInt(put("file", 3).entryId);
   const { versions } = world.ask(asAccount(userId), "listVersions", { entryId });
   expect(versions.map(({ isVersioned }) => isVersioned)).toEqual([true, true, undefined]);
+});
+
+test("a file cannot get more versions than one event can move or delete", () => {
+  setVersioning({});
+  const { entryId } = put("a");
+  const entry = must(world.tables.get(entryTable, [entryId]), "it is there");
+  world.tables.set(entryTable, [entryId], { ...entry, versionCount: fileVersionsMax - 1 });
+  put("a", 2);
+  expect(() => put("a", 3)).toThrow("limit of 10000 versions");
 });

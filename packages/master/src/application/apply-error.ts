@@ -1,0 +1,23 @@
+import { HoldfastError } from "@holdfast/base";
+import type { CommittedEntry } from "@holdfast/raft";
+import { decodeBatch } from "../event-codec/event-codec.ts";
+
+/** A committed log entry made the code that applies it throw. That is a bug in Holdfast, and not a fault of the disk. */
+export class ApplyError extends HoldfastError {
+  /** The position of the entry in the log. */
+  readonly index: number;
+  /** The kinds of its events, each once, separated by commas. */
+  readonly eventKinds: string;
+
+  constructor({ index, data }: CommittedEntry, cause: unknown) {
+    const eventKinds = [...new Set(decodeBatch(data).events.map(({ kind }) => kind))].join(", ");
+    const reason = cause instanceof Error ? cause.message : String(cause);
+    super(
+      "internal",
+      `This master cannot apply log entry ${index} (${eventKinds}): ${reason}. This is a bug in Holdfast, not a disk failure, and no data was deleted. See "A master cannot apply a log entry" in docs/operations/losses.md.`,
+      { cause },
+    );
+    this.index = index;
+    this.eventKinds = eventKinds;
+  }
+}

@@ -1,0 +1,27 @@
+import { featureLevels, ok } from "@holdfast/base";
+import { expect, test } from "vitest";
+import { heightOf } from "../domain/files/entries/heights.ts";
+import type { DomainEvent } from "../domain/kernel/events.ts";
+import { createUser, testChunkSizeBytes } from "../testing/domain-world.ts";
+import { TestMaster } from "../testing/test-master.ts";
+import { createFolderHeightsController } from "./folder-heights-controller.ts";
+
+test("the folders of an earlier release are measured in batches after the upgrade", async () => {
+  const master = new TestMaster();
+  const { store, handler: submitter, tables } = master;
+  const commit = (...events: DomainEvent[]) =>
+    submitter.submit({ actor: "test", decide: () => ok({ events, outcome: {} }) });
+  await commit(
+    { kind: "clusterInitialised", clusterId: "c".repeat(32), chunkSizeBytes: testChunkSizeBytes, replication: 3 },
+    { kind: "featureLevelRaised", level: featureLevels.objects },
+  );
+  const { userId = 0, entryId: rootId = 0 } = (await master.execute(createUser())).outcome;
+  const folder = { userId, parentId: 0, name: "last", keepExisting: false, modifiedAtMs: 0 };
+  await master.execute({ kind: "createFolder", ...folder, parentPath: "/a".repeat(120), createParents: true });
+  await commit({ kind: "featureLevelRaised", level: featureLevels.isolation });
+  expect(heightOf(tables, rootId)).toBeUndefined();
+
+  const indexBefore = master.stateMachine.appliedIndex();
+  await createFolderHeightsController({ intervalMs: 1, store, submitter }).step(() => true);
+  expect([heightOf(tables, rootId), master.stateMachine.appliedIndex() - indexBefore]).toEqual([122, 2]);
+});

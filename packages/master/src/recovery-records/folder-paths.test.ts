@@ -1,0 +1,22 @@
+import { expect, test } from "vitest";
+import { folderDepthMax } from "../domain/files/entries/depth.ts";
+import { newRecord } from "../domain/files/entries/evolve.ts";
+import { entryKind, entryTable } from "../domain/files/entries/state.ts";
+import { tablesOf } from "../domain/store/tables.ts";
+import { MemoryView } from "../testing/memory-view.ts";
+import { FolderPaths, namesOf } from "./folder-paths.ts";
+
+test("the paths of a very deep tree read each folder once, and end at the depth limit", () => {
+  const depth = 5000;
+  const tables = tablesOf(new MemoryView());
+  for (let id = 1; id <= depth; id++) {
+    const folder = { parentId: id - 1, name: String(id), kind: entryKind.folder, ownerId: 1 };
+    tables.set(entryTable, [id], newRecord(folder, { index: 1, atMs: 1, actor: "" }));
+  }
+  let readCount = 0;
+  const paths = new FolderPaths({ get: (table, key) => (readCount++, tables.get(table, key)) });
+  for (let id = depth; id > 0; id--) paths.of(id);
+  expect(readCount).toBe(depth);
+  expect(namesOf(paths.of(3))).toEqual(["2", "3"]);
+  expect(namesOf(paths.of(depth))).toHaveLength(folderDepthMax);
+});
