@@ -3,7 +3,9 @@ import { type Client, createClient } from "@connectrpc/connect";
 import { createConnectTransport } from "@connectrpc/connect-node";
 import { DeviceService } from "@holdfast/proto/devices/v1/devices";
 import { AdminService, DriveService, SecurityService, SessionService } from "@holdfast/proto/drive/v1/drive";
+import { LinkService } from "@holdfast/proto/sharing/v1/links";
 import { ShareService } from "@holdfast/proto/sharing/v1/sharing";
+import { TeamAdminService } from "@holdfast/proto/sharing/v1/teams";
 import { testUser } from "./local-cluster.ts";
 
 /** A signed-in client without retries. */
@@ -14,6 +16,8 @@ export interface EdgeClient {
   readonly drive: Client<typeof DriveService>;
   readonly admin: Client<typeof AdminService>;
   readonly share: Client<typeof ShareService>;
+  readonly links: Client<typeof LinkService>;
+  readonly teams: Client<typeof TeamAdminService>;
   readonly security: Client<typeof SecurityService>;
   readonly devices: Client<typeof DeviceService>;
   readonly rootId: bigint;
@@ -58,6 +62,8 @@ export async function signIn(
     drive: createClient(DriveService, transport),
     admin: createClient(AdminService, transport),
     share: createClient(ShareService, transport),
+    links: createClient(LinkService, transport),
+    teams: createClient(TeamAdminService, transport),
     security: createClient(SecurityService, transport),
     devices: createClient(DeviceService, transport),
     put(name, bytes, options = {}) {

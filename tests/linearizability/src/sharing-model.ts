@@ -39,7 +39,7 @@ export type SharingInput = { readonly by: string; readonly hasTokens?: boolean }
 );
 
 export interface ModelEntry extends LockableEntry {
-  readonly owner: string;
+  owner: string;
   /** Stays when the entry goes to the trash. A root folder has none. */
   parent?: string;
   /** A folder has none. */
@@ -57,8 +57,8 @@ export const emptyAccounts: SharingState = people.map((key) => ({ key, owner: ke
 
 /**
  * The answer is "done", what was read, or a refusal: "notFound", "denied", "locked", or "refused" for any other and for every
- * refusal of a visitor. It is undefined where the model has no rule: for a restore that makes folders again, and for writing
- * under the name of a file that is gone.
+ * refusal of a visitor. It is undefined where the model has no rule: for a restore that makes folders again, for writing
+ * under the name of a file that is gone, and for a move by which an editor brings shares or links to another owner.
  */
 export function applySharing(
   state: SharingState,
@@ -237,7 +237,7 @@ class Drive {
     return "done";
   }
 
-  #transfer({ kind, key, target, made }: Extract<SharingInput, { kind: "move" | "copy" }>): string {
+  #transfer({ kind, key, target, made }: Extract<SharingInput, { kind: "move" | "copy" }>): string | undefined {
     const entry = this.#need(key, viewer);
     refuseIf(kind === "move" && this.#roleAbove(entry) < editor, "denied");
     refuseIf(this.#isInTrash(entry), "notFound");
@@ -247,6 +247,7 @@ class Drive {
       entry.parent = folder.key;
       return "done";
     }
+    if (kind === "move" && entry.owner === this.#by) return this.#giveAway(entry, folder);
     const copy = (from: ModelEntry, into: ModelEntry, copyKey: string): void => {
       const children = this.entries.filter((one) => one.parent === from.key && one.trashedBy === undefined);
       const copied = this.#add(into, copyKey, from.content);
@@ -254,6 +255,19 @@ class Drive {
     };
     copy(entry, folder, made);
     if (kind === "move") entry.trashedBy = this.#by;
+    return "done";
+  }
+
+  #giveAway(entry: ModelEntry, folder: ModelEntry): string | undefined {
+    const moved = this.entries.filter((one) => this.#lineage(one).includes(entry));
+    const isShared = moved.some(({ shares, links }) => Object.keys({ ...shares, ...links }).length > 0);
+    if (isShared && this.#role(folder) < manager) return undefined;
+    // What was trashed from a folder stays with its owner, and no longer goes back there.
+    for (const one of this.entries)
+      if (one.trashedBy !== undefined && moved.some(({ key }) => key === one.parent)) one.parent = "gone";
+    for (const one of moved) one.owner = folder.owner;
+    entry.parent = folder.key;
+    delete entry.shares[folder.owner];
     return "done";
   }
 

@@ -105,7 +105,7 @@ export const mv = defineCommand({
   name: "mv",
   summary: "rename or move",
   details:
-    "It never replaces what has that name already. To a folder of another owner it makes a copy, and the original goes into its owner's trash with its older versions and shares.",
+    "It never replaces what has that name already. What you move into a team folder or a shared folder gets that folder's owner, and keeps its versions, shares and links. If you move someone else's file to another owner, it is copied, and the original goes to its owner's trash.",
   arguments: placementArguments,
   examples: ["holdfast mv /draft.txt /letter.txt", "holdfast mv /a.jpg /b.jpg /Photos"],
   async run(given, { output, signal }) {
@@ -116,7 +116,10 @@ export const mv = defineCommand({
       const isCopy = entryId !== entry.entryId;
       if (isCopy && isFolder(entry)) await awaitCopy(session, { entryId, target, source: entry }, { output, signal });
       output.record({ source, target, ...(isCopy ? { isCopy, entryId: String(entryId) } : {}) });
-      if (isCopy) output.line(`${target} has another owner, so it is a copy. The original is in its owner's trash.`);
+      if (isCopy)
+        output.line(
+          `You may not give ${source} to another owner, so ${target} is a copy. The original is in its owner's trash.`,
+        );
     }
   },
 });

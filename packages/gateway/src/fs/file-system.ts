@@ -86,7 +86,7 @@ export interface Transferred {
   readonly entry: Entry;
   /** The name was taken. */
   readonly isReplaced: boolean;
-  /** The leader goes on filling the new folder; see `untilCopied`. A move to another owner is a copy too. */
+  /** The leader goes on filling the new folder; see `untilCopied`. A move to another owner can be a copy too. */
   readonly isCopying: boolean;
 }
 

@@ -97,6 +97,21 @@ test.each([
   },
 );
 
+test("a MOVE keeps the id in a team folder, and in a person's share only with a password that may delete", async () => {
+  const keepsId = async (account: SyncAccount, folder: string) => {
+    const name = crypto.randomUUID();
+    await account.store(`/${name}`, "moved");
+    const [before] = Object.values(await account.property("oc:id", `/${name}`));
+    const headers = { Destination: `${ann.root}${encodeURI(shared)}/${folder}/${name}` };
+    const answer = await account.send("MOVE", `${ann.root}/${name}`, { headers });
+    expect(await account.status("DELETE", headers.Destination)).toBe(204);
+    return answer.headers.get("oc-fileid") === before;
+  };
+  const unrestricted = await ann.withPassword({ mayDeletePermanently: true });
+  const kept = [await keepsId(ann, "team"), await keepsId(ann, "editor"), await keepsId(unrestricted, "editor")];
+  expect(kept).toEqual([true, false, true]);
+});
+
 test("only desktop clients are still shown Shared with me after the last share has ended", async () => {
   const cy = await SyncAccount.create(edge);
   const listed = async (headers = {}) => Object.keys(await cy.property("d:getetag", "", { ...headers, Depth: "1" }));

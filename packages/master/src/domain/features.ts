@@ -30,6 +30,7 @@ import { multipartFeature } from "./files/multipart/feature.ts";
 import { objectsFeature } from "./files/objects/feature.ts";
 import { recentFeature } from "./files/recent/feature.ts";
 import { savingFeature } from "./files/saving/feature.ts";
+import { scheduleCarriedReview } from "./files/shares/carried.ts";
 import { sharesFeature } from "./files/shares/feature.ts";
 import { starsFeature } from "./files/stars/feature.ts";
 import { transfersFeature } from "./files/transfers/feature.ts";
@@ -228,6 +229,7 @@ export function evolve(tables: Tables, event: DomainEvent, context: EvolveContex
   recordActivity(tables, event, context);
   notifyOfEvent(tables, event, context);
   scheduleLinkReview(tables, event);
+  scheduleCarriedReview(tables, event);
   rules.evolve(tables, event, context);
   if (rules.journal !== "none") journalChange(tables, rules.journal(event, tables), context);
 }

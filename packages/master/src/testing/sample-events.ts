@@ -15,6 +15,7 @@ import { peopleSampleEvents } from "./sample-people-events.ts";
 import { purgeSampleEvents } from "./sample-purge-events.ts";
 import { s3KeySampleEvents } from "./sample-s3-key-events.ts";
 import { codeWaySampleEvents, signInSampleEvents } from "./sample-sign-in-events.ts";
+import { carriedSampleEvents } from "./sample-carried-events.ts";
 import { shareHistorySampleEvents } from "./sample-share-history-events.ts";
 import { sampleTeamEvents } from "./sample-team-events.ts";
 import {
@@ -338,6 +339,7 @@ export const sampleEvents: readonly DomainEvent[] = [
   ...shareHistorySampleEvents,
   ...epochSampleEvents,
   ...accessSampleEvents,
+  ...carriedSampleEvents,
 ];
 
 /** Name of the file with the encoded event. */

@@ -60,6 +60,30 @@ export function shareChecks(program: SyncProgram): Client["checks"] {
       await folder.sync();
       expect(String(await owner.stored("/P/secret"))).toBe("unsent");
     },
+    async "a move into a team folder keeps ids, versions and links"(workplace) {
+      const { owner, editor, folder } = await syncedShare(workplace, program);
+      const { admin } = workplace.drive;
+      const name = `Team ${randomUUID()}`;
+      await admin.teams.createTeamFolder({ requestId: randomUUID(), name, managerName: owner.api.email });
+      const membership = { granteeNames: [editor.api.email], role: Role.EDITOR };
+      const teamId = await owner.idOf(`/${shared}/${name}`);
+      await owner.api.share.setShares({ requestId: randomUUID(), entryId: teamId, ...membership });
+      await folder.write("Offer/unchanged", "stays");
+      for (const content of ["first", "second"]) {
+        await folder.write("Offer/file", content);
+        await folder.sync();
+      }
+      const entryId = await editor.idOf("/Offer/file");
+      const { link } = await editor.api.links.createLink({ requestId: randomUUID(), entryId });
+      const moved = `${shared}/${name}/Offer`;
+      await rename(folder.pathOf("Offer"), folder.pathOf(moved));
+      await folder.write(`${moved}/file`, "third");
+      const requests = [...(await folder.sync()), ...(await folder.sync())];
+      expect(requests.map(({ method }) => method).filter((method) => method !== "PROPFIND")).toEqual(["MOVE", "PUT"]);
+      expect(await owner.idOf(`/${moved}/file`)).toBe(entryId);
+      expect((await editor.api.drive.listVersions({ entryId })).versions).toHaveLength(3);
+      expect(await (await fetch(`${link?.address}/download`)).text()).toBe("third");
+    },
     async "deleting or moving a share leaves the owner's files in place"(workplace) {
       const { owner, editor, entryId, folder, ownersTrash } = await syncedShare(workplace, program);
       const syncTwice = async () => {

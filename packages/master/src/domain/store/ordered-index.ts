@@ -78,6 +78,7 @@ export const orderedFamily = {
   formerlyNamed: 100,
   formerlyReceived: 101,
   shareHistories: 102,
+  carriedAccess: 103,
   staged: 31,
   furtherHolders: 0x20,
   sparsePacks: 0x21,

@@ -63,12 +63,12 @@ async function carryOut(moving: readonly DriveEntry[], targetId: number): Promis
     doing: (what) => `Moving ${what} to ${where}`,
     refused: "could not be moved",
     act: moveOne,
-    // Moving a copy back would make a third entry. The original is restored from the trash instead.
+    // A move back to the former owner may only make a copy, so it would not undo anything.
     ...(moving.some(changesOwner) ? {} : { undo: putBack }),
   });
 }
 
-/** The answer is the copy. A folder goes to the trash only when its copy is complete. */
+/** The answer is the entry itself, or else its copy. A copied folder goes to the trash only when the copy is complete. */
 async function moveToOwner(entry: DriveEntry, targetId: number): Promise<void> {
   const answer = await drive.moveEntry({
     requestId: randomHex(),
@@ -76,6 +76,7 @@ async function moveToOwner(entry: DriveEntry, targetId: number): Promise<void> {
     targetParentId: BigInt(targetId),
     conflict: ConflictPolicy.KEEP_BOTH,
   });
+  if (answer.entry?.entryId === BigInt(entry.id)) return void adopt(answer.entry, entry.parentId);
   const copyId = adopt(answer.entry, 0);
   let toastId: number | undefined;
   const tell = () => void (toastId ??= showToast(`Still filling ${entry.name}`, { isBusy: true }));

@@ -39,6 +39,14 @@ export function actionsOf(tables: TableReader, event: DomainEvent): readonly Act
   const { entryId, ownerId, targetParentId, targetName } = event;
   const found = locate(tables, entryId);
   if (found === undefined) return [];
+  if (event.isMove === true) {
+    const places = { source: locate(tables, event.sourceParentId), folder: locate(tables, targetParentId) };
+    const moved = { ...actionOn(tables, "moved", found), ...places, name: targetName, formerName: found.entry.name };
+    return [
+      { ...moved, granteeId: ownerId },
+      { ...moved, ownerId, granteeId: found.ownerId },
+    ];
+  }
   const left = { ...actionOn(tables, "handedOver", found), granteeId: ownerId };
   return [left, { ...left, ownerId, name: targetName, folder: locate(tables, targetParentId) }];
 }

@@ -15,6 +15,8 @@ import { lineOf, type Happening, type SeenItem } from "./sentences.ts";
 import { activityRowsOf, visitorActorId, type ActivityItem, type ActivityRow } from "./state.ts";
 
 const sliceItemsMax = 500;
+/** The most owners, present and former, whose activity one query reads. */
+const ownersMax = 4;
 /** Up to so many actions of a row get a line each. */
 const singleLinesMax = 3;
 
@@ -32,23 +34,41 @@ export function* listActivity(
   asking: Asking,
 ): Slices<ListActivityResponse> {
   const { account, found } = asking;
-  const see = createJudge(tables, asking);
+  const wayIds = new Set([found.entryId, ...found.ancestorIds]);
+  // Activity stays with the owner under whom it happened. The loop adds the former owners of the entry as it finds them.
+  const ownerIds = new Set([found.ownerId]);
   const happenings: Happening[] = [];
   let itemCount = 0;
-  for (const { actorId, row } of activityRowsOf(tables, found.ownerId)) {
-    const seen = row.items.flatMap((item) => see(row, actorId, item) ?? []);
-    for (const items of groupsOf(row, seen)) happenings.push({ kind: row.kind, actorId, sender: row.sender, items });
-    itemCount += row.items.length;
-    if (itemCount < sliceItemsMax) continue;
-    itemCount = 0;
-    yield;
+  for (const ownerId of ownerIds) {
+    const see = createJudge(tables, asking, ownerId);
+    const ofOwner: Happening[] = [];
+    for (const { actorId, row } of activityRowsOf(tables, ownerId)) {
+      const isBetweenOwners = ({ granteeId }: ActivityItem) => row.kind === "moved" && granteeId !== 0;
+      for (const item of row.items)
+        if (isBetweenOwners(item) && wayIds.has(item.entryId) && ownerIds.size < ownersMax)
+          ownerIds.add(item.granteeId);
+      const isTold = (item: ActivityItem) =>
+        ownerId !== found.ownerId && isBetweenOwners(item) && item.granteeId === found.ownerId;
+      const seen = row.items.flatMap((item) => (isTold(item) ? [] : (see(row, actorId, item) ?? [])));
+      for (const items of groupsOf(row, seen)) ofOwner.push({ kind: row.kind, actorId, sender: row.sender, items });
+      itemCount += row.items.length;
+      if (itemCount < sliceItemsMax) continue;
+      itemCount = 0;
+      yield;
+    }
+    happenings.push(...newestFirst(ofOwner));
   }
   const lines = happenings
+    .slice(offset, offset + limit)
+    .map((one) => lineOf(tables, one, { userId: account.userId, entryId: found.entryId }));
+  return messageOf(ListActivityResponseSchema, { lines, hasMore: happenings.length > offset + limit });
+}
+
+function newestFirst(happenings: readonly Happening[]): readonly Happening[] {
+  return happenings
     .map((one) => ({ one, sequence: Math.max(...one.items.map(({ sequence }) => sequence)) }))
     .toSorted((one, other) => other.sequence - one.sequence)
-    .slice(offset, offset + limit)
-    .map(({ one }) => lineOf(tables, one, { userId: account.userId, entryId: found.entryId }));
-  return messageOf(ListActivityResponseSchema, { lines, hasMore: happenings.length > offset + limit });
+    .map(({ one }) => one);
 }
 
 /** The items of a row that share a line. */
@@ -63,8 +83,9 @@ function groupsOf({ kind }: ActivityRow, items: readonly SeenItem[]): readonly (
 /**
  * Returns a function that gives the part of an item which concerns the entry and which the principal may know. They must be
  * able to read a place now, and a guest must also have held a share of it when it happened.
+ * `ownerId` is the owner under whom it happened.
  */
-function createJudge(tables: TableReader, { account, view, found }: Asking) {
+function createJudge(tables: TableReader, { account, view, found }: Asking, ownerId: number) {
   const holder = holderOf(tables, account.userId);
   const find = cached(view.find);
   const aliveIdOf = cached((folderId) => wayBack(tables, { originParentId: 0, parentId: folderId }).folderId);
@@ -85,7 +106,7 @@ function createJudge(tables: TableReader, { account, view, found }: Asking) {
     // A share begins with its own line.
     const beforeMs = row.kind === "shared" ? item.atMs + 1 : item.atMs;
     const wasHeld = (sharedIds: readonly number[]) =>
-      found.ownerId === account.userId || sharedIds.some((id) => heldSinceMs(id) < beforeMs);
+      ownerId === account.userId || sharedIds.some((id) => heldSinceMs(id) < beforeMs);
     // What is in the trash now counts for the folder that it was in.
     const place = (folderId: number, sharedIds: readonly number[]) =>
       folderId !== 0 && wasHeld(sharedIds) ? find(aliveIdOf(folderId)) : undefined;

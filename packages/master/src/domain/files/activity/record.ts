@@ -136,7 +136,8 @@ function withItem(
   const same = items.findLastIndex((other) => isSame(other) && isBeside(other));
   if (same >= 0) return joining(same);
   if (items.length < rowItemsMax) return [...items, item];
-  if (neverCounted.has(kind) || folder === undefined) return undefined;
+  // A move between owners is what leads to the earlier activity of its entry.
+  if (neverCounted.has(kind) || item.granteeId !== 0 || folder === undefined) return undefined;
   // It is counted for the nearest folder that the row knows. Whoever could read that one then could read this one.
   for (const folderId of [folder.entryId, ...folder.ancestorIds]) {
     const isThere = (other: ActivityItem) =>

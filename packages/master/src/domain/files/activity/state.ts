@@ -48,7 +48,7 @@ export interface ActivityItem {
   /** The same two for the folder that a move left. */
   readonly sourceFolderId: number;
   readonly sourceSharedIds: readonly number[];
-  /** Who got or lost something, and the role. */
+  /** Who got or lost something, and the role. For a move between two owners it is the other owner. */
   readonly granteeId: number;
   readonly role: number;
   /** Leader time of the first action. */

@@ -59,10 +59,10 @@ export function decideCopyEntry(
 }
 
 /**
- * A move to another owner's folder: a copy, and the original into its owner's trash. So nothing leaves an account without
- * a way back, and older versions, shares and links stay with the original.
+ * A move to another owner by someone who may not give the entry away. It makes a copy and puts the original into its
+ * owner's trash, where older versions, shares and links stay with it.
  */
-export function decideMoveToOwner(
+export function decideMoveByCopy(
   tables: TableReader,
   move: CommandOf<"moveEntry">,
   { source, parent }: Copy,

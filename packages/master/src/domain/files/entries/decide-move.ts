@@ -12,6 +12,7 @@ import { checkNotLost } from "../content/lost.ts";
 import { continuedFile, isBackupMove, removalOf, vacating } from "../saving/decide.ts";
 import { isRecent, isSaving, isTransientName, mayDrop, type MayBeSaving } from "../saving/transient.ts";
 import { starHandedOver } from "../stars/feature.ts";
+import { decideTransferringMove, type Move } from "../transfers/move.ts";
 import { withWriterIn } from "../versions/retention.ts";
 import type { Destination } from "./access.ts";
 import { childNamed } from "./children.ts";
@@ -22,11 +23,6 @@ import { checkSubtreeFits } from "./depth.ts";
 import { entryKind } from "./entry-record.ts";
 import { locate, trashing, type LocatedEntry } from "./locate.ts";
 import { modificationTimeOf, readVersion } from "./versions.ts";
-
-interface Move {
-  readonly source: LocatedEntry;
-  readonly parent: LocatedEntry;
-}
 
 type Transfer = CommandOf<"moveEntry" | "copyEntry">;
 
@@ -76,7 +72,7 @@ function overwrittenBy(tables: TableReader, command: Transfer, { source, parent 
   return areFiles && !isOldBackup ? undefined : locate(tables, present.entryId);
 }
 
-/** Another name, another folder, or both. */
+/** Another name, another folder, or both. If the folder has another owner, `isTransfer` must have allowed the move. */
 export function decideMoveEntry(
   tables: TableReader,
   command: CommandOf<"moveEntry">,
@@ -112,6 +108,8 @@ export function decideMoveEntry(
   }
   const name = chooseName(tables, { ...wanted, isFolder });
   if (!name.ok) return name;
+  if (source.ownerId !== parent.ownerId)
+    return decideTransferringMove(tables, { source, parent }, { name: name.value, mover: context.writer });
   const from = { sourceParentId: entry.parentId, sourceName: entry.name };
   const isBackup = isBackupMove(entry, place);
   const isQuiet =
@@ -142,7 +140,8 @@ function decideMoveOntoFile(
   // Only the temporary file of a save disappears. Any other source goes to the trash, because later saves of the target
   // can push the moved content out of its versions.
   const isTemporary = entry.versionCount === 1 && (entry.isTransient === true || isRecent(version, context.atMs));
-  const isDispensable = isTemporary && mayDrop(version, withWriterIn(source.ownerId, context));
+  const isDispensable =
+    isTemporary && source.ownerId === parent.ownerId && mayDrop(version, withWriterIn(source.ownerId, context));
   const file = { parent, name, conflict: ConflictPolicy.REPLACE, modifiedAtMs: modificationTimeOf(version) };
   const content = { ...contentOf(version), isMoved: isDispensable, sourceId: entryId, clientId: context.clientId };
   const stored = decideContent(tables, { ...file, ...content }, context);

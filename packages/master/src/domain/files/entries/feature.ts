@@ -14,9 +14,10 @@ import { optional, ownAccount, ownWriter, purgingAccount, wholeAccount } from ".
 import { userName } from "../../kernel/users.ts";
 import { propertiesOf } from "../attributes/properties.ts";
 import { releaseForVersions } from "../content/holders.ts";
-import { decideMoveToOwner } from "../copy/decide.ts";
+import { decideMoveByCopy } from "../copy/decide.ts";
 import { accessToPut } from "../objects/access.ts";
 import { decideStoreObject } from "../objects/decide-store.ts";
+import { isTransfer } from "../transfers/move.ts";
 import { retainArrived } from "../versioning/evolve.ts";
 import { evolveEntryPurged, evolveTrashEmptied } from "../versions/evolve.ts";
 import {
@@ -84,9 +85,9 @@ export const entriesFeature = [
     access: (move) => accessToTransfer("change", move),
     decide: (tables, move, context) =>
       decideTransfer(tables, move, context, (now, rest, parent) => {
-        const { source } = context;
-        const decideMove = source.ownerId === parent.ownerId ? decideMoveEntry : decideMoveToOwner;
-        return decideMove(now, rest, { source, parent }, context);
+        const ends = { source: context.source, parent };
+        const isKept = ends.source.ownerId === parent.ownerId || isTransfer(now, ends, context.writer);
+        return (isKept ? decideMoveEntry : decideMoveByCopy)(now, rest, ends, context);
       }),
   }),
   defineCommand("trashEntry", {

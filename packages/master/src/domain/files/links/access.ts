@@ -5,12 +5,13 @@ import { isAppPasswordValid } from "../../kernel/app-passwords.ts";
 import type { Refusal } from "../../kernel/decision.ts";
 import type { Resource } from "../../kernel/feature.ts";
 import { notFound, refuse } from "../../kernel/refusals.ts";
-import { usersTable } from "../../kernel/users.ts";
+import { isEnabledPerson, usersTable } from "../../kernel/users.ts";
 import { orderedFirstWithPrefix } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
 import { anyEntry } from "../entries/access.ts";
 import { locate, type LocatedEntry } from "../entries/locate.ts";
+import { isSponsor } from "../shares/carried.ts";
 import { mayShare } from "../shares/held.ts";
 import { linkTable, linkTokensSet, readLinkPolicy, type LinkPolicy, type LinkRecord, stopReason } from "./state.ts";
 
@@ -59,7 +60,9 @@ export function reasonToStop(
   found: LocatedEntry,
   nowMs: number,
 ): number | undefined {
-  if (!mayShare(tables, userId, found)) return stopReason.creatorLostAccess;
+  const isBacked =
+    mayShare(tables, userId, found) || (isEnabledPerson(tables, userId) && isSponsor(tables, userId, found));
+  if (!isBacked) return stopReason.creatorLostAccess;
   const isRevoked = appPasswordSha256 !== undefined && !isAppPasswordValid(tables, appPasswordSha256, nowMs);
   return isRevoked ? stopReason.appPasswordRevoked : undefined;
 }

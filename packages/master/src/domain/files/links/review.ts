@@ -2,9 +2,8 @@
  * A link stops working as soon as its creator may no longer share, because `stateOf` checks that on every request. The
  * review then records the stop, so that the owner is notified and the link does not start again if the access returns.
  */
-import { roles } from "@holdfast/base";
 import type { Decision } from "../../kernel/decision.ts";
-import type { DomainEvent, EventKind, EventOf } from "../../kernel/events.ts";
+import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { batchCostMax } from "../../kernel/feature.ts";
 import { counterTable, readCounter } from "../../kernel/state.ts";
@@ -12,6 +11,7 @@ import { orderedCount, orderedPageAfter } from "../../store/ordered-index.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { idAtEnd, idKey } from "../../store/time-key.ts";
 import { locate } from "../entries/locate.ts";
+import { changesAccess } from "../shares/access-changes.ts";
 import { readLink, reasonToStop } from "./access.ts";
 import { givingUpUploads } from "./decide.ts";
 import { linksSet, stopReason } from "./state.ts";
@@ -24,32 +24,6 @@ const repeatCounter = "links:reviewAgain";
 const stepLinksMax = 200;
 /** Each stop also writes activity and notifications. */
 const stepEventsMax = batchCostMax / 8;
-
-const accessEvents: ReadonlySet<EventKind> = new Set([
-  "shareRemoved",
-  "groupMembersChanged",
-  "groupRemoved",
-  "managerAppointed",
-  "teamFolderRemoved",
-  "userChanged",
-  "userDisabled",
-  "userReplaced",
-  "userRemoved",
-  "appPasswordEnded",
-  "entryTransferred",
-  "entryRestored",
-  // Earlier releases did not stop links.
-  "featureLevelRaised",
-]);
-
-/** Whether an event that is about to be applied may change who can share something. */
-function changesAccess(tables: TableReader, event: DomainEvent): boolean {
-  if (event.kind === "shareSet") return event.role === roles.manager || event.formerRole === roles.manager;
-  if (event.kind !== "entryMoved") return accessEvents.has(event.kind);
-  if (event.sourceParentId === event.targetParentId) return false;
-  const sharedAbove = (folderId: number) => locate(tables, folderId)?.sharedIds.join();
-  return sharedAbove(event.sourceParentId) !== sharedAbove(event.targetParentId);
-}
 
 /** Starts a review if an event calls for one. Call it before the event is applied. */
 export function scheduleLinkReview(tables: Tables, event: DomainEvent): void {

@@ -3,6 +3,7 @@ import type { Notification } from "@holdfast/proto/master/v1/master";
 import { EntryKind } from "@holdfast/proto/model/v1/model";
 import type { PlainOf } from "@holdfast/proto/plain";
 import { groupTable, profileName, profileOf } from "../../kernel/groups.ts";
+import { teamOf } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { asRole, counted, subjectOf } from "../activity/sentences.ts";
 import { viewOf } from "../entries/access.ts";
@@ -65,7 +66,8 @@ export function notificationsFor(
 /** Where a notification leads a person, what they call that, and who gets it. Undefined if it is not for them any more. */
 function targetOf(tables: TableReader, userId: number, { kind, entryId, actorId }: StoredNotification) {
   const principal = asAccount(userId);
-  const nameOfOwner = (id: number) => (id === userId ? "you" : `the team folder ${profileName(tables, id)}`);
+  const nameOfOwner = (id: number) =>
+    id === userId ? "you" : `${teamOf(tables, id) === undefined ? "" : "the team folder "}${profileName(tables, id)}`;
   if (kind === "offered") {
     const open = offerOf("accept", entryId)(tables, principal);
     if (!open.ok || open.value.offer.userId !== actorId) return undefined;
@@ -86,7 +88,7 @@ function targetOf(tables: TableReader, userId: number, { kind, entryId, actorId 
     folderId: entry.kind === EntryKind.FOLDER ? entryId : Number(entry.parentId),
     path: `${folderPath === "/" ? "" : folderPath}/${entry.name}`,
     name: `${found.entry.parentId === 0 ? "the team folder " : ""}“${entry.name}”`,
-    owner: kind === "handedOver" ? nameOfOwner(found.ownerId) : "you",
+    owner: kind === "handedOver" || kind === "ownerChanged" ? nameOfOwner(found.ownerId) : "you",
   };
 }
 
@@ -108,5 +110,9 @@ function predicateOf(tables: TableReader, notification: StoredNotification, name
   if (kind === "offered") return `offers to transfer ${name} to ${whom}`;
   if (kind === "accepted") return `accepted ${name}, and owns it now`;
   if (kind === "handedOver") return `transferred ${name} to ${whom}`;
+  if (kind === "ownerChanged") return `moved ${name}, which now belongs to ${whom}`;
+  if (kind === "movedIn") return `moved ${counted(count, "item")} into ${name}`;
+  if (kind === "movedOut") return `moved ${counted(count, "item")} out of ${name}`;
+  if (kind === "carriedIn") return `moved ${name} into a folder that you manage, together with its shares and links`;
   return `shared ${name} with ${whom} ${asRole(role)}`;
 }

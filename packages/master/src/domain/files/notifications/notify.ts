@@ -1,6 +1,6 @@
 import { roles } from "@holdfast/base";
 import { ProfileKind } from "@holdfast/proto/model/v1/model";
-import type { DomainEvent } from "../../kernel/events.ts";
+import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
 import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import type { FeedChange } from "../../kernel/feature.ts";
@@ -40,6 +40,8 @@ export function notifyOfEvent(tables: Tables, event: DomainEvent, context: Evolv
   } else if (event.kind === "transferOffered") {
     const news = { kind: "offered", actorId: event.userId, entryId: event.entryId };
     for (const id of actingFor(tables, event.receiverId)) notify(tables, id, news, context);
+  } else if (event.kind === "entryTransferred" && event.isMove === true) {
+    notifyOfMove(tables, event, context);
   } else if (event.kind === "entryTransferred") {
     const { entryId, ownerId, formerOwnerId } = event;
     const actorId = userIdOf(context.actor) ?? clusterActorId;
@@ -81,6 +83,21 @@ function ownersOfEntry(tables: TableReader, entryId: number): readonly number[] 
 
 function isSameNews(one: StoredNotification, { kind, actorId, entryId, sender = "" }: News): boolean {
   return one.kind === kind && one.actorId === actorId && one.entryId === entryId && one.sender === sender;
+}
+
+/** Tells both owners, and the first of those with whom the entry is shared. Moves to or from one folder add up. */
+function notifyOfMove(tables: Tables, move: EventOf<"entryTransferred">, context: EvolveContext): void {
+  const { entryId, ownerId, formerOwnerId } = move;
+  const actorId = userIdOf(context.actor) ?? clusterActorId;
+  const tell = (ids: readonly number[], news: Pick<News, "kind" | "entryId">) => {
+    for (const id of ids) if (id !== actorId) notify(tables, id, { ...news, actorId }, context);
+  };
+  const arrival =
+    move.carriesAccess === true ? { kind: "carriedIn", entryId } : { kind: "movedIn", entryId: move.targetParentId };
+  tell(actingFor(tables, ownerId), arrival);
+  tell(actingFor(tables, formerOwnerId), { kind: "movedOut", entryId: move.sourceParentId });
+  const granteeIds = idsIn(tables, granteesSet(entryId)).filter((id) => id !== ownerId);
+  tell(granteeIds.slice(0, toldManagersMax), { kind: "ownerChanged", entryId });
 }
 
 /** The person, or the first people and groups that manage the team folder. */

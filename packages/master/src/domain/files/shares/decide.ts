@@ -14,6 +14,7 @@ import { childNamed } from "../entries/children.ts";
 import { keepBothName } from "../entries/keep-both.ts";
 import type { LocatedEntry } from "../entries/locate.ts";
 import { entryKind } from "../entries/state.ts";
+import { confirmingShares } from "./carried.ts";
 import { hiddenFor, mayShare } from "./held.ts";
 import { checkManagerLeft } from "./managers.ts";
 import { aliasFor } from "./names.ts";
@@ -59,9 +60,9 @@ export function decideSetShares(
       "This app password is not allowed to delete files permanently, so it can't add managers to a team folder. Sign in with your password to do this.",
     );
   const events: DomainEvent[] = [];
-  const seenIds = new Set<number>();
   const sharesLittle = orderedCount(tables, sharedBySet(found.ownerId)) < fewSharedEntries;
   const receivedMax = sharesLittle ? 2 * sharesOfGranteeMax : sharesOfGranteeMax;
+  const [namedIds, seenIds] = [new Set<number>(), new Set<number>()];
   let shareCount = entry.shareCount ?? 0;
   for (const idOrName of wanted) {
     const grantee = findGrantee(tables, idOrName);
@@ -71,6 +72,7 @@ export function decideSetShares(
     if (granteeId === found.ownerId) return invalid(`"${entry.name}" belongs to ${name}, who needs no share`);
     const present = tables.get(shareTable, [entryId, granteeId]);
     const formerRole = present?.role ?? 0;
+    namedIds.add(granteeId);
     // Sharing again confirms a share that a former manager added.
     const isConfirmed =
       present !== undefined && hasLevel(tables, featureLevels.isolation) && !mayShare(tables, present.userId, found);
@@ -84,7 +86,7 @@ export function decideSetShares(
     events.push({ kind: "shareSet", entryId, granteeId, role, userId, alias, formerRole });
   }
   const unmanaged = role === roles.manager ? undefined : checkManagerLeft(tables, found, seenIds);
-  return unmanaged ?? ok({ events, outcome: {} });
+  return unmanaged ?? ok({ events: [...events, ...confirmingShares(tables, entryId, namedIds)], outcome: {} });
 }
 
 /**

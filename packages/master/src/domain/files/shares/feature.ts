@@ -17,6 +17,7 @@ import { userName } from "../../kernel/users.ts";
 import { aliveEntry, destination, idOrPath, ownView } from "../entries/access.ts";
 import type { LocatedEntry } from "../entries/locate.ts";
 import { entryName } from "../entries/lookup.ts";
+import { decideReviewCarried, evolveCarriedAccessSet, evolveCarriedReviewAdvanced } from "./carried.ts";
 import {
   decideRemoveOrphans,
   decideRemoveShare,
@@ -91,6 +92,21 @@ export const sharesFeature = [
     evolve: evolveShareHistoryExpired,
     describe: ({ entryId }) => `The former names of entry ${entryId} in "Shared with me" are no longer reserved`,
   }),
+  defineEvent("carriedAccessSet", {
+    ...unannounced,
+    since: "isolation",
+    evolve: evolveCarriedAccessSet,
+    describe: ({ entryId, sponsorId }, tables) =>
+      sponsorId === 0
+        ? `${entryName(tables, entryId)} no longer has shares or links that an editor brought along`
+        : `Shares and links of ${entryName(tables, entryId)} last while ${userName(tables, sponsorId)} can edit it`,
+  }),
+  defineEvent("carriedReviewAdvanced", {
+    ...unannounced,
+    since: "isolation",
+    evolve: evolveCarriedReviewAdvanced,
+    describe: () => "Shares that editors brought along were checked",
+  }),
 
   defineQuery("listShares", {
     access: ({ entryId }) => ({ account: wholeAccount, view: ownView, found: aliveEntry("read", idOrPath(entryId)) }),
@@ -118,7 +134,7 @@ export const sharesFeature = [
       sources: movableEntries(entryIds),
       target: destination(targetParentId === 0n ? { path: "/" } : idOrPath(targetParentId)),
     }),
-    answer: (tables, _request, { sources, target }) => previewMove(tables, sources, target.folder),
+    answer: (tables, _request, { account, sources, target }) => previewMove(tables, sources, target.folder, account),
     files: "none",
   }),
   defineQuery("listHeldShares", {
@@ -132,6 +148,7 @@ export const sharesFeature = [
     dueAtMs: "never",
     decide: (tables) => decideRemoveOrphans(tables, batchCostMax),
   }),
+  defineController("carried-shares", { interval: "purgeIntervalMs", dueAtMs: "never", decide: decideReviewCarried }),
   defineController("share-history", {
     interval: "expiryIntervalMs",
     dueAtMs: firstHistoryExpiryMs,

@@ -1,3 +1,4 @@
+import type { AccountPrincipal } from "@holdfast/base";
 import { PreviewMoveResponseSchema, type PreviewMoveResponse } from "@holdfast/proto/master/v1/master";
 import { ProfileKind } from "@holdfast/proto/model/v1/model";
 import { messageOf } from "@holdfast/proto/plain";
@@ -5,6 +6,7 @@ import { idsIn, membershipsOf, profileOf } from "../../kernel/groups.ts";
 import type { TableReader } from "../../store/tables.ts";
 import type { LocatedEntry } from "../entries/locate.ts";
 import { entryTable } from "../entries/state.ts";
+import { isTransfer, managesTarget } from "../transfers/move.ts";
 import { granteesSet } from "./state.ts";
 
 const namedMax = 20;
@@ -14,6 +16,7 @@ export function previewMove(
   tables: TableReader,
   sources: readonly LocatedEntry[],
   target: LocatedEntry,
+  mover: AccountPrincipal,
 ): PreviewMoveResponse {
   const granteesByEntry = new Map<number, readonly number[]>();
   const granteesOf = (entryId: number): readonly number[] => {
@@ -30,8 +33,11 @@ export function previewMove(
   const kinds = new Map(
     sources.map((one) => [(one.entry.shareCount ?? one.entry.linkCount) ? one.entryId : one.entry.parentId, one]),
   );
-  for (const { entryId, entry, ownerId, sharedIds, ancestorIds } of kinds.values()) {
-    const kept = ownerId === target.ownerId ? [entryId] : [];
+  const isCopied = (source: LocatedEntry) =>
+    source.ownerId !== target.ownerId && !isTransfer(tables, { source, parent: target }, mover);
+  for (const source of kinds.values()) {
+    const { entryId, entry, ownerId, sharedIds, ancestorIds } = source;
+    const kept = isCopied(source) ? [] : [entryId];
     const before = new Set([ownerId, ...sharedIds.flatMap(granteesOf)]);
     const after = new Set([target.ownerId, ...[...kept, ...target.sharedIds].flatMap(granteesOf)]);
     for (const id of after) if (!isAmong(tables, id, before)) gainingIds.add(id);
@@ -44,7 +50,9 @@ export function previewMove(
   const [gaining = [], losing = []] = [gainingIds, losingIds].map((ids) =>
     [...ids].flatMap((id) => profileOf(tables, id) ?? []).filter(({ kind }) => kind !== ProfileKind.TEAM),
   );
-  const formerId = sources.find(({ ownerId }) => ownerId !== target.ownerId)?.ownerId;
+  const leaving = [...kinds.values()].filter(({ ownerId }) => ownerId !== target.ownerId);
+  const copied = leaving.filter(isCopied);
+  const formerId = (copied[0] ?? leaving[0])?.ownerId;
   const effect = {
     gaining: gaining.slice(0, namedMax),
     gainingCount: gaining.length,
@@ -52,6 +60,11 @@ export function previewMove(
     losingCount: losing.length,
     isGainingLink,
     isLosingLink,
+    ...(copied.length < leaving.length && {
+      isTransfer: true,
+      isPartlyCopied: copied.length > 0,
+      carriesAccess: !managesTarget(tables, target, mover),
+    }),
     ...(formerId === undefined
       ? {}
       : { newOwner: profileOf(tables, target.ownerId), formerOwner: profileOf(tables, formerId) }),

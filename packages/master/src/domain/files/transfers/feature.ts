@@ -74,9 +74,10 @@ export const transfersFeature = [
     evolve: evolveEntryTransferred,
     describe: ({ targetName, formerOwnerId, ownerId }, tables) =>
       `"${targetName}" transferred from ${userName(tables, formerOwnerId)} to ${userName(tables, ownerId)}`,
-    changes: ({ entryId, sourceParentId, formerOwnerId, ownerId }) => [
+    // Moves are too frequent to reset every watch. Whoever holds a share in what has moved notices that by the entry.
+    changes: ({ entryId, sourceParentId, formerOwnerId, ownerId, isMove }) => [
       { kind: "entry", entryId, sourceParentId },
-      ...[formerOwnerId, ownerId, 0].map((granteeId) => ({ kind: "access", granteeId }) as const),
+      ...[formerOwnerId, ownerId, ...(isMove ? [] : [0])].map((granteeId) => ({ kind: "access", granteeId }) as const),
     ],
     journal: ({ entryId }) => ({ entryId }),
   }),

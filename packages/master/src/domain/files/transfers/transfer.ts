@@ -1,5 +1,5 @@
 /**
- * A transfer is a move into the root folder of another owner. Access and quota follow from an entry's place, so they are
+ * A transfer is a move into a folder of another owner. Access and quota follow from an entry's place, so they are
  * right at once. What is indexed by each entry's `ownerId` follows in steps; `entries/new-owners.ts` keeps track of it.
  */
 import { asAccount, concatBytes, distinctBytesFormat, must, ok } from "@holdfast/base";
@@ -33,6 +33,7 @@ import { shareTable } from "../shares/state.ts";
 import { checkEntryLimit } from "../usage/limits.ts";
 import { bytesOverQuota, fitsQuota } from "../usage/quota.ts";
 import { sumsOf } from "../usage/sums.ts";
+import { retainArrived } from "../versioning/evolve.ts";
 import { hiddenAfter, hiddenKeyOf, hiddenKind, type Hidden } from "../versioning/state.ts";
 
 /** Entries and older versions that follow in one batch. Each changes a few rows. */
@@ -101,6 +102,7 @@ export function evolveEntryTransferred(
   const entry = changeOwner(tables, entryId, entryOf(tables, entryId), ownerId);
   tables.set(entryTable, [entryId], entry);
   if (holdsAnything(entry)) beginFollowing(tables, entryId, event);
+  if (event.isMove === true) retainArrived(tables, entryId, event.sourceParentId, context);
 }
 
 /** The next step of following transfers. No events: nothing is left. For a controller. */

@@ -19,9 +19,17 @@ export function describeMove(effect: MoveEffect, ownEmail: string): string[] {
   const gaining = people(effect.gaining, effect.gainingCount, effect.isGainingLink);
   const losing = people(effect.losing, effect.losingCount, effect.isLosingLink);
   const trash = formerOwner?.email === ownEmail ? "your trash" : `the trash of ${name(formerOwner)}`;
+  const isTransfer = effect.isTransfer === true;
+  const owner = newOwner?.kind === ProfileKind.TEAM ? `the team folder ${newOwner.name}` : name(newOwner);
+  const isMixed = effect.isPartlyCopied === true;
   return [
+    isTransfer &&
+      `What ${isMixed ? "you own" : "you move"} will belong to ${owner} and count toward that storage quota. Its older versions, shares and links move with it.`,
+    effect.carriesAccess === true &&
+      "You don't manage the destination, so those shares and your links last only while you can edit it, and anyone you made a manager becomes an editor. If you move it back later, you get only a copy.",
     newOwner !== undefined &&
-      `A copy is made, which belongs to ${name(newOwner)}. The original goes to ${trash}, with its older versions, shares and links.`,
+      (!isTransfer || isMixed) &&
+      `${isMixed ? "Items that you don't own are copied. The copy" : "A copy is made, which"} belongs to ${owner}. The original goes to ${trash}, with its older versions, shares and links.`,
     gaining !== "" && `This gives access to ${gaining}.`,
     losing !== "" && `This takes access from ${losing}.`,
   ].filter((sentence) => sentence !== false);

@@ -5250,8 +5250,9 @@ export const DriveService: GenService<{
     output: typeof CreateFolderResponseSchema;
   },
   /**
-   * Renames an entry, moves it, or both. To another owner's folder it is copied and put into the trash; the answer is
-   * then the copy, whose progress GetCopy tells. Errors: notFound, nameTaken, wouldCycle, versionConflict.
+   * Renames an entry, moves it, or both. In another owner's folder it gets that owner. If the caller may not give it
+   * away, it is copied and put into the trash; the answer is then the copy, whose progress GetCopy tells.
+   * Errors: notFound, nameTaken, wouldCycle, versionConflict, quotaExceeded.
    *
    * @generated from rpc holdfast.drive.v1.DriveService.MoveEntry
    */

@@ -1,0 +1,7 @@
+import type { DomainEvent } from "../domain/kernel/events.ts";
+
+/** Sample events about the shares and links that an editor brings along by a move. */
+export const carriedSampleEvents: readonly DomainEvent[] = [
+  { kind: "carriedAccessSet", entryId: 400, sponsorId: 1, granteeIds: [3] },
+  { kind: "carriedReviewAdvanced", reviewedId: 400, uncheckedCount: 2 },
+];
