@@ -15,6 +15,10 @@ export interface LinkPrincipal {
 /** What a stranger is told of every link that is unknown or does not work, whatever the reason is. */
 export const linkGoneMessage = "This link does not exist, or it has ended. Ask the person who sent it for a new one.";
 
+/** What the visitor of a link is told while a restore has suspended it. */
+export const linkSuspendedMessage =
+  "This link is suspended because the server was restored from an earlier state. Ask the person who sent it to confirm it.";
+
 /** A person, or a program with one of their app passwords. */
 export interface AccountPrincipal {
   readonly kind: "account";

@@ -20,7 +20,7 @@ export function describeOneDisk(replicaCount: number): Advice {
     title: "One disk holds every replica and every backup",
     cause: `${protection} If the disk is lost, everything is.`,
     action:
-      "To keep files for real, add two machines (docs/operations/machines.md). Until then, copy them elsewhere: npx holdfast get -r / ./copy",
+      'To keep files for real, add two machines (docs/operations/machines.md). Until then, each user should copy their files elsewhere. `npx holdfast get -r / ./copy` copies only your own files; to copy team folders and other shares too, run `npx holdfast get -r "/Shared with me" ./shared`.',
   };
 }
 
@@ -34,5 +34,29 @@ export function describeOpenKeyFiles(files: readonly string[]): Advice {
     cause: `The modes of ${listWords([...files.slice(0, namedFilesMax), ...more])} allow it. SECURITY.md says what each key opens.`,
     action:
       "Run chmod 600 on each. If that changes nothing, as on exFAT and NTFS, mount the disk with umask=077 or use another file system.",
+  };
+}
+
+const suspensionCauses = {
+  recordsMissing: "The restore had no recovery records of access changes that are as new as the backup",
+  recordsDamaged: "Some of the recovery records that the restore used are damaged",
+  recordsNewer: "A machine's recovery records contain changes that the recovered cluster lacks",
+  unverified: "Other machines may know of changes that the recovered cluster lacks",
+  rolledBack: "The data directory was rolled back to an earlier state",
+} as const;
+
+/** Why revocations may have been lost. With "unverified", other machines can still show that none were. */
+export type SuspensionReason = keyof typeof suspensionCauses;
+
+/** For a cluster that has suspended its credentials after a restore, a recovery or a rollback. */
+export function describeSuspension(reason: SuspensionReason): Advice {
+  const automatic =
+    reason === "unverified"
+      ? "Start the other machines. The suspension ends automatically when most machines that had a master have shown that nothing is missing. Otherwise: "
+      : "";
+  return {
+    title: "Links, app passwords and S3 keys were suspended, and everyone was signed out",
+    cause: `${suspensionCauses[reason]}, so revoked access could have returned. Shares, groups, accounts, administrators and passwords are not suspended, and recent changes to them may be undone.`,
+    action: `${automatic}Review the People, Groups and Team folders pages. Each user confirms their own links and keys on the Security page or with \`holdfast suspended confirm\`, and should review their shares (docs/operations/losses.md).`,
   };
 }

@@ -2,6 +2,7 @@ export {
   asAccount,
   judgeAccess,
   linkGoneMessage,
+  linkSuspendedMessage,
   mayUseOwn,
   roleOf,
   roles,
@@ -34,7 +35,13 @@ export { combineCrc32, crc32OfSmall } from "./crc32.ts";
 export type { ChecksummedLength } from "./crc32.ts";
 export { isContactChannel, isPhoneNumber } from "./contact.ts";
 export type { ContactChannel } from "./contact.ts";
-export { describeOneDisk, describeOpenKeyFiles, type Advice } from "./advice.ts";
+export {
+  describeOneDisk,
+  describeOpenKeyFiles,
+  describeSuspension,
+  type SuspensionReason,
+  type Advice,
+} from "./advice.ts";
 export {
   presetChoices,
   presetNames,

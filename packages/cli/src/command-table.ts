@@ -66,6 +66,7 @@ import {
 } from "./commands/share-link.ts";
 import { shareAdd, shareHide, shareLs, shareRm, shareUnhide } from "./commands/share.ts";
 import { star, unstar } from "./commands/stars.ts";
+import { suspendedConfirm, suspendedLs } from "./commands/suspended.ts";
 import { teamAppoint, teamCreate, teamLs, teamRemove, teamSet } from "./commands/team.ts";
 import { trashLs, trashPurge, trashRestore } from "./commands/trash.ts";
 import { uploadsCancel, uploadsLs } from "./commands/uploads.ts";
@@ -100,6 +101,8 @@ export const commandGroups: readonly CommandGroup[] = [
       s3KeyLs,
       s3KeyRm,
       objectLockEnable,
+      suspendedLs,
+      suspendedConfirm,
     ],
   },
   { title: "Looking around", commands: [ls, stat, search, du, df, metadataLs, activity, notifications] },

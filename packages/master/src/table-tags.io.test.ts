@@ -2,6 +2,7 @@ import { globSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
 import { orderedFamily } from "./domain/store/ordered-index.ts";
+import { recordedPrefixes } from "./domain/recorded-rows.ts";
 import { isProjectionTag } from "./domain/store/tables.ts";
 
 /** Read from the sources, because many tables are private to their file. */
@@ -31,4 +32,20 @@ test("docs/reference/formats/table-bounds.md says what limits the size of every 
     !new RegExp(`^\\|[^|]*\`${name}\`[^|]*\\| \\S`, "m").test(section);
   expect(tables.map(({ name }) => name).filter(isMissingIn(ofTables))).toEqual([]);
   expect(Object.keys(orderedFamily).filter(isMissingIn(ofSets))).toEqual([]);
+});
+
+test("recovery records hold every table about accounts, shares and links, except those that grant no access", () => {
+  const recordedTags = new Set(recordedPrefixes.map(([tag]) => tag));
+  const unrecorded = tables.filter(
+    ({ file, tag }) =>
+      /^domain\/(accounts|files\/(links|shares|versioning))\//.test(file) && !recordedTags.has(Number(tag)),
+  );
+  // A new table belongs in `domain/recorded-rows.ts` if a restore could give access back without it.
+  expect(unrecorded.map(({ name }) => name).toSorted((one = "", other = "") => one.localeCompare(other))).toEqual([
+    "attempts",
+    "hiddenShares",
+    "keptMessage",
+    "linkVisits",
+    "sharedNames",
+  ]);
 });

@@ -1,11 +1,10 @@
 import { existsSync, statSync } from "node:fs";
 import { readdir, readFile, rename, rm } from "node:fs/promises";
 import path from "node:path";
-import { HoldfastError, splitAddress } from "@holdfast/base";
+import { describeSuspension, HoldfastError, splitAddress, type SuspensionReason } from "@holdfast/base";
 import type { BackupHeader } from "@holdfast/proto/master/v1/master";
 import { sparePathOf } from "@holdfast/runtime";
 import { askScript, syncFolder, writeFileDurably } from "@holdfast/runtime/node";
-import { isCutShort } from "./backups/recovery-records.ts";
 import type { ClusterIdentity } from "./data-directory.ts";
 import { readNodeId } from "./join-files.ts";
 import { addressesFileOf, readKnownAddresses, readMachineState, writeMachineState } from "./machine/machine-file.ts";
@@ -14,7 +13,10 @@ const script = path.resolve(import.meta.dirname, "../../master/src/recovery/main
 
 /** See `restoreMaster` in packages/master. */
 type Restored = BackupHeader &
-  Readonly<Record<"fileCount" | "replacedCount" | "movedCount" | "deletedCount" | "damagedCount", number>>;
+  Readonly<Record<"fileCount" | "replacedCount" | "movedCount" | "deletedCount" | "damagedCount", number>> & {
+    readonly suspension?: SuspensionReason;
+    readonly accessThroughMs?: number;
+  };
 
 export interface RestoreOptions {
   /** The folder of a backup, its file, or the folder of a node with recovery records. */
@@ -88,8 +90,8 @@ export async function restoreBackup(
     await rm(addressesFileOf(dataPath), { force: true });
     await rename(unfinished, path.join(dataPath, "master-1"));
     await syncFolder(dataPath);
-    const isCut = records[0] !== undefined && (await isCutShort(records[0]));
-    report(describe({ ...header, damagedCount: header.damagedCount + Number(isCut) }));
+    report(describe(header));
+    report(describeAccess(header));
     if (records.length === 0)
       report(
         "This machine has no recovery records, so new files, moves and deletions from after the backup are lacking. Other machines may have them (docs/operations/losses.md).",
@@ -122,10 +124,14 @@ function describe(restored: Restored): string {
   return [
     index > 0n
       ? `Restored the backup of ${new Date(Number(madeAtMs)).toISOString()}.`
-      : "Began anew without a backup, so no account has a password: see --recover-account.",
+      : restored.accessThroughMs === undefined
+        ? "Began anew without a backup, so no account has a password: see --recover-account."
+        : "Restored from the recovery records alone, without a backup.",
     ...(fileCount === 0
       ? []
-      : [`Files found on the nodes: ${fileCount}. They are in their owners' folders "Recovered".`]),
+      : [
+          `Files found on the nodes: ${fileCount}. They are back in their folders, or in "Recovered" if a folder is unknown.`,
+        ]),
     ...(replacedCount + movedCount + deletedCount === 0
       ? []
       : [
@@ -138,6 +144,16 @@ function describe(restored: Restored): string {
         ]),
     "Leave --restore out from now on.",
   ].join(" ");
+}
+
+function describeAccess({ suspension, accessThroughMs }: Restored): string {
+  const repeated =
+    accessThroughMs === undefined
+      ? "Changes to accounts, shares, links and keys after the backup are unknown."
+      : `Changes to accounts, shares, links and keys were repeated up to ${new Date(accessThroughMs).toISOString()}, the last that this machine recorded.`;
+  const advice = suspension && describeSuspension(suspension);
+  const suspended = advice === undefined ? "" : ` ${advice.title}. ${advice.cause} ${advice.action}`;
+  return `${repeated} Unused join tokens were revoked.${suspended}`;
 }
 
 function filesOf(header: BackupHeader, masters: number, oldPorts: readonly number[]): Readonly<Record<string, string>> {

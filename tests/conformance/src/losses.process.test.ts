@@ -99,6 +99,7 @@ it("two masters are lost and one recovers; then all are lost, and backups bring 
   });
   expect(await readdir(at("tuesday"))).toEqual(["metadata.age"]);
   expect(await readFile(at("tuesday/metadata.age"), "latin1")).not.toMatch(/PRIVATE KEY|after monday/);
+  expect(await recovered.holdfast("logout")).toMatchObject({ code: 0 });
   await recovered.cluster.stop();
 
   await lose("data", 1, 2, 3);
@@ -113,6 +114,8 @@ it("two masters are lost and one recovers; then all are lost, and backups bring 
   expect(await refusedStart(at("new"), "--restore", at("cut"))).toContain("damaged");
 
   // The older backup first, as by mistake. It must not cost the chunks that only the newer one knows.
+  // Without the recovery records, it can't bring their files back.
+  await rename(at("new/node-1/labels"), at("labels"));
   const older = await start(at("new"), "--restore", at("monday"));
   await expectFiles(older.client, [...early, await store(older.client, "new", 5_000_000)]);
   for (const { entryId } of later) expect((await older.client.get(entryId)).status).toBe(404);
@@ -124,7 +127,15 @@ it("two masters are lost and one recovers; then all are lost, and backups bring 
   await first.holdfast("admin", "new-sealing-key", "--data", at("new"));
   const keysIn = async (data: string) => (await readFile(at(`${data}/sealing.keys`), "utf8")).trim().split("\n");
   const keys = [...(await keysIn("new")), ...(await keysIn("data"))];
-  await expectFiles((await start(at("new"), ...restoreNewer)).client, [...early, ...later]);
+  await rm(at("new/node-1/labels"), { recursive: true, force: true });
+  await rename(at("labels"), at("new/node-1/labels"));
+  const newer = await start(at("new"), ...restoreNewer);
+  await expectFiles(newer.client, [...early, ...later]);
+  const withToken = ({ token }: EdgeClient) =>
+    new CommandLine(folder).run(["whoami"], {
+      environment: { HOLDFAST_SERVER: newer.cluster.origin, HOLDFAST_TOKEN: token },
+    });
+  expect([(await withToken(first.client)).code, (await withToken(recovered.client)).code]).toEqual([0, 5]);
   expect(await keysIn("new")).toEqual(keys);
 });
 

@@ -26,10 +26,9 @@ async function startDrive() {
   vi.stubEnv("HOLDFAST_SERVER", edge.origin);
   vi.stubEnv("HOLDFAST_TOKEN", edge.bearer.Authorization.slice("Bearer ".length));
   onTestFinished(() => void vi.unstubAllEnvs());
-  const session = await openSession();
-  const status = async () => must((await session.admin.getStatus({})).status, "there is a status");
+  const status = async () => must((await (await openSession()).admin.getStatus({})).status, "there is a status");
   await until(async () => expect((await status()).nodes).toHaveLength(3));
-  return { edge, session, status };
+  return { edge, status };
 }
 
 test("a node that dies while fsck runs is named as not checked", async () => {
@@ -40,7 +39,7 @@ test("a node that dies while fsck runs is named as not checked", async () => {
 });
 
 test("after a restore with a lost node, fsck lists, asks, gives up, and the node can be removed", async () => {
-  const { edge, session, status } = await startDrive();
+  const { edge, status } = await startDrive();
   const kept = await edge.store("kept", Buffer.alloc(9000, "kept"));
   await edge.store("deleted", Buffer.alloc(200_000, "deleted"));
   await until(async () => expect((await status()).chunks).toMatchObject({ healthy: 5n }));
@@ -54,6 +53,9 @@ test("after a restore with a lost node, fsck lists, asks, gives up, and the node
   }
   edge.cluster.nodes[2]?.remove();
   await restore();
+  const { token } = await edge.signIn();
+  vi.stubEnv("HOLDFAST_TOKEN", token);
+  const session = await openSession();
 
   const listed = await run(adminFsck, []);
   expect(listed).toMatchObject({ code: 12, message: expect.stringContaining("--include-away") });
@@ -81,5 +83,5 @@ test("after a restore with a lost node, fsck lists, asks, gives up, and the node
   expect([given.code, given.documents.at(-1)]).toMatchObject([0, { deletedFileCount: 1, freedReplicaCount: 2 }]);
   await remove();
   expect(await run(adminFsck, [])).toMatchObject({ code: 0, documents: [{ lost: 0, away: 0, orphanChunks: 0 }] });
-  expect((await edge.get(kept)).status).toBe(200);
+  expect((await edge.get(kept, { Authorization: `Bearer ${token}` })).status).toBe(200);
 }, 120_000);

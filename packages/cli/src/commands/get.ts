@@ -14,6 +14,7 @@ import { downloadTree, placeIn, type Wanted } from "../transfer/download-tree.ts
 import { downloadZip } from "../transfer/download-zip.ts";
 import { Openings } from "../transfer/openings.ts";
 import { FinalError } from "../transfer/retry.ts";
+import { reportSkippedShares } from "../transfer/skipped-shares.ts";
 import { requireNoProblems, TransferReport } from "../transfer/transfer-report.ts";
 import { localEntry, remoteText } from "../values.ts";
 import path from "node:path";
@@ -21,7 +22,8 @@ import path from "node:path";
 export const get = defineCommand({
   name: "get",
   summary: "download files or folders",
-  details: "Files of the same size and date are skipped, so a download that was interrupted can go on.",
+  details:
+    'Files of the same size and date are skipped, so an interrupted download can resume. "/" contains only your own files; team folders and other shares are in "/Shared with me".',
   arguments: {
     remote: { value: remoteText, isRepeated: true, help: "files or folders; FOLDER/. means what is in the folder" },
     local: {
@@ -47,6 +49,8 @@ export const get = defineCommand({
     // "/folder/." means the content of the folder.
     const remotes = sources.map((source) => remotePath(source.replace(/\/\.$/, "/")));
     const session = await openSession();
+    if (zip || (recursive && local !== "-"))
+      await reportSkippedShares(session, { remotes, isStdoutTaken: local === "-" }, context);
     if (zip) return downloadZip(session, { remotes, local }, context);
     if (local === "-") return streamAll(session, remotes, context);
     const info = await stat(local).catch(() => undefined);

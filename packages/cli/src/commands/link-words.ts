@@ -11,6 +11,7 @@ const stateWords: ReadonlyMap<LinkState, readonly [string, string]> = new Map([
   [LinkState.USED_UP, ["usedUp", "used up"]],
   [LinkState.IN_TRASH, ["inTrash", "in the trash"]],
   [LinkState.OWNER_DISABLED, ["ownerDisabled", "owner disabled"]],
+  [LinkState.SUSPENDED, ["suspended", "suspended; see holdfast suspended ls"]],
   [LinkState.FORBIDDEN, ["forbidden", "links are off"]],
   [LinkState.NEEDS_PASSWORD, ["needsPassword", "needs a password"]],
   [LinkState.NEEDS_EXPIRY, ["needsExpiry", "needs an earlier end"]],

@@ -1,5 +1,5 @@
 import { existsSync, statSync } from "node:fs";
-import { HoldfastError } from "@holdfast/base";
+import { describeSuspension, HoldfastError, type SuspensionReason } from "@holdfast/base";
 import { defineCommand } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
 import { formatTime } from "../output.ts";
@@ -18,6 +18,7 @@ interface Knowledge {
   readonly lastIndex: number;
   readonly unappliedCount: number;
   readonly logDamage: string;
+  readonly suspension?: SuspensionReason;
 }
 
 export const masterRecover = defineCommand({
@@ -62,6 +63,8 @@ export const masterRecover = defineCommand({
     output.document({ ...recovered, isRecovered: true });
     const others = known.otherIds.length === 0 ? "" : "; the others join it with empty folders";
     output.line(`master-${known.id} can lead alone now. Start the cluster as before${others}.`);
+    const advice = recovered.suspension && describeSuspension(recovered.suspension);
+    if (advice !== undefined) output.line(`${advice.title}. ${advice.cause} ${advice.action}`);
   },
 });
 
@@ -84,7 +87,8 @@ function describe({
       ? ["It knows of no other master. Go on unless there is one, or a backup that is newer."]
       : [
           `Whatever only ${others} knew is lost, even if their folders turn up again:`,
-          "later uploads, renames, deletions, new passwords and ended sessions.",
+          "later uploads, renames, deletions, new passwords and revoked shares.",
+          "If a revocation may be lost, links, app passwords and S3 keys are suspended until their owners confirm them.",
           "Go on only if they are lost permanently. Of several survivors, recover the one with the highest term, then entry.",
         ]),
   ];

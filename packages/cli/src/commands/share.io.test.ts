@@ -66,6 +66,12 @@ test("line 9: shares are made and listed with where they come from; an unknown n
   });
 });
 
+test("a download of / names the shares that it skips, and how to download them", async () => {
+  const { notes } = await run("bob", "get", "-r", "/", path.join(directory, "all"));
+  expect(notes).toContain(`skipped: ${shared}/Trips (shared with you)`);
+  expect(notes.join()).toContain(`holdfast get -r "${shared}"`);
+});
+
 test("line 7: what is received has a path, and a viewer is denied every change", async () => {
   expect(await lines("bob", "ls", "/")).toEqual(["Shared with me/"]);
   expect(await lines("bob", "ls", "-R", "/")).toEqual([]);

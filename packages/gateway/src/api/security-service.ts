@@ -1,6 +1,10 @@
+import { HoldfastError } from "@holdfast/base";
 import type { SecurityService } from "@holdfast/proto/drive/v1/drive";
 import type { Handlers } from "./call.ts";
 import { callbackAddress, singleSignOnOf } from "./sign-in-provider.ts";
+
+/** See `holdfast.master.v1.ConfirmSuspended`. */
+const confirmedAtOnceMax = 200;
 
 /** How people protect their own account. */
 export const securityHandlers: Handlers<typeof SecurityService> = {
@@ -41,6 +45,25 @@ export const securityHandlers: Handlers<typeof SecurityService> = {
   endAppPassword: {
     requires: "person",
     handle: ({ appPasswordId }, { gateway, caller, scope }) => gateway.appPasswords.end(caller, appPasswordId, scope),
+  },
+  listSuspended: { requires: "person", handle: (_request, { query }) => query("listSuspended", {}) },
+  confirmSuspended: {
+    requires: "confirmedPerson",
+    async handle(request, { requester, scope, query }) {
+      const { credentials } = await query("listSuspended", {});
+      const suspendedIds = new Set(credentials.map(({ credentialId }) => credentialId));
+      const ids = [...(request.all ? suspendedIds : new Set(request.credentialIds))];
+      if (ids.some((id) => !suspendedIds.has(id)))
+        throw new HoldfastError(
+          "notFound",
+          "You have no such suspended link, app password or S3 key. Nothing was changed.",
+        );
+      for (let at = 0; at < ids.length; at += confirmedAtOnceMax) {
+        const step = requester.with({ requestId: `${scope.requestId}:${at}` });
+        await step.execute("confirmSuspended", { credentialIds: ids.slice(at, at + confirmedAtOnceMax) });
+      }
+      return { count: ids.length };
+    },
   },
 
   getAuthenticator: {

@@ -125,6 +125,7 @@ export function notificationMessage(
   const sentenceOf = ({ who, text }: Notification) =>
     `${who} ${text}`.replaceAll(/[\p{Cc}\p{Zl}\p{Zp}\u202a-\u202e\u2066-\u2069]+/gu, " ");
   const parts = notifications.slice(0, listedMax).map((one) => {
+    if (one.kind === "accessSuspended") return `${sentenceOf(one)}:\n${pageUrl}/security`;
     const preview = one.folderId === one.entryId ? "" : `?preview=${one.entryId}`;
     return `${sentenceOf(one)}:\n${pageUrl}/f/${one.folderId}${preview}`;
   });

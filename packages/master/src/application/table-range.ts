@@ -26,6 +26,14 @@ export async function* tableRange<K extends readonly unknown[], V>(
   }
 }
 
+/** The encoded rows whose keys begin with a prefix, in key order. */
+export function rowsWithPrefix(
+  store: Pick<KeyValueStore, "range">,
+  prefix: Uint8Array,
+): ReturnType<KeyValueStore["range"]> {
+  return store.range({ start: prefix, end: afterPrefix(prefix) });
+}
+
 /** The first key after all keys with this prefix. Table tags are below 0xff, so there always is one. */
 function afterPrefix(prefix: Uint8Array): Uint8Array {
   const end = new Uint8Array(prefix);

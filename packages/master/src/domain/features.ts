@@ -3,6 +3,7 @@ import { appPasswordsFeature } from "./accounts/app-passwords/feature.ts";
 import { groupsFeature } from "./accounts/groups/feature.ts";
 import { outboxFeature } from "./accounts/outbox/feature.ts";
 import { signInFeature } from "./accounts/sign-in/feature.ts";
+import { suspensionFeature } from "./accounts/suspension/feature.ts";
 import { teamsFeature } from "./accounts/teams/feature.ts";
 import { usersFeature } from "./accounts/users/feature.ts";
 import { chunksFeature } from "./cluster/chunks/feature.ts";
@@ -61,6 +62,7 @@ import {
 } from "./kernel/feature.ts";
 import { queryError, refusalFor, unchanged, type Refused } from "./kernel/refusals.ts";
 import { grant } from "./kernel/resources.ts";
+import { journalling, recordedRowsFeature } from "./recorded-rows.ts";
 import type { TableReader, Tables } from "./store/tables.ts";
 
 /** Every feature of the master. A new one is a folder with a `feature.ts`, and a line here. */
@@ -96,6 +98,8 @@ const declarations = complete([
   ...signInFeature,
   ...appPasswordsFeature,
   ...outboxFeature,
+  ...suspensionFeature,
+  ...recordedRowsFeature,
 ]);
 
 function rulesByKind<R extends keyof RulesByRole>(role: R): ReadonlyMap<string, RulesByRole[R]> {
@@ -230,6 +234,6 @@ export function evolve(tables: Tables, event: DomainEvent, context: EvolveContex
   notifyOfEvent(tables, event, context);
   scheduleLinkReview(tables, event);
   scheduleCarriedReview(tables, event);
-  rules.evolve(tables, event, context);
+  rules.evolve(journalling(tables, context), event, context);
   if (rules.journal !== "none") journalChange(tables, rules.journal(event, tables), context);
 }

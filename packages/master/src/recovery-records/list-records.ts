@@ -1,7 +1,8 @@
 import { create } from "@bufbuild/protobuf";
-import { must } from "@holdfast/base";
+import { must, toHex } from "@holdfast/base";
 import {
   LabelledChunkSchema,
+  LabelledRowSchema,
   LabelSchema,
   ListingEndSchema,
   type Label,
@@ -9,24 +10,28 @@ import {
 } from "@holdfast/proto/machines/v1/machines";
 import type { KeyValueSnapshot } from "@holdfast/runtime";
 import { readProgress } from "../application/fold-entry.ts";
-import { tableRange, type TableRange } from "../application/table-range.ts";
+import { rowsWithPrefix, tableRange, type TableRange } from "../application/table-range.ts";
 import { chunkTable } from "../domain/cluster/chunks/tables.ts";
 import { holdersOf } from "../domain/files/content/holders.ts";
 import { compactedTable } from "../domain/files/content/state.ts";
 import { changeJournalTable, journalRowsMax, lastChangeNumber } from "../domain/files/entries/change-journal.ts";
-import type { EntryRecord } from "../domain/files/entries/entry-record.ts";
+import type { EntryRecord, VersionRecord } from "../domain/files/entries/entry-record.ts";
 import { isGone } from "../domain/files/entries/lookup.ts";
 import { ownerOf } from "../domain/files/entries/new-owners.ts";
 import { entryKind, entryTable, versionTable } from "../domain/files/entries/state.ts";
 import { modificationTimeOf, readVersion, versionsOf, versionWithin } from "../domain/files/entries/versions.ts";
-import { featureLevels, hasLevel } from "../domain/kernel/feature-level.ts";
+import { encodeRecordedRow } from "../domain/files/versions/evolve.ts";
+import { featureLevels, hasLevel, readLevel } from "../domain/kernel/feature-level.ts";
 import { idFloorCounter, readCounter } from "../domain/kernel/state.ts";
 import { usersTable, type UserRecord } from "../domain/kernel/users.ts";
-import { readerOf, type TableReader } from "../domain/store/tables.ts";
+import { recordedPrefixes } from "../domain/recorded-rows.ts";
+import { parseTableKey, readerOf, type TableReader } from "../domain/store/tables.ts";
 import { FolderPaths, namesOf } from "./folder-paths.ts";
 
 /** After this many rows, the leader's other work gets a turn. */
 const stepRowsMax = 200;
+/** The same after this many bytes of large rows, such as the metadata of objects. */
+const stepBytesMax = 1 << 20;
 
 /** Up to where a machine's recovery records are current. Version 0 without a change number stands for no recovery records at all. */
 export interface RecoveryPosition {
@@ -69,12 +74,13 @@ export async function* listRecoveryRecords(
   pause: () => Promise<void>,
 ): AsyncGenerator<Label[]> {
   const group: Label[] = [];
-  let rowCount = 0;
+  let [rowCount, sizeBytes] = [0, 0];
   for await (const records of recordsAfter(snapshot, from))
     for (const record of records) {
       if (record !== undefined) group.push(record);
-      if (++rowCount < stepRowsMax) continue;
-      rowCount = 0;
+      sizeBytes += (record?.row?.value ?? record?.objectMetadata ?? record?.versionRow)?.length ?? 0;
+      if (++rowCount < stepRowsMax && sizeBytes < stepBytesMax) continue;
+      [rowCount, sizeBytes] = [0, 0];
       if (group.length > 0) yield group.splice(0);
       await pause();
     }
@@ -94,18 +100,35 @@ async function* recordsAfter(snapshot: Snapshot, from: RecoveryPosition): AsyncG
   if (!isFull && !hasChanges && from.versionId >= to.versionId) return;
   const builder = new RecoveryRecordBuilder(tables);
   const ids = { prefix: [from.versionId + 1], through: [Math.max(from.versionId + 1, to.versionId)] } as const;
-  if (isFull)
-    for await (const [[entryId], entry] of tableRange(snapshot, entryTable)) yield builder.record(entryId, entry);
-  else yield* newVersions(snapshot, builder, ids);
+  const hasRows = to.changeNumber !== undefined && hasLevel(tables, featureLevels.isolation);
+  if (isFull && hasRows)
+    for (const prefix of recordedPrefixes)
+      for await (const [key, value] of rowsWithPrefix(snapshot, prefix)) yield [builder.row(key, value)];
+  yield* isFull ? allEntries(snapshot, builder) : newVersions(snapshot, builder, ids);
   for await (const [[compactionId], { chunkId }] of tableRange(snapshot, compactedTable, ids))
     yield movesInto(tables, chunkId, compactionId);
-  if (hasChanges) yield* changesAfter(snapshot, builder, from.changeNumber ?? 0);
+  if (hasChanges) yield* changesAfter(snapshot, builder, from);
+  const rows = {
+    rowCount: builder.rowCount,
+    afterChangeNumber: isFull ? undefined : BigInt(from.changeNumber ?? 0),
+    throughChangeNumber: BigInt(to.changeNumber ?? 0),
+    atMs: BigInt(readProgress(tables).atMs),
+    featureLevel: readLevel(tables),
+  };
   const listingEnd = create(ListingEndSchema, {
     idFloor: BigInt(readCounter(tables, idFloorCounter)),
     throughVersionId: BigInt(to.versionId),
     completeThroughEntryId: BigInt(isFull ? readCounter(tables, "id:entry") : 0),
+    rows: hasRows ? rows : undefined,
   });
   yield [{ ...emptyRecord, listingEnd }];
+}
+
+async function* allEntries(snapshot: Snapshot, builder: RecoveryRecordBuilder): AsyncGenerator<RecordsOfRow> {
+  // Earlier releases would take the record of an older version for that of a file.
+  const withListedVersions = hasLevel(readerOf(snapshot), featureLevels.isolation);
+  for await (const [[entryId], entry] of tableRange(snapshot, entryTable))
+    yield builder.record(entryId, entry, { withListedVersions });
 }
 
 /** The records of the files whose current version is in a range. A version is within its entry or has a row of its own. */
@@ -126,14 +149,21 @@ async function* newVersions(
 async function* changesAfter(
   snapshot: Snapshot,
   builder: RecoveryRecordBuilder,
-  changeNumber: number,
+  { changeNumber = 0, versionId: knownVersionId }: RecoveryPosition,
 ): AsyncGenerator<RecordsOfRow> {
   const tables = readerOf(snapshot);
   const revision = BigInt(readProgress(tables).appliedIndex);
   const range = { prefix: [changeNumber + 1], through: [Number.MAX_SAFE_INTEGER] } as const;
   const seenIds = new Set<number>();
+  const seenKeys = new Set<string>();
   const deletions: Label[] = [];
-  for await (const [, { entryId, emptiedOwnerId, index }] of tableRange(snapshot, changeJournalTable, range)) {
+  for await (const [, { entryId, emptiedOwnerId, index, rowKey }] of tableRange(snapshot, changeJournalTable, range)) {
+    if (rowKey !== undefined && !seenKeys.has(toHex(rowKey))) {
+      seenKeys.add(toHex(rowKey));
+      yield rowKey[0] === versionTable.tag
+        ? builder.changedVersion(parseTableKey(versionTable, rowKey)[0], knownVersionId)
+        : [builder.row(rowKey, snapshot.get(rowKey))];
+    }
     if (emptiedOwnerId !== 0)
       deletions.push({
         ...emptyRecord,
@@ -171,6 +201,8 @@ function recordedChunk(tables: TableReader, chunkId: number): LabelledChunk {
 
 /** Makes the recovery records of entries. Remembers the latest folders, owner and pack, because neighbouring entries tend to share them. */
 class RecoveryRecordBuilder {
+  /** The number of records that `row` has made. */
+  rowCount = 0;
   readonly #tables: TableReader;
   readonly #paths: FolderPaths;
   #lastOwner: { readonly ownerId: number; readonly row: UserRecord | undefined } | undefined;
@@ -186,14 +218,29 @@ class RecoveryRecordBuilder {
     return isGone(this.#tables, entry) || (entry.parentId !== 0 && this.#paths.of(entry.parentId).isDeleted);
   }
 
+  /** The record of a recorded row; without a value, of its deletion. */
+  row(key: Uint8Array, value: Uint8Array | undefined): Label {
+    this.rowCount++;
+    return { ...emptyRecord, row: create(LabelledRowSchema, { key, value }) };
+  }
+
+  /** The record of a listed version whose row has changed. `newVersions` covers a current one above `knownVersionId`. */
+  *changedVersion(versionId: number, knownVersionId: number): Generator<Label | undefined> {
+    const version = readVersion(this.#tables, versionId);
+    const entry = version && this.#tables.get(entryTable, [version.entryId]);
+    if (version === undefined || entry === undefined || this.isDeleted(entry)) return;
+    if (entry.versionId !== versionId) yield yield* this.#olderVersion(versionId, version);
+    else if (versionId <= knownVersionId) yield* this.record(version.entryId, entry);
+  }
+
   /** Yields undefined for each row that it reads, and then the recovery record, unless the entry was deleted. */
-  *record(entryId: number, entry: EntryRecord): Generator<Label | undefined> {
+  *record(entryId: number, entry: EntryRecord, { withListedVersions = false } = {}): Generator<Label | undefined> {
     const tables = this.#tables;
     if (this.isDeleted(entry)) return yield undefined;
     const ownerId = ownerOf(tables, entry);
     if (this.#lastOwner?.ownerId !== ownerId) this.#lastOwner = { ownerId, row: tables.get(usersTable, [ownerId]) };
     const owner = this.#lastOwner.row;
-    // Records know no delete markers, so a hidden file is in the trash to them.
+    // A restore that lacks the delete markers puts a hidden file into the trash.
     const isTrashed = entry.trashedAtMs > 0 || entry.hiddenKey !== undefined;
     const place = {
       ...emptyRecord,
@@ -201,6 +248,7 @@ class RecoveryRecordBuilder {
       revision: BigInt(entry.revision),
       parentId: BigInt(entry.trashedAtMs > 0 ? entry.originParentId : entry.parentId),
       name: entry.name,
+      spelling: entry.spelling,
       isTrashed,
       isHidden: entry.hiddenKey !== undefined || undefined,
       ownerId: BigInt(ownerId),
@@ -209,27 +257,44 @@ class RecoveryRecordBuilder {
       isOwnerDisabled: owner?.isDisabled ?? false,
       teamName: owner?.isTeam === true ? owner.name : undefined,
     };
-    if (entry.kind === entryKind.folder)
-      return yield { ...place, isFolder: true, modifiedAtMs: BigInt(entry.modifiedAtMs) };
+    if (entry.kind === entryKind.folder) {
+      const { isFromS3, isImplied, objectMetadata } = entry;
+      const modifiedAtMs = BigInt(entry.modifiedAtMs);
+      return yield { ...place, isFolder: true, modifiedAtMs, isFromS3, isImplied, objectMetadata };
+    }
     const olderVersionIds: bigint[] = [];
-    for (const { versionId } of entry.versionCount > 1 ? versionsOf(tables, entry) : []) {
-      if (versionId !== entry.versionId) olderVersionIds.push(BigInt(versionId));
-      yield undefined;
+    for (const older of entry.versionCount > 1 ? versionsOf(tables, entry) : []) {
+      const isOlder = older.versionId !== entry.versionId;
+      if (isOlder) olderVersionIds.push(BigInt(older.versionId));
+      const isWanted = isOlder && withListedVersions && older.listedAs !== undefined;
+      yield isWanted ? yield* this.#olderVersion(older.versionId, older) : undefined;
     }
     const version = must(versionWithin(entry) ?? readVersion(tables, entry.versionId), "a file has a version");
-    const chunks: LabelledChunk[] = [];
-    for (const chunkId of version.chunkIds) {
-      if (this.#lastChunk?.chunkId !== BigInt(chunkId)) this.#lastChunk = recordedChunk(tables, chunkId);
-      chunks.push(this.#lastChunk);
-      yield undefined;
-    }
     const above = this.#paths.of(entry.parentId);
     yield {
       ...place,
       folders: namesOf(above),
       isInTrash: isTrashed || above.isInTrash,
-      versionId: BigInt(entry.versionId),
       olderVersionIds,
+      ...(yield* this.#content(entry.versionId, version)),
+    };
+  }
+
+  *#olderVersion(versionId: number, version: VersionRecord): Generator<undefined, Label> {
+    const content = yield* this.#content(versionId, version);
+    return { ...emptyRecord, ...content, isOlderVersion: true, entryId: BigInt(version.entryId) };
+  }
+
+  *#content(versionId: number, version: VersionRecord): Generator<undefined, Partial<Label>> {
+    const chunks: LabelledChunk[] = [];
+    for (const chunkId of version.chunkIds) {
+      if (this.#lastChunk?.chunkId !== BigInt(chunkId)) this.#lastChunk = recordedChunk(this.#tables, chunkId);
+      chunks.push(this.#lastChunk);
+      yield undefined;
+    }
+    return {
+      versionId: BigInt(versionId),
+      versionRow: encodeRecordedRow(version),
       sizeBytes: BigInt(version.sizeBytes),
       sha256: version.sha256,
       inlineContent: version.inlineContent,

@@ -3,14 +3,18 @@ import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { Label, LabelledChunk } from "@holdfast/proto/machines/v1/machines";
 import { chunkTable, isHeld } from "../domain/cluster/chunks/tables.ts";
 import { childNamed } from "../domain/files/entries/children.ts";
+import { purgeEvents } from "../domain/files/entries/decide-purge.ts";
 import { chooseName } from "../domain/files/entries/decide.ts";
+import { folderDepthMax } from "../domain/files/entries/depth.ts";
 import { keepBothName } from "../domain/files/entries/keep-both.ts";
+import { ownerOf, resolveOwnerId } from "../domain/files/entries/new-owners.ts";
 import { entryKind, entryTable } from "../domain/files/entries/state.ts";
-import { nextFileIds, readVersion } from "../domain/files/entries/versions.ts";
+import { readVersion } from "../domain/files/entries/versions.ts";
+import { recordedFields } from "../domain/files/versions/evolve.ts";
 import type { DomainEvent } from "../domain/kernel/events.ts";
 import { teamIdNamed } from "../domain/kernel/groups.ts";
 import { nextIds } from "../domain/kernel/state.ts";
-import { teamOf, userByEmailTable, usersTable } from "../domain/kernel/users.ts";
+import { userByEmailTable, usersTable } from "../domain/kernel/users.ts";
 import type { TableReader } from "../domain/store/tables.ts";
 
 /** The account or the team folder in a recovery record. */
@@ -18,27 +22,21 @@ export interface RecordedOwner extends Pick<Label, "ownerEmail" | "isOwnerAdmin"
   readonly ownerId: number;
 }
 
-/** Batches of events. Each must be applied to the tables before the next is asked for. */
-export type Steps<T> = Generator<readonly DomainEvent[], T>;
+/** A batch of events, with the date that people are shown if that is not the time of the restore. */
+export type Step = readonly DomainEvent[] | { readonly events: readonly DomainEvent[]; readonly datedAtMs: number };
 
-/**
- * Yields the events that put a recorded file into its owner's folder "Recovered", whatever the quota. Yields nothing if its
- * chunks are being deleted or have other bytes.
- */
-export function* planRecovered(
-  tables: TableReader,
-  record: Label,
-  { folders, owner }: { readonly folders: readonly string[]; readonly owner: RecordedOwner },
-): Steps<void> {
-  if (!areChunksUsable(tables, record)) return;
-  const { ownerId, rootEntryId } = yield* planOwner(tables, owner);
-  const parentId = yield* planRecoveredFolder(tables, { ownerId, rootEntryId, folders });
-  const { entryId, versionId } = nextFileIds(tables);
-  const name = freeName(tables, { parentId, entryId, name: record.name, isFolder: false });
-  yield [
-    { kind: "fileCreated", entryId, parentId, name, ownerId },
-    ...contentEvents(tables, record, { entryId, versionId }),
-  ];
+/** Each step must be applied to the tables before the next is asked for. */
+export type Steps<T> = Generator<Step, T>;
+
+/** The same for steps that need to read ranges of rows. */
+export type AsyncSteps = AsyncGenerator<Step, void>;
+
+/** The id of a recorded owner, or of their heir. Undefined if the tables have neither. */
+export function findOwnerId(tables: TableReader, owner: RecordedOwner): number | undefined {
+  const { ownerId } = resolveOwnerId(tables, owner.ownerId);
+  if (tables.get(usersTable, [ownerId]) !== undefined) return ownerId;
+  if (owner.teamName === undefined) return tables.get(userByEmailTable, [owner.ownerEmail])?.userId;
+  return undefined;
 }
 
 /** Yields the events that make a recorded owner, if the backup lacks it. Returns its ids. */
@@ -46,46 +44,45 @@ export function* planOwner(
   tables: TableReader,
   owner: RecordedOwner,
 ): Steps<{ readonly ownerId: number; readonly rootEntryId: number }> {
-  const { teamName } = owner;
-  const ownerId = yield* teamName === undefined
-    ? planAccount(tables, owner)
-    : planTeam(tables, owner.ownerId, teamName);
+  const ownerId = findOwnerId(tables, owner) ?? (yield* createOwner(tables, owner));
   return { ownerId, rootEntryId: must(tables.get(usersTable, [ownerId]), "the owner exists by now").rootEntryId };
 }
 
-function* planAccount(tables: TableReader, owner: RecordedOwner): Steps<number> {
-  const { ownerEmail: email, isOwnerAdmin: isAdmin } = owner;
-  const present = tables.get(userByEmailTable, [email]);
-  if (present !== undefined) return present.userId;
-  const [userId = 1] = nextIds(tables, "user");
+/**
+ * Only records without rows need this. They hold no passwords and no shares, so an account gets no password, and a team
+ * folder has no members until an administrator appoints a manager.
+ */
+function* createOwner(tables: TableReader, owner: RecordedOwner): Steps<number> {
+  const { ownerEmail: email, isOwnerAdmin: isAdmin, teamName } = owner;
+  const userId = owner.ownerId || (nextIds(tables, "user")[0] ?? 1);
   const [rootEntryId = 1] = nextIds(tables, "entry");
+  if (teamName !== undefined) {
+    const isTaken = (name: string): boolean => teamIdNamed(tables, name) !== undefined;
+    const name = (isTaken(teamName) ? keepBothName(teamName, { isFolder: true, isTaken }) : teamName) ?? String(userId);
+    yield [{ kind: "teamFolderCreated", teamId: userId, rootEntryId, name, quotaBytes: 0 }];
+    return userId;
+  }
   yield [{ kind: "userCreated", userId, email, passwordHash: "", isAdmin, rootEntryId, phone: "", channels: [] }];
   if (owner.isOwnerDisabled) yield [{ kind: "userDisabled", userId }];
   return userId;
 }
 
-/** A new one has no members until an administrator appoints a manager. Another team with its name gets none of its files. */
-function* planTeam(tables: TableReader, recordedId: number, recordedName: string): Steps<number> {
-  if (teamOf(tables, recordedId) !== undefined) return recordedId;
-  const isTaken = (name: string): boolean => {
-    const rootId = teamOf(tables, teamIdNamed(tables, name) ?? 0)?.rootEntryId ?? 0;
-    return tables.get(entryTable, [rootId])?.shareCount !== undefined;
-  };
-  const numbered = isTaken(recordedName) ? keepBothName(recordedName, { isFolder: true, isTaken }) : undefined;
-  const name = numbered ?? recordedName;
-  const presentId = teamIdNamed(tables, name);
-  if (presentId !== undefined) return presentId;
-  const [teamId = 1] = nextIds(tables, "user");
-  const [rootEntryId = 1] = nextIds(tables, "entry");
-  yield [{ kind: "teamFolderCreated", teamId, rootEntryId, name, quotaBytes: 0 }];
-  return teamId;
-}
-
-/** The events that give a file of the backup the newer content of its recovery record. The former content becomes an older version. */
-export function planReplaced(tables: TableReader, record: Label): readonly DomainEvent[] {
-  if (!areChunksUsable(tables, record)) return [];
-  const [versionId = 0] = nextIds(tables, "version");
-  return contentEvents(tables, record, { entryId: Number(record.entryId), versionId });
+/**
+ * Runs steps that need a name only briefly, and leave nothing behind in the folder that they are given. That is the wanted
+ * folder, or a temporary one in it if the name is taken there.
+ */
+export function* withFreeName(
+  tables: TableReader,
+  { parentId, name }: { readonly parentId: number; readonly name: string },
+  steps: (parentId: number) => Steps<void>,
+): Steps<void> {
+  if (childNamed(tables, parentId, name) === undefined) return yield* steps(parentId);
+  const [entryId = 1] = nextIds(tables, "entry");
+  const ownerId = ownerOf(tables, must(tables.get(entryTable, [parentId]), "the folder exists"));
+  const folderName = freeName(tables, { parentId, entryId, name: "Restoring", isFolder: true });
+  yield [{ kind: "folderCreated", entryId, parentId, name: folderName, ownerId, modifiedAtMs: 0 }];
+  yield* steps(entryId);
+  yield purgeEvents(tables, entryId, must(tables.get(entryTable, [entryId]), "the folder was just created"));
 }
 
 /** Yields the events that make a path below an account's folder "Recovered". Returns the id of its last folder. */
@@ -94,8 +91,9 @@ export function* planRecoveredFolder(
   path: { readonly ownerId: number; readonly rootEntryId: number; readonly folders: readonly string[] },
 ): Steps<number> {
   const { ownerId, folders } = path;
+  const names = folders[0] === "Recovered" ? folders : ["Recovered", ...folders];
   let parentId = path.rootEntryId;
-  for (const wanted of folders[0] === "Recovered" ? folders : ["Recovered", ...folders]) {
+  for (const wanted of names.slice(0, folderDepthMax)) {
     const isTaken = (name: string): boolean => childNamed(tables, parentId, name)?.entry.kind === entryKind.file;
     const name = isTaken(wanted) ? keepBothName(wanted, { isFolder: true, isTaken }) : wanted;
     if (name === undefined) break;
@@ -116,14 +114,16 @@ export function freeName(
   return name.ok ? name.value : String(wanted.entryId);
 }
 
-function areChunksUsable(tables: TableReader, { chunks }: Label): boolean {
+/** False if one of the chunks is being deleted, or has other bytes. */
+export function areChunksUsable(tables: TableReader, { chunks }: Label): boolean {
   return chunks.every(({ chunkId, sha256 }) => {
     const known = tables.get(chunkTable, [Number(chunkId)]);
     return known === undefined || (isHeld(known) && equalBytes(known.sha256, sha256));
   });
 }
 
-function contentEvents(
+/** The events that add a recorded version to a file. */
+export function contentEvents(
   tables: TableReader,
   record: Label,
   { entryId, versionId }: { readonly entryId: number; readonly versionId: number },
@@ -132,9 +132,13 @@ function contentEvents(
   // A chunk that an upload only shares with a version does not show that the upload was finished.
   const rows = chunkIds.map((chunkId) => tables.get(chunkTable, [chunkId]));
   const uploadIds = new Set(rows.flatMap((row) => (row?.holderVersionId === 0 && row.holderUploadId) || []));
+  const { versionRow: recordedRow } = record;
+  const recorded =
+    recordedRow.length === 0 ? undefined : { ...recordedFields(recordedRow), recordedRow, skipsRecent: true };
   return [
     ...record.chunks.map(placedEvent),
     {
+      ...recorded,
       kind: "versionCommitted",
       entryId,
       versionId,
@@ -142,7 +146,7 @@ function contentEvents(
       sha256: record.sha256,
       chunkIds,
       inlineContent: record.inlineContent,
-      modifiedAtMs: Number(record.modifiedAtMs),
+      modifiedAtMs: recorded?.modifiedAtMs ?? Number(record.modifiedAtMs),
       crc32: record.crc32,
       offsetBytes: record.offsetBytes,
     },

@@ -62,11 +62,11 @@ const record = (entryId: bigint, versionId: bigint, name: string, more = {}) =>
     ...more,
   });
 
-it("brings back, with its folders, what is newer than the backup and not in the trash", async () => {
+it("brings back what is newer than the backup in its own folder, or in the trash", async () => {
   const { userId, rootId, run, file, records } = await backedUp();
   await file(await run(createFolder(userId, await run(createFolder(userId, rootId, "a")), "b")), "new");
   await run({ kind: "trashEntry", userId, entryId: await file(rootId, "trashed"), onlyIfEmpty: false });
-  expect(await (await backedUp()).recover(await records())).toEqual(["old=7", "Recovered/a/b/new=7"]);
+  expect(await (await backedUp()).recover(await records())).toEqual(["old=7", "a/b/new=7", "trashed=7"]);
 });
 
 it("gives a folder that it changes a tag that the lost masters never gave", async () => {

@@ -1,13 +1,18 @@
+import { equalBytes, type SuspensionReason } from "@holdfast/base";
 import type { Label } from "@holdfast/proto/machines/v1/machines";
 import { readProgress } from "../application/fold-entry.ts";
+import type { VersionRecord } from "../domain/files/entries/entry-record.ts";
 import { entryTable } from "../domain/files/entries/state.ts";
-import { versionsOf } from "../domain/files/entries/versions.ts";
+import { readVersion, versionsOf } from "../domain/files/entries/versions.ts";
+import { recordedFields } from "../domain/files/versions/evolve.ts";
 import { idFloorCounter, readCounter } from "../domain/kernel/state.ts";
 import type { TableReader } from "../domain/store/tables.ts";
 import type { RecordedOwner } from "./plan.ts";
+import { RecordedState } from "./recorded-state.ts";
 
 /** Where an entry was according to its last recovery record. */
-export interface Place extends RecordedOwner {
+export interface Place
+  extends RecordedOwner, Pick<Label, "isFolder" | "spelling" | "isFromS3" | "isImplied" | "objectMetadata"> {
   /** With `isTrashed`, the former folder. 0 for a root folder. */
   readonly parentId: number;
   readonly name: string;
@@ -27,7 +32,7 @@ export interface Location {
 }
 
 /**
- * What a file of recovery records says about the time after a backup. Give it all recovery records in order with `add` before anything is asked
+ * What a file of recovery records says about the time after a backup. Give it all recovery records with `read` before anything is asked
  * or the tables change. It holds all folders and the files that changed, but of other files only one bit.
  */
 export class RecoveryTree {
@@ -35,8 +40,12 @@ export class RecoveryTree {
   damagedCount = 0;
   /** By version, the last compaction since the backup. */
   readonly compactions = new Map<bigint, Label>();
-  /** For files with newer content than in the backup: the position of their last recovery record in the file, from 0. */
-  readonly newestRecordPositions = new Map<bigint, number>();
+  /** For files that differ from the backup: the position of the last recovery record of the file or its versions, from 0. */
+  readonly lastRecordPositions = new Map<bigint, number>();
+  /** The recorded rows; undefined unless they are at least as new as the backup's. */
+  rows: RecordedState | undefined;
+  /** Why revocations may be missing; undefined if the records show no reason. */
+  flaw: SuspensionReason | undefined;
   /** Entries of the backup that have a recovery record from after it. */
   readonly changedIds = new Set<number>();
   readonly deletedIds = new Set<number>();
@@ -50,6 +59,7 @@ export class RecoveryTree {
   readonly #places = new Map<number, Place>();
   readonly #recordedIds = new IdSet();
   readonly #deletedVersionIds = new Set<number>();
+  readonly #revertedVersionIds = new Set<number>();
   #completeThroughEntryId = 0;
   #isSameLog = false;
   #recordCount = 0;
@@ -62,10 +72,43 @@ export class RecoveryTree {
     this.#backupEntryId = readCounter(backup, "id:entry");
   }
 
-  /** Takes the next recovery record; undefined stands for a damaged record. */
-  add(record: Label | undefined): void {
+  /** Reads all recovery records; undefined stands for a damaged one. Errors: those of `RecordedState.add`. */
+  async read(records: AsyncIterable<Label | undefined>): Promise<void> {
+    const rows = new RecordedState();
+    for await (const record of records) {
+      rows.add(record);
+      this.#add(record);
+    }
+    this.rows = rows.continues(this.#backup) ? rows : undefined;
+    this.flaw = rows.flawFor(this.#backup);
+  }
+
+  /** Whether the last record of everything is its final state, and is no older than the backup. */
+  isComplete(): boolean {
+    return this.flaw === undefined;
+  }
+
+  /** Whether the records have anything that a restore may have to create. */
+  hasChanges(): boolean {
+    const hasNewFolders = this.folderIds({ onlyNew: true }).next().done !== true;
+    return hasNewFolders || this.compactions.size + this.lastRecordPositions.size + this.changedIds.size > 0;
+  }
+
+  /** Whether a record is of a version that was stored after the backup. */
+  isNewVersion({ versionId }: Label): boolean {
+    return versionId > this.#backupVersionId;
+  }
+
+  /** The ids of all recorded folders. With `onlyNew`, of those that were created after the backup. */
+  *folderIds({ onlyNew = false } = {}): Generator<number> {
+    for (const [entryId, { isFolder }] of this.#places)
+      if (isFolder && (!onlyNew || entryId > this.#backupEntryId)) yield entryId;
+  }
+
+  #add(record: Label | undefined): void {
     const position = this.#recordCount++;
     if (record === undefined) return void this.damagedCount++;
+    if (record.row !== undefined) return;
     const isNewer = record.revision > this.#backupIndex;
     if (record.listingEnd !== undefined) {
       const { idFloor, completeThroughEntryId, throughVersionId } = record.listingEnd;
@@ -79,16 +122,27 @@ export class RecoveryTree {
     } else if (record.isDeleted) {
       if (isNewer) this.deletedIds.add(Number(record.entryId));
     } else {
-      if (record.versionId > this.#backupVersionId) this.newestRecordPositions.set(record.entryId, position);
+      const isChanged = this.lastRecordPositions.has(record.entryId) || isNewer || this.#differsFromBackup(record);
+      if (!record.isFolder && isChanged) this.lastRecordPositions.set(record.entryId, position);
       // Recovery records of earlier releases know only the content and the path.
       if (record.revision > 0n) this.#addEntry(record, isNewer);
     }
   }
 
+  #differsFromBackup(record: Label): boolean {
+    if (this.isNewVersion(record)) return true;
+    const known = record.versionRow.length === 0 ? undefined : readVersion(this.#backup, Number(record.versionId));
+    if (known === undefined) return false;
+    const last = recordedFields(record.versionRow);
+    const [knownMetadata = noBytes, lastMetadata = noBytes] = [known.objectMetadata, last.objectMetadata];
+    return !hasSameLock(known, last) || !equalBytes(knownMetadata, lastMetadata);
+  }
+
   #addEntry(record: Label, isNewer: boolean): void {
     const entryId = Number(record.entryId);
     const known = entryId > this.#backupEntryId ? undefined : this.#backup.get(entryTable, [entryId]);
-    if (record.isFolder || (known !== undefined && isNewer)) this.#places.set(entryId, placeOf(record));
+    const isPlaced = record.isFolder || record.isHidden === true || this.#places.has(entryId);
+    if (isPlaced || (known !== undefined && isNewer)) this.#places.set(entryId, placeOf(record));
     if (known === undefined) return;
     this.#recordedIds.add(entryId);
     if (isNewer) this.changedIds.add(entryId);
@@ -96,6 +150,7 @@ export class RecoveryTree {
     for (const { versionId } of versionsOf(this.#backup, known))
       if (versionId < record.versionId && !record.olderVersionIds.includes(BigInt(versionId)))
         this.#deletedVersionIds.add(versionId);
+      else if (isNewer && versionId > record.versionId) this.#revertedVersionIds.add(versionId);
   }
 
   /**
@@ -104,6 +159,11 @@ export class RecoveryTree {
    */
   deletedVersionIds(): Iterable<number> {
     return this.#isSameLog ? this.#deletedVersionIds : [];
+  }
+
+  /** The same for versions that were deleted while they were current, so that an older one became current again. */
+  revertedVersionIds(): Iterable<number> {
+    return this.#isSameLog && this.isComplete() ? this.#revertedVersionIds : [];
   }
 
   /** Whether an entry of the backup is lacking in a full listing that is known to be whole, and so was deleted before it. */
@@ -118,7 +178,7 @@ export class RecoveryTree {
     return Math.max(this.#backupVersionId, isWhole ? this.#throughVersionId : 0);
   }
 
-  /** The place of a folder, or of an entry in `changedIds`. */
+  /** The place of a folder, a hidden file, or an entry in `changedIds`. */
   placeOf(entryId: number): Place | undefined {
     return this.#places.get(entryId);
   }
@@ -130,13 +190,14 @@ export class RecoveryTree {
     for (let [id, current]: [number, Place | undefined] = [entryId, place]; !passedIds.has(id);) {
       if (this.deletedIds.has(id)) return { state: "deleted", folders: [], owner: place };
       if (current === undefined) return undefined;
-      if (current.isTrashed) {
+      // A hidden file shares the fate of its bucket.
+      if (current.isTrashed && !current.isHidden) {
         // What was trashed and deleted within one log entry is in `deletedIds`.
-        const isEmptied = !current.isHidden && current.revision < (this.emptiedAt.get(current.ownerId) ?? 0);
+        const isEmptied = current.revision < (this.emptiedAt.get(current.ownerId) ?? 0);
         return { state: isEmptied ? "deleted" : "trashed", folders: [], owner: current };
       }
-      if (current.parentId === 0) return { state: "alive", folders, owner: current };
-      if (id !== entryId) folders.unshift(current.name);
+      if (current.parentId === 0) return { state: "alive", folders: folders.reverse(), owner: current };
+      if (id !== entryId) folders.push(current.name);
       passedIds.add(id);
       id = current.parentId;
       current = this.#places.get(id);
@@ -153,8 +214,24 @@ export class RecoveryTree {
   }
 }
 
+const noBytes = new Uint8Array(0);
+
+type Lock = Pick<VersionRecord, "listedAs" | "retentionMode" | "retainUntilMs" | "hasLegalHold">;
+
+/** Whether two rows of a version agree on its Object Lock, and on whether a bucket lists it. */
+export function hasSameLock(one: Lock, other: Lock): boolean {
+  return (["listedAs", "retentionMode", "retainUntilMs", "hasLegalHold"] as const).every(
+    (field) => one[field] === other[field],
+  );
+}
+
 function placeOf(record: Label): Place {
   return {
+    isFolder: record.isFolder,
+    spelling: record.spelling,
+    isFromS3: record.isFromS3,
+    isImplied: record.isImplied,
+    objectMetadata: record.objectMetadata,
     parentId: Number(record.parentId),
     name: record.name,
     isTrashed: record.isTrashed,

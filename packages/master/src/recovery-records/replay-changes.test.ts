@@ -1,89 +1,18 @@
 import { must } from "@holdfast/base";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
-import type { Label } from "@holdfast/proto/machines/v1/machines";
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { tableRange } from "../application/table-range.ts";
-import type { DomainEvent } from "../domain/kernel/events.ts";
 import { journalRowsMax } from "../domain/files/entries/change-journal.ts";
 import { decideContinuePurge } from "../domain/files/entries/decide-purge.ts";
 import type { ObjectLock } from "../domain/files/entries/entry-record.ts";
 import { lineageOf } from "../domain/files/entries/lookup.ts";
-import { entryKind, entryTable } from "../domain/files/entries/state.ts";
-import { versionsOf } from "../domain/files/entries/versions.ts";
+import { entryKind } from "../domain/files/entries/state.ts";
 import { counterTable } from "../domain/kernel/state.ts";
 import { trashSumsTable } from "../domain/files/usage/state.ts";
-import { applyWithoutLog, recoverFiles } from "../recovery/recover-files.ts";
+import { applyWithoutLog } from "../recovery/recover-files.ts";
 import { commitFile, DomainWorld, moveEntry } from "../testing/domain-world.ts";
+import { filesOf, History } from "../testing/recorded-history.ts";
 import { TestMaster } from "../testing/test-master.ts";
-import { listRecoveryRecords, positionAfter, type RecoveryPosition } from "./list-records.ts";
-
-const nothing: RecoveryPosition = { versionId: 0, changeNumber: undefined };
-
-/** A cluster, and a machine that follows its recovery records. */
-class History {
-  readonly world = new DomainWorld();
-  readonly account = this.world.user();
-  records: (Label | undefined)[] = [];
-  readonly #leader = new TestMaster();
-  readonly #batches: (readonly DomainEvent[])[] = [];
-  #position = nothing;
-  #contentCount = 0;
-
-  /** Stores a file whose one byte no other has. */
-  save(parentId: number, name: string) {
-    const inlineContent = Uint8Array.of(++this.#contentCount);
-    const { userId } = this.account;
-    return this.world.run(
-      commitFile({ userId, parentId, name, inlineContent, sizeBytes: 1, conflict: ConflictPolicy.REPLACE }),
-    );
-  }
-
-  async leader(): Promise<TestMaster> {
-    const events = this.world.history.splice(0);
-    this.#batches.push(events);
-    await applyWithoutLog({ store: this.#leader.store, machine: this.#leader.stateMachine }, events, 1);
-    return this.#leader;
-  }
-
-  async fetch({ isRewrite = false } = {}): Promise<void> {
-    const { store, tables } = await this.leader();
-    if (isRewrite) [this.records, this.#position] = [[], nothing];
-    for await (const group of listRecoveryRecords(store, this.#position, async () => undefined))
-      this.records.push(...group);
-    this.#position = positionAfter(tables, this.#position);
-  }
-
-  async backUp(): Promise<TestMaster> {
-    await this.leader();
-    const backup = new TestMaster();
-    for (const events of this.#batches)
-      await applyWithoutLog({ store: backup.store, machine: backup.stateMachine }, events, 1);
-    return backup;
-  }
-
-  async restore(backup: TestMaster): Promise<string[]> {
-    const { records } = this;
-    const read = async function* () {
-      yield* records;
-    };
-    await recoverFiles({ store: backup.store, machine: backup.stateMachine }, read, Date.UTC(2027, 0));
-    return (await filesOf(backup)).map(({ path, contents }) => `${path}=${contents.join()}`).toSorted();
-  }
-}
-
-async function filesOf({ store, tables }: TestMaster) {
-  const files = [];
-  for await (const [[entryId], entry] of tableRange(store, entryTable)) {
-    const lineage = lineageOf(tables, entryId).toReversed();
-    if (entry.kind !== entryKind.file || lineage.length === 0) continue;
-    const isInTrash = lineage[0]?.trashedAtMs !== 0;
-    const path = (isInTrash ? "trash:" : "") + lineage.map(({ name }) => name).join("/");
-    const contents = [...versionsOf(tables, entry)].map(({ inlineContent }) => inlineContent[0]);
-    files.push({ entryId, path, isInTrash, contents });
-  }
-  return files;
-}
+import { positionAfter } from "./list-records.ts";
 
 const actions = [
   ...["save", "save", "folder", "move", "move", "trash", "restore", "purge", "empty", "purgeVersion"],
@@ -126,9 +55,8 @@ it("after any history, a restore has every file where it was last, with or witho
       const backedUp = new Map((await filesOf(backup)).map(({ entryId, contents }) => [entryId, contents]));
       for (const step of after) await act(history, step);
       await history.fetch();
-      const expected = (await filesOf(await history.leader())).flatMap(({ entryId, path, isInTrash, contents }) => {
-        const known = backedUp.get(entryId);
-        if (known === undefined) return isInTrash ? [] : [`/Recovered${path}=${contents.at(-1)}`];
+      const expected = (await filesOf(await history.leader())).flatMap(({ entryId, path, contents }) => {
+        const known = backedUp.get(entryId) ?? [];
         return [`${path}=${contents.filter((one) => known.includes(one) || one === contents.at(-1)).join()}`];
       });
       // In the trash a name may have got a number, when its former folder has another entry of that name.
@@ -182,7 +110,7 @@ it("keeps a file that the new owner took out of a removed account's folder befor
   world.must(moveEntry({ userId: newOwner.userId, entryId, targetParentId: newOwner.rootId, targetName: "mine" }));
   world.must({ kind: "purgeEntry", userId: newOwner.userId, entryId: folderId });
   await history.fetch();
-  expect(await history.restore(backup)).toEqual(["/Recovered/mine=1"]);
+  expect(await history.restore(backup)).toEqual(["/mine=1"]);
 });
 
 it("asks for a full listing when the journal does not reach back to a machine's position", () => {
@@ -206,13 +134,10 @@ it("repeats transfers, and brings back the files of a team folder that the backu
   world.must({ kind: "offerTransfer", userId, entryId: logosId, receiverName: "Design", keptRole: 0 });
   history.save(logosId, "new");
   await history.fetch();
-  expect(await history.restore(backup)).toEqual([
-    "Design/Recovered/Logos/Drafts/old=7",
-    "Design/Recovered/Logos/new=1",
-  ]);
+  expect(await history.restore(backup)).toEqual(["Design/Logos/Drafts/old=7", "Design/Logos/new=1"]);
   const none = new TestMaster();
   await applyWithoutLog({ store: none.store, machine: none.stateMachine }, new DomainWorld().history, 1);
-  expect(await history.restore(none)).toEqual(["Design/Recovered/Logos/Drafts/old=7", "Design/Recovered/Logos/new=1"]);
+  expect(await history.restore(none)).toEqual(["Design/Logos/Drafts/old=7", "Design/Logos/new=1"]);
 });
 
 it("deletes no file for a delete marker, although its folder went and the trash was emptied", async () => {
@@ -220,13 +145,14 @@ it("deletes no file for a delete marker, although its folder went and the trash 
   const { world } = history;
   const { userId, rootId } = history.account;
   const bucket = "data";
+  world.atMs = Date.UTC(2026, 6);
   const put = (key: string, lock?: ObjectLock) => {
     const object = { bucket, key, etag: "e", metadata: new Uint8Array(0), lock };
     world.must(commitFile({ userId, object, inlineContent: Uint8Array.of(7), sizeBytes: 1 }));
   };
   world.must({ kind: "createBucket", userId, bucket, hasObjectLock: true });
-  put("a/locked", { retentionMode: "COMPLIANCE", retainUntilMs: Date.UTC(2030, 0) });
-  put("b/expired", { retentionMode: "COMPLIANCE", retainUntilMs: Date.UTC(2020, 0) });
+  put("a/locked", { retentionMode: "COMPLIANCE", retainUntilMs: Date.UTC(2027, 5) });
+  put("b/expired", { retentionMode: "COMPLIANCE", retainUntilMs: Date.UTC(2026, 7) });
   put("c/plain");
   await history.fetch();
   const backup = await history.backUp();
@@ -236,5 +162,5 @@ it("deletes no file for a delete marker, although its folder went and the trash 
   world.must({ kind: "trashEntry", userId, entryId: world.file(userId, rootId, "other"), onlyIfEmpty: false });
   world.must({ kind: "emptyTrash", userId });
   await history.fetch();
-  expect(await history.restore(backup)).toEqual(["/data/a/locked=7", "trash:expired=7", "trash:plain=7"]);
+  expect(await history.restore(backup)).toEqual(["/data/expired=7", "/data/locked=7", "/data/plain=7"]);
 });

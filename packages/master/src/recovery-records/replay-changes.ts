@@ -10,10 +10,11 @@ import { usersTable } from "../domain/kernel/users.ts";
 import { orderedPage } from "../domain/store/ordered-index.ts";
 import type { TableReader } from "../domain/store/tables.ts";
 import { idAtEnd } from "../domain/store/time-key.ts";
-import { freeName, planOwner, planRecoveredFolder, type Steps } from "./plan.ts";
+import { findOwnerId, freeName, planOwner, planRecoveredFolder, type Steps } from "./plan.ts";
 import type { Place, RecoveryTree } from "./recovery-tree.ts";
 
-interface Replay {
+/** What the steps of a restore work with. */
+export interface Replay {
   readonly tables: TableReader;
   readonly tree: RecoveryTree;
   readonly deletedIds: ReadonlySet<number>;
@@ -43,8 +44,9 @@ export function* replayMoves(
     const place = must(tree.placeOf(entryId), "a changed entry has a place");
     const [entry] = lineageOf(tables, entryId);
     if (entry === undefined || isRoot(entry) || deletedIds.has(entryId)) continue;
-    // To the records a file below a delete marker is in the trash, where it would expire.
-    if (place.isTrashed && (entry.hiddenKey !== undefined || isProtected(entry, nowMs))) continue;
+    // Without the recorded delete markers, a hidden file would stay in the trash and expire there.
+    if (tree.rows === undefined && place.isTrashed && (entry.hiddenKey !== undefined || isProtected(entry, nowMs)))
+      continue;
     if (entry.hiddenKey !== undefined || !isAt(entry, place)) moves.push({ entryId, place });
   }
   // A running copy relies on its source staying as it is.
@@ -64,7 +66,8 @@ export function* replayMoves(
 
 /**
  * The entries of a backup that were deleted permanently since, given those for which `RecoveryTree.isAbsent` holds. What
- * Object Lock protects stays, with the folders above it: a delete marker removes these, but not the file.
+ * Object Lock protects stays with the folders above it, unless the records are complete: its lock may have been lifted, or
+ * a delete marker may have removed the folders, and only complete records show that.
  */
 export function findDeleted(
   tables: TableReader,
@@ -80,7 +83,7 @@ export function findDeleted(
   return new Set(
     entryIds.filter((entryId) => {
       const [entry] = lineageOf(tables, entryId);
-      return entry !== undefined && !isRoot(entry) && !isProtected(entry, nowMs);
+      return entry !== undefined && !isRoot(entry) && (tree.isComplete() || !isProtected(entry, nowMs));
     }),
   );
 }
@@ -107,7 +110,24 @@ export function* replayDeletions(
     if (version === undefined || version.newerVersionId === 0) continue;
     if (lineageOf(tables, version.entryId).length > 0) yield [versionPurged({ ...version, versionId })];
   }
+  for (const versionId of tree.revertedVersionIds()) {
+    const version = readVersion(tables, versionId);
+    const [entry] = lineageOf(tables, version?.entryId ?? 0);
+    if (version !== undefined && (entry?.versionCount ?? 0) > 1) yield [versionPurged({ ...version, versionId })];
+  }
   return deletedCount;
+}
+
+/** Yields the events that create the folders which the backup lacks, with their own ids. It comes after `replayMoves`. */
+export function* replayNewFolders(replay: Replay): Steps<void> {
+  const { tables, tree } = replay;
+  for (const folderId of tree.folderIds({ onlyNew: true })) {
+    if (tables.get(entryTable, [folderId]) !== undefined) continue;
+    const location = tree.locate(folderId, must(tree.placeOf(folderId), "a recorded folder has a place"));
+    if (location === undefined || location.state === "deleted") continue;
+    const { ownerId } = yield* planOwner(tables, location.owner);
+    yield* provideFolder(replay, { folderId, ownerId });
+  }
 }
 
 /** What the backup has in a trash that was emptied later, and that was not taken out before. */
@@ -136,14 +156,14 @@ function* trash(tables: TableReader, entryId: number): Steps<void> {
   if (parentId !== 0) yield [{ kind: "entryTrashed", entryId, sourceParentId: parentId }];
 }
 
-/** Gives an entry that waits in the trash to the owner that it had in the end. The removal of an account is not repeated. */
+/** Gives an entry that waits in the trash to the owner that it had in the end. */
 function* transfer(tables: TableReader, tree: RecoveryTree, { entryId, place }: Move): Steps<void> {
   const entry = must(tables.get(entryTable, [entryId]), "a moved entry waits in the trash");
   const formerOwnerId = ownerOf(tables, entry);
   const recorded = tree.locate(entryId, place)?.owner ?? place;
   const formerRootId = tables.get(usersTable, [formerOwnerId])?.rootEntryId;
   if (formerRootId === undefined || recorded.ownerId === formerOwnerId) return;
-  // The root folder of a removed account has its heir as the owner.
+  // Without recorded rows, the removal of an account is not repeated. Its root folder has the heir as the owner.
   if (tree.placeOf(formerRootId)?.ownerId === recorded.ownerId) return;
   const { ownerId, rootEntryId } = yield* planOwner(tables, recorded);
   if (ownerId === formerOwnerId) return;
@@ -169,13 +189,16 @@ function* transfer(tables: TableReader, tree: RecoveryTree, { entryId, place }: 
 /** Takes an entry out of the trash to its place. If its folder can't be had, it goes to "Recovered", or stays in the trash. */
 function* putBack(replay: Replay, { entryId, place }: Move): Steps<void> {
   const { tables, tree } = replay;
+  // `replayMarkers` takes it from here.
+  if (place.isHidden && tree.rows !== undefined) return;
   const entry = must(tables.get(entryTable, [entryId]), "a moved entry waits in the trash");
   const ownerId = ownerOf(tables, entry);
-  let parentId = yield* provideFolder(replay, { folderId: place.parentId, ownerId, belowIds: [entryId] });
+  let parentId = yield* provideFolder(replay, { folderId: place.parentId, ownerId, childId: entryId });
   if (parentId === undefined) {
     if (place.isTrashed) return;
     const { rootEntryId } = must(tables.get(usersTable, [ownerId]), "an entry has an owner");
-    const folders = tree.locate(entryId, place)?.folders ?? [];
+    // A folder gets no path, because what is below it might then be nested too deeply.
+    const folders = (entry.kind === entryKind.file ? tree.locate(entryId, place)?.folders : undefined) ?? [];
     parentId = yield* planRecoveredFolder(tables, { ownerId, rootEntryId, folders });
   }
   const targetName = freeName(tables, {
@@ -188,32 +211,55 @@ function* putBack(replay: Replay, { entryId, place }: Move): Steps<void> {
   yield place.isTrashed ? [restored, { kind: "entryTrashed", entryId, sourceParentId: parentId }] : [restored];
 }
 
+interface WantedFolder {
+  readonly folderId: number;
+  readonly ownerId: number;
+  /** The entry that is to go into it, if that exists already. */
+  readonly childId?: number;
+}
+
 /**
- * Returns the id of a folder, which is made from its recovery record if the backup lacks it. Undefined if it was deleted, has no recovery record,
- * is another account's (as after the removal of an account), or lies in one of `belowIds`, which are to go into it.
+ * Returns the id of a folder, which is created from the recovery records if the backup lacks it. Undefined if it was
+ * deleted, has no recovery record, is another account's, or lies in `childId`.
  */
-function* provideFolder(
-  replay: Replay,
-  wanted: { readonly folderId: number; readonly ownerId: number; readonly belowIds: readonly number[] },
-): Steps<number | undefined> {
-  const { tables, tree, deletedIds } = replay;
-  const { folderId, ownerId, belowIds } = wanted;
-  if (tables.get(entryTable, [folderId]) !== undefined) {
-    const lineage = lineageOf(tables, folderId);
-    const top = lineage.at(-1);
-    const isUsable = top !== undefined && ownerOf(tables, top) === ownerId && !deletedIds.has(top.entryId);
-    return isUsable && !lineage.some(({ entryId }) => belowIds.includes(entryId)) ? folderId : undefined;
+export function* provideFolder(replay: Replay, wanted: WantedFolder): Steps<number | undefined> {
+  const { tables } = replay;
+  const { ownerId } = wanted;
+  const { missing, aboveId } = findMissingFolders(replay, wanted);
+  let parentId = aboveId;
+  for (const { entryId, place } of missing.toReversed()) {
+    if (place.isTrashed) parentId ??= tables.get(usersTable, [ownerId])?.rootEntryId;
+    if (parentId === undefined) continue;
+    const name = freeName(tables, { parentId, entryId, name: place.name, isFolder: true });
+    const { modifiedAtMs, isFromS3 } = place;
+    const spelling = name === place.name ? place.spelling : undefined;
+    yield [{ kind: "folderCreated", entryId, parentId, name, ownerId, modifiedAtMs, isFromS3, spelling }];
+    if (place.isTrashed) yield* trash(tables, entryId);
+    parentId = entryId;
   }
-  const place = tree.placeOf(folderId);
-  if (place === undefined || belowIds.includes(folderId) || tree.locate(folderId, place)?.state === "deleted")
-    return undefined;
-  const above = { folderId: place.parentId, ownerId, belowIds: [...belowIds, folderId] };
-  const parentId =
-    (yield* provideFolder(replay, above)) ??
-    (place.isTrashed ? tables.get(usersTable, [ownerId])?.rootEntryId : undefined);
-  if (parentId === undefined) return undefined;
-  const name = freeName(tables, { parentId, entryId: folderId, name: place.name, isFolder: true });
-  yield [{ kind: "folderCreated", entryId: folderId, parentId, name, ownerId, modifiedAtMs: place.modifiedAtMs }];
-  if (place.isTrashed) yield* trash(tables, folderId);
-  return folderId;
+  return parentId;
+}
+
+/** The folders to create, innermost first, and the usable folder above them if there is one. */
+function findMissingFolders(
+  { tables, tree, deletedIds }: Replay,
+  { folderId, ownerId, childId }: WantedFolder,
+): { readonly missing: readonly Move[]; readonly aboveId: number | undefined } {
+  const missing = new Map<number, Move>();
+  const ending = (aboveId?: number) => ({ missing: [...missing.values()], aboveId });
+  let id = folderId;
+  // One look at the location covers the folders up to the next one in the trash.
+  for (let needsLook = true; tables.get(entryTable, [id]) === undefined;) {
+    const place = tree.placeOf(id);
+    if (place === undefined || missing.has(id)) return ending();
+    const location = needsLook ? tree.locate(id, place) : undefined;
+    if (location?.state === "deleted" || (location && findOwnerId(tables, location.owner) !== ownerId)) return ending();
+    if (place.parentId === 0 && !place.isTrashed) return ending(tables.get(usersTable, [ownerId])?.rootEntryId);
+    missing.set(id, { entryId: id, place });
+    [id, needsLook] = [place.parentId, place.isTrashed];
+  }
+  const lineage = lineageOf(tables, id);
+  const top = lineage.at(-1);
+  const isUsable = top !== undefined && ownerOf(tables, top) === ownerId && !deletedIds.has(top.entryId);
+  return ending(isUsable && !lineage.some(({ entryId }) => entryId === childId) ? id : undefined);
 }

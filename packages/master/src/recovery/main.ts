@@ -1,4 +1,7 @@
-import { createReadStream } from "node:fs";
+import { createReadStream, existsSync, statSync } from "node:fs";
+import { readFile } from "node:fs/promises";
+import path from "node:path";
+import { parseObject } from "@holdfast/base";
 import { silentLogger } from "@holdfast/observability";
 import {
   answerParent,
@@ -30,9 +33,30 @@ async function* records(): AsyncGenerator<Uint8Array> {
   if (recordsFile !== undefined) yield* createReadStream(recordsFile, { highWaterMark: 4 << 20 });
 }
 
+/** The `position.json` in a folder of recovery records; empty if it is missing or damaged. */
+async function readPosition(
+  folder: string,
+): Promise<Partial<Record<"sizeBytes" | "idFloor" | "changeNumber", number>>> {
+  const file = path.join(folder, "position.json");
+  return (existsSync(file) ? parseObject(await readFile(file, "utf8")) : undefined) ?? {};
+}
+
+async function restore(): Promise<object> {
+  // A cut between two records shows in no other way.
+  const { sizeBytes = 0 } = recordsFile === undefined ? {} : await readPosition(path.dirname(recordsFile));
+  const areRecordsCut = recordsFile !== undefined && statSync(recordsFile).size < sizeBytes;
+  return restoreMaster(options, decryptBackup(file, keyFile), {
+    masterCount: Number(masterCount),
+    records,
+    areRecordsCut,
+  });
+}
+
+async function recover(): Promise<object> {
+  const { idFloor, changeNumber } = await readPosition(path.join(data, "..", "node-1", "labels"));
+  const recorded = idFloor === undefined || changeNumber === undefined ? undefined : { idFloor, changeNumber };
+  return recoverMaster(options, { isDryRun: action !== "recover", discardFrom, recorded });
+}
+
 makeFilesPrivate();
-await answerParent(
-  action === "restore"
-    ? restoreMaster(options, decryptBackup(file, keyFile), { masterCount: Number(masterCount), records })
-    : recoverMaster(options, { isDryRun: action !== "recover", discardFrom }),
-);
+await answerParent(action === "restore" ? restore() : recover());

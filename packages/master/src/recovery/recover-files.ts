@@ -1,3 +1,4 @@
+import type { SuspensionReason } from "@holdfast/base";
 import type { Label } from "@holdfast/proto/machines/v1/machines";
 import type { LogIndex, Term } from "@holdfast/raft";
 import type { KeyValueStore } from "@holdfast/runtime";
@@ -6,15 +7,20 @@ import type { ProjectionsStateMachine } from "../application/state-machine.ts";
 import { tableRange } from "../application/table-range.ts";
 import type { DomainEvent } from "../domain/kernel/events.ts";
 import { eventsToReach, newestFeatureLevel } from "../domain/kernel/feature-level.ts";
-import { lineageOf } from "../domain/files/entries/lookup.ts";
+import type { LogPosition } from "../domain/accounts/suspension/suspend.ts";
+import { listMachines, type MachineRow } from "../domain/cluster/machines/state.ts";
 import { entryTable } from "../domain/files/entries/state.ts";
 import { recoveryPosition } from "../domain/cluster/setup/recovery.ts";
 import { usageTable } from "../domain/kernel/state.ts";
-import { readerOf } from "../domain/store/tables.ts";
+import { readerOf, type TableReader } from "../domain/store/tables.ts";
 import { encodeBatch } from "../event-codec/event-codec.ts";
 import { RecoveryTree } from "../recovery-records/recovery-tree.ts";
-import { planMoved, planRecovered, planReplaced, type Steps } from "../recovery-records/plan.ts";
-import { findDeleted, replayDeletions, replayMoves } from "../recovery-records/replay-changes.ts";
+import { planMoved, type Step, type Steps } from "../recovery-records/plan.ts";
+import { positionOf } from "../recovery-records/recorded-state.ts";
+import { replayAccounts, replaySharing } from "../recovery-records/replay-access.ts";
+import { replayBucketSettings, replayMarkers } from "../recovery-records/replay-buckets.ts";
+import { findDeleted, replayDeletions, replayMoves, replayNewFolders } from "../recovery-records/replay-changes.ts";
+import { replayFile, type RecordedFile } from "../recovery-records/replay-files.ts";
 
 interface State {
   readonly store: KeyValueStore;
@@ -32,6 +38,16 @@ export interface RecoveredFiles {
   readonly damagedCount: number;
   /** See `RecoveryTree.knownVersionId`. */
   readonly knownVersionId: number;
+}
+
+/** What a restore knows about access. */
+export interface RecoveredAccess {
+  /** Up to where changes of access are known. With `atMs`, from the recovery records; otherwise from the backup. */
+  readonly position: LogPosition & { readonly atMs?: number };
+  /** Why revocations may be missing; undefined if the records show no reason. */
+  readonly flaw: SuspensionReason | undefined;
+  /** The machines at that position. */
+  readonly machines: readonly MachineRow[];
 }
 
 /** Applies events to a state that has no log yet. */
@@ -55,26 +71,65 @@ export function applyWithoutLog(
 }
 
 /**
- * Repeats in the restored state what the recovery records know of the time after it: compactions, moves, new content
- * and deletions. The recovery records are read twice.
+ * Repeats in the restored state what the recovery records know of the time after it: changes of access, compactions, moves,
+ * new files and versions, locks, delete markers and deletions. The recovery records are read twice.
  */
 export async function recoverFiles(
   state: State,
   records: () => AsyncIterable<Label | undefined>,
   nowMs: number,
-): Promise<RecoveredFiles> {
-  const tables = readerOf(state.store);
+): Promise<RecoveredFiles & { readonly access: RecoveredAccess }> {
+  const { store } = state;
+  const tables = readerOf(store);
   const tree = new RecoveryTree(tables);
-  for await (const record of records()) tree.add(record);
+  await tree.read(records());
+  const { rows, flaw } = tree;
+  const access = {
+    position: rows?.position ?? positionOf(tables),
+    flaw,
+    machines: listMachines(rows?.tables ?? tables),
+  };
   const absentIds: number[] = [];
-  for await (const [[entryId]] of tableRange(state.store, entryTable))
-    if (tree.isAbsent(entryId)) absentIds.push(entryId);
-  const deletedIds = findDeleted(tables, tree, absentIds, nowMs);
+  for await (const [[entryId]] of tableRange(store, entryTable)) if (tree.isAbsent(entryId)) absentIds.push(entryId);
 
+  const { open, applyAll } = stepRunner(state, nowMs);
+  // New ids are drawn before their events are applied, so they have to be above the floor by then.
+  if (tree.hasChanges()) await open();
+  if (rows !== undefined) await applyAll(replayAccounts(store, rows));
+  const deletedIds = findDeleted(tables, tree, absentIds, nowMs);
+  const replay = { tables, tree, deletedIds };
+  await applyAll(replayCompactions(tables, tree));
+  const movedCount = await applyAll(replayMoves(tables, tree, deletedIds, nowMs));
+  await applyAll(replayNewFolders(replay));
+  if (rows !== undefined) await applyAll(replayBucketSettings(store, rows));
+  const countFiles = (): number => tables.get(usageTable, [0])?.fileCount ?? 0;
+  const fileCountBefore = countFiles();
+  let replacedCount = 0;
+  for await (const file of changedFiles(records(), tree)) if (await applyAll(replayFile(replay, file))) replacedCount++;
+  const fileCount = countFiles() - fileCountBefore;
+  const deletedCount = await applyAll(replayDeletions(tables, tree, deletedIds));
+  if (rows !== undefined) {
+    await applyAll(replayMarkers(tables, tree, rows));
+    await applyAll(replaySharing(store, rows));
+  }
+  const { damagedCount } = tree;
+  return {
+    fileCount,
+    replacedCount,
+    movedCount,
+    deletedCount,
+    damagedCount,
+    knownVersionId: tree.knownVersionId(),
+    access,
+  };
+}
+
+/** Applies steps. Before the first, `open` raises the feature level and makes ids skip ahead. */
+function stepRunner(state: State, nowMs: number) {
   const idFloor = recoveryPosition({ term: 0, index: state.machine.appliedIndex() }, nowMs).index;
   // The backup may be from before an upgrade, and the recovery records from after it.
   const opening: DomainEvent[] = [
-    ...eventsToReach(tables, newestFeatureLevel),
+    ...eventsToReach(readerOf(state.store), newestFeatureLevel),
     { kind: "clusterRecovered", idFloor, grantedChunkIds: [] },
   ];
   const open = async (): Promise<void> => {
@@ -83,59 +138,43 @@ export async function recoverFiles(
     await state.machine.apply([], idFloor as LogIndex);
     await applyWithoutLog(state, opening.splice(0), nowMs);
   };
-  const apply = async (events: readonly DomainEvent[]): Promise<void> => {
-    await open();
-    if (events.length > 0) await applyWithoutLog(state, events, nowMs);
-  };
-  const applyAll = async <T>(steps: Steps<T>): Promise<T> => {
-    for (let step = steps.next(); ; step = steps.next()) {
-      if (step.done === true) return step.value;
-      await apply(step.value);
+  const applyAll = async <T>(steps: Steps<T> | AsyncGenerator<Step, T>): Promise<T> => {
+    for (let next = await steps.next(); ; next = await steps.next()) {
+      if (next.done === true) return next.value;
+      const { events, datedAtMs } = "events" in next.value ? next.value : { events: next.value, datedAtMs: nowMs };
+      if (events.length === 0) continue;
+      await open();
+      await applyWithoutLog(state, events, datedAtMs);
     }
   };
-
-  // New ids are drawn before their events are applied, so they have to be above the floor by then.
-  if (tree.compactions.size + tree.newestRecordPositions.size + tree.changedIds.size > 0) await open();
-  for (const moves of Map.groupBy(tree.compactions.values(), ({ compactionId }) => compactionId).values())
-    await apply(planMoved(tables, moves));
-  const movedCount = await applyAll(replayMoves(tables, tree, deletedIds, nowMs));
-  const countFiles = (): number => tables.get(usageTable, [0])?.fileCount ?? 0;
-  const fileCountBefore = countFiles();
-  let replacedCount = 0;
-  for await (const record of newestRecords(records(), tree)) {
-    const { state: fate, folders, owner } = tree.locateFile(record);
-    const isInBackup = lineageOf(tables, Number(record.entryId)).length > 0;
-    if (fate === "deleted") continue;
-    if (isInBackup) {
-      await apply(planReplaced(tables, record));
-      replacedCount++;
-    } else if (fate === "alive") {
-      await applyAll(planRecovered(tables, record, { folders, owner }));
-    }
-  }
-  const fileCount = countFiles() - fileCountBefore;
-  const deletedCount = await applyAll(replayDeletions(tables, tree, deletedIds));
-  return {
-    fileCount,
-    replacedCount,
-    movedCount,
-    deletedCount,
-    damagedCount: tree.damagedCount,
-    knownVersionId: tree.knownVersionId(),
-  };
+  return { open, applyAll };
 }
 
-/**
- * The last recovery record of each file that has newer content than the backup, with the place where compaction left
- * that.
- */
-async function* newestRecords(records: AsyncIterable<Label | undefined>, tree: RecoveryTree): AsyncGenerator<Label> {
-  let position = 0;
+function* replayCompactions(tables: TableReader, tree: RecoveryTree): Steps<void> {
+  for (const moves of Map.groupBy(tree.compactions.values(), ({ compactionId }) => compactionId).values())
+    yield planMoved(tables, moves);
+}
+
+/** The last recovery records of each file that differs from the backup, with the place where compaction left the content. */
+async function* changedFiles(
+  records: AsyncIterable<Label | undefined>,
+  tree: RecoveryTree,
+): AsyncGenerator<RecordedFile> {
+  const unfinished = new Map<bigint, RecordedFile>();
+  let position = -1;
   for await (const record of records) {
-    if (record !== undefined && tree.newestRecordPositions.get(record.entryId) === position) {
-      const { chunks, offsetBytes } = tree.compactions.get(record.versionId) ?? record;
-      yield { ...record, chunks, offsetBytes };
-    }
     position++;
+    const lastPosition = record && tree.lastRecordPositions.get(record.entryId);
+    if (record === undefined || lastPosition === undefined || record.versionId === 0n) continue;
+    const recorded: RecordedFile = unfinished.get(record.entryId) ?? { olderVersions: new Map() };
+    const { chunks, offsetBytes, inlineContent } = tree.compactions.get(record.versionId) ?? record;
+    const moved = { ...record, chunks, offsetBytes, inlineContent };
+    if (record.isOlderVersion) recorded.olderVersions.set(record.versionId, moved);
+    else recorded.file = moved;
+    if (position < lastPosition) unfinished.set(record.entryId, recorded);
+    else {
+      unfinished.delete(record.entryId);
+      yield recorded;
+    }
   }
 }

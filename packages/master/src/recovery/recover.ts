@@ -1,5 +1,6 @@
 import { sizeDelimitedDecodeStream } from "@bufbuild/protobuf/wire";
-import { HoldfastError, isHoldfastError, must } from "@holdfast/base";
+import { HoldfastError, isHoldfastError, must, type SuspensionReason } from "@holdfast/base";
+import type { Label } from "@holdfast/proto/machines/v1/machines";
 import { BackupRecordSchema, type BackupHeader } from "@holdfast/proto/master/v1/master";
 import {
   findIdentity,
@@ -24,11 +25,13 @@ import { listAllMachines, machineChanged } from "../domain/cluster/machines/stat
 import { etagSuffixFor } from "../domain/cluster/setup/initialise.ts";
 import { recoveryPosition } from "../domain/cluster/setup/recovery.ts";
 import { readCounter, usageTable } from "../domain/kernel/state.ts";
-import { readerOf } from "../domain/store/tables.ts";
+import { readerOf, type TableReader } from "../domain/store/tables.ts";
 import { encodeBatch } from "../event-codec/event-codec.ts";
 import { decryptRecoveryRecords } from "../recovery-records/record-file.ts";
 import { allProjections } from "../projections/all-projections.ts";
 import { listBatches } from "../projections/event-log.ts";
+import type { LogPosition } from "../domain/accounts/suspension/suspend.ts";
+import { judgeLossless, judgeRestored, judgeSurvivor, type AccessVerdict } from "./judge-recovery.ts";
 import { applyWithoutLog, recoverFiles, type RecoveredFiles } from "./recover-files.ts";
 
 /** `data` is the folder of a master that does not run. */
@@ -48,6 +51,23 @@ export interface MasterKnowledge {
   readonly unappliedCount: number;
   /** What is damaged in its log, if entries that were acknowledged may be lost with it; otherwise empty. */
   readonly logDamage: string;
+  /** Why the recovery has suspended all credentials; undefined if it has not, and in a dry run. */
+  readonly suspension: SuspensionReason | undefined;
+}
+
+interface RestoreSources {
+  readonly masterCount: number;
+  /** The file of recovery records. */
+  readonly records: () => AsyncIterable<Uint8Array>;
+  /** That file is shorter than it once was. */
+  readonly areRecordsCut?: boolean;
+}
+
+interface RestoredAccess {
+  /** Why the restore has suspended all credentials; undefined if it has not. */
+  readonly suspension: SuspensionReason | undefined;
+  /** The time up to which changes of access were repeated, since 1970; undefined if none were. */
+  readonly accessThroughMs: number | undefined;
 }
 
 interface State {
@@ -60,12 +80,16 @@ const clockBehindMsMax = 3_600_000;
 
 /**
  * Lets a master lead alone, or with `isDryRun` only says what it knows. The log entries from `discardFrom` on are not
- * applied. Errors: `notFound` (no master's folder),
+ * applied. `recorded` is where the recovery records on its machine end. Errors: `notFound` (no master's folder),
  * `precondition` (it runs, knows nothing, has applied `discardFrom`, or the clock is wrong), `dataLoss`.
  */
 export async function recoverMaster(
   options: RecoveryOptions,
-  { isDryRun, discardFrom = Infinity }: { readonly isDryRun: boolean; readonly discardFrom?: number },
+  {
+    isDryRun,
+    discardFrom = Infinity,
+    recorded,
+  }: { readonly isDryRun: boolean; readonly discardFrom?: number; readonly recorded?: LogPosition | undefined },
 ): Promise<MasterKnowledge> {
   const directory = `${options.data}/raft`;
   await restoreIdentity(options.disk, directory);
@@ -94,16 +118,25 @@ export async function recoverMaster(
       `This master has already applied entry ${discardFrom}, so it cannot discard it. Nothing was changed. Recover it without --discard-from.`,
     );
   const logDamage = describeLoss(state, survivor);
-  if (!isDryRun) await leadAlone(options, state, survivor, { members: survivor.members, events: [] });
+  const otherIds = survivor.members.filter((id) => id !== identity.peer);
+  const knowsEverything = otherIds.length === 0 && logDamage === "" && discardFrom === Infinity;
+  const suspension = isDryRun
+    ? undefined
+    : await leadAlone(options, state, survivor, {
+        members: survivor.members,
+        judge: (tables) =>
+          knowsEverything && recorded === undefined ? judgeLossless(tables) : judgeSurvivor(tables, recorded),
+      });
   return {
     id: identity.peer,
-    otherIds: survivor.members.filter((id) => id !== identity.peer),
+    otherIds,
     fileCount: readerOf(state.store).get(usageTable, [0])?.fileCount ?? 0,
     lastChangeAtMs: lastChangeAtMs(state),
     lastTerm: survivor.lastTerm,
     lastIndex: survivor.lastIndex,
     unappliedCount: Math.max(0, survivor.lastIndex - state.machine.appliedIndex()),
     logDamage,
+    suspension,
   };
 }
 
@@ -134,7 +167,7 @@ export async function repairLoneMaster(
       `${failure.message}. Nothing was changed. This is the only master, and its newest changes may be lost. See up to when it knows what happened, and go on from there, with: npx holdfast master recover --data ${options.data}. If a backup is newer than that: ${restoreSteps(options)}`,
     );
   await noteRepair(options, failure.message);
-  await leadAlone(options, state, survivor, { members: survivor.members, events: [] });
+  await leadAlone(options, state, survivor, { members: survivor.members, judge: judgeLossless });
 }
 
 function restoreSteps({ data }: RecoveryOptions): string {
@@ -163,8 +196,8 @@ function describeLoss({ machine }: State, { damage, lastIndex }: Survivor): stri
 export async function restoreMaster(
   options: RecoveryOptions,
   content: AsyncIterable<Uint8Array>,
-  { masterCount, records }: { readonly masterCount: number; readonly records: () => AsyncIterable<Uint8Array> },
-): Promise<BackupHeader & RecoveredFiles> {
+  { masterCount, records, areRecordsCut = false }: RestoreSources,
+): Promise<BackupHeader & RecoveredFiles & RestoredAccess> {
   await options.disk.makeDirectory(options.data);
   await using cleanup = new AsyncDisposableStack();
   const state = await openState(options, cleanup);
@@ -195,7 +228,11 @@ export async function restoreMaster(
       nowMs,
     );
   }
-  const recovered = await recoverFiles(state, () => decryptRecoveryRecords(records(), joinSecret), nowMs);
+  const decrypted = async function* (): AsyncGenerator<Label | undefined> {
+    yield* decryptRecoveryRecords(records(), joinSecret);
+    if (areRecordsCut) yield undefined;
+  };
+  const { access, ...recovered } = await recoverFiles(state, decrypted, nowMs);
   const place = { clusterId, peer: 1, directory: `${options.data}/raft` };
   const survivor = await openSurvivor(place, options, state.machine);
   cleanup.defer(() => survivor.close());
@@ -204,8 +241,10 @@ export async function restoreMaster(
   const events = listAllMachines(readerOf(state.store))
     .filter(({ masters }) => masters.length > 0)
     .map((row) => machineChanged({ ...row, masters: [] }, "has no master after the restore"));
-  await leadAlone(options, state, survivor, { members, events, knownVersionId: recovered.knownVersionId });
-  return { ...header, ...recovered };
+  const { knownVersionId } = recovered;
+  const judge = (tables: TableReader) => judgeRestored(tables, access);
+  const suspension = await leadAlone(options, state, survivor, { members, events, knownVersionId, judge });
+  return { ...header, ...recovered, suspension, accessThroughMs: access.position.atMs };
 }
 
 async function openState(options: RecoveryOptions, cleanup: AsyncDisposableStack): Promise<State> {
@@ -233,20 +272,24 @@ function requireClock({ clock }: RecoveryOptions, changedAtMs: number): number {
   throw new HoldfastError("precondition", "The clock of this machine is behind the last change. Set it first.");
 }
 
+/** Returns why it has suspended all credentials; undefined if it has not. */
 async function leadAlone(
   options: RecoveryOptions,
   state: State,
   survivor: Survivor,
   start: {
     readonly members: readonly PeerId[];
-    readonly events: readonly DomainEvent[];
+    readonly events?: readonly DomainEvent[];
+    /** Gets the tables after the whole log was applied. */
+    readonly judge: (tables: TableReader) => AccessVerdict;
     /** Default: the newest version in the tables. */
     readonly knownVersionId?: number;
   },
-): Promise<void> {
-  const { members, events } = start;
+): Promise<SuspensionReason | undefined> {
+  const { members, events = [] } = start;
   const nowMs = requireClock(options, lastChangeAtMs(state));
   await survivor.applyAll();
+  const verdict = start.judge(readerOf(state.store));
   const { appliedIndex, leadTerm, atMs } = readProgress(readerOf(state.store));
   const { index, term } = recoveryPosition({ index: appliedIndex, term: Math.max(leadTerm, survivor.term) }, nowMs);
   const data = encodeBatch({
@@ -255,11 +298,12 @@ async function leadAlone(
     // The log's time is left to the masters, which compare their clocks first.
     atMs,
     datedAtMs: nowMs,
-    events: [...(await recoveryEvents(state, index, start.knownVersionId)), ...events],
+    events: [...(await recoveryEvents(state, index, start.knownVersionId)), ...events, ...verdict.events],
     outcome: new Uint8Array(),
     sequence: 1,
   });
   await survivor.leadAlone({ index: index as LogIndex, term: term as Term, data }, members);
+  return verdict.suspension;
 }
 
 async function recoveryEvents(

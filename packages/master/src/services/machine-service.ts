@@ -1,9 +1,10 @@
 import { createHash } from "node:crypto";
 import { create, toBinary } from "@bufbuild/protobuf";
-import { HoldfastError, must, plainBytes } from "@holdfast/base";
+import { HoldfastError, must, ok, plainBytes } from "@holdfast/base";
 import {
   FetchBackupResponseSchema,
   FetchLabelsResponseSchema,
+  LogPositionSchema,
   MachineService,
   ReportRequestSchema,
   ReportResponseSchema,
@@ -11,14 +12,16 @@ import {
   type FetchLabelsResponse,
   type ReportResponse,
 } from "@holdfast/proto/machines/v1/machines";
-import { messageOf } from "@holdfast/proto/plain";
+import { messageOf, plainOf } from "@holdfast/proto/plain";
 import { serve, type ServedService } from "@holdfast/rpc";
 import type { KeyValueStore, Random, Timers } from "@holdfast/runtime";
 import { readProgress } from "../application/fold-entry.ts";
 import type { Submitter } from "../application/submission.ts";
 import type { StagingController } from "../controllers/staging/staging-controller.ts";
+import { compareRecords, type LogPosition } from "../domain/accounts/suspension/suspend.ts";
 import { decideReport, findMachine } from "../domain/cluster/machines/decide-report.ts";
 import { backupKeyTable, isReachableUrl, listAllMachines, type MachineRow } from "../domain/cluster/machines/state.ts";
+import { featureLevels, hasLevel } from "../domain/kernel/feature-level.ts";
 import { requestInteger } from "../domain/kernel/request.ts";
 import { clusterTable, idFloorCounter, readCounter } from "../domain/kernel/state.ts";
 import { readerOf, type TableReader } from "../domain/store/tables.ts";
@@ -71,6 +74,8 @@ export function createMachineService(options: MachineServiceOptions): ServedServ
       await gate.pass({ atLeastIndex: 0, signal });
       const row = must(findMachine(tables, secretSha256), "a machine that was let in is in the tables");
       machines.note(row.machineId, report.condition);
+      const earlier = row.isRemoved ? undefined : report.condition?.earlierLabelsPosition;
+      if (earlier !== undefined) await submitComparison(options, secretSha256, plainOf(LogPositionSchema, earlier));
       return answerTo(row, report.needsKeys, options);
     },
 
@@ -91,6 +96,17 @@ export function createMachineService(options: MachineServiceOptions): ServedServ
   });
 }
 
+/** Compares a machine's recovery records from before the last recovery with what that recovery knew. */
+async function submitComparison(
+  { store, submitter }: MachineServiceOptions,
+  secretSha256: Uint8Array,
+  recorded: LogPosition,
+): Promise<void> {
+  const compare = (tables: TableReader) => compareRecords(tables, secretSha256, recorded);
+  if (compare(readerOf(store)).length === 0) return;
+  await submitter.submit({ actor: "supervisor", decide: (tables) => ok({ events: compare(tables), outcome: {} }) });
+}
+
 async function* streamRecoveryRecords(
   { backup, gate, store, staging, timers, random }: MachineServiceOptions,
   listings: RecentListings,
@@ -108,6 +124,7 @@ async function* streamRecoveryRecords(
   await gate.pass({ atLeastIndex: 0, signal });
   // The record of a file that is still staged has its bytes.
   await staging.untilMoved();
+  const hasRows = hasLevel(readerOf(store), featureLevels.isolation);
   await using cleanup = new AsyncDisposableStack();
   const { to, records } = await listings.after(from, async (position) => {
     const snapshot = cleanup.adopt(await store.snapshot(), (taken) => taken.close());
@@ -121,6 +138,7 @@ async function* streamRecoveryRecords(
     throughVersionId: to.versionId,
     throughChangeNumber: to.changeNumber,
     needsFullListing: to.needsFullListing,
+    hasRows,
   });
   yield reached;
   for await (const record of records)

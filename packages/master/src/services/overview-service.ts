@@ -6,6 +6,7 @@ import type { Clock, KeyValueStore } from "@holdfast/runtime";
 import type { CommitTimes } from "../application/commit-times.ts";
 import type { CopySetSource } from "../application/copy-set-index.ts";
 import { listAllMachines } from "../domain/cluster/machines/state.ts";
+import { suspensionTable } from "../domain/kernel/suspension.ts";
 import { readerOf } from "../domain/store/tables.ts";
 import type { MachineObserver } from "../observed/machine-observer.ts";
 import { cached } from "./cached.ts";
@@ -63,7 +64,7 @@ export function createOverviewService(options: OverviewOptions & { readonly comm
         },
         machines: machines.map((machine) => ({ ...machine, mustStayReason: mustStay.get(machine) ?? "" })),
         tolerance: describeTolerance(view, mustStay),
-        problems: findProblems(view),
+        problems: findProblems(view, readerOf(store).get(suspensionTable, [])),
         capacity: describeCapacity({ ...view, stored: await stored() }),
         ...(withStatus ? { status } : {}),
         featureLevel: describeFeatureLevel(readerOf(store), {

@@ -24,6 +24,7 @@ import {
   skippingRecentSampleEvents,
   versionSampleEvents,
 } from "./sample-version-events.ts";
+import { suspensionSampleEvents } from "./sample-suspension-events.ts";
 
 const sha256 = Uint8Array.from({ length: 32 }, (_, index) => index * 7);
 const tokenSha256 = Uint8Array.from({ length: 32 }, (_, index) => 255 - index);
@@ -340,6 +341,7 @@ export const sampleEvents: readonly DomainEvent[] = [
   ...epochSampleEvents,
   ...accessSampleEvents,
   ...carriedSampleEvents,
+  ...suspensionSampleEvents,
 ];
 
 /** Name of the file with the encoded event. */

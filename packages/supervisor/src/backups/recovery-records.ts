@@ -27,6 +27,16 @@ interface Position extends Written {
   readonly recipient: string;
   /** Changes with every recovery and restore. */
   readonly idFloor: number;
+  /** The file began with all recorded rows, as it does from feature level 10. */
+  readonly hasRows?: boolean;
+}
+
+/** What a machine recorded before the last recovery. */
+interface EarlierRecords {
+  /** The newest version; 0 if there are no such records. */
+  readonly versionId: number;
+  /** Where the newest of them end; undefined if there are none, or that is not known. */
+  readonly position: { readonly idFloor: bigint; readonly changeNumber: bigint } | undefined;
 }
 
 type RecoverySource = Pick<LeaderLink, "fetchLabels" | "fetchBackup">;
@@ -68,26 +78,27 @@ export class RecoveryRecordStore {
     return this.#latest.index === 0n ? undefined : this.#latest.idFloor;
   }
 
-  /**
-   * The newest version that this machine's recovery records from before a recovery know of; 0 if it has none. Undefined until the
-   * leader has answered, or if the folder can't be read.
-   */
-  async earlierVersionId(): Promise<number | undefined> {
+  /** Undefined until the leader has answered, or if the folder can't be read. */
+  async earlierRecords(): Promise<EarlierRecords | undefined> {
     if (this.#latest.index === 0n) return undefined;
     const names = existsSync(this.#node) ? await readdir(this.#node).catch(() => undefined) : [];
     if (names === undefined) return undefined;
     let newest = 0;
+    const ends: (readonly [idFloor: number, changeNumber: number])[] = [];
     for (const name of names.filter((one) => one === "labels" || one.startsWith("labels-before-"))) {
       const text = await readFile(path.join(this.#node, name, "position.json"), "utf8").catch(() => "");
-      const { versionId, idFloor = this.#latest.idFloor } = parseObject(text) ?? {};
+      const { versionId, changeNumber, idFloor = this.#latest.idFloor } = parseObject(text) ?? {};
       if (name === "labels" && idFloor === this.#latest.idFloor) continue;
+      if ([idFloor, changeNumber].every((one) => Number.isSafeInteger(one) && Number(one) >= 0))
+        ends.push([Number(idFloor), Number(changeNumber)]);
       // Recovery records without a position may know anything.
       newest = Math.max(
         newest,
         Number.isSafeInteger(versionId) ? Math.abs(Number(versionId)) : Number.MAX_SAFE_INTEGER,
       );
     }
-    return newest;
+    const end = ends.toSorted((one, other) => one[0] - other[0] || one[1] - other[1]).at(-1);
+    return { versionId: newest, position: end && { idFloor: BigInt(end[0]), changeNumber: BigInt(end[1]) } };
   }
 
   /** Fetches the last changes, if the leader answers at once. Abort the signal of `onAnswer` first. */
@@ -136,8 +147,9 @@ export class RecoveryRecordStore {
       return true;
     }
     if (index !== this.#appendedIndex || isLast) {
-      const { needsFullListing, ...reached } = await this.#append("files", position, signal);
-      const next = { ...position, ...reached, rewriteAtMs: needsFullListing ? 0 : position.rewriteAtMs };
+      const { needsFullListing, hasRows, ...reached } = await this.#append("files", position, signal);
+      const isIncomplete = needsFullListing || (hasRows && position.hasRows !== true);
+      const next = { ...position, ...reached, rewriteAtMs: isIncomplete ? 0 : position.rewriteAtMs };
       if (JSON.stringify(next) !== JSON.stringify(position)) await this.#writePosition(next);
       position = next;
       this.#appendedIndex = index;
@@ -169,7 +181,13 @@ export class RecoveryRecordStore {
       await rm(this.#at("position.json"), { force: true });
       await rename(this.#at("files.new"), this.#at("files"));
       const dueAtMs = Date.now() + Math.min(rewriting.restMsMax, Math.max(rewriting.restMsMin, Math.round(restMs)));
-      await this.#writePosition({ ...reached, rewriteAtMs: needsFullListing ? 0 : dueAtMs, recipient, idFloor });
+      await this.#writePosition({
+        ...reached,
+        rewriteAtMs: needsFullListing ? 0 : dueAtMs,
+        recipient,
+        idFloor,
+        hasRows: listed.hasRows,
+      });
       this.#rewrittenIndex = index;
       this.#notBeforeMs = 0;
     });
@@ -179,9 +197,9 @@ export class RecoveryRecordStore {
     name: string,
     from: Written,
     signal: AbortSignal,
-  ): Promise<Written & { readonly needsFullListing: boolean }> {
+  ): Promise<Written & { readonly needsFullListing: boolean; readonly hasRows: boolean }> {
     let { versionId, changeNumber, sizeBytes } = from;
-    let needsFullListing = false;
+    let [needsFullListing, hasRows] = [false, false];
     await using file = await open(this.#at(name), "a");
     await file.truncate(sizeBytes);
     for await (const response of this.#link.fetchLabels(from, signal)) {
@@ -194,10 +212,10 @@ export class RecoveryRecordStore {
       sizeBytes += response.data.length;
       versionId = Number(response.throughVersionId);
       changeNumber = response.throughChangeNumber === undefined ? undefined : Number(response.throughChangeNumber);
-      needsFullListing = response.needsFullListing;
+      ({ needsFullListing, hasRows } = response);
     }
     if (sizeBytes > from.sizeBytes) await file.datasync();
-    return { versionId, changeNumber, sizeBytes, needsFullListing };
+    return { versionId, changeNumber, sizeBytes, needsFullListing, hasRows };
   }
 
   /** Undefined unless it fits the file. */
@@ -216,10 +234,4 @@ export class RecoveryRecordStore {
   #at(name: string): string {
     return path.join(this.#node, "labels", name);
   }
-}
-
-/** Whether a file of recovery records is shorter than its `position.json` says. A cut between two records shows in no other way. */
-export async function isCutShort(file: string): Promise<boolean> {
-  const text = await readFile(path.join(path.dirname(file), "position.json"), "utf8").catch(() => "");
-  return (await stat(file)).size < Number(parseObject(text)?.["sizeBytes"] ?? 0);
 }

@@ -67,7 +67,7 @@ export function describeMachine(
     const joined = await files.remember("nodes", names, () =>
       Promise.all(names.map((name) => readJoinedNode(dataPath, name))),
     );
-    const earlierVersionId = await files.remember("records", [records.idFloor], () => records.earlierVersionId());
+    const earlier = await files.remember("records", [records.idFloor], () => records.earlierRecords());
     const { changeCount } = files;
     if (changeCount !== keyFiles.changeCount || performance.now() - keyFiles.checkedAtMs > keyFilesCheckMs)
       keyFiles = { open: await findOpenKeyFiles(dataPath), checkedAtMs: performance.now(), changeCount };
@@ -88,7 +88,8 @@ export function describeMachine(
         gatewayFeatures: gateway === undefined ? [] : gatewayFeatures(settings),
         certificateEndsAtMs: BigInt(certificate.endsAtMs),
         failing,
-        earlierLabelsVersionId: earlierVersionId === undefined ? undefined : BigInt(earlierVersionId),
+        earlierLabelsVersionId: earlier && BigInt(earlier.versionId),
+        earlierLabelsPosition: earlier?.position,
         openKeyFiles: keyFiles.open,
       },
     };

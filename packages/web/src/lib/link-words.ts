@@ -9,6 +9,7 @@ const obstacles: Partial<Record<LinkState, string>> = {
   [LinkState.USED_UP]: "All its places for visitors are taken",
   [LinkState.IN_TRASH]: "Paused while this is in the trash",
   [LinkState.OWNER_DISABLED]: "Paused while the owner’s account is disabled",
+  [LinkState.SUSPENDED]: "Suspended after a restore, until it is confirmed on the Security page",
   [LinkState.FORBIDDEN]: "Paused while links are forbidden",
   [LinkState.NEEDS_PASSWORD]: "Paused until it has a password",
   [LinkState.NEEDS_EXPIRY]: "Paused until it has an end date that the policy allows",

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { Code, ConnectError } from "@connectrpc/connect";
 import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
-import { waitFor } from "@holdfast/tests-conformance";
+import { signIn, waitFor } from "@holdfast/tests-conformance";
 import { makeContent, sha256Of } from "../workload/contents.ts";
 import { storeFile, type Fixture, type StoredFile } from "./fixture.ts";
 import type { RunningCluster } from "./running-cluster.ts";
@@ -21,7 +21,7 @@ export interface Finding {
 export interface Expectation {
   /** master-1 has to lead while the files are read. Needs a process for every role. */
   readonly isFirstMasterLeading: boolean;
-  /** After a restore, files from after the backup are in "Recovered". */
+  /** After a restore, files whose folder has a damaged record are in "Recovered". */
   readonly isRestored: boolean;
   /** Throws while the damage is still on the disk. */
   readonly requireRepaired: () => Promise<void>;
@@ -60,6 +60,8 @@ export async function examine(cluster: RunningCluster, fixture: Fixture, expecte
       return { kind: "sound", text: "" };
     } catch (error) {
       if (error instanceof Verdict) return { kind: error.kind, text: error.message };
+      // A restore or a recovery that may have lost revocations signs everyone out.
+      if (String(error).includes("You were signed out")) cluster.token = (await signIn(cluster.origin)).token;
       if (performance.now() > untilMs) return { kind: "deadEnd", text: `for ${patienceMs / 1000} s: ${String(error)}` };
     }
     await delay(cluster.isReady ? 500 : 50);

@@ -45,8 +45,8 @@ export async function loseTwoMachines(site: Site): Promise<undefined> {
   const survivor = (await readdir(slip.path("data"))).find((name) => name.startsWith("master-"));
   await slip.run(site.line("npx holdfast master recover --data data/master-1", { "master-1": `${survivor} --yes` }));
   await site.restart(slip, "--gateway yes", "Starting slip");
+  await site.signInWhenPossible(slip);
   await site.untilProblem("machine_away");
-  await site.signIn(slip);
   await site.checkFiles();
   for (const host of [cellar, attic]) await remove(site, host);
   for (const host of [cellar, attic]) await site.join(host);
@@ -62,6 +62,7 @@ export async function loseAllMasters(site: Site): Promise<undefined> {
   await site.users.write(100);
   await restore(site, site.line("npm start -- --restore monday --restore-key-file holdfast.key"));
   assert.match(attic.output, /Files found on the nodes: 2\./);
+  await site.signInWhenPossible(attic);
   await site.untilAnyCanFail();
 }
 

@@ -7,7 +7,7 @@ import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { fromBinary, toJsonString } from "@bufbuild/protobuf";
 import { GetOverviewResponseSchema, type GetOverviewResponse } from "@holdfast/proto/machines/v1/machines";
-import { signIn, testUser } from "@holdfast/tests-conformance";
+import { signIn, testUser, waitFor } from "@holdfast/tests-conformance";
 import { Lan } from "../cluster/lan.ts";
 import { SmallDisk } from "../cluster/small-disk.ts";
 import { Host, repository } from "./host.ts";
@@ -69,6 +69,17 @@ export class Site {
       "192.168.1.10:8080": `${address}:8080 --email ${testUser.email} --password-stdin`,
     });
     this.users.session = await signIn(`http://${address}:8080`);
+  }
+
+  /** For the time after a recovery or a restore, which may have signed everyone out. */
+  async signInWhenPossible(host: Host): Promise<void> {
+    const isPossible = () =>
+      signIn(`http://${host.address}:8080`).then(
+        () => true,
+        () => false,
+      );
+    await waitFor("a sign-in", isPossible, 120_000);
+    await this.signIn(host);
   }
 
   async join(host: Host): Promise<void> {

@@ -2,9 +2,10 @@ import { blobPart } from "../store/key-codec.ts";
 import { blob, flag, later, optionalFlag, record, text, uint } from "../store/value-codec.ts";
 import { orderedFamily, type OrderedSet } from "../store/ordered-index.ts";
 import { defineTable, type TableReader } from "../store/tables.ts";
+import { accessEpochField, type Credential } from "./suspension.ts";
 
 /** A password for a program. See `holdfast.master.v1.AppPassword`. */
-export interface AppPasswordRecord {
+export interface AppPasswordRecord extends Credential {
   readonly userId: number;
   readonly name: string;
   readonly isReadOnly: boolean;
@@ -36,6 +37,7 @@ export const appPasswordTable = defineTable({
     mayDeletePermanently: later(flag),
     bypassesTrash: later(optionalFlag),
     mayLockObjects: later(flag),
+    accessEpoch: accessEpochField,
   }),
 });
 

@@ -1,8 +1,17 @@
 import { create } from "@bufbuild/protobuf";
-import { describeOneDisk, describeOpenKeyFiles, formatBytes, listFewWords, listWords, spanText } from "@holdfast/base";
+import {
+  describeOneDisk,
+  describeOpenKeyFiles,
+  describeSuspension,
+  formatBytes,
+  listFewWords,
+  listWords,
+  spanText,
+} from "@holdfast/base";
 import { ProblemSchema, type Machine, type MachineCondition, type Problem } from "@holdfast/proto/machines/v1/machines";
 import { Intent, Liveness, type Master, type Node } from "@holdfast/proto/model/v1/model";
 import { clockWarning } from "../../clocks/plan.ts";
+import type { Suspension } from "../../domain/kernel/suspension.ts";
 import { diskOfMasters } from "../cluster-warnings.ts";
 import type { OverviewInput } from "./machines.ts";
 
@@ -21,7 +30,7 @@ type Found = Generator<
 >;
 
 /** Everything that needs an administrator, the most urgent first. docs/operations/health.md lists the kinds. */
-export function findProblems(view: OverviewInput): Problem[] {
+export function findProblems(view: OverviewInput, suspension?: Suspension): Problem[] {
   const found = [...ofPendingReports(view), ...ofReplicas(view), ...ofOneDisk(view), ...ofBackups(view)];
   const nodesById = new Map(view.status.nodes.map((node) => [node.nodeId, node]));
   for (const machine of view.machines) {
@@ -40,7 +49,7 @@ export function findProblems(view: OverviewInput): Problem[] {
   // What is dead comes right after what is critical, and so before its consequences.
   const rankOf = ({ kind, severity }: (typeof found)[number]): number =>
     kind === "node_away" || (kind === "machine_away" && severity === "warning") ? 0.5 : severities.indexOf(severity);
-  return [...found, ...ofDifferences(view)]
+  return [...found, ...ofSuspension(view, suspension), ...ofDifferences(view)]
     .sort((left, right) => rankOf(left) - rankOf(right))
     .map((problem) => create(ProblemSchema, problem));
 }
@@ -300,6 +309,17 @@ function* ofOneDisk({ status: { masters, nodes, replication }, machines }: Overv
   );
   if (disk === undefined || machines.length > 1 || nodes.length === 0 || !isOnIt) return;
   yield { kind: "one_disk", severity: "notice", subject: "", ...describeOneDisk(Math.min(replication, nodes.length)) };
+}
+
+function* ofSuspension({ nowMs }: OverviewInput, { reason, sinceMs = 0 }: Partial<Suspension> = {}): Found {
+  if (reason === undefined || nowMs - sinceMs >= repairShownMs) return;
+  yield {
+    kind: "access_suspended",
+    severity: "notice",
+    subject: "",
+    sinceMs: BigInt(sinceMs),
+    ...describeSuspension(reason),
+  };
 }
 
 function* ofBackups({ machines }: OverviewInput): Found {

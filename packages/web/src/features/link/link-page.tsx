@@ -25,7 +25,7 @@ export function LinkPage(): ReactNode {
         <ThemeButton />
       </header>
       {visit.step === "password" && <PasswordStep />}
-      {visit.step === "gone" && <LinkGone />}
+      {visit.step === "gone" && <LinkGone isSuspended={visit.isSuspended} />}
       {visit.step === "failed" && <VisitFailure failure={visit.failure} />}
       <Suspense>{visit.step === "open" && <Contents link={visit.link} />}</Suspense>
       <LateOverlays />

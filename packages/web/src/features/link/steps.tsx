@@ -100,7 +100,13 @@ export function PlaceStep(props: { link: OpenLink; placesLeft: number; onOpen: (
 }
 
 /** The same for every reason, so that a stranger learns nothing. */
-export function LinkGone(): ReactNode {
+export function LinkGone({ isSuspended }: { readonly isSuspended: boolean }): ReactNode {
+  if (isSuspended)
+    return (
+      <Step icon={Link2Off} title="This link is suspended">
+        <p>The server was restored from an earlier state. Ask the person who sent you the link to confirm it.</p>
+      </Step>
+    );
   return (
     <Step icon={Link2Off} title="This link does not work">
       <p>It may have ended, or a part of its address may be missing. Ask whoever sent it for a new one.</p>

@@ -1,4 +1,4 @@
-import { errorFromHttp, isHoldfastError } from "@holdfast/base";
+import { errorFromHttp, isHoldfastError, linkSuspendedMessage } from "@holdfast/base";
 import type { RouterHistory } from "@tanstack/react-router";
 import { create } from "zustand";
 import { gatewayUrl, pageMark } from "../../lib/base-path.ts";
@@ -30,7 +30,8 @@ export interface OpenLink {
 
 /** `gone`: unknown, ended or revoked, which the server does not tell apart. */
 type Visit =
-  | { readonly step: "loading" | "password" | "gone" }
+  | { readonly step: "loading" | "password" }
+  | { readonly step: "gone"; readonly isSuspended: boolean }
   | { readonly step: "failed"; readonly failure: Failure }
   | { readonly step: "open"; readonly link: OpenLink };
 
@@ -107,7 +108,8 @@ async function ask(request: object): Promise<Visit> {
   }).catch(() => undefined);
   if (response?.ok !== true) {
     const error = errorFromHttp(response?.status ?? 0, (await response?.text()) ?? "");
-    if (isHoldfastError(error, "notFound")) return { step: "gone" };
+    if (isHoldfastError(error, "notFound"))
+      return { step: "gone", isSuspended: error.message.includes(linkSuspendedMessage) };
     throw error;
   }
   const answer = (await response.json()) as VisitAnswer;

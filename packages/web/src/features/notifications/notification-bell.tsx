@@ -2,7 +2,7 @@ import { safeInteger } from "@holdfast/base";
 import type { Notification } from "@holdfast/proto/master/v1/master";
 import { ProfileKind } from "@holdfast/proto/model/v1/model";
 import type { ListNotificationsResponse } from "@holdfast/proto/sharing/v1/activity";
-import { Link } from "@tanstack/react-router";
+import { Link, linkOptions } from "@tanstack/react-router";
 import { Bell } from "lucide-react";
 import { useEffect, useId, useRef, useState, type ReactNode } from "react";
 import { activityClient } from "../../lib/activity-client.ts";
@@ -131,14 +131,16 @@ interface ItemProps {
 function Item({ notification: { who, text, entryId, folderId, ...rest }, isNew, onFollow }: ItemProps): ReactNode {
   const nowMs = useNow();
   const atMs = safeInteger(rest.atMs);
+  const target =
+    rest.kind === "accessSuspended"
+      ? linkOptions({ to: "/security" })
+      : linkOptions({
+          to: "/f/$folderId",
+          params: { folderId: String(folderId) },
+          search: entryId === folderId ? {} : { preview: safeInteger(entryId) },
+        });
   return (
-    <Link
-      to="/f/$folderId"
-      params={{ folderId: String(folderId) }}
-      search={entryId === folderId ? {} : { preview: safeInteger(entryId) }}
-      className={styles["item"]}
-      onClick={onFollow}
-    >
+    <Link {...target} className={styles["item"]} onClick={onFollow}>
       <Avatar profile={rest.actor ?? { id: 0n, kind: ProfileKind.PERSON, name: "", email: who }} sizePx={32} />
       <span className={styles["words"]}>
         <b>

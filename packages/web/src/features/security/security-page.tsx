@@ -5,6 +5,7 @@ import { Devices } from "./devices.tsx";
 import { ProtectionSummary } from "./protection-summary.tsx";
 import { RecentActivity } from "./recent-activity.tsx";
 import { SignInMethods } from "./sign-in-methods.tsx";
+import { SuspendedCredentials } from "./suspended-credentials.tsx";
 import styles from "./security-page.module.css";
 
 /** `/security`: where the account is signed in, the passwords and keys of programs, sign-in methods, and its recent activity. */
@@ -15,6 +16,7 @@ export function SecurityPage(): ReactNode {
         <ProtectionSummary />
         <div className={styles["columns"]}>
           <div>
+            <SuspendedCredentials />
             <Devices />
             <AppPasswords kind="password" />
             <AppPasswords kind="s3Key" />

@@ -3,6 +3,7 @@ import type { EventOf } from "../../kernel/events.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
 import { accountEvent, defineCommand, defineEvent, defineQuery, unannounced } from "../../kernel/feature.ts";
 import { permittedByGateway, wholeAccount } from "../../kernel/resources.ts";
+import { currentEpoch } from "../../kernel/suspension.ts";
 import { userName } from "../../kernel/users.ts";
 import { orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
 import type { Tables } from "../../store/tables.ts";
@@ -131,6 +132,7 @@ function addAppPassword(
     lastUsedAtMs: 0,
     lastAddress: "",
     bypassesTrash: event.kind === "appPasswordCreated" ? event.bypassesTrash : undefined,
+    accessEpoch: currentEpoch(tables),
   });
   orderedInsert(tables, appPasswordsSet(userId), newestFirstKey(createdAtMs, tokenSha256));
 }

@@ -4,6 +4,7 @@ import { entryKind, entryTable } from "../../files/entries/state.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
 import { noteId } from "../../kernel/state.ts";
+import { currentEpoch } from "../../kernel/suspension.ts";
 import { userByEmailTable, userKey, usersSet, usersTable, type UserRecord } from "../../kernel/users.ts";
 import { orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
 import type { Tables } from "../../store/tables.ts";
@@ -69,6 +70,7 @@ export function evolveSessionStarted(tables: Tables, event: EventOf<"sessionStar
     providerSessionId: providerSession?.sessionId ?? "",
     lastUsedAtMs: 0,
     lastAddress: "",
+    accessEpoch: currentEpoch(tables),
   };
   tables.set(sessionTable, [tokenSha256], session);
   indexProviderSession(tables, session, tokenSha256);

@@ -3,6 +3,7 @@ import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import { invalid, notFound } from "../../kernel/refusals.ts";
+import { accessEpochField, currentEpoch, isSuspended, type Credential } from "../../kernel/suspension.ts";
 import { personOf, usersTable } from "../../kernel/users.ts";
 import { blobPart, idPart, textPart } from "../../store/key-codec.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
@@ -12,7 +13,7 @@ import { checkPasswordHash, checkPersonName, checkToken } from "./checks.ts";
 import { endSessions } from "./decide-sessions.ts";
 
 /** A link with which somebody can set the password of an account, once. */
-export interface AccountLinkRecord {
+export interface AccountLinkRecord extends Credential {
   readonly userId: number;
   readonly linkKind: string;
   readonly expiresAtMs: number;
@@ -23,7 +24,7 @@ export const accountLinkTable = defineTable({
   name: "accountLink",
   tag: 0x56,
   keyParts: [blobPart(32)],
-  value: record<AccountLinkRecord>({ userId: uint, linkKind: text, expiresAtMs: uint }),
+  value: record<AccountLinkRecord>({ userId: uint, linkKind: text, expiresAtMs: uint, accessEpoch: accessEpochField }),
 });
 
 /** An account's link of each kind; key: user id, kind. There is one at most, so expired ones need no cleaning up. */
@@ -54,7 +55,7 @@ export function userOfLink(
 ): number | undefined {
   if (checkToken(link.tokenSha256) !== undefined) return undefined;
   const found = tables.get(accountLinkTable, [link.tokenSha256]);
-  if (found === undefined || found.expiresAtMs <= link.atMs) return undefined;
+  if (found === undefined || found.expiresAtMs <= link.atMs || isSuspended(tables, found)) return undefined;
   const user = tables.get(usersTable, [found.userId]);
   if (user === undefined || user.isDisabled) return undefined;
   // The person came in by a provider instead. Whoever invited them has seen the link.
@@ -135,7 +136,7 @@ export function evolveAccountLinkIssued(tables: Tables, event: EventOf<"accountL
   const { userId, linkKind, tokenSha256, expiresAtMs } = event;
   const former = tables.get(linkOfUserTable, [userId, linkKind]);
   if (former !== undefined) tables.delete(accountLinkTable, [former.tokenSha256]);
-  tables.set(accountLinkTable, [tokenSha256], { userId, linkKind, expiresAtMs });
+  tables.set(accountLinkTable, [tokenSha256], { userId, linkKind, expiresAtMs, accessEpoch: currentEpoch(tables) });
   tables.set(linkOfUserTable, [userId, linkKind], { tokenSha256 });
 }
 

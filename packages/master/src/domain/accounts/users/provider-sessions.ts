@@ -11,7 +11,7 @@ type ProviderSession = Pick<SessionRecord, "issuer" | "providerSessionId">;
  * Our sessions by the session at the provider that started them; keys: issuer, the provider's id of its session. A provider
  * may name nothing else when it signs somebody out. Source: OpenID Connect Back-Channel Logout 1.0, section 2.4.
  */
-const providerSessionTable = defineTable({
+export const providerSessionTable = defineTable({
   name: "providerSession",
   tag: 0x5e,
   keyParts: [textPart, textPart],

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { asAccount } from "@holdfast/base";
+import { asAccount, HoldfastError } from "@holdfast/base";
 import {
   AccountLimitsSchema,
   AppPasswordSchema,
@@ -51,6 +51,7 @@ import { usedBytes } from "../../files/usage/quota.ts";
 import type { QueryContext } from "../../kernel/feature.ts";
 import { absent } from "../../kernel/refusals.ts";
 import { requestInteger } from "../../kernel/request.ts";
+import { isSuspended } from "../../kernel/suspension.ts";
 import { personOf, userByEmailTable, usersSet, usersTable, type UserRecord } from "../../kernel/users.ts";
 import { orderedCount, orderedPage, orderedPageAfter } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
@@ -141,6 +142,11 @@ export function getSession(tables: TableReader, request: GetSessionRequest, read
   if (session === undefined || user === undefined || user.isDisabled || session.expiresAtMs <= read.nowMs) {
     throw absent("The session");
   }
+  if (isSuspended(tables, session))
+    throw new HoldfastError(
+      "unauthenticated",
+      "You were signed out because the server was restored from an earlier state. Sign in again.",
+    );
   return create(GetSessionResponseSchema, {
     session: sessionToWire(tokenSha256, session, read.nowMs),
     user: userToWire(session.userId, user, { withHash: false }),
@@ -191,7 +197,7 @@ export function listSessions(
   for (const key of orderedPage(tables, sessionsSet(userId), { offset: 0, limit: sessionsOfUserMax })) {
     const tokenSha256 = restOfTimeKey(key);
     const session = tables.get(sessionTable, [tokenSha256]);
-    if (session !== undefined && session.expiresAtMs > read.nowMs)
+    if (session !== undefined && session.expiresAtMs > read.nowMs && !isSuspended(tables, session))
       sessions.push(sessionToWire(tokenSha256, session, read.nowMs));
   }
   return create(ListSessionsResponseSchema, { sessions, index: read.index });
@@ -208,6 +214,12 @@ export function getAppPassword(
   const user = found === undefined ? undefined : tables.get(usersTable, [found.userId]);
   const isOver = found !== undefined && found.expiresAtMs !== 0 && found.expiresAtMs <= read.nowMs;
   if (found === undefined || isOver || user === undefined || user.isDisabled) throw absent("The app password");
+  // Not "unauthenticated", because sync apps would discard a password that will work again.
+  if (isSuspended(tables, found))
+    throw new HoldfastError(
+      "denied",
+      "This app password or S3 key is suspended because the server was restored from an earlier state. Confirm it on the Security page, or with `holdfast suspended confirm`.",
+    );
   return create(GetAppPasswordResponseSchema, {
     appPassword: appPasswordToWire(tables, tokenSha256, found),
     sealedSecret: tables.get(s3KeyTable, [tokenSha256])?.sealedSecret ?? new Uint8Array(0),

@@ -1,10 +1,11 @@
+import { accessEpochField, type Credential } from "../../kernel/suspension.ts";
 import { blobPart } from "../../store/key-codec.ts";
 import { orderedFamily, type OrderedSet } from "../../store/ordered-index.ts";
 import { defineTable } from "../../store/tables.ts";
 import { blob, later, record, text, uint } from "../../store/value-codec.ts";
 
 /** A signed-in client. */
-export interface SessionRecord {
+export interface SessionRecord extends Credential {
   readonly userId: number;
   readonly channel: string;
   readonly startedAtMs: number;
@@ -39,6 +40,7 @@ export const sessionTable = defineTable({
     providerSessionId: later(text),
     lastUsedAtMs: later(uint),
     lastAddress: later(text),
+    accessEpoch: accessEpochField,
   }),
 });
 

@@ -4,9 +4,9 @@ import type { JournalChange } from "../../kernel/feature.ts";
 import { counterTable, readCounter } from "../../kernel/state.ts";
 import { idPart } from "../../store/key-codec.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
-import { record, uint } from "../../store/value-codec.ts";
+import { later, optionalBlob, record, uint } from "../../store/value-codec.ts";
 
-/** One of the two ids is 0. */
+/** Only one of `entryId`, `emptiedOwnerId` and `rowKey` is set. */
 export interface JournalRow {
   /** An entry whose recovery record is out of date. */
   readonly entryId: number;
@@ -14,6 +14,8 @@ export interface JournalRow {
   readonly emptiedOwnerId: number;
   /** Log index of the change. */
   readonly index: number;
+  /** From feature level 10: the key of a row that was written or deleted. See `recorded-rows.ts`. */
+  readonly rowKey?: Uint8Array | undefined;
 }
 
 /**
@@ -24,7 +26,7 @@ export const changeJournalTable = defineTable({
   name: "changeJournal",
   tag: 0x2c,
   keyParts: [idPart],
-  value: record<JournalRow>({ entryId: uint, emptiedOwnerId: uint, index: uint }),
+  value: record<JournalRow>({ entryId: uint, emptiedOwnerId: uint, index: uint, rowKey: later(optionalBlob) }),
 });
 
 /** A machine that is further behind fetches all its records again. */
@@ -41,10 +43,24 @@ export function lastChangeNumber(tables: TableReader): number {
 export function journalChange(tables: Tables, change: JournalChange, { index }: EvolveContext): void {
   const { entryId, emptiedOwnerId } = { entryId: 0, emptiedOwnerId: 0, ...change };
   if ((entryId === 0 && emptiedOwnerId === 0) || !hasLevel(tables, featureLevels.integrity)) return;
-  const number = lastChangeNumber(tables) + 1;
-  const last = tables.get(changeJournalTable, [number - 1]);
+  const last = tables.get(changeJournalTable, [lastChangeNumber(tables)]);
   if (last?.index === index && last.entryId === entryId && last.emptiedOwnerId === emptiedOwnerId) return;
-  tables.set(changeJournalTable, [number], { entryId, emptiedOwnerId, index });
+  append(tables, { entryId, emptiedOwnerId, index });
+}
+
+/** Adds a row for another row that was just written or deleted. */
+export function journalRow(tables: Tables, rowKey: Uint8Array, { index }: EvolveContext): void {
+  if (hasLevel(tables, featureLevels.isolation)) append(tables, { entryId: 0, emptiedOwnerId: 0, index, rowKey });
+}
+
+/** The `journal` of an event that changes what an entry is as an S3 object, which is recorded from feature level 10. */
+export function journalObject({ entryId }: { readonly entryId: number }, tables: TableReader): JournalChange {
+  return { entryId: hasLevel(tables, featureLevels.isolation) ? entryId : 0 };
+}
+
+function append(tables: Tables, row: JournalRow): void {
+  const number = lastChangeNumber(tables) + 1;
+  tables.set(changeJournalTable, [number], row);
   tables.set(counterTable, [counter], { value: number });
   if (number > journalRowsMax) tables.delete(changeJournalTable, [number - journalRowsMax]);
 }

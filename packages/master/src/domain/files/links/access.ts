@@ -5,6 +5,7 @@ import { isAppPasswordValid } from "../../kernel/app-passwords.ts";
 import type { Refusal } from "../../kernel/decision.ts";
 import type { Resource } from "../../kernel/feature.ts";
 import { notFound, refuse } from "../../kernel/refusals.ts";
+import { isSuspended } from "../../kernel/suspension.ts";
 import { isEnabledPerson, usersTable } from "../../kernel/users.ts";
 import { orderedFirstWithPrefix } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
@@ -48,6 +49,7 @@ export function stateOf(tables: TableReader, link: LinkRecord, nowMs: number): L
   if (reason !== undefined)
     return reason === stopReason.appPasswordRevoked ? LinkState.APP_PASSWORD_REVOKED : LinkState.CREATOR_LOST_ACCESS;
   if (link.expiresAtMs !== 0 && link.expiresAtMs <= nowMs) return LinkState.EXPIRED;
+  if (isSuspended(tables, link)) return LinkState.SUSPENDED;
   if (policy.requiresPassword && link.passwordHash === "") return LinkState.NEEDS_PASSWORD;
   if (!isExpiryAllowed(policy, link)) return LinkState.NEEDS_EXPIRY;
   return link.visitorsMax !== 0 && link.visitorCount >= link.visitorsMax ? LinkState.USED_UP : LinkState.ACTIVE;

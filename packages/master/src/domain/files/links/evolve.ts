@@ -2,6 +2,7 @@ import { must } from "@holdfast/base";
 import type { EventOf } from "../../kernel/events.ts";
 import type { EvolveContext } from "../../kernel/evolve-context.ts";
 import { noteId } from "../../kernel/state.ts";
+import { currentEpoch } from "../../kernel/suspension.ts";
 import { orderedCount, orderedHas, orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
 import type { Tables } from "../../store/tables.ts";
 import { idKey } from "../../store/time-key.ts";
@@ -36,7 +37,13 @@ const unused = {
 /** Adds a link. */
 export function evolveLinkCreated(tables: Tables, event: EventOf<"linkCreated">, context: EvolveContext): void {
   const { kind: _kind, linkId, ...fields } = event;
-  tables.set(linkTable, [linkId], { ...fields, ...unused, createdAtMs: context.atMs, expirySetAtMs: context.atMs });
+  tables.set(linkTable, [linkId], {
+    ...fields,
+    ...unused,
+    createdAtMs: context.atMs,
+    expirySetAtMs: context.atMs,
+    accessEpoch: currentEpoch(tables),
+  });
   noteId(tables, "user", linkId);
   for (const group of [event.entryId, 0]) orderedInsert(tables, linksSet(group), idKey(linkId));
   orderedInsert(tables, linkTokensSet, tokenKey(event.tokenSha256, linkId));

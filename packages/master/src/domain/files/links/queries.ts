@@ -1,4 +1,4 @@
-import { must, type Principal } from "@holdfast/base";
+import { HoldfastError, linkSuspendedMessage, must, type Principal } from "@holdfast/base";
 import {
   GetLinkResponseSchema,
   ListAllLinksResponseSchema,
@@ -11,6 +11,7 @@ import {
   type ResolveLinkRequest,
   type ResolveLinkResponse,
 } from "@holdfast/proto/master/v1/master";
+import { LinkState } from "@holdfast/proto/model/v1/link";
 import { EntryKind, EntrySchema, type Entry } from "@holdfast/proto/model/v1/model";
 import { messageOf } from "@holdfast/proto/plain";
 import type { QueryContext, Slices } from "../../kernel/feature.ts";
@@ -42,6 +43,8 @@ export function resolveLink(
   const originId = requestInteger(request.resumingOriginId, "resuming_origin_id");
   const resumed = link?.places.findLast((one) => originId !== 0 && one.originId === originId && one.untilMs > nowMs);
   const visitorId = resumed?.visitorId ?? requestInteger(request.visitorId, "visitor_id");
+  if (link !== undefined && stateOf(tables, link, nowMs) === LinkState.SUSPENDED)
+    throw new HoldfastError("notFound", linkSuspendedMessage);
   if (link === undefined || !worksFor(tables, link, visitorId, nowMs)) throw queryError(linkGone.error);
   const found = must(locate(tables, link.entryId), "a link that works has its entry");
   const answer = messageOf(ResolveLinkResponseSchema, {

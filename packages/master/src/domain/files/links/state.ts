@@ -1,5 +1,6 @@
 import { concatBytes } from "@holdfast/base";
 import { idsIn } from "../../kernel/groups.ts";
+import { accessEpochField, type Credential } from "../../kernel/suspension.ts";
 import { idPart } from "../../store/key-codec.ts";
 import { orderedFamily, type OrderedSet } from "../../store/ordered-index.ts";
 import { defineTable, type TableReader } from "../../store/tables.ts";
@@ -29,7 +30,7 @@ export interface Place {
 export const stopReason = { creatorLostAccess: 1, appPasswordRevoked: 2 } as const;
 
 /** See `holdfast.events.v1.LinkCreated` and `holdfast.model.v1.Link`. Times are the leader's. */
-export interface LinkRecord {
+export interface LinkRecord extends Credential {
   readonly entryId: number;
   /** Who created it or last took it over. The link works only while that account may share the entry. */
   readonly userId: number;
@@ -85,6 +86,7 @@ export const linkTable = defineTable({
     lastVisitAtMs: uint,
     appPasswordSha256: later(optionalBlob),
     stopReason: later(optionalUint),
+    accessEpoch: accessEpochField,
   }),
 });
 

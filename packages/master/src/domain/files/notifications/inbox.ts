@@ -4,6 +4,7 @@ import { EntryKind } from "@holdfast/proto/model/v1/model";
 import type { PlainOf } from "@holdfast/proto/plain";
 import { groupTable, profileName, profileOf } from "../../kernel/groups.ts";
 import { teamOf } from "../../kernel/users.ts";
+import { suspensionTable } from "../../kernel/suspension.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { asRole, counted, subjectOf } from "../activity/sentences.ts";
 import { viewOf } from "../entries/access.ts";
@@ -24,14 +25,30 @@ export function storedFor(
   tables: TableReader,
   userId: number,
 ): readonly (StoredNotification & { readonly granteeId: number })[] {
-  return holderOf(tables, userId)
-    .grantees.flatMap(({ granteeId, sinceMs }) =>
-      (tables.get(inboxTable, [granteeId])?.notifications ?? [])
-        .filter(({ kind, atMs, actorId }) => atMs >= sinceMs && (actorId !== userId || objectLockKinds.has(kind)))
-        .map((one) => ({ ...one, granteeId })),
-    )
-    .toSorted((one, other) => other.number - one.number);
+  const stored = holderOf(tables, userId).grantees.flatMap(({ granteeId, sinceMs }) =>
+    (tables.get(inboxTable, [granteeId])?.notifications ?? [])
+      .filter(({ kind, atMs, actorId }) => atMs >= sinceMs && (actorId !== userId || objectLockKinds.has(kind)))
+      .map((one) => ({ ...one, granteeId })),
+  );
+  return [...stored, ...aboutSuspension(tables, userId)].toSorted((one, other) => other.number - one.number);
 }
+
+/** All accounts get this notification, so it is derived from the suspension and stored in no inbox. */
+function aboutSuspension(tables: TableReader, userId: number): ReturnType<typeof storedFor> {
+  const suspension = tables.get(suspensionTable, []);
+  if (suspension?.reason === undefined || userId > suspension.throughUserId) return [];
+  const { notificationNumber: number, sinceMs: atMs } = suspension;
+  const unused = { actorId: 0, sender: "", entryId: 0, role: 0, count: 1 };
+  return [{ ...unused, number, kind: "accessSuspended", atMs, datedAtMs: atMs, granteeId: userId }];
+}
+
+const suspensionNotice = {
+  who: "Holdfast",
+  text: "was restored from an earlier state. Confirm your suspended links, app passwords and S3 keys on the Security page, and review your shares",
+  entryId: 0,
+  folderId: 0,
+  path: "",
+} as const;
 
 /** A person's notifications after a number, in words. Those about what they can't reach now are left out. */
 export function notificationsFor(
@@ -44,6 +61,10 @@ export function notificationsFor(
   for (const one of storedFor(tables, userId)) {
     const { number, kind, datedAtMs: atMs } = one;
     if (number <= afterNumber || shown.length === inboxMax) break;
+    if (kind === "accessSuspended") {
+      shown.push({ ...suspensionNotice, number, kind, atMs, isUnread: number > readThroughNumber });
+      continue;
+    }
     const target = targetOf(tables, userId, one);
     if (target === undefined) continue;
     const { name, owner, ...place } = target;

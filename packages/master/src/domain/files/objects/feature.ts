@@ -32,6 +32,7 @@ import { listObjectVersions } from "./list-versions.ts";
 import { foreignModifiedAtMs, metadataOf, storedMetadata } from "./metadata.ts";
 import { decideEnableObjectLock, decideSetObjectLock, decideSetVersioning } from "./object-lock.ts";
 import { bucketSettingsTable } from "./state.ts";
+import { journalObject } from "../entries/change-journal.ts";
 
 function getObject(
   tables: TableReader,
@@ -181,6 +182,7 @@ export const objectsFeature = [
     ...unannounced,
     since: "objects",
     evolve: evolveFolderMarked,
+    journal: journalObject,
     describe: ({ entryId, isImplied }, tables) =>
       `${entryName(tables, entryId)} is ${isImplied ? "an implied" : "a kept"} folder`,
   }),
@@ -188,6 +190,7 @@ export const objectsFeature = [
     ...unannounced,
     since: "objects",
     evolve: evolveObjectMetadataSet,
+    journal: journalObject,
     describe: ({ entryId }, tables) => `Tags of ${entryName(tables, entryId)} changed`,
   }),
   defineEvent("bucketSettingsSet", {

@@ -208,3 +208,8 @@ export function* listOffers(tables: TableReader, userId: number): Slices<ListTra
   }
   return messageOf(ListTransferOffersResponseSchema, { offers });
 }
+
+/** The events that withdraw every offer. */
+export function endAllOffers(tables: TableReader): readonly DomainEvent[] {
+  return idsIn(tables, offersBySet(0)).flatMap((entryId) => endOffer(tables, entryId));
+}

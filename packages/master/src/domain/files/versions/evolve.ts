@@ -75,13 +75,14 @@ export function evolveVersionCommitted(
     storedAtMs: event.isFromS3 === true ? dateOf(context) : undefined,
     isFromS3: event.isFromS3,
     ...versioningFields(tables, entry, event, context),
+    ...(event.recordedRow && recordedFields(event.recordedRow)),
   };
   const isWithFile = entry.versionCount === 0 && versionId === entryId && version.createdAtMs === entry.createdAtMs;
   const onlyVersion = isWithFile && hasLevel(tables, featureLevels.compactRows) ? onlyVersionOf(version) : undefined;
   if (onlyVersion === undefined) tables.set(versionTable, [versionId], version);
   if (isStaged(version)) orderedInsert(tables, stagedSet, idKey(versionId));
   let former = entry.versionId === 0 ? undefined : readVersion(tables, entry.versionId);
-  if (former !== undefined && version.listedAs !== undefined)
+  if (former !== undefined && version.listedAs !== undefined && event.recordedRow === undefined)
     former = { ...former, listedAs: former.listedAs ?? listedAs.null };
   if (former !== undefined) {
     writeVersion(tables, entry.versionId, { ...former, newerVersionId: versionId });
@@ -109,6 +110,25 @@ export function evolveVersionCommitted(
   noteFileSize(tables, entryId, entry, sizeBytes);
   touchFolders(tables, entry.parentId, context);
   noteProtection(tables, entryId, { id: versionId, afterMs: protectionEndOf(version) });
+}
+
+/** A version's row for recovery records, without its content and its place among the file's other versions. */
+export function encodeRecordedRow(version: VersionRecord): Uint8Array {
+  const noBytes = new Uint8Array(0);
+  return versionTable.value.encode({ ...version, sha256: noBytes, chunkIds: [], inlineContent: noBytes });
+}
+
+/** The fields that a restore takes from `encodeRecordedRow`. It lists those that it drops, so that new ones are kept. */
+export function recordedFields(row: Uint8Array) {
+  const {
+    sha256: _sha256,
+    chunkIds: _chunks,
+    inlineContent: _content,
+    offsetBytes: _offset,
+    ...rest
+  } = versionTable.value.decode(row);
+  const { newerVersionId: _newer, olderVersionId: _older, contentId: _shared, ...fields } = rest;
+  return fields;
 }
 
 /** What a new version gets from the versioning of its folder, by whichever way it comes. Transient files are left out. */

@@ -42,6 +42,7 @@ import { evolveVersionsIndexed } from "./eviction-index.ts";
 import { decideContinueEviction, evictingKey, evictingSet } from "./eviction.ts";
 import { evolveVersionCommitted, evolveVersionPinned, evolveVersionPurged, evolveVersionResaved } from "./evolve.ts";
 import { decidePurgeOlderVersions } from "./purge-older.ts";
+import { journalObject } from "../entries/change-journal.ts";
 
 /** Well below `recentVersionsMax`, so that recent versions always have room. */
 export const pinnedVersionsMax = 20;
@@ -197,7 +198,7 @@ export const versionsFeature = [
     evolve: evolveVersionResaved,
     describe: (event, tables) => `${entryName(tables, event.entryId)} saved again with the same content`,
     changes: ({ entryId }) => [{ kind: "entry", entryId }],
-    journal: "none",
+    journal: journalObject,
   }),
   defineEvent("versionKept", {
     ...aboutFiles,

@@ -14,7 +14,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/machines/v1/machines.proto.
  */
 export const file_holdfast_machines_v1_machines: GenFile = /*@__PURE__*/
-  fileDesc("CiNob2xkZmFzdC9tYWNoaW5lcy92MS9tYWNoaW5lcy5wcm90bxIUaG9sZGZhc3QubWFjaGluZXMudjEiugMKDVJlcG9ydFJlcXVlc3QSDgoGc2VjcmV0GAEgASgJEhIKCmNyZWRlbnRpYWwYAiABKAkSDAoEbmFtZRgDIAEoCRIZCgx3YW50c19tYXN0ZXIYBCABKAhIAIgBARIaCg13YW50c19nYXRld2F5GAUgASgISAGIAQESDAoEaG9zdBgGIAEoCRI0CgdtYXN0ZXJzGAcgAygLMiMuaG9sZGZhc3QubWFjaGluZXMudjEuTWFzdGVyQWRkcmVzcxISCgpub2RlX3V1aWRzGAggAygJEhMKC2dhdGV3YXlfdXJsGAkgASgJEhgKEHJlcGxpY2F0aW9uX2dvYWwYCiABKA0SGAoQYmFja3VwX3JlY2lwaWVudBgLIAEoCRI5Cgljb25kaXRpb24YDCABKAsyJi5ob2xkZmFzdC5tYWNoaW5lcy52MS5NYWNoaW5lQ29uZGl0aW9uEhIKCm5lZWRzX2tleXMYDSABKAgSLQoHY3Jhc2hlcxi2AiADKAsyGy5ob2xkZmFzdC5tYWNoaW5lcy52MS5DcmFzaEIPCg1fd2FudHNfbWFzdGVyQhAKDl93YW50c19nYXRld2F5ImwKBUNyYXNoEhAKCGNyYXNoX2lkGAEgASgEEgwKBG5hbWUYAiABKAkSDgoGcmVhc29uGAMgASgJEg0KBWNvdW50GAQgASgNEhQKDGlzX3Jlc3RhcnRlZBgFIAEoCBIOCgZhZ2VfbXMYBiABKAQiLAoNTWFzdGVyQWRkcmVzcxIKCgJpZBgBIAEoDRIPCgdhZGRyZXNzGAIgASgJItwDChBNYWNoaW5lQ29uZGl0aW9uEg8KB3ZlcnNpb24YASABKAkSFwoPZGlza191c2VkX2J5dGVzGAIgASgEEhcKD2Rpc2tfZnJlZV9ieXRlcxgDIAEoBBIaChJpc19nYXRld2F5X3J1bm5pbmcYBCABKAgSGAoQZ2F0ZXdheV9mZWF0dXJlcxgFIAMoCRIeChZjZXJ0aWZpY2F0ZV9lbmRzX2F0X21zGAYgASgEEhQKDGJhY2t1cF9hdF9tcxgHIAEoBBIaChJiYWNrdXBfaW50ZXJ2YWxfbXMYCCABKAQSFgoOYmFja3VwX2ZhaWx1cmUYCSABKAkSFwoPYmFja3VwX2tleV9maWxlGAogASgJEjUKB2ZhaWxpbmcYCyADKAsyJC5ob2xkZmFzdC5tYWNoaW5lcy52MS5GYWlsaW5nUHJvY2VzcxIVCg1mZWF0dXJlX2xldmVsGAwgASgNEhcKDm9wZW5fa2V5X2ZpbGVzGIQCIAMoCRIeChVpc19iYWNrdXBfa2V5X2RhbWFnZWQYrAIgASgIEicKGWVhcmxpZXJfbGFiZWxzX3ZlcnNpb25faWQYjgIgASgESACIAQFCHAoaX2VhcmxpZXJfbGFiZWxzX3ZlcnNpb25faWQiLgoORmFpbGluZ1Byb2Nlc3MSDAoEbmFtZRgBIAEoCRIOCgZyZWFzb24YAiABKAki/wIKDlJlcG9ydFJlc3BvbnNlEgwKBG5hbWUYASABKAkSEgoKaXNfcmVtb3ZlZBgCIAEoCBISCgptYXN0ZXJfaWRzGAMgAygNEhMKC2hhc19nYXRld2F5GAQgASgIEjQKB21hc3RlcnMYBSADKAsyIy5ob2xkZmFzdC5tYWNoaW5lcy52MS5NYXN0ZXJBZGRyZXNzEhQKDGdhdGV3YXlfdXJscxgGIAMoCRIYChBjaHVua19zaXplX2J5dGVzGAcgASgNEg4KBnByZXNldBgIIAEoCRIeChBpc19wcmVzZXRfY2hvc2VuGIQCIAEoCEgAiAEBEhgKEGJhY2t1cF9yZWNpcGllbnQYCSABKAkSEwoLam9pbl9zZWNyZXQYCiABKAkSEQoJYXV0aG9yaXR5GAsgASgJEhQKDHNlYWxpbmdfa2V5cxgMIAEoCRINCgVpbmRleBgNIAEoBBIQCghpZF9mbG9vchgOIAEoBEITChFfaXNfcHJlc2V0X2Nob3NlbiI9ChJGZXRjaEJhY2t1cFJlcXVlc3QSDgoGc2VjcmV0GAEgASgJEhcKD2lzX3dpdGhvdXRfcm93cxgCIAEoCCIjChNGZXRjaEJhY2t1cFJlc3BvbnNlEgwKBGRhdGEYASABKAwieAoSRmV0Y2hMYWJlbHNSZXF1ZXN0Eg4KBnNlY3JldBgBIAEoCRIYChBhZnRlcl92ZXJzaW9uX2lkGAIgASgEEiAKE2FmdGVyX2NoYW5nZV9udW1iZXIYAyABKARIAIgBAUIWChRfYWZ0ZXJfY2hhbmdlX251bWJlciKZAQoTRmV0Y2hMYWJlbHNSZXNwb25zZRIMCgRkYXRhGAEgASgMEhoKEnRocm91Z2hfdmVyc2lvbl9pZBgCIAEoBBIiChV0aHJvdWdoX2NoYW5nZV9udW1iZXIYAyABKARIAIgBARIaChJuZWVkc19mdWxsX2xpc3RpbmcYBCABKAhCGAoWX3Rocm91Z2hfY2hhbmdlX251bWJlciI1CgZMYWJlbHMSKwoGbGFiZWxzGAEgAygLMhsuaG9sZGZhc3QubWFjaGluZXMudjEuTGFiZWwivwUKBUxhYmVsEhAKCGVudHJ5X2lkGAEgASgEEhIKCnZlcnNpb25faWQYAiABKAQSEwoLb3duZXJfZW1haWwYAyABKAkSFgoOaXNfb3duZXJfYWRtaW4YBCABKAgSGQoRaXNfb3duZXJfZGlzYWJsZWQYBSABKAgSDwoHZm9sZGVycxgGIAMoCRIMCgRuYW1lGAcgASgJEhIKCnNpemVfYnl0ZXMYCCABKAQSDgoGc2hhMjU2GAkgASgMEhYKDmlubGluZV9jb250ZW50GAogASgMEhYKDm1vZGlmaWVkX2F0X21zGAsgASgEEhIKBWNyYzMyGAwgASgHSACIAQESMwoGY2h1bmtzGA0gAygLMiMuaG9sZGZhc3QubWFjaGluZXMudjEuTGFiZWxsZWRDaHVuaxIZCgxvZmZzZXRfYnl0ZXMYDiABKA1IAYgBARIVCg1jb21wYWN0aW9uX2lkGA8gASgEEhAKCHJldmlzaW9uGBAgASgEEhEKCXBhcmVudF9pZBgRIAEoBBIQCghvd25lcl9pZBgSIAEoBBIRCglpc19mb2xkZXIYEyABKAgSEgoKaXNfdHJhc2hlZBgUIAEoCBITCgtpc19pbl90cmFzaBgVIAEoCBIZChFvbGRlcl92ZXJzaW9uX2lkcxgWIAMoBBISCgppc19kZWxldGVkGBcgASgIEhgKEGlzX3RyYXNoX2VtcHRpZWQYGCABKAgSNQoLbGlzdGluZ19lbmQYGSABKAsyIC5ob2xkZmFzdC5tYWNoaW5lcy52MS5MaXN0aW5nRW5kEhcKCXRlYW1fbmFtZRizAyABKAlIAogBARIXCglpc19oaWRkZW4YoAYgASgISAOIAQFCCAoGX2NyYzMyQg8KDV9vZmZzZXRfYnl0ZXNCDAoKX3RlYW1fbmFtZUIMCgpfaXNfaGlkZGVuIl0KCkxpc3RpbmdFbmQSEAoIaWRfZmxvb3IYASABKAQSGgoSdGhyb3VnaF92ZXJzaW9uX2lkGAIgASgEEiEKGWNvbXBsZXRlX3Rocm91Z2hfZW50cnlfaWQYAyABKAQiWwoNTGFiZWxsZWRDaHVuaxIQCghjaHVua19pZBgBIAEoBBISCgpnZW5lcmF0aW9uGAIgASgNEhQKDGxlbmd0aF9ieXRlcxgDIAEoDRIOCgZzaGEyNTYYBCABKAwiKgoSR2V0T3ZlcnZpZXdSZXF1ZXN0EhQKC3dpdGhfc3RhdHVzGKwCIAEoCCKWAwoTR2V0T3ZlcnZpZXdSZXNwb25zZRIvCghtYWNoaW5lcxgBIAMoCzIdLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLk1hY2hpbmUSMgoJdG9sZXJhbmNlGAIgASgLMh8uaG9sZGZhc3QubWFjaGluZXMudjEuVG9sZXJhbmNlEi8KCHByb2JsZW1zGAMgAygLMh0uaG9sZGZhc3QubWFjaGluZXMudjEuUHJvYmxlbRI5Cg1mZWF0dXJlX2xldmVsGAQgASgLMiIuaG9sZGZhc3QubWFjaGluZXMudjEuRmVhdHVyZUxldmVsEj0KBnN0YXR1cxisAiABKAsyLC5ob2xkZmFzdC5tYXN0ZXIudjEuR2V0Q2x1c3RlclN0YXR1c1Jlc3BvbnNlEjEKCGNhcGFjaXR5GK0CIAEoCzIeLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkNhcGFjaXR5EjwKDmNvbW1pdF9sYXRlbmN5GLYCIAEoCzIjLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkNvbW1pdExhdGVuY3kiQAoNQ29tbWl0TGF0ZW5jeRIXCg9tZWRpYW5fdGVudGhfbXMYASABKA0SFgoOd29yc3RfdGVudGhfbXMYAiABKA0i0QIKCENhcGFjaXR5EhIKCmRpc2tfY291bnQYASABKA0SEgoKc2l6ZV9ieXRlcxgCIAEoBBISCgpmaWxlX2J5dGVzGAMgASgEEhUKDXJlcGxpY2FfYnl0ZXMYBCABKAQSEwoLdHJhc2hfYnl0ZXMYBSABKAQSFAoMdXBsb2FkX2J5dGVzGAYgASgEEhUKDWRlbGV0ZWRfYnl0ZXMYByABKAQSEwoLb3RoZXJfYnl0ZXMYCCABKAQSEgoKZnJlZV9ieXRlcxgJIAEoBBIUCgxzaWxlbnRfYnl0ZXMYCiABKAQSFwoKcm9vbV9ieXRlcxgLIAEoBEgAiAEBEhwKD3pvbmVfcm9vbV9ieXRlcxgMIAEoBEgBiAEBEhcKD2ZpcnN0X2Z1bGxfem9uZRgNIAEoCUINCgtfcm9vbV9ieXRlc0ISChBfem9uZV9yb29tX2J5dGVzIloKDEZlYXR1cmVMZXZlbBINCgVsZXZlbBgBIAEoDRIUCgxuZXdlc3RfbGV2ZWwYAiABKA0SEwoLd2FpdGluZ19mb3IYAyADKAkSEAoIc2VudGVuY2UYBCABKAki2AIKB01hY2hpbmUSEgoKbWFjaGluZV9pZBgBIAEoDRIMCgRuYW1lGAIgASgJEgwKBGhvc3QYAyABKAkSEAoIbGl2ZW5lc3MYBCABKAkSDAoEem9uZRgFIAEoCRIQCghub2RlX2lkcxgGIAMoDRISCgptYXN0ZXJfaWRzGAcgAygNEhMKC21hc3Rlcl9yb2xlGAggASgJEhQKDHdhbnRzX21hc3RlchgJIAEoCBITCgtoYXNfZ2F0ZXdheRgKIAEoCBITCgtnYXRld2F5X3VybBgLIAEoCRI5Cgljb25kaXRpb24YDCABKAsyJi5ob2xkZmFzdC5tYWNoaW5lcy52MS5NYWNoaW5lQ29uZGl0aW9uEhgKEG11c3Rfc3RheV9yZWFzb24YDSABKAkSFQoNam9pbl90b2tlbl9pZBgOIAEoDRIWCg1kZWFkX3NpbmNlX21zGKwCIAEoBCKhAQoJVG9sZXJhbmNlEhQKDGNhbl9sb3NlX2FueRgBIAEoCBIQCghzZW50ZW5jZRgCIAEoCRIRCgluZXh0X3N0ZXAYAyABKAkSDgoGYWN0aW9uGAQgASgJEhIKCm1hY2hpbmVfaWQYBSABKA0SDwoGZGV0YWlsGKwCIAEoCRIQCgdub2RlX2lkGLYCIAEoDRISCglpc191cmdlbnQYtwIgASgIInsKB1Byb2JsZW0SDAoEa2luZBgBIAEoCRIQCghzZXZlcml0eRgCIAEoCRIPCgdzdWJqZWN0GAMgASgJEg0KBXRpdGxlGAQgASgJEg0KBWNhdXNlGAUgASgJEg4KBmFjdGlvbhgGIAEoCRIRCghzaW5jZV9tcxisAiABKAQysQIKDk1hY2hpbmVTZXJ2aWNlElMKBlJlcG9ydBIjLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLlJlcG9ydFJlcXVlc3QaJC5ob2xkZmFzdC5tYWNoaW5lcy52MS5SZXBvcnRSZXNwb25zZRJkCgtGZXRjaEJhY2t1cBIoLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkZldGNoQmFja3VwUmVxdWVzdBopLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkZldGNoQmFja3VwUmVzcG9uc2UwARJkCgtGZXRjaExhYmVscxIoLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkZldGNoTGFiZWxzUmVxdWVzdBopLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkZldGNoTGFiZWxzUmVzcG9uc2UwATJ1Cg9PdmVydmlld1NlcnZpY2USYgoLR2V0T3ZlcnZpZXcSKC5ob2xkZmFzdC5tYWNoaW5lcy52MS5HZXRPdmVydmlld1JlcXVlc3QaKS5ob2xkZmFzdC5tYWNoaW5lcy52MS5HZXRPdmVydmlld1Jlc3BvbnNlYgZwcm90bzM", [file_holdfast_master_v1_master]);
+  fileDesc("CiNob2xkZmFzdC9tYWNoaW5lcy92MS9tYWNoaW5lcy5wcm90bxIUaG9sZGZhc3QubWFjaGluZXMudjEiugMKDVJlcG9ydFJlcXVlc3QSDgoGc2VjcmV0GAEgASgJEhIKCmNyZWRlbnRpYWwYAiABKAkSDAoEbmFtZRgDIAEoCRIZCgx3YW50c19tYXN0ZXIYBCABKAhIAIgBARIaCg13YW50c19nYXRld2F5GAUgASgISAGIAQESDAoEaG9zdBgGIAEoCRI0CgdtYXN0ZXJzGAcgAygLMiMuaG9sZGZhc3QubWFjaGluZXMudjEuTWFzdGVyQWRkcmVzcxISCgpub2RlX3V1aWRzGAggAygJEhMKC2dhdGV3YXlfdXJsGAkgASgJEhgKEHJlcGxpY2F0aW9uX2dvYWwYCiABKA0SGAoQYmFja3VwX3JlY2lwaWVudBgLIAEoCRI5Cgljb25kaXRpb24YDCABKAsyJi5ob2xkZmFzdC5tYWNoaW5lcy52MS5NYWNoaW5lQ29uZGl0aW9uEhIKCm5lZWRzX2tleXMYDSABKAgSLQoHY3Jhc2hlcxi2AiADKAsyGy5ob2xkZmFzdC5tYWNoaW5lcy52MS5DcmFzaEIPCg1fd2FudHNfbWFzdGVyQhAKDl93YW50c19nYXRld2F5ImwKBUNyYXNoEhAKCGNyYXNoX2lkGAEgASgEEgwKBG5hbWUYAiABKAkSDgoGcmVhc29uGAMgASgJEg0KBWNvdW50GAQgASgNEhQKDGlzX3Jlc3RhcnRlZBgFIAEoCBIOCgZhZ2VfbXMYBiABKAQiLAoNTWFzdGVyQWRkcmVzcxIKCgJpZBgBIAEoDRIPCgdhZGRyZXNzGAIgASgJIqAEChBNYWNoaW5lQ29uZGl0aW9uEg8KB3ZlcnNpb24YASABKAkSFwoPZGlza191c2VkX2J5dGVzGAIgASgEEhcKD2Rpc2tfZnJlZV9ieXRlcxgDIAEoBBIaChJpc19nYXRld2F5X3J1bm5pbmcYBCABKAgSGAoQZ2F0ZXdheV9mZWF0dXJlcxgFIAMoCRIeChZjZXJ0aWZpY2F0ZV9lbmRzX2F0X21zGAYgASgEEhQKDGJhY2t1cF9hdF9tcxgHIAEoBBIaChJiYWNrdXBfaW50ZXJ2YWxfbXMYCCABKAQSFgoOYmFja3VwX2ZhaWx1cmUYCSABKAkSFwoPYmFja3VwX2tleV9maWxlGAogASgJEjUKB2ZhaWxpbmcYCyADKAsyJC5ob2xkZmFzdC5tYWNoaW5lcy52MS5GYWlsaW5nUHJvY2VzcxIVCg1mZWF0dXJlX2xldmVsGAwgASgNEhcKDm9wZW5fa2V5X2ZpbGVzGIQCIAMoCRIeChVpc19iYWNrdXBfa2V5X2RhbWFnZWQYrAIgASgIEicKGWVhcmxpZXJfbGFiZWxzX3ZlcnNpb25faWQYjgIgASgESACIAQESQgoXZWFybGllcl9sYWJlbHNfcG9zaXRpb24YfSABKAsyIS5ob2xkZmFzdC5tYWNoaW5lcy52MS5Mb2dQb3NpdGlvbkIcChpfZWFybGllcl9sYWJlbHNfdmVyc2lvbl9pZCIuCg5GYWlsaW5nUHJvY2VzcxIMCgRuYW1lGAEgASgJEg4KBnJlYXNvbhgCIAEoCSL/AgoOUmVwb3J0UmVzcG9uc2USDAoEbmFtZRgBIAEoCRISCgppc19yZW1vdmVkGAIgASgIEhIKCm1hc3Rlcl9pZHMYAyADKA0SEwoLaGFzX2dhdGV3YXkYBCABKAgSNAoHbWFzdGVycxgFIAMoCzIjLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLk1hc3RlckFkZHJlc3MSFAoMZ2F0ZXdheV91cmxzGAYgAygJEhgKEGNodW5rX3NpemVfYnl0ZXMYByABKA0SDgoGcHJlc2V0GAggASgJEh4KEGlzX3ByZXNldF9jaG9zZW4YhAIgASgISACIAQESGAoQYmFja3VwX3JlY2lwaWVudBgJIAEoCRITCgtqb2luX3NlY3JldBgKIAEoCRIRCglhdXRob3JpdHkYCyABKAkSFAoMc2VhbGluZ19rZXlzGAwgASgJEg0KBWluZGV4GA0gASgEEhAKCGlkX2Zsb29yGA4gASgEQhMKEV9pc19wcmVzZXRfY2hvc2VuIj0KEkZldGNoQmFja3VwUmVxdWVzdBIOCgZzZWNyZXQYASABKAkSFwoPaXNfd2l0aG91dF9yb3dzGAIgASgIIiMKE0ZldGNoQmFja3VwUmVzcG9uc2USDAoEZGF0YRgBIAEoDCJ4ChJGZXRjaExhYmVsc1JlcXVlc3QSDgoGc2VjcmV0GAEgASgJEhgKEGFmdGVyX3ZlcnNpb25faWQYAiABKAQSIAoTYWZ0ZXJfY2hhbmdlX251bWJlchgDIAEoBEgAiAEBQhYKFF9hZnRlcl9jaGFuZ2VfbnVtYmVyIqsBChNGZXRjaExhYmVsc1Jlc3BvbnNlEgwKBGRhdGEYASABKAwSGgoSdGhyb3VnaF92ZXJzaW9uX2lkGAIgASgEEiIKFXRocm91Z2hfY2hhbmdlX251bWJlchgDIAEoBEgAiAEBEhoKEm5lZWRzX2Z1bGxfbGlzdGluZxgEIAEoCBIQCghoYXNfcm93cxgFIAEoCEIYChZfdGhyb3VnaF9jaGFuZ2VfbnVtYmVyIjUKBkxhYmVscxIrCgZsYWJlbHMYASADKAsyGy5ob2xkZmFzdC5tYWNoaW5lcy52MS5MYWJlbCLEBwoFTGFiZWwSEAoIZW50cnlfaWQYASABKAQSEgoKdmVyc2lvbl9pZBgCIAEoBBITCgtvd25lcl9lbWFpbBgDIAEoCRIWCg5pc19vd25lcl9hZG1pbhgEIAEoCBIZChFpc19vd25lcl9kaXNhYmxlZBgFIAEoCBIPCgdmb2xkZXJzGAYgAygJEgwKBG5hbWUYByABKAkSEgoKc2l6ZV9ieXRlcxgIIAEoBBIOCgZzaGEyNTYYCSABKAwSFgoOaW5saW5lX2NvbnRlbnQYCiABKAwSFgoObW9kaWZpZWRfYXRfbXMYCyABKAQSEgoFY3JjMzIYDCABKAdIAIgBARIzCgZjaHVua3MYDSADKAsyIy5ob2xkZmFzdC5tYWNoaW5lcy52MS5MYWJlbGxlZENodW5rEhkKDG9mZnNldF9ieXRlcxgOIAEoDUgBiAEBEhUKDWNvbXBhY3Rpb25faWQYDyABKAQSEAoIcmV2aXNpb24YECABKAQSEQoJcGFyZW50X2lkGBEgASgEEhAKCG93bmVyX2lkGBIgASgEEhEKCWlzX2ZvbGRlchgTIAEoCBISCgppc190cmFzaGVkGBQgASgIEhMKC2lzX2luX3RyYXNoGBUgASgIEhkKEW9sZGVyX3ZlcnNpb25faWRzGBYgAygEEhIKCmlzX2RlbGV0ZWQYFyABKAgSGAoQaXNfdHJhc2hfZW1wdGllZBgYIAEoCBI1CgtsaXN0aW5nX2VuZBgZIAEoCzIgLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkxpc3RpbmdFbmQSFwoJdGVhbV9uYW1lGLMDIAEoCUgCiAEBEhcKCWlzX2hpZGRlbhigBiABKAhIA4gBARIuCgNyb3cYGiABKAsyIS5ob2xkZmFzdC5tYWNoaW5lcy52MS5MYWJlbGxlZFJvdxITCgt2ZXJzaW9uX3JvdxgbIAEoDBIYChBpc19vbGRlcl92ZXJzaW9uGBwgASgIEhUKCHNwZWxsaW5nGB0gASgJSASIAQESFwoKaXNfZnJvbV9zMxgeIAEoCEgFiAEBEhcKCmlzX2ltcGxpZWQYHyABKAhIBogBARIcCg9vYmplY3RfbWV0YWRhdGEYICABKAxIB4gBAUIICgZfY3JjMzJCDwoNX29mZnNldF9ieXRlc0IMCgpfdGVhbV9uYW1lQgwKCl9pc19oaWRkZW5CCwoJX3NwZWxsaW5nQg0KC19pc19mcm9tX3MzQg0KC19pc19pbXBsaWVkQhIKEF9vYmplY3RfbWV0YWRhdGEijQEKCkxpc3RpbmdFbmQSEAoIaWRfZmxvb3IYASABKAQSGgoSdGhyb3VnaF92ZXJzaW9uX2lkGAIgASgEEiEKGWNvbXBsZXRlX3Rocm91Z2hfZW50cnlfaWQYAyABKAQSLgoEcm93cxgEIAEoCzIgLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkxpc3RlZFJvd3MiOAoLTGFiZWxsZWRSb3cSCwoDa2V5GAEgASgMEhIKBXZhbHVlGAIgASgMSACIAQFCCAoGX3ZhbHVlIp4BCgpMaXN0ZWRSb3dzEhEKCXJvd19jb3VudBgBIAEoDRIgChNhZnRlcl9jaGFuZ2VfbnVtYmVyGAIgASgESACIAQESHQoVdGhyb3VnaF9jaGFuZ2VfbnVtYmVyGAMgASgEEg0KBWF0X21zGAQgASgEEhUKDWZlYXR1cmVfbGV2ZWwYBSABKA1CFgoUX2FmdGVyX2NoYW5nZV9udW1iZXIiNgoLTG9nUG9zaXRpb24SEAoIaWRfZmxvb3IYASABKAQSFQoNY2hhbmdlX251bWJlchgCIAEoBCJbCg1MYWJlbGxlZENodW5rEhAKCGNodW5rX2lkGAEgASgEEhIKCmdlbmVyYXRpb24YAiABKA0SFAoMbGVuZ3RoX2J5dGVzGAMgASgNEg4KBnNoYTI1NhgEIAEoDCIqChJHZXRPdmVydmlld1JlcXVlc3QSFAoLd2l0aF9zdGF0dXMYrAIgASgIIpYDChNHZXRPdmVydmlld1Jlc3BvbnNlEi8KCG1hY2hpbmVzGAEgAygLMh0uaG9sZGZhc3QubWFjaGluZXMudjEuTWFjaGluZRIyCgl0b2xlcmFuY2UYAiABKAsyHy5ob2xkZmFzdC5tYWNoaW5lcy52MS5Ub2xlcmFuY2USLwoIcHJvYmxlbXMYAyADKAsyHS5ob2xkZmFzdC5tYWNoaW5lcy52MS5Qcm9ibGVtEjkKDWZlYXR1cmVfbGV2ZWwYBCABKAsyIi5ob2xkZmFzdC5tYWNoaW5lcy52MS5GZWF0dXJlTGV2ZWwSPQoGc3RhdHVzGKwCIAEoCzIsLmhvbGRmYXN0Lm1hc3Rlci52MS5HZXRDbHVzdGVyU3RhdHVzUmVzcG9uc2USMQoIY2FwYWNpdHkYrQIgASgLMh4uaG9sZGZhc3QubWFjaGluZXMudjEuQ2FwYWNpdHkSPAoOY29tbWl0X2xhdGVuY3kYtgIgASgLMiMuaG9sZGZhc3QubWFjaGluZXMudjEuQ29tbWl0TGF0ZW5jeSJACg1Db21taXRMYXRlbmN5EhcKD21lZGlhbl90ZW50aF9tcxgBIAEoDRIWCg53b3JzdF90ZW50aF9tcxgCIAEoDSLRAgoIQ2FwYWNpdHkSEgoKZGlza19jb3VudBgBIAEoDRISCgpzaXplX2J5dGVzGAIgASgEEhIKCmZpbGVfYnl0ZXMYAyABKAQSFQoNcmVwbGljYV9ieXRlcxgEIAEoBBITCgt0cmFzaF9ieXRlcxgFIAEoBBIUCgx1cGxvYWRfYnl0ZXMYBiABKAQSFQoNZGVsZXRlZF9ieXRlcxgHIAEoBBITCgtvdGhlcl9ieXRlcxgIIAEoBBISCgpmcmVlX2J5dGVzGAkgASgEEhQKDHNpbGVudF9ieXRlcxgKIAEoBBIXCgpyb29tX2J5dGVzGAsgASgESACIAQESHAoPem9uZV9yb29tX2J5dGVzGAwgASgESAGIAQESFwoPZmlyc3RfZnVsbF96b25lGA0gASgJQg0KC19yb29tX2J5dGVzQhIKEF96b25lX3Jvb21fYnl0ZXMiWgoMRmVhdHVyZUxldmVsEg0KBWxldmVsGAEgASgNEhQKDG5ld2VzdF9sZXZlbBgCIAEoDRITCgt3YWl0aW5nX2ZvchgDIAMoCRIQCghzZW50ZW5jZRgEIAEoCSLYAgoHTWFjaGluZRISCgptYWNoaW5lX2lkGAEgASgNEgwKBG5hbWUYAiABKAkSDAoEaG9zdBgDIAEoCRIQCghsaXZlbmVzcxgEIAEoCRIMCgR6b25lGAUgASgJEhAKCG5vZGVfaWRzGAYgAygNEhIKCm1hc3Rlcl9pZHMYByADKA0SEwoLbWFzdGVyX3JvbGUYCCABKAkSFAoMd2FudHNfbWFzdGVyGAkgASgIEhMKC2hhc19nYXRld2F5GAogASgIEhMKC2dhdGV3YXlfdXJsGAsgASgJEjkKCWNvbmRpdGlvbhgMIAEoCzImLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLk1hY2hpbmVDb25kaXRpb24SGAoQbXVzdF9zdGF5X3JlYXNvbhgNIAEoCRIVCg1qb2luX3Rva2VuX2lkGA4gASgNEhYKDWRlYWRfc2luY2VfbXMYrAIgASgEIqEBCglUb2xlcmFuY2USFAoMY2FuX2xvc2VfYW55GAEgASgIEhAKCHNlbnRlbmNlGAIgASgJEhEKCW5leHRfc3RlcBgDIAEoCRIOCgZhY3Rpb24YBCABKAkSEgoKbWFjaGluZV9pZBgFIAEoDRIPCgZkZXRhaWwYrAIgASgJEhAKB25vZGVfaWQYtgIgASgNEhIKCWlzX3VyZ2VudBi3AiABKAgiewoHUHJvYmxlbRIMCgRraW5kGAEgASgJEhAKCHNldmVyaXR5GAIgASgJEg8KB3N1YmplY3QYAyABKAkSDQoFdGl0bGUYBCABKAkSDQoFY2F1c2UYBSABKAkSDgoGYWN0aW9uGAYgASgJEhEKCHNpbmNlX21zGKwCIAEoBDKxAgoOTWFjaGluZVNlcnZpY2USUwoGUmVwb3J0EiMuaG9sZGZhc3QubWFjaGluZXMudjEuUmVwb3J0UmVxdWVzdBokLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLlJlcG9ydFJlc3BvbnNlEmQKC0ZldGNoQmFja3VwEiguaG9sZGZhc3QubWFjaGluZXMudjEuRmV0Y2hCYWNrdXBSZXF1ZXN0GikuaG9sZGZhc3QubWFjaGluZXMudjEuRmV0Y2hCYWNrdXBSZXNwb25zZTABEmQKC0ZldGNoTGFiZWxzEiguaG9sZGZhc3QubWFjaGluZXMudjEuRmV0Y2hMYWJlbHNSZXF1ZXN0GikuaG9sZGZhc3QubWFjaGluZXMudjEuRmV0Y2hMYWJlbHNSZXNwb25zZTABMnUKD092ZXJ2aWV3U2VydmljZRJiCgtHZXRPdmVydmlldxIoLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkdldE92ZXJ2aWV3UmVxdWVzdBopLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkdldE92ZXJ2aWV3UmVzcG9uc2ViBnByb3RvMw", [file_holdfast_master_v1_master]);
 
 /**
  * @generated from message holdfast.machines.v1.ReportRequest
@@ -303,6 +303,13 @@ export type MachineCondition = Message<"holdfast.machines.v1.MachineCondition"> 
    * @generated from field: optional uint64 earlier_labels_version_id = 270;
    */
   earlierLabelsVersionId?: bigint | undefined;
+
+  /**
+   * Where the newest of those records end. Absent if it has none, and while unknown.
+   *
+   * @generated from field: holdfast.machines.v1.LogPosition earlier_labels_position = 125;
+   */
+  earlierLabelsPosition?: LogPosition | undefined;
 };
 
 /**
@@ -555,6 +562,13 @@ export type FetchLabelsResponse = Message<"holdfast.machines.v1.FetchLabelsRespo
    * @generated from field: bool needs_full_listing = 4;
    */
   needsFullListing: boolean;
+
+  /**
+   * The stream includes recorded rows, as it does from feature level 10.
+   *
+   * @generated from field: bool has_rows = 5;
+   */
+  hasRows: boolean;
 };
 
 /**
@@ -752,6 +766,50 @@ export type Label = Message<"holdfast.machines.v1.Label"> & {
    * @generated from field: optional bool is_hidden = 800;
    */
   isHidden?: boolean | undefined;
+
+  /**
+   * The fields below are written from feature level 10.
+   * Set if the recovery record only holds a row that decides about access, or a bucket's settings.
+   *
+   * @generated from field: holdfast.machines.v1.LabelledRow row = 26;
+   */
+  row?: LabelledRow | undefined;
+
+  /**
+   * The row of the version in table 09, without its content.
+   *
+   * @generated from field: bytes version_row = 27;
+   */
+  versionRow: Uint8Array;
+
+  /**
+   * The recovery record only describes an older version that a bucket lists: entry_id, version_id, version_row and content.
+   *
+   * @generated from field: bool is_older_version = 28;
+   */
+  isOlderVersion: boolean;
+
+  /**
+   * These four are the fields of the same names in the entry's row. Only a folder has the last three.
+   *
+   * @generated from field: optional string spelling = 29;
+   */
+  spelling?: string | undefined;
+
+  /**
+   * @generated from field: optional bool is_from_s3 = 30;
+   */
+  isFromS3?: boolean | undefined;
+
+  /**
+   * @generated from field: optional bool is_implied = 31;
+   */
+  isImplied?: boolean | undefined;
+
+  /**
+   * @generated from field: optional bytes object_metadata = 32;
+   */
+  objectMetadata?: Uint8Array | undefined;
 };
 
 /**
@@ -787,6 +845,13 @@ export type ListingEnd = Message<"holdfast.machines.v1.ListingEnd"> & {
    * @generated from field: uint64 complete_through_entry_id = 3;
    */
   completeThroughEntryId: bigint;
+
+  /**
+   * Absent below feature level 10, and if the change journal did not reach back far enough.
+   *
+   * @generated from field: holdfast.machines.v1.ListedRows rows = 4;
+   */
+  rows?: ListedRows | undefined;
 };
 
 /**
@@ -795,6 +860,105 @@ export type ListingEnd = Message<"holdfast.machines.v1.ListingEnd"> & {
  */
 export const ListingEndSchema: GenMessage<ListingEnd> = /*@__PURE__*/
   messageDesc(file_holdfast_machines_v1_machines, 12);
+
+/**
+ * A row as in docs/reference/formats/projections.md.
+ *
+ * @generated from message holdfast.machines.v1.LabelledRow
+ */
+export type LabelledRow = Message<"holdfast.machines.v1.LabelledRow"> & {
+  /**
+   * @generated from field: bytes key = 1;
+   */
+  key: Uint8Array;
+
+  /**
+   * Absent if the row was deleted.
+   *
+   * @generated from field: optional bytes value = 2;
+   */
+  value?: Uint8Array | undefined;
+};
+
+/**
+ * Describes the message holdfast.machines.v1.LabelledRow.
+ * Use `create(LabelledRowSchema)` to create a new message.
+ */
+export const LabelledRowSchema: GenMessage<LabelledRow> = /*@__PURE__*/
+  messageDesc(file_holdfast_machines_v1_machines, 13);
+
+/**
+ * The recorded rows in a listing. These numbers show whether any are missing.
+ *
+ * @generated from message holdfast.machines.v1.ListedRows
+ */
+export type ListedRows = Message<"holdfast.machines.v1.ListedRows"> & {
+  /**
+   * @generated from field: uint32 row_count = 1;
+   */
+  rowCount: number;
+
+  /**
+   * The listing has the rows that changed after this row of the change journal. Absent if it has all rows.
+   *
+   * @generated from field: optional uint64 after_change_number = 2;
+   */
+  afterChangeNumber?: bigint | undefined;
+
+  /**
+   * @generated from field: uint64 through_change_number = 3;
+   */
+  throughChangeNumber: bigint;
+
+  /**
+   * The time of the last change, since 1970.
+   *
+   * @generated from field: uint64 at_ms = 4;
+   */
+  atMs: bigint;
+
+  /**
+   * The feature level of the cluster, which says what fields the rows may have.
+   *
+   * @generated from field: uint32 feature_level = 5;
+   */
+  featureLevel: number;
+};
+
+/**
+ * Describes the message holdfast.machines.v1.ListedRows.
+ * Use `create(ListedRowsSchema)` to create a new message.
+ */
+export const ListedRowsSchema: GenMessage<ListedRows> = /*@__PURE__*/
+  messageDesc(file_holdfast_machines_v1_machines, 14);
+
+/**
+ * A point in the history of a cluster.
+ *
+ * @generated from message holdfast.machines.v1.LogPosition
+ */
+export type LogPosition = Message<"holdfast.machines.v1.LogPosition"> & {
+  /**
+   * See ReportResponse.
+   *
+   * @generated from field: uint64 id_floor = 1;
+   */
+  idFloor: bigint;
+
+  /**
+   * A row of the change journal.
+   *
+   * @generated from field: uint64 change_number = 2;
+   */
+  changeNumber: bigint;
+};
+
+/**
+ * Describes the message holdfast.machines.v1.LogPosition.
+ * Use `create(LogPositionSchema)` to create a new message.
+ */
+export const LogPositionSchema: GenMessage<LogPosition> = /*@__PURE__*/
+  messageDesc(file_holdfast_machines_v1_machines, 15);
 
 /**
  * @generated from message holdfast.machines.v1.LabelledChunk
@@ -826,7 +990,7 @@ export type LabelledChunk = Message<"holdfast.machines.v1.LabelledChunk"> & {
  * Use `create(LabelledChunkSchema)` to create a new message.
  */
 export const LabelledChunkSchema: GenMessage<LabelledChunk> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 13);
+  messageDesc(file_holdfast_machines_v1_machines, 16);
 
 /**
  * @generated from message holdfast.machines.v1.GetOverviewRequest
@@ -843,7 +1007,7 @@ export type GetOverviewRequest = Message<"holdfast.machines.v1.GetOverviewReques
  * Use `create(GetOverviewRequestSchema)` to create a new message.
  */
 export const GetOverviewRequestSchema: GenMessage<GetOverviewRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 14);
+  messageDesc(file_holdfast_machines_v1_machines, 17);
 
 /**
  * @generated from message holdfast.machines.v1.GetOverviewResponse
@@ -896,7 +1060,7 @@ export type GetOverviewResponse = Message<"holdfast.machines.v1.GetOverviewRespo
  * Use `create(GetOverviewResponseSchema)` to create a new message.
  */
 export const GetOverviewResponseSchema: GenMessage<GetOverviewResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 15);
+  messageDesc(file_holdfast_machines_v1_machines, 18);
 
 /**
  * How long the leader's last 100 log entries took, from their proposal until a majority had them and they were applied.
@@ -920,7 +1084,7 @@ export type CommitLatency = Message<"holdfast.machines.v1.CommitLatency"> & {
  * Use `create(CommitLatencySchema)` to create a new message.
  */
 export const CommitLatencySchema: GenMessage<CommitLatency> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 16);
+  messageDesc(file_holdfast_machines_v1_machines, 19);
 
 /**
  * The disks of the nodes that report, each counted once. The fields from file_bytes to free_bytes add up to size_bytes.
@@ -1019,7 +1183,7 @@ export type Capacity = Message<"holdfast.machines.v1.Capacity"> & {
  * Use `create(CapacitySchema)` to create a new message.
  */
 export const CapacitySchema: GenMessage<Capacity> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 17);
+  messageDesc(file_holdfast_machines_v1_machines, 20);
 
 /**
  * Which kinds of events the cluster writes (ADR 26).
@@ -1059,7 +1223,7 @@ export type FeatureLevel = Message<"holdfast.machines.v1.FeatureLevel"> & {
  * Use `create(FeatureLevelSchema)` to create a new message.
  */
 export const FeatureLevelSchema: GenMessage<FeatureLevel> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 18);
+  messageDesc(file_holdfast_machines_v1_machines, 21);
 
 /**
  * @generated from message holdfast.machines.v1.Machine
@@ -1166,7 +1330,7 @@ export type Machine = Message<"holdfast.machines.v1.Machine"> & {
  * Use `create(MachineSchema)` to create a new message.
  */
 export const MachineSchema: GenMessage<Machine> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 19);
+  messageDesc(file_holdfast_machines_v1_machines, 22);
 
 /**
  * @generated from message holdfast.machines.v1.Tolerance
@@ -1234,7 +1398,7 @@ export type Tolerance = Message<"holdfast.machines.v1.Tolerance"> & {
  * Use `create(ToleranceSchema)` to create a new message.
  */
 export const ToleranceSchema: GenMessage<Tolerance> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 20);
+  messageDesc(file_holdfast_machines_v1_machines, 23);
 
 /**
  * @generated from message holdfast.machines.v1.Problem
@@ -1295,7 +1459,7 @@ export type Problem = Message<"holdfast.machines.v1.Problem"> & {
  * Use `create(ProblemSchema)` to create a new message.
  */
 export const ProblemSchema: GenMessage<Problem> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 21);
+  messageDesc(file_holdfast_machines_v1_machines, 24);
 
 /**
  * For supervisors. They check the master's certificate, and prove who they are with a secret; without one the

@@ -1,0 +1,46 @@
+import type { SuspendedCredential } from "@holdfast/proto/master/v1/master";
+import { defineCommand } from "../command.ts";
+import { UsageError } from "../exit-code.ts";
+import { formatTable, formatTime } from "../output.ts";
+import { openSession } from "../session.ts";
+import { withRetries } from "../transfer/retry.ts";
+import { anyText } from "../values.ts";
+
+const kindNames: Readonly<Record<string, string>> = { appPassword: "app password", s3Key: "S3 key", link: "link" };
+
+export const suspendedLs = defineCommand({
+  name: "suspended ls",
+  summary: "list your links, app passwords and S3 keys that a restore has suspended",
+  details: "A restore suspends them when it can't tell whether they were revoked. See docs/operations/losses.md.",
+  examples: ["holdfast suspended ls"],
+  async run(_given, { output }) {
+    const session = await openSession();
+    const { credentials } = await withRetries(() => session.security.listSuspended({}));
+    output.document({
+      suspended: credentials.map(({ credentialId: id, kind, name, createdAtMs }) => ({ id, kind, name, createdAtMs })),
+    });
+    if (credentials.length === 0) return output.line("Nothing is suspended.");
+    output.line(formatTable(["ID", "KIND", "NAME", "CREATED"], credentials.map(rowOf)));
+  },
+});
+
+export const suspendedConfirm = defineCommand({
+  name: "suspended confirm",
+  summary: "let suspended links, app passwords and S3 keys work again",
+  details: "Do not confirm one that you had revoked before the restore. Revoke it again instead.",
+  arguments: { id: { value: anyText("ID"), isRepeated: true, isOptional: true, help: "ids from suspended ls" } },
+  options: { all: { help: "confirm everything that suspended ls lists" } },
+  examples: ["holdfast suspended confirm link-12 3f9a1c0b7d2e4a56", "holdfast suspended confirm --all"],
+  async run({ id: credentialIds, all }, { output }) {
+    if (all === credentialIds.length > 0)
+      throw new UsageError("Give either ids from `holdfast suspended ls`, or --all.");
+    const session = await openSession();
+    const { count } = await session.security.confirmSuspended({ credentialIds: [...credentialIds], all });
+    output.document({ confirmedCount: count });
+    output.line(`Links, app passwords and S3 keys that work again: ${count}.`);
+  },
+});
+
+function rowOf({ credentialId, kind, name, createdAtMs }: SuspendedCredential): string[] {
+  return [credentialId, kindNames[kind] ?? kind, name, formatTime(Number(createdAtMs))];
+}

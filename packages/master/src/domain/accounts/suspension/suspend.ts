@@ -1,0 +1,129 @@
+/** Suspends credentials when revocations may have been lost, and finds out afterwards whether any were (ADR 80). */
+import { equalBytes, must, type SuspensionReason } from "@holdfast/base";
+import { outJoinTokenIds } from "../../cluster/nodes/join-tokens.ts";
+import { notificationCounter } from "../../files/notifications/state.ts";
+import { endAllOffers } from "../../files/transfers/offers.ts";
+import type { DomainEvent, EventOf } from "../../kernel/events.ts";
+import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
+import { eventsToReach, featureLevels } from "../../kernel/feature-level.ts";
+import { addToCounter, readCounter } from "../../kernel/state.ts";
+import { suspensionTable } from "../../kernel/suspension.ts";
+import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
+import { blob, listOf, nested, record, uint } from "../../store/value-codec.ts";
+
+/** A point in the history of a cluster. Every recovery begins a new log with a higher `idFloor`. */
+export interface LogPosition {
+  readonly idFloor: number;
+  /** A row of that log's change journal. */
+  readonly changeNumber: number;
+}
+
+interface Ancestry {
+  /** The positions from which recoveries have continued, oldest first. */
+  readonly positions: readonly LogPosition[];
+  /** See `RecoveryNoted`. Emptied when a machine has shown newer records. */
+  readonly witnesses: readonly Uint8Array[];
+  /** The witnesses whose records are not newer. */
+  readonly agreeing: readonly Uint8Array[];
+}
+
+/** Part of `evolve`: never change it. */
+const positionsMax = 100;
+
+/** One row; absent before the first recovery at feature level 10. */
+export const ancestryTable = defineTable({
+  name: "ancestry",
+  tag: 0x95,
+  keyParts: [],
+  value: record<Ancestry>({
+    positions: listOf(nested<LogPosition>({ idFloor: uint, changeNumber: uint })),
+    witnesses: listOf(blob),
+    agreeing: listOf(blob),
+  }),
+});
+
+/** Whether one position is later than another. */
+export function isLater(one: LogPosition, other: LogPosition): boolean {
+  return one.idFloor === other.idFloor ? one.changeNumber > other.changeNumber : one.idFloor > other.idFloor;
+}
+
+/** The events that suspend all credentials. Join tokens and transfer offers are easy to create again, so they are revoked. */
+export function suspendAccess(tables: TableReader, reason: SuspensionReason): readonly DomainEvent[] {
+  return [
+    ...eventsToReach(tables, featureLevels.isolation),
+    { kind: "accessSuspended", reason },
+    ...revokeJoinTokens(tables),
+    ...endAllOffers(tables),
+  ];
+}
+
+/** The events that revoke every unused join token. */
+export function revokeJoinTokens(tables: TableReader): readonly DomainEvent[] {
+  return outJoinTokenIds(tables).map((joinTokenId) => ({ kind: "joinTokenRevoked", joinTokenId, reason: "revoked" }));
+}
+
+/**
+ * The events that follow from a machine's report of where its recovery records from before the last recovery end. A
+ * change needs most masters, so if the machines of most masters recorded nothing newer, nothing newer happened.
+ */
+export function compareRecords(
+  tables: TableReader,
+  secretSha256: Uint8Array,
+  recorded: LogPosition,
+): readonly DomainEvent[] {
+  const { positions = [], witnesses = [], agreeing = [] } = tables.get(ancestryTable, []) ?? {};
+  const known = positions.at(-1);
+  if (known === undefined || witnesses.length === 0) return [];
+  if (isLater(recorded, known))
+    return [{ kind: "recordsCompared", secretSha256, areNewer: true }, ...suspendAccess(tables, "recordsNewer")];
+  const isUnverified = tables.get(suspensionTable, [])?.reason === "unverified";
+  if (!isUnverified || !includes(witnesses, secretSha256) || includes(agreeing, secretSha256)) return [];
+  const agreeingCount = witnesses.filter((one) => includes([...agreeing, secretSha256], one)).length;
+  const compared = { kind: "recordsCompared", secretSha256, areNewer: false } as const;
+  return 2 * agreeingCount > witnesses.length ? [compared, { kind: "accessResumed" }] : [compared];
+}
+
+function includes(hashes: readonly Uint8Array[], hash: Uint8Array): boolean {
+  return hashes.some((one) => equalBytes(one, hash));
+}
+
+/** Stores the position from which a recovery continues. */
+export function evolveRecoveryNoted(
+  tables: Tables,
+  { idFloor, changeNumber, witnesses }: EventOf<"recoveryNoted">,
+): void {
+  const positions = [...(tables.get(ancestryTable, [])?.positions ?? []), { idFloor, changeNumber }];
+  tables.set(ancestryTable, [], { positions: positions.slice(-positionsMax), witnesses, agreeing: [] });
+}
+
+/** Stores the result of a comparison, so that it is not repeated with every report. */
+export function evolveRecordsCompared(tables: Tables, { secretSha256, areNewer }: EventOf<"recordsCompared">): void {
+  const ancestry = must(tables.get(ancestryTable, []), "records are compared after a recovery");
+  const change = areNewer ? { witnesses: [] } : { agreeing: [...ancestry.agreeing, secretSha256] };
+  tables.set(ancestryTable, [], { ...ancestry, ...change });
+}
+
+/** Begins a new epoch, in which no existing credential is valid. */
+export function evolveAccessSuspended(tables: Tables, event: EventOf<"accessSuspended">, context: EvolveContext): void {
+  const { epoch = 0, validFromEpoch = 0 } = tables.get(suspensionTable, []) ?? {};
+  addToCounter(tables, notificationCounter, 1);
+  tables.set(suspensionTable, [], {
+    epoch: epoch + 1,
+    validFromEpoch: epoch + 1,
+    formerValidFromEpoch: validFromEpoch,
+    reason: event.reason as SuspensionReason,
+    sinceMs: dateOf(context),
+    notificationNumber: readCounter(tables, notificationCounter),
+    throughUserId: readCounter(tables, "id:user"),
+  });
+}
+
+/** Lifts the last suspension. What an earlier one suspended stays suspended. */
+export function evolveAccessResumed(tables: Tables): void {
+  const suspension = must(tables.get(suspensionTable, []), "only a suspension is lifted");
+  tables.set(suspensionTable, [], {
+    ...suspension,
+    validFromEpoch: suspension.formerValidFromEpoch,
+    reason: undefined,
+  });
+}

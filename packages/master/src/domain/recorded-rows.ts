@@ -1,0 +1,144 @@
+/**
+ * The rows that recovery records hold as they are (ADR 80). Every write to one of them is added to the change journal,
+ * whichever event makes it, so new events and new fields are recorded without further work.
+ */
+import { must } from "@holdfast/base";
+import { authenticatorTable } from "./accounts/sign-in/authenticator.ts";
+import { passkeysOfUserTable, passkeyTable } from "./accounts/sign-in/passkeys.ts";
+import { signInTable } from "./accounts/sign-in/state.ts";
+import { ancestryTable } from "./accounts/suspension/suspend.ts";
+import { identitiesOfUserTable, identityTable } from "./accounts/users/identities.ts";
+import { accountLinkTable, linkOfUserTable } from "./accounts/users/links.ts";
+import { providerSessionTable } from "./accounts/users/provider-sessions.ts";
+import { sessionTable, setupTable } from "./accounts/users/state.ts";
+import { backupKeyTable, machinesTable } from "./cluster/machines/state.ts";
+import { journalRow } from "./files/entries/change-journal.ts";
+import type { VersionRecord } from "./files/entries/entry-record.ts";
+import { newOwnerTable } from "./files/entries/new-owners.ts";
+import { versionTable } from "./files/entries/state.ts";
+import { linkPolicyTable, linkTable } from "./files/links/state.ts";
+import { bucketSettingsTable } from "./files/objects/state.ts";
+import { formerMembershipsTable, shareHistoryTable } from "./files/shares/history.ts";
+import { shareTable } from "./files/shares/state.ts";
+import { offerTable } from "./files/transfers/offers.ts";
+import { versioningTable } from "./files/versioning/state.ts";
+import { appPasswordTable, s3KeyTable } from "./kernel/app-passwords.ts";
+import type { EventOf } from "./kernel/events.ts";
+import type { EvolveContext } from "./kernel/evolve-context.ts";
+import { defineEvent, unannounced } from "./kernel/feature.ts";
+import { groupTable, membershipsTable } from "./kernel/groups.ts";
+import { suspensionTable } from "./kernel/suspension.ts";
+import { userByEmailTable, usersTable } from "./kernel/users.ts";
+import { orderedCursorTable, orderedFamily, orderedNodeTable } from "./store/ordered-index.ts";
+import { parseTableKey, tableKey, type Table, type Tables } from "./store/tables.ts";
+
+type AnyTable = Table<readonly unknown[], unknown>;
+
+/** A restore replaces these tables with the recorded ones. No row outside them and `copiedFamilies` may count their rows. */
+const copiedTables = [
+  sessionTable,
+  providerSessionTable,
+  signInTable,
+  setupTable,
+  accountLinkTable,
+  linkOfUserTable,
+  authenticatorTable,
+  passkeyTable,
+  passkeysOfUserTable,
+  identityTable,
+  identitiesOfUserTable,
+  appPasswordTable,
+  s3KeyTable,
+  groupTable,
+  membershipsTable,
+  formerMembershipsTable,
+  shareHistoryTable,
+  linkPolicyTable,
+  backupKeyTable,
+  suspensionTable,
+  ancestryTable,
+];
+
+/** The ordered sets that belong to `copiedTables`. */
+const copiedFamilies: readonly number[] = [
+  orderedFamily.sessionsOfUser,
+  orderedFamily.sessionExpiry,
+  orderedFamily.signInExpiry,
+  orderedFamily.appPasswords,
+  orderedFamily.s3Keys,
+  orderedFamily.groups,
+  orderedFamily.groupMembers,
+  orderedFamily.formerlyNamed,
+  orderedFamily.formerlyReceived,
+  orderedFamily.shareHistories,
+];
+
+/** These are tied to entries or nodes, so a restore reaches their recorded state with events. */
+const replayedTables = [
+  usersTable,
+  userByEmailTable,
+  newOwnerTable,
+  shareTable,
+  linkTable,
+  offerTable,
+  versioningTable,
+  bucketSettingsTable,
+  machinesTable,
+];
+
+const recordedFamilies = new Set([...copiedFamilies, orderedFamily.hidden]);
+const setTables = [orderedNodeTable, orderedCursorTable];
+const recordedTags = new Set([...copiedTables, ...replayedTables].map(({ tag }) => tag));
+const tablesByTag = new Map(
+  [...copiedTables, ...replayedTables, ...setTables].map((table) => [table.tag, table as unknown as AnyTable]),
+);
+
+/** How the keys of the rows begin that a restore copies. */
+export const copiedPrefixes = prefixesOf(copiedTables, copiedFamilies);
+
+/** How the keys of all recorded rows begin. */
+export const recordedPrefixes = prefixesOf([...copiedTables, ...replayedTables], [...recordedFamilies]);
+
+function prefixesOf(tables: readonly { readonly tag: number }[], families: readonly number[]): readonly Uint8Array[] {
+  const ofSets = families.flatMap((family) => setTables.map(({ tag }) => Uint8Array.of(tag, family)));
+  return [...tables.map(({ tag }) => Uint8Array.of(tag)), ...ofSets];
+}
+
+/** The same tables, but writes to recorded rows, and to versions that a bucket lists, are added to the change journal. */
+export function journalling(tables: Tables, context: EvolveContext): Tables {
+  return {
+    get: (table, key) => tables.get(table, key),
+    set(table, key, value) {
+      tables.set(table, key, value);
+      const isListedVersion = table.tag === versionTable.tag && (value as VersionRecord).listedAs !== undefined;
+      if (isListedVersion || isRecorded(table.tag, key)) journalRow(tables, tableKey(table, key), context);
+    },
+    delete(table, key) {
+      tables.delete(table, key);
+      if (isRecorded(table.tag, key)) journalRow(tables, tableKey(table, key), context);
+    },
+  };
+}
+
+function isRecorded(tag: number, key: readonly unknown[]): boolean {
+  const isOfSet = tag === orderedNodeTable.tag || tag === orderedCursorTable.tag;
+  return isOfSet ? recordedFamilies.has(key[0] as number) : recordedTags.has(tag);
+}
+
+function evolveRowsRestored(tables: Tables, { rows }: EventOf<"rowsRestored">): void {
+  for (const { key, value } of rows) {
+    const table = must(tablesByTag.get(key[0] ?? 0), "a restored row is of a recorded table");
+    if (value === undefined) tables.delete(table, parseTableKey(table, key));
+    else tables.set(table, parseTableKey(table, key), table.value.decode(value));
+  }
+}
+
+/** The event with which a restore writes recorded rows. */
+export const recordedRowsFeature = [
+  defineEvent("rowsRestored", {
+    ...unannounced,
+    since: "isolation",
+    evolve: evolveRowsRestored,
+    describe: () => "Changes of access were restored from the recovery records",
+  }),
+];

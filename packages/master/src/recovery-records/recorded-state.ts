@@ -1,0 +1,89 @@
+import { HoldfastError, toHex, type SuspensionReason } from "@holdfast/base";
+import type { Label, LabelledRow, ListingEnd } from "@holdfast/proto/machines/v1/machines";
+import { ancestryTable, type LogPosition } from "../domain/accounts/suspension/suspend.ts";
+import { lastChangeNumber } from "../domain/files/entries/change-journal.ts";
+import { newestFeatureLevel } from "../domain/kernel/feature-level.ts";
+import { idFloorCounter, readCounter } from "../domain/kernel/state.ts";
+import { parseTableKey, readerOf, type Table, type TableReader } from "../domain/store/tables.ts";
+
+/** An encoded row that exists. */
+export interface StoredRow {
+  readonly key: Uint8Array;
+  readonly value: Uint8Array;
+}
+
+/** How far tables have come. */
+export function positionOf(tables: TableReader): LogPosition {
+  return { idFloor: readCounter(tables, idFloorCounter), changeNumber: lastChangeNumber(tables) };
+}
+
+/**
+ * The recorded rows (`domain/recorded-rows.ts`) as they were at one moment: the end of the last listing up to which no
+ * row is missing. Give it all recovery records in order with `add`.
+ */
+export class RecordedState {
+  /** Reads only recorded rows. */
+  readonly tables: TableReader = readerOf({ get: (key) => this.#rows.get(toHex(key))?.value });
+  /** That moment; undefined if the records have no complete set of rows. */
+  position: (LogPosition & { readonly atMs: number }) | undefined;
+
+  readonly #rows = new Map<string, StoredRow>();
+  #pending: LabelledRow[] = [];
+  #isDamaged = false;
+  #hasGap = false;
+
+  /** Takes the next recovery record; undefined stands for a damaged one. Errors: `invalidArgument` (of a newer version). */
+  add(record: Label | undefined): void {
+    if (record === undefined) this.#isDamaged = true;
+    else if (record.row !== undefined) this.#pending.push(record.row);
+    else if (record.listingEnd !== undefined) this.#endListing(record.listingEnd);
+  }
+
+  #endListing({ idFloor, rows }: ListingEnd): void {
+    if (rows !== undefined && rows.featureLevel > newestFeatureLevel)
+      throw new HoldfastError(
+        "invalidArgument",
+        "A newer version of Holdfast wrote the recovery records. Restore with that version.",
+      );
+    const listed = this.#pending;
+    this.#pending = [];
+    const after = rows?.afterChangeNumber === undefined ? undefined : Number(rows.afterChangeNumber);
+    this.#hasGap ||= rows?.rowCount !== listed.length || after !== this.position?.changeNumber;
+    if (this.#hasGap || rows === undefined) return;
+    for (const { key, value } of listed)
+      if (value === undefined) this.#rows.delete(toHex(key));
+      else this.#rows.set(toHex(key), { key, value });
+    this.position = {
+      idFloor: Number(idFloor),
+      changeNumber: Number(rows.throughChangeNumber),
+      atMs: Number(rows.atMs),
+    };
+  }
+
+  /** Whether the rows include every change that a backup has, so that they can replace the backup's. */
+  continues(backup: TableReader): boolean {
+    if (this.position === undefined) return false;
+    const { idFloor, changeNumber } = positionOf(backup);
+    const known = [this.position, ...(this.tables.get(ancestryTable, [])?.positions ?? [])];
+    const isEmpty = readCounter(backup, "id:entry") === 0;
+    return isEmpty || known.some((one) => one.idFloor === idFloor && one.changeNumber >= changeNumber);
+  }
+
+  /** Why a restore of this backup may lack revocations; undefined if the records show no reason. */
+  flawFor(backup: TableReader): SuspensionReason | undefined {
+    if (this.#isDamaged) return "recordsDamaged";
+    if (!this.continues(backup)) return "recordsMissing";
+    return this.#hasGap || this.#pending.length > 0 ? "recordsDamaged" : undefined;
+  }
+
+  /** The rows whose keys begin with a prefix. */
+  *withPrefix(prefix: Uint8Array): Generator<StoredRow> {
+    for (const row of this.#rows.values()) if (prefix.every((byte, at) => row.key[at] === byte)) yield row;
+  }
+
+  /** The decoded rows of a table, each also as it is stored. */
+  *rowsOf<K extends readonly unknown[], V>(table: Table<K, V>): Generator<readonly [K, V, StoredRow]> {
+    for (const row of this.withPrefix(Uint8Array.of(table.tag)))
+      yield [parseTableKey(table, row.key), table.value.decode(row.value), row];
+  }
+}

@@ -1,0 +1,217 @@
+import { asAccount, must, roles, toHex } from "@holdfast/base";
+import { expect, it } from "vitest";
+import { rowsWithPrefix } from "../application/table-range.ts";
+import { compareRecords } from "../domain/accounts/suspension/suspend.ts";
+import { outJoinTokenIds } from "../domain/cluster/nodes/join-tokens.ts";
+import { listMachines, machineChanged, type MachineRow } from "../domain/cluster/machines/state.ts";
+import { decide } from "../domain/features.ts";
+import { findFor } from "../domain/files/entries/access.ts";
+import { decideRemoveOrphans } from "../domain/files/shares/decide.ts";
+import type { DomainCommand } from "../domain/kernel/commands.ts";
+import { isSuspended } from "../domain/kernel/suspension.ts";
+import { usersTable } from "../domain/kernel/users.ts";
+import { recordedPrefixes } from "../domain/recorded-rows.ts";
+import { judgeRestored, judgeSurvivor } from "../recovery/judge-recovery.ts";
+import { DomainWorld, moveEntry } from "../testing/domain-world.ts";
+import { History } from "../testing/recorded-history.ts";
+import type { TestMaster } from "../testing/test-master.ts";
+import { positionOf } from "./recorded-state.ts";
+
+const passwordHash = "$argon2id$v=19$m=1,t=1,p=1$c2FsdA$bmV3";
+
+/** Ann shares a folder with Bob, a group and two links, and has one credential of each kind. Then there is a backup. */
+async function backedUp() {
+  const history = new History();
+  const { world } = history;
+  const { userId, rootId } = history.account;
+  const run = (command: DomainCommand) => {
+    const result = decide(world.tables, command, asAccount(userId), world.context);
+    if (!result.ok) throw new Error(result.error.message);
+    world.fold(result.value.events);
+    return result.value.outcome;
+  };
+  const [bob, carol, dan] = [
+    world.user("bob@example.org"),
+    world.user("carol@example.org"),
+    world.user("dan@example.org"),
+  ];
+  const folderId = world.folder(userId, rootId, "Shared");
+  const fileId = world.file(userId, folderId, "secret");
+  world.file(carol.userId, carol.rootId, "left behind");
+  const danFileId = world.file(dan.userId, dan.rootId, "deleted");
+  const share = (entryId: number, granteeId: number, role: number) =>
+    run({ kind: "setShares", userId, entryId, granteeIds: [granteeId], granteeNames: [], role });
+  const link = (entryId: number) => {
+    const limits = { isUploadOnly: false, passwordHash: "", expiresAtMs: 0, visitorsMax: 0, uploadBytesMax: 0 };
+    run({ kind: "createLink", entryId, tokenSha256: world.token(), sealedToken: Uint8Array.of(1), ...limits });
+    return must(
+      world.history.findLast((event) => event.kind === "linkCreated"),
+      "it was created",
+    ).linkId;
+  };
+  const credential = () => {
+    const [session, password, key] = [world.token(), world.token(), world.token()];
+    const limits = { userId, isReadOnly: false, folderId: 0, lifetimeMs: 0, mayDeletePermanently: false };
+    const client = { channel: "cli", lifetimeMs: 86_400_000, client: "", successfulAttempts: [], address: "" };
+    run({ kind: "startSession", tokenSha256: session, userId, ...client });
+    run({ kind: "createAppPassword", tokenSha256: password, name: toHex(password), ...limits });
+    const secret = { accessKeyId: "A".repeat(20), sealedSecret: key };
+    run({ kind: "createS3Key", tokenSha256: key, name: toHex(key), ...limits, ...secret });
+    const passkey = { publicKey: key, counter: 0, rpId: "x", name: "key", transports: [] };
+    run({ kind: "addPasskey", userId, credentialId: key, ...passkey });
+    return { session, password, key };
+  };
+  run({ kind: "createGroup", name: "Staff" });
+  const { groupId } = must(
+    world.history.findLast((event) => event.kind === "groupCreated"),
+    "it was created",
+  );
+  run({ kind: "changeGroupMembers", groupId, addedIds: [bob.userId, dan.userId], removedIds: [] });
+  run({ kind: "changeUser", userId: carol.userId, isAdmin: true });
+  run({ kind: "changeUser", userId, isAdmin: true });
+  share(folderId, bob.userId, roles.editor);
+  share(folderId, groupId, roles.editor);
+  const made = { linkIds: [link(folderId), link(fileId)] as const, ...credential() };
+  await history.fetch();
+  const backup = await history.backUp();
+  const ids = { userId, rootId, bob, carol, dan, folderId, fileId, danFileId, groupId };
+  return { history, backup, run, share, link, credential, ...made, ...ids };
+}
+
+async function recordedRowsOf({ store }: TestMaster): Promise<readonly string[]> {
+  const rows: string[] = [];
+  for (const prefix of recordedPrefixes)
+    for await (const [key, value] of rowsWithPrefix(store, prefix)) rows.push(`${toHex(key)}=${toHex(value)}`);
+  return rows;
+}
+
+it.each([
+  ["appended to", false],
+  ["written anew", true],
+])("repeats every change of access from records that were %s since the backup", async (_how, isRewrite) => {
+  const { history, backup, run, share, link, credential, ...known } = await backedUp();
+  const { userId, rootId, bob, carol, dan, folderId, fileId, groupId } = known;
+  const { world } = history;
+  run({ kind: "removeLink", linkId: known.linkIds[0] });
+  run({ kind: "updateLink", linkId: known.linkIds[1], passwordHash, expiresAtMs: world.atMs + 60_000 });
+  run({ kind: "removeShare", userId, entryId: folderId, granteeId: bob.userId, granteeName: "" });
+  share(folderId, groupId, roles.viewer);
+  run({ kind: "changeGroupMembers", groupId, addedIds: [], removedIds: [bob.userId] });
+  for (const tokenSha256 of [known.password, known.key]) run({ kind: "endAppPassword", userId, tokenSha256 });
+  run({ kind: "removePasskey", userId, credentialId: known.key });
+  run({ kind: "changePassword", userId, passwordHash, keepTokenSha256: new Uint8Array() });
+  await history.fetch();
+  run({ kind: "disableUser", userId: bob.userId });
+  run({ kind: "changeUser", userId: carol.userId, isAdmin: false });
+  const eve = world.user("eve@example.org");
+  run({ kind: "removeUser", userId: carol.userId, heirId: eve.userId });
+  world.must({ kind: "purgeEntry", userId: dan.userId, entryId: known.danFileId });
+  run({ kind: "removeUser", userId: dan.userId, heirId: 0 });
+  world.user("dan@example.org");
+  run({ kind: "createTeamFolder", userId, name: "Design", quotaBytes: 0, managerName: "eve@example.org" });
+  const laterId = world.folder(userId, rootId, "Later");
+  run(moveEntry({ userId, entryId: fileId, targetParentId: laterId }));
+  share(laterId, eve.userId, roles.viewer);
+  link(laterId);
+  credential();
+  run({
+    kind: "setLinkPolicy",
+    policy: { isForbidden: false, requiresPassword: true, requiresExpiry: false, expiryDaysMax: 0 },
+  });
+  world.apply(decideRemoveOrphans(world.tables, 100));
+  await history.fetch({ isRewrite });
+
+  expect(await history.restore(backup)).toEqual(["/Files of carol@example.org/left behind=1", "/Later/secret=1"]);
+  expect(await recordedRowsOf(backup)).toEqual(await recordedRowsOf(await history.leader()));
+  const mayRead = (readerId: number) =>
+    findFor(backup.tables, { userId: readerId, folderId: 0 }, "read", fileId) !== undefined;
+  expect([mayRead(eve.userId), mayRead(bob.userId)]).toEqual([true, false]);
+});
+
+it.each([
+  ["complete", undefined, true],
+  ["missing", "recordsMissing", false],
+  ["older than the backup", "recordsMissing", false],
+  ["from a log that began with an older backup", "recordsMissing", false],
+  ["from a log that continued this backup", undefined, true],
+  ["without a listing in the middle", "recordsDamaged", false],
+  ["damaged after the revocation", "recordsDamaged", true],
+  ["torn", "recordsDamaged", true],
+])("with records that are %s, the flaw is %s", async (state, flaw, isRevoked) => {
+  const { history, run, bob, credential, ...known } = await backedUp();
+  if (state === "older than the backup") credential();
+  const backup = state === "older than the backup" ? await history.backUp() : known.backup;
+  const position = positionOf(backup.tables);
+  const countBefore = history.records.length;
+  run({ kind: "disableUser", userId: bob.userId });
+  if (state.startsWith("from a log"))
+    history.world.fold([
+      { kind: "clusterRecovered", idFloor: 1000, grantedChunkIds: [] },
+      { kind: "recoveryNoted", ...position, ...(state.includes("older") && { changeNumber: 1 }), witnesses: [] },
+    ]);
+  await history.fetch({ isRewrite: state.startsWith("from a log") });
+  const countAfter = history.records.length;
+  credential();
+  await history.fetch();
+  if (state === "missing") history.records = [];
+  if (state === "older than the backup") history.records.length = countBefore;
+  if (state === "without a listing in the middle") history.records.splice(countBefore, countAfter - countBefore);
+  if (state === "damaged after the revocation") history.records[countAfter] = undefined;
+  if (state === "torn") history.records.pop();
+  const { access } = await history.recover(backup);
+  expect([access.flaw, backup.tables.get(usersTable, [bob.userId])?.isDisabled]).toEqual([flaw, isRevoked]);
+});
+
+/** A cluster of machines with one master each, and a join token. */
+function clusterOf(machineCount: number) {
+  const world = new DomainWorld();
+  const machine = (machineId: number): MachineRow => ({
+    ...{ machineId, name: `m${machineId}`, secretSha256: Uint8Array.of(machineId), joinTokenId: 0, host: "" },
+    ...{ wantsMaster: true, masters: [{ id: machineId, address: "", isLeaving: false }], hasGateway: true },
+    ...{ gatewayUrl: "", nodeIds: [], isRemoved: false, replicationGoal: 0 },
+  });
+  world.fold(Array.from({ length: machineCount }, (_, at) => machineChanged(machine(at + 1), "joined")));
+  const token = { joinTokenId: 1, tokenSha256: world.token(), expiresAtMs: 9e12, label: "", replacesNodeId: 0 };
+  world.fold([{ kind: "joinTokenIssued", ...token, givesKeys: false }]);
+  const position = positionOf(world.tables);
+  /** Returns whether a credential from before is suspended after a machine's report. */
+  const report = (machineId: number, aheadCount: number): boolean => {
+    const recorded = { ...position, changeNumber: position.changeNumber + aheadCount };
+    world.fold(compareRecords(world.tables, Uint8Array.of(machineId), recorded));
+    return isSuspended(world.tables, {});
+  };
+  const restore = () =>
+    world.fold(judgeRestored(world.tables, { position, flaw: undefined, machines: listMachines(world.tables) }).events);
+  return { world, position, report, restore };
+}
+
+it("suspends nothing on the only machine, but revokes join tokens", () => {
+  const { world, restore, report } = clusterOf(1);
+  restore();
+  expect([report(1, 0), outJoinTokenIds(world.tables)]).toEqual([false, []]);
+});
+
+it("suspends credentials until most machines agree, and again if one turns up with newer records", () => {
+  const { restore, report } = clusterOf(3);
+  restore();
+  expect([report(1, 0), report(1, 0), report(9, 0), report(2, -1), report(3, 1)]).toEqual([
+    true,
+    true,
+    true,
+    false,
+    true,
+  ]);
+});
+
+it("does not lift the suspension once a machine has shown newer records", () => {
+  const { restore, report } = clusterOf(3);
+  restore();
+  expect([report(3, 1), report(1, 0), report(2, 0)]).toEqual([true, true, true]);
+});
+
+it("suspends credentials when a surviving master is behind its machine's records, or the machine has none", () => {
+  const { world, position } = clusterOf(1);
+  const ahead = { ...position, changeNumber: position.changeNumber + 1 };
+  const reasons = [position, ahead, undefined].map((recorded) => judgeSurvivor(world.tables, recorded).suspension);
+  expect(reasons).toEqual([undefined, "recordsNewer", "recordsMissing"]);
+});

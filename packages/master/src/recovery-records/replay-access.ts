@@ -1,0 +1,148 @@
+/** Makes the accounts, credentials, shares and links of a backup equal to those in the recovery records (ADR 80). */
+import { equalBytes, toHex } from "@holdfast/base";
+import type { KeyValueStore } from "@holdfast/runtime";
+import { rowsWithPrefix, tableRange } from "../application/table-range.ts";
+import { hasFiles } from "../domain/accounts/users/decide-people.ts";
+import { decideAdoptTrash } from "../domain/accounts/users/remove-user.ts";
+import { listAllMachines, machineChanged } from "../domain/cluster/machines/state.ts";
+import { lineageOf } from "../domain/files/entries/lookup.ts";
+import { resolveOwnerId } from "../domain/files/entries/new-owners.ts";
+import { linkEnding } from "../domain/files/links/decide.ts";
+import { linkTable } from "../domain/files/links/state.ts";
+import { shareTable } from "../domain/files/shares/state.ts";
+import { endOffer, offerTable } from "../domain/files/transfers/offers.ts";
+import type { DomainEvent } from "../domain/kernel/events.ts";
+import { batchCostMax } from "../domain/kernel/feature.ts";
+import { groupTable, profileOf } from "../domain/kernel/groups.ts";
+import { personOf, userByEmailTable, usersTable, type UserRecord } from "../domain/kernel/users.ts";
+import { copiedPrefixes } from "../domain/recorded-rows.ts";
+import { readerOf, type Table, type TableReader } from "../domain/store/tables.ts";
+import { freeName, type AsyncSteps } from "./plan.ts";
+import type { RecordedState, StoredRow } from "./recorded-state.ts";
+
+/**
+ * Creates and removes accounts and team folders, and copies the rows of credentials and groups. It comes before the files.
+ * An account that left no files to an heir is removed by `replaySharing`, when the deletion of its files has been repeated.
+ */
+export async function* replayAccounts(store: KeyValueStore, recorded: RecordedState): AsyncSteps {
+  const tables = readerOf(store);
+  for (const [[userId], user, row] of recorded.rowsOf(usersTable)) {
+    const present = tables.get(usersTable, [userId]);
+    if (present === undefined) yield [creationOf(userId, user)];
+    else if (user.isTeam === true && user.name !== present.name)
+      yield [{ ...user, kind: "teamFolderChanged", teamId: userId }];
+    yield copying(store, row);
+  }
+  for await (const [[userId], user] of unrecorded(store, recorded, usersTable)) {
+    const heirId = resolveOwnerId(recorded.tables, userId).ownerId;
+    if (heirId !== userId && personOf(recorded.tables, heirId) !== undefined)
+      yield [removalOf(tables, userId, user, heirId)];
+  }
+  for (let step; (step = decideAdoptTrash(tables, batchCostMax)).events.length > 0;) yield step.events;
+  for await (const [[groupId], { name }] of unrecorded(store, recorded, groupTable))
+    yield [{ kind: "groupRemoved", groupId, name }];
+  for (const prefix of copiedPrefixes) yield* copyRows(store, recorded, prefix);
+  yield* copyAddresses(store, recorded);
+  yield machineRevocations(tables, recorded);
+}
+
+/** Removes, changes and creates shares and links, and withdraws transfer offers. It comes after the files. */
+export async function* replaySharing(store: KeyValueStore, recorded: RecordedState): AsyncSteps {
+  const tables = readerOf(store);
+  for await (const [[userId], user] of unrecorded(store, recorded, usersTable))
+    // Files are left only if their records are incomplete. An administrator decides who gets them.
+    yield [hasFiles(tables, userId, user) ? { kind: "userDisabled", userId } : removalOf(tables, userId, user, 0)];
+  yield* copyAddresses(store, recorded);
+
+  for await (const [[entryId, granteeId]] of unrecorded(store, recorded, shareTable))
+    yield [{ kind: "shareRemoved", entryId, granteeId, userId: 0 }];
+  for (const [[entryId, granteeId], share, row] of recorded.rowsOf(shareTable)) {
+    if (isStored(store, row) || lineageOf(tables, entryId).length === 0 || !profileOf(tables, granteeId)) continue;
+    // With a former role, nobody is notified a second time.
+    yield [
+      { ...share, kind: "shareSet", entryId, granteeId, formerRole: share.role },
+      { kind: "rowsRestored", rows: [row] },
+    ];
+  }
+
+  for await (const [[linkId], { entryId }] of unrecorded(store, recorded, linkTable))
+    yield linkEnding(tables, { linkId, entryId }, 0);
+  for (const [[linkId], link, row] of recorded.rowsOf(linkTable)) {
+    if (tables.get(linkTable, [linkId]) === undefined) {
+      if (lineageOf(tables, link.entryId).length === 0) continue;
+      yield [{ ...link, kind: "linkCreated", linkId }];
+    }
+    yield copying(store, row);
+  }
+
+  for await (const [[entryId], offer] of tableRange(store, offerTable))
+    if (recorded.tables.get(offerTable, [entryId])?.expiresAtMs !== offer.expiresAtMs) yield endOffer(tables, entryId);
+  // The events of the restore have added to the history of shares.
+  for (const prefix of copiedPrefixes) yield* copyRows(store, recorded, prefix);
+}
+
+function creationOf(userId: number, user: UserRecord): DomainEvent {
+  return user.isTeam === true
+    ? { ...user, kind: "teamFolderCreated", teamId: userId }
+    : { ...user, kind: "userCreated", userId };
+}
+
+/** The heir's folder gets its recorded name and place when the moves are repeated. */
+function removalOf(tables: TableReader, userId: number, user: UserRecord, heirId: number): DomainEvent {
+  const { rootEntryId } = user;
+  const parentId = personOf(tables, heirId)?.rootEntryId;
+  const wanted = { entryId: rootEntryId, name: `Files of account ${userId}`, isFolder: true };
+  const folderName = parentId === undefined ? "" : freeName(tables, { ...wanted, parentId });
+  return user.isTeam === true
+    ? { kind: "teamFolderRemoved", teamId: userId, heirId, rootEntryId, folderName, name: user.name }
+    : { kind: "userRemoved", userId, heirId, rootEntryId, folderName };
+}
+
+/** Removing an account frees its e-mail address, even if a newer account has it. */
+async function* copyAddresses(store: KeyValueStore, recorded: RecordedState): AsyncSteps {
+  for (const [, , row] of recorded.rowsOf(userByEmailTable)) yield copying(store, row);
+}
+
+/** A machine that was removed, or lost a role, must not get backups and keys again. */
+function machineRevocations(tables: TableReader, recorded: RecordedState): readonly DomainEvent[] {
+  const lastRows = new Map(listAllMachines(recorded.tables).map((row) => [toHex(row.secretSha256), row]));
+  return listAllMachines(tables).flatMap((row) => {
+    const { isRemoved, wantsMaster, hasGateway } = lastRows.get(toHex(row.secretSha256)) ?? row;
+    if (isRemoved === row.isRemoved && wantsMaster === row.wantsMaster && hasGateway === row.hasGateway) return [];
+    return machineChanged(
+      { ...row, isRemoved, wantsMaster, hasGateway },
+      "has the roles that it had before the restore",
+    );
+  });
+}
+
+async function* copyRows(store: KeyValueStore, recorded: RecordedState, prefix: Uint8Array): AsyncSteps {
+  const wanted = [...recorded.withPrefix(prefix)];
+  const wantedKeys = new Set(wanted.map(({ key }) => toHex(key)));
+  const rows: { readonly key: Uint8Array; readonly value?: Uint8Array }[] = wanted.filter(
+    (row) => !isStored(store, row),
+  );
+  for await (const [key] of rowsWithPrefix(store, prefix)) if (!wantedKeys.has(toHex(key))) rows.push({ key });
+  for (let at = 0; at < rows.length; at += batchCostMax)
+    yield [{ kind: "rowsRestored", rows: rows.slice(at, at + batchCostMax) }];
+}
+
+/** The event that writes a recorded row; none if the store has it already. */
+export function copying(store: KeyValueStore, row: StoredRow): readonly DomainEvent[] {
+  return isStored(store, row) ? [] : [{ kind: "rowsRestored", rows: [row] }];
+}
+
+function isStored(store: KeyValueStore, { key, value }: StoredRow): boolean {
+  const present = store.get(key);
+  return present !== undefined && equalBytes(present, value);
+}
+
+/** The rows of a table that the store has and the records lack. */
+export async function* unrecorded<K extends readonly unknown[], V>(
+  store: KeyValueStore,
+  recorded: RecordedState,
+  table: Table<K, V>,
+): AsyncGenerator<readonly [K, V]> {
+  for await (const [key, value] of tableRange(store, table))
+    if (recorded.tables.get(table, key) === undefined) yield [key, value];
+}

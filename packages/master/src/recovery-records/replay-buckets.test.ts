@@ -1,0 +1,97 @@
+import fc from "fast-check";
+import { expect, inject, it } from "vitest";
+import { tableRange } from "../application/table-range.ts";
+import { decideContinuePurge } from "../domain/files/entries/decide-purge.ts";
+import { childNamed } from "../domain/files/entries/children.ts";
+import { entryTable } from "../domain/files/entries/state.ts";
+import { historyOf, idText, keyIn } from "../domain/files/objects/history.ts";
+import { metadataOf } from "../domain/files/objects/metadata.ts";
+import { folderSumsTable } from "../domain/files/usage/state.ts";
+import { versioningTable } from "../domain/files/versioning/state.ts";
+import type { TableReader } from "../domain/store/tables.ts";
+import { commitFile } from "../testing/domain-world.ts";
+import { History } from "../testing/recorded-history.ts";
+import type { TestMaster } from "../testing/test-master.ts";
+
+const buckets = ["vault", "plain"];
+const keys = ["x", "a/x", "a/b/e\u0301", "a/"];
+const noBytes = new Uint8Array(0);
+
+function itemsOf(tables: TableReader, rootId: number, name: string, key: string) {
+  const bucket = childNamed(tables, rootId, name);
+  return bucket === undefined ? [] : [...historyOf(tables, keyIn(tables, bucket, key))];
+}
+
+/** All that S3 shows of both buckets. */
+function shownBy({ tables }: TestMaster, rootId: number) {
+  return buckets.map((name) => {
+    const bucket = childNamed(tables, rootId, name);
+    const items = keys.map((key) =>
+      itemsOf(tables, rootId, name, key).map((item) => {
+        if (item.entry === undefined) return { marker: idText(item), atMs: item.atMs };
+        if (item.version === undefined) return { folder: metadataOf(tables, item.entry) };
+        const { olderVersionId: _older, newerVersionId: _newer, ...version } = item.version;
+        return { ...version, name: item.entry.name, spelling: item.entry.spelling };
+      }),
+    );
+    const versioning = bucket && tables.get(versioningTable, [bucket.entryId]);
+    const fileCount = bucket && (tables.get(folderSumsTable, [bucket.entryId])?.fileCount ?? 0);
+    return { items, versioning, fileCount, protectedUntilMs: bucket?.entry.protectedUntilMs };
+  });
+}
+
+const actions = [
+  ...["put", "put", "put", "putLocked", "putLocked", "delete", "deleteVersion", "extend", "hold", "tag"],
+  ...["enable", "suspend", "default", "free", "fetch", "rewrite"],
+];
+const steps = fc.array(
+  fc.tuple(fc.constantFrom(...actions), fc.constantFrom(...buckets), fc.constantFrom(...keys), fc.nat(200)),
+  { minLength: 10, maxLength: 30 },
+);
+
+/** Carries out one random step. A step that the masters refuse changes nothing, and is not an error. */
+async function act(history: History, [action, bucket, key, number]: readonly [string, string, string, number]) {
+  const { world } = history;
+  const { userId, rootId } = history.account;
+  if (childNamed(world.tables, rootId, bucket) === undefined)
+    world.must({ kind: "createBucket", userId, bucket, hasObjectLock: bucket === "vault" });
+  const items = itemsOf(world.tables, rootId, bucket, key);
+  const item = items[number % items.length];
+  const object = { userId, bucket, key, versionId: item && idText(item), bypassesGovernance: true };
+  const lock = { retentionMode: "COMPLIANCE", retainUntilMs: (number + 1) * 86_400_000 };
+  const inlineContent = key.endsWith("/") ? noBytes : Uint8Array.of(number % 3);
+  const write = { bucket, key, etag: `e${number}`, metadata: noBytes, ...(action === "putLocked" && { lock }) };
+  if (action.startsWith("put"))
+    world.run(commitFile({ userId, object: write, inlineContent, sizeBytes: inlineContent.length }));
+  if (action === "delete") world.run({ kind: "deleteObjects", userId, bucket, objects: [{ key }] });
+  if (action === "deleteVersion") world.run({ kind: "deleteObjects", userId, bucket, objects: [object] });
+  if (action === "extend") world.run({ kind: "setObjectLock", ...object, lock });
+  if (action === "hold") world.run({ kind: "setObjectLock", ...object, lock: { hasLegalHold: number % 2 === 0 } });
+  if (action === "tag") world.run({ kind: "setObjectTags", ...object, tags: [{ name: "n", value: String(number) }] });
+  if (action === "enable" || action === "suspend")
+    world.run({ kind: "setVersioning", userId, bucket, versioning: { isSuspended: action === "suspend" } });
+  if (action === "default") {
+    const versioning = { hasObjectLock: true, defaultMode: "GOVERNANCE", defaultDays: 1 + number };
+    world.run({ kind: "setVersioning", userId, bucket, versioning });
+  }
+  if (action === "free") world.apply(decideContinuePurge(world.tables, 3));
+  if (action === "fetch" || action === "rewrite") await history.fetch({ isRewrite: action === "rewrite" });
+}
+
+it("after any history, S3 shows the same versions, locks, delete markers and metadata as before the loss", async () => {
+  await fc.assert(
+    fc.asyncProperty(steps, steps, fc.boolean(), async (before, after, hasBackup) => {
+      const history = new History();
+      const empty = await history.backUp();
+      for (const step of before) await act(history, step);
+      const backup = hasBackup ? await history.backUp() : empty;
+      for (const step of after) await act(history, step);
+      await history.fetch();
+      await history.recover(backup);
+      const { rootId } = history.account;
+      expect(shownBy(backup, rootId)).toEqual(shownBy(await history.leader(), rootId));
+      for await (const [, { name }] of tableRange(backup.store, entryTable)) expect(name).not.toMatch(/^Re/);
+    }),
+    { numRuns: inject("isSoak") ? 1500 : 40 },
+  );
+});

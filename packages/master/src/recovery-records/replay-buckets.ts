@@ -1,0 +1,89 @@
+/** Makes the settings, folder markers and delete markers of a backup's buckets equal to those in the recovery records. */
+import { equalBytes, toHex } from "@holdfast/base";
+import type { KeyValueStore } from "@holdfast/runtime";
+import { lineageOf } from "../domain/files/entries/lookup.ts";
+import { ownerOf } from "../domain/files/entries/new-owners.ts";
+import { entryTable } from "../domain/files/entries/state.ts";
+import { versionWithId } from "../domain/files/entries/versions.ts";
+import { bucketSettingsTable } from "../domain/files/objects/state.ts";
+import {
+  hiddenAfter,
+  hiddenKeyOf,
+  hiddenKind,
+  versioningTable,
+  type Hidden,
+} from "../domain/files/versioning/state.ts";
+import { readerOf, type TableReader } from "../domain/store/tables.ts";
+import { withFreeName, type AsyncSteps, type Steps } from "./plan.ts";
+import type { RecordedState } from "./recorded-state.ts";
+import type { RecoveryTree } from "./recovery-tree.ts";
+import { copying, unrecorded } from "./replay-access.ts";
+
+const noBytes = new Uint8Array(0);
+
+/** Versioning, Object Lock settings, tags and CORS rules. It comes after the folders. */
+export async function* replayBucketSettings(store: KeyValueStore, recorded: RecordedState): AsyncSteps {
+  const tables = readerOf(store);
+  for (const [[entryId], versioning, row] of recorded.rowsOf(versioningTable)) {
+    const copy = lineageOf(tables, entryId).length === 0 ? [] : copying(store, row);
+    if (copy.length > 0) yield [{ ...versioning, kind: "versioningSet", entryId }, ...copy];
+  }
+  for await (const [[entryId]] of unrecorded(store, recorded, bucketSettingsTable))
+    yield [{ kind: "bucketSettingsSet", entryId, settings: noBytes }];
+  for (const [[entryId], { settings }, row] of recorded.rowsOf(bucketSettingsTable))
+    if (lineageOf(tables, entryId).length > 0 && copying(store, row).length > 0)
+      yield [{ kind: "bucketSettingsSet", entryId, settings }];
+}
+
+/** It comes after the files. Those that belong below a delete marker wait in the trash until then. */
+export function* replayMarkers(tables: TableReader, tree: RecoveryTree, recorded: RecordedState): Steps<void> {
+  for (const bucketId of tree.folderIds()) {
+    const wanted = [...hiddenAfter(recorded.tables, bucketId, noBytes)];
+    const present = [...hiddenAfter(tables, bucketId, noBytes)];
+    if (wanted.length + present.length === 0 || lineageOf(tables, bucketId).length === 0) continue;
+    for (const { key, markerId, kind } of lackingIn(wanted, present))
+      if (kind !== hiddenKind.file) yield [{ kind: "deleteMarkerRemoved", bucketId, key, markerId }];
+    for (const hidden of lackingIn(present, wanted)) {
+      const { key, markerId, kind, value } = hidden;
+      if (kind === hiddenKind.file) yield* hide(tables, tree, bucketId, hidden);
+      else {
+        const isNull = kind === hiddenKind.nullMarker;
+        yield { events: [{ kind: "deleteMarkerAdded", bucketId, key, markerId, isNull }], datedAtMs: value };
+      }
+    }
+  }
+  for (const entryId of tree.folderIds()) yield* markFolder(tables, tree, entryId);
+}
+
+function lackingIn(known: readonly Hidden[], candidates: readonly Hidden[]): readonly Hidden[] {
+  const knownKeys = new Set(known.map((one) => toHex(hiddenKeyOf(one))));
+  return candidates.filter((one) => !knownKeys.has(toHex(hiddenKeyOf(one))));
+}
+
+function* hide(tables: TableReader, tree: RecoveryTree, bucketId: number, hidden: Hidden): Steps<void> {
+  const { key, markerId, value: entryId } = hidden;
+  const [[file], [bucket]] = [lineageOf(tables, entryId), lineageOf(tables, bucketId)];
+  const place = tree.placeOf(entryId);
+  if (file === undefined || bucket === undefined || file.trashedAtMs === 0 || place?.isHidden !== true) return;
+  const ownerId = ownerOf(tables, bucket);
+  if (ownerOf(tables, file) !== ownerId) return;
+  const { retentionMode, retainUntilMs, hasLegalHold } = versionWithId(tables, file.versionId);
+  yield* withFreeName(tables, { parentId: bucketId, name: place.name }, function* (parentId) {
+    yield [
+      { kind: "entryRestored", entryId, targetParentId: parentId, targetName: place.name },
+      // Arriving in the bucket may have given it the default retention.
+      { kind: "versionLockSet", entryId, versionId: file.versionId, retentionMode, retainUntilMs, hasLegalHold },
+      { kind: "fileHidden", entryId, sourceParentId: parentId, ownerId, bucketId, key, markerId },
+    ];
+  });
+}
+
+/** Whether a folder is an object of its own, and with what metadata. Only a folder with children can be implied. */
+function* markFolder(tables: TableReader, tree: RecoveryTree, entryId: number): Steps<void> {
+  const folder = tables.get(entryTable, [entryId]);
+  const { isImplied: wasImplied = false, objectMetadata = noBytes } = tree.placeOf(entryId) ?? {};
+  if (folder === undefined) return;
+  const isImplied = wasImplied && folder.childCount > 0;
+  if (isImplied !== (folder.isImplied === true) || !equalBytes(objectMetadata, folder.objectMetadata ?? noBytes))
+    yield [{ kind: "folderMarked", entryId, isImplied, objectMetadata }];
+}

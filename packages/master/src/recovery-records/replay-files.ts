@@ -1,0 +1,129 @@
+/** Brings back the files and versions that a backup lacks, and repeats changes to the locks and metadata of the others. */
+import { equalBytes } from "@holdfast/base";
+import type { Label } from "@holdfast/proto/machines/v1/machines";
+import type { VersionRecord } from "../domain/files/entries/entry-record.ts";
+import { lineageOf } from "../domain/files/entries/lookup.ts";
+import { entryTable } from "../domain/files/entries/state.ts";
+import { nextFileIds, readVersion } from "../domain/files/entries/versions.ts";
+import { protectionEndOf } from "../domain/files/versioning/protection.ts";
+import { recordedFields } from "../domain/files/versions/evolve.ts";
+import type { DomainEvent } from "../domain/kernel/events.ts";
+import { nextIds } from "../domain/kernel/state.ts";
+import type { TableReader } from "../domain/store/tables.ts";
+import {
+  areChunksUsable,
+  contentEvents,
+  freeName,
+  planOwner,
+  planRecoveredFolder,
+  withFreeName,
+  type Step,
+  type Steps,
+} from "./plan.ts";
+import { hasSameLock, type RecoveryTree } from "./recovery-tree.ts";
+import { provideFolder, type Replay } from "./replay-changes.ts";
+
+/** The last recovery records of one file. */
+export interface RecordedFile {
+  file?: Label;
+  /** By version id. The file may have lost some of them since. */
+  readonly olderVersions: Map<bigint, Label>;
+}
+
+const noBytes = new Uint8Array(0);
+
+/** Yields the events for one file, whatever the quota. Returns whether a file of the backup got new content. */
+export function* replayFile(replay: Replay, { file, olderVersions }: RecordedFile): Steps<boolean> {
+  const { tables, tree } = replay;
+  if (file === undefined || tree.locateFile(file).state === "deleted") return false;
+  const entryId = Number(file.entryId);
+  const versions = [...file.olderVersionIds.flatMap((versionId) => olderVersions.get(versionId) ?? []), file];
+  const isNew = (record: Label): boolean => tree.isNewVersion(record) && areChunksUsable(tables, record);
+  if (lineageOf(tables, entryId).length === 0) {
+    if (file.revision === 0n && file.isInTrash) return false;
+    const usable = versions.filter(isNew);
+    if (usable.length > 0) yield* createFile(replay, file, usable);
+    return false;
+  }
+  let isReplaced = false;
+  for (const record of versions) {
+    const present = file.revision === 0n ? undefined : readVersion(tables, Number(record.versionId));
+    if (present?.entryId === entryId) yield* updateVersion(tree, record, present);
+    else if (isNew(record)) {
+      yield committing(tables, record, { entryId, versionId: versionIdFor(tables, file, record) });
+      isReplaced = true;
+    }
+  }
+  return isReplaced;
+}
+
+/** Records of the first releases have no revision and name no folder by id. Their files get new ids. */
+function versionIdFor(tables: TableReader, file: Label, record: Label): number {
+  return file.revision === 0n ? (nextIds(tables, "version")[0] ?? 0) : Number(record.versionId);
+}
+
+/** Creates a file in its own folder, or in "Recovered" if the record of a folder is missing. */
+function* createFile(replay: Replay, file: Label, versions: readonly Label[]): Steps<void> {
+  const { tables, tree } = replay;
+  const { state, folders, owner } = tree.locateFile(file);
+  const { ownerId, rootEntryId } = yield* planOwner(tables, owner);
+  const ownFolderId = yield* provideFolder(replay, { folderId: Number(file.parentId), ownerId });
+  const isTrashed = file.isTrashed || (ownFolderId === undefined && state === "trashed");
+  const folderId =
+    ownFolderId ?? (isTrashed ? rootEntryId : yield* planRecoveredFolder(tables, { ownerId, rootEntryId, folders }));
+  const keepsId = file.revision > 0n && tables.get(entryTable, [Number(file.entryId)]) === undefined;
+  const { entryId } = keepsId ? { entryId: Number(file.entryId) } : nextFileIds(tables);
+  const create = function* (parentId: number): Steps<void> {
+    const name = freeName(tables, { parentId, entryId, name: file.name, isFolder: false });
+    const spelling = name === file.name ? file.spelling : undefined;
+    let opening: readonly DomainEvent[] = [{ kind: "fileCreated", entryId, parentId, name, ownerId, spelling }];
+    for (const record of versions) {
+      const versionId = file.revision === 0n ? entryId : Number(record.versionId);
+      yield committing(tables, record, { entryId, versionId }, opening);
+      opening = [];
+    }
+    if (isTrashed) yield [{ kind: "entryTrashed", entryId, sourceParentId: parentId }];
+  };
+  yield* file.isHidden === true
+    ? withFreeName(tables, { parentId: folderId, name: file.name }, create)
+    : create(folderId);
+}
+
+/** The version keeps the time at which it was stored. */
+function committing(
+  tables: TableReader,
+  record: Label,
+  ids: { readonly entryId: number; readonly versionId: number },
+  opening: readonly DomainEvent[] = [],
+): Step {
+  const events = [...opening, ...contentEvents(tables, record, ids)];
+  return record.versionRow.length === 0 ? events : { events, datedAtMs: recordedFields(record.versionRow).createdAtMs };
+}
+
+/** Records that may be out of date can extend a lock, but they never weaken one or change metadata. */
+function* updateVersion(tree: RecoveryTree, record: Label, present: VersionRecord): Steps<void> {
+  if (record.versionRow.length === 0) return;
+  const wanted = recordedFields(record.versionRow);
+  const { retentionMode, retainUntilMs, hasLegalHold, objectEtag, objectMetadata = noBytes, storedAtMs } = wanted;
+  const ids = { entryId: present.entryId, versionId: Number(record.versionId) };
+  const isCurrent = present.newerVersionId === 0;
+  const isStricter =
+    (protectionEndOf(wanted) ?? 0) >= (protectionEndOf(present) ?? 0) &&
+    (retainUntilMs ?? 0) >= (present.retainUntilMs ?? 0) &&
+    (present.retentionMode !== "COMPLIANCE" || retentionMode === "COMPLIANCE");
+  const mayBeListed = wanted.listedAs !== undefined && (isCurrent || present.listedAs !== undefined);
+  if (!hasSameLock(wanted, present) && mayBeListed && (tree.isComplete() || isStricter))
+    yield [{ kind: "versionLockSet", ...ids, retentionMode, retainUntilMs, hasLegalHold }];
+  if (!tree.isComplete()) return;
+  if (
+    isCurrent &&
+    storedAtMs !== undefined &&
+    (storedAtMs !== present.storedAtMs || objectEtag !== present.objectEtag)
+  ) {
+    const { modifiedAtMs, clientChecksums } = wanted;
+    const resaved = { entryId: ids.entryId, modifiedAtMs, clientChecksums, objectEtag, objectMetadata, isFromS3: true };
+    yield { events: [{ kind: "versionResaved", ...resaved }], datedAtMs: storedAtMs };
+  }
+  if (!equalBytes(objectMetadata, present.objectMetadata ?? noBytes))
+    yield [{ kind: "objectMetadataSet", ...ids, objectMetadata }];
+}

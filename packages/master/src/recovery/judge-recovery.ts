@@ -1,0 +1,42 @@
+/** Decides whether a restore or a recovery can trust what it knows about access (ADR 80). */
+import type { SuspensionReason } from "@holdfast/base";
+import { isLater, revokeJoinTokens, suspendAccess, type LogPosition } from "../domain/accounts/suspension/suspend.ts";
+import { listMachines } from "../domain/cluster/machines/state.ts";
+import type { DomainEvent } from "../domain/kernel/events.ts";
+import { featureLevels, hasLevel } from "../domain/kernel/feature-level.ts";
+import type { TableReader } from "../domain/store/tables.ts";
+import { positionOf } from "../recovery-records/recorded-state.ts";
+import type { RecoveredAccess } from "./recover-files.ts";
+
+/** The events with which the new log begins, and why they suspend credentials, if they do. */
+export interface AccessVerdict {
+  readonly suspension: SuspensionReason | undefined;
+  readonly events: readonly DomainEvent[];
+}
+
+/**
+ * The only machine of a cluster has followed every change. One of several may have been offline, so credentials are
+ * suspended until the others have compared their records (`compareRecords`).
+ */
+export function judgeRestored(tables: TableReader, { position, flaw, machines }: RecoveredAccess): AccessVerdict {
+  const suspension = flaw ?? (machines.length > 1 ? "unverified" : undefined);
+  const ending = suspension === undefined ? revokeJoinTokens(tables) : suspendAccess(tables, suspension);
+  if (suspension === undefined && !hasLevel(tables, featureLevels.isolation)) return { suspension, events: ending };
+  const witnesses =
+    flaw === undefined ? machines.flatMap(({ masters, secretSha256 }) => masters.map(() => secretSha256)) : [];
+  const { idFloor, changeNumber } = position;
+  return { suspension, events: [...ending, { kind: "recoveryNoted", idFloor, changeNumber, witnesses }] };
+}
+
+/** The same for a master that may lack the last changes. `recorded`: where its machine's recovery records end, if it has any. */
+export function judgeSurvivor(tables: TableReader, recorded: LogPosition | undefined): AccessVerdict {
+  const position = positionOf(tables);
+  const flaw = recorded === undefined ? "recordsMissing" : isLater(recorded, position) ? "recordsNewer" : undefined;
+  return judgeRestored(tables, { position, flaw, machines: listMachines(tables) });
+}
+
+/** The same for the only master of a cluster, which has lost nothing. */
+export function judgeLossless(tables: TableReader): AccessVerdict {
+  const noted = { kind: "recoveryNoted", ...positionOf(tables), witnesses: [] } as const;
+  return { suspension: undefined, events: hasLevel(tables, featureLevels.isolation) ? [noted] : [] };
+}
