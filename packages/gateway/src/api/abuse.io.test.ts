@@ -264,6 +264,8 @@ test("the visitors of a link keep to it, also with the owner's session", { timeo
   ];
   for (const intruder of intruders.slice(0, inject("isSoak") ? undefined : 2))
     expect(await attack(intruder)).toEqual([]);
+  // The visitor has started an upload with the id that later tests use as nobody's. It ends with the link.
+  await links.removeLink({ linkId: uploading.linkId });
 });
 
 // The other attacks find nothing locked, so that no lock hides a hole in the rule for access.
