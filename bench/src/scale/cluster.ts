@@ -85,7 +85,8 @@ async function cloneOf(folder: string, data: string): Promise<string> {
   await rm(clone, { recursive: true, force: true });
   await mkdir(path.join(clone, "projections"), { recursive: true });
   for (const name of await readdir(data))
-    if (name !== "projections") await cp(path.join(data, name), path.join(clone, name), { recursive: true });
+    if (name !== "projections" && name !== "start-record")
+      await cp(path.join(data, name), path.join(clone, name), { recursive: true });
   for (const name of await readdir(path.join(data, "projections"))) {
     const [from, to] = [path.join(data, "projections", name), path.join(clone, "projections", name)];
     if (name.endsWith(".ldb")) await link(from, to);

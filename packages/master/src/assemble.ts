@@ -7,6 +7,7 @@ import { FreedSpace } from "./application/freed-space.ts";
 import { LogClock } from "./application/log-clock.ts";
 import { ReadGate } from "./application/read-gate.ts";
 import { noteRepair } from "./application/stored-tables.ts";
+import type { Submitter } from "./application/submission.ts";
 import { StateAuditor } from "./audit/state-auditor.ts";
 import { TableUpkeep } from "./audit/table-upkeep.ts";
 import { ClockComparison } from "./clocks/clock-comparison.ts";
@@ -30,6 +31,7 @@ import { MachineObserver } from "./observed/machine-observer.ts";
 import { ChangeFeed } from "./projections/change-feed.ts";
 import { createQueryServices, viewMasters } from "./query-services.ts";
 import { recordHistory } from "./record-history.ts";
+import { RollbackGuard } from "./recovery/rollback-guard.ts";
 import { createBackupService } from "./services/backup-service.ts";
 import { ClientScheduler } from "./services/client-scheduler.ts";
 import { createCommandService } from "./services/command-service.ts";
@@ -47,7 +49,7 @@ export function assemble(core: Core): MasterDeps {
   const { config, ports, store, copySets, digests, stateMachine, raft } = core;
   const { timers, logger, metrics } = ports;
   const common = createCommon(core);
-  const { clusterClock, clock, leadership, observer, submitter } = common;
+  const { clusterClock, clock, leadership, observer, submitter, gate } = common;
   const joinGate = createJoinGate(config.joinSecret);
   const members = () => listMembers(config, raft);
   const masterAddresses = () => members().map(({ address }) => address);
@@ -56,11 +58,10 @@ export function assemble(core: Core): MasterDeps {
   const feed = new ChangeFeed(stateMachine.appliedIndex());
   const refuseNodes = (reasons: ReadonlyMap<string, string>): void => ports.certificates?.refuseNodes(reasons);
   feedApplied({ stateMachine, store, metrics, feed, fleet, observer, leadership, refuseNodes });
-  const progress = new RepairProgress();
-  const fleetProgress = new FleetProgress();
+  const [progress, fleetProgress] = [new RepairProgress(), new FleetProgress()];
   const clocks = compareClocks(core, clusterClock);
   const guard = guardDisk(core);
-  const { auditor, upkeep } = checkTables(core, guard);
+  const { auditor, upkeep } = checkTables(core, guard, common);
   const views = viewMasters(core, { clock, clocks, guard, auditor });
   const controllers = createControllers({
     ...ports,
@@ -80,8 +81,7 @@ export function assemble(core: Core): MasterDeps {
   const freedSpace = new FreedSpace(ports.clock);
   stateMachine.onApplied(({ events }) => freedSpace.note(events));
   const issuer = ports.certificates?.issuer;
-  const { snapshots } = stateMachine;
-  const backups = { backup: ports.backup, snapshots, gate: common.gate, members, clock: clusterClock };
+  const backups = { backup: ports.backup, snapshots: stateMachine.snapshots, gate, members, clock: clusterClock };
   const listings = new ListingSnapshots({ ...ports, store });
   const services = [
     createCommandService({ ...common, store, guarded: guard.guard(submitter), freedSpace }),
@@ -93,6 +93,7 @@ export function assemble(core: Core): MasterDeps {
     createMachineService({ ...ports, ...common, ...backups, store, joinGate }),
     historyService,
     fleet.service,
+    common.rollbackGuard.service,
     createJoinService({ clusterId: config.clusterId, issuer, store, leadership, joinGate, clock, logger }),
   ];
   return {
@@ -107,6 +108,7 @@ export function assemble(core: Core): MasterDeps {
     guard,
     history,
     auditor,
+    rollbackGuard: common.rollbackGuard,
     upkeep,
     clocks,
     health: {},
@@ -130,7 +132,11 @@ function createCommon({ config, ports, store, packs, stateMachine, raft }: Core)
   const observer = new FleetObserver(clock, preset(), dateMs);
   const writeCopiesMin = config.writeCopiesMin ?? 2;
   const commitTimes = new CommitTimes();
-  const submitter = new CommandHandler({
+  const submit: Submitter["submit"] = (submission) => submitter.submit(submission);
+  const rollbackGuard = new RollbackGuard({ ...ports, raft, store, stateMachine, submit });
+  const isHolding = (): boolean => rollbackGuard.isHolding;
+  const submitter: CommandHandler = new CommandHandler({
+    isHolding,
     commitTimes,
     raft,
     store,
@@ -146,14 +152,15 @@ function createCommon({ config, ports, store, packs, stateMachine, raft }: Core)
     clusterClock,
     clock,
     preset,
-    leadership: leadershipOf(raft),
+    leadership: leadershipOf(raft, isHolding),
     observer,
     machines,
     staging: new StagingController({ ...ports, raft, store, submitter, observer, machines, writeCopiesMin }),
     writeCopiesMin,
     submitter,
     commitTimes,
-    gate: new ReadGate(raft),
+    gate: new ReadGate(raft, isHolding),
+    rollbackGuard,
     scheduler: new ClientScheduler(ports),
     planInPlace: (skippedPackIds = []) =>
       planInPlace(tables, {
@@ -185,10 +192,20 @@ function createRunner(
   return runner;
 }
 
-function checkTables({ config, ports, tables, hashes, stateMachine, raft }: Core, guard: DiskGuard) {
+function checkTables(
+  { config, ports, tables, hashes, stateMachine, raft }: Core,
+  guard: DiskGuard,
+  { rollbackGuard }: Common,
+) {
   const raftSettings = resolveSettings(config.raft);
   const place = { ...ports, data: config.data };
-  const auditor = new StateAuditor({ ...ports, hashes, raft, noteRepair: (reason) => noteRepair(place, reason) });
+  const auditor = new StateAuditor({
+    ...ports,
+    hashes,
+    raft,
+    onMasterIndex: (index) => rollbackGuard.noteMasterIndex(index),
+    noteRepair: (reason) => noteRepair(place, reason),
+  });
   stateMachine.onWritten(() => auditor.wake());
   return {
     auditor,

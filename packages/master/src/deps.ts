@@ -33,6 +33,7 @@ import type { ChangeFeed } from "./projections/change-feed.ts";
 import type { ClientScheduler } from "./services/client-scheduler.ts";
 import type { ListingSnapshots } from "./services/listing-snapshots.ts";
 import type { NameIndex } from "./projections/search/name-index.ts";
+import type { FolderRollback, RollbackGuard } from "./recovery/rollback-guard.ts";
 import type { BackupPorts } from "./services/backup-service.ts";
 import type { Fleet } from "./services/fleet-service.ts";
 import type { CertificateIssuer } from "./services/join-service.ts";
@@ -47,6 +48,8 @@ export interface MasterPorts extends RaftPorts, Pick<ProjectionsPlace, "openStor
   readonly encryptionKeys: readonly Uint8Array[];
   /** Absent in the simulator, where no backups are made. */
   readonly backup?: BackupPorts;
+  /** Set if the data folder may have been rolled back since this master last ran. */
+  readonly rollback?: FolderRollback | undefined;
   /** Give all masters of a process the same one. */
   readonly sharedFolds?: SharedFolds;
 }
@@ -81,6 +84,7 @@ export interface Common {
   readonly commitTimes: CommitTimes;
   readonly gate: ReadGate;
   readonly scheduler: ClientScheduler;
+  readonly rollbackGuard: RollbackGuard;
   readonly staging: StagingController;
   /** What compaction can do now for nodes that are low on space, without the packs to skip. */
   readonly planInPlace: (skippedPackIds?: readonly number[]) => InPlacePlan;
@@ -99,6 +103,7 @@ export interface MasterDeps {
   readonly guard: DiskGuard;
   readonly history: History;
   readonly auditor: StateAuditor;
+  readonly rollbackGuard: RollbackGuard;
   readonly upkeep: TableUpkeep;
   readonly clocks: ClockComparison;
   /** See `Master.failed`. */

@@ -1,6 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { resolve } from "node:path";
 import { HoldfastError } from "@holdfast/base";
+import type { Logger } from "@holdfast/observability";
 import { createJsonLogger, createMetrics, startHealthServer } from "@holdfast/observability/node";
 import { ColocatedMembers } from "@holdfast/raft";
 import { createGrpcNetwork } from "@holdfast/rpc/node";
@@ -24,6 +25,8 @@ import { SharedFolds } from "./application/shared-folds.ts";
 import { configFromSettings, masterSettings, type MasterConfig } from "./config.ts";
 import { encryptBackup } from "./node/backup-encryption.ts";
 import { openCertificates } from "./node/certificates.ts";
+import { StartRecord } from "./node/start-record.ts";
+import type { FolderRollback } from "./recovery/rollback-guard.ts";
 import { buildMaster } from "./server.ts";
 import type { BackupPorts } from "./services/backup-service.ts";
 
@@ -68,6 +71,22 @@ function backupPortsOf(
 async function openStoreWithin(ballast: MaintainedBallast, path: string): Promise<KeyValueStore> {
   const writeBufferSizeBytes = Math.floor(((await ballast.sizeBytes()) * 2) / 3);
   return openLevelStore(path, writeBufferSizeBytes === 0 ? {} : { writeBufferSizeBytes });
+}
+
+/** Records this start and the following stop. If the folder may have been rolled back, that waits until it is dealt with. */
+async function checkFolder(
+  { data, clusterId }: MasterConfig,
+  { stateHome, logger }: { readonly stateHome: string; readonly logger: Logger },
+): Promise<{ readonly rollback: FolderRollback | undefined; readonly renew: () => Promise<void> }> {
+  const record = new StartRecord({ data, clusterId, stateHome, logger });
+  const evidence = await record.inspect();
+  let isCurrent = evidence === undefined;
+  const renew = async (): Promise<void> => (isCurrent ? record.renew() : undefined);
+  const clear = (): Promise<void> => {
+    isCurrent = true;
+    return renew();
+  };
+  return { rollback: evidence === undefined ? undefined : { evidence, clear }, renew };
 }
 
 /** The master. Without `--processes` the supervisor runs it in its own process. */
@@ -123,7 +142,10 @@ export const program = defineProgram({
       ...(certificates === undefined ? {} : { certificates }),
     };
     if ((await ports.disk.stat(`${config.data}/raft`)) === undefined) await probeLevelStore(`${config.data}/probe`);
-    const master = await buildMaster(config, ports);
+    const { rollback, renew } = await checkFolder(config, { stateHome: process.env["XDG_STATE_HOME"] ?? "", logger });
+    const master = await buildMaster(config, { ...ports, rollback });
+    await renew();
+    cleanup.defer(renew);
     cleanup.defer(() => master.stop());
     ballast.start();
     cleanup.defer(followAddresses(values.addressesFile, ({ masters }) => master.setAddresses(masters)));

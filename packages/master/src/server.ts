@@ -126,7 +126,11 @@ async function startMaster(
 ): Promise<Master> {
   const { tables, store, stateMachine } = state;
   await refuseEmptyLoneMaster(config, ports, state);
-  const raft = await openRaftNode(raftConfigOf(config), ports, stateMachine);
+  const raft = await openRaftNode(
+    { ...raftConfigOf(config), mayBeRolledBack: ports.rollback !== undefined },
+    ports,
+    stateMachine,
+  );
   if (ports.sharedFolds !== undefined)
     stateMachine.shareFolds({ folds: ports.sharedFolds, masterId: config.id }, () => raft.status().voters);
   const deps = assemble({ config, ports, ...state, raft });
@@ -144,6 +148,7 @@ async function startMaster(
   await deps.guard.start();
   await deps.history.start();
   raft.start();
+  deps.rollbackGuard.start();
   deps.auditor.start();
   deps.upkeep.start();
   deps.clocks.start();
@@ -159,7 +164,7 @@ async function startMaster(
     await deps.auditor.stop();
     await deps.upkeep.stop();
     await deps.clocks.stop();
-    await raft.stop();
+    await Promise.all([deps.rollbackGuard.stop(), raft.stop()]);
     await listener.close(stopGraceMs);
     deps.listings.stop();
     await deps.controllers.settled();
@@ -265,12 +270,17 @@ function followLeadership(raft: RaftNode, { controllers, fleet, observer, machin
 const applyLagMax = 10_000;
 
 /** Whether a master can work, and if not, why. */
-function readinessOf(raft: RaftNode, store: KeyValueStore, { guard, health }: MasterDeps): MasterReadiness {
+function readinessOf(
+  raft: RaftNode,
+  store: KeyValueStore,
+  { guard, health, rollbackGuard }: MasterDeps,
+): MasterReadiness {
   if (health.failure !== undefined)
     return { isReady: false, reason: `this master takes part no more: ${health.failure}` };
   if (guard.isLow()) return { isReady: false, reason: "the disk is nearly full; changes are refused" };
   const status = raft.status();
   if (status.leader === undefined) return { isReady: false, reason: "no leader is known" };
+  if (rollbackGuard.isHolding) return { isReady: false, reason: "it is checking whether its data was rolled back" };
   const behind = status.commitIndex - status.appliedIndex;
   if (behind > applyLagMax) return { isReady: false, reason: `${behind} committed entries are not applied yet` };
   if (readerOf(store).get(clusterTable, []) === undefined)

@@ -29,6 +29,8 @@ export class FakeNode {
     trimmed: [],
   };
   obeysTrims = true;
+  /** The highest term that it reports to have seen. */
+  term = 0;
   /** Nodes from which it can fetch when it is told to. */
   peers: readonly FakeNode[] = [];
   fetchMs = 200;
@@ -173,6 +175,7 @@ export class FakeNode {
       mac: "02:00:00:00:00:01",
       incarnation: options.incarnation,
       sequence: BigInt(options.sequence),
+      term: BigInt(this.term),
       chunkCount: BigInt(replicas.length),
       ...capacity,
       added: added.map(wire),

@@ -14,6 +14,7 @@ import { createLeaderCaller, type LeaderCaller, type Network } from "@holdfast/r
 import { createSimNetwork, type SimNetwork } from "@holdfast/rpc/sim";
 import { createSimWorld, type SimProcess, type SimWorld } from "@holdfast/runtime/sim";
 import { buildMaster, type Master, type MasterConfig } from "../src/index.ts";
+import type { FolderRollback } from "../src/recovery/rollback-guard.ts";
 
 export interface RunningMaster {
   readonly id: number;
@@ -59,7 +60,7 @@ export class SimMasters {
     for (const id of this.ids) if (!this.masters.has(id)) await this.start(id);
   }
 
-  async start(id: number): Promise<RunningMaster> {
+  async start(id: number, rollback?: FolderRollback): Promise<RunningMaster> {
     const { process, network } = this.processOn(`master-${id}`);
     const { clock, timers, random, disk } = process;
     const openStore = (path: string): ReturnType<SimProcess["openStore"]> => process.openStore(path);
@@ -87,7 +88,7 @@ export class SimMasters {
       preset: "demo",
       ...this.#changes,
     };
-    const master = await this.world.settle(buildMaster(config, ports), 10_000);
+    const master = await this.world.settle(buildMaster(config, { ...ports, rollback }), 10_000);
     const running = { id, master, process };
     this.masters.set(id, running);
     return running;

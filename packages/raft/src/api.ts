@@ -25,6 +25,11 @@ export interface RaftConfig {
   /** The group is known to exist: a new folder waits to be let in, even if all members' folders are new. */
   readonly isFounded?: boolean;
   /**
+   * The folder may be a restored snapshot, so this node forgets what the others have promised it. Otherwise, in a group that
+   * was restored from snapshots of different ages, the newest member would make all others set their logs aside.
+   */
+  readonly mayBeRolledBack?: boolean;
+  /**
    * Default true: a leader reads without asking the others while its lease holds. That needs clocks that run within 10 %
    * of real time. False: this node relies on no member's clock, and no member on this node's.
    */
@@ -304,6 +309,11 @@ export interface RaftNode {
    * when this is recorded durably and the node has ended. Does nothing if the node is not running.
    */
   setAside(reason: string): Promise<void>;
+  /**
+   * Steps down and moves to a later term, for a group whose members have all lost terms that others remember. An earlier
+   * term is ignored. The term must be less than 10,000 ahead, or the members take it for a recovery and stop campaigning.
+   */
+  skipToTerm(term: Term): void;
   status(): RaftStatus;
   /** Calls back for every event, in order. Returns a function that ends this. */
   subscribe(listener: (event: RaftEvent) => void): () => void;

@@ -3,6 +3,7 @@ import type { PeerIdentity, PeerRole } from "./peer-identity.ts";
 /** Roles that may call each service. Services that are not listed may not be called at all. */
 const callersOf: Readonly<Record<string, readonly PeerRole[] | "anybody">> = {
   "holdfast.raft.v1.RaftService": ["master"],
+  "holdfast.rollback.v1.RollbackService": ["master"],
   "holdfast.master.v1.CommandService": ["gateway", "node"],
   "holdfast.master.v1.QueryService": ["gateway", "master"],
   "holdfast.master.v1.WatchService": ["gateway"],

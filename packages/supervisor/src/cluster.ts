@@ -17,7 +17,7 @@ import { explainNotReady } from "./not-ready.ts";
 import { chooseS3Port, requireOwnAddress, requirePort } from "./ports.ts";
 import { probeGateway } from "./probe-gateway.ts";
 import { repairFiles } from "./protected-files.ts";
-import { refuseLostMasters, restoreBackup } from "./restore.ts";
+import { markRolledBack, refuseLostMasters, restoreBackup } from "./restore.ts";
 import type { ClusterSettings } from "./settings.ts";
 
 export interface LocalCluster {
@@ -106,6 +106,7 @@ async function openData(
   const masters = Number(settings.masters);
   const data = await claimDataDirectory(dataPath, { masters, chunkSizeBytes: settings.chunkSizeBytes }, async () => {
     if (token !== undefined) await joinCluster(dataPath, token, { ...asked, values: settings }, signal);
+    if (settings.rolledBack) await markRolledBack(dataPath, report);
     if (settings.restore === "") return refuseLostMasters(dataPath);
     const backupPath = path.resolve(callerDirectory, settings.restore);
     const keyFile = settings.restoreKeyFile === "" ? "" : path.resolve(callerDirectory, settings.restoreKeyFile);

@@ -91,7 +91,10 @@ async function main(): Promise<number> {
     return 2;
   }
   // These are meant for one start, not for a restart after a crash.
-  const values = { ...parsed.values, ...(restartReasonOf(environment) && { restore: "", recoverAccount: "" }) };
+  const values = {
+    ...parsed.values,
+    ...(restartReasonOf(environment) && { restore: "", recoverAccount: "", rolledBack: false }),
+  };
   const stopWanted = watchForStop(environment);
   let cluster: LocalCluster;
   const callerDirectory = environment["HOLDFAST_CALLER_DIRECTORY"] ?? process.cwd();

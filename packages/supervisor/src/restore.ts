@@ -106,6 +106,20 @@ export async function restoreBackup(
 }
 
 /**
+ * Tells the masters of a locked data directory that it was rolled back. Each removes its file when the cluster has begun a
+ * new epoch, so an interrupted start loses nothing. See `StartRecord` in packages/master.
+ */
+export async function markRolledBack(dataPath: string, report: (line: string) => void): Promise<void> {
+  const masters = await mastersIn(dataPath);
+  for (const name of masters) await writeFileDurably(path.join(dataPath, name, "rolled-back"), "");
+  report(
+    masters.length === 0
+      ? "This machine has no master, so --rolled-back has no effect here."
+      : "Continuing from the rolled-back data. Sync clients will keep their newer files. Omit --rolled-back from now on.",
+  );
+}
+
+/**
  * Refuses to found new masters for nodes that had others: these would give out the ids of the nodes' chunks again, and remove
  * them when nobody uses them. Errors: `precondition`.
  */

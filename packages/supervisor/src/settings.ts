@@ -257,6 +257,11 @@ export const clusterSettings = defineSettings({
     default: "",
     help: "its key; empty = backup.key in the backup",
   },
+  rolledBack: {
+    type: "boolean",
+    default: false,
+    help: "use once after restoring the data folder or the machine from a snapshot, so that sync clients keep their newer files",
+  },
 });
 
 /** The text of `npm start -- --help`. */

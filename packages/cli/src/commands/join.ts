@@ -24,6 +24,7 @@ export const join = defineCommand({
     zone: { value: anyText("ZONE"), help: "where it stands; replicas are spread over zones" },
     master: { value: oneOf("auto", "yes", "no"), help: "whether it runs a master; auto: if the cluster lacks one" },
     gateway: { value: oneOf("auto", "yes", "no"), help: "the same for a gateway" },
+    rolledBack: { help: "use once after restoring this machine or its data folder from a snapshot" },
   },
   passesWordsOn: true,
   examples: [

@@ -39,6 +39,8 @@ export interface CommandHandlerOptions {
   /** Nodes as the leader sees them now. */
   readonly observedNodes: () => ReadonlyMap<number, ObservedNode>;
   readonly writeCopiesMin: number;
+  /** While this is true, commands are refused as if this master did not lead yet. */
+  readonly isHolding?: () => boolean;
   /** Beyond this number, commands are refused with `tooBusy`. */
   readonly inFlightBatchesMax?: number;
 }
@@ -94,6 +96,7 @@ export class CommandHandler implements Submitter {
 
   async submit(submission: Submission): Promise<SubmitResult> {
     const { requestId } = submission;
+    if (this.options.isHolding?.() === true && submission.bypassesHold !== true) throw notLeader(this.options.raft);
     if (requestId === undefined) return this.decideAndPropose(submission);
     if (!/^[0-9A-Za-z_-]{1,64}$/.test(requestId)) {
       throw new HoldfastError(

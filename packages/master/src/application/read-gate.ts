@@ -14,16 +14,24 @@ export interface ReadRequest {
  */
 export class ReadGate {
   private readonly raft: RaftNode;
+  private readonly isHolding: () => boolean;
   private current: Promise<number> | undefined;
   private next: Promise<number> | undefined;
 
-  constructor(raft: RaftNode) {
+  /** While `isHolding` is true, all reads are refused. */
+  constructor(raft: RaftNode, isHolding: () => boolean = () => false) {
     this.raft = raft;
+    this.isHolding = isHolding;
   }
 
   /** Resolves when the applied state is new enough. Errors: `notLeader`, `unavailable`, `deadline`, `cancelled`. */
   async pass(request: ReadRequest): Promise<void> {
     if (request.signal.aborted) throw givenUp();
+    if (this.isHolding())
+      throw new HoldfastError(
+        "notLeader",
+        "This master is checking whether its data was rolled back. Try again shortly.",
+      );
     if (request.atLeastIndex > 0) {
       if (this.raft.status().appliedIndex >= request.atLeastIndex) return;
       await this.raft.waitApplied(request.atLeastIndex as Parameters<RaftNode["waitApplied"]>[0], request.signal);

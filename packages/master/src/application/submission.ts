@@ -10,6 +10,8 @@ export interface Submission {
   readonly requestId?: string | undefined;
   /** Stored with the outcome. The same request id with another fingerprint is refused. */
   readonly fingerprint?: RequestFingerprint;
+  /** It is accepted while the master refuses all other changes; see `RollbackGuard`. */
+  readonly bypassesHold?: true;
   /** See `EventBatch.actor`. */
   readonly actor: string;
   /** Pure and synchronous. Runs once, at the leader, against the applied state plus the batches in flight. */

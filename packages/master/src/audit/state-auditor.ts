@@ -24,6 +24,8 @@ export interface StateAuditorOptions {
   readonly raft: Pick<RaftNode, "status" | "addressOf" | "transferLeadership" | "setAside">;
   /** Notes durably why this master's state is replaced. */
   readonly noteRepair: (reason: string) => Promise<void>;
+  /** Called with the highest index that another master has applied. */
+  readonly onMasterIndex?: (index: number) => void;
   readonly network: Network;
   readonly clock: Clock;
   readonly timers: Timers;
@@ -82,6 +84,8 @@ export class StateAuditor {
     }
     const addresses = voters.filter((voter) => voter !== id).map((voter) => raft.addressOf(voter));
     const others = await Promise.all(addresses.map((address) => this.#ask(address)));
+    const indexes = others.flatMap((answer) => fromWire(answer?.digests).at(-1)?.index ?? []);
+    this.#options.onMasterIndex?.(Math.max(0, ...indexes));
     const ofChanges = judge(
       hashes.list(),
       others.map((answer) => fromWire(answer?.hashes)),

@@ -10,10 +10,10 @@ export interface Leadership {
   leaderAddress(): string;
 }
 
-/** The leadership according to Raft. */
-export function leadershipOf(raft: RaftNode): Leadership {
+/** The leadership according to Raft. While `isHolding` is true, a leader is not ready. */
+export function leadershipOf(raft: RaftNode, isHolding: () => boolean = () => false): Leadership {
   return {
-    isReady: () => raft.status().isReadyLeader,
+    isReady: () => raft.status().isReadyLeader && !isHolding(),
     term: () => raft.status().term,
     leaderAddress: () => {
       const { leader, id } = raft.status();

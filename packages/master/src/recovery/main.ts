@@ -13,6 +13,7 @@ import {
   removeLevelStore,
 } from "@holdfast/runtime/node";
 import { decryptBackup } from "../node/backup-encryption.ts";
+import { resetStartRecord } from "../node/start-record.ts";
 import { recoverMaster, restoreMaster } from "./recover.ts";
 
 // The command line and the supervisor run this with `askScript`: inspect or recover DATA [DISCARD_FROM], or restore
@@ -58,5 +59,11 @@ async function recover(): Promise<object> {
   return recoverMaster(options, { isDryRun: action !== "recover", discardFrom, recorded });
 }
 
+async function withNewRecord<T>(work: Promise<T>): Promise<T> {
+  const result = await work;
+  if (action !== "inspect") await resetStartRecord(data);
+  return result;
+}
+
 makeFilesPrivate();
-await answerParent(action === "restore" ? restore() : recover());
+await answerParent(withNewRecord(action === "restore" ? restore() : recover()));

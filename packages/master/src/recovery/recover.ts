@@ -16,15 +16,13 @@ import { readProgress } from "../application/fold-entry.ts";
 import type { ProjectionsPlace, ProjectionsStore } from "../application/projections-store.ts";
 import { ProjectionsStateMachine } from "../application/state-machine.ts";
 import { noteRepair, openStoredTables } from "../application/stored-tables.ts";
-import { tableRange } from "../application/table-range.ts";
 import { dataFormat } from "../data-format/data-format.ts";
-import { chunkTable, grantedTable, isHeld, trimTable } from "../domain/cluster/chunks/tables.ts";
 import type { DomainEvent } from "../domain/kernel/events.ts";
-import { featureLevels, hasLevel, newestFeatureLevel } from "../domain/kernel/feature-level.ts";
+import { newestFeatureLevel } from "../domain/kernel/feature-level.ts";
 import { listAllMachines, machineChanged } from "../domain/cluster/machines/state.ts";
 import { etagSuffixFor } from "../domain/cluster/setup/initialise.ts";
 import { recoveryPosition } from "../domain/cluster/setup/recovery.ts";
-import { readCounter, usageTable } from "../domain/kernel/state.ts";
+import { usageTable } from "../domain/kernel/state.ts";
 import { readerOf, type TableReader } from "../domain/store/tables.ts";
 import { encodeBatch } from "../event-codec/event-codec.ts";
 import { decryptRecoveryRecords } from "../recovery-records/record-file.ts";
@@ -33,6 +31,7 @@ import { listBatches } from "../projections/event-log.ts";
 import type { LogPosition } from "../domain/accounts/suspension/suspend.ts";
 import { judgeLossless, judgeRestored, judgeSurvivor, type AccessVerdict } from "./judge-recovery.ts";
 import { applyWithoutLog, recoverFiles, type RecoveredFiles } from "./recover-files.ts";
+import { recoveryEvents } from "./recovery-events.ts";
 
 /** `data` is the folder of a master that does not run. */
 export type RecoveryOptions = ProjectionsPlace & Pick<RaftPorts, "clock" | "random" | "logger">;
@@ -298,30 +297,10 @@ async function leadAlone(
     // The log's time is left to the masters, which compare their clocks first.
     atMs,
     datedAtMs: nowMs,
-    events: [...(await recoveryEvents(state, index, start.knownVersionId)), ...events, ...verdict.events],
+    events: [...(await recoveryEvents(state.store, index, start.knownVersionId)), ...events, ...verdict.events],
     outcome: new Uint8Array(),
     sequence: 1,
   });
   await survivor.leadAlone({ index: index as LogIndex, term: term as Term, data }, members);
   return verdict.suspension;
-}
-
-async function recoveryEvents(
-  { store }: State,
-  idFloor: number,
-  knownVersionId = readCounter(readerOf(store), "id:version"),
-): Promise<readonly DomainEvent[]> {
-  const grantedChunkIds: number[] = [];
-  for await (const [[chunkId]] of tableRange(store, grantedTable, {})) grantedChunkIds.push(chunkId);
-  const recovered = { kind: "clusterRecovered", idFloor, grantedChunkIds } as const;
-  const events: DomainEvent[] = [
-    hasLevel(readerOf(store), featureLevels.integrity) ? { ...recovered, knownVersionId } : recovered,
-  ];
-  // A replica that was one too many then may be the last one now. Its order ends unsent; if it is there, its node
-  // reports it.
-  for await (const [[nodeId, chunkId]] of tableRange(store, trimTable, {})) {
-    const row = readerOf(store).get(chunkTable, [chunkId]);
-    if (row !== undefined && isHeld(row)) events.push({ kind: "replicaTrimmed", chunkId, nodeId });
-  }
-  return events;
 }

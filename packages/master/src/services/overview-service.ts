@@ -6,6 +6,7 @@ import type { Clock, KeyValueStore } from "@holdfast/runtime";
 import type { CommitTimes } from "../application/commit-times.ts";
 import type { CopySetSource } from "../application/copy-set-index.ts";
 import { listAllMachines } from "../domain/cluster/machines/state.ts";
+import { rollbackTable } from "../domain/cluster/setup/rollback.ts";
 import { suspensionTable } from "../domain/kernel/suspension.ts";
 import { readerOf } from "../domain/store/tables.ts";
 import type { MachineObserver } from "../observed/machine-observer.ts";
@@ -43,6 +44,7 @@ export async function readOverviewInput(
     machines: groupByMachine(status, rows, options.machines),
     voterIds: raft.status().voters,
     sets: await copySets.sets(),
+    rollback: readerOf(store).get(rollbackTable, []),
     nowMs: clusterClock.wallMs(),
   };
 }

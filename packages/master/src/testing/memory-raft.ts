@@ -87,6 +87,10 @@ export class MemoryRaft implements RaftNode {
     return Promise.reject(new HoldfastError("precondition", "There is nobody to get another state from."));
   }
 
+  skipToTerm(term: Term): void {
+    this.term = Math.max(this.term, term);
+  }
+
   status(): RaftStatus {
     const appliedIndex = this.stateMachine.appliedIndex();
     return {

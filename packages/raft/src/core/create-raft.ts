@@ -16,6 +16,7 @@ import { onChangeConfiguration, onPropose } from "./proposals.ts";
 import type { RaftCore } from "./raft-core.ts";
 import { onRead } from "./read-index.ts";
 import { receive } from "./receive.ts";
+import { becomeFollower } from "./role-change.ts";
 import { onSnapshotSent, onUnreachable } from "./snapshot.ts";
 import { createState, emptyOutbox, knownLeader, tell, type RaftState } from "./state.ts";
 import { isSettled, onTick, ticksToTimeout } from "./tick.ts";
@@ -77,6 +78,8 @@ function take(state: RaftState, input: Input): void {
       return onTransfer(state, input);
     case "campaign":
       return beginElection(state, "timeout");
+    case "skipToTerm":
+      return input.term > state.term ? becomeFollower(state, input.term, nobody) : undefined;
     case "forgetLeader":
       return forgetLeader(state);
     case "persisted":

@@ -1,6 +1,6 @@
 import type { ConfigurationChange, Entry } from "./entries.ts";
 import type { Message } from "./messages.ts";
-import type { LogIndex, PeerId } from "./types.ts";
+import type { LogIndex, PeerId, Term } from "./types.ts";
 
 /**
  * A command for the state machine. `ref` is a unique number of the caller; `Output.replies` contains exactly one answer
@@ -38,6 +38,8 @@ export type Input =
   | { readonly kind: "transfer"; readonly ref: number; readonly to: PeerId }
   /** Starts an election now. */
   | { readonly kind: "campaign" }
+  /** Becomes a follower in this term if it is later than the current one, so that the next leader has a higher term. */
+  | { readonly kind: "skipToTerm"; readonly term: Term }
   /** Makes a follower forget its leader, so that it can grant pre-votes at once. */
   | { readonly kind: "forgetLeader" }
   /**

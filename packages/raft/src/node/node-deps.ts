@@ -69,7 +69,7 @@ export function createNodeDeps(opened: OpenedNode, post: Post, core: () => RaftC
     configured: peers,
     boot: store.boot,
     appliedIndex: applied.value,
-    promises: store.promises,
+    promises: opened.config.mayBeRolledBack === true ? undefined : store.promises,
   });
   const confChanges = new ConfChanges(settings.electionTicksMin * settings.tickMs, members);
   const bootstrap = new Bootstrap({

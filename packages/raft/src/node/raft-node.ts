@@ -2,7 +2,7 @@ import { assert, HoldfastError } from "@holdfast/base";
 import { alignedInterval, type Timer } from "@holdfast/runtime";
 import type { MembershipRequest, ProposeOutcome, RaftEvent, RaftNode, RaftPeer, RaftStatus } from "../api.ts";
 import type { RaftView } from "../core/raft-core.ts";
-import type { LogIndex, PeerId } from "../core/types.ts";
+import type { LogIndex, PeerId, Term } from "../core/types.ts";
 import { compactableIndex } from "./compaction.ts";
 import { changeOfRequests } from "./membership/requested-change.ts";
 import type { OpenedNode } from "./node-deps.ts";
@@ -115,6 +115,10 @@ export class LocalRaftNode implements RaftNode {
 
   setAside(reason: string): Promise<void> {
     return this.#loop.setAside(reason);
+  }
+
+  skipToTerm(term: Term): void {
+    this.#loop.post({ kind: "skipToTerm", term });
   }
 
   status(): RaftStatus {

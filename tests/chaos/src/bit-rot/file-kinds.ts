@@ -124,6 +124,7 @@ export const fileKinds: readonly FileKind[] = [
         String.raw`^cache/search-\d+-`,
         String.raw`/holdfast\.ballast$`,
         String.raw`^master-\d+/history(\.new)?$`,
+        String.raw`^master-\d+/start-record$`,
         String.raw`^node-1/labels-before-`,
         String.raw`^node-\d+/prepared/`,
         String.raw`${tables}(LOCK|LOG|LOG\.old)$`,

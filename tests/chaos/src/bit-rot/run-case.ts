@@ -1,4 +1,4 @@
-import { cp, readFile, rm, stat } from "node:fs/promises";
+import { cp, readFile, rm, stat, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { CommandLine, separateProcesses } from "@holdfast/tests-conformance";
 import { SeededChance } from "../workload/seeded-chance.ts";
@@ -41,6 +41,9 @@ export async function runCase(
   { dataPath, seed }: { readonly dataPath: string; readonly seed: number },
 ): Promise<CaseResult> {
   await cp(fixture.dataPath, dataPath, { recursive: true, preserveTimestamps: true });
+  // Otherwise the masters would notice the copy and begin a new epoch, which the damage alone does not cause.
+  for (const file of fixture.paths)
+    if (file.endsWith("/start-record")) await writeFile(path.join(dataPath, file), "-\n");
   const damagedPaths = await chooseFiles(sweepCase.kind, fixture);
   const chance = new SeededChance(seed, sweepCase.name);
   const done: string[] = [];

@@ -42,6 +42,7 @@ export interface SessionOptions {
   readonly submitter: Submitter;
   readonly observer: FleetObserver;
   readonly leadership: Leadership;
+  readonly rollbackGuard?: { noteNodeTerm(term: number): void };
   readonly joinGate: JoinGate;
   readonly masterAddresses: () => readonly string[];
   readonly preset: (tables: TableReader) => { readonly trashRetentionMs: number };
@@ -175,8 +176,11 @@ export class HeartbeatSession {
 
   /** Whether this master may process the report. A node that has seen a higher term knows a newer leader. */
   #leads(report: NodeReport): boolean {
-    const { leadership } = this.#options;
+    const { leadership, store, rollbackGuard } = this.#options;
     if (leadership.isReady() && leadership.term() === this.#term && report.term <= this.#term) return true;
+    const { nodeUuid } = report.introduction;
+    const isMember = readerOf(store).get(nodeByUuidTable, [nodeUuid]) !== undefined;
+    if (isMember && (this.#caller?.id ?? nodeUuid) === nodeUuid) rollbackGuard?.noteNodeTerm(report.term);
     this.end("redirect");
     return false;
   }

@@ -5,6 +5,7 @@ import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/master"
 import { Liveness, type Master, type Node } from "@holdfast/proto/model/v1/model";
 import type { CountedSet } from "../../domain/cluster/chunks/counted-set.ts";
 import { machineOfNode, type MachineRow } from "../../domain/cluster/machines/state.ts";
+import type { Rollback } from "../../domain/cluster/setup/rollback.ts";
 import type { MachineObserver } from "../../observed/machine-observer.ts";
 
 export interface OverviewInput {
@@ -12,6 +13,7 @@ export interface OverviewInput {
   readonly machines: readonly Machine[];
   readonly voterIds: readonly number[];
   readonly sets: readonly Pick<CountedSet, "nodeIds" | "heldCount">[];
+  readonly rollback?: Rollback | undefined;
   /** Since 1970. */
   readonly nowMs: number;
 }

@@ -11,6 +11,7 @@ import {
 import { ProblemSchema, type Machine, type MachineCondition, type Problem } from "@holdfast/proto/machines/v1/machines";
 import { Intent, Liveness, type Master, type Node } from "@holdfast/proto/model/v1/model";
 import { clockWarning } from "../../clocks/plan.ts";
+import { describeRollback, isCertain } from "../../domain/cluster/setup/rollback.ts";
 import type { Suspension } from "../../domain/kernel/suspension.ts";
 import { diskOfMasters } from "../cluster-warnings.ts";
 import type { OverviewInput } from "./machines.ts";
@@ -31,7 +32,7 @@ type Found = Generator<
 
 /** Everything that needs an administrator, the most urgent first. docs/operations/health.md lists the kinds. */
 export function findProblems(view: OverviewInput, suspension?: Suspension): Problem[] {
-  const found = [...ofPendingReports(view), ...ofReplicas(view), ...ofOneDisk(view), ...ofBackups(view)];
+  const found = [...ofPendingReports(view), ...ofReplicas(view), ...ofRollback(view), ...ofOneDisk(view), ...ofBackups(view)];
   const nodesById = new Map(view.status.nodes.map((node) => [node.nodeId, node]));
   for (const machine of view.machines) {
     const { name, liveness, condition } = machine;
@@ -319,6 +320,23 @@ function* ofSuspension({ nowMs }: OverviewInput, { reason, sinceMs = 0 }: Partia
     subject: "",
     sinceMs: BigInt(sinceMs),
     ...describeSuspension(reason),
+  };
+}
+
+function* ofRollback({ rollback, nowMs }: OverviewInput): Found {
+  if (rollback === undefined || nowMs - rollback.atMs >= repairShownMs) return;
+  const { title, cause } = describeRollback(rollback.evidence);
+  const isProven = isCertain(rollback.evidence);
+  yield {
+    kind: "rolled_back",
+    severity: isProven && nowMs - rollback.atMs < 86_400_000 ? "warning" : "notice",
+    subject: "",
+    sinceMs: BigInt(rollback.atMs),
+    title,
+    cause: `${cause}. Sync clients keep their newer files and upload them again.`,
+    action: isProven
+      ? "Run `holdfast admin fsck`, and see docs/operations/losses.md for what to tell your users."
+      : "If you only moved the data, do nothing. If you restored a snapshot, start once with --rolled-back.",
   };
 }
 

@@ -5,6 +5,7 @@ import { clusterTable } from "../../kernel/state.ts";
 import { replicasText } from "../nodes/refusals.ts";
 import { evolveClusterRecovered } from "./recovery.ts";
 import { evolveRetentionLimitChanged } from "./retention-limit.ts";
+import { describeRollback, evolveRollbackNoted } from "./rollback.ts";
 import { evolveTrashRetention } from "./trash-retention.ts";
 
 /** The beginning of a cluster, its recovery, its feature level, and how long the trash keeps files. */
@@ -24,12 +25,19 @@ export const setupFeature = [
     ...unannounced,
     since: "first",
     evolve: evolveClusterRecovered,
-    describe: () => "The cluster was recovered from one master or a backup",
+    describe: () => "The cluster was recovered from one master, a backup or a snapshot",
     timeline: () => ({
       kind: "failure",
       severity: "warning",
-      detail: "later changes that only the lost masters knew are gone",
+      detail: "any later changes that only the lost masters knew are gone",
     }),
+  }),
+  defineEvent("rollbackNoted", {
+    ...unannounced,
+    since: "isolation",
+    evolve: evolveRollbackNoted,
+    describe: ({ evidence }) => describeRollback(evidence).title,
+    timeline: ({ evidence }) => ({ kind: "failure", severity: "warning", detail: describeRollback(evidence).cause }),
   }),
   defineEvent("trashRetentionChanged", {
     ...unannounced,

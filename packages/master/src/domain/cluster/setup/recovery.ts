@@ -6,6 +6,7 @@ import type { TableReader, Tables } from "../../store/tables.ts";
 const epochMs = Date.UTC(2026, 0, 1);
 const entriesPerMs = 100;
 const returnWindowMs = 7 * 24 * 3_600_000;
+const skippedIdKinds = ["entry", "version", "user", "chunk"] as const;
 
 /** Counter with `ClusterRecovered.knownVersionId` of the last recovery that had one. */
 export const knownVersionCounter = "recovery:knownVersionId";
@@ -26,6 +27,12 @@ export function recoveryPosition(
   };
 }
 
+/** Returns the floor of ids for an epoch that begins in a running log. Unlike a recovery, it is not a log index. */
+export function nextIdFloor(tables: TableReader, nowMs: number): number {
+  const lastId = Math.max(...skippedIdKinds.map((kind) => readCounter(tables, `id:${kind}`)));
+  return recoveryPosition({ term: 0, index: lastId }, nowMs).index;
+}
+
 /** Whether nodes that only the lost masters knew are let in by their certificate: for a week after a recovery. */
 export function mayNodesReturn(tables: TableReader, atMs: number): boolean {
   const idFloor = readCounter(tables, idFloorCounter);
@@ -37,7 +44,7 @@ export function evolveClusterRecovered(
   tables: Tables,
   { idFloor, grantedChunkIds, knownVersionId }: EventOf<"clusterRecovered">,
 ): void {
-  for (const kind of ["entry", "version", "user", "chunk"] as const) noteId(tables, kind, idFloor);
+  for (const kind of skippedIdKinds) noteId(tables, kind, idFloor);
   tables.set(counterTable, [idFloorCounter], { value: idFloor });
   if (knownVersionId !== undefined) tables.set(counterTable, [knownVersionCounter], { value: knownVersionId });
   for (const chunkId of grantedChunkIds) endGrant(tables, chunkId);

@@ -1,0 +1,55 @@
+/** What the cluster records when its masters' data was rolled back, for example to a snapshot (ADR 81). */
+import { RollbackEvidence } from "@holdfast/proto/events/v1/events";
+import type { EventOf } from "../../kernel/events.ts";
+import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
+import { defineTable, type Tables } from "../../store/tables.ts";
+import { record, uint } from "../../store/value-codec.ts";
+
+/** The most recent rollback. */
+export interface Rollback {
+  /** A `RollbackEvidence`. */
+  readonly evidence: number;
+  /** The log index at which it was recorded. */
+  readonly index: number;
+  /** Since 1970. */
+  readonly atMs: number;
+}
+
+/** One row; absent before the first rollback. */
+export const rollbackTable = defineTable({
+  name: "rollback",
+  tag: 0x98,
+  keyParts: [],
+  value: record<Rollback>({ evidence: uint, index: uint, atMs: uint }),
+});
+
+/**
+ * Returns whether the evidence proves a rollback. A copied folder may be up to date, and a node is not trusted enough to
+ * have everyone's access suspended.
+ */
+export function isCertain(evidence: number): boolean {
+  return evidence !== RollbackEvidence.COPIED_FOLDER && evidence !== RollbackEvidence.NODE_AHEAD;
+}
+
+const explanations: Readonly<Record<number, string>> = {
+  [RollbackEvidence.FLAG]: "A machine was started with --rolled-back",
+  [RollbackEvidence.LATER_START]: "The data folder is older than the last run on its machine",
+  [RollbackEvidence.COPIED_FOLDER]: "The data folder is a copy of the one that was last used",
+  [RollbackEvidence.MASTER_AHEAD]: "Another master had changes that the leader does not have",
+  [RollbackEvidence.NODE_AHEAD]: "A node has followed a leader that the masters do not remember",
+};
+
+/** Returns a headline and an explanation for administrators, both without a full stop. */
+export function describeRollback(evidence: number): { readonly title: string; readonly cause: string } {
+  const title = `The data ${isCertain(evidence) ? "was" : "may have been"} rolled back to an earlier state`;
+  return { title, cause: explanations[evidence] ?? "The reason is unknown" };
+}
+
+/** Stores the rollback. */
+export function evolveRollbackNoted(
+  tables: Tables,
+  { evidence }: EventOf<"rollbackNoted">,
+  context: EvolveContext,
+): void {
+  tables.set(rollbackTable, [], { evidence, index: context.index, atMs: dateOf(context) });
+}

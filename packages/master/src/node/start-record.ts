@@ -1,0 +1,116 @@
+/**
+ * Detects that a master's folder was rolled back. The master counts its starts and stops in a file in that folder, and in a
+ * second file outside it. A snapshot of the folder brings back a lower count, and a copy has another creation time. A snapshot
+ * of the whole machine shows neither, so an administrator states it with `--rolled-back` (ADR 81).
+ */
+import { hash } from "node:crypto";
+import { existsSync } from "node:fs";
+import { mkdir, open, readFile, rename, rm, stat } from "node:fs/promises";
+import { homedir } from "node:os";
+import path from "node:path";
+import type { Logger } from "@holdfast/observability";
+import { RollbackEvidence } from "@holdfast/proto/events/v1/events";
+import { ignoringCodes, syncFolder, writeFileDurably } from "@holdfast/runtime/node";
+
+const recordName = "start-record";
+/** The supervisor creates this file for `--rolled-back`. */
+const flagName = "rolled-back";
+
+export interface StartRecordOptions {
+  /** The absolute path of the master's folder. */
+  readonly data: string;
+  readonly clusterId: string;
+  /** The user's folder for the state of programs. Empty = `~/.local/state`. */
+  readonly stateHome: string;
+  readonly logger: Logger;
+}
+
+/** The two files that record the last start or stop of one master. */
+export class StartRecord {
+  readonly #options: StartRecordOptions;
+  readonly #insidePath: string;
+  readonly #outsidePath: string;
+
+  constructor(options: StartRecordOptions) {
+    const { data, clusterId, stateHome } = options;
+    const name = hash("sha256", `${clusterId}:${data}`).slice(0, 32);
+    this.#options = options;
+    this.#insidePath = path.join(data, recordName);
+    this.#outsidePath = path.join(stateHome || path.join(homedir(), ".local", "state"), "holdfast", name);
+  }
+
+  /** Returns the evidence that the folder was rolled back, if there is any. It remains until `renew`. Errors: those of the disk. */
+  async inspect(): Promise<RollbackEvidence | undefined> {
+    const { data } = this.#options;
+    if (existsSync(path.join(data, flagName))) return RollbackEvidence.FLAG;
+    if (!existsSync(path.join(data, "raft"))) return undefined;
+    const outsideCount = await this.#readOutsideCount();
+    // The folder is from a version that kept no record, although a later one has run here.
+    if (!existsSync(this.#insidePath)) return outsideCount > 0 ? RollbackEvidence.COPIED_FOLDER : undefined;
+    const inside = await readRecord(this.#insidePath);
+    if (inside === undefined) return undefined;
+    if (inside.count < outsideCount) return RollbackEvidence.LATER_START;
+    const isSameFile = inside.identity === "" || inside.identity === (await identityOf(this.#insidePath));
+    return isSameFile ? undefined : RollbackEvidence.COPIED_FOLDER;
+  }
+
+  /** Records that the folder is current. A failure is only logged, because a master must also run on a full disk. */
+  async renew(): Promise<void> {
+    const { data, logger } = this.#options;
+    try {
+      const count = Math.max((await readRecord(this.#insidePath))?.count ?? 0, await this.#readOutsideCount()) + 1;
+      await rm(path.join(data, flagName), { force: true });
+      await this.#writeInside(count);
+      await mkdir(path.dirname(this.#outsidePath), { recursive: true, mode: 0o700 });
+      await writeFileDurably(this.#outsidePath, encodeRecord(count, ""));
+    } catch (error) {
+      logger.warn("master.start_not_recorded", {
+        message: `A rollback of ${data} may not be detected automatically: ${String(error)}`,
+      });
+    }
+  }
+
+  /** A service or container may have no home folder. */
+  async #readOutsideCount(): Promise<number> {
+    return (await readRecord(this.#outsidePath).catch(ignoringCodes("EACCES", "ENOTDIR")))?.count ?? 0;
+  }
+
+  /** The file is always a new one, and contains its own identity. */
+  async #writeInside(count: number): Promise<void> {
+    const temporary = `${this.#insidePath}.new`;
+    await rm(temporary, { force: true });
+    {
+      await using file = await open(temporary, "wx", 0o600);
+      await file.writeFile(encodeRecord(count, await identityOf(temporary)));
+      await file.datasync();
+    }
+    await rename(temporary, this.#insidePath);
+    await syncFolder(this.#options.data);
+    // Some file systems report the time of the last change as the creation time.
+    if ((await readRecord(this.#insidePath))?.identity !== (await identityOf(this.#insidePath)))
+      await writeFileDurably(this.#insidePath, encodeRecord(count, ""));
+  }
+}
+
+/** Makes the next start accept a folder that a restore or recovery has just given a new epoch. Errors: those of the disk. */
+export function resetStartRecord(data: string): Promise<void> {
+  return writeFileDurably(path.join(data, recordName), "");
+}
+
+/** Unlike an inode number, a creation time is never reused, and it survives remounting a network file system. */
+async function identityOf(file: string): Promise<string> {
+  const { birthtimeNs, ino } = await stat(file, { bigint: true });
+  return birthtimeNs > 0n ? `born:${birthtimeNs}` : `inode:${ino}`;
+}
+
+function encodeRecord(count: number, identity: string): string {
+  const text = `${count} ${identity}`;
+  return `${text} ${hash("sha256", text).slice(0, 8)}\n`;
+}
+
+/** Returns undefined if the file is missing, empty or damaged, so that damage is never taken for a rollback. */
+async function readRecord(file: string): Promise<{ readonly count: number; readonly identity: string } | undefined> {
+  const text = (await readFile(file, "utf8").catch(ignoringCodes("ENOENT"))) ?? "";
+  const [count = "", identity = ""] = text.split(" ");
+  return text === encodeRecord(Number(count), identity) ? { count: Number(count), identity } : undefined;
+}

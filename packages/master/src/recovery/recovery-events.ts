@@ -1,0 +1,31 @@
+import type { KeyValueStore } from "@holdfast/runtime";
+import { tableRange } from "../application/table-range.ts";
+import { chunkTable, grantedTable, isHeld, trimTable } from "../domain/cluster/chunks/tables.ts";
+import type { DomainEvent } from "../domain/kernel/events.ts";
+import { featureLevels, hasLevel } from "../domain/kernel/feature-level.ts";
+import { readCounter } from "../domain/kernel/state.ts";
+import { readerOf } from "../domain/store/tables.ts";
+
+/**
+ * Returns the events that begin a new epoch after a recovery, restore or rollback. Nothing else may change the tables until
+ * they are applied.
+ */
+export async function recoveryEvents(
+  store: KeyValueStore,
+  idFloor: number,
+  knownVersionId = readCounter(readerOf(store), "id:version"),
+): Promise<readonly DomainEvent[]> {
+  const grantedChunkIds: number[] = [];
+  for await (const [[chunkId]] of tableRange(store, grantedTable, {})) grantedChunkIds.push(chunkId);
+  const recovered = { kind: "clusterRecovered", idFloor, grantedChunkIds } as const;
+  const events: DomainEvent[] = [
+    hasLevel(readerOf(store), featureLevels.integrity) ? { ...recovered, knownVersionId } : recovered,
+  ];
+  // A replica that was one too many then may be the last one now. Its order ends unsent; if it is there, its node
+  // reports it.
+  for await (const [[nodeId, chunkId]] of tableRange(store, trimTable, {})) {
+    const row = readerOf(store).get(chunkTable, [chunkId]);
+    if (row !== undefined && isHeld(row)) events.push({ kind: "replicaTrimmed", chunkId, nodeId });
+  }
+  return events;
+}

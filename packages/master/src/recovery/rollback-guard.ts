@@ -1,0 +1,225 @@
+import { create } from "@bufbuild/protobuf";
+import { HoldfastError, isHoldfastError, ok } from "@holdfast/base";
+import type { Logger } from "@holdfast/observability";
+import { RollbackEvidence } from "@holdfast/proto/events/v1/events";
+import {
+  ReportRollbackRequestSchema,
+  ReportRollbackResponseSchema,
+  RollbackService,
+} from "@holdfast/proto/rollback/v1/rollback";
+import type { RaftNode, Term } from "@holdfast/raft";
+import { serve, type Network, type ServedService } from "@holdfast/rpc";
+import { OnDemandWork, Semaphore, untilWoken, type Clock, type KeyValueStore, type Timers } from "@holdfast/runtime";
+import type { ProjectionsStateMachine } from "../application/state-machine.ts";
+import type { Submission, Submitter } from "../application/submission.ts";
+import { nextIdFloor } from "../domain/cluster/setup/recovery.ts";
+import { describeRollback, isCertain, rollbackTable } from "../domain/cluster/setup/rollback.ts";
+import type { DomainEvent } from "../domain/kernel/events.ts";
+import { featureLevels, hasLevel } from "../domain/kernel/feature-level.ts";
+import { clusterTable, idFloorCounter, readCounter } from "../domain/kernel/state.ts";
+import { readerOf, type TableReader } from "../domain/store/tables.ts";
+import { recoveryEvents } from "./recovery-events.ts";
+
+const retryMs = 100;
+const reportTimeoutMs = 10_000;
+/** A larger gap comes from a recovery that these masters have missed; see `RaftNode.skipToTerm`. */
+const termGapMax = 5000;
+/** Other nodes may remember slightly later terms than the first one that reports. */
+const termMargin = 100;
+const sameIncidentMs = 30 * 86_400_000;
+
+/** What a master found out about its own folder before it started. */
+export interface FolderRollback {
+  readonly evidence: RollbackEvidence;
+  /** Removes the evidence, so that the next start does not find it again. Never rejects. */
+  readonly clear: () => Promise<void>;
+}
+
+export interface RollbackGuardOptions {
+  readonly rollback?: FolderRollback | undefined;
+  readonly raft: RaftNode;
+  readonly store: KeyValueStore;
+  readonly stateMachine: Pick<ProjectionsStateMachine, "onApplied">;
+  readonly submit: Submitter["submit"];
+  readonly network: Network;
+  readonly clock: Clock;
+  readonly timers: Timers;
+  readonly logger: Logger;
+}
+
+/**
+ * Begins a new epoch after the masters' data was rolled back (ADR 81). A master whose folder may be old serves nothing until
+ * it has committed the epoch as the leader, or until a leader has confirmed that its own state is current.
+ */
+export class RollbackGuard {
+  readonly service: ServedService;
+  readonly #options: RollbackGuardOptions;
+  readonly #tables: TableReader;
+  readonly #work: OnDemandWork;
+  readonly #stopping = new AbortController();
+  readonly #oneAtATime = new Semaphore(1);
+  /** The end of the log at the start. Epochs up to here belong to the state that was rolled back. */
+  readonly #startIndex: number;
+  #own: FolderRollback | undefined;
+  #isUnchecked: boolean;
+  #isBeginningEpoch = false;
+  #epochIndex = 0;
+  /** Evidence from another process, which only holds if this master can still commit in the term in which it came. */
+  #observed: { readonly evidence: RollbackEvidence; readonly term: number; readonly nodeTerm?: number } | undefined;
+  #hasSkippedTerms = false;
+
+  constructor(options: RollbackGuardOptions) {
+    this.#options = options;
+    this.#tables = readerOf(options.store);
+    this.#own = options.rollback;
+    this.#isUnchecked = options.rollback !== undefined;
+    this.#startIndex = options.raft.status().lastIndex;
+    this.#work = new OnDemandWork({ ...options, intervalMs: retryMs }, () => this.#step());
+    options.stateMachine.onApplied(({ index, events }) => {
+      if (events.some(({ kind }) => kind === "clusterRecovered")) this.#epochIndex = index;
+    });
+    this.service = serve(RollbackService, {
+      reportRollback: ({ evidence, lastIndex }) => this.#answerReport(evidence, Number(lastIndex)),
+    });
+  }
+
+  /** Whether this master must refuse all reads and changes for the moment. */
+  get isHolding(): boolean {
+    return this.#isUnchecked || this.#isBeginningEpoch;
+  }
+
+  start(): void {
+    this.#work.start(0);
+  }
+
+  /** Resolves when no step is running. */
+  stop(): Promise<void> {
+    this.#stopping.abort();
+    return this.#work.stop();
+  }
+
+  /** Call it when another master has applied this index. */
+  noteMasterIndex(index: number): void {
+    const { raft, clock } = this.#options;
+    const { isReadyLeader, lastIndex, term } = raft.status();
+    if (!isReadyLeader || index <= lastIndex) return;
+    // That master stays ahead until an administrator has decided what happens to its data.
+    const last = this.#tables.get(rollbackTable, []);
+    if (last !== undefined && isCertain(last.evidence) && clock.wallMs() - last.atMs < sameIncidentMs) return;
+    this.#observed ??= { evidence: RollbackEvidence.MASTER_AHEAD, term };
+    this.#work.wake();
+  }
+
+  /** Call it when a node of this cluster has seen this term. It is acted on once, so that a node cannot keep deposing leaders. */
+  noteNodeTerm(nodeTerm: number): void {
+    const { isReadyLeader, term } = this.#options.raft.status();
+    if (!isReadyLeader || this.#hasSkippedTerms || nodeTerm <= term || nodeTerm > term + termGapMax) return;
+    this.#observed ??= { evidence: RollbackEvidence.NODE_AHEAD, term, nodeTerm };
+    this.#work.wake();
+  }
+
+  async #step(): Promise<number> {
+    try {
+      if (this.#own !== undefined) await this.#checkOwnFolder(this.#own);
+      await this.#checkObserved();
+    } catch (error) {
+      // There is no leader yet, or it has just changed.
+      if (!isHoldfastError(error)) throw error;
+      this.#options.logger.debug("master.rollback_pending", { message: error.message });
+    }
+    return this.#own === undefined ? untilWoken : 0;
+  }
+
+  async #checkOwnFolder({ evidence, clear }: FolderRollback): Promise<void> {
+    const isComplete = this.#options.raft.status().isReadyLeader
+      ? await this.#handle(evidence, this.#startIndex)
+      : await this.#reportToLeader(evidence);
+    this.#isUnchecked = false;
+    if (!isComplete) return;
+    await clear();
+    this.#own = undefined;
+  }
+
+  async #checkObserved(): Promise<void> {
+    const { raft } = this.#options;
+    const observed = this.#observed;
+    this.#observed = undefined;
+    if (observed?.term !== raft.status().term) return;
+    await this.#handle(observed.evidence, this.#startIndex, observed.term);
+    if (observed.nodeTerm === undefined) return;
+    // Nodes refuse a leader with a lower term than they have seen.
+    this.#hasSkippedTerms = true;
+    raft.skipToTerm((observed.nodeTerm + termMargin) as Term);
+  }
+
+  /** Errors: notLeader, unavailable. */
+  async #reportToLeader(evidence: RollbackEvidence): Promise<boolean> {
+    const { raft, network } = this.#options;
+    const { leader, id } = raft.status();
+    const address = leader === undefined || leader === id ? undefined : raft.addressOf(leader);
+    if (address === undefined) throw new HoldfastError("unavailable", "No master is the leader yet.");
+    const request = create(ReportRollbackRequestSchema, { evidence, lastIndex: BigInt(this.#startIndex) });
+    const answer = await network
+      .client(RollbackService, address)
+      .reportRollback(request, { timeoutMs: reportTimeoutMs, signal: this.#stopping.signal });
+    // If this master's snapshot is later than those of the majority, its log has entries that were replaced.
+    const isAhead =
+      raft.status().appliedIndex >= answer.index && readCounter(this.#tables, idFloorCounter) < answer.idFloor;
+    if (isAhead) await raft.setAside("the other masters were rolled back to an earlier state");
+    return answer.isComplete;
+  }
+
+  /** Errors: notLeader, unavailable. */
+  async #answerReport(evidence: RollbackEvidence, lastIndex: number) {
+    const { raft } = this.#options;
+    if (this.#isUnchecked) throw new HoldfastError("unavailable", "The leader is still checking its own data folder.");
+    await raft.readIndex();
+    // Any other evidence concerns only the follower, and the leader's state replaces what the follower has lost.
+    const isComplete = evidence !== RollbackEvidence.FLAG || (await this.#handle(evidence, lastIndex));
+    const [index, idFloor] = [raft.status().appliedIndex, readCounter(this.#tables, idFloorCounter)];
+    return create(ReportRollbackResponseSchema, { isComplete, index: BigInt(index), idFloor: BigInt(idFloor) });
+  }
+
+  /**
+   * Begins an epoch and records the rollback, unless that has happened after `sinceIndex`. Returns false if the feature level
+   * does not allow the record yet. Errors: those of `Submitter.submit`, and unavailable if the term is not `term` any more.
+   */
+  #handle(evidence: RollbackEvidence, sinceIndex: number, term?: number): Promise<boolean> {
+    const { store, clock, logger } = this.#options;
+    const commit = (eventsFor: (tables: TableReader) => readonly DomainEvent[]) => this.#commit(eventsFor, term);
+    return this.#oneAtATime.run(async () => {
+      if (this.#tables.get(clusterTable, []) === undefined) return true;
+      const last = this.#tables.get(rollbackTable, []);
+      const noted = last !== undefined && last.index > sinceIndex ? last : undefined;
+      if (noted !== undefined && (isCertain(noted.evidence) || !isCertain(evidence))) return true;
+      const canNote = hasLevel(this.#tables, featureLevels.isolation);
+      const hasEpoch = noted !== undefined || this.#epochIndex > sinceIndex;
+      if (hasEpoch && !canNote) return false;
+      this.#isBeginningEpoch = true;
+      try {
+        // This waits for the changes in flight, so that the tables below are final.
+        await commit(() => []);
+        const epoch = hasEpoch ? [] : await recoveryEvents(store, nextIdFloor(this.#tables, clock.wallMs()));
+        await commit((tables) => [...epoch, ...(canNote ? rollbackEvents(tables, evidence) : [])]);
+      } finally {
+        this.#isBeginningEpoch = false;
+      }
+      const { title, cause } = describeRollback(evidence);
+      logger.warn("master.rolled_back", { message: `${title}. ${cause}. Sync clients will keep their newer files.` });
+      return canNote;
+    });
+  }
+
+  async #commit(eventsFor: (tables: TableReader) => readonly DomainEvent[], term: number | undefined): Promise<void> {
+    const decide: Submission["decide"] = (tables, context) => {
+      if (term !== undefined && context.term !== term)
+        throw new HoldfastError("unavailable", "The leader has changed.");
+      return ok({ events: eventsFor(tables), outcome: {} });
+    };
+    await this.#options.submit({ actor: "recovery", decide, bypassesHold: true });
+  }
+}
+
+function rollbackEvents(_tables: TableReader, evidence: RollbackEvidence): readonly DomainEvent[] {
+  return [{ kind: "rollbackNoted", evidence }];
+}
