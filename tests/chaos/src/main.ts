@@ -9,7 +9,8 @@ import { measureRollingRestarts } from "./figures/rolling-restarts.ts";
 import { runMonth } from "./month/month.ts";
 import { tableOf } from "./report-table.ts";
 import { runChaos } from "./run-chaos.ts";
-import { runSync } from "./sync/run-sync.ts";
+import { runRewinds } from "./sync/run-rewinds.ts";
+import { runSync, type SyncOptions } from "./sync/run-sync.ts";
 import { runUpgrade } from "./upgrade/run-upgrade.ts";
 
 const help = `npm run chaos -- [--minutes 5] [--seed N] [--driver process|container|machine] [--clients 6]
@@ -22,8 +23,9 @@ npm run chaos -- --month                 an administrator's month on five machin
 npm run chaos -- --bit-rot [--cases PATTERN] [--seed N]
                every kind of file with a flipped bit, cut short, and missing; a case is named like leveldb-journal/flip/3
 npm run chaos -- --month --short         four of its days, on machines with --small --processes
-npm run chaos -- --sync [--minutes 5] [--seed N] [--lose-trash]
-               two people sync one share with nextcloudcmd while processes are killed; --lose-trash must make it fail
+npm run chaos -- --sync [--minutes 5] [--seed N] [--only kills|rewinds] [--lose-trash]
+               two people sync while processes are killed, and then through restores, rollbacks and changing shares,
+               with nextcloudcmd and owncloudcmd; --lose-trash must make it fail
 npm run chaos -- --leader-kills 50 [--silent]
                time without writes when the leader is killed under load (or falls silent, as without power)
 npm run chaos -- --rolling-restarts 3    every process restarted in turn under load, so many times
@@ -54,6 +56,7 @@ async function main(): Promise<number> {
       declared: { type: "boolean", default: false },
       short: { type: "boolean", default: false },
       sync: { type: "boolean", default: false },
+      only: { type: "string", default: "" },
       "lose-trash": { type: "boolean", default: false },
       month: { type: "boolean", default: false },
       "bit-rot": { type: "boolean", default: false },
@@ -71,7 +74,7 @@ async function main(): Promise<number> {
   const durationMs = Number(values.minutes) * 60_000;
   if (values.sync) {
     report(`seed ${seed}, ${values.minutes} minutes`);
-    return finish(await runSync({ durationMs, seed, losesTrash: values["lose-trash"], report }));
+    return finish(await runSyncParts(values.only, { durationMs, seed, losesTrash: values["lose-trash"], report }));
   }
   if (values["leader-kills"] !== undefined) {
     const options = { kills: Number(values["leader-kills"]), isSilent: values.silent, clients: 6, report };
@@ -104,6 +107,20 @@ async function main(): Promise<number> {
   await writeFile(values.json, `${JSON.stringify(result, undefined, 2)}\n`);
   console.log(tableOf(result));
   return result.violations.length === 0 ? 0 : 1;
+}
+
+/** The parts share the time. Errors: an unknown part. */
+async function runSyncParts(only: string, options: SyncOptions): Promise<FigureReport> {
+  const parts = Object.entries({ kills: runSync, rewinds: runRewinds }).filter(
+    ([name]) => only === "" || name === only,
+  );
+  if (parts.length === 0) throw new Error("--only takes kills or rewinds");
+  const reports: FigureReport[] = [];
+  for (const [, run] of parts) reports.push(await run({ ...options, durationMs: options.durationMs / parts.length }));
+  return {
+    figures: reports.flatMap(({ figures }) => figures),
+    violations: reports.flatMap(({ violations }) => violations),
+  };
 }
 
 async function sweep(filter: RegExp, seed: number): Promise<number> {

@@ -55,11 +55,20 @@ export class Person {
     for (let count = this.#chance.between(1, 4); count > 0; count--, this.counts.changes++) await this.#change();
   }
 
+  /** Creates or overwrites one file. */
+  async save(name: string): Promise<void> {
+    this.counts.changes++;
+    await this.#save(name, await this.folder.names());
+  }
+
   async #change(): Promise<void> {
     const chance = this.#chance;
     const names = await this.folder.names();
-    const { files = [], folders = [] } = Object.groupBy(names, (name) => (name.endsWith("/") ? "folders" : "files"));
-    const somewhere = () => chance.pick(["", ...folders.filter((name) => name.split("/").length < 4)]);
+    const files = names.filter((name) => !name.endsWith("/"));
+    const places = names.filter((name) => name.endsWith("/") && name !== "Shared with me/");
+    // A share itself can be neither moved nor deleted.
+    const folders = places.filter((name) => !/^Shared with me\/[^/]+\/$/.test(name));
+    const somewhere = () => chance.pick(["", ...places.filter((name) => name.split("/").length < 4)]);
     const draw = chance.draw();
     if (files.length < 5 || (draw < 0.25 && files.length < filesMax)) {
       const parent = somewhere() + (chance.draw() < 0.25 ? `${this.#newName("folder")}/` : "");

@@ -10,6 +10,8 @@ export type SyncProgram = "nextcloudcmd" | "owncloudcmd";
 
 export interface SyncFolderOptions {
   readonly program: SyncProgram;
+  /** The name of the local folder, for a workplace with several. Default: "synced". */
+  readonly name?: string;
   /** The folder of the Drive that is synced; only for nextcloudcmd. Default: all files. */
   readonly drivePath?: string;
   /** The program may take an hour, and writes no log. */
@@ -29,7 +31,7 @@ export interface SyncRun {
 /** Larger files are sent in chunks of this size. */
 export const syncChunkBytes = 1_000_000;
 
-/** The folder "synced" of a workplace, with a program that keeps it in sync. */
+/** A folder of a workplace, with a program that keeps it in sync. */
 export class SyncFolder {
   readonly workplace: Workplace;
   readonly proxy: RecordingProxy;
@@ -53,13 +55,17 @@ export class SyncFolder {
 
   /** The absolute path of something in the folder. */
   pathOf(name: string): string {
-    return path.join(this.workplace.folder, "synced", name);
+    return path.join(this.workplace.folder, this.#options.name ?? "synced", name);
   }
 
   /** Saves a file with a later time than any before. Returns that, in seconds since 1970. */
   async write(name: string, content: string | Uint8Array): Promise<number> {
     const atSeconds = (SyncFolder.#clockSeconds += 10);
-    await utimes(await this.workplace.write(path.join("synced", name), content), atSeconds, atSeconds);
+    await utimes(
+      await this.workplace.write(path.relative(this.workplace.folder, this.pathOf(name)), content),
+      atSeconds,
+      atSeconds,
+    );
     return atSeconds;
   }
 

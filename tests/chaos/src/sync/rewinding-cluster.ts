@@ -1,0 +1,92 @@
+/** The cluster of `npm start`, which can be sent back to an earlier state in every way that an administrator has. */
+import { cp, mkdtemp, rename, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { CommandLine, signIn, startLocalCluster, testUser, type LocalCluster } from "@holdfast/tests-conformance";
+
+/** The ways to go back in time. */
+export const rewinds = [
+  "rollback with --rolled-back",
+  "restore without recovery records",
+  "rollback that is detected",
+  "recovery from an old master",
+  "restore with recovery records",
+] as const;
+export type Rewind = (typeof rewinds)[number];
+
+const masterNames = ["master-1", "master-2", "master-3"];
+
+export class RewindingCluster {
+  readonly basePath: string;
+  #cluster: LocalCluster;
+
+  private constructor(basePath: string, cluster: LocalCluster) {
+    [this.basePath, this.#cluster] = [basePath, cluster];
+  }
+
+  static async start(): Promise<RewindingCluster> {
+    const basePath = await mkdtemp(path.join(tmpdir(), "holdfast-rewinds-"));
+    return new RewindingCluster(basePath, await startLocalCluster(optionsIn(basePath)));
+  }
+
+  /** It is the same after every start. */
+  get origin(): string {
+    return this.#cluster.origin;
+  }
+
+  /** Saves the present state. Returns a function that goes back to it, and resolves when the cluster is ready again. */
+  async prepare(rewind: Rewind): Promise<() => Promise<void>> {
+    const saved = this.#at("saved");
+    await rm(saved, { recursive: true, force: true });
+    if (rewind.startsWith("restore")) {
+      const { token } = await signIn(this.origin, testUser);
+      const environment = { HOLDFAST_SERVER: this.origin, HOLDFAST_TOKEN: token };
+      await new CommandLine(this.basePath).ok(["admin", "backup", saved], { environment });
+    } else {
+      await this.#cluster.stop();
+      await cp(this.#at("data"), saved, { recursive: true });
+      await this.#startAgain([]);
+    }
+    return async () => {
+      await this.#cluster.stop();
+      await this.#startAgain(await this.#goBack(rewind, saved));
+    };
+  }
+
+  async destroy({ keepData }: { readonly keepData: boolean }): Promise<void> {
+    await this.#cluster.stop();
+    if (!keepData) await rm(this.basePath, { recursive: true });
+  }
+
+  /** Changes the data of the stopped cluster. Returns the flags for the next start. */
+  async #goBack(rewind: Rewind, saved: string): Promise<readonly string[]> {
+    const remove = (...names: string[]) => rm(this.#at(...names), { recursive: true, force: true });
+    if (rewind.startsWith("rollback")) {
+      await remove("data");
+      await rename(saved, this.#at("data"));
+      if (rewind === "rollback that is detected") return [];
+      // A snapshot of the whole machine leaves no evidence.
+      for (const name of masterNames) await writeFile(this.#at("data", name, "start-record"), "");
+      return ["--rolled-back"];
+    }
+    for (const name of masterNames) await remove("data", name);
+    if (rewind === "restore without recovery records") await remove("data", "node-1", "labels");
+    if (rewind !== "recovery from an old master") return ["--restore", saved];
+    const survivor = this.#at("data", "master-1");
+    await rename(path.join(saved, "master-1"), survivor);
+    await new CommandLine(this.basePath).ok(["master", "recover", "--data", survivor, "--yes"]);
+    return [];
+  }
+
+  async #startAgain(flags: readonly string[]): Promise<void> {
+    this.#cluster = await startLocalCluster({ ...optionsIn(this.basePath), port: this.#cluster.port, flags });
+  }
+
+  #at(...names: string[]): string {
+    return path.join(this.basePath, ...names);
+  }
+}
+
+function optionsIn(basePath: string) {
+  return { dataPath: path.join(basePath, "data"), environment: { XDG_STATE_HOME: path.join(basePath, "state") } };
+}
