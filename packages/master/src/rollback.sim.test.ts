@@ -10,6 +10,8 @@ import { userOf } from "../test/sim-files.ts";
 import { SimMasters } from "../test/sim-masters.ts";
 
 const { FLAG, COPIED_FOLDER, LATER_START } = RollbackEvidence;
+const certain = ["warning rolled_back", "notice access_suspended"];
+const possible = ["notice rolled_back"];
 
 async function readWholeFile(disk: Disk, path: string): Promise<Uint8Array> {
   const file = await disk.open(path, "read");
@@ -57,18 +59,20 @@ async function start(seed: number) {
       const request = create(GetOverviewRequestSchema);
       const asked = cluster.caller.call(OverviewService, (client, options) => client.getOverview(request, options));
       const { problems } = await world.settle(asked, 25_000);
-      return problems.filter(({ kind }) => kind === "rolled_back").map(({ severity }) => severity);
+      return problems
+        .filter(({ kind }) => kind === "rolled_back" || kind === "access_suspended")
+        .map(({ kind, severity }) => `${severity} ${kind}`);
     },
     epochCount: () => cluster.log.records.filter(({ event }) => event === "master.rolled_back").length,
   };
 }
 
 test.for([
-  [FLAG, "warning"],
-  [COPIED_FOLDER, "notice"],
+  [FLAG, certain],
+  [COPIED_FOLDER, possible],
 ] as const)(
   "after a rollback of all masters (%i), one epoch begins before the first change",
-  async ([evidence, severity]) => {
+  async ([evidence, problems]) => {
     const { cluster, snapshot, newFolderId, startWith, clearedIds, rollbackProblems, epochCount } = await start(1);
     // The snapshots differ in age, and the newest one starts first.
     const rollBack = [await snapshot(3), await snapshot(2)];
@@ -82,7 +86,7 @@ test.for([
     await startWith(3, evidence);
     await cluster.world.runUntil(() => clearedIds.length === 3, 5000);
     expect([clearedIds.toSorted((one, other) => one - other), epochCount()]).toEqual([[1, 2, 3], 1]);
-    expect(await rollbackProblems()).toEqual([severity]);
+    expect(await rollbackProblems()).toEqual(problems);
   },
 );
 
@@ -115,7 +119,7 @@ test.for([FLAG, undefined])("a master with a later snapshot starts last, with ev
   await cluster.world.runFor(12_000);
 
   // Without the flag, its newer data is kept for `master recover`.
-  expect([await rollbackProblems(), isSetAside]).toEqual([["warning"], evidence === FLAG]);
+  expect([await rollbackProblems(), isSetAside]).toEqual([certain, evidence === FLAG]);
 });
 
 test("a node that remembers a later term causes an epoch, and is accepted again", async () => {
@@ -126,5 +130,5 @@ test("a node that remembers a later term causes an epoch, and is accepted again"
   node.term = 40;
   await cluster.world.runFor(5000);
   expect((await cluster.leader()).master.raft.status().term).toBeGreaterThan(40);
-  expect(await rollbackProblems()).toEqual(["notice"]);
+  expect(await rollbackProblems()).toEqual(possible);
 });

@@ -1,7 +1,9 @@
 /** Decides whether a restore or a recovery can trust what it knows about access (ADR 80). */
 import type { SuspensionReason } from "@holdfast/base";
+import type { RollbackEvidence } from "@holdfast/proto/events/v1/events";
 import { isLater, revokeJoinTokens, suspendAccess, type LogPosition } from "../domain/accounts/suspension/suspend.ts";
 import { listMachines } from "../domain/cluster/machines/state.ts";
+import { isCertain } from "../domain/cluster/setup/rollback.ts";
 import type { DomainEvent } from "../domain/kernel/events.ts";
 import { featureLevels, hasLevel } from "../domain/kernel/feature-level.ts";
 import type { TableReader } from "../domain/store/tables.ts";
@@ -22,8 +24,7 @@ export function judgeRestored(tables: TableReader, { position, flaw, machines }:
   const suspension = flaw ?? (machines.length > 1 ? "unverified" : undefined);
   const ending = suspension === undefined ? revokeJoinTokens(tables) : suspendAccess(tables, suspension);
   if (suspension === undefined && !hasLevel(tables, featureLevels.isolation)) return { suspension, events: ending };
-  const witnesses =
-    flaw === undefined ? machines.flatMap(({ masters, secretSha256 }) => masters.map(() => secretSha256)) : [];
+  const witnesses = flaw === undefined ? witnessesAmong(machines) : [];
   const { idFloor, changeNumber } = position;
   return { suspension, events: [...ending, { kind: "recoveryNoted", idFloor, changeNumber, witnesses }] };
 }
@@ -39,4 +40,23 @@ export function judgeSurvivor(tables: TableReader, recorded: LogPosition | undef
 export function judgeLossless(tables: TableReader): AccessVerdict {
   const noted = { kind: "recoveryNoted", ...positionOf(tables), witnesses: [] } as const;
   return { suspension: undefined, events: hasLevel(tables, featureLevels.isolation) ? [noted] : [] };
+}
+
+/**
+ * Returns the events that record a rollback, given the tables before its epoch begins. A certain rollback suspends access
+ * immediately, and a possible one as soon as a machine shows newer recovery records.
+ */
+export function judgeRollback(
+  tables: TableReader,
+  { evidence, beginsEpoch }: { readonly evidence: RollbackEvidence; readonly beginsEpoch: boolean },
+): readonly DomainEvent[] {
+  const witnesses = isCertain(evidence) ? [] : witnessesAmong(listMachines(tables));
+  const events: DomainEvent[] = [{ kind: "rollbackNoted", evidence }];
+  if (beginsEpoch) events.push({ kind: "recoveryNoted", ...positionOf(tables), witnesses });
+  return isCertain(evidence) ? [...events, ...suspendAccess(tables, "rolledBack")] : events;
+}
+
+/** A machine counts once for each of its masters. */
+function witnessesAmong(machines: RecoveredAccess["machines"]): readonly Uint8Array[] {
+  return machines.flatMap(({ masters, secretSha256 }) => masters.map(() => secretSha256));
 }

@@ -18,6 +18,7 @@ import type { DomainEvent } from "../domain/kernel/events.ts";
 import { featureLevels, hasLevel } from "../domain/kernel/feature-level.ts";
 import { clusterTable, idFloorCounter, readCounter } from "../domain/kernel/state.ts";
 import { readerOf, type TableReader } from "../domain/store/tables.ts";
+import { judgeRollback } from "./judge-recovery.ts";
 import { recoveryEvents } from "./recovery-events.ts";
 
 const retryMs = 100;
@@ -200,7 +201,10 @@ export class RollbackGuard {
         // This waits for the changes in flight, so that the tables below are final.
         await commit(() => []);
         const epoch = hasEpoch ? [] : await recoveryEvents(store, nextIdFloor(this.#tables, clock.wallMs()));
-        await commit((tables) => [...epoch, ...(canNote ? rollbackEvents(tables, evidence) : [])]);
+        await commit((tables) => [
+          ...epoch,
+          ...(canNote ? judgeRollback(tables, { evidence, beginsEpoch: !hasEpoch }) : []),
+        ]);
       } finally {
         this.#isBeginningEpoch = false;
       }
@@ -218,8 +222,4 @@ export class RollbackGuard {
     };
     await this.#options.submit({ actor: "recovery", decide, bypassesHold: true });
   }
-}
-
-function rollbackEvents(_tables: TableReader, evidence: RollbackEvidence): readonly DomainEvent[] {
-  return [{ kind: "rollbackNoted", evidence }];
 }

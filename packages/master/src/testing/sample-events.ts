@@ -1,6 +1,7 @@
 import type { DomainEvent } from "../domain/kernel/events.ts";
 import { epochSampleEvents } from "./sample-epoch-events.ts";
 import { accessSampleEvents } from "./sample-access-events.ts";
+import { rollbackSampleEvents } from "./sample-rollback-events.ts";
 import { attributeSampleEvents } from "./sample-attribute-events.ts";
 import { activitySampleEvents } from "./sample-activity-events.ts";
 import { fleetSampleEvents } from "./sample-fleet-events.ts";
@@ -342,6 +343,7 @@ export const sampleEvents: readonly DomainEvent[] = [
   ...accessSampleEvents,
   ...carriedSampleEvents,
   ...suspensionSampleEvents,
+  ...rollbackSampleEvents,
 ];
 
 /** Name of the file with the encoded event. */

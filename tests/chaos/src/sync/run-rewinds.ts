@@ -199,6 +199,7 @@ class Scenario {
   async #signInAgain(): Promise<void> {
     for (const name of ["ann", "bob", "carl"] as const) {
       this.#sessions[name] = await signIn(this.#cluster.origin, { ...testUser, email: this.#sessions[name].email });
+      await this.#sessions[name].security.confirmSuspended({ all: true });
     }
   }
 

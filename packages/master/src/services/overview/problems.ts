@@ -32,7 +32,13 @@ type Found = Generator<
 
 /** Everything that needs an administrator, the most urgent first. docs/operations/health.md lists the kinds. */
 export function findProblems(view: OverviewInput, suspension?: Suspension): Problem[] {
-  const found = [...ofPendingReports(view), ...ofReplicas(view), ...ofRollback(view), ...ofOneDisk(view), ...ofBackups(view)];
+  const found = [
+    ...ofPendingReports(view),
+    ...ofReplicas(view),
+    ...ofRollback(view),
+    ...ofOneDisk(view),
+    ...ofBackups(view),
+  ];
   const nodesById = new Map(view.status.nodes.map((node) => [node.nodeId, node]));
   for (const machine of view.machines) {
     const { name, liveness, condition } = machine;
