@@ -1,3 +1,4 @@
+import { hostileDefects } from "../../../packages/master/test/hostile/hostile-defects.ts";
 import { tableDefects } from "../../../packages/master/test/table-defects.ts";
 import { canary, plantedBugs } from "../../../packages/raft/test/bug-bank/bugs.ts";
 import { furtherBugs } from "../../../packages/raft/test/bug-bank/further-bugs.ts";
@@ -13,4 +14,5 @@ export const allDefects: readonly Defect[] = [
   ...defectBank,
   ...chaosDefects,
   ...tableDefects,
+  ...hostileDefects,
 ];

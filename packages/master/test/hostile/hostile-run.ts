@@ -1,0 +1,202 @@
+/** Sends a long random sequence of commands from hostile senders, and checks the rules of `rules.ts` after each. */
+import { asAccount, must, roles } from "@holdfast/base";
+import { createSeededRandom, type SeededRandom } from "@holdfast/runtime/sim";
+import { WriteBuffer } from "../../src/application/write-buffer.ts";
+import { controllerRules, decide, decideStep, evolveBatch, rulesOfCommand } from "../../src/domain/features.ts";
+import { readLink } from "../../src/domain/files/links/access.ts";
+import type { DomainCommand } from "../../src/domain/kernel/commands.ts";
+import type { DomainEvent } from "../../src/domain/kernel/events.ts";
+import { readCounter } from "../../src/domain/kernel/state.ts";
+import { usersTable } from "../../src/domain/kernel/users.ts";
+import { tablesOf, type Tables } from "../../src/domain/store/tables.ts";
+import { decodeBatch, encodeBatch } from "../../src/event-codec/event-codec.ts";
+import { DomainWorld } from "../../src/testing/domain-world.ts";
+import { roleOn, takeCensus, userIds, type Census } from "./census.ts";
+import { commandKinds, emails, identifiersOf, randomCommand } from "./random-command.ts";
+import { checkAccess, checkData, checkExposure, checkLimits, type Sender } from "./rules.ts";
+
+/** The stack of the restarted master, in calls. It is far smaller than the deepest tree. */
+const stackFramesMax = 60;
+/** Rows that one log entry may change. */
+const batchRowsMax = 3000;
+
+/** Two in five commands are of these kinds, which build up the state that the others attack. */
+const frequentKinds = [
+  ...Array.from({ length: 5 }, () => "commitFile"),
+  ...Array.from({ length: 4 }, () => "moveEntry"),
+  ...["createFolder", "createFolder", "trashEntry", "restoreEntry", "copyEntry", "setShares", "createLink"],
+  ...["deleteObjects", "copyObject", "setObjectLock", "acceptTransfer"],
+];
+
+/** The gateway sends these only for administrators, or as part of its own work. */
+function isAdministrative(command: DomainCommand, world: DomainWorld): boolean {
+  const kinds = ["createTeamFolder", "appointManager", "removeTeamFolder", "removeAnyLink"];
+  return kinds.includes(command.kind) || "unlimited" in rulesOfCommand(command).access(command, world.tables);
+}
+
+/** The accepted commands of a run, by kind. */
+export type Coverage = Map<string, number>;
+
+/** Runs the sequence of a seed. Throws at the first violation, and names the command that caused it. */
+export function runHostileCommands(seed: number, commandCount: number, coverage: Coverage = new Map()): void {
+  const random = createSeededRandom(seed);
+  const world = createWorld(random);
+  const accepted = new Map<string, Accepted>();
+  let before = takeCensus(world.tables);
+  for (let number = 1; number <= commandCount; number++) {
+    if (random.chance(0.03)) world.atMs += 2 * 3_600_000;
+    const { sender, command } = draw(random, world, before, accepted);
+    try {
+      const decided = decide(world.tables, command, sender.principal, world.context);
+      if (!decided.ok || decided.value.events.length === 0) continue;
+      coverage.set(command.kind, (coverage.get(command.kind) ?? 0) + 1);
+      if (sender.isAdministrator !== true)
+        accepted.set(command.kind, { sender, identifiers: identifiersOf(command, decided.value.outcome) });
+      world.actor = `user:${sender.userId}`;
+      commit(world, decided.value.events);
+      runControllers(world);
+      const step = { world, sender, command, before, after: takeCensus(world.tables) };
+      const [violation] = [checkLimits, checkAccess, checkExposure, checkData].flatMap((check) => [...check(step)]);
+      if (violation !== undefined) throw new Error(violation);
+      before = step.after;
+    } catch (cause) {
+      const request = JSON.stringify({ sender: sender.principal, command }, shorten);
+      throw new Error(`Seed ${seed}, command ${number}: ${String(cause)}\n${request}`, { cause });
+    }
+  }
+}
+
+function shorten(_key: string, value: unknown): unknown {
+  if (value instanceof Uint8Array) return `${value.length} bytes`;
+  return typeof value === "string" && value.length > 40 ? `${value.slice(0, 30)}... (${value.length})` : value;
+}
+
+/** Ann shares two folders with the others, and Cy manages a team folder. Some worlds begin with deep trees. */
+function createWorld(random: SeededRandom): DomainWorld {
+  const world = new DomainWorld();
+  const isDeep = random.chance(0.3);
+  const limits = { quotaBytes: isDeep ? 200_000 : random.pick([8000, 30_000]), entriesMax: isDeep ? 450 : 25 };
+  const rootIds = emails.map((email) => world.user(email).rootId);
+  for (const userId of userIds) world.must({ kind: "changeUser", userId, ...limits, uploadsMax: 2 });
+  const share = (userId: number, entryId: number, granteeId: number, role: number) =>
+    world.must({ kind: "setShares", userId, entryId, granteeIds: [granteeId], granteeNames: [], role });
+  for (const name of ["shared", "vault"]) {
+    const folderId = world.folder(1, must(rootIds[0], "Ann has a root folder"), name);
+    world.file(1, folderId, "a", random.bytes(40));
+    for (const [granteeId, role] of [roles.editor, roles.manager, roles.viewer].entries())
+      share(1, folderId, granteeId + 2, role);
+    if (name === "vault") world.fold([{ kind: "versioningSet", entryId: folderId, hasObjectLock: true }]);
+    const chain = { parentId: 0, parentPath: `/${name}${"/deep".repeat(140)}`, createParents: true, name: "b" };
+    if (isDeep) world.must({ kind: "createFolder", userId: 1, ...chain, keepExisting: false, modifiedAtMs: 0 });
+  }
+  const team = { userId: 1, name: "Team", quotaBytes: limits.quotaBytes, managerName: "cy@example.org" };
+  const { entryId: teamFolderId } = world.must({ kind: "createTeamFolder", ...team });
+  const teamId = must(takeCensus(world.tables).byId.get(teamFolderId), "the team folder exists").ownerId;
+  world.must({ kind: "changeTeamFolder", teamId, entriesMax: limits.entriesMax });
+  for (const granteeId of [1, 2]) share(3, teamFolderId, granteeId, roles.editor);
+  world.must({ kind: "createGroup", name: "Group" });
+  return world;
+}
+
+/** The last accepted command of a kind. */
+interface Accepted {
+  readonly sender: Sender;
+  readonly identifiers: Record<string, unknown>;
+}
+
+/** The next command and its sender. Many commands continue an accepted one, as a part continues its upload. */
+function draw(random: SeededRandom, world: DomainWorld, census: Census, accepted: ReadonlyMap<string, Accepted>) {
+  for (;;) {
+    const kind = random.pick(random.chance(0.4) ? frequentKinds : commandKinds);
+    const subject = subjectOf(kind);
+    const related = subject === undefined ? [] : [...accepted].filter(([other]) => subjectOf(other) === subject);
+    const earlier = related.length > 0 && random.chance(0.8) ? random.pick(related)[1] : undefined;
+    const sender =
+      (random.chance(kind === "acceptTransfer" ? 0 : 0.7) ? earlier?.sender : undefined) ??
+      drawSender(random, world, census);
+    const { userId } = sender;
+    // The gateway lets no disabled or removed account in.
+    if (userId !== 0 && world.tables.get(usersTable, [userId])?.isDisabled !== false) continue;
+    const visible = census.all.filter((entry) => userId === 0 || roleOn(entry, userId) > 0 || entry.isInTrash);
+    const identifiers = earlier?.identifiers ?? {};
+    const command = randomCommand(kind, { random, world, census, userId, visible, identifiers });
+    if (!isAdministrative(command, world)) return { command, sender };
+    // Administrators are not hostile. They leave the limits alone, and always leave Ann's account in place.
+    const isHarmful = /^change(User|Team)/.test(kind) || (/^(disable|remove)User$/.test(kind) && userId === 1);
+    if (!isHarmful && random.chance(0.1))
+      return { command, sender: { principal: asAccount(userId), userId, isRestricted: false, isAdministrator: true } };
+  }
+}
+
+const subjects = [/Multipart/, /Named|Piece/, /Upload/, /Object/, /Transfer/, /lock/i, /Link/, /AppPassword|S3Key/];
+
+/** Commands about the same subject can continue each other. */
+function subjectOf(kind: string): RegExp | undefined {
+  return subjects.find((subject) => subject.test(kind));
+}
+
+/** A session, a restricted app password, one that is also limited to a folder, or the visitor of a link. */
+function drawSender(random: SeededRandom, world: DomainWorld, census: Census): Sender {
+  const userId = random.pick([1, 1, ...userIds]);
+  const linkId = 1 + random.integer(readCounter(world.tables, "id:user"));
+  const link = random.chance(0.2) ? readLink(world.tables, linkId) : undefined;
+  if (link !== undefined) {
+    const { entryId, passwordRevision, isUploadOnly } = link;
+    const role = isUploadOnly ? "uploader" : "viewer";
+    const principal = { kind: "link", linkId, entryId, passwordRevision, role, visitorId: 1, senderName: "" } as const;
+    return { principal, userId: 0, isRestricted: true };
+  }
+  if (random.chance(0.5))
+    return { principal: { ...asAccount(userId), mayLockObjects: random.chance(0.3) }, userId, isRestricted: false };
+  const folderId = random.chance(0.1) ? (census.all.find(({ name }) => name === "shared")?.entryId ?? 0) : 0;
+  return { principal: { ...asAccount(userId, folderId), appPasswordId: 100 + userId }, userId, isRestricted: true };
+}
+
+/** Runs the leader's background work until none is left. */
+function runControllers(world: DomainWorld): void {
+  world.actor = "controller";
+  for (let round = 0, isBusy = true; isBusy; round++) {
+    if (round === 1000) throw new Error("the background work does not end");
+    isBusy = false;
+    for (const rules of controllerRules.values()) {
+      const { events } = decideStep(world.tables, rules, { atMs: world.atMs, isDiskLow: false });
+      if (events.length > 0) commit(world, events);
+      isBusy ||= events.length > 0;
+    }
+  }
+}
+
+/** Applies events as a master that has just started would: from the bytes of the log, with no caches and a small stack. */
+function commit(world: DomainWorld, events: readonly DomainEvent[]): void {
+  const { actor, atMs } = world;
+  const entry = encodeBatch({ requestId: "", actor, atMs, events, outcome: new Uint8Array(0), sequence: 1 });
+  const changes = new WriteBuffer(world.view);
+  evolveBatch(withSmallStack(tablesOf(changes)), decodeBatch(entry), { index: world.history.length, atMs, actor });
+  if (changes.rowCount() > batchRowsMax) throw new Error(`one log entry changes ${changes.rowCount()} rows`);
+  world.fold(events);
+}
+
+/**
+ * Tables that throw when they are written from more than `stackFramesMax` calls below here. Counting calls is
+ * repeatable, whereas a real overflow depends on which functions V8 has optimised.
+ */
+function withSmallStack(tables: Tables): Tables {
+  const framesMax = stackDepth() + stackFramesMax;
+  let writeCount = 0;
+  return {
+    ...tables,
+    set(table, key, value) {
+      // Looking at the stack is slow, and a recursion that matters writes many rows.
+      if (++writeCount % 32 === 0 && stackDepth() > framesMax) throw new RangeError("the small stack has overflowed");
+      tables.set(table, key, value);
+    },
+  };
+}
+
+function stackDepth(): number {
+  const { stackTraceLimit, prepareStackTrace } = Error;
+  Object.assign(Error, { stackTraceLimit: 300, prepareStackTrace: (_: Error, frames: unknown[]) => frames.length });
+  const depth = Number(new Error("stack depth").stack);
+  Object.assign(Error, { stackTraceLimit, prepareStackTrace });
+  return depth;
+}

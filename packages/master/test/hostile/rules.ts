@@ -1,0 +1,139 @@
+/** What must hold after every command, whoever sent it. Each function returns the violations that it finds. */
+import { asAccount, roles, type Principal } from "@holdfast/base";
+import { LinkState } from "@holdfast/proto/model/v1/link";
+import { folderDepthMax, inheritedDepthMax } from "../../src/domain/files/entries/depth.ts";
+import type { Version } from "../../src/domain/files/entries/versions.ts";
+import { readLink, stateOf } from "../../src/domain/files/links/access.ts";
+import { uploadsOfUserSet } from "../../src/domain/files/uploads/state.ts";
+import { entriesMaxOf, uploadsMaxOf } from "../../src/domain/files/usage/limits.ts";
+import { protectionEndOf } from "../../src/domain/files/versioning/protection.ts";
+import type { DomainCommand } from "../../src/domain/kernel/commands.ts";
+import { readCounter } from "../../src/domain/kernel/state.ts";
+import { usersTable } from "../../src/domain/kernel/users.ts";
+import { orderedCount } from "../../src/domain/store/ordered-index.ts";
+import type { DomainWorld } from "../../src/testing/domain-world.ts";
+import { contentKeyOf, roleOn, userIds, type Census, type CountedEntry } from "./census.ts";
+
+const hourMs = 3_600_000;
+
+/** Who sent a command. */
+export interface Sender {
+  readonly principal: Principal;
+  /** The account; 0 for the visitor of a link. */
+  readonly userId: number;
+  /** It may not delete permanently. */
+  readonly isRestricted: boolean;
+  readonly isAdministrator?: boolean;
+}
+
+/** One accepted command, with the background work that followed it. */
+export interface Step {
+  readonly world: DomainWorld;
+  readonly sender: Sender;
+  readonly command: DomainCommand;
+  readonly before: Census;
+  readonly after: Census;
+}
+
+/** No tree gets too deep, and no command adds to an account beyond its quota or its limits. */
+export function* checkLimits({ world, sender, before, after }: Step): Generator<string> {
+  // An administrator may give a removed account's files to an heir, however full that account is.
+  const { isAdministrator = false } = sender;
+  for (const { entryId, isFolder, depth } of after.all) {
+    const isDeeper = depth > (before.byId.get(entryId)?.depth ?? 0);
+    if (isFolder && isDeeper && depth > (isAdministrator ? inheritedDepthMax : folderDepthMax))
+      yield `folder ${entryId} is nested too deeply, at depth ${depth}`;
+  }
+  if (isAdministrator) return;
+  for (const ownerId of new Set(after.all.map((entry) => entry.ownerId))) {
+    const owner = world.tables.get(usersTable, [ownerId]);
+    if (owner === undefined) continue;
+    const [was, is] = [holdingsOf(before, ownerId), holdingsOf(after, ownerId)];
+    if (is.entryCount > Math.max(was.entryCount, entriesMaxOf(owner)))
+      yield `account ${ownerId} has ${is.entryCount} files and folders, more than its limit`;
+    if (is.bytes > Math.max(was.bytes, owner.quotaBytes || Infinity))
+      yield `account ${ownerId} stores ${is.bytes} bytes, more than its quota`;
+    if (orderedCount(world.tables, uploadsOfUserSet(ownerId)) > uploadsMaxOf(owner))
+      yield `account ${ownerId} has too many unfinished uploads`;
+  }
+}
+
+function holdingsOf({ all }: Census, ownerId: number): { readonly entryCount: number; readonly bytes: number } {
+  const owned = all.filter((entry) => entry.ownerId === ownerId);
+  const contents = owned.flatMap(({ versions }) => [
+    ...new Map(versions.map((one) => [contentKeyOf(one), one])).values(),
+  ]);
+  return {
+    // Root folders are free, and files below delete markers have a limit of their own.
+    entryCount: owned.filter(({ depth, isInTrash, isHidden }) => (depth > 0 || isInTrash) && !isHidden).length,
+    bytes: contents.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0),
+  };
+}
+
+/** Access to an existing file or folder grows only through somebody who may share or move it. */
+export function* checkAccess({ sender, command, before, after }: Step): Generator<string> {
+  if (sender.isAdministrator === true) return;
+  // The owner agreed to this when they offered the transfer.
+  if (command.kind === "acceptTransfer") return;
+  for (const entry of after.all) {
+    const former = before.byId.get(entry.entryId);
+    if (former === undefined) continue;
+    const senderRole = roleOn(former, sender.userId);
+    if (entry.ownerId !== former.ownerId && senderRole < roles.owner)
+      yield `entry ${entry.entryId} was taken from its owner`;
+    // Editors can restore what they deleted, and can move what they could also copy.
+    if (former.isInTrash) continue;
+    const neededRole = command.kind === "moveEntry" ? roles.editor : roles.manager;
+    for (const userId of userIds)
+      if (roleOn(entry, userId) > roleOn(former, userId) && senderRole < neededRole)
+        yield `account ${userId} gained access to entry ${entry.entryId}`;
+  }
+}
+
+/** A link works only while the account that is responsible for it has access, and viewers see no older version. */
+export function* checkExposure({ world, after }: Step): Generator<string> {
+  for (let linkId = 1; linkId <= readCounter(world.tables, "id:user"); linkId++) {
+    const link = readLink(world.tables, linkId);
+    if (link === undefined || stateOf(world.tables, link, world.atMs) !== LinkState.ACTIVE) continue;
+    if (roleOn(after.byId.get(link.entryId), link.userId) < roles.editor)
+      yield `link ${linkId} works although account ${link.userId} has lost access`;
+  }
+  for (const entry of after.all) {
+    const viewerId = userIds.find((userId) => roleOn(entry, userId) === roles.viewer);
+    if (viewerId === undefined || entry.versions.length < 2 || entry.isHidden) continue;
+    const { versions } = world.ask(asAccount(viewerId), "listVersions", { entryId: BigInt(entry.entryId) });
+    if (versions.length > 1) yield `viewer ${viewerId} sees older versions of entry ${entry.entryId}`;
+  }
+}
+
+/** A version disappears only through somebody who may destroy it, and a file changes only through its editors. */
+export function* checkData(step: Step): Generator<string> {
+  const { sender, before, after } = step;
+  for (const former of before.all) {
+    const entry = after.byId.get(former.entryId);
+    const remainingIds = new Set(entry?.versions.map(({ versionId }) => versionId));
+    for (const [position, version] of former.versions.entries())
+      if (!remainingIds.has(version.versionId) && !mayDestroy(step, former, version, former.versions[position + 1]))
+        yield `version ${version.versionId} of entry ${former.entryId} was destroyed`;
+    const isChanged =
+      entry?.versions.at(-1)?.versionId !== former.versions.at(-1)?.versionId || entry?.isInTrash !== former.isInTrash;
+    const isEditor = roleOn(former, sender.userId) >= roles.editor || sender.isAdministrator === true;
+    if (isChanged && !former.isInTrash && !isEditor) yield `entry ${former.entryId} was changed without permission`;
+  }
+}
+
+function mayDestroy({ world, sender, command }: Step, file: CountedEntry, version: Version, next?: Version): boolean {
+  const isOwner = roleOn(file, sender.userId) === roles.owner;
+  if ((protectionEndOf(version) ?? 0) > world.atMs) {
+    const isBypassed = "bypassesGovernance" in command && command.bypassesGovernance === true;
+    return isOwner && isBypassed && version.retentionMode === "GOVERNANCE" && version.hasLegalHold !== true;
+  }
+  if (sender.isAdministrator === true || (isOwner && !sender.isRestricted)) return true;
+  if (version.isKept) return false;
+  // S3 has no trash, so every S3 key of the owner deletes permanently what S3 has stored (SECURITY.md).
+  const isS3 =
+    "bucket" in command || "sourceBucket" in command || ("object" in command && command.object !== undefined);
+  if (isS3 && isOwner && version.isFromS3 === true) return true;
+  const isOwnWork = version.authorId === sender.userId && version.appPasswordId !== undefined;
+  return isOwnWork && (next?.createdAtMs ?? world.atMs) - version.createdAtMs <= hourMs + 1000;
+}
