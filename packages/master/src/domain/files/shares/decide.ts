@@ -27,6 +27,8 @@ export const sharesOfEntryMax = 2000;
 export const sharesOfGranteeMax = 5000;
 /** Owners with fewer shared entries may go up to twice that limit, so that one account can't use it up for all others. */
 const fewSharedEntries = 1000;
+/** Shared entries with the same name are listed in one row, which every change of them rewrites. This bounds its size. */
+export const sharedEntriesMax = 20_000;
 
 /** An entry, and who changes its shares. */
 export interface Sharing {
@@ -60,9 +62,14 @@ export function decideSetShares(
       "This app password is not allowed to delete files permanently, so it can't add managers to a team folder. Sign in with your password to do this.",
     );
   const events: DomainEvent[] = [];
-  const sharesLittle = orderedCount(tables, sharedBySet(found.ownerId)) < fewSharedEntries;
-  const receivedMax = sharesLittle ? 2 * sharesOfGranteeMax : sharesOfGranteeMax;
   const [namedIds, seenIds] = [new Set<number>(), new Set<number>()];
+  const sharedCount = orderedCount(tables, sharedBySet(found.ownerId));
+  if (entry.shareCount === undefined && sharedCount >= sharedEntriesMax)
+    return refuse(
+      "precondition",
+      `The owner already has ${sharedEntriesMax} files and folders with shares or links. Share a folder that contains several of them instead.`,
+    );
+  const receivedMax = sharedCount < fewSharedEntries ? 2 * sharesOfGranteeMax : sharesOfGranteeMax;
   let shareCount = entry.shareCount ?? 0;
   for (const idOrName of wanted) {
     const grantee = findGrantee(tables, idOrName);

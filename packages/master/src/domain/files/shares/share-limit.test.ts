@@ -1,0 +1,26 @@
+import { roles } from "@holdfast/base";
+import { expect, test } from "vitest";
+import { DomainWorld } from "../../../testing/domain-world.ts";
+import { DecodedRows } from "../../store/decoded-rows.ts";
+import { orderedInsert } from "../../store/ordered-index.ts";
+import { idKey } from "../../store/time-key.ts";
+import { sharedEntriesMax } from "./decide.ts";
+import { sharedBySet } from "./state.ts";
+
+test("an owner at the limit of shared items can still change the existing shares", () => {
+  const world = new DomainWorld();
+  const { userId, rootId } = world.user();
+  const granteeIds = [world.user("bob@example.org").userId];
+  const [lastId, nextId] = [world.folder(userId, rootId, "last"), world.folder(userId, rootId, "next")];
+  const rows = new DecodedRows(world.tables);
+  for (let number = 1; number < sharedEntriesMax; number++)
+    orderedInsert(rows, sharedBySet(userId), idKey(100 + number));
+  rows.flush();
+  const share = (entryId: number, role: number) =>
+    world.run({ kind: "setShares", userId, entryId, granteeIds, granteeNames: [], role });
+  expect([share(lastId, roles.viewer), share(nextId, roles.viewer), share(lastId, roles.editor)]).toEqual([
+    {},
+    "precondition",
+    {},
+  ]);
+});
