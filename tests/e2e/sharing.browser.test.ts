@@ -2,6 +2,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { axeFindings } from "./src/accessibility.ts";
 import { dropFiles, mustSkipBrowser, rowOf, untilFocused } from "./src/browser.ts";
 import { guest, seedAccount, startClusterPage, type ClusterPage } from "./src/cluster-page.ts";
+import { makeLink } from "./src/links.ts";
 
 describe.skipIf(mustSkipBrowser("sharing"))("sharing on the page", () => {
   let shown: ClusterPage;
@@ -66,6 +67,9 @@ describe.skipIf(mustSkipBrowser("sharing"))("sharing on the page", () => {
     await rowOf(page, "plan.txt").waitFor({ state: "detached" });
     await expect.poll(() => page.getByRole("button", { name: "Undo" }).count()).toBe(0);
 
+    await choose("menuitemradio", "Can manage");
+    await dialog.getByText("can manage now").waitFor();
+    await makeLink(page, "Drafts");
     const selected = page.getByRole("toolbar", { name: "Selected items" });
     await rowOf(page, "Drafts").click();
     await selected.waitFor();
@@ -73,8 +77,13 @@ describe.skipIf(mustSkipBrowser("sharing"))("sharing on the page", () => {
     await page.getByText("You no longer have access to this folder.").waitFor();
     await selected.waitFor({ state: "detached" });
     await untilFocused(dialog.getByRole("button", { name: "Undo" }));
+    const review = dialog.getByRole("region", { name: "Access to review" });
+    await review.getByText(`${guest.email} could see the URLs of these links`).waitFor();
     await owner.keyboard.press("Enter");
     await rowOf(page, "Drafts").waitFor();
+    await review.getByText("Stopped links in this folder").waitFor();
+    await review.getByRole("button", { name: "Take over" }).click();
+    await review.waitFor({ state: "detached" });
     await page.getByRole("link", { name: "Trash" }).click();
     await rowOf(page, "plan.txt").getByText(`deleted by you · belongs to ${seedAccount.email}`).waitFor();
     await expect.poll(() => page.getByRole("button", { name: /permanently|Empty the trash/ }).count()).toBe(0);

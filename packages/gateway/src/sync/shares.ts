@@ -1,7 +1,7 @@
 /** Shares and links as the apps know them. Source: Nextcloud's developer manual, "OCS Share API". */
 import { HoldfastError, must, roles, shareNumberOf, sharedWithMeName } from "@holdfast/base";
 import type { Share } from "@holdfast/proto/master/v1/master";
-import type { Link } from "@holdfast/proto/model/v1/link";
+import { LinkState, type Link } from "@holdfast/proto/model/v1/link";
 import { ProfileKind, type Entry, type Profile } from "@holdfast/proto/model/v1/model";
 import { Sharing, type Numbered } from "../auth/sharing.ts";
 import type { Gateway } from "../build-gateway.ts";
@@ -199,6 +199,8 @@ function describeGrantee(grantee: Profile) {
   };
 }
 
+const stoppedStates: ReadonlySet<LinkState> = new Set([LinkState.CREATOR_LOST_ACCESS, LinkState.APP_PASSWORD_REVOKED]);
+
 /** Android takes whatever has a `url` for a link, and ownCloud's apps read the password from `share_with`. */
 function describeLink(found: ListedEntry, link: Numbered<Link>): OcsValue {
   const { shareNumber, owner, creator, address } = link;
@@ -209,6 +211,7 @@ function describeLink(found: ListedEntry, link: Numbered<Link>): OcsValue {
     share_type: shareTypes.link,
     permissions: permissionsOfLink(link),
     expiration: lastDay === undefined ? null : `${lastDay} 00:00:00`,
+    label: stoppedStates.has(link.state) ? "Stopped: take it over in the web app" : "",
     password,
     share_with: password,
     token: address.slice(address.lastIndexOf("/") + 1),

@@ -150,6 +150,8 @@ it("deletes no file for a delete marker, although its folder went and the trash 
     const object = { bucket, key, etag: "e", metadata: new Uint8Array(0), lock };
     world.must(commitFile({ userId, object, inlineContent: Uint8Array.of(7), sizeBytes: 1 }));
   };
+  world.writer = { folderId: 0, mayLockObjects: true };
+  world.must({ kind: "fleet", request: { case: "setRetentionLimit", value: { days: 36_525 } }, candidateChunkIds: [] });
   world.must({ kind: "createBucket", userId, bucket, hasObjectLock: true });
   put("a/locked", { retentionMode: "COMPLIANCE", retainUntilMs: Date.UTC(2027, 5) });
   put("b/expired", { retentionMode: "COMPLIANCE", retainUntilMs: Date.UTC(2026, 7) });

@@ -1,4 +1,4 @@
-import { formatBytes, safeInteger, unreadableReason } from "@holdfast/base";
+import { formatBytes, safeInteger, unreadableReason, roles } from "@holdfast/base";
 import type { Version } from "@holdfast/proto/model/v1/model";
 import { ChevronDown, Download, Ellipsis, Eye, Lock, PencilLine, Pin, PinOff, RotateCcw, Trash2 } from "lucide-react";
 import { useEffect, useRef, useState, type ReactNode } from "react";
@@ -64,7 +64,8 @@ export function VersionTimeline({ entry }: { readonly entry: DriveEntry }): Reac
           Show more ({hiddenCount} left)
         </Button>
       )}
-      {versions !== undefined && <Cost versions={versions} />}
+      {entry.role === roles.viewer && <p>Only editors can see earlier versions.</p>}
+      {versions !== undefined && entry.role !== roles.viewer && <Cost versions={versions} />}
     </section>
   );
 }
