@@ -44,15 +44,19 @@ describe.skipIf(mustSkipBrowser("links"))("links", () => {
 
   test("lines 16 and 19: the owner sets an end, a password and a limit, and finds the address again", async () => {
     const { page } = owner;
+    // Only the router's own history entries let it undo a Back.
+    await page.getByRole("link", { name: "Recent" }).click();
+    await page.getByRole("treeitem", { name: "My files" }).getByText("My files").first().click();
     await (await openLinks(page, "Design")).getByRole("switch").click();
     address = await lastAddress();
     await set("End date", "Last day", "2099-01-17");
-    // Neither Copy, Close, Escape nor a click beside the dialog drops a typed password, also when saving fails.
+    // A typed password survives Back, Escape, a click beside the dialog, Close, Copy and a failed save.
     const password = page.getByLabel("New password of the link");
     await button(page, "Password").click();
     await password.fill("open sesame");
-    await page.keyboard.press("Escape");
+    await page.evaluate(() => history.back());
     await page.getByText("This password is not saved yet").waitFor();
+    await page.keyboard.press("Escape");
     await page.mouse.click(2, 2);
     await page.getByRole("dialog").getByRole("button", { name: "Close", exact: true }).click();
     await button(page, "Copy").click();

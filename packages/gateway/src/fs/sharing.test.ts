@@ -128,6 +128,32 @@ test("so does a zip whose files were read ahead, and it can't be resumed", async
   await expect(open()).rejects.toMatchObject({ kind: "notFound" });
 });
 
+test("an editor who becomes a viewer loses a replaced version, in a running download and in a prepared zip", async () => {
+  const { entryId, versionId } = await write("film", 300_000);
+  await share(tripsId);
+  const { archives } = other.gateway;
+  const { archiveId } = await settle(archives.make(guest, { entryIds: [tripsId], name: "" }, simulated.scope()));
+  const openZip = () => settle(archives.open(guest, archiveId, simulated.scope()));
+  const begin = async (wantedId: bigint) => {
+    const file = await settle(files(guest).open({ id: entryId }, wantedId));
+    const pieces = file
+      .read({ offsetBytes: 0, lengthBytes: file.sizeBytes }, simulated.scope())
+      [Symbol.asyncIterator]();
+    await settle(pieces.next());
+    return pieces;
+  };
+  const whileCurrent = await begin(0n);
+  const replacement = { source: once(Uint8Array.of(1)) };
+  await settle(files().write({ parent: { id: tripsId }, name: "film" }, replacement, { ifVersionId: versionId }));
+  const fromHistory = await begin(versionId);
+  await openZip();
+  await settle(api().setShares({ entryId: tripsId, granteeNames: [bobs.email], role: Role.VIEWER }));
+  await simulated.world.runFor(1000);
+  await expect(settle(fromHistory.next())).rejects.toMatchObject({ kind: "notFound" });
+  await expect(openZip()).rejects.toMatchObject({ kind: "notFound" });
+  expect((await settle(whileCurrent.next())).done).toBe(false);
+});
+
 /** Reads one piece as the owner, does something, and a second later reads on. Returns "goes on" or the kind of the error. */
 async function readOwnAcross(change: () => unknown): Promise<string> {
   await write("film", 300_000);
