@@ -166,6 +166,7 @@ function repeatRequests(
     for (let attemptCount = 0; attemptCount < attemptsMax; attemptCount++)
       try {
         using connection = await Connection.open(origin);
+        count("connected");
         for (; attemptCount < attemptsMax; attemptCount++) await attempt(connection).then(() => count("done"));
       } catch (error) {
         count(/HTTP \d+/.exec(String(error))?.[0] ?? "reset");

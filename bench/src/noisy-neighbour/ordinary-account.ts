@@ -16,7 +16,7 @@ export interface Sample {
 }
 
 const pauseMs = 20;
-const largeIntervalMs = 3000;
+const largePauseMs = 2500;
 const word = "aardvark";
 
 /** The account whose requests are timed. It makes one request at a time, so that its own requests do not compete. */
@@ -49,7 +49,6 @@ export class OrdinaryAccount {
     const endMs = performance.now() + durationMs;
     for (let largeAtMs = 0; performance.now() < endMs; this.#roundCount++) {
       const hasLarge = performance.now() >= largeAtMs;
-      if (hasLarge) largeAtMs = performance.now() + largeIntervalMs;
       let connection: Connection | undefined;
       for (const kind of [...shortRequests, ...(hasLarge ? largeTransfers : [])]) {
         const startedAtMs = performance.now();
@@ -65,6 +64,7 @@ export class OrdinaryAccount {
         }
       }
       connection?.[Symbol.dispose]();
+      if (hasLarge) largeAtMs = performance.now() + largePauseMs;
     }
     return samples;
   }

@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import { readFile, readdir, rm, stat, writeFile } from "node:fs/promises";
 import path from "node:path";
+import { accountClient } from "@holdfast/base";
 import sharp from "sharp";
 import { afterEach, expect, inject, test } from "vitest";
 import { quadrants, seen } from "./testing/quadrants.ts";
@@ -86,6 +87,25 @@ test("no process gets files of two owners", async () => {
   const both = await seenBy("2", "c");
   expect(both).toHaveLength(2);
   expect(both).toEqual(expect.arrayContaining([...first]));
+});
+
+test("another account gets its thumbnail while the only worker is occupied", async () => {
+  const thumbnails = await open({ limits: { workersMax: 1 } });
+  const source = await photo();
+  const [begun, released] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const long = thumbnails.ask({
+    ...source,
+    async *read(range, signal) {
+      begun.resolve();
+      await released.promise;
+      yield* source.read(range, signal);
+    },
+  });
+  await begun.promise;
+  const ofOther = { ...source, contentKey: "ab", owner: "2", client: accountClient(2) };
+  expect(await thumbnails.ask(ofOther)).toMatchObject({ kind: "made" });
+  released.resolve();
+  expect(await long).toMatchObject({ kind: "made" });
 });
 
 test("if workers cannot start, there are no thumbnails, and the reason is logged once", async () => {
