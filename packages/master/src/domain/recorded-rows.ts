@@ -18,6 +18,7 @@ import { newOwnerTable } from "./files/entries/new-owners.ts";
 import { versionTable } from "./files/entries/state.ts";
 import { linkPolicyTable, linkTable } from "./files/links/state.ts";
 import { bucketSettingsTable } from "./files/objects/state.ts";
+import { carriedAccessTable } from "./files/shares/carried.ts";
 import { formerMembershipsTable, shareHistoryTable } from "./files/shares/history.ts";
 import { shareTable } from "./files/shares/state.ts";
 import { offerTable } from "./files/transfers/offers.ts";
@@ -53,6 +54,7 @@ const copiedTables = [
   membershipsTable,
   formerMembershipsTable,
   shareHistoryTable,
+  carriedAccessTable,
   linkPolicyTable,
   backupKeyTable,
   suspensionTable,
@@ -71,6 +73,7 @@ const copiedFamilies: readonly number[] = [
   orderedFamily.formerlyNamed,
   orderedFamily.formerlyReceived,
   orderedFamily.shareHistories,
+  orderedFamily.carriedAccess,
 ];
 
 /** These are tied to entries or nodes, so a restore reaches their recorded state with events. */

@@ -13,7 +13,7 @@ import { usersTable } from "../domain/kernel/users.ts";
 import { recordedPrefixes } from "../domain/recorded-rows.ts";
 import { judgeRestored, judgeSurvivor } from "../recovery/judge-recovery.ts";
 import { DomainWorld, moveEntry } from "../testing/domain-world.ts";
-import { History } from "../testing/recorded-history.ts";
+import { checkRestored, History } from "../testing/recorded-history.ts";
 import type { TestMaster } from "../testing/test-master.ts";
 import { positionOf } from "./recorded-state.ts";
 
@@ -123,6 +123,7 @@ it.each([
 
   expect(await history.restore(backup)).toEqual(["/Files of carol@example.org/left behind=1", "/Later/secret=1"]);
   expect(await recordedRowsOf(backup)).toEqual(await recordedRowsOf(await history.leader()));
+  await checkRestored(backup);
   const mayRead = (readerId: number) =>
     findFor(backup.tables, { userId: readerId, folderId: 0 }, "read", fileId) !== undefined;
   expect([mayRead(eve.userId), mayRead(bob.userId)]).toEqual([true, false]);

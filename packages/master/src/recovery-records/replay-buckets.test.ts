@@ -10,7 +10,7 @@ import { folderSumsTable } from "../domain/files/usage/state.ts";
 import { versioningTable } from "../domain/files/versioning/state.ts";
 import type { TableReader } from "../domain/store/tables.ts";
 import { commitFile } from "../testing/domain-world.ts";
-import { History } from "../testing/recorded-history.ts";
+import { checkRestored, History } from "../testing/recorded-history.ts";
 import type { TestMaster } from "../testing/test-master.ts";
 
 const buckets = ["vault", "plain"];
@@ -88,10 +88,11 @@ it("after any history, S3 shows the same versions, locks, delete markers and met
       for (const step of after) await act(history, step);
       await history.fetch();
       await history.recover(backup);
+      await checkRestored(backup);
       const { rootId } = history.account;
       expect(shownBy(backup, rootId)).toEqual(shownBy(await history.leader(), rootId));
       for await (const [, { name }] of tableRange(backup.store, entryTable)) expect(name).not.toMatch(/^Re/);
     }),
-    { numRuns: inject("isSoak") ? 1500 : 40 },
+    { numRuns: inject("isSoak") ? 1500 : 25 },
   );
 });

@@ -5,6 +5,7 @@ import { lineageOf, type NumberedEntry } from "../domain/files/entries/lookup.ts
 import { ownerOf } from "../domain/files/entries/new-owners.ts";
 import { entryKind, entryTable, trashSet } from "../domain/files/entries/state.ts";
 import { readVersion } from "../domain/files/entries/versions.ts";
+import { decideFollowTransfers } from "../domain/files/transfers/transfer.ts";
 import type { DomainEvent } from "../domain/kernel/events.ts";
 import { usersTable } from "../domain/kernel/users.ts";
 import { orderedPage } from "../domain/store/ordered-index.ts";
@@ -61,6 +62,8 @@ export function* replayMoves(
   // What ends in the trash goes first, because its name may be that of another entry in the end.
   for (const move of moves.toSorted((one, other) => Number(other.place.isTrashed) - Number(one.place.isTrashed)))
     yield* putBack({ tables, tree, deletedIds }, move);
+  // Following a transfer removes the default retention of buckets, so it must end before their settings are restored.
+  for (let step; (step = decideFollowTransfers(tables)).events.length > 0;) yield step.events;
   return moves.length;
 }
 

@@ -7,6 +7,7 @@ import { versionsOf } from "../domain/files/entries/versions.ts";
 import type { DomainEvent } from "../domain/kernel/events.ts";
 import { listRecoveryRecords, positionAfter, type RecoveryPosition } from "../recovery-records/list-records.ts";
 import { applyWithoutLog, recoverFiles } from "../recovery/recover-files.ts";
+import { checkAgreement } from "./check-agreement.ts";
 import { commitFile, DomainWorld } from "./domain-world.ts";
 import { TestMaster } from "./test-master.ts";
 
@@ -72,6 +73,15 @@ export class History {
     await this.recover(backup);
     return (await filesOf(backup)).map(({ path, contents }) => `${path}=${contents.join()}`).toSorted();
   }
+}
+
+/** Checks that the tables of a restored master are consistent with each other. */
+export async function checkRestored({ store }: TestMaster): Promise<void> {
+  const world = new DomainWorld();
+  for (const [key] of world.view.all()) world.view.delete(key);
+  for await (const [key, value] of store.range({ start: Uint8Array.of(0), end: Uint8Array.of(0xff) }))
+    world.view.set(key, value);
+  checkAgreement(world);
 }
 
 /** Every file, with the first byte of each of its versions. */

@@ -16,6 +16,7 @@ const accessEvents: ReadonlySet<EventKind> = new Set([
   "appPasswordEnded",
   "entryTransferred",
   "entryRestored",
+  "rowsRestored",
   // Earlier releases did not stop links.
   "featureLevelRaised",
 ]);
