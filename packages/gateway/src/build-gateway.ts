@@ -45,6 +45,7 @@ import { FileHasher } from "./fs/file-hasher.ts";
 import { FileSystem } from "./fs/file-system.ts";
 import { limitCounters, type LimitedResource } from "./fs/limit-metrics.ts";
 import type { Caller, FileBytes, Masters, RequestScope } from "./fs/ports.ts";
+import { SharedLayouts } from "./fs/shared-layouts.ts";
 import type { GatewayConfig } from "./gateway-config.ts";
 import type { S3Listener } from "./http/s3-endpoint.ts";
 import { createMessages, type Messages, type MessageTransport } from "./messages/messages.ts";
@@ -252,7 +253,7 @@ function assembleFiles(
   const uploadMemory = budgetOf("upload_memory", config.uploadsHeldBytesMax);
   const downloadSlots = budgetOf("download_slots", config.downloadSlotsMax);
   const readAheadMemory = budgetOf("read_ahead_memory", config.downloadsHeldBytesMax);
-  const held = { downloadHeldBytesMax, uploadMemory, downloadSlots, readAheadMemory };
+  const held = { downloadHeldBytesMax, uploadMemory, downloadSlots, readAheadMemory, layouts: new SharedLayouts() };
   const isTransferring = () => uploadMemory.held + readAheadMemory.held > 0;
   const files: Gateway["files"] = (caller, scope) => new FileSystem(deps, caller, scope);
   const early =

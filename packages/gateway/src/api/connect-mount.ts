@@ -7,7 +7,7 @@ import {
   type ServiceImpl,
 } from "@connectrpc/connect";
 import { connectNodeAdapter } from "@connectrpc/connect-node";
-import { HoldfastError, must } from "@holdfast/base";
+import { HoldfastError, isHoldfastError, must } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import type { Gateway } from "../build-gateway.ts";
 import { clientOf } from "../fs/client-of.ts";
@@ -36,6 +36,8 @@ export type Admit = (call: IncomingCall) => Promise<Caller | undefined>;
 interface ConnectDeps {
   readonly gateway: Gateway;
   readonly logger: Logger;
+  /** Charges a request to its caller while its message is still arriving. `admit` reports its refusals later. */
+  readonly identify: (exchange: Exchange) => Promise<unknown>;
   readonly admit: Admit;
 }
 
@@ -45,7 +47,13 @@ export function createConnectMount(gateway: Gateway, config: HttpConfig, logger:
     nameOf: (path) => (methodByPath.has(path) ? path.slice(path.lastIndexOf(".") + 1) : "unknown"),
     // The permission can depend on the message, so it is checked when that has been read.
     authenticate: async () => undefined,
-    serve: connectServer(config, { gateway, logger, admit: (call) => admitAccount(gateway, call) }),
+    serve: connectServer(config, {
+      gateway,
+      logger,
+      identify: async ({ info, scope, usage }) =>
+        usage.chargeTo(clientOf(await gateway.sessions.authenticate(info.token, scope))),
+      admit: (call) => admitAccount(gateway, call),
+    }),
     sendError,
   };
 }
@@ -79,7 +87,7 @@ export function connectServer(config: HttpConfig, deps: ConnectDeps): Mount["ser
     compressMinBytes: compressedBytesMin,
     contextValues: (request) => createContextValues().set(exchangeKey, exchanges.get(request)),
   });
-  return (exchange) => {
+  const serve: Mount["serve"] = (exchange) => {
     const { request, response } = exchange;
     response.setHeader("Cache-Control", "no-store");
     const served = methodByPath.get(request.url ?? "");
@@ -97,6 +105,14 @@ export function connectServer(config: HttpConfig, deps: ConnectDeps): Mount["ser
       handler(request, response);
     });
   };
+  const identifyAndServe: Mount["serve"] = async (exchange) => {
+    await deps.identify(exchange).catch((thrown: unknown) => {
+      if (!isHoldfastError(thrown)) throw thrown;
+    });
+    // The library would wait forever for a connection that was closed meanwhile.
+    if (!exchange.response.destroyed) await serve(exchange);
+  };
+  return (exchange) => (exchange.request.complete ? serve(exchange) : identifyAndServe(exchange));
 }
 
 function addRoutes(router: ConnectRouter, deps: ConnectDeps): void {

@@ -149,6 +149,7 @@ function sharedRoutes(gateway: Gateway, config: HttpConfig, { logger }: HttpDeps
   const serveConnect = connectServer(config, {
     gateway,
     logger,
+    identify: visitOf,
     admit: ({ exchange, served }) => admit(exchange, served.method.name),
   });
   const isAllowed = ({ name }: { readonly name: string }) => name in allowed.viewer || name in allowed.uploader;

@@ -3,6 +3,7 @@ import type { Clock, Random, Timers } from "@holdfast/runtime";
 import type { ChangeFeed } from "./change-feed.ts";
 import type { FairBudget } from "./fair-budget.ts";
 import type { Caller, FileBytes, Masters } from "./ports.ts";
+import type { SharedLayouts } from "./shared-layouts.ts";
 
 /** A file that has just been given content. */
 export interface StoredNote {
@@ -27,6 +28,7 @@ export interface FileSystemDeps {
   readonly downloadSlots: FairBudget;
   /** The memory for reading ahead, in bytes. Nothing waits for it. */
   readonly readAheadMemory: FairBudget;
+  readonly layouts: SharedLayouts;
   /** The memory of one download at full speed. */
   readonly downloadHeldBytesMax: number;
   /** Smaller files are stored in their event instead of in chunks. */

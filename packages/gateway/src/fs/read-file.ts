@@ -80,6 +80,7 @@ export function openLayout(
   if (entry.kind !== EntryKind.FILE)
     throw new HoldfastError("invalidArgument", "A folder has no content of its own. Open one of its files.");
   verifyInlineContent(layout);
+  deps.layouts.share(layout);
   const sizeBytes = layoutSizeBytes(layout);
   const isOwn = entry.ownerId === caller.userId;
   const { clock, timers, bytes, readAheadMemory } = deps;

@@ -39,11 +39,16 @@ test("pipelined requests are handled one after another", async () => {
   await server.stop();
 });
 
-test("a connection with too many waiting requests is closed", async () => {
+const withBody = `PUT / HTTP/1.1\r\nHost: a\r\nContent-Length: 50000\r\n\r\n${"x".repeat(50_000)}`;
+
+test.each([
+  ["many", request.repeat(129)],
+  ["large", withBody.repeat(3)],
+])("a connection whose waiting requests are too %s is closed", async (_name, requests) => {
   const handler = vi.fn<HttpHandler>((_, response) => response.flushHeaders());
-  const { server, socket, readBody } = await ask(handler, "keep-alive");
-  socket.write(request.repeat(129));
-  await readBody();
+  const { server, socket } = await ask(handler, "keep-alive");
+  socket.on("error", () => undefined).write(requests);
+  await new Promise((resolve) => socket.resume().once("close", resolve));
   expect(handler).toHaveBeenCalledOnce();
   await server.stop();
 });

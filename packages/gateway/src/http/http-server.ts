@@ -67,24 +67,33 @@ export async function startHttpServer(
   };
 }
 
-const pipelinedRequestsMax = 128;
+/** The memory that the waiting requests of one connection may take, which is enough for about 50 without a body. */
+const pipelinedBytesMax = 128 * 1024;
+
+/** Estimates the memory of a waiting request: Node's objects, its head, and as much of its body as Node reads ahead. */
+function waitingBytesOf({ url = "", rawHeaders, headers, readableHighWaterMark }: IncomingMessage): number {
+  const bodyBytes = headers["transfer-encoding"] === undefined ? Number(headers["content-length"] ?? 0) : Infinity;
+  const headBytes = rawHeaders.reduce((sum, text) => sum + text.length + 32, url.length);
+  return 2048 + headBytes + Math.min(bodyBytes, readableHighWaterMark);
+}
 
 /**
  * Starts a pipelined request when the one before it is answered. Node would start all at once, and keep their answers in
  * memory. A connection with too many is closed; its client repeats what is unanswered (RFC 9112, 9.3.2).
  */
 function oneAtATime(handler: Listener): Listener {
-  const waitingCounts = new WeakMap<Socket, number>();
-  const count = (socket: Socket, change: number): number => {
-    const waitingCount = (waitingCounts.get(socket) ?? 0) + change;
-    waitingCounts.set(socket, waitingCount);
-    return waitingCount;
+  const waitingBytes = new WeakMap<Socket, number>();
+  const count = (socket: Socket, changeBytes: number): number => {
+    const bytes = (waitingBytes.get(socket) ?? 0) + changeBytes;
+    waitingBytes.set(socket, bytes);
+    return bytes;
   };
   return (request, response) => {
     if (response.socket !== null) return handler(request, response);
-    if (count(request.socket, 1) > pipelinedRequestsMax) return void request.socket.destroy();
+    const bytes = waitingBytesOf(request);
+    if (count(request.socket, bytes) > pipelinedBytesMax) return void request.socket.destroy();
     response.once("socket", (socket: Socket) => {
-      count(socket, -1);
+      count(socket, -bytes);
       // Node is still setting the response up.
       process.nextTick(() => socket.destroyed || handler(request, response));
     });

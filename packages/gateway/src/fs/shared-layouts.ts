@@ -1,0 +1,36 @@
+import { createHash } from "node:crypto";
+import type { ChunkLayout, GetFileLayoutResponse } from "@holdfast/proto/master/v1/master";
+
+/** A shorter list takes less memory than the buffers of a connection. */
+const sharedChunksMin = 64;
+
+/**
+ * Lets all open downloads of a large file use one list of its chunks. The list of a 20 GB file takes several megabytes,
+ * and downloads keep it while they wait or pause.
+ */
+export class SharedLayouts {
+  readonly #byKey = new Map<string, WeakRef<ChunkLayout[]>>();
+  readonly #collected = new FinalizationRegistry<string>((key) => {
+    if (this.#byKey.get(key)?.deref() === undefined) this.#byKey.delete(key);
+  });
+
+  /** Replaces the list in a new layout with the shared one, which takes over its newer locations. */
+  share(layout: GetFileLayoutResponse): void {
+    const { chunks } = layout;
+    if (chunks.length < sharedChunksMin) return;
+    const key = keyOf(chunks);
+    const shared = this.#byKey.get(key)?.deref();
+    if (shared === undefined) {
+      this.#byKey.set(key, new WeakRef(chunks));
+      this.#collected.register(chunks, key);
+    } else layout.chunks = Object.assign(shared, chunks);
+  }
+}
+
+/** Equal only for the same bytes in the same chunks, as in copies of a file. */
+function keyOf(chunks: readonly ChunkLayout[]): string {
+  const hash = createHash("sha256");
+  for (const { chunkId, offsetBytes, lengthBytes, sha256 } of chunks)
+    hash.update(`${chunkId}:${offsetBytes}:${lengthBytes}:`).update(sha256);
+  return hash.digest("hex");
+}
