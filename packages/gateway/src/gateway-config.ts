@@ -37,7 +37,7 @@ export interface GatewayConfig {
   readonly downloadSlotsMax: number;
   /** Maximum memory for one download. */
   readonly downloadHeldBytesMax: number;
-  /** Maximum memory for all downloads at full speed. Further ones continue with small pieces. */
+  /** The memory that all downloads may use for reading ahead. Without it they continue with small pieces. */
   readonly downloadsHeldBytesMax: number;
   readonly sessionCache: SessionCacheLimits;
   readonly signInPace: SignInPaceLimits;
@@ -64,7 +64,7 @@ export const defaultGatewayConfig = {
   transferWaitMsMax: 30_000,
   downloadSlotsMax: 192,
   downloadHeldBytesMax: 20 * mebibyte,
-  downloadsHeldBytesMax: 256 * mebibyte,
+  downloadsHeldBytesMax: 160 * mebibyte,
   sessionCache: { freshMsMax: 10_000, staleMsMax: 30_000, sessionsMax: 10_000 },
   signInPace: { burstMax: 20, perSecond: 1 },
   changeFeed: { replayMessagesMax: 4096, behindMessagesMax: 1024, watchersMax: 1000, silenceMsMax: 15_000 },

@@ -52,11 +52,25 @@ test("a range is one read if there is enough memory, otherwise several small one
   const first = await settle(held.next());
   expect(asked.splice(0)).toEqual([range]);
   expect(Buffer.compare(await readAll(file.read(range, scope())), wanted)).toBe(0);
-  expect(asked.splice(0).map(({ lengthBytes }) => lengthBytes)).toEqual([1_048_576, 1_048_576, 402_848]);
+  expect(asked.splice(0).map(({ lengthBytes }) => lengthBytes)).toEqual([...Array<number>(9).fill(262_144), 140_704]);
   expect(first.done).toBe(false);
   await settle(Promise.resolve(held.return?.()));
   expect(Buffer.compare(await readAll(file.read(range, scope())), wanted)).toBe(0);
   expect(asked).toEqual([range]);
+});
+
+test("a client with many downloads reads each of them one chunk at a time", async () => {
+  const { readAll, scope, settle } = simulated;
+  const file = await open();
+  const others = Array.from({ length: 4 }, () =>
+    file.read({ offsetBytes: 0, lengthBytes: 140_000 }, scope())[Symbol.asyncIterator](),
+  );
+  for (const other of others) await settle(other.next());
+  asked.splice(0);
+  const bytes = await readAll(file.read({ offsetBytes: 1_000_000, lengthBytes: 600_000 }, scope()));
+  expect(Buffer.compare(bytes, content.subarray(1_000_000, 1_600_000))).toBe(0);
+  expect(asked.map(({ lengthBytes }) => lengthBytes)).toEqual([48_576, 551_424]);
+  for (const other of others) await settle(Promise.resolve(other.return?.()));
 });
 
 test("an empty range reads nothing", async () => {

@@ -140,9 +140,11 @@ function assertWithin({ offsetBytes, lengthBytes }: ByteRange, sizeBytes: number
 }
 
 /** Without memory for reading ahead, a download continues with one piece of this size at a time. */
-const leanPieceBytes = 1024 * 1024;
-/** A client with more downloads than this gains no speed from large pieces, so it gets small ones and no read-ahead. */
-const crowd = { downloadsMin: 32, pieceBytes: 256 * 1024 } as const;
+const leanPieceBytes = 256 * 1024;
+/** A client with more downloads than this keeps the nodes busy without reading several chunks ahead for each one. */
+const fullSpeedDownloadsMax = 4;
+/** A client with even more downloads reads only small pieces, because little of a chunk would be sent before a pause. */
+const chunkwiseDownloadsMax = 32;
 
 /**
  * Reads a range of chunks within the client's share of the gateway's memory. Errors: dataLoss, tooBusy, unavailable,
@@ -162,12 +164,8 @@ export async function* boundedRead(
     for (let offsetBytes = range.offsetBytes; offsetBytes < endBytes;) {
       if (range.lengthBytes > smallExtentBytesMax)
         slot ??= await deps.downloadSlots.acquire(client, 1, scope.signal, reclaimable);
-      const leftBytes = endBytes - offsetBytes;
-      const isCrowded = deps.downloadSlots.heldBy(client) > crowd.downloadsMin;
-      const aheadBytes = Math.min(leftBytes, deps.downloadHeldBytesMax);
-      const ahead = isCrowded ? undefined : deps.readAheadMemory.tryAcquire(client, aheadBytes);
-      const pieceBytes = isCrowded ? crowd.pieceBytes : leanPieceBytes;
-      const lengthBytes = ahead === undefined ? Math.min(leftBytes, pieceBytes) : leftBytes;
+      const rest = { offsetBytes, lengthBytes: endBytes - offsetBytes };
+      const { lengthBytes, ahead } = nextRead(deps, client, file.layout, rest);
       try {
         yield* deps.bytes.read(file, { offsetBytes, lengthBytes }, scope);
       } finally {
@@ -178,6 +176,28 @@ export async function* boundedRead(
   } finally {
     slot?.release();
   }
+}
+
+/** Chooses the longest read for which there is memory: all the rest, the rest of one chunk, or one small piece. */
+function nextRead(
+  { downloadSlots, readAheadMemory, downloadHeldBytesMax }: FileSystemDeps,
+  client: ClientId,
+  { chunks }: GetFileLayoutResponse,
+  { offsetBytes, lengthBytes: leftBytes }: ByteRange,
+): { readonly lengthBytes: number; readonly ahead?: Lease } {
+  const reserve = (lengthBytes: number) => {
+    const ahead = readAheadMemory.tryAcquire(client, Math.min(lengthBytes, downloadHeldBytesMax));
+    return ahead && { lengthBytes, ahead };
+  };
+  const downloadCount = downloadSlots.heldBy(client);
+  const isShort = leftBytes <= 2 * leanPieceBytes;
+  const whole = isShort || downloadCount <= fullSpeedDownloadsMax ? reserve(leftBytes) : undefined;
+  if (whole !== undefined) return whole;
+  const lean = { lengthBytes: Math.min(leftBytes, leanPieceBytes) };
+  if (downloadCount > chunkwiseDownloadsMax) return lean;
+  let chunkEndBytes = 0;
+  for (const { lengthBytes } of chunks) if ((chunkEndBytes += lengthBytes) > offsetBytes) break;
+  return reserve(Math.min(leftBytes, chunkEndBytes - offsetBytes)) ?? lean;
 }
 
 /** Chunks are verified by whoever reads them. A very small file has none, and comes with the master's answer. */

@@ -6,7 +6,10 @@ import { SharedLayouts } from "./shared-layouts.ts";
 test("downloads of one large file share its list of chunks, with the newest locations", () => {
   const layouts = new SharedLayouts();
   const open = (firstChunkId: number, address: string) => {
-    const chunks = Array.from({ length: 100 }, (_, at) => ({ chunkId: BigInt(firstChunkId + at), places: [{ address }] }));
+    const chunks = Array.from({ length: 100 }, (_, at) => ({
+      chunkId: BigInt(firstChunkId + at),
+      places: [{ address }],
+    }));
     const layout = create(GetFileLayoutResponseSchema, { chunks });
     layouts.share(layout);
     return layout.chunks;

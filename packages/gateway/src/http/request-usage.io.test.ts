@@ -42,17 +42,20 @@ test("idle connections from the same address keep out neither an account's conne
 test.each([
   ["plain", ""],
   ["compressed", "Content-Encoding: gzip\r\n"],
-])("incomplete %s request bodies are closed when they exceed their client's limit, and spare an account", async (_, header) => {
-  const edge = await startGateway({ memory: { ...defaultHttpConfig.memory, clientBufferBytesMax: 250_000 } });
-  const head = `POST /holdfast.drive.v1.SessionService/SignIn HTTP/1.1\r\nHost: a\r\nContent-Type: application/json\r\n`;
-  const request = `${head}${header}Content-Length: 900000\r\n\r\n${" ".repeat(100_000)}`;
-  const own = open(edge.port, request.replace("\r\n", `\r\nAuthorization: ${edge.bearer.Authorization}\r\n`));
-  await expect.poll(() => [...edge.requests].some(({ readableDidRead }) => readableDidRead)).toBe(true);
-  const strangers = Array.from({ length: 3 }, () => open(edge.port, request));
-  expect(await Promise.race([own, ...strangers].map((one) => closed(one).then(() => one === own)))).toBe(false);
-  const metrics = await (await fetch(`${edge.origin}/metrics`)).text();
-  expect(metrics).toContain('holdfast_gateway_limit_reclaims_total{resource="buffer_memory"} 1\n');
-});
+])(
+  "incomplete %s request bodies are closed when they exceed their client's limit, and spare an account",
+  async (_, header) => {
+    const edge = await startGateway({ memory: { ...defaultHttpConfig.memory, clientBufferBytesMax: 250_000 } });
+    const head = `POST /holdfast.drive.v1.SessionService/SignIn HTTP/1.1\r\nHost: a\r\nContent-Type: application/json\r\n`;
+    const request = `${head}${header}Content-Length: 900000\r\n\r\n${" ".repeat(100_000)}`;
+    const own = open(edge.port, request.replace("\r\n", `\r\nAuthorization: ${edge.bearer.Authorization}\r\n`));
+    await expect.poll(() => [...edge.requests].some(({ readableDidRead }) => readableDidRead)).toBe(true);
+    const strangers = Array.from({ length: 3 }, () => open(edge.port, request));
+    expect(await Promise.race([own, ...strangers].map((one) => closed(one).then(() => one === own)))).toBe(false);
+    const metrics = await (await fetch(`${edge.origin}/metrics`)).text();
+    expect(metrics).toContain('holdfast_gateway_limit_reclaims_total{resource="buffer_memory"} 1\n');
+  },
+);
 
 test("of the responses that nobody reads, the oldest one of the client with the most is closed", async () => {
   // This is more than the buffers of a connection hold.
