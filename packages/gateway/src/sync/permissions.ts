@@ -30,8 +30,8 @@ export async function preparePermissionLetters({ caller, exchange }: DavRequest)
 
 /**
  * Returns the extra letters of a shared folder whose contents the caller may move and delete, but not the folder itself.
- * Without them, a desktop client would move or delete the contents one by one. With them it sends one request for the
- * folder: a MOVE is refused, and a DELETE only hides the share.
+ * Without them, ownCloud's client would move or delete the contents one by one. With them a client sends one request for
+ * the folder: a MOVE is refused, and a DELETE only hides the share.
  */
 function lettersOfEditableShare(request: IncomingMessage): string {
   if (emptiesWhatItMayNotDelete(request)) return "DV";

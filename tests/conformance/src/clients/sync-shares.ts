@@ -90,9 +90,13 @@ export function shareChecks(program: SyncProgram): Client["checks"] {
         for (const _ of [1, 2]) await folder.attempt();
         await folder.forgetFailures();
       };
-      await mkdir(folder.pathOf("mine"));
+      // A client finds the source or the destination of a move first, depending on their names.
+      for (const name of ["Archive", "mine"]) await mkdir(folder.pathOf(name));
       for (const [from, to] of [
+        [`${shared}/P`, "Archive/P"],
         [`${shared}/P`, "mine/P"],
+        [`${shared}/P`, "P"],
+        [`${shared}/P`, `${shared}/Other`],
         [shared, "renamed"],
       ] as const) {
         await rename(folder.pathOf(from), folder.pathOf(to));
