@@ -1,11 +1,13 @@
-import { must } from "@holdfast/base";
+import { must, roles } from "@holdfast/base";
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { journalRowsMax } from "../domain/files/entries/change-journal.ts";
 import { decideContinuePurge } from "../domain/files/entries/decide-purge.ts";
 import type { ObjectLock } from "../domain/files/entries/entry-record.ts";
+import { locateFolder } from "../domain/files/entries/locate.ts";
 import { lineageOf } from "../domain/files/entries/lookup.ts";
 import { entryKind } from "../domain/files/entries/state.ts";
+import { isSponsor } from "../domain/files/shares/carried.ts";
 import { counterTable } from "../domain/kernel/state.ts";
 import { trashSumsTable } from "../domain/files/usage/state.ts";
 import { applyWithoutLog } from "../recovery/recover-files.ts";
@@ -118,6 +120,24 @@ it("asks for a full listing when the journal does not reach back to a machine's 
   tables.set(counterTable, ["journal:last"], { value: journalRowsMax + 5 });
   const needsFull = (changeNumber?: number) => positionAfter(tables, { versionId: 1, changeNumber }).needsFullListing;
   expect([needsFull(undefined), needsFull(4), needsFull(5)]).toEqual([true, true, false]);
+});
+
+it("repeats a move into a shared folder, and still knows whose shares came along", async () => {
+  const history = new History();
+  const { world, account } = history;
+  const [bob, cy] = [world.user("bob@example.org"), world.user("cy@example.org")];
+  const share = (userId: number, entryId: number, granteeId: number) =>
+    world.must({ kind: "setShares", userId, entryId, granteeIds: [granteeId], granteeNames: [], role: roles.editor });
+  const [offerId, inboxId] = [world.folder(account.userId, account.rootId, "Offer"), world.folder(bob.userId, bob.rootId, "Inbox")];
+  for (const _ of [1, 2]) history.save(offerId, "file");
+  share(account.userId, offerId, cy.userId);
+  share(bob.userId, inboxId, account.userId);
+  const backup = await history.backUp();
+  world.must(moveEntry({ userId: account.userId, entryId: offerId, targetParentId: inboxId }));
+  await history.fetch();
+  expect(await history.restore(backup)).toEqual(["/Inbox/Offer/file=1,2"]);
+  const offer = locateFolder(backup.tables, offerId);
+  expect([offer.ownerId, isSponsor(backup.tables, account.userId, offer)]).toEqual([bob.userId, true]);
 });
 
 it("repeats transfers, and brings back the files of a team folder that the backup lacks", async () => {
