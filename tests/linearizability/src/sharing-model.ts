@@ -45,8 +45,9 @@ export interface ModelEntry extends LockableEntry {
   /** A folder has none. */
   content?: string;
   trashedBy?: string;
-  readonly shares: Record<string, { role: number; isHidden: boolean }>;
-  readonly links: Record<string, "view" | "upload">;
+  readonly shares: Record<string, { role: number; isHidden: boolean; sharer: string }>;
+  /** A link is stopped for good when its creator may no longer share the entry. */
+  readonly links: Record<string, { kind: "view" | "upload" | "stopped"; readonly creator: string }>;
 }
 
 /** Oldest first. */
@@ -71,6 +72,7 @@ export function applySharing(
       refuseIf(!judgeChange(state, drive.entries, input.hasTokens === true ? input.by : undefined), "locked");
       drive.endLocksWithoutAccess();
     }
+    if (!isReadOnly(input)) drive.stopLinksWithoutAccess();
     return { state: drive.entries, answer };
   } catch (thrown) {
     if (!(thrown instanceof Refusal)) throw thrown;
@@ -185,6 +187,16 @@ class Drive {
         entry.locks = entry.locks.filter(({ holder }) => new Drive(this.entries, holder).#role(entry) >= editor);
   }
 
+  stopLinksWithoutAccess(): void {
+    for (const entry of this.entries)
+      for (const link of Object.values(entry.links))
+        if (!this.#isInTrash(entry) && !this.#mayShare(link.creator, entry)) link.kind = "stopped";
+  }
+
+  #mayShare(person: string, entry: ModelEntry): boolean {
+    return new Drive(this.entries, person).#role(entry) >= manager;
+  }
+
   #changeLocks(input: Extract<SharingInput, { kind: "lock" | "unlock" | "breakLocks" }>): void {
     const entry = this.#needAlive(input.key, input.kind === "lock" ? editor : viewer);
     if (input.kind === "lock") {
@@ -207,7 +219,11 @@ class Drive {
     if (input.kind === "share") {
       const entry = this.#needAlive(input.key, manager);
       refuseIf(entry.parent === undefined || entry.owner === input.person, "refused");
-      entry.shares[input.person] = { isHidden: false, ...entry.shares[input.person], role: input.role };
+      const present = entry.shares[input.person] ?? { role: 0, isHidden: false, sharer: this.#by };
+      const isConfirmed = input.role === present.role && !this.#mayShare(present.sharer, entry);
+      const isGranted = input.role > present.role || isConfirmed;
+      refuseIf(isGranted && input.person === this.#by, "denied");
+      entry.shares[input.person] = { ...present, role: input.role, sharer: isGranted ? this.#by : present.sharer };
     } else if (input.kind === "unshare") {
       const entry = this.#needAlive(input.key, manager);
       const source = this.#lineage(entry).find(({ shares }) => input.person in shares);
@@ -221,7 +237,7 @@ class Drive {
     } else if (input.kind === "link") {
       const entry = this.#needAlive(input.key, manager);
       refuseIf(entry.parent === undefined || (input.isUploadOnly && entry.content !== undefined), "refused");
-      entry.links[input.made] = input.isUploadOnly ? "upload" : "view";
+      entry.links[input.made] = { kind: input.isUploadOnly ? "upload" : "view", creator: this.#by };
     } else if (input.kind === "unlink") {
       const entry = this.entries.find(({ links }) => input.link in links);
       if (entry === undefined || this.#role(entry) < manager) throw new Refusal("notFound");
@@ -320,7 +336,9 @@ class Drive {
 
   #needFolder(key: string): ModelEntry {
     const folder = this.#find(key);
-    return folder?.links[this.#by] === "upload" && !this.#isInTrash(folder) ? folder : this.#needAlive(key, editor);
+    return folder?.links[this.#by]?.kind === "upload" && !this.#isInTrash(folder)
+      ? folder
+      : this.#needAlive(key, editor);
   }
 
   /** For taking an entry out of its folder. */
@@ -336,7 +354,9 @@ class Drive {
     if (entry.owner === by) return owner;
     const lineage = this.#lineage(entry);
     if (!this.#isInTrash(entry))
-      return Math.max(...lineage.map(({ shares, links }) => (links[by] === "view" ? viewer : (shares[by]?.role ?? 0))));
+      return Math.max(
+        ...lineage.map(({ shares, links }) => (links[by]?.kind === "view" ? viewer : (shares[by]?.role ?? 0))),
+      );
     // In the trash, only for who put it there, while they are an editor of the place to which it would go back.
     let place: ModelEntry | undefined = entry;
     while (place !== undefined && this.#isInTrash(place)) place = this.#find(place.parent);

@@ -128,7 +128,10 @@ it("repeats a move into a shared folder, and still knows whose shares came along
   const [bob, cy] = [world.user("bob@example.org"), world.user("cy@example.org")];
   const share = (userId: number, entryId: number, granteeId: number) =>
     world.must({ kind: "setShares", userId, entryId, granteeIds: [granteeId], granteeNames: [], role: roles.editor });
-  const [offerId, inboxId] = [world.folder(account.userId, account.rootId, "Offer"), world.folder(bob.userId, bob.rootId, "Inbox")];
+  const [offerId, inboxId] = [
+    world.folder(account.userId, account.rootId, "Offer"),
+    world.folder(bob.userId, bob.rootId, "Inbox"),
+  ];
   for (const _ of [1, 2]) history.save(offerId, "file");
   share(account.userId, offerId, cy.userId);
   share(bob.userId, inboxId, account.userId);

@@ -16,6 +16,7 @@ import { childNamed } from "../../src/domain/files/entries/children.ts";
 import { decideContinuePurge } from "../../src/domain/files/entries/decide-purge.ts";
 import { entryTable } from "../../src/domain/files/entries/state.ts";
 import { decideRemoveOrphanedLinks } from "../../src/domain/files/links/decide.ts";
+import { decideReviewLinks } from "../../src/domain/files/links/review.ts";
 import { hasLocks } from "../../src/domain/files/locks/state.ts";
 import { decideReviewLocks } from "../../src/domain/files/locks/upkeep.ts";
 import { decideRemoveOrphans } from "../../src/domain/files/shares/decide.ts";
@@ -61,6 +62,8 @@ export class DomainDriver {
     const decided = decide(this.world.tables, command, asking, this.world.context);
     if (!decided.ok) return refusal(decided.error.kind);
     this.world.apply(decided.value);
+    // The model stops links immediately, also those that go to the trash next.
+    while (this.world.apply(decideReviewLinks(this.world.tables, this.world.atMs)) > 0);
     const { entryId = 0, linkId = 0 } = decided.value.outcome;
     if (input.kind === "link") {
       const visit = { visitorId: 1, passwordRevision: 0, senderName: "" };
