@@ -240,7 +240,11 @@ test("a locked version outlasts a delete marker and a deletion, until its owner 
     "x-amz-object-lock-retain-until-date": new Date(Date.now() + 86_400_000).toISOString(),
   };
   const ordinary = await connectS3(http, s3.origin, { name: "ordinary" });
-  const refused = await ordinary.send("PUT", "/locked", { headers: { "x-amz-bucket-object-lock-enabled": "true" } });
+  await ordinary.send("PUT", "/existing");
+  const enabling = (root: string, element: string) => ({ body: `<${root}><${element}>Enabled</${element}></${root}>` });
+  await ordinary.send("PUT", "/existing?versioning", enabling("VersioningConfiguration", "Status"));
+  const configuration = enabling("ObjectLockConfiguration", "ObjectLockEnabled");
+  const refused = await ordinary.send("PUT", "/existing?object-lock", configuration);
   expect([refused.status, refused.text]).toEqual([403, expect.stringContaining("--allow-object-lock")]);
   expect(await outcomeOf("PUT", "/bucket/unlocked", { headers: retention })).toBe("400 InvalidRequest");
   await s3.send("PUT", "/locked", { headers: { "x-amz-bucket-object-lock-enabled": "true" } });

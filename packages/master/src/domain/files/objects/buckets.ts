@@ -46,7 +46,9 @@ export function decideCreateBucket(
   const created = decideNewFolder(tables, target.folder, bucket, {});
   if (!created.ok || hasObjectLock !== true) return created;
   if (versioningIn(tables, top.entryId) !== undefined) return versioningIsInherited;
-  const refusal = checkConsent(target.folder, writer, "create a bucket with Object Lock");
+  const refusal = checkConsent({ folder: target.folder, writer }, "create a bucket with Object Lock", {
+    isLockedBucket: true,
+  });
   if (refusal !== undefined) return refusal;
   const { events, outcome } = created.value;
   const entryId = must(outcome.entryId, "a folder has an id");

@@ -21,6 +21,8 @@ const permitted: Key = { userId: annId, folderId: 0, mayLockObjects: true };
 const ordinary: Key = { userId: annId, folderId: 0 };
 /** Bob manages the vault, and his own key has the permission. */
 let manager: Key;
+/** Ann's key for the vault alone. */
+let limited: Key;
 
 /** "ok", or the kind of the refusal. */
 function run({ userId, ...writer }: Key, command: object): string {
@@ -57,19 +59,24 @@ beforeEach(() => {
   world.user("bob@example.org");
   vaultId = world.folder(annId, rootId, bucket);
   run(ordinary, { kind: "setShares", entryId: vaultId, granteeIds: [bobId], granteeNames: [], role: roles.manager });
+  limited = { userId: annId, folderId: vaultId };
   manager = { userId: bobId, folderId: vaultId, mayLockObjects: true };
 });
 
-test("only the owner's key with the permission creates a locked bucket, or changes Object Lock and its default", () => {
+test("only the owner's keys create a locked bucket, and a key for one folder needs the permission", () => {
   const create = { kind: "createBucket", bucket: "inner", hasObjectLock: true };
-  const others = [ordinary, { ...ordinary, folderId: vaultId }, manager];
-  expect(others.map((key) => run(key, create))).toEqual(["denied", "denied", "denied"]);
-  expect(run(permitted, create)).toBe("ok");
+  expect([limited, manager, ordinary].map((key) => run(key, create))).toEqual(["denied", "denied", "ok"]);
+  expect(run({ ...limited, mayLockObjects: true }, create)).toBe("ok");
+});
+
+test("Object Lock for an existing folder needs the permission, and other keys can't change its default", () => {
   run(ordinary, { kind: "setVersioning", bucket, versioning: {} });
+  expect(run(ordinary, configure())).toBe("denied");
   for (const settings of [{}, byDefault("COMPLIANCE", 30), byDefault("COMPLIANCE", 1), {}]) {
-    expect(others.map((key) => run(key, configure(settings)))).toEqual(["denied", "denied", "denied"]);
-    expect([run(permitted, configure(settings)), run(ordinary, configure(settings))]).toEqual(["ok", "ok"]);
+    expect([limited, manager].map((key) => run(key, configure(settings)))).toEqual(["denied", "denied"]);
+    expect([run(permitted, configure(settings)), run(limited, configure(settings))]).toEqual(["ok", "ok"]);
   }
+  expect(run(ordinary, configure(byDefault("GOVERNANCE", 2)))).toBe("ok");
   expect(
     run({ ...manager, folderId: 0 }, { kind: "enableObjectLock", entryId: vaultId, ...byDefault("COMPLIANCE", 1) }),
   ).toBe("denied");
@@ -84,12 +91,17 @@ test("other keys lock objects only within the default retention, and set no lega
     { kind: "copyObject", sourceBucket: bucket, sourceKey: "file", target: object(lock, "copy"), modifiedAtMs: 0 },
     { kind: "createMultipartUpload", uploadId: "a".repeat(32), object: object(lock), modifiedAtMs: 0 },
   ];
-  for (const key of [ordinary, manager]) {
+  for (const key of [limited, manager]) {
     for (const lock of [retention("GOVERNANCE", 31), retention("COMPLIANCE", 1), { hasLegalHold: true }])
       expect(ways(lock).map((command) => run(key, command))).toEqual(["denied", "denied", "denied", "denied"]);
     expect(run(key, put(retention("GOVERNANCE", 30), "within"))).toBe("ok");
   }
   expect(ways(retention("GOVERNANCE", 31)).map((command) => run(permitted, command))).toEqual(["ok", "ok", "ok", "ok"]);
+});
+
+test("without a default retention, all of the owner's keys choose a retention, and nobody else's", () => {
+  run(ordinary, { kind: "enableObjectLock", entryId: vaultId });
+  expect([manager, limited].map((key) => run(key, put(retention("COMPLIANCE", 30))))).toEqual(["denied", "ok"]);
 });
 
 test("the administrator's maximum applies to defaults, dates and extensions, and existing locks stay", () => {

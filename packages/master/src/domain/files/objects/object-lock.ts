@@ -25,11 +25,19 @@ export function isOwnerOf(bucket: LocatedEntry, { userId }: AccountPrincipal): b
   return roleOf(userId, bucket) === roles.owner;
 }
 
-/** The refusal unless the owner of a folder asks, with a key that has the Object Lock permission. `deed` is a verb phrase. */
-export function checkConsent(folder: LocatedEntry, writer: AccountPrincipal, deed: string): Refused | undefined {
+/**
+ * Returns a refusal unless the owner of a folder asks, with a key that has the Object Lock permission. `deed` is a verb
+ * phrase for the message. With `isLockedBucket`, the bucket is new or has Object Lock already. A key for all of the owner's
+ * files then needs no permission, because S3 tools expect to create and configure their own locked buckets.
+ */
+export function checkConsent(
+  { folder, writer }: { readonly folder: LocatedEntry; readonly writer: AccountPrincipal },
+  deed: string,
+  { isLockedBucket }: { readonly isLockedBucket: boolean },
+): Refused | undefined {
   if (!isOwnerOf(folder, writer))
     return refuse("denied", `Only the owner can ${deed}. In a team folder, its managers can.`);
-  if (writer.mayLockObjects === true) return undefined;
+  if (writer.mayLockObjects === true || (isLockedBucket && writer.folderId === 0)) return undefined;
   return refuse(
     "denied",
     `This S3 key needs the Object Lock permission to ${deed}. Create a key with that permission under Security, or with "holdfast s3-key create NAME --allow-object-lock".`,
@@ -87,9 +95,11 @@ function decideLockSettings(tables: TableReader, wanted: Versioning, { bucket, w
   if (defaultMode === undefined ? days > 0 : !modes.has(defaultMode) || days < 1)
     return invalid("A default retention has the mode GOVERNANCE or COMPLIANCE, and lasts for at least one day");
   const stored = tables.get(versioningTable, [entryId]);
-  if (stored?.hasObjectLock === true && haveSameDefault(stored, wanted)) return unchanged;
+  const isLockedBucket = stored?.hasObjectLock === true;
+  if (isLockedBucket && haveSameDefault(stored, wanted)) return unchanged;
+  const deed = isLockedBucket ? "change a default retention" : "turn on Object Lock for an existing folder";
   return (
-    checkConsent(bucket, writer, "turn on Object Lock or change a default retention") ??
+    checkConsent({ folder: bucket, writer }, deed, { isLockedBucket }) ??
     checkLimit(tables, days) ??
     decided({ kind: "versioningSet", entryId, hasObjectLock: true, defaultMode, defaultDays, defaultYears })
   );
@@ -115,8 +125,13 @@ export function checkStatedLock(
   present: ObjectLock = {},
 ): Refused | undefined {
   const { folder, writer, atMs } = context;
+  const versioning = versioningIn(tables, folder.entryId);
+  // An owner who turned on Object Lock without a default retention has left it to their keys to lock objects.
+  const isLeftToKeys = versioning?.defaultMode === undefined && isOwnerOf(folder, writer);
+  const checkBeyondDefault = (deed: string) =>
+    isLeftToKeys ? undefined : checkConsent(context, deed, { isLockedBucket: true });
   const isNewHold = hasLegalHold === true && present.hasLegalHold !== true;
-  const holdRefusal = isNewHold ? checkConsent(folder, writer, "set a legal hold") : undefined;
+  const holdRefusal = isNewHold ? checkBeyondDefault("set a legal hold") : undefined;
   if (holdRefusal !== undefined || (retentionMode === undefined && retainUntilMs === undefined)) return holdRefusal;
   if (!modes.has(retentionMode) || retainUntilMs === undefined)
     return invalid("A retention has the mode GOVERNANCE or COMPLIANCE, and a date");
@@ -126,9 +141,9 @@ export function checkStatedLock(
     (retentionMode === "GOVERNANCE" || lock.retentionMode === "COMPLIANCE");
   if (isWithin(present)) return undefined;
   const clientAtMs = atMs + clockSkewMs;
-  const isConsented = isWithin(defaultRetention(versioningIn(tables, folder.entryId), clientAtMs));
+  const isConsented = isWithin(defaultRetention(versioning, clientAtMs));
   return (
-    (isConsented ? undefined : checkConsent(folder, writer, "lock an object beyond the bucket's default retention")) ??
+    (isConsented ? undefined : checkBeyondDefault("lock an object beyond the bucket's default retention")) ??
     checkLimit(tables, (retainUntilMs - clientAtMs) / dayMs)
   );
 }
