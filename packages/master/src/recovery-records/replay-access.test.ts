@@ -1,9 +1,11 @@
 import { asAccount, must, roles, toHex } from "@holdfast/base";
+import { Intent } from "@holdfast/proto/model/v1/model";
 import { expect, it } from "vitest";
 import { rowsWithPrefix } from "../application/table-range.ts";
 import { compareRecords } from "../domain/accounts/suspension/suspend.ts";
 import { outJoinTokenIds } from "../domain/cluster/nodes/join-tokens.ts";
 import { listMachines, machineChanged, type MachineRow } from "../domain/cluster/machines/state.ts";
+import { nodeTable } from "../domain/cluster/nodes/tables.ts";
 import { decide } from "../domain/features.ts";
 import { findFor } from "../domain/files/entries/access.ts";
 import { decideRemoveOrphans } from "../domain/files/shares/decide.ts";
@@ -163,15 +165,38 @@ it.each([
   expect([access.flaw, backup.tables.get(usersTable, [bob.userId])?.isDisabled]).toEqual([flaw, isRevoked]);
 });
 
+it("removes a machine and its node again", async () => {
+  const history = new History();
+  const machine = { ...machineWithId(3), masters: [], nodeIds: [3] };
+  history.world.fold([machineChanged(machine, "joined")]);
+  const backup = await history.backUp();
+  history.world.fold([machineChanged({ ...machine, isRemoved: true }, "was removed")]);
+  await history.fetch();
+  await history.recover(backup);
+  expect([listMachines(backup.tables), backup.tables.get(nodeTable, [3])?.intent]).toEqual([[], Intent.REMOVED]);
+});
+
+function machineWithId(machineId: number): MachineRow {
+  return {
+    machineId,
+    name: `m${machineId}`,
+    secretSha256: Uint8Array.of(machineId),
+    joinTokenId: 0,
+    host: "",
+    wantsMaster: true,
+    masters: [{ id: machineId, address: "", isLeaving: false }],
+    hasGateway: true,
+    gatewayUrl: "",
+    nodeIds: [],
+    isRemoved: false,
+    replicationGoal: 0,
+  };
+}
+
 /** A cluster of machines with one master each, and a join token. */
 function clusterOf(machineCount: number) {
   const world = new DomainWorld();
-  const machine = (machineId: number): MachineRow => ({
-    ...{ machineId, name: `m${machineId}`, secretSha256: Uint8Array.of(machineId), joinTokenId: 0, host: "" },
-    ...{ wantsMaster: true, masters: [{ id: machineId, address: "", isLeaving: false }], hasGateway: true },
-    ...{ gatewayUrl: "", nodeIds: [], isRemoved: false, replicationGoal: 0 },
-  });
-  world.fold(Array.from({ length: machineCount }, (_, at) => machineChanged(machine(at + 1), "joined")));
+  world.fold(Array.from({ length: machineCount }, (_, at) => machineChanged(machineWithId(at + 1), "joined")));
   const token = { joinTokenId: 1, tokenSha256: world.token(), expiresAtMs: 9e12, label: "", replacesNodeId: 0 };
   world.fold([{ kind: "joinTokenIssued", ...token, givesKeys: false }]);
   const position = positionOf(world.tables);

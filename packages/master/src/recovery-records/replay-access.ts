@@ -5,6 +5,7 @@ import { rowsWithPrefix, tableRange } from "../application/table-range.ts";
 import { hasFiles } from "../domain/accounts/users/decide-people.ts";
 import { decideAdoptTrash } from "../domain/accounts/users/remove-user.ts";
 import { listAllMachines, machineChanged } from "../domain/cluster/machines/state.ts";
+import { decideRemove } from "../domain/cluster/nodes/decide-intents.ts";
 import { lineageOf } from "../domain/files/entries/lookup.ts";
 import { resolveOwnerId } from "../domain/files/entries/new-owners.ts";
 import { linkEnding } from "../domain/files/links/decide.ts";
@@ -44,6 +45,11 @@ export async function* replayAccounts(store: KeyValueStore, recorded: RecordedSt
   for (const prefix of copiedPrefixes) yield* copyRows(store, recorded, prefix);
   yield* copyAddresses(store, recorded);
   yield machineRevocations(tables, recorded);
+  for (const nodeId of listAllMachines(tables).flatMap(({ isRemoved, nodeIds }) => (isRemoved ? nodeIds : []))) {
+    // It is refused if the backup knows a replica only on this node. The administrator removes the node later.
+    const removal = decideRemove(tables, { nodeId, isForced: true });
+    if (removal.ok) yield removal.value.events;
+  }
 }
 
 /** Removes, changes and creates shares and links, and withdraws transfer offers. It comes after the files. */
