@@ -4,12 +4,19 @@ import { LinkState } from "@holdfast/proto/model/v1/link";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { checkAgreement } from "../../../testing/check-agreement.ts";
 import { commitFile, DomainWorld, moveEntry } from "../../../testing/domain-world.ts";
+import { decide, evolve } from "../../features.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
+import { createDraft } from "../../kernel/draft.ts";
 import { usersTable } from "../../kernel/users.ts";
+import { orderedInsert } from "../../store/ordered-index.ts";
+import type { Tables } from "../../store/tables.ts";
+import { idKey } from "../../store/time-key.ts";
 import { locate } from "../entries/locate.ts";
 import { readLink, stateOf } from "../links/access.ts";
 import { notificationsFor } from "../notifications/inbox.ts";
 import { decideReviewCarried } from "../shares/carried.ts";
+import { sharedEntriesMax } from "../shares/decide.ts";
+import { sharedBySet } from "../shares/state.ts";
 import { usedBytes } from "../usage/quota.ts";
 import { decideFollowTransfers } from "./transfer.ts";
 
@@ -142,6 +149,16 @@ test.each([{ quotaBytes: 1 }, { entriesMax: 2 }])("the target's limit %j counts 
   world.tables.set(usersTable, [team], { ...must(world.tables.get(usersTable, [team]), "the team"), ...limit });
   const refusal = world.decide(moveEntry({ userId: bob, entryId: offerId, targetParentId: teamRootId }));
   expect(refusal).toEqual({ ok: false, error: { kind: "quotaExceeded", message: expect.stringMatching(/^\D+$/) } });
+});
+
+test("an owner who has the most shared items allowed still receives items without shares", () => {
+  const placeholders = Array.from({ length: sharedEntriesMax }, (_, number) => idKey(100 + number));
+  const draft = createDraft(world.tables, { evolve }).tables as Tables;
+  for (const key of placeholders) orderedInsert(draft, sharedBySet(team), key);
+  const isMoved = (entryId: number) =>
+    decide(draft, moveEntry({ userId: bob, entryId, targetParentId: teamRootId }), asAccount(bob), world.context).ok;
+  share(bob, offerId, cy, viewer);
+  expect([isMoved(offerId), isMoved(innerId)]).toEqual([false, true]);
 });
 
 test("a file under a legal hold is not pushed into another quota", () => {

@@ -5,15 +5,16 @@ import type { DomainEvent } from "../../kernel/events.ts";
 import { hasLevel } from "../../kernel/feature-level.ts";
 import { batchCostMax } from "../../kernel/feature.ts";
 import { idsIn } from "../../kernel/groups.ts";
-import { refuse } from "../../kernel/refusals.ts";
+import { refuse, type Refused } from "../../kernel/refusals.ts";
 import { teamOf } from "../../kernel/users.ts";
-import { orderedPage } from "../../store/ordered-index.ts";
+import { orderedCount, orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
 import { holdsAnything } from "../entries/children.ts";
 import type { LocatedEntry } from "../entries/locate.ts";
 import { ownersOf } from "../entries/new-owners.ts";
 import { entryTable } from "../entries/state.ts";
+import { sharedEntriesMax } from "../shares/decide.ts";
 import { holderOf, sharesReaching } from "../shares/held.ts";
 import { granteesSet, sharedBySet, shareTable } from "../shares/state.ts";
 import { checkEntryLimit } from "../usage/limits.ts";
@@ -60,6 +61,7 @@ export function decideTransferringMove(
   if (!fitsQuota(tables, ownerId, moreBytes)) return quotaRefusal(tables, { ownerId, moreBytes });
   const carried =
     checkEntryLimit(tables, ownerId, fileCount + folderCount) ??
+    checkSharedLimit(tables, { source, parent }) ??
     (managesTarget(tables, parent, mover) ? ok([]) : carrying(tables, { source, parent }, mover.userId));
   if (!carried.ok) return carried;
   const owners = { formerOwnerId: source.ownerId, ownerId };
@@ -69,6 +71,17 @@ export function decideTransferringMove(
   if (tables.get(shareTable, [entryId, ownerId]) !== undefined)
     events.push({ kind: "shareRemoved", entryId, granteeId: ownerId, userId: mover.userId });
   return ok({ events: [...events, ...carried.value], outcome: { entryId, name } });
+}
+
+/** Returns a refusal if the move would give the new owner too many entries with shares or links. */
+function checkSharedLimit(tables: TableReader, { source, parent }: Move): Refused | undefined {
+  const leftCount = Math.max(0, sharedEntriesMax - orderedCount(tables, sharedBySet(parent.ownerId)));
+  if (orderedCount(tables, sharedBySet(source.ownerId)) <= leftCount) return undefined;
+  if ((sharedWithin(tables, source)?.length ?? Infinity) <= leftCount) return undefined;
+  return refuse(
+    "precondition",
+    `"${source.entry.name}" can't be moved there, because its new owner would have more than ${sharedEntriesMax} files and folders with shares or links. Nothing was changed. Remove its shares and links first.`,
+  );
 }
 
 /** The events that tie an entry's shares and links to the mover, and leave nobody a stronger role than the mover's. */
@@ -100,7 +113,7 @@ function carrying(
 
 /** The entries with shares or links among an entry and all below it; undefined if finding them takes too many reads. */
 function sharedWithin(tables: TableReader, { entryId, entry, ownerId }: LocatedEntry): readonly number[] | undefined {
-  if (!holdsAnything(entry)) return [entryId];
+  if (!holdsAnything(entry)) return (entry.shareCount ?? entry.linkCount) === undefined ? [] : [entryId];
   const isWithin = new Map([
     [0, false],
     [entryId, true],
