@@ -144,12 +144,14 @@ class Scenario {
   }
 
   figures(): FigureReport["figures"] {
-    const total = (count: keyof Person["counts"]) => this.#everyone.reduce((sum, { counts }) => sum + counts[count], 0);
     const { saved, discarded } = this.#ledger;
     const requiredCount = [...saved.keys()].filter((one) => !discarded.has(one) && !this.#excused.has(one)).length;
     return [
-      { what: "changes of shares; conflicted copies", value: `${this.#shareChangeCount}; ${total("conflicts")}` },
-      { what: "runs of both clients; with an error", value: `${total("runs")}; ${total("failedRuns")}` },
+      { what: "changes of shares", value: String(this.#shareChangeCount) },
+      ...this.#everyone.map(({ name, counts }) => ({
+        what: `${name}: runs; with an error; conflicted copies`,
+        value: `${counts.runs}; ${counts.failedRuns}; ${counts.conflicts}`,
+      })),
       { what: "contents saved; required at the end", value: `${saved.size}; ${requiredCount}` },
     ];
   }

@@ -61,10 +61,13 @@ export function restoreMarkFor(tables: Tables, entry: EntryRecord, folderId: num
   return mark;
 }
 
+/** Root folders count too, because a team folder can be renamed. */
 function hasMoved(tables: TableReader, folderId: number): boolean {
-  let folder = tables.get(entryTable, [folderId]);
-  for (; folder !== undefined && folder.parentId !== 0; folder = tables.get(entryTable, [folder.parentId]))
-    if (folder.changedAtMs !== folder.createdAtMs) return true;
+  for (let id = folderId; id !== 0; ) {
+    const folder = tables.get(entryTable, [id]);
+    if (folder !== undefined && folder.changedAtMs !== folder.createdAtMs) return true;
+    id = folder?.parentId ?? 0;
+  }
   return false;
 }
 
