@@ -14,15 +14,14 @@ const program = `
     readFile("http-server.ts", (error) => response.end(error?.code ?? "opened")));
   console.log(address.split(":")[1]);`;
 
-test.runIf(process.platform === "linux")("idle connections leave the process file descriptors", async () => {
+test.runIf(process.platform === "linux")("idle connections leave room for files and new clients", async () => {
   using cleanup = new DisposableStack();
   const command = `ulimit -n ${openFilesMax}; exec "$0" --input-type=module --eval "$1"`;
   const server = cleanup.use(spawn("sh", ["-c", command, process.execPath, program], { cwd: import.meta.dirname }));
   const port = Number(String(await once(server.stdout, "data")));
   const open = () => cleanup.adopt(connect(port, "127.0.0.1"), (socket) => socket.destroy());
-  const first = open();
-  await once(first, "connect");
-  await Promise.race(Array.from({ length: openFilesMax }, () => once(open(), "close").catch(() => undefined)));
-  first.write("GET / HTTP/1.1\r\nHost: drive\r\n\r\n");
-  expect(String(await once(first, "data"))).toMatch(/opened$/);
+  await Promise.all(Array.from({ length: openFilesMax }, () => once(open(), "connect")));
+  const last = open();
+  last.write("GET / HTTP/1.1\r\nHost: drive\r\n\r\n");
+  expect(String(await once(last, "data"))).toMatch(/opened$/);
 });
