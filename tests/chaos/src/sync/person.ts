@@ -14,6 +14,9 @@ export interface Ledger {
   readonly generations: Map<Sha1, number>;
 }
 
+/** People never change this file. Before nextcloudcmd deletes all files of a folder, it waits for a confirmation. */
+export const unchangingName = "unchanging";
+
 /** With conflicts, a file then stays below the 32 versions after which the oldest is deleted on purpose. */
 const generationsMax = 10;
 /** With few files, both often change the same. */
@@ -64,7 +67,7 @@ export class Person {
   async #change(): Promise<void> {
     const chance = this.#chance;
     const names = await this.folder.names();
-    const files = names.filter((name) => !name.endsWith("/"));
+    const files = names.filter((name) => !name.endsWith("/") && name !== unchangingName);
     const places = names.filter((name) => name.endsWith("/") && name !== "Shared with me/");
     // A share itself can be neither moved nor deleted.
     const folders = places.filter((name) => !/^Shared with me\/[^/]+\/$/.test(name));

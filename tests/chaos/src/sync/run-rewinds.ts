@@ -10,7 +10,7 @@ import { signIn, SyncFolder, testUser, Workplace, type EdgeClient } from "@holdf
 import type { FigureReport } from "../figures/figure.ts";
 import { SeededChance } from "../workload/seeded-chance.ts";
 import { differences, type Sha1 } from "./judge.ts";
-import { Person, type Ledger } from "./person.ts";
+import { Person, unchangingName, type Ledger } from "./person.ts";
 import { RewindingCluster, rewinds, type Rewind } from "./rewinding-cluster.ts";
 import type { SyncOptions } from "./run-sync.ts";
 import { readRecoverable, readTree } from "./server-contents.ts";
@@ -88,6 +88,7 @@ class Scenario {
           new Person(name, folder, new SeededChance(options.seed, name), scenario.#ledger),
         );
       }
+    for (const { api } of [places.ann, places.bob]) await api.put(unchangingName, Buffer.from("stays"));
     await scenario.#changeShare();
     await scenario.#workEverywhere();
     return scenario;

@@ -63,7 +63,7 @@ export function restoreMarkFor(tables: Tables, entry: EntryRecord, folderId: num
 
 /** Root folders count too, because a team folder can be renamed. */
 function hasMoved(tables: TableReader, folderId: number): boolean {
-  for (let id = folderId; id !== 0; ) {
+  for (let id = folderId; id !== 0;) {
     const folder = tables.get(entryTable, [id]);
     if (folder !== undefined && folder.changedAtMs !== folder.createdAtMs) return true;
     id = folder?.parentId ?? 0;
