@@ -14,7 +14,7 @@ export interface Ledger {
   readonly generations: Map<Sha1, number>;
 }
 
-/** People never change this file. Before nextcloudcmd deletes all files of a folder, it waits for a confirmation. */
+/** Random changes skip names that begin like this. If no file stays, nextcloudcmd waits for a confirmation. */
 export const unchangingName = "unchanging";
 
 /** With conflicts, a file then stays below the 32 versions after which the oldest is deleted on purpose. */
@@ -66,8 +66,8 @@ export class Person {
 
   async #change(): Promise<void> {
     const chance = this.#chance;
-    const names = await this.folder.names();
-    const files = names.filter((name) => !name.endsWith("/") && name !== unchangingName);
+    const names = (await this.folder.names()).filter((name) => !name.startsWith(unchangingName));
+    const files = names.filter((name) => !name.endsWith("/"));
     const places = names.filter((name) => name.endsWith("/") && name !== "Shared with me/");
     // A share itself can be neither moved nor deleted.
     const folders = places.filter((name) => !/^Shared with me\/[^/]+\/$/.test(name));

@@ -101,11 +101,18 @@ class Scenario {
   /** Saves the server's state, lets everyone work, goes back to that state, and lets everyone work again. */
   async runThrough(rewind: Rewind): Promise<void> {
     this.#options.report(`preparing a ${rewind}`);
+    const last = this.#chance.pick(this.#computers.ann);
+    const quietFolder = `${unchangingName} ${this.#ledger.saved.size}`;
+    await last.save(`${quietFolder}/old`);
+    for (let count = 0; count < 2; count++) await last.sync();
     const goBack = await this.#cluster.prepare(rewind);
     await this.#workEverywhere();
     await this.#createSameName();
     if (this.#chance.draw() < 0.5) await this.#changeShare();
     await this.#workEverywhere();
+    // After one run, the client still has the ETag that this folder had in the saved state.
+    await last.save(`${quietFolder}/new`);
+    await last.sync();
     await this.#check(`before the ${rewind}`);
     const local = await this.#localContents();
     for (const content of this.#ledger.saved.keys()) if (!local.has(content)) this.#excused.add(content);
@@ -115,12 +122,9 @@ class Scenario {
     await this.#signInAgain();
     await this.#syncEverywhere();
     // A client lists a folder again only when something in it changes, and that is when it used to delete files.
-    for (const owner of ["ann", "carl"] as const)
-      await this.#sessions[owner].drive.createFolder({
-        requestId: randomUUID(),
-        parentId: await this.#teamIdOf(owner),
-        name: randomUUID(),
-      });
+    const { drive } = this.#sessions.ann;
+    const parentId = (await drive.getEntry({ path: `/${quietFolder}` })).entry?.entryId ?? 0n;
+    await drive.createFolder({ requestId: randomUUID(), parentId, name: "added" });
     await this.#syncEverywhere();
     await this.#check(`after the ${rewind}`);
     await this.#changeShare();
