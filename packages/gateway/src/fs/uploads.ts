@@ -151,7 +151,7 @@ export function asCommitted(entry: Entry, done: ExecuteResponse, sizeBytes: bigi
     kind: EntryKind.FILE,
     sizeBytes,
     versionId,
-    tag: `v${versionId}`,
+    tag: done.tag || `v${versionId}`,
     revision: done.index,
   });
 }

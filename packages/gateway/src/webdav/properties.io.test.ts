@@ -145,8 +145,8 @@ test("a listing waits for a client that does not read", async () => {
   );
   const [response] = (await once(dav.open("PROPFIND", "/dav/").end(wide), "response")) as [IncomingMessage];
   const [{ socket } = expect.unreachable()] = edge.requests;
-  await expect.poll(() => socket.writableLength).toBeGreaterThan(1_000_000);
-  expect(socket.writableLength).toBeLessThan(2_000_000);
+  await expect.poll(() => socket.writableLength).toBeGreaterThan(250_000);
+  expect(socket.writableLength).toBeLessThan(1_000_000);
   let sizeBytes = 0;
   await once(
     response.on("data", (piece: Buffer) => (sizeBytes += piece.length)),

@@ -190,7 +190,7 @@ export const owncloudcmd: Client = { ...desktopClient("owncloudcmd"), isCostly: 
 /** Copies, compares checksums and times, and copies on the server. */
 function asVendor(vendor: "nextcloud" | "owncloud") {
   return async (workplace: Workplace): Promise<void> => {
-    await configureRclone(workplace, "rclone with dates and checksums");
+    await configureRclone(workplace);
     Object.assign(workplace.environment, {
       ...(vendor === "owncloud" && {
         RCLONE_CONFIG_DRIVE_VENDOR: vendor,

@@ -1,6 +1,6 @@
 /** WebDAV clients for the command line. */
 import { randomBytes } from "node:crypto";
-import { readFile } from "node:fs/promises";
+import { readFile, utimes } from "node:fs/promises";
 import path from "node:path";
 import { expect } from "vitest";
 import type { Client, Workplace } from "./client.ts";
@@ -33,12 +33,12 @@ export function runRclone(workplace: Workplace, ...words: readonly string[]): Pr
   return workplace.run("rclone", ["--retries", "1", "--low-level-retries", "1", ...words]);
 }
 
-/** Makes the remote `drive` with the first command under a heading of the guide, as a reader does. */
-export async function configureRclone(workplace: Workplace, heading: string): Promise<void> {
+/** Makes the remote `drive` with the command in the guide, as a reader does. */
+export async function configureRclone(workplace: Workplace): Promise<void> {
   const guide = await readFile(path.resolve(import.meta.dirname, "../../../../docs/guide/devices.md"), "utf8");
-  const section = guide.split(`### ${heading}\n`)[1] ?? "";
+  const section = guide.split("### rclone\n")[1] ?? "";
   const command = /^rclone (config create .*)/m.exec(section.replaceAll("\\\n", ""))?.[1];
-  if (command === undefined) throw new Error(`The guide has no "rclone config create" under "${heading}".`);
+  if (command === undefined) throw new Error('The guide has no "rclone config create" under "rclone".');
   const filled = command
     .replace("https://drive.example.org", workplace.drive.url)
     .replaceAll("ada@example.org", workplace.api.email)
@@ -52,7 +52,7 @@ export const rclone: Client = {
   versionCommand: ["rclone", "version"],
   checks: {
     async "copy a tree up and down"(workplace) {
-      await configureRclone(workplace, "rclone");
+      await configureRclone(workplace);
       const tree = { empty: "", [awkwardName]: "text", "a/b/small": randomBytes(9000), large: randomBytes(1_500_000) };
       for (const [name, content] of Object.entries(tree)) await workplace.write(`up/${name}`, content);
       await runRclone(workplace, "copy", "up", "drive:tree");
@@ -73,6 +73,11 @@ export const rclone: Client = {
       await runRclone(workplace, "sync", "less", "drive:tree");
       const { entries } = await workplace.api.drive.listFolder({ folderId: await workplace.idOf("/tree") });
       expect(entries).toMatchObject([{ entryId, sizeBytes: 12n }]);
+    },
+    async "sync a change that keeps the size"(workplace) {
+      await utimes(await workplace.write("less/empty", "NOT ANY MORE"), 1_600_000_000, 1_600_000_000);
+      await runRclone(workplace, "sync", "less", "drive:tree");
+      expect(String(await workplace.stored("/tree/empty"))).toBe("NOT ANY MORE");
     },
     async "used and free space"(workplace) {
       const { usedBytes } = await workplace.api.drive.getUsage({});

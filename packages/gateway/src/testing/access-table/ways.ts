@@ -1,6 +1,6 @@
 /** The ways in which each action of the access table can be asked for over HTTP. */
 import { randomBytes } from "node:crypto";
-import { ignoringKinds, sharedWithMeId } from "@holdfast/base";
+import { ignoringKinds, ignoringKinds, sharedWithMeId } from "@holdfast/base";
 import { pageMark } from "../../http/same-origin.ts";
 import { sendRequest, type RawAnswer } from "../abuse/raw-call.ts";
 import { newName, type Entrance, type Place, type Scene } from "./scene.ts";
@@ -246,7 +246,9 @@ export function thenPutBack(ask: Way["ask"]): Way["ask"] {
     const { scene, asker, entryId, parentId, name } = attempt;
     const answer = await ask(attempt);
     if (!answer.isServed) return answer;
-    const { entry } = await scene.files().stat({ id: entryId });
+    const { entry } = (await scene.files().stat({ id: entryId }).catch(ignoringKinds("notFound"))) ?? {};
+    // The manager of a team folder has moved it into their own files, so only they can move it back.
+    if (entry === undefined) return asker.call("MoveEntry", { entryId, targetParentId: parentId, targetName: name });
     const hasLeft = entry.parentId !== parentId || entry.name !== name;
     if (entry.trashedAtMs > 0n) await scene.api().restoreEntry({ entryId });
     else if (hasLeft) await scene.files().move({ id: entryId }, { parent: { id: parentId }, name });
