@@ -20,6 +20,10 @@ export const sortedChildrenMax = 256;
 const indexedAtOnceMax = 1000;
 /** Children are read in growing pages, because a listing may need only the first. */
 const pageSizes = { min: 8, max: 512 } as const;
+/** The work before other requests get a turn. A page of keys in a few folders needs less. */
+const sliceCostMax = 2000;
+/** Opening a folder reads its index, and makes every key below it longer. */
+const folderCost = 8;
 const slash = 0x2f;
 const noBytes = new Uint8Array(0);
 
@@ -66,8 +70,8 @@ interface Level {
 export class KeyWalk {
   /** Set when the walk has met a folder that needs its index first. It ends there. */
   unindexedFolderId: number | undefined;
-  /** Rows read so far, roughly. */
-  cost = 0;
+  /** The work since the last slice ended, in units of one child that is read. */
+  #cost = 0;
   readonly #tables: TableReader;
   readonly #bucket: Child;
   /** Small folders without an index, by id. */
@@ -102,6 +106,13 @@ export class KeyWalk {
       this.#levels.push({ key: folder.key, children: this.#childrenFrom(folder, noBytes) });
   }
 
+  /** Whether the walk has done enough work for one slice. If so, the next slice begins. */
+  endsSlice(): boolean {
+    if (this.#cost < sliceCostMax) return false;
+    this.#cost = 0;
+    return true;
+  }
+
   /** Undefined at the end. */
   next(): KeyedEntry | undefined {
     for (let level = this.#levels.at(-1); level !== undefined; level = this.#levels.at(-1)) {
@@ -118,6 +129,7 @@ export class KeyWalk {
 
   *#childrenFrom(folder: Child, from: Uint8Array): Generator<Child, undefined> {
     const tables = this.#tables;
+    this.#cost += folderCost;
     if (isIndexed(tables, folder)) {
       const set = childrenByKeySet(folder.entryId);
       let offset = from.length === 0 ? 0 : orderedRank(tables, set, from);
@@ -146,7 +158,7 @@ export class KeyWalk {
   }
 
   #child(entryId: number): Child {
-    this.cost++;
+    this.#cost++;
     return { entryId, entry: must(this.#tables.get(entryTable, [entryId]), "what lies in a folder is there") };
   }
 }

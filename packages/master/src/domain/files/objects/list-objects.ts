@@ -13,8 +13,6 @@ import { KeyWalk } from "./key-order.ts";
 import { summaryOf } from "./metadata.ts";
 
 const pageKeysMax = 1000;
-/** Rows read before other work gets a turn. A usual page needs fewer. */
-const sliceRows = 3000;
 
 /** A page of a bucket. What is below a common prefix is skipped, so the work does not grow with the bucket. */
 export function* listObjects(
@@ -44,9 +42,7 @@ export function* listObjects(
     if (commonPrefix === undefined) walk.enter(found);
     // All keys with the prefix of a folder are in it.
     else if (commonPrefix !== key || !key.endsWith("/")) walk.seek(beyond(commonPrefix));
-    if (walk.cost < sliceRows) continue;
-    walk.cost = 0;
-    yield;
+    if (walk.endsSlice()) yield;
   }
   if (walk.unindexedFolderId !== undefined)
     return create(ListObjectsResponseSchema, { unindexedFolderId: BigInt(walk.unindexedFolderId) });

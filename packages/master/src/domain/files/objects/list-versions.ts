@@ -38,8 +38,8 @@ export function* listObjectVersions(
   const hasHistory = mayReadHistory(view.principal, bucket);
   const lines: Line[] = [];
   for (const line of limit === 0 ? [] : linesOf(tables, request, { bucket, walk, hasHistory })) {
-    if (lines.push(line) > limit) break;
-    if (lines.length % sliceItems === 0) yield;
+    if (line !== undefined && lines.push(line) > limit) break;
+    if (line === undefined || lines.length % sliceItems === 0) yield;
   }
   const last = lines.splice(limit).length > 0 ? lines.at(-1) : undefined;
   const page: PlainOf<ListObjectVersionsResponse> = {
@@ -64,12 +64,12 @@ export function* listObjectVersions(
   return messageOf(ListObjectVersionsResponseSchema, page);
 }
 
-/** Merges the keys of the tree with those of the delete markers. */
+/** Merges the keys of the tree with those of the delete markers. It yields undefined when other work should get a turn. */
 function* linesOf(
   tables: TableReader,
   request: ListObjectVersionsRequest,
   { bucket, walk, hasHistory }: { readonly bucket: Child; readonly walk: KeyWalk; readonly hasHistory: boolean },
-): Generator<Line, undefined> {
+): Generator<Line | undefined, undefined> {
   const { prefix, after, afterVersionId } = request;
   if (
     hasHistory &&
@@ -84,6 +84,7 @@ function* linesOf(
   let present = walk.next();
   let hiddenKey = hiddenFrom(startOf(request));
   while (walk.unindexedFolderId === undefined) {
+    if (walk.endsSlice()) yield;
     const isHiddenFirst =
       hiddenKey !== undefined &&
       (present === undefined || compareBytes(encodeUtf8(hiddenKey), encodeUtf8(present.key)) < 0);
