@@ -1,6 +1,6 @@
-import { ignoringKinds, isHoldfastError, type ContactChannel } from "@holdfast/base";
+import { HoldfastError, ignoringKinds, isHoldfastError, type ContactChannel } from "@holdfast/base";
 import type { Logger, Metrics } from "@holdfast/observability";
-import type { Clock, Random, Timers } from "@holdfast/runtime";
+import { FairSemaphore, type Clock, type Random, type Timers } from "@holdfast/runtime";
 import { noThumbnails, type Thumbnails } from "@holdfast/thumbnails";
 import { createClusterMetrics, type ClusterMetrics } from "./api/admin/cluster-metrics.ts";
 import { createFleet, type Fleet } from "./api/admin/fleet.ts";
@@ -253,7 +253,19 @@ function assembleFiles(
   const uploadMemory = budgetOf("upload_memory", config.uploadsHeldBytesMax);
   const downloadSlots = budgetOf("download_slots", config.downloadSlotsMax);
   const readAheadMemory = budgetOf("read_ahead_memory", config.downloadsHeldBytesMax);
-  const held = { downloadHeldBytesMax, uploadMemory, downloadSlots, readAheadMemory, layouts: new SharedLayouts() };
+  // Each waiting read holds a download slot, which limits their number.
+  const crowdedReads = new FairSemaphore(
+    { runningMax: config.crowdedReadsMax, waiting: { perClientMax: Infinity, totalMax: Infinity } },
+    () => new HoldfastError("tooBusy", "Too many downloads are in progress. Try again in a moment."),
+  );
+  const held = {
+    downloadHeldBytesMax,
+    uploadMemory,
+    downloadSlots,
+    crowdedReads,
+    readAheadMemory,
+    layouts: new SharedLayouts(),
+  };
   const isTransferring = () => uploadMemory.held + readAheadMemory.held > 0;
   const files: Gateway["files"] = (caller, scope) => new FileSystem(deps, caller, scope);
   const early =

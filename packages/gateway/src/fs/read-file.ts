@@ -167,7 +167,11 @@ export async function* boundedRead(
       const rest = { offsetBytes, lengthBytes: endBytes - offsetBytes };
       const { lengthBytes, ahead } = nextRead(deps, client, file.layout, rest);
       try {
-        yield* deps.bytes.read(file, { offsetBytes, lengthBytes }, scope);
+        const read = () => deps.bytes.read(file, { offsetBytes, lengthBytes }, scope);
+        const isCrowded = deps.downloadSlots.heldBy(client) > chunkwiseDownloadsMax;
+        yield* isCrowded && lengthBytes <= leanPieceBytes
+          ? await deps.crowdedReads.run(client, () => collect(read()))
+          : read();
       } finally {
         ahead?.release();
       }
@@ -176,6 +180,12 @@ export async function* boundedRead(
   } finally {
     slot?.release();
   }
+}
+
+async function collect(source: AsyncIterable<Uint8Array>): Promise<readonly Uint8Array[]> {
+  const pieces = [];
+  for await (const piece of source) pieces.push(piece);
+  return pieces;
 }
 
 /** Chooses the longest read for which there is memory: all the rest, the rest of one chunk, or one small piece. */

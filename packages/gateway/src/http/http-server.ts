@@ -100,13 +100,19 @@ function oneAtATime(handler: Listener): Listener {
   };
 }
 
+/**
+ * The connections that the kernel keeps until they are accepted; Linux allows this many by default. Node accepts only one in
+ * each turn of the event loop. A client that finds the queue full waits for 1, 3, 7 or more seconds before it tries again.
+ */
+const backlog = 4096;
+
 async function listen(server: Server, config: HttpConfig, portFlag: string): Promise<void> {
   await new Promise<void>((resolve, reject) => {
     server.once("error", (cause) => {
       const message = `The gateway cannot listen on ${config.host}:${config.port}. Nothing was started. Choose another port with ${portFlag}.`;
       reject(new HoldfastError("precondition", message, { cause }));
     });
-    server.listen({ port: config.port, host: config.host }, resolve);
+    server.listen({ port: config.port, host: config.host, backlog }, resolve);
   });
 }
 

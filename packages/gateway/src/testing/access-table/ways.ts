@@ -1,6 +1,6 @@
 /** The ways in which each action of the access table can be asked for over HTTP. */
 import { randomBytes } from "node:crypto";
-import { ignoringKinds, ignoringKinds, sharedWithMeId } from "@holdfast/base";
+import { ignoringKinds, sharedWithMeId } from "@holdfast/base";
 import { pageMark } from "../../http/same-origin.ts";
 import { sendRequest, type RawAnswer } from "../abuse/raw-call.ts";
 import { newName, type Entrance, type Place, type Scene } from "./scene.ts";
