@@ -12,6 +12,9 @@ import { accountLinkTable, linkOfUserTable } from "./accounts/users/links.ts";
 import { providerSessionTable } from "./accounts/users/provider-sessions.ts";
 import { sessionTable, setupTable } from "./accounts/users/state.ts";
 import { backupKeyTable, machinesTable } from "./cluster/machines/state.ts";
+import { nodeIntent, nodeTable } from "./cluster/nodes/tables.ts";
+import { retentionLimitTable } from "./cluster/setup/retention-limit.ts";
+import { trashRetentionTable } from "./cluster/setup/trash-retention.ts";
 import { journalRow } from "./files/entries/change-journal.ts";
 import type { VersionRecord } from "./files/entries/entry-record.ts";
 import { newOwnerTable } from "./files/entries/new-owners.ts";
@@ -28,6 +31,7 @@ import type { EventOf } from "./kernel/events.ts";
 import type { EvolveContext } from "./kernel/evolve-context.ts";
 import { defineEvent, unannounced } from "./kernel/feature.ts";
 import { groupTable, membershipsTable } from "./kernel/groups.ts";
+import { clusterTable } from "./kernel/state.ts";
 import { suspensionTable } from "./kernel/suspension.ts";
 import { userByEmailTable, usersTable } from "./kernel/users.ts";
 import { orderedCursorTable, orderedFamily, orderedNodeTable } from "./store/ordered-index.ts";
@@ -56,6 +60,7 @@ const copiedTables = [
   shareHistoryTable,
   carriedAccessTable,
   linkPolicyTable,
+  retentionLimitTable,
   backupKeyTable,
   suspensionTable,
   ancestryTable,
@@ -89,6 +94,20 @@ const replayedTables = [
   machinesTable,
 ];
 
+/**
+ * A restore needs only one property of these rows, and they are journalled only when it changes. The cluster changes the
+ * other properties automatically, which would make a machine that was briefly offline look as if it had missed a revocation.
+ */
+const watchedProperties = new Map([
+  watch(nodeTable, ({ intent }) => (intent === nodeIntent.removed ? intent : undefined)),
+  watch(trashRetentionTable, ({ days }) => days),
+  watch(clusterTable, ({ replication }) => replication),
+]);
+
+function watch<K extends readonly unknown[], V>({ tag }: Table<K, V>, read: (row: V) => number | undefined) {
+  return [tag, (row: unknown) => (row === undefined ? undefined : read(row as V))] as const;
+}
+
 const recordedFamilies = new Set([...copiedFamilies, orderedFamily.hidden]);
 const setTables = [orderedNodeTable, orderedCursorTable];
 const recordedTags = new Set([...copiedTables, ...replayedTables].map(({ tag }) => tag));
@@ -102,6 +121,9 @@ export const copiedPrefixes = prefixesOf(copiedTables, copiedFamilies);
 /** How the keys of all recorded rows begin. */
 export const recordedPrefixes = prefixesOf([...copiedTables, ...replayedTables], [...recordedFamilies]);
 
+/** How the keys of the rows begin of which only one property is kept up to date. */
+export const watchedPrefixes = [...watchedProperties.keys()].map((tag) => Uint8Array.of(tag));
+
 function prefixesOf(tables: readonly { readonly tag: number }[], families: readonly number[]): readonly Uint8Array[] {
   const ofSets = families.flatMap((family) => setTables.map(({ tag }) => Uint8Array.of(tag, family)));
   return [...tables.map(({ tag }) => Uint8Array.of(tag)), ...ofSets];
@@ -112,9 +134,12 @@ export function journalling(tables: Tables, context: EvolveContext): Tables {
   return {
     get: (table, key) => tables.get(table, key),
     set(table, key, value) {
+      const watched = watchedProperties.get(table.tag);
+      const isWatchedChange = watched !== undefined && watched(tables.get(table, key)) !== watched(value);
       tables.set(table, key, value);
       const isListedVersion = table.tag === versionTable.tag && (value as VersionRecord).listedAs !== undefined;
-      if (isListedVersion || isRecorded(table.tag, key)) journalRow(tables, tableKey(table, key), context);
+      if (isWatchedChange || isListedVersion || isRecorded(table.tag, key))
+        journalRow(tables, tableKey(table, key), context);
     },
     delete(table, key) {
       tables.delete(table, key);

@@ -24,7 +24,7 @@ import { encodeRecordedRow } from "../domain/files/versions/evolve.ts";
 import { featureLevels, hasLevel, readLevel } from "../domain/kernel/feature-level.ts";
 import { idFloorCounter, readCounter } from "../domain/kernel/state.ts";
 import { usersTable, type UserRecord } from "../domain/kernel/users.ts";
-import { recordedPrefixes } from "../domain/recorded-rows.ts";
+import { recordedPrefixes, watchedPrefixes } from "../domain/recorded-rows.ts";
 import { parseTableKey, readerOf, type TableReader } from "../domain/store/tables.ts";
 import { FolderPaths, namesOf } from "./folder-paths.ts";
 
@@ -102,7 +102,7 @@ async function* recordsAfter(snapshot: Snapshot, from: RecoveryPosition): AsyncG
   const ids = { prefix: [from.versionId + 1], through: [Math.max(from.versionId + 1, to.versionId)] } as const;
   const hasRows = to.changeNumber !== undefined && hasLevel(tables, featureLevels.isolation);
   if (isFull && hasRows)
-    for (const prefix of recordedPrefixes)
+    for (const prefix of [...recordedPrefixes, ...watchedPrefixes])
       for await (const [key, value] of rowsWithPrefix(snapshot, prefix)) yield [builder.row(key, value)];
   yield* isFull ? allEntries(snapshot, builder) : newVersions(snapshot, builder, ids);
   for await (const [[compactionId], { chunkId }] of tableRange(snapshot, compactedTable, ids))

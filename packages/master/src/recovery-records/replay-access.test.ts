@@ -6,10 +6,15 @@ import { compareRecords } from "../domain/accounts/suspension/suspend.ts";
 import { outJoinTokenIds } from "../domain/cluster/nodes/join-tokens.ts";
 import { listMachines, machineChanged, type MachineRow } from "../domain/cluster/machines/state.ts";
 import { nodeTable } from "../domain/cluster/nodes/tables.ts";
+import { readRefusedNodes } from "../domain/cluster/nodes/refused-nodes.ts";
+import { findMachine } from "../domain/cluster/machines/decide-report.ts";
+import { readRetentionLimitDays } from "../domain/cluster/setup/retention-limit.ts";
+import { readTrashRetention } from "../domain/cluster/setup/trash-retention.ts";
 import { decide } from "../domain/features.ts";
 import { findFor } from "../domain/files/entries/access.ts";
 import { decideRemoveOrphans } from "../domain/files/shares/decide.ts";
 import type { DomainCommand } from "../domain/kernel/commands.ts";
+import { clusterTable } from "../domain/kernel/state.ts";
 import { isSuspended } from "../domain/kernel/suspension.ts";
 import { usersTable } from "../domain/kernel/users.ts";
 import { recordedPrefixes } from "../domain/recorded-rows.ts";
@@ -170,10 +175,55 @@ it("removes a machine and its node again", async () => {
   const machine = { ...machineWithId(3), masters: [], nodeIds: [3] };
   history.world.fold([machineChanged(machine, "joined")]);
   const backup = await history.backUp();
-  history.world.fold([machineChanged({ ...machine, isRemoved: true }, "was removed")]);
+  history.world.fold([
+    { kind: "nodeRemoved", nodeId: 3, copiesLeft: 0 },
+    machineChanged({ ...machine, isRemoved: true }, "was removed"),
+  ]);
   await history.fetch();
   await history.recover(backup);
   expect([listMachines(backup.tables), backup.tables.get(nodeTable, [3])?.intent]).toEqual([[], Intent.REMOVED]);
+});
+
+it("refuses nodes and machines that were removed after the backup, even if they also joined after it", async () => {
+  const history = new History();
+  await history.fetch();
+  const backup = await history.backUp();
+  const [nodeUuid, nodeId] = ["f".repeat(32), 9];
+  const place = { address: "", ip: "", mac: "", capacityBytes: 0, zone: "", rack: "", joinTokenId: 0 };
+  history.world.fold([
+    { kind: "nodeJoined", nodeId, nodeUuid, name: "late", ...place },
+    { kind: "nodeRemoved", nodeId, copiesLeft: 0 },
+    { kind: "nodeRemoved", nodeId: 2, copiesLeft: 0 },
+    machineChanged({ ...machineWithId(7), isRemoved: true }, "was removed"),
+  ]);
+  await history.fetch();
+  await history.recover(backup);
+  expect([...readRefusedNodes(backup.tables).keys()]).toEqual([backup.tables.get(nodeTable, [2])?.nodeUuid, nodeUuid]);
+  expect(findMachine(backup.tables, Uint8Array.of(7))?.isRemoved).toBe(true);
+});
+
+it.each([false, true])("keeps the settings that protect data (records written anew: %s)", async (isRewrite) => {
+  const history = new History();
+  history.world.fold([{ kind: "replicationChanged", replication: 1 }]);
+  await history.fetch();
+  const backup = await history.backUp();
+  history.world.fold([
+    { kind: "retentionLimitChanged", days: 30 },
+    { kind: "trashRetentionChanged", days: 0, sinceMs: 1 },
+    { kind: "replicationChanged", replication: 3 },
+  ]);
+  await history.fetch({ isRewrite });
+  await history.recover(backup);
+  expect(readRetentionLimitDays(backup.tables)).toBe(30);
+  expect(readTrashRetention(backup.tables, 1)?.days).toBe(0);
+  expect(backup.tables.get(clusterTable, [])?.replication).toBe(3);
+});
+
+it("does not count a node that goes offline as a change that a restore could miss", () => {
+  const world = new DomainWorld();
+  const before = positionOf(world.tables);
+  world.fold([{ kind: "nodeDown", nodeId: 1, reason: "silent", drillId: 0 }]);
+  expect(positionOf(world.tables)).toEqual(before);
 });
 
 function machineWithId(machineId: number): MachineRow {

@@ -4,8 +4,6 @@ import type { KeyValueStore } from "@holdfast/runtime";
 import { rowsWithPrefix, tableRange } from "../application/table-range.ts";
 import { hasFiles } from "../domain/accounts/users/decide-people.ts";
 import { decideAdoptTrash } from "../domain/accounts/users/remove-user.ts";
-import { listAllMachines, machineChanged } from "../domain/cluster/machines/state.ts";
-import { decideRemove } from "../domain/cluster/nodes/decide-intents.ts";
 import { lineageOf } from "../domain/files/entries/lookup.ts";
 import { resolveOwnerId } from "../domain/files/entries/new-owners.ts";
 import { linkEnding } from "../domain/files/links/decide.ts";
@@ -44,12 +42,6 @@ export async function* replayAccounts(store: KeyValueStore, recorded: RecordedSt
     yield [{ kind: "groupRemoved", groupId, name }];
   for (const prefix of copiedPrefixes) yield* copyRows(store, recorded, prefix);
   yield* copyAddresses(store, recorded);
-  yield machineRevocations(tables, recorded);
-  for (const nodeId of listAllMachines(tables).flatMap(({ isRemoved, nodeIds }) => (isRemoved ? nodeIds : []))) {
-    // It is refused if the backup knows a replica only on this node. The administrator removes the node later.
-    const removal = decideRemove(tables, { nodeId, isForced: true });
-    if (removal.ok) yield removal.value.events;
-  }
 }
 
 /** Removes, changes and creates shares and links, and withdraws transfer offers. It comes after the files. */
@@ -107,19 +99,6 @@ function removalOf(tables: TableReader, userId: number, user: UserRecord, heirId
 /** Removing an account frees its e-mail address, even if a newer account has it. */
 async function* copyAddresses(store: KeyValueStore, recorded: RecordedState): AsyncSteps {
   for (const [, , row] of recorded.rowsOf(userByEmailTable)) yield copying(store, row);
-}
-
-/** A machine that was removed, or lost a role, must not get backups and keys again. */
-function machineRevocations(tables: TableReader, recorded: RecordedState): readonly DomainEvent[] {
-  const lastRows = new Map(listAllMachines(recorded.tables).map((row) => [toHex(row.secretSha256), row]));
-  return listAllMachines(tables).flatMap((row) => {
-    const { isRemoved, wantsMaster, hasGateway } = lastRows.get(toHex(row.secretSha256)) ?? row;
-    if (isRemoved === row.isRemoved && wantsMaster === row.wantsMaster && hasGateway === row.hasGateway) return [];
-    return machineChanged(
-      { ...row, isRemoved, wantsMaster, hasGateway },
-      "has the roles that it had before the restore",
-    );
-  });
 }
 
 async function* copyRows(store: KeyValueStore, recorded: RecordedState, prefix: Uint8Array): AsyncSteps {

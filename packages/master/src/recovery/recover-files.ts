@@ -20,6 +20,7 @@ import { positionOf } from "../recovery-records/recorded-state.ts";
 import { replayAccounts, replaySharing } from "../recovery-records/replay-access.ts";
 import { replayBucketSettings, replayMarkers } from "../recovery-records/replay-buckets.ts";
 import { findDeleted, replayDeletions, replayMoves, replayNewFolders } from "../recovery-records/replay-changes.ts";
+import { replayCluster } from "../recovery-records/replay-cluster.ts";
 import { replayFile, type RecordedFile } from "../recovery-records/replay-files.ts";
 
 interface State {
@@ -95,7 +96,10 @@ export async function recoverFiles(
   const { open, applyAll } = stepRunner(state, nowMs);
   // New ids are drawn before their events are applied, so they have to be above the floor by then.
   if (tree.hasChanges()) await open();
-  if (rows !== undefined) await applyAll(replayAccounts(store, rows));
+  if (rows !== undefined) {
+    await applyAll(replayAccounts(store, rows));
+    await applyAll(replayCluster(tables, rows));
+  }
   const deletedIds = findDeleted(tables, tree, absentIds, nowMs);
   const replay = { tables, tree, deletedIds };
   await applyAll(replayCompactions(tables, tree));

@@ -3,16 +3,23 @@ import type { AdminCommandOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { decided, invalid, unchanged } from "../../kernel/refusals.ts";
-import { counterTable, readCounter } from "../../kernel/state.ts";
-import type { TableReader, Tables } from "../../store/tables.ts";
+import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
+import { record, uint } from "../../store/value-codec.ts";
 
-const counter = "objectLock:limitDays";
+/** One row; absent until an administrator changes the limit. */
+export const retentionLimitTable = defineTable({
+  name: "retentionLimit",
+  tag: 0xa8,
+  keyParts: [],
+  value: record<{ readonly days: number }>({ days: uint }),
+});
+
 /** One year, also a leap year. */
 const daysDefault = 366;
 
 /** The longest retention that Object Lock accepts, in days. */
 export function readRetentionLimitDays(tables: TableReader): number {
-  return readCounter(tables, counter) || daysDefault;
+  return tables.get(retentionLimitTable, [])?.days ?? daysDefault;
 }
 
 /** Errors: `invalidArgument`. */
@@ -24,5 +31,5 @@ export function decideRetentionLimit(tables: TableReader, { days }: AdminCommand
 
 /** Stores the limit. */
 export function evolveRetentionLimitChanged(tables: Tables, { days }: EventOf<"retentionLimitChanged">): void {
-  tables.set(counterTable, [counter], { value: days });
+  tables.set(retentionLimitTable, [], { days });
 }

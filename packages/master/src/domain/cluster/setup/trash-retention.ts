@@ -23,7 +23,7 @@ export interface TrashRetention {
 }
 
 /** One row; absent at first. `idFloor` tells after which recovery it was written. */
-const trashRetentionTable = defineTable({
+export const trashRetentionTable = defineTable({
   name: "trashRetention",
   tag: 0x1e,
   keyParts: [],

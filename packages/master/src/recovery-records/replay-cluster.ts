@@ -1,0 +1,62 @@
+/** Repeats in a backup the removals of machines and nodes, and the settings that protect data (ADR 80). */
+import { toHex } from "@holdfast/base";
+import { listAllMachines, machineChanged } from "../domain/cluster/machines/state.ts";
+import { decideRemove } from "../domain/cluster/nodes/decide-intents.ts";
+import { listNodes, nodeByUuidTable, nodeIntent, nodeTable, type NodeRow } from "../domain/cluster/nodes/tables.ts";
+import { trashRetentionTable } from "../domain/cluster/setup/trash-retention.ts";
+import type { DomainEvent } from "../domain/kernel/events.ts";
+import { clusterTable, nextIds } from "../domain/kernel/state.ts";
+import type { TableReader } from "../domain/store/tables.ts";
+import type { Steps } from "./plan.ts";
+import type { RecordedState } from "./recorded-state.ts";
+
+/** Each step must be applied to `tables` before the next one is requested. */
+export function* replayCluster(tables: TableReader, recorded: RecordedState): Steps<void> {
+  yield* replayMachines(tables, recorded);
+  for (const [, node] of recorded.rowsOf(nodeTable))
+    if (node.intent === nodeIntent.removed) yield nodeRemoval(tables, node);
+
+  const trash = recorded.tables.get(trashRetentionTable, []);
+  if (trash !== undefined && trash.days !== tables.get(trashRetentionTable, [])?.days)
+    yield [{ kind: "trashRetentionChanged", days: trash.days, sinceMs: trash.sinceMs }];
+
+  // A lower number would delete replicas just when some may be lost. A number above the known nodes could block uploads.
+  const replication = Math.min(recorded.tables.get(clusterTable, [])?.replication ?? 0, listNodes(tables).length);
+  if (replication > (tables.get(clusterTable, [])?.replication ?? Infinity))
+    yield [{ kind: "replicationChanged", replication }];
+}
+
+/** A machine that was removed, or lost a role, must not get backups and keys again. */
+function* replayMachines(tables: TableReader, recorded: RecordedState): Steps<void> {
+  const knownRows = new Map(listAllMachines(tables).map((row) => [toHex(row.secretSha256), row]));
+  for (const last of listAllMachines(recorded.tables)) {
+    const { isRemoved, wantsMaster, hasGateway } = last;
+    const row = knownRows.get(toHex(last.secretSha256));
+    if (row === undefined) {
+      const [machineId = 1] = nextIds(tables, "machine");
+      const removed = { ...last, machineId, joinTokenId: 0, masters: [], nodeIds: [] };
+      if (isRemoved) yield [machineChanged(removed, "was removed before the restore")];
+    } else if (isRemoved !== row.isRemoved || wantsMaster !== row.wantsMaster || hasGateway !== row.hasGateway) {
+      const changed = { ...row, isRemoved, wantsMaster, hasGateway };
+      yield [machineChanged(changed, "has the roles that it had before the restore")];
+    }
+  }
+}
+
+function nodeRemoval(tables: TableReader, node: NodeRow): readonly DomainEvent[] {
+  const known = tables.get(nodeByUuidTable, [node.nodeUuid]);
+  if (known !== undefined) {
+    // It is refused if the backup knows a replica only on this node. The administrator removes the node later.
+    const removal = decideRemove(tables, { nodeId: known.nodeId, isForced: true });
+    return removal.ok ? removal.value.events : [];
+  }
+  // The node joined after the backup. Without a row, its certificate would let it in again after the restore.
+  const [nodeId = 1] = nextIds(tables, "node");
+  const { nodeUuid, address, ip, mac, capacityBytes, zone, rack } = node;
+  const isNameTaken = listNodes(tables).some(({ name }) => name === node.name);
+  const name = isNameTaken ? nodeUuid : node.name;
+  return [
+    { kind: "nodeJoined", nodeId, nodeUuid, name, address, ip, mac, capacityBytes, zone, rack, joinTokenId: 0 },
+    { kind: "nodeRemoved", nodeId, copiesLeft: 0 },
+  ];
+}
