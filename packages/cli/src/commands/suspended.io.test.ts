@@ -49,6 +49,7 @@ test("after a restore without recovery records, links and keys work only once th
   expect((await run(token, "admin", "health")).lines.join()).toContain("were suspended");
   const [{ suspended }] = (await run(token, "suspended", "ls")).documents as [{ suspended: { id: string }[] }];
   expect(suspended).toMatchObject([{ kind: "s3Key" }, { kind: "appPassword" }, { kind: "link", name: "/plan.txt" }]);
+  expect((await run(token, "suspended", "ls")).lines.at(-1)).toContain("copy its synced folder");
   const linkId = suspended[2]?.id ?? "";
   const bobToken = (await edge.signIn(bob)).token;
   expect(await run(bobToken, "suspended", "confirm", linkId).catch(exitCodeOf)).toBe(3);

@@ -8,6 +8,11 @@ import { anyText } from "../values.ts";
 
 const kindNames: Readonly<Record<string, string>> = { appPassword: "app password", s3Key: "S3 key", link: "link" };
 
+/** A client that has never finished a run without errors has stored no data fingerprint, so it cannot notice a restore. */
+const syncWarning =
+  "If a desktop sync client was reporting errors, copy its synced folder before you confirm its app password. " +
+  "Otherwise it may delete files that the server has lost.";
+
 export const suspendedLs = defineCommand({
   name: "suspended ls",
   summary: "list your links, app passwords and S3 keys that a restore has suspended",
@@ -21,13 +26,14 @@ export const suspendedLs = defineCommand({
     });
     if (credentials.length === 0) return output.line("Nothing is suspended.");
     output.line(formatTable(["ID", "KIND", "NAME", "CREATED"], credentials.map(rowOf)));
+    if (credentials.some(({ kind }) => kind === "appPassword")) output.line(syncWarning);
   },
 });
 
 export const suspendedConfirm = defineCommand({
   name: "suspended confirm",
   summary: "let suspended links, app passwords and S3 keys work again",
-  details: "Do not confirm one that you had revoked before the restore. Revoke it again instead.",
+  details: `Do not confirm one that you had revoked before the restore. Revoke it again instead. ${syncWarning}`,
   arguments: { id: { value: anyText("ID"), isRepeated: true, isOptional: true, help: "ids from suspended ls" } },
   options: { all: { help: "confirm everything that suspended ls lists" } },
   examples: ["holdfast suspended confirm link-12 3f9a1c0b7d2e4a56", "holdfast suspended confirm --all"],

@@ -26,6 +26,12 @@ export function SuspendedCredentials(): ReactNode {
         The server was restored from an earlier state, so this list may include links and keys that you had revoked.
         Confirm the ones that you still need, and revoke the others.
       </p>
+      {data.credentials.some(({ kind }) => kind === "appPassword") && (
+        <p>
+          If a desktop sync client was reporting errors, copy its synced folder before you confirm its app password.
+          Otherwise it may delete files that the server has lost.
+        </p>
+      )}
       <ul>
         {data.credentials.map((credential) => (
           <SuspendedItem key={credential.credentialId} credential={credential} />
