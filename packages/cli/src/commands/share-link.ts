@@ -1,5 +1,6 @@
 import { formatBytes, HoldfastError, isLoopbackUrl, must } from "@holdfast/base";
 import type { Link, LinkVisit } from "@holdfast/proto/model/v1/link";
+import { Role } from "@holdfast/proto/model/v1/model";
 import { defineCommand } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
 import { formatTable, formatTime } from "../output.ts";
@@ -201,9 +202,28 @@ async function ownLinks(session: Session): Promise<readonly Link[]> {
   return all;
 }
 
+/** The links to everything that has a stopped link in the team folders and shares that the caller manages. */
+async function linksOfStoppedEntries(session: Session): Promise<readonly Link[]> {
+  const all: Link[] = [];
+  for (const { entry } of (await withRetries(() => session.shares.listSharedWithMe({}))).shares) {
+    if (entry?.role === undefined || entry.role < Role.MANAGER) continue;
+    // A review has no URLs, so each entry's links are listed again.
+    const review = await withRetries(() => session.links.reviewAccess({ entryId: entry.entryId }));
+    for (const entryId of new Set(review.links.map((link) => link.entryId)))
+      all.push(...(await linksReaching(session, entryId)));
+  }
+  return all;
+}
+
 async function findLinkId(session: Session, typed: string): Promise<bigint> {
   const hasToken = ({ address }: Link) => address !== "" && typed.split("/").includes(address.split("/").at(-1) ?? "");
-  const linkId = typedLinkId(typed) ?? (await ownLinks(session)).find(hasToken)?.linkId;
+  const linkId =
+    typedLinkId(typed) ??
+    (await ownLinks(session)).find(hasToken)?.linkId ??
+    (await linksOfStoppedEntries(session)).find(hasToken)?.linkId;
   if (linkId !== undefined) return linkId;
-  throw new HoldfastError("notFound", "None of your files has this link. `holdfast share ls PATH` shows its number.");
+  throw new HoldfastError(
+    "notFound",
+    "None of your own files has this link. If it is in a team folder or a share, give its number, which `holdfast share links ls PATH` shows.",
+  );
 }

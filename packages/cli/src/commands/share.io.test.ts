@@ -172,6 +172,16 @@ test("removing a manager names their links, which the owner takes over or revoke
   expect(await status()).toBe(404);
 });
 
+test("a manager takes over a stopped link in a team folder by its URL", async () => {
+  await run("ada", "team", "create", "Press", "--manager", ada.email);
+  await run("ada", "mkdir", `${shared}/Press/Kit`);
+  await run("ada", "share", "add", `${shared}/Press`, bob.email, "--role", "manager");
+  const [address = ""] = await lines("bob", "share", "link", `${shared}/Press/Kit`);
+  await run("ada", "share", "rm", `${shared}/Press`, bob.email);
+  await run("ada", "share", "links", "take-over", address);
+  expect((await fetch(`${address}/download`)).status).toBe(200);
+});
+
 test("a link that was created with an app password stops when that password is revoked", async () => {
   const session = tokens.ada;
   [tokens.ada = ""] = await lines("ada", "app-password", "create", "Phone");
