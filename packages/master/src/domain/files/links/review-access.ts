@@ -1,4 +1,5 @@
 /** What a former manager leaves behind: links, the shares that they added, and their other ways in. */
+import type { AccountPrincipal } from "@holdfast/base";
 import {
   ReviewAccessResponseSchema,
   type ReviewAccessRequest,
@@ -14,7 +15,7 @@ import { locate, type LocatedEntry } from "../entries/locate.ts";
 import { ownersOf } from "../entries/new-owners.ts";
 import { shownEntry, type SeenEntry } from "../entries/shown.ts";
 import { findGrantee } from "../shares/decide.ts";
-import { holderOf, mayShare } from "../shares/held.ts";
+import { holderOf, needsReview } from "../shares/held.ts";
 import { sharesOn } from "../shares/queries.ts";
 import { sharedBySet } from "../shares/state.ts";
 import { isStopped } from "./access.ts";
@@ -29,7 +30,7 @@ const sliceRows = 200;
 export function* reviewAccess(
   tables: TableReader,
   request: ReviewAccessRequest,
-  { found, view, nowMs }: QueryContext & SeenEntry,
+  { account, found, view, nowMs }: QueryContext & SeenEntry & { readonly account: AccountPrincipal },
 ): Slices<ReviewAccessResponse> {
   const routeIds = routesOf(tables, requestInteger(request.granteeId, "grantee_id") || request.granteeName);
   const links = [];
@@ -48,7 +49,7 @@ export function* reviewAccess(
       if (routeIds.size > 0 || isStopped(link.state)) links.push({ ...link, entryName: origin.entryName });
     for (const share of sharesOn(tables, entryId, Infinity)) {
       if (++rowCount % sliceRows === 0) yield;
-      const isSharerGone = isWithin && !mayShare(tables, share.sharedBy?.id ?? 0, located);
+      const isSharerGone = isWithin && needsReview(tables, account.userId, located, share.grantee?.id);
       if (routeIds.has(share.grantee?.id ?? 0)) remainingShares.push({ ...share, ...origin, isSharerGone });
       else if (isSharerGone) addedShares.push({ ...share, ...origin, isSharerGone });
     }

@@ -228,3 +228,28 @@ test("a running copy ends when its account is disabled", () => {
     { kind: "copyEnded", failure: expect.stringContaining("disabled") },
   ]);
 });
+
+test("the review lists neither a manager whom an administrator appointed nor the reviewer's own share", () => {
+  const { world, run, ann, bob, share } = managed();
+  const [cy, di] = [world.user("cy@example.org"), world.user("di@example.org")];
+  run({ kind: "changeUser", userId: ann.userId, isAdmin: true });
+  const team = { kind: "createTeamFolder", userId: ann.userId, name: "Design", quotaBytes: 0 };
+  const { entryId, userId: teamId } = run({ ...team, managerName: "bob@example.org" });
+  const reviewedBy = (userId: number) => {
+    const { addedShares } = world.ask(asAccount(userId), "reviewAccess", { entryId: BigInt(entryId) });
+    const { shares } = world.ask(asAccount(userId), "listShares", { entryId: BigInt(entryId) });
+    expect(shares.filter(({ isSharerGone }) => isSharerGone)).toHaveLength(addedShares.length);
+    return addedShares.map(({ grantee }) => grantee?.email);
+  };
+  world.atMs += 1000;
+  run(share(roles.manager, cy.userId, bob.userId, entryId));
+  run(share(roles.viewer, di.userId, bob.userId, entryId));
+  expect([reviewedBy(bob.userId), reviewedBy(cy.userId)]).toEqual([[], []]);
+  run({ kind: "removeShare", userId: cy.userId, entryId, granteeId: bob.userId, granteeName: "" });
+  expect(reviewedBy(cy.userId)).toEqual(["di@example.org"]);
+
+  run({ kind: "changeUser", userId: cy.userId, isDisabled: true });
+  run({ kind: "appointManager", userId: ann.userId, teamId, managerName: "di@example.org" });
+  run({ kind: "changeUser", userId: cy.userId, isDisabled: false });
+  expect(reviewedBy(cy.userId)).toEqual([]);
+});

@@ -68,6 +68,20 @@ export function mayShare(tables: TableReader, userId: number, located: LocatedEn
   return judgeAccess(asAccount(userId), "share", { ...located, shares }) === "allowed";
 }
 
+/**
+ * Whether a manager should review a share because the person who added it may no longer share. This excludes the
+ * reviewer's own share, which they can't confirm, and a manager whom an administrator appointed.
+ */
+export function needsReview(tables: TableReader, reviewerId: number, located: LocatedEntry, granteeId = 0): boolean {
+  const share = tables.get(shareTable, [located.entryId, granteeId]);
+  if (share === undefined || granteeId === reviewerId || mayShare(tables, share.userId, located)) return false;
+  const team = tables.get(usersTable, [located.ownerId]);
+  if (team?.rootEntryId !== located.entryId) return true;
+  const isFirstManager = share.atMs === team.createdAtMs && tables.get(usersTable, [share.userId])?.isAdmin === true;
+  const isAppointed = granteeId === team.appointedId && share.userId === team.appointedById;
+  return !isFirstManager && !isAppointed;
+}
+
 /** The entries that are shared with a person or with their groups, also those that sleep or are gone. */
 export function receivedIds(tables: TableReader, holder: Holder): ReadonlySet<number> {
   return new Set(holder.grantees.flatMap(({ granteeId }) => idsIn(tables, receivedSet(granteeId))));

@@ -29,7 +29,7 @@ import { fold } from "../entries/collation.ts";
 import type { LocatedEntry } from "../entries/locate.ts";
 import { ownersOf } from "../entries/new-owners.ts";
 import { entryWithFolderPath, receivedEntry, shownEntry } from "../entries/shown.ts";
-import { holderOf, shareOf, mayShare } from "./held.ts";
+import { holderOf, needsReview, shareOf } from "./held.ts";
 import { allReceived, inFolderOrder } from "./received.ts";
 import { granteesSet, sharedBySet, shareTable } from "./state.ts";
 
@@ -55,7 +55,7 @@ export function* listShares(
     const origin = { isInherited: sharedId !== found.entryId, entryId: source?.entryId ?? 0, entryName };
     const isManaged = source !== undefined && roleOf(account.userId, source) >= roles.manager;
     for (const share of sharesOn(tables, sharedId, Infinity)) {
-      const isSharerGone = isManaged && !mayShare(tables, share.sharedBy?.id ?? 0, source);
+      const isSharerGone = isManaged && needsReview(tables, account.userId, source, share.grantee?.id);
       if (shares.push({ ...share, ...origin, isSharerGone }) % sliceRows === 0) yield;
     }
   }
