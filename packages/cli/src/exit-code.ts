@@ -1,4 +1,4 @@
-import { ConnectError } from "@connectrpc/connect";
+import { Code, ConnectError } from "@connectrpc/connect";
 import { type ErrorKind, errorKindOfStatusCode, errorKinds, HoldfastError } from "@holdfast/base";
 import { ErrorDetailSchema } from "@holdfast/proto/errors/v1/errors";
 import { isLocalError, localFailure } from "./local/local-failure.ts";
@@ -97,4 +97,9 @@ export function toHoldfastError(thrown: unknown): HoldfastError {
     );
   }
   return new HoldfastError(errorKindOfStatusCode(error.code) ?? "internal", error.rawMessage, { cause: thrown });
+}
+
+/** Whether a call failed because the gateway lacks its method, as an older version does. */
+export function isUnknownRequest(error: unknown): boolean {
+  return error instanceof HoldfastError && ConnectError.from(error.cause).code === Code.Unimplemented;
 }

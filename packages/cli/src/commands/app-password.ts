@@ -1,7 +1,7 @@
-import { HoldfastError } from "@holdfast/base";
+import { HoldfastError, isHoldfastError } from "@holdfast/base";
 import type { AppPasswordInfo } from "@holdfast/proto/drive/v1/drive";
 import { defineCommand } from "../command.ts";
-import { UsageError } from "../exit-code.ts";
+import { isUnknownRequest, UsageError } from "../exit-code.ts";
 import { formatTable, formatTime } from "../output.ts";
 import { folderAt, remoteFolderPath } from "../remote-path.ts";
 import { openSession, type Session } from "../session.ts";
@@ -52,7 +52,7 @@ export const appPasswordLs = defineCommand({
   summary: "list app passwords, and when each was used last",
   examples: ["holdfast app-password ls"],
   async run(_given, { output }) {
-    const { appPasswords } = await listOwn(await openSession());
+    const appPasswords = await listWithSuspension("appPasswords");
     output.document({ appPasswords: appPasswords.map(documentOf) });
     if (appPasswords.length === 0) return output.line("There is no app password.");
     output.line(formatTable(["NAME", "ACCESS", "EXPIRES", "LAST USED"], appPasswords.map(rowOf)));
@@ -116,7 +116,7 @@ export const s3KeyLs = defineCommand({
   summary: "list S3 keys, and when each was used last",
   examples: ["holdfast s3-key ls"],
   async run(_given, { output }) {
-    const { s3Keys } = await listOwn(await openSession());
+    const s3Keys = await listWithSuspension("s3Keys");
     output.document({
       s3Keys: s3Keys.map((key) => ({
         accessKeyId: key.accessKeyId,
@@ -171,13 +171,29 @@ async function listOwn(session: Session): Promise<Record<"appPasswords" | "s3Key
   };
 }
 
-function documentOf(appPassword: AppPasswordInfo): object {
+type OwnCredential = AppPasswordInfo & { readonly isSuspended: boolean };
+
+/** Lists the app passwords or the S3 keys, and marks those that a restore has suspended. */
+async function listWithSuspension(kind: "appPasswords" | "s3Keys"): Promise<readonly OwnCredential[]> {
+  const session = await openSession();
+  const own = await listOwn(session);
+  const { credentials } = await withRetries(() => session.security.listSuspended({})).catch((error: unknown) => {
+    // An older master or gateway does not know this request, and never suspends anything.
+    if (isHoldfastError(error, "precondition") || isUnknownRequest(error)) return { credentials: [] };
+    throw error;
+  });
+  const suspendedIds = new Set(credentials.map(({ credentialId }) => credentialId));
+  return own[kind].map((one) => ({ ...one, isSuspended: suspendedIds.has(one.appPasswordId) }));
+}
+
+function documentOf(appPassword: OwnCredential): object {
   const { name, isReadOnly, folderId, folderPath, createdAtMs, expiresAtMs, lastUsedAtMs, lastAddress } = appPassword;
   return {
     name,
     isReadOnly,
     mayDeletePermanently: appPassword.mayDeletePermanently,
     bypassesTrash: appPassword.bypassesTrash,
+    ...(appPassword.isSuspended && { isSuspended: true }),
     folder: folderId === 0n ? "/" : folderPath,
     createdAtMs,
     expiresAtMs: expiresAtMs === 0n ? undefined : expiresAtMs,
@@ -186,7 +202,7 @@ function documentOf(appPassword: AppPasswordInfo): object {
   };
 }
 
-function rowOf(appPassword: AppPasswordInfo): string[] {
+function rowOf(appPassword: OwnCredential): string[] {
   const { name, isReadOnly, folderId, folderPath, expiresAtMs, lastUsedAtMs, lastAddress } = appPassword;
   const where = folderId === 0n ? "all files" : folderPath === "" ? "a deleted folder" : folderPath;
   const used = lastUsedAtMs === 0n ? "never" : formatTime(Number(lastUsedAtMs));
@@ -198,6 +214,7 @@ function rowOf(appPassword: AppPasswordInfo): string[] {
       appPassword.mayDeletePermanently && "may delete permanently",
       appPassword.bypassesTrash && "bypasses the trash",
       appPassword.mayLockObjects && "may use Object Lock",
+      appPassword.isSuspended && "suspended (see holdfast suspended ls)",
     ]
       .filter(Boolean)
       .join(", "),

@@ -50,6 +50,8 @@ test("after a restore without recovery records, links and keys work only once th
   const [{ suspended }] = (await run(token, "suspended", "ls")).documents as [{ suspended: { id: string }[] }];
   expect(suspended).toMatchObject([{ kind: "s3Key" }, { kind: "appPassword" }, { kind: "link", name: "/plan.txt" }]);
   expect((await run(token, "suspended", "ls")).lines.at(-1)).toContain("copy its synced folder");
+  for (const kind of ["app-password", "s3-key"])
+    expect((await run(token, kind, "ls")).lines.join()).toContain("suspended");
   const linkId = suspended[2]?.id ?? "";
   const bobToken = (await edge.signIn(bob)).token;
   expect(await run(bobToken, "suspended", "confirm", linkId).catch(exitCodeOf)).toBe(3);
@@ -58,4 +60,5 @@ test("after a restore without recovery records, links and keys work only once th
   expect([await (await download()).text(), (await readByWebdav()).status]).toEqual(["plan", 403]);
   expect((await run(token, "suspended", "confirm", "--all")).documents).toEqual([{ confirmedCount: 2 }]);
   expect([(await readByWebdav()).status, (await s3.send("GET", "/")).status]).toEqual([200, 200]);
+  expect((await run(token, "app-password", "ls")).lines.join()).not.toContain("suspended");
 });
