@@ -1,11 +1,10 @@
 import type { SuspendedCredential } from "@holdfast/proto/master/v1/master";
 import { KeyRound, Link2 } from "lucide-react";
 import type { ReactNode } from "react";
-import { formatWhen } from "../../lib/format.ts";
+import { formatExactDate } from "../../lib/format.ts";
 import { problemOf } from "../../lib/query.ts";
 import { randomHex } from "../../lib/random.ts";
 import { security } from "../../lib/security-client.ts";
-import { nowMs } from "../../lib/time.ts";
 import { Button } from "../../ui/button.tsx";
 import { links } from "../sharing/link-client.ts";
 import { SecurityItem, SecuritySection } from "./security-list.tsx";
@@ -57,16 +56,16 @@ function SuspendedItem({ credential }: { readonly credential: SuspendedCredentia
       icon={kind === "link" ? Link2 : KeyRound}
       title={name}
       tags={[kindNames[kind] ?? kind]}
-      detail={`Created ${formatWhen(Number(createdAtMs), nowMs())}`}
+      detail={`Created ${formatExactDate(Number(createdAtMs))}`}
       action={
-        <>
+        <div className={styles["actions"]}>
           <Button onClick={revoke} aria-label={`Revoke ${name}`}>
             Revoke
           </Button>
           <Button onClick={confirm} aria-label={`Confirm ${name}`}>
             Confirm
           </Button>
-        </>
+        </div>
       }
     />
   );

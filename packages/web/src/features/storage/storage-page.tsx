@@ -91,9 +91,11 @@ function Sum({ usage, breakdown }: SumProps): ReactNode {
         {usage.entries !== undefined && (
           <li className={styles["free"]}>
             <span>{`${formatCount(usage.entries.count)} of ${formatCount(usage.entries.max)} files and folders`}</span>
-            {usage.metadataBytesMax > 0 && (
-              <span>{`· ${formatBytes(usage.metadataBytes)} of ${formatBytes(usage.metadataBytesMax)} metadata`}</span>
-            )}
+          </li>
+        )}
+        {usage.metadataBytesMax > 0 && (
+          <li>
+            <span>{`${formatBytes(usage.metadataBytes)} of ${formatBytes(usage.metadataBytesMax)} metadata`}</span>
           </li>
         )}
       </ul>
