@@ -116,7 +116,7 @@ function targetOf(tables: TableReader, userId: number, { kind, entryId, actorId 
 function predicateOf(tables: TableReader, notification: StoredNotification, name: string, whom: string): string {
   const { kind, role, count, entryId } = notification;
   if (kind === "linksStopped")
-    return `stopped ${counted(count, "link")} to ${name}, because the creator lost access or an app password was revoked. Open Share to take over or revoke ${count === 1 ? "it" : "them"}`;
+    return `stopped ${counted(count, "link")} to ${name}, because the creator lost access or an app password was revoked. Open Share to revoke ${count === 1 ? "it or take it" : "them or take them"} over`;
   if (kind === "versionsLocked") return `locked files in ${name} with Object Lock`;
   if (kind === "objectLockSet") {
     const settings: Versioning = versioningIn(tables, entryId) ?? {};
