@@ -279,6 +279,15 @@ it("suspends credentials until most machines agree, and again if one turns up wi
   ]);
 });
 
+it("does not count a machine that has only records from before an earlier recovery", () => {
+  const { world } = clusterOf(3);
+  const position = { idFloor: 1000, changeNumber: 5 };
+  world.fold(judgeRestored(world.tables, { position, flaw: undefined, machines: listMachines(world.tables) }).events);
+  world.fold(compareRecords(world.tables, Uint8Array.of(1), position));
+  world.fold(compareRecords(world.tables, Uint8Array.of(2), { idFloor: 0, changeNumber: 5 }));
+  expect(isSuspended(world.tables, {})).toBe(true);
+});
+
 it("does not lift the suspension once a machine has shown newer records", () => {
   const { restore, report } = clusterOf(3);
   restore();

@@ -76,6 +76,8 @@ export function compareRecords(
   if (known === undefined || witnesses.length === 0) return [];
   if (isLater(recorded, known))
     return [{ kind: "recordsCompared", secretSha256, areNewer: true }, ...suspendAccess(tables, "recordsNewer")];
+  // A machine that has lost its current records reports those that it kept from an earlier recovery, which prove nothing.
+  if (recorded.idFloor < known.idFloor) return [];
   const isUnverified = tables.get(suspensionTable, [])?.reason === "unverified";
   if (!isUnverified || !includes(witnesses, secretSha256) || includes(agreeing, secretSha256)) return [];
   const agreeingCount = witnesses.filter((one) => includes([...agreeing, secretSha256], one)).length;
