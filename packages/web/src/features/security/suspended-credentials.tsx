@@ -26,7 +26,7 @@ export function SuspendedCredentials(): ReactNode {
         Confirm the ones that you still need, and revoke the others.
       </p>
       {data.credentials.some(({ kind }) => kind === "appPassword") && (
-        <p>
+        <p className={styles["quiet"]}>
           If a desktop sync client was reporting errors, copy its synced folder before you confirm its app password.
           Otherwise it may delete files that the server has lost.
         </p>
