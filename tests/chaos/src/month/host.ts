@@ -111,7 +111,8 @@ export class Host {
   /** npm and npx are left out, because all hosts share one checkout. */
   #type(line: string): Started {
     const script = path.join(this.checkout, "packages", line.startsWith("npm") ? "supervisor" : "cli", "src/main.ts");
-    const words = line.replace(/^(npm start --|npx holdfast) /, "").split(" ");
+    const typed = line.replace(/^(npm start --|npx holdfast) /, "").replace(/ +# .*/, "");
+    const words = Array.from(typed.matchAll(/"([^"]*)"|\S+/g), ([word, quoted]) => quoted ?? word);
     const [program = "", ...parameters] = this.#lan.inside(this.name, [process.execPath, script, ...words]);
     const cwd = this.disk.path;
     const own = { XDG_CONFIG_HOME: cwd, HOLDFAST_CALLER_DIRECTORY: cwd, HOLDFAST_PARENT_PID: String(process.pid) };

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { cp, readdir } from "node:fs/promises";
+import { cp, readdir, rename, rm } from "node:fs/promises";
 import { testUser } from "@holdfast/tests-conformance";
 import type { Host } from "./host.ts";
 import type { Site } from "./site.ts";
@@ -81,6 +81,41 @@ export async function loseAllMastersAndBackups(site: Site): Promise<undefined> {
   });
   await site.signIn(attic);
   await site.admin("npx holdfast admin health --wait");
+  await site.untilAnyCanFail();
+}
+
+/** A link that was revoked after the snapshot is suspended until its owner confirms it. */
+export async function rollBackAllMachines(site: Site): Promise<undefined> {
+  const { cellar, attic, slip, laptop } = site.hosts;
+  await site.admin("npx holdfast get -r / ./copy                    # only your own files");
+  await site.admin(
+    'npx holdfast get -r "/Shared with me" ./shared  # your team folders, and what others share with you',
+  );
+  await rm(laptop.path("copy"), { recursive: true });
+  await laptop.run("npx holdfast mkdir /linked");
+  const url = (await laptop.run("npx holdfast share link /linked")).stdout.trim();
+
+  await Promise.all(site.servers.map((host) => host.stop()));
+  for (const host of site.servers) await cp(host.path("data"), host.path("snapshot"), { recursive: true });
+  await Promise.all(site.servers.map((host) => site.restart(host)));
+  await laptop.run(`npx holdfast share links rm ${url}`);
+
+  await Promise.all(site.servers.map((host) => host.stop()));
+  for (const host of site.servers) {
+    await rm(host.path("data"), { recursive: true });
+    await rename(host.path("snapshot"), host.path("data"));
+  }
+  const joining = site.line("npx holdfast join --data /srv/holdfast --rolled-back  # on a machine that joined", {
+    "/srv/holdfast": "data --host 0.0.0.0",
+  });
+  const starting = `${site.line("npm start -- --rolled-back")} --host 0.0.0.0`;
+  await Promise.all([cellar.start(starting), attic.start(joining), slip.start(joining)]);
+  await site.signInWhenPossible(cellar);
+
+  const linkId = /link-\d+/.exec(await site.admin("npx holdfast suspended ls"))?.[0];
+  assert(linkId !== undefined, "the revoked link is suspended");
+  await site.admin("npx holdfast suspended confirm link-12", { "link-12": linkId });
+  assert.doesNotMatch(await site.admin("npx holdfast suspended ls"), /link-\d+/);
   await site.untilAnyCanFail();
 }
 

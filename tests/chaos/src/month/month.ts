@@ -16,6 +16,7 @@ interface Day {
 const days: readonly Day[] = [
   { title: "one machine grows to three", run: routine.buildThreeMachines, isInShortForm: true, isSeamless: true },
   { title: "monitoring", run: routine.monitor, isInShortForm: true },
+  { title: "all machines return to a snapshot", run: losses.rollBackAllMachines },
   { title: "each machine loses power", run: losses.cutPowerInTurn },
   { title: "3, 5, 1 and 3 masters", run: routine.changeMasters, isSeamless: true },
   { title: "one address moves", run: routine.moveOneAddress },
