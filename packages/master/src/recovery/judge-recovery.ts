@@ -29,7 +29,10 @@ export function judgeRestored(tables: TableReader, { position, flaw, machines }:
   return { suspension, events: [...ending, { kind: "recoveryNoted", idFloor, changeNumber, witnesses }] };
 }
 
-/** The same for a master that may lack the last changes. `recorded`: where its machine's recovery records end, if it has any. */
+/**
+ * Returns the verdict for a surviving master, which may lack the last changes. `recorded` is the position at which its
+ * machine's recovery records end, or undefined if there are none.
+ */
 export function judgeSurvivor(tables: TableReader, recorded: LogPosition | undefined): AccessVerdict {
   const position = positionOf(tables);
   const flaw = recorded === undefined ? "recordsMissing" : isLater(recorded, position) ? "recordsNewer" : undefined;
