@@ -67,7 +67,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
   raft: ["core", "transport", "log-store", "node"],
   runtime: ["ports", "contract", "ballast", "node", "sim"],
   rpc: ["errors", "contract", "binding", "node", "sim"],
-  gateway: ["fs", "node", "messages", "auth", "http", "search", "webdav", "sync", "s3", "api"],
+  gateway: ["fs", "node", "messages", "auth", "http", "search", "admin", "webdav", "sync", "s3", "api"],
   supervisor: ["backups", "machine"],
   thumbnails: ["core", "node", "decoders", "readers"],
   web: ["lib", "ui", "features", "app"],

@@ -2,12 +2,12 @@ import { HoldfastError, ignoringKinds, isHoldfastError, type ContactChannel } fr
 import type { Logger, Metrics } from "@holdfast/observability";
 import { FairSemaphore, type Clock, type Random, type Timers } from "@holdfast/runtime";
 import { noThumbnails, type Thumbnails } from "@holdfast/thumbnails";
-import { createClusterMetrics, type ClusterMetrics } from "./api/admin/cluster-metrics.ts";
-import { createFleet, type Fleet } from "./api/admin/fleet.ts";
-import type { LocalNodes } from "./api/admin/local-nodes.ts";
-import { createOutbox, type Outbox, type OutboxFile } from "./api/admin/outbox.ts";
-import { createReplacementStart, type StartReplacement } from "./api/admin/start-replacement.ts";
-import { StatusFeed } from "./api/admin/status-feed.ts";
+import { createClusterMetrics, type ClusterMetrics } from "./admin/cluster-metrics.ts";
+import { createFleet, type Fleet } from "./admin/fleet.ts";
+import type { LocalNodes } from "./admin/local-nodes.ts";
+import { createOutbox, type Outbox, type OutboxFile } from "./admin/outbox.ts";
+import { createReplacementStart, type StartReplacement } from "./admin/start-replacement.ts";
+import { StatusFeed } from "./admin/status-feed.ts";
 import { createAccountLinks, type AccountLinks } from "./auth/account-links.ts";
 import { createAppPasswords, type AppPasswords } from "./auth/app-passwords.ts";
 import { createAttempts } from "./auth/attempts.ts";

@@ -11,5 +11,5 @@ export type { ByteRange, Caller, RequestScope } from "./fs/ports.ts";
 export type { FileSystem } from "./fs/file-system.ts";
 export type { Sessions } from "./auth/sessions.ts";
 export type { StartedSession } from "./auth/session-deps.ts";
-export type { Fleet, IssuedJoinToken } from "./api/admin/fleet.ts";
-export type { LocalNode, LocalNodes, Supervisor } from "./api/admin/local-nodes.ts";
+export type { Fleet, IssuedJoinToken } from "./admin/fleet.ts";
+export type { LocalNode, LocalNodes, Supervisor } from "./admin/local-nodes.ts";

@@ -16,8 +16,8 @@ import {
   shownHost,
 } from "@holdfast/runtime/node";
 import { openThumbnails } from "@holdfast/thumbnails/node";
-import type { Supervisor } from "./api/admin/local-nodes.ts";
-import { createOutboxFile } from "./api/admin/node/outbox-file.ts";
+import type { Supervisor } from "./admin/local-nodes.ts";
+import { createOutboxFile } from "./admin/node/outbox-file.ts";
 import { createArgon2PasswordHasher } from "./auth/argon2-password-hasher.ts";
 import type { FirstAccounts, SetupLink } from "./auth/first-accounts.ts";
 import { createFileRecovery, createFileSetupLink } from "./auth/node/file-setup-link.ts";

@@ -1,6 +1,6 @@
 import { createFileBytes, createMasterClient, type OwnMachine } from "@holdfast/client";
 import type { Network } from "@holdfast/rpc";
-import { createLocalNodes, type Supervisor } from "./api/admin/local-nodes.ts";
+import { createLocalNodes, type Supervisor } from "./admin/local-nodes.ts";
 import { assembleGateway, type Gateway, type GatewayDeps } from "./build-gateway.ts";
 import type { GatewayConfig } from "./gateway-config.ts";
 

@@ -9,8 +9,8 @@ import {
 } from "@holdfast/proto/master/v1/master";
 import type { Permission } from "../auth/policy.ts";
 import { channelOf } from "../messages/policy.ts";
-import { createPasswordLink, createUser, inviteUser } from "./admin/accounts.ts";
-import { executeInBatches } from "./admin/batches.ts";
+import { createPasswordLink, createUser, inviteUser } from "./admin-accounts.ts";
+import { executeInBatches } from "./batches.ts";
 import type { Call, Handlers } from "./call.ts";
 
 const testMessageLifetimeMs = 10 * 60 * 1000;

@@ -1,5 +1,5 @@
 import type { TeamAdminService, TeamService } from "@holdfast/proto/sharing/v1/teams";
-import { executeInBatches } from "./admin/batches.ts";
+import { executeInBatches } from "./batches.ts";
 import type { Handlers } from "./call.ts";
 
 /** Team folders as their members see them, and transfers of ownership. */

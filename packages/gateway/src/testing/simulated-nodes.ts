@@ -4,8 +4,8 @@ import type { SimWorld } from "../../../runtime/src/sim/index.ts";
 import { chunkserverOf } from "../../../../tests/simulation/src/world/process-configs.ts";
 import type { SimulatedCluster } from "../../../../tests/simulation/src/world/simulated-cluster.ts";
 import { SimulatedHost } from "../../../../tests/simulation/src/world/simulated-host.ts";
-import type { LocalNodes } from "../api/admin/local-nodes.ts";
-import { requireAdmin } from "../api/admin/require-admin.ts";
+import type { LocalNodes } from "../admin/local-nodes.ts";
+import { requireAdmin } from "../admin/require-admin.ts";
 
 /** Starts and stops chunkservers of a cluster in memory, as the supervisor of `npm start` does with processes. */
 export function createSimulatedNodes(world: SimWorld, cluster: SimulatedCluster): LocalNodes {

@@ -7,7 +7,7 @@ import {
   StopNodeRequestSchema,
 } from "@holdfast/proto/supervisor/v1/supervisor";
 import type { Network, ServiceClient } from "@holdfast/rpc";
-import type { Caller, RequestScope } from "../../fs/ports.ts";
+import type { Caller, RequestScope } from "../fs/ports.ts";
 import { requireAdmin } from "./require-admin.ts";
 
 /** A chunkserver on the machine of `npm start`. */

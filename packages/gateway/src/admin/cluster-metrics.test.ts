@@ -1,8 +1,8 @@
 import { create } from "@bufbuild/protobuf";
 import { GetOverviewResponseSchema } from "@holdfast/proto/machines/v1/machines";
 import { expect, it } from "vitest";
-import type { Encryptor } from "../../auth/encryptor.ts";
-import type { Masters } from "../../fs/ports.ts";
+import type { Encryptor } from "../auth/encryptor.ts";
+import type { Masters } from "../fs/ports.ts";
 import { createClusterMetrics } from "./cluster-metrics.ts";
 
 it("calls a machine neither up nor down before it has reported to a new leader", async () => {

@@ -4,12 +4,12 @@ import type { Logger } from "@holdfast/observability";
 import { KeptMessageSchema, type KeptMessage } from "@holdfast/proto/drive/v1/drive";
 import { KeepMessageSchema, ListKeptMessagesRequestSchema } from "@holdfast/proto/master/v1/master";
 import type { Clock, Random, Timer, Timers } from "@holdfast/runtime";
-import { findUser } from "../../auth/account-lookup.ts";
-import type { Encryptor } from "../../auth/encryptor.ts";
-import { linkTokenIn } from "../../auth/link-messages.ts";
-import { tokenSha256 } from "../../auth/token.ts";
-import type { Masters } from "../../fs/ports.ts";
-import type { MessageTransport } from "../../messages/messages.ts";
+import { findUser } from "../auth/account-lookup.ts";
+import type { Encryptor } from "../auth/encryptor.ts";
+import { linkTokenIn } from "../auth/link-messages.ts";
+import { tokenSha256 } from "../auth/token.ts";
+import type { Masters } from "../fs/ports.ts";
+import type { MessageTransport } from "../messages/messages.ts";
 
 /** Port that shows the outbox to whoever runs this machine, because administrators may wait for a code themselves. */
 export interface OutboxFile {

@@ -6,8 +6,8 @@ import {
   type WatchResponse,
 } from "@holdfast/proto/master/v1/master";
 import type { Timer, Timers } from "@holdfast/runtime";
-import { Mailbox } from "../../fs/mailbox.ts";
-import type { Masters } from "../../fs/ports.ts";
+import { Mailbox } from "../fs/mailbox.ts";
+import type { Masters } from "../fs/ports.ts";
 
 const intervalMs = 1000;
 const timeoutMs = 3000;

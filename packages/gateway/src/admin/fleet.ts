@@ -9,9 +9,9 @@ import {
 } from "@holdfast/proto/fleet/v1/fleet";
 import { GetClusterStatusRequestSchema } from "@holdfast/proto/master/v1/master";
 import type { Clock, Random } from "@holdfast/runtime";
-import { tokenSha256 } from "../../auth/token.ts";
-import type { Caller, Masters, RequestScope } from "../../fs/ports.ts";
-import { onBehalfOf } from "../../fs/requester.ts";
+import { tokenSha256 } from "../auth/token.ts";
+import type { Caller, Masters, RequestScope } from "../fs/ports.ts";
+import { onBehalfOf } from "../fs/requester.ts";
 import { requireAdmin } from "./require-admin.ts";
 
 /** A join token for one new node. It is shown once, because the cluster only stores its hash. */

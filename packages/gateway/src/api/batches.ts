@@ -1,6 +1,6 @@
 import { toHex } from "@holdfast/base";
-import type { CommandFields } from "../../fs/requester.ts";
-import type { Call } from "../call.ts";
+import type { CommandFields } from "../fs/requester.ts";
+import type { Call } from "./call.ts";
 
 /** Repeats a command until its `purgedCount` is 0. Returns their sum, and the last outcome. */
 export async function executeInBatches<K extends "removeGroup" | "removeUser" | "endAccountShares">(

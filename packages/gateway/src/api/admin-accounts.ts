@@ -1,10 +1,10 @@
 import { accountClient, HoldfastError, isContactChannel, isPhoneNumber, must } from "@holdfast/base";
 import type { CreatePasswordLinkRequest, CreateUserRequest, InviteUserRequest } from "@holdfast/proto/drive/v1/drive";
-import { requireEmail, requirePassword } from "../../auth/credentials.ts";
-import { invitationMessage } from "../../auth/link-messages.ts";
-import { normalisedEmail } from "../../auth/policy.ts";
-import { newToken, tokenSha256 } from "../../auth/token.ts";
-import type { Call } from "../call.ts";
+import { requireEmail, requirePassword } from "../auth/credentials.ts";
+import { invitationMessage } from "../auth/link-messages.ts";
+import { normalisedEmail } from "../auth/policy.ts";
+import { newToken, tokenSha256 } from "../auth/token.ts";
+import type { Call } from "./call.ts";
 
 // A link with which somebody chooses a password is shown once, because only its hash is stored.
 

@@ -5,9 +5,9 @@ import { createMetrics } from "@holdfast/observability";
 import { GetOverviewRequestSchema, type GetOverviewResponse } from "@holdfast/proto/machines/v1/machines";
 import { GetClusterStatusRequestSchema, type GetClusterStatusResponse } from "@holdfast/proto/master/v1/master";
 import { Liveness } from "@holdfast/proto/model/v1/model";
-import type { Encryptor } from "../../auth/encryptor.ts";
-import { tokenSha256 } from "../../auth/token.ts";
-import type { Caller, Masters, RequestScope } from "../../fs/ports.ts";
+import type { Encryptor } from "../auth/encryptor.ts";
+import { tokenSha256 } from "../auth/token.ts";
+import type { Caller, Masters, RequestScope } from "../fs/ports.ts";
 import { requireAdmin } from "./require-admin.ts";
 
 /** The state of the whole cluster for Prometheus. It names machines, so it needs a token, which is good for nothing else. */
