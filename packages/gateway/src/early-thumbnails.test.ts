@@ -1,7 +1,7 @@
 import { noThumbnails } from "@holdfast/thumbnails";
 import { beforeAll, beforeEach, expect, test } from "vitest";
 import { once } from "./fs/incoming-bytes.ts";
-import type { Caller } from "./fs/ports.ts";
+import type { Caller } from "./fs/caller.ts";
 import { startSimulatedGateway, type SimulatedGateway } from "./testing/simulated-gateway.ts";
 
 let simulated: SimulatedGateway;

@@ -4,10 +4,10 @@ import type { Logger } from "@holdfast/observability";
 import { GetEntryRequestSchema } from "@holdfast/proto/master/v1/master";
 import type { Random, Timers } from "@holdfast/runtime";
 import type { Thumbnails } from "@holdfast/thumbnails";
-import { clientOf } from "./fs/client-of.ts";
+import { clientOf, type Caller } from "./fs/caller.ts";
 import type { StoredNote } from "./fs/deps.ts";
 import type { FileSystem } from "./fs/file-system.ts";
-import type { Caller, Masters, RequestScope } from "./fs/ports.ts";
+import type { Masters, RequestScope } from "./fs/ports.ts";
 import { mayHaveThumbnail, thumbnailSourceOf } from "./http/answer-thumbnail.ts";
 
 interface EarlyThumbnailsDeps {

@@ -7,7 +7,8 @@ import { GetClusterStatusRequestSchema, type GetClusterStatusResponse } from "@h
 import { Liveness } from "@holdfast/proto/model/v1/model";
 import type { Encryptor } from "../auth/encryptor.ts";
 import { tokenSha256 } from "../auth/token.ts";
-import type { Caller, Masters, RequestScope } from "../fs/ports.ts";
+import type { Caller } from "../fs/caller.ts";
+import type { Masters, RequestScope } from "../fs/ports.ts";
 import { requireAdmin } from "./require-admin.ts";
 
 /** The state of the whole cluster for Prometheus. It names machines, so it needs a token, which is good for nothing else. */

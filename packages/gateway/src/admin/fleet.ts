@@ -10,7 +10,8 @@ import {
 import { GetClusterStatusRequestSchema } from "@holdfast/proto/master/v1/master";
 import type { Clock, Random } from "@holdfast/runtime";
 import { tokenSha256 } from "../auth/token.ts";
-import type { Caller, Masters, RequestScope } from "../fs/ports.ts";
+import type { Caller } from "../fs/caller.ts";
+import type { Masters, RequestScope } from "../fs/ports.ts";
 import { onBehalfOf } from "../fs/requester.ts";
 import { requireAdmin } from "./require-admin.ts";
 

@@ -11,7 +11,7 @@ import { serve, type ServiceHandlers } from "@holdfast/rpc";
 import { createSimNetwork } from "@holdfast/rpc/sim";
 import { createSimWorld } from "@holdfast/runtime/sim";
 import { expect, test } from "vitest";
-import type { Caller } from "../fs/ports.ts";
+import type { Caller } from "../fs/caller.ts";
 import type { Fleet } from "./fleet.ts";
 import { createLocalNodes, type LocalNodes } from "./local-nodes.ts";
 import { createReplacementStart } from "./start-replacement.ts";

@@ -7,7 +7,8 @@ import {
   StopNodeRequestSchema,
 } from "@holdfast/proto/supervisor/v1/supervisor";
 import type { Network, ServiceClient } from "@holdfast/rpc";
-import type { Caller, RequestScope } from "../fs/ports.ts";
+import type { Caller } from "../fs/caller.ts";
+import type { RequestScope } from "../fs/ports.ts";
 import { requireAdmin } from "./require-admin.ts";
 
 /** A chunkserver on the machine of `npm start`. */

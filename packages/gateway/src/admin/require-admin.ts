@@ -1,5 +1,5 @@
 import { HoldfastError } from "@holdfast/base";
-import type { Caller } from "../fs/ports.ts";
+import type { Caller } from "../fs/caller.ts";
 
 /** Throws denied unless the caller is an administrator. */
 export function requireAdmin(caller: Caller): void {

@@ -2,7 +2,8 @@ import { create } from "@bufbuild/protobuf";
 import { decodeJoinToken, HoldfastError, isHoldfastError, toHex } from "@holdfast/base";
 import { FleetCommandSchema } from "@holdfast/proto/fleet/v1/fleet";
 import type { Random } from "@holdfast/runtime";
-import type { Caller, RequestScope } from "../fs/ports.ts";
+import type { Caller } from "../fs/caller.ts";
+import type { RequestScope } from "../fs/ports.ts";
 import type { Fleet } from "./fleet.ts";
 import { noLocalNodes, type LocalNodes } from "./local-nodes.ts";
 

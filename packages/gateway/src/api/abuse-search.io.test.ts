@@ -4,7 +4,7 @@ import { IndexState, SearchResponseSchema } from "@holdfast/proto/drive/v1/drive
 import { SortKey } from "@holdfast/proto/master/v1/master";
 import { Role } from "@holdfast/proto/model/v1/model";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { Caller } from "../fs/ports.ts";
+import type { Caller } from "../fs/caller.ts";
 import { scanMark, startSearchingGateway, type SearchingGateway } from "../testing/searching-gateway.ts";
 
 let edge: SearchingGateway;

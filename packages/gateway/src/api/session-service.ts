@@ -1,7 +1,7 @@
 import type { SessionService } from "@holdfast/proto/drive/v1/drive";
 import type { StartedSession } from "../auth/session-deps.ts";
 import type { OwnSession } from "../auth/sessions.ts";
-import type { Caller } from "../fs/ports.ts";
+import type { Caller } from "../fs/caller.ts";
 import type { Call, Handlers } from "./call.ts";
 
 /** Signing in and out. */

@@ -8,7 +8,8 @@ import {
 } from "@holdfast/proto/master/v1/master";
 import type { Random } from "@holdfast/runtime";
 import { actorOf, onBehalfOf } from "../fs/requester.ts";
-import type { Caller, Masters, RequestScope } from "../fs/ports.ts";
+import type { Caller } from "../fs/caller.ts";
+import type { Masters, RequestScope } from "../fs/ports.ts";
 import type { SessionCache } from "./session-cache.ts";
 import { appPasswordSha256, newAppPassword } from "./token.ts";
 

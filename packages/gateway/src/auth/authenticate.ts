@@ -1,7 +1,8 @@
 import { create } from "@bufbuild/protobuf";
 import { HoldfastError, isHoldfastError, toHex } from "@holdfast/base";
 import { GetAppPasswordRequestSchema, GetSessionRequestSchema } from "@holdfast/proto/master/v1/master";
-import type { Caller, RequestScope } from "../fs/ports.ts";
+import type { Caller } from "../fs/caller.ts";
+import type { RequestScope } from "../fs/ports.ts";
 import { sessionIdleMs } from "./policy.ts";
 import { callerOf, callerOfApp, type SessionsDeps } from "./session-deps.ts";
 import { isTokenShaped, plainAppPassword, tokenSha256, tokenSha256Hex } from "./token.ts";

@@ -5,7 +5,8 @@ import {
   RemoveAuthenticatorSchema,
   SetAuthenticatorSchema,
 } from "@holdfast/proto/master/v1/master";
-import type { Caller, RequestScope } from "../fs/ports.ts";
+import type { Caller } from "../fs/caller.ts";
+import type { RequestScope } from "../fs/ports.ts";
 import { onBehalfOf } from "../fs/requester.ts";
 import { findUser } from "./account-lookup.ts";
 import { authenticatorSeedBytes, parseSeed, shownSeed, stepOfCode } from "./authenticator-code.ts";

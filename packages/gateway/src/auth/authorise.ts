@@ -1,5 +1,6 @@
 import { HoldfastError } from "@holdfast/base";
-import type { Caller, RequestScope } from "../fs/ports.ts";
+import type { Caller } from "../fs/caller.ts";
+import type { RequestScope } from "../fs/ports.ts";
 import { authenticate } from "./authenticate.ts";
 import { checkPermission, type Permission } from "./policy.ts";
 import type { SessionsDeps } from "./session-deps.ts";

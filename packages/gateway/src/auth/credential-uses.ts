@@ -4,7 +4,8 @@ import type { Logger } from "@holdfast/observability";
 import { RecordUseSchema } from "@holdfast/proto/master/v1/master";
 import type { Clock, Random } from "@holdfast/runtime";
 import { actorOf } from "../fs/requester.ts";
-import type { Caller, Masters } from "../fs/ports.ts";
+import type { Caller } from "../fs/caller.ts";
+import type { Masters } from "../fs/ports.ts";
 
 export interface CredentialUsesDeps {
   readonly masters: Masters;

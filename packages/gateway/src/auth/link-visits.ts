@@ -15,7 +15,8 @@ import {
   ResolveLinkRequestSchema,
   type ResolveLinkResponse,
 } from "@holdfast/proto/master/v1/master";
-import type { Caller, RequestScope } from "../fs/ports.ts";
+import type { Caller } from "../fs/caller.ts";
+import type { RequestScope } from "../fs/ports.ts";
 import { Requester } from "../fs/requester.ts";
 import { addressAttempts, keysOf, type Attempt } from "./attempts.ts";
 import type { SessionsDeps } from "./session-deps.ts";

@@ -1,7 +1,8 @@
 import { create } from "@bufbuild/protobuf";
 import { decodeUtf8, encodeUtf8, fromHex, HoldfastError, ignoringKinds, must, toHex } from "@holdfast/base";
 import { GetAppPasswordRequestSchema, RecordUseSchema } from "@holdfast/proto/master/v1/master";
-import type { Caller, RequestScope } from "../fs/ports.ts";
+import type { Caller } from "../fs/caller.ts";
+import type { RequestScope } from "../fs/ports.ts";
 import { actorOf } from "../fs/requester.ts";
 import type { AppPasswords } from "./app-passwords.ts";
 import { deviceNameOf } from "./device-name.ts";

@@ -7,7 +7,8 @@ import {
   ResealS3KeySchema,
 } from "@holdfast/proto/master/v1/master";
 import { FairSemaphore } from "@holdfast/runtime";
-import type { Caller, RequestScope } from "../fs/ports.ts";
+import type { Caller } from "../fs/caller.ts";
+import type { RequestScope } from "../fs/ports.ts";
 import { onBehalfOf } from "../fs/requester.ts";
 import type { AppPasswordRequest } from "./app-passwords.ts";
 import { refreshCaller } from "./authenticate.ts";

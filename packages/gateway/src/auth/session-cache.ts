@@ -1,7 +1,7 @@
 import { toHex } from "@holdfast/base";
 import type { WatchResponse } from "@holdfast/proto/master/v1/master";
 import type { Clock } from "@holdfast/runtime";
-import type { Caller } from "../fs/ports.ts";
+import type { Caller } from "../fs/caller.ts";
 
 export interface SessionCacheLimits {
   /** Older entries are refreshed from the masters. */

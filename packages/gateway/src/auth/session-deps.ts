@@ -1,6 +1,7 @@
 import type { Clock, Random } from "@holdfast/runtime";
 import type { AppPassword, User } from "@holdfast/proto/master/v1/master";
-import type { Access, Caller, Masters } from "../fs/ports.ts";
+import type { Access, Caller } from "../fs/caller.ts";
+import type { Masters } from "../fs/ports.ts";
 import type { CredentialUses } from "./credential-uses.ts";
 import type { Messages } from "../messages/messages.ts";
 import type { Readiness } from "../readiness.ts";

@@ -11,7 +11,8 @@ import {
   type AttemptKey,
   type Session,
 } from "@holdfast/proto/master/v1/master";
-import type { Caller, RequestScope } from "../fs/ports.ts";
+import type { Caller } from "../fs/caller.ts";
+import type { RequestScope } from "../fs/ports.ts";
 import { onBehalfOf } from "../fs/requester.ts";
 import { findUser } from "./account-lookup.ts";
 import { keysOf } from "./attempts.ts";

@@ -3,8 +3,8 @@ import type { ReceivedShare, SealedLink, Share } from "@holdfast/proto/master/v1
 import type { Link, LinkPolicy } from "@holdfast/proto/model/v1/link";
 import type { Profile, Role } from "@holdfast/proto/model/v1/model";
 import type { ListedEntry } from "../fs/entry-lists.ts";
-import { clientOf } from "../fs/client-of.ts";
-import type { Caller, Masters, RequestScope } from "../fs/ports.ts";
+import { clientOf, type Caller } from "../fs/caller.ts";
+import type { Masters, RequestScope } from "../fs/ports.ts";
 import { Requester, type CommandFields } from "../fs/requester.ts";
 import type { LinkSecrets } from "./link-secrets.ts";
 

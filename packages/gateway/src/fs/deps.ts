@@ -2,7 +2,8 @@ import type { Logger } from "@holdfast/observability";
 import type { Clock, FairSemaphore, Random, Timers } from "@holdfast/runtime";
 import type { ChangeFeed } from "./change-feed.ts";
 import type { FairBudget } from "./fair-budget.ts";
-import type { Caller, FileBytes, Masters } from "./ports.ts";
+import type { Caller } from "./caller.ts";
+import type { FileBytes, Masters } from "./ports.ts";
 import type { SharedLayouts } from "./shared-layouts.ts";
 
 /** A file that has just been given content. */

@@ -5,7 +5,7 @@ import { apiOf } from "../testing/calls.ts";
 import { startSimulatedGateway, type SimulatedGateway } from "../testing/simulated-gateway.ts";
 import type { FileSystem } from "./file-system.ts";
 import { once } from "./incoming-bytes.ts";
-import type { Caller } from "./ports.ts";
+import type { Caller } from "./caller.ts";
 
 const chunkBytes = 64 * 1024;
 const content = new Uint8Array(5 * chunkBytes).fill(7);

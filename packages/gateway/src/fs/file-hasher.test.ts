@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { apiOf } from "../testing/calls.ts";
 import { ada, startSimulatedGateway } from "../testing/simulated-gateway.ts";
 import { once } from "./incoming-bytes.ts";
-import type { Caller } from "./ports.ts";
+import type { Caller } from "./caller.ts";
 
 test("an account with many files without a checksum does not delay another account's file", async () => {
   const { gateway, scope, settle, signIn, commands } = await startSimulatedGateway();

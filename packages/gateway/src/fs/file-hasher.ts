@@ -6,7 +6,8 @@ import type { Entry } from "@holdfast/proto/model/v1/model";
 import { Semaphore } from "@holdfast/runtime";
 import type { FileSystemDeps } from "./deps.ts";
 import { FileSystem } from "./file-system.ts";
-import type { Caller, RequestScope } from "./ports.ts";
+import type { Caller } from "./caller.ts";
+import type { RequestScope } from "./ports.ts";
 import type { OpenFile } from "./read-file.ts";
 
 /** An account reads this much of a file, and then the other accounts have their turn. */

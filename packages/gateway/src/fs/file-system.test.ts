@@ -5,7 +5,8 @@ import { apiOf } from "../testing/calls.ts";
 import { startSimulatedGateway, type SimulatedGateway } from "../testing/simulated-gateway.ts";
 import type { FileSystem } from "./file-system.ts";
 import { once } from "./incoming-bytes.ts";
-import type { Caller, CommandOptions, Masters } from "./ports.ts";
+import type { Caller } from "./caller.ts";
+import type { CommandOptions, Masters } from "./ports.ts";
 
 const segmentBytes = 2 * 65_536;
 const top = { path: "/" };

@@ -19,7 +19,8 @@ import { listFolder, type ListingPage, type ListOptions } from "./listing.ts";
 import { Locks } from "./locks.ts";
 import { NamedUpload } from "./named-upload.ts";
 import { readOwnUsage, type OwnUsage } from "./own-usage.ts";
-import type { Caller, RequestScope } from "./ports.ts";
+import type { Caller } from "./caller.ts";
+import type { RequestScope } from "./ports.ts";
 import { openFile, type OpenFile } from "./read-file.ts";
 import {
   clientIdOf,

@@ -7,7 +7,7 @@ import type { FileSystem } from "./file-system.ts";
 import { once } from "./incoming-bytes.ts";
 import type { ListingPage, ListOptions } from "./listing.ts";
 import { permissionsIn } from "./permissions.ts";
-import type { Caller } from "./ports.ts";
+import type { Caller } from "./caller.ts";
 import { Requester } from "./requester.ts";
 
 const bobs = { email: "bob@example.org", password: "another long password" };

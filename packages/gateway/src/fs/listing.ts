@@ -2,7 +2,7 @@ import { HoldfastError, isHoldfastError, must } from "@holdfast/base";
 import type { DeadProperty, ListFolderResponse } from "@holdfast/proto/master/v1/master";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { unpackEntries } from "@holdfast/proto/packed-entries";
-import { clientOf } from "./client-of.ts";
+import { clientOf } from "./caller.ts";
 import type { FileSystemDeps } from "./deps.ts";
 import { folderFields, type Ref } from "./refs.ts";
 import type { Requester } from "./requester.ts";

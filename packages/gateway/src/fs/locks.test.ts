@@ -4,7 +4,7 @@ import { beforeAll, expect, test } from "vitest";
 import { apiOf } from "../testing/calls.ts";
 import { startSimulatedGateway, type SimulatedGateway } from "../testing/simulated-gateway.ts";
 import { once } from "./incoming-bytes.ts";
-import type { Caller } from "./ports.ts";
+import type { Caller } from "./caller.ts";
 
 let simulated: SimulatedGateway;
 let owner: Caller;

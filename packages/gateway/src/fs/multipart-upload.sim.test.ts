@@ -7,7 +7,7 @@ import { startSimulatedGateway, type SimulatedGateway } from "../testing/simulat
 import type { Bucket, ObjectConditions } from "./bucket.ts";
 import { once, sha256Of } from "./incoming-bytes.ts";
 import type { MultipartUpload } from "./multipart-upload.ts";
-import type { Caller } from "./ports.ts";
+import type { Caller } from "./caller.ts";
 import { Requester } from "./requester.ts";
 
 const chunkSizeBytes = 8192;

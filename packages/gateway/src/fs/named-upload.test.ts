@@ -6,7 +6,7 @@ import { apiOf } from "../testing/calls.ts";
 import { startSimulatedGateway, type SimulatedGateway } from "../testing/simulated-gateway.ts";
 import { once } from "./incoming-bytes.ts";
 import type { JoinedFile } from "./named-upload.ts";
-import type { Caller } from "./ports.ts";
+import type { Caller } from "./caller.ts";
 import type { WriteRules } from "./refs.ts";
 
 const segmentBytes = 65_536;

@@ -3,7 +3,7 @@ import { ignoringKinds } from "@holdfast/base";
 import { CommitFileSchema, type GetUploadResponse, type StoredPiece } from "@holdfast/proto/master/v1/master";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { verifying } from "./client-checksums.ts";
-import { clientOf } from "./client-of.ts";
+import { clientOf } from "./caller.ts";
 import type { FileSystemDeps } from "./deps.ts";
 import { entryAfter } from "./entry-after.ts";
 import type { FileBody } from "./file-commit.ts";

@@ -2,7 +2,8 @@ import { beforeEach, expect, test } from "vitest";
 import { startSimulatedGateway, type SimulatedGateway } from "../testing/simulated-gateway.ts";
 import type { FileSystem } from "./file-system.ts";
 import { once } from "./incoming-bytes.ts";
-import { patient, type Caller } from "./ports.ts";
+import type { Caller } from "./caller.ts";
+import { patient } from "./ports.ts";
 
 const top = { path: "/" };
 let simulated: SimulatedGateway;

@@ -1,6 +1,6 @@
 import { asAccount, judgeAccess, sharedWithMeId, type Action } from "@holdfast/base";
 import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
-import type { Caller } from "./ports.ts";
+import type { Caller } from "./caller.ts";
 
 /** What a caller may do with an entry that they can read. */
 export interface Permissions {

@@ -1,7 +1,7 @@
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { beforeEach, expect, test } from "vitest";
 import { startSimulatedGateway, type SimulatedGateway } from "../testing/simulated-gateway.ts";
-import type { Caller } from "./ports.ts";
+import type { Caller } from "./caller.ts";
 import { apiOf, storeFile } from "../testing/calls.ts";
 
 /** Large enough for the check in advance. */

@@ -1,7 +1,8 @@
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { beforeAll, beforeEach, expect, test } from "vitest";
 import { startSimulatedGateway, type SimulatedGateway } from "../testing/simulated-gateway.ts";
-import type { ByteRange, Caller } from "./ports.ts";
+import type { Caller } from "./caller.ts";
+import type { ByteRange } from "./ports.ts";
 import type { OpenFile } from "./read-file.ts";
 import { storeFile } from "../testing/calls.ts";
 

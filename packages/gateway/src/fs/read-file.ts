@@ -3,7 +3,7 @@ import { assert, equalBytes, HoldfastError, must, systemClient, type ClientId } 
 import { smallExtentBytesMax, type LocalFileUse } from "@holdfast/client";
 import type { GetFileLayoutResponse } from "@holdfast/proto/master/v1/master";
 import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
-import { clientOf } from "./client-of.ts";
+import { clientOf } from "./caller.ts";
 import type { FileSystemDeps } from "./deps.ts";
 import type { Lease } from "./fair-budget.ts";
 import type { ByteRange, LocatedFile, RequestScope } from "./ports.ts";

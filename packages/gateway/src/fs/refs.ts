@@ -1,6 +1,6 @@
 import { ByteReader, checkName, checkPath, HoldfastError, normaliseName } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
-import type { Caller } from "./ports.ts";
+import type { Caller } from "./caller.ts";
 
 /**
  * A file or folder. A path begins with "/", the caller's top folder. Where only a folder can be meant, the id 0 is that

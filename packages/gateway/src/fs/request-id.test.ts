@@ -2,7 +2,8 @@ import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { beforeAll, expect, test } from "vitest";
 import { startSimulatedGateway, type SimulatedGateway } from "../testing/simulated-gateway.ts";
 import { once } from "./incoming-bytes.ts";
-import type { Caller, RequestScope } from "./ports.ts";
+import type { Caller } from "./caller.ts";
+import type { RequestScope } from "./ports.ts";
 import { storeFile, type TestFile } from "../testing/calls.ts";
 
 const segmentBytes = 2 * 65_536;

@@ -3,7 +3,8 @@ import { create, type DescMessage, type Message } from "@bufbuild/protobuf";
 import { must } from "@holdfast/base";
 import { CommandSchema, PrincipalSchema, QueryService, type ExecuteResponse } from "@holdfast/proto/master/v1/master";
 import { messageOf } from "@holdfast/proto/plain";
-import type { Caller, CommandCase, CommandOptions, LocatedFile, Masters, RequestScope } from "./ports.ts";
+import type { Caller } from "./caller.ts";
+import type { CommandCase, CommandOptions, LocatedFile, Masters, RequestScope } from "./ports.ts";
 
 /** Another message with fields of the same names will do, such as a request of the public API. */
 type Fields<M> = Partial<Omit<M, "$typeName" | "$unknown">>;

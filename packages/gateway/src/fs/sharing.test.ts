@@ -4,7 +4,7 @@ import { beforeEach, expect, test } from "vitest";
 import { apiOf } from "../testing/calls.ts";
 import { startSimulatedGateway, type ConnectedGateway, type SimulatedGateway } from "../testing/simulated-gateway.ts";
 import { once } from "./incoming-bytes.ts";
-import type { Caller } from "./ports.ts";
+import type { Caller } from "./caller.ts";
 import { Requester } from "./requester.ts";
 
 const bobs = { email: "bob@example.org", password: "another long password" };

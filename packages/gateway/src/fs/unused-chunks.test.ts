@@ -2,7 +2,7 @@ import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { beforeAll, expect, test } from "vitest";
 import { startSimulatedGateway, type SimulatedGateway } from "../testing/simulated-gateway.ts";
 import { once } from "./incoming-bytes.ts";
-import type { Caller } from "./ports.ts";
+import type { Caller } from "./caller.ts";
 import { apiOf, storeFile, type TestFile } from "../testing/calls.ts";
 import { create } from "@bufbuild/protobuf";
 import { GetClusterStatusRequestSchema } from "@holdfast/proto/master/v1/master";

@@ -1,5 +1,5 @@
 import { HoldfastError } from "@holdfast/base";
-import { clientOf } from "./client-of.ts";
+import { clientOf } from "./caller.ts";
 import type { FileSystemDeps } from "./deps.ts";
 import type { Lease, Reclaimable } from "./fair-budget.ts";
 import type { FileBody } from "./file-commit.ts";

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { equalBytes, HoldfastError, ignoringKinds } from "@holdfast/base";
 import type { CommitUpload, GetUploadResponse } from "@holdfast/proto/master/v1/master";
-import { clientOf } from "./client-of.ts";
+import { clientOf } from "./caller.ts";
 import type { FileSystemDeps } from "./deps.ts";
 import { boundedRead } from "./read-file.ts";
 import type { Requester } from "./requester.ts";

@@ -6,9 +6,8 @@ import {
 } from "@holdfast/proto/drive/v1/drive";
 import { WatchResponseSchema, type Change, type WatchResponse } from "@holdfast/proto/master/v1/master";
 import { ChangesWithin, type FeedMessage } from "./changes-within.ts";
-import { clientOf } from "./client-of.ts";
+import { clientOf, type Caller } from "./caller.ts";
 import type { FileSystemDeps } from "./deps.ts";
-import type { Caller } from "./ports.ts";
 import { ReceivedChanges } from "./received-changes.ts";
 import type { Requester } from "./requester.ts";
 

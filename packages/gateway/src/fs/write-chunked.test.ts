@@ -5,7 +5,8 @@ import fc from "fast-check";
 import { beforeAll, describe, expect, test } from "vitest";
 import { startSimulatedGateway, type SimulatedGateway } from "../testing/simulated-gateway.ts";
 import type { StoredFile } from "./file-commit.ts";
-import type { Caller, RequestScope } from "./ports.ts";
+import type { Caller } from "./caller.ts";
+import type { RequestScope } from "./ports.ts";
 import { SegmentedSource } from "./segmented-source.ts";
 import { storeFile } from "../testing/calls.ts";
 

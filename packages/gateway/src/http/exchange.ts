@@ -1,6 +1,7 @@
 import { STATUS_CODES, type IncomingMessage, type ServerResponse } from "node:http";
 import { HoldfastError, joinBytes } from "@holdfast/base";
-import type { Caller, RequestScope } from "../fs/ports.ts";
+import type { Caller } from "../fs/caller.ts";
+import type { RequestScope } from "../fs/ports.ts";
 import type { RequestInfo } from "./request-info.ts";
 import type { RequestUsage } from "./request-usage.ts";
 

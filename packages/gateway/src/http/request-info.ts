@@ -1,5 +1,5 @@
 import type { StartedSession } from "../auth/session-deps.ts";
-import type { Caller } from "../fs/ports.ts";
+import type { Caller } from "../fs/caller.ts";
 
 /** What the headers of a request say. */
 export interface RequestInfo {

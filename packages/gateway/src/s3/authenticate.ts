@@ -1,7 +1,7 @@
 /** Who sends a request. Only a signature counts: no cookie, session or app password, and nothing is public. */
 import { hash } from "node:crypto";
 import type { S3Key } from "../auth/s3-keys.ts";
-import { clientOf } from "../fs/client-of.ts";
+import { clientOf } from "../fs/caller.ts";
 import { S3Error } from "./errors.ts";
 import type { S3Exchange, S3Request } from "./request.ts";
 import { isReading } from "./routing.ts";

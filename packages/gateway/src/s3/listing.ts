@@ -1,6 +1,6 @@
 /** The two ways to list a bucket's objects. */
 import type { ObjectPage } from "../fs/bucket.ts";
-import type { Caller } from "../fs/ports.ts";
+import type { Caller } from "../fs/caller.ts";
 import { percentEncoded, percentEncodedPath } from "./address.ts";
 import { S3Error } from "./errors.ts";
 import type { S3Request } from "./request.ts";

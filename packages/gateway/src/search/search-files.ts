@@ -11,7 +11,7 @@ import {
   type JudgeHitsRequest,
   type SearchResponse,
 } from "@holdfast/proto/master/v1/master";
-import { clientOf } from "../fs/client-of.ts";
+import { clientOf } from "../fs/caller.ts";
 import type { Requester } from "../fs/requester.ts";
 import { parseTextQuery, type TextQuery } from "./core/query.ts";
 import { scoreMax, type Hit, type Rank } from "./core/ranking.ts";

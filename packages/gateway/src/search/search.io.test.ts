@@ -3,7 +3,7 @@ import { must, systemClient } from "@holdfast/base";
 import { IndexState, type SearchResponse } from "@holdfast/proto/drive/v1/drive";
 import { SortKey } from "@holdfast/proto/master/v1/master";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import type { Caller } from "../fs/ports.ts";
+import type { Caller } from "../fs/caller.ts";
 import { Requester } from "../fs/requester.ts";
 import { scanMark, startSearchingGateway, type SearchingGateway } from "../testing/searching-gateway.ts";
 import { backUp } from "../testing/simulated-restore.ts";

@@ -1,7 +1,7 @@
 import { isHoldfastError, systemClient, toHex, type HoldfastError } from "@holdfast/base";
 import { linkAbort, type Timer } from "@holdfast/runtime";
 import { parseDocumentText, searchableText, type Outcome, type Priority } from "@holdfast/thumbnails";
-import type { Caller } from "../fs/ports.ts";
+import type { Caller } from "../fs/caller.ts";
 import { openFile } from "../fs/read-file.ts";
 import { Requester } from "../fs/requester.ts";
 import { thumbnailSourceOf } from "../http/answer-thumbnail.ts";

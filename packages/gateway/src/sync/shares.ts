@@ -7,7 +7,7 @@ import { Sharing, type Numbered } from "../auth/sharing.ts";
 import type { Gateway } from "../build-gateway.ts";
 import { folderPathOf, pathOf, type ListedEntry } from "../fs/entry-lists.ts";
 import type { FileSystem } from "../fs/file-system.ts";
-import type { Caller } from "../fs/ports.ts";
+import type { Caller } from "../fs/caller.ts";
 import type { Ref } from "../fs/refs.ts";
 import { contentTypeOf } from "../http/content-type.ts";
 import type { Exchange } from "../http/exchange.ts";

@@ -1,6 +1,6 @@
 import { HoldfastError } from "@holdfast/base";
 import { normalisedEmail } from "../auth/policy.ts";
-import type { Caller } from "../fs/ports.ts";
+import type { Caller } from "../fs/caller.ts";
 
 /** What the apps call an account. It never changes, and has no character that they would spell differently. */
 export function appUserIdOf({ userId }: Pick<Caller, "userId">): string {

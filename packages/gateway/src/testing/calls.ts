@@ -9,7 +9,8 @@ import { checkPermission } from "../auth/policy.ts";
 import type { Gateway } from "../build-gateway.ts";
 import type { FileBody, StoredFile } from "../fs/file-commit.ts";
 import type { FileSystem } from "../fs/file-system.ts";
-import type { Caller, RequestScope } from "../fs/ports.ts";
+import type { Caller } from "../fs/caller.ts";
+import type { RequestScope } from "../fs/ports.ts";
 
 type ClientOf<S extends DescService> = {
   readonly [Name in keyof S["method"]]: (

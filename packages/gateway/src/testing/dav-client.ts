@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { request as httpRequest, type ClientRequest, type IncomingHttpHeaders, type IncomingMessage } from "node:http";
 import { text as readText } from "node:stream/consumers";
 import type { AppPasswordRequest } from "../auth/app-passwords.ts";
-import type { Caller } from "../fs/ports.ts";
+import type { Caller } from "../fs/caller.ts";
 import { parseXml } from "../http/xml-parser.ts";
 import { childOf, childrenOf, contentXmlOf, isNamed, textOf } from "../webdav/xml.ts";
 import { newName, newPerson } from "./access-table/scene.ts";

@@ -5,7 +5,7 @@ import { silentLogger, type Logger, type Metrics } from "@holdfast/observability
 import { createMetrics } from "@holdfast/observability/node";
 import { GetFileLayoutRequestSchema } from "@holdfast/proto/master/v1/master";
 import { pathOf } from "../../../../tests/simulation/src/checkers/chunk-files.ts";
-import type { Caller } from "../fs/ports.ts";
+import type { Caller } from "../fs/caller.ts";
 import type { GatewayConfig } from "../gateway-config.ts";
 import { defaultHttpConfig, type HttpConfig } from "../http/http-config.ts";
 import { startHttpServer, type HttpServer } from "../http/http-server.ts";

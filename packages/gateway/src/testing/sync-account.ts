@@ -3,7 +3,7 @@ import { assert } from "@holdfast/base";
 import { Role } from "@holdfast/proto/model/v1/model";
 import type { AppPasswordRequest } from "../auth/app-passwords.ts";
 import type { FileSystem } from "../fs/file-system.ts";
-import type { Caller } from "../fs/ports.ts";
+import type { Caller } from "../fs/caller.ts";
 import { appUserIdOf } from "../sync/user-id.ts";
 import { apiOf } from "./calls.ts";
 import { ada, type HttpGateway } from "./http-gateway.ts";

@@ -8,7 +8,7 @@ import type { FileBody } from "../fs/file-commit.ts";
 import type { FileHasher } from "../fs/file-hasher.ts";
 import type { Attributes, FileSystem } from "../fs/file-system.ts";
 import type { OwnUsage } from "../fs/own-usage.ts";
-import type { Caller } from "../fs/ports.ts";
+import type { Caller } from "../fs/caller.ts";
 import type { Ref, Target, TransferRules, WriteRules } from "../fs/refs.ts";
 import type { Exchange, IncomingMessage } from "../http/exchange.ts";
 import type { XmlName } from "../http/xml-parser.ts";

@@ -2,7 +2,7 @@ import { HoldfastError } from "@holdfast/base";
 import { normalisedEmail, type Permission } from "../auth/policy.ts";
 import type { Sessions } from "../auth/sessions.ts";
 import { plainAppPassword } from "../auth/token.ts";
-import type { Caller } from "../fs/ports.ts";
+import type { Caller } from "../fs/caller.ts";
 import { credentialOf, userNameOf } from "../http/authorization.ts";
 import { header, type Exchange } from "../http/exchange.ts";
 

@@ -6,7 +6,7 @@ import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
 import { VisitRequestSchema, VisitResponseSchema, type VisitRequest } from "@holdfast/proto/sharing/v1/links";
 import type { Visit, VisitorRequest } from "../../auth/link-visits.ts";
 import type { Gateway } from "../../build-gateway.ts";
-import type { Caller } from "../../fs/ports.ts";
+import type { Caller } from "../../fs/caller.ts";
 import { credentialOf } from "../../http/authorization.ts";
 import { contentTypeOf } from "../../http/content-type.ts";
 import { sendJson } from "../../http/error-response.ts";

@@ -7,7 +7,7 @@ import { exportJWK, generateKeyPair, SignJWT, type CryptoKey, type JWK } from "j
 import { Provider } from "oidc-provider";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { createOpenidProvider } from "../../auth/single-sign-on/openid-provider.ts";
-import type { Caller } from "../../fs/ports.ts";
+import type { Caller } from "../../fs/caller.ts";
 import { ada, startHttpGateway, type HttpGateway } from "../../testing/http-gateway.ts";
 
 /** The provider's people, by the name with which they sign in there. */

@@ -22,7 +22,8 @@ import {
   type Identity,
   type User,
 } from "@holdfast/proto/master/v1/master";
-import type { Caller, CommandCase, RequestScope } from "../../fs/ports.ts";
+import type { Caller } from "../../fs/caller.ts";
+import type { CommandCase, RequestScope } from "../../fs/ports.ts";
 import { findUser } from "../account-lookup.ts";
 import type { SessionsDeps, SignInOrigin, StartedSession } from "../session-deps.ts";
 import { startSession } from "../sign-in.ts";

@@ -13,7 +13,8 @@ import {
 import { ArchiveManifestSchema, type ArchiveManifest } from "@holdfast/proto/drive/v1/drive";
 import type { TreeEntry } from "@holdfast/proto/master/v1/master";
 import type { FileSystemDeps } from "../deps.ts";
-import type { ByteRange, Caller, RequestScope } from "../ports.ts";
+import type { Caller } from "../caller.ts";
+import type { ByteRange, RequestScope } from "../ports.ts";
 import { openFile } from "../read-file.ts";
 import { Requester } from "../requester.ts";
 import { whileAllowed } from "../while-allowed.ts";

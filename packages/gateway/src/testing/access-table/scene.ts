@@ -6,7 +6,7 @@ import { LinkService } from "@holdfast/proto/sharing/v1/links";
 import { TeamAdminService } from "@holdfast/proto/sharing/v1/teams";
 import type { AppPasswordRequest } from "../../auth/app-passwords.ts";
 import { once } from "../../fs/incoming-bytes.ts";
-import type { Caller } from "../../fs/ports.ts";
+import type { Caller } from "../../fs/caller.ts";
 import { apiOf } from "../calls.ts";
 import { clientOf } from "../connect-clients.ts";
 import type { HttpGateway } from "../http-gateway.ts";

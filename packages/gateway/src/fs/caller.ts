@@ -1,0 +1,59 @@
+import { accountClient, type ClientId } from "@holdfast/base";
+
+/** What a session or an app password allows. A session allows everything that its account may do. */
+export interface Access {
+  /** True for an app password, which can use files but cannot manage the account. */
+  readonly isApp: boolean;
+  readonly isReadOnly: boolean;
+  /** Includes emptying the trash, and deleting or unpinning versions. */
+  readonly mayDeletePermanently: boolean;
+  /** Deletions skip the trash wherever the caller may delete permanently. Defaults to false. */
+  readonly bypassesTrash?: boolean;
+  /** True for an S3 key with the Object Lock permission. Defaults to false. */
+  readonly mayLockObjects?: boolean;
+  /** The only folder that the caller may use, or 0 if there is no such limit. */
+  readonly folderId: bigint;
+}
+
+/** Someone who has opened a public link. See `holdfast.master.v1.LinkPrincipal`. */
+interface Visitor {
+  readonly visitorId: bigint;
+  /** The client that is charged for the visitor's use of the gateway's resources. */
+  readonly client: ClientId;
+  readonly senderName: string;
+  readonly passwordRevision: number;
+  readonly isUploadOnly: boolean;
+  /** How much the link still accepted when the request began. */
+  readonly uploadBytesLeft: bigint;
+}
+
+/** The signed-in user or link visitor who sent a request. Ids stay `bigint`, because the gateway only compares them. */
+export interface Caller {
+  /** For a visitor, this is the link's id, which is never the id of an account. */
+  readonly userId: bigint;
+  readonly visitor?: Visitor;
+  readonly email: string;
+  /** The person's name, which can be empty. It is absent for an app password. */
+  readonly name?: string;
+  readonly isAdmin: boolean;
+  /** The user's root folder, or the folder to which access is limited. */
+  readonly rootEntryId: bigint;
+  readonly access: Access;
+  /** When the app password was created, by the leader's clock. It is absent for a session. */
+  readonly appPasswordCreatedAtMs?: number;
+  /** When the user last entered the password in this session, by this machine's clock; 0 for an app password. */
+  readonly confirmedAtMs: number;
+  /** The last use that the masters have recorded. The address is empty if it is unknown. */
+  readonly lastUse: { readonly atMs: number; readonly address: string };
+  /** Identifies the session or the app password, but cannot be used to sign in. */
+  readonly tokenSha256: Uint8Array;
+  /** When the session or the app password expires, by the leader's clock. */
+  readonly expiresAtMs: number;
+  /** The browser's cookie expires after this time without requests. */
+  readonly idleMs: number;
+}
+
+/** Returns the client that is charged for a caller's use of the gateway's resources. */
+export function clientOf({ userId, visitor }: Caller): ClientId {
+  return visitor?.client ?? accountClient(userId);
+}
