@@ -1,7 +1,8 @@
 export { buildGateway } from "./server.ts";
 export type { GatewayPorts } from "./server.ts";
-export { assembleGateway } from "./build-gateway.ts";
-export type { Gateway, GatewayDeps } from "./build-gateway.ts";
+export { assembleGateway } from "./server.ts";
+export type { GatewayDeps } from "./server.ts";
+export type { Gateway } from "./gateway.ts";
 export { createMemoryPasswordHasher } from "./auth/memory-password-hasher.ts";
 export type { PasswordHasher } from "./auth/password-hasher.ts";
 export type { FirstAccounts, SetupLink } from "./auth/first-accounts.ts";

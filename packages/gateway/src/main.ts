@@ -23,7 +23,7 @@ import type { FirstAccounts, SetupLink } from "./auth/first-accounts.ts";
 import { createFileRecovery, createFileSetupLink } from "./auth/node/file-setup-link.ts";
 import { readFirstAccounts } from "./auth/node/first-accounts-from-disk.ts";
 import { openSignInProvider } from "./auth/single-sign-on/node/sign-in-provider.ts";
-import type { Gateway } from "./build-gateway.ts";
+import type { Gateway } from "./gateway.ts";
 import { gatewaySettings, type GatewaySettings } from "./config.ts";
 import { defaultGatewayConfig, type GatewayConfig } from "./gateway-config.ts";
 import { defaultHttpConfig, type HttpConfig } from "./http/http-config.ts";

@@ -3,7 +3,7 @@ import { connectPrefixes } from "./api/connect-routes.ts";
 import { createLinkMount } from "./api/link-mount.ts";
 import { createPageMount } from "./api/page-mount.ts";
 import { createRoutesMount } from "./api/routes/mount.ts";
-import type { Gateway } from "./build-gateway.ts";
+import type { Gateway } from "./gateway.ts";
 import type { HttpConfig } from "./http/http-config.ts";
 import { createServing, serveMounts, servePort, type HttpDeps, type Mounts } from "./http/http-handler.ts";
 import type { HttpHandler } from "./http/http-server.ts";

@@ -1,9 +1,90 @@
+import { HoldfastError, ignoringKinds, isHoldfastError, type ContactChannel } from "@holdfast/base";
 import { createFileBytes, createMasterClient, type OwnMachine } from "@holdfast/client";
+import type { Logger, Metrics } from "@holdfast/observability";
 import type { Network } from "@holdfast/rpc";
-import { createLocalNodes, type Supervisor } from "./admin/local-nodes.ts";
-import { assembleGateway, type Gateway, type GatewayDeps } from "./build-gateway.ts";
+import { FairSemaphore, type Clock, type Random, type Timers } from "@holdfast/runtime";
+import { noThumbnails, type Thumbnails } from "@holdfast/thumbnails";
+import { createClusterMetrics } from "./admin/cluster-metrics.ts";
+import { createFleet } from "./admin/fleet.ts";
+import { createLocalNodes, type LocalNodes, type Supervisor } from "./admin/local-nodes.ts";
+import { createOutbox, type OutboxFile } from "./admin/outbox.ts";
+import { createReplacementStart } from "./admin/start-replacement.ts";
+import { StatusFeed } from "./admin/status-feed.ts";
+import { createAccountLinks } from "./auth/account-links.ts";
+import { createAppPasswords } from "./auth/app-passwords.ts";
+import { createAttempts } from "./auth/attempts.ts";
+import { createAuthenticators } from "./auth/authenticators.ts";
+import { CredentialUses } from "./auth/credential-uses.ts";
+import {
+  followSetUp,
+  persistently,
+  seedFirstAccounts,
+  type FirstAccounts,
+  type FirstAccountsDeps,
+  type SetupLink,
+} from "./auth/first-accounts.ts";
+import { LinkSecrets } from "./auth/link-secrets.ts";
+import { LinkVisits } from "./auth/link-visits.ts";
+import { LoginFlow } from "./auth/login-flow.ts";
+import { createPasskeys } from "./auth/passkeys.ts";
+import type { PasswordHasher } from "./auth/password-hasher.ts";
+import { reencryptSeeds } from "./auth/reencrypt.ts";
+import { createEncryptor, type Encryptor } from "./auth/encryptor.ts";
+import { S3Keys } from "./auth/s3-keys.ts";
+import { SessionCache } from "./auth/session-cache.ts";
+import type { SessionsDeps } from "./auth/session-deps.ts";
+import { createSessions } from "./auth/sessions.ts";
+import { SignInPace } from "./auth/sign-in-pace.ts";
+import { createSingleSignOn, type SignInProvider } from "./auth/single-sign-on/single-sign-on.ts";
+import { EarlyThumbnails } from "./early-thumbnails.ts";
+import { FailureReporter } from "./failure-reporter.ts";
+import { createArchives } from "./fs/archive/archives.ts";
+import { ChangeFeed } from "./fs/change-feed.ts";
+import { startCompaction } from "./fs/compaction.ts";
+import type { FileSystemDeps } from "./fs/deps.ts";
+import { FairBudget } from "./fs/fair-budget.ts";
+import { FileHasher } from "./fs/file-hasher.ts";
+import { FileSystem } from "./fs/file-system.ts";
+import { limitCounters, type LimitedResource } from "./fs/limit-metrics.ts";
+import type { FileBytes, Masters } from "./fs/ports.ts";
+import { SharedLayouts } from "./fs/shared-layouts.ts";
 import type { GatewayConfig } from "./gateway-config.ts";
+import type { Gateway } from "./gateway.ts";
+import { createMessages, type MessageTransport } from "./messages/messages.ts";
+import { NotificationEmails } from "./messages/notification-emails.ts";
+import { Readiness } from "./readiness.ts";
+import { Indexer } from "./search/indexer.ts";
+import { Pace } from "./search/pace.ts";
+import type { SearchIndex } from "./search/search-index.ts";
+import { ThumbnailCleaner } from "./thumbnail-cleaner.ts";
 
+/** Like `GatewayPorts`, but with clients for masters and nodes instead of a network. */
+export interface GatewayDeps {
+  readonly masters: Masters;
+  readonly bytes: FileBytes;
+  readonly addresses: Gateway["addresses"];
+  readonly clock: Clock;
+  readonly timers: Timers;
+  readonly random: Random;
+  readonly logger: Logger;
+  readonly metrics: Metrics;
+  readonly passwordHasher: PasswordHasher;
+  readonly setupLink: SetupLink;
+  /** How messages reach people. */
+  readonly messageTransports?: Partial<Readonly<Record<ContactChannel, MessageTransport>>>;
+  /** Undefined = people only sign in here. */
+  readonly signInProvider?: SignInProvider;
+  /** Undefined = the outbox is only shown to administrators. */
+  readonly outboxFile?: OutboxFile;
+  readonly localNodes: LocalNodes;
+  readonly s3Listener?: Gateway["s3Listener"];
+  /** Undefined = no thumbnails. */
+  readonly thumbnails?: Thumbnails;
+  /** Undefined = only names are searched. */
+  readonly searchIndex?: SearchIndex | undefined;
+}
+
+/** The ports through which a gateway reaches its machine and the cluster. */
 export interface GatewayPorts extends Omit<GatewayDeps, "masters" | "bytes" | "addresses" | "localNodes"> {
   readonly network: Network;
   /** Undefined if the gateway was not started by `npm start`. */
@@ -25,4 +106,214 @@ export async function buildGateway(config: GatewayConfig, ports: GatewayPorts): 
   const { network, supervisor } = ports;
   const localNodes = createLocalNodes(supervisor === undefined ? undefined : { network, supervisor });
   return assembleGateway(config, { ...ports, addresses, masters, bytes, localNodes });
+}
+
+/** Creates a gateway from its parts and starts to follow the masters' changes. */
+export function assembleGateway(config: GatewayConfig, deps: GatewayDeps): Gateway {
+  const { masters, clock, timers, random, thumbnails = noThumbnails } = deps;
+  const feed = new ChangeFeed({ ...deps, limits: config.changeFeed });
+  const cache = new SessionCache(clock, config.sessionCache);
+  const statusFeed = new StatusFeed(masters, timers);
+  feed.listen((message) => {
+    cache.onChange(message);
+    statusFeed.onChange(message);
+    if (message.isReset || message.changes.some(({ change }) => change.case === "node" || change.case === "placement"))
+      deps.bytes.dropGrants();
+  });
+  const { isTransferring, early, ...files } = assembleFiles(config, deps, feed);
+  const cleaner = thumbnails.cached && new ThumbnailCleaner({ ...deps, feed }, thumbnails.cached);
+  const pace = new SignInPace(config.signInPace, clock, isTransferring);
+  const readiness = new Readiness(masters, clock, timers);
+  const { encryptor, ...signIn } = createSignIn(config, deps, { cache, pace, readiness });
+  const failures = new FailureReporter(deps);
+  const stopping = new AbortController();
+  const { name: gatewayName, pageUrl } = config;
+  const emails = new NotificationEmails({ ...deps, ...signIn, gatewayName, pageUrl, signal: stopping.signal });
+  feed.listen((message) => emails.onChange(message));
+  feed.start();
+  const compaction = startCompaction(deps, config.compactionIntervalMs, stopping.signal);
+  const secrets = [signIn.linkSecrets, signIn.s3Keys];
+  const accounts = runFirstAccounts(
+    { ...deps, feed, gatewayName, hasher: deps.passwordHasher, encryptor, secrets },
+    { accounts: config.firstAccounts, signal: stopping.signal, onSeeded: () => readiness.accountsSeeded() },
+  );
+  const { localNodes } = deps;
+  const fleet = createFleet({
+    masters,
+    masterAddresses: () => deps.addresses().masters,
+    random,
+    clock,
+    authorityFingerprint: config.authorityFingerprint,
+  });
+  return {
+    config,
+    masters,
+    clock,
+    random,
+    passwordHasher: deps.passwordHasher,
+    addresses: deps.addresses,
+    s3Listener: deps.s3Listener ?? (() => undefined),
+    ...files,
+    ...signIn,
+    statusFeed,
+    clusterMetrics: createClusterMetrics(masters, encryptor),
+    fleet,
+    localNodes,
+    startReplacement: createReplacementStart({ fleet, localNodes, random }),
+    readiness,
+    failures,
+    thumbnails,
+    async stop() {
+      deps.bytes.closeFiles();
+      stopping.abort();
+      signIn.messages.stop();
+      await Promise.all([early, cleaner, files.indexer, files.hasher, thumbnails].map(async (part) => part?.stop()));
+      statusFeed.stop();
+      await feed.stop();
+      await Promise.all([accounts, compaction.stop(), emails.stopped(), failures.stop()]);
+    },
+  };
+}
+
+/** Sessions, and how codes for them reach people. */
+function createSignIn(
+  { pageUrl, passkeyDomain }: GatewayConfig,
+  deps: GatewayDeps,
+  { cache, pace, readiness }: Pick<SessionsDeps, "cache" | "pace" | "readiness">,
+): Pick<
+  Gateway,
+  | "sessions"
+  | "appPasswords"
+  | "s3Keys"
+  | "loginFlow"
+  | "authenticators"
+  | "passkeys"
+  | "accountLinks"
+  | "linkSecrets"
+  | "linkVisits"
+  | "singleSignOn"
+  | "messages"
+  | "outbox"
+> & {
+  readonly encryptor: Encryptor;
+} {
+  const { masters, clock, timers, random, logger, passwordHasher: hasher, outboxFile: file } = deps;
+  const encryptor = createEncryptor(masters, random);
+  const outbox = createOutbox({ ...deps, encryptor, file });
+  const messages = createMessages({ ...deps, transports: deps.messageTransports ?? {}, outbox });
+  const attempts = createAttempts({ masters, timers, random });
+  const uses = new CredentialUses({ masters, clock, random, logger });
+  const sessionsDeps = { masters, hasher, attempts, pace, encryptor, messages, cache, uses, readiness, clock, random };
+  const { signInProvider } = deps;
+  const appPasswords = createAppPasswords(sessionsDeps);
+  return {
+    appPasswords,
+    s3Keys: new S3Keys(sessionsDeps),
+    loginFlow: new LoginFlow({ ...sessionsDeps, appPasswords }),
+    sessions: createSessions(sessionsDeps),
+    passkeys: createPasskeys({ ...sessionsDeps, passkeyDomain }),
+    authenticators: createAuthenticators({ masters, encryptor, clock, random }),
+    accountLinks: createAccountLinks({ ...sessionsDeps, logger, pageUrl, onUsed: () => outbox.refreshFile() }),
+    linkSecrets: new LinkSecrets(sessionsDeps),
+    linkVisits: new LinkVisits(sessionsDeps),
+    singleSignOn: signInProvider === undefined ? undefined : createSingleSignOn(sessionsDeps, signInProvider),
+    messages,
+    outbox,
+    encryptor,
+  };
+}
+
+/** What reads and writes files, with the limits of its memory. */
+function assembleFiles(
+  config: GatewayConfig,
+  { masters, bytes, clock, timers, random, logger, metrics, thumbnails, searchIndex: index }: GatewayDeps,
+  feed: ChangeFeed,
+): Pick<Gateway, "files" | "archives" | "hasher" | "indexer" | "isReceiving"> & {
+  readonly isTransferring: () => boolean;
+  readonly early: EarlyThumbnails | undefined;
+} {
+  const { inlineBytesMax, partSizeBytes, segmentBytes, downloadHeldBytesMax } = config;
+  const waiting = { waitingMax: config.transfersWaitingMax, waitMsMax: config.transferWaitMsMax };
+  const budgetOf = (resource: LimitedResource, capacity: number) =>
+    new FairBudget({ ...waiting, capacity }, { clock, timers, counters: limitCounters(metrics, resource) });
+  const uploadMemory = budgetOf("upload_memory", config.uploadsHeldBytesMax);
+  const downloadSlots = budgetOf("download_slots", config.downloadSlotsMax);
+  const readAheadMemory = budgetOf("read_ahead_memory", config.downloadsHeldBytesMax);
+  // Each waiting read holds a download slot, which limits their number.
+  const crowdedReads = new FairSemaphore(
+    { runningMax: config.crowdedReadsMax, waiting: { perClientMax: Infinity, totalMax: Infinity } },
+    () => new HoldfastError("tooBusy", "Too many downloads are in progress. Try again in a moment."),
+  );
+  const held = {
+    downloadHeldBytesMax,
+    uploadMemory,
+    downloadSlots,
+    crowdedReads,
+    readAheadMemory,
+    layouts: new SharedLayouts(),
+  };
+  const isTransferring = () => uploadMemory.held + readAheadMemory.held > 0;
+  const files: Gateway["files"] = (caller, scope) => new FileSystem(deps, caller, scope);
+  const early =
+    thumbnails && new EarlyThumbnails({ masters, thumbnails, files, isTransferring, timers, random, logger });
+  const deps: FileSystemDeps = {
+    onStored: (caller, file) => early?.add(caller, file),
+    masters,
+    bytes,
+    feed,
+    clock,
+    timers,
+    random,
+    logger,
+    inlineBytesMax,
+    partSizeBytes,
+    segmentBytes,
+    ...held,
+  };
+  const pace = new Pace(clock, isTransferring);
+  // With budgets of their own, the indexer's reads don't count as transfers, and use nobody's share.
+  const ownBudgets = {
+    downloadSlots: budgetOf("download_slots", config.downloadSlotsMax),
+    readAheadMemory: budgetOf("read_ahead_memory", downloadHeldBytesMax),
+  };
+  return {
+    files(caller, scope) {
+      pace.count(1);
+      return files(caller, scope);
+    },
+    early,
+    indexer: index && thumbnails && new Indexer({ ...deps, ...ownBudgets, index, thumbnails, pace, metrics }),
+    archives: createArchives(deps),
+    hasher: new FileHasher({ ...deps, ...ownBudgets, gatewayName: config.name, pace }),
+    isReceiving: () => uploadMemory.held > 0,
+    isTransferring,
+  };
+}
+
+/**
+ * Creates the first accounts, then re-encrypts the tokens of links, the secrets of S3 keys and seeds. Never rejects: a failure
+ * is logged, and without accounts the gateway is not ready.
+ */
+async function runFirstAccounts(
+  deps: FirstAccountsDeps & {
+    readonly feed: ChangeFeed;
+    readonly encryptor: Encryptor;
+    readonly secrets: readonly (LinkSecrets | S3Keys)[];
+  },
+  run: { readonly accounts: FirstAccounts; readonly signal: AbortSignal; readonly onSeeded: () => void },
+): Promise<void> {
+  try {
+    const isSetUpNeeded = await seedFirstAccounts(deps, run.accounts, run.signal);
+    run.onSeeded();
+    if (isSetUpNeeded) return await followSetUp(deps, run.signal);
+    // A leader of an earlier release has no links or keys. The seeds come last, because their line in the log marks the end.
+    for (const secrets of deps.secrets)
+      await persistently(deps, run.signal, () => secrets.reencrypt(run.signal)).catch(ignoringKinds("precondition"));
+    await persistently(deps, run.signal, () => reencryptSeeds(deps, run.signal));
+  } catch (thrown) {
+    if (run.signal.aborted && isHoldfastError(thrown, "cancelled")) return;
+    deps.logger.error("gateway.first_accounts_failed", {
+      reason: thrown instanceof Error ? thrown.message : String(thrown),
+    });
+  }
 }

@@ -9,7 +9,7 @@ import {
 import { connectNodeAdapter } from "@connectrpc/connect-node";
 import { HoldfastError, isHoldfastError, must } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
-import type { Gateway } from "../build-gateway.ts";
+import type { Gateway } from "../gateway.ts";
 import { clientOf, type Caller } from "../fs/caller.ts";
 import { parseRequestId } from "../fs/request-id.ts";
 import { compressedBytesMin, isPlainUnary, serveUnary } from "../http/connect-unary.ts";

@@ -2,7 +2,7 @@
 import { HoldfastError, must } from "@holdfast/base";
 import { DriveService } from "@holdfast/proto/drive/v1/drive";
 import type { Visit } from "../auth/link-visits.ts";
-import type { Gateway } from "../build-gateway.ts";
+import type { Gateway } from "../gateway.ts";
 import { clientOf, type Caller } from "../fs/caller.ts";
 import { sendError } from "../http/error-response.ts";
 import { refuseMethod, type Exchange } from "../http/exchange.ts";

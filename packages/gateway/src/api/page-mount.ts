@@ -1,4 +1,4 @@
-import type { Gateway } from "../build-gateway.ts";
+import type { Gateway } from "../gateway.ts";
 import { sendError } from "../http/error-response.ts";
 import { refuseMethod } from "../http/exchange.ts";
 import type { HttpConfig } from "../http/http-config.ts";

@@ -1,6 +1,6 @@
 import { HoldfastError } from "@holdfast/base";
 import type { SingleSignOn } from "../auth/single-sign-on/single-sign-on.ts";
-import type { Gateway } from "../build-gateway.ts";
+import type { Gateway } from "../gateway.ts";
 
 /** The address to which the provider sends browsers back. `address`: the Drive's own, with a slash at the end. */
 export function callbackAddress(address: string): string {

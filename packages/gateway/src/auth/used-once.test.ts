@@ -1,7 +1,7 @@
 import { must } from "@holdfast/base";
 import { TOTP } from "otpauth";
 import { expect, test } from "vitest";
-import type { Gateway } from "../build-gateway.ts";
+import type { Gateway } from "../gateway.ts";
 import type { Message } from "../messages/messages.ts";
 import { startSimulatedGateway, type SimulatedGateway } from "../testing/simulated-gateway.ts";
 import { apiOf } from "../testing/calls.ts";

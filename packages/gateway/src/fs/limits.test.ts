@@ -1,6 +1,6 @@
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { beforeEach, expect, test } from "vitest";
-import type { Gateway } from "../build-gateway.ts";
+import type { Gateway } from "../gateway.ts";
 import { apiOf, storeFile } from "../testing/calls.ts";
 import { startSimulatedGateway, type SimulatedGateway } from "../testing/simulated-gateway.ts";
 import { once } from "./incoming-bytes.ts";

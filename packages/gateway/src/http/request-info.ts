@@ -1,5 +1,11 @@
-import type { StartedSession } from "../auth/session-deps.ts";
 import type { Caller } from "../fs/caller.ts";
+
+/** What a browser stores in its cookies after a sign-in. */
+interface SessionToStore {
+  readonly token: string;
+  readonly deviceToken: string | undefined;
+  readonly caller: Pick<Caller, "idleMs">;
+}
 
 /** What the headers of a request say. */
 export interface RequestInfo {
@@ -24,7 +30,7 @@ export interface RequestInfo {
   /** From an earlier sign-in of the same browser; see `issueDeviceToken`. */
   readonly deviceToken: string | undefined;
   /** Returns the `Set-Cookie` values that store a session in the browser. */
-  readonly cookiesFor: (started: StartedSession) => readonly string[];
+  readonly cookiesFor: (session: SessionToStore) => readonly string[];
   /** Returns the `Set-Cookie` values that delete the session cookies. */
   readonly cookiesGone: () => readonly string[];
   /** Renews the session cookie, so that its idle limit starts again. */

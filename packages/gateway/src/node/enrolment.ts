@@ -3,7 +3,16 @@ import { HoldfastError } from "@holdfast/base";
 import type { TlsCredentials } from "@holdfast/rpc/node";
 import { ClusterTrust, fingerprintOf, keepRenewed } from "@holdfast/trust";
 import { enrollWithRetries, type EnrolmentPorts } from "@holdfast/trust/node";
-import type { GatewaySettings } from "../config.ts";
+
+/** The settings that say how a gateway gets its certificate. */
+interface EnrolmentSettings {
+  readonly name: string;
+  readonly clusterId: string;
+  /** The path of the authority's certificate, or empty if none is configured. */
+  readonly authority: string;
+  readonly joinSecretFile: string;
+  readonly trustedNetwork: boolean;
+}
 
 export interface Enrolment {
   readonly trust: ClusterTrust;
@@ -18,7 +27,7 @@ export interface Enrolment {
  * `precondition` (no authority on another network, or an unreadable file).
  */
 export async function openEnrolment(
-  { authority: authorityFile, joinSecretFile, clusterId, name, trustedNetwork }: GatewaySettings,
+  { authority: authorityFile, joinSecretFile, clusterId, name, trustedNetwork }: EnrolmentSettings,
   masterAddresses: () => readonly string[],
   ports: EnrolmentPorts,
 ): Promise<Enrolment | undefined> {

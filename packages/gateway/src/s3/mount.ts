@@ -1,4 +1,4 @@
-import type { Gateway } from "../build-gateway.ts";
+import type { Gateway } from "../gateway.ts";
 import { header, type BareExchange, type IncomingMessage } from "../http/exchange.ts";
 import type { PortMount } from "../http/http-handler.ts";
 import { parseAddress, serviceNamesOf } from "./address.ts";

@@ -1,4 +1,4 @@
-import type { Gateway } from "../build-gateway.ts";
+import type { Gateway } from "../gateway.ts";
 import type { FileSystem } from "../fs/file-system.ts";
 import type { Caller } from "../fs/caller.ts";
 import type { BareExchange } from "../http/exchange.ts";

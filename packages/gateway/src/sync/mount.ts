@@ -1,5 +1,5 @@
 import { HoldfastError } from "@holdfast/base";
-import type { Gateway } from "../build-gateway.ts";
+import type { Gateway } from "../gateway.ts";
 import { header, refuseMethod, type Exchange, type ServerResponse } from "../http/exchange.ts";
 import { userNameOf } from "../http/authorization.ts";
 import type { Mount } from "../http/http-handler.ts";

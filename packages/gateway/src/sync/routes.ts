@@ -1,6 +1,6 @@
 /** Every address that the apps of Nextcloud and ownCloud are served at. docs/reference/sync-api.md describes them. */
 import type { Permission } from "../auth/policy.ts";
-import type { Gateway } from "../build-gateway.ts";
+import type { Gateway } from "../gateway.ts";
 import { sendJson } from "../http/error-response.ts";
 import type { Exchange } from "../http/exchange.ts";
 import type { DavRequest } from "../webdav/dialect.ts";

@@ -1,5 +1,5 @@
 /** The search field of the phone apps ("unified search"), which has one provider here: the names of files. */
-import type { Gateway } from "../build-gateway.ts";
+import type { Gateway } from "../gateway.ts";
 import { pathOf, type ListedEntry } from "../fs/entry-lists.ts";
 import type { Exchange } from "../http/exchange.ts";
 import { isFolder } from "../webdav/properties.ts";

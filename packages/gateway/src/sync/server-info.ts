@@ -3,7 +3,7 @@ import { ignoringKinds } from "@holdfast/base";
 import type { LinkPolicy } from "@holdfast/proto/model/v1/link";
 import { checkPermission, type Permission } from "../auth/policy.ts";
 import { Sharing } from "../auth/sharing.ts";
-import type { Gateway } from "../build-gateway.ts";
+import type { Gateway } from "../gateway.ts";
 import type { Exchange } from "../http/exchange.ts";
 import { authenticateApp } from "../webdav/sign-in.ts";
 import type { OcsValue } from "./ocs.ts";

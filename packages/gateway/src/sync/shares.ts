@@ -4,7 +4,7 @@ import type { Share } from "@holdfast/proto/master/v1/master";
 import { LinkState, type Link } from "@holdfast/proto/model/v1/link";
 import { ProfileKind, type Entry, type Profile } from "@holdfast/proto/model/v1/model";
 import { Sharing, type Numbered } from "../auth/sharing.ts";
-import type { Gateway } from "../build-gateway.ts";
+import type { Gateway } from "../gateway.ts";
 import { folderPathOf, pathOf, type ListedEntry } from "../fs/entry-lists.ts";
 import type { FileSystem } from "../fs/file-system.ts";
 import type { Caller } from "../fs/caller.ts";

@@ -1,6 +1,6 @@
 /** How an app gets its app password (login flow v2), and gives it up. Source: Nextcloud's developer manual, "Login Flow". */
 import { HoldfastError, ignoringKinds } from "@holdfast/base";
-import type { Gateway } from "../build-gateway.ts";
+import type { Gateway } from "../gateway.ts";
 import { sendJson } from "../http/error-response.ts";
 import type { Exchange } from "../http/exchange.ts";
 import { readParameters } from "./parameters.ts";

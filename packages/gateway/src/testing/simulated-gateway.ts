@@ -12,7 +12,8 @@ import type { OutboxFile } from "../admin/outbox.ts";
 import { createMemoryPasswordHasher } from "../auth/memory-password-hasher.ts";
 import type { StartedSession } from "../auth/session-deps.ts";
 import type { SignInProvider } from "../auth/single-sign-on/single-sign-on.ts";
-import { assembleGateway, type Gateway, type GatewayDeps } from "../build-gateway.ts";
+import { assembleGateway, type GatewayDeps } from "../server.ts";
+import type { Gateway } from "../gateway.ts";
 import type { FileBytes, Masters, RequestScope } from "../fs/ports.ts";
 import { defaultGatewayConfig, type GatewayConfig } from "../gateway-config.ts";
 

@@ -1,4 +1,4 @@
-import type { Gateway } from "../build-gateway.ts";
+import type { Gateway } from "../gateway.ts";
 import { header, type Exchange } from "../http/exchange.ts";
 import type { Mount } from "../http/http-handler.ts";
 import type { Dialect, LiveProperty } from "./dialect.ts";

@@ -1,5 +1,5 @@
 import { isHoldfastError } from "@holdfast/base";
-import type { Gateway } from "../build-gateway.ts";
+import type { Gateway } from "../gateway.ts";
 import type { OwnUsage } from "../fs/own-usage.ts";
 import { header, type Exchange, type ServerResponse } from "../http/exchange.ts";
 import { placeOf } from "./addresses.ts";

@@ -1,5 +1,5 @@
 import { HoldfastError, parseObject } from "@holdfast/base";
-import type { Gateway } from "../../build-gateway.ts";
+import type { Gateway } from "../../gateway.ts";
 import type { OpenArchive, Selection } from "../../fs/archive/archives.ts";
 import { answerContent } from "../../http/answer-content.ts";
 import { contentDisposition } from "../../http/content-disposition.ts";

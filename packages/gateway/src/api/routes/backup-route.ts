@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import type { Gateway } from "../../build-gateway.ts";
+import type { Gateway } from "../../gateway.ts";
 import type { Exchange } from "../../http/exchange.ts";
 import { create } from "@bufbuild/protobuf";
 import { GetClusterStatusRequestSchema } from "@holdfast/proto/master/v1/master";

@@ -1,5 +1,5 @@
 import { HoldfastError } from "@holdfast/base";
-import type { Gateway } from "../../build-gateway.ts";
+import type { Gateway } from "../../gateway.ts";
 import type { OpenFile } from "../../fs/read-file.ts";
 import type { Ref } from "../../fs/refs.ts";
 import { answerContent } from "../../http/answer-content.ts";

@@ -1,5 +1,5 @@
 import type { Metrics } from "@holdfast/observability";
-import type { Gateway } from "../../build-gateway.ts";
+import type { Gateway } from "../../gateway.ts";
 import type { Exchange } from "../../http/exchange.ts";
 
 const metricsType = "text/plain; version=0.0.4; charset=utf-8";

@@ -5,7 +5,7 @@ import type { ResolveLinkResponse } from "@holdfast/proto/master/v1/master";
 import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
 import { VisitRequestSchema, VisitResponseSchema, type VisitRequest } from "@holdfast/proto/sharing/v1/links";
 import type { Visit, VisitorRequest } from "../../auth/link-visits.ts";
-import type { Gateway } from "../../build-gateway.ts";
+import type { Gateway } from "../../gateway.ts";
 import type { Caller } from "../../fs/caller.ts";
 import { credentialOf } from "../../http/authorization.ts";
 import { contentTypeOf } from "../../http/content-type.ts";

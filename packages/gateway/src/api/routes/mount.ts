@@ -1,6 +1,6 @@
 import { HoldfastError } from "@holdfast/base";
 import type { Permission } from "../../auth/policy.ts";
-import type { Gateway } from "../../build-gateway.ts";
+import type { Gateway } from "../../gateway.ts";
 import { sendError } from "../../http/error-response.ts";
 import { refuseMethod, type Exchange } from "../../http/exchange.ts";
 import type { Mount } from "../../http/http-handler.ts";

@@ -1,5 +1,5 @@
 import { isHoldfastError } from "@holdfast/base";
-import type { Gateway } from "../../build-gateway.ts";
+import type { Gateway } from "../../gateway.ts";
 import { readBodyText, type Exchange } from "../../http/exchange.ts";
 import { callbackAddress, singleSignOnOf } from "../sign-in-provider.ts";
 

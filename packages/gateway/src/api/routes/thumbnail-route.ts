@@ -1,6 +1,6 @@
 import { HoldfastError } from "@holdfast/base";
 import type { FailureReason, Wanted } from "@holdfast/thumbnails";
-import type { Gateway } from "../../build-gateway.ts";
+import type { Gateway } from "../../gateway.ts";
 import { answerThumbnail } from "../../http/answer-thumbnail.ts";
 import { sendJson } from "../../http/error-response.ts";
 import { idOf, queryText, type Exchange } from "../../http/exchange.ts";

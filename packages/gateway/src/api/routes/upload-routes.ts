@@ -1,6 +1,6 @@
 import { fromHex, HoldfastError, isHoldfastError, keptModifiedAtMs, checkModifiedAt, toHex } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
-import type { Gateway } from "../../build-gateway.ts";
+import type { Gateway } from "../../gateway.ts";
 import { parseRequestId } from "../../fs/request-id.ts";
 import type { FileSystem } from "../../fs/file-system.ts";
 import { clusterPartOf, writeConditionOf } from "../../http/conditional.ts";

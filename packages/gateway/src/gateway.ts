@@ -1,0 +1,78 @@
+import type { Clock, Random } from "@holdfast/runtime";
+import type { Thumbnails } from "@holdfast/thumbnails";
+import type { ClusterMetrics } from "./admin/cluster-metrics.ts";
+import type { Fleet } from "./admin/fleet.ts";
+import type { LocalNodes } from "./admin/local-nodes.ts";
+import type { Outbox } from "./admin/outbox.ts";
+import type { StartReplacement } from "./admin/start-replacement.ts";
+import type { StatusFeed } from "./admin/status-feed.ts";
+import type { AccountLinks } from "./auth/account-links.ts";
+import type { AppPasswords } from "./auth/app-passwords.ts";
+import type { Authenticators } from "./auth/authenticators.ts";
+import type { LinkSecrets } from "./auth/link-secrets.ts";
+import type { LinkVisits } from "./auth/link-visits.ts";
+import type { LoginFlow } from "./auth/login-flow.ts";
+import type { Passkeys } from "./auth/passkeys.ts";
+import type { PasswordHasher } from "./auth/password-hasher.ts";
+import type { S3Keys } from "./auth/s3-keys.ts";
+import type { Sessions } from "./auth/sessions.ts";
+import type { SingleSignOn } from "./auth/single-sign-on/single-sign-on.ts";
+import type { FailureReporter } from "./failure-reporter.ts";
+import type { Archives } from "./fs/archive/archives.ts";
+import type { Caller } from "./fs/caller.ts";
+import type { FileHasher } from "./fs/file-hasher.ts";
+import type { FileSystem } from "./fs/file-system.ts";
+import type { Masters, RequestScope } from "./fs/ports.ts";
+import type { GatewayConfig } from "./gateway-config.ts";
+import type { S3Listener } from "./http/s3-endpoint.ts";
+import type { Messages } from "./messages/messages.ts";
+import type { Readiness } from "./readiness.ts";
+import type { Indexer } from "./search/indexer.ts";
+
+/** The services of a running gateway, which every mount uses. They do not depend on a protocol; `server.ts` builds them. */
+export interface Gateway {
+  readonly config: GatewayConfig;
+  readonly masters: Masters;
+  readonly clock: Clock;
+  readonly random: Random;
+  /** Returns the current addresses of the masters (host:port) and the gateways (URLs). */
+  readonly addresses: () => { readonly masters: readonly string[]; readonly gateways: readonly string[] };
+  /** Returns where S3 is currently served, or undefined if it is not served. */
+  readonly s3Listener: () => S3Listener | undefined;
+
+  /** Returns a caller's view of the files, for the duration of one request. */
+  readonly files: (caller: Caller, scope: RequestScope) => FileSystem;
+  readonly archives: Archives;
+  readonly hasher: FileHasher;
+  readonly thumbnails: Thumbnails;
+  /** Undefined if search covers only file names. */
+  readonly indexer: Indexer | undefined;
+  /** Returns whether an upload is in progress. */
+  readonly isReceiving: () => boolean;
+
+  readonly passwordHasher: PasswordHasher;
+  readonly sessions: Sessions;
+  /** Undefined if no sign-in provider is configured. */
+  readonly singleSignOn: SingleSignOn | undefined;
+  readonly appPasswords: AppPasswords;
+  readonly s3Keys: S3Keys;
+  readonly loginFlow: LoginFlow;
+  readonly authenticators: Authenticators;
+  readonly passkeys: Passkeys;
+  readonly accountLinks: AccountLinks;
+  readonly linkSecrets: LinkSecrets;
+  readonly linkVisits: LinkVisits;
+  readonly messages: Messages;
+
+  readonly statusFeed: StatusFeed;
+  readonly outbox: Outbox;
+  readonly clusterMetrics: ClusterMetrics;
+  readonly fleet: Fleet;
+  readonly localNodes: LocalNodes;
+  readonly startReplacement: StartReplacement;
+  readonly readiness: Readiness;
+  readonly failures: FailureReporter;
+
+  /** Stops all watches and background work. */
+  stop(): Promise<void>;
+}
