@@ -63,6 +63,16 @@ describe("tidy: each rule bites", () => {
     expect(imports("domain/kernel/a.ts", "../features.ts")[0]).toContain("kernel may not import .,");
     expect(imports("domain/files/zip/a.ts", "../entries/b.ts")).toEqual([]);
   });
+  it("refuses imports that run up or would close a circle in the gateway", () => {
+    const imports = (file: string, target: string): readonly string[] =>
+      messages(`packages/gateway/src/${file}`, `import type { A } from "${target}";`);
+    expect(imports("webdav/a.ts", "../gateway.ts")).toEqual([]);
+    expect(imports("gateway.ts", "./api/a.ts")[0]).toContain("gateway.ts may not import api");
+    expect(imports("webdav/a.ts", "../server.ts")[0]).toContain("webdav may not import .,");
+    expect(imports("fs/a.ts", "../gateway.ts")[0]).toContain("fs may not import gateway.ts");
+    expect(imports("http/a.ts", "../auth/b.ts")[0]).toContain("http may not import auth");
+    expect(imports("node/a.ts", "../config.ts")[0]).toContain("node may not import .,");
+  });
   it("refuses long files, vague names and exports without a docstring", () => {
     expect(messages("packages/rpc/src/a.ts", "\n".repeat(500))[0]).toContain("the limit is 400");
     expect(messages("packages/rpc/src/file-utils.ts", "")[0]).toContain("name it after what it does");

@@ -29,8 +29,9 @@ const arrows: Readonly<Record<string, readonly string[]>> = {
 };
 
 /**
- * Folders of a package's `src/`, or of a folder in it, lowest first: each may import those before it. "." stands for the
- * files beside them; where it is missing, these files are free.
+ * The folders of a package's `src/`, or of a folder in it, lowest first. Each may import only those before it, so no
+ * imports can form a circle between them. A single file can be listed like a folder. "." stands for all other files next
+ * to the folders; if it is not listed, imports from and to those files are not checked.
  */
 const layers: Readonly<Record<string, readonly string[]>> = {
   master: [
@@ -67,7 +68,26 @@ const layers: Readonly<Record<string, readonly string[]>> = {
   raft: ["core", "transport", "log-store", "node"],
   runtime: ["ports", "contract", "ballast", "node", "sim"],
   rpc: ["errors", "contract", "binding", "node", "sim"],
-  gateway: ["fs", "node", "messages", "auth", "http", "search", "admin", "webdav", "sync", "s3", "api"],
+  gateway: [
+    "fs",
+    "node",
+    "messages",
+    "readiness.ts",
+    "failure-reporter.ts",
+    "http",
+    "auth",
+    "search",
+    "admin",
+    "gateway-config.ts",
+    "gateway.ts",
+    "webdav",
+    "sync",
+    "s3",
+    "api",
+    ".",
+  ],
+  "gateway/auth": [".", "single-sign-on", "node"],
+  "gateway/search": ["core", ".", "node"],
   supervisor: ["backups", "machine"],
   thumbnails: ["core", "node", "decoders", "readers"],
   web: ["lib", "ui", "features", "app"],
@@ -227,20 +247,26 @@ function checkArrow(file: string, line: string): string | undefined {
 /** An import between folders of one package that does not go down. */
 function checkLayer(file: string, line: string): string | undefined {
   const [, packageName = "", inside = ""] = /^packages\/([^/]+)\/src\/(.+)$/.exec(file) ?? [];
-  const target = /\bfrom "(\.[^"]+)"/.exec(line)?.[1];
+  const target = /\b(?:from |import[ (])"(\.[^"]+)"/.exec(line)?.[1];
   if (target === undefined || isTest(file) || inside.includes("testing/")) return undefined;
   return checkLayerIn(packageName, inside.split("/"), path.posix.join(path.posix.dirname(inside), target).split("/"));
 }
 
 function checkLayerIn(place: string, fromPath: readonly string[], toPath: readonly string[]): string | undefined {
   const order = layers[place];
-  const [from = ".", to = "."] = [fromPath, toPath].map((parts) => (parts.length > 1 ? parts[0] : "."));
-  if (order === undefined || (!order.includes(".") && (from === "." || to === "."))) return undefined;
+  if (order === undefined) return undefined;
+  const [from, to] = [layerOf(fromPath, order), layerOf(toPath, order)];
+  if (!order.includes(".") && (from === "." || to === ".")) return undefined;
   if (from === to) return checkLayerIn(`${place}/${from}`, fromPath.slice(1), toPath.slice(1));
   const unknown = [from, to].find((folder) => !order.includes(folder));
   if (unknown !== undefined) return `${unknown} has no place in the layers of ${place} (tools/tidy.ts)`;
   if (order.indexOf(to) < order.indexOf(from)) return undefined;
   return `${from} may not import ${to}, which is above it (layers in tools/tidy.ts)`;
+}
+
+/** Returns the name under which a file is looked up in an order of layers: its folder, its own name, or ".". */
+function layerOf([first = ".", ...rest]: readonly string[], order: readonly string[]): string {
+  return rest.length > 0 || order.includes(first) ? first : ".";
 }
 
 /** Exported functions, classes and constants say what they do. Types may: a name and its fields often say all. */
