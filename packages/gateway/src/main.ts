@@ -18,7 +18,7 @@ import {
 import { openThumbnails } from "@holdfast/thumbnails/node";
 import type { Supervisor } from "./admin/local-nodes.ts";
 import { createOutboxFile } from "./admin/node/outbox-file.ts";
-import { createArgon2PasswordHasher } from "./auth/argon2-password-hasher.ts";
+import { createArgon2PasswordHasher } from "./auth/node/argon2-password-hasher.ts";
 import type { FirstAccounts, SetupLink } from "./auth/first-accounts.ts";
 import { createFileRecovery, createFileSetupLink } from "./auth/node/file-setup-link.ts";
 import { readFirstAccounts } from "./auth/node/first-accounts-from-disk.ts";

@@ -1,10 +1,10 @@
 import { timingSafeEqual } from "node:crypto";
 import type { Metrics } from "@holdfast/observability";
 import type { Random } from "@holdfast/runtime";
-import { limitCounters } from "../fs/limit-metrics.ts";
-import { Argon2Threads } from "./node/argon2-threads.ts";
-import { boundedPasswordHasher, type PasswordHasher } from "./password-hasher.ts";
-import { formatArgon2idHash, parseArgon2idHash, type Argon2idHash } from "./phc.ts";
+import { limitCounters } from "../../fs/limit-metrics.ts";
+import { Argon2Threads } from "./argon2-threads.ts";
+import { boundedPasswordHasher, type PasswordHasher } from "../password-hasher.ts";
+import { formatArgon2idHash, parseArgon2idHash, type Argon2idHash } from "../phc.ts";
 
 /** Minimum for Argon2id by the OWASP Password Storage Cheat Sheet. */
 const cost = { memoryKiB: 19 * 1024, passes: 2, parallelism: 1 } as const;
