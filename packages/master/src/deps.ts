@@ -10,7 +10,6 @@ import type { NodeDigests } from "./application/node-digests.ts";
 import type { PackIndex } from "./application/pack-index.ts";
 import type { ProjectionsPlace } from "./application/projections-store.ts";
 import type { ReadGate } from "./application/read-gate.ts";
-import type { SharedFolds } from "./application/shared-folds.ts";
 import type { StateHashes } from "./application/state-hashes.ts";
 import type { ProjectionsStateMachine } from "./application/state-machine.ts";
 import type { StoredTables } from "./application/stored-tables.ts";
@@ -50,8 +49,6 @@ export interface MasterPorts extends RaftPorts, Pick<ProjectionsPlace, "openStor
   readonly backup?: BackupPorts;
   /** Set if the data folder may have been rolled back since this master last ran. */
   readonly rollback?: FolderRollback | undefined;
-  /** Give all masters of a process the same one. */
-  readonly sharedFolds?: SharedFolds;
 }
 
 /** The opened log and tables of a master, before it serves anything. */

@@ -21,7 +21,6 @@ import {
   type SettingsOf,
 } from "@holdfast/runtime/node";
 import { deriveEncryptionKeys } from "@holdfast/trust";
-import { SharedFolds } from "./application/shared-folds.ts";
 import { configFromSettings, masterSettings, type MasterConfig } from "./config.ts";
 import { encryptBackup } from "./node/backup-encryption.ts";
 import { openCertificates } from "./node/certificates.ts";
@@ -32,7 +31,7 @@ import type { BackupPorts } from "./services/backup-service.ts";
 
 const clock = createNodeClock();
 /** Shared by the masters that run in this process. */
-const together = { colocated: new ColocatedMembers(), sharedFolds: new SharedFolds() };
+const together = { colocated: new ColocatedMembers() };
 
 /** Reads the join secret. Empty = nodes need a join token. Errors: `precondition` (the file can't be read). */
 async function readJoinSecret(values: SettingsOf<typeof masterSettings>): Promise<string> {

@@ -131,8 +131,6 @@ async function startMaster(
     ports,
     stateMachine,
   );
-  if (ports.sharedFolds !== undefined)
-    stateMachine.shareFolds({ folds: ports.sharedFolds, masterId: config.id }, () => raft.status().voters);
   const deps = assemble({ config, ports, ...state, raft });
   let listener: Listener;
   try {

@@ -5,7 +5,6 @@ import { progressTable, type ProgressRecord } from "../domain/kernel/state.ts";
 import { DecodedRows } from "../domain/store/decoded-rows.ts";
 import { isDerivedKey, readerOf, tablesOf, type MutableByteView, type TableReader } from "../domain/store/tables.ts";
 import { decodeBatch } from "../event-codec/event-codec.ts";
-import { DerivedReads, type FoldResult, type FoldSharing } from "./shared-folds.ts";
 import { emptyStateHash, nextStateHash } from "./state-hash.ts";
 import { WriteBuffer, type RowChange } from "./write-buffer.ts";
 
@@ -45,25 +44,16 @@ export interface FoldedAhead {
 /**
  * Applies one committed entry and the new progress. A batch whose sequence number is not the next one of its leader's
  * term was decided on top of a batch that never reached the log, so it is void: it changes nothing, on every master.
- * `ahead` saves the work if it was computed from these very tables for this very index, and `shared` if two other
- * masters have done it.
+ * `ahead` saves the work if it was computed from these very tables for this very index.
  * Errors: see `decodeBatch`. In that case nothing was written, and the caller stops.
  */
-export function foldEntry(
-  view: MutableByteView,
-  entry: CommittedEntry,
-  ahead?: FoldedAhead,
-  shared?: FoldSharing,
-): FoldedEntry {
+export function foldEntry(view: MutableByteView, entry: CommittedEntry, ahead?: FoldedAhead): FoldedEntry {
   const before = readProgress(readerOf(view));
-  const agreed = shared?.folds.take(entry, before, view);
-  if (agreed !== undefined) return applyResult(view, before, agreed);
   const isFoldedAhead = ahead?.afterIndex === before.appliedIndex && entry.index === before.appliedIndex + 1;
   const batch = isFoldedAhead ? ahead.batch : decodeBatch(entry.data);
   const expected = before.leadTerm === entry.term ? before.leadSequence + 1 : 1;
   const isVoid = batch.sequence !== expected;
-  const reads = shared === undefined || isFoldedAhead ? undefined : new DerivedReads(view);
-  const buffer = new WriteBuffer(reads ?? view);
+  const buffer = new WriteBuffer(view);
   const rows = new DecodedRows(tablesOf(buffer));
   if (!isVoid) {
     if (isFoldedAhead) ahead.changes.copyTo(buffer);
@@ -72,10 +62,7 @@ export function foldEntry(
     evolveBatch(rows, isFoldedAhead ? { ...batch, events: [] } : batch, context);
   }
   rows.flush();
-  const changes = buffer.changes();
-  const same = shared?.folds.findSame({ masterId: shared.masterId, entry, before, changes });
-  // Equal bytes have an equal hash, and comparing them costs far less.
-  const stateHash = same?.after.stateHash ?? nextStateHash(before.stateHash, entry.index, changes.filter(isCompared));
+  const stateHash = nextStateHash(before.stateHash, entry.index, buffer.changes().filter(isCompared));
   buffer.copyTo(view);
   const after = {
     appliedIndex: entry.index,
@@ -85,29 +72,9 @@ export function foldEntry(
     leadSequence: isVoid ? before.leadSequence : batch.sequence,
   };
   tablesOf(view).set(progressTable, [], after);
-  const derivedReads = reads?.rows.slice();
-  if (!isVoid)
-    shared?.folds.add(
-      { masterId: shared.masterId, entry, batch, before, after, changes, derivedReads },
-      same !== undefined,
-    );
   return { batch, before, isVoid, tables: rows };
 }
 
 function isCompared({ key }: RowChange): boolean {
   return !isDerivedKey(key);
-}
-
-/** Values are copied, so that a bug which changes a row in place damages only one master. */
-function applyResult(
-  view: MutableByteView,
-  before: ProgressRecord,
-  { batch, after, changes }: FoldResult,
-): FoldedEntry {
-  for (const { key, value } of changes)
-    if (value === undefined) view.delete(key);
-    else view.set(key, value.slice());
-  const tables = tablesOf(view);
-  tables.set(progressTable, [], after);
-  return { batch, before, isVoid: false, tables: new DecodedRows(tables) };
 }

@@ -1,20 +1,16 @@
-import { must } from "@holdfast/base";
 import { createRecordingLogger } from "@holdfast/observability";
 import type { CommittedEntry, LogIndex } from "@holdfast/raft";
-import type { KeyValueStore } from "@holdfast/runtime";
 import { createMemoryStore } from "@holdfast/runtime/sim";
 import { describe, expect, it } from "vitest";
 import { folderSumsTable } from "../domain/files/usage/state.ts";
 import type { DomainEvent } from "../domain/kernel/events.ts";
 import { entryTable } from "../domain/files/entries/state.ts";
 import { featureLevels } from "../domain/kernel/feature-level.ts";
-import { readerOf, tableKey, tablesOf, type Tables } from "../domain/store/tables.ts";
+import { readerOf, tableKey } from "../domain/store/tables.ts";
 import { encodeBatch } from "../event-codec/event-codec.ts";
 import { eventLogProjection, listBatches, listedBatchesMax } from "../projections/event-log.ts";
 import { areSumsFilled } from "./fill-sums.ts";
-import { SharedFolds } from "./shared-folds.ts";
 import { ProjectionsStateMachine } from "./state-machine.ts";
-import { WriteBuffer } from "./write-buffer.ts";
 
 const noBytes = new Uint8Array(0);
 const account: DomainEvent = {
@@ -197,121 +193,5 @@ describe("event log", () => {
     expect([all.length, all[0]?.index, all.at(-1)?.index]).toEqual([listedBatchesMax, listedBatchesMax + 5, 6]);
     expect(listBatches(tables, { beforeIndex: 8, eventsMin: 10 }).map((batch) => batch.index)).toEqual([7, 6]);
     expect(listBatches(tables, { beforeIndex: 3, eventsMin: 10 })).toEqual([]);
-  });
-});
-
-describe("masters in one process", () => {
-  /** Three masters that have applied an account with a folder. */
-  async function openThree(voters = [1, 2, 3]) {
-    const folds = new SharedFolds();
-    const masters = [1, 2, 3].map((masterId) => {
-      const store = createMemoryStore();
-      const machine = open(store);
-      machine.shareFolds({ folds, masterId }, () => voters);
-      const applied: (readonly DomainEvent[])[] = [];
-      machine.onApplied(({ events }) => applied.push(events));
-      return { store, machine, applied };
-    });
-    type Master = (typeof masters)[number];
-    const [first, second, third] = masters as [Master, Master, Master];
-    const applyToAll = async (next: CommittedEntry): Promise<void> => {
-      for (const { machine } of masters) await machine.apply([next], next.index);
-    };
-    await applyToAll(entry(1, [account]));
-    await applyToAll(entry(2, [folder(2)]));
-    // Whoever folds an entry decodes it into objects of its own.
-    const hasThirdTaken = (): boolean => third.applied.at(-1) === second.applied.at(-1);
-    return { folds, first, second, third, applyToAll, hasThirdTaken };
-  }
-
-  async function rowsOf(store: KeyValueStore): Promise<unknown[]> {
-    const rows = [];
-    for await (const row of store.range({})) rows.push(row);
-    return rows;
-  }
-
-  async function change(store: KeyValueStore, edit: (tables: Tables) => void): Promise<void> {
-    const buffer = new WriteBuffer(store);
-    edit(tablesOf(buffer));
-    await store.write(buffer.changes());
-  }
-
-  it("two fold an entry, and the third takes their result and has the same rows", async () => {
-    const { first, second, third, applyToAll, hasThirdTaken } = await openThree();
-    for (let index = 3; index < 200; index++) await applyToAll(entry(index, [folder(index)]));
-    expect(hasThirdTaken()).toBe(true);
-    expect(second.applied.at(-1)).not.toBe(first.applied.at(-1));
-    expect(await rowsOf(third.store)).toEqual(await rowsOf(first.store));
-  });
-
-  it.each(["first", "second"] as const)("the third folds by itself and outvotes a wrong %s", async (name) => {
-    const masters = await openThree();
-    await change(masters[name].store, (tables) =>
-      tables.set(entryTable, [1], { ...must(tables.get(entryTable, [1]), "it is the root"), childCount: 7 }),
-    );
-    await masters.applyToAll(entry(3, [folder(3)]));
-    const right = masters[name === "first" ? "second" : "first"];
-    expect(masters.third.machine.foldedState()).toEqual(right.machine.foldedState());
-    expect(masters.third.machine.foldedState()).not.toEqual(masters[name].machine.foldedState());
-  });
-
-  it("the third does not take derived rows that only one master has computed", async () => {
-    const { second, third, applyToAll } = await openThree();
-    await applyToAll(entry(3, [{ ...folder(3), parentId: 2 } as DomainEvent]));
-    await change(second.store, (tables) =>
-      tables.set(entryTable, [2], { ...must(tables.get(entryTable, [2]), "it was made"), parentId: 0 }),
-    );
-    await applyToAll(entry(4, [{ ...folder(4), parentId: 3 } as DomainEvent]));
-    expect(readerOf(third.store).get(folderSumsTable, [1])?.folderCount).toBe(3);
-  });
-
-  it("a master that folds an entry again after a restart does not agree with itself", async () => {
-    const { folds, first, second, third, hasThirdTaken } = await openThree();
-    const next = entry(3, [folder(3)]);
-    const restarted = open(first.store);
-    restarted.shareFolds({ folds, masterId: 2 }, () => [1, 2, 3]);
-    for (const machine of [restarted, second.machine, third.machine]) await machine.apply([next], next.index);
-    expect(hasThirdTaken()).toBe(false);
-  });
-
-  it.each([[[1, 2, 3, 4, 5]], [[2, 3, 4]]])("two are no majority of the voters %j", async (voters) => {
-    expect((await openThree(voters)).hasThirdTaken()).toBe(false);
-  });
-
-  it("the third folds by itself if its derived rows differ", async () => {
-    const { third, applyToAll } = await openThree();
-    const sumsOfRoot = () => must(readerOf(third.store).get(folderSumsTable, [1]), "the root has sums");
-    await change(third.store, (tables) => tables.set(folderSumsTable, [1], { ...sumsOfRoot(), folderCount: 7 }));
-    await applyToAll(entry(3, [folder(3)]));
-    expect(sumsOfRoot().folderCount).toBe(8);
-  });
-
-  it("the third folds by itself if its entry or its state hash differs", async () => {
-    const { first, second, third, applyToAll, hasThirdTaken } = await openThree();
-    for (const { machine } of [first, second]) await machine.apply([entry(3, [folder(3)])], at(3));
-    await third.machine.apply([entry(3, [{ ...folder(3), name: "other" } as DomainEvent])], at(3));
-    expect(readerOf(third.store).get(entryTable, [3])?.name).toBe("other");
-    await applyToAll(entry(4, []));
-    expect(hasThirdTaken()).toBe(false);
-    expect(third.machine.foldedState()).not.toEqual(first.machine.foldedState());
-  });
-
-  it("the second keeps a state hash of its own after a difference at the end of a long row", async () => {
-    const { first, second, applyToAll } = await openThree();
-    const named = (end: string) => entry(3, [{ ...folder(3), name: "x".repeat(200) + end } as DomainEvent]);
-    await first.machine.apply([named("a")], at(3));
-    await second.machine.apply([named("b")], at(3));
-    expect(second.machine.foldedState()).not.toEqual(first.machine.foldedState());
-    await applyToAll(entry(4, []));
-    expect(second.machine.foldedState()).not.toEqual(first.machine.foldedState());
-  });
-
-  it("keeps only the latest results for a master that is away", async () => {
-    const { first, second, third } = await openThree();
-    const entries = Array.from({ length: 300 }, (_, position) => entry(position + 3, [folder(position + 3)]));
-    for (const next of entries) for (const { machine } of [first, second]) await machine.apply([next], next.index);
-    await third.machine.apply(entries, at(302));
-    expect(third.applied[2]).not.toBe(second.applied[2]);
-    expect(third.machine.foldedState()).toEqual(first.machine.foldedState());
   });
 });

@@ -11,7 +11,6 @@ import type { StateHashes } from "./state-hashes.ts";
 import { areSumsFilled, fillSums } from "./fill-sums.ts";
 import { foldEntry, readProgress, type FoldedAhead, type FoldedEntry } from "./fold-entry.ts";
 import type { Replacement } from "./projections-store.ts";
-import type { FoldSharing } from "./shared-folds.ts";
 import { stateSnapshots } from "./state-snapshots.ts";
 import type { AppliedListener } from "./submission.ts";
 import { WriteBuffer } from "./write-buffer.ts";
@@ -66,7 +65,6 @@ export class ProjectionsStateMachine implements StateMachine {
   private applied: LogIndex;
   private logNeededAfter: LogIndex | undefined;
   private rowsSincePause = 0;
-  private sharingNow: () => FoldSharing | undefined = () => undefined;
   private ahead: { readonly data: Uint8Array; readonly folded: FoldedAhead } | undefined;
 
   constructor(options: ProjectionsOptions) {
@@ -106,14 +104,6 @@ export class ProjectionsStateMachine implements StateMachine {
   /** Keeps the leader's result for the entry that will carry this very array, so that it is not folded again. */
   keepFoldedAhead(data: Uint8Array, folded: FoldedAhead): void {
     this.ahead = { data, folded };
-  }
-
-  /** Shares results with the other masters of this process, while the cluster has three voters and this is one of them. */
-  shareFolds(sharing: FoldSharing, votersNow: () => readonly number[]): void {
-    this.sharingNow = () => {
-      const voters = votersNow();
-      return voters.length === 3 && voters.includes(sharing.masterId) ? sharing : undefined;
-    };
   }
 
   /** Calls back for every applied batch. Returns a function that ends this. */
@@ -197,7 +187,6 @@ export class ProjectionsStateMachine implements StateMachine {
     start: number,
   ): { readonly buffer: WriteBuffer; readonly end: number } {
     const buffer = new WriteBuffer(this.options.store);
-    const sharing = this.sharingNow();
     let end = start;
     while (end < entries.length && end - start < stepEntriesMax && buffer.rowCount() < stepRowsMax) {
       const entry = entries[end];
@@ -209,7 +198,7 @@ export class ProjectionsStateMachine implements StateMachine {
         this.options.hashes.noteDigest(entry.index);
       }
       try {
-        this.foldOne(buffer, entry, sharing);
+        this.foldOne(buffer, entry);
       } catch (error) {
         // Damaged tables and entries of a newer version have errors of their own.
         throw isHoldfastError(error) ? error : new ApplyError(entry, error);
@@ -219,9 +208,9 @@ export class ProjectionsStateMachine implements StateMachine {
     return { buffer, end };
   }
 
-  private foldOne(buffer: WriteBuffer, entry: CommittedEntry, sharing: FoldSharing | undefined): void {
+  private foldOne(buffer: WriteBuffer, entry: CommittedEntry): void {
     const ahead = this.ahead?.data === entry.data ? this.ahead.folded : undefined;
-    const { batch, before, isVoid, tables } = foldEntry(buffer, entry, ahead, sharing);
+    const { batch, before, isVoid, tables } = foldEntry(buffer, entry, ahead);
     this.options.hashes?.note(before, entry.index);
     if (isVoid) {
       this.rememberVoid(entry.index);
