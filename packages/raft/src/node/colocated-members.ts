@@ -1,5 +1,3 @@
-import type { AppendRequest } from "../core/messages.ts";
-import type { RaftView } from "../core/raft-core.ts";
 import type { Term } from "../core/types.ts";
 
 /** What the other nodes of its process can do with a node. */
@@ -42,22 +40,4 @@ export class ColocatedMembers {
     };
     for (const member of group) member.quiesce(wakeAll);
   }
-}
-
-/**
- * Whether a leader commits as soon without this append, because it has a majority with other followers that are up to
- * date. Of these, the ones with the lowest ids are chosen. A receiver that is catching up never counts as beyond.
- */
-export function isBeyondMajority({ to, previous, entries }: AppendRequest, view: RaftView): boolean {
-  const { id, peers, commitIndex, lastIndex, transferee, membership } = view;
-  if (transferee !== undefined || membership.votersOutgoing.length > 0) return false;
-  if (entries.length === 0 || previous.index + entries.length < lastIndex) return false;
-  let upToDateCount = 1;
-  for (const peer of peers) {
-    const isUpToDate = peer.state === "replicate" && peer.matchIndex >= commitIndex;
-    if (peer.id === to && peer.state !== "replicate") return false;
-    if (peer.id === to && isUpToDate) break;
-    if (peer.id !== id && !peer.isLearner && isUpToDate) upToDateCount++;
-  }
-  return upToDateCount > membership.voters.length / 2;
 }

@@ -27,8 +27,6 @@ export interface LoopOwner {
   /** Returns the ticks with which a turn begins. */
   beforeTurn(): readonly Tick[];
   afterTurn(view: RaftView): void;
-  /** Whether nobody waits for this message. */
-  mayDelay(message: Message): boolean;
   /** The node has stopped or failed. */
   onEnd(): void;
 }

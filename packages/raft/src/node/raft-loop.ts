@@ -165,7 +165,7 @@ export class RaftLoop {
   #send(message: Message): void {
     const { transport, sender, members, elections, extension } = this.deps;
     if (message.kind === "voteRequest") for (const observer of [elections, extension]) observer.noteSent(message);
-    if (message.kind !== "snapshotRequest") return transport.send(message, this.#owner.mayDelay(message));
+    if (message.kind !== "snapshotRequest") return transport.send(message);
     const { term, firstIndex } = this.view();
     sender.send({ peer: message.to, address: members.addressOf(message.to), term, firstIndex });
   }

@@ -38,7 +38,6 @@ export class LocalRaftNode implements RaftNode {
       },
       beforeTurn: () => this.#timekeeper.beforeTurn(),
       afterTurn: (view) => this.#timekeeper.afterTurn(view),
-      mayDelay: (message) => this.#timekeeper.mayDelay(message),
       onEnd: () => {
         this.#timekeeper.stop();
         for (const timer of this.#timers) timer.cancel();

@@ -1,9 +1,8 @@
 import type { Timer } from "@holdfast/runtime";
 import type { Tick } from "../core/input.ts";
-import type { Message } from "../core/messages.ts";
 import type { RaftView } from "../core/raft-core.ts";
 import type { LogIndex, PeerId, Term } from "../core/types.ts";
-import { ColocatedMembers, isBeyondMajority, type ColocatedMember } from "./colocated-members.ts";
+import { ColocatedMembers, type ColocatedMember } from "./colocated-members.ts";
 import { promisesKeptMs } from "./membership/promises.ts";
 import { isSuperseded } from "./membership/survivor.ts";
 import type { OpenedNode } from "./node-deps.ts";
@@ -96,16 +95,6 @@ export class Timekeeper implements ColocatedMember {
     const view = this.#view;
     if (view?.isReadyLeader !== true) return undefined;
     return this.#areAllColocated(view) ? view.commitIndex : undefined;
-  }
-
-  /**
-   * Within one process, members compete for one thread and usually one disk. So a follower that the majority does not
-   * need gets its entries in batches, which costs much less (ADR 73).
-   */
-  mayDelay(message: Message): boolean {
-    if (message.kind !== "appendRequest") return false;
-    const view = this.#loop.view();
-    return view.isReadyLeader && isBeyondMajority(message, view) && this.#areAllColocated(view);
   }
 
   quiesce(wakeAll: () => void): void {

@@ -66,40 +66,6 @@ describe("a group with nothing to do", () => {
     expect(await countTimers(cluster)).toBeLessThanOrEqual(3 * 11);
   });
 
-  it("within one process, a follower that the majority does not need gets a series of entries in batches", async () => {
-    const batchCountsOf = async (isColocated: boolean): Promise<number[]> => {
-      const { cluster, leader } = await begin({ seed: 2, isColocated });
-      const followers = [...cluster.members.values()].filter((member) => member !== leader);
-      const seen = followers.map(() => new Set<number>());
-      const startedMs = cluster.world.nowMs();
-      for (let count = 0; count < 100; count++) {
-        await cluster.world.settle(leader.node.propose(new Uint8Array(1)), 20);
-        for (const [position, { node }] of followers.entries()) seen[position]?.add(node.status().lastIndex);
-      }
-      expect(cluster.world.nowMs() - startedMs).toBeLessThan(1000);
-      await cluster.world.runFor(120);
-      expect(followers.map(({ node }) => node.status().lastIndex)).toEqual(
-        Array(2).fill(leader.node.status().lastIndex),
-      );
-      return seen.map(({ size }) => size).toSorted((left, right) => left - right);
-    };
-    const [batched, prompt] = await batchCountsOf(true);
-    expect(batched).toBeLessThan(25);
-    expect(prompt).toBe(100);
-    expect((await batchCountsOf(false))[0]).toBeGreaterThan(50);
-  });
-
-  it.each([0, 1])("within one process, follower %i with a stalled disk delays one write at most", async (position) => {
-    const { cluster, leader } = await begin({ seed: 2, isColocated: true });
-    const { world } = cluster;
-    const write = (timeoutMs: number) => world.settle(leader.node.propose(new Uint8Array(1)), timeoutMs);
-    for (let count = 0; count < 5; count++) await write(20);
-    const follower = must(cluster.ids.filter((id) => id !== leader.id)[position], "there are two followers");
-    world.machine(nameOf(follower)).disk.stall();
-    expect(await write(130)).toMatchObject({ kind: "applied" });
-    for (let count = 0; count < 50; count++) expect(await write(20)).toMatchObject({ kind: "applied" });
-  });
-
   it("within one process, a leader that was replaced and does not know it reads nothing", async () => {
     const { cluster, leader } = await begin({ seed: 8, isColocated: true });
     const [next, third] = cluster.ids.filter((id) => id !== leader.id) as [PeerId, PeerId];

@@ -85,8 +85,8 @@ export class NetworkTransport implements Transport {
     for (const sender of this.#senders.values()) sender.hello();
   }
 
-  send(message: Message, mayDelay = false): void {
-    this.#senders.get(message.to)?.send(message, mayDelay);
+  send(message: Message): void {
+    this.#senders.get(message.to)?.send(message);
   }
 
   async stop(): Promise<void> {

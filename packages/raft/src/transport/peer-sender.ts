@@ -22,8 +22,6 @@ const frameBytesMax = 1024 * 1024;
 
 /** How long a new commit index waits for the next entries. Followers gather entries for longer before they apply them. */
 const commitLingerMs = 20;
-/** See `Transport.send`. */
-const delayMsMax = 50;
 
 /** What the senders to all peers have in common. */
 export interface SenderOptions {
@@ -65,7 +63,7 @@ export class PeerSender {
   #abort: AbortController | undefined;
   #retry: Timer | undefined;
   #wake: (() => void) | undefined;
-  /** Active while all queued messages may wait. */
+  /** Set while an append without entries is held back, because one with entries may still replace it. */
   #lingering: Timer | undefined;
   /** Of the last append that was queued. */
   #commitIndex = 0;
@@ -98,12 +96,11 @@ export class PeerSender {
     this.#notify();
   }
 
-  send(message: Message, mayDelay: boolean): void {
+  send(message: Message): void {
     if (this.#isStopped) return;
     const dropped = this.#queue.push(message);
     if (dropped > 0) this.#options.onUnreachable();
-    if (mayDelay) this.#linger(delayMsMax);
-    else if (isBareAppend(message)) this.#linger(message.commit > this.#commitIndex ? commitLingerMs : 0);
+    if (isBareAppend(message)) this.#linger(message.commit > this.#commitIndex ? commitLingerMs : 0);
     else this.#notify();
     if (message.kind === "appendRequest") this.#commitIndex = message.commit;
   }

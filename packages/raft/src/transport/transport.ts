@@ -82,11 +82,8 @@ export interface Transport {
   setPeers(peers: readonly { readonly id: PeerId; readonly address: string }[]): void;
   /** Sends this node's hello to all members, which answer it. */
   hello(): void;
-  /**
-   * Queues a message. Messages to unknown receivers are dropped. With `mayDelay` it waits for the next message without,
-   * for 50 ms at most.
-   */
-  send(message: Message, mayDelay?: boolean): void;
+  /** Queues a message. Messages to unknown receivers are dropped. */
+  send(message: Message): void;
   /** Closes all streams. Afterwards nothing is delivered. Idempotent. */
   stop(): Promise<void>;
 }
