@@ -3,7 +3,6 @@ import { resolve } from "node:path";
 import { HoldfastError } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { createJsonLogger, createMetrics, startHealthServer } from "@holdfast/observability/node";
-import { ColocatedMembers } from "@holdfast/raft";
 import { createGrpcNetwork } from "@holdfast/rpc/node";
 import { maintainBallast, type MaintainedBallast, type KeyValueStore } from "@holdfast/runtime";
 import {
@@ -30,8 +29,6 @@ import { buildMaster } from "./server.ts";
 import type { BackupPorts } from "./services/backup-service.ts";
 
 const clock = createNodeClock();
-/** Shared by the masters that run in this process. */
-const together = { colocated: new ColocatedMembers() };
 
 /** Reads the join secret. Empty = nodes need a join token. Errors: `precondition` (the file can't be read). */
 async function readJoinSecret(values: SettingsOf<typeof masterSettings>): Promise<string> {
@@ -135,7 +132,6 @@ export const program = defineProgram({
       metrics,
       openStore: (path: string) => openStoreWithin(ballast, path),
       removeStore: removeLevelStore,
-      ...together,
       encryptionKeys: deriveEncryptionKeys({ added, authority, joinSecret }),
       backup: backupPortsOf(config, { authority, joinSecret, sealingKeys: added }),
       ...(certificates === undefined ? {} : { certificates }),

@@ -2,7 +2,6 @@ import type { Logger, Metrics } from "@holdfast/observability";
 import type { Network, ServedService } from "@holdfast/rpc";
 import type { Clock, Disk, Random, Timers } from "@holdfast/runtime";
 import type { LogIndex, PeerId, Term } from "./core/types.ts";
-import type { ColocatedMembers } from "./node/colocated-members.ts";
 import type { RaftSettings } from "./node/settings.ts";
 
 export interface RaftPeer {
@@ -48,8 +47,6 @@ export interface RaftPorts {
   readonly network: Network;
   readonly logger: Logger;
   readonly metrics: Metrics;
-  /** Give all nodes of a process the same one. If they are a whole group, it costs nothing while it has no work. */
-  readonly colocated?: ColocatedMembers;
 }
 
 /** A committed application entry. */
@@ -283,8 +280,8 @@ export interface RaftNode {
    */
   readIndex(signal?: AbortSignal): Promise<LogIndex>;
   /**
-   * Whether a read that has begun is linearizable without `readIndex`: the lease holds or all members of the term run
-   * in this process, and everything committed is applied. It sends nothing. Ask anew for every read.
+   * Whether a read that has already started is linearizable without `readIndex`. That is the case if the lease is valid
+   * and all committed entries are applied. This sends no message. Call it again for every read.
    */
   canReadLocally(): boolean;
   /** Resolves when this node has applied `index`. Errors: `cancelled`. */

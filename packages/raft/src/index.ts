@@ -17,7 +17,6 @@ export type {
   StateSnapshot,
 } from "./api.ts";
 export type { LogIndex, PeerId, Term } from "./core/types.ts";
-export { ColocatedMembers } from "./node/colocated-members.ts";
 export { openRaftNode } from "./node/open-raft-node.ts";
 export { raftSettings, resolveSettings } from "./node/settings.ts";
 export type { RaftSettings, Setting } from "./node/settings.ts";

@@ -15,7 +15,6 @@ import type {
   StateSnapshot,
 } from "../src/api.ts";
 import type { LogIndex, PeerId } from "../src/core/types.ts";
-import { ColocatedMembers } from "../src/node/colocated-members.ts";
 import { openRaftNode } from "../src/node/open-raft-node.ts";
 import type { RaftSettings } from "../src/node/settings.ts";
 
@@ -116,8 +115,6 @@ export interface SimClusterOptions {
   readonly logger?: Logger;
   /** Number of entries per snapshot piece. 0 (default): no snapshots. */
   readonly pieceEntries?: number;
-  /** The members behave as if they shared a process. They must then be stopped, not crashed or paused. */
-  readonly isColocated?: boolean;
 }
 
 /** A Raft group in a simulated world. The members m1, m2 and so on run on machines with the same names. */
@@ -129,7 +126,6 @@ export class SimCluster {
   /** State machines survive crashes, like LevelDB. */
   readonly stateMachines = new Map<PeerId, RecordingStateMachine>();
   readonly #options: SimClusterOptions;
-  readonly #colocated = new ColocatedMembers();
 
   constructor(options: SimClusterOptions) {
     this.#options = options;
@@ -227,7 +223,6 @@ export class SimCluster {
       network,
       logger: this.#options.logger ?? silentLogger,
       metrics: createMetrics(),
-      ...(this.#options.isColocated === true && { colocated: this.#colocated }),
     };
     const known = among ?? (this.ids.includes(id) ? this.ids : [...this.ids, id]);
     const peers = known.map((peer) => this.peer(peer));

@@ -19,7 +19,7 @@ import { receive } from "./receive.ts";
 import { becomeFollower } from "./role-change.ts";
 import { onSnapshotSent, onUnreachable } from "./snapshot.ts";
 import { createState, emptyOutbox, knownLeader, tell, type RaftState } from "./state.ts";
-import { isSettled, onTick, ticksToTimeout } from "./tick.ts";
+import { onTick, ticksToTimeout } from "./tick.ts";
 import { onTransfer, resolveTransfers } from "./transfer.ts";
 import { nobody, type LogIndex, type Random } from "./types.ts";
 import { checkMessage, isChange } from "./validate.ts";
@@ -36,7 +36,6 @@ function coreOf(state: RaftState): RaftCore {
     drain: () => drain(state),
     view: () => viewOf(state),
     ticksToTimeout: () => ticksToTimeout(state),
-    isSettled: () => isSettled(state),
     membershipAt: (index) => membershipAt(state, index),
     termAt: (index) => state.log.termAt(index),
     fork: (random) => {

@@ -13,7 +13,6 @@ import { sendAppend } from "./append-sender.ts";
 export function broadcastHeartbeat(state: RaftState): void {
   const { reads } = state;
   reads.round++;
-  state.appliedAtRound = state.log.applied;
   for (const id of state.peerIds) {
     const progress = state.progress.get(id);
     if (id === state.config.id || progress === undefined) continue;

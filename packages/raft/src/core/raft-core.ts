@@ -62,11 +62,6 @@ export interface RaftCore {
   view(): RaftView;
   /** Ticks until the next heartbeat, check of the quorum or election, if nothing arrives. At least 1. */
   ticksToTimeout(): number;
-  /**
-   * Whether this node leads and has nothing to do but heartbeats: all members vote, have the whole log, and have
-   * answered a heartbeat that said so.
-   */
-  isSettled(): boolean;
   /** The configuration at an applied index; undefined if that is compacted or not applied. */
   membershipAt(index: LogIndex): Membership | undefined;
   /** The term of an entry; undefined if it is compacted or does not exist. */

@@ -102,8 +102,6 @@ export interface RaftState {
   extensionTicks: number;
   /** For how long this leader's checks of its quorum have failed. */
   quorumOverdueTicks: number;
-  /** The applied index when the latest heartbeat round began. */
-  appliedAtRound: LogIndex;
   /** Target of a leadership transfer in progress; `nobody` = none. */
   transferee: PeerId;
   transferRefs: { readonly ref: number; readonly fromLeader: PeerId; readonly sinceTick: number }[];
@@ -180,7 +178,6 @@ export function createState(config: Config, boot: DurableState, random: Random):
     randomizedElectionTicks: config.electionTicks,
     extensionTicks: 0,
     quorumOverdueTicks: 0,
-    appliedAtRound: 0 as LogIndex,
     transferee: nobody,
     transferRefs: [],
     pendingConfigurationIndex: 0 as LogIndex,

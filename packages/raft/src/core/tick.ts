@@ -1,6 +1,5 @@
 import { beginElection, checkQuorum } from "./election.ts";
 import type { Tick } from "./input.ts";
-import { isJoint } from "./membership.ts";
 import { expireProposals } from "./proposal-outcome.ts";
 import { beginRound, expireForwardedReads } from "./read-index.ts";
 import { becomeFollower } from "./role-change.ts";
@@ -29,18 +28,6 @@ export function ticksToTimeout(state: RaftState): number {
 
 function ticksToElection(state: RaftState): number {
   return state.randomizedElectionTicks + state.extensionTicks - state.electionElapsed;
-}
-
-/** See `RaftCore.isSettled`. */
-export function isSettled(state: RaftState): boolean {
-  const { log, reads, membership } = state;
-  if (state.role !== "leader" || state.appliedAtRound !== log.lastIndex) return false;
-  if (state.openPersists.length > 0 || state.transferee !== nobody || reads.waiting.length > 0) return false;
-  if (membership.learners.length > 0 || isJoint(membership)) return false;
-  return [...state.progress].every(
-    ([id, { isActive, match, ackedRound }]) =>
-      id === state.config.id || (isActive && match === log.lastIndex && ackedRound === reads.round),
-  );
 }
 
 /** Returns whether a write takes too long, and reports it once. */

@@ -299,7 +299,7 @@ export class RaftLoop {
     return true;
   }
 
-  get core(): Pick<RaftCore, "ticksToTimeout" | "isSettled"> {
+  get core(): Pick<RaftCore, "ticksToTimeout"> {
     return this.#core;
   }
 

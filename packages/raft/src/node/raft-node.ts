@@ -71,25 +71,21 @@ export class LocalRaftNode implements RaftNode {
 
   async readIndex(signal?: AbortSignal): Promise<LogIndex> {
     this.#mustRun();
-    const known = this.#knownReadIndex();
-    if (known !== undefined && known <= this.#loop.deps.applied.value) return known;
+    const leased = this.#loop.deps.lease.index();
+    if (leased !== undefined && leased <= this.#loop.deps.applied.value) return leased;
     const { settings, ports } = this.#opened;
     const late = "no majority of the masters confirmed the read in time; nothing was read. Try again";
     const limits = { timers: ports.timers, timeoutMs: settings.readTimeoutMs, signal, late };
     return waitWithin(limits, async (untilLate) => {
-      const index = known ?? readIndexOf(await this.#loop.readIndex(), this.addressOf);
+      const index = leased ?? readIndexOf(await this.#loop.readIndex(), this.addressOf);
       await this.waitApplied(index, untilLate);
       return index;
     });
   }
 
   canReadLocally(): boolean {
-    return this.#loop.isRunning && (this.#knownReadIndex() ?? Infinity) <= this.#loop.deps.applied.value;
-  }
-
-  /** The index for a linearizable read, if it is known without a round of heartbeats. */
-  #knownReadIndex(): LogIndex | undefined {
-    return this.#timekeeper.colocatedReadIndex() ?? this.#loop.deps.lease.index();
+    const { lease, applied } = this.#loop.deps;
+    return this.#loop.isRunning && (lease.index() ?? Infinity) <= applied.value;
   }
 
   waitApplied(index: LogIndex, signal?: AbortSignal): Promise<void> {

@@ -1,8 +1,7 @@
 import type { Timer } from "@holdfast/runtime";
 import type { Tick } from "../core/input.ts";
 import type { RaftView } from "../core/raft-core.ts";
-import type { LogIndex, PeerId, Term } from "../core/types.ts";
-import { ColocatedMembers, type ColocatedMember } from "./colocated-members.ts";
+import type { LogIndex } from "../core/types.ts";
 import { promisesKeptMs } from "./membership/promises.ts";
 import { isSuperseded } from "./membership/survivor.ts";
 import type { OpenedNode } from "./node-deps.ts";
@@ -14,20 +13,16 @@ const overdueTicks = 2;
 
 /**
  * Everything that time does to a node. Each turn begins with the ticks that have passed, and ends with a timer for the
- * next one that matters. So a leader wakes up for its heartbeats, a follower only when they arrive or are missing, and a
- * group within one process not at all.
+ * next one that matters. So a leader wakes up for its heartbeats, and a follower only when they arrive or are missing.
  */
-export class Timekeeper implements ColocatedMember {
+export class Timekeeper {
   readonly #opened: OpenedNode;
   readonly #loop: RaftLoop;
   readonly #showMetrics: () => void;
   readonly #ticker: Ticker;
-  readonly #colocated: ColocatedMembers;
-  /** Set while the group is quiescent. */
-  #wakeAll: (() => void) | undefined;
   #idleWrite: Timer | undefined;
-  /** As of the last turn. */
-  #view: RaftView | undefined;
+  /** Whether this node was the leader at the end of the last turn. */
+  #isLeader = false;
   /** Ticks of the present turn. */
   #ticks = 0;
 
@@ -36,7 +31,6 @@ export class Timekeeper implements ColocatedMember {
     this.#opened = opened;
     this.#loop = loop;
     this.#showMetrics = showMetrics;
-    this.#colocated = ports.colocated ?? new ColocatedMembers();
     this.#ticker = new Ticker({
       ...ports,
       tickMs: settings.tickMs,
@@ -49,14 +43,10 @@ export class Timekeeper implements ColocatedMember {
   }
 
   start(): void {
-    this.#colocated.add(this.#opened.incarnation, this);
     this.#ticker.start();
   }
 
-  /** The other members wake up, so that they notice if their leader is gone. */
   stop(): void {
-    this.#wakeAll?.();
-    this.#colocated.remove(this.#opened.incarnation);
     this.#ticker.stop();
     this.#idleWrite?.cancel();
   }
@@ -64,8 +54,7 @@ export class Timekeeper implements ColocatedMember {
   /** Returns the ticks for the core. A leader that is late sends its heartbeats at once; a follower listens first. */
   beforeTurn(): readonly Tick[] {
     const { bootstrap, lease, extension } = this.#loop.deps;
-    this.#wakeAll?.();
-    this.#ticks = this.#ticker.take(this.#view?.role !== "leader");
+    this.#ticks = this.#ticker.take(!this.#isLeader);
     if (this.#ticks === 0 || bootstrap.joinState === "undecided" || isSuperseded(this.#loop.view())) return [];
     const tick: Tick = { kind: "tick", isBound: lease.isBound, extensionTicks: extension.ticks() };
     return Array.from({ length: this.#ticks }, () => tick);
@@ -73,40 +62,12 @@ export class Timekeeper implements ColocatedMember {
 
   afterTurn(view: RaftView): void {
     const { core, deps } = this.#loop;
-    this.#view = view;
+    this.#isLeader = view.role === "leader";
     if (this.#ticks > 0) this.#doPeriodicWork(view);
     this.planIdleWrite();
     const needsEveryTick = !deps.bootstrap.mayVote || deps.confChanges.isTiming;
     const ticksMax = needsEveryTick ? 1 : this.#opened.settings.heartbeatTicks + overdueTicks;
     this.#ticker.plan(Math.min(core.ticksToTimeout(), ticksMax));
-    if (!core.isSettled()) return;
-    this.#colocated.quiesce(view.peers.map(({ id }) => this.#incarnationOf(id)));
-  }
-
-  get term(): Term | undefined {
-    return this.#view?.term;
-  }
-
-  /**
-   * If this node leads and all members run in this process: an index that includes everything committed so far. Their
-   * terms tell what a round of heartbeats would (§6.4), so this rests on no clock and does not wake the group.
-   */
-  colocatedReadIndex(): LogIndex | undefined {
-    const view = this.#view;
-    if (view?.isReadyLeader !== true) return undefined;
-    return this.#areAllColocated(view) ? view.commitIndex : undefined;
-  }
-
-  quiesce(wakeAll: () => void): void {
-    this.#wakeAll = wakeAll;
-    this.#ticker.stop();
-    this.#loop.deps.extension.forgetHeartbeats();
-    this.#showMetrics();
-  }
-
-  wake(): void {
-    this.#wakeAll = undefined;
-    this.#ticker.start();
   }
 
   /** Sets a timer if the log has something to write that no entry has taken along. */
@@ -118,14 +79,6 @@ export class Timekeeper implements ColocatedMember {
       const written = writer.writePromises().then(() => this.planIdleWrite());
       this.#loop.watch(written, writeFailed);
     });
-  }
-
-  #areAllColocated({ peers, term }: RaftView): boolean {
-    return peers.every(({ id }) => this.#colocated.termOf(this.#incarnationOf(id)) === term);
-  }
-
-  #incarnationOf(id: PeerId): string {
-    return this.#loop.deps.members.memberInfo.get(id)?.incarnation ?? "";
   }
 
   /** The work of a node without a group, and of a leader that maintains the membership. */

@@ -71,11 +71,6 @@ export class TimeoutExtension {
     this.#leaderlessSinceMs = this.#clock.monotonicMs();
   }
 
-  /** Call it when heartbeats stop on purpose. */
-  forgetHeartbeats(): void {
-    this.#heard.clear();
-  }
-
   /** Call it when a delay has just ended. One that the longest timeout would not cover is a failure, and is ignored. */
   noteDelay(lengthMs: number): void {
     const electionMs = this.#electionMs;

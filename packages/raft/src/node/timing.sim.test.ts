@@ -1,7 +1,5 @@
-import { must } from "@holdfast/base";
 import { describe, expect, it } from "vitest";
 import { nameOf, SimCluster, type SimClusterOptions, type SimMember } from "../../test/sim-cluster.ts";
-import type { PeerId } from "../core/types.ts";
 
 /** A group that has a leader and nothing to do. */
 async function begin(options: SimClusterOptions): Promise<{ cluster: SimCluster; leader: SimMember }> {
@@ -52,42 +50,6 @@ describe("a group with nothing to do", () => {
     expect(await countTimers(cluster)).toBeLessThanOrEqual(100 + 3 * 11 + 1);
     expect(await cluster.world.runUntil(() => !leader.node.canReadLocally(), 2000)).toBe(false);
   });
-
-  it("sends no heartbeats within one process, and reads and writes at once afterwards", async () => {
-    const { cluster, leader } = await begin({ seed: 2, isColocated: true });
-    const { world } = cluster;
-    const { term, commitIndex } = leader.node.status();
-    expect(await countTimers(cluster)).toBeLessThanOrEqual(3 * 11);
-    const readers = [...cluster.members.values()].filter(({ node }) => node.canReadLocally());
-    expect(readers.map(({ id }) => id)).toEqual([leader.id]);
-    expect(await world.settle(leader.node.readIndex(), 0)).toBe(commitIndex);
-    expect(await world.settle(leader.node.propose(new Uint8Array(1)), 20)).toMatchObject({ kind: "applied", term });
-    await world.runFor(1000);
-    expect(await countTimers(cluster)).toBeLessThanOrEqual(3 * 11);
-  });
-
-  it("within one process, a leader that was replaced and does not know it reads nothing", async () => {
-    const { cluster, leader } = await begin({ seed: 8, isColocated: true });
-    const [next, third] = cluster.ids.filter((id) => id !== leader.id) as [PeerId, PeerId];
-    for (const id of [next, third]) cluster.network.block(nameOf(id), nameOf(leader.id));
-    leader.node.transferLeadership(next).catch(() => undefined);
-    expect(await failoverMs(cluster, leader)).toBeLessThan(50);
-    expect(leader.node.status().isReadyLeader).toBe(true);
-    expect(leader.node.canReadLocally()).toBe(false);
-  });
-
-  it("replaces a leader within one process that stops or fails, and is quiescent again when it is back", async () => {
-    const { cluster, leader } = await begin({ seed: 3, isColocated: true });
-    const stopped = leader.stop();
-    expect(await failoverMs(cluster, leader)).toBeLessThan(50);
-    await cluster.world.settle(stopped, 5000);
-    await cluster.start(leader.id);
-    await cluster.world.runFor(3000);
-    expect(await countTimers(cluster)).toBeLessThanOrEqual(3 * 11);
-    const next = must(cluster.leader(), "there is a leader");
-    void next.node.setAside("a test");
-    expect(await failoverMs(cluster, next)).toBeLessThan(700);
-  });
 });
 
 describe("a group on busy machines", () => {
@@ -106,6 +68,20 @@ describe("a group on busy machines", () => {
       await cluster.world.runFor(1000);
     }
     expect(countChanges()).toBe(before);
+  });
+
+  it("serves a read and a write right after the process of all members was paused", async () => {
+    const { cluster, leader } = await begin({ seed: 2 });
+    const { world } = cluster;
+    const { term } = leader.node.status();
+    for (const pauseMs of [350, 2500, 3_600_000]) {
+      for (const id of cluster.ids) world.machine(nameOf(id)).pause();
+      await world.runFor(pauseMs);
+      for (const id of cluster.ids) world.machine(nameOf(id)).resume();
+      expect(leader.node.canReadLocally(), "the lease has expired").toBe(false);
+      expect(await world.settle(leader.node.readIndex(), 20)).toBe(leader.node.status().commitIndex);
+      expect(await world.settle(leader.node.propose(new Uint8Array(1)), 20)).toMatchObject({ kind: "applied", term });
+    }
   });
 
   it("stops electing, and is quick again when the load is over", async () => {
