@@ -80,7 +80,6 @@ export function lengthOf(pieces: readonly Uint8Array[]): number {
 /** Nodes of which the first gets the data, and each forwards it to the next. */
 type Chain = readonly ChunkPlace[];
 
-/** Each frame is a new view, because nodes in this process share its block checksums by that. */
 function* dataFramesOf(pieces: readonly Uint8Array[]): Generator<Uint8Array> {
   for (const piece of pieces)
     for (let offset = 0; offset < piece.length; offset += frameBytes) yield piece.subarray(offset, offset + frameBytes);
@@ -91,7 +90,6 @@ class SendOnce {
   readonly #chunk: ChunkToSend;
   readonly #destination: Destination;
   readonly #scope: RequestScope;
-  readonly #dataFrames: readonly Uint8Array[];
   /** Those whose call has not ended. */
   readonly #openChains: Set<Chain>;
   readonly #confirmed = new Set<number>();
@@ -109,7 +107,6 @@ class SendOnce {
     this.#chunk = chunk;
     this.#destination = destination;
     this.#scope = scope;
-    this.#dataFrames = [...dataFramesOf(chunk.pieces)];
     const { places, isFannedOut = false } = destination;
     this.#openChains = new Set(isFannedOut ? places.map((place) => [place]) : [places]);
   }
@@ -146,7 +143,7 @@ class SendOnce {
     const forward = chain.slice(1).map(({ nodeId, address }) => ({ nodeId, address }));
     const header = { clusterId, chunkId, generation, lengthBytes: lengthOf(pieces), forward, reserveReplicaCount };
     yield { case: "header", value: create(WriteHeaderSchema, { ...header, isHashedBySender: true }) };
-    for (const value of this.#dataFrames) yield { case: "data", value };
+    for (const value of dataFramesOf(this.#chunk.pieces)) yield { case: "data", value };
     yield create(WriteChunkRequestSchema, { frame: { case: "trailer", value: { sha256 } } }).frame;
   }
 

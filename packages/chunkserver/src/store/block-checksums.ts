@@ -4,9 +4,6 @@ import { crc32 } from "@node-rs/crc32";
 /** Each block of this size has its own CRC-32. */
 export const blockSizeBytes = 65_536;
 
-/** The nodes of one process get the same frames, each a view that is never used for other bytes. */
-const checksumsByFrame = new WeakMap<Uint8Array, readonly number[]>();
-
 /** Computes the CRC-32 of every 64 KiB block. The data may arrive in pieces of any size. */
 export class BlockChecksums {
   readonly #checksums: number[] = [];
@@ -22,20 +19,6 @@ export class BlockChecksums {
       if (this.#blockFillBytes === blockSizeBytes) this.#closeBlock();
       offset = end;
     }
-  }
-
-  /** As `update`, for a frame that other nodes in this process get too. Its whole blocks are only read by the first. */
-  updateShared(frame: Uint8Array): void {
-    if (this.#blockFillBytes > 0) return this.update(frame);
-    let checksums = checksumsByFrame.get(frame);
-    if (checksums === undefined) {
-      checksums = Array.from({ length: Math.floor(frame.length / blockSizeBytes) }, (_, block) =>
-        crc32(frame.subarray(block * blockSizeBytes, (block + 1) * blockSizeBytes)),
-      );
-      if (checksums.length > 0) checksumsByFrame.set(frame, checksums);
-    }
-    this.#checksums.push(...checksums);
-    this.update(frame.subarray(checksums.length * blockSizeBytes));
   }
 
   /** Returns the checksum table as it is written to the chunk file. No `update` may follow. */

@@ -90,18 +90,3 @@ describe("the chunk file", () => {
     }
   });
 });
-
-describe("block checksums of frames that nodes share", () => {
-  it("are the same as a node's own, wherever the frames are cut", () => {
-    const bytes = sampleBytes(400_000);
-    const cuts = [0, 131_072, 200_000, 300_000, 327_680, 400_000];
-    const frames = cuts.slice(1).map((end, index) => bytes.subarray(cuts[index], end));
-    const own = new BlockChecksums();
-    own.update(bytes);
-    const table = own.table();
-    for (const node of [new BlockChecksums(), new BlockChecksums()]) {
-      for (const frame of frames) node.updateShared(frame);
-      expect(node.table()).toEqual(table);
-    }
-  });
-});

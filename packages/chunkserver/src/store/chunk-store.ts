@@ -23,10 +23,7 @@ export interface ChunkRange extends ChunkKey {
 export interface NewChunk extends HeldChunk {
   /** Lets compaction use the disk's reserve: how many replicas it writes. Absent or 0 for all other writes. */
   readonly reserveReplicaCount?: number;
-  /**
-   * The SHA-256 for `commit` was computed from the very memory that `append` gets, and need not be computed again. An array
-   * for `append` never stands for other bytes later.
-   */
+  /** The SHA-256 for `commit` was computed from the same memory that `append` receives, so it is not computed again. */
   readonly isHashed?: boolean;
 }
 

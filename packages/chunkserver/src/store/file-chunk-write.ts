@@ -66,8 +66,7 @@ export class FileChunkWrite implements ChunkWrite {
     this.#assertUsable();
     if (this.#receivedBytes + bytes.length > this.#chunk.lengthBytes) throw tooManyBytes(this.#chunk);
     this.#receivedBytes += bytes.length;
-    if (this.#chunk.isHashed === true) this.#checksums.updateShared(bytes);
-    else this.#checksums.update(bytes);
+    this.#checksums.update(bytes);
     this.#sha256?.update(bytes);
     this.#enqueue(bytes);
     if (this.#queuedBytes >= flushBytesMin) void this.#flush();
