@@ -17,7 +17,7 @@ import { writeBytes, type FileWriterOptions } from "./file-writer.ts";
 import type { WrittenBytes } from "./file-writer.ts";
 import { GrantPool } from "./grant-pool.ts";
 import { GroupWriter } from "./group-writer.ts";
-import { LocalReplicas, type LocalFileUse, type OwnMachine } from "./local-replicas.ts";
+import { LocalReplicas, type OwnMachine } from "./local-replicas.ts";
 import type { MasterClient } from "./master-client.ts";
 import { OpenPacks } from "./open-packs.ts";
 import { ReplicaChoice } from "./replica-choice.ts";
@@ -71,11 +71,6 @@ export interface FileBytes {
    * one machine.
    */
   dropGrants(): void;
-  /**
-   * Lets `use` read a file of one chunk from a replica on this machine, and returns its result. Undefined if there is no such
-   * replica that is quick to read.
-   */
-  withLocalFile<T>(file: LocatedFile, scope: RequestScope, use: LocalFileUse<T>): Promise<T | undefined>;
   /** Closes the files that are kept open for reading. */
   closeFiles(): void;
   /** CRC-32 of a whole file. Errors: those of reading. */
@@ -133,18 +128,6 @@ export function createFileBytes(options: FileBytesOptions): FileBytes {
     withVerificationTimes: (counted, scope) => addVerificationTimes({ network, clock }, counted, scope),
     read: (file, range, scope) => readBytes(reader, file, range, scope),
     readAtOnce: (file, range, scope) => readAtOnce(reader, file, range, scope),
-    async withLocalFile({ layout: { clusterId, chunks: extents } }, scope, use) {
-      const [extent] = extents;
-      if (extents.length !== 1 || extent?.crc32 === undefined || extent.offsetBytes !== 0) return undefined;
-      const { chunkId, generation, lengthBytes, crc32 } = extent;
-      const [place] = replicas.order(extent);
-      if (place === undefined) return undefined;
-      return localReplicas?.withFile(
-        { address: place.address, clusterId, chunkId, generation, lengthBytes, crc32 },
-        scope,
-        use,
-      );
-    },
     recycle: (piece) => buffers.recycle(piece),
   };
 }

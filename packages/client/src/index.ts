@@ -9,4 +9,4 @@ export { createMasterClient } from "./master-client.ts";
 export type { CommandCase, CommandOptions, MasterClient, MasterClientOptions } from "./master-client.ts";
 export { patient } from "./request-scope.ts";
 export type { RequestScope } from "./request-scope.ts";
-export type { LocalFileUse, OwnMachine } from "./local-replicas.ts";
+export type { OwnMachine } from "./local-replicas.ts";

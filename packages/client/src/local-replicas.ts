@@ -4,14 +4,12 @@ import { ChunkFileService, LocateChunkRequestSchema } from "@holdfast/proto/chun
 import type { CallOptions, Network } from "@holdfast/rpc";
 import { Semaphore, type Clock, type Disk, type DiskFile, type Timers } from "@holdfast/runtime";
 import { pooledBufferBytes, type BufferPool } from "./buffer-pool.ts";
-import { cancelledError, type RequestScope } from "./request-scope.ts";
+import { cancelledError } from "./request-scope.ts";
 
 /** Node.js has four threads for files. A disk that hangs must not get them all. */
 const readsMax = 3;
 /** A read that gets no bytes for so long, also while it waits for its turn, is left to the node. */
 const stallMs = 1000;
-/** For `withFile`: the sizes that are worth it and that a thread may hold, and how long the node has to answer. */
-const wholeFiles = { bytesMin: 512 * 1024, bytesMax: 4 * 1024 * 1024, timeoutMs: 100 };
 /** How long it is remembered whether a node's files can be read here. */
 const rememberMs = 60_000;
 
@@ -59,9 +57,6 @@ interface ChunkFile {
   readonly lengthBytes: number;
 }
 
-/** Has to compare what it reads with `crc32`. Returns undefined if it could not use the file. */
-export type LocalFileUse<T> = (file: ChunkFile & { readonly crc32: number }) => Promise<T | undefined>;
-
 type ReadCall = CallOptions & { readonly signal: AbortSignal };
 
 interface Locality {
@@ -69,10 +64,6 @@ interface Locality {
   isLocal: boolean;
   readonly known: Promise<boolean>;
   readonly untilMs: number;
-  /** Its last large replica came from the page cache, which also shows that its files are not on a network. */
-  isCached: boolean;
-  /** A replica whose read the node has counted, but that is yet to be read. */
-  unread?: { readonly chunkId: bigint; readonly generation: number; readonly path: string } | undefined;
 }
 
 /** Reads the replicas of nodes on the same machine straight from their files (ADR 28). */
@@ -96,36 +87,13 @@ export class LocalReplicas {
    */
   async tryRead(wanted: WantedReplica, call: ReadCall, onLocated: () => void): Promise<UnverifiedBytes | undefined> {
     const { address, lengthBytes } = wanted;
-    const locality = this.#localityOf(address);
-    if (!(await locality.known)) return undefined;
-    const { unread } = locality;
-    locality.unread = undefined;
-    const isLocated = unread?.chunkId === wanted.chunkId && unread.generation === wanted.generation;
-    const path = isLocated ? unread.path : await this.#locate(wanted, call);
+    if (!(await this.#localityOf(address).known)) return undefined;
+    const path = await this.#locate(wanted, call);
     if (path !== undefined) onLocated();
     const bytes = path === undefined ? undefined : await this.#read({ path, lengthBytes }, call.signal);
     if (call.signal.aborted) throw cancelledError();
     if (bytes === undefined) this.#remember(address, false, Promise.resolve(false));
-    if (lengthBytes >= wholeFiles.bytesMin) locality.isCached = bytes?.crc32 !== undefined;
     return bytes;
-  }
-
-  /** Implements `FileBytes.withLocalFile`. Errors: those of `use`. */
-  async withFile<T>(
-    wanted: WantedReplica & { readonly crc32: number },
-    { requestId }: RequestScope,
-    use: LocalFileUse<T>,
-  ): Promise<T | undefined> {
-    const { address, chunkId, generation, lengthBytes, crc32 } = wanted;
-    const locality = this.#localityOf(address);
-    if (!locality.isCached || lengthBytes < wholeFiles.bytesMin || lengthBytes > wholeFiles.bytesMax) return undefined;
-    // The ordinary read that follows meets the same trouble, and knows other replicas.
-    const path = await this.#locate(wanted, { requestId, timeoutMs: wholeFiles.timeoutMs }).catch(() => undefined);
-    const result = path === undefined ? undefined : await use({ path, lengthBytes, crc32 });
-    if (result !== undefined) return result;
-    locality.isCached = false;
-    if (path !== undefined) locality.unread = { chunkId, generation, path };
-    return undefined;
   }
 
   /** Opens a replica for reads of extents. Undefined if that is not possible here. Errors: those of `LocateChunk`. */
@@ -191,7 +159,6 @@ export class LocalReplicas {
   #remember(address: string, isLocalMeanwhile: boolean, answer: Promise<boolean>): Locality {
     const locality: Locality = {
       isLocal: isLocalMeanwhile,
-      isCached: false,
       known: answer.then((isLocal) => (locality.isLocal = isLocal)),
       untilMs: this.#options.clock.monotonicMs() + rememberMs,
     };

@@ -1,4 +1,3 @@
-import { crc32 } from "node:zlib";
 import { HoldfastError, must } from "@holdfast/base";
 import type { OwnMachine } from "@holdfast/client";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
@@ -45,8 +44,7 @@ async function start(through: (open: OwnMachine["disk"]["open"]) => OwnMachine["
     for (const read of reads) expect(Buffer.compare(read, wanted)).toBe(0);
   };
   const open = () => settle(gateway.files(caller, scope()).open({ id: entryId }));
-  const files = gateway.files(caller, scope());
-  return { files, readAll, machine, openedPaths, readOften, events, disk, settle, world, open, scope };
+  return { machine, openedPaths, readOften, events, disk, settle, world, open, scope };
 }
 
 test("the memory of a piece is used again only after it was given back", async () => {
@@ -91,31 +89,6 @@ test("a large chunk of a node on the gateway's machine is read from its file", a
   const { readOften, openedPaths } = await start();
   await readOften();
   expect(new Set(openedPaths).size).toBe(1);
-});
-
-test("a file of one chunk is offered as a local file while its node's replicas come from the page cache", async () => {
-  const { files, machine, settle, scope, readAll, readOften, open } = await start((openFile) => async (path, mode) => {
-    const file = await openFile(path, mode);
-    const readWithCrc32 = async ([target]: readonly Uint8Array[]) => {
-      target?.set(await file.read(0, target.length));
-      return target && crc32(target);
-    };
-    return Object.assign(file, { readWithCrc32 });
-  });
-  machine.hasAddress = async () => true;
-  const bytes = content.subarray(0, 600_000);
-  const stored = storeFile(files, { parentId: 0n, name: "photo", conflict: ConflictPolicy.FAIL, source: once(bytes) });
-  const photo = await settle(files.open({ id: (await settle(stored)).entryId }));
-  const offered = (file = photo) => settle(file.withLocalFile(scope(), async (local) => local));
-  expect(await offered()).toBeUndefined();
-
-  await readAll(photo.read({ offsetBytes: 0, lengthBytes: bytes.length }, scope()));
-  expect(await offered()).toMatchObject({ lengthBytes: bytes.length, crc32: crc32(bytes) });
-  await readOften();
-  expect(await offered(await open())).toBeUndefined();
-
-  await settle(photo.withLocalFile(scope(), async () => undefined));
-  expect(await offered()).toBeUndefined();
 });
 
 test("a part of a chunk comes from the node, because only the node can verify it", async () => {

@@ -1,11 +1,12 @@
 import { createHash } from "node:crypto";
 import { assert, equalBytes, HoldfastError, must, systemClient, type ClientId } from "@holdfast/base";
-import { smallExtentBytesMax, type LocalFileUse } from "@holdfast/client";
+import { smallExtentBytesMax } from "@holdfast/client";
 import type { GetFileLayoutResponse } from "@holdfast/proto/master/v1/master";
 import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
 import { clientOf } from "./caller.ts";
 import type { FileSystemDeps } from "./deps.ts";
 import type { Lease } from "./fair-budget.ts";
+import { once } from "./incoming-bytes.ts";
 import type { ByteRange, LocatedFile, RequestScope } from "./ports.ts";
 import type { Requester } from "./requester.ts";
 import { checkOfOwner, isCheckDue, whileAllowed } from "./while-allowed.ts";
@@ -29,16 +30,14 @@ export interface OpenFile {
   /** The SHA-256 of each chunk, or of the whole content if it has none. */
   hashedRanges(): { readonly lengthBytes: number; readonly sha256: Uint8Array }[];
   /**
-   * The range must be within the file. `verified` are its bytes, if `withLocalFile` has read them already. Errors (while
-   * iterating): dataLoss, notFound (access has ended), tooBusy, unavailable, cancelled.
+   * Reads a range, which must be within the file. Errors (while iterating): dataLoss, notFound (access has ended),
+   * tooBusy, unavailable, cancelled.
    */
-  read(range: ByteRange, scope: RequestScope, verified?: Uint8Array): AsyncIterable<Uint8Array>;
+  read(range: ByteRange, scope: RequestScope): AsyncIterable<Uint8Array>;
   /** The same for a worker that others wait for. It does not queue behind the caller's own downloads. */
   readForWorker(range: ByteRange, scope: RequestScope): AsyncIterable<Uint8Array>;
   /** The same in one piece, for a short range. */
   readAtOnce(range: ByteRange, scope: RequestScope): Promise<Uint8Array>;
-  /** See `FileBytes.withLocalFile`. Memory for the whole file is reserved while `use` runs. */
-  readonly withLocalFile: <T>(scope: RequestScope, use: LocalFileUse<T>) => Promise<T | undefined>;
   /** Lets later reads overwrite a piece that `read` has given. Optional; it saves new memory. */
   readonly recycle: (piece: Uint8Array) => void;
 }
@@ -92,10 +91,12 @@ export function openLayout(
       recheck?.(requester.with(readScope)) ?? requester.with(readScope).query("getEntry", { entryId: entry.entryId });
     return isOwn ? checkOfOwner(ask, timers) : ask;
   };
-  const readAs = (reader: ClientId, range: ByteRange, readScope: RequestScope, verified?: Uint8Array) => {
+  const readAs = (reader: ClientId, range: ByteRange, readScope: RequestScope) => {
     assertWithin(range, sizeBytes);
-    const known = layout.chunks.length === 0 ? inlineRange(layout, range) : verified;
-    const content = known === undefined ? boundedRead(deps, reader, { file, range }, readScope) : piecesOf(known);
+    const content =
+      layout.chunks.length === 0
+        ? once(inlineRange(layout, range))
+        : boundedRead(deps, reader, { file, range }, readScope);
     return whileAllowed(content, { clock, check: checkIn(readScope), checkedAtMs });
   };
   return {
@@ -110,7 +111,7 @@ export function openLayout(
       layout.chunks.length === 0
         ? [{ lengthBytes: sizeBytes, sha256: createHash("sha256").update(layout.inlineContent).digest() }]
         : layout.chunks.map(({ lengthBytes, sha256 }) => ({ lengthBytes, sha256 })),
-    read: (range, readScope, verified) => readAs(client, range, readScope, verified),
+    read: (range, readScope) => readAs(client, range, readScope),
     readForWorker: (range, readScope) => readAs(systemClient, range, readScope),
     async readAtOnce(range, readScope) {
       assertWithin(range, sizeBytes);
@@ -124,11 +125,6 @@ export function openLayout(
       } finally {
         release?.();
       }
-    },
-    async withLocalFile(readScope, use) {
-      if (layout.chunks.length !== 1 || isCheckDue({ clock, checkedAtMs })) return undefined;
-      const lease = readAheadMemory.tryAcquire(client, sizeBytes);
-      return lease && bytes.withLocalFile(file, readScope, use).finally(lease.release);
     },
     recycle: bytes.recycle,
   };
@@ -233,8 +229,4 @@ function layoutSizeBytes(layout: GetFileLayoutResponse): number {
 
 function inlineRange({ inlineContent }: GetFileLayoutResponse, { offsetBytes, lengthBytes }: ByteRange): Uint8Array {
   return inlineContent.subarray(offsetBytes, offsetBytes + lengthBytes);
-}
-
-async function* piecesOf(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
-  for (let at = 0; at < bytes.length; at += leanPieceBytes) yield bytes.subarray(at, at + leanPieceBytes);
 }

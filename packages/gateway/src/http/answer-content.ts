@@ -9,11 +9,9 @@ import { sendJson } from "./error-response.ts";
 import { header, type BareExchange, type Exchange } from "./exchange.ts";
 import { parseRange } from "./range.ts";
 import { endBody, sendBody } from "./send-body.ts";
-import { sendLocalFile } from "./send-local-file.ts";
 
 /** A file or a zip. */
-export type Content = Pick<OpenFile, "sizeBytes" | "read"> &
-  Partial<Pick<OpenFile, "readAtOnce" | "recycle" | "withLocalFile">>;
+export type Content = Pick<OpenFile, "sizeBytes" | "read"> & Partial<Pick<OpenFile, "readAtOnce" | "recycle">>;
 
 /**
  * Answers `GET` and `HEAD` with conditions and ranges. The caller sets the content type before. `tag` is a strong `ETag`.
@@ -75,20 +73,12 @@ export async function sendRange(
     await endOfTurn();
     return endBody(response, download, piece);
   }
-  /** `verified`: the end of the content, of which all before is sent. */
-  const sendRest = (verified?: Uint8Array): Promise<void> => {
-    const lengthBytes = verified?.length ?? range.lengthBytes;
-    const offsetBytes = range.offsetBytes + range.lengthBytes - lengthBytes;
-    const read = async function* (rest: ByteRange): AsyncGenerator<Uint8Array> {
-      // The session may have ended while the download was paused.
-      if (response.headersSent) await checkCallerAgain();
-      const pieces = content.read(rest, scope, verified?.subarray(rest.offsetBytes - offsetBytes));
-      yield* whileSignedIn(pieces, checkCallerAgain);
-    };
-    return sendBody(response, { ...download, range: { offsetBytes, lengthBytes }, read, recycle: content.recycle });
+  const read = async function* (rest: ByteRange): AsyncGenerator<Uint8Array> {
+    // The session may have ended while the download was paused.
+    if (response.headersSent) await checkCallerAgain();
+    yield* whileSignedIn(content.read(rest, scope), checkCallerAgain);
   };
-  const withLocalFile = range.lengthBytes === content.sizeBytes ? content.withLocalFile : undefined;
-  if (withLocalFile === undefined || !(await sendLocalFile(response, withLocalFile, scope, sendRest))) await sendRest();
+  return sendBody(response, { ...download, range, read, recycle: content.recycle });
 }
 
 /** Passes on content until `check` refuses the caller. It never waits for that, so a download outlasts an election. */

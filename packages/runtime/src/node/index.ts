@@ -1,7 +1,7 @@
 export { createNodeClock } from "./node-clock.ts";
 export { createNodeDisk } from "./node-disk.ts";
 export { lockNodeDirectory } from "./directory-lock.ts";
-export { sendFileInThread, sendInThread, sha256InThread } from "./transfer-threads.ts";
+export { sendInThread, sha256InThread } from "./transfer-threads.ts";
 export { readOpenFilesMax } from "./open-files-limit.ts";
 export { ignoringCodes, toDiskError } from "./disk-errors.ts";
 export { createNodeRandom } from "./node-random.ts";

@@ -1,7 +1,6 @@
 // One of the threads of transfer-threads.ts. Plain JavaScript, because stripping types would double its memory.
 import { createHash } from "node:crypto";
-import { dlopen, getRawPointer, toBuffer } from "node:ffi";
-import { closeSync, openSync } from "node:fs";
+import { dlopen, toBuffer } from "node:ffi";
 import { parentPort } from "node:worker_threads";
 import { crc32 } from "@node-rs/crc32";
 
@@ -58,38 +57,13 @@ function hasRoomBefore(descriptor, untilMs) {
   return leftMs > 0 && poll(pollFd, 1n, leftMs) === 1 && pollFd[1] >>> 16 === pollOut;
 }
 
-let ownMemory = Buffer.alloc(0);
-
-/** Returns what the socket has not taken of head and file. Undefined, with nothing sent, unless the file is as expected. */
-function sendFile({ descriptor, head, file }, waitMs) {
-  const lengthBytes = head.length + file.lengthBytes;
-  if (ownMemory.length < lengthBytes) ownMemory = Buffer.allocUnsafeSlow(lengthBytes + stepBytes);
-  const address = getRawPointer(ownMemory);
-  const content = { address: address + BigInt(ownMemory.write(head, "latin1")), lengthBytes: file.lengthBytes };
-  if (readFile(file.path, [content]) !== file.crc32) return undefined;
-  const sentBytes = sendAll({ descriptor, regions: [{ address, lengthBytes }] }, waitMs);
-  return new Uint8Array(ownMemory.subarray(sentBytes, lengthBytes));
-}
-
-function readFile(path, regions) {
-  try {
-    const descriptor = openSync(path);
-    const checksum = readAll({ descriptor, regions });
-    closeSync(descriptor);
-    return checksum;
-  } catch {
-    // The ordinary read that follows reports it.
-    return undefined;
-  }
-}
-
 function sha256({ regions }) {
   const hash = createHash("sha256");
   for (const { address, lengthBytes } of regions) hash.update(toBuffer(address, lengthBytes, false));
   return new Uint8Array(hash.digest());
 }
 
-const jobs = { readAll, sendAll, sendFile, sha256 };
+const jobs = { readAll, sendAll, sha256 };
 parentPort.on("message", ({ kind, input, waitMs }) => {
   const result = jobs[kind](input, waitMs);
   parentPort.postMessage(result, result instanceof Uint8Array ? [result.buffer] : []);

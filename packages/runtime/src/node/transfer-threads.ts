@@ -53,20 +53,6 @@ export async function sendInThread(socket: Socket, pieces: readonly Uint8Array[]
   return sentBytes ?? 0;
 }
 
-/**
- * The same for `head` (Latin-1) and the start of a file. Returns the bytes that are left to send. Undefined if nothing was
- * done, also because the file is not in the page cache or has another checksum. Opening the file must not have to wait.
- */
-export function sendFileInThread(
-  socket: Socket,
-  head: string,
-  file: { readonly path: string; readonly lengthBytes: number; readonly crc32: number },
-): Promise<Uint8Array | undefined> {
-  return lendSocket(socket, file.lengthBytes, (thread, descriptor) =>
-    thread.run("sendFile", { descriptor, head, file }),
-  );
-}
-
 async function lendSocket<T>(
   socket: Socket,
   lengthBytes: number,
@@ -123,7 +109,6 @@ interface JobResults {
   readonly readAll: number | undefined;
   readonly sha256: Uint8Array;
   readonly sendAll: number;
-  readonly sendFile: Uint8Array | undefined;
 }
 
 interface Job {
