@@ -17,7 +17,6 @@ import { crc32 } from "@node-rs/crc32";
 import type { ChunkRead } from "./chunk-plan.ts";
 import type { LocalReplicas, UnverifiedBytes } from "./local-replicas.ts";
 import type { MasterClient } from "./master-client.ts";
-import type { OpenPacks } from "./open-packs.ts";
 import type { OngoingRead, ReplicaChoice } from "./replica-choice.ts";
 import { cancelledError, toHoldfastError } from "./request-scope.ts";
 import type { RequestScope } from "./request-scope.ts";
@@ -45,7 +44,6 @@ export interface ChunkReaderOptions {
   readonly masters: Pick<MasterClient, "execute">;
   readonly replicas: ReplicaChoice;
   readonly localReplicas: LocalReplicas | undefined;
-  readonly openPacks: OpenPacks | undefined;
   readonly limits: ReadLimits;
   /** Name of the reader in reports of damaged replicas. */
   readonly owner: string;
@@ -77,13 +75,6 @@ export class ChunkReader {
    */
   read(wanted: WantedChunk, scope: RequestScope): Promise<ChunkFrames> {
     if (scope.signal.aborted) return Promise.reject(cancelledError());
-    const { openPacks } = this.#options;
-    const { layout, read, isFromQuarantine = false } = wanted;
-    const cached = read.isWhole && !isFromQuarantine ? openPacks?.read(layout) : undefined;
-    if (cached !== undefined) {
-      if (matches(layout, { frames: [cached] })) return Promise.resolve([cached]);
-      openPacks?.close(layout.chunkId);
-    }
     return new HedgedRead(this.#options, wanted, scope).run();
   }
 }
@@ -190,17 +181,14 @@ class HedgedRead {
     call: ReadCall,
     ongoing: OngoingRead,
   ): Promise<UnverifiedBytes | undefined> {
-    const { network, timers, olderNodes, openPacks } = this.#options;
+    const { network, timers, olderNodes } = this.#options;
     if (olderNodes.has(address)) return undefined;
     const { clusterId, layout } = this.#wanted;
     const { chunkId, generation, offsetBytes, lengthBytes } = layout;
     const request = create(ReadExtentRequestSchema, { clusterId, chunkId, generation, offsetBytes, lengthBytes });
-    const local = openPacks?.beginCall(address, clusterId, layout);
-    request.localReadBytes = local?.localReadBytes ?? 0;
     try {
       const { data } = await network.client(ChunkFileService, address).readExtent(request, call);
       ongoing.first();
-      local?.onAnswer();
       return { frames: [data] };
     } catch (error) {
       if (!isHoldfastError(error, "precondition")) throw error;

@@ -19,7 +19,6 @@ import { GrantPool } from "./grant-pool.ts";
 import { GroupWriter } from "./group-writer.ts";
 import { LocalReplicas, type OwnMachine } from "./local-replicas.ts";
 import type { MasterClient } from "./master-client.ts";
-import { OpenPacks } from "./open-packs.ts";
 import { ReplicaChoice } from "./replica-choice.ts";
 import type { RequestScope } from "./request-scope.ts";
 import { addVerificationTimes } from "./verification-times.ts";
@@ -71,8 +70,6 @@ export interface FileBytes {
    * one machine.
    */
   dropGrants(): void;
-  /** Closes the files that are kept open for reading. */
-  closeFiles(): void;
   /** CRC-32 of a whole file. Errors: those of reading. */
   checksum(file: LocatedFile, scope: RequestScope): Promise<number>;
   /** See `addVerificationTimes`. */
@@ -106,14 +103,9 @@ export function createFileBytes(options: FileBytesOptions): FileBytes {
   const { machine } = options;
   const buffers = new BufferPool(timers);
   const localReplicas = machine && new LocalReplicas({ network, clock, timers, machine, buffers });
-  const openPacks =
-    localReplicas && new OpenPacks({ clock, timers, localReplicas, keptFilesMax: machine.keptFilesMax });
   const replicas = new ReplicaChoice(clock, (address) => localReplicas?.isLocal(address) === true);
-  const reading = { ...options, replicas, localReplicas, limits };
-  const reader = { masters, timers, chunks: new ChunkReader({ ...reading, openPacks }) };
-  // The packs that it reads are about to be deleted, and an open file would keep their space.
-  const packReader = new ChunkReader({ ...reading, openPacks: undefined });
-  const compaction = { ...options, clusterInfo, reader: packReader, writer: toAllReplicas };
+  const reader = { masters, timers, chunks: new ChunkReader({ ...options, replicas, localReplicas, limits }) };
+  const compaction = { ...options, clusterInfo, reader: reader.chunks, writer: toAllReplicas };
   const exhaustedReplicas = new Set<string>();
   return {
     write: (source, scope, own) => writeBytes({ ...writer, buffers, machine, ...own }, source, scope),
@@ -123,7 +115,6 @@ export function createFileBytes(options: FileBytesOptions): FileBytes {
     salvage: (signal) => salvagePacks(compaction, exhaustedReplicas, signal),
     release: (written) => chunks.release(written),
     dropGrants: () => grants.dropAll(),
-    closeFiles: () => openPacks?.closeAll(),
     checksum: (file, scope) => checksumOfFile({ ...reader, network }, file, scope),
     withVerificationTimes: (counted, scope) => addVerificationTimes({ network, clock }, counted, scope),
     read: (file, range, scope) => readBytes(reader, file, range, scope),

@@ -16,8 +16,6 @@ const rememberMs = 60_000;
 /** The machine that a client runs on. */
 export interface OwnMachine {
   readonly disk: Pick<Disk, "open">;
-  /** How many packs may stay open. */
-  readonly keptFilesMax: number;
   /** Whether a host:port is on this machine. Never rejects. */
   readonly hasAddress: (address: string) => Promise<boolean>;
   /** SHA-256 of the pieces, computed beside the event loop. Undefined = the caller has to do it. Never rejects. */
@@ -96,25 +94,12 @@ export class LocalReplicas {
     return bytes;
   }
 
-  /** Opens a replica for reads of extents. Undefined if that is not possible here. Errors: those of `LocateChunk`. */
-  async open(replica: ReplicaPlace): Promise<DiskFile | undefined> {
-    const path = await this.#locate(replica, { timeoutMs: stallMs }, true);
-    try {
-      if (path !== undefined) return await this.#options.machine.disk.open(path, "readCached");
-    } catch (error) {
-      if (!isHoldfastError(error)) throw error;
-    }
-    this.#remember(replica.address, false, Promise.resolve(false));
-    return undefined;
-  }
-
   /** Returns undefined if the node is of a release that does not know the call. */
   async #locate(
     { address, clusterId, chunkId, generation }: ReplicaPlace,
     call: CallOptions,
-    isForExtents = false,
   ): Promise<string | undefined> {
-    const request = create(LocateChunkRequestSchema, { clusterId, chunkId, generation, isForExtents });
+    const request = create(LocateChunkRequestSchema, { clusterId, chunkId, generation });
     const client = this.#options.network.client(ChunkFileService, address);
     return (await client.locateChunk(request, call).catch(ignoringKinds("precondition")))?.path;
   }
@@ -192,6 +177,6 @@ async function readFile(
 }
 
 /** For a file that was only read, so that a failure loses nothing. */
-export function closeQuietly(file: DiskFile | undefined): void {
-  file?.close().catch(() => undefined);
+function closeQuietly(file: DiskFile): void {
+  file.close().catch(() => undefined);
 }

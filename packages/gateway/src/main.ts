@@ -182,7 +182,7 @@ export const program = defineProgram({
       passwordHasher,
       setupLink: setupLinkOf(values, http),
       ...(values.runDirectory === "" ? {} : { outboxFile: createOutboxFile(resolve(values.runDirectory)) }),
-      machine: await createOwnMachine(),
+      machine: createOwnMachine(),
       messageTransports: await openMessageTransports(values, ports.timers),
       ...(signInProvider === undefined ? {} : { signInProvider }),
       ...supervisorOf(values),

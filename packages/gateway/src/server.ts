@@ -164,7 +164,6 @@ export function assembleGateway(config: GatewayConfig, deps: GatewayDeps): Gatew
     failures,
     thumbnails,
     async stop() {
-      deps.bytes.closeFiles();
       stopping.abort();
       signIn.messages.stop();
       await Promise.all([early, cleaner, files.indexer, files.hasher, thumbnails].map(async (part) => part?.stop()));

@@ -24,21 +24,17 @@ export function createChunkFileService({
   meter,
 }: ChunkFileServiceOptions): ServiceHandlers<typeof ChunkFileService> {
   const readBytes = readBytesCounter(metrics);
-  const countLocalRead = (lengthBytes: number): void => {
-    readBytes.add(lengthBytes);
-    meter.addReadBytes(lengthBytes);
-  };
   return {
     async locateChunk(request) {
       checkCluster(node().clusterId, request.clusterId);
       const { path, lengthBytes } = await store.locate(chunkKeyFromWire(request));
-      if (!request.isForExtents) countLocalRead(lengthBytes);
+      readBytes.add(lengthBytes);
+      meter.addReadBytes(lengthBytes);
       return create(LocateChunkResponseSchema, { path });
     },
 
     async readExtent(request) {
       checkCluster(node().clusterId, request.clusterId);
-      countLocalRead(request.localReadBytes);
       const data = await store.readUnverified(extentFromWire(request));
       readBytes.add(data.length);
       return create(ReadExtentResponseSchema, { data });

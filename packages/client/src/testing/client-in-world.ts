@@ -59,7 +59,6 @@ function machineOf({ disk, timers }: SimProcess): OwnMachine {
   let hashCount = 0;
   return {
     disk,
-    keptFilesMax: 0,
     hasAddress: async () => false,
     async sha256InThread(pieces) {
       const delayMs = [2, 1, undefined][hashCount++ % 3];

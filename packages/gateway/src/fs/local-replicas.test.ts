@@ -13,7 +13,6 @@ const content = Uint8Array.from({ length: chunkSizeBytes + 100 }, (_, at) => at 
 async function start(through: (open: OwnMachine["disk"]["open"]) => OwnMachine["disk"]["open"] = (open) => open) {
   const openedPaths: string[] = [];
   const machine = {
-    keptFilesMax: 8,
     hasAddress: async (address: string) => address.startsWith("node-1:"),
     disk: {
       open: (path, mode) => {
@@ -70,17 +69,6 @@ test("a small extent comes from the node on this machine, and from another one i
   await settle((await settle(disk.open(path, "readWrite"))).write(Uint8Array.of(255), 0));
   const piece = await settle((await open()).readAtOnce({ offsetBytes: chunkSizeBytes, lengthBytes: 100 }, scope()));
   expect(piece).toEqual(content.subarray(chunkSizeBytes));
-  await world.runFor(2000);
-  expect(events).toContain("replicaLost");
-});
-
-test("damage in a pack that the gateway keeps open is not served, and its node sets it aside", async () => {
-  const { settle, world, events, readOften, openedPaths, disk } = await start();
-  const readSmall = () => readOften({ offsetBytes: chunkSizeBytes, lengthBytes: 100 }, 1);
-  for (let count = 0; count < 10; count++) await readSmall();
-  const file = await settle(disk.open(must(openedPaths[0], "the pack was opened"), "readWrite"));
-  await settle(file.write(Uint8Array.of(255), 0));
-  await readSmall();
   await world.runFor(2000);
   expect(events).toContain("replicaLost");
 });

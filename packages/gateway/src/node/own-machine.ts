@@ -1,13 +1,11 @@
 import { lookup } from "node:dns/promises";
 import { networkInterfaces } from "node:os";
 import type { OwnMachine } from "@holdfast/client";
-import { createNodeDisk, readOpenFilesMax, sha256InThread } from "@holdfast/runtime/node";
+import { createNodeDisk, sha256InThread } from "@holdfast/runtime/node";
 
 /** The disk, addresses and threads of the machine that this process runs on. */
-export async function createOwnMachine(): Promise<OwnMachine> {
-  // Connections and other roles share the limit of open files.
-  const keptFilesMax = Math.min(256, Math.floor((await readOpenFilesMax()) / 16));
-  return { disk: createNodeDisk(), hasAddress, keptFilesMax, sha256InThread };
+export function createOwnMachine(): OwnMachine {
+  return { disk: createNodeDisk(), hasAddress, sha256InThread };
 }
 
 async function hasAddress(hostAndPort: string): Promise<boolean> {

@@ -163,16 +163,11 @@ class CachedFile extends NodeFile {
 
   override read(positionBytes: number, lengthBytes: number, buffer?: Uint8Array): Promise<Uint8Array> {
     if (!this.#mayTryCache(lengthBytes)) return super.read(positionBytes, lengthBytes, buffer);
-    const cached = this.readIfCached(positionBytes, lengthBytes, buffer);
-    if (cached !== undefined) return Promise.resolve(cached);
+    const target = plainBytes(buffer?.subarray(0, lengthBytes) ?? Buffer.allocUnsafeSlow(lengthBytes));
+    if (systemCalls()?.readFromPageCache(this.#handle.fd, positionBytes, target) === true)
+      return Promise.resolve(target);
     missCount++;
     return super.read(positionBytes, lengthBytes, buffer).finally(() => missCount--);
-  }
-
-  readIfCached(positionBytes: number, lengthBytes: number, buffer?: Uint8Array): Uint8Array | undefined {
-    if (!this.#mayTryCache(lengthBytes)) return undefined;
-    const target = plainBytes(buffer?.subarray(0, lengthBytes) ?? Buffer.allocUnsafeSlow(lengthBytes));
-    return systemCalls()?.readFromPageCache(this.#handle.fd, positionBytes, target) === true ? target : undefined;
   }
 
   async readWithCrc32(targets: readonly Uint8Array[]): Promise<number | undefined> {

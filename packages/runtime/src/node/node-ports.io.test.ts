@@ -35,9 +35,7 @@ test.runIf(hasReadsWithoutWait)("`readCached` takes what is in the page cache wi
   expect(await readAtOnce()).toBe("waits");
   await miss;
   expect(await readAtOnce()).toEqual(Uint8Array.of(2, 3));
-  expect([file.readIfCached?.(1, 2), file.readIfCached?.(1, 3)]).toEqual([Uint8Array.of(2, 3), undefined]);
   await file.close();
-  expect(file.readIfCached?.(1, 2)).toBeUndefined();
 });
 
 // The contract also holds if every direct write falls back to the page cache.

@@ -86,10 +86,8 @@ export interface DiskFile {
    * `buffer`, which has at least `lengthBytes`; that saves new memory.
    */
   read(positionBytes: number, lengthBytes: number, buffer?: Uint8Array): Promise<Uint8Array>;
-  /** Of a file that was opened with `readCached`: the whole range if it can be had without waiting. Never throws. */
-  readIfCached?(positionBytes: number, lengthBytes: number): Uint8Array | undefined;
   /**
-   * Of such a file: fills `targets` from its start on another core, and returns their CRC-32. Undefined if that can't be done
+   * Of a file that was opened with `readCached`: fills `targets` from its start on another core, and returns their CRC-32. Undefined if that can't be done
    * without waiting for the disk; `read` then tells more. Don't close the file meanwhile.
    */
   readWithCrc32?(targets: readonly Uint8Array[]): Promise<number | undefined>;

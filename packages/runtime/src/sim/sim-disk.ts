@@ -291,11 +291,6 @@ class SimFile implements DiskFile {
     });
   }
 
-  readIfCached(positionBytes: number, lengthBytes: number): Uint8Array | undefined {
-    if (this.#isClosed || positionBytes + lengthBytes > this.#inode.sizeBytes) return undefined;
-    return this.#inode.read(positionBytes, lengthBytes);
-  }
-
   syncData(): Promise<void> {
     return this.#run("sync", { isSync: true }, () => {
       this.#disk.takeSyncFault(this.#inode);

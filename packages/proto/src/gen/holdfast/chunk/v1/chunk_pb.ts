@@ -294,7 +294,7 @@ export type LocateChunkRequest = Message<"holdfast.chunk.v1.LocateChunkRequest">
   generation: number;
 
   /**
-   * The caller reads only extents, and reports them with `local_read_bytes`. So the call counts no bytes.
+   * Ignored. Gateways of version 0.1.0 set it when they kept a pack open.
    *
    * @generated from field: bool is_for_extents = 4;
    */
@@ -361,7 +361,7 @@ export type ReadExtentRequest = Message<"holdfast.chunk.v1.ReadExtentRequest"> &
   lengthBytes: number;
 
   /**
-   * What the caller has read of extents straight from the node's files since its last call, for the node's figures.
+   * Ignored. Gateways of version 0.1.0 reported here what they had read from open packs.
    *
    * @generated from field: uint32 local_read_bytes = 6;
    */
