@@ -18,7 +18,6 @@ import { flawOfChain } from "../tls-peer.ts";
 import { MessageChannel } from "./message-channel.ts";
 import { http2Settings, sessionMemoryMb, configureSession } from "./session-settings.ts";
 import { formatTimeout } from "./timeout-header.ts";
-import { wholeAnswerHeader } from "./whole-answer.ts";
 
 /** A gRPC client directly on `node:http2`. It connects at the first call, and again after a failure. */
 export class LeanConnection implements WireTransport {
@@ -55,7 +54,6 @@ export class LeanConnection implements WireTransport {
       "content-type": "application/grpc+proto",
       te: "trailers",
       [requestIdHeader]: open.requestId,
-      [wholeAnswerHeader]: "1",
       ...(open.timeoutMs === undefined ? {} : { "grpc-timeout": formatTimeout(open.timeoutMs) }),
     });
     const call = new LeanClientCall(stream, open, this.#timers);
@@ -110,10 +108,8 @@ class LeanClientCall implements ClientCall {
     this.#stream = stream;
     this.#channel = new MessageChannel(stream, { timers, onBroken: (error) => this.cancel(error) });
     let status: HoldfastError | "ok" | undefined;
-    let wholeBytes: number | undefined;
     stream.on("response", (headers) => {
       status = readStatus(headers);
-      if (wholeAnswerHeader in headers) wholeBytes = Number(headers[wholeAnswerHeader]);
       // This is not a gRPC server, so do not parse its response as messages.
       if (headers[":status"] !== 200) this.cancel(fromWireError(grpcStatus.unavailable, "no gRPC server", undefined));
     });
@@ -131,7 +127,6 @@ class LeanClientCall implements ClientCall {
     });
     this.#closed = new Promise((resolve) => {
       stream.on("close", () => {
-        if (wholeBytes === this.#channel.receivedBytes) status ??= "ok";
         if (status !== "ok") this.#error ??= status ?? fromWireError(grpcStatus.unavailable, reason, undefined);
         this.#end();
         resolve();

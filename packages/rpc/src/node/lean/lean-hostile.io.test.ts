@@ -1,4 +1,3 @@
-import { once } from "node:events";
 import { connect, createServer, type ClientHttp2Session, type ServerHttp2Stream } from "node:http2";
 import { connect as connectTcp, createServer as createTcp, type AddressInfo } from "node:net";
 import { create, toBinary } from "@bufbuild/protobuf";
@@ -12,7 +11,6 @@ import type { Listener, Network } from "../../network.ts";
 import { serve } from "../../service.ts";
 import { createGrpcNetwork } from "../grpc-network.ts";
 import { frameMessage } from "./message-frames.ts";
-import { wholeAnswerHeader } from "./whole-answer.ts";
 
 const path = "/holdfast.chunk.v1.ChunkControlService/StatChunk";
 const request = frameMessage([toBinary(StatChunkRequestSchema, create(StatChunkRequestSchema, { chunkId: 1n }))]);
@@ -72,16 +70,6 @@ describe("a lean server", () => {
 
   test("answers a plain call of whatever client", async () => {
     expect(await call(request)).toEqual({ status: "0", bytes: 5 });
-  });
-
-  test("leaves out the trailers for a client that allows it", async () => {
-    const stream = session.request({ ":method": "POST", ":path": path, [wholeAnswerHeader]: "1" });
-    let trailerCount = 0;
-    stream.on("trailers", () => trailerCount++);
-    stream.resume().end(concatBytes(request));
-    const [[headers]] = await Promise.all([once(stream, "response"), once(stream, "close")]);
-    expect(headers).toMatchObject({ [wholeAnswerHeader]: "5" });
-    expect(trailerCount).toBe(0);
   });
 
   const invalid = String(codeByKind.invalidArgument.status);
@@ -161,12 +149,6 @@ describe("a lean client", () => {
     stream.end(concatBytes(pieces));
   };
 
-  const respondWhole = (stream: ServerHttp2Stream, missingBytes: number): void => {
-    const body = concatBytes(answer);
-    stream.respond({ ...headers, [wholeAnswerHeader]: String(body.length + missingBytes) });
-    stream.end(body);
-  };
-
   test.each([
     ["a good answer", (stream: ServerHttp2Stream) => respondWith(stream, answer, { "grpc-status": "0" }), undefined],
     ["no message", (stream: ServerHttp2Stream) => respondWith(stream, [], { "grpc-status": "0" }), "unavailable"],
@@ -175,8 +157,6 @@ describe("a lean client", () => {
       (stream: ServerHttp2Stream) => respondWith(stream, [...answer, ...answer], { "grpc-status": "0" }),
       "unavailable",
     ],
-    ["a whole answer", (stream: ServerHttp2Stream) => respondWhole(stream, 0), undefined],
-    ["a whole answer that is cut short", (stream: ServerHttp2Stream) => respondWhole(stream, 5), "unavailable"],
     ["no status", (stream: ServerHttp2Stream) => respondWith(stream, answer, {}), "unavailable"],
     [
       "a message that is not one",

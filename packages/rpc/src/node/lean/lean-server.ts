@@ -17,7 +17,6 @@ import { identityOf, readPeer } from "../tls-peer.ts";
 import { MessageChannel } from "./message-channel.ts";
 import { http2Settings, sessionMemoryMb, configureSession } from "./session-settings.ts";
 import { parseTimeout } from "./timeout-header.ts";
-import { wholeAnswerHeader } from "./whole-answer.ts";
 
 /** How long a client may continue to send after its call was answered. */
 const uselessSendingMs = 1_000;
@@ -79,7 +78,6 @@ class LeanServerCall implements RemoteCall {
   readonly #controller = new AbortController();
   readonly #deadline: { cancel(): void } | undefined;
   readonly #timers: Timers;
-  readonly #takesWholeAnswer: boolean;
   #isEnded = false;
   #trailers: Record<string, string> = { "grpc-status": "0" };
 
@@ -88,7 +86,6 @@ class LeanServerCall implements RemoteCall {
     this.caller = given.caller;
     this.requestId = given.requestId;
     this.#timers = given.timers;
-    this.#takesWholeAnswer = wholeAnswerHeader in headers;
     this.peer = given.peer;
     this.#channel = new MessageChannel(stream, {
       timers: given.timers,
@@ -135,8 +132,6 @@ class LeanServerCall implements RemoteCall {
     this.#deadline?.cancel();
     if (this.#stream.destroyed || this.#stream.closed) return;
     if (error !== undefined) this.#trailers = trailersOf(error, this.requestId);
-    else if (this.#takesWholeAnswer && !this.#stream.headersSent)
-      this.#stream.respond({ ...responseHeaders, [wholeAnswerHeader]: String(this.#channel.gatheredBytes) });
     this.#channel.flush();
     if (this.#stream.headersSent) {
       this.#stream.end();

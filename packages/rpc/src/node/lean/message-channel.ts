@@ -29,7 +29,6 @@ export class MessageChannel {
   #messages: Buffer[] = [];
   readonly #gathered: Uint8Array[] = [];
   #flushing: Timer | undefined;
-  #receivedBytes = 0;
   #untakenBytes = 0;
   #unsentBytes = 0;
   #wakeReceiver: (() => void) | undefined;
@@ -44,16 +43,6 @@ export class MessageChannel {
     stream.on("data", (chunk: Buffer) => this.#take(chunk, onBroken));
     stream.on("end", () => this.#finish());
     stream.on("close", () => this.close());
-  }
-
-  /** All bytes that have arrived, with the prefixes of messages. */
-  get receivedBytes(): number {
-    return this.#receivedBytes;
-  }
-
-  /** The bytes that `flush` would hand to the stream. */
-  get gatheredBytes(): number {
-    return sizeOf(this.#gathered);
   }
 
   /** Settles when more can be sent or the stream is closed. */
@@ -119,7 +108,6 @@ export class MessageChannel {
 
   #take(chunk: Buffer, onBroken: (error: HoldfastError) => void): void {
     if (this.#isEnded) return;
-    this.#receivedBytes += chunk.length;
     try {
       this.#parser.push(chunk, (message) => {
         this.#messages.push(message);
