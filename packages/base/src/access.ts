@@ -36,6 +36,11 @@ export interface AccountPrincipal {
 /** The numbers of `holdfast.model.v1.Role`. Each role includes the lower ones; 0 is none. */
 export const roles = { viewer: 1, editor: 2, manager: 3, owner: 4 } as const;
 
+/** "viewer", "editor", "manager" or "owner"; "unknown" for a role of a later release. */
+export function roleName(role: number | undefined): string {
+  return Object.entries(roles).find(([, number]) => number === role)?.[0] ?? "unknown";
+}
+
 /** The id of the folder "Shared with me", which every account has and no table stores. No entry reaches this id. */
 export const sharedWithMeId = 2 ** 52;
 

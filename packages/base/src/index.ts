@@ -4,6 +4,7 @@ export {
   linkGoneMessage,
   linkSuspendedMessage,
   mayUseOwn,
+  roleName,
   roleOf,
   roles,
   sharedWithMeId,
@@ -62,6 +63,7 @@ export {
 } from "./errors.ts";
 export type { ErrorKind, ErrorReason, HoldfastErrorDetail } from "./errors.ts";
 export { extensionOf, fileKinds, kindOf, mayBeTransportStream, type FileKind } from "./file-kind.ts";
+export { counted } from "./counted.ts";
 export { distinctBytesFormat, formatBytes } from "./format-bytes.ts";
 export { closestWords, didYouMean, formatTerms, helpColumns, wrapPieces, wrapText } from "./help-text.ts";
 export { errorFromHttp } from "./http-error.ts";

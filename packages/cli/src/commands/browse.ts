@@ -1,4 +1,4 @@
-import { activeLocks, formatBytes, must, toHex } from "@holdfast/base";
+import { activeLocks, formatBytes, must, roleName, toHex } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { defineCommand } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
@@ -18,7 +18,6 @@ import { openSession, type Session } from "../session.ts";
 import { withRetries } from "../transfer/retry.ts";
 import { unreadableField, unreadableLabel, withUnreadableLabel } from "../transfer/unreadable.ts";
 import { entryDetails } from "./entry-details.ts";
-import { roleName } from "./share-words.ts";
 
 /** Formats an entry for `--json`. */
 function entryDocument(entry: Entry, path: string): Record<string, unknown> {

@@ -1,4 +1,4 @@
-import { ignoringKinds, roles } from "@holdfast/base";
+import { ignoringKinds, roleName, roles } from "@holdfast/base";
 import type { Share } from "@holdfast/proto/master/v1/master";
 import type { ReviewAccessResponse } from "@holdfast/proto/sharing/v1/links";
 import { defineCommand } from "../command.ts";
@@ -8,7 +8,7 @@ import { openSession, type Session } from "../session.ts";
 import { newRequestId, withRetries } from "../transfer/retry.ts";
 import { anyText } from "../values.ts";
 import { linkDocument, stateLabel } from "./link-words.ts";
-import { profileLabel, roleName, shareDocument } from "./share-words.ts";
+import { profileLabel, shareDocument } from "./share-words.ts";
 
 export const shareReview = defineCommand({
   name: "share review",

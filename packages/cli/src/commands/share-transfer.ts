@@ -1,4 +1,4 @@
-import { formatBytes, HoldfastError, roles } from "@holdfast/base";
+import { formatBytes, HoldfastError, roleName, roles } from "@holdfast/base";
 import type { TransferOffer } from "@holdfast/proto/master/v1/master";
 import { Role } from "@holdfast/proto/model/v1/model";
 import { defineCommand } from "../command.ts";
@@ -8,7 +8,7 @@ import { openSession, type Session } from "../session.ts";
 import { confirm } from "../terminal.ts";
 import { newRequestId, withRetries } from "../transfer/retry.ts";
 import { anyText, oneOf, yesOption } from "../values.ts";
-import { findNamed, profileDocument, profileLabel, roleName } from "./share-words.ts";
+import { findNamed, profileDocument, profileLabel } from "./share-words.ts";
 
 const offerArgument = {
   offer: { value: anyText("OFFER"), help: 'an id or a name from "holdfast share offers"' },

@@ -1,13 +1,6 @@
-import { didYouMean, HoldfastError, normaliseGranteeName, roles } from "@holdfast/base";
+import { didYouMean, HoldfastError, normaliseGranteeName, roleName } from "@holdfast/base";
 import type { Share } from "@holdfast/proto/master/v1/master";
 import { ProfileKind, type Profile } from "@holdfast/proto/model/v1/model";
-
-const roleNames = new Map<number | undefined, string>(Object.entries(roles).map(([name, role]) => [role, name]));
-
-/** "viewer", "editor", "manager" or "owner"; "unknown" for a role of a later release. */
-export function roleName(role: number | undefined): string {
-  return roleNames.get(role) ?? "unknown";
-}
 
 /** A person, a group or a team folder for `--json`; `null` for an account that was removed. */
 export function profileDocument(profile: Profile | undefined): Record<string, unknown> | null {

@@ -1,4 +1,4 @@
-import { HoldfastError, ignoringKinds, listWords, must, roles, sharedWithMeName } from "@holdfast/base";
+import { HoldfastError, ignoringKinds, listWords, must, roleName, roles, sharedWithMeName } from "@holdfast/base";
 import type { ReceivedShare, SharedEntry } from "@holdfast/proto/master/v1/master";
 import { ProfileKind, type Entry } from "@holdfast/proto/model/v1/model";
 import { defineCommand, type Command } from "../command.ts";
@@ -10,7 +10,7 @@ import { anyText, oneOf } from "../values.ts";
 import { linkDocument, linkTable } from "./link-words.ts";
 import { linksReaching } from "./share-link.ts";
 import { withReview } from "./share-review.ts";
-import { profileDocument, profileLabel, roleName, shareDocument } from "./share-words.ts";
+import { profileDocument, profileLabel, shareDocument } from "./share-words.ts";
 
 const shareArguments = {
   path: { value: remoteEntry, help: "a file or a folder" },

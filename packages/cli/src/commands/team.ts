@@ -1,4 +1,4 @@
-import { formatBytes } from "@holdfast/base";
+import { formatBytes, roleName } from "@holdfast/base";
 import type { TeamFolder } from "@holdfast/proto/master/v1/master";
 import { Role } from "@holdfast/proto/model/v1/model";
 import { defineCommand } from "../command.ts";
@@ -8,7 +8,7 @@ import { openSession, type Session } from "../session.ts";
 import { confirm } from "../terminal.ts";
 import { newRequestId, withRetries } from "../transfer/retry.ts";
 import { anyText, orZero, size, wholeNumber, yesOption } from "../values.ts";
-import { findNamed, profileDocument, profileLabel, roleName } from "./share-words.ts";
+import { findNamed, profileDocument, profileLabel } from "./share-words.ts";
 
 const teamArgument = { value: anyText("TEAM", "anyTeam"), help: "the name of a team folder" } as const;
 const quotaOption = { value: orZero("none", size), help: "how much it may hold, such as 500GB" } as const;

@@ -8,6 +8,7 @@ import { aboutFiles, complete, defineCommand, defineEvent } from "./kernel/featu
 import { unchanged } from "./kernel/refusals.ts";
 
 const rules = { since: "first", identify: () => [], decide: () => unchanged } as const;
+const event = { ...aboutFiles, since: "first", evolve() {}, describe: () => "", journal: "none" } as const;
 
 // `npm run check` compiles this file, and fails if one of these errors is gone.
 it("wrong declarations do not compile", () => {
@@ -15,7 +16,9 @@ it("wrong declarations do not compile", () => {
     // @ts-expect-error -- it does not say what happens on a full disk.
     defineCommand("emptyTrash", { ...rules, access: () => ({}) }),
     // @ts-expect-error -- it does not say what open pages are told.
-    defineEvent("trashEmptied", { ...aboutFiles, since: "first", evolve() {}, describe: () => "", journal: "none" }),
+    defineEvent("trashEmptied", { ...event, activity: [] }),
+    // @ts-expect-error -- it does not say whether it has activity.
+    defineEvent("trashEmptied", { ...event, changes: "none" }),
     // @ts-expect-error -- the protocol has no such command.
     defineCommand("polishEntry", { ...rules, onFullDisk: "allow", access: () => ({}) }),
     defineCommand("trashEntry", {
@@ -34,7 +37,7 @@ it("wrong declarations do not compile", () => {
     }),
   ];
   // @ts-expect-error -- most commands and events of the protocol have no declaration here.
-  expect(complete(wrong)).toHaveLength(5);
+  expect(complete(wrong)).toHaveLength(6);
 });
 
 it("an event waits for its feature level, whichever command leads to it", () => {

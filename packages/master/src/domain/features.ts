@@ -25,7 +25,7 @@ import { checkVisitorQuery, decideForVisitor } from "./files/links/visitors.ts";
 import { locksFeature } from "./files/locks/feature.ts";
 import { judgeLocks } from "./files/locks/judge.ts";
 import { hasLocks } from "./files/locks/state.ts";
-import { notificationsFeature } from "./files/notifications/feature.ts";
+import { notificationEmailsFeature, notificationsFeature } from "./files/notifications/feature.ts";
 import { notifyOfEvent } from "./files/notifications/notify.ts";
 import { multipartFeature } from "./files/multipart/feature.ts";
 import { objectsFeature } from "./files/objects/feature.ts";
@@ -65,8 +65,8 @@ import { grant } from "./kernel/resources.ts";
 import { journalling, recordedRowsFeature } from "./recorded-rows.ts";
 import type { TableReader, Tables } from "./store/tables.ts";
 
-/** Every feature of the master. A new one is a folder with a `feature.ts`, and a line here. */
-const declarations = complete([
+/** The features of the master. A new one is a folder with a `feature.ts`, and a line here. */
+const features = [
   ...setupFeature,
   ...chunksFeature,
   ...nodesFeature,
@@ -87,8 +87,6 @@ const declarations = complete([
   ...versioningFeature,
   ...starsFeature,
   ...recentFeature,
-  ...activityFeature,
-  ...notificationsFeature,
   ...zipFeature,
   ...usageFeature,
   ...transfersFeature,
@@ -100,7 +98,25 @@ const declarations = complete([
   ...outboxFeature,
   ...suspensionFeature,
   ...recordedRowsFeature,
+];
+
+const featureEvents = features.flatMap((declaration) => (declaration.role === "event" ? [declaration.rules] : []));
+const activityKinds = kindsByName(featureEvents.flatMap(({ activity }) => activity));
+const notificationKinds = kindsByName(featureEvents.flatMap(({ notifications }) => notifications));
+
+/** Activity and notifications serve the other features, and get from here the kinds that those declare. */
+const declarations = complete([
+  ...features,
+  ...activityFeature(activityKinds),
+  ...notificationsFeature(notificationKinds),
+  ...notificationEmailsFeature(notificationKinds),
 ]);
+
+function kindsByName<K extends { readonly name: string }>(rules: readonly { kind: K }[]): ReadonlyMap<string, K> {
+  const byName = new Map(rules.map(({ kind }) => [kind.name, kind]));
+  assert(byName.size === new Set(rules.map(({ kind }) => kind)).size, "no two kinds have the same name");
+  return byName;
+}
 
 function rulesByKind<R extends keyof RulesByRole>(role: R): ReadonlyMap<string, RulesByRole[R]> {
   const ofRole = declarations.filter((declaration) => declaration.role === role);
@@ -230,8 +246,8 @@ export function evolveBatch(tables: Tables, batch: EventBatch, context: EvolveCo
 /** Folds one event. */
 export function evolve(tables: Tables, event: DomainEvent, context: EvolveContext): void {
   const rules = rulesOfEvent(event);
-  recordActivity(tables, event, context);
-  notifyOfEvent(tables, event, context);
+  recordActivity(tables, event, context, { activityKinds, controllerRules, rulesOfEvent });
+  notifyOfEvent(tables, event, context, rules.notifications);
   scheduleLinkReview(tables, event);
   scheduleCarriedReview(tables, event);
   rules.evolve(journalling(tables, context), event, context);

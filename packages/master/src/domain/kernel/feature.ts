@@ -4,10 +4,12 @@ import type { ChunkPlace, QueryService } from "@holdfast/proto/master/v1/master"
 import type { Unreadable } from "@holdfast/proto/model/v1/model";
 import type { PlainOf } from "@holdfast/proto/plain";
 import type { TableReader, Tables } from "../store/tables.ts";
+import type { Action, ActivityRule } from "./activity.ts";
 import type { CommandOf, DomainCommand } from "./commands.ts";
 import type { DecideContext, DecideResult, Decision, Refusal } from "./decision.ts";
 import type { DomainEvent, EventKind, EventOf } from "./events.ts";
 import type { EvolveContext } from "./evolve-context.ts";
+import type { NotificationRule } from "./notifications.ts";
 
 /** The feature level from which something may be used (ADR 26). "first": every release knows it. */
 export type Since = "first" | keyof typeof featureLevels;
@@ -110,7 +112,10 @@ export interface TimelineInfo {
   readonly isRepetitive?: boolean;
 }
 
-/** Everything that the master has to know about an event. All but `evolve` read the tables as they are after it. */
+/**
+ * Everything that the master has to know about an event. `activity` and `notifications` read the tables as they are
+ * before the event, and the keys that announce it read them as they are afterwards.
+ */
 export interface EventRules<E> {
   /** A decision that has the event below this level is refused. */
   readonly since: Since;
@@ -128,6 +133,10 @@ export interface EventRules<E> {
   readonly incident: "none" | ((event: E) => Incident);
   /** For what administrators see without asking for all events; undefined leaves this one out. */
   readonly timeline: "none" | ((event: E, tables: TableReader) => TimelineInfo | undefined);
+  /** What users see in the activity of a file or folder. The rules are applied in this order. */
+  readonly activity: readonly ActivityRule<E>[];
+  /** Who is notified, in the web app and by e-mail. `changes` has to tell their open pages. */
+  readonly notifications: readonly NotificationRule<E>[];
 }
 
 /** The `timeline` of an event about an account. */
@@ -140,14 +149,21 @@ export function clusterChange(): TimelineInfo {
   return { kind: "change" };
 }
 
-/** What holds for every event about files and folders. */
-export const aboutFiles = { incident: "none", timeline: "none" } as const;
+/** The defaults for an event about files and folders. It still has to declare its `activity`. */
+export const aboutFiles = { incident: "none", timeline: "none", notifications: [] } as const;
+
+/** The defaults for an event that changes what open pages show of an entry, without moving or deleting it. */
+export const aboutEntry = {
+  ...aboutFiles,
+  changes: ({ entryId }: { readonly entryId: number }) => [{ kind: "entry", entryId } as const],
+  journal: "none",
+} as const;
 
 /** What holds for every event about chunks, nodes and machines. */
-export const aboutCluster = { journal: "none", incident: "none" } as const;
+export const aboutCluster = { journal: "none", incident: "none", activity: [], notifications: [] } as const;
 
 /** What holds for an event that only its own feature cares about. */
-export const unannounced = { changes: "none", journal: "none", incident: "none", timeline: "none" } as const;
+export const unannounced = { ...aboutFiles, changes: "none", journal: "none", activity: [] } as const;
 
 type QueryMethods = (typeof QueryService)["method"];
 
@@ -197,6 +213,11 @@ export interface ControllerRules {
    * the tables as they are, or Infinity. "never": time alone brings no work.
    */
   readonly dueAtMs: "never" | ((tables: TableReader) => number);
+  /**
+   * For a controller that continues a user's work: the user to whom an action is attributed, or undefined to record
+   * nothing. By default, activity names the cluster.
+   */
+  readonly actsFor?: (tables: TableReader, event: DomainEvent, action: Action) => number | undefined;
 }
 
 export interface ControllerContext extends MayDraft {

@@ -2,6 +2,7 @@ import { must } from "@holdfast/base";
 import { ListGroupMembersResponseSchema, ListGroupsResponseSchema } from "@holdfast/proto/master/v1/master";
 import { messageOf } from "@holdfast/proto/plain";
 import { sortedByText } from "../../files/entries/collation.ts";
+import { forgetRecipient } from "../../files/notifications/state.ts";
 import { unindexGrantee } from "../../files/shares/indexes.ts";
 import { receivedSet } from "../../files/shares/state.ts";
 import type { EventOf } from "../../kernel/events.ts";
@@ -75,6 +76,7 @@ export const groupsFeature = [
     evolve(tables, { groupId }) {
       tables.delete(groupTable, [groupId]);
       orderedRemove(tables, groupsSet, idKey(groupId));
+      forgetRecipient(tables, groupId);
       unindexGrantee(tables, groupId);
     },
     describe: ({ name }) => `Group "${name}" removed`,

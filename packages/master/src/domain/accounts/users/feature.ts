@@ -59,6 +59,7 @@ import {
   decideRemoveUser,
   evolveEntryAdopted,
   evolveUserRemoved,
+  inheritanceNotification,
 } from "./remove-user.ts";
 import { sessionExpirySet } from "./state.ts";
 
@@ -99,6 +100,7 @@ export const usersFeature = [
   defineCommand("endProviderSessions", { ...accountCommand, since: "first", decide: decideEndProviderSessions }),
 
   defineEvent("userCreated", {
+    ...unannounced,
     since: "first",
     evolve: evolveUserCreated,
     describe: (event) => `Account ${event.email} made${event.isAdmin ? " (administrator)" : ""}`,
@@ -108,6 +110,7 @@ export const usersFeature = [
     timeline: accountEvent,
   }),
   defineEvent("userReplaced", {
+    ...unannounced,
     since: "first",
     evolve: evolveUserReplaced,
     describe: (event, tables) => `Account ${userName(tables, event.userId)} set anew`,
@@ -162,6 +165,7 @@ export const usersFeature = [
     changes: changesOfInheritance,
     journal: ({ rootEntryId }) => ({ entryId: rootEntryId }),
     timeline: accountEvent,
+    notifications: [inheritanceNotification],
   }),
   defineEvent("entryAdopted", {
     ...aboutFiles,
@@ -171,6 +175,7 @@ export const usersFeature = [
       `${entryName(tables, event.entryId)} came into the trash of ${userName(tables, event.ownerId)}`,
     changes: ({ entryId }) => [{ kind: "entry", entryId }],
     journal: ({ entryId }) => ({ entryId }),
+    activity: [],
   }),
   defineEvent("setupTokenIssued", {
     ...unannounced,

@@ -9,10 +9,13 @@ import { changeOwner, deleteEntryRows, entryOf, stamp } from "../../files/entrie
 import { locateFolder } from "../../files/entries/locate.ts";
 import { adoptingSet, inheritedSet, newOwnerTable, resolveOwnerId } from "../../files/entries/new-owners.ts";
 import { emptiedTable, entryTable, trashSet } from "../../files/entries/state.ts";
+import { representativesOf } from "../../files/notifications/recipients.ts";
+import { forgetRecipient } from "../../files/notifications/state.ts";
 import { forgetRecent } from "../../files/recent/feature.ts";
 import { forgetVacatedNames } from "../../files/saving/vacated-names.ts";
 import { reindexName, unindexGrantee, unindexPurged } from "../../files/shares/indexes.ts";
 import { forgetStars } from "../../files/stars/feature.ts";
+import { handedOverNotice } from "../../files/transfers/activity.ts";
 import { folderSumsTable } from "../../files/usage/state.ts";
 import { addToFolders, addToTrash, sumsOf } from "../../files/usage/sums.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
@@ -20,6 +23,7 @@ import type { DecideResult, Decision, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import type { EvolveContext } from "../../kernel/evolve-context.ts";
 import type { FeedChange } from "../../kernel/feature.ts";
+import type { NotificationRule } from "../../kernel/notifications.ts";
 import { invalid, notFound } from "../../kernel/refusals.ts";
 import { personOf, userByEmailTable, userKey, usersSet, usersTable, type UserRecord } from "../../kernel/users.ts";
 import { orderedInsert, orderedPage, orderedRemove } from "../../store/ordered-index.ts";
@@ -119,6 +123,7 @@ export function evolveUserRemoved(tables: Tables, event: EventOf<"userRemoved">,
   forgetStars(tables, userId);
   forgetRecent(tables, userId);
   forgetVacatedNames(tables, userId);
+  forgetRecipient(tables, userId);
   unindexGrantee(tables, userId);
   leaveGroups(tables, userId);
   orderedRemove(tables, usersSet, userKey(email, userId));
@@ -171,3 +176,10 @@ export function evolveEntryAdopted(tables: Tables, event: EventOf<"entryAdopted"
   orderedInsert(tables, trashSet(ownerId), newestFirstKey(trashedAtMs, entryId));
   if (trashCount(tables, entry.ownerId) === 0) orderedRemove(tables, adoptingSet, idKey(entry.ownerId));
 }
+
+/** The heir is notified that they now own the files of a removed account. */
+export const inheritanceNotification: NotificationRule<EventOf<"userRemoved">> = {
+  kind: handedOverNotice,
+  notice: ({ heirId, rootEntryId }, tables) =>
+    heirId === 0 ? undefined : { recipientIds: representativesOf(tables, heirId), entryId: rootEntryId },
+};

@@ -1,5 +1,4 @@
-import { HoldfastError } from "@holdfast/base";
-import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
+import type { ActivityKinds } from "../../kernel/activity.ts";
 import { defineController, defineEvent, defineQuery, unannounced } from "../../kernel/feature.ts";
 import { profileName } from "../../kernel/groups.ts";
 import { pageLimit } from "../../kernel/request.ts";
@@ -10,22 +9,19 @@ import { listActivity } from "./list.ts";
 import { tidyingSet } from "./state.ts";
 import { decideTidyActivity, evolveActivityTidied } from "./tidy.ts";
 
-/** Who did what to files and folders (ADR 49). `recordActivity` writes it for the events of other features. */
-export const activityFeature = [
+/** Lists and expires the record of who did what (ADR 49). `kinds` are those that the other features' events declare. */
+export const activityFeature = (kinds: ActivityKinds) => [
   defineEvent("activityTidied", {
     ...unannounced,
-    since: "sharing",
+    since: "first",
     evolve: evolveActivityTidied,
     describe: ({ ownerId }, tables) => `The activity of ${profileName(tables, ownerId)} was tidied`,
   }),
 
   defineQuery("listActivity", {
     access: ({ entryId }) => ({ account: ownAccount, view: ownView, found: aliveEntry("read", idOrPath(entryId)) }),
-    answer(tables, { offset, limit }, context) {
-      if (!hasLevel(tables, featureLevels.sharing))
-        throw new HoldfastError("precondition", "Activity is unknown until every machine has been upgraded.");
-      return listActivity(tables, { offset, limit: pageLimit(limit, { whenZero: 50, max: 1000 }) }, context);
-    },
+    answer: (tables, { offset, limit }, context) =>
+      listActivity(tables, kinds, { offset, limit: pageLimit(limit, { whenZero: 50, max: 1000 }) }, context),
     files: "none",
   }),
 

@@ -1,86 +1,99 @@
-/** Writes activity. A batch changes two rows, however many files it has. */
+/** Stores the activity that events declare. A batch changes two rows, however many files it has. */
 import { must } from "@holdfast/base";
+import type { Action, ActivityKind, ActivityKinds } from "../../kernel/activity.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
-import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
+import type { ControllerRules, RulesByRole } from "../../kernel/feature.ts";
 import { orderedInsert } from "../../store/ordered-index.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { oldestFirstKey } from "../../store/time-key.ts";
-import { actionsOf, actorIdOf, type Action } from "./actions.ts";
+import { clusterActorId, userIdOf, visitorActorId } from "./actors.ts";
 import {
   activityTable,
   ownerActivityTable,
   tidyingSet,
   tidyIntervalMs,
   type ActivityItem,
-  type ActivityKind,
   type ActivityRow,
   type ActorRows,
+  type OwnerActivity,
 } from "./state.ts";
 
-/** Items of one owner. Beyond that, the actor who has the most loses their oldest row. */
+/** If an owner has more items than this, the actor who has the most loses their oldest row. */
 export const ownerItemsMax = 3000;
-/** A row with so many items only counts further actions. */
+/** A row with this many items only counts further actions. */
 const rowItemsMax = 100;
-/** A row takes more actions until there is such a pause, or until it is this old. */
+/** A row accepts more actions until there is a pause this long, or until it is `rowSpanMs` old. */
 const pauseMs = 5 * 60_000;
 const rowSpanMs = 3_600_000;
-/** A program that syncs mixes several kinds of actions, so an actor's last rows all take more. */
+/** Sync apps mix several kinds of action, so this many of an actor's latest rows accept more. */
 const openRowsMax = 5;
-/** For these, each item matters. */
-const neverCounted: ReadonlySet<ActivityKind> = new Set([
-  "shared",
-  "unshared",
-  "linkCreated",
-  "linkChanged",
-  "linkEnded",
-  "linkStopped",
-  "linkTakenOver",
-  "handedOver",
-  "lockBroken",
-]);
 
-/** Notes what an event does, before it is applied. */
-export function recordActivity(tables: Tables, event: DomainEvent, context: EvolveContext): void {
+/** What all features have declared. The dispatcher passes it in, so that this folder imports none of them. */
+interface Declared {
+  readonly activityKinds: ActivityKinds;
+  readonly controllerRules: ReadonlyMap<string, ControllerRules>;
+  readonly rulesOfEvent: (event: DomainEvent) => RulesByRole["event"];
+}
+
+/** An action whose kind and actor are known. */
+type AttributedAction = Action & { readonly kind: ActivityKind; readonly actorId: number };
+
+/** Records the activity that an event declares. Call it before the event is applied. */
+export function recordActivity(tables: Tables, event: DomainEvent, context: EvolveContext, declared: Declared): void {
   // Drafts have no actor.
   if (context.actor === "") return;
-  for (const action of actionsOf(tables, event)) {
-    const actorId = actorIdOf(tables, context.actor, event, action);
-    if (actorId !== undefined && hasLevel(tables, featureLevels.sharing)) record(tables, action, actorId, context);
+  for (const rule of declared.rulesOfEvent(event).activity) {
+    const action = rule.action(event, tables);
+    if (action === undefined) continue;
+    const actorId = action.actorId ?? actorIdOf(tables, { actor: context.actor, event, action }, declared);
+    if (actorId === undefined) continue;
+    store(tables, { ...action, kind: rule.kind, actorId }, context, declared.activityKinds);
   }
 }
 
-function record(tables: Tables, action: Action, actorId: number, context: EvolveContext): void {
-  const { ownerId, kind, sender = "" } = action;
+/** Who did it, or undefined if that is unknown. All commands of a batch have the same actor (see `requestsOfGroup`). */
+function actorIdOf(
+  tables: TableReader,
+  { actor, event, action }: { readonly actor: string; readonly event: DomainEvent; readonly action: Action },
+  { controllerRules }: Declared,
+): number | undefined {
+  if (actor.startsWith("link:")) return action.sender === undefined ? undefined : visitorActorId;
+  if (!actor.startsWith("controller:")) return userIdOf(actor);
+  const actsFor = controllerRules.get(actor.slice("controller:".length))?.actsFor;
+  return actsFor === undefined ? clusterActorId : actsFor(tables, event, action);
+}
+
+function store(tables: Tables, action: AttributedAction, context: EvolveContext, kinds: ActivityKinds): void {
+  const { ownerId, actorId, kind, sender = "" } = action;
   const { atMs } = context;
   const owner = tables.get(ownerActivityTable, [ownerId]) ?? beginActivity(tables, ownerId, atMs);
   const own = owner.actors.find((one) => one.actorId === actorId) ?? { actorId, first: 0, next: 0, itemCount: 0 };
   const sequence = owner.sequence + 1;
   const item = itemOf(action, context, sequence);
-  const open = findOpenRow(tables, own, action, atMs);
+  const open = findOpenRow(tables, own, action, { atMs, kinds });
   const items = open && withItem(open.row.items, item, action);
   const isNew = open === undefined || items === undefined;
-  const row = { kind, firstAtMs: isNew ? atMs : open.row.firstAtMs, lastAtMs: atMs, sender, items: items ?? [item] };
+  const firstAtMs = isNew ? atMs : open.row.firstAtMs;
+  const row = { kind: kind.name, firstAtMs, lastAtMs: atMs, sender, items: items ?? [item] };
   tables.set(activityTable, [ownerId, actorId, isNew ? own.next : open.number], row);
   const addedCount = isNew ? 1 : items.length - open.row.items.length;
   const grown = { ...own, next: own.next + (isNew ? 1 : 0), itemCount: own.itemCount + addedCount };
-  const actors =
-    addedCount === 0
-      ? owner.actors
-      : withinLimit(tables, ownerId, [...owner.actors.filter((one) => one !== own), grown]);
+  const others = owner.actors.filter((one) => one !== own);
+  const actors = addedCount === 0 ? owner.actors : withinLimit(tables, ownerId, [...others, grown]);
   tables.set(ownerActivityTable, [ownerId], { ...owner, sequence, actors });
 }
 
-function beginActivity(tables: Tables, ownerId: number, atMs: number) {
+function beginActivity(tables: Tables, ownerId: number, atMs: number): OwnerActivity {
   const tidyAtMs = atMs + tidyIntervalMs;
   orderedInsert(tables, tidyingSet, oldestFirstKey(tidyAtMs, ownerId));
-  return { sequence: 0, tidyAtMs, actors: [] as readonly ActorRows[] };
+  return { sequence: 0, tidyAtMs, actors: [] };
 }
 
-function itemOf(action: Action, context: EvolveContext, sequence: number): ActivityItem {
+function itemOf(action: AttributedAction, context: EvolveContext, sequence: number): ActivityItem {
   const { kind, entryId, isFolder, folder, source } = action;
-  const above = folder?.sharedIds ?? [];
-  const fileId = kind === "added" && !isFolder ? entryId : 0;
+  const sharedAboveIds = folder?.sharedIds ?? [];
+  const fileId = kind.grouping === "additions" && !isFolder ? entryId : 0;
   return {
     entryId,
     firstFileId: fileId,
@@ -90,7 +103,7 @@ function itemOf(action: Action, context: EvolveContext, sequence: number): Activ
     count: 1,
     folderCount: isFolder ? 1 : 0,
     folderId: folder?.entryId ?? 0,
-    sharedIds: action.isShared ? [entryId, ...above] : above,
+    sharedIds: action.isShared ? [entryId, ...sharedAboveIds] : sharedAboveIds,
     sourceFolderId: source?.entryId ?? 0,
     sourceSharedIds: source?.sharedIds ?? [],
     granteeId: action.granteeId ?? 0,
@@ -101,62 +114,82 @@ function itemOf(action: Action, context: EvolveContext, sequence: number): Activ
   };
 }
 
+/** The actor's latest row of the same kind, if it still accepts actions. */
 function findOpenRow(
   tables: TableReader,
   { actorId, first, next }: ActorRows,
-  { ownerId, kind, sender = "" }: Action,
-  atMs: number,
+  { ownerId, kind, sender = "" }: AttributedAction,
+  { atMs, kinds }: { readonly atMs: number; readonly kinds: ActivityKinds },
 ): { readonly number: number; readonly row: ActivityRow } | undefined {
   for (let number = next - 1; number >= Math.max(first, next - openRowsMax); number--) {
     const row = must(tables.get(activityTable, [ownerId, actorId, number]), "an actor's rows have no gap");
-    if (row.kind === kind && row.sender === sender)
+    if (row.kind === kind.name && row.sender === sender)
       return atMs - row.lastAtMs < pauseMs && atMs - row.firstAtMs < rowSpanMs ? { number, row } : undefined;
-    // Who got a share sees nothing from before it, so what follows must not join that.
-    if (row.kind === "shared") return undefined;
+    // A new grantee sees nothing from before the share, so later actions must not be merged into earlier rows.
+    if (kinds.get(row.kind)?.grantsAccess === true) return undefined;
   }
   return undefined;
 }
 
-/** The items of a row with one more action; undefined if that needs a new row. */
+/** The items of a row after one more action, or undefined if the action needs a new row. */
 function withItem(
   items: readonly ActivityItem[],
   item: ActivityItem,
-  { kind, folder }: Action,
+  { kind: { grouping }, folder }: AttributedAction,
 ): readonly ActivityItem[] | undefined {
-  const isBeside = (other: ActivityItem) =>
-    other.folderId === item.folderId &&
-    other.sourceFolderId === item.sourceFolderId &&
-    areEqual(other.sharedIds, item.sharedIds) &&
-    areEqual(other.sourceSharedIds, item.sourceSharedIds);
-  const joining = (position: number) => items.with(position, joined(must(items[position], "it was found"), item));
-  const isSame = (other: ActivityItem) =>
+  const isSameSubject = (other: ActivityItem) =>
     item.lastFileId !== 0
       ? other.lastFileId !== 0 && other.entryId !== 0
-      : kind === "saved" && other.entryId === item.entryId;
-  const same = items.findLastIndex((other) => isSame(other) && isBeside(other));
-  if (same >= 0) return joining(same);
+      : grouping === "repeats" && other.entryId === item.entryId;
+  const same = items.findLastIndex((other) => isSameSubject(other) && isSamePlace(other, item));
+  if (same >= 0) return mergedAt(items, same, item);
   if (items.length < rowItemsMax) return [...items, item];
-  // A move between owners is what leads to the earlier activity of its entry.
-  if (neverCounted.has(kind) || item.granteeId !== 0 || folder === undefined) return undefined;
-  // It is counted for the nearest folder that the row knows. Whoever could read that one then could read this one.
-  for (const folderId of [folder.entryId, ...folder.ancestorIds]) {
+  // A move between owners keeps its item, because the query follows it to the entry's earlier activity.
+  const mustKeepItem = grouping === "separate" || grouping === "byEntry" || item.granteeId !== 0;
+  if (mustKeepItem || folder === undefined) return undefined;
+  return withCounted(items, item, [folder.entryId, ...folder.ancestorIds]);
+}
+
+/**
+ * Counts an action in a full row, under the nearest of its folders that the row already mentions. That reveals nothing,
+ * because whoever could read that folder could also read the folders below it. Undefined if there is no such folder.
+ */
+function withCounted(
+  items: readonly ActivityItem[],
+  item: ActivityItem,
+  folderIds: readonly number[],
+): readonly ActivityItem[] | undefined {
+  for (const folderId of folderIds) {
     const isThere = (other: ActivityItem) =>
       other.folderId === folderId && other.sourceFolderId === item.sourceFolderId;
-    const counter = items.findLastIndex((other) => other.entryId === 0 && isThere(other));
-    const known = items[counter] ?? items.find(isThere);
+    const counterPosition = items.findLastIndex((other) => other.entryId === 0 && isThere(other));
+    const known = items[counterPosition] ?? items.find(isThere);
     if (known === undefined) continue;
     const sharedIds = known.sharedIds.filter((id) => id !== known.entryId && item.sharedIds.includes(id));
-    if (counter >= 0)
-      return areEqual(sharedIds, known.sharedIds) && areEqual(known.sourceSharedIds, item.sourceSharedIds)
-        ? joining(counter)
-        : undefined;
-    return [...items, { ...item, entryId: 0, name: "", formerName: "", folderId, sharedIds }];
+    const counter = { ...item, entryId: 0, name: "", formerName: "", folderId, sharedIds };
+    if (counterPosition < 0) return [...items, counter];
+    return isSamePlace(known, counter) ? mergedAt(items, counterPosition, item) : undefined;
   }
   return undefined;
 }
 
-function joined(item: ActivityItem, next: ActivityItem): ActivityItem {
-  return {
+/** Whether two items have the same folders and the same shares above them, so that the same people may see both. */
+function isSamePlace(one: ActivityItem, other: ActivityItem): boolean {
+  return (
+    one.folderId === other.folderId &&
+    one.sourceFolderId === other.sourceFolderId &&
+    areEqual(one.sharedIds, other.sharedIds) &&
+    areEqual(one.sourceSharedIds, other.sourceSharedIds)
+  );
+}
+
+function areEqual(ids: readonly number[], others: readonly number[]): boolean {
+  return ids.length === others.length && ids.every((id, position) => id === others[position]);
+}
+
+function mergedAt(items: readonly ActivityItem[], position: number, next: ActivityItem): readonly ActivityItem[] {
+  const item = must(items[position], "the position is within the row");
+  return items.with(position, {
     ...item,
     firstFileId: item.firstFileId || next.firstFileId,
     lastFileId: next.lastFileId || item.lastFileId,
@@ -164,11 +197,7 @@ function joined(item: ActivityItem, next: ActivityItem): ActivityItem {
     folderCount: item.folderCount + next.folderCount,
     datedAtMs: next.datedAtMs,
     sequence: next.sequence,
-  };
-}
-
-function areEqual(ids: readonly number[], others: readonly number[]): boolean {
-  return ids.length === others.length && ids.every((id, position) => id === others[position]);
+  });
 }
 
 function withinLimit(tables: Tables, ownerId: number, actors: readonly ActorRows[]): readonly ActorRows[] {
@@ -177,7 +206,7 @@ function withinLimit(tables: Tables, ownerId: number, actors: readonly ActorRows
   return withoutOldestRow(tables, ownerId, actors, busiest.actorId);
 }
 
-/** Deletes an actor's oldest row, and returns the owner's actors after that. */
+/** Deletes an actor's oldest row, and returns the owner's list of actors as it is afterwards. */
 export function withoutOldestRow(
   tables: Tables,
   ownerId: number,

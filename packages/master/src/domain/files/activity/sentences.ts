@@ -1,155 +1,113 @@
-/** Activity in plain words. It says only what `list.ts` has let through. */
-import { must, roles } from "@holdfast/base";
+/** Turns activity into lines of text. `list.ts` has already removed what the reader may not know. */
+import { counted, listWords, must } from "@holdfast/base";
 import type { ActivityLine } from "@holdfast/proto/master/v1/master";
 import { ProfileKind } from "@holdfast/proto/model/v1/model";
 import type { PlainOf } from "@holdfast/proto/plain";
+import type { ActivityKind, ActivityPhrases } from "../../kernel/activity.ts";
 import { profileOf } from "../../kernel/groups.ts";
 import type { TableReader } from "../../store/tables.ts";
 import type { LocatedEntry } from "../entries/locate.ts";
 import { entryTable } from "../entries/state.ts";
-import { clusterActorId, visitorActorId, type ActivityItem, type ActivityKind } from "./state.ts";
+import { subjectOf, visitorActorId } from "./actors.ts";
+import type { ActivityItem } from "./state.ts";
 
-/** An item as somebody may know it. */
+/** The part of an item that one reader may know. */
 export interface SeenItem extends ActivityItem {
-  /** Set if they may be named. */
+  /** Each folder is undefined if the reader may not learn its name. */
   readonly folder: LocatedEntry | undefined;
   readonly source: LocatedEntry | undefined;
+  /** Whether the reader can still open the entry. */
   readonly isReadable: boolean;
-  readonly knowsLinks: boolean;
+  /** Whether the reader may share the entry, and so may know about its links. */
+  readonly isManaged: boolean;
 }
 
-/** What one line tells. It has at least one item. */
-export interface Happening {
-  readonly kind: string;
+/** The items that share a line. There is at least one. */
+export interface ItemGroup {
+  readonly kind: ActivityKind;
   readonly actorId: number;
   readonly sender: string;
   readonly items: readonly SeenItem[];
 }
 
-const namedGranteesMax = 3;
-const roleNames = new Map<number, string>(Object.entries(roles).map(([name, role]) => [role, name]));
+/** A person who looks at the activity of an entry. */
+interface Reader {
+  readonly userId: number;
+  readonly entryId: number;
+}
 
-/** The line for a reader who looks at an entry. */
-export function lineOf(
-  tables: TableReader,
-  happening: Happening,
-  reader: { readonly userId: number; readonly entryId: number },
-): PlainOf<ActivityLine> {
-  const { kind, actorId, sender, items } = happening;
+/** A longer list of people ends with "and 2 others". */
+const namedGranteesMax = 3;
+
+/** The line that a reader sees for a group of items. */
+export function lineOf(tables: TableReader, group: ItemGroup, reader: Reader): PlainOf<ActivityLine> {
+  const { kind, actorId, sender, items } = group;
   const first = must(items[0], "a line has an item");
-  const isThroughLink = actorId === visitorActorId && items.every(({ knowsLinks }) => knowsLinks);
-  const isOneEntry = items.every(({ entryId }) => entryId === first.entryId) && (kind !== "added" || first.count === 1);
+  const isThroughLink = actorId === visitorActorId && items.every(({ isManaged }) => isManaged);
+  const isOneEntry = items.every(({ entryId }) => entryId === first.entryId) && namesOneEntry(kind, first);
   return {
-    kind,
+    kind: kind.name,
     atMs: Math.max(...items.map(({ datedAtMs }) => datedAtMs)),
     who: subjectOf(tables, { actorId, sender: isThroughLink ? sender : "" }, reader.userId),
-    text: predicateOf(tables, happening, reader) + (isThroughLink ? " through a link" : ""),
+    text: kind.sentence(phrasesOf(tables, group, reader)) + (isThroughLink ? " through a link" : ""),
     actorEmail: profileOf(tables, actorId)?.email ?? "",
     count: sumOf(items, "count"),
     entryId: isOneEntry && first.isReadable ? first.entryId : 0,
   };
 }
 
-/** Who did something, for the beginning of a sentence. A visitor can give any name, so it is marked as theirs. */
-export function subjectOf(
-  tables: TableReader,
-  { actorId, sender }: Pick<Happening, "actorId" | "sender">,
-  readerId: number,
-): string {
-  if (actorId === readerId) return "You";
-  if (actorId === clusterActorId) return "Holdfast";
-  if (actorId === visitorActorId) return sender === "" ? "Somebody" : `${sender} (visitor)`;
-  const profile = profileOf(tables, actorId);
-  return profile === undefined ? "A removed account" : profile.name || profile.email;
+function namesOneEntry({ grouping }: ActivityKind, { entryId, count }: SeenItem): boolean {
+  return entryId !== 0 && (grouping !== "additions" || count === 1);
 }
 
-/** "as viewer". */
-export function asRole(role: number): string {
-  return `as ${roleNames.get(role)}`;
-}
-
-/** "1 file", "1,200 files". */
-export function counted(count: number, noun: string): string {
-  return `${String(count).replaceAll(/\B(?=(\d{3})+$)/g, ",")} ${noun}${count === 1 ? "" : "s"}`;
-}
-
-function predicateOf(
-  tables: TableReader,
-  { kind, actorId, items }: Happening,
-  reader: { readonly userId: number; readonly entryId: number },
-): string {
+function phrasesOf(tables: TableReader, { kind, actorId, items }: ItemGroup, reader: Reader): ActivityPhrases {
   const first = must(items[0], "a line has an item");
-  const isOne = items.length === 1 && first.entryId !== 0 && (kind !== "added" || first.count === 1);
-  const it = nameOf(tables, first);
-  const what = isOne ? it : countedEntries(items, kind);
-  const at = (preposition: string, end: "folder" | "source" = "folder") => {
+  const isSingle = kind.grouping === "byEntry" || (items.length === 1 && namesOneEntry(kind, first));
+  const phraseFor = (end: "folder" | "source") => (preposition: string) => {
     const folder = first[end];
     if (folder === undefined || items.some((item) => item[end]?.entryId !== folder.entryId)) return "";
-    if (kind !== "moved" && folder.entryId === reader.entryId) return "";
-    return ` ${preposition} “${folder.entry.name || "My files"}”`;
+    const isObvious = kind.isMove !== true && folder.entryId === reader.entryId;
+    return isObvious ? "" : ` ${preposition} “${folder.entry.name || "My files"}”`;
   };
-  const isRenamed = isOne && first.formerName !== "" && first.formerName !== first.name;
-  const [formerly, now] = isRenamed ? [`“${first.formerName}”`, `“${first.name}”`] : [what, ""];
-  const whom = () => granteesOf(tables, items, reader.userId);
-  const predicates: Record<ActivityKind, () => string> = {
-    added: () =>
-      isOne && first.folderCount > 0 && first.name !== ""
-        ? `made the folder ${it}${at("in")}`
-        : `added ${what}${at("to")}`,
-    saved: () =>
-      isOne
-        ? `saved ${first.count === 1 ? "a new version" : counted(first.count, "new version")} of ${it}`
-        : `saved new versions of ${what}${at("in")}`,
-    renamed: () => (isRenamed ? `renamed ${formerly} to ${now}` : `renamed ${what}${at("in")}`),
-    moved: () =>
-      `moved ${formerly}${at(at("to") === "" ? "out of" : "from", "source")}${at("to")}${now && ` as ${now}`}`,
-    trashed: () => `moved ${what}${at("from")} to the trash`,
-    hidden: () => `hid ${what}${at("in")} with a delete marker (S3)`,
-    restored: () => `restored ${what}${at("to")}`,
-    purged: () => `deleted ${what} permanently`,
-    trashEmptied: () => "emptied the trash",
-    shared: () => `shared ${it} with ${whom()} ${asRole(first.role)}`,
-    unshared: () => `stopped sharing ${it} with ${whom()}`,
-    linkCreated: () => `made a link to ${it}`,
-    linkChanged: () => `changed a link to ${it}`,
-    linkEnded: () => `ended a link to ${it}`,
-    linkStopped: () => `stopped a link to ${it}, because the access that it was created with has ended`,
-    linkTakenOver: () => `took over a link to ${it}`,
-    objectLockEnabled: () => `turned on Object Lock for ${what}`,
-    defaultRetentionSet: () => `set a default retention for ${what} (Object Lock)`,
-    defaultRetentionRemoved: () => `removed the default retention of ${what} (Object Lock)`,
-    versionsLocked: () => `locked ${what}${at("in")} with Object Lock`,
-    lockBroken: () => `broke the lock that ${whom()} held on ${it}`,
-    handedOver: () => (actorId === first.granteeId ? `became the owner of ${it}` : `transferred ${it} to ${whom()}`),
+  return {
+    what: isSingle ? nameOf(tables, first) : countEntries(items, kind),
+    whom: granteesOf(tables, items, reader.userId),
+    folder: phraseFor("folder"),
+    source: phraseFor("source"),
+    actorId,
+    single: isSingle ? { ...first, isFolder: first.folderCount > 0 } : undefined,
   };
-  return predicates[kind as ActivityKind]();
 }
 
+/** Deleted entries and root folders have no name. The root of a team folder is called by the team's name. */
 function nameOf(tables: TableReader, { entryId, name, folderCount, folderId }: SeenItem): string {
   if (name !== "") return `“${name}”`;
   const root = folderId === 0 ? tables.get(entryTable, [entryId]) : undefined;
   const teamName = root && profileOf(tables, root.ownerId)?.name;
-  return teamName ? `“${teamName}”` : folderCount > 0 ? "a folder" : "a file";
+  if (teamName) return `“${teamName}”`;
+  return folderCount > 0 ? "a folder" : "a file";
 }
 
-function countedEntries(items: readonly SeenItem[], kind: string): string {
+function countEntries(items: readonly SeenItem[], { grouping }: ActivityKind): string {
+  const entryCountOf = (item: SeenItem) => (grouping === "repeats" && item.entryId !== 0 ? 1 : item.count);
   const folderCount = sumOf(items, "folderCount");
-  // A file may have been saved several times.
-  const count = items.reduce((sum, item) => sum + (kind === "saved" && item.entryId !== 0 ? 1 : item.count), 0);
-  const files = count > folderCount ? [counted(count - folderCount, "file")] : [];
-  return [...files, ...(folderCount > 0 ? [counted(folderCount, "folder")] : [])].join(" and ");
+  const fileCount = items.reduce((sum, item) => sum + entryCountOf(item), 0) - folderCount;
+  const parts = [fileCount > 0 && counted(fileCount, "file"), folderCount > 0 && counted(folderCount, "folder")];
+  return parts.filter(Boolean).join(" and ");
 }
 
 function granteesOf(tables: TableReader, items: readonly SeenItem[], readerId: number): string {
   const ids = [...new Set(items.map(({ granteeId }) => granteeId))];
   const namedIds = ids.length > namedGranteesMax ? ids.slice(0, namedGranteesMax - 1) : ids;
-  const names = namedIds.map((id) => {
-    const profile = profileOf(tables, id);
-    if (id === readerId || profile === undefined) return id === readerId ? "you" : "somebody who was removed";
-    return profile.kind === ProfileKind.GROUP ? `the group ${profile.name}` : profile.name || profile.email;
-  });
+  const names = namedIds.map((id) => (id === readerId ? "you" : granteeName(tables, id)));
   if (namedIds.length < ids.length) names.push(counted(ids.length - namedIds.length, "other"));
-  return [names.slice(0, -1).join(", "), names.at(-1)].filter(Boolean).join(" and ");
+  return listWords(names);
+}
+
+function granteeName(tables: TableReader, granteeId: number): string {
+  const profile = profileOf(tables, granteeId);
+  if (profile === undefined) return "somebody who was removed";
+  return profile.kind === ProfileKind.GROUP ? `the group ${profile.name}` : profile.name || profile.email;
 }
 
 function sumOf(items: readonly SeenItem[], field: "count" | "folderCount"): number {

@@ -3,31 +3,6 @@ import { orderedFamily, type OrderedSet } from "../../store/ordered-index.ts";
 import { defineTable, type TableReader } from "../../store/tables.ts";
 import { listOf, nested, record, text, uint } from "../../store/value-codec.ts";
 
-/** See `holdfast.master.v1.ActivityLine.kind`. They are stored by name. */
-export type ActivityKind =
-  | "added"
-  | "saved"
-  | "renamed"
-  | "moved"
-  | "trashed"
-  | "hidden"
-  | "restored"
-  | "purged"
-  | "trashEmptied"
-  | "shared"
-  | "unshared"
-  | "linkCreated"
-  | "linkChanged"
-  | "linkEnded"
-  | "linkStopped"
-  | "linkTakenOver"
-  | "objectLockEnabled"
-  | "defaultRetentionSet"
-  | "defaultRetentionRemoved"
-  | "versionsLocked"
-  | "handedOver"
-  | "lockBroken";
-
 /** Actions on one entry; or the files that were added to one folder; or what a full row has only counted. */
 export interface ActivityItem {
   /** Of added files, the first. 0 = it is only counted. */
@@ -68,11 +43,6 @@ export interface ActivityRow {
   readonly sender: string;
   readonly items: readonly ActivityItem[];
 }
-
-/** The actor that stands for all visitors of links. */
-export const visitorActorId = 0;
-/** The actor of what the cluster does by itself. No account reaches this id. */
-export const clusterActorId = 2 ** 52;
 
 /** What happened to an owner's files; key: owner, actor, a running number. */
 export const activityTable = defineTable({

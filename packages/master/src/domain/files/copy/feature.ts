@@ -1,6 +1,8 @@
 import { HoldfastError } from "@holdfast/base";
 import { GetCopyResponseSchema, type GetCopyResponse } from "@holdfast/proto/master/v1/master";
 import { messageOf } from "@holdfast/proto/plain";
+import type { Action } from "../../kernel/activity.ts";
+import type { DomainEvent } from "../../kernel/events.ts";
 import { defineCommand, defineController, defineEvent, defineQuery, unannounced } from "../../kernel/feature.ts";
 import { orderedInsert } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
@@ -56,8 +58,23 @@ export const copyFeature = [
     files: "none",
   }),
 
-  defineController("folder-copy", { interval: "purgeIntervalMs", dueAtMs: "never", decide: decideContinueCopy }),
+  defineController("folder-copy", {
+    interval: "purgeIntervalMs",
+    dueAtMs: "never",
+    decide: decideContinueCopy,
+    actsFor: requesterOf,
+  }),
 ];
+
+/** The user who began the copy that an action belongs to. A move that copies ends by trashing its source. */
+function requesterOf(tables: TableReader, event: DomainEvent, { ownerId, folder }: Action): number | undefined {
+  if (event.kind === "entryTrashed") return event.guestId ?? ownerId;
+  for (const folderId of folder === undefined ? [] : [folder.entryId, ...folder.ancestorIds]) {
+    const userId = tables.get(folderCopyTable, [folderId])?.userId ?? 0;
+    if (userId !== 0) return userId;
+  }
+  return undefined;
+}
 
 /** How far the copy is that made a folder. */
 function getCopy(tables: TableReader, { entryId, entry }: LocatedEntry): GetCopyResponse {

@@ -31,6 +31,14 @@ import {
   trashableEntry,
   trashOwner,
 } from "./access.ts";
+import {
+  creationActivity,
+  emptyTrashActivity,
+  moveActivity,
+  purgeActivity,
+  restoreActivity,
+  trashActivity,
+} from "./activity.ts";
 import { decideCommitFile } from "./decide-commit.ts";
 import { decideMoveEntry, decideTransfer } from "./decide-move.ts";
 import { decideContinuePurge, decideEmptyTrash, decidePurgeEntry } from "./decide-purge.ts";
@@ -130,6 +138,7 @@ export const entriesFeature = [
     describe: (event) => `Folder "${event.name}" made`,
     changes: ({ entryId }) => [{ kind: "entry", entryId, sourceParentId: 0 }],
     journal: ({ entryId }) => ({ entryId }),
+    activity: [creationActivity],
   }),
   // Machines find new files by their version ids.
   defineEvent("fileCreated", {
@@ -139,6 +148,7 @@ export const entriesFeature = [
     describe: (event) => `File "${event.name}" made`,
     changes: ({ entryId }) => [{ kind: "entry", entryId, sourceParentId: 0 }],
     journal: "none",
+    activity: [creationActivity],
   }),
   defineEvent("entryMoved", {
     ...aboutFiles,
@@ -154,6 +164,7 @@ export const entriesFeature = [
         : `"${event.sourceName}" moved to ${entryName(tables, event.targetParentId)} as "${event.targetName}"`,
     changes: ({ entryId, sourceParentId }) => [{ kind: "entry", entryId, sourceParentId }],
     journal: ({ entryId }) => ({ entryId }),
+    activity: moveActivity,
   }),
   defineEvent("entryTrashed", {
     ...aboutFiles,
@@ -162,6 +173,7 @@ export const entriesFeature = [
     describe: (event, tables) => `${entryName(tables, event.entryId)} put into the trash`,
     changes: ({ entryId, sourceParentId }) => [{ kind: "entry", entryId, sourceParentId }],
     journal: ({ entryId }) => ({ entryId }),
+    activity: [trashActivity],
   }),
   defineEvent("entryRestored", {
     ...aboutFiles,
@@ -174,6 +186,7 @@ export const entriesFeature = [
     describe: (event) => `"${event.targetName}" taken out of the trash`,
     changes: ({ entryId }) => [{ kind: "entry", entryId, sourceParentId: 0 }],
     journal: ({ entryId }) => ({ entryId }),
+    activity: [restoreActivity],
   }),
   // Without an owner it is a step below a deleted folder or in an emptied trash, of which everybody has heard already.
   defineEvent("entryPurged", {
@@ -183,6 +196,7 @@ export const entriesFeature = [
     describe: (event) => `Entry ${event.entryId} deleted permanently`,
     changes: ({ entryId, ownerId }) => (ownerId === 0 ? [] : [{ kind: "entryGone", entryId, ownerId }]),
     journal: ({ entryId, ownerId }) => ({ entryId: ownerId === 0 ? 0 : entryId }),
+    activity: [purgeActivity],
   }),
   defineEvent("trashEmptied", {
     ...aboutFiles,
@@ -191,6 +205,7 @@ export const entriesFeature = [
     describe: (event, tables) => `Trash of ${userName(tables, event.ownerId)} emptied`,
     changes: ({ ownerId }) => [{ kind: "trashGone", ownerId }],
     journal: ({ ownerId }) => ({ emptiedOwnerId: ownerId }),
+    activity: [emptyTrashActivity],
   }),
 
   defineEvent("foldersMeasured", {

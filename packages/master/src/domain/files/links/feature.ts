@@ -1,6 +1,6 @@
 import type { CommandOf } from "../../kernel/commands.ts";
 import {
-  aboutFiles,
+  aboutEntry,
   batchCostMax,
   clusterChange,
   defineCommand,
@@ -14,8 +14,17 @@ import { requestInteger } from "../../kernel/request.ts";
 import { permittedByGateway, wholeAccount } from "../../kernel/resources.ts";
 import { aliveEntry, idOrPath, ownView } from "../entries/access.ts";
 import { entryName } from "../entries/lookup.ts";
-import { ownersNotified, toldOfUpload } from "../notifications/notify.ts";
+import { inboxChanged, ownersOfEntry } from "../notifications/recipients.ts";
 import { managedLink, ownVisit, readLink } from "./access.ts";
+import {
+  linkActivity,
+  revokeActivity,
+  stopActivity,
+  stopNotification,
+  uploadActivity,
+  uploadNotification,
+  uploadRecipients,
+} from "./activity.ts";
 import {
   decideCreateLink,
   decideRecordLinkVisit,
@@ -44,13 +53,7 @@ import { linkPolicyTable, type LinkPolicy } from "./state.ts";
 /** Removing a link changes more rows than most events do. */
 const removedAtOnceMax = batchCostMax / 2;
 
-const aboutLink = {
-  ...aboutFiles,
-  since: "sharing",
-  passesLocks: true,
-  changes: ({ entryId }: { readonly entryId: number }) => [{ kind: "entry", entryId } as const],
-  journal: "none",
-} as const;
+const aboutLink = { ...aboutEntry, since: "first", passesLocks: true } as const;
 
 /** Links for people without an account (ADR 47). */
 export const linksFeature = [
@@ -126,29 +129,35 @@ export const linksFeature = [
     ...aboutLink,
     evolve: evolveLinkCreated,
     describe: ({ linkId, entryId }, tables) => `Link ${linkId} to ${entryName(tables, entryId)} made`,
+    activity: [linkActivity("linkCreated", ({ what }) => `made a link to ${what}`)],
   }),
   defineEvent("linkUpdated", {
     ...aboutLink,
     evolve: evolveLinkUpdated,
     describe: ({ linkId, entryId }, tables) => `Link ${linkId} to ${entryName(tables, entryId)} changed`,
+    activity: [linkActivity("linkChanged", ({ what }) => `changed a link to ${what}`)],
   }),
   defineEvent("linkRemoved", {
     ...aboutLink,
     evolve: evolveLinkRemoved,
     describe: ({ linkId, entryId }, tables) => `Link ${linkId} to ${entryName(tables, entryId)} removed`,
+    activity: [revokeActivity],
   }),
   defineEvent("linkStopped", {
     ...aboutLink,
     since: "isolation",
     evolve: evolveLinkStopped,
     describe: ({ linkId, entryId }, tables) => `Link ${linkId} to ${entryName(tables, entryId)} stopped`,
-    changes: ({ entryId }, tables) => [{ kind: "entry", entryId }, ...ownersNotified(tables, entryId)],
+    changes: ({ entryId }, tables) => [{ kind: "entry", entryId }, ...ownersOfEntry(tables, entryId).map(inboxChanged)],
+    activity: [stopActivity],
+    notifications: [stopNotification],
   }),
   defineEvent("linkTakenOver", {
     ...aboutLink,
     since: "isolation",
     evolve: evolveLinkTakenOver,
     describe: ({ linkId, entryId }, tables) => `Link ${linkId} to ${entryName(tables, entryId)} taken over`,
+    activity: [linkActivity("linkTakenOver", ({ what }) => `took over a link to ${what}`)],
   }),
   defineEvent("linkReviewAdvanced", {
     ...unannounced,
@@ -174,8 +183,9 @@ export const linksFeature = [
     since: "sharing",
     evolve: evolveLinkUploaded,
     describe: ({ linkId, entryId }, tables) => `${entryName(tables, entryId)} came through link ${linkId}`,
-    changes: ({ linkId }, tables) =>
-      toldOfUpload(tables, linkId).map((userId) => ({ kind: "personalList", userId, list: "notifications" })),
+    changes: ({ linkId }, tables) => uploadRecipients(tables, linkId).map(inboxChanged),
+    activity: [uploadActivity],
+    notifications: [uploadNotification],
   }),
   defineEvent("linkResealed", {
     ...unannounced,

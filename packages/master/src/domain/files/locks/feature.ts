@@ -2,7 +2,7 @@ import { create } from "@bufbuild/protobuf";
 import { ok } from "@holdfast/base";
 import { ListLockedResponseSchema } from "@holdfast/proto/master/v1/master";
 import {
-  aboutFiles,
+  aboutEntry,
   defineCommand,
   defineController,
   defineEvent,
@@ -13,6 +13,7 @@ import { ownAccount } from "../../kernel/resources.ts";
 import { userName } from "../../kernel/users.ts";
 import { orderedCount } from "../../store/ordered-index.ts";
 import { earliestTimeMs } from "../../store/time-key.ts";
+import { actionOn } from "../activity/actions.ts";
 import { aliveEntry, idOrPath, ownView } from "../entries/access.ts";
 import { entryName } from "../entries/lookup.ts";
 import { entryWithFolderPath } from "../entries/shown.ts";
@@ -29,13 +30,7 @@ import { lockedBelowSet, lockExpirySet, ownLocks, writeLocks } from "./state.ts"
 import { decideExpireLocks, decideReviewLocks, evolveLockReviewAdvanced } from "./upkeep.ts";
 
 /** A lock changes neither the ETag of its entry nor its revision. */
-const aboutLocks = {
-  ...aboutFiles,
-  since: "devices",
-  passesLocks: true,
-  changes: ({ entryId }: { readonly entryId: number }) => [{ kind: "entry", entryId } as const],
-  journal: "none",
-} as const;
+const aboutLocks = { ...aboutEntry, since: "first", passesLocks: true } as const;
 
 /** Write locks, as WebDAV has them (ADR 58). */
 export const locksFeature = [
@@ -78,6 +73,7 @@ export const locksFeature = [
       writeLocks(tables, lock.entryId, position < 0 ? [...locks, set] : locks.with(position, set));
     },
     describe: ({ entryId, holderId }, tables) => `${userName(tables, holderId)} locked ${entryName(tables, entryId)}`,
+    activity: [],
   }),
   defineEvent("locksLapsed", {
     ...aboutLocks,
@@ -88,6 +84,7 @@ export const locksFeature = [
       writeLocks(tables, entryId, locks);
     },
     describe: ({ entryId }, tables) => `Lock on ${entryName(tables, entryId)} expired`,
+    activity: [],
   }),
   defineEvent("locksEnded", {
     ...aboutLocks,
@@ -97,6 +94,17 @@ export const locksFeature = [
     },
     describe: ({ entryId, brokenHolderId }, tables) =>
       `Lock on ${entryName(tables, entryId)} ${brokenHolderId === undefined ? "ended" : "broken"}`,
+    activity: [
+      {
+        kind: {
+          name: "lockBroken",
+          grouping: "separate",
+          sentence: ({ what, whom }) => `broke the lock that ${whom} held on ${what}`,
+        },
+        action: ({ entryId, brokenHolderId }, tables) =>
+          brokenHolderId === undefined ? undefined : actionOn(tables, entryId, { granteeId: brokenHolderId }),
+      },
+    ],
   }),
   defineEvent("lockReviewAdvanced", {
     ...unannounced,

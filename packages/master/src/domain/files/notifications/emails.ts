@@ -11,13 +11,14 @@ import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import type { EvolveContext } from "../../kernel/evolve-context.ts";
 import { batchCostMax, type Slices } from "../../kernel/feature.ts";
 import { groupTable, membersSet } from "../../kernel/groups.ts";
+import type { NotificationKinds } from "../../kernel/notifications.ts";
 import { invalid, unchanged } from "../../kernel/refusals.ts";
 import { readCounter } from "../../kernel/state.ts";
 import { usersTable } from "../../kernel/users.ts";
 import { orderedHas, orderedInsert, orderedPage, orderedPageAfter, orderedRemove } from "../../store/ordered-index.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { idAtEnd, idKey } from "../../store/time-key.ts";
-import { notificationsFor, storedFor } from "./inbox.ts";
+import { notificationsFor, receivedBy } from "./inbox.ts";
 import { changeRecipient, dueEmailsSet, notificationCounter, recipientOf, waitingEmailsSet } from "./state.ts";
 
 /** A person gets an e-mail at most so often. Each tells all that is new. */
@@ -74,17 +75,17 @@ export function evolveEmailsFellDue(tables: Tables, { userIds }: EventOf<"emails
 }
 
 /** What a person has neither read nor been sent; nothing if they get no e-mails. */
-function unsentFor(tables: TableReader, userId: number) {
+function unsentFor(tables: TableReader, kinds: NotificationKinds, userId: number) {
   const { refusesEmails, readThroughNumber, emailedThroughNumber } = recipientOf(tables, userId);
   if (refusesEmails || tables.get(usersTable, [userId])?.isDisabled !== false) return [];
-  return notificationsFor(tables, userId, Math.max(readThroughNumber, emailedThroughNumber));
+  return notificationsFor(tables, kinds, userId, Math.max(readThroughNumber, emailedThroughNumber));
 }
 
 /** The next e-mails that a gateway may claim. */
-export function* listDueEmails(tables: TableReader): Slices<ListDueEmailsResponse> {
+export function* listDueEmails(tables: TableReader, kinds: NotificationKinds): Slices<ListDueEmailsResponse> {
   const emails = [];
   for (const userId of orderedPage(tables, dueEmailsSet, { offset: 0, limit: claimedAtOnceMax }).map(idAtEnd)) {
-    const notifications = unsentFor(tables, userId);
+    const notifications = unsentFor(tables, kinds, userId);
     emails.push({ userId, address: tables.get(usersTable, [userId])?.email, notifications });
     if (notifications.length > claimedAtOnceMax) yield;
   }
@@ -92,19 +93,28 @@ export function* listDueEmails(tables: TableReader): Slices<ListDueEmailsRespons
 }
 
 /** Gives a gateway those of the e-mails that no other has taken. */
-export function decideClaimEmails(tables: TableReader, command: CommandOf<"claimEmails">): DecideResult {
+export function decideClaimEmails(
+  tables: TableReader,
+  kinds: NotificationKinds,
+  command: CommandOf<"claimEmails">,
+): DecideResult {
   if (command.userIds.length > claimedAtOnceMax) return invalid(`Claim at most ${claimedAtOnceMax} e-mails at once`);
   const throughNumber = Math.min(command.throughNumber, readCounter(tables, notificationCounter));
   const dueIds = [...new Set(command.userIds)].filter((id) => orderedHas(tables, dueEmailsSet, idKey(id)));
   if (dueIds.length === 0) return unchanged;
-  const userIds = dueIds.filter((id) => unsentFor(tables, id).some(({ number }) => number <= throughNumber));
+  const userIds = dueIds.filter((id) => unsentFor(tables, kinds, id).some(({ number }) => number <= throughNumber));
   const skippedUserIds = dueIds.filter((id) => !userIds.includes(id));
   const claimed = { kind: "emailsClaimed", userIds, skippedUserIds, throughNumber } as const;
   return ok({ events: [claimed], outcome: { claimedUserIds: userIds } });
 }
 
 /** They are not due any more. For what came after the gateway had asked, they wait again. */
-export function evolveEmailsClaimed(tables: Tables, event: EventOf<"emailsClaimed">, { atMs }: EvolveContext): void {
+export function evolveEmailsClaimed(
+  tables: Tables,
+  kinds: NotificationKinds,
+  event: EventOf<"emailsClaimed">,
+  { atMs }: EvolveContext,
+): void {
   const { userIds, skippedUserIds, throughNumber } = event;
   for (const userId of userIds) {
     const emailedAtMs = [...recipientOf(tables, userId).emailedAtMs, atMs].slice(-dailyEmailsMax);
@@ -112,6 +122,6 @@ export function evolveEmailsClaimed(tables: Tables, event: EventOf<"emailsClaime
   }
   for (const userId of [...userIds, ...skippedUserIds]) {
     orderedRemove(tables, dueEmailsSet, idKey(userId));
-    if ((storedFor(tables, userId)[0]?.number ?? 0) > throughNumber) queueEmail(tables, userId, atMs);
+    if ((receivedBy(tables, kinds, userId)[0]?.number ?? 0) > throughNumber) queueEmail(tables, userId, atMs);
   }
 }

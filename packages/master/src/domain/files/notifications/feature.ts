@@ -1,19 +1,13 @@
+import { counted } from "@holdfast/base";
 import { ListNotificationsResponseSchema } from "@holdfast/proto/master/v1/master";
 import { messageOf } from "@holdfast/proto/plain";
-import {
-  defineCommand,
-  defineController,
-  defineEvent,
-  defineQuery,
-  unannounced,
-  type FeedChange,
-} from "../../kernel/feature.ts";
+import { defineCommand, defineController, defineEvent, defineQuery, unannounced } from "../../kernel/feature.ts";
 import { profileName } from "../../kernel/groups.ts";
+import type { NotificationKinds } from "../../kernel/notifications.ts";
 import { decided, unchanged } from "../../kernel/refusals.ts";
 import { permittedByGateway, wholeAccount } from "../../kernel/resources.ts";
 import { userName, usersTable } from "../../kernel/users.ts";
 import { earliestTimeMs } from "../../store/time-key.ts";
-import { counted } from "../activity/sentences.ts";
 import {
   decideClaimEmails,
   decideDueEmails,
@@ -22,23 +16,47 @@ import {
   evolveGroupEmailsQueued,
   listDueEmails,
 } from "./emails.ts";
-import { notificationsFor, storedFor } from "./inbox.ts";
+import { notificationsFor, receivedBy } from "./inbox.ts";
+import { inboxChanged } from "./recipients.ts";
 import { changeRecipient, recipientOf, waitingEmailsSet } from "./state.ts";
 
-/** What people are told, in the page and by e-mail (ADR 49). `notifyOfEvent` writes it for the events of other features. */
-export const notificationsFeature = [
+/** The notifications in the web app (ADR 49). `kinds` are those that the other features' events declare. */
+export const notificationsFeature = (kinds: NotificationKinds) => [
   defineCommand("markNotificationsRead", {
     since: "sharing",
     onFullDisk: "allow",
     identify: ({ throughNumber }) => [throughNumber],
     access: () => ({ account: wholeAccount }),
     decide(tables, command, { account: { userId } }) {
-      // What comes later must be unread.
-      const throughNumber = Math.min(command.throughNumber, storedFor(tables, userId)[0]?.number ?? 0);
+      // The number is capped so that future notifications arrive unread.
+      const throughNumber = Math.min(command.throughNumber, receivedBy(tables, kinds, userId)[0]?.number ?? 0);
       if (throughNumber <= recipientOf(tables, userId).readThroughNumber) return unchanged;
       return decided({ kind: "notificationsRead", userId, throughNumber });
     },
   }),
+
+  defineEvent("notificationsRead", {
+    ...unannounced,
+    since: "sharing",
+    evolve: (tables, { userId, throughNumber }) =>
+      changeRecipient(tables, userId, { readThroughNumber: throughNumber }),
+    describe: ({ userId }, tables) => `${userName(tables, userId)} read their notifications`,
+    changes: ({ userId }) => [inboxChanged(userId)],
+  }),
+
+  defineQuery("listNotifications", {
+    access: () => ({ account: wholeAccount }),
+    answer: (tables, _request, { account: { userId } }) =>
+      messageOf(ListNotificationsResponseSchema, {
+        notifications: notificationsFor(tables, kinds, userId),
+        wantsEmails: !recipientOf(tables, userId).refusesEmails,
+      }),
+    files: "none",
+  }),
+];
+
+/** The e-mails that report unread notifications. */
+export const notificationEmailsFeature = (kinds: NotificationKinds) => [
   defineCommand("setNotificationEmails", {
     since: "sharing",
     onFullDisk: "allow",
@@ -55,24 +73,16 @@ export const notificationsFeature = [
     onFullDisk: "allow",
     identify: ({ userIds, throughNumber }) => [userIds, throughNumber],
     access: permittedByGateway,
-    decide: decideClaimEmails,
+    decide: (tables, command) => decideClaimEmails(tables, kinds, command),
   }),
 
-  defineEvent("notificationsRead", {
-    ...unannounced,
-    since: "sharing",
-    evolve: (tables, { userId, throughNumber }) =>
-      changeRecipient(tables, userId, { readThroughNumber: throughNumber }),
-    describe: ({ userId }, tables) => `${userName(tables, userId)} read their notifications`,
-    changes: changesOfInbox,
-  }),
   defineEvent("notificationEmailsSet", {
     ...unannounced,
     since: "sharing",
     evolve: (tables, { userId, wantsEmails }) => changeRecipient(tables, userId, { refusesEmails: !wantsEmails }),
     describe: ({ userId, wantsEmails }, tables) =>
       `${userName(tables, userId)} turned notifications by e-mail ${wantsEmails ? "on" : "off"}`,
-    changes: changesOfInbox,
+    changes: ({ userId }) => [inboxChanged(userId)],
   }),
   defineEvent("groupEmailsQueued", {
     ...unannounced,
@@ -91,20 +101,15 @@ export const notificationsFeature = [
   defineEvent("emailsClaimed", {
     ...unannounced,
     since: "sharing",
-    evolve: evolveEmailsClaimed,
+    evolve: (tables, event, context) => evolveEmailsClaimed(tables, kinds, event, context),
     describe: ({ userIds }) => `A gateway took ${counted(userIds.length, "e-mail")} with notifications for sending`,
   }),
 
-  defineQuery("listNotifications", {
-    access: () => ({ account: wholeAccount }),
-    answer: (tables, _request, { account: { userId } }) =>
-      messageOf(ListNotificationsResponseSchema, {
-        notifications: notificationsFor(tables, userId),
-        wantsEmails: !recipientOf(tables, userId).refusesEmails,
-      }),
+  defineQuery("listDueEmails", {
+    access: permittedByGateway,
+    answer: (tables) => listDueEmails(tables, kinds),
     files: "none",
   }),
-  defineQuery("listDueEmails", { access: permittedByGateway, answer: listDueEmails, files: "none" }),
 
   defineController("notification-emails", {
     interval: "purgeIntervalMs",
@@ -112,7 +117,3 @@ export const notificationsFeature = [
     decide: (tables, { atMs }) => decideDueEmails(tables, atMs),
   }),
 ];
-
-function changesOfInbox({ userId }: { readonly userId: number }): FeedChange[] {
-  return [{ kind: "personalList", userId, list: "notifications" }];
-}

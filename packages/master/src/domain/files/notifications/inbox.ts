@@ -1,139 +1,91 @@
-import { asAccount, roleOf, roles, sharedWithMeId, sharedWithMeName } from "@holdfast/base";
+/** Reads a person's notifications, and puts them into words. */
+import { asAccount, must, roleOf } from "@holdfast/base";
 import type { Notification } from "@holdfast/proto/master/v1/master";
 import { EntryKind } from "@holdfast/proto/model/v1/model";
 import type { PlainOf } from "@holdfast/proto/plain";
-import { groupTable, profileName, profileOf } from "../../kernel/groups.ts";
-import { teamOf } from "../../kernel/users.ts";
+import { profileOf } from "../../kernel/groups.ts";
+import type { AddressedNotice, NoticeTarget, NotificationKind, NotificationKinds } from "../../kernel/notifications.ts";
 import { suspensionTable } from "../../kernel/suspension.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { asRole, counted, subjectOf } from "../activity/sentences.ts";
+import { clusterActorId, subjectOf } from "../activity/actors.ts";
 import { viewOf } from "../entries/access.ts";
 import { entryWithFolderPath } from "../entries/shown.ts";
 import { holderOf } from "../shares/held.ts";
-import { offerOf } from "../transfers/offers.ts";
-import { defaultDaysOf, versioningIn, type Versioning } from "../versioning/state.ts";
 import { inboxTable, recipientOf, type StoredNotification } from "./state.ts";
 
-/** Notifications of one person or group. */
+/** The inbox of a person or a group keeps this many notifications, and a person is shown this many. */
 export const inboxMax = 100;
 
-/** People are told of these even if their own account did it, because somebody else may have their key. */
-const objectLockKinds: ReadonlySet<string> = new Set(["objectLockSet", "versionsLocked"]);
+/** A notification that has reached a person, directly or through a group. */
+type Received = Omit<StoredNotification, "kind"> & AddressedNotice & { readonly kind: NotificationKind };
 
-/** A person's own notifications and those of their groups since they joined, newest first. */
-export function storedFor(
-  tables: TableReader,
-  userId: number,
-): readonly (StoredNotification & { readonly granteeId: number })[] {
-  const stored = holderOf(tables, userId).grantees.flatMap(({ granteeId, sinceMs }) =>
-    (tables.get(inboxTable, [granteeId])?.notifications ?? [])
-      .filter(({ kind, atMs, actorId }) => atMs >= sinceMs && (actorId !== userId || objectLockKinds.has(kind)))
-      .map((one) => ({ ...one, granteeId })),
-  );
-  return [...stored, ...aboutSuspension(tables, userId)].toSorted((one, other) => other.number - one.number);
+/** Every account gets this notification after a restore, so it is derived from the suspension and is in no inbox. */
+const accessSuspended: NotificationKind = {
+  name: "accessSuspended",
+  target: () => ({ what: "", ownerId: 0, place: { entryId: 0, folderId: 0, path: "" } }),
+  sentence: () =>
+    "was restored from an earlier state. Confirm your suspended links, app passwords and S3 keys on the Security page, and review your shares",
+};
+
+/** A person's own notifications, and those of their groups since they joined, newest first. */
+export function receivedBy(tables: TableReader, kinds: NotificationKinds, readerId: number): readonly Received[] {
+  const received: Received[] = [];
+  for (const { granteeId: recipientId, sinceMs } of holderOf(tables, readerId).grantees)
+    for (const stored of tables.get(inboxTable, [recipientId])?.notifications ?? []) {
+      const kind = must(kinds.get(stored.kind), "every stored kind of notification is declared");
+      if (stored.atMs >= sinceMs && (stored.actorId !== readerId || kind.notifiesActor === true))
+        received.push({ ...stored, kind, readerId, recipientId });
+    }
+  return [...received, ...aboutSuspension(tables, readerId)].toSorted((one, other) => other.number - one.number);
 }
 
-/** All accounts get this notification, so it is derived from the suspension and stored in no inbox. */
-function aboutSuspension(tables: TableReader, userId: number): ReturnType<typeof storedFor> {
+function aboutSuspension(tables: TableReader, readerId: number): readonly Received[] {
   const suspension = tables.get(suspensionTable, []);
-  if (suspension?.reason === undefined || userId > suspension.throughUserId) return [];
+  if (suspension?.reason === undefined || readerId > suspension.throughUserId) return [];
   const { notificationNumber: number, sinceMs: atMs } = suspension;
-  const unused = { actorId: 0, sender: "", entryId: 0, role: 0, count: 1 };
-  return [{ ...unused, number, kind: "accessSuspended", atMs, datedAtMs: atMs, granteeId: userId }];
+  const details = { actorId: clusterActorId, sender: "", entryId: 0, role: 0, count: 1 };
+  return [{ ...details, number, kind: accessSuspended, atMs, datedAtMs: atMs, readerId, recipientId: readerId }];
 }
 
-const suspensionNotice = {
-  who: "Holdfast",
-  text: "was restored from an earlier state. Confirm your suspended links, app passwords and S3 keys on the Security page, and review your shares",
-  entryId: 0,
-  folderId: 0,
-  path: "",
-} as const;
-
-/** A person's notifications after a number, in words. Those about what they can't reach now are left out. */
+/** A person's notifications with a number above `afterNumber`, without those about entries that they can't reach now. */
 export function notificationsFor(
   tables: TableReader,
+  kinds: NotificationKinds,
   userId: number,
   afterNumber = 0,
 ): readonly PlainOf<Notification>[] {
   const { readThroughNumber } = recipientOf(tables, userId);
   const shown: PlainOf<Notification>[] = [];
-  for (const one of storedFor(tables, userId)) {
-    const { number, kind, datedAtMs: atMs } = one;
+  for (const received of receivedBy(tables, kinds, userId)) {
+    const { number, kind } = received;
     if (number <= afterNumber || shown.length === inboxMax) break;
-    if (kind === "accessSuspended") {
-      shown.push({ ...suspensionNotice, number, kind, atMs, isUnread: number > readThroughNumber });
-      continue;
-    }
-    const target = targetOf(tables, userId, one);
-    if (target === undefined) continue;
-    const { name, owner, ...place } = target;
-    const groupName = kind === "shared" ? tables.get(groupTable, [one.granteeId])?.name : undefined;
-    const whom = groupName === undefined ? owner : `your group ${groupName}`;
-    const words = { who: subjectOf(tables, one, userId), text: predicateOf(tables, one, name, whom) };
+    const target = kind.target === undefined ? readableTarget(tables, received) : kind.target(tables, received);
+    const text = target && kind.sentence({ ...received, ...target }, tables);
+    if (target === undefined || text === undefined) continue;
     shown.push({
       number,
-      kind,
-      atMs,
-      actor: profileOf(tables, one.actorId),
-      ...words,
+      kind: kind.name,
+      atMs: received.datedAtMs,
+      actor: profileOf(tables, received.actorId),
+      who: subjectOf(tables, received, userId),
+      text,
       isUnread: number > readThroughNumber,
-      ...place,
+      ...target.place,
     });
   }
   return shown;
 }
 
-/** Where a notification leads a person, what they call that, and who gets it. Undefined if it is not for them any more. */
-function targetOf(tables: TableReader, userId: number, { kind, entryId, actorId }: StoredNotification) {
-  const principal = asAccount(userId);
-  const nameOfOwner = (id: number) =>
-    id === userId ? "you" : `${teamOf(tables, id) === undefined ? "" : "the team folder "}${profileName(tables, id)}`;
-  if (kind === "offered") {
-    const open = offerOf("accept", entryId)(tables, principal);
-    if (!open.ok || open.value.offer.userId !== actorId) return undefined;
-    const place = { entryId: sharedWithMeId, folderId: sharedWithMeId, path: `/${sharedWithMeName}` };
-    return { ...place, name: `“${open.value.found.entry.name}”`, owner: nameOfOwner(open.value.offer.receiverId) };
-  }
-  const view = viewOf(tables, principal);
+/** The entry of a notification as the reader sees it, or undefined if they no longer have the role that it requires. */
+function readableTarget(tables: TableReader, { kind, readerId, entryId }: Received): NoticeTarget | undefined {
+  const view = viewOf(tables, asAccount(readerId));
   const found = view.find(entryId);
   const { entry, folderPath } = entryWithFolderPath(tables, view, entryId) ?? {};
-  if (entry === undefined || found === undefined) return undefined;
-  const role = roleOf(userId, found);
-  // A group may be given what is a member's own.
-  if (kind === "shared" && found.ownerId === userId) return undefined;
-  if ((kind === "filesReceived" || kind === "linksStopped") && role < roles.manager) return undefined;
-  if ((kind === "handedOver" || objectLockKinds.has(kind)) && role < roles.owner) return undefined;
+  if (entry === undefined || found === undefined || roleOf(readerId, found) < (kind.roleMin ?? 0)) return undefined;
+  const folderId = entry.kind === EntryKind.FOLDER ? entryId : Number(entry.parentId);
   return {
-    entryId,
-    folderId: entry.kind === EntryKind.FOLDER ? entryId : Number(entry.parentId),
-    path: `${folderPath === "/" ? "" : folderPath}/${entry.name}`,
-    name: `${found.entry.parentId === 0 ? "the team folder " : ""}“${entry.name}”`,
-    owner: kind === "handedOver" || kind === "ownerChanged" ? nameOfOwner(found.ownerId) : "you",
+    what: `${found.entry.parentId === 0 ? "the team folder " : ""}“${entry.name}”`,
+    ownerId: found.ownerId,
+    place: { entryId, folderId, path: `${folderPath === "/" ? "" : folderPath}/${entry.name}` },
   };
-}
-
-function predicateOf(tables: TableReader, notification: StoredNotification, name: string, whom: string): string {
-  const { kind, role, count, entryId } = notification;
-  if (kind === "linksStopped")
-    return `stopped ${counted(count, "link")} to ${name}, because the creator lost access or an app password was revoked. Open Share to revoke ${count === 1 ? "it or take it" : "them or take them"} over`;
-  if (kind === "versionsLocked") return `locked files in ${name} with Object Lock`;
-  if (kind === "objectLockSet") {
-    const settings: Versioning = versioningIn(tables, entryId) ?? {};
-    const days = counted(Math.round(defaultDaysOf(settings)), "day");
-    const retention =
-      settings.defaultMode === undefined
-        ? "no default retention"
-        : `a default retention of ${days} (${settings.defaultMode})`;
-    return `set up Object Lock for ${name}, which now has ${retention}`;
-  }
-  if (kind === "filesReceived") return `sent ${counted(count, "file")} to ${name} through a link`;
-  if (kind === "offered") return `offers to transfer ${name} to ${whom}`;
-  if (kind === "accepted") return `accepted ${name}, and owns it now`;
-  if (kind === "handedOver") return `transferred ${name} to ${whom}`;
-  if (kind === "ownerChanged") return `moved ${name}, which now belongs to ${whom}`;
-  if (kind === "movedIn") return `moved ${counted(count, "item")} into ${name}`;
-  if (kind === "movedOut") return `moved ${counted(count, "item")} out of ${name}`;
-  if (kind === "carriedIn") return `moved ${name} into a folder that you manage, together with its shares and links`;
-  return `shared ${name} with ${whom} ${asRole(role)}`;
 }

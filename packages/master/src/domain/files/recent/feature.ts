@@ -165,6 +165,7 @@ export const recentFeature = [
     describe: ({ userId }, tables) => `${userName(tables, userId)} opened a file`,
     changes: ({ userId }) => [{ kind: "personalList", userId, list: "recent" }],
     journal: "none",
+    activity: [],
   }),
 
   defineQuery("listRecent", {

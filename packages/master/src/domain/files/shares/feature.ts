@@ -1,4 +1,4 @@
-import { ok, roles } from "@holdfast/base";
+import { ok, roleName } from "@holdfast/base";
 import {
   aboutFiles,
   batchCostMax,
@@ -17,6 +17,7 @@ import { userName } from "../../kernel/users.ts";
 import { aliveEntry, destination, idOrPath, ownView } from "../entries/access.ts";
 import type { LocatedEntry } from "../entries/locate.ts";
 import { entryName } from "../entries/lookup.ts";
+import { shareActivity, shareNotification, unshareActivity } from "./activity.ts";
 import { decideReviewCarried, evolveCarriedAccessSet, evolveCarriedReviewAdvanced } from "./carried.ts";
 import {
   decideRemoveOrphans,
@@ -31,7 +32,6 @@ import { previewMove } from "./preview-move.ts";
 import { findGrantees, listHeldShares, listSharedByMe, listSharedWithMe, listShares } from "./queries.ts";
 
 const movedAtOnceMax = 1000;
-const roleNames = new Map<number, string>(Object.entries(roles).map(([name, role]) => [role, name]));
 
 /** Shares with people and groups (ADR 46). */
 export const sharesFeature = [
@@ -63,9 +63,11 @@ export const sharesFeature = [
     passesLocks: true,
     evolve: evolveShareSet,
     describe: ({ entryId, granteeId, role }, tables) =>
-      `${entryName(tables, entryId)} shared with ${profileName(tables, granteeId)} as ${roleNames.get(role)}`,
+      `${entryName(tables, entryId)} shared with ${profileName(tables, granteeId)} as ${roleName(role)}`,
     changes: changesOfShare,
     journal: "none",
+    activity: [shareActivity],
+    notifications: [shareNotification],
   }),
   defineEvent("shareRemoved", {
     ...aboutFiles,
@@ -76,6 +78,7 @@ export const sharesFeature = [
       `${entryName(tables, entryId)} is no longer shared with ${profileName(tables, granteeId)}`,
     changes: changesOfShare,
     journal: "none",
+    activity: [unshareActivity],
   }),
   defineEvent("shareHidden", {
     ...aboutFiles,
@@ -85,6 +88,7 @@ export const sharesFeature = [
       `${userName(tables, userId)} ${isHidden ? "hid a share" : "shows a share again"}`,
     changes: ({ userId }) => [{ kind: "access", granteeId: userId }],
     journal: "none",
+    activity: [],
   }),
   defineEvent("shareHistoryExpired", {
     ...unannounced,

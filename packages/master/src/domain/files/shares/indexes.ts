@@ -8,7 +8,6 @@ import type { EntryRecord } from "../entries/entry-record.ts";
 import { touchFolders } from "../entries/etags.ts";
 import { entryKind, entryTable } from "../entries/state.ts";
 import { goneLinkedEntriesSet } from "../links/state.ts";
-import { forgetRecipient } from "../notifications/state.ts";
 import { sharingBytes } from "../usage/metadata.ts";
 import { addMetadata } from "../usage/sums.ts";
 import { forgetMemberships, nameFamilyOf, rememberName } from "./history.ts";
@@ -82,7 +81,6 @@ export function unindexPurged(tables: Tables, entryId: number, entry: EntryRecor
 
 /** When a person or a group is removed. Their shares follow in steps of `decideRemoveOrphans`. */
 export function unindexGrantee(tables: Tables, granteeId: number): void {
-  forgetRecipient(tables, granteeId);
   forgetMemberships(tables, granteeId);
   if (tables.get(hiddenSharesTable, [granteeId]) !== undefined) tables.delete(hiddenSharesTable, [granteeId]);
   if (orderedCount(tables, receivedSet(granteeId)) > 0) orderedInsert(tables, goneGranteesSet, idKey(granteeId));

@@ -113,6 +113,7 @@ export const starsFeature = [
       `${userName(tables, userId)} ${isStarred ? "starred" : "unstarred"} ${entryName(tables, entryId)}`,
     changes: ({ userId }) => [{ kind: "personalList", userId, list: "starred" }],
     journal: "none",
+    activity: [],
   }),
 
   defineQuery("listStarred", {

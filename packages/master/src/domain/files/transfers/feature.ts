@@ -16,6 +16,7 @@ import type { TableReader } from "../../store/tables.ts";
 import { aliveEntry } from "../entries/access.ts";
 import type { LocatedEntry } from "../entries/locate.ts";
 import { entryName } from "../entries/lookup.ts";
+import { offerNotification, transferActivity, transferNotifications } from "./activity.ts";
 import {
   decideAccept,
   decideExpireOffers,
@@ -60,6 +61,7 @@ export const transfersFeature = [
     describe: ({ entryId, receiverId }, tables) =>
       `${entryName(tables, entryId)} offered to ${userName(tables, receiverId)}`,
     changes: changesOfOffer,
+    notifications: [offerNotification],
   }),
   defineEvent("transferOfferEnded", {
     ...unannounced,
@@ -80,6 +82,8 @@ export const transfersFeature = [
       ...[formerOwnerId, ownerId, ...(isMove ? [] : [0])].map((granteeId) => ({ kind: "access", granteeId }) as const),
     ],
     journal: ({ entryId }) => ({ entryId }),
+    activity: transferActivity,
+    notifications: transferNotifications,
   }),
   defineEvent("transferAdvanced", {
     ...unannounced,

@@ -13,7 +13,6 @@ import type { Tables } from "../../store/tables.ts";
 import { idKey } from "../../store/time-key.ts";
 import { locate } from "../entries/locate.ts";
 import { readLink, stateOf } from "../links/access.ts";
-import { notificationsFor } from "../notifications/inbox.ts";
 import { decideReviewCarried } from "../shares/carried.ts";
 import { sharedEntriesMax } from "../shares/decide.ts";
 import { sharedBySet } from "../shares/state.ts";
@@ -54,7 +53,7 @@ const rolesOf = (userId: number) =>
   world.ask(asAccount(userId), "listFolder", { path: "/Shared with me" }).entries.map(({ name, role }) => [name, role]);
 const activityOf = (userId: number, entryId: number) =>
   world.ask(asAccount(userId), "listActivity", { entryId: BigInt(entryId) }).lines.map(({ text }) => text);
-const newsOf = (userId: number) => notificationsFor(world.tables, userId)[0]?.text;
+const newsOf = (userId: number) => world.ask(asAccount(userId), "listNotifications", {}).notifications[0]?.text;
 
 /** Creates Bob's link to the file, and returns a function that tells whether it works. */
 function link(): () => boolean {

@@ -1,6 +1,14 @@
-import { aboutFiles, defineEvent, unannounced } from "../../kernel/feature.ts";
+import { aboutEntry, aboutFiles, defineEvent, unannounced } from "../../kernel/feature.ts";
 import { entryName } from "../entries/lookup.ts";
-import { ownersNotified } from "../notifications/notify.ts";
+import { inboxChanged, ownersOfEntry } from "../notifications/recipients.ts";
+import {
+  hideActivity,
+  lockActivity,
+  lockNotification,
+  lockSettingsActivity,
+  lockSettingsNotification,
+  revealActivity,
+} from "./activity.ts";
 import {
   evolveFileHidden,
   evolveFileRevealed,
@@ -17,17 +25,20 @@ export const versioningFeature = [
     since: "objects",
     evolve: evolveVersioningSet,
     describe: ({ entryId }, tables) => `Versioning or Object Lock of ${entryName(tables, entryId)} changed`,
-    changes: ({ entryId, hasObjectLock }, tables) => (hasObjectLock === true ? ownersNotified(tables, entryId) : []),
+    changes: ({ entryId, hasObjectLock }, tables) =>
+      hasObjectLock === true ? ownersOfEntry(tables, entryId).map(inboxChanged) : [],
+    activity: lockSettingsActivity,
+    notifications: [lockSettingsNotification],
   }),
   defineEvent("versionLockSet", {
-    ...aboutFiles,
+    ...aboutEntry,
     since: "objects",
     passesLocks: true,
     evolve: (tables, event) => setLock(tables, event.versionId, event),
     describe: ({ entryId, isBypassed }, tables) =>
       `Object Lock of a version of ${entryName(tables, entryId)} ${isBypassed === true ? "bypassed" : "changed"}`,
-    changes: ({ entryId }) => [{ kind: "entry", entryId }],
-    journal: "none",
+    activity: [lockActivity],
+    notifications: [lockNotification],
   }),
   defineEvent("deleteMarkerAdded", {
     ...unannounced,
@@ -51,6 +62,7 @@ export const versioningFeature = [
       { kind: "entryGone", entryId, ownerId },
     ],
     journal: ({ entryId }) => ({ entryId }),
+    activity: [hideActivity],
   }),
   defineEvent("fileRevealed", {
     ...aboutFiles,
@@ -59,5 +71,6 @@ export const versioningFeature = [
     describe: ({ entryId }, tables) => `${entryName(tables, entryId)} is no longer hidden by a delete marker`,
     changes: ({ entryId }) => [{ kind: "entry", entryId, sourceParentId: 0 }],
     journal: ({ entryId }) => ({ entryId }),
+    activity: [revealActivity],
   }),
 ];

@@ -3,7 +3,7 @@
  * protected children. The first of each set is the entry's `protectedUntilMs`, so one row answers for a whole tree.
  */
 import { concatBytes, must } from "@holdfast/base";
-import type { DomainEvent, EventOf } from "../../kernel/events.ts";
+import type { EventOf } from "../../kernel/events.ts";
 import {
   orderedFamily,
   orderedInsert,
@@ -69,12 +69,8 @@ function keyOf(endMs: number, id: number): Uint8Array {
 }
 
 /** Whether an event that is about to be applied locks a version on request, or makes its lock last longer. */
-export function isLocking(
-  tables: TableReader,
-  event: DomainEvent,
-): event is EventOf<"versionCommitted" | "versionLockSet"> {
+export function isLocking(tables: TableReader, event: EventOf<"versionCommitted" | "versionLockSet">): boolean {
   if (event.kind === "versionCommitted") return protectionEndOf(event) !== undefined;
-  if (event.kind !== "versionLockSet") return false;
   const { hasLegalHold, retainUntilMs = 0 } = readVersion(tables, event.versionId) ?? {};
   return (event.hasLegalHold === true && hasLegalHold !== true) || (event.retainUntilMs ?? 0) > retainUntilMs;
 }

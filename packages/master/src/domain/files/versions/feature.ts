@@ -5,7 +5,7 @@ import { messageOf } from "@holdfast/proto/plain";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
 import {
-  aboutFiles,
+  aboutEntry,
   defineCommand,
   defineController,
   defineEvent,
@@ -38,6 +38,8 @@ import {
   versionWithId,
 } from "../entries/versions.ts";
 import { noteSave } from "../recent/feature.ts";
+import { lockActivity, lockNotification } from "../versioning/activity.ts";
+import { saveActivity } from "./activity.ts";
 import { evolveVersionsIndexed } from "./eviction-index.ts";
 import { decideContinueEviction, evictingKey, evictingSet } from "./eviction.ts";
 import { evolveVersionCommitted, evolveVersionPinned, evolveVersionPurged, evolveVersionResaved } from "./evolve.ts";
@@ -180,7 +182,7 @@ export const versionsFeature = [
   }),
 
   defineEvent("versionCommitted", {
-    ...aboutFiles,
+    ...aboutEntry,
     since: "first",
     evolve: (tables, event, context) => {
       evolveVersionCommitted(tables, event, context);
@@ -189,36 +191,35 @@ export const versionsFeature = [
     },
     describe: (event, tables) =>
       `${entryName(tables, event.entryId)} has new content of ${formatBytes(event.sizeBytes)}`,
-    changes: ({ entryId }) => [{ kind: "entry", entryId }],
-    journal: "none",
+    activity: [saveActivity, lockActivity],
+    notifications: [lockNotification],
   }),
   defineEvent("versionResaved", {
-    ...aboutFiles,
+    ...aboutEntry,
     since: "integrity",
     evolve: evolveVersionResaved,
     describe: (event, tables) => `${entryName(tables, event.entryId)} saved again with the same content`,
-    changes: ({ entryId }) => [{ kind: "entry", entryId }],
     journal: journalObject,
+    activity: [],
   }),
   defineEvent("versionKept", {
-    ...aboutFiles,
+    ...aboutEntry,
     since: "sharedContent",
     passesLocks: true,
     evolve: evolveVersionPinned,
     describe: (event, tables) =>
       `A version of ${entryName(tables, event.entryId)} is ${event.isKept ? "pinned" : "no longer pinned"}`,
-    changes: ({ entryId }) => [{ kind: "entry", entryId }],
-    journal: "none",
+    activity: [],
   }),
   defineEvent("versionPurged", {
-    ...aboutFiles,
+    ...aboutEntry,
     since: "first",
     passesLocks: true,
     evolve: (tables, event, context) =>
       releaseForVersions(tables, evolveVersionPurged(tables, event, context), context),
     describe: (event, tables) => `An old version of ${entryName(tables, event.entryId)} given up`,
-    changes: ({ entryId }) => [{ kind: "entry", entryId }],
     journal: ({ entryId }) => ({ entryId }),
+    activity: [],
   }),
   defineEvent("versionsIndexed", {
     ...unannounced,

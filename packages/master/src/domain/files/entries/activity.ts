@@ -1,0 +1,85 @@
+/** The activity of creating, moving and deleting files and folders. */
+import type { Action, ActivityKind, ActivityRule } from "../../kernel/activity.ts";
+import type { EventOf } from "../../kernel/events.ts";
+import { usersTable } from "../../kernel/users.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { actionOn, added, moved, restored, unlessTransient } from "../activity/actions.ts";
+import { locate } from "./locate.ts";
+import { entryTable } from "./state.ts";
+
+/** A file or folder was created. When a command creates a long path, only the innermost folder is recorded. */
+export const creationActivity: ActivityRule<EventOf<"fileCreated" | "folderCreated">> = {
+  kind: added,
+  action(event, tables) {
+    const { entryId, name, parentId, isTransient } = event;
+    const isFolder = event.kind === "folderCreated";
+    if (isTransient === true || (isFolder && event.countedFolders === 0)) return undefined;
+    const folder = locate(tables, parentId);
+    if (folder === undefined || folder.entry.isTransient === true) return undefined;
+    return { ownerId: folder.ownerId, entryId, name, isFolder, folder, isShared: false };
+  },
+};
+
+const renamed: ActivityKind = {
+  name: "renamed",
+  grouping: "summary",
+  sentence: ({ what, single, folder }) =>
+    single === undefined || single.formerName === "" || single.formerName === single.name
+      ? `renamed ${what}${folder("in")}`
+      : `renamed “${single.formerName}” to “${single.name}”`,
+};
+
+/** A move is recorded as one of three kinds. */
+export const moveActivity = [added, renamed, moved].map((kind): ActivityRule<EventOf<"entryMoved">> => ({
+  kind,
+  action: (event, tables) => (kindOfMove(tables, event) === kind ? actionOfMove(tables, event, kind) : undefined),
+}));
+
+/** An entry that was transient, or was inside a transient folder, is new to users. */
+function kindOfMove(tables: TableReader, { entryId, sourceParentId, targetParentId }: EventOf<"entryMoved">) {
+  if ([entryId, sourceParentId].some((id) => tables.get(entryTable, [id])?.isTransient === true)) return added;
+  return sourceParentId === targetParentId ? renamed : moved;
+}
+
+function actionOfMove(tables: TableReader, move: EventOf<"entryMoved">, kind: ActivityKind): Action | undefined {
+  const action = actionOn(tables, move.entryId, {
+    name: move.targetName,
+    ...(kind !== added && { formerName: move.sourceName }),
+    ...(kind !== renamed && { folder: locate(tables, move.targetParentId) }),
+    ...(kind === moved && { source: locate(tables, move.sourceParentId) }),
+  });
+  return move.isQuiet === true || action?.folder?.entry.isTransient === true ? undefined : action;
+}
+
+/** An entry was moved to the trash from a folder outside it. */
+export const trashActivity: ActivityRule<EventOf<"entryTrashed">> = {
+  kind: {
+    name: "trashed",
+    grouping: "summary",
+    sentence: ({ what, folder }) => `moved ${what}${folder("from")} to the trash`,
+  },
+  action: ({ entryId, sourceParentId }, tables) =>
+    locate(tables, sourceParentId)?.isInTrash === false
+      ? unlessTransient(tables, actionOn(tables, entryId))
+      : undefined,
+};
+
+/** An entry was restored from the trash. */
+export const restoreActivity: ActivityRule<EventOf<"entryRestored">> = {
+  kind: restored,
+  action: ({ entryId, targetName, targetParentId }, tables) =>
+    actionOn(tables, entryId, { name: targetName, folder: locate(tables, targetParentId) }),
+};
+
+/** An entry was deleted permanently. An event without an owner only cleans up below an entry that was deleted earlier. */
+export const purgeActivity: ActivityRule<EventOf<"entryPurged">> = {
+  kind: { name: "purged", grouping: "summary", sentence: ({ what }) => `deleted ${what} permanently` },
+  action: ({ entryId, ownerId }, tables) =>
+    ownerId === 0 ? undefined : unlessTransient(tables, actionOn(tables, entryId)),
+};
+
+/** The trash was emptied. This is recorded for the owner's root folder. */
+export const emptyTrashActivity: ActivityRule<EventOf<"trashEmptied">> = {
+  kind: { name: "trashEmptied", grouping: "summary", visibleTo: "owner", sentence: () => "emptied the trash" },
+  action: ({ ownerId }, tables) => actionOn(tables, tables.get(usersTable, [ownerId])?.rootEntryId ?? 0),
+};

@@ -1,0 +1,76 @@
+/** The activity and notifications of links. */
+import { counted, roles } from "@holdfast/base";
+import type { ActivityKind, ActivityRule } from "../../kernel/activity.ts";
+import type { EventOf } from "../../kernel/events.ts";
+import type { NotificationRule } from "../../kernel/notifications.ts";
+import { personOf } from "../../kernel/users.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { actionOn, added, unlessTransient } from "../activity/actions.ts";
+import { clusterActorId, visitorActorId } from "../activity/actors.ts";
+import { locate } from "../entries/locate.ts";
+import { ownersOfEntry } from "../notifications/recipients.ts";
+import { linkTable } from "./state.ts";
+
+/** The rule for a change to a link. Only those who manage the entry see it, because only they know about its links. */
+export function linkActivity(name: string, sentence: ActivityKind["sentence"]): ActivityRule<{ entryId: number }> {
+  return {
+    kind: { name, sentence, grouping: "separate", visibleTo: "managers" },
+    action: ({ entryId }, tables) => actionOn(tables, entryId),
+  };
+}
+
+/** A user revoked a link. The automatic cleanup after an entry is deleted is not recorded. */
+export const revokeActivity: ActivityRule<EventOf<"linkRemoved">> = {
+  ...linkActivity("linkEnded", ({ what }) => `ended a link to ${what}`),
+  action: ({ entryId, userId }, tables) => (userId === 0 ? undefined : actionOn(tables, entryId)),
+};
+
+/** A link was stopped. That can be part of anybody's command, but it is always attributed to the cluster. */
+export const stopActivity: ActivityRule<EventOf<"linkStopped">> = {
+  ...linkActivity(
+    "linkStopped",
+    ({ what }) => `stopped a link to ${what}, because the access that it was created with has ended`,
+  ),
+  action: ({ entryId }, tables) => actionOn(tables, entryId, { actorId: clusterActorId }),
+};
+
+/** The entry's owners are notified of a stopped link. */
+export const stopNotification: NotificationRule<EventOf<"linkStopped">> = {
+  kind: {
+    name: "linksStopped",
+    roleMin: roles.manager,
+    sentence: ({ what, count }) =>
+      `stopped ${counted(count, "link")} to ${what}, because the creator lost access or an app password was revoked. ` +
+      `Open Share to revoke ${count === 1 ? "it or take it" : "them or take them"} over`,
+  },
+  notice: ({ entryId }, tables) => ({ recipientIds: ownersOfEntry(tables, entryId), actorId: clusterActorId, entryId }),
+};
+
+/** A visitor added a file or folder. This event records it instead of the one that created it, as it has their name. */
+export const uploadActivity: ActivityRule<EventOf<"linkUploaded">> = {
+  kind: added,
+  action: ({ entryId, senderName }, tables) =>
+    unlessTransient(tables, actionOn(tables, entryId, { sender: senderName })),
+};
+
+/** A visitor sent a file. The e-mail waits five minutes, because more files usually follow. */
+export const uploadNotification: NotificationRule<EventOf<"linkUploaded">> = {
+  kind: {
+    name: "filesReceived",
+    roleMin: roles.manager,
+    emailDelayMs: 5 * 60_000,
+    sentence: ({ what, count }) => `sent ${counted(count, "file")} to ${what} through a link`,
+  },
+  notice({ linkId, isFolder, senderName: sender }, tables) {
+    const entryId = tables.get(linkTable, [linkId])?.entryId;
+    if (isFolder || entryId === undefined) return undefined;
+    return { recipientIds: uploadRecipients(tables, linkId), actorId: visitorActorId, sender, entryId };
+  },
+};
+
+/** Who is notified of files that come through a link: its creator, and the folder's owner if that is a person. */
+export function uploadRecipients(tables: TableReader, linkId: number): readonly number[] {
+  const link = tables.get(linkTable, [linkId]);
+  const userIds = link === undefined ? [] : [locate(tables, link.entryId)?.ownerId ?? 0, link.userId];
+  return [...new Set(userIds)].filter((id) => personOf(tables, id) !== undefined);
+}

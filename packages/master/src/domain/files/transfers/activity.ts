@@ -1,0 +1,132 @@
+/** The activity and notifications of an entry that gets another owner, by a transfer or by a move (ADR 48, ADR 82). */
+import { asAccount, counted, roles, sharedWithMeId, sharedWithMeName } from "@holdfast/base";
+import type { ActivityKind, ActivityRule } from "../../kernel/activity.ts";
+import type { EventOf } from "../../kernel/events.ts";
+import { idsIn, profileName } from "../../kernel/groups.ts";
+import type { NotificationKind, NotificationRule, Notice, ShownNotice } from "../../kernel/notifications.ts";
+import { teamOf } from "../../kernel/users.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { actionOn, moved } from "../activity/actions.ts";
+import { locate } from "../entries/locate.ts";
+import { recipientsMax, representativesOf } from "../notifications/recipients.ts";
+import { granteesSet } from "../shares/state.ts";
+import { offerOf } from "./offers.ts";
+
+type Transfer = EventOf<"entryTransferred">;
+
+const handedOver: ActivityKind = {
+  name: "handedOver",
+  grouping: "separate",
+  sentence: ({ what, whom, actorId, single }) =>
+    actorId === single?.granteeId ? `became the owner of ${what}` : `transferred ${what} to ${whom}`,
+};
+
+/** Both the former and the new owner get an item. */
+export const transferActivity = [moved, handedOver].flatMap((kind) =>
+  (["former", "new"] as const).map((owner): ActivityRule<Transfer> => ({
+    kind,
+    action(transfer, tables) {
+      const isMove = transfer.isMove === true;
+      const before = isMove === (kind === moved) ? actionOn(tables, transfer.entryId) : undefined;
+      if (before === undefined) return undefined;
+      const { ownerId, targetName: name } = transfer;
+      const arrival = { name, folder: locate(tables, transfer.targetParentId) };
+      if (!isMove) return { ...before, granteeId: ownerId, ...(owner === "new" && { ...arrival, ownerId }) };
+      const move = { ...before, ...arrival, formerName: before.name, source: locate(tables, transfer.sourceParentId) };
+      return owner === "new" ? { ...move, ownerId, granteeId: before.ownerId } : { ...move, granteeId: ownerId };
+    },
+  })),
+);
+
+/** The receiver is notified of an offer for as long as it is open. */
+export const offerNotification: NotificationRule<EventOf<"transferOffered">> = {
+  kind: {
+    name: "offered",
+    sentence: (notice, tables) => `offers to transfer ${notice.what} to ${ownerName(tables, notice)}`,
+    target(tables, { readerId, actorId, entryId }) {
+      const open = offerOf("accept", entryId)(tables, asAccount(readerId));
+      if (!open.ok || open.value.offer.userId !== actorId) return undefined;
+      const place = { entryId: sharedWithMeId, folderId: sharedWithMeId, path: `/${sharedWithMeName}` };
+      return { what: `“${open.value.found.entry.name}”`, ownerId: open.value.offer.receiverId, place };
+    },
+  },
+  notice: ({ entryId, userId, receiverId }, tables) => ({
+    recipientIds: representativesOf(tables, receiverId),
+    actorId: userId,
+    entryId,
+  }),
+};
+
+/** The notification for a new owner who did not have to accept the entry. */
+export const handedOverNotice: NotificationKind = {
+  name: "handedOver",
+  roleMin: roles.owner,
+  sentence: (notice, tables) => `transferred ${notice.what} to ${ownerName(tables, notice)}`,
+};
+
+/** A transfer notifies the other party. A move notifies both owners, and the first of the entry's grantees. */
+export const transferNotifications: readonly NotificationRule<Transfer>[] = [
+  {
+    kind: { name: "accepted", sentence: ({ what }) => `accepted ${what}, and owns it now` },
+    notice: ({ isMove, entryId, ownerId, formerOwnerId }, tables, actorId) =>
+      isMove !== true && actorId === ownerId
+        ? { recipientIds: representativesOf(tables, formerOwnerId), entryId }
+        : undefined,
+  },
+  {
+    kind: handedOverNotice,
+    notice: ({ isMove, entryId, ownerId }, tables, actorId) =>
+      isMove !== true && actorId !== ownerId
+        ? { recipientIds: representativesOf(tables, ownerId), entryId }
+        : undefined,
+  },
+  onMove(
+    {
+      name: "carriedIn",
+      sentence: ({ what }) => `moved ${what} into a folder that you manage, together with its shares and links`,
+    },
+    ({ carriesAccess, entryId, ownerId }, tables) =>
+      carriesAccess === true ? { recipientIds: representativesOf(tables, ownerId), entryId } : undefined,
+  ),
+  onMove(
+    { name: "movedIn", sentence: ({ what, count }) => `moved ${counted(count, "item")} into ${what}` },
+    ({ carriesAccess, targetParentId: entryId, ownerId }, tables) =>
+      carriesAccess === true ? undefined : { recipientIds: representativesOf(tables, ownerId), entryId },
+  ),
+  onMove(
+    { name: "movedOut", sentence: ({ what, count }) => `moved ${counted(count, "item")} out of ${what}` },
+    ({ sourceParentId: entryId, formerOwnerId }, tables) => ({
+      recipientIds: representativesOf(tables, formerOwnerId),
+      entryId,
+    }),
+  ),
+  onMove(
+    {
+      name: "ownerChanged",
+      sentence: (notice, tables) => `moved ${notice.what}, which now belongs to ${ownerName(tables, notice)}`,
+    },
+    ({ entryId, ownerId }, tables) => {
+      const granteeIds = idsIn(tables, granteesSet(entryId)).filter((id) => id !== ownerId);
+      return { recipientIds: granteeIds.slice(0, recipientsMax), entryId };
+    },
+  ),
+];
+
+/** A rule that applies only to moves, and that leaves out the person who moved the entry. */
+function onMove(
+  kind: NotificationKind,
+  noticeOf: (move: Transfer, tables: TableReader) => Notice | undefined,
+): NotificationRule<Transfer> {
+  return {
+    kind,
+    notice(transfer, tables, actorId) {
+      const notice = transfer.isMove === true ? noticeOf(transfer, tables) : undefined;
+      return notice && { ...notice, recipientIds: notice.recipientIds.filter((id) => id !== actorId) };
+    },
+  };
+}
+
+function ownerName(tables: TableReader, { ownerId, readerId }: ShownNotice): string {
+  if (ownerId === readerId) return "you";
+  return `${teamOf(tables, ownerId) === undefined ? "" : "the team folder "}${profileName(tables, ownerId)}`;
+}
