@@ -93,6 +93,7 @@ export { retentionDaysMax } from "./retention-days.ts";
 export type { Result } from "./result.ts";
 export { parseSearch, searchForm, searchTerms } from "./search-query.ts";
 export { errorKindOfStatusCode } from "./status-code.ts";
+export { errorCodeOf, errorMessageOf, ignoringCodes, stackOf } from "./thrown.ts";
 export { trashDaysMax } from "./trash-days.ts";
 export { decodeUtf8, encodeUtf8, utf8Length } from "./utf8.ts";
 export { featureLevels, newestFeatureLevel } from "./feature-levels.ts";

@@ -1,8 +1,8 @@
 import { readdir, readFile, rm } from "node:fs/promises";
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { describeOneDisk, describeOpenKeyFiles, HoldfastError, type Advice } from "@holdfast/base";
-import { closeToOthers, ignoringCodes } from "@holdfast/runtime/node";
+import { describeOneDisk, describeOpenKeyFiles, HoldfastError, ignoringCodes, type Advice } from "@holdfast/base";
+import { closeToOthers } from "@holdfast/runtime/node";
 import { claimDataDirectory, type DataDirectory, hasIdentity, isOurProcess, refuseRunning } from "./data-directory.ts";
 import { makeRoomToStart } from "./full-disk.ts";
 import { findOpenKeyFiles } from "./key-files.ts";

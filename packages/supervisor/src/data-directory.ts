@@ -2,9 +2,9 @@ import { randomBytes } from "node:crypto";
 import { constants, existsSync } from "node:fs";
 import { access, mkdir, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { HoldfastError, isHoldfastError, parseObject } from "@holdfast/base";
+import { errorMessageOf, HoldfastError, ignoringCodes, isHoldfastError, parseObject } from "@holdfast/base";
 import type { DirectoryLock } from "@holdfast/runtime";
-import { ignoringCodes, lockNodeDirectory, spareCopies } from "@holdfast/runtime/node";
+import { lockNodeDirectory, spareCopies } from "@holdfast/runtime/node";
 import { explainFullDisk } from "./full-disk.ts";
 
 /** Content of `<data>/holdfast.json`. */
@@ -92,7 +92,7 @@ async function ensureWritable(dataPath: string): Promise<void> {
     await rm(probe);
   } catch (cause) {
     if (explainFullDisk(cause, dataPath) !== undefined) throw cause;
-    const reason = cause instanceof Error ? cause.message : String(cause);
+    const reason = errorMessageOf(cause);
     throw new HoldfastError(
       "precondition",
       `The data directory ${dataPath} cannot be written (${reason}). Nothing was changed. Choose another with --data, or mend its permissions.`,

@@ -1,7 +1,7 @@
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
-import { HoldfastError, isHoldfastError } from "@holdfast/base";
+import { errorMessageOf, HoldfastError, isHoldfastError } from "@holdfast/base";
 import { openLogFile } from "@holdfast/observability/node";
 import { isLasting, runProgram, type MainLogger, type MainProgram, type SettingsTable } from "@holdfast/runtime/node";
 import { Deaths } from "./deaths.ts";
@@ -54,7 +54,7 @@ export class EmbeddedProcess implements Supervised {
         return await this.#run();
       } catch (error) {
         if (this.#isStopping || ending.aborted) return;
-        const reason = error instanceof Error ? error.message : String(error);
+        const reason = errorMessageOf(error);
         // Nobody handles this rejection: only the end of the process releases what is left.
         if (this.#hasLeftovers && isHoldfastError(error, "precondition"))
           throw new Error(`${name} cannot be restarted alone: ${reason}`, { cause: error });

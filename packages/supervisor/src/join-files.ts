@@ -1,7 +1,7 @@
 import { readFile, rm } from "node:fs/promises";
 import path from "node:path";
-import { parseObject } from "@holdfast/base";
-import { ignoringCodes, writeFileDurably } from "@holdfast/runtime/node";
+import { ignoringCodes, parseObject } from "@holdfast/base";
+import { writeFileDurably } from "@holdfast/runtime/node";
 
 /** Join secrets and identities of this machine's chunkservers (docs/reference/formats/data-directory.md). */
 export interface JoinFiles {

@@ -1,6 +1,6 @@
 import { readFile } from "node:fs/promises";
-import { HoldfastError, parseObject } from "@holdfast/base";
-import { ignoringCodes, spareCopies } from "@holdfast/runtime/node";
+import { HoldfastError, ignoringCodes, parseObject } from "@holdfast/base";
+import { spareCopies } from "@holdfast/runtime/node";
 
 /** Changes to this machine's chunkservers since the first start; names are sorted. */
 export interface LocalNodesContent {

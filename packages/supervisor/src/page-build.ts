@@ -3,8 +3,7 @@ import { createHash, randomBytes } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { mkdir, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { HoldfastError } from "@holdfast/base";
-import { ignoringCodes } from "@holdfast/runtime/node";
+import { HoldfastError, ignoringCodes } from "@holdfast/base";
 
 /** A file in the built page with the hash of its sources. */
 const stampName = "source.sha256";

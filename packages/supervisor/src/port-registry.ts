@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
-import { parseObject } from "@holdfast/base";
+import { ignoringCodes, parseObject } from "@holdfast/base";
 import { choosePorts } from "./ports.ts";
-import { ignoringCodes, writeFileDurably } from "@holdfast/runtime/node";
+import { writeFileDurably } from "@holdfast/runtime/node";
 
 export interface PortRegistryOptions {
   /** Use ports from here upwards; undefined = any free ports. */

@@ -4,7 +4,8 @@
 import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { ignoringCodes, makeFilesPrivate, saveFile } from "@holdfast/runtime/node";
+import { ignoringCodes } from "@holdfast/base";
+import { makeFilesPrivate, saveFile } from "@holdfast/runtime/node";
 import { openAuthority } from "@holdfast/trust";
 import { saveAuthorityFile } from "@holdfast/trust/node";
 import { writeAddresses } from "./machine/machine-file.ts";

@@ -1,4 +1,5 @@
 import { Socket } from "node:net";
+import { errorMessageOf } from "@holdfast/base";
 import { reasonOf } from "./core/failure.ts";
 import type { SourceFile } from "./decoders/source-file.ts";
 import { receiveFrames, sendFrame, type Frame, type ToWorker } from "./node/frames.ts";
@@ -84,7 +85,7 @@ for (;;) {
     if (made === undefined) sendFrame(channel, { kind: "none", isLast });
     else sendFrame(channel, { kind: "made", isLast }, made);
   } catch (thrown) {
-    const text = thrown instanceof Error ? thrown.message : String(thrown);
+    const text = errorMessageOf(thrown);
     const reason = thrown instanceof DecodeFailure ? thrown.reason : reasonOf(text);
     sendFrame(channel, { kind: "failed", isLast: isSpent(), reason, detail: text.slice(0, 300) });
   }

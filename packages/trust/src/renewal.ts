@@ -1,4 +1,5 @@
 import { X509Certificate } from "node:crypto";
+import { errorMessageOf } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import type { TlsCredentials } from "@holdfast/rpc/node";
 import type { Clock, Timers } from "@holdfast/runtime";
@@ -36,7 +37,7 @@ export function keepRenewed(
       trust.use(await renew());
       logger.info("trust.certificate_renewed", {});
     } catch (error) {
-      logger.warn("trust.renewal_failed", { reason: error instanceof Error ? error.message : String(error) });
+      logger.warn("trust.renewal_failed", { reason: errorMessageOf(error) });
     } finally {
       isBusy = false;
     }

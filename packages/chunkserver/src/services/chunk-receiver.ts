@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { HoldfastError } from "@holdfast/base";
+import { HoldfastError, stackOf } from "@holdfast/base";
 import type { AsyncQueue } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { WriteChunkResponseSchema } from "@holdfast/proto/chunk/v1/chunk";
@@ -156,7 +156,7 @@ export class ChunkReceiver {
       await step();
     } catch (thrown) {
       const error = toHoldfastError(thrown);
-      if (error.kind === "internal") this.#options.logger.error("chunkserver.write_failed", { reason: String(thrown) });
+      if (error.kind === "internal") this.#options.logger.error("chunkserver.write_failed", { reason: stackOf(thrown) });
       if (this.#forwarder === undefined || error.kind === "invalidArgument") throw error;
       this.#localError = error;
     }

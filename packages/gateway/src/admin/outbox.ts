@@ -1,5 +1,5 @@
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
-import { isHoldfastError, toHex } from "@holdfast/base";
+import { errorMessageOf, isHoldfastError, toHex } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { KeptMessageSchema, type KeptMessage } from "@holdfast/proto/drive/v1/drive";
 import { KeepMessageSchema, ListKeptMessagesRequestSchema } from "@holdfast/proto/master/v1/master";
@@ -71,7 +71,7 @@ export function createOutbox({ masters, encryptor, file, clock, timers, random, 
   };
   const refresh = (): void => {
     written = written.then(writeFile).catch((thrown: unknown) => {
-      const reason = thrown instanceof Error ? thrown.message : String(thrown);
+      const reason = errorMessageOf(thrown);
       if (!stopping.signal.aborted) logger.warn("gateway.outbox_file_failed", { reason });
     });
   };

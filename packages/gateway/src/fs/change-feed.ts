@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { assert, backOffMs, FairQueue, HoldfastError, type ClientId } from "@holdfast/base";
+import { assert, backOffMs, errorMessageOf, FairQueue, HoldfastError, type ClientId } from "@holdfast/base";
 import type { Logger, Metrics } from "@holdfast/observability";
 import {
   GetClusterStatusRequestSchema,
@@ -142,7 +142,7 @@ export class ChangeFeed {
         if ((await this.#follow(() => (failureCount = 0))) === "renewed") continue;
       } catch (thrown) {
         this.#deps.logger.warn("gateway.watch_broke", {
-          reason: thrown instanceof Error ? thrown.message : String(thrown),
+          reason: errorMessageOf(thrown),
         });
       }
       // A change of leader ends the streams of all gateways at once. They must not all reconnect at the same moment.

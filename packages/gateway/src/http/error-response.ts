@@ -1,5 +1,5 @@
 import type { ServerResponse } from "node:http";
-import { HoldfastError, type ErrorKind } from "@holdfast/base";
+import { HoldfastError, stackOf, type ErrorKind } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 
 /** HTTP status of each error kind; a missing kind is a type error. docs/reference/http-api.md lists them. */
@@ -47,8 +47,7 @@ function internalError(cause: unknown): HoldfastError {
 /** Logs an error unless it is an expected refusal. */
 export function logUnexpected(logger: Logger, thrown: unknown, requestId: string): void {
   if (thrown instanceof HoldfastError && thrown.kind !== "internal") return;
-  const reason = thrown instanceof Error ? (thrown.stack ?? thrown.message) : String(thrown);
-  logger.error("gateway.request_failed", { requestId, reason });
+  logger.error("gateway.request_failed", { requestId, reason: stackOf(thrown) });
 }
 
 /** Sends an error as `{kind, message, requestId}`. Does nothing if a response was already started. */

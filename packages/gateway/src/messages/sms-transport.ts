@@ -1,4 +1,4 @@
-import { HoldfastError } from "@holdfast/base";
+import { errorMessageOf, HoldfastError } from "@holdfast/base";
 import type { Timers } from "@holdfast/runtime";
 import type { MessageTransport } from "./messages.ts";
 import { filledTemplate } from "./policy.ts";
@@ -58,5 +58,5 @@ export function createSmsTransport({ url, headers, body }: SmsSettings, timers: 
 /** `fetch` says only "fetch failed"; the cause says why. */
 function reasonOf(thrown: unknown): string {
   const cause = thrown instanceof Error ? (thrown.cause ?? thrown) : thrown;
-  return cause instanceof Error ? cause.message : String(cause);
+  return errorMessageOf(cause);
 }

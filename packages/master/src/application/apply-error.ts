@@ -1,4 +1,4 @@
-import { HoldfastError } from "@holdfast/base";
+import { errorMessageOf, HoldfastError } from "@holdfast/base";
 import type { CommittedEntry } from "@holdfast/raft";
 import { decodeBatch } from "../event-codec/event-codec.ts";
 
@@ -11,7 +11,7 @@ export class ApplyError extends HoldfastError {
 
   constructor({ index, data }: CommittedEntry, cause: unknown) {
     const eventKinds = [...new Set(decodeBatch(data).events.map(({ kind }) => kind))].join(", ");
-    const reason = cause instanceof Error ? cause.message : String(cause);
+    const reason = errorMessageOf(cause);
     super(
       "internal",
       `This master cannot apply log entry ${index} (${eventKinds}): ${reason}. This is a bug in Holdfast, not a disk failure, and no data was deleted. See "A master cannot apply a log entry" in docs/operations/losses.md.`,

@@ -8,9 +8,10 @@ import { existsSync } from "node:fs";
 import { mkdir, open, readFile, rename, rm, stat } from "node:fs/promises";
 import { homedir } from "node:os";
 import path from "node:path";
+import { ignoringCodes } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { RollbackEvidence } from "@holdfast/proto/events/v1/events";
-import { ignoringCodes, syncFolder, writeFileDurably } from "@holdfast/runtime/node";
+import { syncFolder, writeFileDurably } from "@holdfast/runtime/node";
 
 const recordName = "start-record";
 /** The supervisor creates this file for `--rolled-back`. */

@@ -1,6 +1,6 @@
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
-import { HoldfastError } from "@holdfast/base";
+import { errorMessageOf, HoldfastError } from "@holdfast/base";
 import type { Logger } from "../logger.ts";
 import type { Metrics } from "../metrics.ts";
 import { measureEventLoopDelay } from "./event-loop-delay.ts";
@@ -30,7 +30,7 @@ export interface HealthServer {
 export async function startHealthServer(options: HealthServerOptions): Promise<HealthServer> {
   const server = createServer((request, response) => {
     answer(request, response, options).catch((error: unknown) => {
-      options.logger.warn("health.answer_failed", { message: error instanceof Error ? error.message : String(error) });
+      options.logger.warn("health.answer_failed", { message: errorMessageOf(error) });
       response.destroy();
     });
   });

@@ -1,4 +1,4 @@
-import { assert, HoldfastError, isHoldfastError } from "@holdfast/base";
+import { assert, errorMessageOf, HoldfastError, isHoldfastError } from "@holdfast/base";
 import type { ProposeOutcome, RaftEvent, JoinState } from "../api.ts";
 import type { ConfigurationChange, SnapshotMeta } from "../core/entries.ts";
 import type { Input } from "../core/input.ts";
@@ -338,7 +338,7 @@ export class RaftLoop {
     const { term } = this.view();
     this.emit({ kind: "roleChanged", role: "follower", term });
     this.emit({ kind: "leaderChanged", leader: undefined, term });
-    const message = `${what}: ${error instanceof Error ? error.message : String(error)}`;
+    const message = `${what}: ${errorMessageOf(error)}`;
     this.emit({ kind: "diskFailed", message, cause: error });
     this.watch(this.deps.transport.stop(), "the peers' streams could not be ended");
   }

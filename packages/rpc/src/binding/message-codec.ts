@@ -1,5 +1,5 @@
 import { fromBinary, toBinary, type DescMessage, type MessageShape } from "@bufbuild/protobuf";
-import { HoldfastError, plainBytes } from "@holdfast/base";
+import { errorMessageOf, HoldfastError, plainBytes } from "@holdfast/base";
 import { encodeBulk } from "./bulk-field.ts";
 import { messageBytesMax, sizeOf, type Codec, type EncodedMessage } from "./call.ts";
 
@@ -31,7 +31,7 @@ function toBytes<D extends DescMessage>(schema: D, message: MessageShape<D>): Ui
   } catch (cause) {
     throw new HoldfastError(
       "invalidArgument",
-      `a ${schema.name} cannot be encoded: ${cause instanceof Error ? cause.message : String(cause)}`,
+      `a ${schema.name} cannot be encoded: ${errorMessageOf(cause)}`,
       { cause },
     );
   }

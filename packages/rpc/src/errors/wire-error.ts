@@ -1,5 +1,5 @@
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
-import { errorReasonOf, HoldfastError, toHex } from "@holdfast/base";
+import { errorReasonOf, HoldfastError, stackOf, toHex } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { ErrorDetailSchema, type ErrorKind as WireErrorKind } from "@holdfast/proto/errors/v1/errors";
 import type { Random } from "@holdfast/runtime";
@@ -94,7 +94,7 @@ export function toHoldfastError(
 ): HoldfastError {
   if (thrown instanceof HoldfastError && thrown.kind !== "internal") return thrown;
   const incidentId = toHex(ports.random.bytes(6));
-  const stack = thrown instanceof Error ? (thrown.stack ?? thrown.message) : String(thrown);
+  const stack = stackOf(thrown);
   ports.logger.error("rpc.handler_failed", { incidentId, method: where.method, requestId: where.requestId, stack });
   return new HoldfastError(
     "internal",

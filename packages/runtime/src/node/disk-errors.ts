@@ -55,10 +55,3 @@ export async function diskCall<T>(action: string, call: () => Promise<T>): Promi
     throw toDiskError(action, error);
   }
 }
-
-/** For `catch`: turns a system error with one of these codes into undefined, and throws every other error again. */
-export function ignoringCodes(...codes: readonly string[]): (error: NodeJS.ErrnoException) => undefined {
-  return (error) => {
-    if (!codes.includes(error.code ?? "")) throw error;
-  };
-}

@@ -3,7 +3,7 @@ export { createNodeDisk } from "./node-disk.ts";
 export { lockNodeDirectory } from "./directory-lock.ts";
 export { sendInThread, sha256InThread } from "./transfer-threads.ts";
 export { readOpenFilesMax } from "./open-files-limit.ts";
-export { ignoringCodes, toDiskError } from "./disk-errors.ts";
+export { toDiskError } from "./disk-errors.ts";
 export { createNodeRandom } from "./node-random.ts";
 export { createNodeTimers } from "./node-timers.ts";
 export { openLevelStore, probeLevelStore, removeLevelStore } from "./level-store.ts";

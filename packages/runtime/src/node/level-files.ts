@@ -4,9 +4,8 @@
 import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { crc32c } from "@node-rs/crc32";
-import { ByteReader, HoldfastError } from "@holdfast/base";
+import { ByteReader, HoldfastError, ignoringCodes } from "@holdfast/base";
 import { uncompress } from "snappyjs";
-import { ignoringCodes } from "./disk-errors.ts";
 
 /**
  * Verifies the files of the LevelDB in `folder`; a folder that does not exist is sound. Files may be written meanwhile.

@@ -1,9 +1,9 @@
 import { open, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { HoldfastError, must, plainBytes } from "@holdfast/base";
+import { HoldfastError, ignoringCodes, must, plainBytes } from "@holdfast/base";
 import type { Level } from "level";
 import type { KeyValueChange, KeyValueRange, KeyValueSnapshot, KeyValueStore } from "../ports/key-value-store.ts";
-import { diskCall, ignoringCodes, toDiskError } from "./disk-errors.ts";
+import { diskCall, toDiskError } from "./disk-errors.ts";
 import { verifyLevelFiles } from "./level-files.ts";
 
 export interface LevelStoreOptions {

@@ -1,9 +1,9 @@
 import { constants } from "node:fs";
 import { open, writeFile, type FileHandle } from "node:fs/promises";
-import { HoldfastError, plainBytes } from "@holdfast/base";
+import { HoldfastError, ignoringCodes, plainBytes } from "@holdfast/base";
 import type { Disk, DiskFile } from "../ports/disk.ts";
 import { DirectWriter } from "./direct-writer.ts";
-import { diskCall, ignoringCodes } from "./disk-errors.ts";
+import { diskCall } from "./disk-errors.ts";
 import { JoinBuffers } from "./join-buffers.ts";
 import { systemCalls } from "./system-calls.ts";
 import { readInThread } from "./transfer-threads.ts";

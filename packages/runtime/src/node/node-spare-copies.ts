@@ -1,7 +1,7 @@
 import { readFile, unlink } from "node:fs/promises";
 import { dirname } from "node:path";
+import { ignoringCodes } from "@holdfast/base";
 import { SpareCopies } from "../spare-copies.ts";
-import { ignoringCodes } from "./disk-errors.ts";
 import { syncFolder, writeFileDurably } from "./write-file-durably.ts";
 
 /** The spare copies of files on this machine's disks. Only their owner can read what it writes. */

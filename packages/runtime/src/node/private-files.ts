@@ -1,4 +1,5 @@
 import { chmod, stat } from "node:fs/promises";
+import { errorMessageOf } from "@holdfast/base";
 
 /** Makes all new files and folders of this process and its children private to their user (modes 0600 and 0700). */
 export function makeFilesPrivate(): void {
@@ -16,7 +17,7 @@ export async function closeToOthers(folder: string): Promise<string | undefined>
     return undefined;
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === "ENOENT") return undefined;
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = errorMessageOf(error);
     return `Other users of this machine may be able to read ${folder}, because its rights cannot be changed (${reason}).`;
   }
 }

@@ -1,6 +1,6 @@
 import { writeFile } from "node:fs/promises";
 import { flushCompileCache } from "node:module";
-import { isHoldfastError } from "@holdfast/base";
+import { errorMessageOf, isHoldfastError } from "@holdfast/base";
 import { untilNextMultipleMs } from "../aligned-interval.ts";
 import { takeSettings, type EnvironmentSettings } from "./process-settings.ts";
 import { closeToOthers, makeFilesPrivate } from "./private-files.ts";
@@ -87,7 +87,7 @@ export async function runMain<T extends SettingsTable, L extends MainLogger>(
     await runProgram(program, parsed.values, { logger, stopWanted: stopSignal(logger, environment) });
     process.exit(0);
   } catch (error) {
-    process.stderr.write(`${program.name} failed: ${error instanceof Error ? error.message : String(error)}\n`);
+    process.stderr.write(`${program.name} failed: ${errorMessageOf(error)}\n`);
     process.exit(isLasting(error) ? exitLasting : 1);
   }
 }

@@ -1,6 +1,6 @@
 import { mkdir, readFile } from "node:fs/promises";
 import { dirname } from "node:path";
-import { ignoringCodes } from "./disk-errors.ts";
+import { ignoringCodes } from "@holdfast/base";
 import { writeFileDurably } from "./write-file-durably.ts";
 
 /** Reads a secret file; the first call makes it with the result of `create`. Errors: those of the file system. */

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { mkdir, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { HoldfastError } from "@holdfast/base";
+import { errorMessageOf, HoldfastError } from "@holdfast/base";
 import { saveFile, syncFolder } from "@holdfast/runtime/node";
 import { whileSpareRoom } from "../full-disk.ts";
 import { isBackupDamaged, writeBackupChecksum } from "./backup-checksum.ts";
@@ -131,7 +131,7 @@ export class Backups {
       this.#failure = "";
       this.#isNewestUseless = false;
     } catch (error) {
-      this.#failure = `The last attempt failed: ${error instanceof Error ? error.message : String(error)}`;
+      this.#failure = `The last attempt failed: ${errorMessageOf(error)}`;
       await rm(unfinished, { recursive: true, force: true }).catch(() => undefined);
     }
     this.#triedAtMs = performance.now();

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { isHoldfastError } from "@holdfast/base";
+import { errorMessageOf, isHoldfastError } from "@holdfast/base";
 import type { ReportResponse } from "@holdfast/proto/machines/v1/machines";
 import { untilNextMultipleMs } from "@holdfast/runtime";
 import { spareCopies } from "@holdfast/runtime/node";
@@ -126,7 +126,7 @@ export class Reporter {
 
   #explain(error: unknown): string {
     if (!isHoldfastError(error, "unavailable", "notLeader", "deadline"))
-      return error instanceof Error ? error.message : String(error);
+      return errorMessageOf(error);
     const addresses = this.#options.roles.masterAddresses.join(", ");
     return `No master leads at ${addresses}. Waiting for most of them; if they are lost or have moved, see docs/operations/losses.md.`;
   }

@@ -3,6 +3,7 @@ import { existsSync, mkdirSync } from "node:fs";
 import { flushCompileCache } from "node:module";
 import { getPriority, setPriority } from "node:os";
 import path from "node:path";
+import { errorMessageOf } from "@holdfast/base";
 import type { IndexAnswer, IndexCall } from "./index-process.ts";
 import { OwnerFile } from "./owner-file.ts";
 
@@ -32,7 +33,7 @@ function answer({ file, isNew, name, request, isChange }: IndexCall): IndexAnswe
     return { result: index.backlog() };
   } catch (error) {
     close(file);
-    return { failure: error instanceof Error ? error.message : String(error) };
+    return { failure: errorMessageOf(error) };
   }
 }
 
