@@ -32,6 +32,10 @@ describe("exit codes", () => {
     expect(told.message).toBe("/home/x/y cannot be read: permission denied.");
     expect(exitCodeOf(told)).toBe(5);
   });
+  it.each(["EPIPE", "EHOSTUNREACH"])("reports %s as unavailable, although Connect calls it Internal", (code) => {
+    const cause = Object.assign(new Error(code), { code });
+    expect(toHoldfastError(ConnectError.from(cause, Code.Internal)).kind).toBe("unavailable");
+  });
   it("prefers the gateway's error detail to the transport's code", () => {
     const detail = {
       kind: ErrorKind.NOT_EMPTY,

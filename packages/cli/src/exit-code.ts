@@ -1,5 +1,12 @@
 import { Code, ConnectError } from "@connectrpc/connect";
-import { type ErrorKind, errorKindOfStatusCode, errorKinds, HoldfastError } from "@holdfast/base";
+import {
+  errorCodeOf,
+  errorKindOfStatusCode,
+  errorKinds,
+  errorMessageOf,
+  HoldfastError,
+  type ErrorKind,
+} from "@holdfast/base";
 import { ErrorDetailSchema } from "@holdfast/proto/errors/v1/errors";
 import { isLocalError, localFailure } from "./local/local-failure.ts";
 
@@ -83,16 +90,18 @@ export function toHoldfastError(thrown: unknown): HoldfastError {
     return new HoldfastError(kind, detail.message, { requestId: detail.requestId, cause: thrown });
   }
   const cause = error.cause;
-  if (cause instanceof Error && "code" in cause && /CERT|LEAF_SIGNATURE/.test(String(cause.code))) {
+  const code = errorCodeOf(cause) ?? "";
+  if (/CERT|LEAF_SIGNATURE/.test(code)) {
     const advice =
       "If the Drive has its own authority, its page /trust says how to install it (docs/operations/https.md).";
-    const message = `The server's certificate is not trusted: ${cause.message.replace(/;.*/, "")}. Nothing was sent. ${advice}`;
+    const message = `The server's certificate is not trusted: ${errorMessageOf(cause).replace(/;.*/, "")}. Nothing was sent. ${advice}`;
     return new HoldfastError("denied", message, { cause });
   }
-  if (cause instanceof Error && "code" in cause && typeof cause.code === "string" && cause.code.startsWith("E")) {
+  // Connect gives some errors of the connection, such as EPIPE, the status `Internal`. The cause tells them apart.
+  if (code.startsWith("E")) {
     return new HoldfastError(
       "unavailable",
-      `The server cannot be reached (${cause.code}). Nothing was changed by this call as far as known; try again.`,
+      `The server cannot be reached (${code}). The request may or may not have been carried out. Try again.`,
       { cause },
     );
   }

@@ -1,6 +1,6 @@
 import { Agent, type IncomingMessage, request as httpRequest } from "node:http";
 import { Agent as TlsAgent, request as httpsRequest } from "node:https";
-import { errorFromHttp, HoldfastError } from "@holdfast/base";
+import { errorCodeOf, errorFromHttp, errorMessageOf, HoldfastError } from "@holdfast/base";
 import type { Profile } from "../profile.ts";
 
 const agents = {
@@ -40,15 +40,11 @@ export async function sendBytes(profile: Profile, request: BytesRequest): Promis
       headers: { Authorization: `Bearer ${profile.token}`, ...lengthOf(request.body), ...request.headers },
       ...(request.signal === undefined ? {} : { signal: request.signal }),
     });
-    const fail = (cause: NodeJS.ErrnoException): void => {
+    const fail = (cause: unknown): void => {
       reject(
         request.signal?.aborted === true
           ? new HoldfastError("cancelled", "Interrupted. What was finished stays; nothing is half-done.", { cause })
-          : new HoldfastError(
-              "unavailable",
-              `The connection to the server broke (${cause.code ?? cause.message}). Try again.`,
-              { cause },
-            ),
+          : connectionBroke(cause),
       );
     };
     let incoming: IncomingMessage | undefined;
@@ -76,10 +72,19 @@ function lengthOf(body: BytesRequest["body"]): Record<string, string> {
   return body === undefined ? {} : { "Content-Length": String(body.length) };
 }
 
-/** Reads the whole body as text. */
+/** Reads the whole body as text. Throws `unavailable` if the connection breaks, so that the request is retried. */
 export async function readAll(response: IncomingMessage): Promise<string> {
   let text = "";
   response.setEncoding("utf8");
-  for await (const part of response) text += part as string;
+  try {
+    for await (const part of response) text += part as string;
+  } catch (cause) {
+    throw connectionBroke(cause);
+  }
   return text;
+}
+
+function connectionBroke(cause: unknown): HoldfastError {
+  const reason = errorCodeOf(cause) ?? errorMessageOf(cause);
+  return new HoldfastError("unavailable", `The connection to the server broke (${reason}). Try again.`, { cause });
 }
