@@ -90,6 +90,8 @@ export async function runChaos(options: ChaosRunOptions): Promise<ChaosReport> {
     violations.add("the run broke off", error instanceof Error ? (error.stack ?? error.message) : String(error));
   }
   noteExits(cluster, violations);
+  for (const error of [...(await cluster.internalErrors()), ...workload.internalErrors])
+    violations.add("internal error", error);
   const result = reportOf({ options, cluster, nemesis, workload, violations, final, skipped });
   const keepData = violations.all.length > 0 && options.keepFailed !== false;
   if (keepData) report(`data and logs are kept in ${cluster.shape.basePath}`);

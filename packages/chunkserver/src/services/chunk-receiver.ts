@@ -156,7 +156,8 @@ export class ChunkReceiver {
       await step();
     } catch (thrown) {
       const error = toHoldfastError(thrown);
-      if (error.kind === "internal") this.#options.logger.error("chunkserver.write_failed", { reason: stackOf(thrown) });
+      if (error.kind === "internal")
+        this.#options.logger.error("chunkserver.write_failed", { reason: stackOf(thrown) });
       if (this.#forwarder === undefined || error.kind === "invalidArgument") throw error;
       this.#localError = error;
     }

@@ -29,11 +29,9 @@ function toBytes<D extends DescMessage>(schema: D, message: MessageShape<D>): Ui
   try {
     return toBinary(schema, message);
   } catch (cause) {
-    throw new HoldfastError(
-      "invalidArgument",
-      `a ${schema.name} cannot be encoded: ${errorMessageOf(cause)}`,
-      { cause },
-    );
+    throw new HoldfastError("invalidArgument", `a ${schema.name} cannot be encoded: ${errorMessageOf(cause)}`, {
+      cause,
+    });
   }
 }
 

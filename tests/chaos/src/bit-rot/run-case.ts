@@ -1,6 +1,7 @@
 import { cp, readFile, rm, stat, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { CommandLine, separateProcesses } from "@holdfast/tests-conformance";
+import { internalErrorsInDataFolder } from "../verify/internal-errors.ts";
 import { SeededChance } from "../workload/seeded-chance.ts";
 import type { SweepCase } from "./cases.ts";
 import { chooseFiles, damageFile } from "./damage.ts";
@@ -14,7 +15,7 @@ import { httpsFlags, RunningCluster } from "./running-cluster.ts";
  * - `wayOut`: a message named a way out. The sweep followed it, and then everything was as before.
  * - `reportedLoss`: the only copy of something was damaged, and Holdfast says so.
  */
-export type Outcome = "healed" | "wayOut" | "reportedLoss" | "wrongBytes" | "silentLoss" | "deadEnd";
+export type Outcome = "healed" | "wayOut" | "reportedLoss" | "wrongBytes" | "silentLoss" | "deadEnd" | "internalError";
 
 export interface CaseResult {
   readonly sweepCase: SweepCase;
@@ -53,6 +54,9 @@ export async function runCase(
   if (sweepCase.kind.isReplica === true) await rm(path.join(dataPath, "node-1/scrub.json"));
   const { outcome, text } = await judge({ sweepCase, fixture, dataPath, damagedPaths, damagedAtMs: Date.now() });
   const damage = done.length <= 2 ? done.join(", ") : `${done.length} files`;
+  const [internalError] = await internalErrorsInDataFolder(dataPath);
+  if (internalError !== undefined)
+    return { sweepCase, outcome: "internalError", detail: `${damage}; otherwise ${outcome}; ${internalError}` };
   return { sweepCase, outcome, detail: [damage, text].filter((part) => part !== "").join("; ") };
 }
 

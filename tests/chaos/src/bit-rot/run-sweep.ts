@@ -19,6 +19,7 @@ const columns: Readonly<Record<Outcome, string>> = {
   wrongBytes: "wrong bytes",
   silentLoss: "silent losses",
   deadEnd: "dead ends",
+  internalError: "internal errors",
   healed: "healed by itself",
   wayOut: "stopped with a way out",
   reportedLoss: "only replica lost, and reported",
@@ -70,7 +71,7 @@ async function runOnOneFixture(cases: readonly SweepCase[], { seed, report }: Sw
 
 /** Whether a case broke the promise. */
 export function isFailure({ outcome }: CaseResult): boolean {
-  return outcome === "wrongBytes" || outcome === "silentLoss" || outcome === "deadEnd";
+  return outcome === "wrongBytes" || outcome === "silentLoss" || outcome === "deadEnd" || outcome === "internalError";
 }
 
 /** One line about a case. */

@@ -3,6 +3,7 @@ import { appendFile, mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/pro
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { readMetric, waitFor } from "@holdfast/tests-conformance";
+import { internalErrorsInLog } from "../verify/internal-errors.ts";
 import type { CheckedCluster, UnexpectedExit } from "./checked-cluster.ts";
 import type { ClusterDriver } from "./cluster-driver.ts";
 import { clockFileOf, type ClusterShape, joinSecretFileOf, planProcess, processNames, roleOf } from "./cluster-plan.ts";
@@ -233,6 +234,12 @@ export class ChaosCluster implements CheckedCluster {
   async logEnd(name: string, lines: number): Promise<readonly string[]> {
     const text = await this.#driver.logOf(name).catch((error: unknown) => String(error));
     return text.trimEnd().split("\n").slice(-lines);
+  }
+
+  async internalErrors(names = this.names): Promise<readonly string[]> {
+    const found: string[] = [];
+    for (const name of names) found.push(...internalErrorsInLog(name, await this.#driver.logOf(name)));
+    return found;
   }
 
   async destroy(options: { readonly keepData?: boolean } = {}): Promise<void> {

@@ -28,6 +28,8 @@ export interface CheckedCluster {
   /** Reads a metric without labels; 0 if the role does not answer or has no such metric. */
   metricOf(name: string, metric: string): Promise<number>;
   logEnd(name: string, lines: number): Promise<readonly string[]>;
+  /** Describes the internal errors that the processes have logged so far. */
+  internalErrors(): Promise<readonly string[]>;
   /** Ends all faults. */
   healEverything(): Promise<void>;
   waitUntilReady(): Promise<void>;

@@ -5,6 +5,7 @@ import path from "node:path";
 import { Liveness } from "@holdfast/proto/model/v1/model";
 import { clusterBasePort, freePort, readHealthOrigin, readMetric, readPid, waitFor } from "@holdfast/tests-conformance";
 import { statusOf } from "../leader-of.ts";
+import { internalErrorsInDataFolder } from "../verify/internal-errors.ts";
 import { EdgeSession } from "../workload/edge-session.ts";
 import type { CheckedCluster, UnexpectedExit } from "./checked-cluster.ts";
 import { chaosUser, processNames, roleOf } from "./cluster-plan.ts";
@@ -76,6 +77,10 @@ export class MachineCluster implements CheckedCluster {
 
   async logEnd(name: string, lines: number): Promise<readonly string[]> {
     return (await readFile(this.dataPath(`run/${name}.log`), "utf8")).trimEnd().split("\n").slice(-lines);
+  }
+
+  internalErrors(): Promise<readonly string[]> {
+    return internalErrorsInDataFolder(this.shape.basePath);
   }
 
   /** Sends SIGKILL, and waits until the launcher has started another process, which is not ready yet. */

@@ -60,7 +60,8 @@ export async function measureLeaderKills(options: LeaderKillOptions): Promise<Fi
     stopping.abort();
     await Promise.all(clients);
     const result = evaluate(stored, killedAtMs, await listAll(observer, folderId));
-    return { ...result, violations: [...result.violations, ...(await findStateDisputes(cluster, observer))] };
+    const disputes = await findStateDisputes(cluster, observer);
+    return { ...result, violations: [...result.violations, ...disputes, ...(await cluster.internalErrors())] };
   } finally {
     cutOff.abort();
     await cluster.destroy();

@@ -81,6 +81,7 @@ export async function measureRepair(options: RepairOptions): Promise<FigureRepor
     await delay(quietMs);
     cutOff.abort();
     await Promise.all(readers);
+    violations.push(...(await cluster.internalErrors()));
     return evaluate({ reads, killedAtMs, lostBytes, violations, ...copied, isDeclared: options.isDeclared });
   } finally {
     cutOff.abort();

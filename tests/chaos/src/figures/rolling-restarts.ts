@@ -48,6 +48,8 @@ export async function measureRollingRestarts(options: {
     const { failedAttempts } = workload.counts();
     for (const exit of cluster.unexpectedExits)
       violations.add("a process ended by itself", `${exit.name}: ${exit.how}`);
+    for (const error of [...(await cluster.internalErrors()), ...workload.internalErrors])
+      violations.add("internal error", error);
     return {
       figures: [
         {

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { internalErrorsInDataFolder } from "../verify/internal-errors.ts";
 import * as losses from "./losses.ts";
 import * as routine from "./routine.ts";
 import { documentedLines, Site } from "./site.ts";
@@ -47,6 +48,8 @@ export async function runMonth(form: "short" | "whole", report: (line: string) =
       const took = `${((performance.now() - startedAtMs) / 1000).toFixed(0)} s`;
       if (isSeamless === true) assert.deepEqual(seen?.failures, []);
       await site.checkFiles();
+      for (const host of Object.values(site.hosts))
+        assert.deepEqual(await internalErrorsInDataFolder(host.path("data")), []);
       const load =
         seen === undefined
           ? ""

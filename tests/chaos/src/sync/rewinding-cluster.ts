@@ -3,6 +3,7 @@ import { cp, mkdtemp, rename, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { CommandLine, signIn, startLocalCluster, testUser, type LocalCluster } from "@holdfast/tests-conformance";
+import { internalErrorsInDataFolder } from "../verify/internal-errors.ts";
 
 /** The ways to go back in time. */
 export const rewinds = [
@@ -19,6 +20,8 @@ const masterNames = ["master-1", "master-2", "master-3"];
 export class RewindingCluster {
   readonly basePath: string;
   #cluster: LocalCluster;
+  /** A rollback also takes the logs back, so their errors are collected before it. */
+  readonly #internalErrors = new Set<string>();
 
   private constructor(basePath: string, cluster: LocalCluster) {
     [this.basePath, this.#cluster] = [basePath, cluster];
@@ -49,13 +52,24 @@ export class RewindingCluster {
     }
     return async () => {
       await this.#cluster.stop();
+      await this.#collectInternalErrors();
       await this.#startAgain(await this.#goBack(rewind, saved));
     };
+  }
+
+  /** Describes the internal errors that were logged since the first start. */
+  async internalErrors(): Promise<readonly string[]> {
+    await this.#collectInternalErrors();
+    return [...this.#internalErrors];
   }
 
   async destroy({ keepData }: { readonly keepData: boolean }): Promise<void> {
     await this.#cluster.stop();
     if (!keepData) await rm(this.basePath, { recursive: true });
+  }
+
+  async #collectInternalErrors(): Promise<void> {
+    for (const error of await internalErrorsInDataFolder(this.#at("data"))) this.#internalErrors.add(error);
   }
 
   /** Changes the data of the stopped cluster. Returns the flags for the next start. */

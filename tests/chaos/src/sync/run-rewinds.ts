@@ -41,6 +41,7 @@ export async function runRewinds(options: SyncOptions): Promise<FigureReport> {
       done.push(rewind);
     } while (performance.now() < endMs && scenario.violations.length === 0);
     await scenario.settle();
+    scenario.violations.push(...(await cluster.internalErrors()));
     isSound = scenario.violations.length === 0;
     return {
       figures: [{ what: "rewinds", value: done.join(", ") }, ...scenario.figures()],

@@ -97,6 +97,7 @@ async function exercise(
     violations: [
       ...judge(outcome),
       ...cluster.unexpectedExits.map(({ name, how }) => `${name} ended by itself: ${how}`),
+      ...(await cluster.internalErrors()),
     ],
   };
 }

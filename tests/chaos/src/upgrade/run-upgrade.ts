@@ -7,6 +7,7 @@ import type { FigureReport } from "../figures/figure.ts";
 import { leaderOf } from "../leader-of.ts";
 import { rollingRestart } from "../nemesis/nemesis.ts";
 import { checkEverything } from "../verify/final-check.ts";
+import { withoutErrorsOfEarlierBuild } from "../verify/internal-errors.ts";
 import { EdgeSession } from "../workload/edge-session.ts";
 import { Violations } from "../workload/violations.ts";
 import { Workload } from "../workload/workload.ts";
@@ -43,14 +44,22 @@ export async function runUpgrade({ commit, isLeaderLast, seed, report }: Upgrade
   cleanup.defer(() => cluster.destroy({ keepData: violations.all.length > 0 }));
   report(`${commit} runs in ${cluster.shape.basePath}, which stays after a violation`);
   const edge = { origins: cluster.origins, user: chaosUser };
-  const session = new EdgeSession({ ...edge, firstGateway: 0, signal: AbortSignal.timeout(600_000) });
   const workload = new Workload({ ...edge, ...load, seed, violations, chunkSizeBytes: cluster.shape.chunkSizeBytes });
+  const session = new EdgeSession({
+    ...edge,
+    firstGateway: 0,
+    signal: AbortSignal.timeout(600_000),
+    onInternalError: (description) => workload.internalErrors.push(description),
+  });
+  const earlierErrors: string[] = [];
   const work: Run["work"] = (count) => {
     const goal = workload.history.length + count;
     return waitFor(`${count} more operations`, () => workload.history.length >= goal, 90_000);
   };
   const upgrade: Run["upgrade"] = async (names) => {
     for (const name of names) {
+      await cluster.stop(name);
+      earlierErrors.push(...(await cluster.internalErrors([name])));
       upgraded.add(name);
       await rollingRestart(cluster, [name], () => report(`${name} upgraded`));
       await work(60);
@@ -73,7 +82,11 @@ export async function runUpgrade({ commit, isLeaderLast, seed, report }: Upgrade
     violations.add("the upgrade failed", String(error));
   }
   for (const { name, how } of cluster.unexpectedExits) violations.add("a process ended by itself", `${name}: ${how}`);
-  return summarise(workload, violations);
+  earlierErrors.push(...(await cluster.internalErrors(cluster.names.filter((name) => !upgraded.has(name)))));
+  const internalErrors = [...(await cluster.internalErrors()), ...workload.internalErrors];
+  for (const error of withoutErrorsOfEarlierBuild(internalErrors, earlierErrors))
+    violations.add("internal error", error);
+  return summarise(workload, violations, earlierErrors);
 }
 
 /** The hardest order: new gateways ask an old leader, then old masters follow a new one. */
@@ -111,7 +124,7 @@ async function levelOf(holdfast: Holdfast) {
   return status.json<{ featureLevel: { level: number; waitingFor: string[] } }>().featureLevel;
 }
 
-function summarise(workload: Workload, violations: Violations): FigureReport {
+function summarise(workload: Workload, violations: Violations, earlierErrors: readonly string[]): FigureReport {
   const { history } = workload;
   const unanswered = history.filter(({ output }) => output === undefined).length;
   if (unanswered > 0) violations.add("operations without an answer", String(unanswered));
@@ -122,6 +135,7 @@ function summarise(workload: Workload, violations: Violations): FigureReport {
         what: "attempts repeated at the other gateway",
         value: JSON.stringify(Object.fromEntries(workload.counts().failedAttempts)),
       },
+      { what: "internal errors of the earlier build (not violations)", value: earlierErrors.join("; ") || "none" },
     ],
     violations: violations.all.map(({ kind, detail }) => `${kind}: ${detail}`),
   };

@@ -2,8 +2,9 @@ import { setTimeout as delay } from "node:timers/promises";
 import { randomBytes } from "node:crypto";
 import { type Client, Code, ConnectError, createClient } from "@connectrpc/connect";
 import { createConnectTransport } from "@connectrpc/connect-node";
-import { backOffMs } from "@holdfast/base";
+import { backOffMs, errorCodeOf, errorMessageOf } from "@holdfast/base";
 import { AdminService, DriveService, SessionService } from "@holdfast/proto/drive/v1/drive";
+import { ErrorDetailSchema } from "@holdfast/proto/errors/v1/errors";
 import { FleetControlService } from "@holdfast/proto/fleet/v1/fleet";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { sha256Of } from "./contents.ts";
@@ -51,6 +52,8 @@ export interface EdgeSessionOptions {
   readonly isAnswerLost?: () => boolean;
   /** Called after every failed attempt that will be repeated. */
   readonly onFailedAttempt?: (reason: string) => void;
+  /** Called when a gateway answers with an internal error; the request is then repeated. Default: the request fails. */
+  readonly onInternalError?: (description: string) => void;
   /** Aborts all attempts; the outcome of requests in progress is then unknown. */
   readonly signal: AbortSignal;
 }
@@ -187,6 +190,7 @@ export class EdgeSession {
         if (error instanceof AnswerLost) isLossPossible = false;
         const failure = describeFailure(error);
         if (failure.kind === "refused") throw new Refused(failure.reason, String(error));
+        if (failure.kind === "internal") this.#reportInternalError(gateway, error);
         const { failedAttempts } = this.counts;
         failedAttempts.set(failure.reason, (failedAttempts.get(failure.reason) ?? 0) + 1);
         this.#options.onFailedAttempt?.(failure.reason);
@@ -195,6 +199,15 @@ export class EdgeSession {
         await delay(backOffMs(retryPauses, failures), undefined, { signal: runSignal });
       }
     }
+  }
+
+  #reportInternalError({ origin }: Gateway, error: unknown): void {
+    // The body of an `HttpFailure` has the request id already.
+    const [detail] = error instanceof ConnectError ? error.findDetails(ErrorDetailSchema) : [];
+    const request = detail === undefined ? "" : ` (request ${detail.requestId})`;
+    const description = `${origin} answered with an internal error: ${errorMessageOf(error)}${request}`;
+    if (this.#options.onInternalError === undefined) throw new Error(description, { cause: error });
+    this.#options.onInternalError(description);
   }
 
   async #signIn(gateway: Gateway, signal: AbortSignal): Promise<void> {
@@ -225,7 +238,7 @@ class HttpFailure extends Error {
   }
 }
 
-type Failure = { readonly kind: "refused" | "again"; readonly reason: string };
+type Failure = { readonly kind: "refused" | "again" | "internal"; readonly reason: string };
 
 const refusedCodes: ReadonlyMap<Code, string> = new Map([
   [Code.NotFound, "notFound"],
@@ -238,20 +251,20 @@ const refusedCodes: ReadonlyMap<Code, string> = new Map([
 /** Decides whether a retry can help. It does for all temporary errors. */
 function describeFailure(error: unknown): Failure {
   if (error instanceof HttpFailure) {
+    if (error.kind === "internal") return { kind: "internal", reason: error.kind };
     const isAboutMoment = error.status >= 500 || error.status === 429 || error.status === 401 || error.status === 408;
     return { kind: isAboutMoment ? "again" : "refused", reason: error.kind };
   }
   if (error instanceof ConnectError) {
     const refusal = refusedCodes.get(error.code);
     if (refusal !== undefined) return { kind: "refused", reason: refusal };
-    // Connect's client also calls errors of its own connection so, such as EHOSTUNREACH.
-    if (error.code === Code.Internal) return { kind: "again", reason: `Internal: ${error.rawMessage.slice(0, 60)}` };
+    // Connect's client labels some errors of its own socket `Internal`, such as EPIPE. An answer never has a cause.
+    const socketErrorCode = errorCodeOf(error.cause);
+    if (socketErrorCode !== undefined) return { kind: "again", reason: socketErrorCode };
+    if (error.code === Code.Internal) return { kind: "internal", reason: "internal" };
     return { kind: "again", reason: error.code === Code.Unauthenticated ? "unauthenticated" : Code[error.code] };
   }
-  if (error instanceof Error) {
-    const cause = error.cause as NodeJS.ErrnoException | undefined;
-    return { kind: "again", reason: cause?.code ?? error.name };
-  }
+  if (error instanceof Error) return { kind: "again", reason: errorCodeOf(error.cause) ?? error.name };
   return { kind: "again", reason: "unknown" };
 }
 

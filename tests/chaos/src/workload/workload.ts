@@ -45,6 +45,8 @@ export class Workload {
   readonly #recorder = new HistoryRecorder<FolderInput, FolderOutput>();
   /** The size of every content that was written, by `headOf`. */
   readonly sizesByHead = new Map<string, number>();
+  /** Describes each internal error with which a gateway has answered a client. */
+  readonly internalErrors: string[] = [];
   readonly #contents = new Map<string, ContentInfo>();
   readonly #abort = new AbortController();
   readonly #sessions: EdgeSession[] = [];
@@ -158,7 +160,9 @@ export class Workload {
     const { origins, user } = this.#options;
     const chance = new SeededChance(this.#options.seed, `answers-${this.#sessions.length}`);
     const isAnswerLost = (): boolean => chance.draw() < lostAnswersShare;
-    const session = new EdgeSession({ origins, user, firstGateway, signal: this.#abort.signal, isAnswerLost });
+    const onInternalError = (description: string): void => void this.internalErrors.push(description);
+    const { signal } = this.#abort;
+    const session = new EdgeSession({ origins, user, firstGateway, signal, isAnswerLost, onInternalError });
     this.#sessions.push(session);
     return session;
   }

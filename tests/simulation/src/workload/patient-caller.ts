@@ -1,4 +1,4 @@
-import { HoldfastError, isHoldfastError, toHex } from "@holdfast/base";
+import { type HoldfastError, isHoldfastError, stackOf, toHex } from "@holdfast/base";
 import type { Gateway, RequestScope } from "@holdfast/gateway";
 import type { SeededRandom, SimProcess } from "@holdfast/runtime/sim";
 
@@ -75,10 +75,8 @@ export class PatientCaller {
   #judge(error: unknown): { readonly kind: "refused"; readonly error: HoldfastError } | { readonly kind: "again" } {
     if (isHoldfastError(error, "unavailable", "notLeader", "tooBusy", "deadline", "cancelled", "noSpace", "dataLoss"))
       return { kind: "again" };
-    if (error instanceof HoldfastError) return { kind: "refused", error };
-    this.#deps.report(
-      `a bug came out of a gateway: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`,
-    );
-    return { kind: "again" };
+    if (!isHoldfastError(error) || error.kind === "internal")
+      this.#deps.report(`a bug came out of a gateway: ${stackOf(error)}`);
+    return isHoldfastError(error) ? { kind: "refused", error } : { kind: "again" };
   }
 }

@@ -7,6 +7,8 @@ import {
 } from "@holdfast/gateway";
 import { type MasterConfig, type MasterPorts, presets } from "@holdfast/master";
 import { createMetrics, silentLogger, type Logger } from "@holdfast/observability";
+import type { SimProcess } from "@holdfast/runtime/sim";
+import { internalErrorEvents } from "@holdfast/tests-defects/internal-errors";
 import type { HostPorts } from "./simulated-host.ts";
 import type { WorldShape } from "./world-shape.ts";
 
@@ -24,14 +26,21 @@ export const replicasVanishedWindowMs = 3_000;
 /** Maximum time for which gateways accept an ended session. */
 export const sessionStaleMsMax = 4_000;
 
-/** A leader survives a bug in a controller's decision, but a simulated run has to fail on it. */
-const strictLogger: Logger = {
-  ...silentLogger,
-  error: (event, fields) => {
-    if (event === "controller.step_crashed") throw new Error(String(fields?.["stack"]));
-  },
-  child: () => strictLogger,
-};
+/** A process survives an internal error, but a simulated run has to fail on it. */
+function strictLogger({ timers }: SimProcess): Logger {
+  const logger: Logger = {
+    ...silentLogger,
+    error: (event, fields) => {
+      if (!internalErrorEvents.includes(event)) return;
+      // A timer throws the error, because the code that logs it could catch it again.
+      timers.after(0, () => {
+        throw new Error(`${event} was logged: ${JSON.stringify(fields)}`);
+      });
+    },
+    child: () => logger,
+  };
+  return logger;
+}
 
 const quietPorts = ({ process, network }: HostPorts) => ({
   clock: process.clock,
@@ -39,7 +48,7 @@ const quietPorts = ({ process, network }: HostPorts) => ({
   random: process.random,
   disk: process.disk,
   network,
-  logger: strictLogger,
+  logger: strictLogger(process),
   metrics: createMetrics(),
 });
 

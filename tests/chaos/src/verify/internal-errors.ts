@@ -1,0 +1,33 @@
+import { readdir, readFile } from "node:fs/promises";
+import path from "node:path";
+import { ignoringCodes } from "@holdfast/base";
+import { internalErrorEvents } from "@holdfast/tests-defects/internal-errors";
+
+/** Describes each internal error in the log of a process, with its message and stack trace. */
+export function internalErrorsInLog(name: string, log: string): readonly string[] {
+  return log
+    .split("\n")
+    .filter((line) => internalErrorEvents.some((event) => line.includes(`"event":"${event}"`)))
+    .map((line) => `${name} logged an internal error: ${line}`);
+}
+
+/** Describes the internal errors in the logs of a data folder. A folder that was never started has none. */
+export async function internalErrorsInDataFolder(dataPath: string): Promise<readonly string[]> {
+  const runPath = path.join(dataPath, "run");
+  const names = (await readdir(runPath).catch(ignoringCodes("ENOENT"))) ?? [];
+  const found: string[] = [];
+  for (const name of names.filter((each) => /\.log(\.1)?$/.test(each)))
+    found.push(...internalErrorsInLog(name, await readFile(path.join(runPath, name), "utf8")));
+  return found;
+}
+
+/**
+ * Returns the errors of an upgrade run that the current build is responsible for. It leaves out those that the earlier
+ * build logged, and those that only pass one of them on: they quote its incident id or, for a gateway, its request id.
+ */
+export function withoutErrorsOfEarlierBuild(all: readonly string[], earlier: readonly string[]): readonly string[] {
+  const ids = earlier.flatMap(
+    (error) => (/"incidentId":"(\w+)"/.exec(error) ?? /"requestId":"(\w+)"/.exec(error))?.[1] ?? [],
+  );
+  return all.filter((error) => !earlier.includes(error) && !ids.some((id) => error.includes(id)));
+}
