@@ -6,10 +6,9 @@ import {
   type GatewayPorts,
 } from "@holdfast/gateway";
 import { type MasterConfig, type MasterPorts, presets } from "@holdfast/master";
-import { createMetrics, silentLogger, type Logger } from "@holdfast/observability";
-import type { SimProcess } from "@holdfast/runtime/sim";
-import { internalErrorEvents } from "@holdfast/tests-defects/internal-errors";
+import { createMetrics } from "@holdfast/observability";
 import type { HostPorts } from "./simulated-host.ts";
+import { strictLogger } from "./strict-logger.ts";
 import type { WorldShape } from "./world-shape.ts";
 
 const clusterId = "5".repeat(32);
@@ -25,22 +24,6 @@ export const replicasVanishedWindowMs = 3_000;
 
 /** Maximum time for which gateways accept an ended session. */
 export const sessionStaleMsMax = 4_000;
-
-/** A process survives an internal error, but a simulated run has to fail on it. */
-function strictLogger({ timers }: SimProcess): Logger {
-  const logger: Logger = {
-    ...silentLogger,
-    error: (event, fields) => {
-      if (!internalErrorEvents.includes(event)) return;
-      // A timer throws the error, because the code that logs it could catch it again.
-      timers.after(0, () => {
-        throw new Error(`${event} was logged: ${JSON.stringify(fields)}`);
-      });
-    },
-    child: () => logger,
-  };
-  return logger;
-}
 
 const quietPorts = ({ process, network }: HostPorts) => ({
   clock: process.clock,

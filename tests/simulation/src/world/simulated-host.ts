@@ -2,6 +2,7 @@ import { isHoldfastError } from "@holdfast/base";
 import type { Network } from "@holdfast/rpc";
 import type { SimNetwork } from "@holdfast/rpc/sim";
 import type { SimMachine, SimProcess, SimWorld } from "@holdfast/runtime/sim";
+import { strictLogger } from "./strict-logger.ts";
 
 export interface Running {
   stop(): Promise<void>;
@@ -67,7 +68,7 @@ export class SimulatedHost<R extends Running> {
       this.#process = undefined;
       this.#running = undefined;
     });
-    const network = this.#network.forProcess(process);
+    const network = this.#network.forProcess(process, { logger: strictLogger(process) });
     const exit = (): void => this.#exit(process);
     this.#options.build({ process, network, exit }).then(
       (running) => {
