@@ -94,13 +94,6 @@ export function isHoldfastError(thrown: unknown, ...kinds: readonly ErrorKind[])
   return thrown instanceof HoldfastError && (kinds.length === 0 || kinds.includes(thrown.kind));
 }
 
-/** For `catch`: turns a `HoldfastError` of one of these kinds into undefined, and throws every other error again. */
-export function ignoringKinds(...kinds: readonly [ErrorKind, ...ErrorKind[]]): (thrown: unknown) => undefined {
-  return (thrown) => {
-    if (!isHoldfastError(thrown, ...kinds)) throw thrown;
-  };
-}
-
 /** Ends every error message about a full cluster. */
 export const howToMakeRoom =
   "Emptying the trash or deleting files permanently makes room; an administrator can free disk space or add a node.";

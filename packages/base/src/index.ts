@@ -57,11 +57,19 @@ export {
   errorReasonOf,
   HoldfastError,
   howToMakeRoom,
-  ignoringKinds,
   isHoldfastError,
   makingRoomMessage,
 } from "./errors.ts";
 export type { ErrorKind, ErrorReason, HoldfastErrorDetail } from "./errors.ts";
+export {
+  handledElsewhere,
+  ignoreHoldfastError,
+  ignoreMissingFile,
+  ignoreSystemError,
+  ignoringCodes,
+  ignoringInstancesOf,
+  ignoringKinds,
+} from "./expected-errors.ts";
 export { extensionOf, fileKinds, kindOf, mayBeTransportStream, type FileKind } from "./file-kind.ts";
 export { counted } from "./counted.ts";
 export { distinctBytesFormat, formatBytes } from "./format-bytes.ts";
@@ -93,7 +101,7 @@ export { retentionDaysMax } from "./retention-days.ts";
 export type { Result } from "./result.ts";
 export { parseSearch, searchForm, searchTerms } from "./search-query.ts";
 export { errorKindOfStatusCode } from "./status-code.ts";
-export { errorCodeOf, errorMessageOf, ignoringCodes, stackOf } from "./thrown.ts";
+export { errorCodeOf, errorMessageOf, isSystemError, stackOf } from "./thrown.ts";
 export { trashDaysMax } from "./trash-days.ts";
 export { decodeUtf8, encodeUtf8, utf8Length } from "./utf8.ts";
 export { featureLevels, newestFeatureLevel } from "./feature-levels.ts";

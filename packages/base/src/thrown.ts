@@ -17,11 +17,16 @@ export function errorCodeOf(thrown: unknown): string | undefined {
   return thrown instanceof Error && "code" in thrown && typeof thrown.code === "string" ? thrown.code : undefined;
 }
 
-/** Creates a `catch` handler that turns an error with one of these codes into undefined, and rethrows all others. */
-export function ignoringCodes(...codes: readonly [string, ...string[]]): (thrown: unknown) => undefined {
-  return (thrown) => {
-    if (!codes.includes(errorCodeOf(thrown) ?? "")) throw thrown;
-  };
+/** An error that the operating system returned for a system call. */
+interface SystemError extends Error {
+  readonly code: string;
+  readonly syscall: string;
+  readonly path?: string;
+}
+
+/** Whether the operating system refused an operation, as opposed to a bug or an error of Holdfast. */
+export function isSystemError(thrown: unknown): thrown is SystemError {
+  return thrown instanceof Error && "syscall" in thrown && errorCodeOf(thrown) !== undefined;
 }
 
 /** An error followed by its causes, outermost first. */

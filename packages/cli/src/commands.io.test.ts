@@ -1,7 +1,7 @@
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { afterAll, beforeAll, beforeEach, expect, test, vi } from "vitest";
+import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { ada, startHttpGateway, type HttpGateway } from "../../gateway/src/testing/http-gateway.ts";
 import { exitCodeOf } from "./exit-code.ts";
 import { requireCommand } from "./find-command.ts";
@@ -168,4 +168,13 @@ test("logout ends the session", async () => {
   await run(["logout"]);
   useToken(token);
   expect(await codeOf("ls", "/")).toBe(5);
+});
+
+test("user create does not write to the accounts file when the server's address is invalid", async () => {
+  const store = path.join(directory, "fallback_store.json");
+  vi.stubEnv("DFS_USER_STORE", store);
+  onTestFinished(() => void vi.stubEnv("DFS_USER_STORE", undefined));
+  vi.stubEnv("HOLDFAST_SERVER", "ftp://files.example.org");
+  expect(await codeOf("user", "create", "edsger@example.org", "--password", password)).toBe(2);
+  await expect(readFile(store)).rejects.toThrow("ENOENT");
 });

@@ -115,7 +115,12 @@ async function askServer(
   const signal = AbortSignal.timeout(patienceMs);
   const late = new Promise<[]>((resolve) => signal.addEventListener("abort", () => resolve([])));
   const asked = openSession().then((session) => listers[source]({ session, typed, positionals, signal }));
-  return Promise.race([asked.catch(() => []), late]);
+  try {
+    return await Promise.race([asked, late]);
+  } catch {
+    // The server may be offline, or the half-typed path invalid. A message would end up inside the user's command line.
+    return [];
+  }
 }
 
 interface Question {

@@ -5,10 +5,11 @@ import {
   errorKinds,
   errorMessageOf,
   HoldfastError,
+  isSystemError,
   type ErrorKind,
 } from "@holdfast/base";
 import { ErrorDetailSchema } from "@holdfast/proto/errors/v1/errors";
-import { isLocalError, localFailure } from "./local/local-failure.ts";
+import { localFailure } from "./local/local-failure.ts";
 
 /** Scripts rely on these numbers, so never change one. */
 export const exitCodes = {
@@ -82,7 +83,7 @@ export function exitCodeOf(thrown: unknown): number {
 /** Converts any error of a call. The gateway's error detail is preferred to the transport's code. */
 export function toHoldfastError(thrown: unknown): HoldfastError {
   if (thrown instanceof HoldfastError) return thrown;
-  if (isLocalError(thrown)) return localFailure(thrown, thrown.path ?? "A file on this machine", "read");
+  if (isSystemError(thrown)) return localFailure(thrown, thrown.path ?? "A file on this machine", "read");
   const error = ConnectError.from(thrown);
   const detail = error.findDetails(ErrorDetailSchema)[0];
   if (detail !== undefined) {

@@ -1,6 +1,6 @@
 import { setMaxListeners } from "node:events";
 import { setTimeout as delay } from "node:timers/promises";
-import { HoldfastError, isLoopbackUrl } from "@holdfast/base";
+import { HoldfastError, ignoringInstancesOf, isLoopbackUrl } from "@holdfast/base";
 
 const patienceMs = 2000;
 
@@ -67,5 +67,6 @@ function firstToSay(word: string, path: string, servers: readonly string[]): Pro
     if (text !== `${word}\n`) throw new Error(text);
     return server;
   };
-  return Promise.any(servers.map(ask)).catch(() => undefined);
+  // `Promise.any` rejects with an `AggregateError` if no server gives the expected answer.
+  return Promise.any(servers.map(ask)).catch(ignoringInstancesOf(AggregateError));
 }

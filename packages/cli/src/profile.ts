@@ -1,7 +1,7 @@
 import { mkdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { homedir } from "node:os";
 import path from "node:path";
-import { HoldfastError } from "@holdfast/base";
+import { errorCodeOf, HoldfastError } from "@holdfast/base";
 import type { Failover } from "./failover.ts";
 
 export interface Profile {
@@ -77,14 +77,10 @@ export async function loadProfile(): Promise<Profile> {
  * port, as `npm start` prints it, otherwise `https`. Errors: `invalidArgument`.
  */
 export function serverAddress(server: string): string {
-  try {
-    const scheme = /^[^/]*:\d+(\/|$)/.test(server) ? "http" : "https";
-    const url = new URL(server.includes("://") ? server : `${scheme}://${server}`);
-    const isWeb = url.protocol === "http:" || url.protocol === "https:";
-    if (isWeb && url.username === "") return url.origin + url.pathname.replace(/\/+$/, "");
-  } catch {
-    // The error below explains what is wrong.
-  }
+  const scheme = /^[^/]*:\d+(\/|$)/.test(server) ? "http" : "https";
+  const url = URL.parse(server.includes("://") ? server : `${scheme}://${server}`);
+  const isWeb = url?.protocol === "http:" || url?.protocol === "https:";
+  if (isWeb && url.username === "") return url.origin + url.pathname.replace(/\/+$/, "");
   throw new HoldfastError(
     "invalidArgument",
     `"${server}" is not the address of a server. Give one such as http://127.0.0.1:8080.`,
@@ -95,7 +91,7 @@ async function readPrivate<T>(file: string): Promise<T | undefined> {
   try {
     return JSON.parse(await readFile(file, "utf8")) as T;
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "ENOENT" || error instanceof SyntaxError) return undefined;
+    if (errorCodeOf(error) === "ENOENT" || error instanceof SyntaxError) return undefined;
     throw error;
   }
 }

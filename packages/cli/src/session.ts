@@ -1,7 +1,7 @@
 import { type Client, createClient, type Interceptor } from "@connectrpc/connect";
 import { createConnectTransport } from "@connectrpc/connect-node";
 import type { DescService } from "@bufbuild/protobuf";
-import { HoldfastError, isHoldfastError } from "@holdfast/base";
+import { HoldfastError, ignoreSystemError, isHoldfastError } from "@holdfast/base";
 import { DeviceService } from "@holdfast/proto/devices/v1/devices";
 import { AdminService, DriveService, SecurityService, SessionService } from "@holdfast/proto/drive/v1/drive";
 import { FleetQueryService } from "@holdfast/proto/fleet/v1/fleet";
@@ -121,7 +121,7 @@ function followGateways(profile: Target): Interceptor {
     if (named === null || named === known) return response;
     known = named;
     // A profile that can't be written must not fail the command.
-    await rememberGateways(profile.token ?? "", named.split(" ")).catch(() => undefined);
+    await rememberGateways(profile.token ?? "", named.split(" ")).catch(ignoreSystemError);
     return response;
   };
 }

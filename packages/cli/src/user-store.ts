@@ -2,7 +2,7 @@ import { argon2, randomBytes } from "node:crypto";
 import { mkdir, open, readFile, rename } from "node:fs/promises";
 import path from "node:path";
 import { promisify } from "node:util";
-import { HoldfastError } from "@holdfast/base";
+import { HoldfastError, ignoringCodes, parseObject } from "@holdfast/base";
 import { checkCommonPassword } from "@holdfast/runtime/weak-passwords";
 
 export interface NewStoredUser {
@@ -71,19 +71,10 @@ export class UserStore {
   }
 
   async #read(): Promise<readonly StoredUser[]> {
-    let text: string;
-    try {
-      text = await readFile(this.#file, "utf8");
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code === "ENOENT") return [];
-      throw error;
-    }
-    try {
-      const parsed = JSON.parse(text) as { version?: number; users?: StoredUser[] };
-      if (parsed.version === 1 && Array.isArray(parsed.users)) return parsed.users;
-    } catch {
-      // The error below explains what is wrong.
-    }
+    const text = await readFile(this.#file, "utf8").catch(ignoringCodes("ENOENT"));
+    if (text === undefined) return [];
+    const { version, users } = parseObject(text) ?? {};
+    if (version === 1 && Array.isArray(users)) return users as StoredUser[];
     throw new HoldfastError("precondition", `${this.#file} is not an accounts file of Holdfast. It was left as it is.`);
   }
 

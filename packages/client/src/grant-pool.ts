@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { isHoldfastError, must, toHex } from "@holdfast/base";
+import { ignoreHoldfastError, isHoldfastError, must, toHex } from "@holdfast/base";
 import { GrantChunksSchema, ReleaseChunksSchema } from "@holdfast/proto/master/v1/master";
 import type { ChunkPlace, GrantChunks } from "@holdfast/proto/master/v1/master";
 import type { Clock, Random } from "@holdfast/runtime";
@@ -91,7 +91,7 @@ export class GrantPool {
   release(chunkIds: readonly bigint[]): void {
     for (let start = 0; start < chunkIds.length; start += commandChunksMax) {
       const value = create(ReleaseChunksSchema, { chunkIds: chunkIds.slice(start, start + commandChunksMax) });
-      this.#options.masters.execute({ case: "releaseChunks", value }, this.#scope()).catch(() => undefined);
+      this.#options.masters.execute({ case: "releaseChunks", value }, this.#scope()).catch(ignoreHoldfastError);
     }
   }
 

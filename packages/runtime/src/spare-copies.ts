@@ -1,4 +1,5 @@
 import { crc32 } from "node:zlib";
+import { isSystemError, isHoldfastError } from "@holdfast/base";
 
 /** Whole text files, on a real disk or a simulated one. Writes and removals are atomic and durable. */
 export interface TextFiles {
@@ -58,15 +59,20 @@ export class SpareCopies {
   }
 
   async #readSpare(path: string): Promise<string | undefined> {
-    const content = (await this.#files.read(sparePathOf(path)).catch(() => undefined)) ?? "";
+    const content = (await this.#files.read(sparePathOf(path)).catch(ignoreDiskError)) ?? "";
     const text = content.slice(content.indexOf("\n") + 1);
     return content === withChecksum(text) ? text : undefined;
   }
 
   /** A full disk must not stop anything for want of a spare. The next `protect` makes it. */
   async #writeSpare(path: string, text: string): Promise<void> {
-    await this.#files.write(sparePathOf(path), withChecksum(text)).catch(() => undefined);
+    await this.#files.write(sparePathOf(path), withChecksum(text)).catch(ignoreDiskError);
   }
+}
+
+/** An unreadable spare copy counts as a damaged one. Real files fail with system errors, simulated ones with ours. */
+function ignoreDiskError(error: unknown): undefined {
+  if (!isSystemError(error) && !isHoldfastError(error)) throw error;
 }
 
 function withChecksum(text: string): string {

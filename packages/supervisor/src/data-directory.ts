@@ -2,7 +2,14 @@ import { randomBytes } from "node:crypto";
 import { constants, existsSync } from "node:fs";
 import { access, mkdir, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { errorMessageOf, HoldfastError, ignoringCodes, isHoldfastError, parseObject } from "@holdfast/base";
+import {
+  errorMessageOf,
+  HoldfastError,
+  ignoreSystemError,
+  ignoringCodes,
+  isHoldfastError,
+  parseObject,
+} from "@holdfast/base";
 import type { DirectoryLock } from "@holdfast/runtime";
 import { lockNodeDirectory, spareCopies } from "@holdfast/runtime/node";
 import { explainFullDisk } from "./full-disk.ts";
@@ -167,9 +174,9 @@ export async function refuseRunning(dataPath: string): Promise<void> {
   }
 }
 
-/** The process id in the pid file; 0 if there is none. */
+/** The process id in the pid file; 0 if that is missing or unreadable. */
 async function readOwner(dataPath: string): Promise<number> {
-  return Number(await readFile(path.join(dataPath, "run", pidName), "utf8").catch(() => "")) || 0;
+  return Number(await readFile(path.join(dataPath, "run", pidName), "utf8").catch(ignoreSystemError)) || 0;
 }
 
 function alreadyRunning(dataPath: string, owner: number): HoldfastError {
@@ -185,6 +192,7 @@ export async function isOurProcess(pid: number, word: string): Promise<boolean> 
   try {
     process.kill(pid, 0);
   } catch {
+    // There is no such process, or it belongs to another user.
     return false;
   }
   try {
@@ -217,9 +225,10 @@ async function saveFormat(dataPath: string, identity: ClusterIdentity): Promise<
   const texts = await Promise.all(
     (await readdir(dataPath))
       .filter((name) => /^master-\d+$/.test(name))
-      .map((name) => readFile(path.join(dataPath, name, "projections.current"), "utf8").catch(() => "")),
+      .map((name) => readFile(path.join(dataPath, name, "projections.current"), "utf8").catch(ignoreSystemError)),
   );
-  const formats = texts.map((text) => Number(/ format (\d{1,6}) /.exec(text)?.[1] ?? 1));
+  // A master whose file is unreadable reports that itself, and must not keep the others from starting.
+  const formats = texts.map((text = "") => Number(/ format (\d{1,6}) /.exec(text)?.[1] ?? 1));
   const format = Math.max(identity.format, ...formats);
   if (format === identity.format) return identity;
   const raised = { ...identity, format };

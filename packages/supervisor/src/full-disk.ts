@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { readdir, rm, statfs, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { formatBytes, HoldfastError, masterReserveBytes } from "@holdfast/base";
+import { formatBytes, HoldfastError, ignoreSystemError, masterReserveBytes } from "@holdfast/base";
 import { ballastFileName } from "@holdfast/runtime";
 import { toDiskError } from "@holdfast/runtime/node";
 
@@ -16,7 +16,9 @@ const startBytes = 256 << 10;
 export async function makeRoomToStart(dataPath: string, report: (line: string) => void): Promise<void> {
   if (await hasRoomToStart(dataPath)) return;
   const inFolder = async (folder: string, pattern: RegExp): Promise<readonly string[]> =>
-    (await readdir(folder).catch(() => [])).filter((name) => pattern.test(name)).map((name) => path.join(folder, name));
+    ((await readdir(folder).catch(ignoreSystemError)) ?? [])
+      .filter((name) => pattern.test(name))
+      .map((name) => path.join(folder, name));
   const runPath = path.join(dataPath, "run");
   await removeAll([
     ...(await inFolder(dataPath, /^(master|node)-\d+$/)).map((folder) => path.join(folder, ballastFileName)),

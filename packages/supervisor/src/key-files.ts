@@ -1,5 +1,6 @@
 import { glob, stat } from "node:fs/promises";
 import path from "node:path";
+import { ignoreSystemError } from "@holdfast/base";
 
 /** The keys and secrets that stay in a data directory (docs/reference/formats/data-directory.md). */
 const keyFilePatterns = [
@@ -18,7 +19,8 @@ export async function findOpenKeyFiles(dataPath: string): Promise<string[]> {
   const open: string[] = [];
   for await (const name of glob(keyFilePatterns, { cwd: dataPath })) {
     const file = path.join(dataPath, name);
-    const { mode = 0 } = (await stat(file).catch(() => undefined)) ?? {};
+    // A file on a failed disk must not hide the others from the report.
+    const { mode = 0 } = (await stat(file).catch(ignoreSystemError)) ?? {};
     if ((mode & 0o044) !== 0) open.push(file);
   }
   return open.sort();

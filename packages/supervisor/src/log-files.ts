@@ -1,5 +1,6 @@
 import { copyFile, readdir, rm, stat, truncate } from "node:fs/promises";
 import path from "node:path";
+import { ignoreSystemError } from "@holdfast/base";
 import { requireSpareRoom } from "./full-disk.ts";
 
 /** Maximum size of a log file. One older file of the same size is kept. */
@@ -19,14 +20,14 @@ export function keepLogsShort(runPath: string): () => void {
  * Never rejects; if there is no space for the copy, the old lines are lost.
  */
 export async function shortenLogs(runPath: string): Promise<void> {
-  const names = await readdir(runPath).catch(() => []);
+  const names = (await readdir(runPath).catch(ignoreSystemError)) ?? [];
   for (const name of names.filter((each) => each.endsWith(".log"))) {
     const logPath = path.join(runPath, name);
-    const size = (await stat(logPath).catch(() => undefined))?.size ?? 0;
+    const size = (await stat(logPath).catch(ignoreSystemError))?.size ?? 0;
     if (size <= logSizeMaxBytes) continue;
     await requireSpareRoom(runPath, size)
       .then(() => copyFile(logPath, `${logPath}.1`))
-      .catch(() => rm(`${logPath}.1`, { force: true }).catch(() => undefined));
-    await truncate(logPath).catch(() => undefined);
+      .catch(() => rm(`${logPath}.1`, { force: true }).catch(ignoreSystemError));
+    await truncate(logPath).catch(ignoreSystemError);
   }
 }

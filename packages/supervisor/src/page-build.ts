@@ -3,7 +3,7 @@ import { createHash, randomBytes } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { mkdir, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { HoldfastError, ignoringCodes } from "@holdfast/base";
+import { HoldfastError, ignoreMissingFile, ignoringCodes } from "@holdfast/base";
 
 /** A file in the built page with the hash of its sources. */
 const stampName = "source.sha256";
@@ -47,7 +47,7 @@ export async function ensurePageBuilt(root: string, nodePath: string, report: (l
   // An image has the page without its sources.
   if (!existsSync(path.join(web, "package.json")) && existsSync(output)) return output;
   const fingerprint = await pageFingerprint(root);
-  const built = await readFile(path.join(output, stampName), "utf8").catch(() => undefined);
+  const built = await readFile(path.join(output, stampName), "utf8").catch(ignoreMissingFile);
   if (built === fingerprint) return output;
   report("Building the web page (once for each version) ...");
   const workshop = path.join(web, ".holdfast", `${process.pid}-${randomBytes(4).toString("hex")}`);

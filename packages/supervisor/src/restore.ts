@@ -1,7 +1,15 @@
 import { existsSync, statSync } from "node:fs";
 import { readdir, readFile, rename, rm } from "node:fs/promises";
 import path from "node:path";
-import { describeSuspension, HoldfastError, splitAddress, type SuspensionReason } from "@holdfast/base";
+import {
+  describeSuspension,
+  errorMessageOf,
+  HoldfastError,
+  ignoreMissingFile,
+  isSystemError,
+  splitAddress,
+  type SuspensionReason,
+} from "@holdfast/base";
 import type { BackupHeader } from "@holdfast/proto/master/v1/master";
 import { sparePathOf } from "@holdfast/runtime";
 import { askScript, syncFolder, writeFileDurably } from "@holdfast/runtime/node";
@@ -53,6 +61,7 @@ export async function restoreBackup(
       `${backupPath} is no backup: it has no metadata.age. Of scheduled backups, name one folder; if its file is lost, restore another backup.`,
     );
   if (!existsSync(keyFile)) refuse(`The backup's key is not in ${keyFile}. Name its file with --restore-key-file.`);
+  const presentKeys = await readPresentKeys(dataPath);
   const unfinished = path.join(dataPath, "run", "restore");
   await rm(unfinished, { recursive: true, force: true });
   try {
@@ -77,7 +86,6 @@ export async function restoreBackup(
     ];
     const oldPorts = [...new Set(known.map((address) => splitAddress(address).port))];
     // Keys that are still here may be newer, and the first one counts.
-    const presentKeys = await readFile(path.join(dataPath, "sealing.keys"), "utf8").catch(() => "");
     const sealingKeys = [...new Set(`${presentKeys}\n${header.sealingKeys}`.match(/[0-9a-f]{64}/g))].join("\n");
     for (const [name, text] of Object.entries(filesOf({ ...header, sealingKeys }, masters, oldPorts))) {
       if (text === "") continue;
@@ -198,11 +206,34 @@ async function recoveryFilesIn(dataPath: string, namedNode: string | undefined):
   return [...filesOfNodes(namedNode === undefined ? [] : [namedNode]), ...own];
 }
 
-/** Names of the masters' folders that are not empty. */
+/** The encryption keys in the data directory; empty if it has none. Errors: `precondition` if they are unreadable. */
+async function readPresentKeys(dataPath: string): Promise<string> {
+  const file = path.join(dataPath, "sealing.keys");
+  try {
+    return (await readFile(file, "utf8").catch(ignoreMissingFile)) ?? "";
+  } catch (error) {
+    return refuse(
+      `${file} cannot be read (${errorMessageOf(error)}). It may hold newer keys than the backup. Make it readable, or move it away to use only the backup's keys.`,
+    );
+  }
+}
+
+/** Names of the masters' folders that may hold data. */
 async function mastersIn(dataPath: string): Promise<readonly string[]> {
   const names = (await readdir(dataPath)).filter((name) => /^master-\d+$/.test(name));
-  const contents = await Promise.all(names.map((name) => readdir(path.join(dataPath, name)).catch(() => [])));
-  return names.filter((_name, position) => contents[position]?.some((name) => name !== "lost+found"));
+  const areInUse = await Promise.all(names.map((name) => mayHoldData(path.join(dataPath, name))));
+  return names.filter((_name, position) => areInUse[position]);
+}
+
+/** A folder that cannot be read is not known to be empty. */
+async function mayHoldData(folder: string): Promise<boolean> {
+  try {
+    const names = (await readdir(folder).catch(ignoreMissingFile)) ?? [];
+    return names.some((name) => name !== "lost+found");
+  } catch (error) {
+    if (isSystemError(error)) return true;
+    throw error;
+  }
 }
 
 async function joinedNodesIn(dataPath: string): Promise<readonly string[]> {

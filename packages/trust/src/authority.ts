@@ -71,6 +71,7 @@ export function isSoundAuthorityCertificate(text: string): boolean {
     const certificate = new X509Certificate(text);
     return certificate.ca && certificate.verify(certificate.publicKey);
   } catch {
+    // The text is not a certificate.
     return false;
   }
 }
@@ -84,6 +85,7 @@ export function isKeyOf(certificate: string, privateKey: string): boolean {
     const message = randomBytes(16);
     return verify("sha256", message, new X509Certificate(certificate).publicKey, sign("sha256", message, privateKey));
   } catch {
+    // The certificate or the key is malformed.
     return false;
   }
 }

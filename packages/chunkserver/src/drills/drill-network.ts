@@ -1,5 +1,5 @@
 import type { DescMethod, DescService } from "@bufbuild/protobuf";
-import { assert } from "@holdfast/base";
+import { assert, handledElsewhere } from "@holdfast/base";
 import type { CallContext, CallOptions, Listener, Network, ServedService, ServiceClient } from "@holdfast/rpc";
 import type { Timers } from "@holdfast/runtime";
 import type { DrillGate, GatedCall } from "./drill-gate.ts";
@@ -104,6 +104,6 @@ async function* gatedStream(
   } finally {
     if (endsCall) call.end();
     // Do not await this: the sender may itself be waiting for something that never comes.
-    if (!isOver) iterator.return?.()?.catch(() => undefined);
+    if (!isOver) iterator.return?.()?.catch(handledElsewhere);
   }
 }

@@ -1,4 +1,4 @@
-import { backOffMs, exhaustive, HoldfastError, isHoldfastError, type BackOff } from "@holdfast/base";
+import { backOffMs, exhaustive, HoldfastError, ignoringKinds, isHoldfastError, type BackOff } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { FleetService } from "@holdfast/proto/master/v1/master";
 import type { HeartbeatResponse, Refused } from "@holdfast/proto/master/v1/master";
@@ -214,10 +214,6 @@ export class Reporter {
   }
 
   async #sleep(delayMs: number): Promise<void> {
-    try {
-      await this.#options.timers.sleep(delayMs, this.#stopping.signal);
-    } catch {
-      // The sleep only rejects when `stop` was called; the loop checks for that.
-    }
+    await this.#options.timers.sleep(delayMs, this.#stopping.signal).catch(ignoringKinds("cancelled"));
   }
 }

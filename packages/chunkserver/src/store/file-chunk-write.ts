@@ -1,6 +1,6 @@
 import { createHash, type Hash } from "node:crypto";
 import { crc32 } from "node:zlib";
-import { assert, equalBytes, HoldfastError, must } from "@holdfast/base";
+import { assert, equalBytes, HoldfastError, isHoldfastError, must } from "@holdfast/base";
 import type { Disk, DiskFile, Semaphore } from "@holdfast/runtime";
 import { BlockChecksums, crc32OfTable } from "./block-checksums.ts";
 import { chunkFileSizeBytes, encodeFooter } from "./chunk-file.ts";
@@ -154,8 +154,9 @@ export class FileChunkWrite implements ChunkWrite {
     try {
       await this.#file?.close();
       await this.#host.disk.remove(this.#host.temporaryPath);
-    } catch {
-      // The error was already reported. The next start deletes the temporary file.
+    } catch (error) {
+      // The failure of the write has been reported, and the next start deletes the temporary file.
+      if (!isHoldfastError(error)) throw error;
     }
   }
 

@@ -1,3 +1,4 @@
+import { ignoreHoldfastError } from "@holdfast/base";
 import type { DiskFile, Timer, Timers } from "@holdfast/runtime";
 import type { ChunkKey, HeldChunk } from "./chunk-store.ts";
 
@@ -73,5 +74,5 @@ export class OpenFiles {
 
 function closeIfUnused({ file, readCount }: OpenFile): void {
   // A reader has been told if it could not be opened. Nothing was written, so a failure to close loses nothing.
-  if (readCount === 0) file.then((opened) => opened.close()).catch(() => undefined);
+  if (readCount === 0) file.then((opened) => opened.close()).catch(ignoreHoldfastError);
 }

@@ -124,7 +124,8 @@ export class PreparedFiles {
     const { disk, paths, syncFolder } = this.#options;
     try {
       await disk.link(path, paths.file(key));
-    } catch {
+    } catch (error) {
+      if (!isHoldfastError(error)) throw error;
       // The file system has no hard links, or a damaged replica still has the name.
       await disk.rename(path, paths.file(key));
       await syncFolder(paths.folder(key.chunkId));

@@ -1,4 +1,4 @@
-import { ok, refused } from "@holdfast/base";
+import { handledElsewhere, ok, refused } from "@holdfast/base";
 import type { Result } from "@holdfast/base";
 import type { DiskFile } from "@holdfast/runtime";
 import { blockSizeBytes, findDamagedBlock } from "./block-checksums.ts";
@@ -36,7 +36,7 @@ export async function* readVerified(range: VerifiedRange): AsyncGenerator<Result
     const nextStart = pieceStart + pieceBytesMax;
     upcoming = piece.ok && nextStart < range.endBytes ? readPiece(range, nextStart) : undefined;
     // If the consumer stops here, nobody awaits the next piece; ignore its error.
-    upcoming?.catch(() => undefined);
+    upcoming?.catch(handledElsewhere);
     yield piece;
     if (!piece.ok) return;
   }

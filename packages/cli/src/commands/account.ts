@@ -1,6 +1,6 @@
-import { HoldfastError } from "@holdfast/base";
+import { HoldfastError, ignoringKinds } from "@holdfast/base";
 import { defineCommand } from "../command.ts";
-import { toHoldfastError, UsageError } from "../exit-code.ts";
+import { UsageError } from "../exit-code.ts";
 import { loadProfile, removeProfile } from "../profile.ts";
 import { openSession } from "../session.ts";
 import type { Terminal } from "../terminal.ts";
@@ -98,17 +98,13 @@ export const userCreate = defineCommand({
       return;
     }
     const session = await openSession();
-    const { userId } = await session.admin.createUser(account).catch((error: unknown) => {
-      throw toHoldfastError(error);
-    });
+    const { userId } = await session.admin.createUser(account);
     output.document({ email, userId });
     output.line(`${email} was made.`);
   },
 });
 
+/** Throws if the profile is unreadable or names an invalid server, because the account is then meant for a server. */
 async function isSignedOut(): Promise<boolean> {
-  return loadProfile().then(
-    () => false,
-    () => true,
-  );
+  return (await loadProfile().catch(ignoringKinds("unauthenticated"))) === undefined;
 }

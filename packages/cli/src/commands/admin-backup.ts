@@ -1,8 +1,8 @@
 import { existsSync, openAsBlob } from "node:fs";
 import { mkdir, readdir, readFile, rename, rm, stat, writeFile } from "node:fs/promises";
-import { formatBytes, HoldfastError } from "@holdfast/base";
+import { formatBytes, HoldfastError, isSystemError } from "@holdfast/base";
 import { defineCommand } from "../command.ts";
-import { isLocalError, localFailure, locally } from "../local/local-failure.ts";
+import { localFailure, locally } from "../local/local-failure.ts";
 import { openSession, withPasswordAgain } from "../session.ts";
 import { sendBytes } from "../transfer/http-bytes.ts";
 import { withRetries } from "../transfer/retry.ts";
@@ -48,7 +48,7 @@ export const adminBackup = defineCommand({
     await locally(folder, "written", () => mkdir(folder, { recursive: true, mode: 0o700 }));
     try {
       await writeFile(unfinished, response, secretFile).catch((cause: unknown) => {
-        if (isLocalError(cause) && cause.syscall !== "read") throw localFailure(cause, file, "written");
+        if (isSystemError(cause) && cause.syscall !== "read") throw localFailure(cause, file, "written");
         throw new HoldfastError("unavailable", "The backup broke off, and was not kept. Try again.", { cause });
       });
       await verify(unfinished, key);

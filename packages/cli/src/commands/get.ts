@@ -1,11 +1,12 @@
 import { existsSync } from "node:fs";
-import { mkdir, stat } from "node:fs/promises";
+import { mkdir } from "node:fs/promises";
 import { HoldfastError, isHoldfastError } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { defineCommand, type CommandContext } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
 import { displayPath } from "../local/escaped-name.ts";
 import { locally } from "../local/local-failure.ts";
+import { isLocalFolder } from "../local/local-folder.ts";
 import { stdoutUntilClosed } from "../output.ts";
 import { entryAt, isFolder, remoteEntry, remotePath, splitPath } from "../remote-path.ts";
 import { openSession, type Session } from "../session.ts";
@@ -53,8 +54,7 @@ export const get = defineCommand({
       await reportSkippedShares(session, { remotes, isStdoutTaken: local === "-" }, context);
     if (zip) return downloadZip(session, { remotes, local }, context);
     if (local === "-") return streamAll(session, remotes, context);
-    const info = await stat(local).catch(() => undefined);
-    const isInto = remotes.length > 1 || local.endsWith("/") || info?.isDirectory() === true;
+    const isInto = remotes.length > 1 || local.endsWith("/") || (await isLocalFolder(local));
     const wanted: Wanted[] = [];
     for (const [position, remote] of remotes.entries()) {
       const entry = await entryAt(session, remote);

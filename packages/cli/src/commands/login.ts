@@ -1,4 +1,4 @@
-import { isHoldfastError } from "@holdfast/base";
+import { ignoreHoldfastError, isHoldfastError } from "@holdfast/base";
 import {
   SessionService,
   type CodeWay,
@@ -42,9 +42,7 @@ export const login = defineCommand({
     await saveProfile({ server, token: answer.token });
     await removeHalfSignIn();
     // Its answer names the other gateways.
-    await edgeClient(SessionService, { server, token: answer.token })
-      .whoAmI({})
-      .catch(() => undefined);
+    await edgeClient(SessionService, { server, token: answer.token }).whoAmI({}).catch(ignoreHoldfastError);
     output.document({ server, email: answer.account?.email, isAdmin: answer.account?.isAdmin });
     output.line(`Signed in to ${server} as ${answer.account?.email ?? email}.`);
   },

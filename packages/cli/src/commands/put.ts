@@ -1,12 +1,13 @@
 import { createReadStream, existsSync, type Stats } from "node:fs";
 import { stat } from "node:fs/promises";
 import type { Readable } from "node:stream";
-import { formatBytes, HoldfastError } from "@holdfast/base";
+import { formatBytes, handledElsewhere, HoldfastError, ignoreSystemError } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { defineCommand, type CommandContext } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
 import { escapeName } from "../local/escaped-name.ts";
 import { localFailure, locally } from "../local/local-failure.ts";
+import { isLocalFolder } from "../local/local-folder.ts";
 import type { LinkPolicy } from "../local/plan.ts";
 import { walkLocal, type Found } from "../local/walk-local.ts";
 import { entryAt, findEntry, folderAt, isFolder, remotePath, splitPath } from "../remote-path.ts";
@@ -104,8 +105,7 @@ interface Place {
 
 async function requireNoFolders(sources: readonly string[]): Promise<void> {
   for (const source of sources) {
-    const info = await stat(source).catch(() => undefined);
-    if (info?.isDirectory() === true)
+    if (await isLocalFolder(source))
       throw new UsageError(`${source} is a folder; use -r to upload it with all it holds.`);
   }
 }
@@ -175,8 +175,9 @@ async function putMany(
   const found = (): ReturnType<typeof findAll> => findAll(what, place.isInto ? undefined : name);
   const report = new TransferReport(context);
   const { signal } = context;
-  // The totals are only needed for the percentage on a terminal, so do not wait for them.
-  if (process.stderr.isTTY) countAll(found(), report, signal).catch(() => undefined);
+  // The totals are only needed for the percentage on a terminal, so do not wait for them. The upload walks the same
+  // files, and reports their errors.
+  if (process.stderr.isTTY) countAll(found(), report, signal).catch(handledElsewhere);
   try {
     const { comparesContent } = what;
     await uploadTree({ session, report, signal, isClobbering: place.isClobbering, comparesContent, into }, found());
@@ -227,7 +228,7 @@ async function countAll(found: ReturnType<typeof findAll>, report: TransferRepor
     if (signal.aborted) return;
     if (one.kind !== "file" && one.kind !== "named") continue;
     files += 1;
-    bytes += (await stat(one.path).catch(() => undefined))?.size ?? 0;
+    bytes += (await stat(one.path).catch(ignoreSystemError))?.size ?? 0;
   }
   report.setTotals(files, bytes);
 }

@@ -1,8 +1,8 @@
-import { stat } from "node:fs/promises";
 import { formatBytes, HoldfastError } from "@holdfast/base";
 import { defineCommand } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
 import { unescapeName } from "../local/escaped-name.ts";
+import { isLocalFolder } from "../local/local-folder.ts";
 import { joinLocal } from "../local/walk-local.ts";
 import { formatTable, formatTime, stdoutUntilClosed } from "../output.ts";
 import { entryAt, remoteEntry } from "../remote-path.ts";
@@ -100,7 +100,7 @@ export const versionsGet = defineCommand({
     const { versionId, sizeBytes, sha256, modifiedAtMs, unreadable } = version;
     const content = contentOf({ ...entry, versionId, sizeBytes, sha256, modifiedAtMs, unreadable });
     if (local === "-") return streamFile(session, content, stdoutUntilClosed(), context.signal);
-    const isInto = local.endsWith("/") || (await stat(local).catch(() => undefined))?.isDirectory() === true;
+    const isInto = local.endsWith("/") || (await isLocalFolder(local));
     const top = Buffer.from(path.resolve(local));
     const localPath = isInto ? joinLocal(top, unescapeName(entry.name)) : top;
     const report = new TransferReport(context);

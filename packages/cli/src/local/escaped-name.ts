@@ -1,3 +1,4 @@
+import { isUtf8 } from "node:buffer";
 import { normaliseName } from "@holdfast/base";
 
 /**
@@ -76,11 +77,8 @@ function characterAt(bytes: Uint8Array, at: number): string | undefined {
   const first = bytes[at] ?? 0;
   if (first < 0x80) return String.fromCharCode(first);
   const length = first >= 0xf0 ? 4 : first >= 0xe0 ? 3 : 2;
-  try {
-    return strictUtf8.decode(bytes.subarray(at, at + length));
-  } catch {
-    return undefined;
-  }
+  const encoded = bytes.subarray(at, at + length);
+  return isUtf8(encoded) ? strictUtf8.decode(encoded) : undefined;
 }
 
 /** The server refuses control characters and the two line separators. */

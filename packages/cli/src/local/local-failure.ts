@@ -1,4 +1,4 @@
-import { HoldfastError, isHoldfastError, type ErrorKind } from "@holdfast/base";
+import { HoldfastError, isHoldfastError, isSystemError, type ErrorKind } from "@holdfast/base";
 import { displayPath } from "./escaped-name.ts";
 
 /** Error kind (which determines the exit code) and message for the system's error codes. */
@@ -19,18 +19,13 @@ const meanings: Readonly<Record<string, readonly [ErrorKind, string]>> = {
   EIO: ["diskFailed", "this disk reports a read or write error"],
 };
 
-/** Whether the error comes from this machine's system calls and not from the server. */
-export function isLocalError(thrown: unknown): thrown is NodeJS.ErrnoException {
-  return thrown instanceof Error && "syscall" in thrown && "code" in thrown && typeof thrown.code === "string";
-}
-
 /**
  * Converts a local error to a message such as `/home/x/y cannot be read: permission denied.` A HoldfastError is
  * returned unchanged.
  */
 export function localFailure(thrown: unknown, path: Uint8Array | string, verb: "read" | "written"): HoldfastError {
   if (isHoldfastError(thrown)) return thrown;
-  const code = isLocalError(thrown) ? thrown.code : undefined;
+  const code = isSystemError(thrown) ? thrown.code : undefined;
   const [kind, reason] = meanings[code ?? ""] ?? ["internal", code ?? String(thrown)];
   const shown = displayPath(typeof path === "string" ? Buffer.from(path) : path);
   return new HoldfastError(kind, `${shown} cannot be ${verb}: ${reason}.`, { cause: thrown });

@@ -1,8 +1,8 @@
 import { randomBytes } from "node:crypto";
 import { mkdir, rm } from "node:fs/promises";
-import { HoldfastError, nameCollisionKey } from "@holdfast/base";
+import { HoldfastError, isSystemError, nameCollisionKey } from "@holdfast/base";
 import { displayPath } from "./escaped-name.ts";
-import { isLocalError, locally } from "./local-failure.ts";
+import { locally } from "./local-failure.ts";
 import { joinLocal } from "./walk-local.ts";
 
 interface Claim {
@@ -50,7 +50,7 @@ async function areOneName(one: Buffer, other: Buffer): Promise<boolean> {
     for (const localPath of [one, other]) await mkdir(joinLocal(probe, nameOf(localPath)));
     return false;
   } catch (thrown) {
-    if (isLocalError(thrown) && thrown.code === "EEXIST") return true;
+    if (isSystemError(thrown) && thrown.code === "EEXIST") return true;
     throw thrown;
   } finally {
     await rm(probe, { recursive: true });

@@ -1,8 +1,8 @@
 import type { BigIntStats, Dir, Dirent } from "node:fs";
 import { lstat, opendir, stat } from "node:fs/promises";
-import { HoldfastError, keptModifiedAtMs, nameBytesMax } from "@holdfast/base";
+import { HoldfastError, ignoreSystemError, isSystemError, keptModifiedAtMs, nameBytesMax } from "@holdfast/base";
 import { displayPath, escapeName, escapeNameWhole, unescapeName } from "./escaped-name.ts";
-import { isLocalError, localFailure } from "./local-failure.ts";
+import { localFailure } from "./local-failure.ts";
 import { chooseLocal, type LinkPolicy } from "./plan.ts";
 
 /** A local folder that is uploaded. */
@@ -63,7 +63,7 @@ export async function* walkLocal(start: WalkStart): AsyncGenerator<Found, void, 
       yield* lookAt(folder, entry, links);
     }
   } catch (thrown) {
-    if (!isLocalError(thrown)) throw thrown;
+    if (!isSystemError(thrown)) throw thrown;
     yield { kind: "leftOut", path, failure: localFailure(thrown, path, "read") };
   }
 }
@@ -81,7 +81,7 @@ async function* lookAt(
     choice = chooseLocal(infoOf(isTyped ? entry : await lstat(path)), links);
     if (choice.kind === "follow") choice = chooseLocal(infoOf(await stat(path)), links);
   } catch (thrown) {
-    const isDangling = entry.isSymbolicLink() && isLocalError(thrown) && thrown.code === "ENOENT";
+    const isDangling = entry.isSymbolicLink() && isSystemError(thrown) && thrown.code === "ENOENT";
     if (isDangling) return yield leftOut(path, "is a link that leads nowhere");
     return yield { kind: "leftOut", path, failure: localFailure(thrown, path, "read") };
   }
@@ -105,7 +105,7 @@ async function remoteNameOf(folder: Buffer, local: Buffer): Promise<string> {
   const back = unescapeName(name);
   if (back.equals(local)) return name;
   const [own, neighbour] = await Promise.all(
-    [local, back].map((one) => lstat(joinLocal(folder, one), { bigint: true }).catch(() => undefined)),
+    [local, back].map((one) => lstat(joinLocal(folder, one), { bigint: true }).catch(ignoreSystemError)),
   );
   // Some disks ignore the Unicode form, so both names may be the same file.
   const isAlone = own === undefined || neighbour === undefined || identityOf(own) === identityOf(neighbour);

@@ -1,7 +1,7 @@
 import { createHash, randomBytes } from "node:crypto";
 import { open, rename, rm, type FileHandle } from "node:fs/promises";
 import type { Writable } from "node:stream";
-import { equalBytes, HoldfastError } from "@holdfast/base";
+import { equalBytes, HoldfastError, ignoreSystemError } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { fileTime } from "../local/file-time.ts";
 import { locally } from "../local/local-failure.ts";
@@ -82,7 +82,7 @@ export async function downloadFile(session: Session, content: RemoteContent, tar
     });
     progress.done();
   } catch (error) {
-    await file.close().catch(() => undefined);
+    await file.close().catch(ignoreSystemError);
     await rm(temporary, { force: true });
     throw error;
   }

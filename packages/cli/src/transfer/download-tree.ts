@@ -1,10 +1,11 @@
 import { existsSync } from "node:fs";
 import { mkdir, stat, utimes } from "node:fs/promises";
-import { HoldfastError, keptModifiedAtMs } from "@holdfast/base";
+import { HoldfastError, ignoreMissingFile, ignoreSystemError, keptModifiedAtMs } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { escapeNameWhole, unescapeName } from "../local/escaped-name.ts";
 import { fileTime } from "../local/file-time.ts";
 import { locally, localFailure } from "../local/local-failure.ts";
+import { isLocalFolder } from "../local/local-folder.ts";
 import { isUnchanged } from "../local/plan.ts";
 import { SiblingNames } from "../local/sibling-names.ts";
 import { joinLocal } from "../local/walk-local.ts";
@@ -118,8 +119,7 @@ async function makeLocal(localPath: Buffer): Promise<boolean> {
     await mkdir(localPath);
     return true;
   } catch (thrown) {
-    const there = await stat(localPath).catch(() => undefined);
-    if (there?.isDirectory() === true) return false;
+    if (await isLocalFolder(localPath)) return false;
     throw localFailure(thrown, localPath, "written");
   }
 }
@@ -130,7 +130,7 @@ async function getFile(download: TreeDownload, wanted: Wanted): Promise<void> {
   const sizeBytes = Number(entry.sizeBytes);
   let progress;
   try {
-    const there = await locally(localPath, "written", () => stat(localPath)).catch(() => undefined);
+    const there = await locally(localPath, "written", () => stat(localPath).catch(ignoreMissingFile));
     const here =
       there?.isFile() === true ? { sizeBytes: there.size, modifiedAtMs: keptModifiedAtMs(there.mtimeMs) } : undefined;
     const isSame =
@@ -171,7 +171,7 @@ class MadeFolder {
     if (this.#heldCount > 0) return;
     // A wrong modification time is not worth an error.
     if (this.#modifiedAtMs !== undefined)
-      await utimes(this.#path, new Date(), fileTime(this.#modifiedAtMs)).catch(() => undefined);
+      await utimes(this.#path, new Date(), fileTime(this.#modifiedAtMs)).catch(ignoreSystemError);
     await this.#parent?.release();
   }
 }

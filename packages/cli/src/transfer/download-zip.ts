@@ -1,7 +1,7 @@
-import { stat } from "node:fs/promises";
 import path from "node:path";
 import { HoldfastError, type UnreadableReason } from "@holdfast/base";
 import type { CommandContext } from "../command.ts";
+import { isLocalFolder } from "../local/local-folder.ts";
 import { stdoutUntilClosed } from "../output.ts";
 import { Progress } from "../progress.ts";
 import { childrenOf, entryAt, isSharedWithMe } from "../remote-path.ts";
@@ -45,7 +45,7 @@ export async function downloadZip(
     await streamFile(session, content, stdoutUntilClosed(), signal);
     return requireNoProblems(content.leftOut.length);
   }
-  const isFolder = local.endsWith("/") || (await stat(local).catch(() => undefined))?.isDirectory() === true;
+  const isFolder = local.endsWith("/") || (await isLocalFolder(local));
   const target = path.resolve(isFolder ? path.join(local, content.name) : local);
   const progress = new Progress(output);
   progress.setTotals(1, content.sizeBytes);

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { unreadableReason } from "@holdfast/base";
+import { ignoreHoldfastError, unreadableReason } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import type { Session } from "../session.ts";
 
@@ -19,7 +19,7 @@ export class Openings {
   /** A file that is lost or unavailable does not count as opened. */
   record({ entryId, unreadable }: Entry): void {
     if (this.#requests.length < filesMax && unreadableReason(unreadable) === undefined)
-      this.#requests.push(this.#session.drive.recordOpening({ entryId }).catch(() => undefined));
+      this.#requests.push(this.#session.drive.recordOpening({ entryId }).catch(ignoreHoldfastError));
   }
 
   /** After the last read: gives unanswered requests a moment, because the end of the process would cancel them. */

@@ -1,7 +1,7 @@
 import { hash } from "node:crypto";
 import { closeSync, constants, fstatSync, openSync, readSync, type Stats } from "node:fs";
 import type { MessageInitShape } from "@bufbuild/protobuf";
-import { isHoldfastError, keptModifiedAtMs, must } from "@holdfast/base";
+import { ignoreSystemError, isHoldfastError, keptModifiedAtMs, must } from "@holdfast/base";
 import type { CreateFolderRequestSchema, PutFilesResponse, SmallFileSchema } from "@holdfast/proto/drive/v1/drive";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { Entry } from "@holdfast/proto/model/v1/model";
@@ -117,8 +117,9 @@ function readUnchanged(path: Buffer, found: Stats): Uint8Array | undefined {
     const buffer = Buffer.allocUnsafe(found.size + 1);
     const isSame = readSync(descriptor, buffer) === found.size && fstatSync(descriptor).ctimeMs === found.ctimeMs;
     return isSame ? buffer.subarray(0, found.size) : undefined;
-  } catch {
-    return undefined;
+  } catch (error) {
+    // The file is then uploaded on its own, which reports the error.
+    return ignoreSystemError(error);
   } finally {
     if (descriptor !== undefined) closeSync(descriptor);
   }

@@ -1,6 +1,5 @@
-import { HoldfastError, isHoldfastError, type ErrorKind } from "@holdfast/base";
+import { HoldfastError, isHoldfastError, isSystemError, type ErrorKind } from "@holdfast/base";
 import { displayPath } from "../local/escaped-name.ts";
-import { isLocalError } from "../local/local-failure.ts";
 import type { CommandContext } from "../command.ts";
 import { exitCodes, ExitSignal, toHoldfastError } from "../exit-code.ts";
 import { Progress, type FileProgress } from "../progress.ts";
@@ -60,7 +59,7 @@ export class TransferReport {
     const { output, signal } = this.#context;
     const error = toHoldfastError(thrown);
     const { kind, message } = error;
-    const isReadOnly = isLocalError(error.cause) && error.cause.code === "EROFS";
+    const isReadOnly = isSystemError(error.cause) && error.cause.code === "EROFS";
     const isEnding = isHoldfastError(error, ...endingKinds) && !(error instanceof FinalError);
     if (signal.aborted || isReadOnly || isEnding) throw error;
     this.#progress.counts.errorCount++;

@@ -1,4 +1,10 @@
-import { isHoldfastError, unreadableReason, unreadableWords, type UnreadableReason } from "@holdfast/base";
+import {
+  ignoreHoldfastError,
+  isHoldfastError,
+  unreadableReason,
+  unreadableWords,
+  type UnreadableReason,
+} from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import type { Session } from "../session.ts";
 import { FinalError } from "./retry.ts";
@@ -28,7 +34,7 @@ export function requireWorthTrying(session: Session, { unreadable }: Pick<Listed
 export async function checkAfterFailure(session: Session, file: ListedVersion, error: unknown): Promise<void> {
   if (!isHoldfastError(error, "unavailable")) return;
   // If the server does not answer this either, it is the problem, and the download is tried again.
-  const answer = await session.drive.listVersions({ entryId: file.entryId }).catch(() => undefined);
+  const answer = await session.drive.listVersions({ entryId: file.entryId }).catch(ignoreHoldfastError);
   const version = answer?.versions.find(({ versionId }) => versionId === file.versionId);
   if (version !== undefined) requireWorthTrying(session, version);
 }

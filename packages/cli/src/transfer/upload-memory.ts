@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { mkdir, readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
 import path from "node:path";
+import { ignoreMissingFile, ignoreSystemError, isSystemError } from "@holdfast/base";
 import { profileFolder } from "../profile.ts";
 
 /** The server deletes unfinished uploads after a week. */
@@ -32,7 +33,7 @@ export function openUploadMemory(identity: UploadIdentity): UploadMemory {
   const file = path.join(folder, createHash("sha256").update(text).digest("hex").slice(0, 32));
   return {
     async recall() {
-      const uploadId = await readFile(file, "utf8").catch(() => "");
+      const uploadId = (await readFile(file, "utf8").catch(ignoreSystemError)) ?? "";
       return /^[0-9a-f]{32}$/.test(uploadId) ? uploadId : undefined;
     },
     async remember(uploadId) {
@@ -40,18 +41,19 @@ export function openUploadMemory(identity: UploadIdentity): UploadMemory {
         await mkdir(folder, { recursive: true, mode: 0o700 });
         await forgetOld(folder);
         await writeFile(file, uploadId, { mode: 0o600 });
-      } catch {
-        // The upload does not depend on it.
+      } catch (error) {
+        // The upload also works without the file.
+        if (!isSystemError(error)) throw error;
       }
     },
-    forget: () => rm(file, { force: true }).catch(() => undefined),
+    forget: () => rm(file, { force: true }).catch(ignoreSystemError),
   };
 }
 
 async function forgetOld(folder: string): Promise<void> {
   for (const name of await readdir(folder)) {
     const file = path.join(folder, name);
-    const known = await stat(file).catch(() => undefined);
+    const known = await stat(file).catch(ignoreMissingFile);
     if (known !== undefined && Date.now() - known.mtimeMs > lifetimeMs) await rm(file, { force: true });
   }
 }

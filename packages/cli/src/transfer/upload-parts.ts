@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { ignoringKinds, isHoldfastError, toHex } from "@holdfast/base";
+import { ignoreHoldfastError, ignoringKinds, isHoldfastError, toHex } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { Session } from "../session.ts";
 import type { ByteReader } from "./byte-reader.ts";
@@ -118,7 +118,7 @@ export async function putInParts(work: Upload, source: ByteReader): Promise<void
     if (memory !== undefined && isInterruption(error)) throw error;
     await memory?.forget();
     // Frees the space earlier; otherwise the upload expires by itself.
-    await session.drive.abortUpload({ uploadId }).catch(() => undefined);
+    await session.drive.abortUpload({ uploadId }).catch(ignoreHoldfastError);
     throw error;
   }
 }

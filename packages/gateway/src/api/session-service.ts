@@ -1,3 +1,4 @@
+import { ignoreHoldfastError } from "@holdfast/base";
 import type { SessionService } from "@holdfast/proto/drive/v1/drive";
 import type { StartedSession } from "../auth/session-deps.ts";
 import type { OwnSession } from "../auth/sessions.ts";
@@ -10,8 +11,8 @@ export const sessionHandlers: Handlers<typeof SessionService> = {
     requires: "nobody",
     handle: async (_request, { gateway, scope }) => ({
       providerName: gateway.singleSignOn?.providerName ?? "",
-      // Without masters the form is offered; signing in will say what is wrong.
-      needsSetUp: await gateway.sessions.needsSetUp(scope).catch(() => false),
+      // If no master answers, the web app shows the sign-in form, and signing in reports the problem.
+      needsSetUp: (await gateway.sessions.needsSetUp(scope).catch(ignoreHoldfastError)) ?? false,
     }),
   },
   signIn: {
@@ -86,8 +87,8 @@ export const sessionHandlers: Handlers<typeof SessionService> = {
     requires: "person",
     async handle(_request, call) {
       const { gateway, caller, scope, info } = call;
-      // Signing out here must not fail because the provider is away.
-      const providerAddress = await gateway.singleSignOn?.signOutAddress(caller, scope).catch(() => "");
+      // Signing out here must not fail because the identity provider is offline.
+      const providerAddress = await gateway.singleSignOn?.signOutAddress(caller, scope).catch(ignoreHoldfastError);
       await gateway.sessions.signOut(caller, scope);
       call.setCookies(info.cookiesGone());
       return { providerAddress: providerAddress ?? "" };

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { isHoldfastError, must, systemClient, toHex } from "@holdfast/base";
+import { ignoringKinds, isHoldfastError, must, systemClient, toHex } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import {
   ClaimEmailsSchema,
@@ -72,7 +72,7 @@ export class NotificationEmails {
         // Masters of an earlier release don't know the question.
         if (!isHoldfastError(thrown, "unavailable", "tooBusy", "notLeader", "deadline")) continue;
         this.#isWanted = true;
-        await timers.sleep(retryMs, signal).catch(() => undefined);
+        await timers.sleep(retryMs, signal).catch(ignoringKinds("cancelled"));
       }
     } while (this.#isWanted && !signal.aborted);
     this.#running = undefined;

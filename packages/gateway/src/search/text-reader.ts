@@ -148,7 +148,7 @@ function resultOf(outcome: Outcome, step: Step, nowMs: number): Result {
     const next = document.needsOcr && step !== "scan" ? ({ step: "scan", dueAtMs: 0 } as const) : undefined;
     return { text: searchableText(document) || undefined, isAdded: step === "scan", next };
   } catch {
-    // A hostile file may control what its worker answers.
+    // The answer is malformed, which a hostile file can cause. The file is indexed without text.
     return {};
   }
 }

@@ -70,6 +70,7 @@ function decodedIfValid(name: string): string {
   try {
     return decodeURIComponent(name);
   } catch {
+    // The name has a "%" that does not begin an escape, as in "100%.txt".
     return name;
   }
 }

@@ -1,3 +1,4 @@
+import { handledElsewhere } from "@holdfast/base";
 import type { KeyValueChange, KeyValueRange, KeyValueSnapshot, KeyValueStore, Timer, Timers } from "@holdfast/runtime";
 import { keyText, layeredRead, type LayeredView, type RowChange } from "./write-buffer.ts";
 
@@ -90,7 +91,7 @@ export class CachedStore implements KeyValueStore, LayeredView {
 
   /** Hands the delayed writes to the store now. An error is thrown by the next write. */
   passDelayed(): void {
-    if (this.gathered.size > 0) this.pass(false).catch(toldByNextWrite);
+    if (this.gathered.size > 0) this.pass(false).catch(handledElsewhere);
   }
 
   async snapshot(): Promise<KeyValueSnapshot> {
@@ -130,11 +131,11 @@ export class CachedStore implements KeyValueStore, LayeredView {
     return gathered === undefined ? this.readStore(text, key) : gathered.value;
   }
 
-  /** If the store is still busy, delays again: a slow store gets few large batches. */
+  /** Delays again while the store is busy, so a slow store gets few large batches. The next write throws any error. */
   private passLater(): void {
     this.timer = undefined;
     if (this.passing > 0 && this.timers !== undefined) this.timer = this.timers.after(gatherMs, () => this.passLater());
-    else this.pass(false).catch(toldByNextWrite);
+    else this.pass(false).catch(handledElsewhere);
   }
 
   /** Writes the delayed rows to the store as one batch. The store returns them to readers from then on. */
@@ -182,5 +183,3 @@ export class CachedStore implements KeyValueStore, LayeredView {
 function sizeOf(change: KeyValueChange | undefined): number {
   return (change?.key.length ?? 0) + (change?.value?.length ?? 0);
 }
-
-const toldByNextWrite = (_thrown: unknown): void => undefined;

@@ -1,4 +1,4 @@
-import { assert, HoldfastError, InFlightMap, type Result } from "@holdfast/base";
+import { assert, handledElsewhere, HoldfastError, InFlightMap, type Result } from "@holdfast/base";
 import type { Metrics } from "@holdfast/observability";
 import type { ProposeOutcome, RaftNode } from "@holdfast/raft";
 import type { Clock, KeyValueStore } from "@holdfast/runtime";
@@ -304,7 +304,7 @@ export class CommandHandler implements Submitter {
     });
     this.tail = { sequence, done };
     // The submitter awaits `done`; without this handler Node.js would report an unhandled rejection.
-    done.catch(() => undefined);
+    done.catch(handledElsewhere);
     return done;
   }
 

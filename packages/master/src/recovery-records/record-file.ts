@@ -51,6 +51,7 @@ function openRecord(ciphertext: Uint8Array, key: Uint8Array): readonly Label[] |
       concatBytes([decipher.update(ciphertext.subarray(nonceBytes, -tagBytes)), decipher.final()]),
     ).labels;
   } catch {
+    // The record is damaged, or was encrypted with another key. The caller counts it as damaged.
     return undefined;
   }
 }

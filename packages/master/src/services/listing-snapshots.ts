@@ -1,4 +1,4 @@
-import { ClientTree, type ClientId } from "@holdfast/base";
+import { ClientTree, ignoreHoldfastError, type ClientId } from "@holdfast/base";
 import type { ListFolderResponse } from "@holdfast/proto/master/v1/master";
 import type { Clock, KeyValueSnapshot, KeyValueStore, Timer, Timers } from "@holdfast/runtime";
 
@@ -82,8 +82,6 @@ export class ListingSnapshots {
 
   /** Closing fails only if the store is closed, and the snapshot with it. */
   #drop(id: bigint | undefined): void {
-    this.#take(id)
-      ?.snapshot.close()
-      .catch(() => undefined);
+    this.#take(id)?.snapshot.close().catch(ignoreHoldfastError);
   }
 }

@@ -1,3 +1,4 @@
+import { handledElsewhere } from "@holdfast/base";
 import type { Clock, Timers } from "@holdfast/runtime";
 import type { Message } from "../core/messages.ts";
 import type { PersistRequest } from "../core/output.ts";
@@ -54,11 +55,8 @@ export class LogWriter {
   /** Starts the waiting requests, and waits for a running installation. */
   async settled(): Promise<void> {
     this.#beginWaiting();
-    try {
-      await this.#installing;
-    } catch {
-      // The caller of `write` gets the error.
-    }
+    // The caller of `write` gets the error.
+    await this.#installing?.catch(handledElsewhere);
   }
 
   #beginWaiting(): void {

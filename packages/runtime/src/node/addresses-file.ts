@@ -1,7 +1,7 @@
 import { watch, type FSWatcher } from "node:fs";
 import { readFile } from "node:fs/promises";
 import path from "node:path";
-import { parseObject } from "@holdfast/base";
+import { ignoreSystemError, parseObject } from "@holdfast/base";
 
 /** Content of `addresses.json`, which a supervisor keeps up to date for the processes of its machine. */
 export interface ClusterAddresses {
@@ -16,9 +16,10 @@ const checkIntervalMs = 500;
 /** Some file systems accept a watcher and report nothing. */
 const watchedCheckIntervalMs = 10_000;
 
-/** Undefined if the file is missing, damaged or names no master. */
+/** Returns undefined if the file is unreadable, damaged or names no master. Callers then keep the addresses they have. */
 export async function readAddresses(file: string): Promise<ClusterAddresses | undefined> {
-  const { masters, gateways } = parseObject(await readFile(file, "utf8").catch(() => "")) ?? {};
+  const text = await readFile(file, "utf8").catch(ignoreSystemError);
+  const { masters, gateways } = parseObject(text ?? "") ?? {};
   return Array.isArray(masters) && masters.length > 0 && Array.isArray(gateways) ? { masters, gateways } : undefined;
 }
 
@@ -49,8 +50,9 @@ function watchFile(file: string, onChanged: () => void): FSWatcher | undefined {
     const watcher = watch(path.dirname(file), { persistent: false }, (_kind, name) => {
       if (name === null || name === path.basename(file)) onChanged();
     });
+    // If the watcher fails later, the timer still notices changes.
     return watcher.on("error", () => undefined);
-  } catch {
-    return undefined;
+  } catch (error) {
+    return ignoreSystemError(error);
   }
 }

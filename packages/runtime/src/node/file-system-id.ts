@@ -1,5 +1,6 @@
 import { readFile, realpath, stat } from "node:fs/promises";
 import { hostname } from "node:os";
+import { ignoreSystemError } from "@holdfast/base";
 
 export interface MountInfo {
   /** Absolute, with symbolic links resolved. */
@@ -44,8 +45,8 @@ export async function findFileSystemId(path: string): Promise<string> {
   const [real, { dev }, mounts, bootId] = await Promise.all([
     realpath(path),
     stat(path),
-    readOrNothing("/proc/self/mountinfo"),
-    readOrNothing("/proc/sys/kernel/random/boot_id"),
+    readProcFile("/proc/self/mountinfo"),
+    readProcFile("/proc/sys/kernel/random/boot_id"),
   ]);
   const machineId = bootId === "" ? hostname() : bootId.trim();
   return fileSystemIdFrom({ path: real, device: dev, mounts, machineId });
@@ -63,10 +64,7 @@ function parseMount(line: string): readonly Mount[] {
   return [{ point: plain, type, source }];
 }
 
-async function readOrNothing(path: string): Promise<string> {
-  try {
-    return await readFile(path, "utf8");
-  } catch {
-    return "";
-  }
+/** Returns an empty text on systems that have no /proc, or that hide it. */
+async function readProcFile(path: string): Promise<string> {
+  return (await readFile(path, "utf8").catch(ignoreSystemError)) ?? "";
 }

@@ -151,7 +151,7 @@ class LevelStore implements KeyValueStore {
       },
       range: (range) => this.#pairs(range, Promise.resolve(), snapshot),
       sizeBytesEstimate: () => approximateBytes(this.#level),
-      close: () => snapshot.close(),
+      close: () => diskCall(`close a snapshot of the store ${this.#path}`, () => snapshot.close()),
     };
   }
 

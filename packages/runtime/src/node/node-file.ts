@@ -1,6 +1,6 @@
 import { constants } from "node:fs";
 import { open, writeFile, type FileHandle } from "node:fs/promises";
-import { HoldfastError, ignoringCodes, plainBytes } from "@holdfast/base";
+import { handledElsewhere, HoldfastError, ignoringCodes, plainBytes } from "@holdfast/base";
 import type { Disk, DiskFile } from "../ports/disk.ts";
 import { DirectWriter } from "./direct-writer.ts";
 import { diskCall } from "./disk-errors.ts";
@@ -127,7 +127,8 @@ class NodeFile implements DiskFile {
 
   async #close(): Promise<void> {
     try {
-      const durable = await this.#durable?.catch(() => undefined);
+      // If this descriptor could not be opened, the write that needed it has failed.
+      const durable = await this.#durable?.catch(handledElsewhere);
       await durable?.close();
       await this.#direct?.close();
     } finally {

@@ -1,5 +1,5 @@
 import { chmod, stat } from "node:fs/promises";
-import { errorMessageOf } from "@holdfast/base";
+import { errorCodeOf, errorMessageOf } from "@holdfast/base";
 
 /** Makes all new files and folders of this process and its children private to their user (modes 0600 and 0700). */
 export function makeFilesPrivate(): void {
@@ -16,7 +16,7 @@ export async function closeToOthers(folder: string): Promise<string | undefined>
     if ((mode & 0o077) !== 0) await chmod(folder, mode & 0o700);
     return undefined;
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "ENOENT") return undefined;
+    if (errorCodeOf(error) === "ENOENT") return undefined;
     const reason = errorMessageOf(error);
     return `Other users of this machine may be able to read ${folder}, because its rights cannot be changed (${reason}).`;
   }

@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
+import { isSystemError } from "@holdfast/base";
 
 const root = path.resolve(import.meta.dirname, "../../../..");
 
@@ -17,7 +18,9 @@ export function readVersion(): string {
 function read(name: string): string {
   try {
     return readFileSync(path.join(root, name), "utf8");
-  } catch {
-    return "";
+  } catch (error) {
+    // Git's files are missing in a release, and may be unreadable for a service's user.
+    if (isSystemError(error)) return "";
+    throw error;
   }
 }

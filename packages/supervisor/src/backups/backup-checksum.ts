@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import { createReadStream, existsSync } from "node:fs";
 import { readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
+import { isSystemError } from "@holdfast/base";
 
 // The key of the backups is not on the machine, so only a checksum can show damage before a restore needs them.
 const backupFile = "metadata.age";
@@ -18,8 +19,9 @@ export async function isBackupDamaged(folder: string): Promise<boolean> {
     const line = await checksumLineOf(folder);
     const file = path.join(folder, checksumFile);
     return existsSync(file) && (await readFile(file, "utf8")) !== line;
-  } catch {
-    return true;
+  } catch (error) {
+    if (isSystemError(error)) return true;
+    throw error;
   }
 }
 

@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import { mkdir, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { errorMessageOf, HoldfastError } from "@holdfast/base";
-import { saveFile, syncFolder } from "@holdfast/runtime/node";
+import { errorMessageOf, HoldfastError, ignoreSystemError, isSystemError } from "@holdfast/base";
+import { saveFile, syncFolder, toDiskError } from "@holdfast/runtime/node";
 import { whileSpareRoom } from "../full-disk.ts";
 import { isBackupDamaged, writeBackupChecksum } from "./backup-checksum.ts";
 import { backupName, backupTimeMs, planPruning } from "./plan.ts";
@@ -96,8 +96,14 @@ export class Backups {
 
   /** An administrator who takes a damaged key away would have nothing that opens the backups. */
   async #isKeyDamaged(): Promise<boolean> {
-    const text = await readFile(this.#keyFile, "utf8").catch(() => undefined);
-    if (text === undefined) return false;
+    let text: string;
+    try {
+      text = await readFile(this.#keyFile, "utf8");
+    } catch (error) {
+      if (!isSystemError(error)) throw error;
+      // A key that was moved away, or that only the administrator may read, is not damaged.
+      return !["ENOENT", "EACCES"].includes(error.code) && toDiskError("read", error).kind !== "tooBusy";
+    }
     if (text !== this.#checkedKey.text) this.#checkedKey = { text, isDamaged: (await recipientOf(text)) === "" };
     return this.#checkedKey.isDamaged;
   }
@@ -132,7 +138,7 @@ export class Backups {
       this.#isNewestUseless = false;
     } catch (error) {
       this.#failure = `The last attempt failed: ${errorMessageOf(error)}`;
-      await rm(unfinished, { recursive: true, force: true }).catch(() => undefined);
+      await rm(unfinished, { recursive: true, force: true }).catch(ignoreSystemError);
     }
     this.#triedAtMs = performance.now();
   }
@@ -144,7 +150,8 @@ export class Backups {
 
   /** Backups from the future were made while the clock was wrong; they must not keep new ones from being made. */
   async #timesMs(): Promise<readonly number[]> {
-    const names = await readdir(this.#folder).catch(() => []);
+    // An unreadable folder has no usable backup. Health then warns, and the next attempt reports the error.
+    const names = (await readdir(this.#folder).catch(ignoreSystemError)) ?? [];
     return names.flatMap((name) => backupTimeMs(name) ?? []).filter((atMs) => atMs <= Date.now());
   }
 }
@@ -152,5 +159,10 @@ export class Backups {
 /** The public key for the content of a key file; empty if that is damaged. Keys of age have a checksum. */
 async function recipientOf(keyText: string): Promise<string> {
   const age = await import("age-encryption");
-  return age.identityToRecipient(/^AGE-SECRET-KEY-\S+/m.exec(keyText)?.[0] ?? "").catch(() => "");
+  try {
+    return await age.identityToRecipient(/^AGE-SECRET-KEY-\S+/m.exec(keyText)?.[0] ?? "");
+  } catch {
+    // The library throws a plain error for a malformed key.
+    return "";
+  }
 }

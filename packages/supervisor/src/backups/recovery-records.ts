@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { mkdir, open, readdir, readFile, rename, rm, stat, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { type ErrorKind, isHoldfastError, parseObject } from "@holdfast/base";
+import { ignoreSystemError, isHoldfastError, parseObject, type ErrorKind } from "@holdfast/base";
 import { Semaphore } from "@holdfast/runtime";
 import { writeFileDurably } from "@holdfast/runtime/node";
 import { requireSpareRoom } from "../full-disk.ts";
@@ -81,12 +81,13 @@ export class RecoveryRecordStore {
   /** Undefined until the leader has answered, or if the folder can't be read. */
   async earlierRecords(): Promise<EarlierRecords | undefined> {
     if (this.#latest.index === 0n) return undefined;
-    const names = existsSync(this.#node) ? await readdir(this.#node).catch(() => undefined) : [];
+    const names = existsSync(this.#node) ? await readdir(this.#node).catch(ignoreSystemError) : [];
     if (names === undefined) return undefined;
     let newest = 0;
     const ends: (readonly [idFloor: number, changeNumber: number])[] = [];
     for (const name of names.filter((one) => one === "labels" || one.startsWith("labels-before-"))) {
-      const text = await readFile(path.join(this.#node, name, "position.json"), "utf8").catch(() => "");
+      const text =
+        (await readFile(path.join(this.#node, name, "position.json"), "utf8").catch(ignoreSystemError)) ?? "";
       const { versionId, changeNumber, idFloor = this.#latest.idFloor } = parseObject(text) ?? {};
       if (name === "labels" && idFloor === this.#latest.idFloor) continue;
       if ([idFloor, changeNumber].every((one) => Number.isSafeInteger(one) && Number(one) >= 0))
@@ -115,7 +116,7 @@ export class RecoveryRecordStore {
       if (!(await this.#lock.run(() => this.#update(signal, isLast)))) return;
       this.#rewriting ??= this.#rewrite(signal)
         .catch(async (error: unknown) => {
-          await rm(this.#at("files.new"), { force: true }).catch(() => undefined);
+          await rm(this.#at("files.new"), { force: true }).catch(ignoreSystemError);
           this.#noteFailure(error, signal);
         })
         .finally(() => (this.#rewriting = undefined));
@@ -218,12 +219,11 @@ export class RecoveryRecordStore {
     return { versionId, changeNumber, sizeBytes, needsFullListing, hasRows };
   }
 
-  /** Undefined unless it fits the file. */
+  /** Returns undefined if the position is unreadable or does not fit the file. The records are then fetched again. */
   async #readPosition(): Promise<Position | undefined> {
-    const position = parseObject(await readFile(this.#at("position.json"), "utf8").catch(() => "")) as
-      | Position
-      | undefined;
-    const file = await stat(this.#at("files")).catch(() => undefined);
+    const text = await readFile(this.#at("position.json"), "utf8").catch(ignoreSystemError);
+    const position = parseObject(text ?? "") as Position | undefined;
+    const file = await stat(this.#at("files")).catch(ignoreSystemError);
     return position !== undefined && file !== undefined && file.size >= position.sizeBytes ? position : undefined;
   }
 

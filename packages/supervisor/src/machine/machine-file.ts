@@ -1,6 +1,6 @@
 import { readFile } from "node:fs/promises";
 import path from "node:path";
-import { HoldfastError, joinAddress, parseObject, splitAddress } from "@holdfast/base";
+import { HoldfastError, ignoreSystemError, joinAddress, parseObject, splitAddress } from "@holdfast/base";
 import { readAddresses, spareCopies, type ClusterAddresses } from "@holdfast/runtime/node";
 import type { ClusterSettings } from "../settings.ts";
 
@@ -109,8 +109,8 @@ export async function readKnownAddresses(dataPath: string, moved: readonly strin
   return { masters: masters.map(({ id, address }) => ({ id, address: move(address) })), gateways };
 }
 
-/** Most calls change nothing, and must then work on a full disk. */
+/** Most calls change nothing, and must then work on a full disk. An unreadable file is replaced. */
 async function writeIfChanged(file: string, value: object): Promise<void> {
   const text = `${JSON.stringify(value, undefined, 2)}\n`;
-  if ((await readFile(file, "utf8").catch(() => "")) !== text) await spareCopies.write(file, text);
+  if ((await readFile(file, "utf8").catch(ignoreSystemError)) !== text) await spareCopies.write(file, text);
 }

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { errorMessageOf, isHoldfastError } from "@holdfast/base";
+import { errorMessageOf, ignoringCodes, isHoldfastError } from "@holdfast/base";
 import type { ReportResponse } from "@holdfast/proto/machines/v1/machines";
 import { untilNextMultipleMs } from "@holdfast/runtime";
 import { spareCopies } from "@holdfast/runtime/node";
@@ -74,7 +74,9 @@ export class Reporter {
       } catch (error) {
         if (!signal.aborted) this.#tell(this.#explain(error));
       }
-      await delay(untilNextMultipleMs(performance.now(), intervalMs), undefined, { signal }).catch(() => undefined);
+      await delay(untilNextMultipleMs(performance.now(), intervalMs), undefined, { signal }).catch(
+        ignoringCodes("ABORT_ERR"),
+      );
     }
   }
 

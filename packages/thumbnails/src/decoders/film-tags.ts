@@ -2,6 +2,7 @@ import { durationMsOfPackets, tagsOfReport, type FilmReport } from "../core/film
 import { matroskaTitle } from "../core/matroska-title.ts";
 import { numberOf, textsOf, type Tags } from "../core/tags.ts";
 import { probe } from "../node/ffmpeg.ts";
+import { fallBack } from "./decoder-fallback.ts";
 import { openIndexed, piecesOf, streamOf } from "./film-source.ts";
 import type { SourceFile } from "./source-file.ts";
 
@@ -13,7 +14,7 @@ const endBytes = 188 * 192 * 56;
 
 /** What mediabunny knows of a film, completed by ffprobe where that is installed. Undefined if neither reads it. */
 export async function readFilmTags(file: SourceFile): Promise<Tags | undefined> {
-  const indexed = await indexedTags(file).catch(() => undefined);
+  const indexed = await indexedTags(file).catch(fallBack);
   const report = (await probe(streamOf(file), reportEntries)) as FilmReport | undefined;
   if (report?.format === undefined) return indexed;
   const probed = tagsOfReport(report);

@@ -1,5 +1,6 @@
 import { recognise, type FileKind } from "../core/file-kind.ts";
 import type { PictureJob } from "../thumbnails.ts";
+import { fallBack } from "./decoder-fallback.ts";
 import { decodeJpeg, decodePicture } from "./picture.ts";
 import type { SourceFile } from "./source-file.ts";
 
@@ -43,7 +44,7 @@ async function decode(file: SourceFile, kind: FileKind, sidePx: number): Promise
     )(file, sidePx);
   } catch (thrown) {
     const second = secondDecoders[kind];
-    const picture = second === undefined ? undefined : await decode(file, second, sidePx).catch(() => undefined);
+    const picture = second === undefined ? undefined : await decode(file, second, sidePx).catch(fallBack);
     if (picture === undefined) throw thrown;
     return picture;
   }

@@ -125,6 +125,7 @@ function textOf(workbook: Workbook, cell: Cell): string {
     const formats = SSF as { format(format: string | number, value: number, options: object): string };
     return formats.format(format, value.number, { date1904: workbook.workbook.date1904 });
   } catch {
+    // The library does not know this number format.
     return String(value.number);
   }
 }

@@ -7,6 +7,7 @@ import { numberOf, textsOf, type Tags } from "../core/tags.ts";
 import { takenAt } from "../core/taken-at.ts";
 import { readTiffDirectories, type TiffDirectory } from "../core/tiff-directories.ts";
 import { asStillAvif } from "./avif.ts";
+import { fallBack } from "./decoder-fallback.ts";
 import { readFilmTags } from "./film-tags.ts";
 import { readSoundTags } from "./music.ts";
 import { runPlan, readWhole, type SourceFile } from "./source-file.ts";
@@ -68,7 +69,7 @@ async function durationOf(
 async function tiffTags(file: SourceFile): Promise<Tags> {
   const tags = exifTags(await runPlan(file, readTiffDirectories()));
   if (file.sizeBytes > countedBytesMax || (await runPlan(file, findRawPreview(file.name))) !== "notRaw") return tags;
-  const found = await metadataOf(await readWhole(file)).catch(() => undefined);
+  const found = await metadataOf(await readWhole(file)).catch(fallBack);
   if (found === undefined) return tags;
   return { ...tags, widthPx: found.autoOrient.width, heightPx: found.autoOrient.height, pageCount: found.pages ?? 1 };
 }
@@ -79,7 +80,7 @@ function metadataOf(bytes: Uint8Array): Promise<Metadata> {
 
 async function pictureTags(file: SourceFile, kind: FileKind): Promise<Tags> {
   // A JPEG has its metadata at the start, and mostly little of it.
-  const atStart = kind === "jpeg" ? await metadataOf(file.head).catch(() => undefined) : undefined;
+  const atStart = kind === "jpeg" ? await metadataOf(file.head).catch(fallBack) : undefined;
   const { autoOrient, exif } = atStart ?? (await metadataOf(asStillAvif(await readWhole(file))));
   const size = { widthPx: autoOrient.width, heightPx: autoOrient.height };
   if (exif === undefined) return size;

@@ -11,6 +11,7 @@ import {
 import { convertToSrgb, loggedColourSpace } from "../core/colour-space.ts";
 import { findMovieIndex } from "../core/movie-index.ts";
 import { decodeFrames, type VideoFrame } from "../node/ffmpeg.ts";
+import { fallBack } from "./decoder-fallback.ts";
 import { openIndexed, streamOf } from "./film-source.ts";
 import { DecodeFailure, runPlan, type SourceFile } from "./source-file.ts";
 import { openPicture, toWebp } from "./webp.ts";
@@ -31,7 +32,7 @@ interface Poster extends VideoFrame {
 export async function decodeVideo(file: SourceFile, sidePx: number): Promise<Uint8Array | undefined> {
   if (await isEncrypted(file)) throw new DecodeFailure("locked", "the film is encrypted");
   // ffmpeg knows more codecs than mediabunny, and forgives more.
-  let poster = await posterByIndex(file, sidePx).catch(() => undefined);
+  let poster = await posterByIndex(file, sidePx).catch(fallBack);
   if (poster === undefined || poster.contrast < contrastMin) {
     const streamed = await posterOf(streamOf(file), { sidePx });
     if (streamed === undefined) return undefined;

@@ -1,3 +1,4 @@
+import { fallBack } from "./decoder-fallback.ts";
 import { DecodeFailure, readWhole, type SourceFile } from "./source-file.ts";
 import { openPicture, toWebpUnlessBlank } from "./webp.ts";
 import { ZipArchive } from "./zip-archive.ts";
@@ -34,9 +35,7 @@ export async function decodeZip(file: SourceFile, sidePx: number): Promise<Uint8
   const main = has(/^(word\/document|xl\/workbook|ppt\/presentation)\d*\.xml$/);
   if (main === undefined) return preview?.();
   const folder = main.path.split("/")[0] as "word" | "xl" | "ppt";
-  return (
-    (await preview?.().catch(() => undefined)) ?? (await import("./office.ts")).decodeOffice(zip, { folder, sidePx })
-  );
+  return (await preview?.().catch(fallBack)) ?? (await import("./office.ts")).decodeOffice(zip, { folder, sidePx });
 }
 
 /** An Office file with a password is no zip, but a compound file with this stream. Source: MS-OFFCRYPTO, 2.3.4.4. */

@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { mkdir, open, readdir, readFile, rename, rm, statfs, utimes, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { accountClient, ClientTree, systemClient } from "@holdfast/base";
+import { accountClient, ClientTree, ignoreSystemError, isSystemError, systemClient } from "@holdfast/base";
 import type { CachedOrigins, Origin } from "../thumbnails.ts";
 import { decodeRecord, encodeRecord, headBytes, originIn, type CacheRecord } from "./cache-record.ts";
 
@@ -21,8 +21,8 @@ interface Kept {
 
 /**
  * Caches thumbnails and failures in a folder that may be deleted at any time. It uses at most `bytesMax`, less on a
- * full disk, and deletes the least recently used files of the owner who has the most first. Errors are ignored, because
- * everything can be created again.
+ * full disk, and deletes the least recently used files of the owner who has the most first. Errors of the disk are ignored,
+ * because everything can be created again.
  */
 export class DiskCache implements CachedOrigins {
   onAdded: CachedOrigins["onAdded"];
@@ -55,16 +55,16 @@ export class DiskCache implements CachedOrigins {
 
   /** Reads the cache of earlier processes, and deletes incomplete files and those of other versions. */
   async #load(): Promise<void> {
-    const folders = await readdir(this.#directory).catch(() => []);
+    const folders = await namesIn(this.#directory);
     // Only delete folders with our name pattern, because the configured folder may contain other files.
     for (const name of folders.filter((name) => /^thumbnails-\d+$/.test(name) && name !== recipe))
-      await rm(path.join(this.#directory, name), { recursive: true, force: true }).catch(() => undefined);
+      await rm(path.join(this.#directory, name), { recursive: true, force: true }).catch(ignoreSystemError);
     const found: (Kept & { readonly key: string })[] = [];
-    for (const folder of await readdir(path.join(this.#directory, recipe)).catch(() => [])) {
-      for (const name of await readdir(path.join(this.#directory, recipe, folder)).catch(() => [])) {
+    for (const folder of await namesIn(path.join(this.#directory, recipe))) {
+      for (const name of await namesIn(path.join(this.#directory, recipe, folder))) {
         const file = path.join(this.#directory, recipe, folder, name);
-        const kept = name.endsWith(".new") ? undefined : await keptIn(file).catch(() => undefined);
-        if (kept === undefined) await rm(file, { force: true }).catch(() => undefined);
+        const kept = name.endsWith(".new") ? undefined : await keptIn(file).catch(ignoreSystemError);
+        if (kept === undefined) await rm(file, { force: true }).catch(ignoreSystemError);
         else found.push({ key: name, ...kept });
       }
     }
@@ -74,7 +74,7 @@ export class DiskCache implements CachedOrigins {
 
   async read(key: string, nowMs: number): Promise<CacheRecord | undefined> {
     const file = this.#fileOf(key);
-    const encoded = await readFile(file).catch(() => undefined);
+    const encoded = await readFile(file).catch(ignoreSystemError);
     const record = encoded === undefined ? undefined : decodeRecord(encoded);
     if (record === undefined) {
       // What is left of a damaged picture must not stay unnoticed.
@@ -84,7 +84,7 @@ export class DiskCache implements CachedOrigins {
     const { usedAtMs = 0, origin = originOf(record) } = this.#kept.get(key) ?? {};
     const isTouched = nowMs - usedAtMs > touchIntervalMs;
     this.#keep(key, { sizeBytes: encoded?.length ?? 0, usedAtMs: isTouched ? nowMs : usedAtMs, origin });
-    if (isTouched) await utimes(file, nowMs / 1000, nowMs / 1000).catch(() => undefined);
+    if (isTouched) await utimes(file, nowMs / 1000, nowMs / 1000).catch(ignoreSystemError);
     return record;
   }
 
@@ -96,8 +96,9 @@ export class DiskCache implements CachedOrigins {
       await mkdir(path.dirname(file), { recursive: true, mode: 0o700 });
       await writeFile(unfinished, encoded, { mode: 0o600, flag: "wx" });
       await rename(unfinished, file);
-    } catch {
-      await rm(unfinished, { force: true }).catch(() => undefined);
+    } catch (error) {
+      if (!isSystemError(error)) throw error;
+      await rm(unfinished, { force: true }).catch(ignoreSystemError);
       return;
     }
     this.#keep(key, { sizeBytes: encoded.length, usedAtMs: nowMs, origin: originOf(record) });
@@ -107,7 +108,7 @@ export class DiskCache implements CachedOrigins {
 
   /** Deletes files until the rest fits. */
   async trim(): Promise<void> {
-    const disk = await statfs(this.#directory).catch(() => undefined);
+    const disk = await statfs(this.#directory).catch(ignoreSystemError);
     const freeBytes = disk === undefined ? Infinity : disk.bavail * disk.bsize;
     const bytesMax = Math.min(this.#bytesMax, (freeBytes + this.usedBytes) * shareOfFreeMax);
     while (this.usedBytes > bytesMax) {
@@ -119,7 +120,7 @@ export class DiskCache implements CachedOrigins {
 
   async #delete(key: string): Promise<void> {
     this.#forget(key);
-    await rm(this.#fileOf(key), { force: true }).catch(() => undefined);
+    await rm(this.#fileOf(key), { force: true }).catch(ignoreSystemError);
   }
 
   #keep(key: string, kept: Kept): void {
@@ -140,6 +141,10 @@ export class DiskCache implements CachedOrigins {
   #fileOf(key: string): string {
     return path.join(this.#directory, recipe, key.slice(0, 2), key);
   }
+}
+
+async function namesIn(folder: string): Promise<readonly string[]> {
+  return (await readdir(folder).catch(ignoreSystemError)) ?? [];
 }
 
 function originOf(record: CacheRecord): Origin | undefined {

@@ -4,6 +4,7 @@
  */
 import { spawn } from "node:child_process";
 import { pipeline } from "node:stream/promises";
+import { handledElsewhere, parseObject } from "@holdfast/base";
 
 /** Containers and bare streams of films. ffmpeg ignores the names that it does not know. */
 const formats =
@@ -106,11 +107,7 @@ export async function probe(film: AsyncIterable<Uint8Array>, entries: string): P
       if (lengthBytes > reportBytesMax) return;
     }
   });
-  try {
-    return JSON.parse(Buffer.concat(parts).toString());
-  } catch {
-    return undefined;
-  }
+  return parseObject(Buffer.concat(parts).toString());
 }
 
 /** Ends the program when `readOutput` returns. Returns its log; undefined if it is not installed. */
@@ -128,8 +125,8 @@ async function run(
   let log = "";
   child.stderr.on("data", (text: Buffer) => (log += log.length < logLengthMax ? text.toString() : ""));
   const closed = new Promise((resolve) => child.once("close", resolve));
-  // The program closes its input once it has enough.
-  const fed = pipeline(input, child.stdin).catch(() => undefined);
+  // The program closes its input once it has enough. If it gets too little, its output and its log show that.
+  const fed = pipeline(input, child.stdin).catch(handledElsewhere);
   try {
     await readOutput(child.stdout);
   } finally {

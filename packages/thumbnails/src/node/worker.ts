@@ -1,7 +1,7 @@
 import type { ChildProcess } from "node:child_process";
 import { readFile } from "node:fs/promises";
 import type { Duplex } from "node:stream";
-import { HoldfastError, must } from "@holdfast/base";
+import { HoldfastError, ignoreSystemError, must } from "@holdfast/base";
 import { type FailureReason, isFailureReason } from "../core/failure.ts";
 import type { ByteRange } from "../core/byte-plan.ts";
 import type { Outcome, ThumbnailSource, Wanted } from "../thumbnails.ts";
@@ -125,6 +125,7 @@ export class Worker {
       const step = await this.#frames.next();
       return step.done === true ? undefined : step.value;
     } catch {
+      // The caller reports the worker as crashed.
       return undefined;
     }
   }
@@ -175,6 +176,7 @@ export class Worker {
       // Kill the whole session, including programs that the worker has started.
       process.kill(process.platform === "win32" ? pid : -pid, "SIGKILL");
     } catch {
+      // The process has already ended.
       this.#hasEnded = true;
     }
   }
@@ -184,8 +186,8 @@ export class Worker {
  * Reads CPU time and memory of a process on Linux. Returns zeros on other systems, where only the other limits apply.
  */
 async function usageOf(pid: number | undefined): Promise<{ readonly cpuMs: number; readonly residentBytes: number }> {
-  const read = (name: string): Promise<string> => readFile(`/proc/${pid}/${name}`, "utf8").catch(() => "");
-  const [status, stat] = await Promise.all([read("status"), read("stat")]);
+  const read = (name: string) => readFile(`/proc/${pid}/${name}`, "utf8").catch(ignoreSystemError);
+  const [status = "", stat = ""] = await Promise.all([read("status"), read("stat")]);
   // The fields after the name in brackets; times are in hundredths of a second. Source: proc(5).
   const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
   return {

@@ -58,6 +58,7 @@ async function collectEmbedded(file: SourceFile, collector: TextCollector, depth
     if (depth <= depthMax) await collect(file, collector, depth);
     else collector.isTruncated = true;
   } catch {
+    // An unreadable attachment does not cost the rest of the text. The result says that it is incomplete.
     collector.isTruncated = true;
   }
   collector.isInAttachment = depth > 1;

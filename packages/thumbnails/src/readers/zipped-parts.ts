@@ -55,6 +55,7 @@ export function declaredEncoding(bytes: Uint8Array): string | undefined {
     // What could be read as ASCII is not UTF-16, whatever it says.
     return label === undefined || /^utf-?16/i.test(label) ? undefined : new TextDecoder(label).encoding;
   } catch {
+    // `TextDecoder` does not know this encoding.
     return undefined;
   }
 }

@@ -1,7 +1,7 @@
 import "../ui/base.css";
 import "../ui/tokens.css";
 import { RouterProvider } from "@tanstack/react-router";
-import { must } from "@holdfast/base";
+import { handledElsewhere, must } from "@holdfast/base";
 import { StrictMode } from "react";
 import { createRoot } from "react-dom/client";
 import { forgetSession, loadSession } from "../features/auth/session.ts";
@@ -31,7 +31,7 @@ for (const link of document.querySelectorAll<HTMLLinkElement>("link[rel$=icon], 
 
 if (isAdminPath(router.state.location.pathname)) {
   // The gateway and the leader work while React starts. The routes report failures.
-  loadSession().catch(() => undefined);
+  loadSession().catch(handledElsewhere);
   void loadAdmin()
     .then(({ takeEarlyAnswer }) => takeEarlyAnswer())
     .then(render, render);

@@ -12,7 +12,7 @@ import type { ReactNode } from "react";
 import { loadSession, useSession } from "../features/auth/session.ts";
 import { DrivePage } from "../features/files/drive-page.tsx";
 import type { ChosenFilters } from "../features/files/model/filters.ts";
-import { isHoldfastError, sharedWithMeId, type PagePath } from "@holdfast/base";
+import { handledElsewhere, isHoldfastError, sharedWithMeId, type PagePath } from "@holdfast/base";
 import { basePath } from "../lib/base-path.ts";
 import { StartFailure } from "./start-failure.tsx";
 import { isAdminPath, loadAdmin, Shell } from "./shell.tsx";
@@ -31,7 +31,8 @@ const inside = createRoute({
   beforeLoad: async ({ location }) => {
     try {
       const { isAdmin } = await loadSession();
-      if (isAdmin && isAdminPath(location.pathname)) (await loadAdmin().catch(() => undefined))?.prefetchCluster();
+      // If the admin code cannot be loaded, its route reports that.
+      if (isAdmin && isAdminPath(location.pathname)) (await loadAdmin().catch(handledElsewhere))?.prefetchCluster();
     } catch (thrown) {
       if (!isHoldfastError(thrown, "unauthenticated")) throw thrown;
       throw redirect({ to: "/signin", search: location.href === "/" ? {} : { next: location.href } });

@@ -1,4 +1,5 @@
 import { gatewayUrl } from "./base-path.ts";
+import { tryStorage } from "./browser-storage.ts";
 
 export interface FileVersion {
   readonly id: number;
@@ -19,21 +20,15 @@ export function setClusterId(clusterId: string): void {
  * cluster at the same address gives the same ids to other files.
  */
 export function renewCacheKey(): string {
-  cacheKey = crypto.getRandomValues(new Uint32Array(1)).join("");
-  try {
-    localStorage.setItem(storageKey, cacheKey);
-  } catch {
-    // The browser may forbid storage; each load of the page then has a key of its own.
-  }
-  return cacheKey;
+  const key = crypto.getRandomValues(new Uint32Array(1)).join("");
+  cacheKey = key;
+  // Without storage, each load of the web app has its own key.
+  tryStorage(() => localStorage.setItem(storageKey, key));
+  return key;
 }
 
 function storedCacheKey(): string | undefined {
-  try {
-    return localStorage.getItem(storageKey) ?? undefined;
-  } catch {
-    return undefined;
-  }
+  return tryStorage(() => localStorage.getItem(storageKey)) ?? undefined;
 }
 
 /** The gateway ignores `cache`. */

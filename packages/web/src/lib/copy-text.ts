@@ -9,6 +9,7 @@ export async function copyText(text: string, near: Element): Promise<boolean> {
     await navigator.clipboard.writeText(text);
     return true;
   } catch {
+    // The browser denied access to the clipboard.
     return copyFromField(text, near);
   }
 }

@@ -1,3 +1,5 @@
+import { ignoringInstancesOf } from "@holdfast/base";
+import { tryStorage } from "./browser-storage.ts";
 import { randomHex } from "./random.ts";
 import { delay, every, nowMs } from "./time.ts";
 
@@ -17,8 +19,8 @@ interface Lease {
 
 /**
  * Runs `work` in only one tab of the browser; when that closes, in another one. Browsers only have locks over HTTPS and
- * on localhost. Otherwise tabs use a lease in the local storage, and two may run for a moment. Never rejects; ends when
- * the signal aborts.
+ * on localhost. Otherwise tabs use a lease in the local storage, and two may run for a moment. Ends when the signal
+ * aborts, and rejects only if `work` does.
  */
 export async function inOneTab(
   name: string,
@@ -27,7 +29,7 @@ export async function inOneTab(
 ): Promise<void> {
   if ("locks" in navigator) {
     // Rejects if the signal aborts while waiting.
-    await navigator.locks.request(name, { signal }, () => work(signal)).catch(() => undefined);
+    await navigator.locks.request(name, { signal }, () => work(signal)).catch(ignoringInstancesOf(DOMException));
     return;
   }
   if (!hasStorage()) return work(signal);
@@ -124,11 +126,7 @@ async function changeOf(name: string, signal: AbortSignal): Promise<void> {
 
 /** Browsers may forbid storage; then tabs cannot coordinate. */
 function hasStorage(): boolean {
-  try {
-    return typeof localStorage.length === "number";
-  } catch {
-    return false;
-  }
+  return tryStorage(() => localStorage.length) !== undefined;
 }
 
 function take(name: string, tab: string): void {

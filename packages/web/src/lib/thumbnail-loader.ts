@@ -85,6 +85,7 @@ async function canShow(url: string): Promise<boolean> {
     await image.decode();
     return true;
   } catch {
+    // The image could not be loaded or decoded.
     return false;
   }
 }
@@ -100,6 +101,7 @@ async function whyNot(url: string): Promise<"ready" | "none" | number> {
     if (status !== 429 && status < 500) return "none";
     return Math.max(1, Number(headers.get("Retry-After")) || 2) * 1000;
   } catch {
+    // The gateway cannot be reached.
     return 5000;
   }
 }

@@ -1,4 +1,5 @@
 import { create } from "zustand";
+import { tryStorage } from "../lib/browser-storage.ts";
 
 export type Theme = "system" | "light" | "dark";
 
@@ -11,12 +12,7 @@ export const useTheme = create<{ readonly theme: Theme }>(() => ({ theme: stored
 export function setTheme(theme: Theme): void {
   if (theme === "system") delete document.documentElement.dataset["theme"];
   else document.documentElement.dataset["theme"] = theme;
-  try {
-    if (theme === "system") localStorage.removeItem(key);
-    else localStorage.setItem(key, theme);
-  } catch {
-    // The browser may forbid storage; the theme is then lost on reload.
-  }
+  tryStorage(() => (theme === "system" ? localStorage.removeItem(key) : localStorage.setItem(key, theme)));
   useTheme.setState({ theme });
 }
 

@@ -1,4 +1,4 @@
-import { HoldfastError, must } from "@holdfast/base";
+import { handledElsewhere, HoldfastError, must } from "@holdfast/base";
 import type { ByteRange, RequestScope } from "../ports.ts";
 import type { ZipLayout, ZipPiece } from "./zip-layout.ts";
 
@@ -50,7 +50,7 @@ async function* contents(
       if (next.done === true) return;
       const source = prepare(next.value, open, scope);
       // The loop below awaits this promise. If the reader stops earlier, its error does not matter.
-      source.catch(() => undefined);
+      source.catch(handledElsewhere);
       ahead.push(source);
     }
   };

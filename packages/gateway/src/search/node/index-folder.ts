@@ -1,6 +1,13 @@
 import { mkdir, readdir, rm, stat, statfs } from "node:fs/promises";
 import path from "node:path";
-import { HoldfastError, masterReserveBytes, systemClient, type ClientId } from "@holdfast/base";
+import {
+  HoldfastError,
+  ignoreMissingFile,
+  ignoreSystemError,
+  masterReserveBytes,
+  systemClient,
+  type ClientId,
+} from "@holdfast/base";
 import type { Gauge, Logger, Metrics } from "@holdfast/observability";
 import type { Timers } from "@holdfast/runtime";
 import {
@@ -40,7 +47,7 @@ export async function openSearchIndex(options: IndexFolderOptions): Promise<Sear
 
 /** Only folders with our kind of name are deleted, because the cache folder has other things, too. */
 async function removeIndexes(directory: string, keptName: string): Promise<void> {
-  for (const name of await readdir(directory).catch(() => []))
+  for (const name of (await readdir(directory).catch(ignoreMissingFile)) ?? [])
     if (/^search-\d+-/.test(name) && name !== keptName)
       await rm(path.join(directory, name), { recursive: true, force: true });
 }
@@ -117,7 +124,7 @@ class IndexFolder implements SearchIndex {
   }
 
   async checkRoom(): Promise<number> {
-    const disk = await statfs(this.#options.directory).catch(() => undefined);
+    const disk = await statfs(this.#options.directory).catch(ignoreSystemError);
     const spareBytes = disk ? disk.bavail * disk.bsize - masterReserveBytes(disk.blocks * disk.bsize) : Infinity;
     const limitBytes = Math.min(this.#options.bytesMax, (spareBytes + this.#usedBytes()) * shareOfFreeMax);
     const keptBytesMax = spareBytes < slackBytes ? 0 : 1.25 * limitBytes + slackBytes;
@@ -174,7 +181,7 @@ class IndexFolder implements SearchIndex {
 
   async #measure(ownerId: number): Promise<void> {
     this.#ownerIds.add(ownerId);
-    const found = await stat(this.#fileOf(ownerId)).catch(() => undefined);
+    const found = await stat(this.#fileOf(ownerId)).catch(ignoreSystemError);
     if (this.#ownerIds.has(ownerId)) this.#sizesBytes.set(ownerId, found?.size ?? 0);
     this.#usedGauge.set(this.#usedBytes());
   }

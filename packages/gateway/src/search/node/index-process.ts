@@ -1,6 +1,6 @@
 import { fork, type ChildProcess } from "node:child_process";
 import { writeFile } from "node:fs/promises";
-import { FairQueue, HoldfastError, type ClientId } from "@holdfast/base";
+import { FairQueue, HoldfastError, ignoreSystemError, type ClientId } from "@holdfast/base";
 import type { Timer, Timers } from "@holdfast/runtime";
 import type { IndexChanges, IndexQueries } from "../search-index.ts";
 
@@ -83,7 +83,7 @@ export class IndexProcess {
       stdio: ["ignore", "ignore", "ignore", "ipc"],
     });
     // Where the kernel has this file, it then kills this process first when memory runs out.
-    writeFile(`/proc/${child.pid}/oom_score_adj`, "900").catch(() => undefined);
+    writeFile(`/proc/${child.pid}/oom_score_adj`, "900").catch(ignoreSystemError);
     child.on("message", ({ id, ...answer }: IndexAnswer & { readonly id: number }) => {
       this.#calls.get(id)?.resolve(answer);
       this.#calls.delete(id);

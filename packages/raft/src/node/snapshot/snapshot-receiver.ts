@@ -1,6 +1,6 @@
 import { crc32 } from "node:zlib";
 import { create } from "@bufbuild/protobuf";
-import { equalBytes, HoldfastError } from "@holdfast/base";
+import { equalBytes, handledElsewhere, HoldfastError } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import {
   InstallSnapshotResponseSchema,
@@ -178,7 +178,7 @@ export class SnapshotReceiver {
     const isNext = piece.piece === incoming.piece && equalBytes(chain, piece.chain);
     if (!isNext || crc32(piece.data) !== piece.crc32) throw broken(`piece ${piece.piece}`);
     const added = incoming.installation.add({ data: piece.data, lastKey: piece.resumeKey });
-    incoming.adding = added.catch(() => undefined);
+    incoming.adding = added.catch(handledElsewhere);
     try {
       await added;
     } catch (error) {

@@ -1,3 +1,4 @@
+import { ignoreHoldfastError } from "@holdfast/base";
 import { useState, type FormEvent, type ReactNode } from "react";
 import type { OpenAccountLinkResponse } from "@holdfast/proto/drive/v1/drive";
 import { basePath } from "../../lib/base-path.ts";
@@ -47,7 +48,7 @@ function PasswordForm({
       const password = formText(form, "password");
       await sessions.setPasswordByLink({ token, password, ...(isInvited ? { name: formText(form, "name") } : {}) });
       // The password is set and the link used up: if signing in fails now, the page that opens next asks for the password.
-      const answer = await sessions.signIn({ email, password, channel: "browser" }).catch(() => undefined);
+      const answer = await sessions.signIn({ email, password, channel: "browser" }).catch(ignoreHoldfastError);
       if (answer?.secondStep === undefined) enter();
       return answer?.secondStep;
     },

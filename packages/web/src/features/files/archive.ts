@@ -1,5 +1,6 @@
-import { errorFromHttp, listWords } from "@holdfast/base";
-import { gatewayUrl, pageMark } from "../../lib/base-path.ts";
+import { listWords } from "@holdfast/base";
+import { gatewayUrl } from "../../lib/base-path.ts";
+import { postJson } from "../../lib/post-json.ts";
 import { showToast } from "../../ui/toast-store.ts";
 import { folderName } from "./drag.ts";
 import { entriesOf } from "./drive-store.ts";
@@ -22,18 +23,13 @@ function archiveName(ids: readonly number[]): string {
 
 /** Creates a zip on the server, tells which files it lacks, and returns its URL. Errors: notFound, unavailable. */
 export async function prepareArchive(ids: readonly number[]): Promise<string> {
-  const answer = await fetch(gatewayUrl("api/v1/archives"), {
-    method: "POST",
-    headers: [["Content-Type", "application/json"], [...pageMark]],
-    body: JSON.stringify({ entryIds: ids.map(String), name: archiveName(ids), skipUnreadable: true }),
-  }).catch(() => undefined);
-  if (answer?.ok !== true) throw errorFromHttp(answer?.status ?? 0, (await answer?.text()) ?? "");
-  const { address, leftOut } = (await answer.json()) as Archive;
-  if (leftOut.length > 0) tellLeftOut(leftOut.map(({ path }) => path));
+  const request = { entryIds: ids.map(String), name: archiveName(ids), skipUnreadable: true };
+  const { address, leftOut } = (await postJson("api/v1/archives", request)) as Archive;
+  if (leftOut.length > 0) warnAboutSkippedFiles(leftOut.map(({ path }) => path));
   return gatewayUrl(address.replace(/^\//, ""));
 }
 
-function tellLeftOut(paths: readonly string[]): void {
+function warnAboutSkippedFiles(paths: readonly string[]): void {
   const more = paths.length > namedFilesMax ? [`${paths.length - namedFilesMax} more`] : [];
   showToast(`The zip lacks ${paths.length === 1 ? "1 file" : `${paths.length} files`} that can’t be read`, {
     detail: listWords([...paths.slice(0, namedFilesMax), ...more]),

@@ -1,4 +1,4 @@
-import { unreadableReason } from "@holdfast/base";
+import { ignoreHoldfastError, unreadableReason } from "@holdfast/base";
 import { contentUrl } from "../../lib/addresses.ts";
 import { isLinkPage } from "../../lib/base-path.ts";
 import { explainFailure } from "../../lib/failure.ts";
@@ -34,7 +34,7 @@ async function downloadFile(file: DriveEntry): Promise<void> {
 
 /** Puts a file into Recent. Nothing waits for it, and a failure is not worth a message. */
 export function recordOpening(id: number): void {
-  if (!isLinkPage) drive.recordOpening({ entryId: BigInt(id) }).catch(() => undefined);
+  if (!isLinkPage) drive.recordOpening({ entryId: BigInt(id) }).catch(ignoreHoldfastError);
 }
 
 /** The server's response contains the file name. */

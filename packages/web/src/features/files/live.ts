@@ -1,4 +1,4 @@
-import { backOffMs, safeInteger } from "@holdfast/base";
+import { backOffMs, ignoringInstancesOf, safeInteger } from "@holdfast/base";
 import type { Change } from "@holdfast/proto/master/v1/master";
 import { isRetryable } from "../../lib/failure.ts";
 import { drive, fromConnect, reportSignedOut } from "../../lib/rpc.ts";
@@ -145,9 +145,9 @@ async function reloadStars(): Promise<void> {
 
 function applyChanges(changes: readonly Change[], atIndex: number): void {
   const touched: number[] = [];
-  // If that code can't be loaded, sizes stay as they were listed.
+  // If the module cannot be loaded, `import` rejects with a `TypeError`, and the sizes stay as they were listed.
   if (changes.length > 0)
-    import("./folder-totals.ts").then((module) => module.refreshTotals(changes)).catch(() => undefined);
+    void import("./folder-totals.ts").then((module) => module.refreshTotals(changes), ignoringInstancesOf(TypeError));
   for (const { change } of changes) {
     if (change.case === "entry" && change.value.entry !== undefined) {
       const entry = entryFromWire(change.value.entry);

@@ -1,4 +1,5 @@
 import { create } from "zustand";
+import { tryStorage } from "../../lib/browser-storage.ts";
 import { clear, emptySelection, focusOn, selectOnly, type Selection } from "./model/selection.ts";
 
 interface SelectionState {
@@ -45,11 +46,7 @@ export function startRename(id: number | undefined): void {
 
 export function toggleDetails(): void {
   useSelection.setState((state) => ({ isDetailsOpen: !state.isDetailsOpen }));
-  try {
-    localStorage.setItem(key, String(useSelection.getState().isDetailsOpen));
-  } catch {
-    // The browser may forbid storage; the setting is then lost on reload.
-  }
+  tryStorage(() => localStorage.setItem(key, String(useSelection.getState().isDetailsOpen)));
 }
 
 /** Opens the details at the versions of the selected file. */
@@ -59,9 +56,5 @@ export function showVersions(): void {
 }
 
 function readDetails(): boolean {
-  try {
-    return localStorage.getItem(key) === "true" && innerWidth >= 900;
-  } catch {
-    return false;
-  }
+  return tryStorage(() => localStorage.getItem(key)) === "true" && innerWidth >= 900;
 }

@@ -1,6 +1,7 @@
 import { create } from "zustand";
 import { useShallow } from "zustand/react/shallow";
-import { kindOf } from "@holdfast/base";
+import { kindOf, parseObject } from "@holdfast/base";
+import { tryStorage } from "../../lib/browser-storage.ts";
 import type { DriveEntry } from "./model/entry.ts";
 import { serverOrder, type EntryOrder } from "./model/entry-order.ts";
 
@@ -63,20 +64,12 @@ export function changeView(viewKey: ViewKey, change: Partial<View>): void {
     views.set(changed, { ...before, ...change });
   }
   useViews.setState({ views });
-  try {
-    localStorage.setItem(key, JSON.stringify([...views].slice(-rememberedMax)));
-  } catch {
-    // The browser may forbid storage; the setting is then lost on reload.
-  }
+  tryStorage(() => localStorage.setItem(key, JSON.stringify([...views].slice(-rememberedMax))));
 }
 
 function storedViews(): Views["views"] {
-  try {
-    const parsed: unknown = JSON.parse(localStorage.getItem(key) ?? "[]");
-    return new Map(Array.isArray(parsed) ? parsed.filter(isStoredView) : []);
-  } catch {
-    return new Map();
-  }
+  const parsed: unknown = parseObject(tryStorage(() => localStorage.getItem(key)) ?? "");
+  return new Map(Array.isArray(parsed) ? parsed.filter(isStoredView) : []);
 }
 
 function isStoredView(pair: unknown): pair is [ViewKey, Partial<View>] {

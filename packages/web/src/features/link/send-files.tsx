@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { formatBytes } from "@holdfast/base";
+import { formatBytes, handledElsewhere } from "@holdfast/base";
 import { EntryKind, EntrySchema } from "@holdfast/proto/model/v1/model";
 import { Check, Upload } from "lucide-react";
 import { useEffect, useRef, useState, type ReactNode } from "react";
@@ -30,7 +30,7 @@ export function SendFiles({ link }: { readonly link: OpenLink }): ReactNode {
   const [firstName] = useState(link.senderName);
   const isEmpty = useUploads((view) => view.summary.total === 0 && view.preparing === undefined);
   // If this fails, the uploads say why.
-  const tellName = () => sendVisit({ senderName: nameInput.current?.value.trim() ?? "" }).catch(() => undefined);
+  const tellName = () => sendVisit({ senderName: nameInput.current?.value.trim() ?? "" }).catch(handledElsewhere);
   useEffect(() => onUploadOffered((offer) => void tellName().then(() => takeOffer(offer, uploader))));
   // A drag over the window names its target.
   useEffect(

@@ -1,8 +1,8 @@
-import { errorFromHttp, isHoldfastError, linkSuspendedMessage } from "@holdfast/base";
+import { isHoldfastError, linkSuspendedMessage } from "@holdfast/base";
 import type { RouterHistory } from "@tanstack/react-router";
 import { create } from "zustand";
-import { gatewayUrl, pageMark } from "../../lib/base-path.ts";
 import { explainFailure, type Failure } from "../../lib/failure.ts";
+import { postJson } from "../../lib/post-json.ts";
 import { onSignedOut } from "../../lib/rpc.ts";
 import { every } from "../../lib/time.ts";
 import { closeDialog, closeMenu } from "../../ui/overlay-store.ts";
@@ -101,19 +101,13 @@ function show(visit: Visit): void {
 }
 
 async function ask(request: object): Promise<Visit> {
-  const response = await fetch(gatewayUrl("visit"), {
-    method: "POST",
-    headers: [["Content-Type", "application/json"], [...pageMark]],
-    body: JSON.stringify(request),
-  }).catch(() => undefined);
-  if (response?.ok !== true) {
-    const error = errorFromHttp(response?.status ?? 0, (await response?.text()) ?? "");
-    if (isHoldfastError(error, "notFound"))
-      return { step: "gone", isSuspended: error.message.includes(linkSuspendedMessage) };
-    throw error;
+  try {
+    const answer = (await postJson("visit", request)) as VisitAnswer;
+    return answer.needsPassword === true ? { step: "password" } : { step: "open", link: linkOf(answer) };
+  } catch (error) {
+    if (!isHoldfastError(error, "notFound")) throw error;
+    return { step: "gone", isSuspended: error.message.includes(linkSuspendedMessage) };
   }
-  const answer = (await response.json()) as VisitAnswer;
-  return answer.needsPassword === true ? { step: "password" } : { step: "open", link: linkOf(answer) };
 }
 
 function linkOf({ entry = {}, ...answer }: VisitAnswer): OpenLink {

@@ -1,3 +1,4 @@
+import { ignoringInstancesOf } from "@holdfast/base";
 import { CircleAlert } from "lucide-react";
 import { useEffect, useState, type ReactNode } from "react";
 import { chooseFiles } from "../../lib/upload-port.ts";
@@ -118,6 +119,6 @@ function StoppedCard({
 
 async function mayRead(roots: readonly FileSystemHandle[], how: keyof PermissionHandle): Promise<boolean> {
   for (const root of roots as readonly (FileSystemHandle & PermissionHandle)[])
-    if ((await root[how]({ mode: "read" }).catch(() => "denied")) !== "granted") return false;
+    if ((await root[how]({ mode: "read" }).catch(ignoringInstancesOf(DOMException))) !== "granted") return false;
   return true;
 }

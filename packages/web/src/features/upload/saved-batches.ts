@@ -3,9 +3,10 @@
  * works over plain HTTP and can be written as a page is left. Where the browser gives handles of the dropped files, these
  * are in its database, and the upload can go on by itself. Uploads also work if storage is forbidden or full.
  */
-import { parseObject } from "@holdfast/base";
+import { ignoringInstancesOf, parseObject } from "@holdfast/base";
 import { createStore, delMany, entries, keys, set } from "idb-keyval";
 import { isLinkPage } from "../../lib/base-path.ts";
+import { tryStorage } from "../../lib/browser-storage.ts";
 import { randomHex } from "../../lib/random.ts";
 import { heldNames, holdName } from "../../lib/tab-lock.ts";
 import { nowMs } from "../../lib/time.ts";
@@ -39,7 +40,8 @@ const store = createStore("holdfast-uploads", "batches");
 const listeners = new Set<() => void>();
 /** The batches of this page. */
 const running = new Set<string>();
-const ignore = () => undefined;
+/** The browser may forbid its database, or it may be full. */
+const ignoreRefusal = ignoringInstancesOf(DOMException);
 
 /** Records a running batch until `end` is called, and shows other tabs that its page is open. */
 export class BatchLog {
@@ -66,7 +68,7 @@ export class BatchLog {
       this.#hasHandles = true;
       await set(this.#batchKey, { roots }, store);
     };
-    handles.then(keep).catch(ignore);
+    handles.then(keep).catch(ignoreRefusal);
   }
 
   /** The file with this path is stored. */
@@ -77,7 +79,7 @@ export class BatchLog {
 
   save(progress: BatchProgress, isClosed: boolean): void {
     if (this.#donePaths.length > 0)
-      set(`${this.#batchKey}/${randomHex(8)}`, this.#donePaths.splice(0), store).catch(ignore);
+      set(`${this.#batchKey}/${randomHex(8)}`, this.#donePaths.splice(0), store).catch(ignoreRefusal);
     const batch = { ...this.#target, batchKey: this.#batchKey, progress, isClosed, hasHandles: this.#hasHandles };
     const text = JSON.stringify(batch);
     if (text !== this.#savedText) write({ ...batch, savedAtMs: nowMs() });
@@ -124,7 +126,7 @@ export function onBatchesChanged(listener: () => void): () => void {
 /** Undefined if the browser has none. */
 export async function loadHandles({ batchKey, hasHandles }: SavedBatch): Promise<SavedHandles | undefined> {
   if (!hasHandles) return undefined;
-  const all = await entries<string, Pick<SavedHandles, "roots"> | readonly string[]>(store).catch(() => []);
+  const all = await readDatabase<Pick<SavedHandles, "roots"> | readonly string[]>();
   const saved = all.find(([key]) => key === batchKey)?.[1];
   if (saved === undefined || !("roots" in saved)) return undefined;
   const paths = all.filter(([key]) => key.startsWith(`${batchKey}/`)).flatMap(([, part]) => part as readonly string[]);
@@ -137,9 +139,13 @@ export async function loadHandles({ batchKey, hasHandles }: SavedBatch): Promise
  */
 export async function loadSentFiles(account: string): Promise<(path: string, file: File) => boolean> {
   const batchKeys = new Set(savedBatches(account).map(({ batchKey }) => batchKey));
-  const all = batchKeys.size === 0 ? [] : await entries<string, readonly string[]>(store).catch(() => []);
+  const all = batchKeys.size === 0 ? [] : await readDatabase<readonly string[]>();
   const sent = new Set(all.flatMap(([key, part]) => (batchKeys.has(key.slice(0, key.indexOf("/"))) ? part : [])));
   return (path, file) => sent.has(sentKey(path, file));
+}
+
+async function readDatabase<Value>(): Promise<readonly [string, Value][]> {
+  return (await entries<string, Value>(store).catch(ignoreRefusal)) ?? [];
 }
 
 /** No path begins with a slash. */
@@ -163,30 +169,22 @@ export function forgetBatch(batch: Pick<SavedBatch, "batchKey" | "hasHandles">):
 }
 
 function remove({ batchKey, hasHandles }: Pick<SavedBatch, "batchKey" | "hasHandles">): void {
-  inStorage(() => localStorage.removeItem(prefix + batchKey));
+  tryStorage(() => localStorage.removeItem(prefix + batchKey));
   if (!hasHandles && !isLinkPage) return;
   const isOwn = (key: string) => key.split("/")[0] === batchKey;
   keys<string>(store)
     .then((all) => delMany(all.filter(isOwn), store))
-    .catch(ignore);
+    .catch(ignoreRefusal);
 }
 
 function write(batch: SavedBatch): void {
-  inStorage(() => localStorage.setItem(prefix + batch.batchKey, JSON.stringify(batch)));
+  tryStorage(() => localStorage.setItem(prefix + batch.batchKey, JSON.stringify(batch)));
   for (const listener of listeners) listener();
 }
 
 function readAll(): readonly SavedBatch[] {
-  const texts = inStorage(() =>
+  const texts = tryStorage(() =>
     Object.keys(localStorage).flatMap((key) => (key.startsWith(prefix) ? (localStorage.getItem(key) ?? []) : [])),
   );
   return (texts ?? []).flatMap((text) => (parseObject(text) as SavedBatch | undefined) ?? []);
-}
-
-function inStorage<Result>(use: () => Result): Result | undefined {
-  try {
-    return use();
-  } catch {
-    return undefined;
-  }
 }

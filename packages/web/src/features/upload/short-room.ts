@@ -1,12 +1,12 @@
-import { distinctBytesFormat, safeInteger } from "@holdfast/base";
+import { distinctBytesFormat, ignoreHoldfastError, safeInteger } from "@holdfast/base";
 import { isLinkPage } from "../../lib/base-path.ts";
 import { drive } from "../../lib/rpc.ts";
 import { isFinished, type UploadItem } from "./model/upload-item.ts";
 
-/** A warning if files need more space than is left; otherwise undefined. What fits is stored all the same. */
+/** Returns a warning if the files need more space than is left; undefined if they fit, or if that is unknown. */
 export async function checkRoom(items: Iterable<UploadItem>, folderId: number): Promise<string | undefined> {
   if (isLinkPage) return undefined;
-  const usage = await drive.getUsage({}).catch(() => undefined);
+  const usage = await drive.getUsage({}).catch(ignoreHoldfastError);
   if (usage === undefined) return undefined;
   // What was stored until the answer came is counted there.
   let neededBytes = 0;
@@ -14,8 +14,8 @@ export async function checkRoom(items: Iterable<UploadItem>, folderId: number): 
   const freeBytes = safeInteger(usage.freeBytes);
   if (neededBytes <= freeBytes) return undefined;
   // What goes into somebody else's folder counts for them, and their space is not known here.
-  const folder = await drive.getEntry({ entryId: BigInt(folderId) }).catch(() => undefined);
-  if (folder?.entry?.role !== undefined) return undefined;
+  const folder = await drive.getEntry({ entryId: BigInt(folderId) }).catch(ignoreHoldfastError);
+  if (folder === undefined || folder.entry?.role !== undefined) return undefined;
   // Versions give way to the quota, not to a full cluster.
   const isQuotaShort = usage.quotaBytes > 0n && usage.usedBytes + BigInt(neededBytes) > usage.quotaBytes;
   const hasOlder = isQuotaShort && (usage.oldVersions?.bytes ?? 0n) > 0n;

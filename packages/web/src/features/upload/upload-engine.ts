@@ -1,4 +1,4 @@
-import { backOffMs, isHoldfastError } from "@holdfast/base";
+import { backOffMs, ignoreHoldfastError, isHoldfastError } from "@holdfast/base";
 import { create } from "zustand";
 import { isLinkPage } from "../../lib/base-path.ts";
 import { explainFailure, isRetryable } from "../../lib/failure.ts";
@@ -216,10 +216,9 @@ async function execute(effect: UploadEffect): Promise<void> {
   if (effect.kind === "makeFolder") return makeFolder(effect);
   if (effect.kind === "abort") {
     forgetUpload(effect.uploadId);
-    return drive.abortUpload({ uploadId: effect.uploadId }).then(
-      () => undefined,
-      () => undefined,
-    ); // It expires by itself.
+    // If this fails, the upload expires automatically.
+    await drive.abortUpload({ uploadId: effect.uploadId }).catch(ignoreHoldfastError);
+    return;
   }
   const { item } = effect;
   if (effect.kind === "stop") {

@@ -1,3 +1,6 @@
+import { parseObject } from "@holdfast/base";
+import { tryStorage } from "../../lib/browser-storage.ts";
+
 const key = "holdfast.uploads";
 const rememberedMax = 200;
 
@@ -31,21 +34,13 @@ function identityKey({ parentId, path, file }: FileIdentity): string {
 }
 
 function read(): Record<string, string> {
-  try {
-    const parsed: unknown = JSON.parse(localStorage.getItem(key) ?? "{}");
-    if (typeof parsed !== "object" || parsed === null) return {};
-    return Object.fromEntries(
-      Object.entries(parsed).filter((pair): pair is [string, string] => typeof pair[1] === "string"),
-    );
-  } catch {
-    return {};
-  }
+  const stored = parseObject(tryStorage(() => localStorage.getItem(key)) ?? "") ?? {};
+  return Object.fromEntries(
+    Object.entries(stored).filter((pair): pair is [string, string] => typeof pair[1] === "string"),
+  );
 }
 
+/** If the storage is full or forbidden, the upload works but cannot continue after a reload. */
 function write(known: Readonly<Record<string, string>>): void {
-  try {
-    localStorage.setItem(key, JSON.stringify(known));
-  } catch {
-    // Storage may be full or forbidden; the upload then cannot continue after a reload.
-  }
+  tryStorage(() => localStorage.setItem(key, JSON.stringify(known)));
 }

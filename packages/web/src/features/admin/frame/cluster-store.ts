@@ -1,4 +1,5 @@
 import { fromBinary } from "@bufbuild/protobuf";
+import { handledElsewhere } from "@holdfast/base";
 import { GetOverviewResponseSchema, type GetOverviewResponse } from "@holdfast/proto/machines/v1/machines";
 import { create } from "zustand";
 import { explainFailure, type Failure } from "../../../lib/failure.ts";
@@ -35,7 +36,7 @@ export function takeEarlyAnswer(): void {
         ? fromBinary(GetOverviewResponseSchema, new Uint8Array(await response.arrayBuffer()))
         : undefined,
     )
-    .catch(() => undefined);
+    .catch(handledElsewhere);
   const endStart = () => useChrome.setState({ isAdminStarting: false });
   useChrome.setState({ isAdminStarting: true });
   void earlyAnswer.then(() => whenIdle(endStart));

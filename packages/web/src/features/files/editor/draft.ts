@@ -2,6 +2,8 @@
  * The text in the editor while it is not saved. It is kept in the tab's session storage, so it outlasts a reload and a new
  * sign-in, and no other tab has it. The editor only closes by saving or discarding it.
  */
+import { parseObject } from "@holdfast/base";
+import { tryStorage } from "../../../lib/browser-storage.ts";
 import { after } from "../../../lib/time.ts";
 import type { TextFormat } from "./text-format.ts";
 
@@ -47,13 +49,12 @@ export function keepDraft(account: string, draft: Draft | undefined): void {
   else writeStorage();
 }
 
+/** If the storage is full or forbidden, the draft stays in memory, and the browser asks before a reload. */
 function writeStorage(): void {
-  try {
+  tryStorage(() => {
     if (kept === undefined) sessionStorage.removeItem(storageKey);
     else sessionStorage.setItem(storageKey, JSON.stringify(kept));
-  } catch {
-    // The storage is full or forbidden. The draft stays in memory, and the browser asks before a reload.
-  }
+  });
 }
 
 /** The tab's draft. That of another account is erased instead. */
@@ -63,9 +64,5 @@ export function draftOf(account: string): Draft | undefined {
 }
 
 function readStorage(): Kept | undefined {
-  try {
-    return (JSON.parse(sessionStorage.getItem(storageKey) ?? "null") as Kept | null) ?? undefined;
-  } catch {
-    return undefined;
-  }
+  return parseObject(tryStorage(() => sessionStorage.getItem(storageKey)) ?? "") as Kept | undefined;
 }

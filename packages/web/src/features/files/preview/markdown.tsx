@@ -1,3 +1,4 @@
+import { isHoldfastError } from "@holdfast/base";
 import { useNavigate, useRouter } from "@tanstack/react-router";
 import { marked } from "marked";
 import { useEffectEvent, useLayoutEffect, useMemo, useRef, type ReactNode } from "react";
@@ -104,11 +105,16 @@ function showPictures(article: HTMLElement, findFile: FindFile, signal: AbortSig
   const lane = async () => {
     for (let next = waiting.shift(); next !== undefined && !signal.aborted; next = waiting.shift()) {
       const [picture, path] = next;
-      const entry = await findFile(path).catch(() => undefined);
       picture.alt ||= path;
       picture.addEventListener("error", () => replacePicture(picture, "Picture not shown"));
-      if (entry?.kind !== "file") replacePicture(picture, "Picture not found");
-      else picture.src = viewerOf(entry) === "picture" ? contentUrl(entry, true) : thumbnailUrl(entry, "large");
+      try {
+        const entry = await findFile(path);
+        if (entry?.kind !== "file") replacePicture(picture, "Picture not found");
+        else picture.src = viewerOf(entry) === "picture" ? contentUrl(entry, true) : thumbnailUrl(entry, "large");
+      } catch (error) {
+        if (!isHoldfastError(error)) throw error;
+        replacePicture(picture, "Picture could not be loaded");
+      }
     }
   };
   for (let count = 0; count < lanes; count++) void lane();

@@ -1,3 +1,4 @@
+import { ignoringInstancesOf } from "@holdfast/base";
 import { Download, Ellipsis, Info, Maximize } from "lucide-react";
 import { useEffect, useSyncExternalStore, type ReactNode } from "react";
 import { Button, IconButton } from "../../../ui/button.tsx";
@@ -85,8 +86,8 @@ export function PreviewActions({ file }: { readonly file: OpenFile }): ReactNode
 function toggleFullScreen(): void {
   const change =
     document.fullscreenElement === null ? document.documentElement.requestFullscreen() : document.exitFullscreen();
-  // If the browser refuses, the viewer stays as it is.
-  change.catch(() => undefined);
+  // Browsers refuse fullscreen mode with a `TypeError`. The viewer then stays as it is.
+  change.catch(ignoringInstancesOf(TypeError));
 }
 
 /** Whether the page fills the screen. That ends when the viewer closes. */
@@ -121,7 +122,7 @@ export function usePreviewKeys(file: OpenFile, { previousId, nextId, onOpen, onC
       return id === undefined || isWithin(event, "video, audio, [role=table]") ? undefined : () => onOpen(id);
     }
     if (pressed === " " && player !== null && !isWithin(event, "video, audio, button, summary"))
-      return () => (player.paused ? player.play().catch(() => undefined) : player.pause());
+      return () => (player.paused ? player.play().catch(ignoringInstancesOf(DOMException)) : player.pause());
     if (pressed.toLowerCase() === "f" && (file.isPicture || isFullScreen())) return toggleFullScreen;
     if (pressed === "Ctrl+Z") return undo;
     if (event.key === "Enter" && event.altKey) return toggleDetails;

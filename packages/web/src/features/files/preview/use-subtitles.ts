@@ -1,3 +1,4 @@
+import { ignoreHoldfastError } from "@holdfast/base";
 import { useEffect, useState } from "react";
 import type { DriveEntry } from "../model/entry.ts";
 import { decodeText } from "@holdfast/text";
@@ -32,10 +33,10 @@ export function useSubtitles(film: DriveEntry): readonly Track[] {
 }
 
 async function loadTracks(film: DriveEntry, signal: AbortSignal): Promise<readonly Track[]> {
-  const beside = await entriesAround(film, signal).catch(() => []);
+  const beside = (await entriesAround(film, signal).catch(ignoreHoldfastError)) ?? [];
   const tracks: Track[] = [];
   for (const { file, label, language } of subtitlesOf(film, beside).slice(0, tracksMax)) {
-    const text = await readBytes(file, { lengthBytes: trackBytesMax }, signal).then(decodeText, () => undefined);
+    const text = await readBytes(file, { lengthBytes: trackBytesMax }, signal).then(decodeText, ignoreHoldfastError);
     if (text === undefined) continue;
     tracks.push({ url: URL.createObjectURL(new Blob([toWebVtt(text)], { type: "text/vtt" })), label, language });
   }

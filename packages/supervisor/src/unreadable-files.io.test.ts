@@ -1,0 +1,42 @@
+import { mkdtemp, rm, symlink, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { afterEach, beforeEach, expect, it } from "vitest";
+import { Backups } from "./backups/backups.ts";
+import { markRolledBack, restoreBackup } from "./restore.ts";
+
+let dataPath: string;
+beforeEach(async () => {
+  dataPath = await mkdtemp(path.join(tmpdir(), "holdfast-unreadable-"));
+});
+afterEach(() => rm(dataPath, { recursive: true }));
+
+const report = (): void => undefined;
+
+/** Creates a link to itself, which not even root can read. */
+const createUnreadable = (name: string): Promise<void> => symlink(name, path.join(dataPath, name));
+
+/** The backup is not a real one, because the restore has to stop before it is read. */
+async function restore(): Promise<void> {
+  const backupPath = path.join(dataPath, "metadata.age");
+  await writeFile(backupPath, "");
+  await restoreBackup(dataPath, { backupPath, keyFile: backupPath, masters: 1, host: "127.0.0.1", report });
+}
+
+it("a restore does not overwrite encryption keys that it cannot read", async () => {
+  await createUnreadable("sealing.keys");
+  await expect(restore()).rejects.toThrow(/sealing\.keys cannot be read/);
+});
+
+it("a master's folder that cannot be read does not count as empty", async () => {
+  await createUnreadable("master-2");
+  await expect(markRolledBack(dataPath, report)).rejects.toThrow(/master-2/);
+  await expect(restore()).rejects.toThrow(/has a master-2/);
+});
+
+it("a backup key that cannot be read is reported as damaged", async () => {
+  const backups = new Backups({ dataPath, intervalMs: 0, isKeyNew: false, fetch: async function* () {}, report });
+  expect(await backups.condition()).toMatchObject({ isBackupKeyDamaged: false });
+  await createUnreadable("backup.key");
+  expect(await backups.condition()).toMatchObject({ isBackupKeyDamaged: true });
+});

@@ -1,0 +1,16 @@
+import { errorFromHttp } from "@holdfast/base";
+import { gatewayUrl, pageMark } from "./base-path.ts";
+
+/**
+ * Posts JSON to a path of the gateway, and returns the JSON of the response. Throws the gateway's `HoldfastError`, or
+ * `unavailable` if it cannot be reached.
+ */
+export async function postJson(path: string, body: object): Promise<unknown> {
+  const response = await fetch(gatewayUrl(path), {
+    method: "POST",
+    headers: [["Content-Type", "application/json"], [...pageMark]],
+    body: JSON.stringify(body),
+  }).catch(() => Promise.reject(errorFromHttp(0, "")));
+  if (!response.ok) throw errorFromHttp(response.status, await response.text());
+  return response.json();
+}
