@@ -503,6 +503,9 @@ importers:
       '@holdfast/base':
         specifier: workspace:*
         version: link:../base
+      '@holdfast/client':
+        specifier: workspace:*
+        version: link:../client
       '@holdfast/observability':
         specifier: workspace:*
         version: link:../observability

@@ -18,7 +18,7 @@ const arrows: Readonly<Record<string, readonly string[]>> = {
   rpc: ["base", "proto", "runtime", "observability"],
   trust: ["base", "proto", "runtime", "observability", "rpc"],
   raft: ["base", "proto", "runtime", "observability", "rpc"],
-  master: ["base", "proto", "runtime", "observability", "rpc", "raft", "trust"],
+  master: ["base", "proto", "runtime", "observability", "rpc", "raft", "trust", "client"],
   chunkserver: ["base", "proto", "runtime", "observability", "rpc", "trust"],
   client: ["base", "proto", "runtime", "observability", "rpc"],
   thumbnails: ["base", "runtime", "observability", "text"],

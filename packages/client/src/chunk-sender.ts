@@ -10,7 +10,7 @@ import { cancelledError, toHoldfastError } from "./request-scope.ts";
 import type { RequestScope } from "./request-scope.ts";
 
 /** Large frames cost least per byte (measured); with several per chunk the nodes of the chain work in parallel. */
-export const frameBytes = 512 * 1024;
+const frameBytes = 512 * 1024;
 
 /** Limits of one attempt. */
 export interface SendLimits {
@@ -41,9 +41,12 @@ export interface ChunkSenderOptions {
   readonly limits: SendLimits;
 }
 
+/** A node that is to get a replica. */
+type TargetNode = Pick<ChunkPlace, "nodeId" | "address">;
+
 export interface Destination {
   /** The first node gets the data and forwards it to the others, unless `isFannedOut`. */
-  readonly places: readonly ChunkPlace[];
+  readonly places: readonly TargetNode[];
   readonly writeCopiesMin: number;
   /** Each node gets the data from here. */
   readonly isFannedOut?: boolean;
@@ -72,13 +75,23 @@ export function sendChunk(
   return new SendOnce(options, chunk, destination, scope).run();
 }
 
+/**
+ * Returns whether a chunk should be sent to all its nodes in parallel instead of along a chain (ADR 72). Nodes forward only
+ * complete frames, so a chain is slow for a chunk of one frame. Full-size chunks always use the chain, because they belong
+ * to large files, whose upload would otherwise be limited by the sender's bandwidth.
+ */
+export function isWorthFanningOut(pieces: readonly Uint8Array[], chunkSizeBytes: number): boolean {
+  const lengthBytes = lengthOf(pieces);
+  return lengthBytes <= frameBytes && lengthBytes < chunkSizeBytes;
+}
+
 /** The length of all pieces together. */
 export function lengthOf(pieces: readonly Uint8Array[]): number {
   return pieces.reduce((sum, piece) => sum + piece.length, 0);
 }
 
 /** Nodes of which the first gets the data, and each forwards it to the next. */
-type Chain = readonly ChunkPlace[];
+type Chain = readonly TargetNode[];
 
 function* dataFramesOf(pieces: readonly Uint8Array[]): Generator<Uint8Array> {
   for (const piece of pieces)

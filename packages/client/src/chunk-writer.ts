@@ -13,7 +13,7 @@ import type { Logger } from "@holdfast/observability";
 import { WrittenChunkSchema } from "@holdfast/proto/master/v1/master";
 import type { ChunkPlace, WrittenChunk } from "@holdfast/proto/master/v1/master";
 import type { Random } from "@holdfast/runtime";
-import { frameBytes, lengthOf, sendChunk } from "./chunk-sender.ts";
+import { isWorthFanningOut, lengthOf, sendChunk } from "./chunk-sender.ts";
 import type { ChunkSenderOptions, Destination, SendOutcome } from "./chunk-sender.ts";
 import type { ClusterInfo } from "./cluster-info.ts";
 import type { GrantedChunk, GrantPool } from "./grant-pool.ts";
@@ -54,15 +54,6 @@ export interface ChunkContent {
 export function chunkContentOf(pieces: readonly Uint8Array[]): ChunkContent {
   const bytes = concatBytes(pieces);
   return { pieces: [bytes], sha256: createHash("sha256").update(bytes).digest() };
-}
-
-/**
- * A node forwards only whole frames, so a chunk of one frame would reach the nodes of a chain one after another. It goes
- * to all at once, unless it may be one of many in a large file (ADR 72).
- */
-function isWorthFanningOut({ pieces }: ChunkContent, { chunkSizeBytes }: ClusterInfo): boolean {
-  const lengthBytes = lengthOf(pieces);
-  return lengthBytes <= frameBytes && lengthBytes < chunkSizeBytes;
 }
 
 /** Writes chunks to the nodes named in grants, and tries others when nodes fail. */
@@ -108,7 +99,7 @@ export class ChunkWriter {
         const destination: Destination = {
           places: attempt.places,
           writeCopiesMin: attempt.writeCopiesMin,
-          isFannedOut: isWorthFanningOut(content, clusterInfo),
+          isFannedOut: isWorthFanningOut(content.pieces, clusterInfo.chunkSizeBytes),
           onLateFailure: (nodeId, error) => this.#noteCulprit({ nodeId, error }, chunk.chunkId),
         };
         const outcome = await sendChunk(this.#options, chunk, destination, scope);

@@ -45,8 +45,8 @@ export const defectBank: readonly PlantedDefect[] = [
     patches: [
       inMaster(
         "controllers/staging/staging-controller.ts",
-        'network.client(ChunkDataService, first?.address ?? "").writeChunk(frames(), call)',
-        "places.map(({ nodeId }) => ({ nodeId, isDurable: true }))",
+        "sendChunk(sender, chunk, destination, scope)",
+        "{ confirmedNodeIds: places.map(({ nodeId }) => nodeId), failures: new Map() }",
       ),
     ],
   },

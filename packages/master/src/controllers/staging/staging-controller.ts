@@ -1,10 +1,9 @@
 import { createHash } from "node:crypto";
-import { create } from "@bufbuild/protobuf";
-import { backOffMs, concatBytes, featureLevels, isHoldfastError, must, plainBytes } from "@holdfast/base";
-import { ChunkDataService, WriteChunkRequestSchema, type WriteChunkRequest } from "@holdfast/proto/chunk/v1/chunk";
+import { backOffMs, concatBytes, featureLevels, must, plainBytes, toHex } from "@holdfast/base";
+import { isWorthFanningOut, sendChunk } from "@holdfast/client";
 import type { RaftNode } from "@holdfast/raft";
 import type { Network } from "@holdfast/rpc";
-import { untilWoken, type Clock, type KeyValueStore, type Timers } from "@holdfast/runtime";
+import { untilWoken, type Clock, type KeyValueStore, type Random, type Timers } from "@holdfast/runtime";
 import type { Submitter } from "../../application/submission.ts";
 import { decideGrantChunks, decideReleaseChunks } from "../../domain/cluster/chunks/decide.ts";
 import {
@@ -22,13 +21,14 @@ import type { Controller } from "../controller.ts";
 import { allowsStaging, type StagingView } from "./plan.ts";
 
 const actor = "controller:staging";
-/** How long the answer of `allowsStaging` is used. */
+/** How long the result of `allowsStaging` is cached. */
 const admissionMs = 1000;
 /** A move that takes longer counts as stuck. */
 const moveMsMax = 1000;
-/** Both grow with each failure in a row, the first so that a slow line gets its time. */
+/** The timeout grows with each consecutive failure, so that a write over a slow network eventually succeeds. */
 const writeTimeouts = { minMs: 3000, maxMs: 48_000 };
 const retryPauses = { minMs: 250, maxMs: 4000 };
+/** How long a node is left out of new grants after a write to it has failed. */
 const avoidMs = 30_000;
 
 export interface StagingOptions extends Pick<StagingView, "machines" | "writeCopiesMin"> {
@@ -39,13 +39,14 @@ export interface StagingOptions extends Pick<StagingView, "machines" | "writeCop
   readonly network: Network;
   readonly clock: Clock;
   readonly timers: Timers;
+  readonly random: Random;
 }
 
-type GrantedChunk = NonNullable<CommandOutcome["grant"]>["chunks"][number];
+type Grant = NonNullable<CommandOutcome["grant"]>;
 
 /**
- * Moves the bytes of staged files from the masters' tables to packs on the nodes (ADR 62), and says whether more may be
- * staged. The backlog is in the tables, so a new leader goes on with it.
+ * Moves the bytes of staged files from the masters' tables to packs on the nodes (ADR 62), and decides whether more files
+ * may be staged. The backlog is stored in the tables, so a new leader continues where the previous one stopped.
  */
 export class StagingController implements Controller {
   readonly name = "staging";
@@ -96,7 +97,7 @@ export class StagingController implements Controller {
   async step(isLeading: () => boolean): Promise<number> {
     const { clock } = this.#options;
     const newestId = readCounter(this.#tables, "id:version");
-    // What is staged meanwhile waits for the next step, so that packs are few.
+    // Files that are staged during this step wait for the next one, which results in fewer and larger packs.
     while (isLeading() && countStaged(this.#tables, newestId) > 0) {
       // A restore can bring staged files to a cluster whose level is yet to be raised.
       if (!hasLevel(this.#tables, featureLevels.devices)) return untilWoken;
@@ -143,47 +144,41 @@ export class StagingController implements Controller {
       actor,
       decide: (tables, context) => decideGrantChunks(tables, request, context),
     });
-    const granted = must(outcome.grant?.chunks[0], "a grant has a chunk");
+    const grant = must(outcome.grant, "granting chunks returns a grant");
     try {
-      const pack = await this.#write(granted, concatBytes(files.map(({ content }) => content)));
+      const pack = await this.#write(grant, concatBytes(files.map(({ content }) => content)));
       await submitter.submit({
         actor,
         decide: (tables, context) => decideStagedPacked(tables, { files, pack }, context),
       });
     } catch (error) {
-      const release = { kind: "releaseChunks", chunkIds: [granted.chunkId] } as const;
+      const release = { kind: "releaseChunks", chunkIds: grant.chunks.map(({ chunkId }) => chunkId) } as const;
       await submitter.submit({ actor, decide: (tables, context) => decideReleaseChunks(tables, release, context) });
       throw error;
     }
   }
 
-  /** Sends a pack along the chain of its nodes. The decision judges whether enough of them have confirmed it. */
-  async #write({ chunkId, places }: GrantedChunk, bytes: Uint8Array): Promise<WrittenChunk> {
-    const { network, clock } = this.#options;
-    const [first, ...forward] = places;
-    const { clusterId } = must(this.#tables.get(clusterTable, []), "a cluster with files is initialised");
-    const sha256 = plainBytes(createHash("sha256").update(bytes).digest());
-    const chunk = { generation: 1, lengthBytes: bytes.length };
-    async function* frames(): AsyncGenerator<WriteChunkRequest> {
-      const header = { ...chunk, clusterId, chunkId: BigInt(chunkId), forward, isHashedBySender: true };
-      yield create(WriteChunkRequestSchema, { frame: { case: "header", value: header } });
-      yield create(WriteChunkRequestSchema, { frame: { case: "data", value: bytes } });
-      yield create(WriteChunkRequestSchema, { frame: { case: "trailer", value: { sha256 } } });
-    }
+  /** Sends a pack to the nodes of its grant. `decideStagedPacked` then checks that enough of them have confirmed it. */
+  async #write(grant: Grant, bytes: Uint8Array): Promise<WrittenChunk> {
+    const { network, clock, timers, random } = this.#options;
+    const { chunkId, places } = must(grant.chunks[0], "a grant has a chunk");
+    const { clusterId, chunkSizeBytes } = must(
+      this.#tables.get(clusterTable, []),
+      "a cluster with files is initialised",
+    );
+    const content = { generation: 1, sha256: plainBytes(createHash("sha256").update(bytes).digest()) };
+    const chunk = { ...content, clusterId, chunkId: BigInt(chunkId), pieces: [bytes] };
+    const isFannedOut = isWorthFanningOut(chunk.pieces, chunkSizeBytes);
+    const destination = { places, writeCopiesMin: grant.copiesMin, isFannedOut };
+    // No upload waits for this write, so it waits for every replica instead of leaving the slow ones to repair.
     const timeoutMs = backOffMs(writeTimeouts, this.#failureCount);
-    const call = { timeoutMs, signal: this.#stopping.signal, dataBytes: bytes.length };
-    const crc32ByNode = new Map<number, number | undefined>();
-    try {
-      for await (const ack of network.client(ChunkDataService, first?.address ?? "").writeChunk(frames(), call))
-        if (ack.isDurable) crc32ByNode.set(ack.nodeId, ack.crc32);
-    } catch (error) {
-      if (!isHoldfastError(error)) throw error;
-    }
+    const sender = { network, timers, limits: { stallMs: timeoutMs, graceMs: timeoutMs, lingerMs: timeoutMs } };
+    const scope = { requestId: toHex(random.bytes(16)), signal: this.#stopping.signal };
+    const { confirmedNodeIds, failures, crc32 } = await sendChunk(sender, chunk, destination, scope);
     const nodeIds = places.map(({ nodeId }) => nodeId);
-    // Acknowledgements pass through the chain, so only the first node without one is known to have failed.
-    const failedId = nodeIds.find((nodeId) => !crc32ByNode.has(nodeId));
+    // In a chain, the nodes behind a failed one are reported as failed too, so only the first is avoided.
+    const failedId = nodeIds.find((nodeId) => failures.has(nodeId));
     if (failedId !== undefined) this.#avoidUntilMs.set(failedId, clock.monotonicMs() + avoidMs);
-    const confirmedNodeIds = nodeIds.filter((nodeId) => crc32ByNode.has(nodeId));
-    return { ...chunk, chunkId, sha256, nodeIds, confirmedNodeIds, crc32: crc32ByNode.get(confirmedNodeIds[0] ?? 0) };
+    return { ...content, chunkId, lengthBytes: bytes.length, nodeIds, confirmedNodeIds, crc32 };
   }
 }
