@@ -36,6 +36,22 @@ describe("tidy: each rule bites", () => {
     );
     expect(messages(file, 'await expect.poll(() => page.getByRole("row").count()).toBe(2);')).toEqual([]);
   });
+  it.each([
+    "response._header = null;",
+    'const handle = socket["_handle"];',
+    "const { _handle: handle } = socket;",
+    "  readonly _httpMessage?: ServerResponse;",
+  ])("refuses a private field of Node outside the runtime: %s", (line) => {
+    expect(messages("packages/gateway/src/http/a.ts", line)[0]).toContain("private fields of Node");
+    expect(messages("packages/runtime/src/node/a.ts", line)).toEqual([]);
+  });
+  it("refuses WriteChunk calls outside the client's sender and the nodes", () => {
+    const call = "network.client(ChunkDataService, address).writeChunk(frames);";
+    expect(messages("packages/master/src/controllers/staging/a.ts", call)[0]).toContain("with sendChunk");
+    expect(messages("packages/client/src/chunk-writer.ts", call)[0]).toContain("with sendChunk");
+    expect(messages("packages/client/src/chunk-sender.ts", call)).toEqual([]);
+    expect(messages("packages/chunkserver/src/services/a.ts", call)).toEqual([]);
+  });
   it("refuses waiting in a decision", () => {
     expect(messages("packages/master/src/domain/a.ts", "await x;")).toEqual(["decisions are synchronous"]);
     expect(messages("packages/master/src/observed/liveness/plan.ts", "async () => 1;")).toEqual([

@@ -121,6 +121,8 @@ interface BannedText {
 const isTest = (file: string): boolean =>
   /\.(test|contract)\.tsx?$/.test(file) || file.includes("/test/") || file.startsWith("tests/");
 const isTool = (file: string): boolean => file.startsWith("tools/");
+const isProduct = (file: string): boolean =>
+  file.startsWith("packages/") && !isTest(file) && !file.includes("/testing/");
 const needsPorts = (file: string): boolean => !mayTouchMachine(file) && !isTest(file);
 
 const bannedTexts: readonly BannedText[] = [
@@ -147,6 +149,18 @@ const bannedTexts: readonly BannedText[] = [
     pattern: /\b(async|await)\b/,
     message: "decisions are synchronous",
     appliesTo: (file) => isPure(file) && !isTest(file) && !/base\/src\/(async-queue|index)\.ts$/.test(file),
+  },
+  {
+    // The functions of libheif, a WebAssembly module, start with an underscore although they are public.
+    pattern: /(?<!libheif)\._[a-z]|\["_[a-z]|(\breadonly|\{) _[a-z]\w*\??:/,
+    message: "only packages/runtime may use private fields of Node, with a test that fails when they change",
+    appliesTo: (file) => isProduct(file) && !/^packages\/(runtime|web)\//.test(file),
+  },
+  {
+    pattern: /\.writeChunk\b/,
+    message: "send chunks with sendChunk from packages/client/src/chunk-sender.ts",
+    appliesTo: (file) =>
+      isProduct(file) && file !== "packages/client/src/chunk-sender.ts" && !file.startsWith("packages/chunkserver/"),
   },
   {
     pattern: /\b(TODO|FIXME|XXX)\b/,

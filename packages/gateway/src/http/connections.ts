@@ -1,6 +1,7 @@
 import type { Socket } from "node:net";
 import { anonymousClient, ClientTree, type ClientId } from "@holdfast/base";
 import type { Counter } from "@holdfast/observability";
+import { tcpSocketOf } from "@holdfast/runtime/node";
 import { plainAddress } from "./trusted-proxies.ts";
 
 /** The connection of a request. */
@@ -33,8 +34,7 @@ export class Connections {
 
   /** Returns the connection for the socket of a request. */
   of(requestSocket: Socket): Connection {
-    // A TLS socket has no public way to get the TCP socket below it.
-    const socket = (requestSocket as { readonly _parent?: Socket | null })._parent ?? requestSocket;
+    const socket = tcpSocketOf(requestSocket);
     return {
       chargeTo: (client) => {
         if (this.#open.has(socket)) this.#open.set(socket, client);

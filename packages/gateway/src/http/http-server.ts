@@ -3,7 +3,7 @@ import { createServer as createTlsServer } from "node:https";
 import type { AddressInfo, Socket } from "node:net";
 import { HoldfastError } from "@holdfast/base";
 import type { Metrics } from "@holdfast/observability";
-import { readOpenFilesMax } from "@holdfast/runtime/node";
+import { isSendingResponse, readOpenFilesMax } from "@holdfast/runtime/node";
 import { limitCounters } from "../fs/limit-metrics.ts";
 import { Connections, type Connection } from "./connections.ts";
 import type { HttpConfig } from "./http-config.ts";
@@ -130,10 +130,9 @@ const statusByParserCode: Readonly<Record<string, string>> = {
 };
 
 /** Answers malformed or oversized requests and closes their connection. */
-function refuseConnection(error: NodeJS.ErrnoException, socket: Pick<Socket, "writable" | "destroy" | "end">): void {
-  // Its answer would land within the body of the one before. Node's own listener asks this private field too.
-  const isAnswering = (socket as { readonly _httpMessage?: ServerResponse | null })._httpMessage?.headersSent === true;
-  if (error.code === "ECONNRESET" || !socket.writable || isAnswering) {
+function refuseConnection(error: NodeJS.ErrnoException, socket: Socket): void {
+  // An error response must not be written into the body of a response that is being sent.
+  if (error.code === "ECONNRESET" || !socket.writable || isSendingResponse(socket)) {
     socket.destroy();
     return;
   }
