@@ -1,8 +1,12 @@
-/** The process of one attacker. It reads an `AttackPlan` from standard input, attacks, and prints what came of it as JSON. */
+/**
+ * The process of one attacker. It prints an empty line when it has started, reads an `AttackPlan` from standard input,
+ * attacks, and prints the outcomes as JSON.
+ */
 import { json } from "node:stream/consumers";
 import { setTimeout as delay } from "node:timers/promises";
 import { type AttackPlan, attacks } from "./attacks.ts";
 
+console.log();
 const plan = (await json(process.stdin)) as AttackPlan;
 const counts: Record<string, number> = {};
 for (const name of plan.attacks) {

@@ -12,7 +12,7 @@ import { describeMachine, describeSteal } from "../report.ts";
 import { Connection } from "../versus/connection.ts";
 import { startLan, thisBuild } from "../versus/holdfast.ts";
 import { makeScratchFolder, type Place, requireRoom } from "../versus/store.ts";
-import { attackerNames, type AttackName, type AttackPlan } from "./attacks.ts";
+import { attackerNames, type AttackerName, type AttackName, type AttackPlan } from "./attacks.ts";
 import { DriveRequests } from "./drive-requests.ts";
 import { OrdinaryAccount, type Sample } from "./ordinary-account.ts";
 import { judge } from "./verdict.ts";
@@ -71,7 +71,8 @@ export async function measureNoisyNeighbour({ attacks, scale, hasProcesses }: No
     await time(quiet);
     const { entry } = await scene.hostile.drive.createFolder({ name: "bench" });
     const plan = { attacks, durationMs, downloadCount: 300, folderId: String(entry?.entryId) };
-    await Promise.all([time(noisy), ...attackerNames.map((attacker) => attack(scene, { ...plan, attacker }))]);
+    const attackers = await Promise.all(attackerNames.map((name) => startAttacker(scene, name)));
+    await Promise.all([time(noisy), ...attackers.map((attack) => attack(plan))]);
     // Otherwise the cluster would index the heavy documents during the next quiet phase.
     await scene.hostile.drive.purgeEntry({ entryId: entry?.entryId ?? 0n });
   }
@@ -123,24 +124,34 @@ async function prepareTargets(hostile: EdgeClient, documentFile: string): Promis
   };
 }
 
-/** Runs one attacker on its own host until its time is over. */
-async function attack({ lan, targets, outcomes }: Scene, phase: Omit<AttackPlan, keyof Targets>): Promise<void> {
+/**
+ * Starts an attacker's process on its own host, and returns a function that lets it attack until its time is over. The
+ * start takes a core for a second, which a real attacker would not take from the cluster, so it precedes the timing.
+ */
+async function startAttacker(
+  { lan, targets, outcomes }: Scene,
+  attacker: AttackerName,
+): Promise<(phase: Omit<AttackPlan, keyof Targets | "attacker">) => Promise<void>> {
   const script = path.join(import.meta.dirname, "attacker.ts");
-  const [program = "", ...parameters] = lan.inside(phase.attacker, [process.execPath, script]);
+  const [program = "", ...parameters] = lan.inside(attacker, [process.execPath, script]);
   const running = promisify(execFile)(program, parameters, { env: { PATH: process.env["PATH"] } });
-  running.child.stdin?.end(JSON.stringify({ ...targets, ...phase } satisfies AttackPlan));
-  for (const [outcome, count] of Object.entries(JSON.parse((await running).stdout) as Record<string, number>))
-    outcomes.set(outcome, (outcomes.get(outcome) ?? 0) + count);
+  await Promise.race([running, new Promise((resolve) => running.child.stdout?.once("data", resolve))]);
+  return async (phase) => {
+    running.child.stdin?.end(JSON.stringify({ ...targets, ...phase, attacker } satisfies AttackPlan));
+    for (const [outcome, count] of Object.entries(JSON.parse((await running).stdout) as Record<string, number>))
+      outcomes.set(outcome, (outcomes.get(outcome) ?? 0) + count);
+  };
 }
 
 /** How far the memory of all machines rises above its value at rest while a link has 600 stalled downloads, in MiB. */
 async function measureGrowth(scene: Scene, durationMs: number): Promise<number> {
+  const attack = await startAttacker(scene, "visitor");
   await untilAtRest(scene.pids, durationMs);
   const atRest = memoryOf(scene.pids).mebibytes;
   let peak = atRest;
   const sampling = setInterval(() => (peak = Math.max(peak, memoryOf(scene.pids).mebibytes)), 500);
-  const plan = { attacker: "visitor", attacks: ["stalled-downloads"], downloadCount: 600, folderId: "0" } as const;
-  await attack(scene, { ...plan, durationMs }).finally(() => clearInterval(sampling));
+  const plan = { attacks: ["stalled-downloads"], downloadCount: 600, folderId: "0" } as const;
+  await attack({ ...plan, durationMs }).finally(() => clearInterval(sampling));
   return peak - atRest;
 }
 
