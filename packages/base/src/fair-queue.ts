@@ -29,6 +29,11 @@ export class FairQueue<T> {
     return this.#tree.items();
   }
 
+  /** Returns the number of items that wait for a client's top level. */
+  countOf(client: ClientId): number {
+    return this.#tree.weightsOf(client)[0] ?? 0;
+  }
+
   has(item: T): boolean {
     return this.#tree.has(item);
   }
@@ -40,8 +45,7 @@ export class FairQueue<T> {
   push(client: ClientId, item: T): T | undefined {
     const tree = this.#tree;
     tree.set(item, client);
-    const [ownCount = 0] = tree.weightsOf(client);
-    const isOverOwnLimit = ownCount > this.#limits.perClientMax;
+    const isOverOwnLimit = this.countOf(client) > this.#limits.perClientMax;
     if (!isOverOwnLimit && tree.weight <= this.#limits.totalMax) return undefined;
     const dropped = [...tree.itemsOfLargest(isOverOwnLimit ? client : undefined)].at(-1) ?? item;
     tree.delete(dropped);

@@ -35,8 +35,6 @@ export interface GatewayConfig {
   readonly transferWaitMsMax: number;
   /** The most downloads that read at the same time. */
   readonly downloadSlotsMax: number;
-  /** The most pieces that are fetched at the same time for all clients that have very many downloads. */
-  readonly crowdedReadsMax: number;
   /** Maximum memory for one download. */
   readonly downloadHeldBytesMax: number;
   /** The memory that all downloads may use for reading ahead. Without it they continue with small pieces. */
@@ -65,7 +63,6 @@ export const defaultGatewayConfig = {
   transfersWaitingMax: 1024,
   transferWaitMsMax: 30_000,
   downloadSlotsMax: 192,
-  crowdedReadsMax: 2,
   downloadHeldBytesMax: 20 * mebibyte,
   downloadsHeldBytesMax: 160 * mebibyte,
   sessionCache: { freshMsMax: 10_000, staleMsMax: 30_000, sessionsMax: 10_000 },

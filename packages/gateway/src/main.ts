@@ -177,6 +177,7 @@ export const program = defineProgram({
       ...(thumbnails === undefined ? {} : { thumbnails }),
       searchIndex: await openSearchIndex({ ...ports, directory, bytesMax }),
       network,
+      busyMs: () => performance.eventLoopUtilization().active,
       addresses: () => addresses,
       s3Listener: () => s3Listener,
       passwordHasher,

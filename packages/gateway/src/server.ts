@@ -1,8 +1,8 @@
-import { HoldfastError, ignoringKinds, isHoldfastError, type ContactChannel } from "@holdfast/base";
+import { ignoringKinds, isHoldfastError, type ContactChannel } from "@holdfast/base";
 import { createFileBytes, createMasterClient, type OwnMachine } from "@holdfast/client";
 import type { Logger, Metrics } from "@holdfast/observability";
 import type { Network } from "@holdfast/rpc";
-import { FairSemaphore, type Clock, type Random, type Timers } from "@holdfast/runtime";
+import type { Clock, Random, Timers } from "@holdfast/runtime";
 import { noThumbnails, type Thumbnails } from "@holdfast/thumbnails";
 import { createClusterMetrics } from "./admin/cluster-metrics.ts";
 import { createFleet } from "./admin/fleet.ts";
@@ -42,6 +42,7 @@ import { createArchives } from "./fs/archive/archives.ts";
 import { ChangeFeed } from "./fs/change-feed.ts";
 import { startCompaction } from "./fs/compaction.ts";
 import type { FileSystemDeps } from "./fs/deps.ts";
+import { CrowdedReads } from "./fs/crowded-reads.ts";
 import { FairBudget } from "./fs/fair-budget.ts";
 import { FileHasher } from "./fs/file-hasher.ts";
 import { FileSystem } from "./fs/file-system.ts";
@@ -64,6 +65,8 @@ export interface GatewayDeps {
   readonly bytes: FileBytes;
   readonly addresses: Gateway["addresses"];
   readonly clock: Clock;
+  /** How long the event loop has been working. Undefined in the simulator, where work takes no time. */
+  readonly busyMs?: () => number;
   readonly timers: Timers;
   readonly random: Random;
   readonly logger: Logger;
@@ -225,12 +228,13 @@ function createSignIn(
 /** What reads and writes files, with the limits of its memory. */
 function assembleFiles(
   config: GatewayConfig,
-  { masters, bytes, clock, timers, random, logger, metrics, thumbnails, searchIndex: index }: GatewayDeps,
+  gatewayDeps: GatewayDeps,
   feed: ChangeFeed,
 ): Pick<Gateway, "files" | "archives" | "hasher" | "indexer" | "isReceiving"> & {
   readonly isTransferring: () => boolean;
   readonly early: EarlyThumbnails | undefined;
 } {
+  const { masters, bytes, clock, timers, random, logger, metrics, thumbnails, searchIndex: index } = gatewayDeps;
   const { inlineBytesMax, partSizeBytes, segmentBytes, downloadHeldBytesMax } = config;
   const waiting = { waitingMax: config.transfersWaitingMax, waitMsMax: config.transferWaitMsMax };
   const budgetOf = (resource: LimitedResource, capacity: number) =>
@@ -238,11 +242,7 @@ function assembleFiles(
   const uploadMemory = budgetOf("upload_memory", config.uploadsHeldBytesMax);
   const downloadSlots = budgetOf("download_slots", config.downloadSlotsMax);
   const readAheadMemory = budgetOf("read_ahead_memory", config.downloadsHeldBytesMax);
-  // Each waiting read holds a download slot, which limits their number.
-  const crowdedReads = new FairSemaphore(
-    { runningMax: config.crowdedReadsMax, waiting: { perClientMax: Infinity, totalMax: Infinity } },
-    () => new HoldfastError("tooBusy", "Too many downloads are in progress. Try again in a moment."),
-  );
+  const crowdedReads = new CrowdedReads({ clock, timers, busyMs: gatewayDeps.busyMs ?? (() => 0) });
   const held = {
     downloadHeldBytesMax,
     uploadMemory,

@@ -1,6 +1,7 @@
 import type { Logger } from "@holdfast/observability";
-import type { Clock, FairSemaphore, Random, Timers } from "@holdfast/runtime";
+import type { Clock, Random, Timers } from "@holdfast/runtime";
 import type { ChangeFeed } from "./change-feed.ts";
+import type { CrowdedReads } from "./crowded-reads.ts";
 import type { FairBudget } from "./fair-budget.ts";
 import type { Caller } from "./caller.ts";
 import type { FileBytes, Masters } from "./ports.ts";
@@ -27,11 +28,7 @@ export interface FileSystemDeps {
   readonly uploadMemory: FairBudget;
   /** Every read of more than a short range needs a slot, which entitles it to one small piece at a time. */
   readonly downloadSlots: FairBudget;
-  /**
-   * Clients with very many downloads fetch their pieces in turn. Otherwise one turn of the event loop would handle a piece
-   * for each download, and every other request would wait for all of them.
-   */
-  readonly crowdedReads: FairSemaphore;
+  readonly crowdedReads: CrowdedReads;
   /** The memory for reading ahead, in bytes. Nothing waits for it. */
   readonly readAheadMemory: FairBudget;
   readonly layouts: SharedLayouts;

@@ -85,6 +85,11 @@ export class FairBudget {
     return this.#held.weightsOf(client)[0] ?? 0;
   }
 
+  /** Returns the number of waiting requests of a client's top level. */
+  waitingCountOf(client: ClientId): number {
+    return this.#waiting.countOf(client);
+  }
+
   /**
    * Waits until the client's share has room. A request for more than the capacity gets the whole budget. Errors:
    * tooBusy (too many requests wait, or this one has waited too long), cancelled.

@@ -164,7 +164,7 @@ export async function* boundedRead(
       const { lengthBytes, ahead } = nextRead(deps, client, file.layout, rest);
       try {
         const read = () => deps.bytes.read(file, { offsetBytes, lengthBytes }, scope);
-        const isCrowded = deps.downloadSlots.heldBy(client) > chunkwiseDownloadsMax;
+        const isCrowded = downloadCountOf(deps, client) > chunkwiseDownloadsMax;
         yield* isCrowded && lengthBytes <= leanPieceBytes
           ? await deps.crowdedReads.run(client, () => collect(read()))
           : read();
@@ -178,6 +178,11 @@ export async function* boundedRead(
   }
 }
 
+/** Waiting downloads count too, because a client gets only a few slots while others hold many. */
+function downloadCountOf({ downloadSlots }: FileSystemDeps, client: ClientId): number {
+  return downloadSlots.heldBy(client) + downloadSlots.waitingCountOf(client);
+}
+
 async function collect(source: AsyncIterable<Uint8Array>): Promise<readonly Uint8Array[]> {
   const pieces = [];
   for await (const piece of source) pieces.push(piece);
@@ -186,16 +191,16 @@ async function collect(source: AsyncIterable<Uint8Array>): Promise<readonly Uint
 
 /** Chooses the longest read for which there is memory: all the rest, the rest of one chunk, or one small piece. */
 function nextRead(
-  { downloadSlots, readAheadMemory, downloadHeldBytesMax }: FileSystemDeps,
+  deps: FileSystemDeps,
   client: ClientId,
   { chunks }: GetFileLayoutResponse,
   { offsetBytes, lengthBytes: leftBytes }: ByteRange,
 ): { readonly lengthBytes: number; readonly ahead?: Lease } {
   const reserve = (lengthBytes: number) => {
-    const ahead = readAheadMemory.tryAcquire(client, Math.min(lengthBytes, downloadHeldBytesMax));
+    const ahead = deps.readAheadMemory.tryAcquire(client, Math.min(lengthBytes, deps.downloadHeldBytesMax));
     return ahead && { lengthBytes, ahead };
   };
-  const downloadCount = downloadSlots.heldBy(client);
+  const downloadCount = downloadCountOf(deps, client);
   const isShort = leftBytes <= 2 * leanPieceBytes;
   const whole = isShort || downloadCount <= fullSpeedDownloadsMax ? reserve(leftBytes) : undefined;
   if (whole !== undefined) return whole;

@@ -1,0 +1,53 @@
+/** Paces the clients that have very many downloads, so that the gateway stays responsive for everybody else (ADR 76). */
+import { HoldfastError, type ClientId } from "@holdfast/base";
+import { FairSemaphore, type Clock, type Timers } from "@holdfast/runtime";
+
+export interface CrowdedReadsDeps {
+  readonly clock: Clock;
+  readonly timers: Pick<Timers, "sleep">;
+  /** Returns how long the event loop has been working, rather than waiting, since an arbitrary start. */
+  readonly busyMs: () => number;
+}
+
+/** One turn of the event loop handles at most this many pieces. */
+const runningMax = 2;
+/** Pieces are delayed while the event loop is busy for more than this part of the time. */
+const busyShareMax = 0.5;
+/** The longest delay of one piece. It guarantees progress on a gateway that other work keeps busy. */
+const pauseMsMax = 40;
+
+/**
+ * Lets such clients fetch their pieces in turn, and leaves the event loop idle between them. The idle time matters
+ * because Node accepts only one connection in each turn: with long turns, a new client would wait for seconds.
+ */
+export class CrowdedReads {
+  readonly #deps: CrowdedReadsDeps;
+  // Each waiting read holds a download slot, which limits their number.
+  readonly #semaphore = new FairSemaphore(
+    { runningMax, waiting: { perClientMax: Infinity, totalMax: Infinity } },
+    () => new HoldfastError("tooBusy", "Too many downloads are in progress. Try again in a moment."),
+  );
+  /** The previous reading of the clocks, and how long the event loop then had to be idle to be within its share. */
+  #previous = { atMs: 0, busyMs: 0, pauseMs: 0 };
+
+  constructor(deps: CrowdedReadsDeps) {
+    this.#deps = deps;
+  }
+
+  /** Fetches one piece when it is the client's turn. Errors: those of `fetchPiece`. */
+  run<T>(client: ClientId, fetchPiece: () => Promise<T>): Promise<T> {
+    return this.#semaphore.run(client, async () => {
+      const pauseMs = this.#nextPauseMs();
+      if (pauseMs >= 1) await this.#deps.timers.sleep(pauseMs);
+      return fetchPiece();
+    });
+  }
+
+  #nextPauseMs(): number {
+    const [atMs, busyMs] = [this.#deps.clock.monotonicMs(), this.#deps.busyMs()];
+    const previous = this.#previous;
+    const missingMs = previous.pauseMs + (busyMs - previous.busyMs) / busyShareMax - (atMs - previous.atMs);
+    this.#previous = { atMs, busyMs, pauseMs: Math.min(Math.max(missingMs, 0), pauseMsMax) };
+    return this.#previous.pauseMs;
+  }
+}
