@@ -18,6 +18,7 @@ function createWorld() {
   const callOf = (client: ClientId, signal = new AbortController().signal) => ({ client, context: { signal } });
   return {
     state,
+    scheduler,
     after,
     /** Resolves with the time at which the work has ended. */
     work: async (client: ClientId, costMs: number, signal?: AbortSignal) =>
@@ -94,4 +95,17 @@ test("a full queue refuses only the flooding client, and cancelled calls are ski
     result.status === "rejected" ? [result.reason] : [],
   );
   expect(refusals).toMatchObject([{ kind: "cancelled" }, { kind: "tooBusy" }]);
+});
+
+test.each([
+  [3, 0],
+  [100, 240],
+])("a command with %i events delays its client's next call by %i ms while others are active", async (count, ms) => {
+  const world = createWorld();
+  for (const atMs of [0, 100, 200]) world.after(atMs, () => void world.work(other, 0));
+  await world.work(other, 0);
+  world.scheduler.chargeForEvents(flooder, count);
+  const next = world.work(flooder, 0);
+  world.runTimers();
+  expect(await next).toBe(ms);
 });

@@ -38,6 +38,9 @@ const debtMsAllowed = 60;
 const debtMsMax = 1000;
 /** Sockets, disks and timers get a turn after this much work. */
 const turnMs = 5;
+/** An ordinary change has a few events. Each event of a larger one counts as this much work. */
+const unchargedEventsMax = 32;
+const eventMs = 1;
 const sharesMax = 1024;
 
 /** The state of one top-level client. */
@@ -124,16 +127,30 @@ export class ClientScheduler {
     return promise;
   }
 
+  /**
+   * Charges a client for the work that a large command causes after its decision, which can't be measured here: every
+   * master applies its events, and the indexes, the recovery records and all gateways follow them.
+   */
+  chargeForEvents(client: ClientId, eventCount: number): void {
+    if (eventCount <= unchargedEventsMax) return;
+    const nowMs = this.#clock.monotonicMs();
+    this.#addDebt(this.#shareOf(client, nowMs), { fromMs: nowMs, workMs: eventCount * eventMs });
+  }
+
   #start<T>(kind: Kind, share: Share, work: () => T | Promise<T>): T | Promise<T> {
     const startedAtMs = this.#clock.monotonicMs();
     try {
       return kind === "step" ? work() : this.#hold(kind, share, work);
     } finally {
       const nowMs = this.#clock.monotonicMs();
-      const paidAtMs = Math.max(share.paidAtMs, startedAtMs) + debtPerMs * (nowMs - startedAtMs);
-      if (share !== this.#system) share.paidAtMs = Math.min(paidAtMs, nowMs + debtMsMax);
+      this.#addDebt(share, { fromMs: startedAtMs, workMs: nowMs - startedAtMs });
       this.#noteActivity(share, nowMs);
     }
+  }
+
+  #addDebt(share: Share, { fromMs, workMs }: { readonly fromMs: number; readonly workMs: number }): void {
+    const paidAtMs = Math.max(share.paidAtMs, fromMs) + debtPerMs * workMs;
+    if (share !== this.#system) share.paidAtMs = Math.min(paidAtMs, this.#clock.monotonicMs() + debtMsMax);
   }
 
   async #hold<T>(kind: Kind, share: Share, work: () => T | Promise<T>): Promise<T> {

@@ -15,7 +15,7 @@ const requestsMax = 128;
 
 /** Checks a group, and gives its pack to the files that lie in it. Errors: invalidArgument. */
 export function requestsOfGroup({ requests, pack }: ExecuteGroupRequest): readonly ExecuteRequest[] {
-  if (requests.length > requestsMax || !requests.every((one) => one.actor === requests[0]?.actor && isSmall(one)))
+  if (requests.length > requestsMax || !requests.every((one) => one.actor === requests[0]?.actor && fitsInGroup(one)))
     throw new HoldfastError(
       "invalidArgument",
       `A group has at most ${requestsMax} folders and small files of one actor. Nothing was changed.`,
@@ -28,16 +28,20 @@ export function requestsOfGroup({ requests, pack }: ExecuteGroupRequest): readon
   return requests;
 }
 
-/** Whether a command that comes alone makes a folder, or a file of at most one chunk. */
+/** Whether a command that comes alone creates a folder, or a file of at most one chunk with the folders of its key. */
 export function isOneSmallChange(request: ExecuteRequest): boolean {
   return isSmall(request, 1);
 }
 
-function isSmall(request: ExecuteRequest, chunksMax = 0): boolean {
+function fitsInGroup(request: ExecuteRequest): boolean {
+  const command = request.command?.command;
+  return isSmall(request, 0) && !(command?.case === "commitFile" && isDeepKey(command.value.object?.key));
+}
+
+function isSmall(request: ExecuteRequest, chunksMax: number): boolean {
   const command = request.command?.command;
   const isFolderOrFile =
     command?.case === "createFolder" || (command?.case === "commitFile" && command.value.chunks.length <= chunksMax);
-  if (command?.case === "commitFile" && isDeepKey(command.value.object?.key)) return false;
   return isFolderOrFile && command.value.createParents !== true;
 }
 

@@ -127,7 +127,11 @@ export function createCommandService(options: CommandServiceOptions): ServedServ
       requestId,
       fingerprint: fingerprintOf(command),
       actor,
-      decide: (tables, context) => decide(tables, command, principal, { ...context, comparison, mayStage }),
+      decide(tables, context) {
+        const decided = decide(tables, command, principal, { ...context, comparison, mayStage });
+        if (decided.ok) scheduler.chargeForEvents(clientOfCommand(request), decided.value.events.length);
+        return decided;
+      },
     });
     // Whoever stores a file knows enough of it, and there are many.
     const hasEntry =

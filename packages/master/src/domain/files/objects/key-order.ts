@@ -23,7 +23,7 @@ const pageSizes = { min: 8, max: 512 } as const;
 /** The work before other requests get a turn. A page of keys in a few folders needs less. */
 const sliceCostMax = 2000;
 /** Opening a folder reads its index, and makes every key below it longer. */
-const folderCost = 8;
+const folderCost = 24;
 const slash = 0x2f;
 const noBytes = new Uint8Array(0);
 
