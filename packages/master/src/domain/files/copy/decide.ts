@@ -15,7 +15,7 @@ import { checkDepth } from "../entries/depth.ts";
 import { heightOf } from "../entries/heights.ts";
 import { locate, trashing, type LocatedEntry } from "../entries/locate.ts";
 import { entryKind } from "../entries/state.ts";
-import { starHandedOver } from "../stars/feature.ts";
+import { starHandedOver } from "../stars/state.ts";
 import { judgeMetadata } from "../usage/judge.ts";
 import { checkEntryLimit } from "../usage/limits.ts";
 import { fitsQuota, quotaRefusal } from "../usage/quota.ts";

@@ -11,7 +11,7 @@ import { contentOf } from "../content/content.ts";
 import { checkNotLost } from "../content/lost.ts";
 import { continuedFile, isBackupMove, removalOf, vacating } from "../saving/decide.ts";
 import { isRecent, isSaving, isTransientName, mayDrop, type MayBeSaving } from "../saving/transient.ts";
-import { starHandedOver } from "../stars/feature.ts";
+import { starHandedOver } from "../stars/state.ts";
 import { decideTransferringMove, type Move } from "../transfers/move.ts";
 import { withWriterIn } from "../versions/retention.ts";
 import type { Destination } from "./access.ts";

@@ -9,7 +9,7 @@ import { batchCostMax, type SparesFolders } from "../../kernel/feature.ts";
 import { orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
-import { starHandedOver } from "../stars/feature.ts";
+import { starHandedOver } from "../stars/state.ts";
 import { fileVersionsMax } from "../versioning/limit.ts";
 import { childNamed } from "./children.ts";
 import { purgeEvents } from "./decide-purge.ts";

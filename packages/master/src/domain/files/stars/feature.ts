@@ -7,33 +7,17 @@ import { aboutFiles, defineCommand, defineEvent, defineQuery, type Slices } from
 import { decided, invalid, refuse, unchanged } from "../../kernel/refusals.ts";
 import { ownAccount } from "../../kernel/resources.ts";
 import { userName } from "../../kernel/users.ts";
-import { idPart } from "../../store/key-codec.ts";
-import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
-import { listOf, record, uint } from "../../store/value-codec.ts";
+import type { TableReader, Tables } from "../../store/tables.ts";
 import { aliveEntry, anyEntry, findFor, ownView, type View } from "../entries/access.ts";
 import type { LocatedEntry } from "../entries/locate.ts";
 import { entryName } from "../entries/lookup.ts";
 import { entryWithFolderPath } from "../entries/shown.ts";
+import { starredIds, starsTable } from "./state.ts";
 
 /** Stars of one account, with those in the trash. */
 export const starsMax = 1000;
 /** Entries read before other work gets a turn. */
 const sliceEntries = 100;
-
-/**
- * The entries that an account has starred, the last one first; key: user id. Deleting an entry does not look here. Its id
- * stays until the account needs the place.
- */
-export const starsTable = defineTable({
-  name: "stars",
-  tag: 0x15,
-  keyParts: [idPart],
-  value: record<{ readonly entryIds: readonly number[] }>({ entryIds: listOf(uint) }),
-});
-
-function starredIds(tables: TableReader, userId: number): readonly number[] {
-  return tables.get(starsTable, [userId])?.entryIds ?? [];
-}
 
 function decideSetStar(
   tables: TableReader,
@@ -56,16 +40,6 @@ function decideSetStar(
     "precondition",
     `An account can have at most ${starsMax} stars, with those in the trash. Remove a star first.`,
   );
-}
-
-/** The events that give one entry's star, if it has one, to the entry that takes its place. */
-export function starHandedOver(
-  tables: TableReader,
-  userId: number,
-  { fromId, toId }: { readonly fromId: number; readonly toId: number },
-): readonly EventOf<"starChanged">[] {
-  if (!starredIds(tables, userId).includes(fromId)) return [];
-  return [fromId, toId].map((entryId) => ({ kind: "starChanged", userId, entryId, isStarred: entryId === toId }));
 }
 
 function evolveStarChanged(tables: Tables, { userId, entryId, isStarred }: EventOf<"starChanged">): void {

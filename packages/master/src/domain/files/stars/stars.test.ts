@@ -2,7 +2,8 @@ import { asAccount } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { expect, test } from "vitest";
 import { DomainWorld, moveEntry } from "../../../testing/domain-world.ts";
-import { starsMax, starsTable } from "./feature.ts";
+import { starsMax } from "./feature.ts";
+import { starsTable } from "./state.ts";
 
 function setUp(level?: number) {
   const world = new DomainWorld(level);
