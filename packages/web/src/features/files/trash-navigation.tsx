@@ -1,0 +1,96 @@
+import type { TeamFolder } from "@holdfast/proto/master/v1/master";
+import { Link, useNavigate } from "@tanstack/react-router";
+import { ArrowLeft, ChevronDown, ChevronRight } from "lucide-react";
+import type { ReactNode } from "react";
+import { Button } from "../../ui/button.tsx";
+import { openMenu } from "../../ui/overlay-store.ts";
+import { useMedia } from "../../ui/use-media.ts";
+import teamStyles from "../sharing/teams.module.css";
+import crumbStyles from "./breadcrumbs.module.css";
+import type { DriveEntry } from "./model/entry.ts";
+
+/** Switches between the user's own trash and those of the team folders that they manage. */
+export function TrashChoice({
+  managed,
+  team,
+}: {
+  readonly managed: readonly TeamFolder[];
+  readonly team: TeamFolder | undefined;
+}): ReactNode {
+  const navigate = useNavigate();
+  const choose = (anchor: Element) =>
+    openMenu({
+      label: "Whose trash",
+      anchor,
+      items: [undefined, ...managed].map((one) => ({
+        label: one?.name ?? "My files",
+        onSelect: () => void navigate(addressOf(undefined, one)),
+      })),
+    });
+  const name = team?.name ?? "My files";
+  return (
+    <Button aria-label={`Whose trash: ${name}`} aria-haspopup="menu" onClick={(event) => choose(event.currentTarget)}>
+      <span className={teamStyles["chosen"]}>{name}</span>
+      <ChevronDown size={16} aria-hidden />
+    </Button>
+  );
+}
+
+/** Returns the route of a deleted folder, or of the trash itself if `folder` is undefined. */
+export function addressOf(folder: DriveEntry | undefined, team: TeamFolder | undefined) {
+  if (folder === undefined && team !== undefined)
+    return { to: "/trash/team/$teamFolderId", params: { teamFolderId: String(team.entryId) } } as const;
+  return folder === undefined
+    ? ({ to: "/trash" } as const)
+    : ({ to: "/trash/$folderId", params: { folderId: String(folder.id) } } as const);
+}
+
+/** Breadcrumbs for a deleted folder: the trash, its two nearest ancestors and its name. A phone shows a back arrow instead. */
+export function TrashPath({
+  above,
+  name,
+  team,
+}: {
+  readonly above: readonly DriveEntry[];
+  readonly name: string;
+  readonly team: TeamFolder | undefined;
+}): ReactNode {
+  const isNarrow = useMedia("(max-width: 639px)");
+  const parent = above.at(-1);
+  return (
+    <nav aria-label="Breadcrumb" className={crumbStyles["nav"]}>
+      <ol className={crumbStyles["list"]}>
+        {isNarrow ? (
+          <li>
+            <Link
+              {...addressOf(parent, team)}
+              className={crumbStyles["more"]}
+              aria-label={`Up to ${parent?.name ?? "Trash"}`}
+            >
+              <ArrowLeft size={20} />
+            </Link>
+          </li>
+        ) : (
+          [undefined, ...above.slice(-2)].map((folder) => (
+            <li key={folder?.id ?? 0} className={crumbStyles["crumb"]}>
+              <Link {...addressOf(folder, team)} activeOptions={{ exact: true }} className={crumbStyles["link"]}>
+                {folder?.name ?? "Trash"}
+              </Link>
+              <ChevronRight size={16} className={crumbStyles["divider"]} aria-hidden />
+              {folder === undefined && above.length > 2 && (
+                <>
+                  … <ChevronRight size={16} className={crumbStyles["divider"]} aria-hidden />
+                </>
+              )}
+            </li>
+          ))
+        )}
+        <li className={crumbStyles["crumb"]}>
+          <h1 className={crumbStyles["current"]} aria-current="page" title={name}>
+            {name}
+          </h1>
+        </li>
+      </ol>
+    </nav>
+  );
+}
