@@ -1,14 +1,11 @@
-/** A master stops at an event or field that it does not know, so new ones wait for their level. Earlier releases have 0. */
+/** The oldest feature level that this build supports: that of version 0.1.0. */
+export const oldestFeatureLevel = 9;
+
+/**
+ * The levels that were added since. A master stops at an event or field that it does not know, so a new one is only
+ * written once the cluster has reached its level (ADR 26).
+ */
 export const featureLevels = {
-  sharedContent: 1,
-  compactRows: 2,
-  integrity: 3,
-  personalLists: 4,
-  authorship: 5,
-  housekeeping: 6,
-  sharing: 7,
-  devices: 8,
-  objects: 9,
   isolation: 10,
 } as const;
 

@@ -104,7 +104,7 @@ export { errorKindOfStatusCode } from "./status-code.ts";
 export { errorCodeOf, errorMessageOf, isSystemError, stackOf } from "./thrown.ts";
 export { trashDaysMax } from "./trash-days.ts";
 export { decodeUtf8, encodeUtf8, utf8Length } from "./utf8.ts";
-export { featureLevels, newestFeatureLevel } from "./feature-levels.ts";
+export { featureLevels, newestFeatureLevel, oldestFeatureLevel } from "./feature-levels.ts";
 export { unreadableReason, unreadableWords, type UnreadableReason } from "./unreadable.ts";
 export { isPagePath, type PagePath } from "./page-paths.ts";
 export { inlineContentBytesMax, stagedContentBytesMax } from "./inline-content.ts";

@@ -155,7 +155,7 @@ function createCommon({ config, ports, store, packs, stateMachine, raft }: Core)
     leadership: leadershipOf(raft, isHolding),
     observer,
     machines,
-    staging: new StagingController({ ...ports, raft, store, submitter, observer, machines, writeCopiesMin }),
+    staging: new StagingController({ ...ports, raft, store, submitter, observer, writeCopiesMin }),
     writeCopiesMin,
     submitter,
     commitTimes,

@@ -2,8 +2,6 @@ import type { ServedService } from "@holdfast/rpc";
 import type { RepairProgress } from "./controllers/repair/progress.ts";
 import type { Common, Core } from "./deps.ts";
 import type { DiskGuard } from "./disk-guard.ts";
-import { featureLevels, hasLevel } from "./domain/kernel/feature-level.ts";
-import { readerOf } from "./domain/store/tables.ts";
 import { CommandRate } from "./history/command-rate.ts";
 import { FailedRequests } from "./history/failed-requests.ts";
 import { History } from "./history/history.ts";
@@ -20,7 +18,7 @@ export function recordHistory(
   core: Core,
   deps: Common & { readonly masters: MasterList; readonly progress: RepairProgress; readonly guard: DiskGuard },
 ): { readonly history: History; readonly service: ServedService } {
-  const { config, ports, store, raft, stateMachine } = core;
+  const { config, ports, raft, stateMachine } = core;
   const { leadership, observer, progress, guard } = deps;
   const commands = new CommandRate(ports.clock);
   stateMachine.onApplied((batch) => commands.note(batch));
@@ -43,9 +41,7 @@ export function recordHistory(
         observer,
         copyBytesPerSecond: progress.copyRate().bytesPerSecond,
         commandsPerSecond: () => commands.perSecond(),
-        // From this level on, every gateway reports them.
-        failedRequests: () =>
-          hasLevel(readerOf(store), featureLevels.housekeeping) ? failedRequests.take() : undefined,
+        failedRequests: () => failedRequests.take(),
       });
     },
   });

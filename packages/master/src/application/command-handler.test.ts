@@ -60,8 +60,6 @@ describe("command handler", () => {
     } as const;
     const decide = () => ({ ok: true, value: { events: [event], outcome: {} } }) as const;
     const { handler } = master;
-    const raised = { events: [{ kind: "featureLevelRaised", level: 1 }], outcome: {} } as const;
-    await handler.submit({ actor: "test", decide: () => ({ ok: true, value: raised }) });
     await expect(handler.inOneEntry(() => handler.submit({ requestId: "r", actor: "test", decide }))).rejects.toThrow(
       "varint",
     );

@@ -6,7 +6,6 @@ import { evolveBatch } from "../domain/features.ts";
 import type { DecideContext, Decision, ObservedNode, Refusal } from "../domain/kernel/decision.ts";
 import { findOutcome } from "../domain/kernel/dedup.ts";
 import type { EventBatch } from "../domain/kernel/events.ts";
-import { featureLevels, hasLevel } from "../domain/kernel/feature-level.ts";
 import { DecodedRows, decodingOnce } from "../domain/store/decoded-rows.ts";
 import { readerOf, tablesOf, type Tables } from "../domain/store/tables.ts";
 import { encodeBatch } from "../event-codec/event-codec.ts";
@@ -119,11 +118,10 @@ export class CommandHandler implements Submitter {
   }
 
   /**
-   * Puts everything that `submitAll` submits before it returns into one log entry, if the feature level allows it. The
-   * submissions must be small, and have request ids and one actor.
+   * Puts everything that `submitAll` submits before it returns into one log entry. The submissions
+   * must be small, and have request ids and one actor.
    */
   inOneEntry<T>(submitAll: () => T): T {
-    if (!hasLevel(readerOf(this.options.store), featureLevels.sharedContent)) return submitAll();
     const { promise: done, resolve, reject } = Promise.withResolvers<number>();
     const { tail } = this;
     const buffer = new WriteBuffer(this.overlay);

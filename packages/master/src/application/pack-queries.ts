@@ -13,7 +13,6 @@ import { chunkTable, corruptTable } from "../domain/cluster/chunks/tables.ts";
 import { heldExtentsOf, isDamagedPack, planCompaction, type HeldExtent } from "../domain/files/content/compaction.ts";
 import type { InPlacePlan } from "../domain/files/content/in-place.ts";
 import { extentLayout } from "../domain/files/content/layout.ts";
-import { featureLevels, hasLevel } from "../domain/kernel/feature-level.ts";
 import type { RankPlaces } from "../domain/kernel/feature.ts";
 import { requestInteger } from "../domain/kernel/request.ts";
 import { readerOf, type TableReader } from "../domain/store/tables.ts";
@@ -69,6 +68,5 @@ function heldLayout(
   { oldestVersionId, ...extent }: HeldExtent,
   rankPlaces: RankPlaces,
 ): ChunkLayout {
-  const wantsIndex = hasLevel(tables, featureLevels.integrity);
-  return { ...extentLayout(tables, extent, rankPlaces), oldestVersionId: BigInt(wantsIndex ? oldestVersionId : 0) };
+  return { ...extentLayout(tables, extent, rankPlaces), oldestVersionId: BigInt(oldestVersionId) };
 }

@@ -5,8 +5,8 @@ import { describe, expect, it } from "vitest";
 import { folderSumsTable } from "../domain/files/usage/state.ts";
 import type { DomainEvent } from "../domain/kernel/events.ts";
 import { entryTable } from "../domain/files/entries/state.ts";
-import { featureLevels } from "../domain/kernel/feature-level.ts";
 import { readerOf, tableKey } from "../domain/store/tables.ts";
+import { featureLevels, oldestFeatureLevel } from "../domain/kernel/feature-level.ts";
 import { encodeBatch } from "../event-codec/event-codec.ts";
 import { eventLogProjection, listBatches, listedBatchesMax } from "../projections/event-log.ts";
 import { areSumsFilled } from "./fill-sums.ts";
@@ -84,7 +84,7 @@ describe("state machine", () => {
   });
 
   it.each([
-    [featureLevels.objects, 1],
+    [oldestFeatureLevel, 1],
     [featureLevels.isolation, undefined],
   ])("recounts at a restart only while an earlier release may have written (level %i)", async (level, folderCount) => {
     const store = createMemoryStore();
@@ -104,8 +104,8 @@ describe("state machine", () => {
     });
     await machine.apply([entry(1, [account])], at(1));
     expect(formats.format).toBe(3);
-    await machine.apply([entry(2, [{ kind: "featureLevelRaised", level: 1 }])], at(2));
-    expect(formats.format).toBe(4);
+    await machine.apply([entry(2, [{ kind: "featureLevelRaised", level: 9 }])], at(2));
+    expect(formats.format).toBe(12);
   });
 
   it("counts entries without application data as applied", async () => {

@@ -1,4 +1,4 @@
-import { featureLevels, ok } from "@holdfast/base";
+import { featureLevels, oldestFeatureLevel, ok } from "@holdfast/base";
 import { expect, test } from "vitest";
 import { heightOf } from "../domain/files/entries/heights.ts";
 import type { DomainEvent } from "../domain/kernel/events.ts";
@@ -13,7 +13,7 @@ test("the folders of an earlier release are measured in batches after the upgrad
     submitter.submit({ actor: "test", decide: () => ok({ events, outcome: {} }) });
   await commit(
     { kind: "clusterInitialised", clusterId: "c".repeat(32), chunkSizeBytes: testChunkSizeBytes, replication: 3 },
-    { kind: "featureLevelRaised", level: featureLevels.objects },
+    { kind: "featureLevelRaised", level: oldestFeatureLevel },
   );
   const { userId = 0, entryId: rootId = 0 } = (await master.execute(createUser())).outcome;
   const folder = { userId, parentId: 0, name: "last", keepExisting: false, modifiedAtMs: 0 };

@@ -1,16 +1,16 @@
 import { assert } from "@holdfast/base";
 import { createMemoryStore } from "@holdfast/runtime/sim";
 import { expect, test } from "vitest";
+import { unindexVersions } from "../testing/unindex-versions.ts";
 import type { Submitter } from "../application/submission.ts";
 import { versionTable } from "../domain/files/entries/state.ts";
 import { orderedCount } from "../domain/store/ordered-index.ts";
-import { counterTable } from "../domain/kernel/state.ts";
 import { evictableSet } from "../domain/files/versions/eviction-index.ts";
 import { commitFile, DomainWorld } from "../testing/domain-world.ts";
 import { createThinningController } from "./thinning-controller.ts";
 
-test("reaches every file in limited steps, and again at a new feature level and after its rest", async () => {
-  const world = new DomainWorld(2);
+test("reaches every file in limited steps, and again after its rest", async () => {
+  const world = new DomainWorld();
   const { userId, rootId: parentId } = world.user();
   for (let number = 0; number < 600; number++)
     world.must(
@@ -23,6 +23,7 @@ test("reaches every file in limited steps, and again at a new feature level and 
         inlineContent: Uint8Array.of(number),
       }),
     );
+  for (let entryId = parentId + 1; entryId <= parentId + 300; entryId++) unindexVersions(world.tables, entryId);
   const store = createMemoryStore();
   for (let tag = 1; tag <= versionTable.tag; tag++)
     await store.write(world.view.rowsOf(tag).map(([key, value]) => ({ key, value })));
@@ -40,9 +41,6 @@ test("reaches every file in limited steps, and again at a new feature level and 
     await controller.step(() => true);
     return world.view.rowsOf(versionTable.tag).length;
   };
-  expect([await leftAfterStep(), await leftAfterStep()]).toEqual([600, 600]);
-  world.fold([{ kind: "featureLevelRaised", level: 3 }]);
-  await store.write(world.view.rowsOf(counterTable.tag).map(([key, value]) => ({ key, value })));
   expect([await leftAfterStep(), await leftAfterStep()]).toEqual([600, 600]);
   expect(orderedCount(world.tables, evictableSet(userId))).toBe(300);
   world.atMs += 31 * 86_400_000;

@@ -1,8 +1,7 @@
 import { tableRange } from "../application/table-range.ts";
 import type { Decision } from "../domain/kernel/decision.ts";
-import { readLevel } from "../domain/kernel/feature-level.ts";
 import { entryTable } from "../domain/files/entries/state.ts";
-import { readerOf, type TableReader } from "../domain/store/tables.ts";
+import type { TableReader } from "../domain/store/tables.ts";
 import { decideIndexVersions } from "../domain/files/versions/eviction-index.ts";
 import { decideThinVersions } from "../domain/files/versions/thinning.ts";
 import type { Controller } from "./controller.ts";
@@ -23,14 +22,10 @@ export function createThinningController(
   const { intervalMs, store, clock } = options;
   let afterId = 0;
   let restsUntilMs = 0;
-  let levelOfPass = 0;
   return {
     name: "thinning",
     intervalMs,
     step: async (isLeading) => {
-      const level = readLevel(readerOf(store));
-      // A new level brings new work for entries that were passed already.
-      if (level !== levelOfPass) [afterId, restsUntilMs, levelOfPass] = [0, 0, level];
       if (clock.monotonicMs() < restsUntilMs) return restsUntilMs - clock.monotonicMs();
       const range = { prefix: [afterId + 1], through: [Number.MAX_SAFE_INTEGER], limit: stepRowsMax } as const;
       const entryIds: number[] = [];

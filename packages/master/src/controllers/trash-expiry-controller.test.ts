@@ -3,18 +3,16 @@ import { expect, test } from "vitest";
 import { dayMs } from "../domain/cluster/setup/trash-retention.ts";
 import { lineageOf } from "../domain/files/entries/lookup.ts";
 import type { DomainEvent } from "../domain/kernel/events.ts";
-import { featureLevels } from "../domain/kernel/feature-level.ts";
 import { decided } from "../domain/kernel/refusals.ts";
 import { commitFile } from "../testing/domain-world.ts";
 import { createFolder, TestMaster } from "../testing/test-master.ts";
 import { createTrashExpiryController } from "./trash-expiry-controller.ts";
 
-async function setUp(level: number = featureLevels.housekeeping) {
+async function setUp() {
   const master = new TestMaster();
   const { store, handler, clock } = master;
   const { userId, rootId } = await master.initialise();
   const write = (event: DomainEvent) => handler.submit({ actor: "test", decide: () => decided(event) });
-  await write({ kind: "featureLevelRaised", level });
   const controller = createTrashExpiryController({
     store,
     clock,
@@ -107,14 +105,6 @@ test("the controller sleeps without a trash, and else until the next note of the
     master.clock.nowMs += dueInMs;
   expect(master.clock.nowMs - trashedAtMs).toBe(dayMs);
   expect(stepCount).toBeLessThanOrEqual(26);
-});
-
-test("what was trashed before the upgrade gets the full time from then on", async () => {
-  const scene = await setUp(featureLevels.authorship);
-  const entryId = await scene.trashedFile();
-  await scene.pass(40);
-  await scene.write({ kind: "featureLevelRaised", level: featureLevels.housekeeping });
-  await expectDaysLeft(scene, entryId, 30);
 });
 
 test("files with a pinned version stay in the trash, also from deep in a large folder", async () => {

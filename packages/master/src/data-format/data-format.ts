@@ -2,21 +2,12 @@ import { fromBinary } from "@bufbuild/protobuf";
 import { reflect, type ReflectMessage } from "@bufbuild/protobuf/reflect";
 import { EventBatchSchema } from "@holdfast/proto/events/v1/events";
 import type { KeyValueChange } from "@holdfast/runtime";
-import { featureLevels, hasLevel } from "../domain/kernel/feature-level.ts";
+import { featureLevels, hasLevel, oldestFeatureLevel } from "../domain/kernel/feature-level.ts";
 import type { TableReader } from "../domain/store/tables.ts";
 import { formatOneFields, formatOneTags } from "./format-one.ts";
 
 /** The data format with which each feature level begins. */
 const formatsOfLevels: Readonly<Record<keyof typeof featureLevels, number>> = {
-  sharedContent: 4,
-  compactRows: 5,
-  integrity: 6,
-  personalLists: 7,
-  authorship: 8,
-  housekeeping: 9,
-  sharing: 10,
-  devices: 11,
-  objects: 12,
   isolation: 13,
 };
 
@@ -24,7 +15,7 @@ const formatsOfLevels: Readonly<Record<keyof typeof featureLevels, number>> = {
 export const dataFormat = 13;
 
 /** From this format on, every version that may open the tables keeps their digest up to date. */
-export const digestFormat = formatsOfLevels.integrity;
+export const digestFormat = 6;
 
 /** The format of the last version without feature levels. It can open the data until the level is raised. */
 export const levelZeroFormat = 3;
@@ -33,7 +24,7 @@ export const levelZeroFormat = 3;
 export function formatOfLevel(tables: TableReader): number {
   const names = Object.keys(featureLevels) as (keyof typeof featureLevels)[];
   return Math.max(
-    1,
+    hasLevel(tables, oldestFeatureLevel) ? 12 : 1,
     ...names.filter((name) => hasLevel(tables, featureLevels[name])).map((name) => formatsOfLevels[name]),
   );
 }

@@ -1,5 +1,6 @@
 import { asAccount, ok } from "@holdfast/base";
 import { expect, it } from "vitest";
+import { featureLevels, oldestFeatureLevel } from "./kernel/feature-level.ts";
 import { DomainWorld } from "../testing/domain-world.ts";
 import { applyEventRules, decide } from "./features.ts";
 import { destination } from "./files/entries/access.ts";
@@ -41,8 +42,8 @@ it("wrong declarations do not compile", () => {
 });
 
 it("an event waits for its feature level, whichever command leads to it", () => {
-  const events = [{ kind: "evictionEnded", ownerId: 1, folderId: 0, appPasswordId: 0 }] as const;
-  const refusals = [2, 3].map((level) => {
+  const events = [{ kind: "versionHashed", versionId: 1, sha256: new Uint8Array(32) }] as const;
+  const refusals = [oldestFeatureLevel, featureLevels.isolation].map((level) => {
     const result = applyEventRules(new DomainWorld(level).tables, { events, outcome: {} });
     return result.ok ? undefined : result.error.kind;
   });

@@ -5,6 +5,7 @@ import { toHex } from "@holdfast/base";
 import { EventSchema } from "@holdfast/proto/events/v1/events";
 import { describe, expect, it } from "vitest";
 import { evolve } from "../domain/features.ts";
+import type { DomainEvent } from "../domain/kernel/events.ts";
 import { isDerivedKey, tablesOf } from "../domain/store/tables.ts";
 import { MemoryView } from "../testing/memory-view.ts";
 import { sampleEvents, sampleFileName } from "../testing/sample-events.ts";
@@ -13,12 +14,14 @@ import { eventFromWire, eventToWire } from "./event-codec.ts";
 const folder = new URL("../../testdata/events/v1/", import.meta.url);
 const names = sampleEvents.map((event, position) => sampleFileName(position, event));
 
-function fold(fileNames: readonly string[]): MemoryView {
+function readEvent(name: string): DomainEvent {
+  return eventFromWire(fromBinary(EventSchema, new Uint8Array(readFileSync(new URL(name, folder)))));
+}
+
+function fold(events: readonly DomainEvent[]): MemoryView {
   const view = new MemoryView();
-  for (const [position, name] of fileNames.entries()) {
-    const event = eventFromWire(fromBinary(EventSchema, new Uint8Array(readFileSync(new URL(name, folder)))));
+  for (const [position, event] of events.entries())
     evolve(tablesOf(view), event, { index: position + 1, atMs: 1_700_000_000_000 + position, actor: "test" });
-  }
   return view;
 }
 
@@ -38,15 +41,16 @@ describe("stored events of all versions", () => {
   });
 
   it("can be applied", () => {
-    expect(() => fold(names)).not.toThrow();
+    expect(() => fold(names.map(readEvent))).not.toThrow();
   });
 
-  // Masters of two releases compare these rows during an upgrade. The hash was computed with commit 4a71fd04.
-  it("of feature level 2 fold to the rows that they always did", () => {
-    const compared = fold(names.slice(0, 115))
+  // Masters of two releases compare these rows during an upgrade. The hash was computed with commit 121fa5ba.
+  it("of version 0.1.0 fold to the rows that they always did", () => {
+    const events = names.slice(0, 201).map(readEvent).filter(({ kind }) => kind !== "featureLevelRaised");
+    const compared = fold([{ kind: "featureLevelRaised", level: 9 }, ...events])
       .all()
       .filter(([key]) => !isDerivedKey(key));
     const lines = compared.map((row) => row.map((bytes) => toHex(bytes)).join("=")).sort();
-    expect(hash("sha256", lines.join("\n"))).toBe("5da90966b084c75636b880178f540d1fbcbf8a2030114d13c7a74bc64245ef86");
+    expect(hash("sha256", lines.join("\n"))).toBe("7977b41272af094f21659a2943bb179573a845dbf7972591ec442824d29a4919");
   });
 });

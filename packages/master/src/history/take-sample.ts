@@ -25,7 +25,7 @@ export interface SampleSources {
   readonly copyBytesPerSecond: number;
   /** These two count since their last call. Undefined: some gateway may not report its failures. */
   readonly commandsPerSecond: () => number;
-  readonly failedRequests: () => number | undefined;
+  readonly failedRequests: () => number;
 }
 
 /**
@@ -41,7 +41,6 @@ export function takeSample(sources: SampleSources): HistorySample {
   const reporting = status.nodes.filter(({ isSilent }) => !isSilent);
   const live = nodes.filter(({ node }) => node.liveness === Liveness.LIVE);
   const leader = masters.find(({ role }) => role === "leader");
-  const failedRequests = sources.failedRequests();
   return create(HistorySampleSchema, {
     chunksHealthy: chunks?.healthy ?? 0n,
     chunksUnder: chunks?.under ?? 0n,
@@ -64,7 +63,7 @@ export function takeSample(sources: SampleSources): HistorySample {
     p99TenthMs: spreadOf(live, (node) => node.p99TenthMs || undefined),
     busyPermille: spreadOf(live, (node) => node.busyPermille),
     commandsPerSecond: Math.round(sources.commandsPerSecond()),
-    failedRequests: failedRequests === undefined ? undefined : BigInt(failedRequests),
+    failedRequests: BigInt(sources.failedRequests()),
     leaderId: leader?.masterId ?? 0,
     term: leader?.term ?? 0n,
     mastersLive: masters.filter(({ role }) => role !== "unreachable").length,

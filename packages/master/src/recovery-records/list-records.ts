@@ -50,13 +50,12 @@ export function positionAfter(
   tables: TableReader,
   from: RecoveryPosition,
 ): RecoveryPosition & { readonly needsFullListing: boolean } {
-  const hasJournal = hasLevel(tables, featureLevels.integrity);
   const last = lastChangeNumber(tables);
   const isCovered = from.changeNumber === undefined ? isEmpty(from) : from.changeNumber >= last - journalRowsMax;
   return {
     versionId: readCounter(tables, "id:version"),
-    changeNumber: hasJournal && isCovered ? last : undefined,
-    needsFullListing: hasJournal && !isCovered,
+    changeNumber: isCovered ? last : undefined,
+    needsFullListing: !isCovered,
   };
 }
 

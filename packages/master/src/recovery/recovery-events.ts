@@ -2,7 +2,6 @@ import type { KeyValueStore } from "@holdfast/runtime";
 import { tableRange } from "../application/table-range.ts";
 import { chunkTable, grantedTable, isHeld, trimTable } from "../domain/cluster/chunks/tables.ts";
 import type { DomainEvent } from "../domain/kernel/events.ts";
-import { featureLevels, hasLevel } from "../domain/kernel/feature-level.ts";
 import { readCounter } from "../domain/kernel/state.ts";
 import { readerOf } from "../domain/store/tables.ts";
 
@@ -17,10 +16,7 @@ export async function recoveryEvents(
 ): Promise<readonly DomainEvent[]> {
   const grantedChunkIds: number[] = [];
   for await (const [[chunkId]] of tableRange(store, grantedTable, {})) grantedChunkIds.push(chunkId);
-  const recovered = { kind: "clusterRecovered", idFloor, grantedChunkIds } as const;
-  const events: DomainEvent[] = [
-    hasLevel(readerOf(store), featureLevels.integrity) ? { ...recovered, knownVersionId } : recovered,
-  ];
+  const events: DomainEvent[] = [{ kind: "clusterRecovered", idFloor, grantedChunkIds, knownVersionId }];
   // A replica that was one too many then may be the last one now. Its order ends unsent; if it is there, its node
   // reports it.
   for await (const [[nodeId, chunkId]] of tableRange(store, trimTable, {})) {

@@ -32,7 +32,6 @@ import { clusterEtagSuffix, etagOf } from "../domain/files/entries/etags.ts";
 import { locate } from "../domain/files/entries/locate.ts";
 import { shownEntry } from "../domain/files/entries/shown.ts";
 import type { CommandOutcome, DomainCommand } from "../domain/kernel/commands.ts";
-import { featureLevels, hasLevel } from "../domain/kernel/feature-level.ts";
 import { readerOf, type TableReader } from "../domain/store/tables.ts";
 import { commandFromWire, outcomeToWire, principalFromWire } from "../wire/command.ts";
 import { clientOfPrincipal, type ClientScheduler } from "./client-scheduler.ts";
@@ -138,7 +137,8 @@ export function createCommandService(options: CommandServiceOptions): ServedServ
       principal.kind !== "cluster" && command.kind !== "commitFile" && (result.outcome.entryId ?? 0) !== 0;
     return create(ExecuteResponseSchema, {
       entry: hasEntry ? changedEntry(readerOf(store), principal, result.outcome.entryId ?? 0) : undefined,
-      takesGroups: hasLevel(readerOf(store), featureLevels.sharedContent),
+      // Gateways of version 0.1.0 send no groups until they see this.
+      takesGroups: true,
       takesStaged: mayStage,
       tag: storedEtag(readerOf(store), result.outcome),
       index: BigInt(result.index),

@@ -80,11 +80,10 @@ test("neither files, sign-ins nor a flood of damaged replicas push a failure out
   expect(list({ kinds: ["account"], beforeIndex: 4n })).toMatchObject([{ index: 3n }]);
 });
 
-test("a crash that is reported again is one event, and none is written before its feature level", () => {
+test("a crash that is reported again is one event", () => {
   const { world, happen } = cluster();
   happen(eventsOfCrashes(world.tables, 1, [crash]));
   expect(eventsOfCrashes(world.tables, 1, [crash, { ...crash, crashId: 8 }])).toMatchObject([{ crashId: 8 }]);
-  expect(eventsOfCrashes(new DomainWorld(5).tables, 1, [crash])).toEqual([]);
 });
 
 test("soon after a repair, another one is only an event if a node has failed since", () => {

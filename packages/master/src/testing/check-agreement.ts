@@ -27,7 +27,6 @@ import { addSums, noSums, sumsOf } from "../domain/files/usage/sums.ts";
 import { hiddenSet } from "../domain/files/versioning/state.ts";
 import { decideIndexVersions, evictableSet, olderVersionsOf } from "../domain/files/versions/eviction-index.ts";
 import { isDispensable } from "../domain/files/versions/retention.ts";
-import { featureLevels, hasLevel } from "../domain/kernel/feature-level.ts";
 import { usageTable } from "../domain/kernel/state.ts";
 import { teamOf } from "../domain/kernel/users.ts";
 import { orderedCount, orderedHas, orderedPage } from "../domain/store/ordered-index.ts";
@@ -134,7 +133,6 @@ function checkUsage(world: DomainWorld, entries: ReadonlyMap<number, EntryRecord
 
 /** Checks that the index has every older version that is not pinned, and no other. */
 function checkEvictionIndex({ tables }: DomainWorld, entries: ReadonlyMap<number, EntryRecord>): void {
-  if (!hasLevel(tables, featureLevels.integrity)) return;
   for (const entryId of entries.keys()) expect(decideIndexVersions(tables, entryId).events).toEqual([]);
   const older = [...entries.values()].flatMap((entry) => olderVersionsOf(tables, entry));
   for (const owner of ownerIds) {

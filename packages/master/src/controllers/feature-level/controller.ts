@@ -1,7 +1,6 @@
-import { featureLevels, ok } from "@holdfast/base";
+import { ok } from "@holdfast/base";
 import { untilWoken, type KeyValueStore } from "@holdfast/runtime";
 import type { Submitter } from "../../application/submission.ts";
-import { eventsToFreeReservedName } from "../../domain/files/shares/decide.ts";
 import { eventsToReach, hasLevel, newestFeatureLevel } from "../../domain/kernel/feature-level.ts";
 import { clusterTable } from "../../domain/kernel/state.ts";
 import { readerOf, type TableReader } from "../../domain/store/tables.ts";
@@ -32,12 +31,7 @@ export function createFeatureLevelController(options: FeatureLevelControllerOpti
       if (!isLeading() || eventsFor(applied).length === 0) return 0;
       await submitter.submit({
         actor: "controller:feature-level",
-        decide: (tables) => {
-          const raised = eventsFor(tables);
-          const beginsSharing =
-            !hasLevel(tables, featureLevels.sharing) && (raised[0]?.level ?? 0) >= featureLevels.sharing;
-          return ok({ events: [...raised, ...(beginsSharing ? eventsToFreeReservedName(tables) : [])], outcome: {} });
-        },
+        decide: (tables) => ok({ events: eventsFor(tables), outcome: {} }),
       });
       return 0;
     },

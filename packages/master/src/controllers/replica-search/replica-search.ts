@@ -18,7 +18,6 @@ import { decideReplicaReport, type HeldReplica } from "../../domain/cluster/chun
 import { isOrphan } from "../../domain/cluster/chunks/orphans.ts";
 import { inventoryBucketCount } from "../../domain/cluster/chunks/tables.ts";
 import type { DomainEvent } from "../../domain/kernel/events.ts";
-import { featureLevels, hasLevel } from "../../domain/kernel/feature-level.ts";
 import { replicasCount } from "../../domain/cluster/nodes/standing.ts";
 import { listNodes, type NodeRow } from "../../domain/cluster/nodes/tables.ts";
 import { clusterTable, idFloorCounter, readCounter } from "../../domain/kernel/state.ts";
@@ -78,7 +77,7 @@ export class ReplicaSearch implements Controller {
       if (!(await this.#search(situation, isLeading))) return 0;
       this.#searched = situation;
     }
-    if (!isSearchPending(tables) || !hasLevel(tables, featureLevels.integrity)) return untilWoken;
+    if (!isSearchPending(tables)) return untilWoken;
     // Without any node the restored masters know nothing yet.
     if (situation.nodes.length === 0 || situation.uncheckedNodes.length > 0 || listNodes(tables).some(isAway))
       return untilWoken;

@@ -1,10 +1,10 @@
-import { featureLevels } from "@holdfast/base";
 import { expect, it } from "vitest";
 import { DomainWorld } from "../../testing/domain-world.ts";
 import { allowsStaging, type StagingView } from "./plan.ts";
 
-function allows(change: Partial<StagingView>, world = new DomainWorld()): boolean {
-  const fit = { ...world.context, voterCount: 3, logBytes: 0, machines: { conditionOf: () => undefined } };
+function allows(change: Partial<StagingView>): boolean {
+  const world = new DomainWorld();
+  const fit = { ...world.context, voterCount: 3, logBytes: 0 };
   return allowsStaging(world.tables, { ...fit, ...change });
 }
 
@@ -15,7 +15,6 @@ function withFirstNode(change: object): Partial<StagingView> {
 
 it("stages only where that is as durable as a chunk, and the bytes can go on", () => {
   expect(allows({})).toBe(true);
-  expect(allows({}, new DomainWorld(featureLevels.sharing))).toBe(false);
   expect(allows({ voterCount: 1, writeCopiesMin: 1 })).toBe(false);
   expect(allows({ writeCopiesMin: 3 })).toBe(false);
   expect(allows({ logBytes: 2 ** 30 })).toBe(false);

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { backOffMs, concatBytes, featureLevels, must, plainBytes, toHex } from "@holdfast/base";
+import { backOffMs, concatBytes, must, plainBytes, toHex } from "@holdfast/base";
 import { isWorthFanningOut, sendChunk } from "@holdfast/client";
 import type { RaftNode } from "@holdfast/raft";
 import type { Network } from "@holdfast/rpc";
@@ -13,7 +13,6 @@ import {
   type StagedFile,
 } from "../../domain/files/content/staging.ts";
 import type { CommandOutcome, WrittenChunk } from "../../domain/kernel/commands.ts";
-import { hasLevel } from "../../domain/kernel/feature-level.ts";
 import { clusterTable, readCounter } from "../../domain/kernel/state.ts";
 import { readerOf, type TableReader } from "../../domain/store/tables.ts";
 import type { FleetObserver } from "../../observed/fleet-observer.ts";
@@ -31,7 +30,7 @@ const retryPauses = { minMs: 250, maxMs: 4000 };
 /** How long a node is left out of new grants after a write to it has failed. */
 const avoidMs = 30_000;
 
-export interface StagingOptions extends Pick<StagingView, "machines" | "writeCopiesMin"> {
+export interface StagingOptions extends Pick<StagingView, "writeCopiesMin"> {
   readonly raft: Pick<RaftNode, "status">;
   readonly store: KeyValueStore;
   readonly submitter: Submitter;
@@ -99,8 +98,6 @@ export class StagingController implements Controller {
     const newestId = readCounter(this.#tables, "id:version");
     // Files that are staged during this step wait for the next one, which results in fewer and larger packs.
     while (isLeading() && countStaged(this.#tables, newestId) > 0) {
-      // A restore can bring staged files to a cluster whose level is yet to be raised.
-      if (!hasLevel(this.#tables, featureLevels.devices)) return untilWoken;
       if (clock.monotonicMs() < this.#retryAtMs) return this.#retryAtMs - clock.monotonicMs();
       this.#movingSinceMs = clock.monotonicMs();
       try {

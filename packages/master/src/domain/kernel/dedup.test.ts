@@ -9,7 +9,6 @@ import {
   evolveDedup,
   findOutcome,
 } from "./dedup.ts";
-import { featureLevels } from "./feature-level.ts";
 import { counterTable } from "./state.ts";
 import { tablesOf } from "../store/tables.ts";
 
@@ -72,7 +71,6 @@ describe("stored outcomes", () => {
 
   it("of one batch share a row of the ring, and are deleted when the last of them is too many", () => {
     const { keep, knows, view } = world();
-    tablesOf(view).set(counterTable, ["featureLevel"], { value: featureLevels.compactRows });
     keep("a", 1, ["b", "c"]);
     keep("d", 1);
     expect(view.rowsOf(dedupRingTable.tag)).toHaveLength(2);

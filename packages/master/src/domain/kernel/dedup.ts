@@ -2,7 +2,6 @@ import { idPart, textPart } from "../store/key-codec.ts";
 import { blob, later, optionalText, record, text, uint } from "../store/value-codec.ts";
 import type { EventBatch } from "./events.ts";
 import type { EvolveContext } from "./evolve-context.ts";
-import { featureLevels, hasLevel } from "./feature-level.ts";
 import { addToCounter, readCounter } from "./state.ts";
 import { defineTable, type TableReader, type Tables } from "../store/tables.ts";
 
@@ -62,7 +61,7 @@ export function evolveDedup(tables: Tables, batch: EventBatch, context: EvolveCo
   const { atMs } = batch;
   const kept = [batch, ...(batch.furtherOutcomes ?? [])];
   const start = readCounter(tables, "dedup:next");
-  const isOneRow = kept.length > 1 && hasLevel(tables, featureLevels.compactRows);
+  const isOneRow = kept.length > 1;
   for (const [position, { requestId, outcome }] of kept.entries()) {
     tables.set(dedupTable, [requestId], { index: context.index, atMs, outcome });
     if (!isOneRow) tables.set(dedupRingTable, [start + position], { requestId, atMs });

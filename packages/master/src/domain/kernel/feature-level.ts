@@ -4,7 +4,7 @@ import type { EventOf } from "./events.ts";
 import { counterTable, readCounter } from "./state.ts";
 import type { TableReader, Tables } from "../store/tables.ts";
 
-export { featureLevels, newestFeatureLevel } from "@holdfast/base";
+export { featureLevels, newestFeatureLevel, oldestFeatureLevel } from "@holdfast/base";
 
 const counter = "featureLevel";
 const isolationCounter = "featureLevel:10:lastEntryId";

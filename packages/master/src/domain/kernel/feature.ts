@@ -11,7 +11,7 @@ import type { DomainEvent, EventKind, EventOf } from "./events.ts";
 import type { EvolveContext } from "./evolve-context.ts";
 import type { NotificationRule } from "./notifications.ts";
 
-/** The feature level from which something may be used (ADR 26). "first": every release knows it. */
+/** The feature level from which something may be used (ADR 26). "first": every supported release knows it. */
 export type Since = "first" | keyof typeof featureLevels;
 
 /**

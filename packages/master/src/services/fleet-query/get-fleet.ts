@@ -43,7 +43,7 @@ export function getFleet({ tables, index, nowMs, preset }: FleetRead, progress: 
     isPresetChosen: isChosen,
     repairDelayMs: BigInt(repair.delayMs),
     trashRetentionMs: BigInt(trashRetentionMs),
-    trashDays: readTrashRetention(tables, nowMs)?.days,
+    trashDays: readTrashRetention(tables, nowMs).days,
     retentionLimitDays: readRetentionLimitDays(tables),
     tuning: messageOf(TuningSchema, readTuning(tables)),
     presetTuning: messageOf(TuningSchema, untuned),

@@ -25,7 +25,6 @@ export function decideCreateAppPassword(
   command: CommandOf<"createAppPassword">,
   context: DecideContext,
 ): DecideResult {
-  // Absent unless it is given, because masters below the feature level don't know the field.
   const permission = command.mayDeletePermanently === true ? { mayDeletePermanently: true } : undefined;
   const fields = admit(tables, command, context, "app password");
   if (!fields.ok) return fields;
@@ -33,8 +32,7 @@ export function decideCreateAppPassword(
   if (bypass !== undefined && permission === undefined)
     return invalid("An app password can only bypass the trash if it may delete permanently");
   const tooEarly =
-    (permission && checkFeatureLevel(tables, featureLevels.integrity)) ??
-    (bypass && checkFeatureLevel(tables, featureLevels.isolation));
+bypass && checkFeatureLevel(tables, featureLevels.isolation);
   return (
     tooEarly ?? ok({ events: [{ kind: "appPasswordCreated", ...fields.value, ...permission, ...bypass }], outcome: {} })
   );

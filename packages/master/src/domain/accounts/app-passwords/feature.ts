@@ -29,11 +29,11 @@ export const appPasswordsFeature = [
   }),
   defineCommand("createS3Key", {
     ...accountCommand,
-    since: "objects",
+    since: "first",
     access: accountAndFolder,
     decide: decideCreateS3Key,
   }),
-  defineCommand("resealS3Key", { ...accountCommand, since: "objects", decide: decideResealS3Key }),
+  defineCommand("resealS3Key", { ...accountCommand, since: "first", decide: decideResealS3Key }),
   defineCommand("endAppPassword", { ...accountCommand, since: "first", decide: decideEndAppPassword }),
 
   defineEvent("appPasswordCreated", {
@@ -72,7 +72,7 @@ export const appPasswordsFeature = [
 
   defineEvent("s3KeyCreated", {
     ...unannounced,
-    since: "objects",
+    since: "first",
     evolve: (tables, event, context) => {
       const { tokenSha256, accessKeyId, sealedSecret } = event;
       addAppPassword(tables, event, context);
@@ -85,7 +85,7 @@ export const appPasswordsFeature = [
   }),
   defineEvent("s3KeyResealed", {
     ...unannounced,
-    since: "objects",
+    since: "first",
     evolve: (tables, { tokenSha256, sealedSecret }) => {
       const present = tables.get(s3KeyTable, [tokenSha256]);
       if (present !== undefined) tables.set(s3KeyTable, [tokenSha256], { ...present, sealedSecret });
@@ -94,7 +94,7 @@ export const appPasswordsFeature = [
   }),
   defineEvent("s3KeyEnded", {
     ...unannounced,
-    since: "objects",
+    since: "first",
     evolve: (tables, event) => {
       removeAppPassword(tables, event);
       tables.delete(s3KeyTable, [event.tokenSha256]);

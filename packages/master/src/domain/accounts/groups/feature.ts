@@ -25,8 +25,8 @@ import {
 } from "./decide.ts";
 import { evolveGroupMembersChanged } from "./memberships.ts";
 
-const groupCommand = { since: "sharing", onFullDisk: "allow", access: permittedByGateway } as const;
-const groupEvent = { ...unannounced, since: "sharing", timeline: accountEvent } as const;
+const groupCommand = { since: "first", onFullDisk: "allow", access: permittedByGateway } as const;
+const groupEvent = { ...unannounced, since: "first", timeline: accountEvent } as const;
 /** Rows that are read before other work gets a turn. */
 const sliceRows = 500;
 

@@ -29,8 +29,8 @@ import {
   evolveTeamFolderRemoved,
 } from "./evolve.ts";
 
-const teamCommand = { since: "sharing", onFullDisk: "allow", access: () => ({ account: wholeAccount }) } as const;
-const teamEvent = { ...unannounced, since: "sharing", timeline: accountEvent } as const;
+const teamCommand = { since: "first", onFullDisk: "allow", access: () => ({ account: wholeAccount }) } as const;
+const teamEvent = { ...unannounced, since: "first", timeline: accountEvent } as const;
 const managersShownMax = 20;
 /** Team folders that are read before other work gets a turn. */
 const sliceTeams = 20;

@@ -4,7 +4,6 @@ import { entryTable } from "../../files/entries/state.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
-import { checkFeatureLevel, featureLevels } from "../../kernel/feature-level.ts";
 import { notInitialised, invalid, notFound } from "../../kernel/refusals.ts";
 import { clusterTable, nextIds } from "../../kernel/state.ts";
 import { personOf, userByEmailTable, usersSet, usersTable, type UserRecord } from "../../kernel/users.ts";
@@ -83,11 +82,8 @@ export function decideChangeUser(tables: TableReader, command: CommandOf<"change
   const hasOtherRights = isAdmin !== user.isAdmin || isDisabled !== user.isDisabled;
   const events: DomainEvent[] = [];
   const { entriesMax = user.entriesMax, uploadsMax = user.uploadsMax } = command;
-  if (entriesMax !== user.entriesMax || uploadsMax !== user.uploadsMax) {
-    const tooEarly = checkFeatureLevel(tables, featureLevels.integrity);
-    if (tooEarly !== undefined) return tooEarly;
+  if (entriesMax !== user.entriesMax || uploadsMax !== user.uploadsMax)
     events.push({ kind: "userLimitsChanged", userId, entriesMax, uploadsMax });
-  }
   if (hasOtherRights || name !== user.name || quotaBytes !== user.quotaBytes)
     events.push({ kind: "userChanged", userId, name, isAdmin, isDisabled, quotaBytes });
   if (hasOtherRights) events.push(...endSessions(tables, userId));

@@ -74,7 +74,7 @@ export const usersFeature = [
   defineCommand("countAttempts", { ...accountCommand, since: "first", decide: decideCountAttempts }),
   defineCommand("forgetAttempts", {
     ...accountCommand,
-    since: "sharing",
+    since: "first",
     decide: (tables, { keys }, context) => ok({ events: forgetAttempts(tables, keys, context), outcome: {} }),
   }),
   defineCommand("inviteUser", { ...accountCommand, since: "first", decide: decideInviteUser }),
@@ -82,7 +82,7 @@ export const usersFeature = [
   defineCommand("disableUser", { ...accountCommand, since: "first", decide: decideDisableUser }),
   defineCommand("removeUser", { ...accountCommand, since: "first", decide: decideRemoveUser }),
   defineCommand("endAccountShares", {
-    since: "sharing",
+    since: "first",
     onFullDisk: "allow",
     identify: ({ accountId }) => [accountId],
     access: permittedByGateway,
@@ -131,7 +131,7 @@ export const usersFeature = [
   }),
   defineEvent("userLimitsChanged", {
     ...unannounced,
-    since: "integrity",
+    since: "first",
     evolve: evolveUserChanged,
     describe: (event, tables) => `Limits of account ${userName(tables, event.userId)} changed`,
     changes: ({ userId }) => [{ kind: "account", userId }],

@@ -1,4 +1,5 @@
 import { beforeEach, describe, expect, it } from "vitest";
+import { unindexVersions } from "../../../testing/unindex-versions.ts";
 import { commitFile, createUser, DomainWorld, moveEntry, startUpload } from "../../../testing/domain-world.ts";
 import { entryTable } from "../../files/entries/state.ts";
 import { usedBytes } from "../../files/usage/quota.ts";
@@ -202,8 +203,8 @@ describe("a quota", () => {
     world.must({ kind: "changeUser", userId, quotaBytes: recentVersionsMax * 1024 });
     for (let count = 0; count < recentVersionsMax; count++)
       world.must(commitFile({ ...file, inlineContent: new Uint8Array(1024).fill(count), sizeBytes: 1024 }));
-    // Below this level no version gives way to a new file.
-    world.fold([{ kind: "featureLevelRaised", level: 2 }]);
+    // Otherwise these versions would be deleted to make room for a new file.
+    unindexVersions(world.tables, parentId + 1);
     expect(world.run(startUpload({ ...file, conflict: 3, sizeBytes: 1024 }))).toBe("quotaExceeded");
     expect(world.run(sendParts(file))).toMatchObject({ name: "a" });
   });

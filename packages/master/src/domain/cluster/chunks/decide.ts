@@ -2,7 +2,6 @@ import { must, ok, refused, type Result } from "@holdfast/base";
 import type { CommandOf, WrittenChunk } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
-import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { clusterTable, nextIds, type ClusterRecord } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { drillBehindDamage } from "../nodes/drills.ts";
@@ -228,7 +227,7 @@ function placedEvent(tables: TableReader, chunk: WrittenChunk): EventOf<"chunkPl
     sha256,
     nodeIds: [...new Set(nodeIds)],
     confirmedNodeIds: [...new Set(confirmedNodeIds)],
-    crc32: hasLevel(tables, featureLevels.sharedContent) ? chunk.crc32 : undefined,
+    crc32: chunk.crc32,
   };
 }
 

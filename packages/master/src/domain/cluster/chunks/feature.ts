@@ -88,7 +88,7 @@ export const chunksFeature = [
   }),
   defineEvent("replicaSearchEnded", {
     ...unannounced,
-    since: "integrity",
+    since: "first",
     evolve: evolveReplicaSearchEnded,
     describe: () => "After the recovery, every node was searched for chunks that files lack",
   }),

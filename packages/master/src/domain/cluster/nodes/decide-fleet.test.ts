@@ -199,11 +199,9 @@ describe("settings", () => {
     expect(world.run(set(4)).ok).toBe(true);
   });
 
-  test("times and rates are checked, and wait for their feature level", () => {
+  test("times and rates are checked", () => {
     const world = new World();
     const value = { repairDelayMs: 60_000, repairBytesPerSecond: 0, balanceBytesPerSecond: 5_000_000 };
-    expect(world.refusal({ case: "setTuning", value })).toContain("precondition");
-    world.fold({ kind: "featureLevelRaised", level: 6 });
     for (const wrong of [{ repairDelayMs: 999 }, { repairBytesPerSecond: 1 }, { balanceBytesPerSecond: 2 ** 50 }])
       expect(world.refusal({ case: "setTuning", value: { ...value, ...wrong } })).toContain("invalidArgument");
     expect(world.run({ case: "setTuning", value })).toMatchObject({ value: { events: [value] } });

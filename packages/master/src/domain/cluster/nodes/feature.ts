@@ -274,7 +274,7 @@ export const nodesFeature = [
   }),
   defineEvent("tuningChanged", {
     ...aboutNode,
-    since: "housekeeping",
+    since: "first",
     evolve: (tables, { repairDelayMs, repairBytesPerSecond, balanceBytesPerSecond }) =>
       tables.set(tuningTable, [], { repairDelayMs, repairBytesPerSecond, balanceBytesPerSecond }),
     describe: describeTuning,

@@ -1,7 +1,6 @@
 import { formatBytes } from "@holdfast/base";
 import type { AdminCommandOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
-import { checkFeatureLevel, featureLevels } from "../../kernel/feature-level.ts";
 import { decided, refuse, unchanged } from "../../kernel/refusals.ts";
 import { defineTable, type TableReader } from "../../store/tables.ts";
 import { record, uint } from "../../store/value-codec.ts";
@@ -27,7 +26,7 @@ export function readTuning(tables: TableReader): Tuning {
   return tables.get(tuningTable, []) ?? { repairDelayMs: 0, repairBytesPerSecond: 0, balanceBytesPerSecond: 0 };
 }
 
-/** Errors: `invalidArgument`, `precondition` (not every machine is upgraded). */
+/** Errors: `invalidArgument`. */
 export function decideTuning(tables: TableReader, wanted: Tuning): DecideResult {
   const { repairDelayMs, repairBytesPerSecond, balanceBytesPerSecond } = wanted;
   const isOutside = (value: number, min: number, max: number): boolean => value !== 0 && (value < min || value > max);
@@ -44,7 +43,6 @@ export function decideTuning(tables: TableReader, wanted: Tuning): DecideResult 
     balanceBytesPerSecond === now.balanceBytesPerSecond;
   if (isSame) return unchanged;
   return (
-    checkFeatureLevel(tables, featureLevels.housekeeping) ??
     decided({ kind: "tuningChanged", repairDelayMs, repairBytesPerSecond, balanceBytesPerSecond })
   );
 }

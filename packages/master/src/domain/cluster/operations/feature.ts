@@ -1,7 +1,6 @@
 import { ok, spanText } from "@holdfast/base";
 import type { DecideResult } from "../../kernel/decision.ts";
 import type { EventOf } from "../../kernel/events.ts";
-import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { defineEvent, unannounced } from "../../kernel/feature.ts";
 import { unchanged } from "../../kernel/refusals.ts";
 import { clusterTable, counterTable, readCounter } from "../../kernel/state.ts";
@@ -28,7 +27,7 @@ const crashesPerReportMax = 32;
 export const operationsFeature = [
   defineEvent("leaderElected", {
     ...unannounced,
-    since: "housekeeping",
+    since: "first",
     evolve: (tables, { term }) => setCounter(tables, counters.term, term),
     describe: ({ masterId }, tables) => `${masterName(tables, masterId)} was elected leader`,
     timeline: (event, tables) => ({
@@ -39,14 +38,14 @@ export const operationsFeature = [
   }),
   defineEvent("repairBegan", {
     ...unannounced,
-    since: "housekeeping",
+    since: "first",
     evolve: (tables, _event, { atMs }) => setCounter(tables, counters.repairBeganAtMs, atMs),
     describe: () => "Repair began",
     timeline: ({ chunkCount }) => ({ kind: "repair", detail: `${chunksText(chunkCount)} short of a replica` }),
   }),
   defineEvent("repairEnded", {
     ...unannounced,
-    since: "housekeeping",
+    since: "first",
     evolve: (tables, _event, { atMs }) => {
       setCounter(tables, counters.repairBeganAtMs, 0);
       setCounter(tables, counters.repairEndedAtMs, atMs);
@@ -63,7 +62,7 @@ export const operationsFeature = [
   }),
   defineEvent("processCrashed", {
     ...unannounced,
-    since: "housekeeping",
+    since: "first",
     evolve: (tables, { machineId, crashId }) => setCounter(tables, counters.lastCrashId(machineId), crashId),
     describe: (event, tables) => {
       const name = `${event.name}${onMachine(tables, machineOf(tables, event.machineId), event.name)}`;
@@ -87,7 +86,9 @@ export function decideLeaderElected(
   tables: TableReader,
   election: Omit<EventOf<"leaderElected">, "kind">,
 ): DecideResult {
-  if (!mayAnnounce(tables) || readCounter(tables, counters.term) === election.term) return unchanged;
+  // The first election precedes the cluster's first event, and is recorded after it.
+  if (tables.get(clusterTable, []) === undefined) return unchanged;
+  if (readCounter(tables, counters.term) === election.term) return unchanged;
   return ok({ events: [{ ...election, kind: "leaderElected" }], outcome: {} });
 }
 
@@ -98,7 +99,7 @@ export function isRepairAnnounced(tables: TableReader): boolean {
 
 /** Records that chunks are being repaired, unless that is known or too soon after the last repair. Never refused. */
 export function decideRepairBegan(tables: TableReader, chunkCount: number, atMs: number): DecideResult {
-  if (!mayAnnounce(tables) || isRepairAnnounced(tables)) return unchanged;
+  if (isRepairAnnounced(tables)) return unchanged;
   const endedAtMs = readCounter(tables, counters.repairEndedAtMs);
   const isDue =
     endedAtMs === 0 ||
@@ -122,7 +123,6 @@ export function eventsOfCrashes(
   machineId: number,
   crashes: readonly Crash[],
 ): readonly EventOf<"processCrashed">[] {
-  if (!mayAnnounce(tables)) return [];
   const lastId = readCounter(tables, counters.lastCrashId(machineId));
   return crashes
     .slice(crashes.findLastIndex(({ crashId }) => crashId === lastId) + 1)
@@ -171,10 +171,6 @@ function nodeOfProcess(tables: TableReader, machineId: number, processName: stri
 
 function oneLine(text: string, lengthMax: number): string {
   return text.slice(0, lengthMax).replaceAll(/[\p{Cc}\p{Cs}]/gu, " ");
-}
-
-function mayAnnounce(tables: TableReader): boolean {
-  return hasLevel(tables, featureLevels.housekeeping);
 }
 
 function setCounter(tables: Tables, name: string, value: number): void {

@@ -41,7 +41,7 @@ export const setupFeature = [
   }),
   defineEvent("trashRetentionChanged", {
     ...unannounced,
-    since: "housekeeping",
+    since: "first",
     evolve: evolveTrashRetention,
     describe: ({ days }) =>
       `Deleted files now stay in the trash ${days === 0 ? "until it is emptied" : days === 1 ? "for a day" : `for ${days} days`}`,
@@ -49,7 +49,7 @@ export const setupFeature = [
   }),
   defineEvent("trashTimeNoted", {
     ...unannounced,
-    since: "housekeeping",
+    since: "first",
     evolve: evolveTrashRetention,
     describe: () => "The time was noted for the trash",
   }),

@@ -2,7 +2,6 @@ import { trashDaysMax } from "@holdfast/base";
 import type { AdminCommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult } from "../../kernel/decision.ts";
 import type { EvolveContext } from "../../kernel/evolve-context.ts";
-import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { decided, invalid, unchanged } from "../../kernel/refusals.ts";
 import { idFloorCounter, readCounter } from "../../kernel/state.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
@@ -36,11 +35,10 @@ export const trashRetentionTable = defineTable({
 });
 
 /**
- * The retention at a moment; undefined before its feature level. The days begin anew after a recovery, and after a gap in
- * time that the cluster did not see pass, because that may be a wrong clock.
+ * Returns the retention at a moment. The days start again after a recovery, and after a gap in time that the cluster did
+ * not see pass, because the clock may be wrong.
  */
-export function readTrashRetention(tables: TableReader, nowMs: number): TrashRetention | undefined {
-  if (!hasLevel(tables, featureLevels.housekeeping)) return undefined;
+export function readTrashRetention(tables: TableReader, nowMs: number): TrashRetention {
   const row = tables.get(trashRetentionTable, []);
   if (row === undefined) return { days: daysDefault, sinceMs: nowMs, notedAtMs: 0 };
   const gapMsMax = Math.min(3, row.days / 10) * dayMs;
@@ -56,8 +54,8 @@ export function decideTrashRetention(
 ): DecideResult {
   if (days > trashDaysMax) return invalid(`The trash can keep files for at most ${trashDaysMax} days`);
   const known = readTrashRetention(tables, atMs);
-  if (known?.days === days) return unchanged;
-  const isLonger = known !== undefined && known.days > 0 && days > known.days;
+  if (known.days === days) return unchanged;
+  const isLonger = known.days > 0 && days > known.days;
   return decided({ kind: "trashRetentionChanged", days, sinceMs: isLonger ? known.sinceMs : atMs });
 }
 

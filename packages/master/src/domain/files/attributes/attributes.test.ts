@@ -1,4 +1,3 @@
-import { featureLevels } from "@holdfast/base";
 import { beforeEach, describe, expect, it } from "vitest";
 import { checkAgreement, rows } from "../../../testing/check-agreement.ts";
 import { DomainWorld } from "../../../testing/domain-world.ts";
@@ -59,17 +58,6 @@ describe("times and checksums", () => {
     );
     expect(refusals).toEqual(["invalidArgument", "invalidArgument", "versionConflict"]);
     expect([drive.stat("/a/f").modifiedAtMs === 5000n, drive.properties("/a/f")]).toEqual([false, []]);
-  });
-
-  it("wait for the feature level, without holding up a write", () => {
-    const old = new DomainWorld(featureLevels.sharing);
-    const early = new MountedDrive(old, old.user().userId, 7);
-    early.put("/a.tmp", "one", { birthAtMs: 10 });
-    early.move("/a.tmp", "/b", { modifiedAtMs: 20 });
-    early.move("/b", "/b~");
-    early.remove("/b~");
-    expect(JSON.stringify(old.history)).not.toMatch(/attributesSet|nameVacated|isTransient|isQuiet/);
-    expect(early.set("/", colour("red"))).toBe("precondition");
   });
 });
 

@@ -2,7 +2,6 @@ import { checkModifiedAt, must, ok } from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
 import type { EventOf } from "../../kernel/events.ts";
-import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { invalid, type Refused } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { checkClientChecksums } from "../entries/checksums.ts";
@@ -36,7 +35,7 @@ export function decideSetAttributes(
   const after = withChanges(before, command.propertyChanges);
   const unmet =
     checkTimes(command) ??
-    checkClientChecksums(tables, command.clientChecksums) ??
+    checkClientChecksums(command.clientChecksums) ??
     checkEtag(tables, found, command.ifTag) ??
     checkPropertyLimits(after);
   if (unmet !== undefined) return unmet;
@@ -75,11 +74,11 @@ function checkTimes({ modifiedAtMs = 0, birthAtMs = 0 }: StatedTimes): Refused |
   return problem === undefined ? undefined : invalid(problem);
 }
 
-/** A decision that stores, moves or copies an entry, which also gets these times. They are dropped below feature level 8. */
-export function withTimes(tables: TableReader, decided: DecideResult, times: StatedTimes): DecideResult {
+/** A decision that stores, moves or copies an entry, which also gets these times. */
+export function withTimes(decided: DecideResult, times: StatedTimes): DecideResult {
   const { modifiedAtMs, birthAtMs } = times;
   if (modifiedAtMs === undefined && birthAtMs === undefined) return decided;
-  return checkTimes(times) ?? withSet(tables, decided, { modifiedAtMs: storedTime(modifiedAtMs), birthAtMs });
+  return checkTimes(times) ?? withSet(decided, { modifiedAtMs: storedTime(modifiedAtMs), birthAtMs });
 }
 
 /**
@@ -94,12 +93,12 @@ export function withAttributesOf(tables: TableReader, decided: DecideResult, ori
   const birthAtMs = isSave ? undefined : original.birthAtMs;
   const losesOwn = isReplaced && !isSave && tables.get(entryTable, [entryId])?.hasProperties === true;
   if (original.hasProperties === true || losesOwn)
-    return withSet(tables, decided, { birthAtMs, propertiesSourceId: original.entryId });
-  return birthAtMs === undefined ? decided : withSet(tables, decided, { birthAtMs });
+    return withSet(decided, { birthAtMs, propertiesSourceId: original.entryId });
+  return birthAtMs === undefined ? decided : withSet(decided, { birthAtMs });
 }
 
-function withSet(tables: TableReader, decided: DecideResult, values: Partial<EventOf<"attributesSet">>): DecideResult {
-  if (!decided.ok || decided.value.outcome.comparison !== undefined || !hasLevel(tables, featureLevels.devices))
+function withSet(decided: DecideResult, values: Partial<EventOf<"attributesSet">>): DecideResult {
+  if (!decided.ok || decided.value.outcome.comparison !== undefined)
     return decided;
   const { events, outcome } = decided.value;
   const entryId = must(outcome.entryId, "what is stored has an id");

@@ -51,7 +51,7 @@ function evolveProperties(tables: Tables, { entryId, propertiesSourceId, propert
 /** What clients state about an entry besides its content: times, checksums and dead properties (ADR 57). */
 export const attributesFeature = [
   defineCommand("setAttributes", {
-    since: "devices",
+    since: "first",
     onFullDisk: "refuse",
     identify: (set) => [
       ...[set.entryId, set.path, set.ifTag],
@@ -63,7 +63,7 @@ export const attributesFeature = [
 
   defineEvent("attributesSet", {
     ...aboutFiles,
-    since: "devices",
+    since: "first",
     evolve: (tables, event, context) => {
       if (isVisible(event)) evolveVisible(tables, event, context);
       if (event.propertiesSourceId !== undefined || event.propertyChanges.length > 0) evolveProperties(tables, event);

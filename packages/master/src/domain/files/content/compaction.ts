@@ -7,7 +7,6 @@ import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult } from "../../kernel/decision.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import type { EvolveContext } from "../../kernel/evolve-context.ts";
-import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { invalid } from "../../kernel/refusals.ts";
 import { clusterTable, nextIds, noteId } from "../../kernel/state.ts";
 import { orderedPageAfter, orderedRemove } from "../../store/ordered-index.ts";
@@ -97,8 +96,7 @@ export function decideCompactPacks(
     return refused({ kind: "precondition", message: "These packs need no compaction any more." });
   const [compactionId = 0] = nextIds(tables, "version");
   const moved = { kind: "extentsMoved", chunkId: pack.chunkId, extents, compactionId } as const;
-  const hasIndex = indexBytes > 0 && hasLevel(tables, featureLevels.integrity);
-  return ok({ events: [...placed.value, hasIndex ? { ...moved, indexBytes } : moved], outcome: {} });
+  return ok({ events: [...placed.value, indexBytes > 0 ? { ...moved, indexBytes } : moved], outcome: {} });
 }
 
 /** Replicas that count, up to the wanted number. */

@@ -4,7 +4,6 @@ import { chunkTable, isHeld } from "../../cluster/chunks/tables.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
-import { featureLevels, checkFeatureLevel } from "../../kernel/feature-level.ts";
 import { invalid } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
 
@@ -24,5 +23,5 @@ export function decidePacked(
     return invalid("The file is not within its pack");
   const row = tables.get(chunkTable, [pack.chunkId]);
   if (row?.packedBytes !== undefined && isHeld(row) && equalBytes(row.sha256, pack.sha256)) return ok([]);
-  return checkFeatureLevel(tables, featureLevels.sharedContent) ?? decideChunksWritten(tables, chunks, context);
+  return decideChunksWritten(tables, chunks, context);
 }

@@ -11,7 +11,7 @@ import { fileToRead, getFileLayout } from "./layout.ts";
 /** Where the bytes of versions are: in chunks of their own, or in packs that small files share. */
 export const contentFeature = [
   defineCommand("compactPacks", {
-    since: "sharedContent",
+    since: "first",
     onFullDisk: "allow",
     identify: () => [],
     access: permittedByGateway,
@@ -33,7 +33,7 @@ export const contentFeature = [
   }),
   defineEvent("extentsMoved", {
     ...unannounced,
-    since: "sharedContent",
+    since: "first",
     evolve: evolveExtentsMoved,
     describe: () => "Extents moved",
   }),

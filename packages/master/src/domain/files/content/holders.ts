@@ -7,7 +7,6 @@ import type { TableReader, Tables } from "../../store/tables.ts";
 import { idAtEnd, idKey } from "../../store/time-key.ts";
 import type { VersionContent } from "./content.ts";
 import { compactedTable, furtherHoldersSet, sparsePacksSet } from "./state.ts";
-import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { readVersion } from "../entries/versions.ts";
 
 /** A version and chunks that it needs. */
@@ -57,7 +56,7 @@ function addHolder(
 ): Partial<ChunkRow> {
   if (row.holderVersionId === 0) return { holderUploadId: "", holderEntryId: entryId, holderVersionId: versionId };
   const { moreHolderIds = [] } = row;
-  if (moreHolderIds.length < moreHoldersMax && hasLevel(tables, featureLevels.compactRows))
+  if (moreHolderIds.length < moreHoldersMax)
     return { moreHolderIds: [...moreHolderIds, versionId] };
   orderedInsert(tables, furtherHoldersSet(chunkId), idKey(versionId));
   return {};

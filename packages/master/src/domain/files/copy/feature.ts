@@ -19,7 +19,7 @@ import { folderCopyTable, forgetCopy, runningSet } from "./state.ts";
 /** Copies of files and folders, which share the content of their originals. */
 export const copyFeature = [
   defineCommand("copyEntry", {
-    since: "sharedContent",
+    since: "first",
     onFullDisk: "refuse",
     identify: identifyTransfer,
     access: (copy) => accessToTransfer("read", copy),
@@ -31,7 +31,7 @@ export const copyFeature = [
 
   defineEvent("copyAdvanced", {
     ...unannounced,
-    since: "sharedContent",
+    since: "first",
     evolve: (tables, { entryId, userId, cursors, trashesSource }, { index }) => {
       const before = tables.get(folderCopyTable, [entryId]);
       const stepCount = (before?.stepCount ?? 0) + 1;
@@ -43,7 +43,7 @@ export const copyFeature = [
   }),
   defineEvent("copyEnded", {
     ...unannounced,
-    since: "sharedContent",
+    since: "first",
     evolve: (tables, { entryId, failure }) => {
       forgetCopy(tables, entryId);
       if (failure !== "") tables.set(folderCopyTable, [entryId], { userId: 0, cursors: [], stepCount: 0, failure });

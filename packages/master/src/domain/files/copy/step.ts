@@ -79,7 +79,7 @@ export function copyStep(draft: Draft, copy: RunningCopy): Refusal | undefined {
     };
     const copied = decideCopyOne(tables, { ...child, entryId: childId }, target, { writer: asAccount(userId) });
     if (!copied.ok) return copied.error;
-    draft.add(skippingRecent(tables, copied.value.events));
+    draft.add(skippingRecent(copied.value.events));
     if (child.childCount > 0)
       cursors.push(firstCursor(childId, must(copied.value.outcome.entryId, "a copy has an id")));
   }

@@ -19,7 +19,7 @@ export interface JournalRow {
 }
 
 /**
- * The latest moves, deletions and new folders, from feature level 3; key: a running number from 1. Machines follow it to
+ * The latest moves, deletions and new folders; key: a running number from 1. Machines follow it to
  * keep their recovery records up to date (ADR 34). New files are not in it, because they are found by their version ids.
  */
 export const changeJournalTable = defineTable({
@@ -42,7 +42,7 @@ export function lastChangeNumber(tables: TableReader): number {
 /** Adds a row for an event that was just applied, and drops the oldest. */
 export function journalChange(tables: Tables, change: JournalChange, { index }: EvolveContext): void {
   const { entryId, emptiedOwnerId } = { entryId: 0, emptiedOwnerId: 0, ...change };
-  if ((entryId === 0 && emptiedOwnerId === 0) || !hasLevel(tables, featureLevels.integrity)) return;
+  if (entryId === 0 && emptiedOwnerId === 0) return;
   const last = tables.get(changeJournalTable, [lastChangeNumber(tables)]);
   if (last?.index === index && last.entryId === entryId && last.emptiedOwnerId === emptiedOwnerId) return;
   append(tables, { entryId, emptiedOwnerId, index });

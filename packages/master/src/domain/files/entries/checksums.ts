@@ -2,7 +2,6 @@ import { combineCrc32, ok, type ChecksummedLength } from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
-import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { invalid } from "../../kernel/refusals.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { entryTable } from "./state.ts";
@@ -57,14 +56,10 @@ export function evolveVersionHashed(tables: Tables, { versionId, sha256 }: Event
 
 /** The refusal of checksums that can't be kept; otherwise undefined. The form is that of ownCloud's `OC-Checksum`. */
 export function checkClientChecksums(
-  tables: TableReader,
   checksums: string | undefined,
 ): { readonly ok: false; readonly error: Refusal } | undefined {
   if (checksums === undefined) return undefined;
   if (checksums.length > 512 || !checksums.split(" ").every((one) => /^[\w-]+:[\w+/=-]+$/.test(one)))
     return invalid('Checksums are written as "SHA1:value MD5:value", in at most 512 characters');
-  // Not `checkFeatureLevel`: gateways take a `precondition` of a commit for an expired grant, and ask for the bytes again.
-  return hasLevel(tables, featureLevels.sharedContent)
-    ? undefined
-    : invalid("Checksums can be kept once every machine of the cluster has been upgraded");
+  return undefined;
 }

@@ -2,24 +2,24 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { checkAgreement } from "../../../testing/check-agreement.ts";
 import { commitFile, DomainWorld, moveEntry } from "../../../testing/domain-world.ts";
-import { featureLevels } from "../../kernel/feature-level.ts";
 import { childNamed } from "./children.ts";
 import { childTable } from "./state.ts";
 
 const names = ["a1", "A1", "a01", "á1", "a", "a1 ", "b"].map((name) => `${name}.txt`);
 
-test("children are found by their exact names, across the change to compact rows", () => {
+test("children are found by their exact names, also if earlier releases gave each of them a row", () => {
   const step = fc.record({
     what: fc.constantFrom("file", "folder", "rename", "trash"),
     name: fc.constantFrom(...names),
     other: fc.constantFrom(...names),
   });
-  const property = fc.property(fc.array(step, { size: "medium" }), fc.nat(20), (steps, raisedAt) => {
-    const world = new DomainWorld(featureLevels.sharedContent);
+  const property = fc.property(fc.array(step, { size: "medium" }), fc.nat(20), (steps, upgradedAt) => {
+    const world = new DomainWorld();
     const { userId, rootId: parentId } = world.user();
     const expected = new Map<string, number>();
     for (const [position, { what, name, other }] of steps.entries()) {
-      if (position === raisedAt) world.fold([{ kind: "featureLevelRaised", level: featureLevels.compactRows }]);
+      if (position === upgradedAt)
+ for (const [one, entryId] of expected) world.tables.set(childTable, [parentId, one], { entryId });
       const entryId = expected.get(name);
       if (entryId === undefined) {
         expected.set(

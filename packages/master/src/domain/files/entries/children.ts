@@ -1,5 +1,4 @@
 import { assert, must } from "@holdfast/base";
-import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { orderedFirstWithPrefix, orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
@@ -32,10 +31,11 @@ export function attach(tables: Tables, entryId: number, entry: EntryRecord, { is
   if (entry.hiddenKey !== undefined) return changeHidden(tables, parentId, entry.hiddenKey, 1);
   const children = childrenAlike(tables, parentId, name);
   assert(exactlyNamed(tables, children, name) === undefined, "a name is in a folder once");
-  const isCompact = hasLevel(tables, featureLevels.compactRows);
-  const alike = isCompact ? children.find((child) => child.entry.kind === entry.kind) : undefined;
-  if (alike !== undefined) tables.set(childTable, [parentId, alike.entry.name], { entryId: alike.entryId });
-  if (alike !== undefined || !isCompact) tables.set(childTable, [parentId, name], { entryId });
+  const alike = children.find((child) => child.entry.kind === entry.kind);
+  if (alike !== undefined) {
+    tables.set(childTable, [parentId, alike.entry.name], { entryId: alike.entryId });
+    tables.set(childTable, [parentId, name], { entryId });
+  }
   orderedInsert(tables, childrenSet(parentId), childSortKey({ kind: entry.kind, name, entryId }));
   const folder = folderOf(tables, entry);
   if (folder.hasKeyIndex === true) orderedInsert(tables, childrenByKeySet(parentId), childKey(entryId, entry));

@@ -5,7 +5,6 @@ import { decideChunksWritten } from "../../cluster/chunks/decide.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Decision, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
-import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import type { MayDraft } from "../../kernel/feature.ts";
 import { invalid } from "../../kernel/refusals.ts";
 import { clusterTable, nextIds } from "../../kernel/state.ts";
@@ -122,11 +121,11 @@ export function decideContent(
   const { parent, name, ifVersionId, clientChecksums, birthAtMs } = content;
   const unmet =
     checkCondition(tables, { parentId: parent.entryId, name, ifVersionId }) ??
-    checkClientChecksums(tables, clientChecksums) ??
+    checkClientChecksums(clientChecksums) ??
     checkStagingRoom(tables, content);
   if (unmet !== undefined) return unmet;
   const continued = "atMs" in context ? decideAsFormerFile(tables, content, context) : undefined;
-  return withTimes(tables, continued ?? decideStoring(tables, content, context), { birthAtMs });
+  return withTimes(continued ?? decideStoring(tables, content, context), { birthAtMs });
 }
 
 /** The decision if the content continues a file that has just left its name; otherwise undefined. */
@@ -147,7 +146,7 @@ function decideStoring(
   const { parent, sizeBytes, modifiedAtMs, conflict, ifVersionId, clientId } = content;
   const { entryId: parentId, ownerId } = parent;
   const file = { parentId, name: content.name, conflict, ifVersionId };
-  const author = authorOf(tables, context.writer);
+  const author = authorOf(context.writer);
   const version = { kind: "versionCommitted", modifiedAtMs, ...author, ...contentOf(content) } as const;
   const present = replacedBy(tables, file);
   if (present !== undefined) {
@@ -165,7 +164,7 @@ function decideStoring(
     const purges = decideRoomForVersion(tables, save, context);
     if (!purges.ok) return purges;
     const restored =
-      restoredVersionId !== undefined && hasLevel(tables, featureLevels.integrity) ? { restoredVersionId } : {};
+      restoredVersionId === undefined ? {} : { restoredVersionId };
     const isPurged = purges.value.some((one) => one.kind === "versionPurged" && one.versionId === save.entry.versionId);
     const dropped = isPurged ? [] : dropReplaced(tables, save.entry, { ...context, clientId });
     return ok({
@@ -183,7 +182,7 @@ function decideStoring(
   const { entryId, versionId } = nextFileIds(tables);
   return ok({
     events: [
-      { kind: "fileCreated", entryId, parentId, name: name.value, ownerId, ...transience(tables, content) },
+      { kind: "fileCreated", entryId, parentId, name: name.value, ownerId, ...transience(content) },
       { ...version, entryId, versionId },
       ...purges.value,
     ],
@@ -223,18 +222,14 @@ function pushedOutByTakeover(tables: TableReader, entry: EntryRecord): readonly 
 }
 
 function mayBeResave(tables: TableReader, entry: EntryRecord, sizeBytes: number): boolean {
-  if (entry.sizeBytes !== sizeBytes || !hasLevel(tables, featureLevels.integrity)) return false;
+  if (entry.sizeBytes !== sizeBytes) return false;
   // With versioning every write makes a version, and one that is listed never changes.
   return !isVersioningEnabled(tables, entry.parentId) && readVersion(tables, entry.versionId)?.listedAs === undefined;
 }
 
-/** The fields of a version that say who stored it, as far as the feature level has them. */
-function authorOf(
-  tables: TableReader,
-  { userId: authorId, appPasswordId }: AccountPrincipal,
-): Pick<EventOf<"versionCommitted">, "authorId" | "appPasswordId"> {
-  if (appPasswordId !== undefined && hasLevel(tables, featureLevels.integrity)) return { authorId, appPasswordId };
-  return hasLevel(tables, featureLevels.sharedContent) ? { authorId } : {};
+/** The fields of a version that say who stored it. */
+function authorOf({ userId: authorId, appPasswordId }: AccountPrincipal): Pick<EventOf<"versionCommitted">, "authorId" | "appPasswordId"> {
+  return appPasswordId === undefined ? { authorId } : { authorId, appPasswordId };
 }
 
 function decideRoomForFile(
@@ -269,14 +264,13 @@ function decideRoomForVersion(
     return needsRoom ? decideRoom(tables, { ownerId, writer, atMs }, sizeBytes) : ok([]);
   const before = [...versionsOf(tables, entry)];
   const current = must(before.at(-1), "a file has a version");
-  const { appPasswordId } = authorOf(tables, writer);
+  const { appPasswordId } = writer;
   const saved = { ...current, versionId: 0, sizeBytes, createdAtMs: atMs, appPasswordId, contentId: undefined };
   const all = [...before, { ...saved, listedAs: undefined }];
-  // Masters below feature level 1 can only delete the oldest version.
-  const allowed = pushedOut(all).filter((one) => one === all[0] || hasLevel(tables, featureLevels.sharedContent));
-  const purges = purgesOfOneBatch(allowed);
+  const surplus = pushedOut(all);
+  const purges = purgesOfOneBatch(surplus);
   if (!needsRoom) return ok(purges);
-  const gone = new Set(allowed.slice(0, purges.length));
+  const gone = new Set(surplus.slice(0, purges.length));
   const versions = all.filter((one) => !gone.has(one));
   const moreBytes = sizeBytes - (olderBytesOf(all) - olderBytesOf(versions));
   const room = decideRoom(tables, { ownerId, writer, atMs, save: { entryId: current.entryId, versions } }, moreBytes);

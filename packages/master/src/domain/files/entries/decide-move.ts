@@ -1,9 +1,8 @@
-import { checkName, featureLevels, must, ok } from "@holdfast/base";
+import { checkName, must, ok } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
 import { createDraft } from "../../kernel/draft.ts";
-import { checkFeatureLevel } from "../../kernel/feature-level.ts";
 import { invalid, refuse } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { withAttributesOf, withTimes } from "../attributes/decide.ts";
@@ -53,7 +52,7 @@ export function decideTransfer<C extends Transfer>(
       outcome: { ...rest.value.outcome, isReplaced: true },
     });
   });
-  return withTimes(tables, decided, command);
+  return withTimes(decided, command);
 }
 
 /** What has to leave the target's name. A file that is replaced by a file stays, and gets a version. */
@@ -66,7 +65,7 @@ function overwrittenBy(tables: TableReader, command: Transfer, { source, parent 
   // Otherwise a document would lose its identity to the backup of the save before.
   const isOldBackup =
     command.kind === "moveEntry" &&
-    isSaving(tables, command) &&
+    isSaving(command) &&
     (present.entry.isTransient === true || name.startsWith(source.entry.name)) &&
     isBackupMove(source.entry, { parent, name });
   return areFiles && !isOldBackup ? undefined : locate(tables, present.entryId);
@@ -113,11 +112,11 @@ export function decideMoveEntry(
   const from = { sourceParentId: entry.parentId, sourceName: entry.name };
   const isBackup = isBackupMove(entry, place);
   const isQuiet =
-    isSaving(tables, step) && (isBackup || entry.isTransient === true) && isTransientName(name.value, { isFolder });
+    isSaving(step) && (isBackup || entry.isTransient === true) && isTransientName(name.value, { isFolder });
   return ok({
     events: [
       { kind: "entryMoved", entryId, ...from, targetParentId, targetName: name.value, ...(isQuiet ? { isQuiet } : {}) },
-      ...(isBackup ? vacating(tables, source, step) : []),
+      ...(isBackup ? vacating(source, step) : []),
     ],
     outcome: { entryId, name: name.value },
   });
@@ -134,7 +133,7 @@ function decideMoveOntoFile(
   context: ContentContext & MayBeSaving,
 ): DecideResult {
   const { entryId, entry } = source;
-  const unmet = checkFeatureLevel(tables, featureLevels.sharedContent) ?? checkNotLost(tables, entry);
+  const unmet = checkNotLost(tables, entry);
   if (unmet !== undefined) return unmet;
   const version = must(readVersion(tables, entry.versionId), "a file has a version");
   // Only the temporary file of a save disappears. Any other source goes to the trash, because later saves of the target

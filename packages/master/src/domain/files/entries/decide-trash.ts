@@ -38,7 +38,7 @@ export function decideTrashEntry(
   const step = { writer, atMs, clientId: command.clientId };
   const events = isReceived
     ? [{ kind: "shareHidden", userId: writer.userId, entryId, isHidden: true } as const]
-    : [...removalOf(tables, found, step), ...vacating(tables, found, step)];
+    : [...removalOf(tables, found, step), ...vacating(found, step)];
   return ok({ events, outcome: { entryId } });
 }
 

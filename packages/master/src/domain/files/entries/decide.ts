@@ -56,7 +56,7 @@ export function decideCreateFolder(
   const beyond = checkDepth(parent, 1) ?? checkEntryLimit(tables, ownerId, 1);
   if (beyond !== undefined) return beyond;
   const [entryId = 0] = nextIds(tables, "entry");
-  const transient = transience(tables, folder, { isFolder: true });
+  const transient = transience(folder, { isFolder: true });
   return ok({
     events: [{ kind: "folderCreated", entryId, parentId, name, ownerId, modifiedAtMs, ...transient }],
     outcome: { entryId, name },
@@ -134,7 +134,7 @@ export function chooseName(
 
 /** Whether this is the place of somebody's "Shared with me". */
 function isReserved(tables: TableReader, parentId: number, name: string): boolean {
-  if (name !== sharedWithMeName || !hasLevel(tables, featureLevels.sharing)) return false;
+  if (name !== sharedWithMeName) return false;
   const owner = tables.get(usersTable, [tables.get(entryTable, [parentId])?.ownerId ?? 0]);
   return owner?.rootEntryId === parentId && owner.isTeam !== true;
 }

@@ -1,4 +1,4 @@
-import { asAccount, featureLevels, must } from "@holdfast/base";
+import { asAccount, featureLevels, oldestFeatureLevel, must } from "@holdfast/base";
 import { beforeEach, describe, expect, test } from "vitest";
 import { checkAgreement } from "../../../testing/check-agreement.ts";
 import { commitFile, DomainWorld, moveEntry } from "../../../testing/domain-world.ts";
@@ -117,7 +117,7 @@ test("a listing can leave out the folders above, so that listing a whole tree do
 });
 
 describe("folders of an earlier release", () => {
-  beforeEach(() => start(featureLevels.objects));
+  beforeEach(() => start(oldestFeatureLevel));
   const upgrade = () => world.fold([{ kind: "featureLevelRaised", level: featureLevels.isolation }]);
   const idsThrough = (lastId: number) => Array.from({ length: lastId }, (_, position) => position + 1);
 

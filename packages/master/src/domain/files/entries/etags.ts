@@ -10,10 +10,8 @@ import { entryKind, entryTable } from "./state.ts";
  * the folders above it.
  */
 export function etagOf(tables: TableReader, entryId: number, entry: EntryRecord, markAbove = 0): string {
-  if (entry.kind === entryKind.folder) {
-    if (!hasLevel(tables, featureLevels.sharedContent)) return "";
+  if (entry.kind === entryKind.folder)
     return `f${entryId}-${entry.treeRevision ?? 0}${folderEtagSuffix(tables)}${markSuffix(entry, markAbove)}`;
-  }
   return `v${entry.versionId}${clusterEtagSuffix(tables)}${markSuffix(entry, markAbove)}`;
 }
 
@@ -75,7 +73,7 @@ function hasMoved(tables: TableReader, folderId: number): boolean {
 export function touchFolders(tables: Tables, folderId: number, { index }: EvolveContext): void {
   for (let id = folderId; id !== 0;) {
     const folder = tables.get(entryTable, [id]);
-    if (folder === undefined || folder.treeRevision === index || !hasLevel(tables, featureLevels.sharedContent)) return;
+    if (folder === undefined || folder.treeRevision === index) return;
     tables.set(entryTable, [id], { ...folder, treeRevision: index });
     id = folder.parentId;
   }

@@ -62,7 +62,7 @@ export function* listTrash(
   const page = yield* readOrdered(tables, request, { set, keyCount, guestIds });
   const retention = readTrashRetention(tables, nowMs);
   const answer = create(ListTrashResponseSchema, { cursor: page.cursor, folders, totalCount, index });
-  answer.retentionDays = retention?.days;
+  answer.retentionDays = retention.days;
   // Most entries of a page come from few folders.
   const origins = new Map<number, Pick<TrashOrigin, "path" | "isThere">>();
   let rowCount = 0;

@@ -24,9 +24,9 @@ export function expiryOf(
   tables: TableReader,
   entry: EntryRecord,
   trashedAtMs: number,
-  retention: TrashRetention | undefined,
+  retention: TrashRetention,
 ): number | undefined {
-  if (retention === undefined || retention.days === 0 || hasPinnedVersion(tables, entry)) return undefined;
+  if (retention.days === 0 || hasPinnedVersion(tables, entry)) return undefined;
   return Math.max(trashedAtMs, retention.sinceMs) + retention.days * dayMs;
 }
 
@@ -37,7 +37,7 @@ function hasPinnedVersion(tables: TableReader, entry: EntryRecord): boolean {
 /** Once an hour, while something has been in this trash for that long: the event which shows that time really passed. */
 export function decideNoteTrashTime(tables: TableReader, ownerId: number, atMs: number): Decision {
   const retention = readTrashRetention(tables, atMs);
-  if (retention === undefined || retention.days === 0 || atMs < noteDueAtMs(tables, ownerId, retention))
+  if (retention.days === 0 || atMs < noteDueAtMs(tables, ownerId, retention))
     return { events: [], outcome: {} };
   const { days, sinceMs } = retention;
   return { events: [{ kind: "trashTimeNoted", days, sinceMs }], outcome: {} };
@@ -46,7 +46,7 @@ export function decideNoteTrashTime(tables: TableReader, ownerId: number, atMs: 
 /** The leader time at which a trash has work that it has not at `nowMs`: a note of the time, or an entry that expires. */
 export function trashDueAtMs(tables: TableReader, ownerId: number, nowMs: number): number {
   const retention = readTrashRetention(tables, nowMs);
-  if (retention === undefined || retention.days === 0) return Infinity;
+  if (retention.days === 0) return Infinity;
   const keptMs = retention.days * dayMs;
   const isTooEarly = nowMs - keptMs < retention.sinceMs;
   const youngerCount = orderedRank(tables, trashSet(ownerId), newestFirstKey(nowMs - keptMs, 0));
@@ -70,10 +70,10 @@ function trashedAtMsOf(tables: TableReader, ownerId: number, offset: number): nu
  */
 export function* findExpired(tables: TableReader, ownerId: number, nowMs: number): Generator<readonly number[]> {
   const retention = readTrashRetention(tables, nowMs);
-  const throughMs = nowMs - (retention?.days ?? 0) * dayMs;
+  const throughMs = nowMs - retention.days * dayMs;
   const slice: number[] = [];
   let rowCount = 0;
-  if (retention !== undefined && retention.days > 0 && retention.sinceMs <= throughMs)
+  if (retention.days > 0 && retention.sinceMs <= throughMs)
     for (const { entryId, entry } of bottomUp(tables, ownerId, throughMs)) {
       if (entry.trashedAtMs > 0 || hasPinnedVersion(tables, entry)) slice.push(entryId);
       rowCount += Math.max(1, entry.versionCount);

@@ -1,5 +1,4 @@
 import { must } from "@holdfast/base";
-import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { findFirst } from "../../kernel/sequences.ts";
 import { nextIds } from "../../kernel/state.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
@@ -21,11 +20,10 @@ const noBytes = new Uint8Array(0);
 /** With more object metadata a version has a row of its own. */
 const metadataInEntryBytesMax = 512;
 
-/** The ids for a new file. From feature level 2 they are equal, so that the version can be found in the file's row. */
+/** The ids for a new file. They are equal, so that the version can be found in the file's row. */
 export function nextFileIds(tables: TableReader): { readonly entryId: number; readonly versionId: number } {
   const [entryId = 0] = nextIds(tables, "entry");
   const [versionId = 0] = nextIds(tables, "version");
-  if (!hasLevel(tables, featureLevels.compactRows)) return { entryId, versionId };
   const id = Math.max(entryId, versionId);
   return { entryId: id, versionId: id };
 }

@@ -59,14 +59,14 @@ const aboutLink = { ...aboutEntry, since: "first", passesLocks: true } as const;
 export const linksFeature = [
   // Tokens and the salts of passwords differ in a retry.
   defineCommand("createLink", {
-    since: "sharing",
+    since: "first",
     onFullDisk: "refuse",
     identify: (link) => [link.entryId, link.isUploadOnly, link.passwordHash === "", ...limitsOf(link)],
     access: ({ entryId }) => ({ account: wholeAccount, found: aliveEntry("share", entryId) }),
     decide: decideCreateLink,
   }),
   defineCommand("updateLink", {
-    since: "sharing",
+    since: "first",
     onFullDisk: "allow",
     identify: (link) => [
       link.linkId,
@@ -78,7 +78,7 @@ export const linksFeature = [
     decide: decideUpdateLink,
   }),
   defineCommand("removeLink", {
-    since: "sharing",
+    since: "first",
     onFullDisk: "allow",
     identify: ({ linkId }) => [linkId],
     access: ({ linkId }) => ({ account: wholeAccount, link: managedLink(linkId) }),
@@ -92,7 +92,7 @@ export const linksFeature = [
     decide: decideTakeOverLink,
   }),
   defineCommand("removeAnyLink", {
-    since: "sharing",
+    since: "first",
     onFullDisk: "allow",
     identify: ({ linkId }) => [linkId],
     access: () => ({ account: wholeAccount }),
@@ -102,7 +102,7 @@ export const linksFeature = [
     },
   }),
   defineCommand("setLinkPolicy", {
-    since: "sharing",
+    since: "first",
     onFullDisk: "allow",
     identify: ({ policy }) => Object.values(policy ?? {}),
     access: permittedByGateway,
@@ -110,14 +110,14 @@ export const linksFeature = [
   }),
   // Downloads go on with a full disk.
   defineCommand("recordLinkVisit", {
-    since: "sharing",
+    since: "first",
     onFullDisk: "allow",
     identify: ({ isTransfer }) => [isTransfer],
     access: () => ({ visitor: ownVisit }),
     decide: decideRecordLinkVisit,
   }),
   defineCommand("resealLink", {
-    since: "sharing",
+    since: "first",
     onFullDisk: "allow",
     identify: ({ linkId }) => [linkId],
     access: permittedByGateway,
@@ -167,20 +167,20 @@ export const linksFeature = [
   }),
   defineEvent("linkPolicySet", {
     ...unannounced,
-    since: "sharing",
+    since: "first",
     evolve: (tables, { kind: _kind, ...policy }) => tables.set(linkPolicyTable, [], policy),
     describe: describePolicy,
     timeline: clusterChange,
   }),
   defineEvent("linkVisited", {
     ...unannounced,
-    since: "sharing",
+    since: "first",
     evolve: evolveLinkVisited,
     describe: ({ linkId }) => `Link ${linkId} used`,
   }),
   defineEvent("linkUploaded", {
     ...unannounced,
-    since: "sharing",
+    since: "first",
     evolve: evolveLinkUploaded,
     describe: ({ linkId, entryId }, tables) => `${entryName(tables, entryId)} came through link ${linkId}`,
     changes: ({ linkId }, tables) => uploadRecipients(tables, linkId).map(inboxChanged),
@@ -189,7 +189,7 @@ export const linksFeature = [
   }),
   defineEvent("linkResealed", {
     ...unannounced,
-    since: "sharing",
+    since: "first",
     evolve: evolveLinkResealed,
     describe: ({ linkId }) => `Link ${linkId} encrypted with the newest key`,
   }),

@@ -35,7 +35,7 @@ const aboutLocks = { ...aboutEntry, since: "first", passesLocks: true } as const
 /** Write locks, as WebDAV has them (ADR 58). */
 export const locksFeature = [
   defineCommand("lockEntry", {
-    since: "devices",
+    since: "first",
     onFullDisk: "refuse",
     identify: ({ entryId, path, isShared, isDeep }) => [entryId, path, isShared, isDeep],
     access: (lock) => ({ account: ownAccount, found: lockTarget(lock) }),
@@ -43,21 +43,21 @@ export const locksFeature = [
   }),
   // LibreOffice never refreshes a lock again after one refusal.
   defineCommand("refreshLock", {
-    since: "devices",
+    since: "first",
     onFullDisk: "allow",
     identify: ({ entryId, path }) => [entryId, path],
     access: ({ entryId, path }) => ({ account: ownAccount, found: aliveEntry("edit", idOrPath(entryId, path)) }),
     decide: decideRefreshLock,
   }),
   defineCommand("unlockEntry", {
-    since: "devices",
+    since: "first",
     onFullDisk: "allow",
     identify: ({ entryId, path, token }) => [entryId, path, token],
     access: ({ entryId, path }) => ({ account: ownAccount, found: aliveEntry("read", idOrPath(entryId, path)) }),
     decide: decideUnlockEntry,
   }),
   defineCommand("breakLocks", {
-    since: "devices",
+    since: "first",
     onFullDisk: "allow",
     identify: ({ entryId }) => [entryId],
     access: ({ entryId }) => ({ account: ownAccount, locks: breakableLocks(entryId) }),
@@ -108,7 +108,7 @@ export const locksFeature = [
   }),
   defineEvent("lockReviewAdvanced", {
     ...unannounced,
-    since: "devices",
+    since: "first",
     evolve: evolveLockReviewAdvanced,
     describe: ({ nextEntryId }) => `Locks ${nextEntryId === 0 ? "were" : "are being"} checked after a change of access`,
   }),

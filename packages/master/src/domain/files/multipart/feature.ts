@@ -16,14 +16,14 @@ const noObject = { bucket: "", key: "" };
 /** The multipart uploads of S3 (ADR 67). Their events are those of all uploads. */
 export const multipartFeature = [
   defineCommand("createMultipartUpload", {
-    since: "objects",
+    since: "first",
     onFullDisk: "refuse",
     identify: ({ object }) => [object?.bucket, object?.key],
     access: ({ object = noObject }) => accessToUpload(object),
     decide: decideCreateMultipartUpload,
   }),
   defineCommand("storeMultipartSegment", {
-    since: "objects",
+    since: "first",
     onFullDisk: "refuse",
     identify: ({ upload, number, writeId, segment }) => [upload?.uploadId, number, writeId, segment],
     access: ({ upload, shared }) => ({
@@ -35,7 +35,7 @@ export const multipartFeature = [
   }),
   // Its parts are stored already; refusing it on a full disk would keep them for nothing.
   defineCommand("completeMultipartUpload", {
-    since: "objects",
+    since: "first",
     onFullDisk: "allow",
     identify: ({ uploadId }) => [uploadId],
     access: ({ uploadId, object = noObject }) => ({
@@ -45,7 +45,7 @@ export const multipartFeature = [
     decide: decideCompleteMultipartUpload,
   }),
   defineCommand("abortMultipartUpload", {
-    since: "objects",
+    since: "first",
     onFullDisk: "allow",
     identify: ({ upload }) => [upload?.uploadId],
     access: ({ upload }) => ({ upload: multipartUploadNamed("read", upload) }),

@@ -23,7 +23,7 @@ import { changeRecipient, recipientOf, waitingEmailsSet } from "./state.ts";
 /** The notifications in the web app (ADR 49). `kinds` are those that the other features' events declare. */
 export const notificationsFeature = (kinds: NotificationKinds) => [
   defineCommand("markNotificationsRead", {
-    since: "sharing",
+    since: "first",
     onFullDisk: "allow",
     identify: ({ throughNumber }) => [throughNumber],
     access: () => ({ account: wholeAccount }),
@@ -37,7 +37,7 @@ export const notificationsFeature = (kinds: NotificationKinds) => [
 
   defineEvent("notificationsRead", {
     ...unannounced,
-    since: "sharing",
+    since: "first",
     evolve: (tables, { userId, throughNumber }) =>
       changeRecipient(tables, userId, { readThroughNumber: throughNumber }),
     describe: ({ userId }, tables) => `${userName(tables, userId)} read their notifications`,
@@ -58,7 +58,7 @@ export const notificationsFeature = (kinds: NotificationKinds) => [
 /** The e-mails that report unread notifications. */
 export const notificationEmailsFeature = (kinds: NotificationKinds) => [
   defineCommand("setNotificationEmails", {
-    since: "sharing",
+    since: "first",
     onFullDisk: "allow",
     identify: ({ wantsEmails }) => [wantsEmails],
     access: () => ({ account: wholeAccount }),
@@ -69,7 +69,7 @@ export const notificationEmailsFeature = (kinds: NotificationKinds) => [
     },
   }),
   defineCommand("claimEmails", {
-    since: "sharing",
+    since: "first",
     onFullDisk: "allow",
     identify: ({ userIds, throughNumber }) => [userIds, throughNumber],
     access: permittedByGateway,
@@ -78,7 +78,7 @@ export const notificationEmailsFeature = (kinds: NotificationKinds) => [
 
   defineEvent("notificationEmailsSet", {
     ...unannounced,
-    since: "sharing",
+    since: "first",
     evolve: (tables, { userId, wantsEmails }) => changeRecipient(tables, userId, { refusesEmails: !wantsEmails }),
     describe: ({ userId, wantsEmails }, tables) =>
       `${userName(tables, userId)} turned notifications by e-mail ${wantsEmails ? "on" : "off"}`,
@@ -86,21 +86,21 @@ export const notificationEmailsFeature = (kinds: NotificationKinds) => [
   }),
   defineEvent("groupEmailsQueued", {
     ...unannounced,
-    since: "sharing",
+    since: "first",
     evolve: evolveGroupEmailsQueued,
     describe: ({ groupId, userIds }, tables) =>
       `E-mails queued for ${counted(userIds.length, "member")} of ${profileName(tables, groupId)}`,
   }),
   defineEvent("emailsFellDue", {
     ...unannounced,
-    since: "sharing",
+    since: "first",
     evolve: evolveEmailsFellDue,
     describe: ({ userIds }) => `${counted(userIds.length, "e-mail")} with notifications fell due`,
     changes: () => [{ kind: "personalList", userId: 0, list: "dueEmails" }],
   }),
   defineEvent("emailsClaimed", {
     ...unannounced,
-    since: "sharing",
+    since: "first",
     evolve: (tables, event, context) => evolveEmailsClaimed(tables, kinds, event, context),
     describe: ({ userIds }) => `A gateway took ${counted(userIds.length, "e-mail")} with notifications for sending`,
   }),

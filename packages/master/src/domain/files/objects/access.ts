@@ -10,7 +10,6 @@ import {
   type ErrorKind,
   type ErrorReason,
 } from "@holdfast/base";
-import { checkFeatureLevel, featureLevels } from "../../kernel/feature-level.ts";
 import type { Resource } from "../../kernel/feature.ts";
 import { refuse, type Refused } from "../../kernel/refusals.ts";
 import { ownAccount } from "../../kernel/resources.ts";
@@ -50,9 +49,9 @@ export interface TopFolder {
   readonly ownName: string | undefined;
 }
 
-/** See `TopFolder`. Errors: `denied` (no account), `precondition` (the cluster is being upgraded). */
+/** See `TopFolder`. Errors: `denied` (no account). */
 export const topFolder: Resource<TopFolder> = (tables, principal) => {
-  const account = checkFeatureLevel(tables, featureLevels.objects) ?? ownAccount(tables, principal);
+  const account = ownAccount(tables, principal);
   if (!account.ok) return account;
   const { userId, folderId } = account.value;
   if (folderId !== 0) return ok({ entryId: folderId, ownName: tables.get(entryTable, [folderId])?.name || undefined });

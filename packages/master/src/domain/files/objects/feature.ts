@@ -92,28 +92,28 @@ function evolveBucketSettingsSet(tables: Tables, { entryId, settings }: EventOf<
 /** Folders and files as the buckets and objects of S3 (ADR 63). A PUT is a `commitFile` or `commitUpload` with `object`. */
 export const objectsFeature = [
   defineCommand("createBucket", {
-    since: "objects",
+    since: "first",
     onFullDisk: "refuse",
     identify: ({ bucket, hasObjectLock }) => [bucket, hasObjectLock],
     access: () => ({ top: topFolder, target: destination({ path: "/" }), writer: ownAccount }),
     decide: decideCreateBucket,
   }),
   defineCommand("deleteBucket", {
-    since: "objects",
+    since: "first",
     onFullDisk: "allow",
     identify: ({ bucket }) => [bucket],
     access: ({ bucket }) => ({ writer: ownAccount, bucket: bucketNamed("change", bucket) }),
     decide: decideDeleteBucket,
   }),
   defineCommand("setBucketSettings", {
-    since: "objects",
+    since: "first",
     onFullDisk: "refuse",
     identify: ({ bucket, replacesTags, replacesCorsRules }) => [bucket, replacesTags, replacesCorsRules],
     access: ({ bucket }) => ({ bucket: bucketNamed("share", bucket) }),
     decide: decideSetBucketSettings,
   }),
   defineCommand("deleteObjects", {
-    since: "objects",
+    since: "first",
     onFullDisk: "allow",
     identify: ({ bucket, objects }) => [
       bucket,
@@ -123,7 +123,7 @@ export const objectsFeature = [
     decide: decideDeleteObjects,
   }),
   defineCommand("copyObject", {
-    since: "objects",
+    since: "first",
     onFullDisk: "refuse",
     identify: ({ sourceBucket, sourceKey, sourceVersionId, target }) => [
       sourceVersionId,
@@ -138,14 +138,14 @@ export const objectsFeature = [
     decide: decideCopyObject,
   }),
   defineCommand("setObjectTags", {
-    since: "objects",
+    since: "first",
     onFullDisk: "refuse",
     identify: ({ bucket, key, versionId }) => [bucket, key, versionId],
     access: (object) => ({ found: objectNamed("edit", object) }),
     decide: decideSetObjectTags,
   }),
   defineCommand("setVersioning", {
-    since: "objects",
+    since: "first",
     onFullDisk: "refuse",
     identify: ({ bucket, versioning }) => [bucket, JSON.stringify(versioning)],
     access: ({ bucket }) => ({ writer: ownAccount, bucket: bucketNamed("share", bucket) }),
@@ -159,7 +159,7 @@ export const objectsFeature = [
     decide: decideEnableObjectLock,
   }),
   defineCommand("setObjectLock", {
-    since: "objects",
+    since: "first",
     onFullDisk: "allow",
     identify: ({ bucket, key, versionId, lock }) => [bucket, key, versionId, JSON.stringify(lock)],
     access: (object) => ({
@@ -171,7 +171,7 @@ export const objectsFeature = [
   }),
   // Without it a bucket could not be listed, and so not be emptied.
   defineCommand("indexKeys", {
-    since: "objects",
+    since: "first",
     onFullDisk: "allow",
     identify: ({ entryId }) => [entryId],
     access: ({ entryId }) => ({ account: ownAccount, folder: aliveEntry("read", entryId) }),
@@ -180,7 +180,7 @@ export const objectsFeature = [
 
   defineEvent("folderMarked", {
     ...unannounced,
-    since: "objects",
+    since: "first",
     evolve: evolveFolderMarked,
     journal: journalObject,
     describe: ({ entryId, isImplied }, tables) =>
@@ -188,20 +188,20 @@ export const objectsFeature = [
   }),
   defineEvent("objectMetadataSet", {
     ...unannounced,
-    since: "objects",
+    since: "first",
     evolve: evolveObjectMetadataSet,
     journal: journalObject,
     describe: ({ entryId }, tables) => `Tags of ${entryName(tables, entryId)} changed`,
   }),
   defineEvent("bucketSettingsSet", {
     ...unannounced,
-    since: "objects",
+    since: "first",
     evolve: evolveBucketSettingsSet,
     describe: ({ entryId }, tables) => `Bucket settings of ${entryName(tables, entryId)} changed`,
   }),
   defineEvent("keysIndexed", {
     ...unannounced,
-    since: "objects",
+    since: "first",
     evolve: evolveKeysIndexed,
     describe: ({ entryId }, tables) => `Entries of ${entryName(tables, entryId)} indexed for S3`,
   }),

@@ -4,7 +4,6 @@ import { ListRecentResponseSchema, type ListRecentResponse } from "@holdfast/pro
 import type { DecideResult } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
-import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { aboutFiles, defineCommand, defineEvent, defineQuery } from "../../kernel/feature.ts";
 import { decided, invalid, unchanged } from "../../kernel/refusals.ts";
 import { ownAccount } from "../../kernel/resources.ts";
@@ -90,7 +89,6 @@ function givingWay(tables: TableReader, userId: number, { entryId, atMs, reason 
   if (own >= 0) return [own];
   const files = storedFiles(tables, userId);
   if (files.length < recentFilesMax * fileBytes) return [];
-  if (!hasLevel(tables, featureLevels.housekeeping)) return [recentFilesMax - 1];
   if (atMs - fileAt(files, 0).atMs >= pauseMs) {
     const deleted = recentFiles(tables, userId).flatMap((one, position) =>
       locate(tables, one.entryId)?.isInTrash === false ? [] : [position],
@@ -107,7 +105,7 @@ function givingWay(tables: TableReader, userId: number, { entryId, atMs, reason 
 /** Notes a version for its author, after it was applied. Uploads need no event of their own. */
 export function noteSave(tables: Tables, event: EventOf<"versionCommitted">, context: EvolveContext): void {
   const { authorId, entryId, skipsRecent = false } = event;
-  if (authorId === undefined || skipsRecent || !hasLevel(tables, featureLevels.personalLists)) return;
+  if (authorId === undefined || skipsRecent) return;
   const { versionCount, isTransient } = entryOf(tables, entryId);
   if (isTransient === true) return;
   const reason = versionCount === 1 ? reasons.uploaded : reasons.changed;
@@ -115,8 +113,7 @@ export function noteSave(tables: Tables, event: EventOf<"versionCommitted">, con
 }
 
 /** The same events, with versions that are not noted. For what happens to files without their author working on them. */
-export function skippingRecent(tables: TableReader, events: readonly DomainEvent[]): readonly DomainEvent[] {
-  if (!hasLevel(tables, featureLevels.authorship)) return events;
+export function skippingRecent(events: readonly DomainEvent[]): readonly DomainEvent[] {
   return events.map((event) => (event.kind === "versionCommitted" ? { ...event, skipsRecent: true } : event));
 }
 
@@ -149,7 +146,7 @@ function listRecent(tables: TableReader, { userId }: AccountPrincipal, view: Vie
 /** The files that an account has uploaded, changed or opened last. */
 export const recentFeature = [
   defineCommand("recordOpening", {
-    since: "personalLists",
+    since: "first",
     onFullDisk: "refuse",
     identify: ({ entryId }) => [entryId],
     access: ({ entryId }) => ({ account: ownAccount, found: aliveEntry("read", entryId) }),
@@ -158,7 +155,7 @@ export const recentFeature = [
 
   defineEvent("fileOpened", {
     ...aboutFiles,
-    since: "personalLists",
+    since: "first",
     evolve: (tables, { userId, entryId }, context) =>
       putFirst(tables, userId, { entryId, atMs: dateOf(context), reason: reasons.opened }),
     // Administrators need not know what people read.

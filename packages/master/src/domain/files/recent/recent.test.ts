@@ -4,8 +4,8 @@ import { expect, test } from "vitest";
 import { commitFile, DomainWorld } from "../../../testing/domain-world.ts";
 import { recentFilesMax, recentTable } from "./feature.ts";
 
-function setUp(level?: number) {
-  const world = new DomainWorld(level);
+function setUp() {
+  const world = new DomainWorld();
   const { userId, rootId } = world.user();
   const open = (entryId: number) => world.run({ kind: "recordOpening", userId, entryId });
   const listed = (folderId = 0) =>
@@ -27,17 +27,14 @@ test("Recent goes by what the person did, within their reach and outside the tra
   expect(listed()).toEqual(["b changed", "c uploaded"]);
 });
 
-test.each([
-  { level: 4, recent: ["b uploaded", "a uploaded", "a uploaded"] },
-  { level: 5, recent: ["b uploaded", "a uploaded"] },
-])("the files of a copied folder are left out from level 5 on: level $level", ({ level, recent }) => {
-  const { world, userId, rootId, listed } = setUp(level);
+test("the files of a copied folder are left out", () => {
+  const { world, userId, rootId, listed } = setUp();
   const folderId = world.folder(userId, rootId, "Trips");
   const entryId = world.file(userId, folderId, "a");
   const copy = { kind: "copyEntry", userId, targetParentId: rootId, conflict: ConflictPolicy.FAIL } as const;
   world.must({ ...copy, entryId: folderId, targetName: "Trips 2" });
   world.must({ ...copy, entryId, targetName: "b" });
-  expect(listed()).toEqual(recent);
+  expect(listed()).toEqual(["b uploaded", "a uploaded"]);
 });
 
 test("a file that was just opened is not written again", () => {
@@ -69,15 +66,9 @@ test("a large folder that was uploaded and deleted leaves the earlier files, and
 });
 
 test("the list is bounded, and goes with its account", () => {
-  const { world, userId, rootId, listed } = setUp(5);
+  const { world, userId, rootId, listed } = setUp();
   for (let count = 0; count <= recentFilesMax; count++) world.file(userId, rootId, `${count}`);
   expect([listed().length, listed().at(-1)]).toEqual([recentFilesMax, "1 uploaded"]);
   world.must({ kind: "removeUser", userId, heirId: world.user("bob@example.org").userId });
-  expect(world.tables.get(recentTable, [userId])).toBeUndefined();
-});
-
-test("below its feature level nothing is written, as by earlier versions", () => {
-  const { world, userId, rootId, open } = setUp(3);
-  expect(open(world.file(userId, rootId, "a"))).toBe("precondition");
   expect(world.tables.get(recentTable, [userId])).toBeUndefined();
 });

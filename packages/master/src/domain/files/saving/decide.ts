@@ -36,7 +36,7 @@ interface Place {
 /** The events that remove an entry: into the trash, or permanently if it is transient and nothing else goes with it. */
 export function removalOf(tables: TableReader, found: LocatedEntry, step: Step): readonly DomainEvent[] {
   const { entryId, entry } = found;
-  const isDropped = entry.isTransient === true && isSaving(tables, step) && isDispensable(tables, found, step);
+  const isDropped = entry.isTransient === true && isSaving(step) && isDispensable(tables, found, step);
   return isDropped ? purgeEvents(tables, entryId, entry) : [trashing(found, step.writer.userId)];
 }
 
@@ -51,9 +51,9 @@ function hasNoHistory({ versionCount, shareCount, linkCount }: EntryRecord): boo
 }
 
 /** The event that follows when a file has left its name, and may be about to be saved anew. */
-export function vacating(tables: TableReader, { entryId, entry }: LocatedEntry, step: Step): readonly DomainEvent[] {
+export function vacating({ entryId, entry }: LocatedEntry, step: Step): readonly DomainEvent[] {
   const { clientId = 0, writer } = step;
-  if (entry.kind !== entryKind.file || entry.isTransient === true || !isSaving(tables, step)) return [];
+  if (entry.kind !== entryKind.file || entry.isTransient === true || !isSaving(step)) return [];
   return [
     { kind: "nameVacated", userId: writer.userId, clientId, entryId, parentId: entry.parentId, name: entry.name },
   ];
@@ -77,7 +77,7 @@ export function continuedFile(
   { parent, name, sourceId }: Place & { readonly sourceId?: number | undefined },
   step: Step,
 ): LocatedEntry | undefined {
-  if (!isSaving(tables, step)) return undefined;
+  if (!isSaving(step)) return undefined;
   const { writer, clientId, atMs } = step;
   const former = formerFile(tables, { parent, name, userId: writer.userId, clientId, atMs });
   if (former === undefined || childNamed(tables, parent.entryId, name) !== undefined) return undefined;
@@ -142,7 +142,7 @@ function outOfBackup(
  * the same writer has just begun the file. `writer`: as `withWriterIn` gives them.
  */
 export function dropReplaced(tables: TableReader, entry: EntryRecord, step: Step): readonly DomainEvent[] {
-  if ((entry.sizeBytes > 0 && entry.isTransient !== true) || !isSaving(tables, step)) return [];
+  if ((entry.sizeBytes > 0 && entry.isTransient !== true) || !isSaving(step)) return [];
   if (entry.isTransient !== true && isVersioningEnabled(tables, entry.parentId)) return [];
   const { versionId } = entry;
   const version = { ...must(readVersion(tables, versionId), "a file has a version"), versionId };

@@ -6,7 +6,7 @@ import { evolveNameVacated } from "./vacated-names.ts";
 export const savingFeature = [
   defineEvent("nameVacated", {
     ...unannounced,
-    since: "devices",
+    since: "first",
     evolve: evolveNameVacated,
     describe: (event, tables) => `${entryName(tables, event.entryId)} may be saved anew`,
   }),

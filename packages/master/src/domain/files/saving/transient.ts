@@ -5,8 +5,6 @@
  * Only the name with which an entry is made counts. A document that is renamed to such a name loses nothing.
  */
 import type { AccountPrincipal } from "@holdfast/base";
-import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
-import type { TableReader } from "../../store/tables.ts";
 import type { VersionRecord } from "../entries/entry-record.ts";
 import { isDispensable } from "../versions/retention.ts";
 
@@ -36,8 +34,8 @@ export interface MayBeSaving {
 }
 
 /** Whether the rules for the saves of programs hold for a command. */
-export function isSaving(tables: TableReader, { clientId }: MayBeSaving): boolean {
-  return clientId !== undefined && hasLevel(tables, featureLevels.devices);
+export function isSaving({ clientId }: MayBeSaving): boolean {
+  return clientId !== undefined;
 }
 
 /** Whether programs choose such a name for what they make for themselves. */
@@ -46,12 +44,10 @@ export function isTransientName(name: string, { isFolder = false } = {}): boolea
 }
 
 /** The field of the event that makes an entry. */
-export function transience(
-  tables: TableReader,
-  made: MayBeSaving & { readonly name: string },
+export function transience(made: MayBeSaving & { readonly name: string },
   kind?: { readonly isFolder: boolean },
 ): { readonly isTransient?: true } {
-  return isSaving(tables, made) && isTransientName(made.name, kind) ? { isTransient: true } : {};
+  return isSaving(made) && isTransientName(made.name, kind) ? { isTransient: true } : {};
 }
 
 /** Whether a version is young enough to be a step of a save that is still going on, rather than a stored document. */

@@ -4,16 +4,13 @@ import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult, Decision, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
 import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
-import { groupIdsByName, idsIn, profileName, profileOf } from "../../kernel/groups.ts";
+import { groupIdsByName, profileName, profileOf } from "../../kernel/groups.ts";
 import { decided, invalid, refuse, unchanged, type Refused } from "../../kernel/refusals.ts";
-import { userByEmailTable, usersSet, usersTable } from "../../kernel/users.ts";
+import { userByEmailTable, usersTable } from "../../kernel/users.ts";
 import { orderedCount, orderedPage, type OrderedSet } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
-import { childNamed } from "../entries/children.ts";
-import { keepBothName } from "../entries/keep-both.ts";
 import type { LocatedEntry } from "../entries/locate.ts";
-import { entryKind } from "../entries/state.ts";
 import { confirmingShares } from "./carried.ts";
 import { hiddenFor, mayShare } from "./held.ts";
 import { checkManagerLeft } from "./managers.ts";
@@ -182,18 +179,4 @@ export function decideRemoveOrphans(tables: TableReader, eventsMax: number): Dec
   for (const granteeId of events.length > 0 ? [] : firstIds(goneGranteesSet, eventsMax))
     for (const entryId of firstIds(receivedSet(granteeId), eventsMax - events.length)) remove(entryId, granteeId);
   return { events, outcome: {} };
-}
-
-/** Gives a number to whatever is named "Shared with me" in a root folder. They belong with the feature level of sharing. */
-export function eventsToFreeReservedName(tables: TableReader): readonly DomainEvent[] {
-  return idsIn(tables, usersSet).flatMap((userId) => {
-    const rootId = tables.get(usersTable, [userId])?.rootEntryId ?? 0;
-    const own = childNamed(tables, rootId, sharedWithMeName);
-    if (own === undefined) return [];
-    const isTaken = (name: string) => childNamed(tables, rootId, name) !== undefined;
-    const targetName = keepBothName(sharedWithMeName, { isFolder: own.entry.kind === entryKind.folder, isTaken });
-    if (targetName === undefined) return [];
-    const source = { sourceParentId: rootId, sourceName: sharedWithMeName };
-    return { kind: "entryMoved", entryId: own.entryId, ...source, targetParentId: rootId, targetName };
-  });
 }

@@ -36,21 +36,21 @@ const movedAtOnceMax = 1000;
 /** Shares with people and groups (ADR 46). */
 export const sharesFeature = [
   defineCommand("setShares", {
-    since: "sharing",
+    since: "first",
     onFullDisk: (command, tables) => (isLowering(tables, command) ? "allow" : "refuse"),
     identify: ({ entryId, granteeIds, granteeNames, role }) => [entryId, granteeIds, granteeNames, role],
     access: ({ entryId }) => ({ account: wholeAccount, found: aliveEntry("share", entryId) }),
     decide: decideShareWithOthers,
   }),
   defineCommand("removeShare", {
-    since: "sharing",
+    since: "first",
     onFullDisk: "allow",
     identify: ({ entryId, granteeId, granteeName }) => [entryId, granteeId, granteeName],
     access: ({ entryId }) => ({ account: wholeAccount, found: aliveEntry("share", entryId) }),
     decide: decideRemoveShare,
   }),
   defineCommand("setShareHidden", {
-    since: "sharing",
+    since: "first",
     onFullDisk: "allow",
     identify: ({ entryId, isHidden }) => [entryId, isHidden],
     access: ({ entryId }) => ({ account: wholeAccount, found: aliveEntry("read", entryId) }),
@@ -59,7 +59,7 @@ export const sharesFeature = [
 
   defineEvent("shareSet", {
     ...aboutFiles,
-    since: "sharing",
+    since: "first",
     passesLocks: true,
     evolve: evolveShareSet,
     describe: ({ entryId, granteeId, role }, tables) =>
@@ -71,7 +71,7 @@ export const sharesFeature = [
   }),
   defineEvent("shareRemoved", {
     ...aboutFiles,
-    since: "sharing",
+    since: "first",
     passesLocks: true,
     evolve: evolveShareRemoved,
     describe: ({ entryId, granteeId }, tables) =>
@@ -82,7 +82,7 @@ export const sharesFeature = [
   }),
   defineEvent("shareHidden", {
     ...aboutFiles,
-    since: "sharing",
+    since: "first",
     evolve: evolveShareHidden,
     describe: ({ userId, isHidden }, tables) =>
       `${userName(tables, userId)} ${isHidden ? "hid a share" : "shows a share again"}`,

@@ -10,7 +10,7 @@ import { decideContinueCopy } from "../copy/decide.ts";
 import { stepEntriesMax } from "../copy/step.ts";
 import { decideContinuePurge } from "../entries/decide-purge.ts";
 import { recentVersionsMax } from "../versions/retention.ts";
-import { decideRemoveOrphans, eventsToFreeReservedName } from "./decide.ts";
+import { decideRemoveOrphans } from "./decide.ts";
 
 const [ann, bob, cy] = [1, 2, 3] as const;
 const [secretId, tripsId, innerId, fileId] = [4, 5, 6, 7] as const;
@@ -238,14 +238,6 @@ test("line 8: Shared with me is always there, and can't be changed", () => {
   expect(world.run({ ...folder, parentId: 0, parentPath: "/Shared with me/x", createParents: true, name: "y" })).toBe(
     "denied",
   );
-});
-
-test("line 8: an own folder that had the name before the upgrade gets a number", () => {
-  world = new DomainWorld(6);
-  world.user();
-  world.file(ann, world.folder(ann, ann, "Shared with me"), "mine");
-  world.fold([{ kind: "featureLevelRaised", level: 7 }, ...eventsToFreeReservedName(world.tables)]);
-  expect([received(ann), namesIn(ann, "/Shared with me (2)")]).toEqual([[], ["mine"]]);
 });
 
 test("line 8: two shares of one name get names that differ and stay, and a renaming takes nobody's name", () => {

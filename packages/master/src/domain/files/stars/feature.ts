@@ -69,7 +69,7 @@ function* listStarred(tables: TableReader, account: AccountPrincipal, view: View
 /** Stars. They belong to the account and not to the entry, so whoever may read an entry may star it. */
 export const starsFeature = [
   defineCommand("setStar", {
-    since: "personalLists",
+    since: "first",
     onFullDisk: ({ isStarred }) => (isStarred ? "refuse" : "allow"),
     identify: ({ entryId, isStarred }) => [entryId, isStarred],
     access: ({ entryId, isStarred }) => ({
@@ -81,7 +81,7 @@ export const starsFeature = [
 
   defineEvent("starChanged", {
     ...aboutFiles,
-    since: "personalLists",
+    since: "first",
     evolve: evolveStarChanged,
     describe: ({ userId, entryId, isStarred }, tables) =>
       `${userName(tables, userId)} ${isStarred ? "starred" : "unstarred"} ${entryName(tables, entryId)}`,

@@ -5,8 +5,8 @@ import { DomainWorld, moveEntry } from "../../../testing/domain-world.ts";
 import { starsMax } from "./feature.ts";
 import { starsTable } from "./state.ts";
 
-function setUp(level?: number) {
-  const world = new DomainWorld(level);
+function setUp() {
+  const world = new DomainWorld();
   const { userId, rootId } = world.user();
   const folderId = world.folder(userId, rootId, "Trips");
   const fileId = world.file(userId, folderId, "a");
@@ -65,9 +65,4 @@ test("at the limit only the star of a permanently deleted entry gives way", () =
   world.must({ kind: "purgeEntry", userId, entryId: fileId });
   expect(star(folderId)).toEqual({});
   expect([paths().length, world.tables.get(starsTable, [userId])?.entryIds.length]).toEqual([starsMax, starsMax]);
-});
-
-test("stars wait for their feature level", () => {
-  const { fileId, star } = setUp(3);
-  expect(star(fileId)).toBe("precondition");
 });

@@ -33,21 +33,21 @@ import { decideFollowTransfers, evolveEntryTransferred, evolveTransferAdvanced }
 /** Giving a file or folder to another owner (ADR 48). */
 export const transfersFeature = [
   defineCommand("offerTransfer", {
-    since: "sharing",
+    since: "first",
     onFullDisk: "refuse",
     identify: ({ entryId, receiverName, keptRole }) => [entryId, receiverName, keptRole],
     access: ({ entryId }) => ({ account: wholeAccount, found: transferableEntry(entryId) }),
     decide: decideOfferTransfer,
   }),
   defineCommand("acceptTransfer", {
-    since: "sharing",
+    since: "first",
     onFullDisk: "refuse",
     identify: ({ entryId }) => [entryId],
     access: ({ entryId }) => ({ open: offerOf("accept", entryId) }),
     decide: (tables, _command, context) => decideAccept(tables, context.open, context),
   }),
   defineCommand("endTransferOffer", {
-    since: "sharing",
+    since: "first",
     onFullDisk: "allow",
     identify: ({ entryId }) => [entryId],
     access: ({ entryId }) => ({ open: offerOf("end", entryId) }),
@@ -56,7 +56,7 @@ export const transfersFeature = [
 
   defineEvent("transferOffered", {
     ...unannounced,
-    since: "sharing",
+    since: "first",
     evolve: evolveTransferOffered,
     describe: ({ entryId, receiverId }, tables) =>
       `${entryName(tables, entryId)} offered to ${userName(tables, receiverId)}`,
@@ -65,14 +65,14 @@ export const transfersFeature = [
   }),
   defineEvent("transferOfferEnded", {
     ...unannounced,
-    since: "sharing",
+    since: "first",
     evolve: evolveTransferOfferEnded,
     describe: ({ entryId }, tables) => `Offer of ${entryName(tables, entryId)} is over`,
     changes: changesOfOffer,
   }),
   defineEvent("entryTransferred", {
     ...aboutFiles,
-    since: "sharing",
+    since: "first",
     evolve: evolveEntryTransferred,
     describe: ({ targetName, formerOwnerId, ownerId }, tables) =>
       `"${targetName}" transferred from ${userName(tables, formerOwnerId)} to ${userName(tables, ownerId)}`,
@@ -87,7 +87,7 @@ export const transfersFeature = [
   }),
   defineEvent("transferAdvanced", {
     ...unannounced,
-    since: "sharing",
+    since: "first",
     evolve: evolveTransferAdvanced,
     describe: ({ childCount }) => `${childCount} entries indexed under their new owner`,
   }),

@@ -4,7 +4,6 @@ import { decideChunksWritten } from "../../cluster/chunks/decide.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Decision, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
-import { checkFeatureLevel, featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import type { MayDraft } from "../../kernel/feature.ts";
 import { notInitialised, invalid, notFound, type Refused } from "../../kernel/refusals.ts";
 import { clusterTable } from "../../kernel/state.ts";
@@ -75,7 +74,7 @@ export function decideStartUpload(
   const isFail = conflict === ConflictPolicy.UNSPECIFIED || conflict === ConflictPolicy.FAIL;
   const { ifVersionId } = command;
   if (ifVersionId !== undefined) {
-    const unmet = checkFeatureLevel(tables, featureLevels.sharedContent) ?? checkCondition(tables, file);
+    const unmet = checkCondition(tables, file);
     if (unmet !== undefined) return unmet;
   } else if (isFail && childNamed(tables, parentId, name) !== undefined) return nameTaken(name);
   const tooMuch =
@@ -96,7 +95,7 @@ export function decideStartUpload(
     expiresAtMs,
     modifiedAtMs,
     ifVersionId,
-    ...(hasLevel(tables, featureLevels.authorship) ? { appPasswordId } : {}),
+    appPasswordId,
   } as const;
   return ok({ events: [started], outcome: { partSizeBytes } });
 }

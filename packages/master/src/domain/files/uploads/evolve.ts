@@ -26,10 +26,9 @@ import { updateUploadTotals } from "./totals.ts";
 /** Adds an upload without parts. */
 export function evolveUploadStarted(tables: Tables, event: EventOf<"uploadStarted">): void {
   const { kind: _kind, uploadId, objectWrite, ...fields } = event;
-  const isCounted = hasLevel(tables, featureLevels.compactRows);
   const isThroughLink = tables.get(linkTable, [event.ownerId]) !== undefined;
   const receiver = isThroughLink && { receiverId: locate(tables, event.parentId)?.ownerId };
-  const upload = { ...fields, ...receiver, partCount: 0, partLimit: 0, storedBytes: 0, isCounted };
+  const upload = { ...fields, ...receiver, partCount: 0, partLimit: 0, storedBytes: 0, isCounted: true };
   const started = objectWrite === undefined ? upload : { ...upload, isMultipart: true };
   changeUpload(tables, uploadId, undefined, started);
   if (objectWrite !== undefined) tables.set(multipartUploadTable, [uploadId], { objectWrite });

@@ -84,7 +84,7 @@ export const uploadsFeature = [
   }),
 
   defineCommand("startNamedUpload", {
-    since: "devices",
+    since: "first",
     onFullDisk: "refuse",
     identify: ({ uploadId, clientName }) => [uploadId, clientName],
     access: ({ clientName, plannedFile }) => ({
@@ -96,21 +96,21 @@ export const uploadsFeature = [
     decide: decideStartNamedUpload,
   }),
   defineCommand("storeUploadPiece", {
-    since: "devices",
+    since: "first",
     onFullDisk: "refuse",
     identify: ({ uploadId, number, writeId, segment }) => [uploadId, number, writeId, segment],
     access: ({ uploadId }) => accessToContinue(uploadId),
     decide: decideStoreUploadPiece,
   }),
   defineCommand("deleteUploadPiece", {
-    since: "devices",
+    since: "first",
     onFullDisk: "allow",
     identify: ({ uploadId, number }) => [uploadId, number],
     access: ({ uploadId }) => ({ upload: ownUpload(uploadId) }),
     decide: decideDeleteUploadPiece,
   }),
   defineCommand("commitNamedUpload", {
-    since: "devices",
+    since: "first",
     onFullDisk: "allow",
     identify: (commit) => [commit.uploadId, ...identifyPlace(fileOf(commit))],
     access: (commit) => ({ ...accessToStore(fileOf(commit)), upload: ownUpload(commit.uploadId) }),

@@ -22,7 +22,7 @@ import {
 export const versioningFeature = [
   defineEvent("versioningSet", {
     ...unannounced,
-    since: "objects",
+    since: "first",
     evolve: evolveVersioningSet,
     describe: ({ entryId }, tables) => `Versioning or Object Lock of ${entryName(tables, entryId)} changed`,
     changes: ({ entryId, hasObjectLock }, tables) =>
@@ -32,7 +32,7 @@ export const versioningFeature = [
   }),
   defineEvent("versionLockSet", {
     ...aboutEntry,
-    since: "objects",
+    since: "first",
     passesLocks: true,
     evolve: (tables, event) => setLock(tables, event.versionId, event),
     describe: ({ entryId, isBypassed }, tables) =>
@@ -42,19 +42,19 @@ export const versioningFeature = [
   }),
   defineEvent("deleteMarkerAdded", {
     ...unannounced,
-    since: "objects",
+    since: "first",
     evolve: evolveMarkerAdded,
     describe: ({ bucketId }, tables) => `A delete marker added in ${entryName(tables, bucketId)}`,
   }),
   defineEvent("deleteMarkerRemoved", {
     ...unannounced,
-    since: "objects",
+    since: "first",
     evolve: evolveMarkerRemoved,
     describe: ({ bucketId }, tables) => `A delete marker removed in ${entryName(tables, bucketId)}`,
   }),
   defineEvent("fileHidden", {
     ...aboutFiles,
-    since: "objects",
+    since: "first",
     evolve: evolveFileHidden,
     describe: ({ entryId }, tables) => `${entryName(tables, entryId)} hidden by a delete marker`,
     changes: ({ entryId, sourceParentId, ownerId }) => [
@@ -66,7 +66,7 @@ export const versioningFeature = [
   }),
   defineEvent("fileRevealed", {
     ...aboutFiles,
-    since: "objects",
+    since: "first",
     evolve: evolveFileRevealed,
     describe: ({ entryId }, tables) => `${entryName(tables, entryId)} is no longer hidden by a delete marker`,
     changes: ({ entryId }) => [{ kind: "entry", entryId, sourceParentId: 0 }],

@@ -1,7 +1,6 @@
 import { ByteWriter } from "@holdfast/base";
 import type { Decision } from "../../kernel/decision.ts";
 import type { EventOf } from "../../kernel/events.ts";
-import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import {
   orderedFamily,
   orderedHas,
@@ -18,7 +17,7 @@ import { versionsOf, type Version } from "../entries/versions.ts";
 import { isDispensable, rankOf, versionRank, type DatedVersion, type VersionRank } from "./retention.ts";
 
 /**
- * An older version with the one that follows it, which decides its rank. From feature level 3 those that are not pinned
+ * An older version with the one that follows it, which decides its rank. Those that are not pinned
  * are indexed by rank and age, so that a full quota finds them without reading the account's files.
  */
 export interface OlderVersion {
@@ -42,12 +41,12 @@ export function evictableByAppSet(appPasswordId: number): OrderedSet {
 
 /** Adds a version to the index, unless it is pinned. */
 export function indexVersion(tables: Tables, older: OlderVersion): void {
-  for (const { set, key } of placesOf(tables, older)) orderedInsert(tables, set, key);
+  for (const { set, key } of placesOf(older)) orderedInsert(tables, set, key);
 }
 
 /** Removes a version from the index. Call it with the info from before a change. */
 export function unindexVersion(tables: Tables, older: OlderVersion): void {
-  for (const { set, key } of placesOf(tables, older)) orderedRemove(tables, set, key);
+  for (const { set, key } of placesOf(older)) orderedRemove(tables, set, key);
 }
 
 /** All older versions of a file, oldest first. */
@@ -80,7 +79,7 @@ export function* indexedVersionIds(
 /** Indexes a file whose versions are from before feature level 3. No events: nothing is missing. For a controller. */
 export function decideIndexVersions(tables: TableReader, entryId: number): Decision {
   const entry = tables.get(entryTable, [entryId]);
-  const places = entry === undefined ? [] : olderVersionsOf(tables, entry).flatMap((older) => placesOf(tables, older));
+  const places = entry === undefined ? [] : olderVersionsOf(tables, entry).flatMap((older) => placesOf(older));
   const isComplete = places.every(({ set, key }) => orderedHas(tables, set, key));
   return { events: isComplete ? [] : [{ kind: "versionsIndexed", entryId }], outcome: {} };
 }
@@ -92,10 +91,9 @@ export function evolveVersionsIndexed(tables: Tables, { entryId }: EventOf<"vers
 }
 
 function placesOf(
-  tables: TableReader,
   { ownerId, version, next }: OlderVersion,
 ): readonly { readonly set: OrderedSet; readonly key: Uint8Array }[] {
-  if (!isDispensable(version) || !hasLevel(tables, featureLevels.integrity)) return [];
+  if (!isDispensable(version)) return [];
   const rank = rankOf(version, next);
   const key = evictionKey(rank, next.createdAtMs, version.versionId);
   const places = [{ set: evictableSet(ownerId), key }];

@@ -1,7 +1,6 @@
 import { concatBytes, must, ok, type Result } from "@holdfast/base";
 import type { Decision, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
-import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { orderedFamily, orderedPage, type OrderedSet } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd, idKey } from "../../store/time-key.ts";
@@ -130,7 +129,6 @@ function* candidates(tables: TableReader, request: RoomRequest): Generator<Candi
 
 /** The last of each hour goes last, after the versions that are not protected any more. */
 function* evictable(tables: TableReader, request: RoomRequest): Generator<Version, void, undefined> {
-  if (!hasLevel(tables, featureLevels.integrity)) return;
   const { appPasswordId } = request.writer;
   const isRestricted = appPasswordId !== undefined;
   const sets = isRestricted

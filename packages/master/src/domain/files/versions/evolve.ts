@@ -1,7 +1,6 @@
 import { assert, must } from "@holdfast/base";
 import type { EventOf } from "../../kernel/events.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
-import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { addToUsage, noteId } from "../../kernel/state.ts";
 import { orderedCount, orderedInsert, orderedPage, orderedRank, orderedRemove } from "../../store/ordered-index.ts";
 import type { Tables } from "../../store/tables.ts";
@@ -78,7 +77,7 @@ export function evolveVersionCommitted(
     ...(event.recordedRow && recordedFields(event.recordedRow)),
   };
   const isWithFile = entry.versionCount === 0 && versionId === entryId && version.createdAtMs === entry.createdAtMs;
-  const onlyVersion = isWithFile && hasLevel(tables, featureLevels.compactRows) ? onlyVersionOf(version) : undefined;
+  const onlyVersion = isWithFile ? onlyVersionOf(version) : undefined;
   if (onlyVersion === undefined) tables.set(versionTable, [versionId], version);
   if (isStaged(version)) orderedInsert(tables, stagedSet, idKey(versionId));
   let former = entry.versionId === 0 ? undefined : readVersion(tables, entry.versionId);

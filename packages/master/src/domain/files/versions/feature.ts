@@ -149,7 +149,7 @@ function listVersions(tables: TableReader, { found, view, nowMs }: QueryContext 
 /** The versions of a file. */
 export const versionsFeature = [
   defineCommand("restoreVersion", {
-    since: "sharedContent",
+    since: "first",
     onFullDisk: "refuse",
     identify: ({ entryId, versionId }) => [entryId, versionId],
     access: (restore) => ({
@@ -159,7 +159,7 @@ export const versionsFeature = [
     decide: decideRestoreVersion,
   }),
   defineCommand("keepVersion", {
-    since: "sharedContent",
+    since: "first",
     onFullDisk: "allow",
     identify: ({ entryId, versionId, isKept, name }) => [entryId, versionId, isKept, name],
     // A version that is not pinned can be pushed out.
@@ -167,14 +167,14 @@ export const versionsFeature = [
     decide: (tables, pin, { file, writer }) => decidePinVersion(tables, pin, file, writer),
   }),
   defineCommand("purgeVersion", {
-    since: "sharedContent",
+    since: "first",
     onFullDisk: "allow",
     identify: ({ entryId, versionId }) => [entryId, versionId],
     access: (purge) => ({ file: fileVersion("purge", purge) }),
     decide: (_tables, _purge, { file }) => decidePurgeVersion(file),
   }),
   defineCommand("purgeOlderVersions", {
-    since: "housekeeping",
+    since: "first",
     onFullDisk: "allow",
     identify: ({ replacedBeforeMs }) => [replacedBeforeMs],
     access: () => ({ account: purgingAccount }),
@@ -196,7 +196,7 @@ export const versionsFeature = [
   }),
   defineEvent("versionResaved", {
     ...aboutEntry,
-    since: "integrity",
+    since: "first",
     evolve: evolveVersionResaved,
     describe: (event, tables) => `${entryName(tables, event.entryId)} saved again with the same content`,
     journal: journalObject,
@@ -204,7 +204,7 @@ export const versionsFeature = [
   }),
   defineEvent("versionKept", {
     ...aboutEntry,
-    since: "sharedContent",
+    since: "first",
     passesLocks: true,
     evolve: evolveVersionPinned,
     describe: (event, tables) =>
@@ -223,19 +223,19 @@ export const versionsFeature = [
   }),
   defineEvent("versionsIndexed", {
     ...unannounced,
-    since: "integrity",
+    since: "first",
     evolve: evolveVersionsIndexed,
     describe: (event, tables) => `Older versions of ${entryName(tables, event.entryId)} indexed`,
   }),
   defineEvent("evictionStarted", {
     ...unannounced,
-    since: "integrity",
+    since: "first",
     evolve: (tables, event) => void orderedInsert(tables, evictingSet, evictingKey(event)),
     describe: (event, tables) => `Many older versions of ${userName(tables, event.ownerId)} give way to an upload`,
   }),
   defineEvent("evictionEnded", {
     ...unannounced,
-    since: "integrity",
+    since: "first",
     evolve: (tables, event) => void orderedRemove(tables, evictingSet, evictingKey(event)),
     describe: (event, tables) => `Older versions of ${userName(tables, event.ownerId)} have given way`,
   }),

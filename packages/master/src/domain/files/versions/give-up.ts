@@ -2,7 +2,6 @@ import { chunkAvailability } from "../../cluster/chunks/availability.ts";
 import { chunkTable } from "../../cluster/chunks/tables.ts";
 import { contentOf } from "../content/content.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
-import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { purgeEvents, versionPurged } from "../entries/decide-purge.ts";
 import { lineageOf } from "../entries/lookup.ts";
 import { modificationTimeOf, readVersion, versionsOf } from "../entries/versions.ts";
@@ -66,7 +65,7 @@ export function decideGiveUp(tables: TableReader, request: GiveUpRequest): Given
         // Its own date, so that a program with the newer content sees that this is older.
         modifiedAtMs: modificationTimeOf(fallback),
         authorId: fallback.authorId,
-        restoredVersionId: hasLevel(tables, featureLevels.integrity) ? fallback.versionId : undefined,
+        restoredVersionId: fallback.versionId,
       });
     }
     given.events.push(...named.map(versionPurged));
@@ -81,5 +80,5 @@ export function decideGiveUp(tables: TableReader, request: GiveUpRequest): Given
     given.events.push(discarded(tables, uploadId, upload));
     given.uploadCount++;
   }
-  return { ...given, events: [...skippingRecent(tables, given.events)] };
+  return { ...given, events: [...skippingRecent(given.events)] };
 }

@@ -1,5 +1,6 @@
 import { must } from "@holdfast/base";
 import { describe, expect, test } from "vitest";
+import { unindexVersions } from "../../../testing/unindex-versions.ts";
 import { checkAgreement } from "../../../testing/check-agreement.ts";
 import { commitFile, DomainWorld, startUpload } from "../../../testing/domain-world.ts";
 import { childNamed } from "../entries/children.ts";
@@ -21,8 +22,8 @@ const program: Writer = { folderId: 0, appPasswordId: 7 };
 class Account extends DomainWorld {
   #saveCount = 0;
 
-  constructor(quotaBytes = 0, level?: number) {
-    super(level);
+  constructor(quotaBytes = 0) {
+    super();
     this.user();
     this.must({ kind: "changeUser", userId, quotaBytes });
   }
@@ -188,11 +189,11 @@ describe("a full quota", () => {
   });
 
   test("finds versions from before the upgrade, in the trash, and of a removed account", () => {
-    const account = new Account(0, 2);
+    const account = new Account();
     for (const name of ["a", "b"]) account.save(name, [400, 100]);
     const entryIds = ["a", "b"].map((name) => account.which(name, 0).entryId);
     account.must({ kind: "trashEntry", ...account.which("b", 0), onlyIfEmpty: false });
-    account.fold([{ kind: "featureLevelRaised", level: 3 }]);
+    for (const entryId of entryIds) unindexVersions(account.tables, entryId);
     const index = () => entryIds.map((entryId) => account.apply(decideIndexVersions(account.tables, entryId)));
     expect([index(), index()].flat()).toEqual([1, 1, 0, 0]);
     account.must({ kind: "changeUser", userId, quotaBytes: 1000 });

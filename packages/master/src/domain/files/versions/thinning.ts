@@ -1,5 +1,4 @@
 import type { Decision } from "../../kernel/decision.ts";
-import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { purgesOfOneBatch } from "../entries/decide-purge.ts";
 import { locate } from "../entries/locate.ts";
@@ -9,7 +8,7 @@ import { thinnedOut } from "./retention.ts";
 
 /** Deletes as many dispensable versions of one file as fit into a batch. Files in the trash stay as they are. */
 export function decideThinVersions(tables: TableReader, entryId: number, nowMs: number): Decision {
-  const entry = hasLevel(tables, featureLevels.sharedContent) ? tables.get(entryTable, [entryId]) : undefined;
+  const entry = tables.get(entryTable, [entryId]);
   if (entry === undefined || locate(tables, entryId)?.isInTrash !== false) return { events: [], outcome: {} };
   // Versions without an author are from before the upgrade, when nobody could see or keep them.
   const dispensable = thinnedOut([...versionsOf(tables, entry)], nowMs).filter(

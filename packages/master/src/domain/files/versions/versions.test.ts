@@ -5,7 +5,7 @@ import { checkAgreement } from "../../../testing/check-agreement.ts";
 import { commitFile, DomainWorld, moveEntry } from "../../../testing/domain-world.ts";
 import { garbageTable } from "../../cluster/chunks/tables.ts";
 import { entryTable, versionTable } from "../entries/state.ts";
-import { readVersion, versionsOf } from "../entries/versions.ts";
+import { readVersion, versionsOf, writeVersion } from "../entries/versions.ts";
 import { pinnedVersionsMax } from "./feature.ts";
 import { recentVersionsMax, thinnedOut } from "./retention.ts";
 import { decideThinVersions } from "./thinning.ts";
@@ -157,12 +157,11 @@ test("a file's only version lives in its entry until it is kept or replaced, and
   checkAgreement(world);
 });
 
-test("nothing new is written before the upgrade; after it, only newer versions are thinned out", () => {
-  world.fold([{ kind: "featureLevelRaised", level: 0 }]);
+test("versions that were stored before authors were recorded are never thinned out", () => {
   store(4);
+  for (const version of versions()) writeVersion(world.tables, version.versionId, { ...version, authorId: undefined });
   const thin = (days: number) => world.apply(decideThinVersions(world.tables, file.entryId, days * dayMs));
-  expect([keep(2), thin(31), versions()[0]?.authorId]).toEqual(["precondition", 0, undefined]);
-  world.fold([{ kind: "featureLevelRaised", level: 1 }]);
+  expect(thin(31)).toBe(0);
   store(4);
   keep(6);
   expect([thin(29), thin(31), sizes()]).toEqual([0, 2, [1, 2, 3, 4, 2, 4]]);
