@@ -5,6 +5,7 @@ import type { KeyValueStore } from "@holdfast/runtime";
 import { ApplyError } from "./application/apply-error.ts";
 import { CachedStore } from "./application/cached-store.ts";
 import { CopySetIndex } from "./application/copy-set-index.ts";
+import { dropOldLog } from "./application/drop-old-log.ts";
 import { NodeDigests } from "./application/node-digests.ts";
 import { PackIndex } from "./application/pack-index.ts";
 import { StateHashes } from "./application/state-hashes.ts";
@@ -126,6 +127,7 @@ async function startMaster(
 ): Promise<Master> {
   const { tables, store, stateMachine } = state;
   await refuseEmptyLoneMaster(config, ports, state);
+  await dropOldLog(tables, stateMachine, ports.logger);
   const raft = await openRaftNode(
     { ...raftConfigOf(config), mayBeRolledBack: ports.rollback !== undefined },
     ports,

@@ -73,6 +73,11 @@ export interface StateMachine {
   /** If it returns an index, the entries after it stay in the log although they are applied. */
   neededAfterIndex?(): LogIndex | undefined;
   /**
+   * If it returns an index, the applied entries up to it are deleted at the next opportunity. Members that lack them get
+   * a snapshot, so this requires `snapshots`.
+   */
+  obsoleteThroughIndex?(): LogIndex | undefined;
+  /**
    * Copies the state to a member whose missing entries were already deleted from the log. Without it, the log is kept
    * until every member has it, and a member that lost its folder can't come back after entries were deleted.
    */

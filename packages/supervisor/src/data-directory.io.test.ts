@@ -1,7 +1,8 @@
 import { spawn } from "node:child_process";
-import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { crc32 } from "node:zlib";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { claimDataDirectory, refuseRunning } from "./data-directory.ts";
 
@@ -11,6 +12,13 @@ beforeEach(async () => {
   folder = await mkdtemp(path.join(tmpdir(), "holdfast-data-"));
 });
 afterEach(() => rm(folder, { recursive: true, force: true }));
+
+async function writeMasterFormat(format: number): Promise<void> {
+  const stated = `projections-b format ${format}`;
+  const checksum = crc32(stated).toString(16).padStart(8, "0");
+  await mkdir(path.join(folder, "master-2"), { recursive: true });
+  await writeFile(path.join(folder, "master-2/projections.current"), `${stated} ${checksum}\n`);
+}
 
 describe("the data directory", () => {
   it("keeps its identity over claims", async () => {
@@ -36,15 +44,20 @@ describe("the data directory", () => {
     const formatOf = async (): Promise<unknown> =>
       JSON.parse(await readFile(path.join(folder, "holdfast.json"), "utf8")).format;
     const claim = await claimDataDirectory(folder, wanted);
-    expect(await formatOf()).toBe(1);
-    await mkdir(path.join(folder, "master-2"));
-    await writeFile(path.join(folder, "master-2/projections.current"), "projections-b format 2 00000000\n");
+    expect(await formatOf()).toBe(12);
+    await writeMasterFormat(13);
     await claim.release();
-    expect(await formatOf()).toBe(2);
+    expect(await formatOf()).toBe(13);
     await (await claimDataDirectory(folder, wanted)).release();
-    await writeFile(path.join(folder, "master-2/projections.current"), "projections format 999 00000000\n");
+    await writeMasterFormat(999);
     await (await claimDataDirectory(folder, wanted)).release();
     await expect(claimDataDirectory(folder, wanted)).rejects.toThrow("start the newer version again");
+  });
+  it("refuses data from before version 0.1.0 without writing to it", async () => {
+    await writeFile(path.join(folder, "holdfast.json"), "{}");
+    await writeMasterFormat(11);
+    await expect(claimDataDirectory(folder, wanted)).rejects.toThrow("Start it with version 0.1.0 first");
+    expect((await readdir(folder)).toSorted()).toEqual(["holdfast.json", "master-2"]);
   });
   it("starts after a crash whoever has the old process id now, and says that it crashed", async () => {
     const other = spawn("sh", ["-c", "read line", "packages/supervisor/src/main.ts"]);

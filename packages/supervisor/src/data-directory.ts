@@ -2,6 +2,7 @@ import { randomBytes } from "node:crypto";
 import { constants, existsSync } from "node:fs";
 import { access, mkdir, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import path from "node:path";
+import { crc32 } from "node:zlib";
 import {
   errorMessageOf,
   HoldfastError,
@@ -41,10 +42,12 @@ const identityName = "holdfast.json";
 const pidName = "supervisor.pid";
 /** See `dataFormat` in packages/master. */
 const formatNewest = 13;
+/** See `oldestDataFormat` in packages/master. */
+const formatOldest = 12;
 
 /**
  * Creates or opens the data directory and locks it for this process. Errors (`precondition`): not writable, files of
- * somebody else, another number of masters or chunk size, another running instance. `prepare` runs under the lock,
+ * somebody else, too old or too new data, another number of masters or chunk size, another running instance. `prepare` runs under the lock,
  * before the identity is read.
  */
 export async function claimDataDirectory(
@@ -55,6 +58,7 @@ export async function claimDataDirectory(
   const runPath = path.join(dataPath, "run");
   await ensureWritable(dataPath);
   await refuseForeign(dataPath);
+  await refuseOlder(dataPath);
   await mkdir(runPath, { recursive: true, mode: 0o700 });
   const lock = await lockRunFolder(dataPath);
   const pidPath = path.join(runPath, pidName);
@@ -212,7 +216,7 @@ async function readOrCreateIdentity(
   const file = path.join(dataPath, identityName);
   const text = await readFile(file, "utf8").catch(ignoringCodes("ENOENT"));
   if (text !== undefined) return checkedIdentity(file, text, wanted.masters);
-  const identity: ClusterIdentity = { format: 1, clusterId: randomBytes(16).toString("hex"), ...wanted };
+  const identity: ClusterIdentity = { format: formatOldest, clusterId: randomBytes(16).toString("hex"), ...wanted };
   await spareCopies.write(file, `${JSON.stringify(identity, undefined, 2)}\n`);
   return identity;
 }
@@ -222,18 +226,34 @@ async function readOrCreateIdentity(
  * version would refuse it anyway, but here there is one clear message.
  */
 async function saveFormat(dataPath: string, identity: ClusterIdentity): Promise<ClusterIdentity> {
-  const texts = await Promise.all(
-    (await readdir(dataPath))
-      .filter((name) => /^master-\d+$/.test(name))
-      .map((name) => readFile(path.join(dataPath, name, "projections.current"), "utf8").catch(ignoreSystemError)),
-  );
-  // A master whose file is unreadable reports that itself, and must not keep the others from starting.
-  const formats = texts.map((text = "") => Number(/ format (\d{1,6}) /.exec(text)?.[1] ?? 1));
-  const format = Math.max(identity.format, ...formats);
+  const format = Math.max(identity.format, ...(await readMasterFormats(dataPath)));
   if (format === identity.format) return identity;
   const raised = { ...identity, format };
   await spareCopies.write(path.join(dataPath, identityName), `${JSON.stringify(raised, undefined, 2)}\n`);
   return raised;
+}
+
+/** Returns the data formats that the masters' folders state. A master whose file is unreadable or damaged deals with that itself. */
+async function readMasterFormats(dataPath: string): Promise<readonly number[]> {
+  const formats: number[] = [];
+  for (const name of await readdir(dataPath)) {
+    if (!/^master-\d+$/.test(name)) continue;
+    const file = path.join(dataPath, name, "projections.current");
+    const text = await readFile(file, "utf8").catch(ignoreSystemError);
+    const [, stated, format, checksum] = /^(\S+ format (\d{1,6})) ([0-9a-f]{8})\n$/.exec(text ?? "") ?? [];
+    if (stated !== undefined && crc32(stated) === Number(`0x${checksum}`)) formats.push(Number(format));
+  }
+  return formats;
+}
+
+/** Masters refuse such data too, but only after the other roles have started and written to their folders. */
+async function refuseOlder(dataPath: string): Promise<void> {
+  const format = Math.min(...(await readMasterFormats(dataPath)));
+  if (format >= formatOldest) return;
+  throw new HoldfastError(
+    "precondition",
+    `The data in ${dataPath} is from a version of Holdfast before 0.1.0 (data format ${format}), which this version can't read. Nothing was changed. Start it with version 0.1.0 first, wait until \`holdfast admin status\` shows feature level 9, and then upgrade (docs/operations/upgrade.md).`,
+  );
 }
 
 /** What a damaged identity should hold. That of a newer version is never overwritten. Errors: `precondition`. */

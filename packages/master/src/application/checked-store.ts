@@ -8,7 +8,7 @@ type Row = readonly [key: Uint8Array, value: Uint8Array];
 
 export interface CheckedStoreOptions {
   readonly random: Random;
-  /** False if an earlier version may have written rows without updating the digest. They are then taken as they are. */
+  /** False for a new store, which has no digest yet. The rows that it has are then taken as they are. */
   readonly isDigestRequired: boolean;
   /** Called for damage that is found after opening. */
   readonly onDamage: (reason: string) => void;

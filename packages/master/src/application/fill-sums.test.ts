@@ -7,7 +7,7 @@ import { metadataBytesOf } from "../domain/files/usage/limits.ts";
 import { rowBytes } from "../domain/files/usage/metadata.ts";
 import { orderedPage } from "../domain/store/ordered-index.ts";
 import { isDerivedKey, readerOf, tablesOf } from "../domain/store/tables.ts";
-import { uploadMetadataTable, uploadsOfUserSet } from "../domain/files/uploads/state.ts";
+import { uploadMetadataTable } from "../domain/files/uploads/state.ts";
 import { folderSumsTable, largeFileBytesMin, largeFilesSet, trashSumsTable } from "../domain/files/usage/state.ts";
 import { commitFile, DomainWorld, moveEntry, startUpload } from "../testing/domain-world.ts";
 import { commandOf, operation } from "../testing/random-file-commands.ts";
@@ -24,8 +24,6 @@ async function sumsBothWays(world: DomainWorld): Promise<readonly [kept: unknown
   const [kept, filled] = [world.tables, readerOf(store)].map((tables) => ({
     folders: entryIds.map((entryId) => tables.get(folderSumsTable, [entryId])),
     trashes: [1, 2].map((owner) => tables.get(trashSumsTable, [owner])),
-    uploads: orderedPage(tables, uploadsOfUserSet(1), { offset: 0, limit: 100 }),
-    large: [1, 2].map((owner) => orderedPage(tables, largeFilesSet(owner), { offset: 0, limit: 100 })),
   }));
   return [kept, filled];
 }

@@ -2,27 +2,27 @@ import type { KeyValueStore } from "@holdfast/runtime";
 import type { EntryRecord } from "../domain/files/entries/entry-record.ts";
 import { isGone } from "../domain/files/entries/lookup.ts";
 import { entryKind, entryTable } from "../domain/files/entries/state.ts";
-import { uploadExpiryKey, uploadMetadataTable, uploadsOfUserSet, uploadTable } from "../domain/files/uploads/state.ts";
+import { uploadMetadataTable, uploadTable } from "../domain/files/uploads/state.ts";
 import { updateUploadTotals } from "../domain/files/uploads/totals.ts";
 import { folderMetadataBytes } from "../domain/files/usage/metadata.ts";
 import { folderSumsTable, sumsFilledTable, trashSumsTable, type SumsRecord } from "../domain/files/usage/state.ts";
-import { addSums, noSums, noteFileSize, setSums, sumsOf } from "../domain/files/usage/sums.ts";
-import { orderedCursorTable, orderedFamily, orderedInsert, orderedNodeTable } from "../domain/store/ordered-index.ts";
+import { addSums, noSums, setSums, sumsOf } from "../domain/files/usage/sums.ts";
+import { orderedCursorTable, orderedFamily, orderedNodeTable } from "../domain/store/ordered-index.ts";
 import { readerOf, tablesOf, type TableReader } from "../domain/store/tables.ts";
 import { tableRange } from "./table-range.ts";
 import { WriteBuffer } from "./write-buffer.ts";
 
 const batchRowsMax = 1024;
 
-/** Whether the tables contain the sums of `domain/usage`. Tables of earlier releases lack some or all. */
+/** Whether the tables contain the sums of `domain/usage`. Version 0.1.0 did not count metadata. */
 export function areSumsFilled(tables: TableReader): boolean {
   return tables.get(sumsFilledTable, [])?.hasMetadata === true;
 }
 
 /**
- * Computes the sums of all entries and each account's list of uploads, once, for tables that lack them.
- * Nothing else may write during this; later events
- * keep the sums up to date. A crash restarts the computation, because only the last batch marks it as complete.
+ * Recomputes the sums of all folders, trashes and uploads, for tables that version 0.1.0 has written. Nothing else may write
+ * meanwhile; later events keep the sums up to date. After a crash it starts again, because only the last batch marks the
+ * sums as complete.
  */
 export async function fillSums(store: KeyValueStore): Promise<void> {
   const output = new BatchedOutput(store);
@@ -38,7 +38,6 @@ export async function fillSums(store: KeyValueStore): Promise<void> {
       else if (entry.trashedAtMs > 0 && !isGone(reader, entry)) add(trashes, entry.ownerId, { folderCount: 1 });
       continue;
     }
-    noteFileSize(output.tables, entryId, { ...entry, sizeBytes: 0 }, entry.sizeBytes);
     const sums = sumsOf(reader, entryId, entry);
     if (entry.parentId !== 0) add(direct, entry.parentId, sums);
     else if (!isGone(reader, entry)) add(trashes, entry.ownerId, sums);
@@ -54,9 +53,6 @@ export async function fillSums(store: KeyValueStore): Promise<void> {
   for (const [ownerId, sums] of trashes) setSums(output.tables, trashSumsTable, ownerId, sums);
   await clearUploadTotals(store, output);
   for await (const [[uploadId], upload] of tableRange(store, uploadTable)) {
-    const { ownerId, expiresAtMs } = upload;
-    if (expiresAtMs > 0)
-      orderedInsert(output.tables, uploadsOfUserSet(ownerId), uploadExpiryKey(expiresAtMs, uploadId));
     updateUploadTotals(output.tables, uploadId, undefined, upload);
     await output.passOn();
   }
@@ -64,7 +60,7 @@ export async function fillSums(store: KeyValueStore): Promise<void> {
   await output.finish();
 }
 
-/** An earlier release may have ended uploads since the last computation, without updating these rows. */
+/** Version 0.1.0 may have ended uploads since the last computation, without updating these rows. */
 async function clearUploadTotals(store: KeyValueStore, output: BatchedOutput): Promise<void> {
   const prefix: [number] = [orderedFamily.linkUploads];
   for await (const [key] of tableRange(store, uploadMetadataTable)) output.tables.delete(uploadMetadataTable, key);

@@ -1,8 +1,8 @@
+import { replaceFile } from "@holdfast/runtime";
 import { createSimWorld, type SimProcess, type SimWorld } from "@holdfast/runtime/sim";
 import { describe, expect, it } from "vitest";
 import { dataFormat } from "../data-format/data-format.ts";
 import { ProjectionsStore } from "./projections-store.ts";
-import { digestKey } from "./table-digest.ts";
 
 const bytes = (...numbers: number[]): Uint8Array => Uint8Array.from(numbers);
 
@@ -20,7 +20,7 @@ async function open(world: SimWorld): Promise<{ store: ProjectionsStore; process
 async function all(world: SimWorld, store: ProjectionsStore): Promise<number[][]> {
   const gather = async (): Promise<number[][]> => {
     const rows: number[][] = [];
-    for await (const [key, value] of store.range({ end: digestKey })) rows.push([...key, ...value]);
+    for await (const [key, value] of store.range({ end: bytes(0x60) })) rows.push([...key, ...value]);
     return rows;
   };
   return world.settle(gather(), 1000);
@@ -48,32 +48,21 @@ describe("the projections' store", () => {
     expect(await all(world, second.store)).toEqual([[4, 4]]);
   });
 
-  it("records its data format, refuses a newer one with a message, and adopts that of a copied state", async () => {
+  it("refuses a folder with a data format from before version 0.1.0", async () => {
+    const world = createSimWorld(5);
+    const { store, process } = await open(world);
+    await world.settle(store.close(), 1000);
+    const pointer = new TextEncoder().encode("projections format 11 4e62e638\n");
+    await world.settle(replaceFile(process.disk, "/data/projections.current", pointer), 1000);
+    process.crash();
+    await expect(open(world)).rejects.toThrow("with version 0.1.0 first");
+  });
+
+  it("starts with data format 12, and refuses a newer one than it knows", async () => {
     const world = createSimWorld(5);
     const first = await open(world);
-    const textOf = (name: string): string => {
-      const inode = world.machine("m").disk.data.file(name);
-      return new TextDecoder().decode(inode.read(0, inode.sizeBytes));
-    };
-    await world.settle(first.store.raiseFormat(2), 1000);
-    // The first release accepts only "projections <CRC-32>", and refuses this line before it opens anything.
-    expect(textOf("/data/projections.current")).toMatch(/^projections format 2 [0-9a-f]{8}\n$/);
-    const rows = await all(world, first.store);
-    const copied = await world.settle(first.store.replace(), 1000);
-    await world.settle(copied.write([{ key: bytes(1), value: bytes(1) }]), 1000);
-    await world.settle(
-      copied.activate(() => undefined),
-      1000,
-    );
-    expect(first.store.format).toBe(1);
-    const newer = await world.settle(first.store.replace(), 1000);
-    const [row = []] = rows;
-    await world.settle(newer.write([{ key: bytes(row[0] ?? 0), value: bytes(...row.slice(1)) }]), 1000);
-    await world.settle(
-      newer.activate(() => undefined),
-      1000,
-    );
-    expect(first.store.format).toBe(2);
+    const pointer = await world.settle(first.process.disk.readFile("/data/projections.current"), 1000);
+    expect(new TextDecoder().decode(pointer)).toMatch(/^projections format 12 [0-9a-f]{8}\n$/);
     await world.settle(first.store.raiseFormat(dataFormat + 1), 1000);
     await world.settle(first.store.close(), 1000);
     first.process.crash();

@@ -9,7 +9,7 @@ import {
   type KeyValueStore,
   type Random,
 } from "@holdfast/runtime";
-import { dataFormat, digestFormat } from "../data-format/data-format.ts";
+import { dataFormat, oldestDataFormat, requireSupportedLevel, tooOldError } from "../data-format/data-format.ts";
 import { record, uint } from "../domain/store/value-codec.ts";
 import { defineTable, readerOf, tablesOf } from "../domain/store/tables.ts";
 import { CheckedStore } from "./checked-store.ts";
@@ -56,7 +56,8 @@ export interface Replacement {
   get(key: Uint8Array): Uint8Array | undefined;
   /**
    * Makes the added rows the active state, durably and atomically. `onSwap` runs in the moment in which readers see
-   * them. Errors: `precondition` when it was cancelled, `dataLoss` when the rows do not match their digest.
+   * them. Errors: `precondition` when it was cancelled, `dataLoss` when the rows do not match their digest,
+   * `invalidArgument` when they are from before version 0.1.0.
    */
   activate(onSwap: () => void): Promise<void>;
   /** Deletes the added rows. Does nothing when it was cancelled or activated. */
@@ -90,19 +91,19 @@ export class ProjectionsStore implements KeyValueStore {
 
   /**
    * Opens the active folder; `onDamage` hears of damage that is found later. Errors: `dataLoss` when the rows are
-   * damaged, `invalidArgument` when they have a newer data format, and those of `openStore`.
+   * damaged, `invalidArgument` when their data format is too new or too old, and those of `openStore`.
    */
   static async open(place: ProjectionsPlace, onDamage: OnDamage): Promise<ProjectionsStore> {
     const written = await readPointer(place);
     const slot = written?.slot ?? (await findActiveSlot(place));
-    const store = await openChecked(place, slot, { format: written?.format, onDamage });
+    const store = await openChecked(place, slot, { mayLackDigest: written === undefined, onDamage });
     try {
-      // An older version copied the state of a newer master without recording its format in the file.
-      const pointer = { slot, format: Math.max(written?.format ?? 1, formatOf(store)) };
-      if (pointer.format > (written?.format ?? 1)) await writePointer(place, pointer);
+      requireSupportedLevel(readerOf(store), place.data);
+      const pointer = { slot, format: Math.max(written?.format ?? oldestDataFormat, formatOf(store) ?? 0) };
       requireKnownFormat(place, pointer.format);
-      // A power cut after `raiseFormat` kept the file and lost the row, without which a snapshot would not be checked.
-      if (formatOf(store) < pointer.format) await writeFormat(store, pointer.format);
+      if (pointer.format !== written?.format) await writePointer(place, pointer);
+      // New tables lack the row, and a power cut after `raiseFormat` can lose it. Snapshots are only checked if they have it.
+      if (formatOf(store) !== pointer.format) await writeFormat(store, pointer.format);
       return new ProjectionsStore(place, pointer, store, onDamage);
     } catch (error) {
       await store.close();
@@ -239,15 +240,17 @@ const ignore = (_trouble: unknown): void => undefined;
 const otherSlot = (slot: Slot): Slot => (slot === slots[0] ? slots[1] : slots[0]);
 const pathOf = ({ data }: ProjectionsPlace, slot: Slot): string => `${data}/${slot}`;
 
-/** Without a `format`, because the file that states it is lost, a digest is required if there is one. */
+/** `mayLackDigest` is for a folder that no pointer file names: it is new, or from before version 0.1.0. */
 async function openChecked(
   place: ProjectionsPlace,
   slot: Slot,
-  { format, onDamage }: { readonly format: number | undefined; readonly onDamage: OnDamage },
+  { mayLackDigest, onDamage }: { readonly mayLackDigest: boolean; readonly onDamage: OnDamage },
 ): Promise<CheckedStore> {
   const store = await place.openStore(pathOf(place, slot));
   try {
-    const isDigestRequired = format === undefined ? store.get(digestKey) !== undefined : format >= digestFormat;
+    const isDigestRequired = !mayLackDigest || store.get(digestKey) !== undefined;
+    // Opening would add a digest to old tables, which must stay untouched.
+    if (!isDigestRequired) requireSupportedLevel(readerOf(store), place.data);
     return await CheckedStore.open(store, { random: place.random, isDigestRequired, onDamage });
   } catch (error) {
     await store.close();
@@ -266,9 +269,12 @@ async function activate(
   { slot, store }: { readonly slot: Slot; readonly store: KeyValueStore },
   onDamage: OnDamage,
 ): Promise<{ readonly checked: CheckedStore; readonly format: number }> {
+  requireSupportedLevel(readerOf(store), `The snapshot or backup for ${place.data}`);
   await store.write([], { isDurable: true });
-  const format = formatOf(store);
-  const isDigestRequired = format >= digestFormat;
+  const storedFormat = formatOf(store);
+  // Only the empty state has neither a format nor a digest.
+  const isDigestRequired = storedFormat !== undefined;
+  const format = storedFormat ?? oldestDataFormat;
   const checked = await CheckedStore.open(store, { random: place.random, isDigestRequired, onDamage });
   await writePointer(place, { slot, format });
   return { checked, format };
@@ -279,7 +285,7 @@ async function findActiveSlot(place: ProjectionsPlace): Promise<Slot> {
   if ((await place.disk.stat(pathOf(place, slots[1]))) === undefined) return slots[0];
   const appliedIndexIn = async (slot: Slot): Promise<number> => {
     try {
-      const store = await openChecked(place, slot, { format: digestFormat, onDamage: ignore });
+      const store = await openChecked(place, slot, { mayLackDigest: false, onDamage: ignore });
       const { appliedIndex } = readProgress(readerOf(store));
       await store.close();
       return appliedIndex;
@@ -302,8 +308,8 @@ async function clear(store: KeyValueStore): Promise<void> {
   if (removals.length > 0) await store.write(removals);
 }
 
-function formatOf(store: KeyValueStore): number {
-  return readerOf(store).get(formatTable, [])?.format ?? 1;
+function formatOf(store: KeyValueStore): number | undefined {
+  return readerOf(store).get(formatTable, [])?.format;
 }
 
 function writeFormat(store: KeyValueStore, format: number): Promise<void> {
@@ -330,6 +336,7 @@ async function readPointer(place: ProjectionsPlace): Promise<Pointer | undefined
 }
 
 function requireKnownFormat({ data }: ProjectionsPlace, format: number): void {
+  if (format < oldestDataFormat) throw tooOldError(data);
   if (format <= dataFormat) return;
   throw new HoldfastError(
     "invalidArgument",
@@ -341,7 +348,7 @@ function writePointer({ disk, data }: ProjectionsPlace, pointer: Pointer): Promi
   return replaceFile(disk, `${data}/${pointerName}`, new TextEncoder().encode(pointerText(pointer)));
 }
 
-/** The first release knows only the form without a format. It refuses the other before it changes anything. */
+/** Data format 1 had no format in this file. Its form is still recognised, so that it is refused as too old. */
 function pointerText({ slot, format }: Pointer): string {
   const said = format === 1 ? slot : `${slot} format ${format}`;
   return `${said} ${crc32(said).toString(16).padStart(8, "0")}\n`;

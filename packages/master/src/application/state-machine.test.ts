@@ -9,7 +9,6 @@ import { readerOf, tableKey } from "../domain/store/tables.ts";
 import { featureLevels, oldestFeatureLevel } from "../domain/kernel/feature-level.ts";
 import { encodeBatch } from "../event-codec/event-codec.ts";
 import { eventLogProjection, listBatches, listedBatchesMax } from "../projections/event-log.ts";
-import { areSumsFilled } from "./fill-sums.ts";
 import { ProjectionsStateMachine } from "./state-machine.ts";
 
 const noBytes = new Uint8Array(0);
@@ -68,19 +67,12 @@ describe("state machine", () => {
     expect(readerOf(store).get(entryTable, [1])?.childCount).toBe(2);
   });
 
-  it("raises the data format before it computes sums that older versions don't update", async () => {
-    const store = createMemoryStore();
-    const formats = {
-      format: 1,
-      raiseFormat: async (format: number) => {
-        expect(areSumsFilled(readerOf(store))).toBe(false);
-        formats.format = format;
-      },
-    };
-    const options = { store, logger: createRecordingLogger(), pause: async () => undefined, formats };
-    await new ProjectionsStateMachine(options).apply([], at(1));
-    expect(areSumsFilled(readerOf(store))).toBe(true);
-    expect(formats.format).toBe(3);
+  it("refuses a log that begins below the oldest supported feature level", async () => {
+    const machine = open();
+    const founded = { kind: "clusterInitialised", clusterId: "c", chunkSizeBytes: 1024, replication: 1 } as const;
+    const applying = machine.apply([entry(1, [founded, { kind: "featureLevelRaised", level: 8 }])], at(1));
+    await expect(applying).rejects.toThrow("with version 0.1.0 first");
+    expect(machine.appliedIndex()).toBe(0);
   });
 
   it.each([
@@ -95,7 +87,7 @@ describe("state machine", () => {
   });
 
   it("leaves the data to the version before until the feature level is raised", async () => {
-    const formats = { format: 3, raiseFormat: async (format: number) => void (formats.format = format) };
+    const formats = { format: 12, raiseFormat: async (format: number) => void (formats.format = format) };
     const machine = new ProjectionsStateMachine({
       store: createMemoryStore(),
       logger: createRecordingLogger(),
@@ -103,9 +95,9 @@ describe("state machine", () => {
       formats,
     });
     await machine.apply([entry(1, [account])], at(1));
-    expect(formats.format).toBe(3);
-    await machine.apply([entry(2, [{ kind: "featureLevelRaised", level: 9 }])], at(2));
     expect(formats.format).toBe(12);
+    await machine.apply([entry(2, [{ kind: "featureLevelRaised", level: 10 }])], at(2));
+    expect(formats.format).toBe(13);
   });
 
   it("counts entries without application data as applied", async () => {

@@ -2,7 +2,7 @@ import { assert, isHoldfastError, must } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import type { CommittedEntry, LogIndex, SnapshotSupport, StateMachine, StateSnapshot } from "@holdfast/raft";
 import type { KeyValueStore } from "@holdfast/runtime";
-import { dataFormat, formatOfEntry, formatOfLevel, formatOfRows, levelZeroFormat } from "../data-format/data-format.ts";
+import { formatOfLevel, requireSupportedLevel } from "../data-format/data-format.ts";
 import { featureLevels, hasLevel } from "../domain/kernel/feature-level.ts";
 import { progressTable } from "../domain/kernel/state.ts";
 import { readerOf, tablesOf } from "../domain/store/tables.ts";
@@ -64,6 +64,7 @@ export class ProjectionsStateMachine implements StateMachine {
   readonly snapshots?: SnapshotSupport;
   private applied: LogIndex;
   private logNeededAfter: LogIndex | undefined;
+  private logObsoleteThrough: LogIndex | undefined;
   private rowsSincePause = 0;
   private ahead: { readonly data: Uint8Array; readonly folded: FoldedAhead } | undefined;
 
@@ -128,12 +129,11 @@ export class ProjectionsStateMachine implements StateMachine {
     let start = 0;
     while (start < entries.length) {
       const { buffer, end } = this.foldStep(entries, start);
-      const folded = entries.slice(start, end);
-      const last = folded.at(-1);
+      const last = entries[end - 1];
       assert(last !== undefined, "a step folds at least one entry");
       start = end;
       if (start === entries.length) this.passTo(buffer, throughIndex);
-      await this.commit(buffer, start === entries.length ? throughIndex : last.index, folded);
+      await this.commit(buffer, start === entries.length ? throughIndex : last.index);
       await this.rest(buffer.rowCount());
     }
     if (entries.length === 0 && throughIndex > this.applied) {
@@ -168,9 +168,16 @@ export class ProjectionsStateMachine implements StateMachine {
     return this.logNeededAfter;
   }
 
-  /** An older version would not update the sums, so it must not open these tables any more. */
+  /** Makes Raft delete the applied entries up to this index, even if other masters still lack them. */
+  dropLogThrough(index: LogIndex): void {
+    this.logObsoleteThrough = index;
+  }
+
+  obsoleteThroughIndex(): LogIndex | undefined {
+    return this.logObsoleteThrough;
+  }
+
   private async fillSums(): Promise<void> {
-    await this.options.formats?.raiseFormat(levelZeroFormat);
     await fillSums(this.options.store);
     this.hasFilledSums = true;
   }
@@ -211,6 +218,7 @@ export class ProjectionsStateMachine implements StateMachine {
   private foldOne(buffer: WriteBuffer, entry: CommittedEntry): void {
     const ahead = this.ahead?.data === entry.data ? this.ahead.folded : undefined;
     const { batch, before, isVoid, tables } = foldEntry(buffer, entry, ahead);
+    requireSupportedLevel(tables, "The beginning of this cluster's log");
     this.options.hashes?.note(before, entry.index);
     if (isVoid) {
       this.rememberVoid(entry.index);
@@ -231,19 +239,11 @@ export class ProjectionsStateMachine implements StateMachine {
     tablesOf(buffer).set(progressTable, [], { ...progress, appliedIndex: throughIndex });
   }
 
-  /** The format needed for these rows and entries, which older versions would misread or not keep up to date. */
-  private formatNeeded(entries: readonly CommittedEntry[], buffer: WriteBuffer): number {
-    const format = this.options.formats?.format ?? dataFormat;
-    if (format >= dataFormat) return 0;
-    const ofLevel = formatOfLevel(readerOf(buffer));
-    if (format >= levelZeroFormat) return ofLevel;
-    return Math.max(ofLevel, formatOfRows(buffer.changes()), ...entries.map(({ data }) => formatOfEntry(data)));
-  }
-
-  private async commit(buffer: WriteBuffer, index: LogIndex, entries: readonly CommittedEntry[] = []): Promise<void> {
+  private async commit(buffer: WriteBuffer, index: LogIndex): Promise<void> {
+    const { formats } = this.options;
     const changes = buffer.changes();
-    const format = this.formatNeeded(entries, buffer);
-    if (format > 1) await this.options.formats?.raiseFormat(format);
+    const format = formatOfLevel(readerOf(buffer));
+    if (formats !== undefined && format > formats.format) await formats.raiseFormat(format);
     const written = this.options.store.write(changes);
     this.applied = index;
     for (const listener of this.writtenListeners) listener();

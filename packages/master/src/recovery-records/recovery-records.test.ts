@@ -137,9 +137,9 @@ it.each([
 
 it("keeps the feature level of a backup, unless newer recovery records are used", async () => {
   const { store, tables, stateMachine: machine } = new TestMaster();
-  await applyWithoutLog({ store, machine }, new DomainWorld().history.slice(0, 1), 1);
+  await applyWithoutLog({ store, machine }, new DomainWorld(9).history.slice(0, 2), 1);
   await recoverFiles({ store, machine }, () => each([]), Date.UTC(2027, 0));
-  expect(readLevel(tables)).toBe(0);
+  expect(readLevel(tables)).toBe(9);
   await recoverFiles({ store, machine }, () => each([record(10n, 5n, "x")]), Date.UTC(2027, 0));
   expect(readLevel(tables)).toBe(newestFeatureLevel);
 });

@@ -16,7 +16,7 @@ import { readProgress } from "../application/fold-entry.ts";
 import type { ProjectionsPlace, ProjectionsStore } from "../application/projections-store.ts";
 import { ProjectionsStateMachine } from "../application/state-machine.ts";
 import { noteRepair, openStoredTables } from "../application/stored-tables.ts";
-import { dataFormat } from "../data-format/data-format.ts";
+import { dataFormat, oldestDataFormat, tooOldError } from "../data-format/data-format.ts";
 import type { DomainEvent } from "../domain/kernel/events.ts";
 import { newestFeatureLevel } from "../domain/kernel/feature-level.ts";
 import { listAllMachines, machineChanged } from "../domain/cluster/machines/state.ts";
@@ -189,7 +189,7 @@ function describeLoss({ machine }: State, { damage, lastIndex }: Survivor): stri
 
 /**
  * Makes master 1 in a new folder from the decrypted content of a backup and a file of recovery records, able to lead
- * alone. After an error the folder must be removed. Errors: `invalidArgument` (of a newer version), `dataLoss`,
+ * alone. After an error the folder must be removed. Errors: `invalidArgument` (too new or too old), `dataLoss`,
  * `precondition`, those of `content`.
  */
 export async function restoreMaster(
@@ -212,6 +212,7 @@ export async function restoreMaster(
       );
   }
   if (header === undefined) throw new HoldfastError("dataLoss", "This is no backup of Holdfast.");
+  if (header.format < oldestDataFormat) throw tooOldError("This backup");
   const { clusterId, chunkSizeBytes, replication, joinSecret } = header;
   const nowMs = requireClock(options, Number(header.madeAtMs));
   if (header.index > 0n) await installation.install(Number(header.index) as LogIndex);

@@ -20,14 +20,17 @@ export interface CompactionSituation {
   readonly sendingIndex: LogIndex | undefined;
   /** See `StateMachine.neededAfterIndex`. */
   readonly neededAfterIndex?: LogIndex | undefined;
+  /** See `StateMachine.obsoleteThroughIndex`. */
+  readonly obsoleteThroughIndex?: LogIndex | undefined;
 }
 
 /**
  * The index up to which the log can be deleted (dissertation §5.1). Undefined when less than half of the retained
- * number of entries would be deleted.
+ * number of entries would be deleted, and none of them is obsolete.
  */
 export function compactableIndex(situation: CompactionSituation): LogIndex | undefined {
-  const { view, settings } = situation;
+  const { view, settings, obsoleteThroughIndex } = situation;
+  if (obsoleteThroughIndex !== undefined && obsoleteThroughIndex >= view.firstIndex) return obsoleteThroughIndex;
   const retained = settings.retainedEntriesMin;
   const throughIndex = Math.min(
     view.appliedIndex - retained,

@@ -60,6 +60,7 @@ export class LocalRaftNode implements RaftNode {
       alignedInterval(ports, directoryCheckMs, () => this.#checkDirectory()),
     ];
     this.#loop.beginLogWhenClear();
+    if (this.#opened.stateMachine.obsoleteThroughIndex?.() !== undefined) this.#tidy();
     this.#loop.scheduleTurn();
   }
 
@@ -168,6 +169,7 @@ export class LocalRaftNode implements RaftNode {
       hasSnapshots: stateMachine.snapshots !== undefined,
       sendingIndex: sender.lowestIndex,
       neededAfterIndex: stateMachine.neededAfterIndex?.(),
+      obsoleteThroughIndex: stateMachine.obsoleteThroughIndex?.(),
     });
     if (throughIndex !== undefined && this.#compacting === undefined) {
       this.#compacting = this.#compact(throughIndex).finally(() => (this.#compacting = undefined));

@@ -22,6 +22,7 @@ const attic = {
 };
 const earlierLog = [
   { kind: "clusterInitialised", clusterId: "c".repeat(32), chunkSizeBytes: 1024, replication: 3 } as const,
+  { kind: "featureLevelRaised", level: 9 } as const,
   machineChanged(attic, "joined"),
   machineChanged({ ...attic, machineId: 2, name: "only-nodes", hasGateway: false }, "joined"),
   machineChanged({ ...attic, machineId: 3, name: "removed", isRemoved: true }, "joined"),
@@ -58,9 +59,9 @@ test.each([
   };
 
   if (state === "silent") said.delete(name);
-  else said.set(name, { featureLevel: 0 });
+  else said.set(name, { featureLevel: 9 });
   const index = stateMachine.appliedIndex();
-  expect(await afterStep()).toMatchObject({ level: 0, waitingFor: [name], sentence: expect.stringContaining(name) });
+  expect(await afterStep()).toMatchObject({ level: 9, waitingFor: [name], sentence: expect.stringContaining(name) });
   expect(stateMachine.appliedIndex()).toBe(index);
   expect(checkFeatureLevel(tables, newestFeatureLevel)?.error.kind).toBe("precondition");
 

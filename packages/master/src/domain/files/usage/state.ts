@@ -43,7 +43,7 @@ export const trashSumsTable = defineTable({
   value: sums,
 });
 
-/** One row, which exists when all totals were computed. Earlier releases did not count folders, uploads or metadata. */
+/** One row, which exists when all totals were computed. Version 0.1.0 did not count metadata, and only reads `hasCounts`. */
 export const sumsFilledTable = defineTable({
   name: "sumsFilled",
   tag: firstDerivedTag + 2,

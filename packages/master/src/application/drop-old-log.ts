@@ -1,0 +1,34 @@
+import { isHoldfastError } from "@holdfast/base";
+import type { Logger } from "@holdfast/observability";
+import { oldestFeatureLevel, readLevel } from "../domain/kernel/feature-level.ts";
+import { readerOf } from "../domain/store/tables.ts";
+import type { ProjectionsStateMachine } from "./state-machine.ts";
+import type { StoredTables } from "./stored-tables.ts";
+
+/**
+ * Writes a new snapshot file and drops the log up to it, if the tables are at the oldest supported feature level. Call it
+ * before Raft starts.
+ *
+ * A cluster that was upgraded to version 0.1.0 can have log entries and a snapshot file from lower levels, which this
+ * build can't apply. Without this step, a master that joins or rebuilds its tables would get them. The tables don't record
+ * when the cluster reached its level, so the log of a cluster that 0.1.0 founded is dropped as well.
+ */
+export async function dropOldLog(
+  { projections, snapshotFile }: StoredTables,
+  stateMachine: ProjectionsStateMachine,
+  logger: Logger,
+): Promise<void> {
+  if (readLevel(readerOf(projections)) !== oldestFeatureLevel) return;
+  const snapshot = await stateMachine.openDurableSnapshot();
+  try {
+    await snapshotFile.write(snapshot, async () => undefined);
+    logger.info("master.snapshot_written", { index: snapshot.index });
+  } catch (error) {
+    // A full disk must not prevent the start. `TableUpkeep` writes the file when there is room again.
+    if (!isHoldfastError(error, "noSpace")) throw error;
+    logger.warn("master.table_upkeep_failed", { kind: error.kind, message: error.message });
+  } finally {
+    await snapshot.close();
+  }
+  stateMachine.dropLogThrough(snapshot.index);
+}
