@@ -150,7 +150,6 @@ async function findAgain(
     entryId: layout.entry.entryId,
     versionId: layout.versionId,
     isContinuing: true,
-    userId,
     principal: visitor ?? { kind: { case: "account", value: { userId } } },
   });
   const fresh = await options.masters.queries.getFileLayout(request, lost.scope);

@@ -38,9 +38,6 @@ export interface CommandOptions extends RequestScope {
   readonly actor: string;
   /** Who asks. Absent = the gateway itself. */
   readonly principal?: Principal;
-  /** For masters before 0.1.0; see `ExecuteRequest`. */
-  readonly withinFolderId?: bigint;
-  readonly appPasswordId?: bigint | undefined;
   /** See `ExecuteRequest`. */
   readonly comparison?: ContentComparison;
 }
@@ -144,16 +141,8 @@ async function isLeading(network: Network, address: string): Promise<boolean> {
 }
 
 function requestOf(command: CommandCase, options: CommandOptions): ExecuteRequest {
-  const { requestId, actor, principal, withinFolderId = 0n, appPasswordId, comparison } = options;
-  return create(ExecuteRequestSchema, {
-    requestId,
-    actor,
-    principal,
-    withinFolderId,
-    appPasswordId,
-    comparison,
-    command: { command },
-  });
+  const { requestId, actor, principal, comparison } = options;
+  return create(ExecuteRequestSchema, { requestId, actor, principal, comparison, command: { command } });
 }
 
 function resultOf({ answer }: GroupedAnswer): ExecuteResponse | HoldfastError {

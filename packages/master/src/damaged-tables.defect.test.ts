@@ -14,6 +14,7 @@ import { entryTable } from "./domain/files/entries/state.ts";
 import { readerOf, tableKey } from "./domain/store/tables.ts";
 import { encodeBatch } from "./event-codec/event-codec.ts";
 import { recoverMaster } from "./recovery/recover.ts";
+import { principalOfUser } from "./testing/wire-principal.ts";
 
 /** The log is short, so that it does not reach back to the first entry. */
 const shortLog = {
@@ -94,7 +95,7 @@ class Scene {
   async expectAllFolders(): Promise<void> {
     const names = Promise.all(
       this.folders.map(async ({ entryId }) => {
-        const request = create(GetEntryRequestSchema, { userId: this.#owner.userId, entryId });
+        const request = create(GetEntryRequestSchema, { principal: principalOfUser(this.#owner), entryId });
         const ask = this.cluster.caller.call(QueryService, (client, options) => client.getEntry(request, options));
         return ask.then(({ entry }) => entry?.name, String);
       }),

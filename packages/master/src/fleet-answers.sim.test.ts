@@ -27,6 +27,7 @@ import {
 } from "@holdfast/proto/master/v1/master";
 import { expect, test } from "vitest";
 import { SimFleet, simChunkBytes } from "../test/sim-fleet.ts";
+import { principalOfUser } from "./testing/wire-principal.ts";
 
 function predict(fleet: SimFleet, question: PredictRequest["question"]): Promise<PredictResponse> {
   const request = create(PredictRequestSchema, { question });
@@ -103,7 +104,7 @@ test("a new leader does not call the disks full before the nodes have reported",
   await fleet.start(3);
   await fleet.store(1);
   await cluster.world.runFor(6000);
-  const request = create(GetUsageRequestSchema, { userId: 1n });
+  const request = create(GetUsageRequestSchema, { principal: principalOfUser({ userId: 1n }) });
   const ask = (): Promise<GetUsageResponse> =>
     cluster.caller.call(QueryService, (client, options) => client.getUsage(request, options));
   const before = await cluster.world.settle(ask(), 25_000);

@@ -13,6 +13,7 @@ import {
 import { expect, inject, test } from "vitest";
 import { FakeNode } from "../test/fake-node.ts";
 import { SimMasters } from "../test/sim-masters.ts";
+import { principalOfUser } from "./testing/wire-principal.ts";
 
 const nodeCount = 5;
 const sha256 = new Uint8Array(32).fill(3);
@@ -156,7 +157,7 @@ class Story {
   }
 
   layout(entryId: bigint): Promise<GetFileLayoutResponse> {
-    const request = create(GetFileLayoutRequestSchema, { readsExtents: true, entryId, userId: this.#owner.userId });
+    const request = create(GetFileLayoutRequestSchema, { readsExtents: true, entryId, principal: principalOfUser(this.#owner) });
     return this.cluster.world.settle(
       this.cluster.caller.call(QueryService, (client, options) => client.getFileLayout(request, options)),
       20_000,

@@ -11,6 +11,7 @@ import {
 import { afterEach, expect, test } from "vitest";
 import { waitFor } from "../../../tests/conformance/src/wait-for.ts";
 import { ProcessMasters } from "../test/process-masters.ts";
+import { principalOfUser } from "./testing/wire-principal.ts";
 
 let masters: ProcessMasters | undefined;
 
@@ -25,7 +26,7 @@ let requestCount = 0;
 
 function execute(cluster: ProcessMasters, command: CommandInit): Promise<ExecuteResponse> {
   const requestId = `request-${(requestCount += 1)}`;
-  const request = create(ExecuteRequestSchema, { requestId, actor: "gateway:test", command: { command } });
+  const request = create(ExecuteRequestSchema, { requestId, actor: "gateway:test", principal: principalOfUser(command.value), command: { command } });
   return cluster.caller.call(CommandService, (client, options) => client.execute(request, options), {
     timeoutMs: 60_000,
   });

@@ -13,6 +13,7 @@ import {
 import { afterEach, expect, inject, test } from "vitest";
 import { waitFor } from "../../../tests/conformance/src/wait-for.ts";
 import { ProcessMasters } from "../test/process-masters.ts";
+import { principalOfUser } from "./testing/wire-principal.ts";
 
 let masters: ProcessMasters | undefined;
 
@@ -24,7 +25,7 @@ afterEach(async () => {
 type CommandInit = NonNullable<MessageInitShape<typeof CommandSchema>["command"]>;
 
 function execute(cluster: ProcessMasters, requestId: string, command: CommandInit): Promise<ExecuteResponse> {
-  const request = create(ExecuteRequestSchema, { requestId, actor: "gateway:test", command: { command } });
+  const request = create(ExecuteRequestSchema, { requestId, actor: "gateway:test", principal: principalOfUser(command.value), command: { command } });
   return cluster.caller.call(CommandService, (client, options) => client.execute(request, options), {
     timeoutMs: 90_000,
   });
@@ -59,7 +60,7 @@ if (inject("isSoak"))
     const repeated = await makeFolder(7);
     expect(repeated.outcome?.entryId).toBeGreaterThan(0n);
     const list = await cluster.caller.call(QueryService, (client, options) =>
-      client.listFolder(create(ListFolderRequestSchema, { folderId, userId, limit: 1000 }), options),
+      client.listFolder(create(ListFolderRequestSchema, { folderId, principal: principalOfUser({ userId }), limit: 1000 }), options),
     );
     expect(list.totalCount).toBe(300);
     expect(new Set(list.entries.map((entry) => entry.name)).size).toBe(300);

@@ -3,6 +3,7 @@ import { QueryService, SearchRequestSchema } from "@holdfast/proto/master/v1/mas
 import { describe, expect, test } from "vitest";
 import { userOf } from "../test/sim-files.ts";
 import { addressOf, SimMasters } from "../test/sim-masters.ts";
+import { principalOfUser } from "./testing/wire-principal.ts";
 
 const raft = {
   retainedEntriesMin: 10,
@@ -59,7 +60,7 @@ describe("snapshots between masters", () => {
     await cluster.start(away);
     expect(await cluster.settled()).toBe(true);
     expect(new Set(hashes(cluster)).size).toBe(1);
-    const request = create(SearchRequestSchema, { text: "folder", limit: 200, userId: owner.userId, atLeastIndex: 1n });
+    const request = create(SearchRequestSchema, { text: "folder", limit: 200, principal: principalOfUser(owner), atLeastIndex: 1n });
     const found = await cluster.world.settle(
       cluster.client.client(QueryService, addressOf(away)).search(request, { timeoutMs: 1000 }),
       1000,

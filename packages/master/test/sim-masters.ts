@@ -15,6 +15,7 @@ import { createSimNetwork, type SimNetwork } from "@holdfast/rpc/sim";
 import { createSimWorld, type SimProcess, type SimWorld } from "@holdfast/runtime/sim";
 import { buildMaster, type Master, type MasterConfig } from "../src/index.ts";
 import type { FolderRollback } from "../src/recovery/rollback-guard.ts";
+import { principalOfUser } from "../src/testing/wire-principal.ts";
 
 export interface RunningMaster {
   readonly id: number;
@@ -113,7 +114,7 @@ export class SimMasters {
 
   /** Executes a command at the leader, as a gateway does. */
   execute(command: Command["command"], requestId = `request-${++this.#requestCount}`): Promise<ExecuteResponse> {
-    const request = create(ExecuteRequestSchema, { requestId, actor: "gateway:test", command: { command } });
+    const request = create(ExecuteRequestSchema, { requestId, actor: "gateway:test", principal: principalOfUser(command.value), command: { command } });
     const answer = this.caller.call(CommandService, (client, options) => client.execute(request, options), {
       timeoutMs: 20_000,
     });

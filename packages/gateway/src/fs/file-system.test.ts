@@ -16,27 +16,22 @@ let simulated: SimulatedGateway;
 let caller: Caller;
 /** What was sent to the leader in a caller's name. */
 let sent: string[];
-/** The leader then gets no principal and names no ancestors, as before 0.1.0. */
-let isLeaderOld: boolean;
 
 beforeEach(async () => {
   simulated = await startSimulatedGateway({ segmentBytes });
   ({ caller } = await simulated.signIn());
-  [sent, isLeaderOld] = [[], false];
+  sent = [];
   const { masters } = simulated;
   const { execute, queries } = masters;
   const note = <T extends Pick<CommandOptions, "principal">>(name: string, request: T): T => {
     if (request.principal !== undefined) sent.push(name);
-    return isLeaderOld ? { ...request, principal: undefined } : request;
+    return request;
   };
   masters.execute = (command, options) => execute(command, note(command.case, options));
   const byName = queries as unknown as Record<string, (request: object, options: unknown) => Promise<object>>;
   const noted = Object.entries(byName).map(([name, ask]) => [
     name,
-    async (request: object, options: unknown) => {
-      const answer = await ask(note(name, request), options);
-      return isLeaderOld && name !== "getEntry" ? { ...answer, ancestors: [] } : answer;
-    },
+    (request: object, options: unknown) => ask(note(name, request), options),
   ]);
   masters.queries = Object.fromEntries(noted) as Masters["queries"];
 });
@@ -138,8 +133,7 @@ test.each([false, true])("an entry is removed at the stated ETag only; permanent
   expect(await run((files) => listed(files, "/"))).toEqual([]);
 });
 
-test("a leader before 0.1.0 learns who asks and their folder, and is asked for the ancestors", async () => {
-  isLeaderOld = true;
+test("an app password for one folder sees nothing above or beside it", async () => {
   const { entryId: folderId } = await run((files) => files.mkdir({ parent: { id: 0n }, name: "reach" }));
   const { entryId: outsideId } = await run((files) => files.mkdir({ parent: { id: 0n }, name: "outside" }));
   const app = { ...caller, rootEntryId: folderId, access: { ...caller.access, folderId } };

@@ -129,7 +129,6 @@ export class FileSystem {
       ? query("getEntry", { entryId: at.id })
       : query("resolvePath", { path: validPath(at.path) }));
     const entry = must(answer.entry, "a found entry is in the answer");
-    if ("path" in at && lacksAncestors(entry, answer.ancestors)) return this.stat({ id: entry.entryId });
     return { entry, ancestors: answer.ancestors, index: answer.index };
   }
 
@@ -139,10 +138,7 @@ export class FileSystem {
     page: Partial<Pick<ListFolderRequest, "offset" | "limit" | "cursor">> = {},
   ): Promise<ListFolderResponse> {
     const { query, caller } = this.#requester;
-    const answer = await query("listFolder", { ...page, ...folderFields(caller, folder) });
-    const found = must(answer.folder, "a page names its folder");
-    if (!lacksAncestors(found, answer.ancestors)) return answer;
-    return { ...answer, ancestors: (await this.stat({ id: found.entryId })).ancestors };
+    return query("listFolder", { ...page, ...folderFields(caller, folder) });
   }
 
   /**
@@ -334,9 +330,4 @@ export class FileSystem {
 async function transferred(requester: Requester, done: ExecuteResponse): Promise<Transferred> {
   const { isReplaced = false, isCopying = false } = done.outcome ?? {};
   return { entry: await entryAfter(requester, done), isReplaced, isCopying };
-}
-
-/** A leader before 0.1.0 names them only in its answer to `GetEntry`. */
-function lacksAncestors({ parentId }: Entry, ancestors: readonly Entry[]): boolean {
-  return parentId !== 0n && ancestors.length === 0;
 }

@@ -1,7 +1,7 @@
 import { hash } from "node:crypto";
 import { create, type DescMessage, type Message } from "@bufbuild/protobuf";
 import { must } from "@holdfast/base";
-import { CommandSchema, PrincipalSchema, QueryService, type ExecuteResponse } from "@holdfast/proto/master/v1/master";
+import { CommandSchema, PrincipalSchema, QueryService, type ExecuteResponse, type Principal } from "@holdfast/proto/master/v1/master";
 import { messageOf } from "@holdfast/proto/plain";
 import type { Caller } from "./caller.ts";
 import type { CommandCase, CommandOptions, LocatedFile, Masters, RequestScope } from "./ports.ts";
@@ -20,11 +20,7 @@ type FileQuery = { [N in keyof Queries]: "principal" extends keyof RequestOf<N> 
 
 const commandSchemas = new Map(CommandSchema.fields.map(({ localName, message }) => [localName, message]));
 
-/**
- * Sends commands and queries to the leader for one caller and one request. The masters judge what the caller may reach.
- *
- * Masters before 0.1.0 don't read the `Principal`. This file, and no other, also fills the fields that they read.
- */
+/** Sends commands and queries to the leader for one caller and one request. The masters decide what the caller may access. */
 export class Requester {
   readonly caller: Caller;
   readonly scope: RequestScope;
@@ -44,7 +40,7 @@ export class Requester {
   /** A layout with what is needed to ask for it again, if its replicas fail. */
   located(layout: LocatedFile["layout"]): LocatedFile {
     const { userId, visitor } = this.caller;
-    return { layout, userId, visitor: visitor && identify(this.caller, this.scope).principal };
+    return { layout, userId, visitor: visitor && principalOf(this.caller, this.scope) };
   }
 
   /** Builds a command. Its `userId` is the caller's, unless `fields` names the account that the command is about. */
@@ -62,17 +58,8 @@ export class Requester {
 
   /** Asks about files. What the caller may not see is `notFound`. */
   readonly query = <N extends FileQuery>(name: N, fields: Fields<RequestOf<N>>): ReturnType<Queries[N]> => {
-    const { principal, withinFolderId, appPasswordId } = identify(this.caller, this.scope);
     const schema: DescMessage = QueryService.method[name as FileQuery].input;
-    // A query ignores the fields that it does not have.
-    const request = messageOf(schema, {
-      ...fields,
-      principal,
-      userId: this.caller.userId,
-      withinFolderId,
-      plannedWithinFolderId: withinFolderId,
-      plannedAppPasswordId: appPasswordId,
-    });
+    const request = messageOf(schema, { ...fields, principal: principalOf(this.caller, this.scope) });
     const ask = this.#masters.queries[name] as unknown as (request: Message, scope: RequestScope) => unknown;
     return ask(request, this.scope) as ReturnType<Queries[N]>;
   };
@@ -86,7 +73,7 @@ export function onBehalfOf(caller: Caller, scope: RequestScope): CommandOptions 
     signal,
     patienceMs,
     actor: actorOf(caller),
-    ...identify(caller, scope),
+    principal: principalOf(caller, scope),
   };
 }
 
@@ -104,20 +91,19 @@ export function ownRequestId({ userId, access, visitor }: Caller, requestId: str
 }
 
 /** A caller makes many requests while its session is cached. */
-const identities = new WeakMap<Caller, ReturnType<typeof identityOf>>();
+const principals = new WeakMap<Caller, Principal>();
 
-function identify(caller: Caller, { lockTokens }: RequestScope): ReturnType<typeof identityOf> {
-  if (lockTokens !== undefined && lockTokens.length > 0) return identityOf(caller, lockTokens);
-  const identity = identities.get(caller) ?? identityOf(caller);
-  identities.set(caller, identity);
-  return identity;
+function principalOf(caller: Caller, { lockTokens }: RequestScope): Principal {
+  if (lockTokens !== undefined && lockTokens.length > 0) return createPrincipal(caller, lockTokens);
+  const principal = principals.get(caller) ?? createPrincipal(caller);
+  principals.set(caller, principal);
+  return principal;
 }
 
-function identityOf(caller: Caller, lockTokens: readonly string[] = []) {
+function createPrincipal(caller: Caller, lockTokens: readonly string[] = []): Principal {
   if (caller.visitor !== undefined) {
     const link = { ...caller.visitor, linkId: caller.userId, entryId: caller.rootEntryId };
-    const principal = create(PrincipalSchema, { kind: { case: "link", value: link } });
-    return { principal, withinFolderId: link.entryId, appPasswordId: undefined };
+    return create(PrincipalSchema, { kind: { case: "link", value: link } });
   }
   const { userId, access } = caller;
   const account = {
@@ -127,8 +113,7 @@ function identityOf(caller: Caller, lockTokens: readonly string[] = []) {
     mayLockObjects: access.mayLockObjects,
     lockTokens: [...lockTokens],
   };
-  const principal = create(PrincipalSchema, { kind: { case: "account", value: account } });
-  return { principal, withinFolderId: account.folderId, appPasswordId: account.appPasswordId };
+  return create(PrincipalSchema, { kind: { case: "account", value: account } });
 }
 
 /** Identifies an app password that may not delete permanently, by the first six bytes of its hash. Never 0. */

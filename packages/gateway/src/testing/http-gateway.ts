@@ -106,7 +106,7 @@ export async function startHttpGateway(options: HttpGatewayOptions = {}): Promis
     damage: async (entryId, position) => {
       const request = create(GetFileLayoutRequestSchema, {
         readsExtents: true,
-        userId: caller.userId,
+        principal: { kind: { case: "account", value: { userId: caller.userId } } },
         entryId: BigInt(entryId),
       });
       const { chunks } = await masters.queries.getFileLayout(request, scope());

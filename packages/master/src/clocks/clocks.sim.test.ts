@@ -10,6 +10,7 @@ import {
 import { expect, test } from "vitest";
 import { clusterOf, userOf } from "../../test/sim-files.ts";
 import type { SimMasters } from "../../test/sim-masters.ts";
+import { principalOfUser } from "../testing/wire-principal.ts";
 
 const dayMs = 86_400_000;
 const hourMs = 3_600_000;
@@ -33,7 +34,7 @@ async function datesOff(cluster: SimMasters): Promise<readonly number[]> {
   const { entry, events } = await cluster.world.settle(
     cluster.caller.call(QueryService, async (client, options) => ({
       ...(await client.getEntry(
-        create(GetEntryRequestSchema, { userId: owner.userId, entryId: outcome?.entryId ?? 0n }),
+        create(GetEntryRequestSchema, { principal: principalOfUser(owner), entryId: outcome?.entryId ?? 0n }),
         options,
       )),
       events: (await client.listEvents(create(ListEventsRequestSchema, { limit: 1 }), options)).events,

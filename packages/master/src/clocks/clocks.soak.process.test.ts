@@ -15,6 +15,7 @@ import type { MessageInitShape } from "@bufbuild/protobuf";
 import { afterEach, expect, test } from "vitest";
 import { waitFor } from "../../../../tests/conformance/src/wait-for.ts";
 import { ProcessMasters } from "../../test/process-masters.ts";
+import { principalOfUser } from "../testing/wire-principal.ts";
 
 const dayMs = 86_400_000;
 /** The Debian package faketime: lets a file set the time that a process sees. */
@@ -34,7 +35,7 @@ type CommandInit = NonNullable<MessageInitShape<typeof CommandSchema>["command"]
 let requests = 0;
 
 async function execute(cluster: ProcessMasters, command: CommandInit): Promise<CommandOutcome | undefined> {
-  const request = create(ExecuteRequestSchema, { requestId: `r${requests++}`, actor: "test", command: { command } });
+  const request = create(ExecuteRequestSchema, { requestId: `r${requests++}`, actor: "test", principal: principalOfUser(command.value), command: { command } });
   const call = cluster.caller.call(CommandService, (client, options) => client.execute(request, options));
   return (await call).outcome;
 }
@@ -60,7 +61,7 @@ test.skipIf(!canSetClocks)(
     /** How far the date of a new folder is ahead. */
     const dateAheadMs = async (): Promise<number> => {
       const made = await execute(cluster, { case: "createFolder", value: { ...owner, name: `folder ${requests}` } });
-      const request = create(GetEntryRequestSchema, { userId: owner.userId, entryId: made?.entryId ?? 0n });
+      const request = create(GetEntryRequestSchema, { principal: principalOfUser(owner), entryId: made?.entryId ?? 0n });
       const answer = await cluster.caller.call(QueryService, (client, options) => client.getEntry(request, options));
       return Number(answer.entry?.createdAtMs) - Date.now();
     };

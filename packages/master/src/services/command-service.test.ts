@@ -6,6 +6,8 @@ import { callService } from "../testing/call-service.ts";
 import { TestMaster } from "../testing/test-master.ts";
 import { ClientScheduler } from "./client-scheduler.ts";
 import { createCommandService } from "./command-service.ts";
+import { principalOfUser } from "../testing/wire-principal.ts";
+import { createUser } from "../testing/domain-world.ts";
 
 let master: TestMaster;
 let commands: ServedService;
@@ -33,7 +35,7 @@ describe("command service", () => {
     callService<{ outcome: { entryId: bigint }; index: bigint }>(
       commands,
       "execute",
-      create(ExecuteRequestSchema, fields),
+      create(ExecuteRequestSchema, { principal: principalOfUser({ userId: BigInt(userId) }), ...fields }),
     );
   const folder = { command: { case: "createFolder", value: { parentId: 0n, name: "x", userId: 0n } } } as const;
 
@@ -44,6 +46,13 @@ describe("command service", () => {
     const first = await execute({ requestId: "r", actor: "user:1", command });
     expect(first.outcome.entryId).toBeGreaterThan(0n);
     expect(await execute({ requestId: "r", actor: "user:1", command })).toEqual(first);
+  });
+
+  it("denies a command on files that names an account but no principal, instead of running it for the cluster", async () => {
+    const send = (command: object) => execute({ requestId: "r", actor: "user:1", principal: undefined, command: { command } });
+    const purge = { case: "purgeEntry", value: { entryId: BigInt(rootId), userId: 99n } };
+    await expect(send(purge)).rejects.toThrow("does not say who sends it");
+    await expect(send({ case: "endUserSessions", value: { userId: BigInt(userId) } })).resolves.toBeDefined();
   });
 
   it("decides a burst of commands a few at a time, and answers all", async () => {
@@ -70,9 +79,10 @@ describe("command service", () => {
     const command = { command: { case: "emptyTrash", value: { userId: BigInt(userId) } } };
     const principal = { kind: { case: "account", value: { userId: BigInt(userId) } } };
     const send = (number: number) => execute({ requestId: `r${number}`, actor: "user:1", principal, command });
+    const ofOtherAccount = principalOfUser({ userId: BigInt((await master.execute(createUser({ email: "bob@example.org" }))).outcome.userId ?? 0) });
     let answeredCount = 0;
     const flood = Array.from({ length: 1100 }, (_, number) => send(number).then(() => answeredCount++));
-    const ofOther = execute({ requestId: "other", actor: "gateway:1", command }).then(() => answeredCount);
+    const ofOther = execute({ requestId: "other", actor: "user:1", principal: ofOtherAccount, command }).then(() => answeredCount);
     const results = await Promise.allSettled(flood);
     expect(await ofOther).toBeLessThan(64);
     const refusals = results.flatMap((result): unknown[] => (result.status === "rejected" ? [result.reason] : []));

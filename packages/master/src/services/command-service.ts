@@ -25,7 +25,7 @@ import { fingerprintOf } from "../application/request-fingerprint.ts";
 import type { Submission, SubmitResult, Submitter } from "../application/submission.ts";
 import type { StagingController } from "../controllers/staging/staging-controller.ts";
 import { nodeByUuidTable } from "../domain/cluster/nodes/tables.ts";
-import { decide, isRefusedOnFullDisk } from "../domain/features.ts";
+import { decide, isRefusedOnFullDisk, rulesOfCommand } from "../domain/features.ts";
 import type { InPlacePlan } from "../domain/files/content/in-place.ts";
 import { anyEntry, viewOf } from "../domain/files/entries/access.ts";
 import { clusterEtagSuffix, etagOf } from "../domain/files/entries/etags.ts";
@@ -33,7 +33,8 @@ import { locate } from "../domain/files/entries/locate.ts";
 import { shownEntry } from "../domain/files/entries/shown.ts";
 import type { CommandOutcome, DomainCommand } from "../domain/kernel/commands.ts";
 import { readerOf, type TableReader } from "../domain/store/tables.ts";
-import { commandFromWire, outcomeToWire, principalFromWire } from "../wire/command.ts";
+import { commandFromWire, outcomeToWire } from "../wire/command.ts";
+import { principalFromWire } from "../wire/principal.ts";
 import { clientOfPrincipal, type ClientScheduler } from "./client-scheduler.ts";
 import { answerOfGroup, isOneSmallChange, requestsOfGroup } from "./command-group.ts";
 import { prepareFleetCommand } from "./prepare-fleet-command.ts";
@@ -117,10 +118,8 @@ export function createCommandService(options: CommandServiceOptions): ServedServ
     const comparison = request.comparison && plainOf(ContentComparisonSchema, request.comparison);
     const plain = commandFromWire(request.command);
     const command = plain.kind === "fleet" ? await prepareFleetCommand(store, plain) : plain;
-    const principal = principalFromWire(request.principal, {
-      ...request,
-      userId: "userId" in plain ? plain.userId : undefined,
-    });
+    const access = () => rulesOfCommand(command).access(command, readerOf(store));
+    const principal = principalFromWire(request.principal, command, access);
     const mayStage = command.kind === "commitFile" ? options.staging.isOpen() : undefined;
     const result = await submit(command, {
       requestId,

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { HoldfastError, type Principal } from "@holdfast/base";
+import { HoldfastError, must, type Principal } from "@holdfast/base";
 import {
   GetMasterStatusResponseSchema,
   GetSealingKeysResponseSchema,
@@ -36,7 +36,7 @@ import { listFileVersions } from "../projections/search/file-versions.ts";
 import { judgeHits } from "../projections/search/judge-hits.ts";
 import type { NameIndex } from "../projections/search/name-index.ts";
 import { search, searchAccess, type Asker } from "../projections/search/search.ts";
-import { principalFromWire } from "../wire/command.ts";
+import { principalFromWire } from "../wire/principal.ts";
 import { clientOfPrincipal, type ClientScheduler, type ScheduledCall } from "./client-scheduler.ts";
 import { inSlices } from "./fleet-query/in-slices.ts";
 import { listEvents } from "./list-events.ts";
@@ -71,11 +71,6 @@ export interface QueryServiceOptions {
 interface Read {
   readonly atLeastIndex?: bigint;
   readonly principal?: WirePrincipal | undefined;
-  /** Gateways before 0.1.0 say with these, and with those of `GetUsageRequest`, who asks. */
-  readonly userId?: bigint;
-  readonly withinFolderId?: bigint;
-  readonly plannedWithinFolderId?: bigint;
-  readonly plannedAppPasswordId?: bigint | undefined;
   /** See `ListFolderRequest`. */
   readonly isListing?: boolean | undefined;
   readonly snapshotId?: bigint | undefined;
@@ -93,7 +88,7 @@ export function createQueryService(options: QueryServiceOptions): ServedService 
         const call = { client: clientOfPrincipal(request.principal), context };
         if (request.isListing === true) return answerListing(options, request, call);
         const slicesOn = (on: TableReader) =>
-          answerQuery(on, { method, request }, principalOf(request), contextOf(options, on));
+          answerQuery(on, { method, request }, principalOf(request, method), contextOf(options, on));
         const answer =
           (await options.scheduler.run("step", call, () => slicesOn(rows.current()).next().value)) ??
           (await answerOnSnapshot(options, slicesOn, call));
@@ -154,7 +149,8 @@ async function answerSearch<A extends { readonly entries: readonly FoundEntry[] 
   await untilFresh(options, request, context.signal);
   const call = { client: clientOfPrincipal(request.principal), context };
   const found = await options.scheduler.run("longQuery", call, () => {
-    const granted = grant(readerOf(options.store), principalOf(request), searchAccess);
+    const principal = principalFromWire(request.principal, request, () => searchAccess);
+    const granted = grant(readerOf(options.store), principal, searchAccess);
     if (!granted.ok) throw queryError(granted.error);
     const slices = slicesFor(granted.value);
     return inTurns(options, call, () => slices.next());
@@ -200,7 +196,7 @@ async function answerListing(options: QueryServiceOptions, request: Read, call: 
     answerQuery(
       tables,
       { method: "listFolder", request },
-      principalOf(request),
+      principalOf(request, "listFolder"),
       contextOf(options, tables),
     ) as Slices<ListFolderResponse>;
   if (request.snapshotId === undefined) {
@@ -229,9 +225,9 @@ function contextOf({ clock, rankPlaces, freeBytes }: QueryServiceOptions, tables
   return { index: BigInt(appliedIndex), nowMs: Math.max(clock.wallMs(), atMs), rankPlaces, freeBytes };
 }
 
-function principalOf(request: Read): Principal {
-  const { userId, withinFolderId = request.plannedWithinFolderId, plannedAppPasswordId: appPasswordId } = request;
-  return principalFromWire(request.principal, { userId, withinFolderId, appPasswordId });
+function principalOf(request: Read, method: string): Principal {
+  const access = () => must(queryRules.get(method), "the query is declared").access(request);
+  return principalFromWire(request.principal, request, access);
 }
 
 /** Marks the files that can't be read. That costs nothing while the cluster has none. */

@@ -54,6 +54,11 @@ export function permittedByGateway() {
   return { unlimited };
 }
 
+/** Whether these resources are those of `permittedByGateway`. */
+export function isPermittedByGateway(resources: Resources): boolean {
+  return Object.keys(resources).length === 1 && resources["unlimited"] === unlimited;
+}
+
 /** Undefined instead of a refusal, or of a resource that the request does not name. */
 export function optional<T>(resource: Resource<T> | undefined): Resource<T | undefined> {
   return (tables, principal) => {

@@ -1,5 +1,5 @@
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
-import { assert, parseSearch } from "@holdfast/base";
+import { asAccount, assert, parseSearch } from "@holdfast/base";
 import { silentLogger } from "@holdfast/observability";
 import { SearchRequestSchema, SortKey } from "@holdfast/proto/master/v1/master";
 import { createMemoryStore } from "@holdfast/runtime/sim";
@@ -10,7 +10,6 @@ import { evolve } from "../../domain/features.ts";
 import type { DomainEvent } from "../../domain/kernel/events.ts";
 import { grant } from "../../domain/kernel/resources.ts";
 import { readerOf, tablesOf } from "../../domain/store/tables.ts";
-import { principalFromWire } from "../../wire/command.ts";
 import { NameIndex } from "./name-index.ts";
 import { search, searchAccess } from "./search.ts";
 import fc from "fast-check";
@@ -75,8 +74,8 @@ async function open(events: readonly DomainEvent[], pause = async (): Promise<vo
     text: string,
     more: Exclude<MessageInitShape<typeof SearchRequestSchema>, { $typeName: string }> = {},
   ) => {
-    const request = create(SearchRequestSchema, { text, userId: 1n, ...more });
-    const granted = grant(readerOf(store), principalFromWire(undefined, request), searchAccess);
+    const request = create(SearchRequestSchema, { text, ...more });
+    const granted = grant(readerOf(store), asAccount(Number(request.userId) || 1, Number(request.withinFolderId)), searchAccess);
     assert(granted.ok, "every account may search");
     const steps = search(readerOf(store), names, request, granted.value);
     for (let step = steps.next(); ; step = steps.next()) if (step.done === true) return step.value;

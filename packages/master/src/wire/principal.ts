@@ -1,0 +1,30 @@
+import { HoldfastError, type Principal } from "@holdfast/base";
+import { PrincipalSchema, type Principal as WirePrincipal } from "@holdfast/proto/master/v1/master";
+import { plainOf } from "@holdfast/proto/plain";
+import type { Resources } from "../domain/kernel/feature.ts";
+import { isPermittedByGateway } from "../domain/kernel/resources.ts";
+
+/**
+ * Returns who sends a command or query. `fields` are its plain fields, and `access` returns the resources that it needs.
+ *
+ * A request without a principal comes from the cluster itself, which may do everything. If such a request is about files
+ * and has a `userId`, it was meant for a person, so it is refused instead. Errors: `denied`, `invalidArgument` (a number is
+ * out of range).
+ */
+export function principalFromWire(wire: WirePrincipal | undefined, fields: object, access: () => Resources): Principal {
+  if (wire === undefined) {
+    if ("userId" in fields && !isPermittedByGateway(access()))
+      throw new HoldfastError(
+        "denied",
+        "The request does not say who sends it, so nothing was done. Upgrade gateways that are older than version 0.1.0.",
+      );
+    return { kind: "cluster" };
+  }
+  const { kind } = plainOf(PrincipalSchema, wire);
+  if (kind.case === "account") return { kind: "account", ...kind.value };
+  if (kind.case === "link") {
+    const { client: _client, ...link } = kind.value;
+    return { kind: "link", ...link, role: link.isUploadOnly ? "uploader" : "viewer" };
+  }
+  return { kind: "cluster" };
+}
