@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { create } from "@bufbuild/protobuf";
-import { equalBytes, HoldfastError, isHoldfastError, toHex, unreadableReason, unreadableWords } from "@holdfast/base";
+import { equalBytes, HoldfastError, toHex, unreadableReason, unreadableWords } from "@holdfast/base";
 import type { ErrorKind } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import {
@@ -23,8 +23,6 @@ import type { RequestScope } from "./request-scope.ts";
 
 /** Extents up to this size, which include all files in packs, come in one message. */
 export const smallExtentBytesMax = 128 * 1024;
-/** How long a node of a release without `ReadExtent` is not asked for it. */
-const olderReleaseMs = 60_000;
 
 export interface ReadLimits {
   /**
@@ -62,10 +60,10 @@ export type ChunkFrames = readonly Uint8Array[];
 
 /** Reads chunks from the replica that answers fastest. */
 export class ChunkReader {
-  readonly #options: HedgedReadOptions;
+  readonly #options: ChunkReaderOptions;
 
   constructor(options: ChunkReaderOptions) {
-    this.#options = { ...options, olderNodes: new Set() };
+    this.#options = options;
   }
 
   /**
@@ -79,15 +77,10 @@ export class ChunkReader {
   }
 }
 
-interface HedgedReadOptions extends ChunkReaderOptions {
-  /** Addresses of the nodes that don't know `ReadExtent`. */
-  readonly olderNodes: Set<string>;
-}
-
 type ReadCall = CallOptions & { readonly signal: AbortSignal };
 
 class HedgedRead {
-  readonly #options: HedgedReadOptions;
+  readonly #options: ChunkReaderOptions;
   readonly #wanted: WantedChunk;
   readonly #scope: RequestScope;
   readonly #untried: ChunkPlace[];
@@ -97,7 +90,7 @@ class HedgedRead {
   #hedge: { readonly timer: Timer; readonly place: ChunkPlace } | undefined;
   #lastError: HoldfastError | undefined;
 
-  constructor(options: HedgedReadOptions, wanted: WantedChunk, scope: RequestScope) {
+  constructor(options: ChunkReaderOptions, wanted: WantedChunk, scope: RequestScope) {
     this.#options = options;
     this.#wanted = wanted;
     this.#scope = scope;
@@ -175,27 +168,18 @@ class HedgedRead {
     return this.#fetchStream(place, call, onFirst);
   }
 
-  /** Undefined if the node does not know the call. */
   async #fetchSmall(
     { address }: ChunkPlace,
     call: ReadCall,
     ongoing: OngoingRead,
-  ): Promise<UnverifiedBytes | undefined> {
-    const { network, timers, olderNodes } = this.#options;
-    if (olderNodes.has(address)) return undefined;
+  ): Promise<UnverifiedBytes> {
+    const { network } = this.#options;
     const { clusterId, layout } = this.#wanted;
     const { chunkId, generation, offsetBytes, lengthBytes } = layout;
     const request = create(ReadExtentRequestSchema, { clusterId, chunkId, generation, offsetBytes, lengthBytes });
-    try {
-      const { data } = await network.client(ChunkFileService, address).readExtent(request, call);
-      ongoing.first();
-      return { frames: [data] };
-    } catch (error) {
-      if (!isHoldfastError(error, "precondition")) throw error;
-      olderNodes.add(address);
-      timers.after(olderReleaseMs, () => olderNodes.delete(address));
-      return undefined;
-    }
+    const { data } = await network.client(ChunkFileService, address).readExtent(request, call);
+    ongoing.first();
+    return { frames: [data] };
   }
 
   /** Undefined unless the extent is a chunk on this machine. */

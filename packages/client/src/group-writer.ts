@@ -71,14 +71,13 @@ export class GroupWriter {
     options: CommandOptions,
     content: Uint8Array = noBytes,
   ): Promise<ExecuteResponse> {
-    const { clusterInfo, masters } = this.#options;
+    const { clusterInfo } = this.#options;
     const sizeBytes = content.length;
     const bytesMax = sizeBytes === 0 ? 0 : Math.min(packBytesMax, (await clusterInfo.get()).chunkSizeBytes);
     const member = { command, options, content, sizeBytes, answer: Promise.withResolvers<ExecuteResponse>() };
     // What needs no node neither waits for nodes nor fails with them.
     const key = `${options.actor} ${sizeBytes > 0}`;
-    if (masters.takesGroups()) this.#queue.add(key, member, { itemsMax, bytesMax });
-    else void this.#run([member]);
+    this.#queue.add(key, member, { itemsMax, bytesMax });
     return member.answer.promise;
   }
 

@@ -49,8 +49,6 @@ export interface CommandOptions extends RequestScope {
 export interface MasterClient {
   /** Errors: those of the command, `cancelled`, and a retryable kind after the deadline. */
   execute(command: CommandCase, options: CommandOptions): Promise<ExecuteResponse>;
-  /** Whether the last answer to `execute` said that `executeGroup` may be used. */
-  takesGroups(): boolean;
   /** Whether the last answer to a file's commit said that files may be staged. */
   takesStaged(): boolean;
   /** Executes small commands as one log entry, and returns the answer or the refusal of each. Errors: see `execute`. */
@@ -96,7 +94,6 @@ export function createMasterClient(options: MasterClientOptions): MasterClient {
     requestId,
     signal,
   });
-  let takesGroups = false;
   let takesStaged = false;
   return {
     async execute(command, scope) {
@@ -106,10 +103,9 @@ export function createMasterClient(options: MasterClientOptions): MasterClient {
         (client, call) => client.execute(request, call),
         commandCall(scope),
       );
-      ({ takesGroups, takesStaged = takesStaged } = done);
+      takesStaged = done.takesStaged ?? takesStaged;
       return done;
     },
-    takesGroups: () => takesGroups,
     takesStaged: () => takesStaged,
     async executeGroup(commands, pack, scope) {
       const requests = commands.map((one) => requestOf(one.command, one.options));

@@ -1,4 +1,4 @@
-import { ignoringKinds, isHoldfastError, type ContactChannel } from "@holdfast/base";
+import { isHoldfastError, type ContactChannel } from "@holdfast/base";
 import { createFileBytes, createMasterClient, type OwnMachine } from "@holdfast/client";
 import type { Logger, Metrics } from "@holdfast/observability";
 import type { Network } from "@holdfast/rpc";
@@ -305,9 +305,9 @@ async function runFirstAccounts(
     const isSetUpNeeded = await seedFirstAccounts(deps, run.accounts, run.signal);
     run.onSeeded();
     if (isSetUpNeeded) return await followSetUp(deps, run.signal);
-    // A leader of an earlier release has no links or keys. The seeds come last, because their line in the log marks the end.
+    // The seeds come last, because their line in the log marks the end.
     for (const secrets of deps.secrets)
-      await persistently(deps, run.signal, () => secrets.reencrypt(run.signal)).catch(ignoringKinds("precondition"));
+      await persistently(deps, run.signal, () => secrets.reencrypt(run.signal));
     await persistently(deps, run.signal, () => reencryptSeeds(deps, run.signal));
   } catch (thrown) {
     if (run.signal.aborted && isHoldfastError(thrown, "cancelled")) return;

@@ -29,7 +29,7 @@ npm run chaos -- --sync [--minutes 5] [--seed N] [--only kills|rewinds] [--lose-
 npm run chaos -- --leader-kills 50 [--silent]
                time without writes when the leader is killed under load (or falls silent, as without power)
 npm run chaos -- --rolling-restarts 3    every process restarted in turn under load, so many times
-npm run chaos -- --upgrade-from COMMIT [--leader-last]
+npm run chaos -- --upgrade-from COMMIT
                an earlier build with data in it, upgraded process by process under load
 npm run chaos -- --repair 200 [--declared]
                a node with so many MiB lost permanently (and declared dead by an administrator): time, rate, readers`;
@@ -50,7 +50,6 @@ async function main(): Promise<number> {
       "leader-kills": { type: "string" },
       "rolling-restarts": { type: "string" },
       "upgrade-from": { type: "string" },
-      "leader-last": { type: "boolean", default: false },
       repair: { type: "string" },
       silent: { type: "boolean", default: false },
       declared: { type: "boolean", default: false },
@@ -84,7 +83,7 @@ async function main(): Promise<number> {
     return finish(await measureRollingRestarts({ rounds: Number(values["rolling-restarts"]), seed, report }));
   if (values["upgrade-from"] !== undefined)
     return finish(
-      await runUpgrade({ commit: values["upgrade-from"], isLeaderLast: values["leader-last"], seed, report }),
+      await runUpgrade({ commit: values["upgrade-from"], seed, report }),
     );
   if (values.repair !== undefined) {
     const options = { mebibytes: Number(values.repair), isDeclared: values.declared, readers: 2, report };

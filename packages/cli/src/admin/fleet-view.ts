@@ -40,8 +40,6 @@ export function fleetSentences(fleet: GetFleetResponse, status: GetClusterStatus
 }
 
 function timesSentence({ preset, isPresetChosen, repairDelayMs, trashRetentionMs }: GetFleetResponse): string {
-  // A leader of an earlier version names only its preset.
-  if (trashRetentionMs === 0n) return `Times: ${preset}.`;
   const byMachines = preset === "demo" ? "while the cluster is one machine" : "since the cluster has several machines";
   return (
     `Times: ${preset}, ${isPresetChosen ? "set by --preset" : byMachines}. ` +

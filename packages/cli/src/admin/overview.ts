@@ -4,7 +4,6 @@ import { formatBytes, HoldfastError, listFewWords } from "@holdfast/base";
 import type { GetOverviewResponse, Machine } from "@holdfast/proto/machines/v1/machines";
 import { formatTable, formatTime } from "../output.ts";
 import type { Session } from "../session.ts";
-import { readStatus } from "./status-view.ts";
 import { withRetries } from "../transfer/retry.ts";
 
 const reportPollMs = 200;
@@ -20,8 +19,7 @@ export async function readSnapshot(
   signal?: AbortSignal,
 ): Promise<{ readonly overview: GetOverviewResponse; readonly status: GetClusterStatusResponse }> {
   const overview = await withRetries(() => session.overview.getOverview({ withStatus: true }), signal);
-  // A leader of an earlier version does not send the status along.
-  return { overview, status: overview.status ?? (await readStatus(session)) };
+  return { overview, status: must(overview.status, "the status was requested") };
 }
 
 /**

@@ -88,7 +88,7 @@ function nextSteps(findings: Findings, status: GetFsckStatusResponse): readonly 
 }
 
 function awayStep({ awayNodes }: GetFsckStatusResponse): string {
-  if (awayNodes.length === 0) return "Not every node was searched since the restore; an upgrade may be unfinished.";
+  if (awayNodes.length === 0) return "Some nodes have not been searched since the restore.";
   const names = listWords(awayNodes.map(({ name }) => name));
   return `Bring back ${names}. What is gone permanently is given up with \`holdfast admin fsck --give-up --include-away\`.`;
 }

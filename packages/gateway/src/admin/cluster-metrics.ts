@@ -1,9 +1,9 @@
 import { timingSafeEqual } from "node:crypto";
 import { create } from "@bufbuild/protobuf";
-import { HoldfastError, toHex } from "@holdfast/base";
+import { HoldfastError, must, toHex } from "@holdfast/base";
 import { createMetrics } from "@holdfast/observability";
 import { GetOverviewRequestSchema, type GetOverviewResponse } from "@holdfast/proto/machines/v1/machines";
-import { GetClusterStatusRequestSchema, type GetClusterStatusResponse } from "@holdfast/proto/master/v1/master";
+import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/master";
 import { Liveness } from "@holdfast/proto/model/v1/model";
 import type { Encryptor } from "../auth/encryptor.ts";
 import { tokenSha256 } from "../auth/token.ts";
@@ -35,9 +35,7 @@ export function createClusterMetrics(masters: Masters, encryptor: Encryptor): Cl
         create(GetOverviewRequestSchema, { withStatus: true }),
         scope,
       );
-      // A leader of an earlier version does not send the status along.
-      const status =
-        overview.status ?? (await masters.queries.getClusterStatus(create(GetClusterStatusRequestSchema), scope));
+      const status = must(overview.status, "the status was requested");
       return textOf(status, overview);
     },
   };

@@ -35,11 +35,7 @@ export const driveHandlers: Handlers<typeof DriveService> = {
   },
   search: {
     requires: "read",
-    async handle(request, { gateway, requester }) {
-      const page = await searchFiles(gateway.indexer, requester, request);
-      if (request.filter !== undefined && !page.knowsFilters) throw leaderTooOld();
-      return page;
-    },
+    handle: (request, { gateway, requester }) => searchFiles(gateway.indexer, requester, request),
   },
   getUsage: { requires: "read", handle: (_request, { files }) => files.usage() },
   getUsageBreakdown: { requires: "readAll", handle: (_request, { query }) => query("getUsageBreakdown", {}) },
@@ -86,11 +82,7 @@ export const driveHandlers: Handlers<typeof DriveService> = {
   },
   listTrash: {
     requires: "readAll",
-    async handle(request, { query }) {
-      const page = await query("listTrash", request);
-      if (request.folderId !== 0n && page.folders.length === 0) throw leaderTooOld();
-      return page;
-    },
+    handle: (request, { query }) => query("listTrash", request),
   },
   restoreEntry: {
     requires: "writeAll",
@@ -143,11 +135,6 @@ export const driveHandlers: Handlers<typeof DriveService> = {
   },
   abortUpload: { requires: "write", handle: ({ uploadId }, { files }) => files.uploads.abort(uploadId) },
 };
-
-/** A leader ignores the fields that it does not know, and so answers another question. */
-function leaderTooOld(): HoldfastError {
-  return new HoldfastError("precondition", "This works once every machine of the cluster has been upgraded.");
-}
 
 /** In a request, 0 is the same folder and "" the same name. */
 function targetOf(request: Pick<CopyEntryRequest, "targetParentId" | "targetName">): Partial<Target> {

@@ -1,4 +1,4 @@
-import { ignoringKinds, must, shareNumberOf, type ClientId } from "@holdfast/base";
+import { must, shareNumberOf, type ClientId } from "@holdfast/base";
 import type { ReceivedShare, SealedLink, Share } from "@holdfast/proto/master/v1/master";
 import type { Link, LinkPolicy } from "@holdfast/proto/model/v1/link";
 import type { Profile, Role } from "@holdfast/proto/model/v1/model";
@@ -8,7 +8,7 @@ import type { Masters, RequestScope } from "../fs/ports.ts";
 import { Requester, type CommandFields } from "../fs/requester.ts";
 import type { LinkSecrets } from "./link-secrets.ts";
 
-/** `shareNumber`: see `shareNumberOf`; for a link it is 0 while the leader is of an earlier release. */
+/** `shareNumber`: see `shareNumberOf`. */
 export type Numbered<T> = T & { readonly shareNumber: number };
 
 type Secret = "tokenSha256" | "sealedToken" | "passwordHash";
@@ -88,10 +88,10 @@ export class Sharing {
     return { links: await withAddresses(links), inheritedLinks: await withAddresses(inheritedLinks), policy };
   }
 
-  /** What administrators demand of links; undefined while the cluster's feature level has none. */
+  /** Returns what administrators require of links. */
   async linkPolicy(): Promise<LinkPolicy | undefined> {
     const { query, caller } = this.#requester;
-    return (await query("listLinks", { entryId: caller.rootEntryId }).catch(ignoringKinds("precondition")))?.policy;
+    return (await query("listLinks", { entryId: caller.rootEntryId })).policy;
   }
 
   /** An entry's own shares with people and groups, and its owner. */

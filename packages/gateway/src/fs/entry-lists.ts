@@ -39,9 +39,8 @@ export class EntryLists {
 
   /** For marking entries. Never show the ids: some may be out of the caller's reach. */
   async starredIds(): Promise<ReadonlySet<bigint>> {
-    const { entryIds, entries } = await this.#requester.query("listStarred", { isIdsOnly: true });
-    // A leader of an earlier release answers with the entries.
-    return new Set([...entryIds, ...entries.map((found) => listed(found).entry.entryId)]);
+    const { entryIds } = await this.#requester.query("listStarred", { isIdsOnly: true });
+    return new Set(entryIds);
   }
 
   /** Errors: invalidArgument (the top folder), precondition (too many stars). */
@@ -61,7 +60,7 @@ export class EntryLists {
     for (;;) {
       const { entries, isIncomplete, knowsNewest } = await this.#requester.query("search", { text, filter, newest });
       if (isIncomplete || !knowsNewest)
-        throw new HoldfastError("unavailable", "The cluster is starting or being upgraded. Search again in a moment.");
+        throw new HoldfastError("unavailable", "The cluster is starting. Search again in a moment.");
       yield* entries.map(listed);
       // Entries that were deleted meanwhile make a page short, so only an empty one is the end.
       const last = entries.at(-1)?.entry;

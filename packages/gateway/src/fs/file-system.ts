@@ -158,7 +158,7 @@ export class FileSystem {
 
   /**
    * Sets all of the attributes or none. It makes no version, and a file keeps its ETag. Errors: denied, versionConflict,
-   * quotaExceeded (too many or too large properties), precondition (the cluster is being upgraded).
+   * quotaExceeded (too many or too large properties).
    */
   async setAttributes(at: Ref, attributes: Attributes, { ifEtag }: Pick<TransferRules, "ifEtag"> = {}): Promise<Entry> {
     const { properties = [], ...values } = attributes;

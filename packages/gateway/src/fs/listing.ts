@@ -9,7 +9,7 @@ import type { Requester } from "./requester.ts";
 
 export interface ListOptions {
   readonly withProperties?: boolean;
-  /** A file gives one page with itself as `folder`, and no entries. A leader of an earlier release still says notFound. */
+  /** A file gives one page with itself as `folder`, and no entries. */
   readonly acceptsFile?: boolean;
   /** The root folder lists "Shared with me" even when it is empty, provided that the account has had a share. */
   readonly keepsSharedFolder?: boolean;
@@ -93,20 +93,19 @@ async function untilUninterrupted<T>(fetch: () => Promise<T>): Promise<T> {
   }
 }
 
-function sizeOf({ packedEntries, entries, properties }: ListFolderResponse): number {
+function sizeOf({ packedEntries, properties }: ListFolderResponse): number {
   const texts = properties.flatMap((one) => one.properties);
   const textBytes = texts.reduce(
     (sum, { namespace, name, value }) => sum + namespace.length + name.length + value.length,
     0,
   );
-  return (packedEntries?.length ?? entries.length * entryBytes) + textBytes;
+  return (packedEntries?.length ?? 0) + textBytes;
 }
 
 function* unpacked(answer: ListFolderResponse): Generator<ListingPage> {
   const { ancestors, packedEntries } = answer;
   const folder = must(answer.folder, "a page names its folder");
   const properties = new Map(answer.properties.map((one) => [one.entryId, one.properties]));
-  // A leader of an earlier release sends messages.
-  const batches = packedEntries === undefined ? [answer.entries] : unpackEntries(packedEntries, unpackedEntriesMax);
+  const batches = packedEntries === undefined ? [[]] : unpackEntries(packedEntries, unpackedEntriesMax);
   for (const entries of batches) yield { folder, ancestors, entries, properties };
 }

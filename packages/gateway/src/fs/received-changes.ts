@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { ignoringKinds, roleOf, sharedWithMeId } from "@holdfast/base";
+import { roleOf, sharedWithMeId } from "@holdfast/base";
 import { ChangeSchema, type Change, type HeldShare, type WatchResponse } from "@holdfast/proto/master/v1/master";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import type { Requester } from "./requester.ts";
@@ -23,9 +23,8 @@ export class ReceivedChanges {
 
   /** By the shares that the caller holds now, or at least at an index. Errors: unavailable, cancelled. */
   static async of({ query, caller }: Requester, atLeastIndex: bigint): Promise<ReceivedChanges> {
-    // A leader of an earlier release does not know the query, and has no shares.
-    const held = await query("listHeldShares", { atLeastIndex }).catch(ignoringKinds("precondition"));
-    return new ReceivedChanges(caller.userId, held?.groupIds ?? [], held?.shares ?? []);
+    const held = await query("listHeldShares", { atLeastIndex });
+    return new ReceivedChanges(caller.userId, held.groupIds, held.shares);
   }
 
   /** Whether a message changes the shares, their names, or whether they sleep. This object is of no use after it. */

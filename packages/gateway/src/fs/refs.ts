@@ -75,7 +75,7 @@ export function writeFields(caller: Caller, to: Target, rules: WriteRules) {
   return { ...targetFields(caller, to, rules), ...conflictFields(rules) };
 }
 
-/** A master of an earlier release ignores the condition. With FAIL it refuses instead of replacing the file. */
+/** A condition replaces the conflict policy. The policy is then always FAIL, because it is part of the request's fingerprint. */
 function conflictFields({ onConflict = ConflictPolicy.FAIL, ifVersionId }: WriteRules) {
   return { conflict: ifVersionId === undefined ? onConflict : ConflictPolicy.FAIL, ifVersionId };
 }

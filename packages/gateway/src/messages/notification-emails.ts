@@ -69,7 +69,7 @@ export class NotificationEmails {
       } catch (thrown) {
         if (signal.aborted) break;
         logger.info("gateway.emails_postponed", { kind: isHoldfastError(thrown) ? thrown.kind : "internal" });
-        // Masters of an earlier release don't know the question.
+        // Only transient errors are retried.
         if (!isHoldfastError(thrown, "unavailable", "tooBusy", "notLeader", "deadline")) continue;
         this.#isWanted = true;
         await timers.sleep(retryMs, signal).catch(ignoringKinds("cancelled"));

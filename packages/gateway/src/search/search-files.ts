@@ -57,8 +57,8 @@ export async function searchFiles(
     const page = await (request.order === undefined ? rankedPage(search, names) : sortedPage(search, names));
     return { ...page, entries: await withExcerpts(search, page.entries, names), indexState };
   } catch (error) {
-    // The index has failed and is being rebuilt, or the leader is of an earlier release. Names are still found.
-    if (!isHoldfastError(error, "unavailable", "precondition")) throw error;
+    // The index has failed and is being rebuilt. Names are still found.
+    if (!isHoldfastError(error, "unavailable")) throw error;
     return { ...names, indexState: IndexState.FILLING };
   }
 }
@@ -120,8 +120,6 @@ async function rankedPage(search: Search, names: SearchResponse): Promise<Search
 /** Names and hits in one order. The masters give the first page of each batch of hits. */
 async function sortedPage(search: Search, names: SearchResponse): Promise<SearchResponse> {
   const { text: exceptText, order, orderCursor } = search.request;
-  // A leader of an earlier release gives no keys.
-  if (names.sortKeys.length !== names.entries.length) return names;
   const limit = limitOf(search.request);
   const keyed = ({ entries, sortKeys }: Pick<SearchResponse, "entries" | "sortKeys">) =>
     entries.map((found, position) => ({ found, key: must(sortKeys[position], "each entry has its key") }));

@@ -77,7 +77,6 @@ async function* walk(
 
   const keepsSharedFolder = dialect.keepsSharedFolder?.(exchange.request) ?? false;
   let top: Pending | undefined;
-  try {
     // rclone asks about every file that it has stored, with Depth 1.
     for await (const page of depth === 0
       ? []
@@ -90,13 +89,8 @@ async function* walk(
       }
       yield responses(top, page);
     }
-  } catch (thrown) {
-    // With a leader of an earlier release it may be a file.
-    if (top !== undefined || !isHoldfastError(thrown, "notFound")) throw thrown;
-  }
   if (top === undefined) {
     const resource = resourceAt(place, await files.stat({ path }));
-    if (depth > 0 && isFolder(resource.entry)) throw changed();
     await prepare?.([resource.entry]);
     const deadProperties = withProperties ? await files.properties(resource.entry) : undefined;
     yield [respond(resource.href, { ...resource, deadProperties })];

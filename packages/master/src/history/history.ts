@@ -104,8 +104,6 @@ export class History {
     const afterMs = this.store.newest()?.atMs ?? 0n;
     const client = network.client(FleetQueryService, address);
     const answer = await client.getHistory(create(GetHistoryRequestSchema, { afterMs }), this.#call());
-    // The samples of an earlier version lack most series, which would show as zeros.
-    if (answer.nowMs === 0n) return;
     this.#dropFuture(Number(answer.nowMs));
     for (const sample of answer.samples) this.#add(sample);
     if ((answer.samples[0]?.fromMs ?? 0n) > afterMs) await this.#fillFrom(address);

@@ -49,11 +49,11 @@ export interface NodeDetails {
   readonly latency: NodeLatency;
   /** Number of chunks that the node is fetching. */
   readonly activeFetchCount: number;
-  /** How far these are. Earlier versions do not report it. */
+  /** How far these are. */
   readonly fetches: readonly { readonly chunkId: number; readonly fetchedBytes: number }[];
   /** The time of the node's clock; 0 = not reported. */
   readonly clockMs: number;
-  /** Only passed on to the status. Earlier versions do not report it. */
+  /** Only passed on to the status. */
   readonly scrub?: ScrubStatus | undefined;
 }
 

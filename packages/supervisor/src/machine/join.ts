@@ -68,9 +68,7 @@ export async function joinCluster(
     basePort: values.port,
     hosts: ["127.0.0.1", host],
   });
-  // A leader of an earlier version does not say whether its preset was chosen, but production always was.
-  const isChosen = answer.isPresetChosen ?? answer.preset === "production";
-  const preset = presetNames.find((name) => isChosen && name === answer.preset) ?? "auto";
+  const preset = presetNames.find((name) => answer.isPresetChosen === true && name === answer.preset) ?? "auto";
   await spareCopies.write(inData("authority.crt"), authority);
   await writeAddresses(dataPath, { masters: answer.masters, gateways: answer.gatewayUrls });
   await writeMachineState(dataPath, {

@@ -16,8 +16,6 @@ import { checkOldFiles, signInCommandLine, writeOldFiles, type Holdfast } from "
 
 interface UpgradeOptions {
   readonly commit: string;
-  /** The order of docs/operations/upgrade.md for data formats 1 and 2. Otherwise a new master leads old ones. */
-  readonly isLeaderLast: boolean;
   readonly seed: number;
   readonly report: (line: string) => void;
 }
@@ -35,7 +33,7 @@ interface Run {
 const load = { clients: 6, pauseMs: 80, epochMs: 15_000, keptBytesMax: 512 << 20 };
 
 /** Upgrades a cluster of an earlier build under load. Clients repeat a failed attempt at the other gateway. */
-export async function runUpgrade({ commit, isLeaderLast, seed, report }: UpgradeOptions): Promise<FigureReport> {
+export async function runUpgrade({ commit, seed, report }: UpgradeOptions): Promise<FigureReport> {
   await using cleanup = new AsyncDisposableStack();
   const earlier = await installBuild(commit, cleanup);
   const upgraded = new Set<string>();
@@ -70,7 +68,7 @@ export async function runUpgrade({ commit, isLeaderLast, seed, report }: Upgrade
     await workload.start();
     await work(200);
     const earlierLevel = await levelOfBuild(earlier);
-    await (isLeaderLast ? upgradeLeaderLast : upgradeUnderNewLeader)({ cluster, session, upgrade, work, earlierLevel });
+    await upgradeUnderNewLeader({ cluster, session, upgrade, work, earlierLevel });
     const holdfast = await signInCommandLine(cluster);
     await waitFor("the newest level", async () => (await levelOf(holdfast)).level === newestFeatureLevel, 30_000);
     await work(200);
@@ -107,16 +105,9 @@ async function upgradeUnderNewLeader({ cluster, session, upgrade, work, earlierL
   await upgrade(["master-3", "node-4"]);
 }
 
-async function upgradeLeaderLast({ cluster, session, upgrade }: Run): Promise<void> {
-  const leader = await leaderOf(session);
-  assert(leader !== undefined, "a master leads");
-  const followers = cluster.ofRole("master").filter((name) => name !== leader);
-  await upgrade([...followers, leader, ...cluster.ofRole("node"), ...cluster.ofRole("gateway")]);
-}
-
 async function levelOfBuild(checkout: string): Promise<number> {
-  const base = (await import(`${checkout}/packages/base/src/index.ts`)) as { newestFeatureLevel?: number };
-  return base.newestFeatureLevel ?? 0;
+  const base = (await import(`${checkout}/packages/base/src/index.ts`)) as { newestFeatureLevel: number };
+  return base.newestFeatureLevel;
 }
 
 async function levelOf(holdfast: Holdfast) {

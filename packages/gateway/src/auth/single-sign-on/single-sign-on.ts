@@ -249,7 +249,7 @@ async function connect(
   await execute(deps, { case: "connectIdentity", value }, scope);
 }
 
-/** Until every machine is upgraded there are no groups, and people sign in without. */
+/** Group names that the masters refuse don't prevent the sign-in. */
 async function setGroups(
   deps: SessionsDeps,
   { userId, names }: { readonly userId: bigint; readonly names: readonly string[] | undefined },

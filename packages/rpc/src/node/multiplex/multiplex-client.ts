@@ -11,7 +11,7 @@ import { CallFlow } from "./call-flow.ts";
 import { decodeFrames } from "./frame-codec.ts";
 import { FrameWriter } from "./frame-writer.ts";
 
-/** How long a server that has refused the stream, for example one of an older release, is not asked for it again. */
+/** How long a server that has refused the stream is not asked for it again. */
 const refusedMs = 10_000;
 const uint32Max = 2 ** 32 - 1;
 

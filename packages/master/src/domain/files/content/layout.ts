@@ -73,6 +73,7 @@ export function getFileLayout(
   const versionId = wanted === 0 ? entry.versionId : wanted;
   const version = readVersion(tables, versionId);
   if (version === undefined || version.entryId !== entryId) throw absent("The version");
+  // A gateway from before packs would send the wrong bytes without noticing.
   if (version.offsetBytes !== undefined && !request.readsExtents)
     throw new HoldfastError(
       "unavailable",

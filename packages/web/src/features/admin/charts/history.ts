@@ -47,7 +47,7 @@ export function historyFromWire(wire: GetHistoryResponse, range: Range): History
   const current = newest !== undefined && nowMs - newest.atMs < currentAgeMsMax ? newest : undefined;
   const toMs = current?.atMs ?? nowMs;
   const fromMs = toMs - ranges[range].lengthMs;
-  // A leader of an earlier version does not say what its samples cover, and lacks most series.
+  // Samples that were stored before version 0.1.0 have no start time, and lack most series.
   const shown = samples.filter((sample) => sample.fromMs > 0 && sample.atMs > fromMs);
   return { range, intervalMs, fromMs, toMs, samples: shown, current };
 }

@@ -173,7 +173,7 @@ function WayOut({ findings, onChanged }: { readonly findings: Findings; readonly
         </>
       )}
       {away === "" && chosen.length + orphanChunkCount === 0 && (
-        <p className={pages["small"]}>Not every node was searched since the restore; an upgrade may be unfinished.</p>
+        <p className={pages["small"]}>Some nodes have not been searched since the restore.</p>
       )}
     </div>
   );

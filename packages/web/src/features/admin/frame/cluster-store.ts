@@ -5,7 +5,7 @@ import { create } from "zustand";
 import { explainFailure, type Failure } from "../../../lib/failure.ts";
 import { after, delay, nowMs, whenIdle } from "../../../lib/time.ts";
 import { useChrome } from "../../../ui/chrome-store.ts";
-import { admin, overviewQueries } from "../admin-client.ts";
+import { overviewQueries } from "../admin-client.ts";
 import { snapshotFromWire, type Snapshot } from "../model/snapshot.ts";
 
 interface ClusterState {
@@ -92,8 +92,7 @@ async function readSnapshot(signal: AbortSignal): Promise<Snapshot> {
   const early = earlyAnswer;
   earlyAnswer = undefined;
   const overview = (await early) ?? (await overviewQueries.getOverview({ withStatus: true }, { signal }));
-  // A leader of an earlier version does not send the status along.
-  return snapshotFromWire(overview, overview.status ?? (await admin.getStatus({}, { signal })).status);
+  return snapshotFromWire(overview, overview.status);
 }
 
 /** An answer grows with the nodes, so large clusters are asked less often: every 3 s with 1,000 nodes. */

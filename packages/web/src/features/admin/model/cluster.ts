@@ -49,7 +49,7 @@ export function clusterFromWire(wire: GetClusterStatusResponse): Cluster {
     nodes: status.nodes.map((node) => ({
       ...node,
       liveness: livenessWords[node.liveness] ?? "unknown",
-      // A leader of an earlier version does not say it.
+      // A node without a known liveness has not reported to this leader.
       isSilent: node.isSilent || node.liveness === Liveness.DEAD || node.liveness === Liveness.UNSPECIFIED,
       intent: intentWords[node.intent] ?? "active",
       caution: node.caution === "" && node.isGray ? "slow" : node.caution,

@@ -34,7 +34,7 @@ export function electionText(
   leader: Pick<Master, "masterId" | "name" | "election">,
   masters: readonly Pick<Master, "masterId" | "name">[],
 ): string {
-  if (leader.election === undefined) return "The leader runs an earlier version, which does not say why.";
+  if (leader.election === undefined) return "The reason is unknown.";
   const { cause, previousLeaderId } = leader.election;
   const previous = masters.find(({ masterId }) => masterId === previousLeaderId)?.name ?? `master-${previousLeaderId}`;
   if (cause === "transfer") return `${previousLeaderId === 0 ? "The leader" : previous} handed over.`;

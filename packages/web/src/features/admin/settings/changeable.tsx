@@ -119,19 +119,16 @@ function hundredGbTime(bytesPerSecond: number): string {
   return formatDuration((1000 * 100e9) / bytesPerSecond);
 }
 
-/** `days` is undefined until all machines are upgraded. */
-export function TrashSetting({ days }: { readonly days: number | undefined }): ReactNode {
+/** Sets how long the trash keeps files. With 0 `days` it keeps them until it is emptied. */
+export function TrashSetting({ days }: { readonly days: number }): ReactNode {
   const [typed, setTyped] = useState<string>();
-  const text = typed ?? formatAmount(days ?? 0, 1);
+  const text = typed ?? formatAmount(days, 1);
   const wanted = /^\s*\d*\s*$/.test(text) ? parseAmount(text, 1) : undefined;
   return (
     <Setting
       title="Trash"
       text="What people delete stays in their trash for this long, and is then deleted permanently."
     >
-      {days === undefined ? (
-        <p className={pages["small"]}>It can be set once every machine is upgraded. Until then nothing is deleted.</p>
-      ) : (
         <div className={styles["fields"]}>
           <NumberField
             label="Days in the trash"
@@ -141,8 +138,7 @@ export function TrashSetting({ days }: { readonly days: number | undefined }): R
             onChange={setTyped}
           />
         </div>
-      )}
-      {days !== undefined && wanted !== undefined && wanted !== days && (
+      {wanted !== undefined && wanted !== days && (
         <InlineForm value={() => setTyped(undefined)}>
           <CommandForm
             title="Trash"

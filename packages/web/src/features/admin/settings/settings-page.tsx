@@ -31,7 +31,7 @@ export function SettingsPage(): ReactNode {
       {fleet?.tuning !== undefined && fleet.presetTuning !== undefined && (
         <TuningSetting tuning={fleet.tuning} preset={fleet.presetTuning} />
       )}
-      {fleet !== undefined && <TrashSetting days={fleet.trashDays} />}
+      {fleet?.trashDays !== undefined && <TrashSetting days={fleet.trashDays} />}
       {fleet !== undefined && <RetentionLimitSetting days={fleet.retentionLimitDays} />}
       <Setting
         title="Backups"

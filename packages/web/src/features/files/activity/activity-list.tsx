@@ -1,4 +1,4 @@
-import { isHoldfastError, safeInteger } from "@holdfast/base";
+import { safeInteger } from "@holdfast/base";
 import type { ActivityLine } from "@holdfast/proto/master/v1/master";
 import { useRef, type ReactNode } from "react";
 import { activityClient } from "../../../lib/activity-client.ts";
@@ -34,11 +34,7 @@ export function ActivityList({ entryId }: { readonly entryId: number }): ReactNo
   return (
     <section ref={section} className={styles["activity"]} tabIndex={-1} aria-label="Activity">
       <h3>Activity</h3>
-      {isHoldfastError(query.error, "precondition") ? (
-        <p>{query.error.message}</p>
-      ) : (
-        query.error !== null && <p role="alert">{problemOf(query.error)}</p>
-      )}
+      {query.error !== null && <p role="alert">{problemOf(query.error)}</p>}
       {lines?.length === 0 && <p>No activity yet.</p>}
       <ol>
         {lines?.map((line, position) => (
