@@ -1,6 +1,6 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/master";
-import { formatBytes, HoldfastError, listFewWords } from "@holdfast/base";
+import { formatBytes, HoldfastError, listFewWords, must } from "@holdfast/base";
 import type { GetOverviewResponse, Machine } from "@holdfast/proto/machines/v1/machines";
 import { formatTable, formatTime } from "../output.ts";
 import type { Session } from "../session.ts";

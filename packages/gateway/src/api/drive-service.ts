@@ -86,8 +86,8 @@ export const driveHandlers: Handlers<typeof DriveService> = {
   },
   restoreEntry: {
     requires: "writeAll",
-    handle: async (request, { execute, requester }) => ({
-      entry: await entryAfter(requester, await execute("restoreEntry", request)),
+    handle: async (request, { execute }) => ({
+      entry: entryAfter(await execute("restoreEntry", request)),
     }),
   },
   emptyTrash: { requires: "purgeAll", handle: (request, { execute }) => execute("emptyTrash", request) },

@@ -82,7 +82,7 @@ export class EntryLists {
 
   /** Puts an entry of the trash back at its former path. A name that is taken gets a number. */
   async restore(entryId: bigint): Promise<Entry> {
-    return entryAfter(this.#requester, await this.#requester.execute("restoreEntry", { entryId }));
+    return entryAfter(await this.#requester.execute("restoreEntry", { entryId }));
   }
 
   /** Deletes all in the caller's own trash permanently. */

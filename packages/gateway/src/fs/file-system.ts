@@ -164,7 +164,7 @@ export class FileSystem {
     const { properties = [], ...values } = attributes;
     const propertyChanges = properties.map((change) => create(PropertyChangeSchema, change));
     const fields = { ...values, ...entryFields(at), ifTag: ifEtag, propertyChanges };
-    return entryAfter(this.#requester, await this.#requester.execute("setAttributes", fields));
+    return entryAfter(await this.#requester.execute("setAttributes", fields));
   }
 
   /**
@@ -217,7 +217,7 @@ export class FileSystem {
     const done = await (fields.createParents === true
       ? requester.execute("createFolder", fields)
       : this.#deps.bytes.groups.execute(requester.command("createFolder", fields), onBehalfOf(caller, scope)));
-    return entryAfter(requester, done);
+    return entryAfter(done);
   }
 
   /**
@@ -231,7 +231,7 @@ export class FileSystem {
   ): Promise<Transferred> {
     const requester = this.#requester;
     const fields = { ...transferFields(requester.caller, from, to, rules), ifRevision: rules.ifRevision ?? 0n };
-    return transferred(requester, await saveContent(this.#deps, requester, "moveEntry", fields));
+    return transferred(await saveContent(this.#deps, requester, "moveEntry", fields));
   }
 
   /**
@@ -245,7 +245,7 @@ export class FileSystem {
   ): Promise<Transferred> {
     const requester = this.#requester;
     const fields = { ...transferFields(requester.caller, from, to, rules), isShallow: rules.isShallow };
-    return transferred(requester, await saveContent(this.#deps, requester, "copyEntry", fields));
+    return transferred(await saveContent(this.#deps, requester, "copyEntry", fields));
   }
 
   /** Settles when a move or a copy is complete. Errors: precondition (it ended incomplete; the message says why). */
@@ -277,7 +277,7 @@ export class FileSystem {
   /** Stores the content of an older version as a new version. Errors: quotaExceeded. */
   async restoreVersion(entryId: bigint, versionId: bigint): Promise<Entry> {
     const requester = this.#requester;
-    return entryAfter(requester, await saveContent(this.#deps, requester, "restoreVersion", { entryId, versionId }));
+    return entryAfter(await saveContent(this.#deps, requester, "restoreVersion", { entryId, versionId }));
   }
 
   /** How many replicas a file has, where, and when they were verified. Errors: invalidArgument (a folder). */
@@ -327,7 +327,7 @@ export class FileSystem {
   }
 }
 
-async function transferred(requester: Requester, done: ExecuteResponse): Promise<Transferred> {
+function transferred(done: ExecuteResponse): Transferred {
   const { isReplaced = false, isCopying = false } = done.outcome ?? {};
-  return { entry: await entryAfter(requester, done), isReplaced, isCopying };
+  return { entry: entryAfter(done), isReplaced, isCopying };
 }

@@ -97,7 +97,7 @@ export class Locks {
 
   /** Ends the locks that cover an entry, without their tokens. Errors: denied (not the holder, the owner or a manager). */
   async break(entryId: bigint): Promise<Entry> {
-    return entryAfter(this.#requester, await this.#requester.execute("breakLocks", { entryId }));
+    return entryAfter(await this.#requester.execute("breakLocks", { entryId }));
   }
 
   /** The locks that protect an entry: its own, then those of the folders above it. */

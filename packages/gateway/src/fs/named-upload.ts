@@ -110,7 +110,7 @@ export class NamedUpload {
     const { modifiedAtMs = 0n } = attributes;
     const file = create(CommitFileSchema, { ...place, ...attributes, modifiedAtMs, sizeBytes });
     const done = await saveContent(deps, requester, "commitNamedUpload", { uploadId, file, pieces });
-    return asCommitted(await entryAfter(requester, done), done, sizeBytes);
+    return asCommitted(entryAfter(done), done, sizeBytes);
   }
 
   /** Deletes it with all pieces. Its name is free at once. */

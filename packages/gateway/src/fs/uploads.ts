@@ -128,7 +128,7 @@ export class Uploads {
     const clientId = clientIdOf(requester.caller, rules);
     const fields = { uploadId, sizeBytes, sha256, clientChecksums, birthAtMs, clientId, partSha256s, ...verified };
     const done = await saveContent(this.#deps, requester, "commitUpload", fields);
-    return asCommitted(await entryAfter(this.#requester, done), done, sizeBytes);
+    return asCommitted(entryAfter(done), done, sizeBytes);
   }
 
   /** Deletes an upload; does nothing if it does not exist. */

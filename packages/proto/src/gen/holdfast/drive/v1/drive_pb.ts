@@ -5439,7 +5439,7 @@ export const DriveService: GenService<{
   },
   /**
    * Permanently deletes some of the caller's older versions that are not pinned, also of files in the trash. Repeat it with
-   * new request ids until it deletes none. Errors: precondition (the cluster is being upgraded), tooBusy.
+   * new request ids until it deletes none. Errors: tooBusy.
    *
    * @generated from rpc holdfast.drive.v1.DriveService.PurgeOlderVersions
    */

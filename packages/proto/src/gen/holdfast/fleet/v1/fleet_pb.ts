@@ -419,7 +419,7 @@ export const SetReplicationSchema: GenMessage<SetReplication> = /*@__PURE__*/
 
 /**
  * Changes how long deleted files stay in their owners' trash. A shorter time counts from now for what is there already.
- * Errors: invalidArgument, precondition (not all machines are upgraded).
+ * Errors: invalidArgument.
  *
  * @generated from message holdfast.fleet.v1.SetTrashRetention
  */
@@ -441,7 +441,7 @@ export const SetTrashRetentionSchema: GenMessage<SetTrashRetention> = /*@__PURE_
 
 /**
  * Sets the longest retention that Object Lock accepts. Existing locks keep their dates.
- * Errors: invalidArgument, precondition (not all machines are upgraded).
+ * Errors: invalidArgument.
  *
  * @generated from message holdfast.fleet.v1.SetRetentionLimit
  */
@@ -494,7 +494,7 @@ export const SetHousekeepingSchema: GenMessage<SetHousekeeping> = /*@__PURE__*/
 
 /**
  * Times and rates that take the place of those of the preset and of the masters' flags; 0 = they don't. As a command it
- * sets all three. Errors: invalidArgument, precondition (below feature level 6).
+ * sets all three. Errors: invalidArgument.
  *
  * @generated from message holdfast.fleet.v1.Tuning
  */
@@ -1310,7 +1310,7 @@ export type GetFleetResponse = Message<"holdfast.fleet.v1.GetFleetResponse"> & {
   trashRetentionMs: bigint;
 
   /**
-   * See SetTrashRetention. Absent until all machines are upgraded; nothing is deleted until then.
+   * See SetTrashRetention.
    *
    * @generated from field: optional uint32 trash_days = 350;
    */

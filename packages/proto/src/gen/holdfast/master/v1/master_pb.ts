@@ -1047,7 +1047,8 @@ export const ListAllLinksResponseSchema: GenMessage<ListAllLinksResponse> = /*@_
 /**
  * Who asks. The gateway has authenticated them; the masters judge what they may do.
  *
- * Masters before 0.1.0 read `user_id`, `within_folder_id` and `app_password_id` instead, so gateways fill these too.
+ * Masters take nothing else as the sender: they ignore `user_id`, `within_folder_id` and `app_password_id` in requests
+ * about files. A request about files that has a `user_id` field but no principal is denied.
  *
  * @generated from message holdfast.master.v1.Principal
  */
@@ -1098,7 +1099,8 @@ export type AccountPrincipal = Message<"holdfast.master.v1.AccountPrincipal"> & 
   folderId: bigint;
 
   /**
-   * Identifies an app password that may not delete permanently.
+   * Set for a restricted app password, one that may not delete permanently: a number from 1 to 2^48 that identifies it.
+   * What it stores pushes out only versions that it stored itself, and never the last of an hour.
    *
    * @generated from field: optional uint64 app_password_id = 3;
    */
@@ -1211,16 +1213,14 @@ export type ExecuteRequest = Message<"holdfast.master.v1.ExecuteRequest"> & {
   command?: Command | undefined;
 
   /**
-   * If set, the command may only touch what is in this folder; otherwise notFound. Commands that are not about certain
-   * entries are denied.
+   * Ignored; see AccountPrincipal.folder_id.
    *
    * @generated from field: uint64 within_folder_id = 4;
    */
   withinFolderId: bigint;
 
   /**
-   * Set for a restricted app password, one that may not delete permanently: a number from 1 to 2^48 that identifies it.
-   * What it stores pushes out only versions that it stored itself, and never the last of an hour.
+   * Ignored; see AccountPrincipal.app_password_id.
    *
    * @generated from field: optional uint64 app_password_id = 240;
    */
@@ -1234,7 +1234,7 @@ export type ExecuteRequest = Message<"holdfast.master.v1.ExecuteRequest"> & {
   comparison?: ContentComparison | undefined;
 
   /**
-   * Who asks. If absent, it follows from the older fields that name an account and its folder.
+   * Who asks. Absent for the cluster's own commands.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */
@@ -1326,7 +1326,7 @@ export type ExecuteResponse = Message<"holdfast.master.v1.ExecuteResponse"> & {
   outcome?: CommandOutcome | undefined;
 
   /**
-   * Whether the cluster's feature level allows ExecuteGroup and packs.
+   * Always true. Gateways of 0.1.0 wait for it before they use ExecuteGroup.
    *
    * @generated from field: bool takes_groups = 30;
    */
@@ -3877,7 +3877,7 @@ export type CreateAppPassword = Message<"holdfast.master.v1.CreateAppPassword"> 
   lifetimeMs: bigint;
 
   /**
-   * It may delete files permanently, empty the trash, and delete or unpin versions. Needs feature level 3.
+   * It may delete files permanently, empty the trash, and delete or unpin versions.
    *
    * @generated from field: optional bool may_delete_permanently = 7;
    */
@@ -3899,7 +3899,7 @@ export const CreateAppPasswordSchema: GenMessage<CreateAppPassword> = /*@__PURE_
   messageDesc(file_holdfast_master_v1_master, 88);
 
 /**
- * Makes an app password that signs S3 requests (ADR 65). Needs feature level 9. EndAppPassword ends it. Errors: those of
+ * Makes an app password that signs S3 requests (ADR 65). EndAppPassword ends it. Errors: those of
  * CreateAppPassword.
  *
  * @generated from message holdfast.master.v1.CreateS3Key
@@ -4985,14 +4985,14 @@ export type CommitFile = Message<"holdfast.master.v1.CommitFile"> & {
 
   /**
    * Set if it comes through a mount, where it may be one step of a program's save (ADR 57). It tells the sessions and app
-   * passwords of an account apart. Ignored below feature level 8.
+   * passwords of an account apart.
    *
    * @generated from field: optional uint64 client_id = 500;
    */
   clientId?: bigint | undefined;
 
   /**
-   * See holdfast.model.v1.Entry. Ignored below feature level 8.
+   * See holdfast.model.v1.Entry.
    *
    * @generated from field: optional uint64 birth_at_ms = 501;
    */
@@ -5104,14 +5104,14 @@ export type MoveEntry = Message<"holdfast.master.v1.MoveEntry"> & {
   clientId?: bigint | undefined;
 
   /**
-   * See holdfast.model.v1.Entry. Ignored below feature level 8.
+   * See holdfast.model.v1.Entry.
    *
    * @generated from field: optional uint64 birth_at_ms = 501;
    */
   birthAtMs?: bigint | undefined;
 
   /**
-   * The modification time that it gets in its new place. Ignored below feature level 8.
+   * The modification time that it gets in its new place.
    *
    * @generated from field: optional uint64 modified_at_ms = 502;
    */
@@ -5781,7 +5781,7 @@ export type CommitUpload = Message<"holdfast.master.v1.CommitUpload"> & {
   clientId?: bigint | undefined;
 
   /**
-   * See holdfast.model.v1.Entry. Ignored below feature level 8.
+   * See holdfast.model.v1.Entry.
    *
    * @generated from field: optional uint64 birth_at_ms = 501;
    */
@@ -6139,7 +6139,7 @@ export type GetEntryRequest = Message<"holdfast.master.v1.GetEntryRequest"> & {
   withinFolderId: bigint;
 
   /**
-   * Who asks. If absent, it follows from the older fields that name an account and its folder.
+   * Who asks. Absent for the cluster's own commands.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */
@@ -6231,7 +6231,7 @@ export type ResolvePathRequest = Message<"holdfast.master.v1.ResolvePathRequest"
   withinFolderId: bigint;
 
   /**
-   * Who asks. If absent, it follows from the older fields that name an account and its folder.
+   * Who asks. Absent for the cluster's own commands.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */
@@ -6262,7 +6262,7 @@ export type ResolvePathResponse = Message<"holdfast.master.v1.ResolvePathRespons
   index: bigint;
 
   /**
-   * As in `GetEntryResponse`. Masters before 0.1.0 leave them out.
+   * As in `GetEntryResponse`.
    *
    * @generated from field: repeated holdfast.model.v1.Entry ancestors = 100;
    */
@@ -6324,7 +6324,7 @@ export type ListFolderRequest = Message<"holdfast.master.v1.ListFolderRequest"> 
   offset: number;
 
   /**
-   * Maximum number of entries, 1 to 16,000 (masters before 0.1.0: 1000); 0 = 200.
+   * Maximum number of entries, 1 to 16,000; 0 = 200.
    *
    * @generated from field: uint32 limit = 4;
    */
@@ -6360,7 +6360,7 @@ export type ListFolderRequest = Message<"holdfast.master.v1.ListFolderRequest"> 
   withinFolderId: bigint;
 
   /**
-   * Who asks. If absent, it follows from the older fields that name an account and its folder.
+   * Who asks. Absent for the cluster's own commands.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */
@@ -6462,7 +6462,7 @@ export type ListFolderResponse = Message<"holdfast.master.v1.ListFolderResponse"
   folder?: Entry | undefined;
 
   /**
-   * As in `GetEntryResponse`. Masters before 0.1.0 leave them out.
+   * As in `GetEntryResponse`.
    *
    * @generated from field: repeated holdfast.model.v1.Entry ancestors = 100;
    */
@@ -6528,7 +6528,7 @@ export type ListTrashRequest = Message<"holdfast.master.v1.ListTrashRequest"> & 
   atLeastIndex: bigint;
 
   /**
-   * Who asks. If absent, it follows from the older fields that name an account and its folder.
+   * Who asks. Absent for the cluster's own commands.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */
@@ -6696,7 +6696,7 @@ export type GetTreeRequest = Message<"holdfast.master.v1.GetTreeRequest"> & {
   withinFolderId: bigint;
 
   /**
-   * Who asks. If absent, it follows from the older fields that name an account and its folder.
+   * Who asks. Absent for the cluster's own commands.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */
@@ -6848,7 +6848,7 @@ export type GetArchiveRequest = Message<"holdfast.master.v1.GetArchiveRequest"> 
   atLeastIndex: bigint;
 
   /**
-   * Who asks. If absent, it follows from the older fields that name an account and its folder.
+   * Who asks. Absent for the cluster's own commands.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */
@@ -6934,7 +6934,7 @@ export type GetUsageRequest = Message<"holdfast.master.v1.GetUsageRequest"> & {
   plannedAppPasswordId?: bigint | undefined;
 
   /**
-   * Who asks. If absent, it follows from the older fields that name an account and its folder.
+   * Who asks. Absent for the cluster's own commands.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */
@@ -7119,7 +7119,7 @@ export type ListLargestRequest = Message<"holdfast.master.v1.ListLargestRequest"
   atLeastIndex: bigint;
 
   /**
-   * Who asks. If absent, it follows from the older fields that name an account and its folder.
+   * Who asks. Absent for the cluster's own commands.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */
@@ -7455,7 +7455,7 @@ export type SearchRequest = Message<"holdfast.master.v1.SearchRequest"> & {
   atLeastIndex: bigint;
 
   /**
-   * Who asks. If absent, it follows from the older fields that name an account and its folder.
+   * Who asks. Absent for the cluster's own commands.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */
@@ -8096,7 +8096,7 @@ export type GetFileLayoutRequest = Message<"holdfast.master.v1.GetFileLayoutRequ
   readsExtents: boolean;
 
   /**
-   * Who asks. If absent, it follows from the older fields that name an account and its folder.
+   * Who asks. Absent for the cluster's own commands.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */
@@ -8305,7 +8305,7 @@ export type GetUploadRequest = Message<"holdfast.master.v1.GetUploadRequest"> & 
   withPieces?: boolean | undefined;
 
   /**
-   * Who asks. If absent, it follows from the older fields that name an account and its folder.
+   * Who asks. Absent for the cluster's own commands.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */
@@ -8437,7 +8437,7 @@ export type ListUploadsRequest = Message<"holdfast.master.v1.ListUploadsRequest"
   cursor: Uint8Array;
 
   /**
-   * Who asks. If absent, it follows from the older fields that name an account and its folder.
+   * Who asks. Absent for the cluster's own commands.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */
@@ -12306,14 +12306,14 @@ export type CopyEntry = Message<"holdfast.master.v1.CopyEntry"> & {
   clientId?: bigint | undefined;
 
   /**
-   * See holdfast.model.v1.Entry. Ignored below feature level 8.
+   * See holdfast.model.v1.Entry.
    *
    * @generated from field: optional uint64 birth_at_ms = 501;
    */
   birthAtMs?: bigint | undefined;
 
   /**
-   * The modification time that it gets in its new place. Ignored below feature level 8.
+   * The modification time that it gets in its new place.
    *
    * @generated from field: optional uint64 modified_at_ms = 502;
    */
@@ -12601,7 +12601,7 @@ export type ListVersionsRequest = Message<"holdfast.master.v1.ListVersionsReques
   withinFolderId: bigint;
 
   /**
-   * Who asks. If absent, it follows from the older fields that name an account and its folder.
+   * Who asks. Absent for the cluster's own commands.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */
@@ -12669,7 +12669,7 @@ export type GetCopyRequest = Message<"holdfast.master.v1.GetCopyRequest"> & {
   withinFolderId: bigint;
 
   /**
-   * Who asks. If absent, it follows from the older fields that name an account and its folder.
+   * Who asks. Absent for the cluster's own commands.
    *
    * @generated from field: holdfast.master.v1.Principal principal = 100;
    */
@@ -14491,7 +14491,7 @@ export const CommandService: GenService<{
   },
   /**
    * Executes small commands in order, as one log entry. Each keeps its own request id, outcome and refusal. An error
-   * that a retry may cure fails the whole call. For gateways, from feature level 1.
+   * that a retry may cure fails the whole call. For gateways.
    *
    * @generated from rpc holdfast.master.v1.CommandService.ExecuteGroup
    */

@@ -633,7 +633,7 @@ export const VisitResponseSchema: GenMessage<VisitResponse> = /*@__PURE__*/
   messageDesc(file_holdfast_sharing_v1_links, 21);
 
 /**
- * For an entry's owner and its managers. It is served like holdfast.drive.v1. Changes work from feature level 7.
+ * For an entry's owner and its managers. It is served like holdfast.drive.v1.
  *
  * @generated from service holdfast.sharing.v1.LinkService
  */

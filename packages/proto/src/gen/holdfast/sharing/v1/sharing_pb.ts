@@ -385,7 +385,7 @@ export const PreviewMoveResponseSchema: GenMessage<PreviewMoveResponse> = /*@__P
   messageDesc(file_holdfast_sharing_v1_sharing, 15);
 
 /**
- * A share gives a person or a group a role on a file or folder and on all below it. Changes work from feature level 7.
+ * A share gives a person or a group a role on a file or folder and on all below it.
  *
  * @generated from service holdfast.sharing.v1.ShareService
  */

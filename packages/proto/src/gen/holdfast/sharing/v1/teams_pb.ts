@@ -2,7 +2,7 @@
 // @generated from file holdfast/sharing/v1/teams.proto (package holdfast.sharing.v1, syntax proto3)
 /* eslint-disable */
 
-// Groups, team folders and transfers of ownership, as gateways offer them. Changes work from feature level 7.
+// Groups, team folders and transfers of ownership, as gateways offer them.
 
 import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
