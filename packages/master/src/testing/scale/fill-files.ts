@@ -3,7 +3,8 @@ import { WriteBuffer } from "../../application/write-buffer.ts";
 import { childSortKey } from "../../domain/files/entries/collation.ts";
 import type { EntryRecord } from "../../domain/files/entries/entry-record.ts";
 import { newRecord } from "../../domain/files/entries/evolve.ts";
-import { childrenSet, childTable, entryKind, entryTable, versionTable } from "../../domain/files/entries/state.ts";
+import { childrenSet, entryKind, entryTable, versionTable } from "../../domain/files/entries/state.ts";
+import { noteFileSize } from "../../domain/files/usage/sums.ts";
 import type { EvolveContext } from "../../domain/kernel/evolve-context.ts";
 import { orderedInsert } from "../../domain/store/ordered-index.ts";
 import { tableKey, tablesOf } from "../../domain/store/tables.ts";
@@ -76,7 +77,7 @@ export function* folderRows(
   for (let first = 1; first <= files.count; first += scaleFolderFiles) {
     const folderId = folderIdOf(files, first);
     const childCount = Math.min(scaleFolderFiles, files.count - first + 1);
-    const value = entryTable.value.encode({ ...folderOf(folderId), childCount });
+    const value = entryTable.value.encode({ ...folderOf(folderId), childCount, treeRevision: files.context.index });
     yield { key: tableKey(entryTable, [folderId]), value };
   }
 }
@@ -93,12 +94,16 @@ export function* fileRows(files: ScaleFiles): Generator<KeyValueChange, void, un
   }
 }
 
-/** Rows of the files by folder and name. */
-export function* childRows(files: ScaleFiles): Generator<KeyValueChange, void, undefined> {
+/** Rows of the index of large files. */
+export function* largeFileRows(files: ScaleFiles): Generator<KeyValueChange, void, undefined> {
+  const buffer = new WriteBuffer({ get: () => undefined });
   for (let number = 1; number <= files.count; number++) {
-    const key = tableKey(childTable, [folderIdOf(files, number), nameOf(number)]);
-    yield { key, value: childTable.value.encode({ entryId: entryIdOf(files, number) }) };
+    const place = { parentId: folderIdOf(files, number), name: nameOf(number) };
+    const empty = newRecord({ ...place, kind: entryKind.file, ownerId: files.ownerId }, files.context);
+    const sizeBytes = chunkIdsOf(files.size, number).length * scaleChunkBytes;
+    noteFileSize(tablesOf(buffer), entryIdOf(files, number), empty, sizeBytes);
   }
+  yield* buffer.changes();
 }
 
 /** Rows of the versions with their chunks. */

@@ -10,7 +10,7 @@ import { addToUsage, nextIds, noteId } from "../../domain/kernel/state.ts";
 import { readerOf, tablesOf } from "../../domain/store/tables.ts";
 import { chunkRows, copySetChunkRows, setCopySets, setInventories } from "./fill-chunks.ts";
 import {
-  childRows,
+  largeFileRows,
   entryIdOf,
   fileOf,
   fileRows,
@@ -55,7 +55,7 @@ export async function fillStore(store: KeyValueStore, size: ScaleSize): Promise<
     orderRows(files),
     folderRows(files, folderOf),
     fileRows(files),
-    childRows(files),
+    largeFileRows(files),
     versionRows(files),
     chunkRows(replicas, holderOf),
     copySetChunkRows(sets),

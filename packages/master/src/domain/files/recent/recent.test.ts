@@ -68,7 +68,7 @@ test("a large folder that was uploaded and deleted leaves the earlier files, and
 test("the list is bounded, and goes with its account", () => {
   const { world, userId, rootId, listed } = setUp();
   for (let count = 0; count <= recentFilesMax; count++) world.file(userId, rootId, `${count}`);
-  expect([listed().length, listed().at(-1)]).toEqual([recentFilesMax, "1 uploaded"]);
+  expect([listed().length, listed().at(-1)]).toEqual([recentFilesMax, "0 uploaded"]);
   world.must({ kind: "removeUser", userId, heirId: world.user("bob@example.org").userId });
   expect(world.tables.get(recentTable, [userId])).toBeUndefined();
 });

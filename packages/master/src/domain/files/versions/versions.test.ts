@@ -163,7 +163,7 @@ test("versions that were stored before authors were recorded are never thinned o
   const thin = (days: number) => world.apply(decideThinVersions(world.tables, file.entryId, days * dayMs));
   expect(thin(31)).toBe(0);
   store(4);
-  keep(6);
+  keep(idOf(6));
   expect([thin(29), thin(31), sizes()]).toEqual([0, 2, [1, 2, 3, 4, 2, 4]]);
   checkAgreement(world);
 });
