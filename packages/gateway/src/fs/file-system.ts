@@ -1,6 +1,6 @@
 import { hash } from "node:crypto";
 import { create } from "@bufbuild/protobuf";
-import { backOffMs, HoldfastError, isHoldfastError, must } from "@holdfast/base";
+import { backOffMs, HoldfastError, must } from "@holdfast/base";
 import type { WatchResponse } from "@holdfast/proto/drive/v1/drive";
 import { PropertyChangeSchema } from "@holdfast/proto/events/v1/events";
 import type {
@@ -186,14 +186,7 @@ export class FileSystem {
    * folder), dataLoss.
    */
   async open(file: Ref, versionId = 0n): Promise<OpenFile> {
-    let opened: OpenFile;
-    try {
-      opened = await openFile(this.#deps, this.#requester, { ...entryFields(file), versionId });
-    } catch (error) {
-      // A leader before 0.1.0 ignores the path.
-      if ("id" in file || !isHoldfastError(error, "notFound")) throw error;
-      return this.open({ id: (await this.stat(file)).entry.entryId }, versionId);
-    }
+    const opened = await openFile(this.#deps, this.#requester, { ...entryFields(file), versionId });
     // A leader before feature level 10 leaves this to the gateway.
     if (this.#requester.caller.visitor !== undefined && opened.versionId !== opened.entry.versionId)
       throw new HoldfastError("notFound", "The version does not exist (any more).");

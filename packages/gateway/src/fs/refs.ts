@@ -44,7 +44,7 @@ export interface TransferRules extends WriteRules {
   readonly birthAtMs?: bigint | undefined;
 }
 
-/** For a move or copy, a master before 0.1.0 would ignore the path and read the id 0 as "the same folder". */
+/** The target id of a move or copy by path. It is part of the request's fingerprint, so all gateways must send the same. */
 const noFolderId = 2n ** 48n - 1n;
 
 /** The fields of a request that name an entry. Errors: invalidArgument. */

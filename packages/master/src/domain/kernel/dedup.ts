@@ -38,7 +38,7 @@ export const dedupTable = defineTable({
 interface RingRecord {
   readonly requestId: string;
   readonly atMs: number;
-  /** From feature level 2: the other requests of the batch, separated by spaces. They take the next numbers. */
+  /** The other requests of the batch, separated by spaces. They take the next numbers. */
   readonly furtherIds?: string | undefined;
 }
 

@@ -28,7 +28,7 @@ export interface ChunkRow {
   readonly packedBytes?: number | undefined;
   /** Only for a pack that was made by compaction: its key in `compactedTable`. */
   readonly compactionId?: number | undefined;
-  /** More versions that need it, from feature level 2. Never empty. */
+  /** More versions that need it. Never empty. */
   readonly moreHolderIds?: readonly number[] | undefined;
 }
 

@@ -110,7 +110,7 @@ export interface EntryRecord extends ObjectFields {
   readonly isPurged: boolean;
   /** Of the current version or the folder, as given by the owner; 0 = not given. */
   readonly modifiedAtMs: number;
-  /** For a folder: log index of the last change below it, from feature level 1. */
+  /** For a folder: log index of the last change below it. Absent if there was none, or only before an upgrade. */
   readonly treeRevision?: number | undefined;
   readonly clientChecksums?: string | undefined;
   /** Its own shares and links; undefined = none. */

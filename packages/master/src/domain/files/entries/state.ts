@@ -22,8 +22,8 @@ export { entryKind };
 export const entryTable = defineTable({ name: "entry", tag: 0x07, keyParts: [idPart], value: entryCodec });
 
 /**
- * Entry ids; key: parent, name. From feature level 2 a child gets a row only if it sorts like another one. The others are
- * found in `childrenSet`.
+ * Entry ids; key: parent, name. A child gets a row only if it sorts like another one; the others are found in
+ * `childrenSet`. Builds from before version 0.1.0 wrote a row for every child.
  */
 export const childTable = defineTable({
   name: "child",

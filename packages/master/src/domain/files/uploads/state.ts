@@ -37,7 +37,7 @@ export interface UploadRecord {
   readonly modifiedAtMs: number;
   /** See `StartUpload`. */
   readonly ifVersionId?: number | undefined;
-  /** Its bytes are in `unfinishedTable`: it began at feature level 2 or later. */
+  /** Its bytes are in `unfinishedTable`. False only for uploads that a build from before version 0.1.0 started. */
   readonly isCounted: boolean;
   /** See `UploadStarted`. */
   readonly appPasswordId?: number | undefined;

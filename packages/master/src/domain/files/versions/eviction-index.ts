@@ -76,7 +76,7 @@ export function* indexedVersionIds(
   }
 }
 
-/** Indexes a file whose versions are from before feature level 3. No events: nothing is missing. For a controller. */
+/** Indexes versions that a build from before version 0.1.0 stored. The decision has no events if none is missing. */
 export function decideIndexVersions(tables: TableReader, entryId: number): Decision {
   const entry = tables.get(entryTable, [entryId]);
   const places = entry === undefined ? [] : olderVersionsOf(tables, entry).flatMap((older) => placesOf(older));
