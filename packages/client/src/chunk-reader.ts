@@ -168,11 +168,7 @@ class HedgedRead {
     return this.#fetchStream(place, call, onFirst);
   }
 
-  async #fetchSmall(
-    { address }: ChunkPlace,
-    call: ReadCall,
-    ongoing: OngoingRead,
-  ): Promise<UnverifiedBytes> {
+  async #fetchSmall({ address }: ChunkPlace, call: ReadCall, ongoing: OngoingRead): Promise<UnverifiedBytes> {
     const { network } = this.#options;
     const { clusterId, layout } = this.#wanted;
     const { chunkId, generation, offsetBytes, lengthBytes } = layout;

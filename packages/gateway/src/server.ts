@@ -306,8 +306,7 @@ async function runFirstAccounts(
     run.onSeeded();
     if (isSetUpNeeded) return await followSetUp(deps, run.signal);
     // The seeds come last, because their line in the log marks the end.
-    for (const secrets of deps.secrets)
-      await persistently(deps, run.signal, () => secrets.reencrypt(run.signal));
+    for (const secrets of deps.secrets) await persistently(deps, run.signal, () => secrets.reencrypt(run.signal));
     await persistently(deps, run.signal, () => reencryptSeeds(deps, run.signal));
   } catch (thrown) {
     if (run.signal.aborted && isHoldfastError(thrown, "cancelled")) return;

@@ -157,7 +157,11 @@ class Story {
   }
 
   layout(entryId: bigint): Promise<GetFileLayoutResponse> {
-    const request = create(GetFileLayoutRequestSchema, { readsExtents: true, entryId, principal: principalOfUser(this.#owner) });
+    const request = create(GetFileLayoutRequestSchema, {
+      readsExtents: true,
+      entryId,
+      principal: principalOfUser(this.#owner),
+    });
     return this.cluster.world.settle(
       this.cluster.caller.call(QueryService, (client, options) => client.getFileLayout(request, options)),
       20_000,

@@ -26,7 +26,12 @@ let requestCount = 0;
 
 function execute(cluster: ProcessMasters, command: CommandInit): Promise<ExecuteResponse> {
   const requestId = `request-${(requestCount += 1)}`;
-  const request = create(ExecuteRequestSchema, { requestId, actor: "gateway:test", principal: principalOfUser(command.value), command: { command } });
+  const request = create(ExecuteRequestSchema, {
+    requestId,
+    actor: "gateway:test",
+    principal: principalOfUser(command.value),
+    command: { command },
+  });
   return cluster.caller.call(CommandService, (client, options) => client.execute(request, options), {
     timeoutMs: 60_000,
   });

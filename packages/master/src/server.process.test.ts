@@ -25,7 +25,12 @@ afterEach(async () => {
 type CommandInit = NonNullable<MessageInitShape<typeof CommandSchema>["command"]>;
 
 function execute(cluster: ProcessMasters, requestId: string, command: CommandInit): Promise<ExecuteResponse> {
-  const request = create(ExecuteRequestSchema, { requestId, actor: "gateway:test", principal: principalOfUser(command.value), command: { command } });
+  const request = create(ExecuteRequestSchema, {
+    requestId,
+    actor: "gateway:test",
+    principal: principalOfUser(command.value),
+    command: { command },
+  });
   return cluster.caller.call(CommandService, (client, options) => client.execute(request, options), {
     timeoutMs: 90_000,
   });
@@ -60,7 +65,10 @@ if (inject("isSoak"))
     const repeated = await makeFolder(7);
     expect(repeated.outcome?.entryId).toBeGreaterThan(0n);
     const list = await cluster.caller.call(QueryService, (client, options) =>
-      client.listFolder(create(ListFolderRequestSchema, { folderId, principal: principalOfUser({ userId }), limit: 1000 }), options),
+      client.listFolder(
+        create(ListFolderRequestSchema, { folderId, principal: principalOfUser({ userId }), limit: 1000 }),
+        options,
+      ),
     );
     expect(list.totalCount).toBe(300);
     expect(new Set(list.entries.map((entry) => entry.name)).size).toBe(300);

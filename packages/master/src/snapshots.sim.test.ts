@@ -60,7 +60,12 @@ describe("snapshots between masters", () => {
     await cluster.start(away);
     expect(await cluster.settled()).toBe(true);
     expect(new Set(hashes(cluster)).size).toBe(1);
-    const request = create(SearchRequestSchema, { text: "folder", limit: 200, principal: principalOfUser(owner), atLeastIndex: 1n });
+    const request = create(SearchRequestSchema, {
+      text: "folder",
+      limit: 200,
+      principal: principalOfUser(owner),
+      atLeastIndex: 1n,
+    });
     const found = await cluster.world.settle(
       cluster.client.client(QueryService, addressOf(away)).search(request, { timeoutMs: 1000 }),
       1000,

@@ -114,7 +114,12 @@ export class SimMasters {
 
   /** Executes a command at the leader, as a gateway does. */
   execute(command: Command["command"], requestId = `request-${++this.#requestCount}`): Promise<ExecuteResponse> {
-    const request = create(ExecuteRequestSchema, { requestId, actor: "gateway:test", principal: principalOfUser(command.value), command: { command } });
+    const request = create(ExecuteRequestSchema, {
+      requestId,
+      actor: "gateway:test",
+      principal: principalOfUser(command.value),
+      command: { command },
+    });
     const answer = this.caller.call(CommandService, (client, options) => client.execute(request, options), {
       timeoutMs: 20_000,
     });

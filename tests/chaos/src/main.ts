@@ -82,9 +82,7 @@ async function main(): Promise<number> {
   if (values["rolling-restarts"] !== undefined)
     return finish(await measureRollingRestarts({ rounds: Number(values["rolling-restarts"]), seed, report }));
   if (values["upgrade-from"] !== undefined)
-    return finish(
-      await runUpgrade({ commit: values["upgrade-from"], seed, report }),
-    );
+    return finish(await runUpgrade({ commit: values["upgrade-from"], seed, report }));
   if (values.repair !== undefined) {
     const options = { mebibytes: Number(values.repair), isDeclared: values.declared, readers: 2, report };
     return finish(await measureRepair(options));

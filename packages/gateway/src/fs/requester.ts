@@ -1,7 +1,13 @@
 import { hash } from "node:crypto";
 import { create, type DescMessage, type Message } from "@bufbuild/protobuf";
 import { must } from "@holdfast/base";
-import { CommandSchema, PrincipalSchema, QueryService, type ExecuteResponse, type Principal } from "@holdfast/proto/master/v1/master";
+import {
+  CommandSchema,
+  PrincipalSchema,
+  QueryService,
+  type ExecuteResponse,
+  type Principal,
+} from "@holdfast/proto/master/v1/master";
 import { messageOf } from "@holdfast/proto/plain";
 import type { Caller } from "./caller.ts";
 import type { CommandCase, CommandOptions, LocatedFile, Masters, RequestScope } from "./ports.ts";

@@ -77,18 +77,18 @@ async function* walk(
 
   const keepsSharedFolder = dialect.keepsSharedFolder?.(exchange.request) ?? false;
   let top: Pending | undefined;
-    // rclone asks about every file that it has stored, with Depth 1.
-    for await (const page of depth === 0
-      ? []
-      : files.list({ path }, { withProperties, keepsSharedFolder, acceptsFile: true })) {
-      await prepare?.([page.folder, ...page.entries]);
-      if (top === undefined) {
-        const { folder: entry, ancestors, properties } = page;
-        top = { ...resourceAt(place, { entry, ancestors }), path, deadProperties: properties.get(entry.entryId) };
-        yield [respond(top.href, top)];
-      }
-      yield responses(top, page);
+  // rclone asks about every file that it has stored, with Depth 1.
+  for await (const page of depth === 0
+    ? []
+    : files.list({ path }, { withProperties, keepsSharedFolder, acceptsFile: true })) {
+    await prepare?.([page.folder, ...page.entries]);
+    if (top === undefined) {
+      const { folder: entry, ancestors, properties } = page;
+      top = { ...resourceAt(place, { entry, ancestors }), path, deadProperties: properties.get(entry.entryId) };
+      yield [respond(top.href, top)];
     }
+    yield responses(top, page);
+  }
   if (top === undefined) {
     const resource = resourceAt(place, await files.stat({ path }));
     await prepare?.([resource.entry]);

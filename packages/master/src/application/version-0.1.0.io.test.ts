@@ -18,7 +18,9 @@ interface RecordedLog {
 }
 
 /** The log of a cluster that commit 121fa5ba founded, with the state hash that it computed. Never record it again. */
-const recorded = JSON.parse(readFileSync(new URL("../../testdata/logs/0.1.0.json", import.meta.url), "utf8")) as RecordedLog;
+const recorded = JSON.parse(
+  readFileSync(new URL("../../testdata/logs/0.1.0.json", import.meta.url), "utf8"),
+) as RecordedLog;
 
 /** Returns a master's folder in which the recorded log has been applied. */
 async function applyRecordedLog() {
@@ -46,7 +48,10 @@ async function applyRecordedLog() {
     pause: async () => undefined,
     replacing: { begin: () => store.replace(), forget: () => undefined },
   });
-  const entries = recorded.entries.map((entry) => ({ ...entry, data: new Uint8Array(Buffer.from(entry.data, "base64")) }));
+  const entries = recorded.entries.map((entry) => ({
+    ...entry,
+    data: new Uint8Array(Buffer.from(entry.data, "base64")),
+  }));
   await run(machine.apply(entries, recorded.index));
   const setLevel = (value: number): Promise<void> => {
     const buffer = new WriteBuffer(store);

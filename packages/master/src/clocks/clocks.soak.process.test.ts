@@ -35,7 +35,12 @@ type CommandInit = NonNullable<MessageInitShape<typeof CommandSchema>["command"]
 let requests = 0;
 
 async function execute(cluster: ProcessMasters, command: CommandInit): Promise<CommandOutcome | undefined> {
-  const request = create(ExecuteRequestSchema, { requestId: `r${requests++}`, actor: "test", principal: principalOfUser(command.value), command: { command } });
+  const request = create(ExecuteRequestSchema, {
+    requestId: `r${requests++}`,
+    actor: "test",
+    principal: principalOfUser(command.value),
+    command: { command },
+  });
   const call = cluster.caller.call(CommandService, (client, options) => client.execute(request, options));
   return (await call).outcome;
 }
@@ -61,7 +66,10 @@ test.skipIf(!canSetClocks)(
     /** How far the date of a new folder is ahead. */
     const dateAheadMs = async (): Promise<number> => {
       const made = await execute(cluster, { case: "createFolder", value: { ...owner, name: `folder ${requests}` } });
-      const request = create(GetEntryRequestSchema, { principal: principalOfUser(owner), entryId: made?.entryId ?? 0n });
+      const request = create(GetEntryRequestSchema, {
+        principal: principalOfUser(owner),
+        entryId: made?.entryId ?? 0n,
+      });
       const answer = await cluster.caller.call(QueryService, (client, options) => client.getEntry(request, options));
       return Number(answer.entry?.createdAtMs) - Date.now();
     };

@@ -46,7 +46,10 @@ describe("stored events of all versions", () => {
 
   // Masters of two releases compare these rows during an upgrade. The hash was computed with commit 121fa5ba.
   it("of version 0.1.0 fold to the rows that they always did", () => {
-    const events = names.slice(0, 201).map(readEvent).filter(({ kind }) => kind !== "featureLevelRaised");
+    const events = names
+      .slice(0, 201)
+      .map(readEvent)
+      .filter(({ kind }) => kind !== "featureLevelRaised");
     const compared = fold([{ kind: "featureLevelRaised", level: 9 }, ...events])
       .all()
       .filter(([key]) => !isDerivedKey(key));

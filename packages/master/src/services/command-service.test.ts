@@ -49,7 +49,8 @@ describe("command service", () => {
   });
 
   it("denies a command on files that names an account but no principal, instead of running it for the cluster", async () => {
-    const send = (command: object) => execute({ requestId: "r", actor: "user:1", principal: undefined, command: { command } });
+    const send = (command: object) =>
+      execute({ requestId: "r", actor: "user:1", principal: undefined, command: { command } });
     const purge = { case: "purgeEntry", value: { entryId: BigInt(rootId), userId: 99n } };
     await expect(send(purge)).rejects.toThrow("does not say who sends it");
     await expect(send({ case: "endUserSessions", value: { userId: BigInt(userId) } })).resolves.toBeDefined();
@@ -79,10 +80,14 @@ describe("command service", () => {
     const command = { command: { case: "emptyTrash", value: { userId: BigInt(userId) } } };
     const principal = { kind: { case: "account", value: { userId: BigInt(userId) } } };
     const send = (number: number) => execute({ requestId: `r${number}`, actor: "user:1", principal, command });
-    const ofOtherAccount = principalOfUser({ userId: BigInt((await master.execute(createUser({ email: "bob@example.org" }))).outcome.userId ?? 0) });
+    const ofOtherAccount = principalOfUser({
+      userId: BigInt((await master.execute(createUser({ email: "bob@example.org" }))).outcome.userId ?? 0),
+    });
     let answeredCount = 0;
     const flood = Array.from({ length: 1100 }, (_, number) => send(number).then(() => answeredCount++));
-    const ofOther = execute({ requestId: "other", actor: "user:1", principal: ofOtherAccount, command }).then(() => answeredCount);
+    const ofOther = execute({ requestId: "other", actor: "user:1", principal: ofOtherAccount, command }).then(
+      () => answeredCount,
+    );
     const results = await Promise.allSettled(flood);
     expect(await ofOther).toBeLessThan(64);
     const refusals = results.flatMap((result): unknown[] => (result.status === "rejected" ? [result.reason] : []));

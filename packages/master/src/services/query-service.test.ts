@@ -34,7 +34,11 @@ let rootId: number;
 
 /** Calls a query method. Fields that are not given have their defaults. */
 function ask<T>(method: keyof typeof QueryService.method, fields: object): Promise<T> {
-  return callService<T>(queries, method, create(QueryService.method[method].input, { principal: principalOfUser({ userId: 0n, ...fields }), ...fields }));
+  return callService<T>(
+    queries,
+    method,
+    create(QueryService.method[method].input, { principal: principalOfUser({ userId: 0n, ...fields }), ...fields }),
+  );
 }
 
 beforeEach(async () => {

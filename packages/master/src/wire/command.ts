@@ -1,7 +1,12 @@
 import { fromBinary, toBinary } from "@bufbuild/protobuf";
 import { HoldfastError } from "@holdfast/base";
 import { FleetCommandSchema, type FleetCommand as WireFleetCommand } from "@holdfast/proto/fleet/v1/fleet";
-import { CommandOutcomeSchema, CommandSchema, type Command, type CommandOutcome as WireOutcome } from "@holdfast/proto/master/v1/master";
+import {
+  CommandOutcomeSchema,
+  CommandSchema,
+  type Command,
+  type CommandOutcome as WireOutcome,
+} from "@holdfast/proto/master/v1/master";
 import type { CommandOutcome, DomainCommand, FleetCommand } from "../domain/kernel/commands.ts";
 import { caseToPlain, messageOf, plainOf } from "@holdfast/proto/plain";
 

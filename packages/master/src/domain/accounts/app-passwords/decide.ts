@@ -31,8 +31,7 @@ export function decideCreateAppPassword(
   const bypass = command.bypassesTrash === true ? { bypassesTrash: true } : undefined;
   if (bypass !== undefined && permission === undefined)
     return invalid("An app password can only bypass the trash if it may delete permanently");
-  const tooEarly =
-bypass && checkFeatureLevel(tables, featureLevels.isolation);
+  const tooEarly = bypass && checkFeatureLevel(tables, featureLevels.isolation);
   return (
     tooEarly ?? ok({ events: [{ kind: "appPasswordCreated", ...fields.value, ...permission, ...bypass }], outcome: {} })
   );

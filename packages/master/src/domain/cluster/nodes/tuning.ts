@@ -42,9 +42,7 @@ export function decideTuning(tables: TableReader, wanted: Tuning): DecideResult 
     repairBytesPerSecond === now.repairBytesPerSecond &&
     balanceBytesPerSecond === now.balanceBytesPerSecond;
   if (isSame) return unchanged;
-  return (
-    decided({ kind: "tuningChanged", repairDelayMs, repairBytesPerSecond, balanceBytesPerSecond })
-  );
+  return decided({ kind: "tuningChanged", repairDelayMs, repairBytesPerSecond, balanceBytesPerSecond });
 }
 
 /** For the event log. */

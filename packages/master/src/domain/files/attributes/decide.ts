@@ -98,8 +98,7 @@ export function withAttributesOf(tables: TableReader, decided: DecideResult, ori
 }
 
 function withSet(decided: DecideResult, values: Partial<EventOf<"attributesSet">>): DecideResult {
-  if (!decided.ok || decided.value.outcome.comparison !== undefined)
-    return decided;
+  if (!decided.ok || decided.value.outcome.comparison !== undefined) return decided;
   const { events, outcome } = decided.value;
   const entryId = must(outcome.entryId, "what is stored has an id");
   return ok({ events: [...events, { ...values, kind: "attributesSet", entryId, propertyChanges: [] }], outcome });

@@ -56,8 +56,7 @@ function addHolder(
 ): Partial<ChunkRow> {
   if (row.holderVersionId === 0) return { holderUploadId: "", holderEntryId: entryId, holderVersionId: versionId };
   const { moreHolderIds = [] } = row;
-  if (moreHolderIds.length < moreHoldersMax)
-    return { moreHolderIds: [...moreHolderIds, versionId] };
+  if (moreHolderIds.length < moreHoldersMax) return { moreHolderIds: [...moreHolderIds, versionId] };
   orderedInsert(tables, furtherHoldersSet(chunkId), idKey(versionId));
   return {};
 }

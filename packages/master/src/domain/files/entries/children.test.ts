@@ -19,7 +19,7 @@ test("children are found by their exact names, also if earlier releases gave eac
     const expected = new Map<string, number>();
     for (const [position, { what, name, other }] of steps.entries()) {
       if (position === upgradedAt)
- for (const [one, entryId] of expected) world.tables.set(childTable, [parentId, one], { entryId });
+        for (const [one, entryId] of expected) world.tables.set(childTable, [parentId, one], { entryId });
       const entryId = expected.get(name);
       if (entryId === undefined) {
         expected.set(

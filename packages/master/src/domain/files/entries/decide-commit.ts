@@ -163,8 +163,7 @@ function decideStoring(
     const save = { ownerId, entry: present.entry, sizeBytes, needsRoom };
     const purges = decideRoomForVersion(tables, save, context);
     if (!purges.ok) return purges;
-    const restored =
-      restoredVersionId === undefined ? {} : { restoredVersionId };
+    const restored = restoredVersionId === undefined ? {} : { restoredVersionId };
     const isPurged = purges.value.some((one) => one.kind === "versionPurged" && one.versionId === save.entry.versionId);
     const dropped = isPurged ? [] : dropReplaced(tables, save.entry, { ...context, clientId });
     return ok({
@@ -228,7 +227,10 @@ function mayBeResave(tables: TableReader, entry: EntryRecord, sizeBytes: number)
 }
 
 /** The fields of a version that say who stored it. */
-function authorOf({ userId: authorId, appPasswordId }: AccountPrincipal): Pick<EventOf<"versionCommitted">, "authorId" | "appPasswordId"> {
+function authorOf({
+  userId: authorId,
+  appPasswordId,
+}: AccountPrincipal): Pick<EventOf<"versionCommitted">, "authorId" | "appPasswordId"> {
   return appPasswordId === undefined ? { authorId } : { authorId, appPasswordId };
 }
 

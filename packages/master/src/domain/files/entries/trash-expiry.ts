@@ -37,8 +37,7 @@ function hasPinnedVersion(tables: TableReader, entry: EntryRecord): boolean {
 /** Once an hour, while something has been in this trash for that long: the event which shows that time really passed. */
 export function decideNoteTrashTime(tables: TableReader, ownerId: number, atMs: number): Decision {
   const retention = readTrashRetention(tables, atMs);
-  if (retention.days === 0 || atMs < noteDueAtMs(tables, ownerId, retention))
-    return { events: [], outcome: {} };
+  if (retention.days === 0 || atMs < noteDueAtMs(tables, ownerId, retention)) return { events: [], outcome: {} };
   const { days, sinceMs } = retention;
   return { events: [{ kind: "trashTimeNoted", days, sinceMs }], outcome: {} };
 }

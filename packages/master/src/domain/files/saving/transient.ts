@@ -44,7 +44,8 @@ export function isTransientName(name: string, { isFolder = false } = {}): boolea
 }
 
 /** The field of the event that makes an entry. */
-export function transience(made: MayBeSaving & { readonly name: string },
+export function transience(
+  made: MayBeSaving & { readonly name: string },
   kind?: { readonly isFolder: boolean },
 ): { readonly isTransient?: true } {
   return isSaving(made) && isTransientName(made.name, kind) ? { isTransient: true } : {};

@@ -90,9 +90,11 @@ export function evolveVersionsIndexed(tables: Tables, { entryId }: EventOf<"vers
   if (entry !== undefined) for (const older of olderVersionsOf(tables, entry)) indexVersion(tables, older);
 }
 
-function placesOf(
-  { ownerId, version, next }: OlderVersion,
-): readonly { readonly set: OrderedSet; readonly key: Uint8Array }[] {
+function placesOf({
+  ownerId,
+  version,
+  next,
+}: OlderVersion): readonly { readonly set: OrderedSet; readonly key: Uint8Array }[] {
   if (!isDispensable(version)) return [];
   const rank = rankOf(version, next);
   const key = evictionKey(rank, next.createdAtMs, version.versionId);

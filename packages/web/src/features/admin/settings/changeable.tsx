@@ -129,15 +129,15 @@ export function TrashSetting({ days }: { readonly days: number }): ReactNode {
       title="Trash"
       text="What people delete stays in their trash for this long, and is then deleted permanently."
     >
-        <div className={styles["fields"]}>
-          <NumberField
-            label="Days in the trash"
-            text={text}
-            hint={wanted === undefined ? "A whole number above 0, or nothing." : "Empty: until it is emptied."}
-            isValid={wanted !== undefined}
-            onChange={setTyped}
-          />
-        </div>
+      <div className={styles["fields"]}>
+        <NumberField
+          label="Days in the trash"
+          text={text}
+          hint={wanted === undefined ? "A whole number above 0, or nothing." : "Empty: until it is emptied."}
+          isValid={wanted !== undefined}
+          onChange={setTyped}
+        />
+      </div>
       {wanted !== undefined && wanted !== days && (
         <InlineForm value={() => setTyped(undefined)}>
           <CommandForm
