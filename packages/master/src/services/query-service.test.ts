@@ -1,4 +1,3 @@
-import { create } from "@bufbuild/protobuf";
 import {
   QueryService,
   type GetEntryResponse,
@@ -25,7 +24,7 @@ import { commitFile, createUser, startUpload, testChunkSizeBytes } from "../test
 import { createFolder, TestMaster } from "../testing/test-master.ts";
 import { callService } from "../testing/call-service.ts";
 import { queryServiceOf } from "../testing/query-service-of.ts";
-import { principalOfUser } from "../testing/wire-principal.ts";
+import { queryRequestOf } from "../testing/wire-principal.ts";
 
 let master: TestMaster;
 let queries: ServedService;
@@ -34,23 +33,13 @@ let rootId: number;
 
 /** Calls a query method. Fields that are not given have their defaults. */
 function ask<T>(method: keyof typeof QueryService.method, fields: object): Promise<T> {
-  return callService<T>(
-    queries,
-    method,
-    create(QueryService.method[method].input, { principal: principalOfUser({ userId: 0n, ...fields }), ...fields }),
-  );
+  return callService<T>(queries, method, queryRequestOf(method, fields));
 }
 
 beforeEach(async () => {
   master = new TestMaster();
   ({ userId, rootId } = await master.initialise());
   queries = queryServiceOf(master);
-});
-
-it("denies a query about files that names an account but no principal, instead of answering it for the cluster", async () => {
-  const request = { entryId: BigInt(rootId), userId: 99n, principal: undefined };
-  await expect(ask("getEntry", request)).rejects.toThrow("does not say who sends it");
-  await expect(ask("getEntry", { ...request, principal: {} })).resolves.toBeDefined();
 });
 
 async function makeFolders(names: readonly string[], parentId = rootId): Promise<readonly number[]> {

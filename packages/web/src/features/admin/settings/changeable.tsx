@@ -6,7 +6,6 @@ import { CommandForm, InlineForm } from "../actions/command-form.tsx";
 import form from "../actions/form.module.css";
 import { formatAmount, parseAmount } from "../../../lib/amount.ts";
 import type { Fleet } from "../model/fleet.ts";
-import pages from "../parts/pages.module.css";
 import { useAdmin } from "../use-admin.ts";
 import { NumberField, Setting } from "./setting.tsx";
 import styles from "./settings.module.css";
