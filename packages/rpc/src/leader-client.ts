@@ -7,7 +7,7 @@ import { OpenAttempts } from "./open-attempts.ts";
 import type { CallOptions, ServiceClient } from "./service.ts";
 
 export interface LeaderCallerOptions {
-  /** host:port of all masters known; a function if they can change. Never empty. */
+  /** The host:port of every known master, or a function if the list can change. It must not be empty. */
   readonly addresses: readonly string[] | (() => readonly string[]);
   readonly network: Network;
   readonly timers: Timers;
@@ -15,7 +15,10 @@ export interface LeaderCallerOptions {
   readonly clock: Clock;
   /** Time limit of a single attempt before another master is asked. Default 5 s. */
   readonly tryTimeoutMs?: number;
-  /** Asks a master whether it leads. With this, an attempt at a silent master ends as soon as another one says so. */
+  /**
+   * Asks a master whether it is the leader. If this is given, an attempt at an unresponsive master is abandoned as soon
+   * as another master reports that it is the leader.
+   */
   readonly isLeading?: (address: string) => Promise<boolean>;
 }
 
@@ -25,11 +28,11 @@ export interface LeaderCallOptions {
   /** Time limit over all attempts. Default 15 s. */
   readonly timeoutMs?: number;
   readonly signal?: AbortSignal;
-  /** The same for all attempts; random if undefined. */
+  /** The request id that all attempts share. Default: a random id. */
   readonly requestId?: string;
 }
 
-/** Sends requests to the leading master and finds it when it changes. */
+/** Sends requests to the leader among the masters, and finds the new leader after an election. */
 export interface LeaderCaller {
   /**
    * Calls the leader. Repeats the call, with backoff and the same request id, after `notLeader`, `unavailable`,
@@ -38,28 +41,33 @@ export interface LeaderCaller {
    * error. A `notLeader` does not replace an earlier, more informative error.
    */
   call<S extends DescService, T>(service: S, call: LeaderCall<S, T>, options?: LeaderCallOptions): Promise<T>;
-  /** The master that probably leads; used to open a stream. If it does not lead, it redirects. */
+  /**
+   * The address of the presumed leader, for opening a stream. If that master is not the leader, it redirects the
+   * caller.
+   */
   leaderAddress(): string;
-  /** Records the new leader, or with undefined that the current one does not answer. */
+  /** Records the address of the new leader. Pass undefined to report that the presumed leader does not respond. */
   learn(leaderAddress: string | undefined): void;
-  /** Calls `listener` when another master has answered a call than the time before. Returns a function that ends this. */
+  /** Calls `listener` whenever a different master than before answers a call. Returns a function that unsubscribes. */
   onNewLeader(listener: () => void): () => void;
 }
 
-/** An election takes about half a second, so longer pauses would noticeably delay the caller. */
-const retrying = { minMs: 20, maxMs: 120 };
+/** The backoff between attempts. An election takes about half a second, so longer pauses would delay the caller. */
+const retryBackOff = { minMs: 20, maxMs: 120 };
+const timeoutMsDefault = 15_000;
+const tryTimeoutMsDefault = 5_000;
 
 /** Creates a leader caller. It starts with the first address. */
 export function createLeaderCaller(options: LeaderCallerOptions): LeaderCaller {
   const { addresses: given, timers, isLeading } = options;
   const addresses = typeof given === "function" ? given : () => given;
-  const believed = new LeaderGuess(addresses);
+  const leader = new LeaderGuess(addresses);
   const attempts = isLeading && new OpenAttempts({ timers, addresses, isLeading });
   return {
-    leaderAddress: () => believed.address,
-    learn: (leaderAddress) => believed.learn(leaderAddress),
-    onNewLeader: (listener) => believed.onNewLeader(listener),
-    call: (service, call, limits = {}) => callLeader({ options, believed, attempts, service, call, limits }),
+    leaderAddress: () => leader.address,
+    learn: (leaderAddress) => leader.learn(leaderAddress),
+    onNewLeader: (listener) => leader.onNewLeader(listener),
+    call: (service, call, limits = {}) => callLeader({ options, leader, attempts, service, call, limits }),
   };
 }
 
@@ -82,11 +90,11 @@ class LeaderGuess {
 
   learn(leaderAddress: string | undefined): void {
     const failed = this.address;
-    const isNews = leaderAddress !== undefined && leaderAddress !== failed;
+    const isOtherLeader = leaderAddress !== undefined && leaderAddress !== failed;
     // Two masters may name each other as leader. Then ask the next one.
-    if (!isNews) this.#position++;
-    this.#hint = isNews ? leaderAddress : undefined;
-    // A machine without power would cost a second timeout.
+    if (!isOtherLeader) this.#position++;
+    this.#hint = isOtherLeader ? leaderAddress : undefined;
+    // Skip the master that just failed. If its machine is offline, asking it again would cost another timeout.
     if (this.address === failed) this.#position++;
   }
 
@@ -104,7 +112,7 @@ class LeaderGuess {
 
 interface LeaderRequest<S extends DescService, T> {
   readonly options: LeaderCallerOptions;
-  readonly believed: LeaderGuess;
+  readonly leader: LeaderGuess;
   readonly attempts: OpenAttempts | undefined;
   readonly service: S;
   readonly call: LeaderCall<S, T>;
@@ -113,34 +121,35 @@ interface LeaderRequest<S extends DescService, T> {
 
 async function callLeader<S extends DescService, T>({
   options,
-  believed,
+  leader,
   attempts,
   service,
   call,
   limits,
 }: LeaderRequest<S, T>): Promise<T> {
   const { clock, network, random, timers } = options;
-  const deadlineMs = clock.monotonicMs() + (limits.timeoutMs ?? 15_000);
+  const deadlineMs = clock.monotonicMs() + (limits.timeoutMs ?? timeoutMsDefault);
   const requestId = limits.requestId ?? toHex(random.bytes(16));
   const signal = limits.signal === undefined ? {} : { signal: limits.signal };
-  let telling: HoldfastError | undefined;
-  for (let tries = 0; ; tries++) {
-    const address = believed.address;
-    const leftMs = deadlineMs - clock.monotonicMs();
+  let mostInformative: HoldfastError | undefined;
+  for (let attemptCount = 0; ; attemptCount++) {
+    const address = leader.address;
+    const remainingMs = deadlineMs - clock.monotonicMs();
     try {
-      const timeoutMs = Math.max(1, Math.min(leftMs, options.tryTimeoutMs ?? 5_000));
+      const timeoutMs = Math.max(1, Math.min(remainingMs, options.tryTimeoutMs ?? tryTimeoutMsDefault));
       const attempt = call(network.client(service, address), { requestId, timeoutMs, ...signal });
       const answer = await (attempts?.wait(address, attempt) ?? attempt);
-      believed.noteAnswer(address);
+      leader.noteAnswer(address);
       return answer;
     } catch (error) {
       if (!isRetryable(error) || limits.signal?.aborted === true) throw error;
-      if (telling === undefined || error.kind !== "notLeader") telling = error;
+      if (mostInformative === undefined || error.kind !== "notLeader") mostInformative = error;
       const hint = error.leaderAddress;
       // Another call may have found the leader meanwhile; keep that newer result.
-      if (believed.address === address && error.kind !== "tooBusy") believed.learn(hint);
-      const pauseMs = hint !== undefined && tries === 0 ? 0 : backOffMs(retrying, tries, random.fraction());
-      if (clock.monotonicMs() + pauseMs >= deadlineMs) throw telling;
+      if (leader.address === address && error.kind !== "tooBusy") leader.learn(hint);
+      const pauseMs =
+        hint !== undefined && attemptCount === 0 ? 0 : backOffMs(retryBackOff, attemptCount, random.fraction());
+      if (clock.monotonicMs() + pauseMs >= deadlineMs) throw mostInformative;
       if (pauseMs > 0) await timers.sleep(pauseMs, limits.signal);
     }
   }

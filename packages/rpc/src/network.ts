@@ -16,7 +16,7 @@ export interface Network {
   client<S extends DescService>(service: S, address: string): ServiceClient<S>;
   /** Serves on host:port; port 0 = any free one. Errors: `precondition` if the port is taken. */
   listen(address: string, services: readonly ServedService[]): Promise<Listener>;
-  /** Closes all outgoing connections. */
+  /** Closes all outgoing connections. Calls in progress fail with `unavailable`. */
   close(): Promise<void>;
 }
 

@@ -1,10 +1,12 @@
 import { HoldfastError, InFlightSet, isHoldfastError } from "@holdfast/base";
 import type { Timer, Timers } from "@holdfast/runtime";
 
-/** An election takes about half a second, so longer pauses would noticeably delay the callers. */
+/**
+ * How often to ask the other masters. An election takes about half a second, so a longer interval would delay callers.
+ */
 const roundMs = 100;
-/** Nobody else can lead sooner, so quicker answers cost no questions. */
-const patientRounds = 3;
+/** An election takes at least 300 ms, so we wait that many rounds before asking the other masters. */
+const roundsBeforeAsking = 3;
 
 export interface OpenAttemptsOptions {
   readonly timers: Timers;
@@ -19,8 +21,9 @@ interface Attempt {
 }
 
 /**
- * Ends attempts at a master that has fallen silent, as one without power does, long before their time limit. While an
- * attempt waits, the other masters are asked whether they lead. A master that is merely slow keeps its attempts.
+ * Detects a leader change while attempts wait for an unresponsive master, such as one that has lost power. It asks the
+ * other masters whether they are the leader, and if one is, fails the attempts long before their timeout. Attempts at a
+ * leader that is merely slow continue.
  */
 export class OpenAttempts {
   readonly #options: OpenAttemptsOptions;
@@ -58,7 +61,7 @@ export class OpenAttempts {
   #nextRound(): void {
     this.#round++;
     const [oldest] = this.#attempts.values();
-    if (oldest === undefined || this.#round - oldest.firstRound < patientRounds) return;
+    if (oldest === undefined || this.#round - oldest.firstRound < roundsBeforeAsking) return;
     for (const address of this.#options.addresses())
       if (address !== oldest.address && !this.#asked.has(address)) void this.#ask(address);
   }
@@ -74,9 +77,10 @@ export class OpenAttempts {
     } finally {
       this.#asked.delete(leaderAddress);
     }
-    const error = new HoldfastError("unavailable", "the master that led does not answer", { leaderAddress });
+    const error = new HoldfastError("unavailable", "the previous leader does not respond", { leaderAddress });
     for (const attempt of this.#attempts.values()) {
-      // An answer that was long on its way says nothing about attempts that began meanwhile.
+      // Keep attempts at the new leader, and those that began after we asked, because the answer may be out of date for
+      // them.
       if (attempt.address === leaderAddress || attempt.firstRound > askedRound) continue;
       this.#forget(attempt);
       attempt.reject(error);

@@ -24,7 +24,7 @@ const callersOf: Readonly<Record<string, readonly PeerRole[] | "anybody">> = {
   "holdfast.rpc.v1.MultiplexService": ["gateway", "master", "node"],
   // New processes have no certificate yet; the service checks their credentials itself.
   "holdfast.master.v1.JoinService": "anybody",
-  // Supervisors show a secret, which does not expire while their machine is off.
+  // Supervisors authenticate with a secret instead, because a certificate could expire while their machine is offline.
   "holdfast.machines.v1.MachineService": "anybody",
 };
 

@@ -11,8 +11,8 @@ export interface CallContext {
   /** The client's identity from its certificate. Undefined without TLS and for calls that need no certificate. */
   readonly caller?: PeerIdentity | undefined;
   /**
-   * True if the client runs in this process, so that the messages have crossed no wire. It says nothing about where the
-   * client has the data from: a node may be forwarding bytes that it has not verified yet.
+   * True if the client runs in this process, so the messages have not crossed the network. This does not make the data
+   * trustworthy: a node may be forwarding bytes that it has not verified yet.
    */
   readonly isSameProcess?: boolean;
 }
@@ -20,11 +20,13 @@ export interface CallContext {
 export interface CallOptions {
   /** Aborting it cancels the call. */
   readonly signal?: AbortSignal;
-  /** Time limit of the whole call; undefined = none, which is only for streams. */
+  /** The timeout of the whole call. Only streams should go without one. */
   readonly timeoutMs?: number;
-  /** The same over retries; random if undefined. */
+  /** The request id, which retries must reuse. Default: a random id. */
   readonly requestId?: string;
-  /** How much file data the call will carry, if that is known. Little data takes a cheaper way. */
+  /**
+   * How much file data the call will carry, if known. Calls with little data use the shared stream, which is cheaper.
+   */
   readonly dataBytes?: number;
 }
 

@@ -1,33 +1,33 @@
 import { create, isFieldSet, type DescField, type DescMessage, type Message } from "@bufbuild/protobuf";
 import { must, plainBytes } from "@holdfast/base";
 
-/** Smaller data is copied, which is cheaper than a second write. */
+/** Data below this size is copied into the message, because that is cheaper than a second write to the socket. */
 export const bulkBytesMin = 4096;
 const wireTypeLengthDelimited = 2;
 
 const bulkFields = new WeakMap<DescMessage, { readonly field: DescField | undefined }>();
 
 /**
- * Encodes a message that has only one large `bytes` field without copying the data: returns the field's header and the
- * data as two pieces. Undefined for all other messages.
+ * Encodes a bulk message, which has one large `bytes` field and nothing else, without copying the data. Returns the
+ * field's header and the data as two pieces, or undefined for any other message.
  */
 export function encodeBulk(schema: DescMessage, message: Message): readonly [Uint8Array, Uint8Array] | undefined {
   const field = bulkFieldOf(schema);
   if (field === undefined || message.$unknown !== undefined || !isFieldSet(message, field)) return undefined;
   const data = valueOf(message, field);
   if (data.length < bulkBytesMin) return undefined;
-  return [headOfField(field, data.length), data];
+  return [encodeFieldHeader(field, data.length), data];
 }
 
-/** What comes before the content of a field of bytes or of a message: its tag and length. */
-export function headOfField({ number }: DescField, lengthBytes: number): Uint8Array {
+/** Encodes the header of a length-delimited protobuf field: its tag and its length. */
+export function encodeFieldHeader({ number }: DescField, lengthBytes: number): Uint8Array {
   const head: number[] = [];
   pushVarint(head, number * 8 + wireTypeLengthDelimited);
   pushVarint(head, lengthBytes);
   return new Uint8Array(head);
 }
 
-/** The message that `encodeBulk` took this data from. It shares the data. */
+/** Rebuilds a bulk message from the data that `encodeBulk` returned. The message shares that memory. */
 export function bulkMessageOf(schema: DescMessage, data: Uint8Array): Message {
   const { oneof, localName } = must(bulkFieldOf(schema), "only bulk messages come in two pieces");
   const message = create(schema);
@@ -36,7 +36,9 @@ export function bulkMessageOf(schema: DescMessage, data: Uint8Array): Message {
   return message;
 }
 
-/** Returns the only `bytes` field of a message that never has two fields set at once. */
+/**
+ * Returns the `bytes` field of a message type that can be a bulk message: it has only that field, or only one `oneof`.
+ */
 function bulkFieldOf(schema: DescMessage): DescField | undefined {
   const known = bulkFields.get(schema);
   if (known !== undefined) return known.field;
@@ -56,7 +58,7 @@ function valueOf(message: Message, field: DescField): Uint8Array {
   const holder: unknown = Reflect.get(message, field.oneof?.localName ?? field.localName);
   const value: unknown =
     field.oneof === undefined ? holder : Reflect.get(must(holder, "a set oneof has a value") as object, "value");
-  // The field's type was checked.
+  // `bulkFieldOf` has checked that this is a `bytes` field.
   return value as Uint8Array;
 }
 

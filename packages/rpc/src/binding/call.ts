@@ -20,7 +20,7 @@ export interface Codec<Sent, Received> {
 export interface ClientCall<Sent = EncodedMessage, Received = Uint8Array> {
   /** Settles when more can be sent. Rejects if the call has ended. */
   send(message: Sent): Promise<void>;
-  /** Sends now what would otherwise wait for the end of the turn. */
+  /** Sends buffered messages immediately, instead of at the end of this turn of the event loop. */
   flush?(): void;
   /** Tells the server that no more requests follow. */
   finish(): void;
@@ -38,7 +38,7 @@ export interface ServerCall<Sent = EncodedMessage, Received = Uint8Array> extend
   receive(): Promise<Received | undefined>;
   /** Settles when more can be sent. Rejects with `cancelled` if the call has ended. */
   send(message: Sent): Promise<void>;
-  /** Ends the call, successfully or with an error. Only the first call counts. */
+  /** Ends the call, successfully or with an error. Does nothing if the call has already ended. */
   end(error?: HoldfastError): void;
 }
 
@@ -50,11 +50,11 @@ export interface RemoteCall extends ServerCall {
   abort(error: HoldfastError): void;
 }
 
-/** The server's side of a unary call whose request is at hand. It needs no queues. */
+/** The server's side of a unary call whose request has already arrived. Unlike a `ServerCall`, it needs no queues. */
 export interface UnaryServerCall<Sent = EncodedMessage> extends CallContext {
   /** Ends the call with its answer. Throws `cancelled` if the call has ended. */
   respond(message: Sent): void;
-  /** Ends the call, unless it has ended. */
+  /** Ends the call with an error. Does nothing if the call has already ended. */
   end(error: HoldfastError): void;
 }
 
@@ -69,9 +69,9 @@ export interface OpenCall {
 /** Larger messages are refused with `tooLarge` before they are sent. */
 export const messageBytesMax = 16 * 1024 * 1024;
 
-/** A message of the shared stream wraps one of up to `messageBytesMax`. */
+/** The size limit on the wire. It is higher because the shared stream wraps each message in a frame. */
 export const wireMessageBytesMax = messageBytesMax + 64 * 1024;
-/** Timers can't wait longer, whatever a client asks for. */
+/** The longest delay that a timer supports. Servers shorten longer timeouts to this. */
 export const timeoutMsMax = 2 ** 31 - 1;
 
 /** Sum of the lengths of all pieces. */
@@ -91,12 +91,12 @@ export function callerGaveUp(signal: AbortSignal): HoldfastError {
   return new HoldfastError("cancelled", "the caller gave up", { cause: signal.reason });
 }
 
-/** The error of a call whose time is over. */
+/** The error that a client gets when its call times out. */
 export function noAnswerInTime(): HoldfastError {
   return new HoldfastError("deadline", "no answer came in time; the request may or may not have been carried out");
 }
 
-/** The error with which a server ends a call whose time is over. */
+/** The error with which a server ends a call that has timed out. */
 export function deadlinePassed(): HoldfastError {
   return new HoldfastError("deadline", "the deadline passed; the request may or may not have been carried out");
 }
@@ -106,12 +106,12 @@ export function callOver(): HoldfastError {
   return new HoldfastError("cancelled", "the call is over");
 }
 
-/** The error of a call that its server ends because it stops. */
+/** The error of a call that ends because its server is shutting down. */
 export function serverStopping(): HoldfastError {
   return new HoldfastError("unavailable", "the server is stopping; try another one or try again in a moment");
 }
 
-/** The error of a call whose own network is closed. */
+/** The error of a call that ends because the calling process is shutting down. */
 export function clientStopping(): HoldfastError {
   return new HoldfastError("unavailable", "this process is stopping");
 }

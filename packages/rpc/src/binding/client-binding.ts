@@ -1,26 +1,26 @@
 import type { DescMethod, DescService, Message } from "@bufbuild/protobuf";
-import { HoldfastError, toHex } from "@holdfast/base";
+import { handledElsewhere, HoldfastError, toHex } from "@holdfast/base";
 import type { Random } from "@holdfast/runtime";
 import type { CallOptions, ServiceClient } from "../service.ts";
 import type { ClientCall, Codec, EncodedMessage, OpenCall } from "./call.ts";
 
-/** A request or a stream of them, as the method's kind says. */
+/** One request or a stream of requests, depending on the kind of method. */
 export type CallInput = Message | AsyncIterable<Message>;
 export type CallOutput = Promise<Message> | AsyncIterable<Message>;
 
-/** A way to a server. */
+/** Carries calls to one server: over gRPC, directly within the process, or over the simulated network. */
 export interface Transport<Sent, Received> {
   readonly codec: Codec<Sent, Received>;
-  /** Starts a call. Errors of the call come from its `receive`. */
+  /** Starts a call. This does not throw; `receive` reports the errors of the call. */
   open(call: OpenCall): ClientCall<Sent, Received>;
-  /** A cheaper way for unary calls, if there is one. */
+  /** An optional fast path for unary calls. */
   unary?(request: Sent, call: OpenCall): Promise<Received>;
 }
 
-/** A way to another process. */
+/** A transport to another process, which carries encoded messages. */
 export type WireTransport = Transport<EncodedMessage, Uint8Array>;
 
-/** Chooses the transport of one call; what it throws, the call throws. `dataBytes`: see `CallOptions`. */
+/** Chooses the transport for one call. If it throws, the call fails with that error. See `CallOptions.dataBytes`. */
 export type ChooseTransport = (dataBytes: number | undefined) => Transport<unknown, unknown>;
 
 /** "/package.Service/Method". */
@@ -28,7 +28,9 @@ export function pathOf(method: DescMethod): string {
   return `/${method.parent.typeName}/${method.name}`;
 }
 
-/** Creates a typed client for a service. `chooserOf` is asked once for each method. */
+/**
+ * Creates a typed client for a service. It calls `chooserOf` once for each method, and the result once for each call.
+ */
 export function bindClient<S extends DescService>(
   service: S,
   chooserOf: (method: DescMethod) => ChooseTransport,
@@ -49,7 +51,7 @@ export function bindClient<S extends DescService>(
   return methods as unknown as ServiceClient<S>;
 }
 
-interface WantedCall {
+interface PendingCall {
   readonly method: DescMethod;
   readonly choose: ChooseTransport;
   readonly dataBytes: number | undefined;
@@ -64,7 +66,7 @@ interface RunningCall {
 }
 
 const callsByKind = {
-  async unary({ method, choose, dataBytes, open }: WantedCall, request: Message): Promise<Message> {
+  async unary({ method, choose, dataBytes, open }: PendingCall, request: Message): Promise<Message> {
     const transport = choose(dataBytes);
     const { codec } = transport;
     const message = codec.encode(method.input, request);
@@ -72,7 +74,7 @@ const callsByKind = {
     return receiveOnly({ method, codec, call: sendLast(transport.open(open), message) });
   },
   async client_streaming(
-    { method, choose, dataBytes, open }: WantedCall,
+    { method, choose, dataBytes, open }: PendingCall,
     requests: AsyncIterable<Message>,
   ): Promise<Message> {
     const transport = choose(dataBytes);
@@ -84,14 +86,14 @@ const callsByKind = {
       stop();
     }
   },
-  server_streaming({ method, choose, dataBytes, open }: WantedCall, request: Message): AsyncIterable<Message> {
+  server_streaming({ method, choose, dataBytes, open }: PendingCall, request: Message): AsyncIterable<Message> {
     const transport = choose(dataBytes);
     const { codec } = transport;
     const message = codec.encode(method.input, request);
     return responses({ method, codec, call: sendLast(transport.open(open), message) }, undefined);
   },
   bidi_streaming(
-    { method, choose, dataBytes, open }: WantedCall,
+    { method, choose, dataBytes, open }: PendingCall,
     requests: AsyncIterable<Message>,
   ): AsyncIterable<Message> {
     const transport = choose(dataBytes);
@@ -100,11 +102,9 @@ const callsByKind = {
   },
 };
 
-/** If sending fails, `receive` reports the error of the call. */
-const toldByReceive = (_error: unknown): void => undefined;
-
+/** Sends the only request of a call. If that fails, `receive` reports the error. */
 function sendLast(call: RunningCall["call"], message: unknown): RunningCall["call"] {
-  call.send(message).catch(toldByReceive);
+  call.send(message).catch(handledElsewhere);
   call.finish();
   return call;
 }
@@ -115,7 +115,7 @@ async function receiveOnly({ method, codec, call }: RunningCall): Promise<Messag
   if ((await call.receive()) !== undefined) {
     const error = new HoldfastError(
       "unavailable",
-      `${method.name} gave more than one answer; is the other side of another version?`,
+      `${method.name} gave more than one answer; the server may run a different version`,
     );
     call.cancel(error);
     throw error;
@@ -127,12 +127,12 @@ function decodeAnswer(method: DescMethod, codec: RunningCall["codec"], received:
   try {
     return codec.decode(method.output, received);
   } catch (cause) {
-    const message = `the answer to ${method.name} cannot be read; is the other side of another version?`;
+    const message = `the answer to ${method.name} cannot be read; the server may run a different version`;
     throw new HoldfastError("unavailable", message, { cause });
   }
 }
 
-/** If the consumer leaves the loop early, or an answer can't be read, the call is cancelled. */
+/** Yields the responses of a call. Cancels the call if the consumer stops early or a response cannot be decoded. */
 async function* responses(
   { method, codec, call }: RunningCall,
   stop: (() => void) | undefined,
@@ -140,7 +140,7 @@ async function* responses(
   let isOver = false;
   try {
     for (;;) {
-      // A `receive` that returns nothing or throws has seen the end of the call.
+      // If `receive` returns nothing or throws, the call has ended and does not need to be cancelled.
       isOver = true;
       const received = await call.receive();
       if (received === undefined) return;
@@ -161,7 +161,7 @@ function pump({ method, codec, call }: RunningCall, requests: AsyncIterable<Mess
     if (isStopped) return;
     isStopped = true;
     // Do not await this: the source may itself be waiting for its next item.
-    void iterator.return?.(undefined).catch(toldByReceive);
+    void iterator.return?.(undefined).catch(handledElsewhere);
   };
   const run = async (): Promise<void> => {
     try {
@@ -177,6 +177,6 @@ function pump({ method, codec, call }: RunningCall, requests: AsyncIterable<Mess
       call.cancel(cause instanceof HoldfastError ? cause : new HoldfastError("cancelled", sentence, { cause }));
     }
   };
-  void run().catch(toldByReceive);
+  void run().catch(handledElsewhere);
   return stop;
 }

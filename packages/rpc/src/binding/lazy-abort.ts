@@ -1,4 +1,7 @@
-/** An `AbortController` that is created only when its signal is asked for. */
+/**
+ * An `AbortController` that is created on the first use of its signal. Most handlers never use it, which saves the
+ * cost.
+ */
 export class LazyAbort {
   #controller: AbortController | undefined;
   #isAborted = false;

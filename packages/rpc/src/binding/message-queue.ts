@@ -1,6 +1,8 @@
 import type { HoldfastError } from "@holdfast/base";
 
-/** The messages that one side of a call has not taken yet, and how the other side has ended. One reader at a time. */
+/**
+ * A queue of the unread messages in one direction of a call, followed by its outcome. It supports one reader at a time.
+ */
 export class MessageQueue<T> {
   readonly #onTaken: (message: T) => void;
   #messages: T[] = [];
@@ -13,7 +15,7 @@ export class MessageQueue<T> {
     this.#onTaken = onTaken;
   }
 
-  /** Ignored after the end. */
+  /** Adds a message. Does nothing if the queue has ended. */
   push(message: T): void {
     if (this.#isEnded) return;
     const reader = this.#reader;
@@ -23,7 +25,7 @@ export class MessageQueue<T> {
     reader.resolve(message);
   }
 
-  /** Returns the next message. After the last one it returns undefined, or rejects with the error of the end. */
+  /** Returns the next message. After the last one it returns undefined, or rejects if the queue ended with an error. */
   take(): Promise<T | undefined> {
     const message = this.#messages.shift();
     if (message !== undefined) {
@@ -36,7 +38,9 @@ export class MessageQueue<T> {
     return this.#reader.promise;
   }
 
-  /** Ends the queue after its messages. The error is made only if it is read, which saves its stack trace. */
+  /**
+   * Ends the queue; queued messages can still be read. The error is created lazily, because stack traces are expensive.
+   */
   end(makeError?: () => HoldfastError): void {
     if (this.#isEnded) return;
     this.#isEnded = true;
@@ -46,7 +50,7 @@ export class MessageQueue<T> {
     this.#reader = undefined;
   }
 
-  /** Drops the messages and ends the queue with an error, even if it had ended well. */
+  /** Drops the queued messages and ends the queue with an error, even if it had already ended successfully. */
   abandon(makeError: () => HoldfastError): void {
     this.#messages = [];
     this.#isEnded = false;

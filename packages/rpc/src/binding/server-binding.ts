@@ -1,20 +1,23 @@
 import type { DescMethod, Message } from "@bufbuild/protobuf";
-import { HoldfastError } from "@holdfast/base";
+import { HoldfastError, type ErrorKind } from "@holdfast/base";
 import { durationHistogram, type Counter, type Metrics } from "@holdfast/observability";
 import type { Clock } from "@holdfast/runtime";
 import { toHoldfastError, type IncidentPorts } from "../errors/wire-error.ts";
 import type { CallContext, ServedService } from "../service.ts";
-import type { Codec, ServerCall, UnaryServerCall } from "./call.ts";
+import { callerGaveUp, type Codec, type ServerCall, type UnaryServerCall } from "./call.ts";
 import { pathOf } from "./client-binding.ts";
 
 type Input = Message | AsyncIterable<Message>;
-/** `serve` has checked that input and output are those of the method's kind. */
+/** A handler of any kind of method. `serve` has checked its exact input and output types at compile time. */
 type Handler = (input: Input, context: CallContext) => Promise<Message> | AsyncIterable<Message>;
 
 export interface ServerPorts extends IncidentPorts {
   readonly clock: Clock;
   readonly metrics: Metrics;
 }
+
+/** How many calls a listener handles at a time, unless it is configured otherwise. */
+export const callsMaxDefault = 4096;
 
 /** The calls in progress of one listener. */
 interface CallLimit {
@@ -46,7 +49,7 @@ export class ServedMethod {
   readonly #ports: ServerPorts;
   readonly #limit: CallLimit;
   readonly #duration: ReturnType<typeof durationHistogram>;
-  readonly #counters = new Map<string, Counter>();
+  readonly #counters = new Map<ErrorKind | "ok", Counter>();
 
   constructor(method: DescMethod, handler: Handler, ports: ServerPorts, limit: CallLimit) {
     this.path = pathOf(method);
@@ -95,7 +98,7 @@ export class ServedMethod {
     }
   }
 
-  /** A call that is refused here is counted too, until `#leave`. */
+  /** Counts a call as in progress, and refuses it if there are too many. `#leave` must follow in either case. */
   #enter(): void {
     if (++this.#limit.callCount <= this.#limit.callsMax) return;
     const message = `too many requests at once for ${this.path}; nothing was done, try again in a moment`;
@@ -106,13 +109,13 @@ export class ServedMethod {
     // After the client has cancelled, errors of the handler are only a consequence of that.
     const error =
       !(thrown instanceof HoldfastError) && call.signal.aborted
-        ? new HoldfastError("cancelled", "the caller gave up", { cause: thrown })
+        ? callerGaveUp(call.signal)
         : toHoldfastError(thrown, this.#ports, { method: this.path, requestId: call.requestId });
     call.end(error);
     this.#leave(error.kind, startMs);
   }
 
-  #leave(kind: string, startMs: number): void {
+  #leave(kind: ErrorKind | "ok", startMs: number): void {
     this.#limit.callCount--;
     let counter = this.#counters.get(kind);
     if (counter === undefined) {

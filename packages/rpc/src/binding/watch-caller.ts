@@ -3,8 +3,8 @@ import type { Timers } from "@holdfast/runtime";
 import { callerGaveUp, noAnswerInTime, type OpenCall } from "./call.ts";
 
 /**
- * Cancels a call when its deadline passes or its signal aborts; at once if it has aborted. Call the returned function
- * at the end of the call.
+ * Cancels a call when its deadline passes or its signal aborts, or immediately if the signal has already aborted. Call
+ * the returned function when the call ends.
  */
 export function watchCaller(
   { signal, timeoutMs }: OpenCall,

@@ -22,8 +22,8 @@ export const grpcStatus = {
 } as const;
 
 /**
- * Whether a request may be repeated after an error, with the same request id. `never`: the answer would be the same.
- * `later`: to the same server after a pause. `elsewhere`: to another server at once.
+ * Whether a request may be retried after an error, with the same request id. `never`: the response would be the same.
+ * `later`: retry at the same server after a pause. `elsewhere`: retry at another server immediately.
  */
 export type RetryClass = "never" | "later" | "elsewhere";
 

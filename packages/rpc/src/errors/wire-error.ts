@@ -9,7 +9,7 @@ import { codeByKind, errorKindFromWire, errorKindToWire, grpcStatus } from "./co
 export const requestIdHeader = "holdfast-request-id";
 /** Name of the trailer with the `ErrorDetail`. */
 export const errorTrailer = "holdfast-error-bin";
-/** Trailers must be small. */
+/** Longer error messages are truncated, because HTTP/2 limits the size of trailers. */
 const messageLengthMax = 2048;
 
 export interface WireError {
@@ -23,7 +23,7 @@ export interface WireError {
 export function toWireError(error: HoldfastError, requestId: string): WireError {
   const message = error.message.slice(0, messageLengthMax).toWellFormed();
   const detail = create(ErrorDetailSchema, {
-    // A test compares the table with the enum.
+    // The cast is safe: a test compares the numbers in `codeByKind` with the protobuf enum.
     kind: errorKindToWire(error.kind) as WireErrorKind,
     message,
     requestId,
@@ -33,7 +33,7 @@ export function toWireError(error: HoldfastError, requestId: string): WireError 
   return { status: codeByKind[error.kind].status, message, detail: toBinary(ErrorDetailSchema, detail) };
 }
 
-/** What `toWireError` and `fromWireError` make of an error, for calls within a process. */
+/** Returns an error as a caller in another process would receive it, without encoding it. Direct calls use this. */
 export function asReceived(
   { kind, message, reason, leaderAddress = "" }: HoldfastError,
   requestId: string,
@@ -73,9 +73,9 @@ export function fromWireError(status: number, message: string, detail: Uint8Arra
   }
 }
 
-/** The error of a call whose method the server lacks. */
+/** The error of a call to a method that the server does not implement. */
 export function unknownMethod(): HoldfastError {
-  return new HoldfastError("precondition", "the other side does not know this request; is it of another version?");
+  return new HoldfastError("precondition", "the server does not know this request; it may run a different version");
 }
 
 export interface IncidentPorts {
@@ -84,8 +84,8 @@ export interface IncidentPorts {
 }
 
 /**
- * Returns a thrown `HoldfastError` unchanged. Any other error is logged with an incident id, and the client gets
- * `internal` with that id.
+ * Converts what a handler has thrown into the error for its client. An expected `HoldfastError` is returned unchanged.
+ * Any other error is logged with an incident id, and the client gets an `internal` error with only that id.
  */
 export function toHoldfastError(
   thrown: unknown,

@@ -2,17 +2,20 @@ import { createSecureContext, type PeerCertificate, type SecureContext } from "n
 import { HoldfastError } from "@holdfast/base";
 import type { PeerRole } from "../peer-identity.ts";
 import type { NetworkSecurity } from "./network-security.ts";
-import { flawOfServer } from "./tls-peer.ts";
+import { checkServerCertificate } from "./tls-peer.ts";
 
 export interface ClientTlsOptions {
   readonly secureContext: SecureContext;
   readonly checkServerIdentity: (host: string, shown: PeerCertificate) => HoldfastError | undefined;
 }
 
-/** What the connections of a network need for TLS 1.3. */
+/** Provides the TLS 1.3 options for the outgoing connections of a network. */
 export class ClientTls {
   readonly #security: NetworkSecurity;
-  /** Kept while the certificates stay: making it costs more than an attempt to reach a server that is down. */
+  /**
+   * The context is cached until the certificates change, because creating it costs more than a failed connection
+   * attempt.
+   */
   #latest: { readonly certificates: string; readonly context: SecureContext } | undefined;
 
   constructor(security: NetworkSecurity) {
@@ -37,7 +40,7 @@ export class ClientTls {
     const { clusterId } = this.#security;
     return {
       secureContext: this.#latest.context,
-      checkServerIdentity: (_host, shown) => flawOfServer(shown, { clusterId, role }),
+      checkServerIdentity: (_host, shown) => checkServerCertificate(shown, { clusterId, role }),
     };
   }
 }
@@ -45,9 +48,9 @@ export class ClientTls {
 /** A server in another process. */
 export interface RemoteServer {
   readonly address: string;
-  /** Undefined = no encryption. */
+  /** Returns the TLS options for a new connection. Undefined if connections are not encrypted. */
   readonly tls: (() => ClientTlsOptions) | undefined;
 }
 
-/** Without this limit, connecting to a machine that is switched off takes minutes. */
+/** The timeout for establishing a connection. Without it, connecting to an offline machine takes minutes to fail. */
 export const connectMsMax = 5_000;

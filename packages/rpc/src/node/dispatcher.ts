@@ -5,7 +5,7 @@ import type { Timers } from "@holdfast/runtime";
 import { serverStopping, type RemoteCall } from "../binding/call.ts";
 import { pathOf } from "../binding/client-binding.ts";
 import { wireCodec } from "../binding/message-codec.ts";
-import { bindServices, type ServedMethod, type ServerPorts } from "../binding/server-binding.ts";
+import { bindServices, callsMaxDefault, type ServedMethod, type ServerPorts } from "../binding/server-binding.ts";
 import { unknownMethod } from "../errors/wire-error.ts";
 import type { ServedService } from "../service.ts";
 import { MultiplexServer } from "./multiplex/multiplex-server.ts";
@@ -16,18 +16,21 @@ export interface DispatcherOptions extends ServerPorts {
   readonly timers: Timers;
   /** Maximum number of concurrent calls per listener; more are refused with `tooBusy`. Default 4096. */
   readonly callsMax?: number;
-  /** Mutual TLS. Undefined = no encryption, and everybody may call; that is only allowed on a trusted network. */
+  /**
+   * The settings for mutual TLS. Without them nothing is encrypted and anybody may call, which requires a trusted
+   * network.
+   */
   readonly security?: NetworkSecurity;
 }
 
 const multiplexPath = pathOf(MultiplexService.method.multiplex);
-/** One for each peer. Those that are refused make their calls in the usual way. */
+/** Each peer opens one shared stream. Peers beyond this limit use a separate stream for each call instead. */
 const sharedStreamsMax = 4096;
 
-/** The methods of a listener and who may call them, whichever way a call arrives. */
+/** Passes incoming calls to the methods of a listener and checks permissions, for every transport. */
 export class Dispatcher {
   readonly methods: ReadonlyMap<string, ServedMethod>;
-  /** All that can be called by gRPC. */
+  /** The paths that can be called over gRPC: those of `methods`, and that of the shared stream. */
   readonly paths: ReadonlySet<string>;
   readonly security: NetworkSecurity | undefined;
   readonly #timers: Timers;
@@ -37,7 +40,7 @@ export class Dispatcher {
   #isDraining = false;
 
   constructor(services: readonly ServedService[], options: DispatcherOptions) {
-    this.methods = bindServices(services, options, options.callsMax ?? 4096);
+    this.methods = bindServices(services, options, options.callsMax ?? callsMaxDefault);
     this.paths = new Set([...this.methods.keys(), multiplexPath]);
     this.security = options.security;
     this.#timers = options.timers;
@@ -47,7 +50,7 @@ export class Dispatcher {
   /** Returns and logs the error for a call that this client may not make; undefined if it may. `from` is for the log. */
   refusalOf(path: string, peer: TlsPeer | undefined, from: string): HoldfastError | undefined {
     if (this.security === undefined) return undefined;
-    const refusal = refusalFor(path, peer ?? { flaw: "The connection is gone." }, this.security);
+    const refusal = refusalFor(path, peer ?? { rejection: "The connection is gone." }, this.security);
     if (refusal !== undefined) this.#warn("rpc.call_refused", { path, peer: from, reason: refusal.message });
     return refusal;
   }
@@ -65,7 +68,7 @@ export class Dispatcher {
     void stream.run().then(() => this.#sharedStreams.delete(stream));
   }
 
-  /** Lets the shared streams end after their calls. */
+  /** Begins a graceful shutdown: each shared stream is closed when its calls have ended. */
   drain(): void {
     this.#isDraining = true;
     for (const stream of this.#sharedStreams) stream.drain();

@@ -19,7 +19,9 @@ import { routingOf, type Route } from "./routes.ts";
 export interface GrpcNetworkOptions extends DispatcherOptions {
   /** False sends calls by gRPC even to listeners of this process; for tests of gRPC. Default true. */
   readonly hasDirectCalls?: boolean;
-  /** Sends all calls to other processes this way, instead of choosing by method; for tests and measurements. */
+  /**
+   * Forces all calls to other processes onto this route, instead of choosing one by method. For tests and benchmarks.
+   */
   readonly route?: Route;
   /** Allows connections without encryption. An administrator sets it if nobody else uses this network or machine. */
   readonly isTrustedNetwork?: boolean;
@@ -34,7 +36,7 @@ export function createGrpcNetwork(options: GrpcNetworkOptions): Network {
   return new GrpcNetwork(options);
 }
 
-/** The connections to one server. Each is made at its first call. */
+/** The connections to one server. Each is established by its first call. */
 class Connections {
   readonly #byName: Readonly<Record<Route["connection"], WireTransport & { close(): void }>>;
   readonly #shared: Partial<Record<Route["connection"], MultiplexClient>> = {};
@@ -48,12 +50,12 @@ class Connections {
     this.#options = options;
   }
 
-  /** Gives each call a stream of its own. */
+  /** The transport that opens a separate HTTP/2 stream for each call. */
   plain(name: Route["connection"]): WireTransport {
     return this.#byName[name];
   }
 
-  /** The shared stream, if it takes calls now. */
+  /** The transport that multiplexes calls onto the shared stream. Undefined while that stream does not accept calls. */
   shared(name: Route["connection"]): WireTransport | undefined {
     return (this.#shared[name] ??= new MultiplexClient(this.#byName[name], this.#options)).usable();
   }
@@ -84,13 +86,13 @@ class GrpcNetwork implements Network {
     let byAddress = this.#clients.get(service);
     if (byAddress === undefined) this.#clients.set(service, (byAddress = new Map<string, unknown>()));
     if (!byAddress.has(address)) byAddress.set(address, this.#createClient(service, address));
-    // It was made for this service.
+    // The cast is safe because the clients are stored by service.
     return byAddress.get(address) as ServiceClient<S>;
   }
 
   async listen(address: string, services: readonly ServedService[]): Promise<Listener> {
     const ports = this.#options;
-    this.#requireSafe(address, "Listening on");
+    this.#requireEncryptionOrTrust(address, "Listening on");
     const dispatcher = new Dispatcher(services, ports);
     const remote = await listenRemotely(address, dispatcher, ports);
     const local = new LocalListener(remote.address, dispatcher, ports);
@@ -119,7 +121,7 @@ class GrpcNetwork implements Network {
       const routeOf = routingOf(method);
       return (dataBytes) => {
         if (this.#isClosed) throw new HoldfastError("unavailable", "this process is stopping and makes no new calls");
-        this.#requireSafe(address, "Talking to");
+        this.#requireEncryptionOrTrust(address, "Talking to");
         const direct = this.#direct?.transportTo(target, path, role);
         if (direct !== undefined) return this.#counted("direct", direct);
         connections ??= this.#connectionsTo(address, role);
@@ -137,25 +139,25 @@ class GrpcNetwork implements Network {
     const known = this.#connections.get(key);
     if (known !== undefined) return known;
     const tls = this.#tls;
-    const made = new Connections({ address, tls: tls && (() => tls.optionsFor(role)) }, this.#options);
-    this.#connections.set(key, made);
-    return made;
+    const connections = new Connections({ address, tls: tls && (() => tls.optionsFor(role)) }, this.#options);
+    this.#connections.set(key, connections);
+    return connections;
   }
 
   #counted<T>(name: TransportName, transport: T): T {
     (this.#counters[name] ??= this.#options.metrics.counter({
       name: "holdfast_rpc_client_calls_total",
-      help: "Calls made, by the way they travelled",
+      help: "Calls connections, by the way they travelled",
       labels: { transport: name },
     })).add();
     return transport;
   }
 
-  #requireSafe(address: string, deed: string): void {
+  #requireEncryptionOrTrust(address: string, action: string): void {
     if (this.#options.security !== undefined || this.#options.isTrustedNetwork === true) return;
     throw new HoldfastError(
       "precondition",
-      `${deed} ${address} in the clear is refused, and this process has no certificate. Nothing was changed. ` +
+      `${action} ${address} in the clear is refused, and this process has no certificate. Nothing was changed. ` +
         "Give it the cluster's authority, or say --trusted-network if nobody else is on this network and this machine.",
     );
   }

@@ -12,7 +12,9 @@ export interface TlsCredentials {
 export interface NetworkSecurity {
   /** Certificates of other clusters are refused. */
   readonly clusterId: string;
-  /** The certificates for new connections; undefined until they are known. The same object until they change. */
+  /**
+   * The certificates for new connections, or undefined until they are known. Returns the same object until they change.
+   */
   current(): TlsCredentials | undefined;
   /** Registers a callback for changed certificates. */
   onChanged(listener: () => void): void;

@@ -8,7 +8,7 @@ import { GrpcJsServer } from "./grpc-js/grpc-js-server.ts";
 import { LeanServer } from "./lean/lean-server.ts";
 import type { NetworkSecurity } from "./network-security.ts";
 
-/** How long to wait until the last answers are sent after `close`. */
+/** How long `close` waits for the last responses to be sent before it destroys the sockets. */
 const lastAnswersMs = 200;
 
 /**
@@ -37,23 +37,23 @@ export async function listenRemotely(
   };
   const { security } = dispatcher;
   const server =
-    security === undefined ? createServer((socket) => lean.accept(socket)) : secure(security, acceptSecure);
+    security === undefined ? createServer((socket) => lean.accept(socket)) : createSecureServer(security, acceptSecure);
   server.on("connection", track);
 
-  /** Refuses new connections. Calls in progress get `graceMs`, then they end with `unavailable`. */
+  /** Stops accepting connections. Calls in progress have `graceMs` to finish, and then fail with `unavailable`. */
   const close = async (graceMs: number): Promise<void> => {
     const closed = new Promise<void>((resolve) => server.close(() => resolve()));
     dispatcher.drain();
     lean.drain();
     grpcJs?.drain();
     const ending = ports.timers.after(graceMs, () => dispatcher.abortCalls());
-    const cutting = ports.timers.after(graceMs + lastAnswersMs, () => {
-      // A socket of TLS comes before the one of TCP that it wraps.
+    const destroying = ports.timers.after(graceMs + lastAnswersMs, () => {
+      // Reverse order destroys each TLS socket before the TCP socket that it wraps.
       for (const socket of [...sockets].reverse()) socket.destroy();
     });
     await closed;
     ending.cancel();
-    cutting.cancel();
+    destroying.cancel();
   };
   return { address: await bind(server, address), close: (graceMs = 0) => (closing ??= close(graceMs)) };
 }
@@ -62,10 +62,10 @@ export async function listenRemotely(
  * Accepts connections with any certificate or none, so that each call can be refused with an explanation. A failed
  * handshake would not give one.
  */
-function secure(security: NetworkSecurity, accept: (socket: TLSSocket) => void): Server {
+function createSecureServer(security: NetworkSecurity, accept: (socket: TLSSocket) => void): Server {
   const current = () => {
-    const { authority, own } = must(security.current(), "who serves has a certificate");
-    const { certificate, privateKey } = must(own, "who serves has a certificate");
+    const { authority, own } = must(security.current(), "a server has a certificate");
+    const { certificate, privateKey } = must(own, "a server has a certificate");
     return { minVersion: "TLSv1.3", ca: authority, cert: certificate, key: privateKey } as const;
   };
   const handshake = { ALPNProtocols: ["h2"], requestCert: true, rejectUnauthorized: false };
@@ -75,7 +75,7 @@ function secure(security: NetworkSecurity, accept: (socket: TLSSocket) => void):
   return server;
 }
 
-/** Returns the address with the port that was bound. */
+/** Starts listening, and returns the address with the port that was actually bound. */
 function bind(server: Server, address: string): Promise<string> {
   const { host, port } = splitAddress(address);
   return new Promise((resolve, reject) => {

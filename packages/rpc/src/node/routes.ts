@@ -4,7 +4,7 @@ import type { DescMethod } from "@bufbuild/protobuf";
 export interface Route {
   /** Our own gRPC on `node:http2`, the same on a connection for file data, or `@grpc/grpc-js`. */
   readonly connection: "lean" | "leanBulk" | "grpcJs";
-  /** Whether it travels as messages on the connection's shared stream, instead of on a stream of its own. */
+  /** Whether the call is multiplexed onto the connection's shared stream, instead of opening its own stream. */
   readonly isMultiplexed: boolean;
 }
 
@@ -13,7 +13,7 @@ const steady: Route = { connection: "lean", isMultiplexed: false };
 const bulk: Route = { connection: "leanBulk", isMultiplexed: false };
 const rare: Route = { connection: "grpcJs", isMultiplexed: false };
 
-/** By method or by service. What is not listed is rare. */
+/** The route of each method or service. Anything that is not listed takes the route `rare`. */
 const routes: Readonly<Record<string, Route>> = {
   "holdfast.master.v1.CommandService": hot,
   "holdfast.master.v1.QueryService": hot,
@@ -23,17 +23,17 @@ const routes: Readonly<Record<string, Route>> = {
   "holdfast.raft.v1.RaftService/Exchange": steady,
   "holdfast.master.v1.FleetService": steady,
   "holdfast.master.v1.WatchService": steady,
-  // Supervisors call it all the time, but have no certificate for the shared stream.
+  // Supervisors call this frequently, but they lack the certificate that the shared stream requires.
   "holdfast.machines.v1.MachineService/Report": steady,
 };
 
-/** More file data than this would keep the other calls of the shared stream waiting. */
+/** Calls with up to this much file data use the shared stream. Larger ones would delay the other calls on it. */
 const hotDataBytesMax = 256 * 1024;
 
-/** `dataBytes`: see `CallOptions`. */
+/** Chooses the route for one call of a method. See `CallOptions.dataBytes`. */
 export type RouteOf = (dataBytes: number | undefined) => Route;
 
-/** Returns the rule for the calls of a method. */
+/** Returns the function that chooses the route for each call of a method. */
 export function routingOf({ parent, name }: DescMethod): RouteOf {
   const route = routes[`${parent.typeName}/${name}`] ?? routes[parent.typeName] ?? rare;
   return (dataBytes = Infinity) => (route === bulk && dataBytes <= hotDataBytesMax ? hot : route);

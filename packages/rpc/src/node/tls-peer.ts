@@ -7,23 +7,23 @@ import { explainsRefusals, isOpenToAnybody, refusalOfCall } from "../permissions
 import type { NetworkSecurity, TlsCredentials } from "./network-security.ts";
 
 /** The client's identity, or why its certificate does not prove one. */
-export type TlsPeer = { readonly identity: PeerIdentity } | { readonly flaw: string };
+export type TlsPeer = { readonly identity: PeerIdentity } | { readonly rejection: string };
 
 /** Reads the client's identity from the certificate of its connection. */
 export function readPeer(session: ServerHttp2Session, { clusterId }: NetworkSecurity): TlsPeer {
   const socket = session.socket;
-  if (!(socket instanceof TLSSocket)) return { flaw: "This connection is not encrypted." };
+  if (!(socket instanceof TLSSocket)) return { rejection: "This connection is not encrypted." };
   const certificate = socket.getPeerX509Certificate();
   if (certificate === undefined) return withoutCertificate;
-  if (!socket.authorized) return { flaw: flawOfChain(String(socket.authorizationError)) };
-  return peerNamed(certificate.subjectAltName, clusterId);
+  if (!socket.authorized) return { rejection: describeChainError(String(socket.authorizationError)) };
+  return peerOfCertificate(certificate.subjectAltName, clusterId);
 }
 
-const withoutCertificate: TlsPeer = { flaw: "No certificate of this cluster was shown." };
+const withoutCertificate: TlsPeer = { rejection: "No certificate of this cluster was shown." };
 
 /**
- * The peer that a handshake would see in these credentials, for calls within a process. Undefined unless the
- * certificate is signed by `authority`, is valid now and belongs to its key.
+ * Returns the peer that a TLS handshake would see in these credentials, for calls within a process. Returns undefined
+ * unless the certificate is signed by `authority`, is currently valid and matches its private key.
  */
 export function peerOfCredentials(
   { own }: TlsCredentials,
@@ -40,23 +40,23 @@ export function peerOfCredentials(
       certificate.checkIssued(issuer) &&
       certificate.verify(issuer.publicKey) &&
       certificate.checkPrivateKey(createPrivateKey(own.privateKey));
-    return isValid ? peerNamed(certificate.subjectAltName, clusterId) : undefined;
+    return isValid ? peerOfCertificate(certificate.subjectAltName, clusterId) : undefined;
   } catch {
-    // It is no certificate, or no key.
+    // A certificate or the private key is malformed.
     return undefined;
   }
 }
 
-/** Undefined without TLS, and for a peer that has proven none. */
+/** Returns the peer's verified identity. Undefined without TLS, or if the peer has no valid certificate. */
 export function identityOf(peer: TlsPeer | undefined): PeerIdentity | undefined {
   return peer !== undefined && "identity" in peer ? peer.identity : undefined;
 }
 
-/** The peer that a verified certificate names. */
-export function peerNamed(subjectAltName: string | undefined, clusterId: string): TlsPeer {
+/** Returns the peer that the subject alternative name of a verified certificate identifies. */
+export function peerOfCertificate(subjectAltName: string | undefined, clusterId: string): TlsPeer {
   const identity = identityIn(subjectAltName);
-  if (identity === undefined) return { flaw: "The certificate names no process of a Holdfast cluster." };
-  if (identity.clusterId !== clusterId) return { flaw: `The certificate is for cluster ${identity.clusterId}.` };
+  if (identity === undefined) return { rejection: "The certificate names no process of a Holdfast cluster." };
+  if (identity.clusterId !== clusterId) return { rejection: `The certificate is for cluster ${identity.clusterId}.` };
   return { identity };
 }
 
@@ -66,8 +66,11 @@ export function peerNamed(subjectAltName: string | undefined, clusterId: string)
  */
 export function refusalFor(path: string, peer: TlsPeer, security: NetworkSecurity): HoldfastError | undefined {
   if (isOpenToAnybody(path)) return undefined;
-  if ("flaw" in peer)
-    return new HoldfastError("unauthenticated", `${peer.flaw} Nothing was done. Join the cluster with a join token.`);
+  if ("rejection" in peer)
+    return new HoldfastError(
+      "unauthenticated",
+      `${peer.rejection} Nothing was done. Join the cluster with a join token.`,
+    );
   const refused = explainsRefusals(path) ? undefined : security.refusalOf(peer.identity);
   const refusal = refusalOfCall(path, peer.identity) ?? refused;
   return refusal === undefined ? undefined : new HoldfastError("denied", refusal);
@@ -77,21 +80,21 @@ export function refusalFor(path: string, peer: TlsPeer, security: NetworkSecurit
  * Checks in `checkServerIdentity` that the server has the expected cluster and role. Node has verified the
  * certificate's signature before.
  */
-export function flawOfServer(
+export function checkServerCertificate(
   { subjectaltname }: PeerCertificate,
   { clusterId, role }: { readonly clusterId: string; readonly role: PeerRole },
 ): HoldfastError | undefined {
   const identity = identityIn(subjectaltname);
-  const disbelieved = (why: string): HoldfastError =>
-    new HoldfastError("unavailable", `The other side is not believed: ${why}.`);
-  if (identity === undefined) return disbelieved("its certificate names no process of a Holdfast cluster");
-  if (identity.clusterId !== clusterId) return disbelieved(`its certificate is for cluster ${identity.clusterId}`);
+  const untrusted = (why: string): HoldfastError =>
+    new HoldfastError("unavailable", `The server is not trusted: ${why}.`);
+  if (identity === undefined) return untrusted("its certificate names no process of a Holdfast cluster");
+  if (identity.clusterId !== clusterId) return untrusted(`its certificate is for cluster ${identity.clusterId}`);
   if (identity.role === role) return undefined;
-  return disbelieved(`a ${role} was expected there, and it is ${describeIdentity(identity)}`);
+  return untrusted(`a ${role} was expected there, and it is ${describeIdentity(identity)}`);
 }
 
 /** Explains an OpenSSL error code. */
-export function flawOfChain(code: string): string {
+export function describeChainError(code: string): string {
   if (code === "CERT_HAS_EXPIRED") return "The certificate shown has expired.";
   if (code === "CERT_NOT_YET_VALID") return "The certificate shown is not valid yet; compare the clocks.";
   return `The certificate shown was not made by this cluster's authority (${code}).`;

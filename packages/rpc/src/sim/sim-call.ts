@@ -2,7 +2,11 @@ import { HoldfastError } from "@holdfast/base";
 import type { SimProcess } from "@holdfast/runtime/sim";
 import { bulkMessageOf } from "../binding/bulk-field.ts";
 import {
+  callerGaveUp,
   callerGone,
+  callOver,
+  deadlinePassed,
+  noAnswerInTime,
   sizeOf,
   type ClientCall,
   type Codec,
@@ -18,8 +22,8 @@ import { SimPipe, type PipeItem } from "./sim-pipe.ts";
 export type SimClientCall = ClientCall<EncodedMessage, EncodedMessage>;
 
 /**
- * Encodes as between processes, but lets file data stay the sender's memory, as within a process. So whoever changes
- * or reuses it too early damages a file in every simulation, and not only in one mode of real processes.
+ * The codec of the simulated network. It encodes messages as gRPC does, but shares file data with the sender as direct
+ * calls do. Code that reuses such a buffer too early therefore fails in every simulation.
  */
 export const simCodec: Codec<EncodedMessage, EncodedMessage> = {
   encode: encodeMessage,
@@ -77,7 +81,7 @@ export class SimCall {
   }
 
   /**
-   * Sends something to the server's machine, in order with the call's messages. It waits there while the process is
+   * Delivers an event to the server's machine, in order with the call's messages. It is held there while the process is
    * paused.
    */
   sendUp(sizeBytes: number, arrive: () => void): void {
@@ -92,9 +96,7 @@ export class SimCall {
     this.server = server;
     const { timeoutMs } = this.#open;
     if (timeoutMs !== undefined) {
-      const timer = server.timers.after(timeoutMs, () =>
-        this.#endServer(new HoldfastError("deadline", "the deadline passed")),
-      );
+      const timer = server.timers.after(timeoutMs, () => this.#endServer(deadlinePassed()));
       this.#release.push(() => timer.cancel());
     }
     const serverSignal = (): AbortSignal => this.#serverSignal();
@@ -156,10 +158,10 @@ export class SimCall {
   #createClientEnd(): SimClientCall {
     return {
       send: async (message) => {
-        if (this.#isClientOver) throw overCall();
+        if (this.#isClientOver) throw callOver();
         await this.#sendUp(message);
         if (!this.client.isAlive) return neverSettled();
-        if (this.#isClientOver) throw overCall();
+        if (this.#isClientOver) throw callOver();
       },
       finish: () => {
         if (!this.#isClientOver) this.sendUp(0, () => this.#upPipe.deliver({ kind: "end" }));
@@ -186,15 +188,11 @@ export class SimCall {
   #watchCaller(): void {
     const { signal, timeoutMs } = this.#open;
     if (timeoutMs !== undefined) {
-      const sentence = "no answer came in time; the request may or may not have been carried out";
-      const timer = this.client.timers.after(timeoutMs, () =>
-        this.clientEnd.cancel(new HoldfastError("deadline", sentence)),
-      );
+      const timer = this.client.timers.after(timeoutMs, () => this.clientEnd.cancel(noAnswerInTime()));
       this.#release.push(() => timer.cancel());
     }
     if (signal === undefined) return;
-    const onAbort = (): void =>
-      this.clientEnd.cancel(new HoldfastError("cancelled", "the caller gave up", { cause: signal.reason }));
+    const onAbort = (): void => this.clientEnd.cancel(callerGaveUp(signal));
     if (signal.aborted) onAbort();
     else signal.addEventListener("abort", onAbort, { once: true });
     this.#release.push(() => signal.removeEventListener("abort", onAbort));
@@ -267,10 +265,6 @@ function throughTheWire(error: HoldfastError, requestId: string): HoldfastError 
 
 /** One shared abort reason: creating one per call would cost more than ending the call. */
 const notWanted = new HoldfastError("cancelled", "the answer is not wanted any more");
-
-function overCall(): HoldfastError {
-  return new HoldfastError("cancelled", "the call is over");
-}
 
 /** For code of a dead process, which must never continue. */
 function neverSettled(): Promise<never> {

@@ -34,7 +34,7 @@ export function createLane(source: string, target: string, label: string): SimLa
 export class SimLinks {
   readonly #scheduler: Scheduler;
   readonly #random: SeededRandom;
-  /** Start of the blockade in ms, by direction. */
+  /** When each blocked direction was blocked, in ms. */
   readonly #blocked = new Map<string, number>();
   readonly #qualities = new Map<string, SimLinkQuality>();
   #default: SimLinkQuality = { delayMs: [0.05, 0.5], bytesPerMs: 1_000_000, breakProbability: 0 };
@@ -71,7 +71,7 @@ export class SimLinks {
     return this.#blocked.get(direction(source, target));
   }
 
-  /** Ends a blockade. Held messages arrive after one delay, in order. */
+  /** Unblocks one direction. Held messages arrive in order, after one network delay. */
   unblock(source: string, target: string): void {
     if (!this.#blocked.delete(direction(source, target))) return;
     for (const lane of [...this.#lanes]) {

@@ -2,9 +2,10 @@ import type { DescService } from "@bufbuild/protobuf";
 import { HoldfastError } from "@holdfast/base";
 import { createMetrics, silentLogger, type Logger, type Metrics } from "@holdfast/observability";
 import type { SimProcess, SimWorld } from "@holdfast/runtime/sim";
-import type { OpenCall } from "../binding/call.ts";
+import { clientStopping, serverStopping, type OpenCall } from "../binding/call.ts";
 import { bindClient } from "../binding/client-binding.ts";
-import { bindServices, type ServedMethod } from "../binding/server-binding.ts";
+import { bindServices, callsMaxDefault, type ServedMethod } from "../binding/server-binding.ts";
+import { unknownMethod } from "../errors/wire-error.ts";
 import type { Listener, Network } from "../network.ts";
 import type { ServedService, ServiceClient } from "../service.ts";
 import { SimCall, simCodec, type SimClientCall } from "./sim-call.ts";
@@ -29,7 +30,7 @@ export interface SimNetwork {
   unblock(source: string, target: string): void;
   /** Blocks both directions between the machines of two groups. */
   partition(left: readonly string[], right: readonly string[]): void;
-  /** Ends all blockades. */
+  /** Unblocks all directions. */
   heal(): void;
   /** Ends every call between two machines at once. */
   breakConnections(left: string, right: string): void;
@@ -90,8 +91,7 @@ class Hub implements SimNetwork {
       close: async () => {
         isClosed = true;
         for (const call of [...this.#calls]) {
-          if (call.client === process)
-            call.clientEnd.cancel(new HoldfastError("unavailable", "this process is stopping"));
+          if (call.client === process) call.clientEnd.cancel(clientStopping());
         }
       },
     };
@@ -166,7 +166,7 @@ class Hub implements SimNetwork {
     return call.clientEnd;
   }
 
-  /** A call that starts during a blockade gets the same timeout as an existing one. */
+  /** A call that starts during a partition gets the same keepalive timeout as an existing one. */
   #watchSilence(call: SimCall): void {
     const source = call.client.machine.name;
     const isSilent = (): boolean =>
@@ -185,9 +185,7 @@ class Hub implements SimNetwork {
         new HoldfastError("unavailable", `nobody answers at ${address}; try another server or try again in a moment`),
       );
     } else if (method === undefined) {
-      call.refuse(
-        new HoldfastError("precondition", "the other side does not know this request; is it of another version?"),
-      );
+      call.refuse(unknownMethod());
     } else {
       server.calls.add(call);
       // `answer` never rejects; errors of the handler become the outcome of the call.
@@ -211,7 +209,7 @@ class Hub implements SimNetwork {
       logger: served.ports.logger ?? silentLogger,
       metrics: served.ports.metrics ?? createMetrics(),
     };
-    const methods = bindServices(served.services, ports, served.ports.callsMax ?? 4096);
+    const methods = bindServices(served.services, ports, served.ports.callsMax ?? callsMaxDefault);
     const server: SimServer = { process, methods, calls: new Set() };
     this.#servers.set(address, server);
     return { address, close: (graceMs = 0) => this.#close(address, server, graceMs) };
@@ -220,14 +218,13 @@ class Hub implements SimNetwork {
   async #close(address: string, server: SimServer, graceMs: number): Promise<void> {
     if (this.#servers.get(address) === server) this.#servers.delete(address);
     if (server.calls.size > 0 && graceMs > 0) await server.process.timers.sleep(graceMs);
-    const stopping = new HoldfastError(
-      "unavailable",
-      "the server is stopping; try another one or try again in a moment",
-    );
-    for (const call of [...server.calls]) call.endByServer(stopping);
+    for (const call of [...server.calls]) call.endByServer(serverStopping());
   }
 
-  /** The other processes notice after one delay. During a blockade they only notice by the keepalive timeout. */
+  /**
+   * Ends the calls of a process that has died. Its peers notice after one network delay, or during a partition only
+   * after the keepalive timeout.
+   */
   #loseProcess(process: SimProcess): void {
     for (const [address, server] of [...this.#servers]) if (server.process === process) this.#servers.delete(address);
     for (const call of [...this.#calls]) {

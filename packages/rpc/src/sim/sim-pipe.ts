@@ -66,7 +66,7 @@ export class SimPipe {
     this.#wakeReceiver();
   }
 
-  /** Ends the wait of senders, because nobody will read the data. */
+  /** Wakes all waiting senders, because nobody will read the data. */
   releaseSenders(): void {
     this.#isReleased = true;
     this.#wakeSenders();

@@ -3,23 +3,24 @@ import { compile, concatBytes, plainBytes } from "@holdfast/base";
 import { messageBytesMax, type Codec } from "../../binding/call.ts";
 import { decodeMessage, encodeMessage } from "../../binding/message-codec.ts";
 
-/** A message on its way within a process. */
+/** A message that is passed between a caller and a handler in the same process. */
 export interface CopiedMessage {
   readonly message: Message;
-  /** At least its encoded size. */
+  /** An upper bound for the size that the message would have if it were encoded. */
   readonly sizeBytes: number;
 }
 
 /** Byte arrays up to this length are copied. Longer ones are file data, which sender and receiver share. */
 export const copiedBytesMax = 4096;
 
-/** The longest tag with the longest number or length. */
+/** The most bytes that the tag and the varint of one field can take when they are encoded. */
 const fieldBytesMax = 15;
 
 /**
- * Gives the receiver what encoding and decoding would, for a fraction of the time. So a sender may keep and change its
- * message, and a receiver its copy; only long byte arrays are shared. A message with anything unusual in it, such as a
- * number out of range or half a surrogate pair, is really encoded and decoded, and is refused or mended as on the wire.
+ * The codec for direct calls. It deep-copies a message, which gives the same result as encoding and decoding it but is
+ * much faster. Sender and receiver may each change their copy; only long byte arrays are shared. A message with an
+ * unusual value, such as a number out of range or an unpaired surrogate, is really encoded and decoded, so that it is
+ * rejected or normalized exactly as on the wire.
  */
 export const copyCodec: Codec<CopiedMessage, CopiedMessage> = {
   encode(schema, original) {
@@ -33,7 +34,7 @@ export const copyCodec: Codec<CopiedMessage, CopiedMessage> = {
 };
 
 interface Tally {
-  /** Infinite once something unusual was found. */
+  /** The running size estimate. It is set to Infinity after an unusual value, which forces real encoding. */
   sizeBytes: number;
 }
 
@@ -51,12 +52,12 @@ function copierOf(schema: DescMessage): Copier {
 }
 
 function messageCopier(schema: DescMessage): Copier {
-  // Worked out at the first use, because a message may contain itself.
+  // The copier is compiled on first use, because a message type may be recursive.
   let copy: Copier | undefined;
   return (value, tally) => (copy ??= compileCopier(schema))(value, tally);
 }
 
-/** Gives each kind of message code of its own. A loop over the fields, shared by all kinds, is several times slower. */
+/** Generates a copy function for one message type. A generic loop over the fields is several times slower. */
 function compileCopier(schema: DescMessage): Copier {
   const blank = create(schema);
   const members = Object.fromEntries(
@@ -64,7 +65,7 @@ function compileCopier(schema: DescMessage): Copier {
   );
   const names = Object.keys(members);
   const copyOf = (name: string) => `(tally.sizeBytes += ${fieldBytesMax}, members.${name}(value.${name}, tally))`;
-  // Most fields have their default.
+  // Most fields have their default value, which needs no copying.
   const always = names
     .filter((name) => name in blank)
     .map((name) => `${name}: value.${name} === blank.${name} ? blank.${name} : ${copyOf(name)}`);

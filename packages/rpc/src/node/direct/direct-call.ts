@@ -17,7 +17,7 @@ import type { PeerIdentity } from "../../peer-identity.ts";
 import type { CopiedMessage } from "./copy-message.ts";
 import type { Turn } from "./turn.ts";
 
-/** What the calls from one network to one listener have in common. */
+/** The state that all direct calls from one network to one listener share. */
 export interface DirectLink {
   readonly caller: PeerIdentity | undefined;
   readonly turn: Turn;
@@ -54,7 +54,7 @@ export abstract class DirectCall {
     return this.#isEnded;
   }
 
-  /** Starts to watch signal and deadline. */
+  /** Starts watching the caller's signal and deadline. */
   watch(timers: Timers): void {
     if (!this.#isEnded) this.#unwatch = watchCaller(this.#open, timers, this);
   }
@@ -76,7 +76,7 @@ export abstract class DirectCall {
 
   protected abstract onCancelled(error: HoldfastError): void;
 
-  /** Returns false if the call had ended before. */
+  /** Marks the call as ended. Returns false if it had already ended. */
   protected close(): boolean {
     if (this.#isEnded) return false;
     this.#isEnded = true;
@@ -90,7 +90,7 @@ export abstract class DirectCall {
 export class DirectUnaryCall extends DirectCall implements UnaryServerCall<CopiedMessage> {
   readonly #outcome = Promise.withResolvers<CopiedMessage>();
 
-  /** For the caller. */
+  /** The response, which the caller awaits. */
   get answer(): Promise<CopiedMessage> {
     return this.#outcome.promise;
   }
@@ -163,7 +163,7 @@ export class DirectStreamCall extends DirectCall implements ServerCall<CopiedMes
 
 const accepted = Promise.resolve();
 
-/** One direction of a stream, whose sender waits while a window of data is unread. */
+/** One direction of a stream. It applies back-pressure: the sender waits while more than `windowBytes` are unread. */
 class Pipe {
   readonly queue = new MessageQueue<CopiedMessage>(({ sizeBytes }) => {
     this.#unreadBytes -= sizeBytes;
@@ -183,7 +183,7 @@ class Pipe {
     if (this.#isClosed) return Promise.reject(callOver());
     this.#unreadBytes += message.sizeBytes;
     this.queue.push(message);
-    if (this.#unreadBytes > windowBytes) return this.#untilRoom();
+    if (this.#unreadBytes > windowBytes) return this.#waitForWindow();
     return this.#turn.pause() ?? accepted;
   }
 
@@ -192,7 +192,7 @@ class Pipe {
     this.#wakeSender?.();
   }
 
-  async #untilRoom(): Promise<void> {
+  async #waitForWindow(): Promise<void> {
     await new Promise<void>((resolve) => (this.#wakeSender = resolve));
     this.#wakeSender = undefined;
     await this.#turn.pause();

@@ -17,7 +17,10 @@ export interface DirectClientOptions {
   readonly security?: NetworkSecurity;
 }
 
-/** The result of comparing certificates, as a TLS handshake does. It holds until either side has new ones. */
+/**
+ * The result of checking both sides' certificates, as a TLS handshake would. It is valid until either side renews its
+ * certificate.
+ */
 interface Handshake {
   readonly client: TlsCredentials | undefined;
   readonly server: TlsCredentials | undefined;
@@ -38,8 +41,8 @@ export class DirectClient {
   }
 
   /**
-   * Returns the direct way for a call. Undefined if the address is not served by this process, or if anything is wrong
-   * with the server or a certificate: the call then travels by gRPC, which says what.
+   * Returns the transport for a direct call. Returns undefined if this process does not serve the address, or if a
+   * certificate or the server's role is wrong. The call then uses gRPC, which reports the exact error.
    */
   transportTo(
     address: { readonly host: string; readonly port: number },
@@ -71,7 +74,7 @@ export class DirectClient {
       const nowMs = this.#options.clock.wallMs();
       const shown = peerOfCredentials(server, { authority: client.authority, clusterId: own.clusterId, nowMs });
       peer = peerOfCredentials(client, { authority: server.authority, clusterId: other.clusterId, nowMs });
-      if (shown === undefined || "flaw" in shown || peer === undefined) return undefined;
+      if (shown === undefined || "rejection" in shown || peer === undefined) return undefined;
       serverRole = shown.identity.role;
     }
     const handshake = { client, server, serverRole, connection: new DirectConnection(listener, peer, this.#calls) };
@@ -81,8 +84,8 @@ export class DirectClient {
 }
 
 /**
- * The calls in progress. Most end within the turn of the event loop in which they began; only the others get a timer
- * and a listener on their signal.
+ * The direct calls in progress. Most of them end within the turn of the event loop in which they began. Only the others
+ * get a timer and an abort listener, which are expensive to set up.
  */
 class OpenCalls {
   readonly all = new InFlightSet<DirectCall>();
@@ -103,7 +106,7 @@ class OpenCalls {
   }
 }
 
-/** The way from one network to one listener. */
+/** The transport from one network to one listener in the same process. */
 class DirectConnection implements Transport<CopiedMessage, CopiedMessage>, DirectLink {
   readonly codec = copyCodec;
   readonly caller: PeerIdentity | undefined;

@@ -8,10 +8,10 @@ import type { DirectCall } from "./direct-call.ts";
 /** The listeners of this process by port. Several can have one port, on different addresses of the machine. */
 const listenersByPort = new Map<number, readonly LocalListener[]>();
 
-/** Asking the system for the machine's addresses is slow, and they can change. */
-const ownHostsKeptMs = 5000;
+/** How long the machine's IP addresses are cached. Reading them is slow, but they can change. */
+const ownHostsCacheMs = 5000;
 
-/** The side of a listener that takes calls from its own process. It can be found from its creation until `close`. */
+/** The part of a listener that accepts calls from its own process. `LocalListener.at` finds it until it is closed. */
 export class LocalListener {
   readonly dispatcher: Dispatcher;
   readonly #host: string;
@@ -43,7 +43,7 @@ export class LocalListener {
     if (this.#calls.size === 0) this.#onIdle?.();
   }
 
-  /** Takes no more calls. Those in progress get `graceMs`, then they end with `unavailable`. */
+  /** Stops accepting calls. Calls in progress have `graceMs` to finish, and then fail with `unavailable`. */
   async close(graceMs: number): Promise<void> {
     const others = listenersByPort.get(this.#port)?.filter((listener) => listener !== this) ?? [];
     if (others.length === 0) listenersByPort.delete(this.#port);
@@ -56,12 +56,12 @@ export class LocalListener {
     ending.cancel();
   }
 
-  /** Names are not resolved: a call to another name of this machine travels by gRPC. */
+  /** Host names are not resolved, so a call to another name of this machine uses gRPC. */
   #isReachedAt(host: string): boolean {
     if (host === this.#host) return true;
     if (this.#host !== "0.0.0.0" && this.#host !== "::") return false;
     const nowMs = this.#ports.clock.monotonicMs();
-    if (this.#ownHosts === undefined || nowMs - this.#ownHosts.atMs > ownHostsKeptMs)
+    if (this.#ownHosts === undefined || nowMs - this.#ownHosts.atMs > ownHostsCacheMs)
       this.#ownHosts = { atMs: nowMs, hosts: ownHosts(this.#host === "::") };
     return this.#ownHosts.hosts.has(host);
   }
@@ -72,7 +72,7 @@ function ownHosts(isWithIpv6: boolean): ReadonlySet<string> {
     const addresses = Object.values(networkInterfaces()).flatMap((ofInterface) => ofInterface ?? []);
     return new Set(addresses.filter(({ family }) => isWithIpv6 || family === "IPv4").map(({ address }) => address));
   } catch {
-    // Some sandboxes forbid the question.
+    // Some sandboxes do not allow listing the network interfaces.
     return new Set(["127.0.0.1"]);
   }
 }

@@ -1,11 +1,11 @@
 import type { Clock, Timers } from "@holdfast/runtime";
 
-/** Well below Raft's heartbeat interval. */
+/** How long direct calls may block the event loop. This is well below Raft's heartbeat interval. */
 const turnMsMax = 5;
 
 /**
- * Tells how long the present turn of the event loop has been making direct calls. They run on promises alone, so a loop
- * of them would otherwise keep timers, sockets and disks of the whole process waiting.
+ * Limits how long direct calls run within one turn of the event loop. They use only promises, so a long series of them
+ * would otherwise starve the timers, sockets and disk I/O of the whole process.
  */
 export class Turn {
   readonly #clock: Clock;
@@ -14,14 +14,16 @@ export class Turn {
   #startedAtMs: number | undefined;
   #next: PromiseWithResolvers<void> | undefined;
 
-  /** `onEnd` is called after each turn in which `pause` was. */
+  /** `onEnd` is called at the end of each turn in which `pause` was called. */
   constructor(ports: { readonly clock: Clock; readonly timers: Timers }, onEnd: () => void) {
     this.#clock = ports.clock;
     this.#timers = ports.timers;
     this.#onEnd = onEnd;
   }
 
-  /** Undefined if work may go on. If the turn has been too long, a promise for the next one. */
+  /**
+   * Returns undefined if the caller may continue. If the turn has run too long, returns a promise for the next turn.
+   */
   pause(): Promise<void> | undefined {
     const nowMs = this.#clock.monotonicMs();
     if (this.#startedAtMs === undefined) {

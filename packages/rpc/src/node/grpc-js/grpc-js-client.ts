@@ -1,5 +1,5 @@
 import type { Client, ClientDuplexStream, ServiceError } from "@grpc/grpc-js";
-import { isHoldfastError, type HoldfastError } from "@holdfast/base";
+import { handledElsewhere, isHoldfastError, type HoldfastError } from "@holdfast/base";
 import type { Clock, Timers } from "@holdfast/runtime";
 import { callOver, clientStopping, type ClientCall, type EncodedMessage, type OpenCall } from "../../binding/call.ts";
 import type { WireTransport } from "../../binding/client-binding.ts";
@@ -18,15 +18,15 @@ export interface GrpcJsConnectionOptions {
   readonly clock: Clock;
   readonly timers: Timers;
   /**
-   * Resolves if the server answers and is believed, and rejects with the reason otherwise. So a process does not load
-   * grpc-js for one of its own roles that is not listening yet.
+   * Resolves if the server is reachable and its certificate is trusted, and rejects with the reason otherwise. Checking
+   * this first avoids loading grpc-js only to call a role of the same process that is not listening yet.
    */
   readonly reach: () => Promise<void>;
 }
 
 /**
- * Calls one server with grpc-js. A channel serves for one connection only: by itself it would reconnect without end,
- * fail calls during its backoff, and keep an old certificate.
+ * Calls one server with grpc-js. Each channel is used for only one connection. Otherwise grpc-js would reconnect
+ * forever, fail calls during its backoff, and keep using an old certificate.
  */
 export class GrpcJsConnection implements WireTransport {
   readonly codec = wireCodec;
@@ -64,7 +64,8 @@ export class GrpcJsConnection implements WireTransport {
   close(): void {
     this.#isClosed = true;
     for (const call of this.#calls) call.cancel(clientStopping());
-    this.#client?.then((client) => client.close()).catch(() => undefined);
+    // If the connection failed, its calls have received the error.
+    this.#client?.then((client) => client.close()).catch(handledElsewhere);
   }
 
   async #connect(): Promise<Client> {
@@ -120,9 +121,9 @@ function unreachable(cause: Error): HoldfastError {
 }
 
 class GrpcJsClientCall implements ClientCall {
-  /** Undefined if the call has ended before it had a stream. */
+  /** Resolves with the stream when the connection is ready, or with undefined if the call ends before that. */
   readonly #begun = Promise.withResolvers<Stream | undefined>();
-  /** Undefined = success. */
+  /** Resolves with the error of the call, or with undefined if it succeeds. */
   readonly #outcome = Promise.withResolvers<HoldfastError | undefined>();
   readonly #onOver: () => void;
   #stream: Stream | undefined;

@@ -2,7 +2,7 @@ import type { ChannelOptions, Server } from "@grpc/grpc-js";
 import type { Logger } from "@holdfast/observability";
 import { wireMessageBytesMax } from "../../binding/call.ts";
 
-/** A client that names this server in its TLS handshake is served by grpc-js. No host has the name. */
+/** A client sends this server name (SNI) in its TLS handshake to be served by grpc-js. It is not a real host name. */
 export const grpcJsServerName = "grpc-js.holdfast.invalid";
 
 const windowBytes = 4 * 1024 * 1024;

@@ -6,7 +6,7 @@ import type { ServerPorts } from "../../binding/server-binding.ts";
 import { errorTrailer, requestIdHeader, toWireError } from "../../errors/wire-error.ts";
 import type { PeerIdentity } from "../../peer-identity.ts";
 import type { Dispatcher } from "../dispatcher.ts";
-import { identityOf, peerNamed } from "../tls-peer.ts";
+import { identityOf, peerOfCertificate } from "../tls-peer.ts";
 import { raiseServerWindows, serverOptions } from "./grpc-js-options.ts";
 import { loadGrpc } from "./load-grpc.ts";
 import { asIs, readMessage, writeMessage } from "./message-stream.ts";
@@ -22,9 +22,9 @@ export class GrpcJsServer {
     this.#server = new grpc.Server(serverOptions);
     for (const path of dispatcher.paths) {
       const accept = (stream: ServerDuplexStream<Buffer, Buffer>): void => {
-        // It has a certificate only if the handshake has verified it.
+        // grpc-js provides the certificate only if the handshake has verified it.
         const certificate = stream.getAuthContext()?.sslPeerCertificate;
-        const peer = certificate && peerNamed(certificate.subjectaltname, clusterId);
+        const peer = certificate && peerOfCertificate(certificate.subjectaltname, clusterId);
         const given = stream.metadata.get(requestIdHeader)[0];
         const requestId = typeof given === "string" && given !== "" ? given : toHex(random.bytes(8));
         dispatcher.accept(path, new GrpcJsServerCall(stream, requestId, identityOf(peer)), peer);

@@ -10,7 +10,9 @@ interface MessageDuplex {
   write(message: Uint8Array): boolean;
 }
 
-/** For grpc-js's serializers: the binding encodes and decodes. */
+/**
+ * The serializer and deserializer for grpc-js. It passes bytes through, because `binding/` encodes and decodes them.
+ */
 export const asIs = (message: Buffer): Buffer => message;
 
 /** Reads the next message; undefined if the stream has ended, failed or was destroyed. */
@@ -31,7 +33,7 @@ export async function writeMessage(stream: MessageDuplex, message: EncodedMessag
   await firstOf(stream, ["drain", "close", "error", "status"]);
 }
 
-/** grpc-js needs one Buffer. */
+/** Joins the pieces of a message, because grpc-js needs a single Buffer. */
 function joined(message: EncodedMessage): Buffer {
   const only = message[0];
   if (message.length === 1 && only !== undefined) return Buffer.from(only.buffer, only.byteOffset, only.byteLength);

@@ -5,7 +5,7 @@ import {
   type ClientHttp2Stream,
   type IncomingHttpHeaders,
 } from "node:http2";
-import { HoldfastError } from "@holdfast/base";
+import { errorCodeOf, HoldfastError } from "@holdfast/base";
 import type { Timers } from "@holdfast/runtime";
 import { callOver, clientStopping, type ClientCall, type EncodedMessage, type OpenCall } from "../../binding/call.ts";
 import type { WireTransport } from "../../binding/client-binding.ts";
@@ -14,7 +14,7 @@ import { watchCaller } from "../../binding/watch-caller.ts";
 import { grpcStatus } from "../../errors/code-table.ts";
 import { errorTrailer, fromWireError, requestIdHeader } from "../../errors/wire-error.ts";
 import { connectMsMax, type RemoteServer } from "../client-tls.ts";
-import { flawOfChain } from "../tls-peer.ts";
+import { describeChainError } from "../tls-peer.ts";
 import { MessageChannel } from "./message-channel.ts";
 import { http2Settings, sessionMemoryMb, configureSession } from "./session-settings.ts";
 import { formatTimeout } from "./timeout-header.ts";
@@ -32,7 +32,7 @@ export class LeanConnection implements WireTransport {
     this.#timers = timers;
   }
 
-  /** Resolves when the server has been reached and is believed. Errors: `unavailable`. */
+  /** Resolves when the server is connected and its certificate is trusted. Errors: `unavailable`. */
   async reach(): Promise<void> {
     const session = this.#connected();
     if (!session.connecting) return;
@@ -45,7 +45,7 @@ export class LeanConnection implements WireTransport {
     });
   }
 
-  /** Starts a call. Errors come from its `receive`. */
+  /** Starts a call, whose `receive` reports any error. */
   open(open: OpenCall): ClientCall {
     const session = this.#connected();
     const stream = session.request({
@@ -190,9 +190,9 @@ function certificateErrorOf(error: Error): HoldfastError | undefined {
   // A stream that waited for its connection has the connection's error as its cause.
   for (const each of [error, error.cause]) {
     if (each instanceof HoldfastError) return each;
-    const code = each instanceof Error && "code" in each ? String(each.code) : "";
+    const code = errorCodeOf(each) ?? "";
     if (chainCode.test(code))
-      return new HoldfastError("unavailable", `The other side is not believed. ${flawOfChain(code)}`);
+      return new HoldfastError("unavailable", `The server is not trusted. ${describeChainError(code)}`);
   }
   return undefined;
 }

@@ -19,9 +19,9 @@ import { http2Settings, sessionMemoryMb, configureSession } from "./session-sett
 import { parseTimeout } from "./timeout-header.ts";
 
 /** How long a client may continue to send after its call was answered. */
-const uselessSendingMs = 1_000;
+const discardRequestsMs = 1_000;
 
-/** Serves gRPC directly on `node:http2`, on connections that are handed to it. */
+/** Serves gRPC directly on `node:http2`. It does not listen itself: the caller passes it accepted connections. */
 export class LeanServer {
   readonly #server = createServer({ settings: http2Settings, maxSessionMemory: sessionMemoryMb });
   readonly #sessions = new Set<ServerHttp2Session>();
@@ -150,7 +150,7 @@ class LeanServerCall implements RemoteCall {
   #discardRest(): void {
     this.#channel.abandon();
     this.#stream.resume();
-    const stop = this.#timers.after(uselessSendingMs, () => this.#stream.close(constants.NGHTTP2_NO_ERROR));
+    const stop = this.#timers.after(discardRequestsMs, () => this.#stream.close(constants.NGHTTP2_NO_ERROR));
     this.#stream.once("close", () => stop.cancel());
   }
 

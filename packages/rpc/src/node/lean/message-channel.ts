@@ -7,7 +7,7 @@ import { frameMessage, MessageParser } from "./message-frames.ts";
 /** If more data than this waits to be sent, `send` waits. */
 const unsentBytesMax = 1024 * 1024;
 /** If more received data than this is unread, the stream is paused and HTTP/2 flow control stops the sender. */
-const untakenBytesMax = 1024 * 1024;
+const unreadBytesMax = 1024 * 1024;
 
 export interface MessageChannelOptions {
   readonly timers: Timers;
@@ -29,7 +29,7 @@ export class MessageChannel {
   #messages: Buffer[] = [];
   readonly #gathered: Uint8Array[] = [];
   #flushing: Timer | undefined;
-  #untakenBytes = 0;
+  #unreadBytes = 0;
   #unsentBytes = 0;
   #wakeReceiver: (() => void) | undefined;
   #wakeSender: (() => void) | undefined;
@@ -61,7 +61,7 @@ export class MessageChannel {
     }
   }
 
-  /** Hands the gathered messages to the stream. Call it before the stream is ended. */
+  /** Writes the buffered messages to the stream. Call it before ending the stream. */
   flush(): void {
     this.#flushing?.cancel();
     this.#flushing = undefined;
@@ -70,7 +70,7 @@ export class MessageChannel {
     if (last === undefined || this.#isClosed || this.#stream.destroyed || this.#stream.closed) return;
     this.#beforeWrite?.();
     const sizeBytes = sizeOf(pieces) + last.length;
-    // For a single piece, corking costs more than it saves.
+    // Corking joins several writes into one packet. For a single piece it costs more than it saves.
     if (pieces.length > 0) this.#stream.cork();
     for (const piece of pieces) this.#stream.write(piece);
     this.#stream.write(last, () => this.#sent(sizeBytes));
@@ -82,8 +82,8 @@ export class MessageChannel {
     for (;;) {
       const message = this.#messages.shift();
       if (message !== undefined) {
-        this.#untakenBytes -= message.length;
-        if (this.#untakenBytes <= untakenBytesMax && this.#stream.isPaused()) this.#stream.resume();
+        this.#unreadBytes -= message.length;
+        if (this.#unreadBytes <= unreadBytesMax && this.#stream.isPaused()) this.#stream.resume();
         return message;
       }
       if (this.#isEnded) return undefined;
@@ -111,14 +111,14 @@ export class MessageChannel {
     try {
       this.#parser.push(chunk, (message) => {
         this.#messages.push(message);
-        this.#untakenBytes += message.length;
+        this.#unreadBytes += message.length;
       });
     } catch (error) {
       // The parser throws only HoldfastErrors.
       onBroken(error as HoldfastError);
       return;
     }
-    if (this.#untakenBytes > untakenBytesMax) this.#stream.pause();
+    if (this.#unreadBytes > unreadBytesMax) this.#stream.pause();
     if (this.#messages.length > 0) this.#wakeReceiver?.();
   }
 

@@ -1,5 +1,6 @@
 import { HoldfastError } from "@holdfast/base";
 import { alignmentBytes, allocateAligned } from "@holdfast/runtime";
+import { bulkBytesMin } from "../../binding/bulk-field.ts";
 import { messageBytesMax, sizeOf, wireMessageBytesMax, type EncodedMessage } from "../../binding/call.ts";
 
 /**
@@ -11,7 +12,7 @@ const prefixBytes = 5;
 /** Adds the prefix to a message. Small first pieces are joined with it; larger data is not copied. */
 export function frameMessage(message: EncodedMessage): readonly Uint8Array[] {
   const [first, ...rest] = message;
-  const isFirstSmall = first !== undefined && first.length <= 4096;
+  const isFirstSmall = first !== undefined && first.length <= bulkBytesMin;
   const head = Buffer.allocUnsafe(prefixBytes + (isFirstSmall ? first.length : 0));
   head[0] = 0;
   head.writeUInt32BE(sizeOf(message), 1);
@@ -21,7 +22,10 @@ export function frameMessage(message: EncodedMessage): readonly Uint8Array[] {
 
 const alignedBytesMin = 256 * 1024;
 
-/** File data is whole blocks at the end of its message. If that end is aligned, a node writes them without a copy. */
+/**
+ * Allocates a large message so that its end is aligned to a disk block. File data is the last field of its message, so
+ * a node can then write it with direct I/O without copying it.
+ */
 function allocateMessage(lengthBytes: number): Buffer {
   if (lengthBytes < alignedBytesMin) return Buffer.allocUnsafeSlow(lengthBytes);
   const { buffer, byteOffset, length } = allocateAligned(Math.ceil(lengthBytes / alignmentBytes) * alignmentBytes);
@@ -35,7 +39,7 @@ export class MessageParser {
   #message: Buffer | undefined;
   #messageLength = 0;
 
-  /** False if the stream must not end here. */
+  /** False in the middle of a message, where the stream must not end. */
   get isBetweenMessages(): boolean {
     return this.#prefixLength === 0 && this.#message === undefined;
   }
@@ -69,7 +73,7 @@ export class MessageParser {
   }
 
   #readPrefix(): number {
-    if (this.#prefix[0] !== 0) throw new HoldfastError("precondition", "compressed messages are not spoken here");
+    if (this.#prefix[0] !== 0) throw new HoldfastError("precondition", "compressed messages are not supported");
     const lengthBytes = this.#prefix.readUInt32BE(1);
     if (lengthBytes > wireMessageBytesMax) {
       throw new HoldfastError(

@@ -4,17 +4,23 @@ import { callOver, sizeOf, type EncodedMessage } from "../../binding/call.ts";
 import { MessageQueue } from "../../binding/message-queue.ts";
 import { frameOverheadBytes, type FrameWriter } from "./frame-writer.ts";
 
-/** How much a sender may be ahead of the receiver of one call. Part of the protocol: see `Frame.message`. */
+/**
+ * The flow-control window of one call: how many unread bytes a sender may have in flight. It is part of the protocol;
+ * see `Frame.message`.
+ */
 const windowBytes = 1024 * 1024;
 
 const accepted = Promise.resolve();
 
-/** The messages of one call in both directions. Credit keeps a slow call from holding up the others on its stream. */
+/**
+ * Flow control for one multiplexed call, in both directions. The receiver grants credit as it reads, and the sender
+ * waits when it has none. This keeps a slow call from blocking the others on the shared stream.
+ */
 export class CallFlow {
   readonly inbox = new MessageQueue<Uint8Array>((message) => this.#noteTaken(message));
   readonly #callId: number;
   readonly #writer: FrameWriter;
-  /** What was sent, and what was received, without credit so far. */
+  /** The bytes sent, and the bytes received, for which no credit has been granted yet. */
   #sentBytes = 0;
   #receivedBytes = 0;
   /** The part of `#receivedBytes` that has left the inbox. */
@@ -32,10 +38,13 @@ export class CallFlow {
     if (this.#isClosed) return Promise.reject(callOver());
     this.#writer.add(this.#callId, message);
     this.#sentBytes += frameOverheadBytes + sizeOf(message);
-    return this.#sentBytes > windowBytes || this.#writer.isCongested ? this.#untilRoom() : accepted;
+    return this.#sentBytes > windowBytes || this.#writer.isCongested ? this.#waitForWindow() : accepted;
   }
 
-  /** Takes message and credit from a frame. Errors: `invalidArgument` if the sender has ignored the window. */
+  /**
+   * Processes the message and the credit in an incoming frame. Errors: `invalidArgument` if the sender exceeded the
+   * window.
+   */
   take({ message, creditBytes }: Frame): void {
     if (message !== undefined) {
       if (this.#receivedBytes > windowBytes)
@@ -47,13 +56,13 @@ export class CallFlow {
     if (this.#sentBytes <= windowBytes) this.#wakeSender?.();
   }
 
-  /** Ends sending. What is in the inbox can still be taken. */
+  /** Stops sending. Messages in the inbox can still be read. */
   close(): void {
     this.#isClosed = true;
     this.#wakeSender?.();
   }
 
-  async #untilRoom(): Promise<void> {
+  async #waitForWindow(): Promise<void> {
     if (this.#sentBytes > windowBytes) await new Promise<void>((resolve) => (this.#wakeSender = resolve));
     this.#wakeSender = undefined;
     if (this.#writer.isCongested && !this.#isClosed) await this.#writer.written();
@@ -62,7 +71,7 @@ export class CallFlow {
 
   #noteTaken(message: Uint8Array): void {
     this.#takenBytes += frameOverheadBytes + message.length;
-    // Short calls end before they need credit.
+    // Credit is granted only after half a window, so short calls never send any.
     if (this.#takenBytes <= windowBytes / 2 || this.#isClosed) return;
     this.#writer.add(this.#callId).creditBytes += this.#takenBytes;
     this.#receivedBytes -= this.#takenBytes;

@@ -1,14 +1,14 @@
-// The protobuf encoding of `MultiplexRequest` and `MultiplexResponse`, which are alike. It is written out because every
-// call passes it four times, and `toBinary` would copy file data (ADR 51). A test compares it with the library's.
-// Source: https://protobuf.dev/programming-guides/encoding/
+// A hand-written protobuf codec for `MultiplexRequest` and `MultiplexResponse`, which have the same fields. Every call
+// passes through it four times, and the library's `toBinary` would copy file data (ADR 51). A test compares it with the
+// library. Source: https://protobuf.dev/programming-guides/encoding/
 import { BinaryReader, WireType } from "@bufbuild/protobuf/wire";
 import { HoldfastError, plainBytes } from "@holdfast/base";
 import { messageOf } from "@holdfast/proto/plain";
 import { FrameSchema, MultiplexRequestSchema, type Frame } from "@holdfast/proto/rpc/v1/rpc";
-import { bulkBytesMin, headOfField } from "../../binding/bulk-field.ts";
+import { bulkBytesMin, encodeFieldHeader } from "../../binding/bulk-field.ts";
 import { sizeOf, type EncodedMessage } from "../../binding/call.ts";
 
-/** A frame, with its field `message` apart. */
+/** A frame to be sent. Its `message` field is kept separately, so that the data is not copied. */
 export interface OutgoingFrame {
   readonly frame: Frame;
   message: EncodedMessage | undefined;
@@ -30,7 +30,7 @@ const tags = {
   isCancelled: varintTag(field.isCancelled),
   isClosing: varintTag(field.isClosing),
 } satisfies Record<keyof typeof field, number>;
-/** Each field has a tag of one byte, and a number or length of up to five. */
+/** The most bytes that the field headers of a frame can take: one for each tag, and up to five for each varint. */
 const headsBytesMax = 6 * FrameSchema.fields.length;
 
 /** Encodes frames as one message. File data stays a piece of its own, and is not copied. */
@@ -40,7 +40,7 @@ export function encodeFrames(frames: readonly OutgoingFrame[]): EncodedMessage {
   for (const outgoing of frames) {
     const fields = encodeFields(outgoing);
     const { message = [] } = outgoing;
-    small.push(headOfField(framesField, fields.length + sizeOf(message)), fields);
+    small.push(encodeFieldHeader(framesField, fields.length + sizeOf(message)), fields);
     for (const piece of message) {
       if (piece.length < bulkBytesMin) small.push(piece);
       else pieces.push(Buffer.concat(small.splice(0)), piece);
@@ -50,7 +50,9 @@ export function encodeFrames(frames: readonly OutgoingFrame[]): EncodedMessage {
   return pieces;
 }
 
-/** A frame up to the content of `message`, which comes last. Protobuf takes fields in any order. */
+/**
+ * Encodes a frame except for the content of `message`, which the caller appends. Protobuf accepts fields in any order.
+ */
 function encodeFields({ frame, message }: OutgoingFrame): Uint8Array {
   const pathBytes = Buffer.byteLength(frame.path);
   const requestIdBytes = Buffer.byteLength(frame.requestId);

@@ -4,20 +4,23 @@ import type { Timers } from "@holdfast/runtime";
 import { sizeOf, type EncodedMessage } from "../../binding/call.ts";
 import { encodeFrames, type OutgoingFrame } from "./frame-codec.ts";
 
+/** Frames with this call id are about the stream itself: the server reports that it is ready, or that it is closing. */
+export const controlCallId = 0;
+
 /** The sending side of the shared stream. */
 interface Carrier {
   send(message: EncodedMessage): Promise<void>;
   flush?(): void;
 }
 
-/** What a frame counts besides its message. */
+/** The fixed number of bytes that flow control counts for each frame, in addition to its message. */
 export const frameOverheadBytes = 64;
-/** A batch is larger only if it has a single frame. */
+/** The size limit of a batch. A single frame that is larger is sent as a batch of its own. */
 const batchBytesMax = 256 * 1024;
 /** While more than this is unsent, the stream is congested. */
 const backlogBytesMax = 4 * 1024 * 1024;
 
-/** Gathers the frames of all calls during a turn of the event loop, and sends them as one message. */
+/** Collects the frames of all calls during one turn of the event loop, and sends them as one message. */
 export class FrameWriter {
   readonly #carrier: Carrier;
   readonly #timers: Timers;
@@ -36,7 +39,10 @@ export class FrameWriter {
     return this.#backlogBytes > backlogBytesMax;
   }
 
-  /** Adds a step to a call. Returns its frame, whose other fields the caller may set in this turn. */
+  /**
+   * Queues a frame for a call, or reuses the last one if possible. The caller may set its other fields during this
+   * turn.
+   */
   add(callId: number, message?: EncodedMessage): Frame {
     let last = this.#frames.at(-1);
     if (last?.frame.callId !== callId || (message !== undefined && last.message !== undefined)) {
@@ -69,7 +75,7 @@ export class FrameWriter {
         await sent;
       }
     } catch {
-      // The stream has ended. Its reader learns why, and ends the calls.
+      // The stream has ended. The loop that reads it gets the error and ends the calls.
       this.#isClosed = true;
       this.#frames = [];
       this.#backlogBytes = 0;

@@ -9,13 +9,13 @@ import { fromWireError } from "../../errors/wire-error.ts";
 import { grpcStatus } from "../../errors/code-table.ts";
 import { CallFlow } from "./call-flow.ts";
 import { decodeFrames } from "./frame-codec.ts";
-import { FrameWriter } from "./frame-writer.ts";
+import { controlCallId, FrameWriter } from "./frame-writer.ts";
 
-/** How long a server that has refused the stream is not asked for it again. */
-const refusedMs = 10_000;
+/** How long to wait before asking again for a shared stream after the server has refused one. */
+const retryAfterRefusalMs = 10_000;
 const uint32Max = 2 ** 32 - 1;
 
-/** Keeps the shared stream of one connection. */
+/** Maintains the shared stream of one connection, and reopens it after a failure. */
 export class MultiplexClient {
   readonly #connection: WireTransport;
   readonly #ports: { readonly clock: Clock; readonly timers: Timers };
@@ -28,11 +28,11 @@ export class MultiplexClient {
   }
 
   /**
-   * Returns the stream if it takes calls now, and opens one if there is none. Meanwhile calls get streams of their own,
-   * so none waits for it or has to be repeated.
+   * Returns the shared stream if it accepts calls, and starts opening one if there is none. Until it is ready, this
+   * returns undefined and calls use separate streams, so no call has to wait or be retried.
    */
   usable(): WireTransport | undefined {
-    if (this.#stream !== undefined) return this.#stream.takesCalls ? this.#stream : undefined;
+    if (this.#stream !== undefined) return this.#stream.acceptsCalls ? this.#stream : undefined;
     const { clock, timers } = this.#ports;
     if (clock.monotonicMs() < this.#notBeforeMs) return undefined;
     const path = pathOf(MultiplexService.method.multiplex);
@@ -41,7 +41,7 @@ export class MultiplexClient {
       if (this.#stream !== stream) return;
       this.#stream = undefined;
       if (error !== undefined && !isHoldfastError(error, "unavailable"))
-        this.#notBeforeMs = clock.monotonicMs() + refusedMs;
+        this.#notBeforeMs = clock.monotonicMs() + retryAfterRefusalMs;
     });
     this.#stream = stream;
     return undefined;
@@ -57,7 +57,7 @@ class SharedStream implements WireTransport {
   #lastCallId = 0;
   #isReady = false;
 
-  /** `onRetired` is called when it takes no more calls, perhaps twice. */
+  /** `onRetired` is called when the stream stops accepting calls. It may be called twice. */
   constructor(carrier: ClientCall, timers: Timers, onRetired: (error?: unknown) => void) {
     this.#writer = new FrameWriter(carrier, timers);
     this.#timers = timers;
@@ -65,8 +65,8 @@ class SharedStream implements WireTransport {
     void this.#read(carrier);
   }
 
-  /** A congested stream takes none, because frames of calls that were given up would pile up in it. */
-  get takesCalls(): boolean {
+  /** A congested stream accepts no calls, because the frames of cancelled calls would pile up in its buffer. */
+  get acceptsCalls(): boolean {
     return this.#isReady && !this.#writer.isCongested;
   }
 
@@ -96,7 +96,7 @@ class SharedStream implements WireTransport {
   }
 
   #take(frame: Frame): void {
-    if (frame.callId !== 0) this.#calls.get(frame.callId)?.take(frame);
+    if (frame.callId !== controlCallId) this.#calls.get(frame.callId)?.take(frame);
     else if (frame.isClosing) this.#onRetired();
     else this.#isReady = true;
   }
@@ -110,7 +110,7 @@ class MultiplexedCall implements ClientCall {
   #unwatch: (() => void) | undefined;
   #isOver = false;
 
-  /** It is in `calls` from `start` until its end. */
+  /** The call registers itself in `calls` from `start` until it ends. */
   constructor(callId: number, writer: FrameWriter, calls: InFlightMap<number, MultiplexedCall>) {
     this.#callId = callId;
     this.#writer = writer;
@@ -151,7 +151,7 @@ class MultiplexedCall implements ClientCall {
       this.end(frame.error.length === 0 ? undefined : fromWireError(grpcStatus.unknown, "", frame.error));
   }
 
-  /** Ends the call after the answers that have come. */
+  /** Ends the call. Responses that have already arrived can still be read. */
   end(error: HoldfastError | undefined): void {
     if (this.#close()) this.#flow.inbox.end(error && (() => error));
   }

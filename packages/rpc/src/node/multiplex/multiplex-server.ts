@@ -14,7 +14,7 @@ import { toWireError } from "../../errors/wire-error.ts";
 import type { PeerIdentity } from "../../peer-identity.ts";
 import { CallFlow } from "./call-flow.ts";
 import { decodeFrames } from "./frame-codec.ts";
-import { FrameWriter } from "./frame-writer.ts";
+import { controlCallId, FrameWriter } from "./frame-writer.ts";
 
 /** The server's side of one shared stream. It turns frames into calls. */
 export class MultiplexServer {
@@ -25,7 +25,7 @@ export class MultiplexServer {
   readonly #calls = new InFlightMap<number, MultiplexedCall>();
   #isClosing = false;
 
-  /** `accept` has to answer or refuse each call. */
+  /** `accept` is called for each new call, and must answer or refuse it. */
   constructor(carrier: RemoteCall, timers: Timers, accept: (path: string, call: RemoteCall) => void) {
     this.carrier = carrier;
     this.writer = new FrameWriter(carrier, timers);
@@ -36,11 +36,11 @@ export class MultiplexServer {
   /** Serves until the stream ends, and then aborts its calls. Never rejects. */
   async run(): Promise<void> {
     const { carrier, writer } = this;
-    writer.add(0);
+    writer.add(controlCallId);
     try {
       for (let bytes = await carrier.receive(); bytes !== undefined; bytes = await carrier.receive()) {
         for (const frame of decodeFrames(bytes)) this.#take(frame);
-        // A client that does not read its answers gets no more.
+        // Back-pressure: stop reading requests while the client does not read its responses.
         if (writer.isCongested) await writer.written();
       }
       carrier.end();
@@ -53,11 +53,11 @@ export class MultiplexServer {
   /** Refuses new calls, and ends the stream after the last one. */
   drain(): void {
     this.#isClosing = true;
-    this.writer.add(0).isClosing = true;
+    this.writer.add(controlCallId).isClosing = true;
     this.#endIfDrained();
   }
 
-  /** For its calls. */
+  /** Called by each call of this stream when it ends. */
   onEnded(callId: number): void {
     this.#calls.delete(callId);
     this.#endIfDrained();
@@ -70,7 +70,7 @@ export class MultiplexServer {
   #take(frame: Frame): void {
     if (frame.isCancelled) return this.#calls.get(frame.callId)?.abort(callerGone());
     if (frame.path === "") return this.#calls.get(frame.callId)?.take(frame);
-    if (frame.callId === 0 || this.#calls.has(frame.callId))
+    if (frame.callId === controlCallId || this.#calls.has(frame.callId))
       throw new HoldfastError("invalidArgument", "a call began with an id that is in use; the stream ends here");
     const call = new MultiplexedCall(frame, this);
     this.#calls.set(frame.callId, call);
