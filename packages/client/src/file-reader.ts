@@ -1,12 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import {
-  backOffMs,
-  HoldfastError,
-  isHoldfastError,
-  joinBytes,
-  unreadableReason,
-  unreadableWords,
-} from "@holdfast/base";
+import { backOffMs, handledElsewhere, HoldfastError, isHoldfastError, joinBytes, unreadableReason, unreadableWords } from "@holdfast/base";
 import { GetFileLayoutRequestSchema } from "@holdfast/proto/master/v1/master";
 import type { ChunkLayout, GetFileLayoutResponse, Principal } from "@holdfast/proto/master/v1/master";
 import { linkAbort, type Timers } from "@holdfast/runtime";
@@ -60,7 +53,7 @@ export async function* readBytes(
       if (ahead.length > 0 && aheadBytes + read.lengthBytes > readAheadBytesMax) return;
       const frames = readOne(options, file, read, inner);
       // The loop below awaits this promise. If the consumer stops earlier, its error does not matter.
-      frames.catch(() => undefined);
+      frames.catch(handledElsewhere);
       ahead.push({ read, frames });
       aheadBytes += read.lengthBytes;
     }

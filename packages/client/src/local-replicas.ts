@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { ignoringKinds, isHoldfastError } from "@holdfast/base";
+import { ignoreHoldfastError, ignoringKinds, isHoldfastError } from "@holdfast/base";
 import { ChunkFileService, LocateChunkRequestSchema } from "@holdfast/proto/chunk/v1/chunk";
 import type { CallOptions, Network } from "@holdfast/rpc";
 import { Semaphore, type Clock, type Disk, type DiskFile, type Timers } from "@holdfast/runtime";
@@ -178,5 +178,5 @@ async function readFile(
 
 /** For a file that was only read, so that a failure loses nothing. */
 function closeQuietly(file: DiskFile): void {
-  file.close().catch(() => undefined);
+  file.close().catch(ignoreHoldfastError);
 }

@@ -1,4 +1,5 @@
 import type { ServerResponse } from "node:http";
+import { handledElsewhere } from "@holdfast/base";
 import { sendInThread } from "@holdfast/runtime/node";
 
 /** A chunk of the usual size. Each batch costs a trip to a thread and back. */
@@ -31,7 +32,7 @@ export async function* sendInThreads(
       batch.push(next.value);
       coming = lengthOf(batch) < wantedBytes ? pieces.next() : undefined;
       // An error is thrown by the next call, after the pieces before it.
-      next = coming && (await Promise.race([coming, later]).catch(() => undefined));
+      next = coming && (await Promise.race([coming, later]).catch(handledElsewhere));
     }
     return batch;
   };

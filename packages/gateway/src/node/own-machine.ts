@@ -13,6 +13,7 @@ async function hasAddress(hostAndPort: string): Promise<boolean> {
     const { address } = await lookup(hostAndPort.replace(/:\d+$/, "").replace(/^\[|\]$/g, ""));
     return Object.values(networkInterfaces()).some((own) => own?.some((one) => one.address === address));
   } catch {
+    // The host name does not resolve, or a sandbox hides the interfaces. The node is then treated as remote.
     return false;
   }
 }

@@ -48,6 +48,7 @@ function load(): SystemCalls | undefined {
       },
     };
   } catch {
+    // The C library lacks one of the calls, or Node.js does not allow foreign functions.
     return undefined;
   }
 }

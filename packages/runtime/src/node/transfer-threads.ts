@@ -8,7 +8,7 @@ import type { Socket } from "node:net";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { Worker } from "node:worker_threads";
-import { HoldfastError, must } from "@holdfast/base";
+import { HoldfastError, ignoreHoldfastError, must } from "@holdfast/base";
 import { systemCalls } from "./system-calls.ts";
 
 const threadsMax = 4;
@@ -31,14 +31,14 @@ let wantedCount = availableParallelism() === 1 ? 0 : Math.min(threadsMax, availa
  */
 export async function readInThread(descriptor: number, targets: readonly Uint8Array[]): Promise<number | undefined> {
   const reading = threadFor(lengthOf(targets))?.run("readAll", { descriptor, regions: regionsOf(targets) }, targets);
-  return reading?.catch(() => undefined);
+  return reading?.catch(ignoreHoldfastError);
 }
 
 /** SHA-256 of the pieces, which must not change until it settles. Undefined if no thread has done it; it never rejects. */
 export async function sha256InThread(pieces: readonly Uint8Array[]): Promise<Uint8Array | undefined> {
   const thread = threadFor(lengthOf(pieces));
   if (thread === undefined || thread.jobCount > jobsBeforeHashMax) return undefined;
-  return thread.run("sha256", { regions: regionsOf(pieces) }, pieces).catch(() => undefined);
+  return thread.run("sha256", { regions: regionsOf(pieces) }, pieces).catch(ignoreHoldfastError);
 }
 
 /**

@@ -1,5 +1,5 @@
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
-import { extensionOf } from "@holdfast/base";
+import { extensionOf, handledElsewhere } from "@holdfast/base";
 import { randomHex } from "../../lib/random.ts";
 import { drive } from "../../lib/rpc.ts";
 import { applyEntry, applyGone, entriesOf, folderPages, setFolderPages, useDrive } from "./drive-store.ts";
@@ -74,7 +74,7 @@ export async function restoreEntries(entries: readonly DriveEntry[], isQuiet = f
       refused: "could not be restored",
       act: (entry) => {
         const done = folders.then(() => restore(entry));
-        if (entry.kind === "folder") folders = done.catch(() => undefined);
+        if (entry.kind === "folder") folders = done.catch(handledElsewhere);
         return done;
       },
     },

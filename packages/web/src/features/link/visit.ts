@@ -1,4 +1,4 @@
-import { isHoldfastError, linkSuspendedMessage } from "@holdfast/base";
+import { handledElsewhere, isHoldfastError, linkSuspendedMessage } from "@holdfast/base";
 import type { RouterHistory } from "@tanstack/react-router";
 import { create } from "zustand";
 import { explainFailure, type Failure } from "../../lib/failure.ts";
@@ -62,7 +62,7 @@ export const useVisit = create<{ readonly visit: Visit }>(() => ({ visit: { step
  */
 export function sendVisit(request: { readonly password?: string; readonly senderName?: string }): Promise<void> {
   const sent = lastRequest.then(async () => show(await ask(request)));
-  lastRequest = sent.catch(() => undefined);
+  lastRequest = sent.catch(handledElsewhere);
   return sent;
 }
 

@@ -27,6 +27,7 @@ export async function* walkEntries(
         for (const child of children.reverse()) stack.push({ entry: child, folderPath: path });
       } else chunk.files.push({ folderPath, file: await readFile(entry as FileSystemFileEntry) });
     } catch {
+      // The browser cannot read this item. The user is told, and the other items are still uploaded.
       onUnreadable(entry.name);
     }
     if (chunk.files.length + chunk.folders.length >= chunkFilesMax) {
@@ -54,6 +55,7 @@ export async function* walkHandles(
       } else if (handle instanceof FileSystemFileHandle && !options.isDone(path))
         chunk.files.push({ folderPath, file: await handle.getFile() });
     } catch {
+      // The browser cannot read this item. The user is told, and the other items are still uploaded.
       options.onUnreadable(handle.name);
     }
     if (chunk.files.length + chunk.folders.length >= chunkFilesMax) {
