@@ -2,13 +2,17 @@ import { allocateAligned, type Timer, type Timers } from "@holdfast/runtime";
 
 /** Size of each buffer. */
 export const pooledBufferBytes = 1024 * 1024;
-/** Enough for two downloads at full speed. Under load buffers come back as fast as they are taken. */
+/**
+ * The most idle buffers to keep. This is enough for two downloads; under more load, buffers are reused as soon as they
+ * return.
+ */
 const idleBuffersMax = 40;
 const idleMsMax = 3000;
 
 /**
- * Buffers for large uploads and downloads. The system has to clear new memory page by page, which costs more than to read a file into
- * it. A buffer is only used again after `recycle`; one that never comes back is collected as garbage.
+ * A pool of buffers for large uploads and downloads. Reusing them avoids the cost of new memory, which the operating
+ * system has to zero page by page. A buffer is reused only after `recycle`; one that is never returned is garbage
+ * collected.
  */
 export class BufferPool {
   readonly #timers: Timers;
@@ -21,7 +25,7 @@ export class BufferPool {
     this.#timers = timers;
   }
 
-  /** Returns a buffer with any content. */
+  /** Returns a buffer of `pooledBufferBytes`. It may still contain data from an earlier use. */
   take(): Uint8Array {
     const buffer = this.#idle.pop() ?? allocateAligned(pooledBufferBytes);
     this.#lent.set(buffer.buffer, buffer);
@@ -29,7 +33,10 @@ export class BufferPool {
     return buffer;
   }
 
-  /** Takes back the buffer of which `view` is a part. Nobody may read any of it from now on. Ignores other memory. */
+  /**
+   * Returns the buffer behind `view` to the pool, after which nobody may read any part of it. Ignores memory that is
+   * not from this pool.
+   */
   recycle(view: Uint8Array): void {
     const buffer = this.#lent.get(view.buffer);
     this.#lent.delete(view.buffer);

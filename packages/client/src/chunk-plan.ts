@@ -3,7 +3,7 @@ export interface ChunkRead {
   readonly chunkIndex: number;
   readonly offsetBytes: number;
   readonly lengthBytes: number;
-  /** Whole extents can be verified by their checksum. */
+  /** Whether the read covers the file's whole extent in this chunk. Only then can the client verify its checksum. */
   readonly isWhole: boolean;
 }
 

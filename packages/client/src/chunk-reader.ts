@@ -21,16 +21,16 @@ import type { OngoingRead, ReplicaChoice } from "./replica-choice.ts";
 import { cancelledError, toHoldfastError } from "./request-scope.ts";
 import type { RequestScope } from "./request-scope.ts";
 
-/** Extents up to this size, which include all files in packs, come in one message. */
+/** An extent up to this size is read with a single message. This covers every file that is stored in a pack. */
 export const smallExtentBytesMax = 128 * 1024;
 
 export interface ReadLimits {
   /**
-   * When to ask a second replica as well. Before the first byte: after four times the node's average, within these limits.
-   * After it: after `max`.
+   * How long to wait before also asking a second replica (a hedged read). Until the first byte arrives, this is four
+   * times the node's average time to first byte, within these limits. After the first byte it is `max`.
    */
   readonly hedgeAfterMs: { readonly min: number; readonly max: number };
-  /** When the read of one replica is aborted. */
+  /** The timeout for reading from one replica. */
   readonly tryTimeoutMs: number;
 }
 
@@ -51,7 +51,10 @@ export interface WantedChunk {
   readonly clusterId: string;
   readonly layout: ChunkLayout;
   readonly read: ChunkRead;
-  /** The places have damaged replicas. Only for reads of a whole extent, which are verified here. */
+  /**
+   * Whether to read from quarantined replicas, to salvage their intact files. The read must cover a whole extent, so
+   * that the client can verify it.
+   */
   readonly isFromQuarantine?: boolean;
 }
 
@@ -67,9 +70,9 @@ export class ChunkReader {
   }
 
   /**
-   * Reads and verifies data of a chunk: a whole extent here by its checksum, a part of one on the node by those of its
-   * blocks. If a replica is slow, the next one is asked as well; damaged replicas are reported. Errors: dataLoss,
-   * unavailable (no replica could be read), tooBusy, cancelled.
+   * Reads and verifies data of a chunk. The client verifies a whole extent against its checksum, and the node verifies
+   * a partial read against its block checksums. If a replica is slow, the next one is asked as well. Damaged replicas
+   * are reported to the masters. Errors: dataLoss, unavailable (no replica could be read), tooBusy, cancelled.
    */
   read(wanted: WantedChunk, scope: RequestScope): Promise<ChunkFrames> {
     if (scope.signal.aborted) return Promise.reject(cancelledError());
@@ -84,7 +87,7 @@ class HedgedRead {
   readonly #wanted: WantedChunk;
   readonly #scope: RequestScope;
   readonly #untried: ChunkPlace[];
-  readonly #tries = new Set<AbortController>();
+  readonly #attempts = new Set<AbortController>();
   readonly #outcome = Promise.withResolvers<ChunkFrames>();
   #isOver = false;
   #hedge: { readonly timer: Timer; readonly place: ChunkPlace } | undefined;
@@ -108,8 +111,8 @@ class HedgedRead {
   #tryNext(): void {
     const place = this.#untried.shift();
     if (place === undefined) {
-      if (this.#tries.size === 0)
-        this.#end(() => this.#outcome.reject(noReplica(this.#wanted.layout, this.#lastError)));
+      if (this.#attempts.size === 0)
+        this.#end(() => this.#outcome.reject(noReadableReplica(this.#wanted.layout, this.#lastError)));
       return;
     }
     const { replicas, limits } = this.#options;
@@ -130,23 +133,23 @@ class HedgedRead {
     this.#hedge = { timer, place };
   }
 
-  /** A node that has started to send gets more time. */
-  #noteFirst(place: ChunkPlace, ongoing: OngoingRead): void {
-    ongoing.first();
+  /** Records the first byte from a node, and gives that node more time before another replica is asked. */
+  #noteFirstByte(place: ChunkPlace, ongoing: OngoingRead): void {
+    ongoing.firstByte();
     if (this.#hedge?.place === place && !this.#isOver)
       this.#hedgeAfter(this.#options.limits.hedgeAfterMs.max, place, () => undefined);
   }
 
   async #tryPlace(place: ChunkPlace, ongoing: OngoingRead): Promise<void> {
     const cancel = new AbortController();
-    this.#tries.add(cancel);
+    this.#attempts.add(cancel);
     try {
       const frames = await this.#fetch(place, cancel.signal, ongoing);
-      this.#tries.delete(cancel);
+      this.#attempts.delete(cancel);
       ongoing.end("read");
       this.#end(() => this.#outcome.resolve(frames));
     } catch (thrown) {
-      this.#tries.delete(cancel);
+      this.#attempts.delete(cancel);
       ongoing.end(this.#isOver ? "givenUp" : "failed");
       if (this.#isOver) return;
       this.#noteFailure(place, toHoldfastError(thrown));
@@ -157,15 +160,15 @@ class HedgedRead {
   async #fetch(place: ChunkPlace, signal: AbortSignal, ongoing: OngoingRead): Promise<ChunkFrames> {
     const { layout, read, isFromQuarantine = false } = this.#wanted;
     const call = { signal, requestId: this.#scope.requestId, timeoutMs: this.#options.limits.tryTimeoutMs };
-    const onFirst = (): void => this.#noteFirst(place, ongoing);
+    const onFirstByte = (): void => this.#noteFirstByte(place, ongoing);
     if (read.isWhole && !isFromQuarantine) {
       const bytes = await (read.lengthBytes <= smallExtentBytesMax
         ? this.#fetchSmall(place, call, ongoing)
-        : this.#fetchLocal(place, call, onFirst));
-      // If they don't match, the node reads them too, finds the damage and sets its replica aside.
-      if (bytes !== undefined && matches(layout, bytes)) return bytes.frames;
+        : this.#fetchLocal(place, call, onFirstByte));
+      // After a mismatch we read through the node, which then finds the damage and quarantines its replica.
+      if (bytes !== undefined && matchesChecksum(layout, bytes)) return bytes.frames;
     }
-    return this.#fetchStream(place, call, onFirst);
+    return this.#fetchStream(place, call, onFirstByte);
   }
 
   async #fetchSmall({ address }: ChunkPlace, call: ReadCall, ongoing: OngoingRead): Promise<UnverifiedBytes> {
@@ -174,15 +177,18 @@ class HedgedRead {
     const { chunkId, generation, offsetBytes, lengthBytes } = layout;
     const request = create(ReadExtentRequestSchema, { clusterId, chunkId, generation, offsetBytes, lengthBytes });
     const { data } = await network.client(ChunkFileService, address).readExtent(request, call);
-    ongoing.first();
+    ongoing.firstByte();
     return { frames: [data] };
   }
 
-  /** Undefined unless the extent is a chunk on this machine. */
+  /**
+   * Reads a replica from the local disk. Returns undefined if the node is on another machine or the extent does not
+   * start the chunk.
+   */
   async #fetchLocal(
     { address }: ChunkPlace,
     call: ReadCall,
-    onFirst: () => void,
+    onFirstByte: () => void,
   ): Promise<UnverifiedBytes | undefined> {
     const { clusterId, layout } = this.#wanted;
     const { chunkId, generation, offsetBytes, lengthBytes } = layout;
@@ -190,11 +196,11 @@ class HedgedRead {
     return this.#options.localReplicas?.tryRead(
       { address, clusterId, chunkId, generation, lengthBytes },
       call,
-      onFirst,
+      onFirstByte,
     );
   }
 
-  async #fetchStream(place: ChunkPlace, call: ReadCall, onFirst: () => void): Promise<ChunkFrames> {
+  async #fetchStream(place: ChunkPlace, call: ReadCall, onFirstByte: () => void): Promise<ChunkFrames> {
     const { clusterId, layout, read, isFromQuarantine = false } = this.#wanted;
     const { chunkId, generation } = layout;
     const { lengthBytes } = read;
@@ -211,13 +217,13 @@ class HedgedRead {
     const frames: Uint8Array[] = [];
     let receivedBytes = 0;
     for await (const { data } of client.readChunk(request, { ...call, dataBytes: lengthBytes })) {
-      if (receivedBytes === 0) onFirst();
+      if (receivedBytes === 0) onFirstByte();
       receivedBytes += data.length;
       frames.push(data);
     }
     if (receivedBytes !== lengthBytes)
       throw new HoldfastError("dataLoss", `A node gave ${receivedBytes} of ${lengthBytes} bytes.`);
-    if (read.isWhole && !matches(layout, { frames })) {
+    if (read.isWhole && !matchesChecksum(layout, { frames })) {
       throw new HoldfastError("dataLoss", "A node's replica does not match the checksum of the file's chunk.");
     }
     return frames;
@@ -247,7 +253,7 @@ class HedgedRead {
       actor: `gateway:${owner}`,
     };
     masters.execute({ case: "reportBadReplica", value }, scope).catch((failure: unknown) => {
-      // Not important: the node reports the damage in its next heartbeat too.
+      // A lost report is harmless, because the node also reports the damage in its next heartbeat.
       logger.warn("client.report_failed", { nodeId, reason: String(failure) });
     });
   }
@@ -258,24 +264,29 @@ class HedgedRead {
     this.#hedge?.timer.cancel();
     this.#scope.signal.removeEventListener("abort", this.#onAbort);
     settle();
-    for (const cancel of this.#tries) cancel.abort();
+    for (const cancel of this.#attempts) cancel.abort();
   }
 }
 
-/** Prefers the CRC-32, which costs a fraction of the SHA-256. Chunks of earlier releases have none. */
-function matches(layout: ChunkLayout, { frames, crc32: known }: UnverifiedBytes): boolean {
+/**
+ * Verifies an extent against its CRC-32, which is much faster than its SHA-256. Chunks from earlier releases have only
+ * the SHA-256.
+ */
+function matchesChecksum(layout: ChunkLayout, { frames, crc32: known }: UnverifiedBytes): boolean {
   if (frames.reduce((sum, frame) => sum + frame.length, 0) !== layout.lengthBytes) return false;
   if (layout.crc32 !== undefined)
     return (known ?? frames.reduce((sum, frame) => crc32(frame, sum), 0)) === layout.crc32;
   return equalBytes(frames.reduce((hash, frame) => hash.update(frame), createHash("sha256")).digest(), layout.sha256);
 }
 
-/** Other errors of a node, such as an unknown chunk, are about that node and not about the file. */
-const passedOnKinds: readonly ErrorKind[] = ["dataLoss", "unavailable", "tooBusy"];
+/**
+ * The errors of a node that are passed on to the caller. Others, such as an unknown chunk, say nothing about the file.
+ */
+const forwardedErrorKinds: readonly ErrorKind[] = ["dataLoss", "unavailable", "tooBusy"];
 
-function noReplica({ unreadable }: ChunkLayout, lastError: HoldfastError | undefined): HoldfastError {
-  // Nodes that are known to be down are tried too. How that failed says less than that they are down.
+function noReadableReplica({ unreadable }: ChunkLayout, lastError: HoldfastError | undefined): HoldfastError {
+  // Nodes that are known to be offline are tried too. Reporting that they are offline is more useful than their error.
   const isAway = unreadableReason(unreadable) === "away";
-  if (!isAway && lastError !== undefined && passedOnKinds.includes(lastError.kind)) return lastError;
+  if (!isAway && lastError !== undefined && forwardedErrorKinds.includes(lastError.kind)) return lastError;
   return new HoldfastError("unavailable", unreadableWords.away.message, { cause: lastError });
 }

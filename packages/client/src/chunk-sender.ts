@@ -9,12 +9,15 @@ import type { Timer, Timers } from "@holdfast/runtime";
 import { cancelledError, toHoldfastError } from "./request-scope.ts";
 import type { RequestScope } from "./request-scope.ts";
 
-/** Large frames cost least per byte (measured); with several per chunk the nodes of the chain work in parallel. */
+/**
+ * The size of the data frames of a write. Large frames are cheapest per byte, but a chunk needs several so that the
+ * nodes of a chain can work in parallel.
+ */
 const frameBytes = 512 * 1024;
 
 /** Limits of one attempt. */
 export interface SendLimits {
-  /** The attempt is given up if no node accepts a frame or sends an acknowledgement for this long. */
+  /** The attempt fails if no node accepts a frame or sends an acknowledgement for this long. */
   readonly stallMs: number;
   /** How long to wait for more replicas once the minimum is durable. */
   readonly graceMs: number;
@@ -29,7 +32,7 @@ export interface ChunkToSend {
   readonly generation: number;
   /** The data, in order. */
   readonly pieces: readonly Uint8Array[];
-  /** Computed from `pieces` in this process; nodes in it rely on that. */
+  /** It must have been computed from `pieces`, because nodes in the same process do not hash the data again. */
   readonly sha256: Uint8Array;
   /** See `WriteHeader`. */
   readonly reserveReplicaCount?: number;
@@ -48,9 +51,12 @@ export interface Destination {
   /** The first node gets the data and forwards it to the others, unless `isFannedOut`. */
   readonly places: readonly TargetNode[];
   readonly writeCopiesMin: number;
-  /** Each node gets the data from here. */
+  /** Whether the client sends the data to every node itself, instead of letting the nodes forward it. */
   readonly isFannedOut?: boolean;
-  /** Called for a node that got the data from here, and whose call fails after the outcome was given. */
+  /**
+   * Called if the write to a node fails in the background, after `sendChunk` has returned. Nodes that received
+   * forwarded data are not reported.
+   */
   readonly onLateFailure?: (nodeId: number, error: HoldfastError) => void;
 }
 
@@ -63,8 +69,9 @@ export interface SendOutcome {
 }
 
 /**
- * Sends a chunk to its nodes once. Settles when the minimum of replicas is durable, after waiting up to `graceMs` for the
- * others, or when the attempt cannot succeed any more. Remaining replicas continue in the background. Errors: cancelled.
+ * Makes one attempt to send a chunk to its nodes. Once the minimum number of replicas is durable, it waits up to
+ * `graceMs` for the others, which then continue in the background. It also resolves when the attempt can no longer
+ * succeed, so check the outcome. Errors: cancelled.
  */
 export function sendChunk(
   options: ChunkSenderOptions,
@@ -85,12 +92,12 @@ export function isWorthFanningOut(pieces: readonly Uint8Array[], chunkSizeBytes:
   return lengthBytes <= frameBytes && lengthBytes < chunkSizeBytes;
 }
 
-/** The length of all pieces together. */
+/** Returns the total length of the pieces in bytes. */
 export function lengthOf(pieces: readonly Uint8Array[]): number {
   return pieces.reduce((sum, piece) => sum + piece.length, 0);
 }
 
-/** Nodes of which the first gets the data, and each forwards it to the next. */
+/** A replication chain: the client sends the data to the first node, and each node forwards it to the next. */
 type Chain = readonly TargetNode[];
 
 function* dataFramesOf(pieces: readonly Uint8Array[]): Generator<Uint8Array> {
@@ -103,7 +110,7 @@ class SendOnce {
   readonly #chunk: ChunkToSend;
   readonly #destination: Destination;
   readonly #scope: RequestScope;
-  /** Those whose call has not ended. */
+  /** The chains whose call has not ended yet. */
   readonly #openChains: Set<Chain>;
   readonly #confirmed = new Set<number>();
   readonly #failures = new Map<number, HoldfastError>();
@@ -169,8 +176,8 @@ class SendOnce {
 
   #takeAck(chain: Chain, ack: WriteChunkResponse): void {
     this.#noteProgress();
-    // The address may belong to another node by now, whose replica was not granted.
-    if (!chain.some(({ nodeId }) => nodeId === ack.nodeId)) this.#failSilent(chain, wrongNodeAnswered);
+    // Another node may have taken over the address. Its replica was not granted, so it does not count.
+    if (!chain.some(({ nodeId }) => nodeId === ack.nodeId)) this.#failFirstUnanswered(chain, wrongNodeAnswered);
     else if (ack.isDurable) {
       this.#confirmed.add(ack.nodeId);
       this.#crc32 ??= ack.crc32;
@@ -191,14 +198,17 @@ class SendOnce {
   /** The call of a chain has ended. Nodes that have not answered count as failed. */
   #end(chain: Chain, errorOf: () => HoldfastError): void {
     if (!this.#openChains.delete(chain)) return;
-    this.#failSilent(chain, errorOf);
+    this.#failFirstUnanswered(chain, errorOf);
     if (this.#openChains.size > 0) return this.#finishIfDecided();
     this.#finish();
     this.#linger?.cancel();
   }
 
-  /** Acknowledgements pass through the chain, so only the first node without one is known to have failed. */
-  #failSilent(chain: Chain, errorOf: () => HoldfastError): void {
+  /**
+   * Marks the first node that has not answered as failed. The nodes behind it may be healthy, because their
+   * acknowledgements pass through it.
+   */
+  #failFirstUnanswered(chain: Chain, errorOf: () => HoldfastError): void {
     const stopped = chain.find(({ nodeId }) => !this.#confirmed.has(nodeId) && !this.#failures.has(nodeId));
     if (stopped === undefined) return;
     const error = errorOf();
@@ -236,7 +246,7 @@ class SendOnce {
   }
 
   #timeOut(): void {
-    const error = new HoldfastError("deadline", "The node took too long over the write.");
+    const error = new HoldfastError("deadline", "The write to the node timed out.");
     this.#cancel.abort();
     for (const chain of this.#openChains) this.#end(chain, () => error);
   }
@@ -247,5 +257,5 @@ function endedWithoutAnswer(): HoldfastError {
 }
 
 function wrongNodeAnswered(): HoldfastError {
-  return new HoldfastError("unavailable", "another node than the one meant answers there; the chunk goes elsewhere");
+  return new HoldfastError("unavailable", "A different node answered at this node's address.");
 }

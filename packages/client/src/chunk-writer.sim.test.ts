@@ -8,7 +8,7 @@ import { sampleBytes, testChunkSizeBytes, withClient, type ClientInWorld } from 
 /** Writes one chunk, and returns whether its memory may be used again. */
 async function isMemoryReleased(
   { hub, process, masters, scope }: ClientInWorld,
-  isRoomComing?: () => Promise<boolean>,
+  willFreeSpace?: () => Promise<boolean>,
 ) {
   const { clock, timers, random } = process;
   const writer = new ChunkWriter({
@@ -18,7 +18,7 @@ async function isMemoryReleased(
     logger: silentLogger,
     grants: new GrantPool({ masters: masters as unknown as MasterClient, clock, random, owner: "gateway-1" }),
     limits: { stallMs: 6000, graceMs: 50, lingerMs: 20_000 },
-    ...(isRoomComing && { isRoomComing }),
+    ...(willFreeSpace && { willFreeSpace }),
   });
   let isReleased = false;
   const content = { ...chunkContentOf([sampleBytes(10)]), onUnused: () => void (isReleased = true) };

@@ -17,36 +17,42 @@ import { isWorthFanningOut, lengthOf, sendChunk } from "./chunk-sender.ts";
 import type { ChunkSenderOptions, Destination, SendOutcome } from "./chunk-sender.ts";
 import type { ClusterInfo } from "./cluster-info.ts";
 import type { GrantedChunk, GrantPool } from "./grant-pool.ts";
-import { patiently, type RequestScope } from "./request-scope.ts";
+import { retryTransientErrors, type RequestScope } from "./request-scope.ts";
 
-/** Attempts for one chunk, over all its grants. */
+/** The most attempts to write one chunk, across all its grants. */
 const triesMax = 6;
-/** Used from the second failure on. After the first one, other nodes are tried at once. */
+/** The backoff from the second failure on. After the first failure, other nodes are tried immediately. */
 const retryPauses = { minMs: 100, maxMs: 1000 };
-/** How often, and with which pause, a write starts over while compaction makes room. */
-const roomWait = { roundsMax: 10, pauseMs: 1000 };
-/** Rewriting a chunk under the same id would increase it. */
+/** How often a write to full nodes is retried while compaction frees space, and the pause between retries. */
+const compactionWait = { roundsMax: 10, pauseMs: 1000 };
+/** The generation of every new chunk. It would increase only if a chunk were rewritten under the same id. */
 const firstGeneration = 1;
-/** After these failures the same node may be used for other chunks. */
-const kindsNotAgainstNode: readonly ErrorKind[] = ["checksumMismatch", "cancelled"];
+/** Errors that are not the node's fault, so later writes do not avoid it. */
+const blamelessErrorKinds: readonly ErrorKind[] = ["checksumMismatch", "cancelled"];
 
 /** Errors of a node that are useful to the caller. All others are reported as "unavailable". */
-const passedOnKinds: readonly ErrorKind[] = ["cancelled", "unavailable", "noSpace", "tooBusy"];
+const forwardedErrorKinds: readonly ErrorKind[] = ["cancelled", "unavailable", "noSpace", "tooBusy"];
 
 export interface ChunkWriterOptions extends ChunkSenderOptions {
   readonly random: Random;
   readonly logger: Logger;
   readonly grants: GrantPool;
-  /** Whether compaction is about to free space, so that a write on full nodes should wait. Absent = never. */
-  readonly isRoomComing?: (scope: RequestScope) => Promise<boolean>;
+  /**
+   * Returns whether compaction is about to free space, in which case a write to full nodes waits. By default it never
+   * waits.
+   */
+  readonly willFreeSpace?: (scope: RequestScope) => Promise<boolean>;
 }
 
 export interface ChunkContent {
   /** The data, in order. It must not change before `onUnused`. */
   readonly pieces: readonly Uint8Array[];
-  /** Computed from `pieces`. */
+  /** The SHA-256 of `pieces`. */
   readonly sha256: Uint8Array;
-  /** Called if it is certain that no node or connection reads `pieces` any more. After any trouble it never is. */
+  /**
+   * Called when no node or connection can still read `pieces`, so that the memory can be reused. It is not called if
+   * any attempt has failed.
+   */
   readonly onUnused?: (() => void) | undefined;
 }
 
@@ -71,17 +77,17 @@ export class ChunkWriter {
    * tooBusy, or those of requesting a grant.
    */
   async write(content: ChunkContent, clusterInfo: ClusterInfo, scope: RequestScope): Promise<WrittenChunk> {
-    const { isRoomComing, timers } = this.#options;
+    const { willFreeSpace, timers } = this.#options;
     let attemptCount = 0;
     const attempt = () =>
       this.#tryGrants(attemptCount++ === 0 ? content : { ...content, onUnused: undefined }, clusterInfo, scope);
     for (let round = 1; ; round++) {
       try {
-        return await (scope.patienceMs === undefined ? attempt() : patiently(timers, scope, attempt));
+        return await (scope.retryForMs === undefined ? attempt() : retryTransientErrors(timers, scope, attempt));
       } catch (error) {
-        if (!isHoldfastError(error, "noSpace") || (await isRoomComing?.(scope)) !== true) throw error;
-        if (round === roomWait.roundsMax) throw new HoldfastError("tooBusy", makingRoomMessage, { cause: error });
-        await timers.sleep(roomWait.pauseMs, scope.signal);
+        if (!isHoldfastError(error, "noSpace") || (await willFreeSpace?.(scope)) !== true) throw error;
+        if (round === compactionWait.roundsMax) throw new HoldfastError("tooBusy", makingRoomMessage, { cause: error });
+        await timers.sleep(compactionWait.pauseMs, scope.signal);
       }
     }
   }
@@ -100,10 +106,10 @@ export class ChunkWriter {
           places: attempt.places,
           writeCopiesMin: attempt.writeCopiesMin,
           isFannedOut: isWorthFanningOut(content.pieces, clusterInfo.chunkSizeBytes),
-          onLateFailure: (nodeId, error) => this.#noteCulprit({ nodeId, error }, chunk.chunkId),
+          onLateFailure: (nodeId, error) => this.#noteFailedNode({ nodeId, error }, chunk.chunkId),
         };
         const outcome = await sendChunk(this.#options, chunk, destination, scope);
-        this.#noteCulprit(attempt.note(outcome), chunk.chunkId);
+        this.#noteFailedNode(attempt.note(outcome), chunk.chunkId);
         if (attempt.isDone) {
           const written = attempt.writtenChunk(content);
           attempt = undefined;
@@ -123,8 +129,8 @@ export class ChunkWriter {
   }
 
   /**
-   * Writes a pack to all nodes of the larger one that it replaces. It may use their reserve. There is one attempt,
-   * because no other nodes will do. Errors: as for `write`.
+   * Writes a compacted pack to all nodes of the pack that it replaces, using their reserved space if necessary. There
+   * is only one attempt, because no other nodes can be used. Errors: as for `write`.
    */
   async writeInPlaceOf(
     packId: bigint,
@@ -153,10 +159,10 @@ export class ChunkWriter {
     this.#options.grants.release(chunks.map(({ chunkId }) => chunkId));
   }
 
-  #noteCulprit(culprit: FailedNode | undefined, chunkId: bigint): void {
-    if (culprit === undefined) return;
-    const { nodeId, error } = culprit;
-    if (!kindsNotAgainstNode.includes(error.kind)) this.#options.grants.noteFailed(nodeId);
+  #noteFailedNode(failed: FailedNode | undefined, chunkId: bigint): void {
+    if (failed === undefined) return;
+    const { nodeId, error } = failed;
+    if (!blamelessErrorKinds.includes(error.kind)) this.#options.grants.noteFailed(nodeId);
     this.#options.logger.warn("client.copy_failed", {
       nodeId,
       chunkId: String(chunkId),
@@ -234,8 +240,8 @@ function tooFewReplicas(lastError: HoldfastError | undefined): HoldfastError {
     return new HoldfastError("noSpace", `The cluster is full. Nothing was stored. ${howToMakeRoom}`, {
       cause: lastError,
     });
-  if (lastError !== undefined && passedOnKinds.includes(lastError.kind)) return lastError;
-  const said = lastError === undefined ? "" : ` (the last one said: ${lastError.message})`;
-  const message = `Too few nodes took the chunk${said}. Nothing became visible. Try again in a moment.`;
+  if (lastError !== undefined && forwardedErrorKinds.includes(lastError.kind)) return lastError;
+  const detail = lastError === undefined ? "" : ` (last error: ${lastError.message})`;
+  const message = `Too few nodes took the chunk${detail}. Nothing became visible. Try again in a moment.`;
   return new HoldfastError("unavailable", message, lastError === undefined ? {} : { cause: lastError });
 }

@@ -6,7 +6,7 @@ import type { MasterClient } from "./master-client.ts";
 export interface ClusterInfo {
   readonly clusterId: string;
   readonly chunkSizeBytes: number;
-  /** Replicas that must be durable before a write succeeds, unless its grant says it. */
+  /** How many replicas must be durable before a write succeeds, unless the grant specifies another number. */
   readonly writeCopiesMin: number;
 }
 

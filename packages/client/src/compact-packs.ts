@@ -20,22 +20,25 @@ export interface CompactionOptions {
   readonly masters: MasterClient;
   readonly clusterInfo: ClusterInfoSource;
   readonly reader: ChunkReader;
-  /** Must wait for all replicas: the masters refuse a pack with fewer than the former ones. */
+  /**
+   * This writer must wait for all replicas, because the masters refuse a new pack with fewer replicas than the old
+   * ones.
+   */
   readonly writer: ChunkWriter;
   readonly random: Random;
   readonly logger: Logger;
   readonly owner: string;
 }
 
-interface Copy {
+interface ExtentData {
   readonly layout: ChunkLayout;
   readonly bytes: Uint8Array;
 }
 
 /**
- * Copies what is still held in packs into new ones, after which the masters trim the old ones. Mostly dead packs are
- * merged. On nodes that are low on space every pack with dead bytes is rewritten in place, one at a time (ADR 35). If
- * two gateways copy the same pack, the later one is refused and stops.
+ * Copies the live files of packs into new packs, after which the masters delete the old ones. Packs that are mostly
+ * dead are merged. On nodes that are low on space every pack with dead bytes is rewritten in place, one at
+ * a time (ADR 35). If two gateways copy the same pack, the later one is refused and stops.
  *
  * Returns whether to call it again soon, because a node is low on space. Errors: those of writing and of
  * `CompactPacks`.
@@ -51,16 +54,16 @@ export async function compactPacks(options: CompactionOptions, signal: AbortSign
     );
     const lastPackId = extents.at(-1)?.chunkId;
     if (lastPackId === undefined) return isLowOnSpace;
-    const copies: Copy[] = [];
+    const extentData: ExtentData[] = [];
     for (const pack of Map.groupBy(extents, ({ chunkId }) => chunkId).values())
-      copies.push(...(await readPack(options, pack, scope)));
+      extentData.push(...(await readPack(options, pack, scope)));
     if (!isInPlace) afterChunkId = lastPackId;
-    if (copies.length === 0) {
+    if (extentData.length === 0) {
       if (isInPlace) skippedPackIds.push(lastPackId);
       continue;
     }
     try {
-      await writePack(options, { copies, replacedPackId: isInPlace ? lastPackId : undefined }, scope);
+      await writePack(options, { extentData, replacedPackId: isInPlace ? lastPackId : undefined }, scope);
       hasFreedSpace = true;
     } catch (error) {
       // The reserve is in use until the nodes have deleted the packs that were just replaced.
@@ -70,7 +73,10 @@ export async function compactPacks(options: CompactionOptions, signal: AbortSign
   }
 }
 
-/** Whether a pack on a node that is low on space waits to be compacted; false if the masters don't say. */
+/**
+ * Whether a pack on a node that is low on space is waiting for compaction. Returns false if the masters cannot be
+ * asked, so that the caller reports its original `noSpace` error.
+ */
 export async function isCompactionPending(masters: MasterClient, scope: RequestScope): Promise<boolean> {
   try {
     const request = create(ListSparsePacksRequestSchema, { canUseReserve: true });
@@ -107,15 +113,15 @@ export async function salvagePacks(
       .toSorted((a, b) => a - b)
       .join()}`;
     if (exhausted.has(replicas)) continue;
-    const { copies, damagedCount } = await readDamagedPack(options, extents, scope);
-    // With its index, a pack that is intact but for its footer may be larger than a chunk.
-    const neededBytes = copies.reduce((sum, { bytes }) => sum + bytes.length, packIndexBytes(copies.length));
+    const { extentData, damagedCount } = await readDamagedPack(options, extents, scope);
+    // If only the footer was damaged, all files plus a new index may not fit into one chunk. Then we salvage half now.
+    const neededBytes = extentData.reduce((sum, { bytes }) => sum + bytes.length, packIndexBytes(extentData.length));
     const taken =
       neededBytes > (await options.clusterInfo.get()).chunkSizeBytes
-        ? copies.slice(0, Math.ceil(copies.length / 2))
-        : copies;
+        ? extentData.slice(0, Math.ceil(extentData.length / 2))
+        : extentData;
     if (taken.length > 0) {
-      await writePack(options, { copies: taken, replacedPackId: undefined }, scope);
+      await writePack(options, { extentData: taken, replacedPackId: undefined }, scope);
       options.logger.warn("client.pack_salvaged", {
         chunkId: String(first.chunkId),
         salvagedCount: taken.length,
@@ -126,47 +132,50 @@ export async function salvagePacks(
   }
 }
 
-/** Stops at the first extent that fails for another reason than damage. */
+/** Reads the intact extents of a damaged pack. Stops at the first error that is not damage, such as an offline node. */
 async function readDamagedPack(
   options: CompactionOptions,
   extents: readonly ChunkLayout[],
   scope: RequestScope,
-): Promise<{ readonly copies: readonly Copy[]; readonly damagedCount: number }> {
-  const copies: Copy[] = [];
+): Promise<{ readonly extentData: readonly ExtentData[]; readonly damagedCount: number }> {
+  const extentData: ExtentData[] = [];
   let damagedCount = 0;
   for (const layout of extents) {
     try {
-      copies.push(await readExtent(options, { layout, isFromQuarantine: true }, scope));
+      extentData.push(await readExtent(options, { layout, isFromQuarantine: true }, scope));
     } catch (error) {
       if (!isHoldfastError(error) || error.kind === "cancelled") throw error;
       if (error.kind !== "dataLoss") break;
       damagedCount++;
     }
   }
-  return { copies, damagedCount };
+  return { extentData, damagedCount };
 }
 
 async function readExtent(
   { reader, clusterInfo }: CompactionOptions,
   wanted: Pick<WantedChunk, "layout" | "isFromQuarantine">,
   scope: RequestScope,
-): Promise<Copy> {
+): Promise<ExtentData> {
   const { clusterId } = await clusterInfo.get();
   const { layout } = wanted;
   const read = { chunkIndex: 0, offsetBytes: 0, lengthBytes: layout.lengthBytes, isWhole: true };
   return { layout, bytes: concatBytes(await reader.read({ ...wanted, clusterId, read }, scope)) };
 }
 
-/** Returns nothing for a pack that can't be read now, so that it does not hold up the others. */
+/**
+ * Reads the live extents of a pack. If that fails, logs the error and returns none, so that other packs are still
+ * compacted.
+ */
 async function readPack(
   options: CompactionOptions,
   extents: readonly ChunkLayout[],
   scope: RequestScope,
-): Promise<readonly Copy[]> {
-  const copies: Copy[] = [];
+): Promise<readonly ExtentData[]> {
+  const extentData: ExtentData[] = [];
   try {
-    for (const layout of extents) copies.push(await readExtent(options, { layout }, scope));
-    return copies;
+    for (const layout of extents) extentData.push(await readExtent(options, { layout }, scope));
+    return extentData;
   } catch (error) {
     if (!isHoldfastError(error) || error.kind === "cancelled") throw error;
     options.logger.debug("client.pack_unreadable", { chunkId: String(extents[0]?.chunkId), kind: error.kind });
@@ -176,19 +185,25 @@ async function readPack(
 
 async function writePack(
   { writer, clusterInfo, masters, owner }: CompactionOptions,
-  { copies, replacedPackId }: { readonly copies: readonly Copy[]; readonly replacedPackId: bigint | undefined },
+  {
+    extentData,
+    replacedPackId,
+  }: { readonly extentData: readonly ExtentData[]; readonly replacedPackId: bigint | undefined },
   scope: RequestScope,
 ): Promise<void> {
-  const entries = copies.map(({ layout, bytes }) => ({ versionId: layout.oldestVersionId, lengthBytes: bytes.length }));
+  const entries = extentData.map(({ layout, bytes }) => ({
+    versionId: layout.oldestVersionId,
+    lengthBytes: bytes.length,
+  }));
   const index = entries.every(({ versionId }) => versionId > 0n) ? [encodePackIndex(entries)] : [];
-  const content = chunkContentOf([...copies.map(({ bytes }) => bytes), ...index]);
+  const content = chunkContentOf([...extentData.map(({ bytes }) => bytes), ...index]);
   const pack =
     replacedPackId === undefined
       ? await writer.write(content, await clusterInfo.get(), scope)
       : await writer.writeInPlaceOf(replacedPackId, content, await clusterInfo.get(), scope);
   const extents = [];
   let offsetBytes = 0;
-  for (const { layout, bytes } of copies) {
+  for (const { layout, bytes } of extentData) {
     const sha256 = createHash("sha256").update(bytes).digest();
     extents.push({ sourceChunkId: layout.chunkId, sourceOffsetBytes: layout.offsetBytes, offsetBytes, sha256 });
     offsetBytes += bytes.length;

@@ -32,7 +32,7 @@ export interface FileBytesOptions {
   readonly logger: Logger;
   /** Name of this gateway or program, for grants and reports. */
   readonly owner: string;
-  /** Undefined = all bytes come over the network. */
+  /** Enables shortcuts for nodes on the same machine. Without it, all data is read over the network. */
   readonly machine?: OwnMachine;
   readonly limits?: Partial<SendLimits & ReadLimits>;
 }
@@ -54,20 +54,21 @@ export interface FileBytes {
   ): Promise<WrittenBytes>;
   /** Returns the cluster's chunk size. Errors: unavailable. */
   chunkSizeBytes(): Promise<number>;
-  /** For small files and folders. */
+  /** Commits small files and folders in groups. */
   readonly groups: GroupWriter;
   /** See `compactPacks`. */
   compact(signal: AbortSignal): Promise<boolean>;
   /** See `salvagePacks`. */
   salvage(signal: AbortSignal): Promise<void>;
   /**
-   * Frees the space of those chunks that were not committed; the masters ignore the others. Call it after the last
-   * attempt to commit, whatever its answer: a repeated request succeeds without using its chunks. Does not wait.
+   * Frees the space of uncommitted chunks in the background; the masters ignore committed ones. Call it after the last
+   * attempt to commit, even if that succeeded: a retried request returns its first outcome without using the new
+   * chunks.
    */
   release(chunks: readonly WrittenChunk[]): void;
   /**
-   * Call it when nodes or the number of replicas have changed: grants from before may have too few places, or all on
-   * one machine.
+   * Discards unused grants. Call it when the nodes or the replication factor have changed, because earlier grants may
+   * have too few nodes, or all of them on one machine.
    */
   dropGrants(): void;
   /** CRC-32 of a whole file. Errors: those of reading. */
@@ -76,9 +77,9 @@ export interface FileBytes {
   withVerificationTimes(counted: GetFileReplicasResponse, scope: RequestScope): Promise<FileReplicas>;
   /** Reads and verifies a range. Errors: dataLoss, unavailable, cancelled, invalidArgument. */
   read(file: LocatedFile, range: ByteRange, scope: RequestScope): AsyncIterable<Uint8Array>;
-  /** The same in one piece, which costs less for up to `smallExtentBytesMax`. */
+  /** Like `read`, but returns a single array. This is faster for ranges of up to `smallExtentBytesMax`. */
   readAtOnce(file: LocatedFile, range: ByteRange, scope: RequestScope): Promise<Uint8Array>;
-  /** Lets later reads overwrite a piece that `read` has given. Optional; it saves new memory. */
+  /** Returns the memory of a piece from `read` for reuse. Calling it is optional, and saves allocations. */
   readonly recycle: (piece: Uint8Array) => void;
 }
 
@@ -96,8 +97,8 @@ export function createFileBytes(options: FileBytesOptions): FileBytes {
   const limits = { ...defaultLimits, ...options.limits };
   const clusterInfo = new ClusterInfoSource(masters);
   const grants = new GrantPool({ masters, clock, random, owner });
-  const isRoomComing = (scope: RequestScope) => isCompactionPending(masters, scope);
-  const chunks = new ChunkWriter({ network, timers, random, logger, grants, limits, isRoomComing });
+  const willFreeSpace = (scope: RequestScope) => isCompactionPending(masters, scope);
+  const chunks = new ChunkWriter({ network, timers, random, logger, grants, limits, willFreeSpace });
   const toAllReplicas = new ChunkWriter({ ...options, grants, limits: { ...limits, graceMs: limits.stallMs } });
   const writer = { clusterInfo, chunks };
   const { machine } = options;

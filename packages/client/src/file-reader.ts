@@ -1,5 +1,13 @@
 import { create } from "@bufbuild/protobuf";
-import { backOffMs, handledElsewhere, HoldfastError, isHoldfastError, joinBytes, unreadableReason, unreadableWords } from "@holdfast/base";
+import {
+  backOffMs,
+  handledElsewhere,
+  HoldfastError,
+  isHoldfastError,
+  joinBytes,
+  unreadableReason,
+  unreadableWords,
+} from "@holdfast/base";
 import { GetFileLayoutRequestSchema } from "@holdfast/proto/master/v1/master";
 import type { ChunkLayout, GetFileLayoutResponse, Principal } from "@holdfast/proto/master/v1/master";
 import { linkAbort, type Timers } from "@holdfast/runtime";
@@ -7,10 +15,10 @@ import { planChunkReads } from "./chunk-plan.ts";
 import type { ByteRange, ChunkRead } from "./chunk-plan.ts";
 import type { ChunkFrames, ChunkReader } from "./chunk-reader.ts";
 import type { MasterClient } from "./master-client.ts";
-import { assertWanted, patiently } from "./request-scope.ts";
+import { throwIfCancelled, retryTransientErrors } from "./request-scope.ts";
 import type { RequestScope } from "./request-scope.ts";
 
-/** How much is read ahead of the consumer. */
+/** The most data that is read ahead of the consumer. */
 const readAheadBytesMax = 16 * 1024 * 1024;
 const chunksAheadMax = 8;
 /** How often the masters are asked for new locations after all known replicas of a chunk failed. */
@@ -26,9 +34,9 @@ export interface FileReaderOptions {
 /** A version of a file with the locations of its chunks. */
 export interface LocatedFile {
   readonly layout: GetFileLayoutResponse;
-  /** The user who reads. Later questions to the masters use the same user. */
+  /** The user who reads. Later queries to the masters are made as the same user. */
   readonly userId: bigint;
-  /** Who asks them instead, if the reader has come by a link. */
+  /** The visitor of a public link, if that is who reads. Later queries then use this principal instead of the user. */
   readonly visitor?: Principal | undefined;
 }
 
@@ -44,7 +52,7 @@ export async function* readBytes(
 ): AsyncGenerator<Uint8Array> {
   const reads = readsOf(file, range);
   const stop = linkAbort(scope.signal);
-  const inner = { requestId: scope.requestId, signal: stop.signal, patienceMs: scope.patienceMs };
+  const inner = { requestId: scope.requestId, signal: stop.signal, retryForMs: scope.retryForMs };
   const ahead: { readonly read: ChunkRead; readonly frames: Promise<ChunkFrames> }[] = [];
   let aheadBytes = 0;
   let next = 0;
@@ -59,7 +67,7 @@ export async function* readBytes(
     }
   };
   try {
-    assertWanted(scope);
+    throwIfCancelled(scope);
     fill();
     for (let first = ahead.shift(); first !== undefined; first = ahead.shift()) {
       const frames = await first.frames;
@@ -93,7 +101,7 @@ function readsOf({ layout }: LocatedFile, range: ByteRange): readonly ChunkRead[
   const plannedBytes = reads.reduce((total, { lengthBytes }) => total + lengthBytes, 0);
   if (plannedBytes !== range.lengthBytes)
     throw new HoldfastError("invalidArgument", "The range is not within the file.");
-  // Before the first byte, so that a download is refused with the reason instead of breaking off.
+  // Check this before the first byte, so that a download fails with a clear error instead of being cut off.
   for (const read of reads) requireNotLost(chunkAt(layout, read));
   return reads;
 }
@@ -105,7 +113,7 @@ function readOne(
   scope: RequestScope,
 ): Promise<ChunkFrames> {
   const attempt = () => readFromAnyReplica(options, file, read, scope);
-  return scope.patienceMs === undefined ? attempt() : patiently(options.timers, scope, attempt);
+  return scope.retryForMs === undefined ? attempt() : retryTransientErrors(options.timers, scope, attempt);
 }
 
 async function readFromAnyReplica(
@@ -122,7 +130,7 @@ async function readFromAnyReplica(
     } catch (error) {
       if (isHoldfastError(error, "cancelled") || retries === layoutRetriesMax) throw error;
       await options.timers.sleep(backOffMs(layoutRetryPauses, retries), scope.signal);
-      const known = await findAgain(options, file, { read, scope });
+      const known = await locateAgain(options, file, { read, scope });
       if (known === undefined) throw error;
       requireNotLost(known);
       chunk = known;
@@ -131,12 +139,13 @@ async function readFromAnyReplica(
 }
 
 /** Asks the masters where an extent is now. Compaction may have moved it to another chunk. */
-async function findAgain(
+async function locateAgain(
   options: FileReaderOptions,
   { layout, userId, visitor }: LocatedFile,
   lost: { readonly read: ChunkRead; readonly scope: RequestScope },
 ): Promise<ChunkLayout | undefined> {
-  // The parts of an upload are no file yet. The masters would answer notFound, as if the upload were gone.
+  // The parts of an unfinished upload are not a file yet, so the masters would answer `notFound`. Keep the known
+  // locations.
   if (layout.entry === undefined) return chunkAt(layout, lost.read);
   const request = create(GetFileLayoutRequestSchema, {
     readsExtents: true,

@@ -7,10 +7,10 @@ import { lengthOf } from "./chunk-sender.ts";
 import type { ChunkWriter } from "./chunk-writer.ts";
 import type { ClusterInfoSource } from "./cluster-info.ts";
 import type { OwnMachine } from "./local-replicas.ts";
-import { assertWanted } from "./request-scope.ts";
+import { throwIfCancelled } from "./request-scope.ts";
 import type { RequestScope } from "./request-scope.ts";
 
-/** Chunks of one file that are being written at the same time. */
+/** The most chunks of one file that are written at the same time. */
 const chunksInFlightMax = 4;
 
 export interface WrittenBytes {
@@ -26,7 +26,10 @@ export interface FileWriterOptions {
   readonly clusterInfo: ClusterInfoSource;
   readonly buffers: BufferPool;
   readonly machine: Pick<OwnMachine, "sha256InThread"> | undefined;
-  /** The caller hashes the stream itself. `sha256` is then that of the chunks' hashes, which saves a pass over the bytes. */
+  /**
+   * Set this if the caller hashes the stream itself. `sha256` is then the hash of the chunks' hashes, which saves a
+   * pass over the data.
+   */
   readonly isHashedByCaller?: boolean;
   /**
    * Reserves memory for a full chunk, so that the next one can be filled while it is being written. Returns the function
@@ -44,15 +47,15 @@ export async function writeBytes(
   source: AsyncIterable<Uint8Array>,
   scope: RequestScope,
 ): Promise<WrittenBytes> {
-  assertWanted(scope);
+  throwIfCancelled(scope);
   const stop = linkAbort(scope.signal);
-  const upload = new Upload(options, { requestId: scope.requestId, signal: stop.signal, patienceMs: scope.patienceMs });
+  const upload = new Upload(options, { requestId: scope.requestId, signal: stop.signal, retryForMs: scope.retryForMs });
   try {
     return await upload.run(source);
   } catch (error) {
     stop.abort();
     await upload.abandon();
-    assertWanted(scope);
+    throwIfCancelled(scope);
     throw error;
   } finally {
     stop.release();
@@ -65,7 +68,7 @@ class Upload {
   readonly #written: Promise<WrittenChunk>[] = [];
   readonly #inFlight = new Set<Promise<unknown>>();
   #failure: { readonly error: unknown } | undefined;
-  /** Undefined if the result follows from the hashes of the chunks. */
+  /** The running hash of the whole stream. Undefined if the result can be derived from the hashes of the chunks. */
   #streamHash: Hash | undefined;
   #sizeBytes = 0;
 
@@ -77,8 +80,8 @@ class Upload {
   async run(source: AsyncIterable<Uint8Array>): Promise<WrittenBytes> {
     const { chunkSizeBytes } = await this.#options.clusterInfo.get();
     for await (const pieces of cutIntoChunks(source, chunkSizeBytes, this.#options.buffers)) {
-      this.#assertGoing();
-      // A stream without a full chunk has only one.
+      this.#throwIfStopped();
+      // A stream that is shorter than a chunk has the same hash as its only chunk, so it needs no second hash.
       if (this.#options.isHashedByCaller !== true && lengthOf(pieces) === chunkSizeBytes)
         this.#streamHash ??= createHash("sha256");
       const { tryReserve } = this.#options;
@@ -87,7 +90,7 @@ class Upload {
       if (tryReserve !== undefined && release === undefined) await over;
       while (this.#inFlight.size >= chunksInFlightMax) await Promise.race(this.#inFlight);
     }
-    this.#assertGoing();
+    this.#throwIfStopped();
     const chunks = await Promise.all(this.#written);
     return { chunks, sizeBytes: this.#sizeBytes, sha256: this.#hashWhole(chunks) };
   }
@@ -98,12 +101,15 @@ class Upload {
     this.#options.chunks.release(settled.flatMap((one) => (one.status === "fulfilled" ? [one.value] : [])));
   }
 
-  #assertGoing(): void {
-    assertWanted(this.#scope);
+  #throwIfStopped(): void {
+    throwIfCancelled(this.#scope);
     if (this.#failure !== undefined) throw this.#failure.error;
   }
 
-  /** The result settles when the chunk is written or has failed, and never rejects. */
+  /**
+   * Starts writing a chunk. The promise resolves when the write has ended, even if it failed; `#failure` then has the
+   * error.
+   */
   #startChunk(pieces: readonly Uint8Array[], release: (() => void) | undefined): Promise<void> {
     this.#sizeBytes += lengthOf(pieces);
     const written = this.#writeChunk(pieces).finally(release);
@@ -128,7 +134,10 @@ class Upload {
     return chunks.write({ pieces, sha256, onUnused }, await clusterInfo.get(), this.#scope);
   }
 
-  /** Also adds the chunk to the hash of the stream, before it waits for anything. */
+  /**
+   * Hashes a chunk. It also adds the chunk to the stream's hash before its first `await`, which keeps the chunks in
+   * order.
+   */
   async #hashChunk(pieces: readonly Uint8Array[]): Promise<Uint8Array> {
     const stream = this.#streamHash;
     // For the first chunk, the hash of the stream so far is the hash of the chunk.

@@ -12,7 +12,10 @@ export interface GrantedChunk {
   readonly places: readonly ChunkPlace[];
   /** Replicas that must be durable; 0 from masters of earlier versions. */
   readonly copiesMin: number;
-  /** Monotonic ms. A chunk taken before this time can be written and committed before the grant expires. */
+  /**
+   * A time of the monotonic clock. A chunk that is taken before then can be written and committed before its grant
+   * expires.
+   */
   readonly usableUntilMs: number;
 }
 
@@ -28,9 +31,12 @@ export interface GrantPoolOptions {
 const avoidMs = 30_000;
 const batchCountMin = 4;
 const batchCountMax = 64;
-/** The most that the masters grant or release with one command. */
+/** The most chunks that the masters grant or release with one command. */
 const commandChunksMax = 256;
-/** Chunks are only handed out in this first part of a grant's lifetime; the rest is for writing and committing. */
+/**
+ * The fraction of a grant's lifetime during which its chunks are handed out. The rest is left for writing and
+ * committing.
+ */
 const usableLifeShare = 0.5;
 
 interface Waiter {
@@ -101,7 +107,10 @@ export class GrantPool {
     this.#free = this.#free.filter(({ places }) => places.every((place) => place.nodeId !== nodeId));
   }
 
-  /** Drops all unused grants, which expire by themselves. A batch on its way serves only the callers that wait. */
+  /**
+   * Drops all unused grants, which the masters expire automatically. A batch that was already requested serves only the
+   * callers that are waiting.
+   */
   dropAll(): void {
     this.#free = [];
     this.#isFetchOutdated = true;
@@ -178,7 +187,7 @@ export class GrantPool {
     return grant.chunks.map(({ chunkId, places }) => ({ chunkId, places, usableUntilMs, copiesMin: grant.copiesMin }));
   }
 
-  /** For commands that do not belong to a user's request. */
+  /** Creates the options for a command that does not belong to a user's request. */
   #scope(signal = new AbortController().signal): CommandOptions {
     const { random, owner } = this.#options;
     return {

@@ -10,27 +10,27 @@ export interface GroupQueuePorts {
   readonly timers: Timers;
 }
 
-/** A group that takes longer, perhaps at a node that hangs, no longer holds up the next one. */
+/** How long the next group waits for the current one, which may be stuck at an unresponsive node. */
 const waitMsMax = 200;
 const gatherMsMax = 50;
-/** Larger groups save little more, so nobody waits for them. */
+/** A group with this many items starts without waiting for more, because larger groups save little. */
 const gatheredItemsMax = 32;
 
 interface Lane<T> {
   readonly waiting: T[];
   waitingBytes: number;
-  /** Items that came after the first. */
+  /** How many items have been added since the first one. */
   addedCount: number;
   onAdded?: () => void;
 }
 
 /**
- * Gathers work as group commit does: the first item of a key starts at once, and what comes while it runs forms the next
- * group. A full group starts without waiting.
+ * Batches work in the manner of group commit. The first item for a key starts immediately, and the items that arrive
+ * while it runs form the next group. A full group starts without waiting.
  *
- * Clients send their next file when the last one is answered, so left alone they would split into two groups that take
- * turns. Therefore a group waits for the senders of the one before it. It waits at most as long as that one took, counted
- * from when it has an item: clients such as rclone make other requests between two files.
+ * Clients send their next file when the previous one is answered, so they would naturally split into two groups that
+ * alternate. To merge them, a group waits for the senders of the previous group, at most as long as that group took. The
+ * wait starts with the group's first item, because clients such as rclone make other requests between two files.
  */
 export class GroupQueue<T extends { readonly sizeBytes: number }> {
   readonly #ports: GroupQueuePorts;

@@ -13,19 +13,19 @@ import { chunkContentOf } from "./chunk-writer.ts";
 import type { FileWriterOptions } from "./file-writer.ts";
 import { GroupQueue, type GroupQueuePorts } from "./group-queue.ts";
 import type { CommandCase, CommandOptions, MasterClient } from "./master-client.ts";
-import { assertWanted, cancelledError, type RequestScope } from "./request-scope.ts";
+import { throwIfCancelled, cancelledError, type RequestScope } from "./request-scope.ts";
 
-/** The masters take no more in one group. */
+/** The most commands that the masters accept in one group. */
 const itemsMax = 128;
 const packBytesMax = 2 * 1024 * 1024;
-/** For larger files a chunk of their own costs little beside their bytes. */
+/** The largest file that is stored in a pack. For larger files, the overhead of a separate chunk is negligible. */
 const packedFileBytesMax = 128 * 1024;
 
-/** A file that comes so soon after the answer to the one before is part of a series. */
+/** A file counts as part of a series if it arrives within this time after the previous one was answered. */
 const seriesGapMsMax = 100;
 const seriesCountMax = 1024;
 
-/** A command that may share a log entry with others. A file in it has no chunks. */
+/** A command that may share a log entry with others. A file in such a command has no chunks of its own yet. */
 export type SmallCommand = Extract<CommandCase, { case: "commitFile" | "createFolder" }>;
 
 export interface GroupWriterOptions extends Pick<FileWriterOptions, "chunks" | "clusterInfo">, GroupQueuePorts {
@@ -43,13 +43,14 @@ interface Member {
 const noBytes = new Uint8Array(0);
 
 /**
- * Stores the small files and folders of one actor that arrive together with one chunk, a pack, and one log entry. Those
- * that arrive one after another are staged, and get their pack from the leader (ADR 62).
+ * Commits small files and folders efficiently. Those of one actor that arrive at the same time share one chunk (a pack)
+ * and one log entry. Small files that arrive one after another are staged: their content goes into the log, and the
+ * leader packs it later (ADR 62).
  */
 export class GroupWriter {
   readonly #options: GroupWriterOptions;
   readonly #queue: GroupQueue<Member>;
-  /** By actor: when their last file or folder was answered, if it came alone. */
+  /** For each actor, when the last command that was not part of a group was answered. */
   readonly #answeredAtMs = new Map<string, number>();
 
   constructor(options: GroupWriterOptions) {
@@ -75,14 +76,14 @@ export class GroupWriter {
     const sizeBytes = content.length;
     const bytesMax = sizeBytes === 0 ? 0 : Math.min(packBytesMax, (await clusterInfo.get()).chunkSizeBytes);
     const member = { command, options, content, sizeBytes, answer: Promise.withResolvers<ExecuteResponse>() };
-    // What needs no node neither waits for nodes nor fails with them.
+    // Commands without content form separate groups, so that they do not wait for nodes or fail with them.
     const key = `${options.actor} ${sizeBytes > 0}`;
     this.#queue.add(key, member, { itemsMax, bytesMax });
     return member.answer.promise;
   }
 
   async #run(members: readonly Member[]): Promise<void> {
-    const group = stillWanted(members);
+    const group = dropCancelled(members);
     const [first] = group;
     if (first === undefined) return;
     if (group.length === 1 && this.#isWorthStaging(first) && (await this.#stage(first))) return;
@@ -92,13 +93,13 @@ export class GroupWriter {
     };
     const signals = new Set(group.map(({ options }) => options.signal));
     for (const signal of signals) signal.addEventListener("abort", onAbort);
-    const patienceMs = group.find(({ options }) => options.patienceMs !== undefined)?.options.patienceMs;
-    const scope = { requestId: first.options.requestId, signal: stop.signal, patienceMs };
+    const retryForMs = group.find(({ options }) => options.retryForMs !== undefined)?.options.retryForMs;
+    const scope = { requestId: first.options.requestId, signal: stop.signal, retryForMs };
     let chunk: WrittenChunk | undefined;
     try {
       if (first.sizeBytes > 0) chunk = await this.#write(group, scope);
       if (group.length === 1) await this.#commitAlone(first, chunk);
-      else await this.#commit(stillWanted(group), chunk, scope);
+      else await this.#commit(dropCancelled(group), chunk, scope);
     } catch (error) {
       // The masters ignore the release of a chunk that was committed after all.
       if (chunk !== undefined) this.#options.chunks.release([chunk]);
@@ -108,14 +109,17 @@ export class GroupWriter {
     }
   }
 
-  /** A single file would only cost more, because its pack would serve no other. */
+  /** Only a file in a series is worth staging. A single staged file would still need a pack of its own later. */
   #isWorthStaging({ options, sizeBytes }: Member): boolean {
     const { masters, clock } = this.#options;
     if (sizeBytes <= inlineContentBytesMax || sizeBytes > stagedContentBytesMax || !masters.takesStaged()) return false;
     return clock.monotonicMs() - (this.#answeredAtMs.get(options.actor) ?? -Infinity) <= seriesGapMsMax;
   }
 
-  /** Sends the content within the command. Returns false if the masters want a chunk; the member is unanswered then. */
+  /**
+   * Sends the content inside the command. Returns false, without answering the member, if the masters require a chunk
+   * instead.
+   */
   async #stage(member: Member): Promise<boolean> {
     const { command, content } = member;
     assert(command.case === "commitFile", "only a file has content");
@@ -161,7 +165,7 @@ export class GroupWriter {
   }
 
   async #commit(group: readonly Member[], pack: WrittenChunk | undefined, scope: RequestScope): Promise<void> {
-    assertWanted(scope);
+    throwIfCancelled(scope);
     const results = await this.#options.masters.executeGroup(group, pack, scope);
     for (const [position, { answer }] of group.entries()) {
       const result = must(results[position], "each command of a group is answered");
@@ -172,8 +176,8 @@ export class GroupWriter {
   }
 }
 
-/** Answers the members whose caller has gone, and returns the others. */
-function stillWanted(members: readonly Member[]): readonly Member[] {
+/** Rejects the members whose request was cancelled, and returns the others. */
+function dropCancelled(members: readonly Member[]): readonly Member[] {
   for (const { options, answer } of members) if (options.signal.aborted) answer.reject(cancelledError());
   return members.filter(({ options }) => !options.signal.aborted);
 }

@@ -6,11 +6,14 @@ import { Semaphore, type Clock, type Disk, type DiskFile, type Timers } from "@h
 import { pooledBufferBytes, type BufferPool } from "./buffer-pool.ts";
 import { cancelledError } from "./request-scope.ts";
 
-/** Node.js has four threads for files. A disk that hangs must not get them all. */
+/** Node.js has four threads for file I/O. This limit keeps a hung disk from blocking all of them. */
 const readsMax = 3;
-/** A read that gets no bytes for so long, also while it waits for its turn, is left to the node. */
+/**
+ * If a local read makes no progress for this long, including its time in the queue, the data is read through the node
+ * instead.
+ */
 const stallMs = 1000;
-/** How long it is remembered whether a node's files can be read here. */
+/** How long to cache whether a node's files can be read from this process. */
 const rememberMs = 60_000;
 
 /** The machine that a client runs on. */
@@ -18,7 +21,10 @@ export interface OwnMachine {
   readonly disk: Pick<Disk, "open">;
   /** Whether a host:port is on this machine. Never rejects. */
   readonly hasAddress: (address: string) => Promise<boolean>;
-  /** SHA-256 of the pieces, computed beside the event loop. Undefined = the caller has to do it. Never rejects. */
+  /**
+   * Computes the SHA-256 of the pieces in a worker thread. Returns undefined if the caller has to compute it. Never
+   * rejects.
+   */
   readonly sha256InThread?: (pieces: readonly Uint8Array[]) => Promise<Uint8Array | undefined>;
 }
 
@@ -42,23 +48,23 @@ export interface WantedReplica extends ReplicaPlace {
   readonly lengthBytes: number;
 }
 
-/** Bytes that are yet to be compared with the checksum in the log. */
+/** Data that has not been verified against its checksum yet. */
 export interface UnverifiedBytes {
   readonly frames: readonly Uint8Array[];
-  /** Of the frames, if it was computed as they were read. */
+  /** The CRC-32 of the frames, if it was computed while they were read. */
   readonly crc32?: number;
 }
 
 interface ChunkFile {
   readonly path: string;
-  /** Of the data, with which the file begins. */
+  /** The length of the chunk's data, which is at the start of the file. */
   readonly lengthBytes: number;
 }
 
 type ReadCall = CallOptions & { readonly signal: AbortSignal };
 
 interface Locality {
-  /** What is known so far. */
+  /** The latest known answer, for callers that cannot wait for `known`. */
   isLocal: boolean;
   readonly known: Promise<boolean>;
   readonly untilMs: number;
@@ -118,7 +124,7 @@ export class LocalReplicas {
       if (isWanted) stall = timers.after(stallMs, stop);
       return isWanted;
     };
-    // A call to the disk can't be interrupted, so it keeps its turn after the caller has gone on without it.
+    // A disk read cannot be interrupted, so it holds its permit even after the caller has stopped waiting.
     this.#reads
       .run(async () => (isWanted ? readFile(this.#options, file, noteProgress) : undefined))
       .then(resolve, reject);
@@ -152,7 +158,7 @@ export class LocalReplicas {
   }
 }
 
-/** `noteProgress` returns whether to go on. */
+/** Reads a chunk file into pooled buffers. Stops and returns undefined when `noteProgress` returns false. */
 async function readFile(
   { machine, buffers }: LocalReplicasOptions,
   { path, lengthBytes }: ChunkFile,

@@ -36,7 +36,7 @@ export type CommandCase = Exclude<Command["command"], { case: undefined }>;
 export interface CommandOptions extends RequestScope {
   /** "user:7", "gateway:gateway-1" or "setup". */
   readonly actor: string;
-  /** Who asks. Absent = the gateway itself. */
+  /** On whose behalf the command is executed. Absent if the gateway acts for itself. */
   readonly principal?: Principal;
   /** See `ExecuteRequest`. */
   readonly comparison?: ContentComparison;
@@ -59,7 +59,7 @@ export interface MasterClient {
   ): Promise<readonly (ExecuteResponse | HoldfastError)[]>;
   /** Linearizable reads. */
   readonly queries: ServiceClient<typeof QueryService>;
-  /** Questions of administrators about nodes. */
+  /** Administrative queries about nodes. */
   readonly fleet: ServiceClient<typeof FleetQueryService>;
   readonly control: ServiceClient<typeof FleetControlService>;
   readonly history: ServiceClient<typeof HistoryService>;
@@ -75,21 +75,24 @@ export interface MasterClient {
 }
 
 export interface MasterClientOptions extends Omit<LeaderCallerOptions, "isLeading"> {
-  /** Time limit of a question with all its attempts. Default 15 s. */
+  /** The timeout of a query, including all retries. Default 15 s. */
   readonly timeoutMs?: number;
 }
 
 /**
- * Whoever sent bytes rather waits than sends them again. On a machine that is busy beyond its means three attempts, each at a
- * master that hardly runs, take 15 s; proxies hang up after 50 s (HAProxy in Debian) or 60 s (nginx).
+ * The timeout of a command, including all retries. It is long because a client would rather wait than upload its data
+ * again, and on an overloaded machine three attempts can take 15 s. It stays below the timeouts of reverse proxies: 50
+ * s for HAProxy in Debian, and 60 s for nginx.
  */
 const commandTimeoutMs = 40_000;
+const queryTimeoutMsDefault = 15_000;
+const leaderProbeTimeoutMs = 1000;
 
 /** Creates a client for the masters at the given addresses. */
 export function createMasterClient(options: MasterClientOptions): MasterClient {
   const caller = createLeaderCaller({ ...options, isLeading: (address) => isLeading(options.network, address) });
-  const timeoutMs = options.timeoutMs ?? 15_000;
-  const commandCall = ({ requestId, signal, patienceMs: timeoutMs = commandTimeoutMs }: RequestScope) => ({
+  const timeoutMs = options.timeoutMs ?? queryTimeoutMsDefault;
+  const commandCall = ({ requestId, signal, retryForMs: timeoutMs = commandTimeoutMs }: RequestScope) => ({
     timeoutMs,
     requestId,
     signal,
@@ -133,7 +136,8 @@ export function createMasterClient(options: MasterClientOptions): MasterClient {
 
 async function isLeading(network: Network, address: string): Promise<boolean> {
   const request = create(GetMasterStatusRequestSchema);
-  return (await network.client(QueryService, address).getMasterStatus(request, { timeoutMs: 1000 })).isReadyLeader;
+  return (await network.client(QueryService, address).getMasterStatus(request, { timeoutMs: leaderProbeTimeoutMs }))
+    .isReadyLeader;
 }
 
 function requestOf(command: CommandCase, options: CommandOptions): ExecuteRequest {
@@ -147,7 +151,7 @@ function resultOf({ answer }: GroupedAnswer): ExecuteResponse | HoldfastError {
   return new HoldfastError(errorKindFromWire(kind), message, { reason: errorReasonOf(reason) });
 }
 
-type UnaryCall = (request: Message, options?: CallOptions & Pick<RequestScope, "patienceMs">) => Promise<Message>;
+type UnaryCall = (request: Message, options?: CallOptions & Pick<RequestScope, "retryForMs">) => Promise<Message>;
 
 function leaderQueries<S extends DescService>(service: S, caller: LeaderCaller, timeoutMs: number): ServiceClient<S> {
   const methods: Record<string, UnaryCall> = {};
@@ -158,7 +162,7 @@ function leaderQueries<S extends DescService>(service: S, caller: LeaderCaller, 
         (client, call) =>
           (client as unknown as Record<string, UnaryCall>)[localName]?.(request, call) ??
           Promise.reject(new TypeError(localName)),
-        { ...options, timeoutMs: options.timeoutMs ?? options.patienceMs ?? timeoutMs },
+        { ...options, timeoutMs: options.timeoutMs ?? options.retryForMs ?? timeoutMs },
       );
   }
   // All methods of these services are unary, so the types match.
@@ -175,7 +179,8 @@ interface WatchDeps {
 async function* watchFrom({ caller, network, fromIndex, signal }: WatchDeps): AsyncGenerator<WatchResponse> {
   const address = caller.leaderAddress();
   const stop = linkAbort(signal);
-  // A master that is paused or without power sends nothing more, and its connection breaks only after many seconds.
+  // Stop when another master becomes the leader. If the old one is paused or offline, its connection would take many
+  // seconds to break.
   const stopListening = caller.onNewLeader(() => {
     if (caller.leaderAddress() !== address) stop.abort();
   });

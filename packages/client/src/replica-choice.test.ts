@@ -27,7 +27,7 @@ test.each(["failed", "read"] as const)("a local node is asked last for a while a
   const { time, choice, firstOf } = start();
   const ongoing = choice.begin(1);
   time.nowMs += 300;
-  if (outcome === "read") ongoing.first();
+  if (outcome === "read") ongoing.firstByte();
   ongoing.end(outcome);
   expect(firstOf(7, [1, 4])).toBe(4);
   time.nowMs += 5000;

@@ -5,31 +5,35 @@ import type { Clock } from "@holdfast/runtime";
 const avoidanceMs = 5000;
 /** Weight of the newest measurement in a node's moving averages. */
 const averageWeight = 0.2;
-const expectedMsAtFirst = 20;
-/** A node on this machine loses its precedence if it needs so many times as long as another one to begin. */
+const initialAverageMs = 20;
+/** A local node is no longer preferred if its time to first byte is this many times that of the fastest node. */
 const slowFactor = 2;
+/** A read is late after this many times the node's average time to first byte. */
+const hedgeFactor = 4;
+/** Added to the cost of an avoided node, so that it sorts after all others. */
+const avoidancePenaltyMs = 1_000_000;
 
 interface NodeLoad {
   activeCount: number;
-  /** Duration of whole reads. */
+  /** The average duration of a complete read. */
   averageMs: number;
   /** Time to the first byte. It distinguishes a node that hangs from one that has much to send. */
-  averageFirstMs: number;
-  /** When it last began to send. */
+  averageFirstByteMs: number;
+  /** When the node last sent a first byte. */
   answeredAtMs: number;
   avoidedUntilMs: number;
 }
 
 export interface OngoingRead {
   /** The first bytes have arrived. */
-  first(): void;
+  firstByte(): void;
   /** No data has arrived in time and another replica was asked. The node is asked last until it answers. */
   late(): void;
   /** "givenUp": the reader stopped, which says nothing about the node. */
   end(outcome: "read" | "failed" | "givenUp"): void;
 }
 
-/** Orders the replicas of a chunk by where their nodes are, and by their load and speed, which it measures with every read. */
+/** Ranks the replicas of a chunk by locality, load and speed. It measures load and speed with every read. */
 export class ReplicaChoice {
   readonly #clock: Clock;
   readonly #isLocal: (address: string) => boolean;
@@ -41,20 +45,21 @@ export class ReplicaChoice {
   }
 
   /**
-   * Sorts the places, best first. Nodes on this machine come first unless they are slow, and for a chunk always in the same
-   * order, so that only one of its replicas takes room in the page cache. Equally good others keep the order of the masters.
+   * Sorts the replicas, best first. Local nodes come first unless they are slow. Their order is always the same for a
+   * given chunk, so that only one of its replicas uses the page cache. Other nodes of equal cost keep the order that
+   * the masters gave.
    */
   order({ chunkId, places }: Pick<ChunkLayout, "chunkId" | "places">): ChunkPlace[] {
     const nowMs = this.#clock.monotonicMs();
     let quickestMs = Infinity;
-    for (const { nodeId } of places) quickestMs = Math.min(quickestMs, this.#loadOf(nodeId).averageFirstMs);
-    const slowMs = slowFactor * Math.max(quickestMs, expectedMsAtFirst);
+    for (const { nodeId } of places) quickestMs = Math.min(quickestMs, this.#loadOf(nodeId).averageFirstByteMs);
+    const slowMs = slowFactor * Math.max(quickestMs, initialAverageMs);
     const cost = ({ nodeId, address }: ChunkPlace): number => {
       const load = this.#loadOf(nodeId);
       const expectedMs = (load.activeCount + 1) * load.averageMs;
-      if (load.avoidedUntilMs > nowMs) return 1_000_000 + expectedMs;
+      if (load.avoidedUntilMs > nowMs) return avoidancePenaltyMs + expectedMs;
       // A slow node is asked now and then, or its recovery would go unnoticed.
-      const isSlow = load.averageFirstMs > slowMs && nowMs - load.answeredAtMs < avoidanceMs;
+      const isSlow = load.averageFirstByteMs > slowMs && nowMs - load.answeredAtMs < avoidanceMs;
       return this.#isLocal(address) && !isSlow ? -1 - weightOf(chunkId, nodeId) : expectedMs;
     };
     return places
@@ -70,8 +75,8 @@ export class ReplicaChoice {
     const elapsedMs = (): number => this.#clock.monotonicMs() - beganMs;
     load.activeCount++;
     return {
-      first: () => {
-        load.averageFirstMs += averageWeight * (elapsedMs() - load.averageFirstMs);
+      firstByte: () => {
+        load.averageFirstByteMs += averageWeight * (elapsedMs() - load.averageFirstByteMs);
         load.answeredAtMs = this.#clock.monotonicMs();
         load.avoidedUntilMs = 0;
       },
@@ -86,7 +91,7 @@ export class ReplicaChoice {
 
   /** How long to wait for the first byte from this node before another replica is asked. */
   lateAfterMs(nodeId: number, limits: { readonly min: number; readonly max: number }): number {
-    return Math.min(limits.max, Math.max(limits.min, 4 * this.#loadOf(nodeId).averageFirstMs));
+    return Math.min(limits.max, Math.max(limits.min, hedgeFactor * this.#loadOf(nodeId).averageFirstByteMs));
   }
 
   #loadOf(nodeId: number): NodeLoad {
@@ -94,8 +99,8 @@ export class ReplicaChoice {
     if (load === undefined) {
       load = {
         activeCount: 0,
-        averageMs: expectedMsAtFirst,
-        averageFirstMs: expectedMsAtFirst,
+        averageMs: initialAverageMs,
+        averageFirstByteMs: initialAverageMs,
         answeredAtMs: 0,
         avoidedUntilMs: 0,
       };
@@ -105,7 +110,9 @@ export class ReplicaChoice {
   }
 }
 
-/** Spreads the chunks evenly over their nodes (rendezvous hashing). */
+/**
+ * A pseudo-random rank of a node for a chunk, which spreads the chunks evenly over their nodes (rendezvous hashing).
+ */
 function weightOf(chunkId: bigint, nodeId: number): number {
   const mixed = Math.imul(Math.imul(Number(chunkId), 0x9e3779b1) ^ Math.imul(nodeId, 0x85ebca6b), 0xc2b2ae35);
   return Math.imul(mixed ^ (mixed >>> 15), 0x27d4eb2f) >>> 0;

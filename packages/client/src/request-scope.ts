@@ -9,24 +9,33 @@ export interface RequestScope {
   readonly signal: AbortSignal;
   /** The lock tokens that the request presents. Every change that it makes carries them. */
   readonly lockTokens?: readonly string[];
-  /** Set by `patient`: how long each step waits for the end of an election, for a node, or for a busy leader. */
-  readonly patienceMs?: number | undefined;
+  /**
+   * How long each step keeps retrying during an election, or while a node or the leader is unavailable. See
+   * `withLongRetries`.
+   */
+  readonly retryForMs?: number | undefined;
 }
 
-/** Proxies hang up after 50 s (HAProxy in Debian) or 60 s (nginx). */
-const patienceMs = 45_000;
+/** This stays below the timeouts of reverse proxies: 50 s for HAProxy in Debian, and 60 s for nginx. */
+const longRetryForMs = 45_000;
 
-/** The scope of a client that takes an error badly, such as a sync client or a phone: short trouble is waited out. */
-export function patient(scope: RequestScope): RequestScope {
-  return { ...scope, patienceMs };
+/**
+ * Makes a request retry through short outages. Use it for clients that handle errors badly, such as sync clients and
+ * mobile apps.
+ */
+export function withLongRetries(scope: RequestScope): RequestScope {
+  return { ...scope, retryForMs: longRetryForMs };
 }
 
-const troublePauseMs = 1000;
-/** What the first and the last attempt take, with their own retries. */
+const retryPauseMs = 1000;
+/** The time that is reserved for the first and the last attempt, which have retries of their own. */
 const attemptsMs = 8000;
 
-/** Repeats work on nodes after `unavailable` or `tooBusy`, until the scope's patience has run out. */
-export async function patiently<T>(timers: Timers, scope: RequestScope, work: () => Promise<T>): Promise<T> {
+/**
+ * Retries an operation on nodes after `unavailable` or `tooBusy`, for up to the scope's `retryForMs`. Without that, it
+ * makes one attempt.
+ */
+export async function retryTransientErrors<T>(timers: Timers, scope: RequestScope, work: () => Promise<T>): Promise<T> {
   let isOver = false;
   let timer: Timer | undefined;
   try {
@@ -34,10 +43,10 @@ export async function patiently<T>(timers: Timers, scope: RequestScope, work: ()
       try {
         return await work();
       } catch (error) {
-        if (scope.patienceMs === undefined || isOver || !isHoldfastError(error, "unavailable", "tooBusy")) throw error;
+        if (scope.retryForMs === undefined || isOver || !isHoldfastError(error, "unavailable", "tooBusy")) throw error;
       }
-      timer ??= timers.after(scope.patienceMs - attemptsMs, () => void (isOver = true));
-      await timers.sleep(troublePauseMs, scope.signal);
+      timer ??= timers.after(scope.retryForMs - attemptsMs, () => void (isOver = true));
+      await timers.sleep(retryPauseMs, scope.signal);
     }
   } finally {
     timer?.cancel();
@@ -45,7 +54,7 @@ export async function patiently<T>(timers: Timers, scope: RequestScope, work: ()
 }
 
 /** Throws `cancelled` if the caller has aborted the request. */
-export function assertWanted(scope: RequestScope): void {
+export function throwIfCancelled(scope: RequestScope): void {
   if (scope.signal.aborted) throw cancelledError();
 }
 

@@ -7,12 +7,12 @@ import type { Network } from "@holdfast/rpc";
 import type { Clock } from "@holdfast/runtime";
 import type { RequestScope } from "./request-scope.ts";
 
-/** A person is waiting, and "unknown" is an answer. */
+/** The timeout is short because a user is waiting, and the time can be shown as unknown. */
 const askTimeoutMs = 2000;
 
 /**
- * Asks the nodes of a file when they verified its replicas. The time of the whole file stays unknown unless all of them
- * tell. The nodes are returned by name. Errors: cancelled.
+ * Asks a file's nodes when they last verified its replicas, and sorts the nodes by name. A time of 0 means unknown. The
+ * time for the whole file is known only if every online node answers. Errors: cancelled.
  */
 export async function addVerificationTimes(
   { network, clock }: { readonly network: Network; readonly clock: Clock },

@@ -3,7 +3,7 @@ import { startSimulatedGateway, type SimulatedGateway } from "../testing/simulat
 import type { FileSystem } from "./file-system.ts";
 import { once } from "./incoming-bytes.ts";
 import type { Caller } from "./caller.ts";
-import { patient } from "./ports.ts";
+import { withLongRetries } from "./ports.ts";
 
 const top = { path: "/" };
 let simulated: SimulatedGateway;
@@ -17,24 +17,24 @@ beforeEach(async () => {
   ({ caller } = await simulated.signIn());
 });
 
-/** Runs work with a usual scope and with a patient one, while something is away for 20 s. Returns which succeeded. */
+/** Runs work with a usual scope and with one that has long retries, while something is away for 20 s. Returns which succeeded. */
 async function during(
   setAway: (isAway: boolean) => void,
-  work: (scope: ReturnType<typeof patient>) => Promise<unknown>,
+  work: (scope: ReturnType<typeof withLongRetries>) => Promise<unknown>,
 ) {
   setAway(true);
-  const results = Promise.allSettled([simulated.scope(), patient(simulated.scope())].map(work));
+  const results = Promise.allSettled([simulated.scope(), withLongRetries(simulated.scope())].map(work));
   await simulated.world.runFor(20_000);
   setAway(false);
   return (await simulated.settle(results)).map(({ status }) => status);
 }
 
-test("a patient scope waits for the masters", async () => {
+test("a scope with long retries waits for the masters", async () => {
   const results = await during(simulated.setMastersDown, (scope) => files(scope).stat(top));
   expect(results).toEqual(["rejected", "fulfilled"]);
 });
 
-test("a patient scope waits for the nodes, to write and to read", async () => {
+test("a scope with long retries waits for the nodes, to write and to read", async () => {
   await simulated.settle(files().write({ parent: top, name: "old" }, body(100_000)));
   const setAway = (isAway: boolean) => simulated.cluster.nodes.forEach((node) => (isAway ? node.kill() : node.start()));
   const outcomes: string[] = [];
@@ -45,7 +45,7 @@ test("a patient scope waits for the nodes, to write and to read", async () => {
       files(scope)
         .next()
         .write({ parent: top, name: `${size}-${scope.requestId}` }, body(size));
-    const results = await Promise.allSettled([read(), write(scope.patienceMs === undefined ? 100_000 : 100_001)]);
+    const results = await Promise.allSettled([read(), write(scope.retryForMs === undefined ? 100_000 : 100_001)]);
     outcomes.push(results.map(({ status }) => status).join());
   });
   // Every write waits as long as the leader has no nodes to grant.

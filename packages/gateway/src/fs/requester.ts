@@ -73,11 +73,11 @@ export class Requester {
 
 /** The options of a command for a caller. */
 export function onBehalfOf(caller: Caller, scope: RequestScope): CommandOptions {
-  const { requestId, signal, patienceMs } = scope;
+  const { requestId, signal, retryForMs } = scope;
   return {
     requestId: ownRequestId(caller, requestId),
     signal,
-    patienceMs,
+    retryForMs,
     actor: actorOf(caller),
     principal: principalOf(caller, scope),
   };

@@ -3,7 +3,7 @@ import { anonymousClient, HoldfastError, must, toHex } from "@holdfast/base";
 import type { Logger, Metrics } from "@holdfast/observability";
 import type { Clock, Random } from "@holdfast/runtime";
 import { clientOf, type Caller } from "../fs/caller.ts";
-import { patient } from "../fs/ports.ts";
+import { withLongRetries } from "../fs/ports.ts";
 import type { Connection } from "./connections.ts";
 import { endOfTurn } from "./end-of-turn.ts";
 import { logUnexpected, outsideError, sendError, statusByKind } from "./error-response.ts";
@@ -96,7 +96,7 @@ export function serveMounts(mounts: Mounts, serving: Serving): HttpHandler {
         basePath,
         usage,
         info,
-        scope: mount.isForPrograms === true ? patient(scope) : scope,
+        scope: mount.isForPrograms === true ? withLongRetries(scope) : scope,
         caller: async () => must(caller, "what is open to everybody has no caller"),
         checkCallerAgain: () => mount.authenticate(exchange),
       };
@@ -119,7 +119,7 @@ export function servePort(mount: PortMount, serving: Serving): HttpHandler {
     const route = mount.route(request);
     log.follow(response, { method: request.method ?? "", route: route.name, requestId });
     try {
-      const scope = patient({ requestId, signal: signalOf(response) });
+      const scope = withLongRetries({ requestId, signal: signalOf(response) });
       const ip = site.clientAddressOf(request);
       const usage = new RequestUsage(memory, response, connection, anonymousClient(ip));
       await endOfTurn();
