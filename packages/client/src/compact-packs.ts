@@ -30,7 +30,7 @@ export interface CompactionOptions {
   readonly owner: string;
 }
 
-interface ExtentData {
+interface Copy {
   readonly layout: ChunkLayout;
   readonly bytes: Uint8Array;
 }
@@ -54,16 +54,16 @@ export async function compactPacks(options: CompactionOptions, signal: AbortSign
     );
     const lastPackId = extents.at(-1)?.chunkId;
     if (lastPackId === undefined) return isLowOnSpace;
-    const extentData: ExtentData[] = [];
+    const copies: Copy[] = [];
     for (const pack of Map.groupBy(extents, ({ chunkId }) => chunkId).values())
-      extentData.push(...(await readPack(options, pack, scope)));
+      copies.push(...(await readPack(options, pack, scope)));
     if (!isInPlace) afterChunkId = lastPackId;
-    if (extentData.length === 0) {
+    if (copies.length === 0) {
       if (isInPlace) skippedPackIds.push(lastPackId);
       continue;
     }
     try {
-      await writePack(options, { extentData, replacedPackId: isInPlace ? lastPackId : undefined }, scope);
+      await writePack(options, { copies, replacedPackId: isInPlace ? lastPackId : undefined }, scope);
       hasFreedSpace = true;
     } catch (error) {
       // The reserve is in use until the nodes have deleted the packs that were just replaced.
@@ -113,15 +113,15 @@ export async function salvagePacks(
       .toSorted((a, b) => a - b)
       .join()}`;
     if (exhausted.has(replicas)) continue;
-    const { extentData, damagedCount } = await readDamagedPack(options, extents, scope);
+    const { copies, damagedCount } = await readDamagedPack(options, extents, scope);
     // If only the footer was damaged, all files plus a new index may not fit into one chunk. Then we salvage half now.
-    const neededBytes = extentData.reduce((sum, { bytes }) => sum + bytes.length, packIndexBytes(extentData.length));
+    const neededBytes = copies.reduce((sum, { bytes }) => sum + bytes.length, packIndexBytes(copies.length));
     const taken =
       neededBytes > (await options.clusterInfo.get()).chunkSizeBytes
-        ? extentData.slice(0, Math.ceil(extentData.length / 2))
-        : extentData;
+        ? copies.slice(0, Math.ceil(copies.length / 2))
+        : copies;
     if (taken.length > 0) {
-      await writePack(options, { extentData: taken, replacedPackId: undefined }, scope);
+      await writePack(options, { copies: taken, replacedPackId: undefined }, scope);
       options.logger.warn("client.pack_salvaged", {
         chunkId: String(first.chunkId),
         salvagedCount: taken.length,
@@ -137,26 +137,26 @@ async function readDamagedPack(
   options: CompactionOptions,
   extents: readonly ChunkLayout[],
   scope: RequestScope,
-): Promise<{ readonly extentData: readonly ExtentData[]; readonly damagedCount: number }> {
-  const extentData: ExtentData[] = [];
+): Promise<{ readonly copies: readonly Copy[]; readonly damagedCount: number }> {
+  const copies: Copy[] = [];
   let damagedCount = 0;
   for (const layout of extents) {
     try {
-      extentData.push(await readExtent(options, { layout, isFromQuarantine: true }, scope));
+      copies.push(await readExtent(options, { layout, isFromQuarantine: true }, scope));
     } catch (error) {
       if (!isHoldfastError(error) || error.kind === "cancelled") throw error;
       if (error.kind !== "dataLoss") break;
       damagedCount++;
     }
   }
-  return { extentData, damagedCount };
+  return { copies, damagedCount };
 }
 
 async function readExtent(
   { reader, clusterInfo }: CompactionOptions,
   wanted: Pick<WantedChunk, "layout" | "isFromQuarantine">,
   scope: RequestScope,
-): Promise<ExtentData> {
+): Promise<Copy> {
   const { clusterId } = await clusterInfo.get();
   const { layout } = wanted;
   const read = { chunkIndex: 0, offsetBytes: 0, lengthBytes: layout.lengthBytes, isWhole: true };
@@ -171,11 +171,11 @@ async function readPack(
   options: CompactionOptions,
   extents: readonly ChunkLayout[],
   scope: RequestScope,
-): Promise<readonly ExtentData[]> {
-  const extentData: ExtentData[] = [];
+): Promise<readonly Copy[]> {
+  const copies: Copy[] = [];
   try {
-    for (const layout of extents) extentData.push(await readExtent(options, { layout }, scope));
-    return extentData;
+    for (const layout of extents) copies.push(await readExtent(options, { layout }, scope));
+    return copies;
   } catch (error) {
     if (!isHoldfastError(error) || error.kind === "cancelled") throw error;
     options.logger.debug("client.pack_unreadable", { chunkId: String(extents[0]?.chunkId), kind: error.kind });
@@ -185,25 +185,19 @@ async function readPack(
 
 async function writePack(
   { writer, clusterInfo, masters, owner }: CompactionOptions,
-  {
-    extentData,
-    replacedPackId,
-  }: { readonly extentData: readonly ExtentData[]; readonly replacedPackId: bigint | undefined },
+  { copies, replacedPackId }: { readonly copies: readonly Copy[]; readonly replacedPackId: bigint | undefined },
   scope: RequestScope,
 ): Promise<void> {
-  const entries = extentData.map(({ layout, bytes }) => ({
-    versionId: layout.oldestVersionId,
-    lengthBytes: bytes.length,
-  }));
+  const entries = copies.map(({ layout, bytes }) => ({ versionId: layout.oldestVersionId, lengthBytes: bytes.length }));
   const index = entries.every(({ versionId }) => versionId > 0n) ? [encodePackIndex(entries)] : [];
-  const content = chunkContentOf([...extentData.map(({ bytes }) => bytes), ...index]);
+  const content = chunkContentOf([...copies.map(({ bytes }) => bytes), ...index]);
   const pack =
     replacedPackId === undefined
       ? await writer.write(content, await clusterInfo.get(), scope)
       : await writer.writeInPlaceOf(replacedPackId, content, await clusterInfo.get(), scope);
   const extents = [];
   let offsetBytes = 0;
-  for (const { layout, bytes } of extentData) {
+  for (const { layout, bytes } of copies) {
     const sha256 = createHash("sha256").update(bytes).digest();
     extents.push({ sourceChunkId: layout.chunkId, sourceOffsetBytes: layout.offsetBytes, offsetBytes, sha256 });
     offsetBytes += bytes.length;
