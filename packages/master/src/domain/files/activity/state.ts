@@ -1,40 +1,42 @@
+/** The tables of activity. It is stored by owner and actor, so an upload changes the same two rows at any depth. */
 import { idPart } from "../../store/key-codec.ts";
 import { orderedFamily, type OrderedSet } from "../../store/ordered-index.ts";
 import { defineTable, type TableReader } from "../../store/tables.ts";
 import { listOf, nested, record, text, uint } from "../../store/value-codec.ts";
 
-/** Actions on one entry; or the files that were added to one folder; or what a full row has only counted. */
+/** The actions on one entry, the files that were added to one folder, or a counter for actions in a full row. */
 export interface ActivityItem {
-  /** Of added files, the first. 0 = it is only counted. */
+  /** For added files this is the first one, and for a counter it is 0. */
   readonly entryId: number;
-  /** The range of the ids of added files; otherwise 0. */
+  /** The range of the ids of added files. Both are 0 in other items. */
   readonly firstFileId: number;
   readonly lastFileId: number;
-  /** Its name then. Empty once it was deleted permanently. */
+  /** The entry's name at the time. It is erased after the entry is deleted permanently. */
   readonly name: string;
   readonly formerName: string;
   readonly count: number;
   /** How many of `count` are folders. */
   readonly folderCount: number;
-  /** Where it happened; for a move, the target. */
+  /** The folder in which it happened, or the target of a move. */
   readonly folderId: number;
-  /** Those that had shares then, among the entry, that folder and the folders above. */
+  /** Which of the entry, that folder and the folders above it had shares at the time. */
   readonly sharedIds: readonly number[];
-  /** The same two for the folder that a move left. */
+  /** The same two fields for the folder that a move left. */
   readonly sourceFolderId: number;
   readonly sourceSharedIds: readonly number[];
-  /** Who got or lost something, and the role. For a move between two owners it is the other owner. */
+  /** The other person or group that is involved, and their role. For a move between owners it is the other owner. */
   readonly granteeId: number;
   readonly role: number;
   /** Leader time of the first action. */
   readonly atMs: number;
-  /** The date of the last action, and its place among all of this owner. */
+  /** The displayed date of the last action, and its position among all actions of this owner. */
   readonly datedAtMs: number;
   readonly sequence: number;
 }
 
 /** Actions of one kind by one actor in a short time. */
 export interface ActivityRow {
+  /** The name of an `ActivityKind`. */
   readonly kind: string;
   /** Leader time of the first and of the last action. */
   readonly firstAtMs: number;
@@ -77,7 +79,7 @@ export const activityTable = defineTable({
   }),
 });
 
-/** The rows of one actor: those with the numbers from `first` to before `next`. */
+/** The rows of one actor, which are numbered from `first` up to, but not including, `next`. */
 export interface ActorRows {
   readonly actorId: number;
   readonly first: number;
@@ -85,8 +87,9 @@ export interface ActorRows {
   readonly itemCount: number;
 }
 
+/** The index of an owner's activity. */
 export interface OwnerActivity {
-  /** Of the last action. */
+  /** The sequence number of the last action. */
   readonly sequence: number;
   /** Leader time of the next tidying. */
   readonly tidyAtMs: number;
@@ -108,10 +111,10 @@ export const ownerActivityTable = defineTable({
 /** The owners that have activity; keys by `oldestFirstKey` of `tidyAtMs`. */
 export const tidyingSet: OrderedSet = { family: orderedFamily.activityTidying, group: 0 };
 
-/** So long the name of a permanently deleted entry can stay. */
+/** How often an owner's activity is tidied, and so how long the name of a permanently deleted entry can remain. */
 export const tidyIntervalMs = 86_400_000;
 
-/** All rows of an owner, each actor's oldest first. */
+/** All rows of an owner, actor by actor, with each actor's oldest row first. */
 export function* activityRowsOf(
   tables: TableReader,
   ownerId: number,

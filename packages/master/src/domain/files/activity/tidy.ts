@@ -1,3 +1,4 @@
+/** Once a day, an owner's expired activity is deleted, and the names of permanently deleted entries are erased. */
 import { must } from "@holdfast/base";
 import type { Decision } from "../../kernel/decision.ts";
 import type { EventOf } from "../../kernel/events.ts";
@@ -22,7 +23,7 @@ import {
 /** How long activity is kept. */
 export const activityLifetimeMs = 180 * 86_400_000;
 
-/** The next step for the owner whose day has come. All rows of a removed owner expire. For a controller. */
+/** The controller's next step for the first owner who is due. All rows of a removed owner expire immediately. */
 export function decideTidyActivity(tables: TableReader, atMs: number): Decision {
   const [ownerId] = orderedPage(tables, tidyingSet, { offset: 0, limit: 1 }).map(idAtEnd);
   const tidyAtMs = ownerId === undefined ? undefined : tables.get(ownerActivityTable, [ownerId])?.tidyAtMs;
@@ -33,20 +34,20 @@ export function decideTidyActivity(tables: TableReader, atMs: number): Decision 
   let isDone = true;
   for (const { actorId, number, row } of activityRowsOf(tables, ownerId)) {
     if (isRemoved || atMs - row.firstAtMs >= activityLifetimeMs) expired.push({ actorId, number });
-    else if (row.items.some((item) => namesDeleted(tables, item))) scrubbed.push({ actorId, number });
+    else if (row.items.some((item) => namesDeletedEntry(tables, item))) scrubbed.push({ actorId, number });
     isDone = expired.length + scrubbed.length < batchCostMax;
     if (!isDone) break;
   }
   return { events: [{ kind: "activityTidied", ownerId, expired, scrubbed, isDone }], outcome: {} };
 }
 
-function namesDeleted(tables: TableReader, { entryId, name }: ActivityItem): boolean {
-  // A file below a delete marker can come back.
+function namesDeletedEntry(tables: TableReader, { entryId, name }: ActivityItem): boolean {
+  // A file that a delete marker hides can come back, so it keeps its name.
   if (name === "" || tables.get(entryTable, [entryId])?.hiddenKey !== undefined) return false;
   return locate(tables, entryId) === undefined;
 }
 
-/** Deletes rows and names. After the last step the owner has a day's rest, or no activity any more. */
+/** Deletes the expired rows and erases names. The last step schedules the next tidying if any rows remain. */
 export function evolveActivityTidied(tables: Tables, event: EventOf<"activityTidied">, { atMs }: EvolveContext): void {
   const { ownerId } = event;
   const owner = tables.get(ownerActivityTable, [ownerId]);
@@ -55,7 +56,9 @@ export function evolveActivityTidied(tables: Tables, event: EventOf<"activityTid
   for (const { actorId } of event.expired) actors = withoutOldestRow(tables, ownerId, actors, actorId);
   for (const { actorId, number } of event.scrubbed) {
     const row = must(tables.get(activityTable, [ownerId, actorId, number]), "a scrubbed row is there");
-    const items = row.items.map((item) => (namesDeleted(tables, item) ? { ...item, name: "", formerName: "" } : item));
+    const items = row.items.map((item) =>
+      namesDeletedEntry(tables, item) ? { ...item, name: "", formerName: "" } : item,
+    );
     tables.set(activityTable, [ownerId, actorId, number], { ...row, items });
   }
   orderedRemove(tables, tidyingSet, oldestFirstKey(owner.tidyAtMs, ownerId));

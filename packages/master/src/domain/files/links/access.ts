@@ -14,11 +14,21 @@ import { anyEntry } from "../entries/access.ts";
 import { locate, type LocatedEntry } from "../entries/locate.ts";
 import { isSponsor } from "../shares/carried.ts";
 import { mayShare } from "../shares/held.ts";
-import { linkTable, linkTokensSet, readLinkPolicy, type LinkPolicy, type LinkRecord, stopReason } from "./state.ts";
+import {
+  linkTable,
+  linkTokensSet,
+  readLinkPolicy,
+  sha256Bytes,
+  stopReason,
+  type LinkPolicy,
+  type LinkRecord,
+  type StopReason,
+} from "./state.ts";
 
-const dayMs = 24 * 3_600_000;
+const hourMs = 3_600_000;
+const dayMs = 24 * hourMs;
 
-/** The one answer for a link that is unknown or does not work. */
+/** The refusal for every link that is unknown or does not work. It does not tell visitors which is the case. */
 export const linkGone = refused<Refusal>({ kind: "notFound", message: linkGoneMessage });
 
 /** A link's row with its id. */
@@ -26,7 +36,7 @@ export interface FoundLink extends LinkRecord {
   readonly linkId: number;
 }
 
-/** Undefined if there is none. */
+/** The link with this id, whether it works or not. Undefined if there is none. */
 export function readLink(tables: TableReader, linkId: number): FoundLink | undefined {
   const link = tables.get(linkTable, [linkId]);
   return link && { ...link, linkId };
@@ -34,7 +44,8 @@ export function readLink(tables: TableReader, linkId: number): FoundLink | undef
 
 /** The link whose token has this hash, whether it works or not. */
 export function linkByToken(tables: TableReader, tokenSha256: Uint8Array): FoundLink | undefined {
-  const key = tokenSha256.length === 32 ? orderedFirstWithPrefix(tables, linkTokensSet, tokenSha256) : undefined;
+  const key =
+    tokenSha256.length === sha256Bytes ? orderedFirstWithPrefix(tables, linkTokensSet, tokenSha256) : undefined;
   return key && readLink(tables, idAtEnd(key));
 }
 
@@ -61,10 +72,10 @@ export function reasonToStop(
   { userId, appPasswordSha256 }: LinkRecord,
   found: LocatedEntry,
   nowMs: number,
-): number | undefined {
-  const isBacked =
+): StopReason | undefined {
+  const hasAccess =
     mayShare(tables, userId, found) || (isEnabledPerson(tables, userId) && isSponsor(tables, userId, found));
-  if (!isBacked) return stopReason.creatorLostAccess;
+  if (!hasAccess) return stopReason.creatorLostAccess;
   const isRevoked = appPasswordSha256 !== undefined && !isAppPasswordValid(tables, appPasswordSha256, nowMs);
   return isRevoked ? stopReason.appPasswordRevoked : undefined;
 }
@@ -74,29 +85,29 @@ export function isStopped(state: LinkState): boolean {
   return state === LinkState.CREATOR_LOST_ACCESS || state === LinkState.APP_PASSWORD_REVOKED;
 }
 
-/** The policy's days are followed by the rest of the last one, wherever on earth it ends. */
+/** Whether the policy allows an expiry date. It grants an extra day, so that a link can last until local midnight. */
 export function isExpiryAllowed(
   { requiresExpiry, expiryDaysMax }: LinkPolicy,
   { expiresAtMs, expirySetAtMs }: Pick<LinkRecord, "expiresAtMs" | "expirySetAtMs">,
 ): boolean {
   if (!requiresExpiry) return true;
-  // A day can have 25 hours.
-  const lifetimeMsMax = expiryDaysMax === 0 ? Infinity : (expiryDaysMax + 1) * dayMs + 3_600_000;
+  // The extra hour covers the end of daylight saving time.
+  const lifetimeMsMax = expiryDaysMax === 0 ? Infinity : (expiryDaysMax + 1) * dayMs + hourMs;
   return expiresAtMs !== 0 && expiresAtMs - expirySetAtMs <= lifetimeMsMax;
 }
 
-/** Whether a visitor has to take a place before they download or upload. */
+/** Whether a visitor must still be counted against the link's visitor limit before they download or upload. */
 export function needsPlace(link: LinkRecord, visitorId: number, nowMs: number): boolean {
   return link.visitorsMax !== 0 && !link.places.some((one) => one.visitorId === visitorId && one.untilMs > nowMs);
 }
 
-/** A link that is used up goes on working for those who have its places. */
+/** Whether a link works for a visitor. After its visitor limit is reached, it works only for those who were counted. */
 export function worksFor(tables: TableReader, link: LinkRecord, visitorId: number, nowMs: number): boolean {
   const state = stateOf(tables, link, nowMs);
   return state === LinkState.ACTIVE || (state === LinkState.USED_UP && !needsPlace(link, visitorId, nowMs));
 }
 
-/** The link of a principal, if it works for them now. The dispatchers ask before every request. Errors: `notFound`. */
+/** A visitor's link, if it works for them now. The dispatchers call this before every request. Errors: `notFound`. */
 export function workingLink(tables: TableReader, principal: LinkPrincipal, nowMs: number): Result<FoundLink, Refusal> {
   const link = readLink(tables, principal.linkId);
   const isTheirs =
@@ -111,7 +122,7 @@ export interface Visitor extends Pick<LinkPrincipal, "visitorId" | "senderName">
   readonly link: FoundLink;
 }
 
-/** The visitor who asks. Errors: `denied`, `notFound`. */
+/** The visitor who sent the request. Errors: `denied`, `notFound`. */
 export const ownVisit: Resource<Visitor> = (tables, principal) => {
   if (principal.kind !== "link") return refuse("denied", "Only the visitor of a link can do this.");
   const link = readLink(tables, principal.linkId);

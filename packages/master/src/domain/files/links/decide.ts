@@ -1,4 +1,5 @@
-import { ok, toHex, type AccountPrincipal } from "@holdfast/base";
+/** The decisions that create, change and revoke links, and that record visits. */
+import { counted, ok, toHex, type AccountPrincipal } from "@holdfast/base";
 import { appPasswordTable } from "../../kernel/app-passwords.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Decision } from "../../kernel/decision.ts";
@@ -21,27 +22,36 @@ import {
   isStopped,
   stateOf,
 } from "./access.ts";
-import { goneLinkedEntriesSet, linkIdsOf, openPolicy, readLinkPolicy, visitMs, visitsMax, visitsOf } from "./state.ts";
+import {
+  goneLinkedEntriesSet,
+  linkIdsOf,
+  openPolicy,
+  readLinkPolicy,
+  sha256Bytes,
+  visitMs,
+  visitsMax,
+  visitsOf,
+} from "./state.ts";
 
 const hourMs = 3_600_000;
 const linksOfEntryMax = 20;
-/** The places are in the link's row. */
-const visitorsMaxMax = 1000;
+/** The highest visitor limit. It bounds the size of the link's row, which lists the visitors. */
+const highestVisitorLimit = 1000;
 const defaultUploadBytesMax = 10 ** 10;
-const expiryDaysMaxMax = 3650;
+const highestExpiryDaysLimit = 3650;
 /** The end of the year 9999. */
 const expiresAtMsMax = 253_402_300_799_999;
-/** How long a visitor has their place. Uploads can be resumed for a week. */
+/** How long a counted visitor keeps access. Uploads can be resumed for a week. */
 const placeMs = { download: 12 * hourMs, upload: 7 * 24 * hourMs } as const;
 /** At most `visitsMax` new visitors are recorded in this time, so that a popular link does not flood the log. */
-const crowdMs = 10 * 60_000;
+const visitRateWindowMs = 10 * 60_000;
 const clientLengthMax = 200;
 const linksForbidden = refuse("denied", "An administrator has turned links off.");
 
 type Settings = Omit<CommandOf<"updateLink">, "kind" | "linkId">;
 type Clock = Pick<DecideContext, "atMs">;
 
-/** Another link to an entry. */
+/** Creates a link. Errors: `denied` (links are turned off), `invalidArgument`, `precondition`, `unauthenticated`. */
 export function decideCreateLink(
   tables: TableReader,
   command: CommandOf<"createLink">,
@@ -54,7 +64,7 @@ export function decideCreateLink(
     return invalid(`"${entry.name}" is a file. Only a folder can have an upload-only link`);
   const problem = checkShareable(tables, found) ?? checkSettings(tables, command, { isUploadOnly, atMs });
   if (problem !== undefined) return problem;
-  if (tokenSha256.length !== 32 || linkByToken(tables, tokenSha256) !== undefined)
+  if (tokenSha256.length !== sha256Bytes || linkByToken(tables, tokenSha256) !== undefined)
     return invalid("A link needs a token of its own");
   if ((entry.linkCount ?? 0) >= linksOfEntryMax)
     return refuse("precondition", `A file or folder can have ${linksOfEntryMax} links. Remove one first.`);
@@ -65,7 +75,7 @@ export function decideCreateLink(
   return checkAppPassword(tables, command, userId) ?? ok({ events: [created], outcome: { linkId } });
 }
 
-/** From now on the link depends on the access of whoever asks. */
+/** Makes the caller the link's creator, so that the link depends on their access. Errors: `unauthenticated`. */
 export function decideTakeOverLink(
   tables: TableReader,
   command: CommandOf<"takeOverLink">,
@@ -80,12 +90,12 @@ function checkAppPassword(
   { appPasswordSha256: hash }: Pick<CommandOf<"createLink">, "appPasswordSha256">,
   userId: number,
 ): Refused | undefined {
-  if (hash === undefined || (hash.length === 32 && tables.get(appPasswordTable, [hash])?.userId === userId))
+  if (hash === undefined || (hash.length === sha256Bytes && tables.get(appPasswordTable, [hash])?.userId === userId))
     return undefined;
   return refuse("unauthenticated", "This app password has been revoked.");
 }
 
-/** Changes the settings that the command has. */
+/** Changes the settings that are present in the command. Errors: `invalidArgument`, `denied`, `precondition`. */
 export function decideUpdateLink(
   tables: TableReader,
   { becomesUploadOnly, ...command }: CommandOf<"updateLink">,
@@ -100,7 +110,10 @@ export function decideUpdateLink(
   return decided({ ...command, kind: "linkUpdated", entryId, userId, ...size });
 }
 
-/** Ends all visits, because the link gets another id. There is no way back: its visitors were not meant to see the folder. */
+/**
+ * Replaces a link with an upload-only one that has the same URL and a new id, which ends all visits. The reverse is not
+ * offered, because people who were given an upload-only link were not meant to see the folder.
+ */
 function replaceByUploadOnly(
   tables: TableReader,
   changes: Settings,
@@ -135,7 +148,7 @@ function checkSettings(
   { isUploadOnly, atMs }: Clock & { readonly isUploadOnly: boolean },
 ): Refused | undefined {
   const policy = readLinkPolicy(tables);
-  if (visitorsMax > visitorsMaxMax) return invalid(`A limit of visitors is at most ${visitorsMaxMax}`);
+  if (visitorsMax > highestVisitorLimit) return invalid(`A limit of visitors is at most ${highestVisitorLimit}`);
   if (uploadBytesMax !== 0 && !isUploadOnly) return invalid("Only an upload-only link has a limit of size");
   if (passwordHash === "" && policy.requiresPassword) return invalid("An administrator demands a password for links");
   if (expiresAtMs === undefined) return undefined;
@@ -143,16 +156,16 @@ function checkSettings(
   if (expiresAtMs > expiresAtMsMax) return invalid("The end date is after the year 9999");
   if (isExpiryAllowed(policy, { expiresAtMs, expirySetAtMs: atMs })) return undefined;
   const { expiryDaysMax: days } = policy;
-  const within = days === 0 ? "" : ` within ${days} ${days === 1 ? "day" : "days"}`;
+  const within = days === 0 ? "" : ` within ${counted(days, "day")}`;
   return invalid(`An administrator demands an end date${within} for links`);
 }
 
-/** See `linkEnding`. */
+/** Revokes a link on behalf of a user. */
 export function decideRemoveLink(tables: TableReader, link: FoundLink, userId: number): DecideResult {
   return ok({ events: linkEnding(tables, link, userId), outcome: {} });
 }
 
-/** The events that end a link, and give up the unfinished uploads of its visitors. */
+/** The events that revoke a link and cancel its visitors' unfinished uploads. `userId` is 0 for automatic cleanup. */
 export function linkEnding(
   tables: TableReader,
   { linkId, entryId }: Pick<FoundLink, "linkId" | "entryId">,
@@ -161,13 +174,13 @@ export function linkEnding(
   return [{ kind: "linkRemoved", linkId, entryId, userId }, ...givingUpUploads(tables, linkId)];
 }
 
-/** The events that give up the unfinished uploads of a link's visitors. */
+/** The events that cancel the unfinished uploads of a link's visitors. */
 export function givingUpUploads(tables: TableReader, linkId: number): readonly DomainEvent[] {
   const keys = orderedPage(tables, uploadsOfUserSet(linkId), { offset: 0, limit: Infinity });
   return keys.map((key) => ({ kind: "uploadGivenUp", uploadId: toHex(restOfTimeKey(key)) }));
 }
 
-/** The next links of entries that were deleted permanently. The last may go beyond `eventsMax`. For a controller. */
+/** The controller's next step in removing the links of deleted entries. The last link's events may exceed `eventsMax`. */
 export function decideRemoveOrphanedLinks(tables: TableReader, eventsMax: number): Decision {
   const events: DomainEvent[] = [];
   for (const entryId of orderedPage(tables, goneLinkedEntriesSet, { offset: 0, limit: eventsMax }).map(idAtEnd))
@@ -176,15 +189,16 @@ export function decideRemoveOrphanedLinks(tables: TableReader, eventsMax: number
   return { events, outcome: {} };
 }
 
-/** Replaces the policy. */
+/** Replaces the administrator's policy for links. Errors: `invalidArgument`. */
 export function decideSetLinkPolicy({ policy = openPolicy }: CommandOf<"setLinkPolicy">): DecideResult {
-  if (policy.expiryDaysMax > expiryDaysMaxMax) return invalid(`The limit is at most ${expiryDaysMaxMax} days`);
+  if (policy.expiryDaysMax > highestExpiryDaysLimit)
+    return invalid(`The limit is at most ${highestExpiryDaysLimit} days`);
   if (policy.expiryDaysMax !== 0 && !policy.requiresExpiry)
     return invalid("A limit of days needs the demand for an end date");
   return decided({ kind: "linkPolicySet", ...policy });
 }
 
-/** Whether it would tell nothing new to record that a visitor is there, or with `isTransfer` that they transfer bytes. */
+/** Whether a visit needs no event, because it is recorded already or the link has too many new visitors. */
 export function isRecorded(
   tables: TableReader,
   { link, visitorId }: Omit<Visitor, "senderName">,
@@ -194,10 +208,10 @@ export function isRecorded(
   const visits = visitsOf(tables, link.linkId);
   const visit = visits.find((one) => one.visitorId === visitorId && one.atMs + visitMs > atMs);
   if (visit !== undefined) return !isTransfer || link.isUploadOnly || visit.hasDownloaded;
-  return (visits[visitsMax - 1]?.atMs ?? -Infinity) + crowdMs > atMs;
+  return (visits[visitsMax - 1]?.atMs ?? -Infinity) + visitRateWindowMs > atMs;
 }
 
-/** Records a visit, and gives the visitor a place if they need one. The dispatcher has seen that one is left. */
+/** Records a visit, and counts the visitor if the link has a limit. The dispatcher has checked that it is not reached. */
 export function decideRecordLinkVisit(
   tables: TableReader,
   { isTransfer, ip, client, originId }: CommandOf<"recordLinkVisit">,

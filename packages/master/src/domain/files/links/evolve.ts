@@ -1,3 +1,4 @@
+/** Applies the events of links to the tables. */
 import { must } from "@holdfast/base";
 import type { EventOf } from "../../kernel/events.ts";
 import type { EvolveContext } from "../../kernel/evolve-context.ts";
@@ -23,7 +24,7 @@ import {
   type LinkRecord,
 } from "./state.ts";
 
-const unused = {
+const initialUsage = {
   passwordRevision: 0,
   visitorCount: 0,
   places: [],
@@ -39,7 +40,7 @@ export function evolveLinkCreated(tables: Tables, event: EventOf<"linkCreated">,
   const { kind: _kind, linkId, ...fields } = event;
   tables.set(linkTable, [linkId], {
     ...fields,
-    ...unused,
+    ...initialUsage,
     createdAtMs: context.atMs,
     expirySetAtMs: context.atMs,
     accessEpoch: currentEpoch(tables),
@@ -50,7 +51,7 @@ export function evolveLinkCreated(tables: Tables, event: EventOf<"linkCreated">,
   countSharing(tables, event.entryId, { links: 1 }, context);
 }
 
-/** A new password ends all visits. Without a limit of visitors, their count starts again. */
+/** Changes a link's settings. A new password ends all visits, and removing the visitor limit resets the count. */
 export function evolveLinkUpdated(tables: Tables, event: EventOf<"linkUpdated">, { atMs }: EvolveContext): void {
   const { linkId, passwordHash, expiresAtMs, visitorsMax, uploadBytesMax } = event;
   changeLink(tables, linkId, ({ passwordRevision }) => ({
@@ -62,7 +63,7 @@ export function evolveLinkUpdated(tables: Tables, event: EventOf<"linkUpdated">,
   }));
 }
 
-/** The end of a link, also of one whose entry is gone. */
+/** Deletes a link and its visits. Its entry may have been deleted already. */
 export function evolveLinkRemoved(tables: Tables, event: EventOf<"linkRemoved">, context: EvolveContext): void {
   const { linkId, entryId } = event;
   orderedRemove(tables, linkTokensSet, tokenKey(linkOf(tables, linkId).tokenSha256, linkId));
@@ -73,7 +74,7 @@ export function evolveLinkRemoved(tables: Tables, event: EventOf<"linkRemoved">,
   else if (orderedCount(tables, linksSet(entryId)) === 0) orderedRemove(tables, goneLinkedEntriesSet, idKey(entryId));
 }
 
-/** Puts a visit first in the list, and notes the place that it took. */
+/** Puts a visit first in the list, and counts the visitor against the link's limit if the event says so. */
 export function evolveLinkVisited(tables: Tables, event: EventOf<"linkVisited">, { atMs }: EvolveContext): void {
   const { linkId, visitorId, ip, client, senderName, hasDownloaded, originId, placeUntilMs: untilMs } = event;
   const visits = visitsOf(tables, linkId);
@@ -91,7 +92,7 @@ export function evolveLinkVisited(tables: Tables, event: EventOf<"linkVisited">,
   }));
 }
 
-/** Counts what a visitor has sent. A folder remembers them, because they may add to it. */
+/** Counts what a visitor has sent. A folder stores which visitor created it, because only they may add to it. */
 export function evolveLinkUploaded(tables: Tables, event: EventOf<"linkUploaded">): void {
   const { linkId, visitorId, senderName, entryId, sizeBytes, sentName } = event;
   if (event.isFolder) {
@@ -112,7 +113,7 @@ export function evolveLinkUploaded(tables: Tables, event: EventOf<"linkUploaded"
     });
 }
 
-/** The link stays stopped even if its creator gets access again. */
+/** Stops a link. It stays stopped even if its creator gets access again. */
 export function evolveLinkStopped(tables: Tables, { linkId, isAppPasswordRevoked }: EventOf<"linkStopped">): void {
   const reason = isAppPasswordRevoked ? stopReason.appPasswordRevoked : stopReason.creatorLostAccess;
   changeLink(tables, linkId, () => ({ stopReason: reason }));
@@ -124,7 +125,7 @@ export function evolveLinkTakenOver(tables: Tables, event: EventOf<"linkTakenOve
   changeLink(tables, linkId, () => ({ userId, appPasswordSha256, stopReason: undefined }));
 }
 
-/** Replaces the sealed token. */
+/** Stores the link's token as it is encrypted with the newest key. */
 export function evolveLinkResealed(tables: Tables, { linkId, sealedToken }: EventOf<"linkResealed">): void {
   changeLink(tables, linkId, () => ({ sealedToken }));
 }

@@ -57,7 +57,7 @@ const aboutLink = { ...aboutEntry, since: "first", passesLocks: true } as const;
 
 /** Links for people without an account (ADR 47). */
 export const linksFeature = [
-  // Tokens and the salts of passwords differ in a retry.
+  // `identify` leaves out the token and the password's hash, because they differ in a retry.
   defineCommand("createLink", {
     since: "first",
     onFullDisk: "refuse",
@@ -108,7 +108,7 @@ export const linksFeature = [
     access: permittedByGateway,
     decide: (_tables, command) => decideSetLinkPolicy(command),
   }),
-  // Downloads go on with a full disk.
+  // Downloads need this command, and must continue when the disk is full.
   defineCommand("recordLinkVisit", {
     since: "first",
     onFullDisk: "allow",

@@ -1,3 +1,4 @@
+/** Sync apps identify shares and links by a number. This file finds the share or link that a number stands for. */
 import { HoldfastError, roleOf, roles, shareNumberOf, toHex, type AccountPrincipal } from "@holdfast/base";
 import { FindShareResponseSchema, type FindShareResponse } from "@holdfast/proto/master/v1/master";
 import { messageOf } from "@holdfast/proto/plain";
@@ -13,15 +14,18 @@ import { granteesSet, sharedBySet } from "../shares/state.ts";
 import { readLink } from "./access.ts";
 import { linkIdsOf, type LinkRecord } from "./state.ts";
 
-/** Entries that are read before other work gets a turn. */
+/** The query yields to other work after this many entries. */
 const sliceEntries = 200;
 
-/** See `shareNumberOf`. It outlasts the link's change to upload-only. */
+/** A link's number (see `shareNumberOf`). It stays the same when the link becomes upload-only. */
 export function numberOfLink({ entryId, tokenSha256 }: LinkRecord): number {
   return shareNumberOf(entryId, toHex(tokenSha256));
 }
 
-/** The share or link with a number. Numbers are in no table, so it reads all that the account might manage. */
+/**
+ * The share or link with a number. Numbers are not stored, so this reads every entry that the account might manage.
+ * Errors: `notFound`, and `precondition` if two have the same number.
+ */
 export function* findShare(
   tables: TableReader,
   shareNumber: number,

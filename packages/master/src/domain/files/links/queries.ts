@@ -1,3 +1,4 @@
+/** The queries that describe links to their visitors, their managers and administrators. */
 import { HoldfastError, linkSuspendedMessage, must, type Principal } from "@holdfast/base";
 import {
   GetLinkResponseSchema,
@@ -30,10 +31,10 @@ import { isRecorded } from "./decide.ts";
 import { numberOfLink } from "./find-share.ts";
 import { linkIdsOf, linksSet, readLinkPolicy, visitsOf } from "./state.ts";
 
-/** Links that are described before other work gets a turn. */
+/** A query yields to other work after this many links. */
 const sliceLinks = 200;
 
-/** What a gateway needs to serve a visitor's request. */
+/** What a gateway needs to serve a visitor's request. Errors: `notFound` if the link does not work for them. */
 export function resolveLink(
   tables: TableReader,
   request: ResolveLinkRequest,
@@ -76,7 +77,7 @@ export function getLink(tables: TableReader, link: FoundLink, nowMs: number): Ge
   return messageOf(GetLinkResponseSchema, { link: described, visits: visitsOf(tables, link.linkId) });
 }
 
-/** An entry's links, and those for viewing of the folders above it that the principal may share. */
+/** An entry's own links, and the viewing links of those folders above it that the principal may share. */
 export function listLinks(tables: TableReader, { found, view, nowMs }: QueryContext & SeenEntry): ListLinksResponse {
   const linksOf = (entryId: number) => linkIdsOf(tables, entryId).flatMap((id) => describeLink(tables, id, nowMs));
   const inheritedLinks = found.ancestorIds
@@ -111,7 +112,7 @@ export function* listAllLinks(
   return messageOf(ListAllLinksResponseSchema, { ...always, links, cursor: offset === 0 ? undefined : keys[0] });
 }
 
-/** A `SealedLink` as plain data; none if the link or its entry is gone. */
+/** A list with the link as a plain `SealedLink`. The list is empty if the link or its entry was deleted. */
 export function describeLink(tables: TableReader, linkId: number, nowMs: number) {
   const link = readLink(tables, linkId);
   const found = link && locate(tables, link.entryId);

@@ -1,4 +1,4 @@
-/** What a former manager leaves behind: links, the shares that they added, and their other ways in. */
+/** Lists what remains after somebody loses access: links, the shares that they added, and their other shares. */
 import type { AccountPrincipal } from "@holdfast/base";
 import {
   ReviewAccessResponseSchema,
@@ -23,16 +23,16 @@ import { describeLink } from "./queries.ts";
 import { linkIdsOf } from "./state.ts";
 
 const listedMax = 200;
-/** Rows that are read before other work gets a turn. */
+/** The query yields to other work after this many rows. */
 const sliceRows = 200;
 
-/** See `holdfast.master.v1.ReviewAccessResponse`. Errors: `notFound` (the grantee). */
+/** The links and shares on and below an entry that a manager should review. Errors: `notFound` (the grantee). */
 export function* reviewAccess(
   tables: TableReader,
   request: ReviewAccessRequest,
   { account, found, view, nowMs }: QueryContext & SeenEntry & { readonly account: AccountPrincipal },
 ): Slices<ReviewAccessResponse> {
-  const routeIds = routesOf(tables, requestInteger(request.granteeId, "grantee_id") || request.granteeName);
+  const reachingIds = granteesReaching(tables, requestInteger(request.granteeId, "grantee_id") || request.granteeName);
   const links = [];
   const addedShares = [];
   const remainingShares = [];
@@ -46,11 +46,11 @@ export function* reviewAccess(
     const seen = view.find(entryId);
     const origin = { isInherited, entryId: seen?.entryId ?? 0, entryName: seen && shownEntry(tables, view, seen).name };
     for (const { link } of isWithin ? linkIdsOf(tables, entryId).flatMap((id) => describeLink(tables, id, nowMs)) : [])
-      if (routeIds.size > 0 || isStopped(link.state)) links.push({ ...link, entryName: origin.entryName });
+      if (reachingIds.size > 0 || isStopped(link.state)) links.push({ ...link, entryName: origin.entryName });
     for (const share of sharesOn(tables, entryId, Infinity)) {
       if (++rowCount % sliceRows === 0) yield;
       const isSharerGone = isWithin && needsReview(tables, account.userId, located, share.grantee?.id);
-      if (routeIds.has(share.grantee?.id ?? 0)) remainingShares.push({ ...share, ...origin, isSharerGone });
+      if (reachingIds.has(share.grantee?.id ?? 0)) remainingShares.push({ ...share, ...origin, isSharerGone });
       else if (isSharerGone) addedShares.push({ ...share, ...origin, isSharerGone });
     }
   }
@@ -62,8 +62,8 @@ export function* reviewAccess(
   });
 }
 
-/** The grantees whose shares reach a person or the members of a group; none for the empty name. */
-function routesOf(tables: TableReader, idOrName: number | string): ReadonlySet<number> {
+/** The grantees whose shares reach a person or the members of a group. There are none for the empty name. */
+function granteesReaching(tables: TableReader, idOrName: number | string): ReadonlySet<number> {
   if (idOrName === "") return new Set();
   const grantee = findGrantee(tables, idOrName);
   if (!grantee.ok) throw queryError(grantee.error);
@@ -71,7 +71,7 @@ function routesOf(tables: TableReader, idOrName: number | string): ReadonlySet<n
   return new Set([grantee.value, ...reaching.map(({ granteeId }) => granteeId)]);
 }
 
-/** Entries with shares or links that may be above or below an entry. Only a folder needs those of its whole owner. */
+/** The candidates for the review: the entry, the shared folders above it and, if it has children, all its owner shares. */
 function entriesToReview(
   tables: TableReader,
   { entryId, entry, ownerId, sharedIds }: LocatedEntry,

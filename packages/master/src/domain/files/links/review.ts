@@ -22,7 +22,7 @@ const nextLinkCounter = "links:review";
 const repeatCounter = "links:reviewAgain";
 /** Links that one step checks. */
 const stepLinksMax = 200;
-/** Each stop also writes activity and notifications. */
+/** A step has few events, because each stop also writes activity and notifications. */
 const stepEventsMax = batchCostMax / 8;
 
 /** Starts a review if an event calls for one. Call it before the event is applied. */
@@ -34,7 +34,7 @@ export function scheduleLinkReview(tables: Tables, event: DomainEvent): void {
   tables.set(counterTable, [readCounter(tables, nextLinkCounter) > 1 ? repeatCounter : nextLinkCounter], { value: 1 });
 }
 
-/** The next step of the review; no events if none is running. For a controller. */
+/** The controller's next step of the review. It has no events if no review is running. */
 export function decideReviewLinks(tables: TableReader, atMs: number): Decision {
   if (readCounter(tables, nextLinkCounter) === 0) return { events: [], outcome: {} };
   const { stops, nextLinkId } = reviewStep(tables, atMs);
@@ -45,9 +45,9 @@ export function decideReviewLinks(tables: TableReader, atMs: number): Decision {
 export function withDueStops(tables: TableReader, decision: Decision, atMs: number): Decision {
   if (readCounter(tables, nextLinkCounter) === 0 || !decision.events.some((event) => changesAccess(tables, event)))
     return decision;
-  // The stops could name the same links or uploads.
+  // A stop must not name a link or an upload that this decision removes.
   if (decision.events.some(({ kind }) => kind === "linkRemoved" || kind === "uploadGivenUp")) return decision;
-  // They come last, because the change feed takes from an entry's first event where it was.
+  // The stops come last, because the change feed reads an entry's former folder from its first event.
   return { ...decision, events: [...decision.events, ...reviewStep(tables, atMs).stops] };
 }
 

@@ -1,3 +1,4 @@
+/** The tables of links, their visits, and the administrator's policy for them. */
 import { concatBytes } from "@holdfast/base";
 import { idsIn } from "../../kernel/groups.ts";
 import { accessEpochField, type Credential } from "../../kernel/suspension.ts";
@@ -18,7 +19,10 @@ import {
   optionalUint,
 } from "../../store/value-codec.ts";
 
-/** One of the places of a link with a limit of visitors. */
+/** The length of the hash of a token or an app password. */
+export const sha256Bytes = 32;
+
+/** A link with a visitor limit has that many places. A visitor takes one with their first transfer, until `untilMs`. */
 export interface Place {
   readonly visitorId: number;
   /** See `RecordLinkVisit`. */
@@ -28,8 +32,9 @@ export interface Place {
 
 /** Why a link was stopped. The numbers are stored. */
 export const stopReason = { creatorLostAccess: 1, appPasswordRevoked: 2 } as const;
+export type StopReason = (typeof stopReason)[keyof typeof stopReason];
 
-/** See `holdfast.events.v1.LinkCreated` and `holdfast.model.v1.Link`. Times are the leader's. */
+/** A stored link. `holdfast.model.v1.Link` explains the fields. All times are leader time. */
 export interface LinkRecord extends Credential {
   readonly entryId: number;
   /** Who created it or last took it over. The link works only while that account may share the entry. */
@@ -45,7 +50,7 @@ export interface LinkRecord extends Credential {
   readonly expirySetAtMs: number;
   readonly visitorsMax: number;
   readonly visitorCount: number;
-  /** Those that had not run out when the last one was taken. */
+  /** The places that had not expired when the last one was taken. */
   readonly places: readonly Place[];
   readonly uploadBytesMax: number;
   readonly uploadedBytes: number;
@@ -53,7 +58,7 @@ export interface LinkRecord extends Credential {
   readonly uploadedFolderCount: number;
   readonly visitCount: number;
   readonly lastVisitAtMs: number;
-  /** The app password with which `userId` did that; absent for a session. */
+  /** The app password with which it was created or taken over. Absent if that was done in a session. */
   readonly appPasswordSha256?: Uint8Array | undefined;
   /** One of `stopReason`, from `LinkStopped` until the link is taken over. */
   readonly stopReason?: number | undefined;
@@ -102,9 +107,9 @@ export interface Visit {
   readonly uploadedBytes: number;
 }
 
-/** Visits that are kept of each link. Part of `evolve`: never change it. */
+/** How many visits are kept for each link. Stored rows depend on this value, so it must never change. */
 export const visitsMax = 50;
-/** Who comes back after this time makes another visit. Never change it either. */
+/** A visitor who returns after this long starts a new visit. Stored rows depend on this value too. */
 export const visitMs = 12 * 3_600_000;
 
 /** The last visits, newest first; key: link id. */
@@ -128,7 +133,7 @@ export const linkVisitsTable = defineTable({
   }),
 });
 
-/** See `linkVisitsTable`. */
+/** A link's last visits, newest first. */
 export function visitsOf(tables: TableReader, linkId: number): readonly Visit[] {
   return tables.get(linkVisitsTable, [linkId])?.visits ?? [];
 }
@@ -141,7 +146,7 @@ export interface LinkPolicy {
   readonly expiryDaysMax: number;
 }
 
-/** One row; absent before the first change. Use `readLinkPolicy`. */
+/** It has a single row, which is absent until the policy is first set. Read it with `readLinkPolicy`. */
 export const linkPolicyTable = defineTable({
   name: "linkPolicy",
   tag: 0x2e,
@@ -149,7 +154,7 @@ export const linkPolicyTable = defineTable({
   value: record<LinkPolicy>({ isForbidden: flag, requiresPassword: flag, requiresExpiry: flag, expiryDaysMax: uint }),
 });
 
-/** The policy of an administrator who has set none. */
+/** The default policy, which allows all links. */
 export const openPolicy: LinkPolicy = {
   isForbidden: false,
   requiresPassword: false,
@@ -175,7 +180,7 @@ export function linkIdsOf(tables: TableReader, entryId: number): readonly number
 /** All links by the hash of their token; keys by `tokenKey`. */
 export const linkTokensSet: OrderedSet = { family: orderedFamily.linkTokens, group: 0 };
 
-/** The hash, then the id. */
+/** A key of `linkTokensSet`: the token's hash, followed by the link's id. */
 export function tokenKey(tokenSha256: Uint8Array, linkId: number): Uint8Array {
   return concatBytes([tokenSha256, idKey(linkId)]);
 }

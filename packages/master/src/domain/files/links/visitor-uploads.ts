@@ -14,7 +14,7 @@ import { partMetadataBytes, uploadMetadataBytes } from "../uploads/totals.ts";
 import { metadataBytesMaxOf, uploadsMaxOf } from "../usage/limits.ts";
 import type { FoundLink } from "./access.ts";
 
-/** Unfinished uploads of all visitors of a link. Its removal gives them up in one batch. */
+/** The most unfinished uploads of one link. Revoking the link cancels them all in one batch. */
 const uploadsOfLinkMax = 100;
 /** All links of an owner may hold as much as this many full links. */
 const fullLinksMax = 4;
@@ -46,7 +46,7 @@ export function uploadsToCancel(tables: TableReader, growth: UploadGrowth): read
   const growing = afterEvent(tables, growth);
   const ofOneLink = {
     count: Math.min(uploadsOfLinkMax, uploadsMaxOf(owner)),
-    // Unfinished uploads count for no quota, so they are held to its size here.
+    // Unfinished uploads don't count against the quota, so they get a separate limit of the same size.
     bytes: owner.quotaBytes || Infinity,
     metadataBytes: metadataBytesMaxOf(owner),
   };
@@ -68,9 +68,10 @@ export function uploadsToCancel(tables: TableReader, growth: UploadGrowth): read
   return inOwner && [...inLink, ...inOwner];
 }
 
+/** The limits of one link, or of all links of an owner. */
 interface Pool {
   readonly max: Amounts;
-  /** Who gets an equal share of it. */
+  /** The pool is divided fairly between visitors, or between links. */
   readonly by: "visitorId" | "linkId";
   readonly atMs: number;
 }

@@ -1,6 +1,6 @@
 /**
- * What the visitors of links may ask, and how their uploads differ from those of an account. The decisions themselves are
- * the usual ones: the dispatchers pass a visitor's request through here.
+ * Which requests the visitors of links may send, and how their uploads differ from those of an account. The dispatchers
+ * pass every request of a visitor through this file, which wraps the same decisions that accounts use.
  */
 import { checkName, formatBytes, must, ok, refused, type LinkPrincipal } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
@@ -44,7 +44,7 @@ const allowedRequests: Readonly<Record<LinkPrincipal["role"], ReadonlySet<string
 };
 const notAllowed = refuse("denied", "This can't be done through this link.");
 
-/** Files and folders that a link accepts, and at most half of what its owner may have. */
+/** The most files and folders that a link accepts. It also accepts no more than half of its owner's limit. */
 const entriesMax = 100_000;
 
 /** The refusal if a visitor may not ask this query now; otherwise undefined. */
@@ -58,7 +58,7 @@ export function checkVisitorQuery(
   return link.ok ? undefined : link;
 }
 
-/** Decides a visitor's command by `decideUsually`, so that it tells them nothing of what is in the folder. */
+/** Decides a visitor's command with `decideUsually`, within the link's limits and without revealing existing names. */
 export function decideForVisitor(
   tables: TableReader,
   command: DomainCommand,
@@ -76,6 +76,7 @@ export function decideForVisitor(
   return withRoomForUpload(tables, asUploaded(result.value, principal, nameAsSent(tables, command)), link.value, atMs);
 }
 
+/** A name conflict would reveal what is in the folder, so a visitor's files and folders get a free name instead. */
 function withoutConflicts(tables: TableReader, command: DomainCommand, visitorId: number): DomainCommand {
   if (command.kind === "createFolder")
     return { ...command, name: folderNameFor(tables, command, visitorId), keepExisting: true };
@@ -99,7 +100,7 @@ function nameAsSent(tables: TableReader, command: DomainCommand): string {
   return ("name" in command ? command.name : undefined) ?? "";
 }
 
-/** Says in the log who sent it, and in the outcome nothing about the name that it got. */
+/** Adds the events that record the sender, and makes the outcome show the name that was sent, not the one stored. */
 function asUploaded({ events, outcome }: Decision, principal: LinkPrincipal, name: string): Decision {
   const { linkId, visitorId, senderName } = principal;
   const uploaded = { kind: "linkUploaded", linkId, visitorId, senderName, sentName: name } as const;
@@ -122,16 +123,20 @@ function checkLimits(tables: TableReader, link: FoundLink, event: DomainEvent): 
     return checkSize(event.sizeBytes, link.uploadBytesMax - link.uploadedBytes);
   if (event.kind !== "fileCreated" && event.kind !== "folderCreated") return undefined;
   const countMax = Math.min(entriesMax, entriesMaxOf(ownerOfLink(tables, link)) / 2);
-  return link.uploadedFileCount + link.uploadedFolderCount >= countMax ? full("It accepts no more files.") : undefined;
+  return link.uploadedFileCount + link.uploadedFolderCount >= countMax
+    ? limitReached("It accepts no more files.")
+    : undefined;
 }
 
-/** A decision that starts an upload or stores a part, together with the cancellation of uploads that give way to it. */
+/** If a decision starts an upload or stores a part, this adds the cancellations of other uploads that make room. */
 function withRoomForUpload(tables: TableReader, decision: Decision, link: FoundLink, atMs: number): DecideResult {
   const event = decision.events.find((one) => one.kind === "uploadStarted" || one.kind === "uploadPartStored");
   if (event === undefined) return ok(decision);
   const uploadIds = uploadsToCancel(tables, { event, link, owner: ownerOfLink(tables, link), atMs });
   if (uploadIds === undefined)
-    return full(event.kind === "uploadStarted" ? "It has too many unfinished uploads." : "It has no room for more.");
+    return limitReached(
+      event.kind === "uploadStarted" ? "It has too many unfinished uploads." : "It has no room for more.",
+    );
   const cancelled = uploadIds.map((uploadId): DomainEvent => ({ kind: "uploadGivenUp", uploadId }));
   return ok({ ...decision, events: [...cancelled, ...decision.events] });
 }
@@ -143,10 +148,10 @@ function ownerOfLink(tables: TableReader, { entryId }: FoundLink): UploadGrowth[
 
 function checkSize(sizeBytes: number, leftBytes: number): Refused | undefined {
   if (sizeBytes <= leftBytes) return undefined;
-  return full(leftBytes <= 0 ? "It has no room for more." : `It accepts only ${formatBytes(leftBytes)} more.`);
+  return limitReached(leftBytes <= 0 ? "It has no room for more." : `It accepts only ${formatBytes(leftBytes)} more.`);
 }
 
-function full(why: string): Refused {
+function limitReached(why: string): Refused {
   return refused({
     kind: "quotaExceeded",
     message: `This was not stored, because of the link's limit. ${why} Ask the person who sent you the link.`,

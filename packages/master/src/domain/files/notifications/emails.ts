@@ -1,6 +1,6 @@
 /**
- * Notifications by e-mail. A recipient waits in the tables until their time has come; then the leader says so, and the
- * first gateway that claims the e-mail sends it.
+ * Notifications by e-mail. A recipient is queued with the time at which their next e-mail may be sent. The leader then
+ * marks the e-mail as due, and the first gateway that claims it sends it.
  */
 import { ok } from "@holdfast/base";
 import { ListDueEmailsResponseSchema, type ListDueEmailsResponse } from "@holdfast/proto/master/v1/master";
@@ -21,14 +21,14 @@ import { idAtEnd, idKey } from "../../store/time-key.ts";
 import { notificationsFor, receivedBy } from "./inbox.ts";
 import { changeRecipient, dueEmailsSet, notificationCounter, recipientOf, waitingEmailsSet } from "./state.ts";
 
-/** A person gets an e-mail at most so often. Each tells all that is new. */
+/** The shortest time between two e-mails to one person. Each e-mail reports everything that is new. */
 export const emailPauseMs = 10 * 60_000;
-/** For one person, in any 24 hours. */
+/** The most e-mails that one person gets in any 24 hours. */
 export const dailyEmailsMax = 10;
 const dayMs = 86_400_000;
 const claimedAtOnceMax = 20;
 
-/** Lets a person or a group wait for an e-mail, from a leader time on. */
+/** Queues an e-mail for a person or a group. It is due at the leader time `fromMs`, or later if their limits require. */
 export function queueEmail(tables: Tables, recipientId: number, fromMs: number): void {
   const { refusesEmails, dueAtMs, emailedAtMs, lastQueuedId } = recipientOf(tables, recipientId);
   if (lastQueuedId !== 0) return changeRecipient(tables, recipientId, { isQueuedAgain: true });
@@ -39,7 +39,7 @@ export function queueEmail(tables: Tables, recipientId: number, fromMs: number):
   if (dueAtMs === 0 || allowedAtMs < dueAtMs) changeRecipient(tables, recipientId, { dueAtMs: allowedAtMs });
 }
 
-/** The next people whose time has come, or the next members of a group. For a controller. */
+/** The controller's next step: it queues the next members of a group that is due, or marks people's e-mails as due. */
 export function decideDueEmails(tables: TableReader, atMs: number): Decision {
   const ids = orderedPage(tables, waitingEmailsSet, { offset: 0, limit: batchCostMax })
     .map(idAtEnd)
@@ -54,7 +54,7 @@ export function decideDueEmails(tables: TableReader, atMs: number): Decision {
   return { events, outcome: {} };
 }
 
-/** The members wait in place of their group. */
+/** Queues e-mails for some members of a group, and stores how far the group has been processed. */
 export function evolveGroupEmailsQueued(
   tables: Tables,
   { groupId, userIds, isDone }: EventOf<"groupEmailsQueued">,
@@ -66,7 +66,7 @@ export function evolveGroupEmailsQueued(
   changeRecipient(tables, groupId, { dueAtMs, lastQueuedId: 0, isQueuedAgain: false });
 }
 
-/** From waiting to due. */
+/** Moves people from `waitingEmailsSet` to `dueEmailsSet`. */
 export function evolveEmailsFellDue(tables: Tables, { userIds }: EventOf<"emailsFellDue">): void {
   for (const userId of userIds) {
     changeRecipient(tables, userId, { dueAtMs: 0 });
@@ -74,7 +74,7 @@ export function evolveEmailsFellDue(tables: Tables, { userIds }: EventOf<"emails
   }
 }
 
-/** What a person has neither read nor been sent; nothing if they get no e-mails. */
+/** The notifications that a person has neither read nor been sent. There are none if the person gets no e-mails. */
 function unsentFor(tables: TableReader, kinds: NotificationKinds, userId: number) {
   const { refusesEmails, readThroughNumber, emailedThroughNumber } = recipientOf(tables, userId);
   if (refusesEmails || tables.get(usersTable, [userId])?.isDisabled !== false) return [];
@@ -92,7 +92,7 @@ export function* listDueEmails(tables: TableReader, kinds: NotificationKinds): S
   return messageOf(ListDueEmailsResponseSchema, { emails, throughNumber: readCounter(tables, notificationCounter) });
 }
 
-/** Gives a gateway those of the e-mails that no other has taken. */
+/** Gives a gateway the requested e-mails that no other gateway has claimed. Errors: `invalidArgument`. */
 export function decideClaimEmails(
   tables: TableReader,
   kinds: NotificationKinds,
@@ -108,7 +108,7 @@ export function decideClaimEmails(
   return ok({ events: [claimed], outcome: { claimedUserIds: userIds } });
 }
 
-/** They are not due any more. For what came after the gateway had asked, they wait again. */
+/** Records the e-mails as sent. People who were notified after the gateway had listed them are queued again. */
 export function evolveEmailsClaimed(
   tables: Tables,
   kinds: NotificationKinds,

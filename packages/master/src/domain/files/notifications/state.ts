@@ -1,24 +1,25 @@
+/** The tables of notifications: an inbox for each person and group, and how far they have read it or been e-mailed. */
 import { idPart } from "../../store/key-codec.ts";
 import { orderedFamily, orderedInsert, orderedRemove, type OrderedSet } from "../../store/ordered-index.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { idKey, oldestFirstKey } from "../../store/time-key.ts";
 import { flag, listOf, nested, record, text, uint } from "../../store/value-codec.ts";
 
-/** It holds no name of an entry: those are looked up for each reader. */
+/** A notification in an inbox. It has only ids, and names are looked up for each reader. */
 export interface StoredNotification {
   /** From `notificationCounter`. */
   readonly number: number;
-  /** See `holdfast.master.v1.Notification`. */
+  /** The name of a `NotificationKind`. */
   readonly kind: string;
   /** Leader time, and the date that is shown. */
   readonly atMs: number;
   readonly datedAtMs: number;
-  /** As in activity. */
+  /** Who did it (see `activity/actors.ts`), and the name that they gave if they are a link's visitor. */
   readonly actorId: number;
   readonly sender: string;
   readonly entryId: number;
   readonly role: number;
-  /** Of received files. */
+  /** How often it has happened since the recipient last read it. */
   readonly count: number;
 }
 
@@ -44,21 +45,21 @@ export const inboxTable = defineTable({
   }),
 });
 
-/** How far a person or a group has been told. */
+/** Which notifications a person or a group has read or been sent, and when their next e-mail is due. */
 export interface Recipient {
   readonly readThroughNumber: number;
   readonly emailedThroughNumber: number;
   readonly refusesEmails: boolean;
-  /** Leader time of its key in `waitingEmailsSet`; 0 = it has none. */
+  /** The leader time at which the next e-mail is due, or 0 if the recipient is not in `waitingEmailsSet`. */
   readonly dueAtMs: number;
   /** Leader times of the last e-mails, oldest first. */
   readonly emailedAtMs: readonly number[];
-  /** Of a group: the last member who was queued for an e-mail, and whether all must be gone through again. */
+  /** For a group: the last member who was queued for an e-mail, and whether all members must be queued again. */
   readonly lastQueuedId: number;
   readonly isQueuedAgain: boolean;
 }
 
-/** Key: the id of a person or a group. */
+/** The state of each recipient; key: the id of a person or a group. Read it with `recipientOf`. */
 export const recipientTable = defineTable({
   name: "recipient",
   tag: 0x5f,
@@ -74,7 +75,7 @@ export const recipientTable = defineTable({
   }),
 });
 
-const untold = recipientTable.value.decode(new Uint8Array(0));
+const newRecipient = recipientTable.value.decode(new Uint8Array(0));
 
 /** Counter with the number of the newest notification. */
 export const notificationCounter = "notifications";
@@ -85,12 +86,12 @@ export const waitingEmailsSet: OrderedSet = { family: orderedFamily.notification
 /** People whose e-mail a gateway may claim; keys by `idKey`. */
 export const dueEmailsSet: OrderedSet = { family: orderedFamily.notificationEmails, group: 1 };
 
-/** The row, or that of somebody who was never told anything. */
+/** A recipient's row, or the default values if they have none. */
 export function recipientOf(tables: TableReader, id: number): Recipient {
-  return tables.get(recipientTable, [id]) ?? untold;
+  return tables.get(recipientTable, [id]) ?? newRecipient;
 }
 
-/** Changes a recipient's row, and their place in `waitingEmailsSet` with it. */
+/** Changes a recipient's row, and updates `waitingEmailsSet` to match. */
 export function changeRecipient(tables: Tables, id: number, change: Partial<Recipient>): void {
   const before = recipientOf(tables, id);
   const after = { ...before, ...change };
@@ -100,7 +101,7 @@ export function changeRecipient(tables: Tables, id: number, change: Partial<Reci
   if (after.dueAtMs !== 0) orderedInsert(tables, waitingEmailsSet, oldestFirstKey(after.dueAtMs, id));
 }
 
-/** When a person or a group is removed. Without any rows it writes nothing, so that old logs keep their state hash. */
+/** Deletes the rows of a removed person or group. It skips absent rows, because deleting one changes the state hash. */
 export function forgetRecipient(tables: Tables, id: number): void {
   if (tables.get(inboxTable, [id]) !== undefined) tables.delete(inboxTable, [id]);
   if (tables.get(recipientTable, [id]) === undefined) return;

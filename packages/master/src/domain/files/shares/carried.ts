@@ -88,7 +88,7 @@ function restartReview(tables: Tables): void {
   tables.set(counterTable, [uncheckedCounter], { value: orderedCount(tables, carriedSet) });
 }
 
-/** Decides the next step of the review, which revokes the shares whose sponsor has lost access. For a controller. */
+/** Decides the next step of the review, which revokes the shares whose sponsor has lost access. */
 export function decideReviewCarried(tables: TableReader): Decision {
   const limit = Math.min(readCounter(tables, uncheckedCounter), batchCostMax);
   if (limit === 0) return { events: [], outcome: {} };

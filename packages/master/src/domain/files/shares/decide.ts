@@ -1,3 +1,4 @@
+/** The decisions that create, change, hide and revoke shares. */
 import { normaliseGranteeName, ok, roles, sharedWithMeName, type AccountPrincipal, type Result } from "@holdfast/base";
 import { ProfileKind } from "@holdfast/proto/model/v1/model";
 import type { CommandOf } from "../../kernel/commands.ts";
@@ -18,9 +19,11 @@ import { aliasFor } from "./names.ts";
 import { goneEntriesSet, goneGranteesSet, granteesSet, receivedSet, sharedBySet, shareTable } from "./state.ts";
 
 const granteesAtOnceMax = 100;
-/** Beyond this, people belong into a group. */
+/** No e-mail address or group name is longer, so longer input is truncated. */
+export const granteeNameLengthMax = 300;
+/** The most shares of one entry. More people than this should be put into a group. */
 export const sharesOfEntryMax = 2000;
-/** "Shared with me" is worked out whenever it is listed. */
+/** The most shares that a person or a group receives. Listing "Shared with me" reads them all. */
 export const sharesOfGranteeMax = 5000;
 /** Owners with fewer shared entries may go up to twice that limit, so that one account can't use it up for all others. */
 const fewSharedEntries = 1000;
@@ -39,7 +42,7 @@ export function checkShareable(tables: TableReader, { entry, ownerId }: LocatedE
   return invalid("All of an account's files can't be shared at once. Share a folder among them");
 }
 
-/** Gives all grantees the role, or none of them. */
+/** Gives the role to all grantees, or to none. Errors: `invalidArgument`, `notFound`, `denied`, `precondition`. */
 export function decideSetShares(
   tables: TableReader,
   { granteeIds, granteeNames, role }: Pick<CommandOf<"setShares">, "granteeIds" | "granteeNames" | "role">,
@@ -50,8 +53,8 @@ export function decideSetShares(
   if (wanted.length === 0 || wanted.length > granteesAtOnceMax)
     return invalid(`Name 1 to ${granteesAtOnceMax} people or groups`);
   if (role < roles.viewer || role > roles.manager) return invalid("A share gives the role viewer, editor or manager");
-  const unfit = checkShareable(tables, found);
-  if (unfit !== undefined) return unfit;
+  const unshareable = checkShareable(tables, found);
+  if (unshareable !== undefined) return unshareable;
   // The managers of a team folder can empty its trash, so appointing one would get around the restriction.
   if (role === roles.manager && entry.parentId === 0 && appPasswordId !== undefined)
     return refuse(
@@ -59,7 +62,7 @@ export function decideSetShares(
       "This app password is not allowed to delete files permanently, so it can't add managers to a team folder. Sign in with your password to do this.",
     );
   const events: DomainEvent[] = [];
-  const [namedIds, seenIds] = [new Set<number>(), new Set<number>()];
+  const [namedIds, changedIds] = [new Set<number>(), new Set<number>()];
   const sharedCount = orderedCount(tables, sharedBySet(found.ownerId));
   if (entry.shareCount === undefined && sharedCount >= sharedEntriesMax)
     return refuse(
@@ -80,8 +83,8 @@ export function decideSetShares(
     // Sharing again confirms a share that a former manager added.
     const isConfirmed =
       present !== undefined && hasLevel(tables, featureLevels.isolation) && !mayShare(tables, present.userId, found);
-    if ((formerRole === role && !isConfirmed) || seenIds.has(granteeId)) continue;
-    seenIds.add(granteeId);
+    if ((formerRole === role && !isConfirmed) || changedIds.has(granteeId)) continue;
+    changedIds.add(granteeId);
     if (formerRole === 0 && ++shareCount > sharesOfEntryMax)
       return refuse("precondition", `A file or folder can have ${sharesOfEntryMax} shares. Share it with a group.`);
     if (formerRole === 0 && orderedCount(tables, receivedSet(granteeId)) >= receivedMax)
@@ -89,7 +92,7 @@ export function decideSetShares(
     const alias = formerRole === 0 ? aliasFor(tables, granteeId, entryId, entry) : "";
     events.push({ kind: "shareSet", entryId, granteeId, role, userId, alias, formerRole });
   }
-  const unmanaged = role === roles.manager ? undefined : checkManagerLeft(tables, found, seenIds);
+  const unmanaged = role === roles.manager ? undefined : checkManagerLeft(tables, found, changedIds);
   return unmanaged ?? ok({ events: [...events, ...confirmingShares(tables, entryId, namedIds)], outcome: {} });
 }
 
@@ -120,7 +123,7 @@ export function isLowering(
   });
 }
 
-/** Ends one of the entry's own shares. */
+/** Revokes one of the entry's own shares. Errors: `notFound`, `precondition` (inherited, or the last manager). */
 export function decideRemoveShare(
   tables: TableReader,
   command: Pick<CommandOf<"removeShare">, "granteeId" | "granteeName">,
@@ -140,7 +143,7 @@ export function decideRemoveShare(
   return refuse("precondition", `${name} has access because a folder above "${entry.name}" is shared. End that share.`);
 }
 
-/** The id of a person or a group, by that id, by an e-mail address or by a group's name in any case. */
+/** Finds a person or a group by id, e-mail address or group name, ignoring case. Errors: `notFound`. */
 export function findGrantee(tables: TableReader, idOrName: number | string): Result<number, Refusal> {
   if (typeof idOrName === "number") {
     const kind = profileOf(tables, idOrName)?.kind;
@@ -148,10 +151,13 @@ export function findGrantee(tables: TableReader, idOrName: number | string): Res
     return refuse("notFound", "One of the people or groups does not exist (any more).");
   }
   const name = normaliseGranteeName(idOrName).toLowerCase();
-  const person = name.includes("\0") ? undefined : tables.get(userByEmailTable, [name.slice(0, 300)]);
+  const person = name.includes("\0") ? undefined : tables.get(userByEmailTable, [name.slice(0, granteeNameLengthMax)]);
   const id = person?.userId ?? groupIdsByName(tables).get(name);
   if (id !== undefined) return ok(id);
-  return refuse("notFound", `No account has the address "${idOrName.slice(0, 300)}", and no group has that name.`);
+  return refuse(
+    "notFound",
+    `No account has the address "${idOrName.slice(0, granteeNameLengthMax)}", and no group has that name.`,
+  );
 }
 
 /** Hides a received share for one person, or shows it again. */
@@ -167,7 +173,7 @@ export function decideSetShareHidden(
   return decided({ kind: "shareHidden", userId, entryId, isHidden });
 }
 
-/** The next shares of an entry that was deleted permanently, or of a grantee that was removed. For a controller. */
+/** The controller's next step in removing the shares of deleted entries and of removed grantees. */
 export function decideRemoveOrphans(tables: TableReader, eventsMax: number): Decision {
   const firstIds = (set: OrderedSet, limit: number) => orderedPage(tables, set, { offset: 0, limit }).map(idAtEnd);
   const events: DomainEvent[] = [];
@@ -175,7 +181,7 @@ export function decideRemoveOrphans(tables: TableReader, eventsMax: number): Dec
     events.push({ kind: "shareRemoved", entryId, granteeId, userId: 0 });
   for (const entryId of firstIds(goneEntriesSet, eventsMax))
     for (const granteeId of firstIds(granteesSet(entryId), eventsMax - events.length)) remove(entryId, granteeId);
-  // Not in the same step, where a share could be ended twice.
+  // Removed grantees get steps of their own, or one step could remove the same share twice.
   for (const granteeId of events.length > 0 ? [] : firstIds(goneGranteesSet, eventsMax))
     for (const entryId of firstIds(receivedSet(granteeId), eventsMax - events.length)) remove(entryId, granteeId);
   return { events, outcome: {} };

@@ -1,3 +1,4 @@
+/** Applies the events of shares to the tables. */
 import type { EventOf } from "../../kernel/events.ts";
 import type { EvolveContext } from "../../kernel/evolve-context.ts";
 import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
@@ -19,7 +20,7 @@ import {
   shareTable,
 } from "./state.ts";
 
-/** A new share, which shows again what a person had hidden; or another role. */
+/** Adds a share or changes its role. A new share shows the entry again if the person had hidden it. */
 export function evolveShareSet(tables: Tables, event: EventOf<"shareSet">, context: EvolveContext): void {
   const { entryId, granteeId, role, userId, alias } = event;
   const present = tables.get(shareTable, [entryId, granteeId]);
@@ -32,12 +33,12 @@ export function evolveShareSet(tables: Tables, event: EventOf<"shareSet">, conte
   orderedInsert(tables, granteesSet(entryId), idKey(granteeId));
   orderedInsert(tables, receivedSet(granteeId), idKey(entryId));
   addToCounter(tables, shareCounter, 1);
-  // For a person this holds even within the millisecond in which they hid it.
+  // `hiddenFor` compares times, and would miss a share that is added in the millisecond in which the entry was hidden.
   if (tables.get(hiddenSharesTable, [granteeId])?.entries.some((one) => one.entryId === entryId) === true)
     evolveShareHidden(tables, { userId: granteeId, entryId, isHidden: false }, context);
 }
 
-/** The end of a share, also of one whose entry or grantee is gone. */
+/** Deletes a share. Its entry or its grantee may have been deleted already. */
 export function evolveShareRemoved(tables: Tables, event: EventOf<"shareRemoved">, context: EvolveContext): void {
   const { entryId, granteeId } = event;
   const share = tables.get(shareTable, [entryId, granteeId]);
@@ -51,7 +52,7 @@ export function evolveShareRemoved(tables: Tables, event: EventOf<"shareRemoved"
   else if (orderedCount(tables, granteesSet(entryId)) === 0) orderedRemove(tables, goneEntriesSet, idKey(entryId));
 }
 
-/** Also forgets the hidden entries that are not shared any more. */
+/** Hides or shows an entry for a person, and drops entries that are no longer shared from their hidden list. */
 export function evolveShareHidden(
   tables: Tables,
   { userId, entryId, isHidden }: Omit<EventOf<"shareHidden">, "kind">,

@@ -1,4 +1,4 @@
-/** Which shares a person holds. `judgeAccess` says what follows from them. */
+/** Finds the shares that a person holds. `judgeAccess` decides what those allow. */
 import { asAccount, judgeAccess, roles, type HeldShare } from "@holdfast/base";
 import { idsIn, membershipsOf } from "../../kernel/groups.ts";
 import { isEnabledPerson, usersTable } from "../../kernel/users.ts";
@@ -8,19 +8,19 @@ import { wayBack } from "../entries/lookup.ts";
 import { entryTable } from "../entries/state.ts";
 import { hiddenSharesTable, receivedSet, shareTable, type ShareRecord } from "./state.ts";
 
-/** A person with the grantees that they are: themselves and their groups, each with the leader time since when. */
+/** A person and the grantees whose shares reach them: first the person, then each group with the time of joining. */
 export interface Holder {
   readonly userId: number;
   readonly grantees: readonly { readonly granteeId: number; readonly sinceMs: number }[];
 }
 
-/** See `Holder`. */
+/** Looks up a person's groups. */
 export function holderOf(tables: TableReader, userId: number): Holder {
   const groups = membershipsOf(tables, userId).map(({ groupId, sinceMs }) => ({ granteeId: groupId, sinceMs }));
   return { userId, grantees: [{ granteeId: userId, sinceMs: 0 }, ...groups] };
 }
 
-/** A person's shares of one entry as one: the share that they have held longest, with the strongest role. */
+/** Combines a person's shares of one entry into the share that they have held longest, with their strongest role. */
 export function shareOf(tables: TableReader, holder: Holder, entryId: number): ShareRecord | undefined {
   let held: ShareRecord | undefined;
   for (const { granteeId, sinceMs } of holder.grantees) {
@@ -34,8 +34,8 @@ export function shareOf(tables: TableReader, holder: Holder, entryId: number): S
 }
 
 /**
- * The shares through which a person reaches somebody else's entry, nearest first. Shares sleep in the trash. There an entry
- * is reached only by the managers of its team folder, and by who trashed it while they may still put it back.
+ * The shares through which a person reaches somebody else's entry, nearest first. Shares do not apply in the trash,
+ * except for the managers of a team folder, and for the person who trashed the entry as long as they may restore it.
  */
 export function sharesReaching(tables: TableReader, holder: Holder, located: LocatedEntry): readonly HeldShare[] {
   if (!located.isInTrash) return sharesAmong(tables, holder, located);
@@ -82,7 +82,7 @@ export function needsReview(tables: TableReader, reviewerId: number, located: Lo
   return !isFirstManager && !isAppointed;
 }
 
-/** The entries that are shared with a person or with their groups, also those that sleep or are gone. */
+/** The entries that are shared with a person or with their groups, including trashed and deleted ones. */
 export function receivedIds(tables: TableReader, holder: Holder): ReadonlySet<number> {
   return new Set(holder.grantees.flatMap(({ granteeId }) => idsIn(tables, receivedSet(granteeId))));
 }

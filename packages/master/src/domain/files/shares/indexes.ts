@@ -1,4 +1,4 @@
-/** Keeps what is known about shared entries in step with their rows. Entries without shares or links cost nothing here. */
+/** Updates the indexes of shared entries when their rows change. Entries without shares or links cause no writes. */
 import { must } from "@holdfast/base";
 import type { EvolveContext } from "../../kernel/evolve-context.ts";
 import { orderedCount, orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
@@ -22,7 +22,7 @@ import {
   trashedByGuestSet,
 } from "./state.ts";
 
-/** Notes that an entry's shares or links were changed: counts them, and changes the ETags of it and above it. */
+/** Adds to an entry's counts of shares and links, and changes its ETag and those of the folders above it. */
 export function countSharing(
   tables: Tables,
   entryId: number,
@@ -40,7 +40,7 @@ export function countSharing(
   touchFolders(tables, after.kind === entryKind.folder ? entryId : after.parentId, context);
 }
 
-/** After a change of an entry's `ownerId`. */
+/** Updates `sharedBySet` after an entry has got another `ownerId`, or has become shared or unshared. */
 export function reindexOwner(tables: Tables, entryId: number, before: EntryRecord, after: EntryRecord): void {
   const [formerId, ownerId] = [before, after].map((entry) => (isShared(entry) ? entry.ownerId : undefined));
   if (formerId === ownerId) return;
@@ -48,7 +48,7 @@ export function reindexOwner(tables: Tables, entryId: number, before: EntryRecor
   if (ownerId !== undefined) orderedInsert(tables, sharedBySet(ownerId), idKey(entryId));
 }
 
-/** After a change of an entry's name. */
+/** Updates `nameFamilyTable` after an entry was renamed, or has got its first share or lost its last. */
 export function reindexName(
   tables: Tables,
   entryId: number,
@@ -64,12 +64,12 @@ export function reindexName(
     });
 }
 
-/** After an entry has left the trash, in either direction. */
+/** Updates `trashedByGuestSet` after an entry was restored from the trash or deleted permanently. */
 export function unindexTrashed(tables: Tables, entryId: number, { guestId }: EntryRecord): void {
   if (guestId !== undefined) orderedRemove(tables, trashedByGuestSet(guestId), idKey(entryId));
 }
 
-/** When an entry is deleted permanently. Its shares and links follow in steps of controllers. */
+/** Removes a permanently deleted entry from the indexes, and queues its shares and links for removal. */
 export function unindexPurged(tables: Tables, entryId: number, entry: EntryRecord, context: EvolveContext): void {
   unindexTrashed(tables, entryId, entry);
   if (isShared(entry)) orderedRemove(tables, sharedBySet(entry.ownerId), idKey(entryId));
@@ -79,7 +79,7 @@ export function unindexPurged(tables: Tables, entryId: number, entry: EntryRecor
   orderedInsert(tables, goneEntriesSet, idKey(entryId));
 }
 
-/** When a person or a group is removed. Their shares follow in steps of `decideRemoveOrphans`. */
+/** Deletes the rows of a removed person or group, and queues their shares for `decideRemoveOrphans`. */
 export function unindexGrantee(tables: Tables, granteeId: number): void {
   forgetMemberships(tables, granteeId);
   if (tables.get(hiddenSharesTable, [granteeId]) !== undefined) tables.delete(hiddenSharesTable, [granteeId]);

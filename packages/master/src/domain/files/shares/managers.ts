@@ -1,3 +1,4 @@
+/** A team folder has no owner who could sign in, so it must always keep a manager who can. */
 import { roles } from "@holdfast/base";
 import { idsIn, peopleOf } from "../../kernel/groups.ts";
 import { refuse, type Refused } from "../../kernel/refusals.ts";
@@ -6,7 +7,7 @@ import type { TableReader } from "../../store/tables.ts";
 import type { LocatedEntry } from "../entries/locate.ts";
 import { granteesSet, shareTable } from "./state.ts";
 
-/** The people and groups that manage a team folder, as far as somebody other than `exceptId` can sign in for them. */
+/** The people and groups that manage a team folder and have an enabled account, not counting the person `exceptId`. */
 export function managersOf(tables: TableReader, rootEntryId: number, exceptId = 0): readonly number[] {
   const canAct = (userId: number) => userId !== exceptId && personOf(tables, userId)?.isDisabled === false;
   const isManager = (granteeId: number) => tables.get(shareTable, [rootEntryId, granteeId])?.role === roles.manager;

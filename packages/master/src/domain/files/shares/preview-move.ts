@@ -1,3 +1,4 @@
+/** Predicts who gains or loses access by a move, so that the web app can warn before it happens. */
 import type { AccountPrincipal } from "@holdfast/base";
 import { PreviewMoveResponseSchema, type PreviewMoveResponse } from "@holdfast/proto/master/v1/master";
 import { ProfileKind } from "@holdfast/proto/model/v1/model";
@@ -9,9 +10,10 @@ import { entryTable } from "../entries/state.ts";
 import { isTransfer, managesTarget } from "../transfers/move.ts";
 import { granteesSet } from "./state.ts";
 
+/** The most people and groups that are listed in each direction. The rest are only counted. */
 const namedMax = 20;
 
-/** See `holdfast.master.v1.MoveEffect`. Who has a share of something inside a moved folder is left out. */
+/** The effect of moving entries into a folder. It ignores the shares of entries inside a moved folder. */
 export function previewMove(
   tables: TableReader,
   sources: readonly LocatedEntry[],
@@ -30,12 +32,12 @@ export function previewMove(
   const [gainingIds, losingIds] = [new Set<number>(), new Set<number>()];
   let [isGainingLink, isLosingLink] = [false, false];
   // Entries of one folder without shares or links of their own have the same effect.
-  const kinds = new Map(
+  const distinctSources = new Map(
     sources.map((one) => [(one.entry.shareCount ?? one.entry.linkCount) ? one.entryId : one.entry.parentId, one]),
   );
   const isCopied = (source: LocatedEntry) =>
     source.ownerId !== target.ownerId && !isTransfer(tables, { source, parent: target }, mover);
-  for (const source of kinds.values()) {
+  for (const source of distinctSources.values()) {
     const { entryId, entry, ownerId, sharedIds, ancestorIds } = source;
     const kept = isCopied(source) ? [] : [entryId];
     const before = new Set([ownerId, ...sharedIds.flatMap(granteesOf)]);
@@ -50,7 +52,7 @@ export function previewMove(
   const [gaining = [], losing = []] = [gainingIds, losingIds].map((ids) =>
     [...ids].flatMap((id) => profileOf(tables, id) ?? []).filter(({ kind }) => kind !== ProfileKind.TEAM),
   );
-  const leaving = [...kinds.values()].filter(({ ownerId }) => ownerId !== target.ownerId);
+  const leaving = [...distinctSources.values()].filter(({ ownerId }) => ownerId !== target.ownerId);
   const copied = leaving.filter(isCopied);
   const formerId = (copied[0] ?? leaving[0])?.ownerId;
   const effect = {

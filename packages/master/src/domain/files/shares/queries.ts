@@ -1,3 +1,4 @@
+/** The queries that list shares, and that suggest people and groups to share with. */
 import { create } from "@bufbuild/protobuf";
 import { compareBytes, roleOf, type AccountPrincipal, roles } from "@holdfast/base";
 import {
@@ -29,13 +30,14 @@ import { fold } from "../entries/collation.ts";
 import type { LocatedEntry } from "../entries/locate.ts";
 import { ownersOf } from "../entries/new-owners.ts";
 import { entryWithFolderPath, receivedEntry, shownEntry } from "../entries/shown.ts";
+import { granteeNameLengthMax } from "./decide.ts";
 import { holderOf, needsReview, shareOf } from "./held.ts";
 import { allReceived, inFolderOrder } from "./received.ts";
 import { granteesSet, sharedBySet, shareTable } from "./state.ts";
 
 const suggestionsMax = 10;
 const sharesPreviewed = 5;
-/** Rows that are read before other work gets a turn. */
+/** A query yields to other work after this many rows. */
 const sliceRows = 500;
 
 interface Asker {
@@ -63,7 +65,7 @@ export function* listShares(
   return messageOf(ListSharesResponseSchema, { owner, shares, role: roleOf(account.userId, found) });
 }
 
-/** The first of an entry's own shares, without those of grantees that were removed. */
+/** Up to `limit` of an entry's own shares, without those of grantees that were removed. */
 export function* sharesOn(tables: TableReader, entryId: number, limit: number): Generator<PlainOf<Share>> {
   for (const granteeId of orderedPage(tables, granteesSet(entryId), { offset: 0, limit }).map(idAtEnd)) {
     const share = tables.get(shareTable, [entryId, granteeId]);
@@ -110,13 +112,13 @@ export function listSharedByMe(
   });
   return create(ListSharedByMeResponseSchema, {
     entries,
-    cursor: (keys.length === limit && keys.at(-1)) || new Uint8Array(),
+    cursor: keys[limit - 1] ?? new Uint8Array(),
   });
 }
 
-/** Groups and people with a word in their name, or an address, that begins with a text. Case and accents don't count. */
+/** Suggests groups and people whose address, or a word of whose name, begins with `text`, ignoring case and accents. */
 export function* findGrantees(tables: TableReader, text: string, { account }: Asker): Slices<FindGranteesResponse> {
-  const wanted = fold(text.trim().slice(0, 300));
+  const wanted = fold(text.trim().slice(0, granteeNameLengthMax));
   const grantees = [];
   const ids = wanted === "" ? [] : [...idsIn(tables, groupsSet), ...idsIn(tables, usersSet)];
   for (const [position, id] of ids.entries()) {
@@ -129,7 +131,7 @@ export function* findGrantees(tables: TableReader, text: string, { account }: As
   return messageOf(FindGranteesResponseSchema, { grantees });
 }
 
-/** See `holdfast.master.v1.HeldShare`. */
+/** All shares that reach an account, and the ids of its groups. `holdfast.master.v1.HeldShare` explains the fields. */
 export function* listHeldShares(
   tables: TableReader,
   { account, index }: Pick<Asker, "account"> & { readonly index: bigint },

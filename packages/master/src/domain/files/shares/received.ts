@@ -1,4 +1,4 @@
-/** The folder "Shared with me". Nothing of it is stored for a person: it is worked out from the shares when asked. */
+/** The folder "Shared with me". It is not stored, but computed from a person's shares for each request. */
 import { create } from "@bufbuild/protobuf";
 import { compareBytes, crc32OfSmall, encodeUtf8, roleOf, sharedWithMeId, sharedWithMeName } from "@holdfast/base";
 import { EntryKind, EntrySchema, Role, type Entry } from "@holdfast/proto/model/v1/model";
@@ -13,19 +13,19 @@ import { hiddenFor, holderOf, receivedIds, sharesReaching, topOf, type Holder } 
 import { nameFamilyOf } from "./history.ts";
 import { receivedNames } from "./names.ts";
 
-/** Shares that are read before other work gets a turn. */
+/** A query yields to other work after this many shares. */
 const sliceShares = 1500;
 
 /** Somebody else's entry that is shared with a person. */
 export interface Received {
-  /** With the person's shares. */
+  /** The entry, together with the shares through which the person reaches it. */
   readonly found: LocatedEntry;
-  /** Its name in "Shared with me"; empty if it is reached through a share above it, or sleeps in the trash. */
+  /** Its name in "Shared with me". Empty if it is reached through a share above it, or is in the trash. */
   readonly name: string;
   readonly isHidden: boolean;
 }
 
-/** All that is shared with a person, in no order. */
+/** Everything that is shared with a person, in no particular order. */
 export function* allReceived(tables: TableReader, holder: Holder): Slices<readonly Received[]> {
   const isHidden = hiddenFor(tables, holder.userId);
   const namesByFamily = new Map<string, ReadonlyMap<number, string>>();
@@ -48,7 +48,7 @@ export function* allReceived(tables: TableReader, holder: Holder): Slices<readon
   return all;
 }
 
-/** Those with a name, in the order of a folder, each with its key in that order. */
+/** The entries that have a name in "Shared with me", sorted like the children of a folder, with their sort keys. */
 export function inFolderOrder(all: readonly Received[]): readonly (Received & { readonly key: Uint8Array })[] {
   return all
     .filter(({ name }) => name !== "")
@@ -70,7 +70,7 @@ export function receivedNamed(tables: TableReader, userId: number, name: string)
   return isTop && !isHidden(located.entryId) ? entryId : undefined;
 }
 
-/** The folder itself as it stands among the ancestors of an entry: without totals and ETag, which cost reads. */
+/** "Shared with me" as an ancestor of an entry. It has no totals and no ETag, which are expensive to compute. */
 export function bareSharedFolder(tables: TableReader, userId: number): Entry {
   const { rootEntryId = 0, createdAtMs = 0 } = tables.get(usersTable, [userId]) ?? {};
   const atMs = BigInt(createdAtMs);
@@ -87,7 +87,7 @@ export function bareSharedFolder(tables: TableReader, userId: number): Entry {
   });
 }
 
-/** The folder itself, given `allReceived`. */
+/** "Shared with me" with its totals and its ETag. `all` is the result of `allReceived`. */
 export function sharedFolder(tables: TableReader, userId: number, all: readonly Received[]): Entry {
   const listed = all.filter(({ name, isHidden }) => name !== "" && !isHidden);
   const sums = listed.map(({ found }) => sumsOf(tables, found.entryId, found.entry));
@@ -111,15 +111,15 @@ export function groupsEtag({ grantees }: Holder): string {
 
 /** The ETag of "Shared with me", given `allReceived`. It changes with every share, name, role and ETag in it. */
 function sharedEtag(tables: TableReader, userId: number, all: readonly Received[]): string {
-  const awake = all.filter(({ found, isHidden }) => !found.isInTrash && !isHidden);
-  const lines = awake.map(
+  const visible = all.filter(({ found, isHidden }) => !found.isInTrash && !isHidden);
+  const lines = visible.map(
     ({ found, name }) =>
       `${name}/${roleOf(userId, found)}/${etagOf(tables, found.entryId, found.entry, found.restoreMark)}`,
   );
-  // With the newest log index, equal checksums of different states can't hide a change of content.
-  const newest = awake.reduce(
+  // The ETag includes the newest log index, so that a collision of checksums can't hide a change of content.
+  const newest = visible.reduce(
     (index, { found: { entry } }) => Math.max(index, entry.revision, entry.treeRevision ?? 0),
     0,
   );
-  return `s${awake.length}-${newest}-${crc32OfSmall(encodeUtf8(lines.sort().join("/")))}${folderEtagSuffix(tables)}`;
+  return `s${visible.length}-${newest}-${crc32OfSmall(encodeUtf8(lines.sort().join("/")))}${folderEtagSuffix(tables)}`;
 }

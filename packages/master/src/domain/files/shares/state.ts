@@ -1,16 +1,18 @@
+/** The tables and indexes of shares. */
 import { idPart, textPart } from "../../store/key-codec.ts";
 import { orderedFamily, type OrderedSet } from "../../store/ordered-index.ts";
 import { defineTable } from "../../store/tables.ts";
 import { later, listOf, nested, record, text, uint } from "../../store/value-codec.ts";
 
+/** The access that one person or group has to an entry and to everything below it. */
 export interface ShareRecord {
   /** One of `roles`, below that of the owner. */
   readonly role: number;
   /** Who added it, or last raised or confirmed it. The share does not depend on that account. */
   readonly userId: number;
-  /** Leader time at which it was made. */
+  /** Leader time at which it was created. */
   readonly atMs: number;
-  /** Its name in "Shared with me" while the entry is named `aliasOf`; empty = the entry's. */
+  /** Its name in "Shared with me" while the entry is named `aliasOf`. If it is empty, the entry's name is used. */
   readonly alias: string;
   readonly aliasOf: string;
 }
