@@ -3,7 +3,7 @@ import { defineCommand } from "../command.ts";
 import { formatTime } from "../output.ts";
 import { entryAt, remoteEntry } from "../remote-path.ts";
 import { edgeClient, openSession } from "../session.ts";
-import { newRequestId, withRetries } from "../transfer/retry.ts";
+import { sendChange, withRetries } from "../transfer/retry.ts";
 import { oneOf, wholeNumber } from "../values.ts";
 
 /** Other people chose these names, so they must not steer the terminal. */
@@ -50,14 +50,12 @@ export const notifications = defineCommand({
   async run({ read, email }, { output, signal }) {
     const client = edgeClient(ActivityService, (await openSession()).profile);
     if (email !== undefined) {
-      const request = { requestId: newRequestId(), wantsEmails: email === "on" };
-      await withRetries(() => client.setNotificationEmails(request, { signal }), signal);
+      await sendChange(client.setNotificationEmails, { wantsEmails: email === "on" }, signal);
     }
     const answer = await withRetries(() => client.listNotifications({}, { signal }), signal);
     const unread = answer.notifications.filter(({ isUnread }) => isUnread);
     if (read && unread[0] !== undefined) {
-      const request = { requestId: newRequestId(), throughNumber: unread[0].number };
-      await withRetries(() => client.markNotificationsRead(request, { signal }), signal);
+      await sendChange(client.markNotificationsRead, { throughNumber: unread[0].number }, signal);
     }
     output.document({
       notifications: answer.notifications.map((one) => ({

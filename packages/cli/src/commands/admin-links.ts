@@ -4,7 +4,7 @@ import { defineCommand } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
 import { formatTable } from "../output.ts";
 import { openSession, type Session } from "../session.ts";
-import { newRequestId, withRetries } from "../transfer/retry.ts";
+import { sendChange, withRetries } from "../transfer/retry.ts";
 import { oneOf, orZero, wholeNumber } from "../values.ts";
 import { linkDocument, settingsLabel, stateLabel } from "./link-words.ts";
 import { linkArgument, typedLinkId } from "./share-link.ts";
@@ -45,10 +45,10 @@ export const adminLinksRm = defineCommand({
   examples: ["holdfast admin links rm 12"],
   async run({ link }, { output, signal }) {
     const session = await openSession();
-    const request = { requestId: newRequestId(), linkId: typedLinkId(link) ?? (await linkIdAt(session, link)) };
-    await withRetries(() => session.linkAdmin.removeAnyLink(request, { signal }), signal);
-    output.document({ linkId: String(request.linkId), ended: true });
-    output.line(`Link ${request.linkId} has ended.`);
+    const linkId = typedLinkId(link) ?? (await linkIdAt(session, link));
+    await sendChange(session.linkAdmin.removeAnyLink, { linkId }, signal);
+    output.document({ linkId: String(linkId), ended: true });
+    output.line(`Link ${linkId} has ended.`);
   },
 });
 
@@ -83,9 +83,8 @@ export const adminLinksPolicy = defineCommand({
       requiresExpiry: expiryDaysMax > 0 || (expiry === undefined ? before.requiresExpiry : expiry === "required"),
       expiryDaysMax,
     };
-    const request = { requestId: newRequestId(), policy };
     if ((links ?? password ?? expiry ?? maxDays) !== undefined)
-      await withRetries(() => session.linkAdmin.setLinkPolicy(request, { signal }), signal);
+      await sendChange(session.linkAdmin.setLinkPolicy, { policy }, signal);
     output.document(policy);
     output.line(policySentence(policy));
   },

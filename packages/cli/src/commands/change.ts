@@ -13,7 +13,7 @@ import {
   splitPath,
 } from "../remote-path.ts";
 import { openSession, type Session } from "../session.ts";
-import { newRequestId, withRetries } from "../transfer/retry.ts";
+import { sendChange, withRetries } from "../transfer/retry.ts";
 import { remoteText } from "../values.ts";
 import { awaitCopy } from "./copy.ts";
 import { placementArguments, placements } from "./placements.ts";
@@ -29,10 +29,7 @@ export async function makeFolder(session: Session, path: string, withParents: bo
     throw new HoldfastError("nameTaken", `${path} exists.`);
   }
   const parentId = withParents ? await existingOrMade(session, folder) : (await folderAt(session, folder)).entryId;
-  const requestId = newRequestId();
-  const { entry } = await withRetries(() =>
-    session.drive.createFolder({ requestId, parentId, name, keepExisting: withParents }),
-  );
+  const { entry } = await sendChange(session.drive.createFolder, { parentId, name, keepExisting: withParents });
   if (entry === undefined)
     throw new HoldfastError("internal", `The server did not say which folder it made for ${path}.`);
   return entry.entryId;
@@ -91,10 +88,8 @@ export const rm = defineCommand({
           `${path} is a folder that is not empty. Nothing was removed; use -r to remove it with all it holds.`,
         );
       }
-      const requestId = newRequestId();
-      const request = { requestId, entryId: entry.entryId };
-      if (forever) await withRetries(() => session.drive.purgeEntry(request));
-      else await withRetries(() => session.drive.trashEntry({ ...request, onlyIfEmpty }));
+      if (forever) await sendChange(session.drive.purgeEntry, { entryId: entry.entryId });
+      else await sendChange(session.drive.trashEntry, { entryId: entry.entryId, onlyIfEmpty });
       output.record({ path, removed: forever ? "forever" : isReceived ? "hidden" : "trash" });
       if (isReceived) output.line(`${path} is only hidden; "holdfast share unhide" shows it again.`);
     }

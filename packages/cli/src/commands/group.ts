@@ -4,7 +4,7 @@ import { defineCommand, type Command } from "../command.ts";
 import { formatTable } from "../output.ts";
 import { openSession, type Session } from "../session.ts";
 import { confirm } from "../terminal.ts";
-import { newRequestId, withRetries } from "../transfer/retry.ts";
+import { sendChange, withRetries } from "../transfer/retry.ts";
 import { anyText, yesOption } from "../values.ts";
 import { findNamed, profileDocument } from "./share-words.ts";
 import { userWith } from "./user.ts";
@@ -60,8 +60,7 @@ export const groupCreate = defineCommand({
   async run({ name, email: emails }, { output }) {
     const session = await openSession();
     const userIds = await userIdsOf(session, emails);
-    const request = { requestId: newRequestId(), name };
-    const { groupId } = await withRetries(() => session.teamAdmin.createGroup(request));
+    const { groupId } = await sendChange(session.teamAdmin.createGroup, { name });
     await changeMembers(session, groupId, "addedIds", userIds);
     output.document(groupDocument(await findGroup(session, name)));
     output.line(`The group ${name} was made.`);

@@ -4,7 +4,7 @@ import { defineCommand } from "../command.ts";
 import { formatTable, formatTime } from "../output.ts";
 import { entryAt, joinPath, remoteEntry } from "../remote-path.ts";
 import { openSession } from "../session.ts";
-import { newRequestId, withRetries } from "../transfer/retry.ts";
+import { sendChange, withRetries } from "../transfer/retry.ts";
 
 /** A lock for `--json`. */
 export function lockDocument(lock: Lock): Record<string, unknown> {
@@ -70,9 +70,8 @@ export const locksBreak = defineCommand({
     const broken = [];
     for (const { path, entryId } of found) {
       const { locks } = await withRetries(() => session.locks.listLocks({ entryId }), signal);
-      const request = { requestId: newRequestId(), entryId };
       if (locks.length === 0) output.line(`${path} is not locked.`);
-      else await withRetries(() => session.locks.breakLocks(request, { signal }), signal);
+      else await sendChange(session.locks.breakLocks, { entryId }, signal);
       for (const lock of locks) output.line(`Broke the lock of ${lock.holderEmail} on ${path}.`);
       broken.push(...locks.map((lock) => ({ path, ...lockDocument(lock) })));
     }

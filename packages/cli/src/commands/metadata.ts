@@ -3,7 +3,7 @@ import { defineCommand } from "../command.ts";
 import { formatTable } from "../output.ts";
 import { entryAt, remoteEntry } from "../remote-path.ts";
 import { openSession } from "../session.ts";
-import { newRequestId, withRetries } from "../transfer/retry.ts";
+import { sendChange, withRetries } from "../transfer/retry.ts";
 
 export const metadataLs = defineCommand({
   name: "metadata ls",
@@ -39,10 +39,7 @@ export const metadataClear = defineCommand({
     const { entryId } = await entryAt(session, path);
     let clearedCount = 0;
     for (let entryCount = 1; entryCount > 0; clearedCount += entryCount)
-      ({ entryCount } = await withRetries(
-        () => session.drive.removeProperties({ requestId: newRequestId(), entryId }),
-        signal,
-      ));
+      ({ entryCount } = await sendChange(session.drive.removeProperties, { entryId }, signal));
     output.document({ path, clearedCount });
     output.line(`Removed the custom properties of ${clearedCount} ${clearedCount === 1 ? "item" : "items"}.`);
   },

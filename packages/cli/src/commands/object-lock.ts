@@ -5,7 +5,7 @@ import { UsageError } from "../exit-code.ts";
 import { folderAt, remoteFolderPath } from "../remote-path.ts";
 import { openSession } from "../session.ts";
 import { confirm } from "../terminal.ts";
-import { newRequestId, withRetries } from "../transfer/retry.ts";
+import { sendChange, withRetries } from "../transfer/retry.ts";
 import { oneOf, wholeNumber, yesOption } from "../values.ts";
 
 export const objectLockEnable = defineCommand({
@@ -28,8 +28,11 @@ export const objectLockEnable = defineCommand({
     const { entryId } = await folderAt(session, path);
     if (terminal.isInteractive && !yes)
       await confirm(terminal, `Turn on Object Lock for ${path}? This can't be undone.`);
-    const request = { requestId: newRequestId(), entryId, defaultMode: mode?.toUpperCase(), defaultDays: days };
-    await withRetries(() => session.devices.enableObjectLock(request));
+    await sendChange(session.devices.enableObjectLock, {
+      entryId,
+      defaultMode: mode?.toUpperCase(),
+      defaultDays: days,
+    });
     output.document({ path, entryId: String(entryId), days: days ?? null, mode: mode ?? null });
     const retention =
       days === undefined ? "no default retention" : `a default retention of ${daysText(days)} (${mode})`;

@@ -6,7 +6,7 @@ import { UsageError } from "../exit-code.ts";
 import { formatTable, formatTime } from "../output.ts";
 import { entryAt, remoteEntry } from "../remote-path.ts";
 import { openSession, type Session } from "../session.ts";
-import { newRequestId, withRetries } from "../transfer/retry.ts";
+import { sendChange, withRetries } from "../transfer/retry.ts";
 import { anyText, duration, orZero, size, wholeNumber, type Value } from "../values.ts";
 import { readPassword } from "./account.ts";
 import { linkDocument, linkTable, settingsLabel, stateLabel, withServerPath } from "./link-words.ts";
@@ -58,7 +58,6 @@ export const shareLink = defineCommand({
   async run({ path, uploadOnly, passwordStdin, expires = 0, count = 0, maxSize = 0 }, { output, terminal, signal }) {
     const session = await openSession();
     const request = {
-      requestId: newRequestId(),
       entryId: (await entryAt(session, path)).entryId,
       isUploadOnly: uploadOnly,
       password: passwordStdin ? await readPassword(terminal) : "",
@@ -66,7 +65,7 @@ export const shareLink = defineCommand({
       visitorsMax: count,
       uploadBytesMax: BigInt(maxSize),
     };
-    const answer = await withRetries(() => session.links.createLink(request, { signal }), signal);
+    const answer = await sendChange(session.links.createLink, request, signal);
     const link = withServerPath(session, must(answer.link, "a new link is in the answer"));
     output.document({ path, ...linkDocument(link) });
     output.line(link.address);
@@ -105,7 +104,6 @@ export const shareLinksSet = defineCommand({
       throw new UsageError("Say what to change: --expires, --count, --max-size, --password-stdin or --no-password.");
     const session = await openSession();
     const request = {
-      requestId: newRequestId(),
       linkId: await findLinkId(session, typed),
       ...(noPassword && { password: "" }),
       ...(passwordStdin && { password: await readPassword(terminal) }),
@@ -113,7 +111,7 @@ export const shareLinksSet = defineCommand({
       visitorsMax: count,
       uploadBytesMax: wide(maxSize),
     };
-    const answer = await withRetries(() => session.links.updateLink(request, { signal }), signal);
+    const answer = await sendChange(session.links.updateLink, request, signal);
     const link = withServerPath(session, must(answer.link, "a changed link is in the answer"));
     output.document(linkDocument(link));
     output.line(`Link ${link.linkId} (${stateLabel(link)}): ${settingsLabel(link)}.`);
@@ -129,8 +127,8 @@ export const shareLinksTakeOver = defineCommand({
   examples: ["holdfast share links take-over 12"],
   async run({ link: typed }, { output, signal }) {
     const session = await openSession();
-    const request = { requestId: newRequestId(), linkId: await findLinkId(session, typed) };
-    const answer = await withRetries(() => session.links.takeOverLink(request, { signal }), signal);
+    const linkId = await findLinkId(session, typed);
+    const answer = await sendChange(session.links.takeOverLink, { linkId }, signal);
     const link = withServerPath(session, must(answer.link, "a link that was taken over is in the answer"));
     output.document(linkDocument(link));
     output.line(`You have taken over link ${link.linkId} (${stateLabel(link)}).`);
@@ -144,10 +142,10 @@ export const shareLinksRm = defineCommand({
   examples: ["holdfast share links rm 12"],
   async run({ link }, { output, signal }) {
     const session = await openSession();
-    const request = { requestId: newRequestId(), linkId: await findLinkId(session, link) };
-    await withRetries(() => session.links.removeLink(request, { signal }), signal);
-    output.document({ linkId: String(request.linkId), ended: true });
-    output.line(`Link ${request.linkId} has ended.`);
+    const linkId = await findLinkId(session, link);
+    await sendChange(session.links.removeLink, { linkId }, signal);
+    output.document({ linkId: String(linkId), ended: true });
+    output.line(`Link ${linkId} has ended.`);
   },
 });
 

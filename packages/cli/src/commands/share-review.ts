@@ -5,7 +5,7 @@ import { defineCommand } from "../command.ts";
 import { formatTable, type Output } from "../output.ts";
 import { entryAt, remoteEntry } from "../remote-path.ts";
 import { openSession, type Session } from "../session.ts";
-import { newRequestId, withRetries } from "../transfer/retry.ts";
+import { sendChange, withRetries } from "../transfer/retry.ts";
 import { anyText } from "../values.ts";
 import { linkDocument, stateLabel } from "./link-words.ts";
 import { profileLabel, shareDocument } from "./share-words.ts";
@@ -26,8 +26,7 @@ export const shareReview = defineCommand({
     const request = { entryId: (await entryAt(session, path)).entryId, granteeName: who };
     const review = await withRetries(() => session.links.reviewAccess(request, { signal }), signal);
     for (const { linkId } of revokeLinks ? review.links : []) {
-      const removal = { requestId: newRequestId(), linkId };
-      await withRetries(() => session.links.removeLink(removal, { signal }), signal);
+      await sendChange(session.links.removeLink, { linkId }, signal);
     }
     const withEntry = (share: Share) => ({ ...shareDocument(share), entryId: String(share.entryId) });
     output.document({

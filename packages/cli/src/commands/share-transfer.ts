@@ -6,7 +6,7 @@ import { formatTable, formatTime } from "../output.ts";
 import { entryAt, remoteEntry } from "../remote-path.ts";
 import { openSession, type Session } from "../session.ts";
 import { confirm } from "../terminal.ts";
-import { newRequestId, withRetries } from "../transfer/retry.ts";
+import { sendChange, withRetries } from "../transfer/retry.ts";
 import { anyText, oneOf, yesOption } from "../values.ts";
 import { findNamed, profileDocument, profileLabel } from "./share-words.ts";
 
@@ -34,8 +34,7 @@ export const shareTransfer = defineCommand({
     if (terminal.isInteractive && !yes)
       await confirm(terminal, `Really give ${path} to ${to}? Only the new owner can give it back.`);
     const keptRole: Role = keep === "none" ? Role.UNSPECIFIED : roles[keep];
-    const request = { requestId: newRequestId(), entryId, receiverName: to, keptRole };
-    const { name } = await withRetries(() => session.teams.offerTransfer(request));
+    const { name } = await sendChange(session.teams.offerTransfer, { entryId, receiverName: to, keptRole });
     output.document({ path, entryId: String(entryId), to, keep, state: name === "" ? "offered" : "transferred" });
     output.line(
       name === ""
@@ -73,8 +72,7 @@ export const shareAccept = defineCommand({
   async run(given, { output }) {
     const session = await openSession();
     const offer = await findOffer(session, given.offer);
-    const request = { requestId: newRequestId(), entryId: offer.entryId };
-    const { name } = await withRetries(() => session.teams.acceptTransfer(request));
+    const { name } = await sendChange(session.teams.acceptTransfer, { entryId: offer.entryId });
     output.document({ ...offerDocument(offer), name });
     output.line(`"${name}" belongs to ${profileLabel(offer.receiver)} now.`);
   },
@@ -89,8 +87,7 @@ export const shareDecline = defineCommand({
   async run(given, { output }) {
     const session = await openSession();
     const offer = await findOffer(session, given.offer);
-    const request = { requestId: newRequestId(), entryId: offer.entryId };
-    await withRetries(() => session.teams.endTransferOffer(request));
+    await sendChange(session.teams.endTransferOffer, { entryId: offer.entryId });
     output.document(offerDocument(offer));
     output.line(`"${offer.name}" stays with its owner.`);
   },

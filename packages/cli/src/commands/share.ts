@@ -5,7 +5,7 @@ import { defineCommand, type Command } from "../command.ts";
 import { formatTable, type Output } from "../output.ts";
 import { entryAt, isFolder, joinPath, remoteEntry, sharedWithMePath } from "../remote-path.ts";
 import { openSession, type Session } from "../session.ts";
-import { newRequestId, withRetries } from "../transfer/retry.ts";
+import { sendChange, withRetries } from "../transfer/retry.ts";
 import { anyText, oneOf } from "../values.ts";
 import { linkDocument, linkTable } from "./link-words.ts";
 import { linksReaching } from "./share-link.ts";
@@ -28,9 +28,8 @@ export const shareAdd = defineCommand({
   async run({ path, who, role }, { output, signal }) {
     const session = await openSession();
     const { entryId } = await entryAt(session, path);
-    const request = { requestId: newRequestId(), entryId, granteeNames: [...who], role: roles[role] };
     await withReview({ session, output }, { entryId, path, who: role === "manager" ? [] : who }, async () => {
-      await withRetries(() => session.shares.setShares(request, { signal }), signal);
+      await sendChange(session.shares.setShares, { entryId, granteeNames: [...who], role: roles[role] }, signal);
       output.document({ path, entryId: String(entryId), who, role });
       output.line(`${path} is shared with ${listWords(who)} as ${role}.`);
     });
@@ -47,8 +46,7 @@ export const shareRm = defineCommand({
     const { entryId } = await entryAt(session, path);
     await withReview({ session, output }, { entryId, path, who }, async () => {
       for (const granteeName of who) {
-        const request = { requestId: newRequestId(), entryId, granteeName };
-        await withRetries(() => session.shares.removeShare(request, { signal }), signal);
+        await sendChange(session.shares.removeShare, { entryId, granteeName }, signal);
         output.record({ path, entryId: String(entryId), who: granteeName });
         output.line(`The share of ${path} with ${granteeName} has ended.`);
       }
@@ -180,8 +178,7 @@ function hidingCommand(verb: string, summary: string, isHidden: boolean): Comman
         throw new HoldfastError("notFound", `"${word.slice(1)}" is not among what "holdfast share ls" lists for you.`);
       });
       for (const { entry, path } of found) {
-        const request = { requestId: newRequestId(), entryId: entry.entryId, isHidden };
-        await withRetries(() => session.shares.setShareHidden(request, { signal }), signal);
+        await sendChange(session.shares.setShareHidden, { entryId: entry.entryId, isHidden }, signal);
         output.line(`${path} is ${isHidden ? "hidden. Nothing was deleted" : "shown again"}.`);
       }
       output.document({ entries: found.map(({ entry, path }) => ({ ...entryFields(entry, path), isHidden })) });

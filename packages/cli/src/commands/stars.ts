@@ -1,7 +1,7 @@
 import { defineCommand, type Command } from "../command.ts";
 import { entryAt, remoteEntry } from "../remote-path.ts";
 import { openSession } from "../session.ts";
-import { newRequestId, withRetries } from "../transfer/retry.ts";
+import { sendChange } from "../transfer/retry.ts";
 
 function starCommand(name: string, summary: string, isStarred: boolean): Command {
   return defineCommand({
@@ -15,8 +15,7 @@ function starCommand(name: string, summary: string, isStarred: boolean): Command
       const found = [];
       for (const path of paths) found.push({ path, entryId: (await entryAt(session, path)).entryId });
       for (const { entryId } of found) {
-        const request = { requestId: newRequestId(), entryId, isStarred };
-        await withRetries(() => session.drive.setStar(request, { signal }), signal);
+        await sendChange(session.drive.setStar, { entryId, isStarred }, signal);
       }
       output.document({ entries: found.map(({ path, entryId }) => ({ path, entryId: String(entryId), isStarred })) });
     },

@@ -6,7 +6,7 @@ import { UsageError } from "../exit-code.ts";
 import { formatTable, formatTime } from "../output.ts";
 import { openSession, type Session } from "../session.ts";
 import { confirm } from "../terminal.ts";
-import { newRequestId, withRetries } from "../transfer/retry.ts";
+import { sendChange, withRetries } from "../transfer/retry.ts";
 import { anyText, orZero, size, wholeNumber, yesOption } from "../values.ts";
 import { findNamed, profileDocument, profileLabel } from "./share-words.ts";
 
@@ -79,8 +79,7 @@ export const teamCreate = defineCommand({
   examples: ["holdfast team create Design --manager ada@example.org --quota 500GB"],
   async run({ name, manager, quota = 0 }, { output }) {
     const session = await openSession();
-    const request = { requestId: newRequestId(), name, managerName: manager, quotaBytes: BigInt(quota) };
-    await withRetries(() => session.teamAdmin.createTeamFolder(request));
+    await sendChange(session.teamAdmin.createTeamFolder, { name, managerName: manager, quotaBytes: BigInt(quota) });
     output.document(teamDocument(await findTeam(session, name)));
     output.line(`The team folder ${name} was made. ${manager} can add its members.`);
   },

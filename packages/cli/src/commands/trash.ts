@@ -5,7 +5,7 @@ import { formatTable, formatTime } from "../output.ts";
 import { isFolder, joinPath } from "../remote-path.ts";
 import { openSession, type Session } from "../session.ts";
 import { confirm } from "../terminal.ts";
-import { newRequestId, withRetries } from "../transfer/retry.ts";
+import { sendChange, withRetries } from "../transfer/retry.ts";
 import { unreadableField } from "../transfer/unreadable.ts";
 import { anyText, yesOption } from "../values.ts";
 import { findNamed, profileDocument, profileLabel } from "./share-words.ts";
@@ -211,8 +211,7 @@ export const trashRestore = defineCommand({
       Number(other.entry.trashedAtMs - one.entry.trashedAtMs),
     );
     for (const { entry, path } of ordered) {
-      const request = { requestId: newRequestId(), entryId: entry.entryId };
-      const name = (await withRetries(() => session.drive.restoreEntry(request))).entry?.name ?? entry.name;
+      const name = (await sendChange(session.drive.restoreEntry, { entryId: entry.entryId })).entry?.name ?? entry.name;
       const { ancestors } = await withRetries(() => session.drive.getEntry({ entryId: entry.entryId }));
       const target = [...ancestors.map((folder) => folder.name), name].join("/");
       output.record({ entryId: String(entry.entryId), name, path: target });
@@ -240,8 +239,7 @@ export const trashPurge = defineCommand({
     if (named.length === 0) {
       if (terminal.isInteractive && !yes)
         await confirm(terminal, "Really delete all that is in the trash permanently?");
-      const request = { requestId: newRequestId(), ...(team === undefined ? {} : { teamFolderId }) };
-      await withRetries(() => session.drive.emptyTrash(request));
+      await sendChange(session.drive.emptyTrash, team === undefined ? {} : { teamFolderId });
       output.record({ emptied: true });
       const { origins } = await withRetries(() => session.drive.listTrash({ teamFolderId, limit: 1 }));
       output.line(
@@ -253,8 +251,7 @@ export const trashPurge = defineCommand({
     }
     const doomed = await chosen(session, named);
     for (const { entry } of doomed) {
-      const request = { requestId: newRequestId(), entryId: entry.entryId, onlyIfTrashed: true };
-      await withRetries(() => session.drive.purgeEntry(request));
+      await sendChange(session.drive.purgeEntry, { entryId: entry.entryId, onlyIfTrashed: true });
       output.record({ entryId: String(entry.entryId), name: entry.name });
     }
     output.line(`${doomed.length} deleted permanently.`);

@@ -1,4 +1,5 @@
 import { randomBytes } from "node:crypto";
+import type { CallOptions } from "@connectrpc/connect";
 import { backOffMs, HoldfastError, isHoldfastError } from "@holdfast/base";
 import { setTimeout as delay } from "node:timers/promises";
 
@@ -15,6 +16,16 @@ export class FinalError extends HoldfastError {}
 /** Random. Use the same id for all attempts of a request, so that it is executed once. */
 export function newRequestId(): string {
   return randomBytes(16).toString("hex");
+}
+
+/** Calls a method that changes something. Every retry has the same request id, so the change is made exactly once. */
+export function sendChange<Request extends { readonly requestId?: string | undefined }, Answer>(
+  method: (request: Request, options: CallOptions) => Promise<Answer>,
+  fields: NoInfer<Request>,
+  signal?: AbortSignal,
+): Promise<Answer> {
+  const request = { ...fields, requestId: newRequestId() };
+  return withRetries(() => method(request, signal === undefined ? {} : { signal }), signal);
 }
 
 /** Repeats `attempt` after temporary errors. It must be idempotent. */
