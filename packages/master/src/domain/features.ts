@@ -166,12 +166,12 @@ export function decide(
   if (!decided.ok) return refused(refusalFor(principal, decided.error));
   const retained = checkObjectLock(tables, decided.value.events, { atMs: context.atMs, evolve });
   if (retained !== undefined) return retained;
-  const tooMuch = judgeMetadata(tables, decided.value.events, { evolve });
+  const tooMuch = judgeMetadata(tables, decided.value.events, { evolve, rulesOfEvent });
   if (tooMuch !== undefined) return refused(refusalFor(principal, tooMuch.error));
   const judged = hasLocks(tables)
     ? judgeLocks(tables, decided.value, { principal, atMs: context.atMs, rulesOfEvent })
     : decided;
-  return judged.ok ? applyEventRules(tables, withDueStops(tables, judged.value, context.atMs)) : judged;
+  return judged.ok ? applyEventRules(tables, withDueStops(tables, judged.value, context.atMs, changesAccess)) : judged;
 }
 
 /** The answer to a principal's query, in slices. Errors: those of its resources and of its `answer`. */
@@ -193,9 +193,9 @@ export function* answerQuery(
 export function decideStep(
   tables: TableReader,
   rules: ControllerRules,
-  context: Omit<ControllerContext, "evolve">,
+  context: Omit<ControllerContext, "evolve" | "rulesOfEvent">,
 ): Decision {
-  const decision = rules.decide(tables, { ...context, evolve });
+  const decision = rules.decide(tables, { ...context, evolve, rulesOfEvent });
   const isTooEarly = decision.events.some((event) => checkSince(tables, rulesOfEvent(event).since) !== undefined);
   return isTooEarly ? unchanged.value : sparingProtected(tables, decision, context.atMs);
 }
@@ -226,6 +226,11 @@ export function changesOfEvent(event: DomainEvent, tables: TableReader): readonl
   return changes === "none" ? [] : changes(event, tables);
 }
 
+function changesAccess(tables: TableReader, event: DomainEvent): boolean {
+  const rule = rulesOfEvent(event).changesAccess;
+  return typeof rule === "function" ? rule(event, tables) : rule === true;
+}
+
 /** Whether a command is refused while the disk of the leading master is nearly full. */
 export function isRefusedOnFullDisk(tables: TableReader, command: DomainCommand): boolean {
   const { onFullDisk } = rulesOfCommand(command);
@@ -248,8 +253,10 @@ export function evolve(tables: Tables, event: DomainEvent, context: EvolveContex
   const rules = rulesOfEvent(event);
   recordActivity(tables, event, context, { activityKinds, controllerRules, rulesOfEvent });
   notifyOfEvent(tables, event, context, rules.notifications);
-  scheduleLinkReview(tables, event);
-  scheduleCarriedReview(tables, event);
+  if (changesAccess(tables, event)) {
+    scheduleLinkReview(tables, event);
+    scheduleCarriedReview(tables);
+  }
   rules.evolve(journalling(tables, context), event, context);
   if (rules.journal !== "none") journalChange(tables, rules.journal(event, tables), context);
 }

@@ -8,7 +8,7 @@ import { createUser, DomainWorld, principalOf, writtenChunks } from "../testing/
 import { MemoryView } from "../testing/memory-view.ts";
 import { commandOf, operation, uploads, type Operation } from "../testing/random-file-commands.ts";
 import { decideAdoptTrash } from "./accounts/users/remove-user.ts";
-import { decide, evolve, evolveBatch } from "./features.ts";
+import { decide, evolve, evolveBatch, rulesOfEvent } from "./features.ts";
 import { decideContinueCopy } from "./files/copy/decide.ts";
 import { decideContinuePurge } from "./files/entries/decide-purge.ts";
 import { entryTable, versionTable } from "./files/entries/state.ts";
@@ -29,7 +29,7 @@ function play(operations: readonly Operation[], world = startedWorld()): DomainW
     if (command !== undefined) world.run(command);
     else if (world.apply(decideContinuePurge(world.tables, 2)) === 0) world.apply(decideAdoptTrash(world.tables, 1));
   }
-  while (world.apply(decideContinueCopy(world.tables, { evolve, isDiskLow: false })) > 0);
+  while (world.apply(decideContinueCopy(world.tables, { evolve, rulesOfEvent, isDiskLow: false })) > 0);
   return world;
 }
 

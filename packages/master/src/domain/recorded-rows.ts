@@ -168,5 +168,6 @@ export const recordedRowsFeature = [
     since: "isolation",
     evolve: evolveRowsRestored,
     describe: () => "Changes of access were restored from the recovery records",
+    changesAccess: true,
   }),
 ];

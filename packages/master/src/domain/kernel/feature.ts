@@ -36,6 +36,11 @@ export interface MayDraft {
   readonly evolve: (tables: Tables, event: DomainEvent, context: EvolveContext) => void;
 }
 
+/** For a check that applies to the events of all features, and so needs their declarations. */
+export interface ReadsDeclarations {
+  readonly rulesOfEvent: (event: DomainEvent) => EventRules<DomainEvent>;
+}
+
 /** For a decision that deletes a folder which nobody asked to delete. */
 export interface SparesFolders {
   /** The folders whose ids other features keep for an account. */
@@ -113,8 +118,8 @@ export interface TimelineInfo {
 }
 
 /**
- * Everything that the master has to know about an event. `activity` and `notifications` read the tables as they are
- * before the event, and the keys that announce it read them as they are afterwards.
+ * Everything that the master has to know about an event. `changesAccess`, `activity` and `notifications` read the
+ * tables as they are before the event. The other keys that describe it read them as they are afterwards.
  */
 export interface EventRules<E> {
   /** A decision that has the event below this level is refused. */
@@ -127,6 +132,10 @@ export interface EventRules<E> {
   readonly changes: "none" | ((event: E, tables: TableReader) => readonly FeedChange[]);
   /** Locks refuse every event that `changes` an entry, unless it has this: it leaves names and content as they are. */
   readonly passesLocks?: true;
+  /** For an event that stores more about its entry. It is refused when the owner has reached the metadata limit. */
+  readonly addsMetadata?: true;
+  /** For an event that may change who can share or edit something. It starts the reviews of links and carried shares. */
+  readonly changesAccess?: true | ((event: E, tables: TableReader) => boolean);
   /** For what moves or deletes entries; otherwise a restore would undo it. */
   readonly journal: "none" | ((event: E, tables: TableReader) => JournalChange);
   /** The page needs a sentence for each event that has one. */
@@ -220,7 +229,7 @@ export interface ControllerRules {
   readonly actsFor?: (tables: TableReader, event: DomainEvent, action: Action) => number | undefined;
 }
 
-export interface ControllerContext extends MayDraft {
+export interface ControllerContext extends MayDraft, ReadsDeclarations {
   /** Leader time. */
   readonly atMs: number;
   /** Whether the leader's disk is nearly full. */

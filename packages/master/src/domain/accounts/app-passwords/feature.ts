@@ -68,6 +68,7 @@ export const appPasswordsFeature = [
     changes: ({ tokenSha256 }) => [{ kind: "sessionGone", tokenSha256 }],
     incident: ({ userId, name }) => ({ userId, subject: name }),
     timeline: accountEvent,
+    changesAccess: true,
   }),
 
   defineEvent("s3KeyCreated", {

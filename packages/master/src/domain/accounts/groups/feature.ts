@@ -70,6 +70,7 @@ export const groupsFeature = [
     describe: describeMembers,
     changes: ({ addedIds, removedIds }) =>
       [...addedIds, ...removedIds].map((granteeId) => ({ kind: "access", granteeId })),
+    changesAccess: true,
   }),
   defineEvent("groupRemoved", {
     ...groupEvent,
@@ -80,6 +81,7 @@ export const groupsFeature = [
       unindexGrantee(tables, groupId);
     },
     describe: ({ name }) => `Group "${name}" removed`,
+    changesAccess: true,
   }),
 
   defineQuery("listGroups", {

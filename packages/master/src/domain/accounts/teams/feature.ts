@@ -82,6 +82,7 @@ export const teamsFeature = [
     evolve: evolveManagerAppointed,
     describe: ({ teamId, managerId }, tables) =>
       `${profileName(tables, managerId)} appointed manager of ${userName(tables, teamId)}`,
+    changesAccess: true,
   }),
   defineEvent("teamFolderRemoved", {
     ...teamEvent,
@@ -90,6 +91,7 @@ export const teamsFeature = [
       `Team folder "${name}" removed; ${heirId === 0 ? "it was empty" : `${userName(tables, heirId)} has it now`}`,
     changes: changesOfInheritance,
     journal: ({ rootEntryId }) => ({ entryId: rootEntryId }),
+    changesAccess: true,
   }),
 
   defineQuery("listTeamFolders", {

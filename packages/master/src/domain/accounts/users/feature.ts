@@ -118,6 +118,7 @@ export const usersFeature = [
     journal: journalRoot,
     incident: ofAccount,
     timeline: accountEvent,
+    changesAccess: true,
   }),
   defineEvent("userChanged", {
     ...unannounced,
@@ -128,6 +129,7 @@ export const usersFeature = [
     changes: ({ userId }) => [{ kind: "account", userId }],
     journal: journalRoot,
     timeline: accountEvent,
+    changesAccess: true,
   }),
   defineEvent("userLimitsChanged", {
     ...unannounced,
@@ -145,6 +147,7 @@ export const usersFeature = [
     changes: ({ userId }) => [{ kind: "account", userId }],
     journal: journalRoot,
     timeline: accountEvent,
+    changesAccess: true,
   }),
   defineEvent("userPasswordChanged", {
     ...unannounced,
@@ -166,6 +169,7 @@ export const usersFeature = [
     journal: ({ rootEntryId }) => ({ entryId: rootEntryId }),
     timeline: accountEvent,
     notifications: [inheritanceNotification],
+    changesAccess: true,
   }),
   defineEvent("entryAdopted", {
     ...aboutFiles,

@@ -65,5 +65,7 @@ export const setupFeature = [
     since: "first",
     evolve: evolveFeatureLevelRaised,
     describe: () => "Feature level raised",
+    // The upgrade reviews all links, because earlier releases did not stop them.
+    changesAccess: true,
   }),
 ];

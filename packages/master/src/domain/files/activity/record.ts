@@ -3,7 +3,7 @@ import { must } from "@holdfast/base";
 import type { Action, ActivityKind, ActivityKinds } from "../../kernel/activity.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
-import type { ControllerRules, RulesByRole } from "../../kernel/feature.ts";
+import type { ControllerRules, ReadsDeclarations } from "../../kernel/feature.ts";
 import { orderedInsert } from "../../store/ordered-index.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { oldestFirstKey } from "../../store/time-key.ts";
@@ -30,10 +30,9 @@ const rowSpanMs = 3_600_000;
 const openRowsMax = 5;
 
 /** What all features have declared. The dispatcher passes it in, so that this folder imports none of them. */
-interface Declared {
+interface Declared extends ReadsDeclarations {
   readonly activityKinds: ActivityKinds;
   readonly controllerRules: ReadonlyMap<string, ControllerRules>;
-  readonly rulesOfEvent: (event: DomainEvent) => RulesByRole["event"];
 }
 
 /** An action whose kind and actor are known. */

@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, it } from "vitest";
 import { checkAgreement, rows } from "../../../testing/check-agreement.ts";
 import { DomainWorld } from "../../../testing/domain-world.ts";
 import { MountedDrive } from "../../../testing/mounted-drive.ts";
-import { evolve } from "../../features.ts";
+import { evolve, rulesOfEvent } from "../../features.ts";
 import { decideContinueCopy } from "../copy/decide.ts";
 import { decideContinuePurge } from "../entries/decide-purge.ts";
 import { propertiesTable, propertyLimits } from "./properties.ts";
@@ -97,7 +97,7 @@ describe("dead properties", () => {
     drive.set("/a", colour("blue"));
     drive.set("/a/f", colour("red"));
     expect(drive.copy("/a", "/b")).toMatchObject({ isCopying: true });
-    while (world.apply(decideContinueCopy(world.tables, { evolve, isDiskLow: false })) > 0);
+    while (world.apply(decideContinueCopy(world.tables, { evolve, rulesOfEvent, isDiskLow: false })) > 0);
     expect([drive.properties("/b"), drive.properties("/b/f")]).toEqual([["colour=blue"], ["colour=red"]]);
   });
 

@@ -72,5 +72,6 @@ export const attributesFeature = [
     changes: (event) => (isVisible(event) ? [{ kind: "entry", entryId: event.entryId }] : []),
     journal: ({ entryId, modifiedAtMs }) => ({ entryId: modifiedAtMs === undefined ? 0 : entryId }),
     activity: [],
+    addsMetadata: true,
   }),
 ];

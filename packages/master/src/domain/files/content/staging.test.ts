@@ -3,7 +3,7 @@ import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { expect, it } from "vitest";
 import { checkAgreement } from "../../../testing/check-agreement.ts";
 import { commitFile, DomainWorld } from "../../../testing/domain-world.ts";
-import { evolve } from "../../features.ts";
+import { evolve, rulesOfEvent } from "../../features.ts";
 import { clusterTable } from "../../kernel/state.ts";
 import { decideContinueCopy } from "../copy/decide.ts";
 import { stepEntriesMax } from "../copy/step.ts";
@@ -104,7 +104,7 @@ it("says why the copy of a folder ends when the backlog is full", () => {
   for (let count = 0; count < 2.2 * stepEntriesMax; count++) copy(fileId, folderId, `${count}`);
   for (const name of ["a", "b", "c", "d"]) {
     copy(folderId, rootId, name);
-    while (world.apply(decideContinueCopy(world.tables, { evolve, isDiskLow: false })) > 0);
+    while (world.apply(decideContinueCopy(world.tables, { evolve, rulesOfEvent, isDiskLow: false })) > 0);
   }
   expect(world.history.at(-1)).toMatchObject({ kind: "copyEnded", failure: "too many new files wait for the nodes" });
 });

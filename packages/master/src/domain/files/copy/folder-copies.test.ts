@@ -3,7 +3,7 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import { checkAgreement } from "../../../testing/check-agreement.ts";
 import { commitFile, DomainWorld, moveEntry } from "../../../testing/domain-world.ts";
 import { garbageTable } from "../../cluster/chunks/tables.ts";
-import { evolve } from "../../features.ts";
+import { evolve, rulesOfEvent } from "../../features.ts";
 import { usersTable } from "../../kernel/users.ts";
 import { orderedPage } from "../../store/ordered-index.ts";
 import { idAtEnd } from "../../store/time-key.ts";
@@ -43,7 +43,7 @@ const trash = (entryId: number) => world.run({ kind: "trashEntry", userId, entry
 const failureOf = (entryId: number) => world.tables.get(folderCopyTable, [entryId])?.failure;
 
 function finish(): void {
-  while (world.apply(decideContinueCopy(world.tables, { evolve, isDiskLow: false })) > 0);
+  while (world.apply(decideContinueCopy(world.tables, { evolve, rulesOfEvent, isDiskLow: false })) > 0);
 }
 
 function purge(entryId: number): void {
@@ -120,7 +120,7 @@ test("the quota refuses a copy at its start, and stops it when the room is taken
 
 test("a nearly full disk stops a copy, so that its source can be deleted", () => {
   const { entryId } = world.must(copy);
-  world.apply(decideContinueCopy(world.tables, { evolve, isDiskLow: true }));
+  world.apply(decideContinueCopy(world.tables, { evolve, rulesOfEvent, isDiskLow: true }));
   expect([failureOf(entryId), trash(sourceId)]).toEqual([expect.stringContaining("disk"), { entryId: sourceId }]);
 });
 

@@ -56,6 +56,7 @@ import { evolveFoldersMeasured } from "./heights.ts";
 import { identifyContent, identifyPlace, identifyTransfer } from "./identify.ts";
 import { listTrash } from "./list-trash.ts";
 import { listingPage } from "./listing.ts";
+import { locate } from "./locate.ts";
 import { entryName } from "./lookup.ts";
 import { getEntry, listFolder } from "./queries.ts";
 
@@ -165,6 +166,10 @@ export const entriesFeature = [
     changes: ({ entryId, sourceParentId }) => [{ kind: "entry", entryId, sourceParentId }],
     journal: ({ entryId }) => ({ entryId }),
     activity: moveActivity,
+    changesAccess({ sourceParentId, targetParentId }, tables) {
+      const sharedAbove = (folderId: number) => locate(tables, folderId)?.sharedIds.join();
+      return sourceParentId !== targetParentId && sharedAbove(sourceParentId) !== sharedAbove(targetParentId);
+    },
   }),
   defineEvent("entryTrashed", {
     ...aboutFiles,
@@ -187,6 +192,7 @@ export const entriesFeature = [
     changes: ({ entryId }) => [{ kind: "entry", entryId, sourceParentId: 0 }],
     journal: ({ entryId }) => ({ entryId }),
     activity: [restoreActivity],
+    changesAccess: true,
   }),
   // Without an owner it is a step below a deleted folder or in an emptied trash, of which everybody has heard already.
   defineEvent("entryPurged", {

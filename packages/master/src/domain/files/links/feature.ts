@@ -130,6 +130,7 @@ export const linksFeature = [
     evolve: evolveLinkCreated,
     describe: ({ linkId, entryId }, tables) => `Link ${linkId} to ${entryName(tables, entryId)} made`,
     activity: [linkActivity("linkCreated", ({ what }) => `made a link to ${what}`)],
+    addsMetadata: true,
   }),
   defineEvent("linkUpdated", {
     ...aboutLink,

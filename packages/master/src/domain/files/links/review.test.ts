@@ -2,7 +2,7 @@ import { asAccount, featureLevels, roles, type LinkPrincipal } from "@holdfast/b
 import { LinkState } from "@holdfast/proto/model/v1/link";
 import { expect, test } from "vitest";
 import { commitFile, DomainWorld, moveEntry, startUpload } from "../../../testing/domain-world.ts";
-import { decide, evolve } from "../../features.ts";
+import { decide, evolve, rulesOfEvent } from "../../features.ts";
 import type { DomainCommand } from "../../kernel/commands.ts";
 import { orderedCount } from "../../store/ordered-index.ts";
 import { decideContinueCopy } from "../copy/decide.ts";
@@ -224,7 +224,7 @@ test("a running copy ends when its account is disabled", () => {
     run(commitFile({ userId: ann.userId, parentId: entryId, name: `${count}` }));
   run({ kind: "copyEntry", userId: bob.userId, entryId, targetParentId: bob.rootId, targetName: "", conflict: 1 });
   run({ kind: "changeUser", userId: bob.userId, isDisabled: true });
-  expect(decideContinueCopy(world.tables, { evolve, isDiskLow: false }).events).toMatchObject([
+  expect(decideContinueCopy(world.tables, { evolve, rulesOfEvent, isDiskLow: false }).events).toMatchObject([
     { kind: "copyEnded", failure: expect.stringContaining("disabled") },
   ]);
 });

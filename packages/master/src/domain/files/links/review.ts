@@ -11,7 +11,6 @@ import { orderedCount, orderedPageAfter } from "../../store/ordered-index.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { idAtEnd, idKey } from "../../store/time-key.ts";
 import { locate } from "../entries/locate.ts";
-import { changesAccess } from "../shares/access-changes.ts";
 import { readLink, reasonToStop } from "./access.ts";
 import { givingUpUploads } from "./decide.ts";
 import { linksSet, stopReason } from "./state.ts";
@@ -25,9 +24,9 @@ const stepLinksMax = 200;
 /** A step has few events, because each stop also writes activity and notifications. */
 const stepEventsMax = batchCostMax / 8;
 
-/** Starts a review if an event calls for one. Call it before the event is applied. */
+/** Starts a review because of an event that changes access. Call it before the event is applied. */
 export function scheduleLinkReview(tables: Tables, event: DomainEvent): void {
-  if (!changesAccess(tables, event) || orderedCount(tables, linksSet(0)) === 0) return;
+  if (orderedCount(tables, linksSet(0)) === 0) return;
   const isUpgrade = event.kind === "featureLevelRaised" && event.level >= featureLevels.isolation;
   if (!isUpgrade && !hasLevel(tables, featureLevels.isolation)) return;
   // A running review is never set back, so frequent changes can't keep it from reaching the last link.
@@ -42,7 +41,12 @@ export function decideReviewLinks(tables: TableReader, atMs: number): Decision {
 }
 
 /** Adds the stops that are due to a decision that could give access back before the controller has recorded them. */
-export function withDueStops(tables: TableReader, decision: Decision, atMs: number): Decision {
+export function withDueStops(
+  tables: TableReader,
+  decision: Decision,
+  atMs: number,
+  changesAccess: (tables: TableReader, event: DomainEvent) => boolean,
+): Decision {
   if (readCounter(tables, nextLinkCounter) === 0 || !decision.events.some((event) => changesAccess(tables, event)))
     return decision;
   // A stop must not name a link or an upload that this decision removes.

@@ -6,7 +6,7 @@ import { ok, spanText, type Principal } from "@holdfast/base";
 import { isAppPasswordValid } from "../../kernel/app-passwords.ts";
 import type { DecideResult, Decision } from "../../kernel/decision.ts";
 import type { DomainEvent, EventKind, EventOf } from "../../kernel/events.ts";
-import type { EventRules, FeedChange } from "../../kernel/feature.ts";
+import type { ReadsDeclarations, FeedChange } from "../../kernel/feature.ts";
 import { refuse, type Refused } from "../../kernel/refusals.ts";
 import { readCounter } from "../../kernel/state.ts";
 import { isEnabledPerson } from "../../kernel/users.ts";
@@ -45,11 +45,7 @@ interface Touch {
  * Refuses a decision that changes what a lock protects, unless the request presents the token. Otherwise it adds the end of
  * the locks on what is moved or deleted, and of lapsed ones on what somebody else changes.
  */
-export function judgeLocks(
-  tables: TableReader,
-  decision: Decision,
-  context: Asker & { readonly rulesOfEvent: (event: DomainEvent) => EventRules<DomainEvent> },
-): DecideResult {
+export function judgeLocks(tables: TableReader, decision: Decision, context: Asker & ReadsDeclarations): DecideResult {
   const touches: Touch[] = [];
   let needsReview = false;
   for (const event of decision.events) {

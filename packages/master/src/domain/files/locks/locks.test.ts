@@ -4,7 +4,7 @@ import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { checkAgreement } from "../../../testing/check-agreement.ts";
 import { checkDeadline } from "../../../testing/check-deadline.ts";
 import { commitFile, DomainWorld, moveEntry, startUpload } from "../../../testing/domain-world.ts";
-import { decide, evolve } from "../../features.ts";
+import { decide, evolve, rulesOfEvent } from "../../features.ts";
 import type { CommandOf, DomainCommand } from "../../kernel/commands.ts";
 import { decideContinueCopy } from "../copy/decide.ts";
 import { stepEntriesMax } from "../copy/step.ts";
@@ -195,7 +195,7 @@ describe("a locked file", () => {
     const token = lock(bob, lastId);
     expect([run(bob, move), run(bob, move, token)]).toEqual(["locked", "done"]);
     const second = lock(cy, lastId);
-    while (world.apply(decideContinueCopy(world.tables, { evolve, isDiskLow: false })) > 0);
+    while (world.apply(decideContinueCopy(world.tables, { evolve, rulesOfEvent, isDiskLow: false })) > 0);
     expect(tokensOn(lastId)).toEqual([second]);
     expect(world.history.at(-1)).toMatchObject({ kind: "copyEnded", failure: expect.stringContaining("locked") });
   });

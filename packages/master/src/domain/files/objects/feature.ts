@@ -185,6 +185,7 @@ export const objectsFeature = [
     journal: journalObject,
     describe: ({ entryId, isImplied }, tables) =>
       `${entryName(tables, entryId)} is ${isImplied ? "an implied" : "a kept"} folder`,
+    addsMetadata: true,
   }),
   defineEvent("objectMetadataSet", {
     ...unannounced,
@@ -192,12 +193,14 @@ export const objectsFeature = [
     evolve: evolveObjectMetadataSet,
     journal: journalObject,
     describe: ({ entryId }, tables) => `Tags of ${entryName(tables, entryId)} changed`,
+    addsMetadata: true,
   }),
   defineEvent("bucketSettingsSet", {
     ...unannounced,
     since: "first",
     evolve: evolveBucketSettingsSet,
     describe: ({ entryId }, tables) => `Bucket settings of ${entryName(tables, entryId)} changed`,
+    addsMetadata: true,
   }),
   defineEvent("keysIndexed", {
     ...unannounced,

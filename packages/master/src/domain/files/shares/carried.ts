@@ -20,7 +20,6 @@ import { defineTable, type TableReader, type Tables } from "../../store/tables.t
 import { idAtEnd, idKey } from "../../store/time-key.ts";
 import { listOf, record, uint } from "../../store/value-codec.ts";
 import { locate, type LocatedEntry } from "../entries/locate.ts";
-import { changesAccess } from "./access-changes.ts";
 import { holderOf } from "./held.ts";
 import { shareTable } from "./state.ts";
 
@@ -75,17 +74,14 @@ export function evolveCarriedAccessSet(tables: Tables, event: EventOf<"carriedAc
   } else {
     tables.set(carriedAccessTable, [entryId], { sponsorId, granteeIds });
     const isNew = orderedInsert(tables, carriedSet, idKey(entryId));
-    if (isNew) restartReview(tables);
+    if (isNew) scheduleCarriedReview(tables);
   }
 }
 
-/** Starts a review if an event that is about to be applied may take the right to edit from a sponsor. */
-export function scheduleCarriedReview(tables: Tables, event: DomainEvent): void {
-  if (changesAccess(tables, event) && orderedCount(tables, carriedSet) > 0) restartReview(tables);
-}
-
-function restartReview(tables: Tables): void {
-  tables.set(counterTable, [uncheckedCounter], { value: orderedCount(tables, carriedSet) });
+/** Starts the review again for all entries. Call it when a sponsor may have lost the right to edit. */
+export function scheduleCarriedReview(tables: Tables): void {
+  const count = orderedCount(tables, carriedSet);
+  if (count > 0) tables.set(counterTable, [uncheckedCounter], { value: count });
 }
 
 /** Decides the next step of the review, which revokes the shares whose sponsor has lost access. */

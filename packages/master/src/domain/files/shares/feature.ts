@@ -1,4 +1,4 @@
-import { ok, roleName } from "@holdfast/base";
+import { ok, roleName, roles } from "@holdfast/base";
 import {
   aboutFiles,
   batchCostMax,
@@ -68,6 +68,8 @@ export const sharesFeature = [
     journal: "none",
     activity: [shareActivity],
     notifications: [shareNotification],
+    addsMetadata: true,
+    changesAccess: ({ role, formerRole }) => role === roles.manager || role < formerRole,
   }),
   defineEvent("shareRemoved", {
     ...aboutFiles,
@@ -79,6 +81,7 @@ export const sharesFeature = [
     changes: changesOfShare,
     journal: "none",
     activity: [unshareActivity],
+    changesAccess: true,
   }),
   defineEvent("shareHidden", {
     ...aboutFiles,

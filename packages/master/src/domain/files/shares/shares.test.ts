@@ -4,7 +4,7 @@ import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { checkAgreement } from "../../../testing/check-agreement.ts";
 import { commitFile, DomainWorld, moveEntry, startUpload } from "../../../testing/domain-world.ts";
-import { evolve, isRefusedOnFullDisk } from "../../features.ts";
+import { evolve, isRefusedOnFullDisk, rulesOfEvent } from "../../features.ts";
 import { usersTable } from "../../kernel/users.ts";
 import { decideContinueCopy } from "../copy/decide.ts";
 import { stepEntriesMax } from "../copy/step.ts";
@@ -58,7 +58,7 @@ const trashOf = (userId: number) => {
   ]);
 };
 const finishCopies = () => {
-  while (world.apply(decideContinueCopy(world.tables, { evolve, isDiskLow: false })) > 0);
+  while (world.apply(decideContinueCopy(world.tables, { evolve, rulesOfEvent, isDiskLow: false })) > 0);
 };
 const fillBeyondOneStep = () => {
   for (let number = 0; number < stepEntriesMax; number++) world.file(ann, innerId, `file ${number}`);

@@ -84,6 +84,7 @@ export const transfersFeature = [
     journal: ({ entryId }) => ({ entryId }),
     activity: transferActivity,
     notifications: transferNotifications,
+    changesAccess: true,
   }),
   defineEvent("transferAdvanced", {
     ...unannounced,

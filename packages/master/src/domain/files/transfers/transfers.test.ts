@@ -6,7 +6,7 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import { checkAgreement } from "../../../testing/check-agreement.ts";
 import { checkDeadline } from "../../../testing/check-deadline.ts";
 import { commitFile, DomainWorld, moveEntry, startUpload } from "../../../testing/domain-world.ts";
-import { evolve } from "../../features.ts";
+import { evolve, rulesOfEvent } from "../../features.ts";
 import type { DomainCommand } from "../../kernel/commands.ts";
 import { idsIn } from "../../kernel/groups.ts";
 import { decideContinueCopy } from "../copy/decide.ts";
@@ -105,7 +105,7 @@ test("it waits for its owner's copy, and an upload under way arrives at the new 
   world.must(startUpload({ ...upload, parentId: innerId, name: "late" }));
   world.must({ kind: "copyEntry", userId: ann, entryId: tripsId, targetParentId: ann, targetName: "", conflict: 1 });
   expect(giveTrips(roles.editor)).toEqual([{}, "precondition"]);
-  while (world.apply(decideContinueCopy(world.tables, { evolve, isDiskLow: false })) > 0);
+  while (world.apply(decideContinueCopy(world.tables, { evolve, rulesOfEvent, isDiskLow: false })) > 0);
   accept(bob);
   world.must({ kind: "commitUpload", ...upload, sizeBytes: 0, sha256: new Uint8Array(), partSha256s: [] });
   expect(stat(bob, "/Trips/Inner/late")).toMatchObject({ ownerId: BigInt(bob) });

@@ -3,7 +3,7 @@
  */
 import { createDraft } from "../../kernel/draft.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
-import type { MayDraft } from "../../kernel/feature.ts";
+import type { MayDraft, ReadsDeclarations } from "../../kernel/feature.ts";
 import type { Refused } from "../../kernel/refusals.ts";
 import { usersTable } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
@@ -21,9 +21,9 @@ const decisionBytesMax = 32_000_000;
 export function judgeMetadata(
   tables: TableReader,
   events: readonly DomainEvent[],
-  context: MayDraft,
+  context: MayDraft & ReadsDeclarations,
 ): Refused | undefined {
-  const ownerIds = new Set(events.map((event) => chargedOwnerOf(tables, event)).filter((id) => id !== undefined));
+  const ownerIds = new Set(events.flatMap((event) => chargedOwnerOf(tables, event, context) ?? []));
   const isTransfer = events.some(({ kind }) => kind === "entryTransferred");
   const checkedIds = [...ownerIds].filter((ownerId) => isTransfer || isNearLimit(tables, ownerId));
   if (checkedIds.length === 0) return undefined;
@@ -38,22 +38,11 @@ function isNearLimit(tables: TableReader, ownerId: number): boolean {
   return owner !== undefined && metadataBytesOf(tables, ownerId) + decisionBytesMax > metadataBytesMaxOf(owner);
 }
 
-const addsToEntry: ReadonlySet<DomainEvent["kind"]> = new Set([
-  "versionCommitted",
-  "versionResaved",
-  "attributesSet",
-  "folderMarked",
-  "objectMetadataSet",
-  "bucketSettingsSet",
-  "shareSet",
-  "linkCreated",
-]);
-
 /** The owner whose metadata an event may increase. `decideDeleteObjects` checks delete markers itself, key by key. */
-function chargedOwnerOf(tables: TableReader, event: DomainEvent): number | undefined {
+function chargedOwnerOf(tables: TableReader, event: DomainEvent, context: ReadsDeclarations): number | undefined {
   if (event.kind === "fileCreated" || event.kind === "folderCreated" || event.kind === "entryTransferred")
     return event.ownerId;
-  if (!addsToEntry.has(event.kind) || !("entryId" in event)) return undefined;
+  if (context.rulesOfEvent(event).addsMetadata !== true || !("entryId" in event)) return undefined;
   const entry = tables.get(entryTable, [event.entryId ?? 0]);
   return entry && ownerOf(tables, entry);
 }

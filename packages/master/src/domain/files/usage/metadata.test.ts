@@ -3,7 +3,7 @@ import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { expect, test } from "vitest";
 import { checkAgreement } from "../../../testing/check-agreement.ts";
 import { commitFile, DomainWorld, startUpload } from "../../../testing/domain-world.ts";
-import { evolve } from "../../features.ts";
+import { evolve, rulesOfEvent } from "../../features.ts";
 import type { DomainCommand } from "../../kernel/commands.ts";
 import { orderedInsert } from "../../store/ordered-index.ts";
 import { idKey } from "../../store/time-key.ts";
@@ -105,7 +105,7 @@ test("a folder copy that multiplies properties ends at the limit", () => {
   for (let number = 0; number < 150; number++)
     world.must(setProperty(world.folder(userId, entryId, `f${number}`), 3800));
   world.must({ kind: "copyEntry", userId, entryId, targetParentId: rootId, targetName: "copy", conflict: 1 });
-  while (world.apply(decideContinueCopy(world.tables, { evolve, isDiskLow: false })) > 0);
+  while (world.apply(decideContinueCopy(world.tables, { evolve, rulesOfEvent, isDiskLow: false })) > 0);
   expect(world.history.at(-1)).toMatchObject({ failure: "the account has reached its limit of metadata" });
   expect(usedBytes()).toBeLessThanOrEqual(1_000_000);
 });

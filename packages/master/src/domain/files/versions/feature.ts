@@ -193,6 +193,7 @@ export const versionsFeature = [
       `${entryName(tables, event.entryId)} has new content of ${formatBytes(event.sizeBytes)}`,
     activity: [saveActivity, lockActivity],
     notifications: [lockNotification],
+    addsMetadata: true,
   }),
   defineEvent("versionResaved", {
     ...aboutEntry,
@@ -201,6 +202,7 @@ export const versionsFeature = [
     describe: (event, tables) => `${entryName(tables, event.entryId)} saved again with the same content`,
     journal: journalObject,
     activity: [],
+    addsMetadata: true,
   }),
   defineEvent("versionKept", {
     ...aboutEntry,
