@@ -179,7 +179,7 @@ function visitRow(visit: LinkVisit): readonly string[] {
   return [formatTime(Number(visit.atMs)), visit.ip || "unknown", visit.senderName, did, visit.client];
 }
 
-/** An entry's links, then those of the folders above it. Errors: `denied` unless the caller manages it. */
+/** An entry's links, then those of the folders above it. Errors: `denied` if the caller may not see them. */
 export async function linksReaching(session: Session, entryId: bigint): Promise<readonly Link[]> {
   const { links, inheritedLinks } = await withRetries(() => session.links.listLinks({ entryId }));
   return [...links, ...inheritedLinks].map((link) => withServerPath(session, link));

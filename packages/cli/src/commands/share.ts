@@ -68,7 +68,7 @@ export const shareLs = defineCommand({
 async function listAccess(session: Session, path: string, output: Output): Promise<void> {
   const { entryId } = await entryAt(session, path);
   const { owner, shares, role } = await withRetries(() => session.shares.listShares({ entryId }));
-  // Only managers are told of links.
+  // Only managers see links, apart from those that an editor brought along in a move.
   const links = await linksReaching(session, entryId).catch(ignoringKinds("denied"));
   output.document({
     path,

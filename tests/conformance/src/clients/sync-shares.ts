@@ -84,6 +84,17 @@ export function shareChecks(program: SyncProgram): Client["checks"] {
       expect((await editor.api.drive.listVersions({ entryId })).versions).toHaveLength(3);
       expect(await (await fetch(`${link?.address}/download`)).text()).toBe("third");
     },
+    async "a move that has to copy keeps new work under its name"(workplace) {
+      const { owner, editor, folder } = await syncedShare(workplace, program);
+      await folder.write(`${shared}/P/sub/unchanged`, "stays");
+      await folder.sync();
+      await rename(folder.pathOf(`${shared}/P/sub`), folder.pathOf("sub"));
+      await folder.write("sub/file", "new work");
+      const requests = [...(await folder.sync()), ...(await folder.sync())];
+      expect(requests.map(({ method }) => method).filter((method) => method !== "PROPFIND")).toEqual(["MOVE", "PUT"]);
+      expect(String(await editor.stored("/sub/file"))).toBe("new work");
+      expect((await owner.api.drive.listTrash({})).entries.map(({ name }) => name)).toEqual(["sub"]);
+    },
     async "deleting or moving a share leaves the owner's files in place"(workplace) {
       const { owner, editor, entryId, folder, ownersTrash } = await syncedShare(workplace, program);
       const syncTwice = async () => {

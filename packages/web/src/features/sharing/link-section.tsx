@@ -1,6 +1,6 @@
 import type { Link, LinkPolicy } from "@holdfast/proto/model/v1/link";
 import { FolderUp, Inbox, Link2, Plus } from "lucide-react";
-import { useId, useRef, useState, type ReactNode } from "react";
+import { useId, useRef, useState, type ReactNode, type RefObject } from "react";
 import { demandsOf, isStopped, obstacleOf, usageOf } from "../../lib/link-words.ts";
 import { nameOf } from "../../lib/profile-words.ts";
 import { problemOf, useQuery } from "../../lib/query.ts";
@@ -19,10 +19,7 @@ interface Linked {
 
 /** The lower part of the share dialog, for an entry's owner and its managers: its links, and those of folders above it. */
 export function LinkSection({ entry }: { readonly entry: Linked }): ReactNode {
-  const { data, error } = useQuery({
-    queryKey: ["links", entry.id],
-    queryFn: ({ signal }) => links.listLinks({ entryId: BigInt(entry.id) }, { signal }),
-  });
+  const { data, error } = useLinks(entry.id);
   const policy = data?.policy;
   // The first row is always there, so that its switch keeps the focus.
   const first = data?.links.find(({ isUploadOnly }) => !isUploadOnly);
@@ -44,6 +41,46 @@ export function LinkSection({ entry }: { readonly entry: Linked }): ReactNode {
       <Problem error={error} />
     </section>
   );
+}
+
+interface CarriedLinksProps {
+  readonly entryId: number;
+  /** Gets the focus when a link has been revoked. */
+  readonly popup: RefObject<HTMLElement | null>;
+}
+
+/** The links that an editor created before moving an entry to its owner. They can revoke these, but not change them. */
+export function CarriedLinks({ entryId, popup }: CarriedLinksProps): ReactNode {
+  const { data, error } = useLinks(entryId);
+  const revoke = useLinkChange(async (requestId, linkId: bigint) => {
+    await links.removeLink({ requestId, linkId });
+    popup.current?.focus();
+  });
+  if (data?.links.length === 0) return null;
+  return (
+    <section className={styles["section"]} aria-label="Your links">
+      {data?.links.map((link) => (
+        <div key={link.linkId} className={styles["card"]}>
+          <p className={styles["note"]}>
+            You created this link before you moved the item here. It stops working if you lose the right to edit the item.
+          </p>
+          {obstacleOf(link) !== "" && <p className={styles["obstacle"]}>{obstacleOf(link)}.</p>}
+          <LinkAddress address={link.address} />
+          <div className={styles["buttons"]}>
+            <Button onClick={() => revoke.isPending || revoke.mutate(link.linkId)}>Revoke link permanently</Button>
+          </div>
+        </div>
+      ))}
+      <Problem error={error ?? revoke.error} />
+    </section>
+  );
+}
+
+function useLinks(entryId: number) {
+  return useQuery({
+    queryKey: ["links", entryId],
+    queryFn: ({ signal }) => links.listLinks({ entryId: BigInt(entryId) }, { signal }),
+  });
 }
 
 /** Makes a link with what the policy demands: it picks an end date, and `form` asks for a password first. */

@@ -19,7 +19,7 @@ import { entryFromWire, formatSize, type DriveEntry } from "../files/model/entry
 import { AccessList } from "./access-list.tsx";
 import { AccessReview } from "./access-review.tsx";
 import { GranteeField, withGrantees, type Chosen, type Grantee } from "./grantee-field.tsx";
-import { LinkSection } from "./link-section.tsx";
+import { CarriedLinks, LinkSection } from "./link-section.tsx";
 import type { Access } from "./model/access.ts";
 import { RoleMenu } from "./role-menu.tsx";
 import styles from "./share-dialog.module.css";
@@ -69,6 +69,7 @@ export function ShareDialog({ entryId }: { readonly entryId: number }): ReactNod
             )}
           </div>
           {mayShare && entry !== undefined && <LinkSection entry={entry} />}
+          {!mayShare && access?.hasCarriedLinks === true && <CarriedLinks entryId={entryId} popup={popup} />}
           {access !== undefined && <Ownership entryId={entryId} isInFolder={(entry?.parentId ?? 0) !== 0} />}
         </Dialog.Popup>
       </Dialog.Portal>

@@ -11,6 +11,8 @@ export interface EntryAccess {
   readonly others: readonly Access[];
   /** The user's. */
   readonly role: number;
+  /** The user moved the entry to its owner together with links. */
+  readonly hasCarriedLinks: boolean;
 }
 
 const reloadEveryMs = 300;
@@ -21,7 +23,8 @@ export function useAccess(entryId: number, isEnabled = true) {
     queryKey: ["access", entryId],
     queryFn: async ({ signal }) => {
       const answer = await shares.listShares({ entryId: BigInt(entryId) }, { signal });
-      return { owner: answer.owner, others: accessOf(answer.shares), role: answer.role };
+      const { owner, role, hasCarriedLinks = false } = answer;
+      return { owner, others: accessOf(answer.shares), role, hasCarriedLinks };
     },
     enabled: isEnabled,
   });

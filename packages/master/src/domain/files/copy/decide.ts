@@ -21,7 +21,7 @@ import { checkEntryLimit } from "../usage/limits.ts";
 import { fitsQuota, quotaRefusal } from "../usage/quota.ts";
 import { sumsOf } from "../usage/sums.ts";
 import { runningCopies } from "./state.ts";
-import { copyStep, decideCopyOne, firstCursor, mayFill, predates, sourceIdOf } from "./step.ts";
+import { copyStep, decideCopyOne, firstCursor, keepingEtag, mayFill, predates, sourceIdOf } from "./step.ts";
 
 /** Copies of large folders that one account may have running. */
 const runningCopiesMax = 16;
@@ -53,7 +53,8 @@ export function decideCopyEntry(
     decideCopyOne(tables, { ...entry, entryId }, { parent, name, conflict, ifVersionId, clientId }, context);
   if (!top.ok) return top;
   if (top.value.outcome.entryId === entryId) return invalid("A file can't be copied onto itself");
-  if (entry.kind === entryKind.file || isShallow) return top;
+  if (entry.kind === entryKind.file) return trashesSource === true ? ok(keepingEtag(tables, top.value, entry)) : top;
+  if (isShallow) return top;
   const unmet = checkFolder(tables, { source, parent }, context.writer.userId);
   return unmet ?? decideFirstStep(tables, { sourceId: entryId, trashesSource }, top.value, context);
 }

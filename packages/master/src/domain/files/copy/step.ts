@@ -1,8 +1,9 @@
-import { asAccount, must } from "@holdfast/base";
+import { asAccount, featureLevels, must } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
-import type { DecideResult, Refusal } from "../../kernel/decision.ts";
+import type { DecideResult, Decision, Refusal } from "../../kernel/decision.ts";
 import type { Draft } from "../../kernel/draft.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
+import { hasLevel } from "../../kernel/feature-level.ts";
 import { orderedPageAfter } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
@@ -11,6 +12,8 @@ import { contentOf } from "../content/content.ts";
 import { findFor } from "../entries/access.ts";
 import { decideContent, type Content, type ContentContext, type SaveContext } from "../entries/decide-commit.ts";
 import { chooseName, decideCreateFolder } from "../entries/decide.ts";
+import type { EntryRecord } from "../entries/entry-record.ts";
+import { etagVersionOf } from "../entries/etags.ts";
 import { locateFolder, trashing } from "../entries/locate.ts";
 import type { NumberedEntry } from "../entries/lookup.ts";
 import { childrenSet, entryKind, entryTable } from "../entries/state.ts";
@@ -40,6 +43,17 @@ export function decideCopyOne(
   if (!name.ok) return name;
   const folder = { name: name.value, keepExisting: false, modifiedAtMs: source.modifiedAtMs };
   return withAttributesOf(tables, decideCreateFolder(tables, target.parent, folder), source);
+}
+
+/**
+ * Gives the new file that a move has copied the ETag of its original. A sync client expects a moved file to keep its ETag.
+ * Otherwise it downloads the file again, and turns changes that it has not uploaded yet into a conflicted copy.
+ */
+export function keepingEtag(tables: TableReader, copied: Decision, original: EntryRecord): Decision {
+  if (copied.outcome.isReplaced === true || !hasLevel(tables, featureLevels.isolation)) return copied;
+  const etagVersionId = etagVersionOf(original);
+  const events = copied.events.map((event) => (event.kind === "versionCommitted" ? { ...event, etagVersionId } : event));
+  return { ...copied, events };
 }
 
 /** The cursor before the first child. */
@@ -79,7 +93,8 @@ export function copyStep(draft: Draft, copy: RunningCopy): Refusal | undefined {
     };
     const copied = decideCopyOne(tables, { ...child, entryId: childId }, target, { writer: asAccount(userId) });
     if (!copied.ok) return copied.error;
-    draft.add(skippingRecent(copied.value.events));
+    const { events } = trashesSource === true ? keepingEtag(tables, copied.value, child) : copied.value;
+    draft.add(skippingRecent(events));
     if (child.childCount > 0)
       cursors.push(firstCursor(childId, must(copied.value.outcome.entryId, "a copy has an id")));
   }

@@ -285,8 +285,8 @@ export function checkCondition(
   { parentId, name, ifVersionId }: Omit<FilePlace, "conflict">,
 ): { readonly ok: false; readonly error: Refusal } | undefined {
   if (ifVersionId === undefined) return undefined;
-  const versionId = childNamed(tables, parentId, name)?.entry.versionId ?? 0;
-  return versionId !== 0 && (ifVersionId === 0 || ifVersionId === versionId) ? undefined : changedMeanwhile();
+  const { versionId = 0, etagVersionId } = childNamed(tables, parentId, name)?.entry ?? {};
+  return versionId !== 0 && [0, versionId, etagVersionId].includes(ifVersionId) ? undefined : changedMeanwhile();
 }
 
 type FilePlace = { readonly parentId: number } & Pick<Content, "name" | "conflict" | "ifVersionId">;

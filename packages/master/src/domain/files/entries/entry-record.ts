@@ -149,6 +149,8 @@ export interface EntryRecord extends ObjectFields {
   readonly protectedUntilMs?: number | undefined;
   /** Changes the ETags of the entry and of everything below it. See `restoreMarkFor`. */
   readonly restoreMark?: number | undefined;
+  /** The version that the file's ETag names, if that is not the current one. See `keepingEtag`. */
+  readonly etagVersionId?: number | undefined;
   /** Set while the file's only version has no row of its own. `readVersion` reads both kinds. */
   readonly onlyVersion?: OnlyVersion | undefined;
 }
@@ -210,6 +212,7 @@ const plainCodec = record<Omit<EntryRecord, "onlyVersion">>({
   hiddenKey: later(optionalBlob),
   protectedUntilMs: later(optionalUint),
   restoreMark: later(optionalUint),
+  etagVersionId: later(optionalUint),
 });
 
 type Implied = "childCount" | "versionCount" | "oldestVersionId" | "isPurged" | "treeRevision";
@@ -244,6 +247,7 @@ const fileWithVersionCodec = record<FileWithVersion>({
   hasLocks: later(optionalFlag),
   ...attributeFields,
   restoreMark: later(optionalUint),
+  etagVersionId: later(optionalUint),
 });
 
 /**
@@ -302,6 +306,7 @@ function entryOfFile(file: FileWithVersion): EntryRecord {
     isFromS3: file.isFromS3,
     spelling: file.spelling,
     restoreMark: file.restoreMark,
+    etagVersionId: file.etagVersionId,
     onlyVersion: {
       chunkId: file.chunkId,
       crc32: file.crc32,

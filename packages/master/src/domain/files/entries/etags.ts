@@ -12,7 +12,12 @@ import { entryKind, entryTable } from "./state.ts";
 export function etagOf(tables: TableReader, entryId: number, entry: EntryRecord, markAbove = 0): string {
   if (entry.kind === entryKind.folder)
     return `f${entryId}-${entry.treeRevision ?? 0}${folderEtagSuffix(tables)}${markSuffix(entry, markAbove)}`;
-  return `v${entry.versionId}${clusterEtagSuffix(tables)}${markSuffix(entry, markAbove)}`;
+  return `v${etagVersionOf(entry)}${clusterEtagSuffix(tables)}${markSuffix(entry, markAbove)}`;
+}
+
+/** Returns the id of the version that a file's ETag names. */
+export function etagVersionOf({ versionId, etagVersionId }: EntryRecord): number {
+  return etagVersionId ?? versionId;
 }
 
 /** Returns the part of every ETag that identifies the cluster. It is empty in clusters from before feature level 10. */
@@ -30,9 +35,9 @@ export function folderEtagSuffix(tables: TableReader): string {
 }
 
 /** A mark does not affect versions that were stored after it, so the ETag of a new upload never depends on its path. */
-function markSuffix({ versionId, restoreMark = 0 }: EntryRecord, markAbove: number): string {
-  const mark = Math.max(restoreMark, markAbove);
-  return mark > versionId ? `-t${mark}` : "";
+function markSuffix(entry: EntryRecord, markAbove: number): string {
+  const mark = Math.max(entry.restoreMark ?? 0, markAbove);
+  return mark > etagVersionOf(entry) ? `-t${mark}` : "";
 }
 
 /**

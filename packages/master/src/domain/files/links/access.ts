@@ -10,7 +10,7 @@ import { isEnabledPerson, usersTable } from "../../kernel/users.ts";
 import { orderedFirstWithPrefix } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
-import { anyEntry } from "../entries/access.ts";
+import { aliveEntry, anyEntry, type EntryRef } from "../entries/access.ts";
 import { locate, type LocatedEntry } from "../entries/locate.ts";
 import { isSponsor } from "../shares/carried.ts";
 import { mayShare } from "../shares/held.ts";
@@ -136,5 +136,27 @@ export function managedLink(linkId: number): Resource<FoundLink> {
     return link !== undefined && anyEntry("share", link.entryId)(tables, principal).ok
       ? ok(link)
       : notFound("The link");
+  };
+}
+
+/**
+ * An entry whose links the principal may list: one that they may share, or one that they moved to its owner together with
+ * links of their own. Errors: `notFound`, `denied`.
+ */
+export function entryWithLinks(ref: EntryRef): Resource<LocatedEntry> {
+  return (tables, principal) => {
+    const found = aliveEntry("read", ref)(tables, principal);
+    const isCarried = found.ok && principal.kind === "account" && isSponsor(tables, principal.userId, found.value);
+    return isCarried ? found : aliveEntry("share", ref)(tables, principal);
+  };
+}
+
+/** A link that the principal manages, or their own link that they brought along in a move. Errors: `notFound`. */
+export function revocableLink(linkId: number): Resource<FoundLink> {
+  return (tables, principal) => {
+    const link = readLink(tables, linkId);
+    const isOwn = link !== undefined && principal.kind === "account" && link.userId === principal.userId;
+    if (isOwn && entryWithLinks(link.entryId)(tables, principal).ok) return ok(link);
+    return managedLink(linkId)(tables, principal);
   };
 }

@@ -15,7 +15,7 @@ import { permittedByGateway, wholeAccount } from "../../kernel/resources.ts";
 import { aliveEntry, idOrPath, ownView } from "../entries/access.ts";
 import { entryName } from "../entries/lookup.ts";
 import { inboxChanged, ownersOfEntry } from "../notifications/recipients.ts";
-import { managedLink, ownVisit, readLink } from "./access.ts";
+import { entryWithLinks, managedLink, ownVisit, readLink, revocableLink } from "./access.ts";
 import {
   linkActivity,
   revokeActivity,
@@ -81,7 +81,7 @@ export const linksFeature = [
     since: "first",
     onFullDisk: "allow",
     identify: ({ linkId }) => [linkId],
-    access: ({ linkId }) => ({ account: wholeAccount, link: managedLink(linkId) }),
+    access: ({ linkId }) => ({ account: wholeAccount, link: revocableLink(linkId) }),
     decide: (tables, _command, { account, link }) => decideRemoveLink(tables, link, account.userId),
   }),
   defineCommand("takeOverLink", {
@@ -202,7 +202,7 @@ export const linksFeature = [
     files: "none",
   }),
   defineQuery("listLinks", {
-    access: ({ entryId }) => ({ account: wholeAccount, view: ownView, found: aliveEntry("share", idOrPath(entryId)) }),
+    access: ({ entryId }) => ({ account: wholeAccount, view: ownView, found: entryWithLinks(idOrPath(entryId)) }),
     answer: (tables, _request, context) => listLinks(tables, context),
     files: "none",
   }),

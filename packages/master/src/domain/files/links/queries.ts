@@ -26,7 +26,7 @@ import { aliveEntry, viewOf } from "../entries/access.ts";
 import { locate, type LocatedEntry } from "../entries/locate.ts";
 import { shownEntry, type SeenEntry } from "../entries/shown.ts";
 import { entryKind } from "../entries/state.ts";
-import { linkByToken, linkGone, needsPlace, readLink, stateOf, worksFor, type FoundLink } from "./access.ts";
+import { linkByToken, linkGone, needsPlace, readLink, revocableLink, stateOf, worksFor, type FoundLink } from "./access.ts";
 import { isRecorded } from "./decide.ts";
 import { numberOfLink } from "./find-share.ts";
 import { linkIdsOf, linksSet, readLinkPolicy, visitsOf } from "./state.ts";
@@ -77,7 +77,10 @@ export function getLink(tables: TableReader, link: FoundLink, nowMs: number): Ge
   return messageOf(GetLinkResponseSchema, { link: described, visits: visitsOf(tables, link.linkId) });
 }
 
-/** An entry's own links, and the viewing links of those folders above it that the principal may share. */
+/**
+ * Lists an entry's links, and the viewing links of the folders above it that the principal may share. An editor gets only
+ * the links that they created.
+ */
 export function listLinks(tables: TableReader, { found, view, nowMs }: QueryContext & SeenEntry): ListLinksResponse {
   const linksOf = (entryId: number) => linkIdsOf(tables, entryId).flatMap((id) => describeLink(tables, id, nowMs));
   const inheritedLinks = found.ancestorIds
@@ -85,7 +88,8 @@ export function listLinks(tables: TableReader, { found, view, nowMs }: QueryCont
     .flatMap(linksOf)
     .filter(({ link }) => !link.isUploadOnly);
   const policy = readLinkPolicy(tables);
-  return messageOf(ListLinksResponseSchema, { links: linksOf(found.entryId), inheritedLinks, policy });
+  const links = linksOf(found.entryId).filter(({ link }) => revocableLink(link.linkId)(tables, view.principal).ok);
+  return messageOf(ListLinksResponseSchema, { links, inheritedLinks, policy });
 }
 
 /** A page of all links, newest first. */

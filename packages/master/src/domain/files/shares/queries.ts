@@ -30,6 +30,7 @@ import { fold } from "../entries/collation.ts";
 import type { LocatedEntry } from "../entries/locate.ts";
 import { ownersOf } from "../entries/new-owners.ts";
 import { entryWithFolderPath, receivedEntry, shownEntry } from "../entries/shown.ts";
+import { isSponsor } from "./carried.ts";
 import { granteeNameLengthMax } from "./decide.ts";
 import { holderOf, needsReview, shareOf } from "./held.ts";
 import { allReceived, inFolderOrder } from "./received.ts";
@@ -62,7 +63,9 @@ export function* listShares(
     }
   }
   const owner = profileOf(tables, found.ownerId);
-  return messageOf(ListSharesResponseSchema, { owner, shares, role: roleOf(account.userId, found) });
+  const role = roleOf(account.userId, found);
+  const hasCarriedLinks = (found.entry.linkCount !== undefined && isSponsor(tables, account.userId, found)) || undefined;
+  return messageOf(ListSharesResponseSchema, { owner, shares, role, hasCarriedLinks });
 }
 
 /** Up to `limit` of an entry's own shares, without those of grantees that were removed. */

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import { checkAgreement } from "../../../testing/check-agreement.ts";
 import { commitFile, DomainWorld, moveEntry } from "../../../testing/domain-world.ts";
 import { decide, evolve } from "../../features.ts";
-import type { CommandOf } from "../../kernel/commands.ts";
+import type { CommandOf, DomainCommand } from "../../kernel/commands.ts";
 import { createDraft } from "../../kernel/draft.ts";
 import { usersTable } from "../../kernel/users.ts";
 import { orderedInsert } from "../../store/ordered-index.ts";
@@ -55,11 +55,11 @@ const activityOf = (userId: number, entryId: number) =>
   world.ask(asAccount(userId), "listActivity", { entryId: BigInt(entryId) }).lines.map(({ text }) => text);
 const newsOf = (userId: number) => world.ask(asAccount(userId), "listNotifications", {}).notifications[0]?.text;
 
-/** Creates Bob's link to the file, and returns a function that tells whether it works. */
-function link(): () => boolean {
+/** Creates a link to the file, and returns a function that tells whether it works. */
+function link(userId: number = bob): () => boolean {
   const settings = { isUploadOnly: false, passwordHash: "", expiresAtMs: 0, visitorsMax: 0, uploadBytesMax: 0 };
   const tokens = { tokenSha256: world.token(), sealedToken: Uint8Array.of(1) };
-  const command = { kind: "createLink", userId: bob, entryId: fileId, ...settings, ...tokens } as const;
+  const command = { kind: "createLink", userId, entryId: fileId, ...settings, ...tokens } as const;
   const { linkId = 0 } = world.must(command);
   return () => stateOf(world.tables, must(readLink(world.tables, linkId), "the link"), world.atMs) === LinkState.ACTIVE;
 }
@@ -142,6 +142,39 @@ test("a restricted app password gives files to a team folder, but only a copy to
   expect(move(bob, otherIds[1] ?? 0, teamRootId)).toMatchObject({ entryId: otherIds[1] });
   move(bob, offerId, cysId);
   expect([ownerOfFile(), isFileInTrash()]).toEqual([bob, true]);
+});
+
+test("an editor sees and revokes the link that they brought along, but no other link", () => {
+  link();
+  move(bob, offerId, teamRootId);
+  link(ann);
+  const linkIdsOf = (userId: number) =>
+    world.ask(asAccount(userId), "listLinks", { entryId: BigInt(fileId) }).links.map((one) => Number(one.link?.linkId));
+  const isAllowed = (command: DomainCommand) => decide(world.tables, command, asAccount(bob), world.context).ok;
+  const [bobsId = 0, annsId = 0] = linkIdsOf(ann);
+  expect(linkIdsOf(bob)).toEqual([bobsId]);
+  expect([bobsId, annsId].map((linkId) => isAllowed({ kind: "removeLink", linkId }))).toEqual([true, false]);
+  expect(isAllowed({ kind: "updateLink", linkId: bobsId, expiresAtMs: 0 })).toBe(false);
+  share(ann, teamRootId, bob, viewer);
+  expect(() => linkIdsOf(bob)).toThrow("You may not");
+});
+
+test.each([
+  ["file", fileId, "/a.txt"],
+  ["folder", offerId, "/Offer/Inner/a.txt"],
+])("a %s that a move copies keeps its ETags until the content changes", (_kind, entryId, path) => {
+  move(bob, offerId, teamRootId);
+  const before = world.ask(asAccount(bob), "getEntry", { entryId: BigInt(fileId) }).entry;
+  const copy = () => must(world.ask(asAccount(bob), "getEntry", { path }).entry, "the copy");
+  move(bob, entryId, bob);
+  expect([copy().tag, isFileInTrash()]).toEqual([before?.tag, true]);
+  const place = { userId: bob, parentId: Number(copy().parentId), name: "a.txt" };
+  const save = (byte: number) =>
+    world.run(
+      commitFile({ ...place, sizeBytes: 1, inlineContent: Uint8Array.of(byte), ifVersionId: Number(before?.versionId) }),
+    );
+  expect([save(3), save(4)]).toEqual([expect.objectContaining({ isReplaced: true }), "versionConflict"]);
+  expect(copy().tag).not.toBe(before?.tag);
 });
 
 test.each([{ quotaBytes: 1 }, { entriesMax: 2 }])("the target's limit %j counts all that moves", (limit) => {

@@ -92,6 +92,7 @@ export function evolveVersionCommitted(
     sizeBytes,
     sha256,
     versionId,
+    etagVersionId: event.etagVersionId,
     modifiedAtMs,
     clientChecksums: event.clientChecksums,
     changedAtMs: dateOf(context),

@@ -26,7 +26,7 @@ export function describeMove(effect: MoveEffect, ownEmail: string): string[] {
     isTransfer &&
       `What ${isMixed ? "you own" : "you move"} will belong to ${owner} and count toward that storage quota. Its older versions, shares and links move with it.`,
     effect.carriesAccess === true &&
-      "You don't manage the destination, so those shares and your links last only while you can edit it, and anyone you made a manager becomes an editor. Only a manager can change or revoke them afterwards. If you move it back later, you get only a copy.",
+      "You don't manage the destination, so those shares and your links last only while you can edit it, and anyone you made a manager becomes an editor. You can still revoke your links, but only a manager can change them or the shares. If you move it back later, you get only a copy.",
     newOwner !== undefined &&
       (!isTransfer || isMixed) &&
       `${isMixed ? "Items that you don't own are copied. The copy" : "A copy is made, which"} belongs to ${owner}. The original goes to ${trash}, with its older versions, shares and links.`,
