@@ -101,7 +101,8 @@ describe.skipIf(mustSkipBrowser("admin pages"))("the pages below the Admin overv
     await untilFocused(page.locator("main section").filter({ has: rate }));
     await page.getByLabel("Days in the trash").fill("7");
     expect(await axeFindings(page)).toEqual([]);
-    await press("Save");
+    await page.getByRole("button", { name: "Save", disabled: false }).waitFor();
+    await page.keyboard.press("Enter");
     await expect
       .poll(() => shown.fleet())
       .toMatchObject({ trashDays: 7, tuning: { repairBytesPerSecond: 80_000_000n } });

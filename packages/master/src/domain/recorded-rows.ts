@@ -22,7 +22,7 @@ import { versionTable } from "./files/entries/state.ts";
 import { linkPolicyTable, linkTable } from "./files/links/state.ts";
 import { bucketSettingsTable } from "./files/objects/state.ts";
 import { carriedAccessTable } from "./files/shares/carried.ts";
-import { formerMembershipsTable, shareHistoryTable } from "./files/shares/history.ts";
+import { formerMembershipsTable, shareHistoryBytesTable, shareHistoryTable } from "./files/shares/history.ts";
 import { shareTable } from "./files/shares/state.ts";
 import { offerTable } from "./files/transfers/offers.ts";
 import { versioningTable } from "./files/versioning/state.ts";
@@ -58,6 +58,7 @@ const copiedTables = [
   membershipsTable,
   formerMembershipsTable,
   shareHistoryTable,
+  shareHistoryBytesTable,
   carriedAccessTable,
   linkPolicyTable,
   retentionLimitTable,

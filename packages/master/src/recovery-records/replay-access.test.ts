@@ -12,6 +12,7 @@ import { readRetentionLimitDays } from "../domain/cluster/setup/retention-limit.
 import { readTrashRetention } from "../domain/cluster/setup/trash-retention.ts";
 import { decide } from "../domain/features.ts";
 import { findFor } from "../domain/files/entries/access.ts";
+import { notificationsFor } from "../domain/files/notifications/inbox.ts";
 import { decideRemoveOrphans } from "../domain/files/shares/decide.ts";
 import type { DomainCommand } from "../domain/kernel/commands.ts";
 import { clusterTable } from "../domain/kernel/state.ts";
@@ -19,7 +20,7 @@ import { isSuspended } from "../domain/kernel/suspension.ts";
 import { usersTable } from "../domain/kernel/users.ts";
 import { recordedPrefixes } from "../domain/recorded-rows.ts";
 import { judgeRestored, judgeSurvivor } from "../recovery/judge-recovery.ts";
-import { DomainWorld, moveEntry } from "../testing/domain-world.ts";
+import { commitFile, DomainWorld, moveEntry } from "../testing/domain-world.ts";
 import { checkRestored, History } from "../testing/recorded-history.ts";
 import type { TestMaster } from "../testing/test-master.ts";
 import { positionOf } from "./recorded-state.ts";
@@ -182,6 +183,36 @@ it("removes a machine and its node again", async () => {
   await history.fetch();
   await history.recover(backup);
   expect([listMachines(backup.tables), backup.tables.get(nodeTable, [3])?.intent]).toEqual([[], Intent.REMOVED]);
+});
+
+it("keeps a node removed although the backup knows a chunk only on that node", async () => {
+  const history = new History();
+  const { world } = history;
+  const { userId, rootId: parentId } = history.account;
+  const chunks = world.written(5000);
+  world.must(commitFile({ userId, parentId, name: "large", sizeBytes: 5000, chunks }));
+  const chunkIds = chunks.map(({ chunkId }) => chunkId);
+  world.fold([2, 3].map((nodeId) => ({ kind: "replicaLost", chunkIds, nodeId, reason: "missing", drillId: 0 })));
+  await history.fetch();
+  const backup = await history.backUp();
+  world.fold([
+    { kind: "replicaConfirmed", chunkIds, nodeId: 2 },
+    { kind: "nodeRemoved", nodeId: 1, copiesLeft: 1 },
+  ]);
+  await history.fetch();
+  await history.recover(backup);
+  expect(backup.tables.get(nodeTable, [1])?.intent).toBe(Intent.REMOVED);
+});
+
+it("does not repeat Object Lock notifications", async () => {
+  const history = new History();
+  const { userId, rootId } = history.account;
+  const backup = await history.backUp();
+  const entryId = history.world.folder(userId, rootId, "vault");
+  history.world.fold([{ kind: "versioningSet", entryId, hasObjectLock: true }]);
+  await history.fetch();
+  await history.recover(backup);
+  expect([history.world, backup].map(({ tables }) => notificationsFor(tables, userId).length)).toEqual([1, 0]);
 });
 
 it("refuses nodes and machines that were removed after the backup, even if they also joined after it", async () => {

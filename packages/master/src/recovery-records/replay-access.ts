@@ -56,7 +56,6 @@ export async function* replaySharing(store: KeyValueStore, recorded: RecordedSta
     yield [{ kind: "shareRemoved", entryId, granteeId, userId: 0 }];
   for (const [[entryId, granteeId], share, row] of recorded.rowsOf(shareTable)) {
     if (isStored(store, row) || lineageOf(tables, entryId).length === 0 || !profileOf(tables, granteeId)) continue;
-    // With a former role, nobody is notified a second time.
     yield [
       { ...share, kind: "shareSet", entryId, granteeId, formerRole: share.role },
       { kind: "rowsRestored", rows: [row] },

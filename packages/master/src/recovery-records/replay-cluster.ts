@@ -1,7 +1,6 @@
 /** Repeats in a backup the removals of machines and nodes, and the settings that protect data (ADR 80). */
 import { toHex } from "@holdfast/base";
 import { listAllMachines, machineChanged } from "../domain/cluster/machines/state.ts";
-import { decideRemove } from "../domain/cluster/nodes/decide-intents.ts";
 import { listNodes, nodeByUuidTable, nodeIntent, nodeTable, type NodeRow } from "../domain/cluster/nodes/tables.ts";
 import { trashRetentionTable } from "../domain/cluster/setup/trash-retention.ts";
 import type { DomainEvent } from "../domain/kernel/events.ts";
@@ -46,9 +45,11 @@ function* replayMachines(tables: TableReader, recorded: RecordedState): Steps<vo
 function nodeRemoval(tables: TableReader, node: NodeRow): readonly DomainEvent[] {
   const known = tables.get(nodeByUuidTable, [node.nodeUuid]);
   if (known !== undefined) {
-    // It is refused if the backup knows a replica only on this node. The administrator removes the node later.
-    const removal = decideRemove(tables, { nodeId: known.nodeId, isForced: true });
-    return removal.ok ? removal.value.events : [];
+    // The backup may know a chunk only on this node. The node could not have been removed with a last replica, so that
+    // chunk was copied or given up later. Other nodes report their copies when they connect.
+    const { nodeId } = known;
+    const isRemoved = tables.get(nodeTable, [nodeId])?.intent === nodeIntent.removed;
+    return isRemoved ? [] : [{ kind: "nodeRemoved", nodeId, copiesLeft: 0 }];
   }
   // The node joined after the backup. Without a row, its certificate would let it in again after the restore.
   const [nodeId = 1] = nextIds(tables, "node");

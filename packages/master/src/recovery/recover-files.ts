@@ -6,6 +6,7 @@ import { readProgress } from "../application/fold-entry.ts";
 import type { ProjectionsStateMachine } from "../application/state-machine.ts";
 import { tableRange } from "../application/table-range.ts";
 import type { DomainEvent } from "../domain/kernel/events.ts";
+import { recoveryActor } from "../domain/kernel/evolve-context.ts";
 import { eventsToReach, newestFeatureLevel } from "../domain/kernel/feature-level.ts";
 import type { LogPosition } from "../domain/accounts/suspension/suspend.ts";
 import { listMachines, type MachineRow } from "../domain/cluster/machines/state.ts";
@@ -61,7 +62,7 @@ export function applyWithoutLog(
   const index = (appliedIndex + 1) as LogIndex;
   const data = encodeBatch({
     requestId: "",
-    actor: "recovery",
+    actor: recoveryActor,
     atMs,
     datedAtMs,
     events,

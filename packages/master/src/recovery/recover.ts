@@ -18,6 +18,7 @@ import { ProjectionsStateMachine } from "../application/state-machine.ts";
 import { noteRepair, openStoredTables } from "../application/stored-tables.ts";
 import { dataFormat, oldestDataFormat, tooOldError } from "../data-format/data-format.ts";
 import type { DomainEvent } from "../domain/kernel/events.ts";
+import { recoveryActor } from "../domain/kernel/evolve-context.ts";
 import { newestFeatureLevel } from "../domain/kernel/feature-level.ts";
 import { listAllMachines, machineChanged } from "../domain/cluster/machines/state.ts";
 import { etagSuffixFor } from "../domain/cluster/setup/initialise.ts";
@@ -294,7 +295,7 @@ async function leadAlone(
   const { index, term } = recoveryPosition({ index: appliedIndex, term: Math.max(leadTerm, survivor.term) }, nowMs);
   const data = encodeBatch({
     requestId: "",
-    actor: "recovery",
+    actor: recoveryActor,
     // The log's time is left to the masters, which compare their clocks first.
     atMs,
     datedAtMs: nowMs,

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { create, toBinary } from "@bufbuild/protobuf";
-import { HoldfastError, must, ok, plainBytes } from "@holdfast/base";
+import { describeSuspension, HoldfastError, must, ok, plainBytes } from "@holdfast/base";
 import {
   FetchBackupResponseSchema,
   FetchLabelsResponseSchema,
@@ -8,9 +8,11 @@ import {
   MachineService,
   ReportRequestSchema,
   ReportResponseSchema,
+  RollbackNoticeSchema,
   type FetchLabelsRequest,
   type FetchLabelsResponse,
   type ReportResponse,
+  type RollbackNotice,
 } from "@holdfast/proto/machines/v1/machines";
 import { messageOf, plainOf } from "@holdfast/proto/plain";
 import { serve, type ServedService } from "@holdfast/rpc";
@@ -21,6 +23,7 @@ import type { StagingController } from "../controllers/staging/staging-controlle
 import { compareRecords, type LogPosition } from "../domain/accounts/suspension/suspend.ts";
 import { decideReport, findMachine } from "../domain/cluster/machines/decide-report.ts";
 import { backupKeyTable, isReachableUrl, listAllMachines, type MachineRow } from "../domain/cluster/machines/state.ts";
+import { describeRollback, isCertain, rollbackTable } from "../domain/cluster/setup/rollback.ts";
 import { featureLevels, hasLevel } from "../domain/kernel/feature-level.ts";
 import { requestInteger } from "../domain/kernel/request.ts";
 import { clusterTable, idFloorCounter, readCounter } from "../domain/kernel/state.ts";
@@ -149,7 +152,7 @@ async function* streamRecoveryRecords(
 function answerTo(
   row: MachineRow,
   needsKeys: boolean,
-  { store, members, backup, preset }: MachineServiceOptions,
+  { store, members, backup, preset, clock }: MachineServiceOptions,
 ): ReportResponse {
   const { name, hasGateway } = row;
   if (row.isRemoved && row.masters.length === 0) return create(ReportResponseSchema, { name, isRemoved: true });
@@ -172,9 +175,22 @@ function answerTo(
     idFloor: BigInt(readCounter(tables, idFloorCounter)),
     index: BigInt(readProgress(tables).appliedIndex),
     backupRecipient: tables.get(backupKeyTable, [])?.recipient ?? "",
+    rollback: rollbackNoticeOf(tables, clock.wallMs()),
     ...(hasGateway ? { joinSecret } : {}),
     ...(row.wantsMaster ? { joinSecret, authority, sealingKeys } : {}),
   });
+}
+
+function rollbackNoticeOf(tables: TableReader, nowMs: number): RollbackNotice | undefined {
+  const rollback = tables.get(rollbackTable, []);
+  if (rollback === undefined) return undefined;
+  const { index, atMs, evidence } = rollback;
+  const { title, cause } = describeRollback(evidence);
+  const consequence = isCertain(evidence)
+    ? describeSuspension("rolledBack").title
+    : "If you restored a snapshot, start once with --rolled-back";
+  const message = `${title}. ${cause}. ${consequence} (docs/operations/losses.md).`;
+  return messageOf(RollbackNoticeSchema, { index, ageMs: Math.max(0, Math.floor(nowMs - atMs)), message });
 }
 
 /** Each stream holds a snapshot of the tables. Errors: `denied`, `tooBusy`. */

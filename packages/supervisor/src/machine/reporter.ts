@@ -47,6 +47,7 @@ export class Reporter {
   readonly #stopping = new AbortController();
   readonly #running: Promise<void>;
   #trouble = "";
+  #announcedRollbackIndex = 0n;
   #keysCheckedAtMs = performance.now();
 
   constructor(options: ReporterOptions) {
@@ -118,12 +119,20 @@ export class Reporter {
     if (masterIds.some((id) => !state.masterIds.includes(id)))
       this.#options.report(`${name} runs a master from now on.`);
     if (hasGateway && !state.hasGateway) this.#options.report(`${name} runs a gateway from now on.`);
+    this.#announceRollback(answer);
     this.isSettled ||= (report.nodeUuids ?? []).length > 0;
     this.#options.records.onAnswer(
       { index: answer.index, idFloor: Number(answer.idFloor), recipient: answer.backupRecipient },
       signal,
     );
     await backups.onAnswer({ recipient: answer.backupRecipient, mayMakeKey: shape.joinSecretFile !== "" }, signal);
+  }
+
+  /** Prints a rollback once, if the masters have noticed it since this process started. */
+  #announceRollback({ rollback }: ReportResponse): void {
+    if (rollback === undefined || rollback.index === this.#announcedRollbackIndex) return;
+    this.#announcedRollbackIndex = rollback.index;
+    if (rollback.ageMs <= performance.now()) this.#options.report(rollback.message);
   }
 
   #explain(error: unknown): string {

@@ -14,3 +14,6 @@ export interface EvolveContext {
 export function dateOf({ atMs, datedAtMs = atMs }: Pick<EvolveContext, "atMs" | "datedAtMs">): number {
   return datedAtMs;
 }
+
+/** The actor of the events that a restore, a recovery or a rollback writes. */
+export const recoveryActor = "recovery";

@@ -1,6 +1,6 @@
 /** Puts the notifications that events declare into the inboxes of their recipients. */
 import type { DomainEvent } from "../../kernel/events.ts";
-import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
+import { dateOf, recoveryActor, type EvolveContext } from "../../kernel/evolve-context.ts";
 import type { Notice, NotificationKind, NotificationRule } from "../../kernel/notifications.ts";
 import { addToCounter, readCounter } from "../../kernel/state.ts";
 import type { Tables } from "../../store/tables.ts";
@@ -16,6 +16,8 @@ export function notifyOfEvent(
   context: EvolveContext,
   rules: readonly NotificationRule<DomainEvent>[],
 ): void {
+  // A restore repeats changes that people were notified of when they happened.
+  if (context.actor === recoveryActor) return;
   for (const rule of rules) {
     const actorId = userIdOf(context.actor) ?? clusterActorId;
     const notice = rule.notice(event, tables, actorId);

@@ -155,7 +155,7 @@ export const objectsFeature = [
     since: "isolation",
     onFullDisk: "refuse",
     identify: ({ entryId, defaultMode, defaultDays }) => [entryId, defaultMode, defaultDays],
-    access: ({ entryId }) => ({ writer: wholeAccount, bucket: aliveEntry("share", entryId) }),
+    access: ({ entryId }) => ({ writer: wholeAccount, bucket: aliveEntry("read", entryId) }),
     decide: decideEnableObjectLock,
   }),
   defineCommand("setObjectLock", {

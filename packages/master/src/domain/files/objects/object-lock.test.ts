@@ -82,6 +82,15 @@ test("Object Lock for an existing folder needs the permission, and other keys ca
   ).toBe("denied");
 });
 
+test("an editor is told that only the owner can turn on Object Lock", () => {
+  const granteeIds = [manager.userId];
+  run(ordinary, { kind: "setShares", entryId: vaultId, granteeIds, granteeNames: [], role: roles.editor } as DomainCommand);
+  const command = { kind: "enableObjectLock", entryId: vaultId } as const;
+  expect(decide(world.tables, command, { ...manager, folderId: 0 }, world.context)).toMatchObject({
+    error: { message: expect.stringContaining("Only the owner can turn on Object Lock") },
+  });
+});
+
 test("other keys lock objects only within the default retention, and set no legal hold", () => {
   run(ordinary, { kind: "enableObjectLock", entryId: vaultId, ...byDefault("GOVERNANCE", 30) });
   run(ordinary, put());

@@ -35,13 +35,16 @@ export function checkConsent(
   deed: string,
   { isLockedBucket }: { readonly isLockedBucket: boolean },
 ): Refused | undefined {
-  if (!isOwnerOf(folder, writer))
-    return refuse("denied", `Only the owner can ${deed}. In a team folder, its managers can.`);
+  if (!isOwnerOf(folder, writer)) return onlyOwnerCan(deed);
   if (writer.mayLockObjects === true || (isLockedBucket && writer.folderId === 0)) return undefined;
   return refuse(
     "denied",
     `This S3 key needs the Object Lock permission to ${deed}. Create a key with that permission under Security, or with "holdfast s3-key create NAME --allow-object-lock".`,
   );
+}
+
+function onlyOwnerCan(deed: string): Refused {
+  return refuse("denied", `Only the owner can ${deed}. In a team folder, its managers can.`);
 }
 
 interface BucketRequest {
@@ -81,6 +84,7 @@ export function decideEnableObjectLock(
   { bucket, writer }: BucketRequest,
 ): DecideResult {
   const { entryId, entry, ownerId } = bucket;
+  if (!isOwnerOf(bucket, writer)) return onlyOwnerCan("turn on Object Lock");
   if (entry.kind !== entryKind.folder || (entry.parentId === 0 && ownerId === writer.userId))
     return invalid("Object Lock is a setting of one folder. Choose a folder among your files");
   if ((versioningIn(tables, entryId)?.entryId ?? entryId) !== entryId) return versioningIsInherited;

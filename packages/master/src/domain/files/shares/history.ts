@@ -4,13 +4,14 @@
  *
  * Every limit drops only the history of the owner or entry that exceeds it. A stranger therefore cannot free a name.
  */
-import { crc32OfSmall, encodeUtf8, featureLevels, nameCollisionKey } from "@holdfast/base";
+import { crc32OfSmall, encodeUtf8, featureLevels, nameCollisionKey, utf8Length } from "@holdfast/base";
 import type { Decision } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import type { EvolveContext } from "../../kernel/evolve-context.ts";
 import { hasLevel } from "../../kernel/feature-level.ts";
 import { batchCostMax } from "../../kernel/feature.ts";
 import type { Membership } from "../../kernel/groups.ts";
+import { usersTable } from "../../kernel/users.ts";
 import { idPart } from "../../store/key-codec.ts";
 import {
   orderedCount,
@@ -26,6 +27,8 @@ import { listOf, nested, record, text, uint } from "../../store/value-codec.ts";
 import type { EntryRecord } from "../entries/entry-record.ts";
 import { ownerOf } from "../entries/new-owners.ts";
 import { entryTable } from "../entries/state.ts";
+import { metadataBytesMaxOf } from "../usage/limits.ts";
+import { rowBytes } from "../usage/metadata.ts";
 import type { ShareRecord } from "./state.ts";
 
 /** How long an entry's history is kept after its last addition. */
@@ -36,6 +39,10 @@ const formerNamesMax = 16;
 const endedSharesMax = 2000;
 const endedSharesOfGranteeMax = 4;
 const formerMembershipsMax = 100;
+/** The estimated size of a former name or an ended share with its index key, without its texts. */
+const periodBytes = 50;
+/** This many of the smallest histories are larger than anything that one event adds. */
+const displacedAtOnceMax = 8;
 
 /** A period of leader time that includes both ends. */
 export interface Period {
@@ -79,6 +86,14 @@ export const shareHistoryTable = defineTable({
     names: listOf(nested<FormerName>({ name: text, ...period })),
     shares: listOf(nested<EndedShare>({ granteeId: uint, alias: text, aliasOf: text, ...period })),
   }),
+});
+
+/** The estimated size of an owner's histories that have not been displaced; key: owner id. */
+export const shareHistoryBytesTable = defineTable({
+  name: "shareHistoryBytes",
+  tag: 0xb4,
+  keyParts: [idPart],
+  value: record<{ readonly bytes: number }>({ bytes: uint }),
 });
 
 /** The groups that a person has left; key: user id. */
@@ -182,25 +197,60 @@ function newHistory(tables: TableReader, entry: EntryRecord): ShareHistory {
   return { ownerId: ownerOf(tables, entry), kind: entry.kind, expiresAtMs: 0, names: [], shares: [] };
 }
 
-/** Stores a history with a new expiry time. If its owner has too many, their oldest one expires immediately. */
+/** Stores a history with a new expiry time. If its owner's histories exceed their limits, the oldest expire immediately. */
 function store(tables: Tables, entryId: number, history: ShareHistory, atMs: number): void {
-  const ofOwner = historiesSet(history.ownerId);
+  const { ownerId } = history;
   const expiresAtMs = atMs + shareHistoryLifetimeMs;
-  unqueue(tables, entryId, history);
+  unqueue(tables, entryId);
   tables.set(shareHistoryTable, [entryId], { ...history, expiresAtMs });
-  for (const set of [historiesSet(0), ofOwner]) orderedInsert(tables, set, oldestFirstKey(expiresAtMs, entryId));
-  if (orderedCount(tables, ofOwner) <= shareHistoriesOfOwnerMax) return;
-  const [oldestId = 0] = orderedPage(tables, ofOwner, { offset: 0, limit: 1 }).map(idAtEnd);
+  for (const id of [0, ownerId]) orderedInsert(tables, historiesSet(id), oldestFirstKey(expiresAtMs, entryId));
+  addBytes(tables, ownerId, sizeOf(history));
+  for (let count = 0; count < displacedAtOnceMax && isOverLimit(tables, ownerId); count++)
+    displaceOldest(tables, ownerId);
+}
+
+/**
+ * Histories may be as large as the owner's metadata limit. They are not counted together with other metadata, because the
+ * owner cannot delete them to make room.
+ */
+function isOverLimit(tables: TableReader, ownerId: number): boolean {
+  if (orderedCount(tables, historiesSet(ownerId)) > shareHistoriesOfOwnerMax) return true;
+  const owner = tables.get(usersTable, [ownerId]);
+  return owner !== undefined && historyBytesOf(tables, ownerId) > metadataBytesMaxOf(owner);
+}
+
+function displaceOldest(tables: Tables, ownerId: number): void {
+  const [oldestId = 0] = orderedPage(tables, historiesSet(ownerId), { offset: 0, limit: 1 }).map(idAtEnd);
   const oldest = tables.get(shareHistoryTable, [oldestId]);
   if (oldest === undefined) return;
-  unqueue(tables, oldestId, oldest);
+  unqueue(tables, oldestId);
   tables.set(shareHistoryTable, [oldestId], { ...oldest, expiresAtMs: 0 });
   orderedInsert(tables, historiesSet(0), oldestFirstKey(0, oldestId));
 }
 
-function unqueue(tables: Tables, entryId: number, { ownerId, expiresAtMs }: ShareHistory): void {
-  for (const set of [historiesSet(0), historiesSet(ownerId)])
-    orderedRemove(tables, set, oldestFirstKey(expiresAtMs, entryId));
+/** Removes an entry's stored history, if it has one, from the expiry queues and from its owner's total. */
+function unqueue(tables: Tables, entryId: number): void {
+  const history = tables.get(shareHistoryTable, [entryId]);
+  if (history === undefined) return;
+  const { ownerId, expiresAtMs } = history;
+  for (const id of [0, ownerId]) orderedRemove(tables, historiesSet(id), oldestFirstKey(expiresAtMs, entryId));
+  if (expiresAtMs !== 0) addBytes(tables, ownerId, -sizeOf(history));
+}
+
+/** Returns an estimate in bytes. It is part of `evolve`, so it must never change. */
+function sizeOf({ names, shares }: ShareHistory): number {
+  const texts = [...names.map(({ name }) => name), ...shares.map(({ alias, aliasOf }) => alias + aliasOf)];
+  return texts.reduce((bytes, one) => bytes + periodBytes + utf8Length(one), rowBytes);
+}
+
+function historyBytesOf(tables: TableReader, ownerId: number): number {
+  return tables.get(shareHistoryBytesTable, [ownerId])?.bytes ?? 0;
+}
+
+function addBytes(tables: Tables, ownerId: number, moreBytes: number): void {
+  const bytes = historyBytesOf(tables, ownerId) + moreBytes;
+  if (bytes > 0) tables.set(shareHistoryBytesTable, [ownerId], { bytes });
+  else tables.delete(shareHistoryBytesTable, [ownerId]);
 }
 
 /** Returns the leader time at which the first history expires, or Infinity if there is none. */
@@ -225,7 +275,7 @@ export function decideExpireHistories(tables: TableReader, atMs: number): Decisi
 export function evolveShareHistoryExpired(tables: Tables, { entryId }: EventOf<"shareHistoryExpired">): void {
   const history = tables.get(shareHistoryTable, [entryId]);
   if (history === undefined) return;
-  unqueue(tables, entryId, history);
+  unqueue(tables, entryId);
   for (const { name } of history.names) orderedRemove(tables, formerlyNamedSet(name), idKey(entryId));
   for (const { granteeId } of history.shares) orderedRemove(tables, formerlyReceivedSet(granteeId), idKey(entryId));
   tables.delete(shareHistoryTable, [entryId]);

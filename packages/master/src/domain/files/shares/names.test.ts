@@ -3,7 +3,7 @@ import { beforeEach, expect, test } from "vitest";
 import { checkAgreement } from "../../../testing/check-agreement.ts";
 import { DomainWorld, moveEntry } from "../../../testing/domain-world.ts";
 import { decideRemoveOrphans } from "./decide.ts";
-import { decideExpireHistories, shareHistoriesOfOwnerMax, shareHistoryLifetimeMs } from "./history.ts";
+import { decideExpireHistories, rememberShare, shareHistoriesOfOwnerMax, shareHistoryLifetimeMs } from "./history.ts";
 
 const [ann, bob, cy] = [1, 2, 3] as const;
 let world: DomainWorld;
@@ -120,4 +120,20 @@ test("an owner with too many ended shares loses only their own oldest reservatio
   expect([expire(), world.history.at(-1)]).toEqual([1, { kind: "shareHistoryExpired", entryId: 100 }]);
   share(cy, cysId, bob);
   expect(received()).toEqual({ [cysId]: "P (2)" });
+});
+
+test("an owner's ended shares are forgotten, oldest first, when they are larger than the metadata limit", () => {
+  world.must({ kind: "changeUser", userId: cy, entriesMax: 1000 });
+  const alias = "a".repeat(250);
+  const endShares = (entryId: number) => {
+    world.fold([{ kind: "folderCreated", entryId, parentId: cy, name: `${entryId}`, ownerId: cy, modifiedAtMs: 0 }]);
+    const ended = { role: roles.viewer, userId: cy, atMs: 0, alias, aliasOf: alias };
+    for (let granteeId = 1; granteeId <= 10; granteeId++)
+      rememberShare(world.tables, { entryId, granteeId }, ended, { index: 1, atMs: world.atMs, actor: "" });
+  };
+  // Each history has 5,750 bytes, so 173 fit into 1 MB.
+  for (let entryId = 100; entryId < 273; entryId++) endShares(entryId);
+  expect(expire()).toBe(0);
+  endShares(273);
+  expect([expire(), world.history.at(-1)]).toEqual([1, { kind: "shareHistoryExpired", entryId: 100 }]);
 });

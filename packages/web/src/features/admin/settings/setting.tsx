@@ -1,4 +1,4 @@
-import { useId, type ReactNode } from "react";
+import { useId, type KeyboardEvent, type ReactNode } from "react";
 import form from "../actions/form.module.css";
 import pages from "../parts/pages.module.css";
 import styles from "./settings.module.css";
@@ -43,8 +43,14 @@ export function NumberField({ label, text, hint, placeholder, isValid, onChange 
         aria-invalid={!isValid}
         aria-describedby={`${id}h`}
         onChange={(event) => onChange(event.target.value)}
+        onKeyDown={submitOnEnter}
       />
       <small id={`${id}h`}>{hint}</small>
     </div>
   );
+}
+
+/** A setting's form only appears below its fields once a value has changed, so the browser does not connect the two. */
+function submitOnEnter({ key, currentTarget }: KeyboardEvent<HTMLInputElement>): void {
+  if (key === "Enter") currentTarget.closest("section")?.querySelector("form")?.requestSubmit();
 }

@@ -14,7 +14,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/machines/v1/machines.proto.
  */
 export const file_holdfast_machines_v1_machines: GenFile = /*@__PURE__*/
-  fileDesc("CiNob2xkZmFzdC9tYWNoaW5lcy92MS9tYWNoaW5lcy5wcm90bxIUaG9sZGZhc3QubWFjaGluZXMudjEiugMKDVJlcG9ydFJlcXVlc3QSDgoGc2VjcmV0GAEgASgJEhIKCmNyZWRlbnRpYWwYAiABKAkSDAoEbmFtZRgDIAEoCRIZCgx3YW50c19tYXN0ZXIYBCABKAhIAIgBARIaCg13YW50c19nYXRld2F5GAUgASgISAGIAQESDAoEaG9zdBgGIAEoCRI0CgdtYXN0ZXJzGAcgAygLMiMuaG9sZGZhc3QubWFjaGluZXMudjEuTWFzdGVyQWRkcmVzcxISCgpub2RlX3V1aWRzGAggAygJEhMKC2dhdGV3YXlfdXJsGAkgASgJEhgKEHJlcGxpY2F0aW9uX2dvYWwYCiABKA0SGAoQYmFja3VwX3JlY2lwaWVudBgLIAEoCRI5Cgljb25kaXRpb24YDCABKAsyJi5ob2xkZmFzdC5tYWNoaW5lcy52MS5NYWNoaW5lQ29uZGl0aW9uEhIKCm5lZWRzX2tleXMYDSABKAgSLQoHY3Jhc2hlcxi2AiADKAsyGy5ob2xkZmFzdC5tYWNoaW5lcy52MS5DcmFzaEIPCg1fd2FudHNfbWFzdGVyQhAKDl93YW50c19nYXRld2F5ImwKBUNyYXNoEhAKCGNyYXNoX2lkGAEgASgEEgwKBG5hbWUYAiABKAkSDgoGcmVhc29uGAMgASgJEg0KBWNvdW50GAQgASgNEhQKDGlzX3Jlc3RhcnRlZBgFIAEoCBIOCgZhZ2VfbXMYBiABKAQiLAoNTWFzdGVyQWRkcmVzcxIKCgJpZBgBIAEoDRIPCgdhZGRyZXNzGAIgASgJIqAEChBNYWNoaW5lQ29uZGl0aW9uEg8KB3ZlcnNpb24YASABKAkSFwoPZGlza191c2VkX2J5dGVzGAIgASgEEhcKD2Rpc2tfZnJlZV9ieXRlcxgDIAEoBBIaChJpc19nYXRld2F5X3J1bm5pbmcYBCABKAgSGAoQZ2F0ZXdheV9mZWF0dXJlcxgFIAMoCRIeChZjZXJ0aWZpY2F0ZV9lbmRzX2F0X21zGAYgASgEEhQKDGJhY2t1cF9hdF9tcxgHIAEoBBIaChJiYWNrdXBfaW50ZXJ2YWxfbXMYCCABKAQSFgoOYmFja3VwX2ZhaWx1cmUYCSABKAkSFwoPYmFja3VwX2tleV9maWxlGAogASgJEjUKB2ZhaWxpbmcYCyADKAsyJC5ob2xkZmFzdC5tYWNoaW5lcy52MS5GYWlsaW5nUHJvY2VzcxIVCg1mZWF0dXJlX2xldmVsGAwgASgNEhcKDm9wZW5fa2V5X2ZpbGVzGIQCIAMoCRIeChVpc19iYWNrdXBfa2V5X2RhbWFnZWQYrAIgASgIEicKGWVhcmxpZXJfbGFiZWxzX3ZlcnNpb25faWQYjgIgASgESACIAQESQgoXZWFybGllcl9sYWJlbHNfcG9zaXRpb24YfSABKAsyIS5ob2xkZmFzdC5tYWNoaW5lcy52MS5Mb2dQb3NpdGlvbkIcChpfZWFybGllcl9sYWJlbHNfdmVyc2lvbl9pZCIuCg5GYWlsaW5nUHJvY2VzcxIMCgRuYW1lGAEgASgJEg4KBnJlYXNvbhgCIAEoCSL/AgoOUmVwb3J0UmVzcG9uc2USDAoEbmFtZRgBIAEoCRISCgppc19yZW1vdmVkGAIgASgIEhIKCm1hc3Rlcl9pZHMYAyADKA0SEwoLaGFzX2dhdGV3YXkYBCABKAgSNAoHbWFzdGVycxgFIAMoCzIjLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLk1hc3RlckFkZHJlc3MSFAoMZ2F0ZXdheV91cmxzGAYgAygJEhgKEGNodW5rX3NpemVfYnl0ZXMYByABKA0SDgoGcHJlc2V0GAggASgJEh4KEGlzX3ByZXNldF9jaG9zZW4YhAIgASgISACIAQESGAoQYmFja3VwX3JlY2lwaWVudBgJIAEoCRITCgtqb2luX3NlY3JldBgKIAEoCRIRCglhdXRob3JpdHkYCyABKAkSFAoMc2VhbGluZ19rZXlzGAwgASgJEg0KBWluZGV4GA0gASgEEhAKCGlkX2Zsb29yGA4gASgEQhMKEV9pc19wcmVzZXRfY2hvc2VuIj0KEkZldGNoQmFja3VwUmVxdWVzdBIOCgZzZWNyZXQYASABKAkSFwoPaXNfd2l0aG91dF9yb3dzGAIgASgIIiMKE0ZldGNoQmFja3VwUmVzcG9uc2USDAoEZGF0YRgBIAEoDCJ4ChJGZXRjaExhYmVsc1JlcXVlc3QSDgoGc2VjcmV0GAEgASgJEhgKEGFmdGVyX3ZlcnNpb25faWQYAiABKAQSIAoTYWZ0ZXJfY2hhbmdlX251bWJlchgDIAEoBEgAiAEBQhYKFF9hZnRlcl9jaGFuZ2VfbnVtYmVyIqsBChNGZXRjaExhYmVsc1Jlc3BvbnNlEgwKBGRhdGEYASABKAwSGgoSdGhyb3VnaF92ZXJzaW9uX2lkGAIgASgEEiIKFXRocm91Z2hfY2hhbmdlX251bWJlchgDIAEoBEgAiAEBEhoKEm5lZWRzX2Z1bGxfbGlzdGluZxgEIAEoCBIQCghoYXNfcm93cxgFIAEoCEIYChZfdGhyb3VnaF9jaGFuZ2VfbnVtYmVyIjUKBkxhYmVscxIrCgZsYWJlbHMYASADKAsyGy5ob2xkZmFzdC5tYWNoaW5lcy52MS5MYWJlbCLEBwoFTGFiZWwSEAoIZW50cnlfaWQYASABKAQSEgoKdmVyc2lvbl9pZBgCIAEoBBITCgtvd25lcl9lbWFpbBgDIAEoCRIWCg5pc19vd25lcl9hZG1pbhgEIAEoCBIZChFpc19vd25lcl9kaXNhYmxlZBgFIAEoCBIPCgdmb2xkZXJzGAYgAygJEgwKBG5hbWUYByABKAkSEgoKc2l6ZV9ieXRlcxgIIAEoBBIOCgZzaGEyNTYYCSABKAwSFgoOaW5saW5lX2NvbnRlbnQYCiABKAwSFgoObW9kaWZpZWRfYXRfbXMYCyABKAQSEgoFY3JjMzIYDCABKAdIAIgBARIzCgZjaHVua3MYDSADKAsyIy5ob2xkZmFzdC5tYWNoaW5lcy52MS5MYWJlbGxlZENodW5rEhkKDG9mZnNldF9ieXRlcxgOIAEoDUgBiAEBEhUKDWNvbXBhY3Rpb25faWQYDyABKAQSEAoIcmV2aXNpb24YECABKAQSEQoJcGFyZW50X2lkGBEgASgEEhAKCG93bmVyX2lkGBIgASgEEhEKCWlzX2ZvbGRlchgTIAEoCBISCgppc190cmFzaGVkGBQgASgIEhMKC2lzX2luX3RyYXNoGBUgASgIEhkKEW9sZGVyX3ZlcnNpb25faWRzGBYgAygEEhIKCmlzX2RlbGV0ZWQYFyABKAgSGAoQaXNfdHJhc2hfZW1wdGllZBgYIAEoCBI1CgtsaXN0aW5nX2VuZBgZIAEoCzIgLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkxpc3RpbmdFbmQSFwoJdGVhbV9uYW1lGLMDIAEoCUgCiAEBEhcKCWlzX2hpZGRlbhigBiABKAhIA4gBARIuCgNyb3cYGiABKAsyIS5ob2xkZmFzdC5tYWNoaW5lcy52MS5MYWJlbGxlZFJvdxITCgt2ZXJzaW9uX3JvdxgbIAEoDBIYChBpc19vbGRlcl92ZXJzaW9uGBwgASgIEhUKCHNwZWxsaW5nGB0gASgJSASIAQESFwoKaXNfZnJvbV9zMxgeIAEoCEgFiAEBEhcKCmlzX2ltcGxpZWQYHyABKAhIBogBARIcCg9vYmplY3RfbWV0YWRhdGEYICABKAxIB4gBAUIICgZfY3JjMzJCDwoNX29mZnNldF9ieXRlc0IMCgpfdGVhbV9uYW1lQgwKCl9pc19oaWRkZW5CCwoJX3NwZWxsaW5nQg0KC19pc19mcm9tX3MzQg0KC19pc19pbXBsaWVkQhIKEF9vYmplY3RfbWV0YWRhdGEijQEKCkxpc3RpbmdFbmQSEAoIaWRfZmxvb3IYASABKAQSGgoSdGhyb3VnaF92ZXJzaW9uX2lkGAIgASgEEiEKGWNvbXBsZXRlX3Rocm91Z2hfZW50cnlfaWQYAyABKAQSLgoEcm93cxgEIAEoCzIgLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkxpc3RlZFJvd3MiOAoLTGFiZWxsZWRSb3cSCwoDa2V5GAEgASgMEhIKBXZhbHVlGAIgASgMSACIAQFCCAoGX3ZhbHVlIp4BCgpMaXN0ZWRSb3dzEhEKCXJvd19jb3VudBgBIAEoDRIgChNhZnRlcl9jaGFuZ2VfbnVtYmVyGAIgASgESACIAQESHQoVdGhyb3VnaF9jaGFuZ2VfbnVtYmVyGAMgASgEEg0KBWF0X21zGAQgASgEEhUKDWZlYXR1cmVfbGV2ZWwYBSABKA1CFgoUX2FmdGVyX2NoYW5nZV9udW1iZXIiNgoLTG9nUG9zaXRpb24SEAoIaWRfZmxvb3IYASABKAQSFQoNY2hhbmdlX251bWJlchgCIAEoBCJbCg1MYWJlbGxlZENodW5rEhAKCGNodW5rX2lkGAEgASgEEhIKCmdlbmVyYXRpb24YAiABKA0SFAoMbGVuZ3RoX2J5dGVzGAMgASgNEg4KBnNoYTI1NhgEIAEoDCIqChJHZXRPdmVydmlld1JlcXVlc3QSFAoLd2l0aF9zdGF0dXMYrAIgASgIIpYDChNHZXRPdmVydmlld1Jlc3BvbnNlEi8KCG1hY2hpbmVzGAEgAygLMh0uaG9sZGZhc3QubWFjaGluZXMudjEuTWFjaGluZRIyCgl0b2xlcmFuY2UYAiABKAsyHy5ob2xkZmFzdC5tYWNoaW5lcy52MS5Ub2xlcmFuY2USLwoIcHJvYmxlbXMYAyADKAsyHS5ob2xkZmFzdC5tYWNoaW5lcy52MS5Qcm9ibGVtEjkKDWZlYXR1cmVfbGV2ZWwYBCABKAsyIi5ob2xkZmFzdC5tYWNoaW5lcy52MS5GZWF0dXJlTGV2ZWwSPQoGc3RhdHVzGKwCIAEoCzIsLmhvbGRmYXN0Lm1hc3Rlci52MS5HZXRDbHVzdGVyU3RhdHVzUmVzcG9uc2USMQoIY2FwYWNpdHkYrQIgASgLMh4uaG9sZGZhc3QubWFjaGluZXMudjEuQ2FwYWNpdHkSPAoOY29tbWl0X2xhdGVuY3kYtgIgASgLMiMuaG9sZGZhc3QubWFjaGluZXMudjEuQ29tbWl0TGF0ZW5jeSJACg1Db21taXRMYXRlbmN5EhcKD21lZGlhbl90ZW50aF9tcxgBIAEoDRIWCg53b3JzdF90ZW50aF9tcxgCIAEoDSLRAgoIQ2FwYWNpdHkSEgoKZGlza19jb3VudBgBIAEoDRISCgpzaXplX2J5dGVzGAIgASgEEhIKCmZpbGVfYnl0ZXMYAyABKAQSFQoNcmVwbGljYV9ieXRlcxgEIAEoBBITCgt0cmFzaF9ieXRlcxgFIAEoBBIUCgx1cGxvYWRfYnl0ZXMYBiABKAQSFQoNZGVsZXRlZF9ieXRlcxgHIAEoBBITCgtvdGhlcl9ieXRlcxgIIAEoBBISCgpmcmVlX2J5dGVzGAkgASgEEhQKDHNpbGVudF9ieXRlcxgKIAEoBBIXCgpyb29tX2J5dGVzGAsgASgESACIAQESHAoPem9uZV9yb29tX2J5dGVzGAwgASgESAGIAQESFwoPZmlyc3RfZnVsbF96b25lGA0gASgJQg0KC19yb29tX2J5dGVzQhIKEF96b25lX3Jvb21fYnl0ZXMiWgoMRmVhdHVyZUxldmVsEg0KBWxldmVsGAEgASgNEhQKDG5ld2VzdF9sZXZlbBgCIAEoDRITCgt3YWl0aW5nX2ZvchgDIAMoCRIQCghzZW50ZW5jZRgEIAEoCSLYAgoHTWFjaGluZRISCgptYWNoaW5lX2lkGAEgASgNEgwKBG5hbWUYAiABKAkSDAoEaG9zdBgDIAEoCRIQCghsaXZlbmVzcxgEIAEoCRIMCgR6b25lGAUgASgJEhAKCG5vZGVfaWRzGAYgAygNEhIKCm1hc3Rlcl9pZHMYByADKA0SEwoLbWFzdGVyX3JvbGUYCCABKAkSFAoMd2FudHNfbWFzdGVyGAkgASgIEhMKC2hhc19nYXRld2F5GAogASgIEhMKC2dhdGV3YXlfdXJsGAsgASgJEjkKCWNvbmRpdGlvbhgMIAEoCzImLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLk1hY2hpbmVDb25kaXRpb24SGAoQbXVzdF9zdGF5X3JlYXNvbhgNIAEoCRIVCg1qb2luX3Rva2VuX2lkGA4gASgNEhYKDWRlYWRfc2luY2VfbXMYrAIgASgEIqEBCglUb2xlcmFuY2USFAoMY2FuX2xvc2VfYW55GAEgASgIEhAKCHNlbnRlbmNlGAIgASgJEhEKCW5leHRfc3RlcBgDIAEoCRIOCgZhY3Rpb24YBCABKAkSEgoKbWFjaGluZV9pZBgFIAEoDRIPCgZkZXRhaWwYrAIgASgJEhAKB25vZGVfaWQYtgIgASgNEhIKCWlzX3VyZ2VudBi3AiABKAgiewoHUHJvYmxlbRIMCgRraW5kGAEgASgJEhAKCHNldmVyaXR5GAIgASgJEg8KB3N1YmplY3QYAyABKAkSDQoFdGl0bGUYBCABKAkSDQoFY2F1c2UYBSABKAkSDgoGYWN0aW9uGAYgASgJEhEKCHNpbmNlX21zGKwCIAEoBDKxAgoOTWFjaGluZVNlcnZpY2USUwoGUmVwb3J0EiMuaG9sZGZhc3QubWFjaGluZXMudjEuUmVwb3J0UmVxdWVzdBokLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLlJlcG9ydFJlc3BvbnNlEmQKC0ZldGNoQmFja3VwEiguaG9sZGZhc3QubWFjaGluZXMudjEuRmV0Y2hCYWNrdXBSZXF1ZXN0GikuaG9sZGZhc3QubWFjaGluZXMudjEuRmV0Y2hCYWNrdXBSZXNwb25zZTABEmQKC0ZldGNoTGFiZWxzEiguaG9sZGZhc3QubWFjaGluZXMudjEuRmV0Y2hMYWJlbHNSZXF1ZXN0GikuaG9sZGZhc3QubWFjaGluZXMudjEuRmV0Y2hMYWJlbHNSZXNwb25zZTABMnUKD092ZXJ2aWV3U2VydmljZRJiCgtHZXRPdmVydmlldxIoLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkdldE92ZXJ2aWV3UmVxdWVzdBopLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkdldE92ZXJ2aWV3UmVzcG9uc2ViBnByb3RvMw", [file_holdfast_master_v1_master]);
+  fileDesc("CiNob2xkZmFzdC9tYWNoaW5lcy92MS9tYWNoaW5lcy5wcm90bxIUaG9sZGZhc3QubWFjaGluZXMudjEiugMKDVJlcG9ydFJlcXVlc3QSDgoGc2VjcmV0GAEgASgJEhIKCmNyZWRlbnRpYWwYAiABKAkSDAoEbmFtZRgDIAEoCRIZCgx3YW50c19tYXN0ZXIYBCABKAhIAIgBARIaCg13YW50c19nYXRld2F5GAUgASgISAGIAQESDAoEaG9zdBgGIAEoCRI0CgdtYXN0ZXJzGAcgAygLMiMuaG9sZGZhc3QubWFjaGluZXMudjEuTWFzdGVyQWRkcmVzcxISCgpub2RlX3V1aWRzGAggAygJEhMKC2dhdGV3YXlfdXJsGAkgASgJEhgKEHJlcGxpY2F0aW9uX2dvYWwYCiABKA0SGAoQYmFja3VwX3JlY2lwaWVudBgLIAEoCRI5Cgljb25kaXRpb24YDCABKAsyJi5ob2xkZmFzdC5tYWNoaW5lcy52MS5NYWNoaW5lQ29uZGl0aW9uEhIKCm5lZWRzX2tleXMYDSABKAgSLQoHY3Jhc2hlcxi2AiADKAsyGy5ob2xkZmFzdC5tYWNoaW5lcy52MS5DcmFzaEIPCg1fd2FudHNfbWFzdGVyQhAKDl93YW50c19nYXRld2F5ImwKBUNyYXNoEhAKCGNyYXNoX2lkGAEgASgEEgwKBG5hbWUYAiABKAkSDgoGcmVhc29uGAMgASgJEg0KBWNvdW50GAQgASgNEhQKDGlzX3Jlc3RhcnRlZBgFIAEoCBIOCgZhZ2VfbXMYBiABKAQiLAoNTWFzdGVyQWRkcmVzcxIKCgJpZBgBIAEoDRIPCgdhZGRyZXNzGAIgASgJIqAEChBNYWNoaW5lQ29uZGl0aW9uEg8KB3ZlcnNpb24YASABKAkSFwoPZGlza191c2VkX2J5dGVzGAIgASgEEhcKD2Rpc2tfZnJlZV9ieXRlcxgDIAEoBBIaChJpc19nYXRld2F5X3J1bm5pbmcYBCABKAgSGAoQZ2F0ZXdheV9mZWF0dXJlcxgFIAMoCRIeChZjZXJ0aWZpY2F0ZV9lbmRzX2F0X21zGAYgASgEEhQKDGJhY2t1cF9hdF9tcxgHIAEoBBIaChJiYWNrdXBfaW50ZXJ2YWxfbXMYCCABKAQSFgoOYmFja3VwX2ZhaWx1cmUYCSABKAkSFwoPYmFja3VwX2tleV9maWxlGAogASgJEjUKB2ZhaWxpbmcYCyADKAsyJC5ob2xkZmFzdC5tYWNoaW5lcy52MS5GYWlsaW5nUHJvY2VzcxIVCg1mZWF0dXJlX2xldmVsGAwgASgNEhcKDm9wZW5fa2V5X2ZpbGVzGIQCIAMoCRIeChVpc19iYWNrdXBfa2V5X2RhbWFnZWQYrAIgASgIEicKGWVhcmxpZXJfbGFiZWxzX3ZlcnNpb25faWQYjgIgASgESACIAQESQgoXZWFybGllcl9sYWJlbHNfcG9zaXRpb24YfSABKAsyIS5ob2xkZmFzdC5tYWNoaW5lcy52MS5Mb2dQb3NpdGlvbkIcChpfZWFybGllcl9sYWJlbHNfdmVyc2lvbl9pZCIuCg5GYWlsaW5nUHJvY2VzcxIMCgRuYW1lGAEgASgJEg4KBnJlYXNvbhgCIAEoCSK3AwoOUmVwb3J0UmVzcG9uc2USDAoEbmFtZRgBIAEoCRISCgppc19yZW1vdmVkGAIgASgIEhIKCm1hc3Rlcl9pZHMYAyADKA0SEwoLaGFzX2dhdGV3YXkYBCABKAgSNAoHbWFzdGVycxgFIAMoCzIjLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLk1hc3RlckFkZHJlc3MSFAoMZ2F0ZXdheV91cmxzGAYgAygJEhgKEGNodW5rX3NpemVfYnl0ZXMYByABKA0SDgoGcHJlc2V0GAggASgJEh4KEGlzX3ByZXNldF9jaG9zZW4YhAIgASgISACIAQESGAoQYmFja3VwX3JlY2lwaWVudBgJIAEoCRITCgtqb2luX3NlY3JldBgKIAEoCRIRCglhdXRob3JpdHkYCyABKAkSFAoMc2VhbGluZ19rZXlzGAwgASgJEg0KBWluZGV4GA0gASgEEhAKCGlkX2Zsb29yGA4gASgEEjYKCHJvbGxiYWNrGA8gASgLMiQuaG9sZGZhc3QubWFjaGluZXMudjEuUm9sbGJhY2tOb3RpY2VCEwoRX2lzX3ByZXNldF9jaG9zZW4iQAoOUm9sbGJhY2tOb3RpY2USDQoFaW5kZXgYASABKAQSDgoGYWdlX21zGAIgASgEEg8KB21lc3NhZ2UYAyABKAkiPQoSRmV0Y2hCYWNrdXBSZXF1ZXN0Eg4KBnNlY3JldBgBIAEoCRIXCg9pc193aXRob3V0X3Jvd3MYAiABKAgiIwoTRmV0Y2hCYWNrdXBSZXNwb25zZRIMCgRkYXRhGAEgASgMIngKEkZldGNoTGFiZWxzUmVxdWVzdBIOCgZzZWNyZXQYASABKAkSGAoQYWZ0ZXJfdmVyc2lvbl9pZBgCIAEoBBIgChNhZnRlcl9jaGFuZ2VfbnVtYmVyGAMgASgESACIAQFCFgoUX2FmdGVyX2NoYW5nZV9udW1iZXIiqwEKE0ZldGNoTGFiZWxzUmVzcG9uc2USDAoEZGF0YRgBIAEoDBIaChJ0aHJvdWdoX3ZlcnNpb25faWQYAiABKAQSIgoVdGhyb3VnaF9jaGFuZ2VfbnVtYmVyGAMgASgESACIAQESGgoSbmVlZHNfZnVsbF9saXN0aW5nGAQgASgIEhAKCGhhc19yb3dzGAUgASgIQhgKFl90aHJvdWdoX2NoYW5nZV9udW1iZXIiNQoGTGFiZWxzEisKBmxhYmVscxgBIAMoCzIbLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkxhYmVsIsQHCgVMYWJlbBIQCghlbnRyeV9pZBgBIAEoBBISCgp2ZXJzaW9uX2lkGAIgASgEEhMKC293bmVyX2VtYWlsGAMgASgJEhYKDmlzX293bmVyX2FkbWluGAQgASgIEhkKEWlzX293bmVyX2Rpc2FibGVkGAUgASgIEg8KB2ZvbGRlcnMYBiADKAkSDAoEbmFtZRgHIAEoCRISCgpzaXplX2J5dGVzGAggASgEEg4KBnNoYTI1NhgJIAEoDBIWCg5pbmxpbmVfY29udGVudBgKIAEoDBIWCg5tb2RpZmllZF9hdF9tcxgLIAEoBBISCgVjcmMzMhgMIAEoB0gAiAEBEjMKBmNodW5rcxgNIAMoCzIjLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkxhYmVsbGVkQ2h1bmsSGQoMb2Zmc2V0X2J5dGVzGA4gASgNSAGIAQESFQoNY29tcGFjdGlvbl9pZBgPIAEoBBIQCghyZXZpc2lvbhgQIAEoBBIRCglwYXJlbnRfaWQYESABKAQSEAoIb3duZXJfaWQYEiABKAQSEQoJaXNfZm9sZGVyGBMgASgIEhIKCmlzX3RyYXNoZWQYFCABKAgSEwoLaXNfaW5fdHJhc2gYFSABKAgSGQoRb2xkZXJfdmVyc2lvbl9pZHMYFiADKAQSEgoKaXNfZGVsZXRlZBgXIAEoCBIYChBpc190cmFzaF9lbXB0aWVkGBggASgIEjUKC2xpc3RpbmdfZW5kGBkgASgLMiAuaG9sZGZhc3QubWFjaGluZXMudjEuTGlzdGluZ0VuZBIXCgl0ZWFtX25hbWUYswMgASgJSAKIAQESFwoJaXNfaGlkZGVuGKAGIAEoCEgDiAEBEi4KA3JvdxgaIAEoCzIhLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkxhYmVsbGVkUm93EhMKC3ZlcnNpb25fcm93GBsgASgMEhgKEGlzX29sZGVyX3ZlcnNpb24YHCABKAgSFQoIc3BlbGxpbmcYHSABKAlIBIgBARIXCgppc19mcm9tX3MzGB4gASgISAWIAQESFwoKaXNfaW1wbGllZBgfIAEoCEgGiAEBEhwKD29iamVjdF9tZXRhZGF0YRggIAEoDEgHiAEBQggKBl9jcmMzMkIPCg1fb2Zmc2V0X2J5dGVzQgwKCl90ZWFtX25hbWVCDAoKX2lzX2hpZGRlbkILCglfc3BlbGxpbmdCDQoLX2lzX2Zyb21fczNCDQoLX2lzX2ltcGxpZWRCEgoQX29iamVjdF9tZXRhZGF0YSKNAQoKTGlzdGluZ0VuZBIQCghpZF9mbG9vchgBIAEoBBIaChJ0aHJvdWdoX3ZlcnNpb25faWQYAiABKAQSIQoZY29tcGxldGVfdGhyb3VnaF9lbnRyeV9pZBgDIAEoBBIuCgRyb3dzGAQgASgLMiAuaG9sZGZhc3QubWFjaGluZXMudjEuTGlzdGVkUm93cyI4CgtMYWJlbGxlZFJvdxILCgNrZXkYASABKAwSEgoFdmFsdWUYAiABKAxIAIgBAUIICgZfdmFsdWUingEKCkxpc3RlZFJvd3MSEQoJcm93X2NvdW50GAEgASgNEiAKE2FmdGVyX2NoYW5nZV9udW1iZXIYAiABKARIAIgBARIdChV0aHJvdWdoX2NoYW5nZV9udW1iZXIYAyABKAQSDQoFYXRfbXMYBCABKAQSFQoNZmVhdHVyZV9sZXZlbBgFIAEoDUIWChRfYWZ0ZXJfY2hhbmdlX251bWJlciI2CgtMb2dQb3NpdGlvbhIQCghpZF9mbG9vchgBIAEoBBIVCg1jaGFuZ2VfbnVtYmVyGAIgASgEIlsKDUxhYmVsbGVkQ2h1bmsSEAoIY2h1bmtfaWQYASABKAQSEgoKZ2VuZXJhdGlvbhgCIAEoDRIUCgxsZW5ndGhfYnl0ZXMYAyABKA0SDgoGc2hhMjU2GAQgASgMIioKEkdldE92ZXJ2aWV3UmVxdWVzdBIUCgt3aXRoX3N0YXR1cxisAiABKAgilgMKE0dldE92ZXJ2aWV3UmVzcG9uc2USLwoIbWFjaGluZXMYASADKAsyHS5ob2xkZmFzdC5tYWNoaW5lcy52MS5NYWNoaW5lEjIKCXRvbGVyYW5jZRgCIAEoCzIfLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLlRvbGVyYW5jZRIvCghwcm9ibGVtcxgDIAMoCzIdLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLlByb2JsZW0SOQoNZmVhdHVyZV9sZXZlbBgEIAEoCzIiLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkZlYXR1cmVMZXZlbBI9CgZzdGF0dXMYrAIgASgLMiwuaG9sZGZhc3QubWFzdGVyLnYxLkdldENsdXN0ZXJTdGF0dXNSZXNwb25zZRIxCghjYXBhY2l0eRitAiABKAsyHi5ob2xkZmFzdC5tYWNoaW5lcy52MS5DYXBhY2l0eRI8Cg5jb21taXRfbGF0ZW5jeRi2AiABKAsyIy5ob2xkZmFzdC5tYWNoaW5lcy52MS5Db21taXRMYXRlbmN5IkAKDUNvbW1pdExhdGVuY3kSFwoPbWVkaWFuX3RlbnRoX21zGAEgASgNEhYKDndvcnN0X3RlbnRoX21zGAIgASgNItECCghDYXBhY2l0eRISCgpkaXNrX2NvdW50GAEgASgNEhIKCnNpemVfYnl0ZXMYAiABKAQSEgoKZmlsZV9ieXRlcxgDIAEoBBIVCg1yZXBsaWNhX2J5dGVzGAQgASgEEhMKC3RyYXNoX2J5dGVzGAUgASgEEhQKDHVwbG9hZF9ieXRlcxgGIAEoBBIVCg1kZWxldGVkX2J5dGVzGAcgASgEEhMKC290aGVyX2J5dGVzGAggASgEEhIKCmZyZWVfYnl0ZXMYCSABKAQSFAoMc2lsZW50X2J5dGVzGAogASgEEhcKCnJvb21fYnl0ZXMYCyABKARIAIgBARIcCg96b25lX3Jvb21fYnl0ZXMYDCABKARIAYgBARIXCg9maXJzdF9mdWxsX3pvbmUYDSABKAlCDQoLX3Jvb21fYnl0ZXNCEgoQX3pvbmVfcm9vbV9ieXRlcyJaCgxGZWF0dXJlTGV2ZWwSDQoFbGV2ZWwYASABKA0SFAoMbmV3ZXN0X2xldmVsGAIgASgNEhMKC3dhaXRpbmdfZm9yGAMgAygJEhAKCHNlbnRlbmNlGAQgASgJItgCCgdNYWNoaW5lEhIKCm1hY2hpbmVfaWQYASABKA0SDAoEbmFtZRgCIAEoCRIMCgRob3N0GAMgASgJEhAKCGxpdmVuZXNzGAQgASgJEgwKBHpvbmUYBSABKAkSEAoIbm9kZV9pZHMYBiADKA0SEgoKbWFzdGVyX2lkcxgHIAMoDRITCgttYXN0ZXJfcm9sZRgIIAEoCRIUCgx3YW50c19tYXN0ZXIYCSABKAgSEwoLaGFzX2dhdGV3YXkYCiABKAgSEwoLZ2F0ZXdheV91cmwYCyABKAkSOQoJY29uZGl0aW9uGAwgASgLMiYuaG9sZGZhc3QubWFjaGluZXMudjEuTWFjaGluZUNvbmRpdGlvbhIYChBtdXN0X3N0YXlfcmVhc29uGA0gASgJEhUKDWpvaW5fdG9rZW5faWQYDiABKA0SFgoNZGVhZF9zaW5jZV9tcxisAiABKAQioQEKCVRvbGVyYW5jZRIUCgxjYW5fbG9zZV9hbnkYASABKAgSEAoIc2VudGVuY2UYAiABKAkSEQoJbmV4dF9zdGVwGAMgASgJEg4KBmFjdGlvbhgEIAEoCRISCgptYWNoaW5lX2lkGAUgASgNEg8KBmRldGFpbBisAiABKAkSEAoHbm9kZV9pZBi2AiABKA0SEgoJaXNfdXJnZW50GLcCIAEoCCJ7CgdQcm9ibGVtEgwKBGtpbmQYASABKAkSEAoIc2V2ZXJpdHkYAiABKAkSDwoHc3ViamVjdBgDIAEoCRINCgV0aXRsZRgEIAEoCRINCgVjYXVzZRgFIAEoCRIOCgZhY3Rpb24YBiABKAkSEQoIc2luY2VfbXMYrAIgASgEMrECCg5NYWNoaW5lU2VydmljZRJTCgZSZXBvcnQSIy5ob2xkZmFzdC5tYWNoaW5lcy52MS5SZXBvcnRSZXF1ZXN0GiQuaG9sZGZhc3QubWFjaGluZXMudjEuUmVwb3J0UmVzcG9uc2USZAoLRmV0Y2hCYWNrdXASKC5ob2xkZmFzdC5tYWNoaW5lcy52MS5GZXRjaEJhY2t1cFJlcXVlc3QaKS5ob2xkZmFzdC5tYWNoaW5lcy52MS5GZXRjaEJhY2t1cFJlc3BvbnNlMAESZAoLRmV0Y2hMYWJlbHMSKC5ob2xkZmFzdC5tYWNoaW5lcy52MS5GZXRjaExhYmVsc1JlcXVlc3QaKS5ob2xkZmFzdC5tYWNoaW5lcy52MS5GZXRjaExhYmVsc1Jlc3BvbnNlMAEydQoPT3ZlcnZpZXdTZXJ2aWNlEmIKC0dldE92ZXJ2aWV3EiguaG9sZGZhc3QubWFjaGluZXMudjEuR2V0T3ZlcnZpZXdSZXF1ZXN0GikuaG9sZGZhc3QubWFjaGluZXMudjEuR2V0T3ZlcnZpZXdSZXNwb25zZWIGcHJvdG8z", [file_holdfast_master_v1_master]);
 
 /**
  * @generated from message holdfast.machines.v1.ReportRequest
@@ -443,6 +443,13 @@ export type ReportResponse = Message<"holdfast.machines.v1.ReportResponse"> & {
    * @generated from field: uint64 id_floor = 14;
    */
   idFloor: bigint;
+
+  /**
+   * The most recent rollback of the masters' data; absent if there was none.
+   *
+   * @generated from field: holdfast.machines.v1.RollbackNotice rollback = 15;
+   */
+  rollback?: RollbackNotice | undefined;
 };
 
 /**
@@ -451,6 +458,39 @@ export type ReportResponse = Message<"holdfast.machines.v1.ReportResponse"> & {
  */
 export const ReportResponseSchema: GenMessage<ReportResponse> = /*@__PURE__*/
   messageDesc(file_holdfast_machines_v1_machines, 5);
+
+/**
+ * @generated from message holdfast.machines.v1.RollbackNotice
+ */
+export type RollbackNotice = Message<"holdfast.machines.v1.RollbackNotice"> & {
+  /**
+   * The log index at which it was recorded.
+   *
+   * @generated from field: uint64 index = 1;
+   */
+  index: bigint;
+
+  /**
+   * How long ago that was.
+   *
+   * @generated from field: uint64 age_ms = 2;
+   */
+  ageMs: bigint;
+
+  /**
+   * What happened and what to do, for administrators.
+   *
+   * @generated from field: string message = 3;
+   */
+  message: string;
+};
+
+/**
+ * Describes the message holdfast.machines.v1.RollbackNotice.
+ * Use `create(RollbackNoticeSchema)` to create a new message.
+ */
+export const RollbackNoticeSchema: GenMessage<RollbackNotice> = /*@__PURE__*/
+  messageDesc(file_holdfast_machines_v1_machines, 6);
 
 /**
  * @generated from message holdfast.machines.v1.FetchBackupRequest
@@ -476,7 +516,7 @@ export type FetchBackupRequest = Message<"holdfast.machines.v1.FetchBackupReques
  * Use `create(FetchBackupRequestSchema)` to create a new message.
  */
 export const FetchBackupRequestSchema: GenMessage<FetchBackupRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 6);
+  messageDesc(file_holdfast_machines_v1_machines, 7);
 
 /**
  * @generated from message holdfast.machines.v1.FetchBackupResponse
@@ -495,7 +535,7 @@ export type FetchBackupResponse = Message<"holdfast.machines.v1.FetchBackupRespo
  * Use `create(FetchBackupResponseSchema)` to create a new message.
  */
 export const FetchBackupResponseSchema: GenMessage<FetchBackupResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 7);
+  messageDesc(file_holdfast_machines_v1_machines, 8);
 
 /**
  * @generated from message holdfast.machines.v1.FetchLabelsRequest
@@ -528,7 +568,7 @@ export type FetchLabelsRequest = Message<"holdfast.machines.v1.FetchLabelsReques
  * Use `create(FetchLabelsRequestSchema)` to create a new message.
  */
 export const FetchLabelsRequestSchema: GenMessage<FetchLabelsRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 8);
+  messageDesc(file_holdfast_machines_v1_machines, 9);
 
 /**
  * @generated from message holdfast.machines.v1.FetchLabelsResponse
@@ -576,7 +616,7 @@ export type FetchLabelsResponse = Message<"holdfast.machines.v1.FetchLabelsRespo
  * Use `create(FetchLabelsResponseSchema)` to create a new message.
  */
 export const FetchLabelsResponseSchema: GenMessage<FetchLabelsResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 9);
+  messageDesc(file_holdfast_machines_v1_machines, 10);
 
 /**
  * The decrypted content of one record in the file of recovery records.
@@ -595,7 +635,7 @@ export type Labels = Message<"holdfast.machines.v1.Labels"> & {
  * Use `create(LabelsSchema)` to create a new message.
  */
 export const LabelsSchema: GenMessage<Labels> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 10);
+  messageDesc(file_holdfast_machines_v1_machines, 11);
 
 /**
  * All that is needed to make a file of chunks again, or one of the other records in docs/reference/formats/recovery-records.md.
@@ -817,7 +857,7 @@ export type Label = Message<"holdfast.machines.v1.Label"> & {
  * Use `create(LabelSchema)` to create a new message.
  */
 export const LabelSchema: GenMessage<Label> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 11);
+  messageDesc(file_holdfast_machines_v1_machines, 12);
 
 /**
  * What a listing of recovery records covers.
@@ -859,7 +899,7 @@ export type ListingEnd = Message<"holdfast.machines.v1.ListingEnd"> & {
  * Use `create(ListingEndSchema)` to create a new message.
  */
 export const ListingEndSchema: GenMessage<ListingEnd> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 12);
+  messageDesc(file_holdfast_machines_v1_machines, 13);
 
 /**
  * A row as in docs/reference/formats/projections.md.
@@ -885,7 +925,7 @@ export type LabelledRow = Message<"holdfast.machines.v1.LabelledRow"> & {
  * Use `create(LabelledRowSchema)` to create a new message.
  */
 export const LabelledRowSchema: GenMessage<LabelledRow> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 13);
+  messageDesc(file_holdfast_machines_v1_machines, 14);
 
 /**
  * The recorded rows in a listing. These numbers show whether any are missing.
@@ -930,7 +970,7 @@ export type ListedRows = Message<"holdfast.machines.v1.ListedRows"> & {
  * Use `create(ListedRowsSchema)` to create a new message.
  */
 export const ListedRowsSchema: GenMessage<ListedRows> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 14);
+  messageDesc(file_holdfast_machines_v1_machines, 15);
 
 /**
  * A point in the history of a cluster.
@@ -958,7 +998,7 @@ export type LogPosition = Message<"holdfast.machines.v1.LogPosition"> & {
  * Use `create(LogPositionSchema)` to create a new message.
  */
 export const LogPositionSchema: GenMessage<LogPosition> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 15);
+  messageDesc(file_holdfast_machines_v1_machines, 16);
 
 /**
  * @generated from message holdfast.machines.v1.LabelledChunk
@@ -990,7 +1030,7 @@ export type LabelledChunk = Message<"holdfast.machines.v1.LabelledChunk"> & {
  * Use `create(LabelledChunkSchema)` to create a new message.
  */
 export const LabelledChunkSchema: GenMessage<LabelledChunk> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 16);
+  messageDesc(file_holdfast_machines_v1_machines, 17);
 
 /**
  * @generated from message holdfast.machines.v1.GetOverviewRequest
@@ -1007,7 +1047,7 @@ export type GetOverviewRequest = Message<"holdfast.machines.v1.GetOverviewReques
  * Use `create(GetOverviewRequestSchema)` to create a new message.
  */
 export const GetOverviewRequestSchema: GenMessage<GetOverviewRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 17);
+  messageDesc(file_holdfast_machines_v1_machines, 18);
 
 /**
  * @generated from message holdfast.machines.v1.GetOverviewResponse
@@ -1060,7 +1100,7 @@ export type GetOverviewResponse = Message<"holdfast.machines.v1.GetOverviewRespo
  * Use `create(GetOverviewResponseSchema)` to create a new message.
  */
 export const GetOverviewResponseSchema: GenMessage<GetOverviewResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 18);
+  messageDesc(file_holdfast_machines_v1_machines, 19);
 
 /**
  * How long the leader's last 100 log entries took, from their proposal until a majority had them and they were applied.
@@ -1084,7 +1124,7 @@ export type CommitLatency = Message<"holdfast.machines.v1.CommitLatency"> & {
  * Use `create(CommitLatencySchema)` to create a new message.
  */
 export const CommitLatencySchema: GenMessage<CommitLatency> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 19);
+  messageDesc(file_holdfast_machines_v1_machines, 20);
 
 /**
  * The disks of the nodes that report, each counted once. The fields from file_bytes to free_bytes add up to size_bytes.
@@ -1183,7 +1223,7 @@ export type Capacity = Message<"holdfast.machines.v1.Capacity"> & {
  * Use `create(CapacitySchema)` to create a new message.
  */
 export const CapacitySchema: GenMessage<Capacity> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 20);
+  messageDesc(file_holdfast_machines_v1_machines, 21);
 
 /**
  * Which kinds of events the cluster writes (ADR 26).
@@ -1223,7 +1263,7 @@ export type FeatureLevel = Message<"holdfast.machines.v1.FeatureLevel"> & {
  * Use `create(FeatureLevelSchema)` to create a new message.
  */
 export const FeatureLevelSchema: GenMessage<FeatureLevel> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 21);
+  messageDesc(file_holdfast_machines_v1_machines, 22);
 
 /**
  * @generated from message holdfast.machines.v1.Machine
@@ -1330,7 +1370,7 @@ export type Machine = Message<"holdfast.machines.v1.Machine"> & {
  * Use `create(MachineSchema)` to create a new message.
  */
 export const MachineSchema: GenMessage<Machine> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 22);
+  messageDesc(file_holdfast_machines_v1_machines, 23);
 
 /**
  * @generated from message holdfast.machines.v1.Tolerance
@@ -1398,7 +1438,7 @@ export type Tolerance = Message<"holdfast.machines.v1.Tolerance"> & {
  * Use `create(ToleranceSchema)` to create a new message.
  */
 export const ToleranceSchema: GenMessage<Tolerance> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 23);
+  messageDesc(file_holdfast_machines_v1_machines, 24);
 
 /**
  * @generated from message holdfast.machines.v1.Problem
@@ -1459,7 +1499,7 @@ export type Problem = Message<"holdfast.machines.v1.Problem"> & {
  * Use `create(ProblemSchema)` to create a new message.
  */
 export const ProblemSchema: GenMessage<Problem> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 24);
+  messageDesc(file_holdfast_machines_v1_machines, 25);
 
 /**
  * For supervisors. They check the master's certificate, and prove who they are with a secret; without one the
