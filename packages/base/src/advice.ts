@@ -55,8 +55,8 @@ export function describeSuspension(reason: SuspensionReason): Advice {
       ? "Start the other machines. The suspension ends automatically when most machines that had a master have shown that nothing is missing. Otherwise: "
       : "";
   return {
-    title: "Links, app passwords and S3 keys were suspended, and everyone was signed out",
-    cause: `${suspensionCauses[reason]}, so revoked access could have returned. Shares, groups, accounts, administrators and passwords are not suspended, and recent changes to them may be undone.`,
-    action: `${automatic}Review the People, Groups and Team folders pages. Each user confirms their own links and keys on the Security page or with \`holdfast suspended confirm\`, and should review their shares (docs/operations/losses.md).`,
+    title: "Accounts, shares, links, app passwords and S3 keys were suspended, and everyone was signed out",
+    cause: `${suspensionCauses[reason]}, so revoked access could have returned. Only administrators can sign in. Recent changes to administrators, groups and passwords may be undone.`,
+    action: `${automatic}Check on the People page who is an administrator, then confirm the other accounts on your Security page or with \`holdfast suspended confirm\`. Each user then confirms their own shares, links and keys in the same way (docs/operations/losses.md).`,
   };
 }

@@ -18,7 +18,7 @@ async function run(token: string, ...words: string[]) {
   return context;
 }
 
-test("after a restore without recovery records, links and keys work only once their owner confirms them", async () => {
+test("after a restore without recovery records, access works only once it is confirmed", async () => {
   const edge = await startHttpGateway();
   onTestFinished(() => edge.stop());
   onTestFinished(() => void vi.unstubAllEnvs());
@@ -29,6 +29,8 @@ test("after a restore without recovery records, links and keys work only once th
   await edge.put("plan.txt", Buffer.from("plan"));
   const [link = ""] = (await run(oldToken, "share", "link", "/plan.txt")).lines;
   const [password = ""] = (await run(oldToken, "app-password", "create", "Phone")).lines;
+  await run(oldToken, "share", "add", "/plan.txt", bob.email);
+  const [bobsPassword = ""] = (await run((await edge.signIn(bob)).token, "app-password", "create", "Laptop")).lines;
   const s3 = await connectS3(edge, await edge.serveS3());
   const download = () => fetch(`${edge.origin}${new URL(link).pathname}/download`);
   const headers = { Authorization: `Basic ${btoa(`${ada.email}:${password}`)}` };
@@ -48,13 +50,30 @@ test("after a restore without recovery records, links and keys work only once th
   expect((await run(token, "notifications")).lines).toEqual([expect.stringContaining("Confirm your suspended links")]);
   expect((await run(token, "admin", "health")).lines.join()).toContain("were suspended");
   const [{ suspended }] = (await run(token, "suspended", "ls")).documents as [{ suspended: { id: string }[] }];
-  expect(suspended).toMatchObject([{ kind: "s3Key" }, { kind: "appPassword" }, { kind: "link", name: "/plan.txt" }]);
+  expect(suspended).toMatchObject([
+    { kind: "s3Key" },
+    { kind: "appPassword" },
+    { kind: "link", name: "/plan.txt" },
+    { kind: "share", name: "/plan.txt", detail: "Shared with bob@example.org as viewer" },
+    { kind: "account", name: bob.email },
+  ]);
   expect((await run(token, "suspended", "ls")).lines.at(-1)).toContain("copy its synced folder");
   for (const kind of ["app-password", "s3-key"])
     expect((await run(token, kind, "ls")).lines.join()).toContain("suspended");
-  const linkId = suspended[2]?.id ?? "";
+  const [linkId = "", shareId = "", accountId = ""] = suspended.slice(2).map(({ id }) => id);
+  await expect(edge.signIn(bob)).rejects.toThrow("This account is suspended");
+  await run(token, "suspended", "confirm", accountId);
   const bobToken = (await edge.signIn(bob)).token;
-  expect(await run(bobToken, "suspended", "confirm", linkId).catch(exitCodeOf)).toBe(3);
+  for (const id of [linkId, shareId]) expect(await run(bobToken, "suspended", "confirm", id).catch(exitCodeOf)).toBe(3);
+
+  await run(bobToken, "suspended", "confirm", "--all");
+  const bobsHeaders = { Authorization: `Basic ${btoa(`${bob.email}:${bobsPassword}`)}` };
+  const readAsBob = () => fetch(`${edge.origin}/dav/Shared with me/plan.txt`, { headers: bobsHeaders });
+  const paused = await readAsBob();
+  expect([paused.status, await paused.text()]).toEqual([403, expect.stringContaining(`a share from ${ada.email}`)]);
+  expect(await run(bobToken, "stat", "/Shared with me/plan.txt").catch(exitCodeOf)).toBe(3);
+  await run(token, "suspended", "confirm", shareId);
+  expect(await (await readAsBob()).text()).toBe("plan");
 
   await run(token, "suspended", "confirm", linkId);
   expect([await (await download()).text(), (await readByWebdav()).status]).toEqual(["plan", 403]);

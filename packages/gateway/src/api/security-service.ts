@@ -52,11 +52,13 @@ export const securityHandlers: Handlers<typeof SecurityService> = {
     async handle(request, { requester, scope, query }) {
       const { credentials } = await query("listSuspended", {});
       const suspendedIds = new Set(credentials.map(({ credentialId }) => credentialId));
-      const ids = [...(request.all ? suspendedIds : new Set(request.credentialIds))];
+      // Only their owners know which shares were revoked, so an administrator has to name other people's shares.
+      const allIds = credentials.filter(({ kind }) => kind !== "otherShare").map(({ credentialId }) => credentialId);
+      const ids = request.all ? allIds : [...new Set(request.credentialIds)];
       if (ids.some((id) => !suspendedIds.has(id)))
         throw new HoldfastError(
           "notFound",
-          "You have no such suspended link, app password or S3 key. Nothing was changed.",
+          "One of these ids is not in your list of suspended items. Nothing was changed.",
         );
       for (let at = 0; at < ids.length; at += confirmedAtOnceMax) {
         const step = requester.with({ requestId: `${scope.requestId}:${at}` });

@@ -205,6 +205,8 @@ class Scenario {
   }
 
   async #signInAgain(): Promise<void> {
+    const administrator = await signIn(this.#cluster.origin, testUser);
+    await administrator.security.confirmSuspended({ all: true });
     for (const name of ["ann", "bob", "carl"] as const) {
       this.#sessions[name] = await signIn(this.#cluster.origin, { ...testUser, email: this.#sessions[name].email });
       await this.#sessions[name].security.confirmSuspended({ all: true });

@@ -39,7 +39,7 @@ export const suspensionTable = defineTable({
   }),
 });
 
-/** The row of a session, an app password, a link or a password link. */
+/** The row of a session, an app password, a link, a password link, a share or an account. */
 export interface Credential {
   /** See `currentEpoch`. */
   readonly accessEpoch?: number | undefined;
@@ -56,4 +56,9 @@ export function currentEpoch(tables: TableReader): number | undefined {
 /** Whether a credential must not work until it is confirmed. */
 export function isSuspended(tables: TableReader, { accessEpoch = 0 }: Credential): boolean {
   return accessEpoch < (tables.get(suspensionTable, [])?.validFromEpoch ?? 0);
+}
+
+/** Whether anything can be suspended. This is false in a cluster that has never had a lasting suspension. */
+export function hasSuspension(tables: TableReader): boolean {
+  return isSuspended(tables, {});
 }

@@ -3,8 +3,9 @@ import { idPart, textPart } from "../store/key-codec.ts";
 import { orderedFamily, type OrderedSet } from "../store/ordered-index.ts";
 import { defineTable, type TableReader } from "../store/tables.ts";
 import { flag, later, listOf, optionalFlag, optionalUint, record, text, uint } from "../store/value-codec.ts";
+import { accessEpochField, isSuspended, type Credential } from "./suspension.ts";
 
-export interface UserRecord {
+export interface UserRecord extends Credential {
   readonly email: string;
   /**
    * PHC string. The masters send it only to gateways that check a password. Empty until an invited person has chosen
@@ -57,6 +58,7 @@ export const usersTable = defineTable({
     appointedId: later(optionalUint),
     appointedById: later(optionalUint),
     appointedAtMs: later(optionalUint),
+    accessEpoch: accessEpochField,
   }),
 });
 
@@ -108,4 +110,9 @@ export function userKey(email: string, userId: number): Uint8Array {
 /** Whether an account exists and is not disabled. */
 export function isEnabledPerson(tables: TableReader, userId: number): boolean {
   return personOf(tables, userId)?.isDisabled === false;
+}
+
+/** Whether a person must wait for an administrator after a restore. Administrators never wait, or nobody could confirm. */
+export function isAccountSuspended(tables: TableReader, user: UserRecord): boolean {
+  return !user.isAdmin && isSuspended(tables, user);
 }

@@ -1,67 +1,133 @@
 import type { SuspendedCredential } from "@holdfast/proto/master/v1/master";
-import { KeyRound, Link2 } from "lucide-react";
-import type { ReactNode } from "react";
+import { KeyRound, Link2, User, Users, type LucideIcon } from "lucide-react";
+import type { MouseEvent, ReactNode } from "react";
 import { formatExactDate } from "../../lib/format.ts";
 import { problemOf } from "../../lib/query.ts";
 import { randomHex } from "../../lib/random.ts";
 import { security } from "../../lib/security-client.ts";
+import { shares } from "../../lib/share-client.ts";
 import { Button } from "../../ui/button.tsx";
 import { links } from "../sharing/link-client.ts";
 import { SecurityItem, SecuritySection } from "./security-list.tsx";
 import styles from "./security-page.module.css";
 import { followChange, useSecurityQuery } from "./security-queries.ts";
 
-const kindNames: Readonly<Record<string, string>> = { appPassword: "App password", s3Key: "S3 key", link: "Link" };
+interface Kind {
+  readonly name: string;
+  readonly icon: LucideIcon;
+  /** The alternative to confirming. It is absent if the user may only confirm. */
+  readonly refusal?: {
+    readonly verb: "Revoke" | "Disable";
+    readonly run: (credential: SuspendedCredential) => Promise<unknown>;
+  };
+}
 
-/** The links, app passwords and S3 keys that a restore has suspended. It shows nothing if there are none. */
+const revokeKey: Kind["refusal"] = {
+  verb: "Revoke",
+  run: ({ credentialId }) => security.endAppPassword({ appPasswordId: credentialId }),
+};
+
+const kinds: Readonly<Record<string, Kind>> = {
+  appPassword: { name: "App password", icon: KeyRound, refusal: revokeKey },
+  s3Key: { name: "S3 key", icon: KeyRound, refusal: revokeKey },
+  link: {
+    name: "Link",
+    icon: Link2,
+    refusal: { verb: "Revoke", run: ({ linkId }) => links.removeLink({ requestId: randomHex(), linkId }) },
+  },
+  share: {
+    name: "Share",
+    icon: Users,
+    refusal: {
+      verb: "Revoke",
+      run: ({ entryId, granteeId }) => shares.removeShare({ requestId: randomHex(), entryId, granteeId }),
+    },
+  },
+  otherShare: { name: "Share", icon: Users },
+  account: {
+    name: "Account",
+    icon: User,
+    refusal: { verb: "Disable", run: disableAccount },
+  },
+};
+
+/** Only administrators need the client of the Admin pages, so it is loaded on demand. */
+async function disableAccount({ granteeId }: SuspendedCredential): Promise<void> {
+  const { admin } = await import("../admin/admin-client.ts");
+  await admin.changeUser({ userId: granteeId, isDisabled: true });
+}
+
+/** What a restore has suspended and the user can confirm. It shows nothing if there is no such item. */
 export function SuspendedCredentials(): ReactNode {
   const { data, error } = useSecurityQuery("suspended", () => security.listSuspended({}));
   if (error !== null) return <p role="alert">{problemOf(error)}</p>;
-  if (data === undefined || data.credentials.length === 0) return null;
-  const confirmAll = () => followChange(security.confirmSuspended({ all: true }), "Your links and keys work again");
+  const { own = [], others = [] } = Object.groupBy(data?.credentials ?? [], ({ kind }) =>
+    kind === "otherShare" ? "others" : "own",
+  );
+  const confirmAll = ({ currentTarget }: MouseEvent<HTMLElement>) =>
+    resolve(security.confirmSuspended({ all: true }), "Everything in the list works again", currentTarget);
   return (
-    <SecuritySection title="Suspended after a restore" action={<Button onClick={confirmAll}>Confirm all</Button>}>
-      <p className={styles["quiet"]}>
-        The server was restored from an earlier state, so this list may include links and keys that you had revoked.
-        Confirm the ones that you still need, and revoke the others.
-      </p>
-      {data.credentials.some(({ kind }) => kind === "appPassword") && (
-        <p className={styles["quiet"]}>
-          If a desktop sync client was reporting errors, copy its synced folder before you confirm its app password.
-          Otherwise it may delete files that the server has lost.
-        </p>
+    <>
+      {own.length > 0 && (
+        <SecuritySection title="Suspended after a restore" action={<Button onClick={confirmAll}>Confirm all</Button>}>
+          <p className={styles["quiet"]}>
+            The server was restored from an earlier state, so this list may include access that you had revoked. Confirm
+            what is still needed, and revoke the rest.
+          </p>
+          {own.some(({ kind }) => kind === "appPassword") && (
+            <p className={styles["quiet"]}>
+              If a desktop sync client was reporting errors, copy its synced folder before you confirm its app password.
+              Otherwise it may delete files that the server has lost.
+            </p>
+          )}
+          <SuspendedList credentials={own} />
+        </SecuritySection>
       )}
-      <ul>
-        {data.credentials.map((credential) => (
-          <SuspendedItem key={credential.credentialId} credential={credential} />
-        ))}
-      </ul>
-    </SecuritySection>
+      {others.length > 0 && (
+        <SecuritySection title="Other people’s suspended shares">
+          <p className={styles["quiet"]}>
+            Only their owners know which of these had been revoked. Confirm one if its owner is unavailable.
+          </p>
+          <SuspendedList credentials={others} />
+        </SecuritySection>
+      )}
+    </>
+  );
+}
+
+function SuspendedList({ credentials }: { readonly credentials: readonly SuspendedCredential[] }): ReactNode {
+  return (
+    <ul>
+      {credentials.map((credential) => (
+        <SuspendedItem key={credential.credentialId} credential={credential} />
+      ))}
+    </ul>
   );
 }
 
 function SuspendedItem({ credential }: { readonly credential: SuspendedCredential }): ReactNode {
-  const { credentialId, kind, name, createdAtMs, linkId } = credential;
-  const confirm = () =>
-    followChange(security.confirmSuspended({ credentialIds: [credentialId] }), `“${name}” works again`);
-  const revoke = () =>
-    followChange(
-      kind === "link"
-        ? links.removeLink({ requestId: randomHex(), linkId })
-        : security.endAppPassword({ appPasswordId: credentialId }),
-      `“${name}” was revoked`,
-    );
+  const { credentialId, name, createdAtMs, detail } = credential;
+  const { name: kindName, icon, refusal } = kinds[credential.kind] ?? { name: credential.kind, icon: KeyRound };
+  const confirm = ({ currentTarget }: MouseEvent<HTMLElement>) =>
+    resolve(security.confirmSuspended({ credentialIds: [credentialId] }), `“${name}” works again`, currentTarget);
   return (
     <SecurityItem
-      icon={kind === "link" ? Link2 : KeyRound}
+      icon={icon}
       title={name}
-      tags={[kindNames[kind] ?? kind]}
-      detail={`Created ${formatExactDate(Number(createdAtMs))}`}
+      tags={[kindName]}
+      detail={[detail, `Created ${formatExactDate(Number(createdAtMs))}`].filter(Boolean).join(" · ")}
       action={
         <div className={styles["actions"]}>
-          <Button onClick={revoke} aria-label={`Revoke ${name}`}>
-            Revoke
-          </Button>
+          {refusal !== undefined && (
+            <Button
+              aria-label={`${refusal.verb} ${name}`}
+              onClick={({ currentTarget }) =>
+                resolve(refusal.run(credential), `“${name}” was ${refusal.verb.toLowerCase()}d`, currentTarget)
+              }
+            >
+              {refusal.verb}
+            </Button>
+          )}
           <Button onClick={confirm} aria-label={`Confirm ${name}`}>
             Confirm
           </Button>
@@ -69,4 +135,18 @@ function SuspendedItem({ credential }: { readonly credential: SuspendedCredentia
       }
     />
   );
+}
+
+/**
+ * Reports a change that removes the pressed button. The keyboard focus moves to the same button of a neighbouring row, or
+ * to the page if there is none.
+ */
+function resolve(change: Promise<unknown>, message: string, button: HTMLElement): void {
+  const moveFocus = () => {
+    const row = button.closest("li");
+    const neighbour = row?.nextElementSibling ?? row?.previousElementSibling;
+    const position = [...(row?.querySelectorAll<HTMLElement>("button") ?? [])].indexOf(button);
+    (neighbour?.querySelectorAll("button")[position] ?? button.closest<HTMLElement>("[role=region]"))?.focus();
+  };
+  followChange(change.then(moveFocus), message);
 }

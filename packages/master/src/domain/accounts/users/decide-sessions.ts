@@ -2,8 +2,8 @@ import { ok, refused } from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Decision } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
-import { invalid, notFound } from "../../kernel/refusals.ts";
-import { personOf } from "../../kernel/users.ts";
+import { invalid, notFound, refuse } from "../../kernel/refusals.ts";
+import { isAccountSuspended, personOf } from "../../kernel/users.ts";
 import { orderedCount, orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { restOfTimeKey } from "../../store/time-key.ts";
@@ -37,6 +37,11 @@ export function decideStartSession(
   const user = personOf(tables, userId);
   if (user === undefined) return notFound("The account");
   if (user.isDisabled) return refused({ kind: "denied", message: "This account is disabled. Ask an administrator." });
+  if (isAccountSuspended(tables, user))
+    return refuse(
+      "denied",
+      "This account is suspended because the server was restored from an earlier state. Ask an administrator to confirm it.",
+    );
   if (command.passwordHash !== undefined && command.passwordHash !== user.passwordHash)
     return refused({ kind: "denied", message: "The password was changed a moment ago. Sign in with the new one." });
   if (tables.get(sessionTable, [tokenSha256]) !== undefined) {

@@ -18,7 +18,8 @@ export function evolveUserCreated(tables: Tables, event: EventOf<"userCreated">,
   noteId(tables, "user", userId);
   noteId(tables, "entry", event.rootEntryId);
   const settings = { isDisabled: false, name: "", quotaBytes: 0, lastSignInAtMs: 0, entriesMax: 0, uploadsMax: 0 };
-  tables.set(usersTable, [userId], { ...fields, ...settings, createdAtMs: dateOf(context) });
+  const accessEpoch = currentEpoch(tables);
+  tables.set(usersTable, [userId], { ...fields, ...settings, createdAtMs: dateOf(context), accessEpoch });
   tables.set(userByEmailTable, [event.email], { userId });
   orderedInsert(tables, usersSet, userKey(event.email, userId));
   const root = newRecord({ parentId: 0, name: "", kind: entryKind.folder, ownerId: userId }, context);
@@ -50,7 +51,9 @@ export function evolveUserDisabled(tables: Tables, event: EventOf<"userDisabled"
 
 function changeUser(tables: Tables, userId: number, change: Partial<UserRecord>): void {
   const user = must(tables.get(usersTable, [userId]), "an event changes an account that is there");
-  tables.set(usersTable, [userId], { ...user, ...change });
+  // An account that is enabled again, or that stops being an administrator, needs no separate confirmation.
+  const accessEpoch = user.isAdmin || user.isDisabled ? currentEpoch(tables) : user.accessEpoch;
+  tables.set(usersTable, [userId], { ...user, ...change, accessEpoch });
 }
 
 /** The link that makes the first account. */

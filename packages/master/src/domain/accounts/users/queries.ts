@@ -51,6 +51,8 @@ import { usedBytes } from "../../files/usage/quota.ts";
 import type { QueryContext } from "../../kernel/feature.ts";
 import { absent } from "../../kernel/refusals.ts";
 import { requestInteger } from "../../kernel/request.ts";
+import { ownerOfSuspendedShare } from "../../files/shares/held.ts";
+import { profileName } from "../../kernel/groups.ts";
 import { isSuspended } from "../../kernel/suspension.ts";
 import { personOf, userByEmailTable, usersSet, usersTable, type UserRecord } from "../../kernel/users.ts";
 import { orderedCount, orderedPage, orderedPageAfter } from "../../store/ordered-index.ts";
@@ -220,12 +222,27 @@ export function getAppPassword(
       "denied",
       "This app password or S3 key is suspended because the server was restored from an earlier state. Confirm it on the Security page, or with `holdfast suspended confirm`.",
     );
+  if (found.folderId === 0 && tables.get(s3KeyTable, [tokenSha256]) === undefined)
+    requireNoSuspendedShare(tables, found.userId);
   return create(GetAppPasswordResponseSchema, {
     appPassword: appPasswordToWire(tables, tokenSha256, found),
     sealedSecret: tables.get(s3KeyTable, [tokenSha256])?.sealedSecret ?? new Uint8Array(0),
     user: userToWire(found.userId, user, { withHash: false }),
     index: read.index,
   });
+}
+
+/**
+ * A sync client that finds a share missing deletes its local copy, which after a restore may be the last copy of the newest
+ * files. It is therefore refused until every share of its user has been confirmed or removed. Errors: `denied`.
+ */
+function requireNoSuspendedShare(tables: TableReader, userId: number): void {
+  const ownerId = ownerOfSuspendedShare(tables, userId);
+  if (ownerId === undefined) return;
+  throw new HoldfastError(
+    "denied",
+    `This app password is paused because a share from ${profileName(tables, ownerId)} is suspended after a restore, and a sync client would delete its copy. Ask the owner or an administrator to confirm or revoke that share on the Security page.`,
+  );
 }
 
 /** An account's app passwords, newest first. */

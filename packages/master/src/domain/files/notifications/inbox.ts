@@ -24,7 +24,7 @@ const accessSuspended: NotificationKind = {
   name: "accessSuspended",
   target: () => ({ what: "", ownerId: 0, place: { entryId: 0, folderId: 0, path: "" } }),
   sentence: () =>
-    "was restored from an earlier state. Confirm your suspended links, app passwords and S3 keys on the Security page, and review your shares",
+    "was restored from an earlier state. Confirm your suspended links, shares, app passwords and S3 keys on the Security page",
 };
 
 /** A person's own notifications, and those of their groups since they joined, newest first. */

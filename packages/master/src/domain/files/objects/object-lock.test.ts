@@ -1,6 +1,7 @@
 import { asAccount, must, roles } from "@holdfast/base";
 import { beforeEach, expect, test } from "vitest";
 import { commitFile, DomainWorld, moveEntry } from "../../../testing/domain-world.ts";
+import { decide } from "../../features.ts";
 import type { DomainCommand } from "../../kernel/commands.ts";
 import type { ObjectLock } from "../entries/entry-record.ts";
 import { entryTable } from "../entries/state.ts";
@@ -83,10 +84,9 @@ test("Object Lock for an existing folder needs the permission, and other keys ca
 });
 
 test("an editor is told that only the owner can turn on Object Lock", () => {
-  const granteeIds = [manager.userId];
-  run(ordinary, { kind: "setShares", entryId: vaultId, granteeIds, granteeNames: [], role: roles.editor } as DomainCommand);
+  run(ordinary, { kind: "setShares", entryId: vaultId, granteeIds: [bobId], granteeNames: [], role: roles.editor });
   const command = { kind: "enableObjectLock", entryId: vaultId } as const;
-  expect(decide(world.tables, command, { ...manager, folderId: 0 }, world.context)).toMatchObject({
+  expect(decide(world.tables, command, asAccount(bobId), world.context)).toMatchObject({
     error: { message: expect.stringContaining("Only the owner can turn on Object Lock") },
   });
 });

@@ -13,7 +13,7 @@ import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
 import type { LocatedEntry } from "../entries/locate.ts";
 import { confirmingShares } from "./carried.ts";
-import { hiddenFor, mayShare } from "./held.ts";
+import { hiddenFor, isShareSuspended, mayShare } from "./held.ts";
 import { checkManagerLeft } from "./managers.ts";
 import { aliasFor } from "./names.ts";
 import { goneEntriesSet, goneGranteesSet, granteesSet, receivedSet, sharedBySet, shareTable } from "./state.ts";
@@ -80,9 +80,11 @@ export function decideSetShares(
     const present = tables.get(shareTable, [entryId, granteeId]);
     const formerRole = present?.role ?? 0;
     namedIds.add(granteeId);
-    // Sharing again confirms a share that a former manager added.
+    // Sharing again confirms a share that a former manager added, or that a restore has suspended.
     const isConfirmed =
-      present !== undefined && hasLevel(tables, featureLevels.isolation) && !mayShare(tables, present.userId, found);
+      present !== undefined &&
+      hasLevel(tables, featureLevels.isolation) &&
+      (!mayShare(tables, present.userId, found) || isShareSuspended(tables, entryId, present));
     if ((formerRole === role && !isConfirmed) || changedIds.has(granteeId)) continue;
     changedIds.add(granteeId);
     if (formerRole === 0 && ++shareCount > sharesOfEntryMax)

@@ -3,6 +3,7 @@ import type { EventOf } from "../../kernel/events.ts";
 import type { EvolveContext } from "../../kernel/evolve-context.ts";
 import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { addToCounter } from "../../kernel/state.ts";
+import { currentEpoch } from "../../kernel/suspension.ts";
 import { orderedCount, orderedHas, orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
 import type { Tables } from "../../store/tables.ts";
 import { idKey } from "../../store/time-key.ts";
@@ -27,7 +28,7 @@ export function evolveShareSet(tables: Tables, event: EventOf<"shareSet">, conte
   const aliasOf = alias === "" ? "" : entryOf(tables, entryId).name;
   const isGranted = role >= (present?.role ?? 0) && hasLevel(tables, featureLevels.isolation);
   const share = { userId, atMs: context.atMs, alias, aliasOf, ...present, role };
-  tables.set(shareTable, [entryId, granteeId], isGranted ? { ...share, userId } : share);
+  tables.set(shareTable, [entryId, granteeId], isGranted ? { ...share, userId, accessEpoch: currentEpoch(tables) } : share);
   countSharing(tables, entryId, { shares: present === undefined ? 1 : 0 }, context);
   if (present !== undefined) return;
   orderedInsert(tables, granteesSet(entryId), idKey(granteeId));

@@ -1,6 +1,7 @@
 /** Finds the shares that a person holds. `judgeAccess` decides what those allow. */
 import { asAccount, judgeAccess, roles, type HeldShare } from "@holdfast/base";
 import { idsIn, membershipsOf } from "../../kernel/groups.ts";
+import { hasSuspension, isSuspended } from "../../kernel/suspension.ts";
 import { isEnabledPerson, usersTable } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { locate, type LocatedEntry } from "../entries/locate.ts";
@@ -20,12 +21,39 @@ export function holderOf(tables: TableReader, userId: number): Holder {
   return { userId, grantees: [{ granteeId: userId, sinceMs: 0 }, ...groups] };
 }
 
+/**
+ * Whether a share gives no access until it is confirmed (ADR 80). The managers of a team folder are confirmed with their
+ * accounts instead, because they confirm its other shares.
+ */
+export function isShareSuspended(tables: TableReader, entryId: number, share: ShareRecord): boolean {
+  if (!isSuspended(tables, share)) return false;
+  const entry = tables.get(entryTable, [entryId]);
+  const isTeamFolder = entry?.parentId === 0 && entry.trashedAtMs === 0;
+  return !(isTeamFolder && share.role === roles.manager);
+}
+
+/** Returns the owner of one suspended share that a person has received outside the trash; undefined if there is none. */
+export function ownerOfSuspendedShare(tables: TableReader, userId: number): number | undefined {
+  if (!hasSuspension(tables)) return undefined;
+  const holder = holderOf(tables, userId);
+  for (const entryId of receivedIds(tables, holder)) {
+    const found = shareOf(tables, holder, entryId) === undefined ? locate(tables, entryId) : undefined;
+    if (found?.isInTrash === false && found.ownerId !== userId) return found.ownerId;
+  }
+  return undefined;
+}
+
 /** Combines a person's shares of one entry into the share that they have held longest, with their strongest role. */
-export function shareOf(tables: TableReader, holder: Holder, entryId: number): ShareRecord | undefined {
+export function shareOf(
+  tables: TableReader,
+  holder: Holder,
+  entryId: number,
+  { includesSuspended = false } = {},
+): ShareRecord | undefined {
   let held: ShareRecord | undefined;
   for (const { granteeId, sinceMs } of holder.grantees) {
     const share = tables.get(shareTable, [entryId, granteeId]);
-    if (share === undefined) continue;
+    if (share === undefined || (!includesSuspended && isShareSuspended(tables, entryId, share))) continue;
     const atMs = Math.max(share.atMs, sinceMs);
     const role = Math.max(share.role, held?.role ?? 0);
     held = held === undefined || atMs < held.atMs ? { ...share, atMs, role } : { ...held, role };
@@ -50,21 +78,29 @@ export function sharesReaching(tables: TableReader, holder: Holder, located: Loc
   return sharesAmong(tables, holder, folder).filter(({ role }) => role >= roles.editor);
 }
 
-function sharesAmong(tables: TableReader, holder: Holder, located: LocatedEntry): readonly HeldShare[] {
+function sharesAmong(
+  tables: TableReader,
+  holder: Holder,
+  located: LocatedEntry,
+  options?: { readonly includesSuspended: boolean },
+): readonly HeldShare[] {
   const rootId = located.ancestorIds.at(-1) ?? located.entryId;
   return located.sharedIds.flatMap((entryId) => {
-    const role = shareOf(tables, holder, entryId)?.role;
+    const role = shareOf(tables, holder, entryId, options)?.role;
     if (role === undefined) return [];
     // The only root folders with shares are team folders, whose managers stand in for an owner.
     return { entryId, role: entryId === rootId && role === roles.manager ? roles.owner : role };
   });
 }
 
-/** Whether a person owns an entry outside the trash, or manages it with an account that is enabled. */
+/**
+ * Whether a person owns an entry outside the trash, or manages it with an account that is enabled. A suspended share counts,
+ * so that a suspension does not permanently stop the links of managers.
+ */
 export function mayShare(tables: TableReader, userId: number, located: LocatedEntry): boolean {
   if (userId === located.ownerId) return true;
   if (!isEnabledPerson(tables, userId)) return false;
-  const shares = sharesAmong(tables, holderOf(tables, userId), located);
+  const shares = sharesAmong(tables, holderOf(tables, userId), located, { includesSuspended: true });
   return judgeAccess(asAccount(userId), "share", { ...located, shares }) === "allowed";
 }
 

@@ -9,7 +9,7 @@ import { childSortKey } from "../entries/collation.ts";
 import { etagOf, folderEtagSuffix } from "../entries/etags.ts";
 import { locate, type LocatedEntry } from "../entries/locate.ts";
 import { sumsOf } from "../usage/sums.ts";
-import { hiddenFor, holderOf, receivedIds, sharesReaching, topOf, type Holder } from "./held.ts";
+import { hiddenFor, holderOf, receivedIds, shareOf, sharesReaching, topOf, type Holder } from "./held.ts";
 import { nameFamilyOf } from "./history.ts";
 import { receivedNames } from "./names.ts";
 
@@ -25,7 +25,7 @@ export interface Received {
   readonly isHidden: boolean;
 }
 
-/** Everything that is shared with a person, in no particular order. */
+/** Everything that is shared with a person, in no particular order. Suspended shares are left out. */
 export function* allReceived(tables: TableReader, holder: Holder): Slices<readonly Received[]> {
   const isHidden = hiddenFor(tables, holder.userId);
   const namesByFamily = new Map<string, ReadonlyMap<number, string>>();
@@ -42,6 +42,7 @@ export function* allReceived(tables: TableReader, holder: Holder): Slices<readon
     const located = locate(tables, entryId);
     if (located === undefined || located.ownerId === holder.userId) continue;
     const shares = located.isInTrash ? [] : sharesReaching(tables, holder, located);
+    if (shareOf(tables, holder, entryId) === undefined) continue;
     const name = topOf(shares, isHidden) === entryId ? nameOf(located) : "";
     all.push({ found: { ...located, shares }, name, isHidden: isHidden(entryId) });
   }

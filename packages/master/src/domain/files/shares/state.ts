@@ -1,11 +1,12 @@
 /** The tables and indexes of shares. */
+import { accessEpochField, type Credential } from "../../kernel/suspension.ts";
 import { idPart, textPart } from "../../store/key-codec.ts";
 import { orderedFamily, type OrderedSet } from "../../store/ordered-index.ts";
 import { defineTable } from "../../store/tables.ts";
 import { later, listOf, nested, record, text, uint } from "../../store/value-codec.ts";
 
 /** The access that one person or group has to an entry and to everything below it. */
-export interface ShareRecord {
+export interface ShareRecord extends Credential {
   /** One of `roles`, below that of the owner. */
   readonly role: number;
   /** Who added it, or last raised or confirmed it. The share does not depend on that account. */
@@ -22,7 +23,7 @@ export const shareTable = defineTable({
   name: "share",
   tag: 0x17,
   keyParts: [idPart, idPart],
-  value: record<ShareRecord>({ role: uint, userId: uint, atMs: uint, alias: later(text), aliasOf: later(text) }),
+  value: record<ShareRecord>({ role: uint, userId: uint, atMs: uint, alias: later(text), aliasOf: later(text), accessEpoch: accessEpochField }),
 });
 
 /** An entry with shares, and the leader time since which it has had them under its present name. */

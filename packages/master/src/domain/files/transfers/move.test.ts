@@ -160,12 +160,12 @@ test("an editor sees and revokes the link that they brought along, but no other 
 });
 
 test.each([
-  ["file", fileId, "/a.txt"],
-  ["folder", offerId, "/Offer/Inner/a.txt"],
+  ["file", fileId, "/"],
+  ["folder", offerId, "/Offer/Inner"],
 ])("a %s that a move copies keeps its ETags until the content changes", (_kind, entryId, path) => {
   move(bob, offerId, teamRootId);
   const before = world.ask(asAccount(bob), "getEntry", { entryId: BigInt(fileId) }).entry;
-  const copy = () => must(world.ask(asAccount(bob), "getEntry", { path }).entry, "the copy");
+  const copy = () => must(world.ask(asAccount(bob), "listFolder", { path }).entries.find(({ name }) => name === "a.txt"), "the copy");
   move(bob, entryId, bob);
   expect([copy().tag, isFileInTrash()]).toEqual([before?.tag, true]);
   const place = { userId: bob, parentId: Number(copy().parentId), name: "a.txt" };

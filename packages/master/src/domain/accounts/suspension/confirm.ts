@@ -1,0 +1,71 @@
+/** Who may confirm what a restore has suspended, and what a confirmation stores (ADR 80). */
+import { must, ok, type AccountPrincipal } from "@holdfast/base";
+import { aliveEntry } from "../../files/entries/access.ts";
+import { managedLink } from "../../files/links/access.ts";
+import { linkTable } from "../../files/links/state.ts";
+import { shareTable } from "../../files/shares/state.ts";
+import { appPasswordTable } from "../../kernel/app-passwords.ts";
+import type { EventOf } from "../../kernel/events.ts";
+import { batchCostMax, type Resource } from "../../kernel/feature.ts";
+import { invalid, notFound } from "../../kernel/refusals.ts";
+import { wholeAccount } from "../../kernel/resources.ts";
+import { currentEpoch, type Credential } from "../../kernel/suspension.ts";
+import { personOf, usersTable } from "../../kernel/users.ts";
+import type { Table, TableReader, Tables } from "../../store/tables.ts";
+import { appPasswordsOf } from "../app-passwords/decide.ts";
+import { appPasswordIdOf, parseCredentialId, type Confirmable } from "./credential-id.ts";
+
+type Confirmation = Omit<EventOf<"credentialsConfirmed">, "kind">;
+
+/**
+ * Resolves the ids that the principal may confirm: their own app passwords, and the links and shares that they manage. An
+ * administrator may also confirm accounts and all shares. Errors: `notFound`, `denied`, `invalidArgument`.
+ */
+export function confirmation(credentialIds: readonly string[]): Resource<Confirmation> {
+  return (tables, principal) => {
+    const account = wholeAccount(tables, principal);
+    if (!account.ok) return account;
+    if (credentialIds.length > batchCostMax) return invalid(`Confirm at most ${batchCostMax} items at once`);
+    const { userId } = account.value;
+    const ownHashes = new Map(appPasswordsOf(tables, userId).map((hash) => [appPasswordIdOf(hash), hash]));
+    const items = credentialIds.map(parseCredentialId);
+    const isAllowed = (item: Confirmable) =>
+      item.kind === "appPassword" ? ownHashes.has(item.hashPrefixHex) : mayConfirm(tables, account.value, item);
+    if (!items.every(isAllowed)) return notFound("The link, key, share or account");
+    return ok({
+      userId,
+      tokenHashes: items.flatMap((item) => (item.kind === "appPassword" && ownHashes.get(item.hashPrefixHex)) || []),
+      linkIds: items.flatMap((item) => (item.kind === "link" ? item.linkId : [])),
+      accountIds: items.flatMap((item) => (item.kind === "account" ? item.userId : [])),
+      shares: items.flatMap((item) => (item.kind === "share" ? { entryId: item.entryId, granteeId: item.granteeId } : [])),
+    });
+  };
+}
+
+function mayConfirm(
+  tables: TableReader,
+  account: AccountPrincipal,
+  item: Exclude<Confirmable, { readonly kind: "appPassword" }>,
+): boolean {
+  const isAdmin = personOf(tables, account.userId)?.isAdmin === true;
+  switch (item.kind) {
+    case "link":
+      return managedLink(item.linkId)(tables, account).ok;
+    case "share":
+      if (tables.get(shareTable, [item.entryId, item.granteeId]) === undefined) return false;
+      return isAdmin || aliveEntry("share", item.entryId)(tables, account).ok;
+    case "account":
+      return isAdmin && personOf(tables, item.userId) !== undefined;
+  }
+}
+
+/** Moves the confirmed rows into the current epoch. */
+export function evolveCredentialsConfirmed(tables: Tables, event: EventOf<"credentialsConfirmed">): void {
+  const accessEpoch = currentEpoch(tables);
+  const confirm = <K extends readonly unknown[], V extends Credential>(table: Table<K, V>, key: K): void =>
+    tables.set(table, key, { ...must(tables.get(table, key), "a confirmed row exists"), accessEpoch });
+  for (const hash of event.tokenHashes) confirm(appPasswordTable, [hash]);
+  for (const linkId of event.linkIds) confirm(linkTable, [linkId]);
+  for (const userId of event.accountIds) confirm(usersTable, [userId]);
+  for (const { entryId, granteeId } of event.shares) confirm(shareTable, [entryId, granteeId]);
+}

@@ -1,0 +1,30 @@
+/** The ids by which clients name what a restore has suspended. See `holdfast.master.v1.SuspendedCredential`. */
+import { toHex } from "@holdfast/base";
+
+/** Something that can be confirmed. An app password or an S3 key is named by the beginning of its hash. */
+export type Confirmable =
+  | { readonly kind: "appPassword"; readonly hashPrefixHex: string }
+  | { readonly kind: "link"; readonly linkId: number }
+  | { readonly kind: "share"; readonly entryId: number; readonly granteeId: number }
+  | { readonly kind: "account"; readonly userId: number };
+
+const appPasswordIdBytes = 8;
+
+/** Returns the id of an app password or an S3 key. */
+export function appPasswordIdOf(tokenSha256: Uint8Array): string {
+  return toHex(tokenSha256.subarray(0, appPasswordIdBytes));
+}
+
+/** Returns the id of a link, a share or an account, such as "share-12-3". */
+export function formatCredentialId(kind: "link" | "share" | "account", ...ids: readonly number[]): string {
+  return [kind, ...ids].join("-");
+}
+
+/** Reads an id. Text in no other form is taken for the id of an app password. */
+export function parseCredentialId(text: string): Confirmable {
+  const [, kind, first, second] = /^(link|share|account)-(\d{1,15})(?:-(\d{1,15}))?$/.exec(text) ?? [];
+  if (kind === "link") return { kind, linkId: Number(first) };
+  if (kind === "share") return { kind, entryId: Number(first), granteeId: Number(second ?? 0) };
+  if (kind === "account") return { kind, userId: Number(first) };
+  return { kind: "appPassword", hashPrefixHex: text };
+}

@@ -1,0 +1,133 @@
+/** Lists what a restore has suspended, for the people who can confirm it (ADR 80). */
+import { listWords, must, roles, type AccountPrincipal } from "@holdfast/base";
+import {
+  ListSuspendedResponseSchema,
+  type ListSuspendedResponse,
+  type SuspendedCredential,
+} from "@holdfast/proto/master/v1/master";
+import { LinkState } from "@holdfast/proto/model/v1/link";
+import { messageOf, type PlainOf } from "@holdfast/proto/plain";
+import { aliveEntry, viewOf } from "../../files/entries/access.ts";
+import { locate } from "../../files/entries/locate.ts";
+import { entryWithFolderPath } from "../../files/entries/shown.ts";
+import { managedLink, stateOf } from "../../files/links/access.ts";
+import { linkIdsOf, linkTable } from "../../files/links/state.ts";
+import { holderOf, isShareSuspended, shareOf } from "../../files/shares/held.ts";
+import { receivedSet, shareTable } from "../../files/shares/state.ts";
+import { appPasswordTable } from "../../kernel/app-passwords.ts";
+import type { Slices } from "../../kernel/feature.ts";
+import { groupsSet, idsIn, membershipsOf, profileName } from "../../kernel/groups.ts";
+import { hasSuspension, isSuspended } from "../../kernel/suspension.ts";
+import { isAccountSuspended, personOf, teamOf, teamsSet, userName, usersSet } from "../../kernel/users.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { appPasswordsOf, isS3Key } from "../app-passwords/decide.ts";
+import { appPasswordIdOf, formatCredentialId } from "./credential-id.ts";
+
+/** Rows that are checked before other work gets a turn. */
+const sliceRows = 200;
+
+type Item = Partial<PlainOf<SuspendedCredential>>;
+
+/** One element for each row that was checked. It is undefined if that row is not listed. */
+type Checked = Generator<Item | undefined>;
+
+const roleNames = new Map<number, string>(Object.entries(roles).map(([name, role]) => [role, name]));
+
+/** Leaves out what would not work anyway, such as expired keys, disabled accounts and anything in the trash. */
+export function* listSuspended(
+  tables: TableReader,
+  account: AccountPrincipal,
+  nowMs: number,
+): Slices<ListSuspendedResponse> {
+  if (!hasSuspension(tables)) return messageOf(ListSuspendedResponseSchema, {});
+  const isAdmin = personOf(tables, account.userId)?.isAdmin === true;
+  const sources = [
+    checkAppPasswords(tables, account, nowMs),
+    checkLinks(tables, account, nowMs),
+    checkShares(tables, account, { isAdmin }),
+    isAdmin ? checkAccounts(tables) : [],
+  ];
+  const credentials: Item[] = [];
+  let checkedCount = 0;
+  for (const source of sources)
+    for (const item of source) {
+      if (item !== undefined) credentials.push(item);
+      if (++checkedCount % sliceRows === 0) yield;
+    }
+  return messageOf(ListSuspendedResponseSchema, { credentials });
+}
+
+function* checkAppPasswords(tables: TableReader, { userId }: AccountPrincipal, nowMs: number): Checked {
+  for (const hash of appPasswordsOf(tables, userId)) {
+    const found = must(tables.get(appPasswordTable, [hash]), "a listed app password exists");
+    const { name, createdAtMs, expiresAtMs } = found;
+    const kind = isS3Key(tables, hash) ? "s3Key" : "appPassword";
+    const isListed = isSuspended(tables, found) && (expiresAtMs === 0 || expiresAtMs > nowMs);
+    yield isListed ? { credentialId: appPasswordIdOf(hash), kind, name, createdAtMs } : undefined;
+  }
+}
+
+function* checkLinks(tables: TableReader, account: AccountPrincipal, nowMs: number): Checked {
+  for (const linkId of linkIdsOf(tables, 0)) {
+    const link = must(tables.get(linkTable, [linkId]), "a listed link exists");
+    const isListed =
+      isSuspended(tables, link) &&
+      managedLink(linkId)(tables, account).ok &&
+      stateOf(tables, link, nowMs) === LinkState.SUSPENDED;
+    const item = { credentialId: formatCredentialId("link", linkId), kind: "link", linkId };
+    yield isListed ? { ...item, name: pathOf(tables, account, link.entryId), createdAtMs: link.createdAtMs } : undefined;
+  }
+}
+
+/** An administrator also gets the shares of other people, without the names of their files. */
+function* checkShares(tables: TableReader, account: AccountPrincipal, { isAdmin }: { isAdmin: boolean }): Checked {
+  const describe = (entryId: number, granteeId: number): Item | undefined => {
+    const share = must(tables.get(shareTable, [entryId, granteeId]), "a received share exists");
+    const found = isShareSuspended(tables, entryId, share) ? locate(tables, entryId) : undefined;
+    if (found?.isInTrash !== false) return undefined;
+    const item = {
+      credentialId: formatCredentialId("share", entryId, granteeId),
+      createdAtMs: share.atMs,
+      granteeId,
+      detail: `Shared with ${profileName(tables, granteeId)} as ${roleNames.get(share.role)}`,
+    };
+    if (aliveEntry("share", entryId)(tables, account).ok)
+      return { ...item, kind: "share", name: pathOf(tables, account, entryId), entryId };
+    return isAdmin ? { ...item, kind: "otherShare", name: `An item of ${userName(tables, found.ownerId)}` } : undefined;
+  };
+  for (const granteeId of [...idsIn(tables, usersSet), ...idsIn(tables, groupsSet)]) {
+    yield undefined;
+    for (const entryId of idsIn(tables, receivedSet(granteeId))) yield describe(entryId, granteeId);
+  }
+}
+
+function* checkAccounts(tables: TableReader): Checked {
+  const teams = idsIn(tables, teamsSet).flatMap((teamId) => teamOf(tables, teamId) ?? []);
+  for (const userId of idsIn(tables, usersSet)) {
+    const user = must(personOf(tables, userId), "a listed account exists");
+    if (user.isDisabled || !isAccountSuspended(tables, user)) {
+      yield undefined;
+      continue;
+    }
+    const holder = holderOf(tables, userId);
+    const groups = membershipsOf(tables, userId).map(({ groupId }) => profileName(tables, groupId));
+    const managed = teams.filter(({ rootEntryId }) => shareOf(tables, holder, rootEntryId)?.role === roles.manager);
+    const facts = [
+      groups.length > 0 && `Member of ${listWords(groups)}`,
+      managed.length > 0 && `Manages ${listWords(managed.map(({ name }) => name))}`,
+    ];
+    yield {
+      credentialId: formatCredentialId("account", userId),
+      kind: "account",
+      name: user.email,
+      createdAtMs: user.createdAtMs,
+      granteeId: userId,
+      detail: facts.filter(Boolean).join("; "),
+    };
+  }
+}
+
+function pathOf(tables: TableReader, account: AccountPrincipal, entryId: number): string {
+  const { entry, folderPath = "" } = entryWithFolderPath(tables, viewOf(tables, account), entryId) ?? {};
+  return `${folderPath === "/" ? "" : folderPath}/${entry?.name ?? ""}`;
+}

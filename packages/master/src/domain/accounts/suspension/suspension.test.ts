@@ -1,0 +1,87 @@
+import { asAccount, roles } from "@holdfast/base";
+import { beforeEach, expect, test } from "vitest";
+import { DomainWorld } from "../../../testing/domain-world.ts";
+import { decide } from "../../features.ts";
+import { findFor } from "../../files/entries/access.ts";
+import { decideReviewLinks } from "../../files/links/review.ts";
+import { suspendAccess } from "./suspend.ts";
+
+const [ann, bob, cy] = [1, 2, 3] as const;
+const [teamRootId, folderId] = [4, 5] as const;
+let world: DomainWorld;
+
+// Ann is the administrator. Bob manages a team folder in which Cy is an editor, and Cy manages Bob's folder "Plans".
+beforeEach(() => {
+  world = new DomainWorld();
+  for (const name of ["ann", "bob", "cy"]) world.user(`${name}@example.org`);
+  world.must({ kind: "changeUser", userId: ann, isAdmin: true });
+  world.must({ kind: "createTeamFolder", userId: ann, name: "Design", managerName: "bob@example.org", quotaBytes: 0 });
+  world.folder(bob, bob, "Plans");
+  shareWithCy(teamRootId, roles.editor);
+  shareWithCy(folderId, roles.manager);
+});
+
+const shareWithCy = (entryId: number, role: number) =>
+  world.must({ kind: "setShares", userId: bob, entryId, granteeIds: [cy], granteeNames: [], role });
+const suspend = () => world.fold(suspendAccess(world.tables, "recordsMissing"));
+const listOf = (userId: number) => world.ask(asAccount(userId), "listSuspended", {}).credentials;
+const mayRead = (userId: number, entryId: number) =>
+  findFor(world.tables, { userId, folderId: 0 }, "read", entryId) !== undefined;
+
+function confirm(userId: number, credentialId: string): boolean {
+  const command = { kind: "confirmSuspended", credentialIds: [credentialId] } as const;
+  const result = decide(world.tables, command, asAccount(userId), world.context);
+  if (result.ok) world.fold(result.value.events);
+  return result.ok;
+}
+
+function maySignIn(userId: number): boolean {
+  const client = { channel: "cli", lifetimeMs: 1000, client: "", successfulAttempts: [], address: "" };
+  return world.decide({ kind: "startSession", tokenSha256: world.token(), userId, ...client }).ok;
+}
+
+test("only administrators and new accounts can sign in until an administrator confirms the others", () => {
+  suspend();
+  const newId = world.user("dan@example.org").userId;
+  expect([ann, bob, cy, newId].map(maySignIn)).toEqual([true, false, false, true]);
+  expect([confirm(ann, `account-${bob}`), confirm(bob, `account-${cy}`)]).toEqual([true, false]);
+  expect([bob, cy].map(maySignIn)).toEqual([true, false]);
+});
+
+test("a share gives no access until its owner or an administrator confirms it", () => {
+  suspend();
+  expect([mayRead(bob, teamRootId), mayRead(cy, teamRootId), mayRead(cy, folderId)]).toEqual([true, false, false]);
+  expect(world.ask(asAccount(cy), "listSharedWithMe", {}).shares).toEqual([]);
+  const [teamShareId, folderShareId] = [`share-${teamRootId}-${cy}`, `share-${folderId}-${cy}`];
+  expect([confirm(cy, folderShareId), confirm(bob, teamShareId), confirm(ann, folderShareId)]).toEqual([false, true, true]);
+  expect([mayRead(cy, teamRootId), mayRead(cy, folderId)]).toEqual([true, true]);
+});
+
+test("sharing again confirms a share, and lifting the suspension confirms everything", () => {
+  suspend();
+  shareWithCy(folderId, roles.manager);
+  expect([mayRead(cy, teamRootId), mayRead(cy, folderId)]).toEqual([false, true]);
+  world.fold([{ kind: "accessResumed" }]);
+  expect([mayRead(cy, teamRootId), maySignIn(cy), listOf(ann)]).toEqual([true, true, []]);
+});
+
+test("an administrator sees what each account manages, but not the names of other people's files", () => {
+  suspend();
+  expect(listOf(ann).map(({ kind, name, detail }) => [kind, name, detail])).toEqual([
+    ["otherShare", 'An item of team folder "Design"', "Shared with cy@example.org as editor"],
+    ["otherShare", "An item of bob@example.org", "Shared with cy@example.org as manager"],
+    ["account", "bob@example.org", "Manages Design"],
+    ["account", "cy@example.org", ""],
+  ]);
+  expect([bob, cy].map((id) => listOf(id).map(({ name }) => name))).toEqual([["/Shared with me/Design", "/Plans"], []]);
+});
+
+test("a manager's link is not stopped permanently while their share is suspended", () => {
+  const settings = { isUploadOnly: false, passwordHash: "", expiresAtMs: 0, visitorsMax: 0, uploadBytesMax: 0 };
+  const tokens = { tokenSha256: world.token(), sealedToken: Uint8Array.of(1) };
+  const command = { kind: "createLink", userId: cy, entryId: folderId, ...settings, ...tokens } as const;
+  world.must(command);
+  suspend();
+  world.must({ kind: "changeUser", userId: bob, name: "Bob" });
+  expect(decideReviewLinks(world.tables, world.atMs).events.map(({ kind }) => kind)).toEqual(["linkReviewAdvanced"]);
+});
