@@ -31,6 +31,7 @@ import { MachineObserver } from "./observed/machine-observer.ts";
 import { ChangeFeed } from "./projections/change-feed.ts";
 import { createQueryServices, viewMasters } from "./query-services.ts";
 import { recordHistory } from "./record-history.ts";
+import { RevocationTracker } from "./recovery-records/revocations.ts";
 import { RollbackGuard } from "./recovery/rollback-guard.ts";
 import { createBackupService } from "./services/backup-service.ts";
 import { ClientScheduler } from "./services/client-scheduler.ts";
@@ -83,14 +84,15 @@ export function assemble(core: Core): MasterDeps {
   const issuer = ports.certificates?.issuer;
   const backups = { backup: ports.backup, snapshots: stateMachine.snapshots, gate, members, clock: clusterClock };
   const listings = new ListingSnapshots({ ...ports, store });
+  const revocations = new RevocationTracker({ ...ports, store });
   const services = [
-    createCommandService({ ...common, store, guarded: guard.guard(submitter), freedSpace }),
+    createCommandService({ ...common, store, guarded: guard.guard(submitter), freedSpace, revocations }),
     ...createQueryServices(core, { ...common, ...views, clocks, progress, fleetProgress, history, guard, listings }),
     createWatchService(feed),
     createFleetControlService({ ...views, raft, store, leadership, sendCommand }),
     createFsckService({ ...ports, ...common, store, copySets, search }),
     createBackupService(backups),
-    createMachineService({ ...ports, ...common, ...backups, store, joinGate }),
+    createMachineService({ ...ports, ...common, ...backups, store, joinGate, revocations }),
     historyService,
     fleet.service,
     common.rollbackGuard.service,

@@ -1,6 +1,7 @@
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import { createMetrics, silentLogger } from "@holdfast/observability";
 import {
+  AwaitRevocationRequestSchema,
   FetchBackupRequestSchema,
   FetchLabelsRequestSchema,
   type FetchLabelsResponse,
@@ -24,11 +25,16 @@ export interface RecoveryPosition {
 /** A supervisor's calls to the leading master. Errors: those of `MachineService`, `unavailable`, `cancelled`. */
 export interface LeaderLink {
   report(report: MachineReport, signal: AbortSignal): Promise<ReportResponse>;
-  /** These two ask the master that answered last. */
+  /** These three ask the master that answered last. */
   fetchBackup(signal: AbortSignal, isWithoutRows?: boolean): AsyncIterable<Uint8Array>;
   fetchLabels(after: RecoveryPosition, signal: AbortSignal): AsyncIterable<FetchLabelsResponse>;
+  /** Resolves when records that end here may lack a revocation. It is cancelled when another master answers a report. */
+  awaitRevocation(recorded: { readonly idFloor: number; readonly changeNumber: number }, signal: AbortSignal): Promise<void>;
   close(): Promise<void>;
 }
+
+/** The leader answers within a minute. */
+const awaitRevocationTimeoutMs = 70_000;
 
 /** `authority`: the certificate of the cluster's authority. The secret is sent only to masters that it vouches for. */
 export function openLeaderLink(authority: string, secret: string, addresses: () => readonly string[]): LeaderLink {
@@ -36,10 +42,13 @@ export function openLeaderLink(authority: string, secret: string, addresses: () 
   const security = new ClusterTrust(clusterOfAuthority(authority), { authority });
   const network = createGrpcNetwork({ ...ports, logger: silentLogger, metrics: createMetrics(), security });
   const caller = createLeaderCaller({ ...ports, network, addresses, tryTimeoutMs: 2000 });
+  let waiting: { readonly address: string; readonly cancel: AbortController } | undefined;
   return {
-    report(report, signal) {
+    async report(report, signal) {
       const request = create(ReportRequestSchema, { ...report, secret });
-      return caller.call(MachineService, (client, options) => client.report(request, options), { signal });
+      const answer = await caller.call(MachineService, (client, options) => client.report(request, options), { signal });
+      if (waiting?.address !== caller.leaderAddress()) waiting?.cancel.abort();
+      return answer;
     },
     async *fetchBackup(signal, isWithoutRows = false) {
       const client = network.client(MachineService, caller.leaderAddress());
@@ -55,6 +64,13 @@ export function openLeaderLink(authority: string, secret: string, addresses: () 
         afterChangeNumber: changeNumber === undefined ? undefined : BigInt(changeNumber),
       });
       return network.client(MachineService, caller.leaderAddress()).fetchLabels(request, { signal });
+    },
+    async awaitRevocation({ idFloor, changeNumber }, signal) {
+      const recorded = { idFloor: BigInt(idFloor), changeNumber: BigInt(changeNumber) };
+      const request = create(AwaitRevocationRequestSchema, { secret, recorded });
+      waiting = { address: caller.leaderAddress(), cancel: new AbortController() };
+      const options = { signal: AbortSignal.any([signal, waiting.cancel.signal]), timeoutMs: awaitRevocationTimeoutMs };
+      await network.client(MachineService, waiting.address).awaitRevocation(request, options);
     },
     close: () => network.close(),
   };

@@ -4,7 +4,7 @@ import { expect, it } from "vitest";
 import { rowsWithPrefix } from "../application/table-range.ts";
 import { compareRecords } from "../domain/accounts/suspension/suspend.ts";
 import { outJoinTokenIds } from "../domain/cluster/nodes/join-tokens.ts";
-import { listMachines, machineChanged, type MachineRow } from "../domain/cluster/machines/state.ts";
+import { listMachines, machineChanged } from "../domain/cluster/machines/state.ts";
 import { nodeTable } from "../domain/cluster/nodes/tables.ts";
 import { readRefusedNodes } from "../domain/cluster/nodes/refused-nodes.ts";
 import { findMachine } from "../domain/cluster/machines/decide-report.ts";
@@ -21,7 +21,7 @@ import { usersTable } from "../domain/kernel/users.ts";
 import { recordedPrefixes } from "../domain/recorded-rows.ts";
 import { judgeRestored, judgeSurvivor } from "../recovery/judge-recovery.ts";
 import { commitFile, DomainWorld, moveEntry } from "../testing/domain-world.ts";
-import { checkRestored, History } from "../testing/recorded-history.ts";
+import { checkRestored, History, machineWithId } from "../testing/recorded-history.ts";
 import type { TestMaster } from "../testing/test-master.ts";
 import { positionOf } from "./recorded-state.ts";
 
@@ -256,23 +256,6 @@ it("does not count a node that goes offline as a change that a restore could mis
   world.fold([{ kind: "nodeDown", nodeId: 1, reason: "silent", drillId: 0 }]);
   expect(positionOf(world.tables)).toEqual(before);
 });
-
-function machineWithId(machineId: number): MachineRow {
-  return {
-    machineId,
-    name: `m${machineId}`,
-    secretSha256: Uint8Array.of(machineId),
-    joinTokenId: 0,
-    host: "",
-    wantsMaster: true,
-    masters: [{ id: machineId, address: "", isLeaving: false }],
-    hasGateway: true,
-    gatewayUrl: "",
-    nodeIds: [],
-    isRemoved: false,
-    replicationGoal: 0,
-  };
-}
 
 /** A cluster of machines with one master each, and a join token. */
 function clusterOf(machineCount: number) {

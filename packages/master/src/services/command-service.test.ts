@@ -27,6 +27,7 @@ beforeEach(async () => {
     guarded: handler,
     freedSpace,
     staging: { isOpen: () => false },
+    revocations: { untilRecorded: async () => undefined },
   });
 });
 

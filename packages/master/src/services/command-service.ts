@@ -33,6 +33,7 @@ import { locate } from "../domain/files/entries/locate.ts";
 import { shownEntry } from "../domain/files/entries/shown.ts";
 import type { CommandOutcome, DomainCommand } from "../domain/kernel/commands.ts";
 import { readerOf, type TableReader } from "../domain/store/tables.ts";
+import { mayRevoke, type RevocationTracker } from "../recovery-records/revocations.ts";
 import { commandFromWire, outcomeToWire } from "../wire/command.ts";
 import { principalFromWire } from "../wire/principal.ts";
 import { clientOfPrincipal, type ClientScheduler } from "./client-scheduler.ts";
@@ -77,6 +78,7 @@ export interface CommandServiceOptions {
   readonly freedSpace: Pick<FreedSpace, "isComing">;
   readonly planInPlace: () => InPlacePlan;
   readonly staging: Pick<StagingController, "isOpen">;
+  readonly revocations: Pick<RevocationTracker, "untilRecorded">;
 }
 
 /** Asks the caller to retry while deleted files are about to make room, and says when they can't. */
@@ -131,6 +133,7 @@ export function createCommandService(options: CommandServiceOptions): ServedServ
         return decided;
       },
     });
+    if (mayRevoke(readerOf(store), command, result.events)) await options.revocations.untilRecorded();
     // Whoever stores a file knows enough of it, and there are many.
     const hasEntry =
       principal.kind !== "cluster" && command.kind !== "commitFile" && (result.outcome.entryId ?? 0) !== 0;

@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import { create, toBinary } from "@bufbuild/protobuf";
 import { describeSuspension, HoldfastError, must, ok, plainBytes } from "@holdfast/base";
 import {
+  AwaitRevocationResponseSchema,
   FetchBackupResponseSchema,
   FetchLabelsResponseSchema,
   LogPositionSchema,
@@ -33,6 +34,7 @@ import type { MachineObserver } from "../observed/machine-observer.ts";
 import { listRecoveryRecords, positionAfter } from "../recovery-records/list-records.ts";
 import { RecentListings } from "../recovery-records/recent-listings.ts";
 import { encryptRecoveryRecords } from "../recovery-records/record-file.ts";
+import type { RevocationTracker } from "../recovery-records/revocations.ts";
 import { streamBackup, type BackupSources } from "./backup-service.ts";
 import type { JoinGate } from "./fleet/join-gate.ts";
 
@@ -43,14 +45,15 @@ export interface MachineServiceOptions extends BackupSources {
   readonly joinGate: JoinGate;
   readonly machines: MachineObserver;
   readonly staging: Pick<StagingController, "untilMoved">;
+  readonly revocations: Pick<RevocationTracker, "awaitRevocation">;
   readonly timers: Timers;
   readonly random: Random;
   readonly preset: () => { readonly name: string; readonly isChosen: boolean };
 }
 
 const pieceBytes = 256 << 10;
-/** A supervisor needs three; the others are for streams that broke unnoticed. */
-const streamsPerMachineMax = 5;
+/** A supervisor needs four; the others are for streams that broke unnoticed. */
+const streamsPerMachineMax = 6;
 const reportBytesMax = 64 << 10;
 
 /** Serves the supervisors of all machines. */
@@ -85,6 +88,16 @@ export function createMachineService(options: MachineServiceOptions): ServedServ
     async *fetchLabels(request, { signal }) {
       using _stream = openStream(tables, request.secret, streamCounts);
       yield* streamRecoveryRecords(options, listings, request, signal);
+    },
+
+    async awaitRevocation({ secret, recorded }, { signal }) {
+      if (!leadership.isReady()) throw notLeader(leadership);
+      using stream = openStream(tables, secret, streamCounts);
+      if (recorded?.idFloor !== BigInt(readCounter(tables, idFloorCounter)))
+        throw new HoldfastError("unavailable", "The machine's recovery records are from before the last recovery.");
+      const changeNumber = requestInteger(recorded.changeNumber, "change_number");
+      await options.revocations.awaitRevocation(stream.machineId, changeNumber, signal);
+      return create(AwaitRevocationResponseSchema);
     },
 
     async *fetchBackup({ secret, isWithoutRows }, { signal }) {
@@ -193,14 +206,14 @@ function rollbackNoticeOf(tables: TableReader, nowMs: number): RollbackNotice | 
   return messageOf(RollbackNoticeSchema, { index, ageMs: Math.max(0, Math.floor(nowMs - atMs)), message });
 }
 
-/** Each stream holds a snapshot of the tables. Errors: `denied`, `tooBusy`. */
-function openStream(tables: TableReader, secret: string, counts: Map<number, number>): Disposable {
+/** Counts a long call of a machine, because most of them hold a snapshot of the tables. Errors: `denied`, `tooBusy`. */
+function openStream(tables: TableReader, secret: string, counts: Map<number, number>): Disposable & { readonly machineId: number } {
   const row = findMachine(tables, hashSecret(secret));
   if (row?.isRemoved !== false) throw new HoldfastError("denied", "Only machines of this cluster keep its backups.");
   const count = (): number => counts.get(row.machineId) ?? 0;
   if (count() >= streamsPerMachineMax) throw new HoldfastError("tooBusy", "This machine is fetching too much at once.");
   counts.set(row.machineId, count() + 1);
-  return { [Symbol.dispose]: () => void counts.set(row.machineId, count() - 1) };
+  return { machineId: row.machineId, [Symbol.dispose]: () => void counts.set(row.machineId, count() - 1) };
 }
 
 /** Errors: `unauthenticated`. */

@@ -1,6 +1,7 @@
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { Label } from "@holdfast/proto/machines/v1/machines";
 import { tableRange } from "../application/table-range.ts";
+import type { MachineRow } from "../domain/cluster/machines/state.ts";
 import { lineageOf } from "../domain/files/entries/lookup.ts";
 import { entryKind, entryTable } from "../domain/files/entries/state.ts";
 import { versionsOf } from "../domain/files/entries/versions.ts";
@@ -96,4 +97,22 @@ export async function filesOf({ store, tables }: TestMaster) {
     files.push({ entryId, path, contents });
   }
   return files;
+}
+
+/** The row of a machine that has one master with the same id. */
+export function machineWithId(machineId: number): MachineRow {
+  return {
+    machineId,
+    name: `m${machineId}`,
+    secretSha256: Uint8Array.of(machineId),
+    joinTokenId: 0,
+    host: "",
+    wantsMaster: true,
+    masters: [{ id: machineId, address: "", isLeaving: false }],
+    hasGateway: true,
+    gatewayUrl: "",
+    nodeIds: [],
+    isRemoved: false,
+    replicationGoal: 0,
+  };
 }

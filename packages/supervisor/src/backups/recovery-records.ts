@@ -39,7 +39,7 @@ interface EarlierRecords {
   readonly position: { readonly idFloor: bigint; readonly changeNumber: bigint } | undefined;
 }
 
-type RecoverySource = Pick<LeaderLink, "fetchLabels" | "fetchBackup">;
+type RecoverySource = Pick<LeaderLink, "fetchLabels" | "fetchBackup" | "awaitRevocation">;
 
 /**
  * Keeps the recovery records of all files beside the chunks of this machine's first node (docs/reference/formats/recovery-records.md). New
@@ -57,6 +57,7 @@ export class RecoveryRecordStore {
   #rewrittenBytes = 0;
   #updating: Promise<void> | undefined;
   #rewriting: Promise<void> | undefined;
+  #following: Promise<void> | undefined;
   /** For `files` and `position.json`. */
   readonly #lock = new Semaphore(1);
 
@@ -69,7 +70,9 @@ export class RecoveryRecordStore {
   /** Call it whenever the leader has answered. Fetches what is new, in the background. */
   onAnswer(latest: { readonly index: bigint } & Pick<Position, "recipient" | "idFloor">, signal: AbortSignal): void {
     this.#latest = latest;
-    if (latest.index === this.#rewrittenIndex || performance.now() < this.#notBeforeMs) return;
+    if (performance.now() < this.#notBeforeMs) return;
+    this.#startFollowing(signal);
+    if (latest.index === this.#rewrittenIndex) return;
     this.#updating ??= this.#tryUpdate(signal, false).finally(() => (this.#updating = undefined));
   }
 
@@ -106,6 +109,7 @@ export class RecoveryRecordStore {
   async stop(): Promise<void> {
     await this.#updating;
     await this.#rewriting;
+    await this.#following;
     if (this.#latest.index > 0n) await this.#tryUpdate(AbortSignal.timeout(2000), true);
     await this.#rewriting;
   }
@@ -115,6 +119,7 @@ export class RecoveryRecordStore {
     try {
       if (!(await this.#lock.run(() => this.#update(signal, isLast)))) return;
       this.#rewriting ??= this.#rewrite(signal)
+        .then(() => (isLast ? undefined : this.#startFollowing(signal)))
         .catch(async (error: unknown) => {
           await rm(this.#at("files.new"), { force: true }).catch(ignoreSystemError);
           this.#noteFailure(error, signal);
@@ -122,6 +127,26 @@ export class RecoveryRecordStore {
         .finally(() => (this.#rewriting = undefined));
     } catch (error) {
       this.#noteFailure(error, signal);
+    }
+  }
+
+  #startFollowing(signal: AbortSignal): void {
+    this.#following ??= this.#followRevocations(signal)
+      .catch((error: unknown) => this.#noteFailure(error, signal))
+      .finally(() => (this.#following = undefined));
+  }
+
+  /** Appends each revocation immediately, because the leader acknowledges it only once it is recorded (ADR 80). */
+  async #followRevocations(signal: AbortSignal): Promise<void> {
+    const isCurrent = (position: Position | undefined): position is Position & { readonly changeNumber: number } =>
+      position?.hasRows === true && position.changeNumber !== undefined && position.idFloor === this.#latest.idFloor;
+    let position = await this.#lock.run(() => this.#readPosition());
+    while (isCurrent(position) && !signal.aborted) {
+      await this.#link.awaitRevocation(position, signal);
+      position = await this.#lock.run(async () => {
+        const stored = await this.#readPosition();
+        return isCurrent(stored) ? this.#appendChanges(stored, signal) : undefined;
+      });
     }
   }
 
@@ -141,18 +166,14 @@ export class RecoveryRecordStore {
   async #update(signal: AbortSignal, isLast: boolean): Promise<boolean> {
     const { index, recipient, idFloor } = this.#latest;
     let position = await this.#readPosition();
-    if (position === undefined) return true;
-    if (position.idFloor !== idFloor) {
-      // These recovery records may know files that the restored masters lack.
-      await rename(this.#at(""), `${this.#at("")}-before-${backupName(Date.now())}`);
+    if (position?.idFloor !== idFloor) {
+      // Records from before a recovery may know files that the restored masters lack. Without a position, these may be such.
+      const mayBeEarlier = position !== undefined || (idFloor !== 0 && existsSync(this.#at("files")));
+      if (mayBeEarlier) await rename(this.#at(""), `${this.#at("")}-before-${backupName(Date.now())}`);
       return true;
     }
     if (index !== this.#appendedIndex || isLast) {
-      const { needsFullListing, hasRows, ...reached } = await this.#append("files", position, signal);
-      const isIncomplete = needsFullListing || (hasRows && position.hasRows !== true);
-      const next = { ...position, ...reached, rewriteAtMs: isIncomplete ? 0 : position.rewriteAtMs };
-      if (JSON.stringify(next) !== JSON.stringify(position)) await this.#writePosition(next);
-      position = next;
+      position = await this.#appendChanges(position, signal);
       this.#appendedIndex = index;
     }
     // Nothing reads these files before a restore, so every start writes them anew: that ends any damage.
@@ -160,6 +181,14 @@ export class RecoveryRecordStore {
     const isDue = position.recipient !== recipient || (isTime && !isLast);
     if (!isDue) this.#notBeforeMs = 0;
     return isDue;
+  }
+
+  async #appendChanges(position: Position, signal: AbortSignal): Promise<Position> {
+    const { needsFullListing, hasRows, ...reached } = await this.#append("files", position, signal);
+    const isIncomplete = needsFullListing || (hasRows && position.hasRows !== true);
+    const next = { ...position, ...reached, rewriteAtMs: isIncomplete ? 0 : position.rewriteAtMs };
+    if (JSON.stringify(next) !== JSON.stringify(position)) await this.#writePosition(next);
+    return next;
   }
 
   async #rewrite(signal: AbortSignal): Promise<void> {

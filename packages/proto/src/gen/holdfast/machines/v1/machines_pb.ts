@@ -14,7 +14,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/machines/v1/machines.proto.
  */
 export const file_holdfast_machines_v1_machines: GenFile = /*@__PURE__*/
-  fileDesc("CiNob2xkZmFzdC9tYWNoaW5lcy92MS9tYWNoaW5lcy5wcm90bxIUaG9sZGZhc3QubWFjaGluZXMudjEiugMKDVJlcG9ydFJlcXVlc3QSDgoGc2VjcmV0GAEgASgJEhIKCmNyZWRlbnRpYWwYAiABKAkSDAoEbmFtZRgDIAEoCRIZCgx3YW50c19tYXN0ZXIYBCABKAhIAIgBARIaCg13YW50c19nYXRld2F5GAUgASgISAGIAQESDAoEaG9zdBgGIAEoCRI0CgdtYXN0ZXJzGAcgAygLMiMuaG9sZGZhc3QubWFjaGluZXMudjEuTWFzdGVyQWRkcmVzcxISCgpub2RlX3V1aWRzGAggAygJEhMKC2dhdGV3YXlfdXJsGAkgASgJEhgKEHJlcGxpY2F0aW9uX2dvYWwYCiABKA0SGAoQYmFja3VwX3JlY2lwaWVudBgLIAEoCRI5Cgljb25kaXRpb24YDCABKAsyJi5ob2xkZmFzdC5tYWNoaW5lcy52MS5NYWNoaW5lQ29uZGl0aW9uEhIKCm5lZWRzX2tleXMYDSABKAgSLQoHY3Jhc2hlcxi2AiADKAsyGy5ob2xkZmFzdC5tYWNoaW5lcy52MS5DcmFzaEIPCg1fd2FudHNfbWFzdGVyQhAKDl93YW50c19nYXRld2F5ImwKBUNyYXNoEhAKCGNyYXNoX2lkGAEgASgEEgwKBG5hbWUYAiABKAkSDgoGcmVhc29uGAMgASgJEg0KBWNvdW50GAQgASgNEhQKDGlzX3Jlc3RhcnRlZBgFIAEoCBIOCgZhZ2VfbXMYBiABKAQiLAoNTWFzdGVyQWRkcmVzcxIKCgJpZBgBIAEoDRIPCgdhZGRyZXNzGAIgASgJIqAEChBNYWNoaW5lQ29uZGl0aW9uEg8KB3ZlcnNpb24YASABKAkSFwoPZGlza191c2VkX2J5dGVzGAIgASgEEhcKD2Rpc2tfZnJlZV9ieXRlcxgDIAEoBBIaChJpc19nYXRld2F5X3J1bm5pbmcYBCABKAgSGAoQZ2F0ZXdheV9mZWF0dXJlcxgFIAMoCRIeChZjZXJ0aWZpY2F0ZV9lbmRzX2F0X21zGAYgASgEEhQKDGJhY2t1cF9hdF9tcxgHIAEoBBIaChJiYWNrdXBfaW50ZXJ2YWxfbXMYCCABKAQSFgoOYmFja3VwX2ZhaWx1cmUYCSABKAkSFwoPYmFja3VwX2tleV9maWxlGAogASgJEjUKB2ZhaWxpbmcYCyADKAsyJC5ob2xkZmFzdC5tYWNoaW5lcy52MS5GYWlsaW5nUHJvY2VzcxIVCg1mZWF0dXJlX2xldmVsGAwgASgNEhcKDm9wZW5fa2V5X2ZpbGVzGIQCIAMoCRIeChVpc19iYWNrdXBfa2V5X2RhbWFnZWQYrAIgASgIEicKGWVhcmxpZXJfbGFiZWxzX3ZlcnNpb25faWQYjgIgASgESACIAQESQgoXZWFybGllcl9sYWJlbHNfcG9zaXRpb24YfSABKAsyIS5ob2xkZmFzdC5tYWNoaW5lcy52MS5Mb2dQb3NpdGlvbkIcChpfZWFybGllcl9sYWJlbHNfdmVyc2lvbl9pZCIuCg5GYWlsaW5nUHJvY2VzcxIMCgRuYW1lGAEgASgJEg4KBnJlYXNvbhgCIAEoCSK3AwoOUmVwb3J0UmVzcG9uc2USDAoEbmFtZRgBIAEoCRISCgppc19yZW1vdmVkGAIgASgIEhIKCm1hc3Rlcl9pZHMYAyADKA0SEwoLaGFzX2dhdGV3YXkYBCABKAgSNAoHbWFzdGVycxgFIAMoCzIjLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLk1hc3RlckFkZHJlc3MSFAoMZ2F0ZXdheV91cmxzGAYgAygJEhgKEGNodW5rX3NpemVfYnl0ZXMYByABKA0SDgoGcHJlc2V0GAggASgJEh4KEGlzX3ByZXNldF9jaG9zZW4YhAIgASgISACIAQESGAoQYmFja3VwX3JlY2lwaWVudBgJIAEoCRITCgtqb2luX3NlY3JldBgKIAEoCRIRCglhdXRob3JpdHkYCyABKAkSFAoMc2VhbGluZ19rZXlzGAwgASgJEg0KBWluZGV4GA0gASgEEhAKCGlkX2Zsb29yGA4gASgEEjYKCHJvbGxiYWNrGA8gASgLMiQuaG9sZGZhc3QubWFjaGluZXMudjEuUm9sbGJhY2tOb3RpY2VCEwoRX2lzX3ByZXNldF9jaG9zZW4iQAoOUm9sbGJhY2tOb3RpY2USDQoFaW5kZXgYASABKAQSDgoGYWdlX21zGAIgASgEEg8KB21lc3NhZ2UYAyABKAkiPQoSRmV0Y2hCYWNrdXBSZXF1ZXN0Eg4KBnNlY3JldBgBIAEoCRIXCg9pc193aXRob3V0X3Jvd3MYAiABKAgiIwoTRmV0Y2hCYWNrdXBSZXNwb25zZRIMCgRkYXRhGAEgASgMIngKEkZldGNoTGFiZWxzUmVxdWVzdBIOCgZzZWNyZXQYASABKAkSGAoQYWZ0ZXJfdmVyc2lvbl9pZBgCIAEoBBIgChNhZnRlcl9jaGFuZ2VfbnVtYmVyGAMgASgESACIAQFCFgoUX2FmdGVyX2NoYW5nZV9udW1iZXIiqwEKE0ZldGNoTGFiZWxzUmVzcG9uc2USDAoEZGF0YRgBIAEoDBIaChJ0aHJvdWdoX3ZlcnNpb25faWQYAiABKAQSIgoVdGhyb3VnaF9jaGFuZ2VfbnVtYmVyGAMgASgESACIAQESGgoSbmVlZHNfZnVsbF9saXN0aW5nGAQgASgIEhAKCGhhc19yb3dzGAUgASgIQhgKFl90aHJvdWdoX2NoYW5nZV9udW1iZXIiNQoGTGFiZWxzEisKBmxhYmVscxgBIAMoCzIbLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkxhYmVsIsQHCgVMYWJlbBIQCghlbnRyeV9pZBgBIAEoBBISCgp2ZXJzaW9uX2lkGAIgASgEEhMKC293bmVyX2VtYWlsGAMgASgJEhYKDmlzX293bmVyX2FkbWluGAQgASgIEhkKEWlzX293bmVyX2Rpc2FibGVkGAUgASgIEg8KB2ZvbGRlcnMYBiADKAkSDAoEbmFtZRgHIAEoCRISCgpzaXplX2J5dGVzGAggASgEEg4KBnNoYTI1NhgJIAEoDBIWCg5pbmxpbmVfY29udGVudBgKIAEoDBIWCg5tb2RpZmllZF9hdF9tcxgLIAEoBBISCgVjcmMzMhgMIAEoB0gAiAEBEjMKBmNodW5rcxgNIAMoCzIjLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkxhYmVsbGVkQ2h1bmsSGQoMb2Zmc2V0X2J5dGVzGA4gASgNSAGIAQESFQoNY29tcGFjdGlvbl9pZBgPIAEoBBIQCghyZXZpc2lvbhgQIAEoBBIRCglwYXJlbnRfaWQYESABKAQSEAoIb3duZXJfaWQYEiABKAQSEQoJaXNfZm9sZGVyGBMgASgIEhIKCmlzX3RyYXNoZWQYFCABKAgSEwoLaXNfaW5fdHJhc2gYFSABKAgSGQoRb2xkZXJfdmVyc2lvbl9pZHMYFiADKAQSEgoKaXNfZGVsZXRlZBgXIAEoCBIYChBpc190cmFzaF9lbXB0aWVkGBggASgIEjUKC2xpc3RpbmdfZW5kGBkgASgLMiAuaG9sZGZhc3QubWFjaGluZXMudjEuTGlzdGluZ0VuZBIXCgl0ZWFtX25hbWUYswMgASgJSAKIAQESFwoJaXNfaGlkZGVuGKAGIAEoCEgDiAEBEi4KA3JvdxgaIAEoCzIhLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkxhYmVsbGVkUm93EhMKC3ZlcnNpb25fcm93GBsgASgMEhgKEGlzX29sZGVyX3ZlcnNpb24YHCABKAgSFQoIc3BlbGxpbmcYHSABKAlIBIgBARIXCgppc19mcm9tX3MzGB4gASgISAWIAQESFwoKaXNfaW1wbGllZBgfIAEoCEgGiAEBEhwKD29iamVjdF9tZXRhZGF0YRggIAEoDEgHiAEBQggKBl9jcmMzMkIPCg1fb2Zmc2V0X2J5dGVzQgwKCl90ZWFtX25hbWVCDAoKX2lzX2hpZGRlbkILCglfc3BlbGxpbmdCDQoLX2lzX2Zyb21fczNCDQoLX2lzX2ltcGxpZWRCEgoQX29iamVjdF9tZXRhZGF0YSKNAQoKTGlzdGluZ0VuZBIQCghpZF9mbG9vchgBIAEoBBIaChJ0aHJvdWdoX3ZlcnNpb25faWQYAiABKAQSIQoZY29tcGxldGVfdGhyb3VnaF9lbnRyeV9pZBgDIAEoBBIuCgRyb3dzGAQgASgLMiAuaG9sZGZhc3QubWFjaGluZXMudjEuTGlzdGVkUm93cyI4CgtMYWJlbGxlZFJvdxILCgNrZXkYASABKAwSEgoFdmFsdWUYAiABKAxIAIgBAUIICgZfdmFsdWUingEKCkxpc3RlZFJvd3MSEQoJcm93X2NvdW50GAEgASgNEiAKE2FmdGVyX2NoYW5nZV9udW1iZXIYAiABKARIAIgBARIdChV0aHJvdWdoX2NoYW5nZV9udW1iZXIYAyABKAQSDQoFYXRfbXMYBCABKAQSFQoNZmVhdHVyZV9sZXZlbBgFIAEoDUIWChRfYWZ0ZXJfY2hhbmdlX251bWJlciI2CgtMb2dQb3NpdGlvbhIQCghpZF9mbG9vchgBIAEoBBIVCg1jaGFuZ2VfbnVtYmVyGAIgASgEIlsKDUxhYmVsbGVkQ2h1bmsSEAoIY2h1bmtfaWQYASABKAQSEgoKZ2VuZXJhdGlvbhgCIAEoDRIUCgxsZW5ndGhfYnl0ZXMYAyABKA0SDgoGc2hhMjU2GAQgASgMIioKEkdldE92ZXJ2aWV3UmVxdWVzdBIUCgt3aXRoX3N0YXR1cxisAiABKAgilgMKE0dldE92ZXJ2aWV3UmVzcG9uc2USLwoIbWFjaGluZXMYASADKAsyHS5ob2xkZmFzdC5tYWNoaW5lcy52MS5NYWNoaW5lEjIKCXRvbGVyYW5jZRgCIAEoCzIfLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLlRvbGVyYW5jZRIvCghwcm9ibGVtcxgDIAMoCzIdLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLlByb2JsZW0SOQoNZmVhdHVyZV9sZXZlbBgEIAEoCzIiLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkZlYXR1cmVMZXZlbBI9CgZzdGF0dXMYrAIgASgLMiwuaG9sZGZhc3QubWFzdGVyLnYxLkdldENsdXN0ZXJTdGF0dXNSZXNwb25zZRIxCghjYXBhY2l0eRitAiABKAsyHi5ob2xkZmFzdC5tYWNoaW5lcy52MS5DYXBhY2l0eRI8Cg5jb21taXRfbGF0ZW5jeRi2AiABKAsyIy5ob2xkZmFzdC5tYWNoaW5lcy52MS5Db21taXRMYXRlbmN5IkAKDUNvbW1pdExhdGVuY3kSFwoPbWVkaWFuX3RlbnRoX21zGAEgASgNEhYKDndvcnN0X3RlbnRoX21zGAIgASgNItECCghDYXBhY2l0eRISCgpkaXNrX2NvdW50GAEgASgNEhIKCnNpemVfYnl0ZXMYAiABKAQSEgoKZmlsZV9ieXRlcxgDIAEoBBIVCg1yZXBsaWNhX2J5dGVzGAQgASgEEhMKC3RyYXNoX2J5dGVzGAUgASgEEhQKDHVwbG9hZF9ieXRlcxgGIAEoBBIVCg1kZWxldGVkX2J5dGVzGAcgASgEEhMKC290aGVyX2J5dGVzGAggASgEEhIKCmZyZWVfYnl0ZXMYCSABKAQSFAoMc2lsZW50X2J5dGVzGAogASgEEhcKCnJvb21fYnl0ZXMYCyABKARIAIgBARIcCg96b25lX3Jvb21fYnl0ZXMYDCABKARIAYgBARIXCg9maXJzdF9mdWxsX3pvbmUYDSABKAlCDQoLX3Jvb21fYnl0ZXNCEgoQX3pvbmVfcm9vbV9ieXRlcyJaCgxGZWF0dXJlTGV2ZWwSDQoFbGV2ZWwYASABKA0SFAoMbmV3ZXN0X2xldmVsGAIgASgNEhMKC3dhaXRpbmdfZm9yGAMgAygJEhAKCHNlbnRlbmNlGAQgASgJItgCCgdNYWNoaW5lEhIKCm1hY2hpbmVfaWQYASABKA0SDAoEbmFtZRgCIAEoCRIMCgRob3N0GAMgASgJEhAKCGxpdmVuZXNzGAQgASgJEgwKBHpvbmUYBSABKAkSEAoIbm9kZV9pZHMYBiADKA0SEgoKbWFzdGVyX2lkcxgHIAMoDRITCgttYXN0ZXJfcm9sZRgIIAEoCRIUCgx3YW50c19tYXN0ZXIYCSABKAgSEwoLaGFzX2dhdGV3YXkYCiABKAgSEwoLZ2F0ZXdheV91cmwYCyABKAkSOQoJY29uZGl0aW9uGAwgASgLMiYuaG9sZGZhc3QubWFjaGluZXMudjEuTWFjaGluZUNvbmRpdGlvbhIYChBtdXN0X3N0YXlfcmVhc29uGA0gASgJEhUKDWpvaW5fdG9rZW5faWQYDiABKA0SFgoNZGVhZF9zaW5jZV9tcxisAiABKAQioQEKCVRvbGVyYW5jZRIUCgxjYW5fbG9zZV9hbnkYASABKAgSEAoIc2VudGVuY2UYAiABKAkSEQoJbmV4dF9zdGVwGAMgASgJEg4KBmFjdGlvbhgEIAEoCRISCgptYWNoaW5lX2lkGAUgASgNEg8KBmRldGFpbBisAiABKAkSEAoHbm9kZV9pZBi2AiABKA0SEgoJaXNfdXJnZW50GLcCIAEoCCJ7CgdQcm9ibGVtEgwKBGtpbmQYASABKAkSEAoIc2V2ZXJpdHkYAiABKAkSDwoHc3ViamVjdBgDIAEoCRINCgV0aXRsZRgEIAEoCRINCgVjYXVzZRgFIAEoCRIOCgZhY3Rpb24YBiABKAkSEQoIc2luY2VfbXMYrAIgASgEMrECCg5NYWNoaW5lU2VydmljZRJTCgZSZXBvcnQSIy5ob2xkZmFzdC5tYWNoaW5lcy52MS5SZXBvcnRSZXF1ZXN0GiQuaG9sZGZhc3QubWFjaGluZXMudjEuUmVwb3J0UmVzcG9uc2USZAoLRmV0Y2hCYWNrdXASKC5ob2xkZmFzdC5tYWNoaW5lcy52MS5GZXRjaEJhY2t1cFJlcXVlc3QaKS5ob2xkZmFzdC5tYWNoaW5lcy52MS5GZXRjaEJhY2t1cFJlc3BvbnNlMAESZAoLRmV0Y2hMYWJlbHMSKC5ob2xkZmFzdC5tYWNoaW5lcy52MS5GZXRjaExhYmVsc1JlcXVlc3QaKS5ob2xkZmFzdC5tYWNoaW5lcy52MS5GZXRjaExhYmVsc1Jlc3BvbnNlMAEydQoPT3ZlcnZpZXdTZXJ2aWNlEmIKC0dldE92ZXJ2aWV3EiguaG9sZGZhc3QubWFjaGluZXMudjEuR2V0T3ZlcnZpZXdSZXF1ZXN0GikuaG9sZGZhc3QubWFjaGluZXMudjEuR2V0T3ZlcnZpZXdSZXNwb25zZWIGcHJvdG8z", [file_holdfast_master_v1_master]);
+  fileDesc("CiNob2xkZmFzdC9tYWNoaW5lcy92MS9tYWNoaW5lcy5wcm90bxIUaG9sZGZhc3QubWFjaGluZXMudjEiugMKDVJlcG9ydFJlcXVlc3QSDgoGc2VjcmV0GAEgASgJEhIKCmNyZWRlbnRpYWwYAiABKAkSDAoEbmFtZRgDIAEoCRIZCgx3YW50c19tYXN0ZXIYBCABKAhIAIgBARIaCg13YW50c19nYXRld2F5GAUgASgISAGIAQESDAoEaG9zdBgGIAEoCRI0CgdtYXN0ZXJzGAcgAygLMiMuaG9sZGZhc3QubWFjaGluZXMudjEuTWFzdGVyQWRkcmVzcxISCgpub2RlX3V1aWRzGAggAygJEhMKC2dhdGV3YXlfdXJsGAkgASgJEhgKEHJlcGxpY2F0aW9uX2dvYWwYCiABKA0SGAoQYmFja3VwX3JlY2lwaWVudBgLIAEoCRI5Cgljb25kaXRpb24YDCABKAsyJi5ob2xkZmFzdC5tYWNoaW5lcy52MS5NYWNoaW5lQ29uZGl0aW9uEhIKCm5lZWRzX2tleXMYDSABKAgSLQoHY3Jhc2hlcxi2AiADKAsyGy5ob2xkZmFzdC5tYWNoaW5lcy52MS5DcmFzaEIPCg1fd2FudHNfbWFzdGVyQhAKDl93YW50c19nYXRld2F5ImwKBUNyYXNoEhAKCGNyYXNoX2lkGAEgASgEEgwKBG5hbWUYAiABKAkSDgoGcmVhc29uGAMgASgJEg0KBWNvdW50GAQgASgNEhQKDGlzX3Jlc3RhcnRlZBgFIAEoCBIOCgZhZ2VfbXMYBiABKAQiLAoNTWFzdGVyQWRkcmVzcxIKCgJpZBgBIAEoDRIPCgdhZGRyZXNzGAIgASgJIqAEChBNYWNoaW5lQ29uZGl0aW9uEg8KB3ZlcnNpb24YASABKAkSFwoPZGlza191c2VkX2J5dGVzGAIgASgEEhcKD2Rpc2tfZnJlZV9ieXRlcxgDIAEoBBIaChJpc19nYXRld2F5X3J1bm5pbmcYBCABKAgSGAoQZ2F0ZXdheV9mZWF0dXJlcxgFIAMoCRIeChZjZXJ0aWZpY2F0ZV9lbmRzX2F0X21zGAYgASgEEhQKDGJhY2t1cF9hdF9tcxgHIAEoBBIaChJiYWNrdXBfaW50ZXJ2YWxfbXMYCCABKAQSFgoOYmFja3VwX2ZhaWx1cmUYCSABKAkSFwoPYmFja3VwX2tleV9maWxlGAogASgJEjUKB2ZhaWxpbmcYCyADKAsyJC5ob2xkZmFzdC5tYWNoaW5lcy52MS5GYWlsaW5nUHJvY2VzcxIVCg1mZWF0dXJlX2xldmVsGAwgASgNEhcKDm9wZW5fa2V5X2ZpbGVzGIQCIAMoCRIeChVpc19iYWNrdXBfa2V5X2RhbWFnZWQYrAIgASgIEicKGWVhcmxpZXJfbGFiZWxzX3ZlcnNpb25faWQYjgIgASgESACIAQESQgoXZWFybGllcl9sYWJlbHNfcG9zaXRpb24YfSABKAsyIS5ob2xkZmFzdC5tYWNoaW5lcy52MS5Mb2dQb3NpdGlvbkIcChpfZWFybGllcl9sYWJlbHNfdmVyc2lvbl9pZCIuCg5GYWlsaW5nUHJvY2VzcxIMCgRuYW1lGAEgASgJEg4KBnJlYXNvbhgCIAEoCSK3AwoOUmVwb3J0UmVzcG9uc2USDAoEbmFtZRgBIAEoCRISCgppc19yZW1vdmVkGAIgASgIEhIKCm1hc3Rlcl9pZHMYAyADKA0SEwoLaGFzX2dhdGV3YXkYBCABKAgSNAoHbWFzdGVycxgFIAMoCzIjLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLk1hc3RlckFkZHJlc3MSFAoMZ2F0ZXdheV91cmxzGAYgAygJEhgKEGNodW5rX3NpemVfYnl0ZXMYByABKA0SDgoGcHJlc2V0GAggASgJEh4KEGlzX3ByZXNldF9jaG9zZW4YhAIgASgISACIAQESGAoQYmFja3VwX3JlY2lwaWVudBgJIAEoCRITCgtqb2luX3NlY3JldBgKIAEoCRIRCglhdXRob3JpdHkYCyABKAkSFAoMc2VhbGluZ19rZXlzGAwgASgJEg0KBWluZGV4GA0gASgEEhAKCGlkX2Zsb29yGA4gASgEEjYKCHJvbGxiYWNrGA8gASgLMiQuaG9sZGZhc3QubWFjaGluZXMudjEuUm9sbGJhY2tOb3RpY2VCEwoRX2lzX3ByZXNldF9jaG9zZW4iQAoOUm9sbGJhY2tOb3RpY2USDQoFaW5kZXgYASABKAQSDgoGYWdlX21zGAIgASgEEg8KB21lc3NhZ2UYAyABKAkiXQoWQXdhaXRSZXZvY2F0aW9uUmVxdWVzdBIOCgZzZWNyZXQYASABKAkSMwoIcmVjb3JkZWQYAiABKAsyIS5ob2xkZmFzdC5tYWNoaW5lcy52MS5Mb2dQb3NpdGlvbiIZChdBd2FpdFJldm9jYXRpb25SZXNwb25zZSI9ChJGZXRjaEJhY2t1cFJlcXVlc3QSDgoGc2VjcmV0GAEgASgJEhcKD2lzX3dpdGhvdXRfcm93cxgCIAEoCCIjChNGZXRjaEJhY2t1cFJlc3BvbnNlEgwKBGRhdGEYASABKAwieAoSRmV0Y2hMYWJlbHNSZXF1ZXN0Eg4KBnNlY3JldBgBIAEoCRIYChBhZnRlcl92ZXJzaW9uX2lkGAIgASgEEiAKE2FmdGVyX2NoYW5nZV9udW1iZXIYAyABKARIAIgBAUIWChRfYWZ0ZXJfY2hhbmdlX251bWJlciKrAQoTRmV0Y2hMYWJlbHNSZXNwb25zZRIMCgRkYXRhGAEgASgMEhoKEnRocm91Z2hfdmVyc2lvbl9pZBgCIAEoBBIiChV0aHJvdWdoX2NoYW5nZV9udW1iZXIYAyABKARIAIgBARIaChJuZWVkc19mdWxsX2xpc3RpbmcYBCABKAgSEAoIaGFzX3Jvd3MYBSABKAhCGAoWX3Rocm91Z2hfY2hhbmdlX251bWJlciI1CgZMYWJlbHMSKwoGbGFiZWxzGAEgAygLMhsuaG9sZGZhc3QubWFjaGluZXMudjEuTGFiZWwixAcKBUxhYmVsEhAKCGVudHJ5X2lkGAEgASgEEhIKCnZlcnNpb25faWQYAiABKAQSEwoLb3duZXJfZW1haWwYAyABKAkSFgoOaXNfb3duZXJfYWRtaW4YBCABKAgSGQoRaXNfb3duZXJfZGlzYWJsZWQYBSABKAgSDwoHZm9sZGVycxgGIAMoCRIMCgRuYW1lGAcgASgJEhIKCnNpemVfYnl0ZXMYCCABKAQSDgoGc2hhMjU2GAkgASgMEhYKDmlubGluZV9jb250ZW50GAogASgMEhYKDm1vZGlmaWVkX2F0X21zGAsgASgEEhIKBWNyYzMyGAwgASgHSACIAQESMwoGY2h1bmtzGA0gAygLMiMuaG9sZGZhc3QubWFjaGluZXMudjEuTGFiZWxsZWRDaHVuaxIZCgxvZmZzZXRfYnl0ZXMYDiABKA1IAYgBARIVCg1jb21wYWN0aW9uX2lkGA8gASgEEhAKCHJldmlzaW9uGBAgASgEEhEKCXBhcmVudF9pZBgRIAEoBBIQCghvd25lcl9pZBgSIAEoBBIRCglpc19mb2xkZXIYEyABKAgSEgoKaXNfdHJhc2hlZBgUIAEoCBITCgtpc19pbl90cmFzaBgVIAEoCBIZChFvbGRlcl92ZXJzaW9uX2lkcxgWIAMoBBISCgppc19kZWxldGVkGBcgASgIEhgKEGlzX3RyYXNoX2VtcHRpZWQYGCABKAgSNQoLbGlzdGluZ19lbmQYGSABKAsyIC5ob2xkZmFzdC5tYWNoaW5lcy52MS5MaXN0aW5nRW5kEhcKCXRlYW1fbmFtZRizAyABKAlIAogBARIXCglpc19oaWRkZW4YoAYgASgISAOIAQESLgoDcm93GBogASgLMiEuaG9sZGZhc3QubWFjaGluZXMudjEuTGFiZWxsZWRSb3cSEwoLdmVyc2lvbl9yb3cYGyABKAwSGAoQaXNfb2xkZXJfdmVyc2lvbhgcIAEoCBIVCghzcGVsbGluZxgdIAEoCUgEiAEBEhcKCmlzX2Zyb21fczMYHiABKAhIBYgBARIXCgppc19pbXBsaWVkGB8gASgISAaIAQESHAoPb2JqZWN0X21ldGFkYXRhGCAgASgMSAeIAQFCCAoGX2NyYzMyQg8KDV9vZmZzZXRfYnl0ZXNCDAoKX3RlYW1fbmFtZUIMCgpfaXNfaGlkZGVuQgsKCV9zcGVsbGluZ0INCgtfaXNfZnJvbV9zM0INCgtfaXNfaW1wbGllZEISChBfb2JqZWN0X21ldGFkYXRhIo0BCgpMaXN0aW5nRW5kEhAKCGlkX2Zsb29yGAEgASgEEhoKEnRocm91Z2hfdmVyc2lvbl9pZBgCIAEoBBIhChljb21wbGV0ZV90aHJvdWdoX2VudHJ5X2lkGAMgASgEEi4KBHJvd3MYBCABKAsyIC5ob2xkZmFzdC5tYWNoaW5lcy52MS5MaXN0ZWRSb3dzIjgKC0xhYmVsbGVkUm93EgsKA2tleRgBIAEoDBISCgV2YWx1ZRgCIAEoDEgAiAEBQggKBl92YWx1ZSKeAQoKTGlzdGVkUm93cxIRCglyb3dfY291bnQYASABKA0SIAoTYWZ0ZXJfY2hhbmdlX251bWJlchgCIAEoBEgAiAEBEh0KFXRocm91Z2hfY2hhbmdlX251bWJlchgDIAEoBBINCgVhdF9tcxgEIAEoBBIVCg1mZWF0dXJlX2xldmVsGAUgASgNQhYKFF9hZnRlcl9jaGFuZ2VfbnVtYmVyIjYKC0xvZ1Bvc2l0aW9uEhAKCGlkX2Zsb29yGAEgASgEEhUKDWNoYW5nZV9udW1iZXIYAiABKAQiWwoNTGFiZWxsZWRDaHVuaxIQCghjaHVua19pZBgBIAEoBBISCgpnZW5lcmF0aW9uGAIgASgNEhQKDGxlbmd0aF9ieXRlcxgDIAEoDRIOCgZzaGEyNTYYBCABKAwiKgoSR2V0T3ZlcnZpZXdSZXF1ZXN0EhQKC3dpdGhfc3RhdHVzGKwCIAEoCCKWAwoTR2V0T3ZlcnZpZXdSZXNwb25zZRIvCghtYWNoaW5lcxgBIAMoCzIdLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLk1hY2hpbmUSMgoJdG9sZXJhbmNlGAIgASgLMh8uaG9sZGZhc3QubWFjaGluZXMudjEuVG9sZXJhbmNlEi8KCHByb2JsZW1zGAMgAygLMh0uaG9sZGZhc3QubWFjaGluZXMudjEuUHJvYmxlbRI5Cg1mZWF0dXJlX2xldmVsGAQgASgLMiIuaG9sZGZhc3QubWFjaGluZXMudjEuRmVhdHVyZUxldmVsEj0KBnN0YXR1cxisAiABKAsyLC5ob2xkZmFzdC5tYXN0ZXIudjEuR2V0Q2x1c3RlclN0YXR1c1Jlc3BvbnNlEjEKCGNhcGFjaXR5GK0CIAEoCzIeLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkNhcGFjaXR5EjwKDmNvbW1pdF9sYXRlbmN5GLYCIAEoCzIjLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkNvbW1pdExhdGVuY3kiQAoNQ29tbWl0TGF0ZW5jeRIXCg9tZWRpYW5fdGVudGhfbXMYASABKA0SFgoOd29yc3RfdGVudGhfbXMYAiABKA0i0QIKCENhcGFjaXR5EhIKCmRpc2tfY291bnQYASABKA0SEgoKc2l6ZV9ieXRlcxgCIAEoBBISCgpmaWxlX2J5dGVzGAMgASgEEhUKDXJlcGxpY2FfYnl0ZXMYBCABKAQSEwoLdHJhc2hfYnl0ZXMYBSABKAQSFAoMdXBsb2FkX2J5dGVzGAYgASgEEhUKDWRlbGV0ZWRfYnl0ZXMYByABKAQSEwoLb3RoZXJfYnl0ZXMYCCABKAQSEgoKZnJlZV9ieXRlcxgJIAEoBBIUCgxzaWxlbnRfYnl0ZXMYCiABKAQSFwoKcm9vbV9ieXRlcxgLIAEoBEgAiAEBEhwKD3pvbmVfcm9vbV9ieXRlcxgMIAEoBEgBiAEBEhcKD2ZpcnN0X2Z1bGxfem9uZRgNIAEoCUINCgtfcm9vbV9ieXRlc0ISChBfem9uZV9yb29tX2J5dGVzIloKDEZlYXR1cmVMZXZlbBINCgVsZXZlbBgBIAEoDRIUCgxuZXdlc3RfbGV2ZWwYAiABKA0SEwoLd2FpdGluZ19mb3IYAyADKAkSEAoIc2VudGVuY2UYBCABKAki2AIKB01hY2hpbmUSEgoKbWFjaGluZV9pZBgBIAEoDRIMCgRuYW1lGAIgASgJEgwKBGhvc3QYAyABKAkSEAoIbGl2ZW5lc3MYBCABKAkSDAoEem9uZRgFIAEoCRIQCghub2RlX2lkcxgGIAMoDRISCgptYXN0ZXJfaWRzGAcgAygNEhMKC21hc3Rlcl9yb2xlGAggASgJEhQKDHdhbnRzX21hc3RlchgJIAEoCBITCgtoYXNfZ2F0ZXdheRgKIAEoCBITCgtnYXRld2F5X3VybBgLIAEoCRI5Cgljb25kaXRpb24YDCABKAsyJi5ob2xkZmFzdC5tYWNoaW5lcy52MS5NYWNoaW5lQ29uZGl0aW9uEhgKEG11c3Rfc3RheV9yZWFzb24YDSABKAkSFQoNam9pbl90b2tlbl9pZBgOIAEoDRIWCg1kZWFkX3NpbmNlX21zGKwCIAEoBCKhAQoJVG9sZXJhbmNlEhQKDGNhbl9sb3NlX2FueRgBIAEoCBIQCghzZW50ZW5jZRgCIAEoCRIRCgluZXh0X3N0ZXAYAyABKAkSDgoGYWN0aW9uGAQgASgJEhIKCm1hY2hpbmVfaWQYBSABKA0SDwoGZGV0YWlsGKwCIAEoCRIQCgdub2RlX2lkGLYCIAEoDRISCglpc191cmdlbnQYtwIgASgIInsKB1Byb2JsZW0SDAoEa2luZBgBIAEoCRIQCghzZXZlcml0eRgCIAEoCRIPCgdzdWJqZWN0GAMgASgJEg0KBXRpdGxlGAQgASgJEg0KBWNhdXNlGAUgASgJEg4KBmFjdGlvbhgGIAEoCRIRCghzaW5jZV9tcxisAiABKAQyoQMKDk1hY2hpbmVTZXJ2aWNlElMKBlJlcG9ydBIjLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLlJlcG9ydFJlcXVlc3QaJC5ob2xkZmFzdC5tYWNoaW5lcy52MS5SZXBvcnRSZXNwb25zZRJkCgtGZXRjaEJhY2t1cBIoLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkZldGNoQmFja3VwUmVxdWVzdBopLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkZldGNoQmFja3VwUmVzcG9uc2UwARJkCgtGZXRjaExhYmVscxIoLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkZldGNoTGFiZWxzUmVxdWVzdBopLmhvbGRmYXN0Lm1hY2hpbmVzLnYxLkZldGNoTGFiZWxzUmVzcG9uc2UwARJuCg9Bd2FpdFJldm9jYXRpb24SLC5ob2xkZmFzdC5tYWNoaW5lcy52MS5Bd2FpdFJldm9jYXRpb25SZXF1ZXN0Gi0uaG9sZGZhc3QubWFjaGluZXMudjEuQXdhaXRSZXZvY2F0aW9uUmVzcG9uc2UydQoPT3ZlcnZpZXdTZXJ2aWNlEmIKC0dldE92ZXJ2aWV3EiguaG9sZGZhc3QubWFjaGluZXMudjEuR2V0T3ZlcnZpZXdSZXF1ZXN0GikuaG9sZGZhc3QubWFjaGluZXMudjEuR2V0T3ZlcnZpZXdSZXNwb25zZWIGcHJvdG8z", [file_holdfast_master_v1_master]);
 
 /**
  * @generated from message holdfast.machines.v1.ReportRequest
@@ -493,6 +493,45 @@ export const RollbackNoticeSchema: GenMessage<RollbackNotice> = /*@__PURE__*/
   messageDesc(file_holdfast_machines_v1_machines, 6);
 
 /**
+ * @generated from message holdfast.machines.v1.AwaitRevocationRequest
+ */
+export type AwaitRevocationRequest = Message<"holdfast.machines.v1.AwaitRevocationRequest"> & {
+  /**
+   * See ReportRequest.
+   *
+   * @generated from field: string secret = 1;
+   */
+  secret: string;
+
+  /**
+   * Where the recovery records on the machine's disk end.
+   *
+   * @generated from field: holdfast.machines.v1.LogPosition recorded = 2;
+   */
+  recorded?: LogPosition | undefined;
+};
+
+/**
+ * Describes the message holdfast.machines.v1.AwaitRevocationRequest.
+ * Use `create(AwaitRevocationRequestSchema)` to create a new message.
+ */
+export const AwaitRevocationRequestSchema: GenMessage<AwaitRevocationRequest> = /*@__PURE__*/
+  messageDesc(file_holdfast_machines_v1_machines, 7);
+
+/**
+ * @generated from message holdfast.machines.v1.AwaitRevocationResponse
+ */
+export type AwaitRevocationResponse = Message<"holdfast.machines.v1.AwaitRevocationResponse"> & {
+};
+
+/**
+ * Describes the message holdfast.machines.v1.AwaitRevocationResponse.
+ * Use `create(AwaitRevocationResponseSchema)` to create a new message.
+ */
+export const AwaitRevocationResponseSchema: GenMessage<AwaitRevocationResponse> = /*@__PURE__*/
+  messageDesc(file_holdfast_machines_v1_machines, 8);
+
+/**
  * @generated from message holdfast.machines.v1.FetchBackupRequest
  */
 export type FetchBackupRequest = Message<"holdfast.machines.v1.FetchBackupRequest"> & {
@@ -516,7 +555,7 @@ export type FetchBackupRequest = Message<"holdfast.machines.v1.FetchBackupReques
  * Use `create(FetchBackupRequestSchema)` to create a new message.
  */
 export const FetchBackupRequestSchema: GenMessage<FetchBackupRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 7);
+  messageDesc(file_holdfast_machines_v1_machines, 9);
 
 /**
  * @generated from message holdfast.machines.v1.FetchBackupResponse
@@ -535,7 +574,7 @@ export type FetchBackupResponse = Message<"holdfast.machines.v1.FetchBackupRespo
  * Use `create(FetchBackupResponseSchema)` to create a new message.
  */
 export const FetchBackupResponseSchema: GenMessage<FetchBackupResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 8);
+  messageDesc(file_holdfast_machines_v1_machines, 10);
 
 /**
  * @generated from message holdfast.machines.v1.FetchLabelsRequest
@@ -568,7 +607,7 @@ export type FetchLabelsRequest = Message<"holdfast.machines.v1.FetchLabelsReques
  * Use `create(FetchLabelsRequestSchema)` to create a new message.
  */
 export const FetchLabelsRequestSchema: GenMessage<FetchLabelsRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 9);
+  messageDesc(file_holdfast_machines_v1_machines, 11);
 
 /**
  * @generated from message holdfast.machines.v1.FetchLabelsResponse
@@ -616,7 +655,7 @@ export type FetchLabelsResponse = Message<"holdfast.machines.v1.FetchLabelsRespo
  * Use `create(FetchLabelsResponseSchema)` to create a new message.
  */
 export const FetchLabelsResponseSchema: GenMessage<FetchLabelsResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 10);
+  messageDesc(file_holdfast_machines_v1_machines, 12);
 
 /**
  * The decrypted content of one record in the file of recovery records.
@@ -635,7 +674,7 @@ export type Labels = Message<"holdfast.machines.v1.Labels"> & {
  * Use `create(LabelsSchema)` to create a new message.
  */
 export const LabelsSchema: GenMessage<Labels> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 11);
+  messageDesc(file_holdfast_machines_v1_machines, 13);
 
 /**
  * All that is needed to make a file of chunks again, or one of the other records in docs/reference/formats/recovery-records.md.
@@ -857,7 +896,7 @@ export type Label = Message<"holdfast.machines.v1.Label"> & {
  * Use `create(LabelSchema)` to create a new message.
  */
 export const LabelSchema: GenMessage<Label> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 12);
+  messageDesc(file_holdfast_machines_v1_machines, 14);
 
 /**
  * What a listing of recovery records covers.
@@ -899,7 +938,7 @@ export type ListingEnd = Message<"holdfast.machines.v1.ListingEnd"> & {
  * Use `create(ListingEndSchema)` to create a new message.
  */
 export const ListingEndSchema: GenMessage<ListingEnd> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 13);
+  messageDesc(file_holdfast_machines_v1_machines, 15);
 
 /**
  * A row as in docs/reference/formats/projections.md.
@@ -925,7 +964,7 @@ export type LabelledRow = Message<"holdfast.machines.v1.LabelledRow"> & {
  * Use `create(LabelledRowSchema)` to create a new message.
  */
 export const LabelledRowSchema: GenMessage<LabelledRow> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 14);
+  messageDesc(file_holdfast_machines_v1_machines, 16);
 
 /**
  * The recorded rows in a listing. These numbers show whether any are missing.
@@ -970,7 +1009,7 @@ export type ListedRows = Message<"holdfast.machines.v1.ListedRows"> & {
  * Use `create(ListedRowsSchema)` to create a new message.
  */
 export const ListedRowsSchema: GenMessage<ListedRows> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 15);
+  messageDesc(file_holdfast_machines_v1_machines, 17);
 
 /**
  * A point in the history of a cluster.
@@ -998,7 +1037,7 @@ export type LogPosition = Message<"holdfast.machines.v1.LogPosition"> & {
  * Use `create(LogPositionSchema)` to create a new message.
  */
 export const LogPositionSchema: GenMessage<LogPosition> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 16);
+  messageDesc(file_holdfast_machines_v1_machines, 18);
 
 /**
  * @generated from message holdfast.machines.v1.LabelledChunk
@@ -1030,7 +1069,7 @@ export type LabelledChunk = Message<"holdfast.machines.v1.LabelledChunk"> & {
  * Use `create(LabelledChunkSchema)` to create a new message.
  */
 export const LabelledChunkSchema: GenMessage<LabelledChunk> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 17);
+  messageDesc(file_holdfast_machines_v1_machines, 19);
 
 /**
  * @generated from message holdfast.machines.v1.GetOverviewRequest
@@ -1047,7 +1086,7 @@ export type GetOverviewRequest = Message<"holdfast.machines.v1.GetOverviewReques
  * Use `create(GetOverviewRequestSchema)` to create a new message.
  */
 export const GetOverviewRequestSchema: GenMessage<GetOverviewRequest> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 18);
+  messageDesc(file_holdfast_machines_v1_machines, 20);
 
 /**
  * @generated from message holdfast.machines.v1.GetOverviewResponse
@@ -1100,7 +1139,7 @@ export type GetOverviewResponse = Message<"holdfast.machines.v1.GetOverviewRespo
  * Use `create(GetOverviewResponseSchema)` to create a new message.
  */
 export const GetOverviewResponseSchema: GenMessage<GetOverviewResponse> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 19);
+  messageDesc(file_holdfast_machines_v1_machines, 21);
 
 /**
  * How long the leader's last 100 log entries took, from their proposal until a majority had them and they were applied.
@@ -1124,7 +1163,7 @@ export type CommitLatency = Message<"holdfast.machines.v1.CommitLatency"> & {
  * Use `create(CommitLatencySchema)` to create a new message.
  */
 export const CommitLatencySchema: GenMessage<CommitLatency> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 20);
+  messageDesc(file_holdfast_machines_v1_machines, 22);
 
 /**
  * The disks of the nodes that report, each counted once. The fields from file_bytes to free_bytes add up to size_bytes.
@@ -1223,7 +1262,7 @@ export type Capacity = Message<"holdfast.machines.v1.Capacity"> & {
  * Use `create(CapacitySchema)` to create a new message.
  */
 export const CapacitySchema: GenMessage<Capacity> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 21);
+  messageDesc(file_holdfast_machines_v1_machines, 23);
 
 /**
  * Which kinds of events the cluster writes (ADR 26).
@@ -1263,7 +1302,7 @@ export type FeatureLevel = Message<"holdfast.machines.v1.FeatureLevel"> & {
  * Use `create(FeatureLevelSchema)` to create a new message.
  */
 export const FeatureLevelSchema: GenMessage<FeatureLevel> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 22);
+  messageDesc(file_holdfast_machines_v1_machines, 24);
 
 /**
  * @generated from message holdfast.machines.v1.Machine
@@ -1370,7 +1409,7 @@ export type Machine = Message<"holdfast.machines.v1.Machine"> & {
  * Use `create(MachineSchema)` to create a new message.
  */
 export const MachineSchema: GenMessage<Machine> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 23);
+  messageDesc(file_holdfast_machines_v1_machines, 25);
 
 /**
  * @generated from message holdfast.machines.v1.Tolerance
@@ -1438,7 +1477,7 @@ export type Tolerance = Message<"holdfast.machines.v1.Tolerance"> & {
  * Use `create(ToleranceSchema)` to create a new message.
  */
 export const ToleranceSchema: GenMessage<Tolerance> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 24);
+  messageDesc(file_holdfast_machines_v1_machines, 26);
 
 /**
  * @generated from message holdfast.machines.v1.Problem
@@ -1499,7 +1538,7 @@ export type Problem = Message<"holdfast.machines.v1.Problem"> & {
  * Use `create(ProblemSchema)` to create a new message.
  */
 export const ProblemSchema: GenMessage<Problem> = /*@__PURE__*/
-  messageDesc(file_holdfast_machines_v1_machines, 25);
+  messageDesc(file_holdfast_machines_v1_machines, 27);
 
 /**
  * For supervisors. They check the master's certificate, and prove who they are with a secret; without one the
@@ -1538,6 +1577,18 @@ export const MachineService: GenService<{
     methodKind: "server_streaming";
     input: typeof FetchLabelsRequestSchema;
     output: typeof FetchLabelsResponseSchema;
+  },
+  /**
+   * Says how far the machine's recovery records reach, and returns as soon as they lack a revocation, or else after a
+   * minute. The leader acknowledges a revocation when most machines have recorded it (ADR 80). Needs feature level 10.
+   * Errors: denied, unavailable (the records are from before a recovery).
+   *
+   * @generated from rpc holdfast.machines.v1.MachineService.AwaitRevocation
+   */
+  awaitRevocation: {
+    methodKind: "unary";
+    input: typeof AwaitRevocationRequestSchema;
+    output: typeof AwaitRevocationResponseSchema;
   },
 }> = /*@__PURE__*/
   serviceDesc(file_holdfast_machines_v1_machines, 0);

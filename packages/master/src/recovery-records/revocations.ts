@@ -1,0 +1,124 @@
+/** Holds back the answer to a revocation until it is in the recovery records, so that no restore can undo it (ADR 80). */
+import type { Logger } from "@holdfast/observability";
+import type { Clock, KeyValueStore, Timers } from "@holdfast/runtime";
+import { listMachines } from "../domain/cluster/machines/state.ts";
+import { lastChangeNumber } from "../domain/files/entries/change-journal.ts";
+import { changesAccess } from "../domain/files/shares/access-changes.ts";
+import type { DomainCommand } from "../domain/kernel/commands.ts";
+import type { DomainEvent } from "../domain/kernel/events.ts";
+import { featureLevels, hasLevel } from "../domain/kernel/feature-level.ts";
+import { readerOf, type TableReader } from "../domain/store/tables.ts";
+
+/** A revocation is already in force, so it must not fail because a machine cannot record it. Gateways wait for 5 s. */
+const recordingMsMax = 3000;
+/** How long a machine's request for the next revocation stays open. */
+const idleMsMax = 60_000;
+
+/** These are named by command and not by event, because a retried command reports no events. */
+const revokingCommands: ReadonlySet<DomainCommand["kind"]> = new Set([
+  "changeGroupMembers",
+  "changePassword",
+  "changeUser",
+  "disableUser",
+  "disconnectIdentity",
+  "endAccountShares",
+  "endAppPassword",
+  "endProviderSessions",
+  "endSession",
+  "endTransferOffer",
+  "endUserSessions",
+  "fleet",
+  "removeAnyLink",
+  "removeAuthenticator",
+  "removeGroup",
+  "removeLink",
+  "removePasskey",
+  "removeShare",
+  "removeTeamFolder",
+  "removeUser",
+  "setAuthenticator",
+  "setCodeWays",
+  "setLinkPolicy",
+  "setPasswordByLink",
+  "updateLink",
+]);
+
+/** Whether a command may have taken access away. That includes lowering a role and moving out of a shared folder. */
+export function mayRevoke(tables: TableReader, command: DomainCommand, events: readonly DomainEvent[]): boolean {
+  return revokingCommands.has(command.kind) || events.some((event) => changesAccess(tables, event));
+}
+
+export interface RevocationTrackerOptions {
+  readonly store: KeyValueStore;
+  readonly clock: Clock;
+  readonly timers: Pick<Timers, "after">;
+  readonly logger: Logger;
+}
+
+/** Tells the machines about revocations, and knows which of them have recorded one. All numbers are change numbers. */
+export class RevocationTracker {
+  readonly #options: RevocationTrackerOptions;
+  readonly #tables: TableReader;
+  readonly #recordedByMachine = new Map<number, number>();
+  readonly #listeners = new Set<() => void>();
+  #lastRevocation = 0;
+  /** Since when revocations have waited without any progress, by the monotonic clock. */
+  #stalledSinceMs: number | undefined;
+
+  constructor(options: RevocationTrackerOptions) {
+    this.#options = options;
+    this.#tables = readerOf(options.store);
+  }
+
+  /**
+   * Resolves when the machines of most masters have recorded everything that has been applied. If they have made no progress
+   * for three seconds, it logs a warning and resolves anyway. It never rejects.
+   */
+  async untilRecorded(): Promise<void> {
+    const { clock, logger } = this.#options;
+    const changeNumber = lastChangeNumber(this.#tables);
+    const isRecorded = (): boolean => this.#recordedByMajority() >= changeNumber;
+    if (!hasLevel(this.#tables, featureLevels.isolation) || isRecorded()) return;
+    this.#lastRevocation = changeNumber;
+    this.#notify();
+    this.#stalledSinceMs ??= clock.monotonicMs();
+    await this.#until(isRecorded, this.#stalledSinceMs + recordingMsMax - clock.monotonicMs());
+    if (!isRecorded()) logger.warn("master.revocation_not_recorded", { changeNumber });
+  }
+
+  /** Notes how far a machine has recorded. Resolves when it lacks a revocation, after a minute, or when the signal aborts. */
+  async awaitRevocation(machineId: number, recorded: number, signal: AbortSignal): Promise<void> {
+    const before = this.#recordedByMajority();
+    this.#recordedByMachine.set(machineId, recorded);
+    if (this.#recordedByMajority() > before) this.#stalledSinceMs = undefined;
+    this.#notify();
+    await this.#until(() => signal.aborted || this.#lastRevocation > recorded, idleMsMax, signal);
+  }
+
+  /** A machine counts once for each of its masters, as in `compareRecords`. Without supervisors there is nothing to wait for. */
+  #recordedByMajority(): number {
+    const positions = listMachines(this.#tables)
+      .flatMap(({ machineId, masters }) => masters.map(() => this.#recordedByMachine.get(machineId) ?? 0))
+      .toSorted((one, other) => other - one);
+    return positions[Math.floor(positions.length / 2)] ?? Infinity;
+  }
+
+  #notify(): void {
+    for (const listener of this.#listeners) listener();
+  }
+
+  async #until(isDone: () => boolean, timeoutMs: number, signal?: AbortSignal): Promise<void> {
+    if (isDone() || timeoutMs <= 0) return;
+    const { promise, resolve } = Promise.withResolvers<void>();
+    const check = (): void => {
+      if (isDone()) resolve();
+    };
+    const timer = this.#options.timers.after(timeoutMs, resolve);
+    this.#listeners.add(check);
+    signal?.addEventListener("abort", check);
+    await promise;
+    timer.cancel();
+    this.#listeners.delete(check);
+    signal?.removeEventListener("abort", check);
+  }
+}
