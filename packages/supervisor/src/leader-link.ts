@@ -29,7 +29,10 @@ export interface LeaderLink {
   fetchBackup(signal: AbortSignal, isWithoutRows?: boolean): AsyncIterable<Uint8Array>;
   fetchLabels(after: RecoveryPosition, signal: AbortSignal): AsyncIterable<FetchLabelsResponse>;
   /** Resolves when records that end here may lack a revocation. It is cancelled when another master answers a report. */
-  awaitRevocation(recorded: { readonly idFloor: number; readonly changeNumber: number }, signal: AbortSignal): Promise<void>;
+  awaitRevocation(
+    recorded: { readonly idFloor: number; readonly changeNumber: number },
+    signal: AbortSignal,
+  ): Promise<void>;
   close(): Promise<void>;
 }
 
@@ -46,7 +49,9 @@ export function openLeaderLink(authority: string, secret: string, addresses: () 
   return {
     async report(report, signal) {
       const request = create(ReportRequestSchema, { ...report, secret });
-      const answer = await caller.call(MachineService, (client, options) => client.report(request, options), { signal });
+      const answer = await caller.call(MachineService, (client, options) => client.report(request, options), {
+        signal,
+      });
       if (waiting?.address !== caller.leaderAddress()) waiting?.cancel.abort();
       return answer;
     },

@@ -6,7 +6,14 @@ import { openSession } from "../session.ts";
 import { withRetries } from "../transfer/retry.ts";
 import { anyText } from "../values.ts";
 
-const kindNames: Readonly<Record<string, string>> = { appPassword: "app password", s3Key: "S3 key", link: "link", share: "share", otherShare: "someone else's share", account: "account" };
+const kindNames: Readonly<Record<string, string>> = {
+  appPassword: "app password",
+  s3Key: "S3 key",
+  link: "link",
+  share: "share",
+  otherShare: "someone else's share",
+  account: "account",
+};
 
 /** A client that has never finished a run without errors has stored no data fingerprint, so it cannot notice a restore. */
 const syncWarning =
@@ -16,13 +23,20 @@ const syncWarning =
 export const suspendedLs = defineCommand({
   name: "suspended ls",
   summary: "list your shares, links and keys that a restore has suspended",
-  details: "A restore suspends them when it can't tell whether they were revoked. Administrators also see suspended accounts and other people's shares. See docs/operations/losses.md.",
+  details:
+    "A restore suspends them when it can't tell whether they were revoked. Administrators also see suspended accounts and other people's shares. See docs/operations/losses.md.",
   examples: ["holdfast suspended ls"],
   async run(_given, { output }) {
     const session = await openSession();
     const { credentials } = await withRetries(() => session.security.listSuspended({}));
     output.document({
-      suspended: credentials.map(({ credentialId: id, kind, name, createdAtMs, detail }) => ({ id, kind, name, createdAtMs, detail })),
+      suspended: credentials.map(({ credentialId: id, kind, name, createdAtMs, detail }) => ({
+        id,
+        kind,
+        name,
+        createdAtMs,
+        detail,
+      })),
     });
     if (credentials.length === 0) return output.line("Nothing is suspended.");
     output.line(formatTable(["ID", "KIND", "NAME", "CREATED", "ACCESS"], credentials.map(rowOf)));

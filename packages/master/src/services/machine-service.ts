@@ -207,7 +207,11 @@ function rollbackNoticeOf(tables: TableReader, nowMs: number): RollbackNotice | 
 }
 
 /** Counts a long call of a machine, because most of them hold a snapshot of the tables. Errors: `denied`, `tooBusy`. */
-function openStream(tables: TableReader, secret: string, counts: Map<number, number>): Disposable & { readonly machineId: number } {
+function openStream(
+  tables: TableReader,
+  secret: string,
+  counts: Map<number, number>,
+): Disposable & { readonly machineId: number } {
   const row = findMachine(tables, hashSecret(secret));
   if (row?.isRemoved !== false) throw new HoldfastError("denied", "Only machines of this cluster keep its backups.");
   const count = (): number => counts.get(row.machineId) ?? 0;

@@ -62,7 +62,8 @@ export function CarriedLinks({ entryId, popup }: CarriedLinksProps): ReactNode {
       {data?.links.map((link) => (
         <div key={link.linkId} className={styles["card"]}>
           <p className={styles["note"]}>
-            You created this link before you moved the item here. It stops working if you lose the right to edit the item.
+            You created this link before you moved the item here. It stops working if you lose the right to edit the
+            item.
           </p>
           {obstacleOf(link) !== "" && <p className={styles["obstacle"]}>{obstacleOf(link)}.</p>}
           <LinkAddress address={link.address} />

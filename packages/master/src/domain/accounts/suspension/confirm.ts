@@ -37,7 +37,9 @@ export function confirmation(credentialIds: readonly string[]): Resource<Confirm
       tokenHashes: items.flatMap((item) => (item.kind === "appPassword" && ownHashes.get(item.hashPrefixHex)) || []),
       linkIds: items.flatMap((item) => (item.kind === "link" ? item.linkId : [])),
       accountIds: items.flatMap((item) => (item.kind === "account" ? item.userId : [])),
-      shares: items.flatMap((item) => (item.kind === "share" ? { entryId: item.entryId, granteeId: item.granteeId } : [])),
+      shares: items.flatMap((item) =>
+        item.kind === "share" ? { entryId: item.entryId, granteeId: item.granteeId } : [],
+      ),
     });
   };
 }

@@ -75,7 +75,9 @@ function* checkLinks(tables: TableReader, account: AccountPrincipal, nowMs: numb
       managedLink(linkId)(tables, account).ok &&
       stateOf(tables, link, nowMs) === LinkState.SUSPENDED;
     const item = { credentialId: formatCredentialId("link", linkId), kind: "link", linkId };
-    yield isListed ? { ...item, name: pathOf(tables, account, link.entryId), createdAtMs: link.createdAtMs } : undefined;
+    yield isListed
+      ? { ...item, name: pathOf(tables, account, link.entryId), createdAtMs: link.createdAtMs }
+      : undefined;
   }
 }
 

@@ -53,7 +53,11 @@ test("a share gives no access until its owner or an administrator confirms it", 
   expect([mayRead(bob, teamRootId), mayRead(cy, teamRootId), mayRead(cy, folderId)]).toEqual([true, false, false]);
   expect(world.ask(asAccount(cy), "listSharedWithMe", {}).shares).toEqual([]);
   const [teamShareId, folderShareId] = [`share-${teamRootId}-${cy}`, `share-${folderId}-${cy}`];
-  expect([confirm(cy, folderShareId), confirm(bob, teamShareId), confirm(ann, folderShareId)]).toEqual([false, true, true]);
+  expect([confirm(cy, folderShareId), confirm(bob, teamShareId), confirm(ann, folderShareId)]).toEqual([
+    false,
+    true,
+    true,
+  ]);
   expect([mayRead(cy, teamRootId), mayRead(cy, folderId)]).toEqual([true, true]);
 });
 

@@ -52,7 +52,9 @@ export function decideCopyOne(
 export function keepingEtag(tables: TableReader, copied: Decision, original: EntryRecord): Decision {
   if (copied.outcome.isReplaced === true || !hasLevel(tables, featureLevels.isolation)) return copied;
   const etagVersionId = etagVersionOf(original);
-  const events = copied.events.map((event) => (event.kind === "versionCommitted" ? { ...event, etagVersionId } : event));
+  const events = copied.events.map((event) =>
+    event.kind === "versionCommitted" ? { ...event, etagVersionId } : event,
+  );
   return { ...copied, events };
 }
 

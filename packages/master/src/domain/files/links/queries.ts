@@ -26,7 +26,16 @@ import { aliveEntry, viewOf } from "../entries/access.ts";
 import { locate, type LocatedEntry } from "../entries/locate.ts";
 import { shownEntry, type SeenEntry } from "../entries/shown.ts";
 import { entryKind } from "../entries/state.ts";
-import { linkByToken, linkGone, needsPlace, readLink, revocableLink, stateOf, worksFor, type FoundLink } from "./access.ts";
+import {
+  linkByToken,
+  linkGone,
+  needsPlace,
+  readLink,
+  revocableLink,
+  stateOf,
+  worksFor,
+  type FoundLink,
+} from "./access.ts";
 import { isRecorded } from "./decide.ts";
 import { numberOfLink } from "./find-share.ts";
 import { linkIdsOf, linksSet, readLinkPolicy, visitsOf } from "./state.ts";

@@ -28,7 +28,11 @@ export function evolveShareSet(tables: Tables, event: EventOf<"shareSet">, conte
   const aliasOf = alias === "" ? "" : entryOf(tables, entryId).name;
   const isGranted = role >= (present?.role ?? 0) && hasLevel(tables, featureLevels.isolation);
   const share = { userId, atMs: context.atMs, alias, aliasOf, ...present, role };
-  tables.set(shareTable, [entryId, granteeId], isGranted ? { ...share, userId, accessEpoch: currentEpoch(tables) } : share);
+  tables.set(
+    shareTable,
+    [entryId, granteeId],
+    isGranted ? { ...share, userId, accessEpoch: currentEpoch(tables) } : share,
+  );
   countSharing(tables, entryId, { shares: present === undefined ? 1 : 0 }, context);
   if (present !== undefined) return;
   orderedInsert(tables, granteesSet(entryId), idKey(granteeId));

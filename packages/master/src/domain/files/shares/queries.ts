@@ -64,7 +64,8 @@ export function* listShares(
   }
   const owner = profileOf(tables, found.ownerId);
   const role = roleOf(account.userId, found);
-  const hasCarriedLinks = (found.entry.linkCount !== undefined && isSponsor(tables, account.userId, found)) || undefined;
+  const hasCarriedLinks =
+    (found.entry.linkCount !== undefined && isSponsor(tables, account.userId, found)) || undefined;
   return messageOf(ListSharesResponseSchema, { owner, shares, role, hasCarriedLinks });
 }
 

@@ -23,7 +23,14 @@ export const shareTable = defineTable({
   name: "share",
   tag: 0x17,
   keyParts: [idPart, idPart],
-  value: record<ShareRecord>({ role: uint, userId: uint, atMs: uint, alias: later(text), aliasOf: later(text), accessEpoch: accessEpochField }),
+  value: record<ShareRecord>({
+    role: uint,
+    userId: uint,
+    atMs: uint,
+    alias: later(text),
+    aliasOf: later(text),
+    accessEpoch: accessEpochField,
+  }),
 });
 
 /** An entry with shares, and the leader time since which it has had them under its present name. */

@@ -165,13 +165,22 @@ test.each([
 ])("a %s that a move copies keeps its ETags until the content changes", (_kind, entryId, path) => {
   move(bob, offerId, teamRootId);
   const before = world.ask(asAccount(bob), "getEntry", { entryId: BigInt(fileId) }).entry;
-  const copy = () => must(world.ask(asAccount(bob), "listFolder", { path }).entries.find(({ name }) => name === "a.txt"), "the copy");
+  const copy = () =>
+    must(
+      world.ask(asAccount(bob), "listFolder", { path }).entries.find(({ name }) => name === "a.txt"),
+      "the copy",
+    );
   move(bob, entryId, bob);
   expect([copy().tag, isFileInTrash()]).toEqual([before?.tag, true]);
   const place = { userId: bob, parentId: Number(copy().parentId), name: "a.txt" };
   const save = (byte: number) =>
     world.run(
-      commitFile({ ...place, sizeBytes: 1, inlineContent: Uint8Array.of(byte), ifVersionId: Number(before?.versionId) }),
+      commitFile({
+        ...place,
+        sizeBytes: 1,
+        inlineContent: Uint8Array.of(byte),
+        ifVersionId: Number(before?.versionId),
+      }),
     );
   expect([save(3), save(4)]).toEqual([expect.objectContaining({ isReplaced: true }), "versionConflict"]);
   expect(copy().tag).not.toBe(before?.tag);

@@ -20,7 +20,7 @@ test("line 10: a move names who gains and who loses access", () => {
 test("a move that transfers says who the new owner is, and what an editor's shares depend on", () => {
   const transfer = { newOwner: { kind: ProfileKind.TEAM, name: "Design" }, formerOwner: me, isTransfer: true };
   expect(told(transfer)).toEqual([expect.stringMatching(/belong to the team folder Design .* links move with it/)]);
-  expect(told({ ...transfer, carriesAccess: true })[1]).toMatch(/only while you can edit it.*Only a manager/);
+  expect(told({ ...transfer, carriesAccess: true })[1]).toMatch(/only while you can edit it.*only a manager/);
   expect(told({ ...transfer, formerOwner: jonna, isPartlyCopied: true })[1]).toMatch(/are copied.* trash of Jonna/);
 });
 
