@@ -84,15 +84,14 @@ export function assemble(core: Core): MasterDeps {
   const issuer = ports.certificates?.issuer;
   const backups = { backup: ports.backup, snapshots: stateMachine.snapshots, gate, members, clock: clusterClock };
   const listings = new ListingSnapshots({ ...ports, store });
-  const revocations = new RevocationTracker({ ...ports, store });
   const services = [
-    createCommandService({ ...common, store, guarded: guard.guard(submitter), freedSpace, revocations }),
+    createCommandService({ ...common, store, guarded: guard.guard(submitter), freedSpace }),
     ...createQueryServices(core, { ...common, ...views, clocks, progress, fleetProgress, history, guard, listings }),
     createWatchService(feed),
     createFleetControlService({ ...views, raft, store, leadership, sendCommand }),
     createFsckService({ ...ports, ...common, store, copySets, search }),
     createBackupService(backups),
-    createMachineService({ ...ports, ...common, ...backups, store, joinGate, revocations }),
+    createMachineService({ ...ports, ...common, ...backups, store, joinGate }),
     historyService,
     fleet.service,
     common.rollbackGuard.service,
@@ -163,6 +162,7 @@ function createCommon({ config, ports, store, packs, stateMachine, raft }: Core)
     commitTimes,
     gate: new ReadGate(raft, isHolding),
     rollbackGuard,
+    revocations: new RevocationTracker({ ...ports, store }),
     scheduler: new ClientScheduler(ports),
     planInPlace: (skippedPackIds = []) =>
       planInPlace(tables, {

@@ -32,6 +32,7 @@ import type { ChangeFeed } from "./projections/change-feed.ts";
 import type { ClientScheduler } from "./services/client-scheduler.ts";
 import type { ListingSnapshots } from "./services/listing-snapshots.ts";
 import type { NameIndex } from "./projections/search/name-index.ts";
+import type { RevocationTracker } from "./recovery-records/revocations.ts";
 import type { FolderRollback, RollbackGuard } from "./recovery/rollback-guard.ts";
 import type { BackupPorts } from "./services/backup-service.ts";
 import type { Fleet } from "./services/fleet-service.ts";
@@ -80,6 +81,7 @@ export interface Common {
   readonly submitter: CommandHandler;
   readonly commitTimes: CommitTimes;
   readonly gate: ReadGate;
+  readonly revocations: RevocationTracker;
   readonly scheduler: ClientScheduler;
   readonly rollbackGuard: RollbackGuard;
   readonly staging: StagingController;

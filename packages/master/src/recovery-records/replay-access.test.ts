@@ -12,7 +12,7 @@ import { readRetentionLimitDays } from "../domain/cluster/setup/retention-limit.
 import { readTrashRetention } from "../domain/cluster/setup/trash-retention.ts";
 import { decide } from "../domain/features.ts";
 import { findFor } from "../domain/files/entries/access.ts";
-import { notificationsFor } from "../domain/files/notifications/inbox.ts";
+import { inboxTable } from "../domain/files/notifications/state.ts";
 import { decideRemoveOrphans } from "../domain/files/shares/decide.ts";
 import type { DomainCommand } from "../domain/kernel/commands.ts";
 import { clusterTable } from "../domain/kernel/state.ts";
@@ -212,7 +212,10 @@ it("does not repeat Object Lock notifications", async () => {
   history.world.fold([{ kind: "versioningSet", entryId, hasObjectLock: true }]);
   await history.fetch();
   await history.recover(backup);
-  expect([history.world, backup].map(({ tables }) => notificationsFor(tables, userId).length)).toEqual([1, 0]);
+  expect([history.world, backup].map(({ tables }) => tables.get(inboxTable, [userId])?.notifications.length)).toEqual([
+    1,
+    undefined,
+  ]);
 });
 
 it("refuses nodes and machines that were removed after the backup, even if they also joined after it", async () => {
