@@ -1609,7 +1609,7 @@ export type ConfirmSuspendedRequest = Message<"holdfast.drive.v1.ConfirmSuspende
   credentialIds: string[];
 
   /**
-   * Confirms everything that ListSuspended returns instead.
+   * Confirms everything that ListSuspended returns instead, except other people's shares.
    *
    * @generated from field: bool all = 2;
    */
@@ -5166,7 +5166,7 @@ export const SecurityService: GenService<{
     output: typeof EndAppPasswordResponseSchema;
   },
   /**
-   * Lists the app passwords, S3 keys and links that are suspended after a restore and that the caller can confirm.
+   * Lists what a restore has suspended and the caller can confirm.
    *
    * @generated from rpc holdfast.drive.v1.SecurityService.ListSuspended
    */
