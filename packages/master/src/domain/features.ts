@@ -226,7 +226,7 @@ export function changesOfEvent(event: DomainEvent, tables: TableReader): readonl
   return changes === "none" ? [] : changes(event, tables);
 }
 
-function changesAccess(tables: TableReader, event: DomainEvent): boolean {
+export function changesAccess(tables: TableReader, event: DomainEvent): boolean {
   const rule = rulesOfEvent(event).changesAccess;
   return typeof rule === "function" ? rule(event, tables) : rule === true;
 }
