@@ -118,7 +118,9 @@ describe("reading", () => {
       masters.layoutOf(written.chunks, 1n);
       const read = bytes.read({ layout: stale, userId: 7n }, { offsetBytes: 0, lengthBytes: 1000 }, scope);
       expect(await collect(read)).toEqual(older);
-      expect(masters.layoutQueries).toMatchObject([{ entryId: 1n, versionId: 1n, userId: 7n }]);
+      expect(masters.layoutQueries).toMatchObject([
+        { entryId: 1n, versionId: 1n, principal: { kind: { value: { userId: 7n } } } },
+      ]);
     }));
 
   it("computes the CRC-32 of a file, even if nodes do not know that of a chunk", () =>

@@ -2,7 +2,13 @@ import { createHash } from "node:crypto";
 import { create } from "@bufbuild/protobuf";
 import { AsyncQueue, concatBytes, equalBytes, HoldfastError, must } from "@holdfast/base";
 import type { ErrorKind } from "@holdfast/base";
-import { ChunkDataService, ReadChunkResponseSchema, WriteChunkResponseSchema } from "@holdfast/proto/chunk/v1/chunk";
+import {
+  ChunkDataService,
+  ChunkFileService,
+  ReadChunkResponseSchema,
+  ReadExtentResponseSchema,
+  WriteChunkResponseSchema,
+} from "@holdfast/proto/chunk/v1/chunk";
 import type {
   ReadChunkRequest,
   ReadChunkResponse,
@@ -39,7 +45,11 @@ export class MemoryNode {
       writeChunk: (requests) => this.#write(requests),
       readChunk: (request) => this.#read(request),
     });
-    await hub.forProcess(this.process).listen(this.address, [service]);
+    const fileService = serve(ChunkFileService, {
+      readExtent: async (request) => create(ReadExtentResponseSchema, { data: await this.#readRange(request) }),
+      locateChunk: () => Promise.reject(new HoldfastError("notFound", "A node in memory has no files.")),
+    });
+    await hub.forProcess(this.process).listen(this.address, [service, fileService]);
   }
 
   /** Stores a whole chunk and returns this node's acknowledgement. */
@@ -86,14 +96,18 @@ export class MemoryNode {
   }
 
   async *#read(request: ReadChunkRequest): AsyncGenerator<ReadChunkResponse> {
+    const bytes = await this.#readRange(request);
+    for (let offset = 0; offset < bytes.length; offset += 100_000)
+      yield create(ReadChunkResponseSchema, { data: bytes.subarray(offset, offset + 100_000) });
+  }
+
+  async #readRange(range: Pick<ReadChunkRequest, "chunkId" | "offsetBytes" | "lengthBytes">): Promise<Uint8Array> {
+    const { chunkId, offsetBytes, lengthBytes } = range;
     this.readCount++;
     if (this.delayMs > 0) await this.process.timers.sleep(this.delayMs);
-    const bytes = this.chunks.get(request.chunkId);
+    const bytes = this.chunks.get(chunkId);
     if (bytes === undefined) throw new HoldfastError("notFound", "no such replica");
-    const end = request.lengthBytes === 0 ? bytes.length : request.offsetBytes + request.lengthBytes;
-    for (let offset = request.offsetBytes; offset < end; offset += 100_000) {
-      yield create(ReadChunkResponseSchema, { data: bytes.subarray(offset, Math.min(end, offset + 100_000)) });
-    }
+    return bytes.subarray(offsetBytes, lengthBytes === 0 ? bytes.length : offsetBytes + lengthBytes);
   }
 }
 

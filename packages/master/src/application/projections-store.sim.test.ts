@@ -30,7 +30,7 @@ describe("the projections' store", () => {
   it("replaces its whole content, keeps it after a restart, and can replace it again", async () => {
     const world = createSimWorld(1);
     const first = await open(world);
-    await world.settle(first.store.write([{ key: bytes(1), value: bytes(1) }], { isDurable: true }), 1000);
+    await world.settle(first.store.write([{ key: bytes(8), value: bytes(8) }], { isDurable: true }), 1000);
     for (let round = 2; round < 5; round++) {
       const replacement = await world.settle(first.store.replace(), 1000);
       await world.settle(replacement.write([{ key: bytes(round), value: bytes(round) }]), 1000);
@@ -90,7 +90,7 @@ describe("the projections' store", () => {
   it("finishes an activation when a newer replacement begins; an outdated replacement changes nothing", async () => {
     const world = createSimWorld(4);
     const { store } = await open(world);
-    await world.settle(store.write([{ key: bytes(1), value: bytes(1) }], { isDurable: true }), 1000);
+    await world.settle(store.write([{ key: bytes(8), value: bytes(8) }], { isDurable: true }), 1000);
     const forgotten = await world.settle(store.replace(), 1000);
     const first = await world.settle(store.replace(), 1000);
     await expect(world.settle(forgotten.write([{ key: bytes(9), value: bytes(9) }]), 1000)).rejects.toMatchObject({
@@ -138,12 +138,12 @@ describe("the projections' store", () => {
   it("discards an incomplete replacement", async () => {
     const world = createSimWorld(2);
     const { store, process } = await open(world);
-    await world.settle(store.write([{ key: bytes(1), value: bytes(1) }], { isDurable: true }), 1000);
+    await world.settle(store.write([{ key: bytes(8), value: bytes(8) }], { isDurable: true }), 1000);
     const half = await world.settle(store.replace(), 1000);
     await world.settle(half.write([{ key: bytes(7), value: bytes(7) }]), 1000);
     process.crash();
     const again = await open(world);
-    expect(await all(world, again.store)).toEqual([[1, 1]]);
+    expect(await all(world, again.store)).toEqual([[8, 8]]);
     const next = await world.settle(again.store.replace(), 1000);
     expect(next.get(bytes(7))).toBeUndefined();
     await world.settle(next.discard(), 1000);
@@ -154,7 +154,7 @@ describe("the projections' store", () => {
     for (let cutMs = 0; cutMs < 12; cutMs += 0.25) {
       const world = createSimWorld(`cut ${cutMs}`);
       const { store } = await open(world);
-      await world.settle(store.write([{ key: bytes(1), value: bytes(1) }], { isDurable: true }), 1000);
+      await world.settle(store.write([{ key: bytes(8), value: bytes(8) }], { isDurable: true }), 1000);
       const replacement = await world.settle(store.replace(), 1000);
       await world.settle(replacement.write([2, 3].map((each) => ({ key: bytes(each), value: bytes(each) }))), 1000);
       replacement.activate(() => undefined).catch(() => undefined);
@@ -163,6 +163,6 @@ describe("the projections' store", () => {
       const again = await open(world);
       seen.add(JSON.stringify(await all(world, again.store)));
     }
-    expect([...seen].toSorted()).toEqual(["[[1,1]]", "[[2,2],[3,3]]"]);
+    expect([...seen].toSorted()).toEqual(["[[2,2],[3,3]]", "[[8,8]]"]);
   });
 });
