@@ -61,7 +61,7 @@ export async function answerContent(exchange: Exchange, content: Content, tag: s
   else await sendRange(exchange, content, range);
 }
 
-/** Sends a range of the content as the body. Status and headers are set before. */
+/** Sends a range of the content as the body. The caller has already set the status and the headers. */
 export async function sendRange(
   { response, scope, usage, checkCallerAgain }: BareExchange & Pick<Exchange, "checkCallerAgain">,
   content: Content,
@@ -81,7 +81,10 @@ export async function sendRange(
   return sendBody(response, { ...download, range, read, recycle: content.recycle });
 }
 
-/** Passes on content until `check` refuses the caller. It never waits for that, so a download outlasts an election. */
+/**
+ * Yields the content until `check` refuses the caller. The check runs in the background, so a download continues while the
+ * masters elect a leader.
+ */
 async function* whileSignedIn(
   source: AsyncIterable<Uint8Array>,
   check: Exchange["checkCallerAgain"],

@@ -2,7 +2,6 @@ import type { ServerResponse } from "node:http";
 import { HoldfastError } from "@holdfast/base";
 import type { ByteRange } from "../fs/ports.ts";
 import type { RequestUsage } from "./request-usage.ts";
-import { sendInThreads, type Piece } from "./send-in-threads.ts";
 
 /** Size of the send buffer. With less, the connection would be idle while the next data is fetched. */
 const unsentBytesMax = 256 * 1024;
@@ -35,34 +34,34 @@ export async function sendBody(response: ServerResponse, body: RereadableBody): 
   try {
     for (let isPaused = true; isPaused && offsetBytes < endBytes;) {
       isPaused = false;
-      const lengthBytes = endBytes - offsetBytes;
-      for await (const piece of sendInThreads(response, body.read({ offsetBytes, lengthBytes }), lengthBytes)) {
+      for await (const piece of body.read({ offsetBytes, lengthBytes: endBytes - offsetBytes })) {
         if (body.signal.aborted) return;
-        offsetBytes += piece.bytes.length;
-        writeRest(response, piece, body);
-        // After the last piece it waits here too, because the source's memory is reserved until this loop ends.
+        offsetBytes += piece.length;
+        writePiece(response, piece, body);
+        // The loop also waits after the last piece, because the memory reservation ends when the loop does.
         const hasRoom = offsetBytes < endBytes && response.writableLength < unsentBytesMax;
         if (hasRoom || !response.writableNeedDrain) continue;
         isPaused = !(await happensSoon(response, "drain", body));
         if (isPaused) break;
       }
-      if (isPaused && response.writableNeedDrain) await untilReadOn(response, "drain", body);
+      if (isPaused && response.writableNeedDrain) await untilResumed(response, "drain", body);
       if (body.signal.aborted) return;
     }
   } catch (error) {
     // Let the client read the correct data before the connection is closed, so that it can continue from there.
-    if (response.writableNeedDrain && !body.signal.aborted) await untilReadOn(response, "drain", body);
+    if (response.writableNeedDrain && !body.signal.aborted) await untilResumed(response, "drain", body);
     throw error;
   }
-  // A server that stops takes the connection of an ended response for idle, and closes it at once.
+  // Drain before ending: a stopping server treats the connection of an ended response as idle and closes it.
   if (response.writableNeedDrain) await untilDrained(response, body);
   await endBody(response, body);
 }
 
-function writeRest(response: ServerResponse, { bytes, sentBytes }: Piece, { recycle }: RereadableBody): void {
-  if (sentBytes === bytes.length) recycle?.(bytes);
-  // Until the callback, the socket still reads from the piece.
-  else response.write(bytes.subarray(sentBytes), (error) => void (error ?? recycle?.(bytes)));
+/** The socket reads from the piece until the write has completed, so its memory is recycled only then. */
+function writePiece(response: ServerResponse, piece: Uint8Array, { recycle }: RereadableBody): void {
+  response.write(piece, (error) => {
+    if (!error) recycle?.(piece);
+  });
 }
 
 /** Sends a piece of a generated body, and waits while the client is behind. Errors: cancelled. */
@@ -78,23 +77,23 @@ export async function endBody(response: ServerResponse, download: Download, last
   if (response.writableFinished) return;
   response.setTimeout(0);
   if (await happensSoon(response, "finish", download)) return;
-  if (!response.writableFinished) await untilReadOn(response, "finish", download);
+  if (!response.writableFinished) await untilResumed(response, "finish", download);
 }
 
 async function untilDrained(response: ServerResponse, download: Download): Promise<void> {
   if (!(await happensSoon(response, "drain", download)) && response.writableNeedDrain)
-    await untilReadOn(response, "drain", download);
+    await untilResumed(response, "drain", download);
 }
 
 type Progress = "drain" | "finish";
 
-/** Waits until the client reads on. Returns false if it takes so long that it counts as paused. */
+/** Waits until the client reads more. Returns false if it takes so long that it counts as paused. */
 function happensSoon(response: ServerResponse, event: Progress, { usage, signal }: Download): Promise<boolean> {
   return happens(response, event, { signal, timeoutMs: usage.pauseMsMin });
 }
 
-/** Waits for a paused client until it reads on or must make room for others. */
-async function untilReadOn(response: ServerResponse, event: Progress, { usage, signal }: Download): Promise<void> {
+/** Waits until a paused client resumes reading, or until its connection is closed to free memory for others. */
+async function untilResumed(response: ServerResponse, event: Progress, { usage, signal }: Download): Promise<void> {
   if (!signal.aborted) await usage.whilePaused(() => happens(response, event, { signal }));
 }
 

@@ -1,7 +1,7 @@
 export { createNodeClock } from "./node-clock.ts";
 export { createNodeDisk } from "./node-disk.ts";
 export { lockNodeDirectory } from "./directory-lock.ts";
-export { sendInThread, sha256InThread } from "./transfer-threads.ts";
+export { sha256InThread } from "./transfer-threads.ts";
 export { isSendingResponse, tcpSocketOf } from "./socket-internals.ts";
 export { readOpenFilesMax } from "./open-files-limit.ts";
 export { toDiskError } from "./disk-errors.ts";

@@ -8,14 +8,12 @@ export interface SystemCalls {
    * any error and at the end of the file: an ordinary read then tells more. Source: `RWF_NOWAIT` in readv(2).
    */
   readFromPageCache(descriptor: number, positionBytes: number, target: Uint8Array): boolean;
-  /** A second descriptor, which child processes don't inherit. Undefined after any error. */
-  duplicate(descriptor: number): number | undefined;
   /** The memory does not move, but is valid only for as long as the caller holds the array. */
   addressOf(bytes: Uint8Array): bigint;
 }
 
-// From linux/fs.h and linux/fcntl.h.
-const [rwfNowait, fDupfdCloexec] = [8, 1030];
+// From linux/fs.h.
+const rwfNowait = 8;
 
 let loaded: { readonly calls: SystemCalls | undefined } | undefined;
 
@@ -29,9 +27,8 @@ function load(): SystemCalls | undefined {
   if (process.platform !== "linux" || !["x64", "arm64"].includes(process.arch)) return undefined;
   try {
     const { dlopen, getRawPointer } = createRequire(import.meta.url)("node:ffi") as typeof ffi;
-    const { preadv2, fcntl } = dlopen(null, {
+    const { preadv2 } = dlopen(null, {
       preadv2: { arguments: ["int32", "pointer", "int32", "int64", "int32"], return: "int64" },
-      fcntl: { arguments: ["int32", "int32", "int32"], return: "int32" },
     }).functions;
     const iovec = new BigUint64Array(2);
     const addressOf = ({ buffer, byteOffset }: Uint8Array) => getRawPointer(buffer as ArrayBuffer) + BigInt(byteOffset);
@@ -41,10 +38,6 @@ function load(): SystemCalls | undefined {
         iovec[0] = addressOf(target);
         iovec[1] = BigInt(target.length);
         return Number(preadv2(descriptor, iovec, 1, BigInt(positionBytes), rwfNowait)) === target.length;
-      },
-      duplicate(descriptor) {
-        const second = fcntl(descriptor, fDupfdCloexec, 0);
-        return second < 0 ? undefined : second;
       },
     };
   } catch {

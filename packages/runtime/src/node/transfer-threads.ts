@@ -1,28 +1,24 @@
 /**
- * Threads that copy and checksum the bytes of large transfers, which would otherwise fill the event loop (ADR 71). Like
- * Node's thread pool they belong to the process, and work on the caller's memory. They never wait for a disk. Where they
- * can't run, or have not started yet, the functions here do nothing, and callers take the ordinary way.
+ * Threads that read and checksum the data of large transfers, so that the event loop stays free (ADR 71). They are shared by
+ * the whole process, work directly on the caller's memory, and never wait for a disk. If no thread is available or a thread
+ * fails, the functions return undefined and the caller does the work itself.
  */
-import { closeSync } from "node:fs";
-import type { Socket } from "node:net";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { Worker } from "node:worker_threads";
-import { HoldfastError, ignoreHoldfastError, must } from "@holdfast/base";
+import { must } from "@holdfast/base";
 import { systemCalls } from "./system-calls.ts";
 
 const threadsMax = 4;
-/** Each thread takes about 10 MiB. */
+/** An idle thread is stopped after this time, to free its memory. */
 const idleMsMax = 10_000;
-/** For less, handing it over costs more than it saves. */
+/** Handing a smaller job to a thread costs more time than it saves. */
 const jobBytesMin = 512 * 1024;
-/** How long a thread waits for room in a socket. Other jobs wait meanwhile, so with a backlog it does not. */
-const waiting = { msMax: 4, backlogJobCount: 3 };
-/** A thread with more jobs takes no hash, which is slow: downloads would wait behind all the chunks of many uploads. */
+/** Hashing is slow, so a thread with more jobs than this accepts no hash. Otherwise downloads would wait behind uploads. */
 const jobsBeforeHashMax = 1;
 
 const threads = new Set<TransferThread>();
-/** On one core they would only add work. After a failure none is started again. */
+/** Zero on a single core, where threads would only add work, and after a thread has failed. */
 let wantedCount = availableParallelism() === 1 ? 0 : Math.min(threadsMax, availableParallelism());
 
 /**
@@ -30,50 +26,14 @@ let wantedCount = availableParallelism() === 1 ? 0 : Math.min(threadsMax, availa
  * the bytes are not in the page cache. Keep the file open until it settles; it never rejects.
  */
 export async function readInThread(descriptor: number, targets: readonly Uint8Array[]): Promise<number | undefined> {
-  const reading = threadFor(lengthOf(targets))?.run("readAll", { descriptor, regions: regionsOf(targets) }, targets);
-  return reading?.catch(ignoreHoldfastError);
+  return threadFor(lengthOf(targets))?.run("readAll", { descriptor, regions: regionsOf(targets) }, targets);
 }
 
-/** SHA-256 of the pieces, which must not change until it settles. Undefined if no thread has done it; it never rejects. */
+/** Returns the SHA-256 of the pieces, or undefined if no thread is available. The pieces must not change meanwhile. */
 export async function sha256InThread(pieces: readonly Uint8Array[]): Promise<Uint8Array | undefined> {
   const thread = threadFor(lengthOf(pieces));
   if (thread === undefined || thread.jobCount > jobsBeforeHashMax) return undefined;
-  return thread.run("sha256", { regions: regionsOf(pieces) }, pieces).catch(ignoreHoldfastError);
-}
-
-/**
- * Sends as much of `pieces` as a connection takes within a few milliseconds, and returns how many bytes that were. It is 0
- * with TLS, or if earlier writes are waiting. Write nothing else until it settles. Errors: internal, after which it is unknown
- * what was sent.
- */
-export async function sendInThread(socket: Socket, pieces: readonly Uint8Array[]): Promise<number> {
-  const sentBytes = await lendSocket(socket, lengthOf(pieces), (thread, descriptor) =>
-    thread.run("sendAll", { descriptor, regions: regionsOf(pieces) }, pieces),
-  );
-  return sentBytes ?? 0;
-}
-
-async function lendSocket<T>(
-  socket: Socket,
-  lengthBytes: number,
-  send: (thread: TransferThread, descriptor: number) => Promise<T>,
-): Promise<T | undefined> {
-  const thread = "encrypted" in socket || socket.writableLength > 0 ? undefined : threadFor(lengthBytes);
-  if (thread === undefined) return undefined;
-  // Node has no public way to the descriptor.
-  const { fd = -1 } = (socket as { readonly _handle?: { readonly fd?: number } | null })._handle ?? {};
-  // If the connection is closed meanwhile, its own descriptor may become that of somebody else's.
-  const descriptor = systemCalls()?.duplicate(fd);
-  if (descriptor === undefined) return undefined;
-  // A client that has all bytes may hang up or ask again before the caller knows that they are sent.
-  const wasFlowing = socket.readableFlowing === true;
-  if (wasFlowing) socket.pause();
-  try {
-    return await send(thread, descriptor);
-  } finally {
-    closeSync(descriptor);
-    if (wasFlowing) socket.resume();
-  }
+  return thread.run("sha256", { regions: regionsOf(pieces) }, pieces);
 }
 
 function lengthOf(pieces: readonly Uint8Array[]): number {
@@ -85,7 +45,7 @@ function regionsOf(pieces: readonly Uint8Array[]) {
   return pieces.map((piece) => ({ address: system.addressOf(piece), lengthBytes: piece.length }));
 }
 
-/** The ready thread with the fewest jobs. Starts another one if all are busy. */
+/** Returns the ready thread with the fewest jobs, and starts another thread if all are busy. */
 function threadFor(lengthBytes: number): TransferThread | undefined {
   if (lengthBytes < jobBytesMin || systemCalls() === undefined) return undefined;
   const byLoad = [...threads].sort((left, right) => left.jobCount - right.jobCount);
@@ -101,21 +61,22 @@ function threadFor(lengthBytes: number): TransferThread | undefined {
 
 function giveUp(error: unknown): void {
   wantedCount = 0;
-  process.emitWarning(`Large transfers go on without further threads: ${String(error)}`);
+  process.emitWarning(
+    `A transfer thread failed, so no more are started. Large transfers may be slower: ${String(error)}`,
+  );
 }
 
-/** By the functions of transfer-thread.mjs. */
+/** The result of each function in transfer-thread.mjs. */
 interface JobResults {
   readonly readAll: number | undefined;
   readonly sha256: Uint8Array;
-  readonly sendAll: number;
 }
 
 interface Job {
-  /** Keeps the memory alive, of which the thread has only the addresses. */
+  /** The thread only has the addresses of this memory, so the job keeps it from being garbage collected. */
   readonly pieces: readonly Uint8Array[];
-  readonly resolve: (result: never) => void;
-  readonly reject: (error: HoldfastError) => void;
+  /** Gets undefined if the thread has failed. */
+  readonly resolve: (result: unknown) => void;
 }
 
 class TransferThread {
@@ -130,15 +91,14 @@ class TransferThread {
   constructor() {
     this.#worker.on("message", (result: unknown) => {
       if (result === "ready") this.isReady = true;
-      else this.#jobs.shift()?.resolve(result as never);
+      else this.#jobs.shift()?.resolve(result);
       if (this.#jobs.length > 0) return;
       this.#worker.unref();
       this.#idle.refresh();
     });
     this.#worker.on("error", giveUp).on("exit", () => {
       threads.delete(this);
-      for (const { reject } of this.#jobs.splice(0))
-        reject(new HoldfastError("internal", "A transfer thread has failed."));
+      for (const { resolve } of this.#jobs.splice(0)) resolve(undefined);
     });
   }
 
@@ -146,11 +106,14 @@ class TransferThread {
     return this.#jobs.length;
   }
 
-  run<K extends keyof JobResults>(kind: K, input: object, pieces: readonly Uint8Array[] = []): Promise<JobResults[K]> {
-    const waitMs = this.#jobs.length < waiting.backlogJobCount ? waiting.msMax : 0;
+  run<K extends keyof JobResults>(
+    kind: K,
+    input: object,
+    pieces: readonly Uint8Array[],
+  ): Promise<JobResults[K] | undefined> {
     this.#worker.ref();
-    this.#worker.postMessage({ kind, input, waitMs });
-    return new Promise((resolve, reject) => this.#jobs.push({ pieces, resolve, reject }));
+    this.#worker.postMessage({ kind, input });
+    return new Promise((resolve) => this.#jobs.push({ pieces, resolve: resolve as Job["resolve"] }));
   }
 
   #endIfIdle(): void {
