@@ -4,7 +4,7 @@
 # Seen:  nextcloudcmd 3.7.3 and owncloudcmd 2.11.0 save the fingerprint only after a run without any error. If one unrelated file
 #        has exceeded the quota since the first run, they have none to compare, and permanently delete the last copy of a file
 #        after a restore. If the error began later, they keep the old fingerprint, and undo every later deletion on the server.
-# So:    a new fingerprint protects only clients that sync without errors. Holdfast warns users before they reconnect one.
+# So:    a new fingerprint protects only clients that sync without errors. Holdfast pauses the others after a restore.
 set -euo pipefail
 folder=$(mktemp -d)
 trap 'kill $(jobs -p); rm -rf "$folder"' EXIT

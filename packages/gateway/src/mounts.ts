@@ -18,7 +18,7 @@ export function createHttpHandlers(
   deps: HttpDeps,
 ): Readonly<Record<"drive" | "s3", HttpHandler>> {
   const connect = createConnectMount(gateway, config, deps.logger);
-  const sync = createSyncMount(gateway);
+  const sync = createSyncMount(gateway, deps.logger);
   const mounts: Mounts = [
     ["/api/", createRoutesMount(gateway)],
     ["/s/", createLinkMount(gateway, config, deps)],

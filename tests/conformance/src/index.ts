@@ -18,4 +18,4 @@ export { percentile, spread } from "./percentile.ts";
 export { readMetric } from "./read-metric.ts";
 export { waitFor } from "./wait-for.ts";
 export { Workplace } from "./clients/client.ts";
-export { SyncFolder, syncChunkBytes } from "./clients/sync-folder.ts";
+export { SyncFolder, syncChunkBytes, type SyncProgram } from "./clients/sync-folder.ts";

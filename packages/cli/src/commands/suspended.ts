@@ -17,8 +17,8 @@ const kindNames: Readonly<Record<string, string>> = {
 
 /** A client that has never finished a run without errors has stored no data fingerprint, so it cannot notice a restore. */
 const syncWarning =
-  "If a desktop sync client was reporting errors, copy its synced folder before you confirm its app password. " +
-  "Otherwise it may delete files that the server has lost.";
+  "If a desktop sync client then reports that it is paused, or keeps reporting errors, remove its account and add it again. " +
+  "For a command-line client, delete .sync_*.db in the synced folder, and use a new app password.";
 
 export const suspendedLs = defineCommand({
   name: "suspended ls",

@@ -82,6 +82,7 @@ export function callerOfApp(user: User, appPassword: AppPassword): Caller {
     rootEntryId: folderId === 0n ? user.rootEntryId : folderId,
     access: { isApp: true, isReadOnly, mayDeletePermanently, bypassesTrash, mayLockObjects, folderId },
     appPasswordCreatedAtMs: Number(appPassword.createdAtMs),
+    desktopSync: { isFirstSyncRecorded: appPassword.isFirstSyncRecorded, isPaused: appPassword.isSyncPaused },
     confirmedAtMs: 0,
     lastUse: { atMs: Number(appPassword.lastUsedAtMs), address: appPassword.lastAddress },
     tokenSha256,

@@ -22,8 +22,8 @@ test("an account with many files without a checksum does not delay another accou
   };
   const [annsFiles, bobsFiles] = [await storeCopies(ann, 10), await storeCopies(bob, 1)];
 
-  await settle(gateway.hasher.fill(ann, annsFiles, 0));
-  await settle(gateway.hasher.fill(bob, bobsFiles, 60_000));
+  await settle(gateway.hasher.fill(ann, annsFiles, { algorithm: "sha256", waitMsMax: 0 }));
+  await settle(gateway.hasher.fill(bob, bobsFiles, { algorithm: "sha256", waitMsMax: 60_000 }));
   expect(bobsFiles[0]?.sha256).toHaveLength(32);
   expect([1, 2, 3]).toContain(commands.filter((kind) => kind === "saveVersionHash").length);
 });

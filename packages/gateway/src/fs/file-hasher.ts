@@ -25,15 +25,29 @@ export interface FileHasherDeps extends FileSystemDeps {
   readonly pace: { readonly isBusy: boolean };
 }
 
-interface Job extends Pick<Entry, "entryId" | "versionId" | "sizeBytes"> {
+/** Which checksum a client needs, and how long its request may wait. */
+export interface HashRequest {
+  readonly algorithm: "sha256" | "sha1";
+  readonly waitMsMax: number;
+}
+
+type Checksums = Pick<Entry, "sha256" | "clientChecksums">;
+
+interface Job extends Pick<Entry, "entryId" | "versionId" | "sizeBytes">, Pick<HashRequest, "algorithm"> {
   readonly caller: Caller;
   /** Resolves with undefined if the file could not be read. */
-  readonly hashed: PromiseWithResolvers<Uint8Array | undefined>;
+  readonly hashed: PromiseWithResolvers<Checksums | undefined>;
+}
+
+/** Whether a file has a checksum of this algorithm. */
+export function hasChecksum({ sha256, clientChecksums = "" }: Checksums, algorithm: HashRequest["algorithm"]): boolean {
+  return algorithm === "sha256" ? sha256.length > 0 : /(^| )SHA1:/.test(clientChecksums);
 }
 
 /**
- * Computes the SHA-256 of files that have none, and stores it with their versions. Files that were uploaded in parts have
- * none, because their parts can arrive in any order and through different gateways.
+ * Computes missing checksums of files, and stores them with their versions. Files that were uploaded in parts have no
+ * SHA-256, because their parts can arrive in any order and through different gateways. A file has a SHA-1 only if its
+ * uploader stated one.
  *
  * Each account has one file in progress, the smallest first, and the accounts take turns slice by slice. A file is read
  * with the permissions of the caller who asked for it.
@@ -50,19 +64,19 @@ export class FileHasher {
     this.#deps = deps;
   }
 
-  /** Queues the files, waits for at most `waitMsMax`, and sets `sha256` in those that are finished. Never rejects. */
-  async fill(caller: Caller, files: readonly Entry[], waitMsMax: number): Promise<void> {
+  /** Queues the files, waits for at most `waitMsMax`, and sets the checksums in those that are finished. Never rejects. */
+  async fill(caller: Caller, files: readonly Entry[], { algorithm, waitMsMax }: HashRequest): Promise<void> {
     if (files.length === 0 || this.#stopping.signal.aborted) return;
     const isIdle = !this.#queues.has(caller.userId);
     const queue = this.#queues.get(caller.userId) ?? new Map<bigint, Job>();
     for (const { entryId, versionId, sizeBytes } of files)
       if (!queue.has(versionId) && queue.size < filesPerAccountMax)
-        queue.set(versionId, { caller, entryId, versionId, sizeBytes, hashed: Promise.withResolvers() });
+        queue.set(versionId, { caller, entryId, versionId, sizeBytes, algorithm, hashed: Promise.withResolvers() });
     if (isIdle) this.#start(caller.userId, queue);
     const queuedBytes = [...queue.values()].reduce((sum, { sizeBytes }) => sum + sizeBytes, 0n);
     if (waitMsMax <= 0 || queuedBytes > awaitedBytesMax) return;
     const filled = files.map(async (file) => {
-      file.sha256 = (await queue.get(file.versionId)?.hashed.promise) ?? file.sha256;
+      Object.assign(file, await queue.get(file.versionId)?.hashed.promise);
     });
     const timeout = Promise.withResolvers<void>();
     const timer = this.#deps.timers.after(waitMsMax, timeout.resolve);
@@ -93,18 +107,29 @@ export class FileHasher {
     this.#queues.delete(userId);
   }
 
-  async #run({ caller, entryId, versionId }: Job): Promise<Uint8Array | undefined> {
+  async #run({ caller, entryId, versionId, algorithm }: Job): Promise<Checksums | undefined> {
     const { masters, random, logger, gatewayName } = this.#deps;
     const scope = { requestId: toHex(random.bytes(16)), signal: this.#stopping.signal };
     if (scope.signal.aborted) return undefined;
     try {
       const file = await this.#slots.run(() => new FileSystem(this.#deps, caller, scope).open({ id: entryId }));
       if (file.versionId !== versionId) return undefined;
-      if (file.entry.sha256.length > 0) return file.entry.sha256;
-      const sha256 = await this.#hash(file, scope);
-      const value = create(SaveVersionHashSchema, { versionId, sha256 });
+      const { sha256: knownSha256, clientChecksums = "" } = file.entry;
+      if (hasChecksum(file.entry, algorithm)) return { sha256: knownSha256, clientChecksums };
+      const sha256Hash = knownSha256.length === 0 ? createHash("sha256") : undefined;
+      const sha1Hash = algorithm === "sha1" ? createHash("sha1") : undefined;
+      await this.#read(file, scope, (bytes) => {
+        sha256Hash?.update(bytes);
+        sha1Hash?.update(bytes);
+      });
+      const sha256 = sha256Hash === undefined ? knownSha256 : new Uint8Array(sha256Hash.digest());
+      const sha1Hex = sha1Hash?.digest("hex");
+      const value = create(SaveVersionHashSchema, { versionId, sha256, ...(sha1Hex !== undefined && { sha1Hex }) });
       await masters.execute({ case: "saveVersionHash", value }, { ...scope, actor: `gateway:${gatewayName}` });
-      return sha256;
+      return {
+        sha256,
+        clientChecksums: sha1Hex === undefined ? clientChecksums : `${clientChecksums} SHA1:${sha1Hex}`.trim(),
+      };
     } catch (error) {
       // The file is queued again when a client lists it the next time.
       if (!isHoldfastError(error, "notFound", "cancelled"))
@@ -113,20 +138,18 @@ export class FileHasher {
     }
   }
 
-  async #hash(file: OpenFile, scope: RequestScope): Promise<Uint8Array> {
+  async #read(file: OpenFile, scope: RequestScope, consume: (bytes: Uint8Array) => void): Promise<void> {
     const { clock, timers, pace } = this.#deps;
-    const hash = createHash("sha256");
     for (let offsetBytes = 0; offsetBytes < file.sizeBytes; offsetBytes += sliceBytes) {
       const range = { offsetBytes, lengthBytes: Math.min(sliceBytes, file.sizeBytes - offsetBytes) };
       await this.#slots.run(async () => {
         const startMs = clock.monotonicMs();
         for await (const bytes of file.read(range, scope)) {
-          hash.update(bytes);
+          consume(bytes);
           file.recycle(bytes);
         }
         if (pace.isBusy) await timers.sleep(pauseFactor * (clock.monotonicMs() - startMs), scope.signal);
       });
     }
-    return new Uint8Array(hash.digest());
   }
 }

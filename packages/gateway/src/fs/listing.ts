@@ -13,6 +13,8 @@ export interface ListOptions {
   readonly acceptsFile?: boolean;
   /** The root folder lists "Shared with me" even when it is empty, provided that the account has had a share. */
   readonly keepsSharedFolder?: boolean;
+  /** "Shared with me" comes with `absentFolderNames`. */
+  readonly withAbsentFolders?: boolean;
   /** `ancestors` may be empty. That saves most of the work for a folder deep in a tree. */
   readonly omitsAncestors?: boolean;
   /** The most entries on a page. Default: as many as the masters send. */
@@ -28,6 +30,8 @@ export interface ListingPage {
   readonly entries: readonly Entry[];
   /** With `withProperties`: by id, at least of those among the entries that have any; on the first page also of the folder. */
   readonly properties: ReadonlyMap<bigint, readonly DeadProperty[]>;
+  /** See `holdfast.master.v1.ListFolderResponse`. They may be repeated on later pages. */
+  readonly absentFolderNames: readonly string[];
 }
 
 /** So much is fetched before the first page is handed on: more than 100,000 entries, packed. */
@@ -103,9 +107,9 @@ function sizeOf({ packedEntries, properties }: ListFolderResponse): number {
 }
 
 function* unpacked(answer: ListFolderResponse): Generator<ListingPage> {
-  const { ancestors, packedEntries } = answer;
+  const { ancestors, packedEntries, absentFolderNames } = answer;
   const folder = must(answer.folder, "a page names its folder");
   const properties = new Map(answer.properties.map((one) => [one.entryId, one.properties]));
   const batches = packedEntries === undefined ? [[]] : unpackEntries(packedEntries, unpackedEntriesMax);
-  for (const entries of batches) yield { folder, ancestors, entries, properties };
+  for (const entries of batches) yield { folder, ancestors, entries, properties, absentFolderNames };
 }

@@ -190,3 +190,26 @@ test("only an app password opens an address, and one that may only read changes 
     expect(await statusesOf(ann, [...changes, ...reads], { Authorization })).toEqual([401]);
   expect(await statusesOf(await ann.withPassword({ isReadOnly: true }), changes)).toEqual([403]);
 });
+
+test("only ownCloud's client sees a placeholder for an ended share, and is told to ignore its path", async () => {
+  const [owner, guest] = [await SyncAccount.create(edge), await SyncAccount.create(edge)];
+  await owner.store("/Plans (v1.2)/file", "a");
+  await owner.share("/Plans (v1.2)", guest);
+  const { entryId } = (await owner.files.stat({ path: "/Plans (v1.2)" })).entry;
+  await owner.api.removeShare({ entryId, granteeId: guest.caller.userId });
+  const seenBy = async (account: SyncAccount, agent: string) => {
+    const headers = { "User-Agent": agent, Depth: "1" };
+    const answer = await account.send("GET", "/ocs/v1.php/cloud/capabilities?format=json", { headers });
+    const { ocs } = (await answer.json()) as { ocs: { data: { capabilities: { dav: Record<string, string> } } } };
+    const paths = Object.keys(await account.property("oc:id", shared, headers));
+    return [paths.slice(1), ocs.data.capabilities.dav["invalidFilenameRegex"]];
+  };
+  const owncloud = "mirall/2.11.0 (ownCloud)";
+  expect(await seenBy(guest, owncloud)).toEqual([
+    [`${shared}/Plans (v1.2)/`],
+    String.raw`^Shared with me/(Plans \(v1\.2\))$`,
+  ]);
+  expect(await guest.status("PROPFIND", `${guest.root}${shared}/Plans (v1.2)`)).toBe(404);
+  expect(await seenBy(guest, "mirall/3.7.3 (Nextcloud)")).toEqual([[], undefined]);
+  expect(await seenBy(owner, owncloud)).toEqual([[], undefined]);
+});

@@ -63,3 +63,15 @@ test("a stated checksum that clients do not compare does not hide the SHA-256", 
   await account.files.setAttributes({ path: "/file" }, { clientChecksums: "CRC32:1234" });
   expect((await account.property("oc:checksums"))["/file"]).toBe(checksum.replace("</", " CRC32:1234</"));
 });
+
+test("rclone gets a SHA-1, which is computed once and belongs to one version", async () => {
+  const account = await SyncAccount.create(edge);
+  const listed = async () => (await account.property("oc:checksums", "", { "User-Agent": "rclone/v1.60.1" }))["/file"];
+  const countBefore = hashedCount();
+  for (const text of ["pay 100", "pay 900"]) {
+    await account.store("/file", text);
+    const expected = `<oc:checksum>SHA1:${hash("sha1", text)}</oc:checksum>`;
+    expect([await listed(), await listed()]).toEqual([expected, expected]);
+  }
+  expect(hashedCount() - countBefore).toBe(2);
+});

@@ -4,11 +4,12 @@
  */
 import { toHex } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
+import { hasChecksum } from "../fs/file-hasher.ts";
 import type { XmlName } from "../http/xml-parser.ts";
 import { escapeXml } from "../http/xml-text.ts";
 import type { DavRequest, LiveProperty, PrepareEntries, Resource } from "../webdav/dialect.ts";
 import { isFolder } from "../webdav/properties.ts";
-import { isDesktopClient } from "./clients.ts";
+import { isDesktopClient, isRclone } from "./clients.ts";
 
 /** The longest time that one listing waits for checksums in total. */
 const waitMsMax = 5000;
@@ -39,12 +40,14 @@ export const checksumsProperty: LiveProperty<Resource> = {
 
 /** Has the missing checksums of a listing computed, if the request asks for them. See `Dialect`. */
 export function prepareEntries(
-  { hasher, caller, clock }: DavRequest,
+  { hasher, caller, clock, exchange }: DavRequest,
   names: readonly XmlName[],
 ): PrepareEntries | undefined {
   if (!names.some(({ name }) => name === "checksums")) return undefined;
   const deadlineMs = clock.monotonicMs() + waitMsMax;
+  const algorithm = isRclone(exchange.request) ? "sha1" : "sha256";
   const lacksChecksum = (entry: Entry) =>
-    !isFolder(entry) && entry.sha256.length === 0 && checksumsOf(entry) === undefined;
-  return (entries) => hasher.fill(caller, entries.filter(lacksChecksum), deadlineMs - clock.monotonicMs());
+    !isFolder(entry) && (algorithm === "sha1" ? !hasChecksum(entry, algorithm) : checksumsOf(entry) === undefined);
+  return (entries) =>
+    hasher.fill(caller, entries.filter(lacksChecksum), { algorithm, waitMsMax: deadlineMs - clock.monotonicMs() });
 }

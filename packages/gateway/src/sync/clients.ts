@@ -12,6 +12,15 @@ export function isDesktopClient(request: IncomingMessage): boolean {
   return desktopReleaseOf(request) !== undefined;
 }
 
+function isOwncloudDesktop(request: IncomingMessage): boolean {
+  return isDesktopClient(request) && /owncloud/i.test(header(request, "user-agent") ?? "");
+}
+
+/** Whether the request comes from rclone, which reads only SHA-1 checksums. */
+export function isRclone(request: IncomingMessage): boolean {
+  return /\brclone\//.test(header(request, "user-agent") ?? "");
+}
+
 function isPhone(request: IncomingMessage): boolean {
   return /-(android|ios)\//i.test(header(request, "user-agent") ?? "");
 }
@@ -65,7 +74,7 @@ export function modifiedAtMsFor(request: IncomingMessage): (atMs: bigint) => big
  */
 export function deletesWhatItMayNotUpload(request: IncomingMessage): boolean {
   const [major, minor] = desktopReleaseOf(request) ?? [0, 0];
-  return (major > 3 || (major === 3 && minor > 7)) && !/owncloud/i.test(header(request, "user-agent") ?? "");
+  return (major > 3 || (major === 3 && minor > 7)) && !isOwncloudDesktop(request);
 }
 
 /**
@@ -73,5 +82,13 @@ export function deletesWhatItMayNotUpload(request: IncomingMessage): boolean {
  * `D`. ownCloud's desktop client does. Nextcloud's restores the folder with its contents.
  */
 export function emptiesWhatItMayNotDelete(request: IncomingMessage): boolean {
-  return isDesktopClient(request) && /owncloud/i.test(header(request, "user-agent") ?? "");
+  return isOwncloudDesktop(request);
+}
+
+/**
+ * Whether the client deletes unsent files in the subfolders of a folder that has disappeared from the server. ownCloud's
+ * desktop client does. It leaves the folder alone if that is still listed, but cannot be opened.
+ */
+export function deletesUnsentFiles(request: IncomingMessage): boolean {
+  return isOwncloudDesktop(request);
 }

@@ -11,7 +11,7 @@ import { depthOf } from "../webdav/propfind.ts";
 import { davRequestOf, sendOptions } from "../webdav/serve.ts";
 import { appProperties, writableFavourite } from "./app-properties.ts";
 import { prepareEntries } from "./checksums.ts";
-import { isDesktopClient, sendsOnlyResults, statusForClient } from "./clients.ts";
+import { deletesUnsentFiles, isDesktopClient, sendsOnlyResults, statusForClient } from "./clients.ts";
 import { prepareTransfer, prepareWrite, setHeaders } from "./headers.ts";
 import { fileProperties } from "./properties.ts";
 import { appUserIdOf, requireOwnId } from "./user-id.ts";
@@ -37,6 +37,7 @@ export const syncDialect: Dialect = {
   sendsOnlyResults,
   // If the folder disappeared, ownCloud's client would delete it together with the unsent files in its shares.
   keepsSharedFolder: isDesktopClient,
+  keepsAbsentShares: deletesUnsentFiles,
   prepareWrite,
   prepareTransfer,
   setHeaders,

@@ -1,4 +1,5 @@
 import { HoldfastError } from "@holdfast/base";
+import type { Logger } from "@holdfast/observability";
 import type { Gateway } from "../gateway.ts";
 import { header, refuseMethod, type Exchange, type ServerResponse } from "../http/exchange.ts";
 import { userNameOf } from "../http/authorization.ts";
@@ -8,6 +9,7 @@ import { prepareErrorAnswer, sendDavError } from "../webdav/errors.ts";
 import { authenticateApp } from "../webdav/sign-in.ts";
 import { syncDialect } from "./files.ts";
 import { sendOcsError } from "./ocs.ts";
+import { RestoreGuard } from "./restore-guard.ts";
 import { syncRoutes, type SyncRoute } from "./routes.ts";
 import { appUserIdOf } from "./user-id.ts";
 
@@ -56,7 +58,8 @@ function refuseForms({ request }: Exchange): void {
 }
 
 /** Serves the apps of Nextcloud and ownCloud at the Drive's own address. */
-export function createSyncMount(gateway: Gateway): Mount {
+export function createSyncMount(gateway: Gateway, logger: Logger): Mount {
+  const restoreGuard = new RestoreGuard({ masters: gateway.masters, random: gateway.random, logger });
   return {
     isForPrograms: true,
     nameOf(path) {
@@ -77,6 +80,7 @@ export function createSyncMount(gateway: Gateway): Mount {
     async serve(exchange) {
       const route = routeOf(exchange);
       if (route !== undefined) {
+        if (exchange.sentPath.startsWith("/remote.php/")) restoreGuard.admit(exchange, await exchange.caller());
         const groups = route.pattern.exec(withoutLastSlashes(exchange.sentPath))?.slice(1) ?? [];
         return route.serve(
           gateway,

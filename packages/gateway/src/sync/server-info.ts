@@ -1,11 +1,13 @@
 /** What an app asks before it lists a folder: the server's status, its capabilities, and the user. */
-import { ignoringKinds } from "@holdfast/base";
+import { ignoringKinds, sharedWithMeName } from "@holdfast/base";
 import type { LinkPolicy } from "@holdfast/proto/model/v1/link";
 import { checkPermission, type Permission } from "../auth/policy.ts";
 import { Sharing } from "../auth/sharing.ts";
 import type { Gateway } from "../gateway.ts";
+import type { FileSystem } from "../fs/file-system.ts";
 import type { Exchange } from "../http/exchange.ts";
 import { authenticateApp } from "../webdav/sign-in.ts";
+import { deletesUnsentFiles } from "./clients.ts";
 import type { OcsValue } from "./ocs.ts";
 import { appUserIdOf, requireOwnId } from "./user-id.ts";
 
@@ -34,7 +36,24 @@ export async function describeCapabilities(gateway: Gateway, exchange: Exchange)
   const sharing =
     caller && may("writeAll") ? new Sharing(gateway, { caller, scope, address: info.address }) : undefined;
   const linkPolicy = await sharing?.linkPolicy();
-  return capabilitiesOf({ hasTrash: may("readAll"), mayShare: may("writeAll"), mayPurge: may("purgeAll"), linkPolicy });
+  const hasPlaceholders = caller !== undefined && may("readAll") && deletesUnsentFiles(exchange.request);
+  const ignoredPathPattern = hasPlaceholders ? await placeholderPattern(gateway.files(caller, scope)) : undefined;
+  const permissions = { hasTrash: may("readAll"), mayShare: may("writeAll"), mayPurge: may("purgeAll") };
+  return capabilitiesOf({ ...permissions, linkPolicy, ignoredPathPattern });
+}
+
+/**
+ * Returns a regular expression for the paths of the placeholders in "Shared with me", or undefined if there are none.
+ * When its user deletes a folder that matches, the client forgets the folder. Otherwise it would remember the deletion,
+ * and carry it out on the server if the folder is shared again.
+ */
+async function placeholderPattern(files: FileSystem): Promise<string | undefined> {
+  const pages = files.list({ path: `/${sharedWithMeName}` }, { withAbsentFolders: true });
+  const names = new Set<string>();
+  for await (const { absentFolderNames } of pages) for (const name of absentFolderNames) names.add(name);
+  if (names.size === 0) return undefined;
+  const alternatives = [...names].map((name) => name.replaceAll(/[$()*+.?[\\\]^{|}]/g, "\\$&"));
+  return `^${sharedWithMeName}/(${alternatives.join("|")})$`;
 }
 
 interface Abilities {
@@ -42,6 +61,8 @@ interface Abilities {
   readonly mayPurge: boolean;
   readonly mayShare: boolean;
   readonly linkPolicy: LinkPolicy | undefined;
+  /** A regular expression for the paths that the client must not sync. */
+  readonly ignoredPathPattern: string | undefined;
 }
 
 function sharingCapabilitiesOf(policy: LinkPolicy | undefined): OcsValue {
@@ -70,11 +91,11 @@ function sharingCapabilitiesOf(policy: LinkPolicy | undefined): OcsValue {
 }
 
 /** A group may be missing. But Nextcloud's Android app drops all of them if one lacks a key that it expects. */
-const capabilitiesOf = ({ hasTrash, mayPurge, mayShare, linkPolicy }: Abilities): OcsValue => ({
+const capabilitiesOf = ({ hasTrash, mayPurge, mayShare, linkPolicy, ignoredPathPattern }: Abilities): OcsValue => ({
   version: { major, minor: 0, micro: 0, string: serverStatus.versionstring, edition: "", extendedSupport: false },
   capabilities: {
     core: { pollinterval: 60, "webdav-root": "remote.php/webdav", status: serverStatus },
-    dav: { chunking: "1.0" },
+    dav: { chunking: "1.0", ...(ignoredPathPattern !== undefined && { invalidFilenameRegex: ignoredPathPattern }) },
     // Otherwise a conflicted copy is only on its computer, where nextcloudcmd 3.7.3 and owncloudcmd 2.11.0 delete it
     // permanently when a folder further up is deleted (findings/sync-clients-delete-conflicted-copies.sh).
     uploadConflictFiles: true,

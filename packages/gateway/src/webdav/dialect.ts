@@ -33,6 +33,8 @@ export interface Dialect {
   sendsOnlyResults?(request: IncomingMessage): boolean;
   /** Whether this client is still shown "Shared with me" after its last share has ended. */
   keepsSharedFolder?(request: IncomingMessage): boolean;
+  /** Whether "Shared with me" shows this client a placeholder for each folder that has disappeared from it. */
+  keepsAbsentShares?(request: IncomingMessage): boolean;
   /** Adds what further headers of a PUT say. Nothing of the body has been read yet. */
   prepareWrite?(request: DavRequest, write: Write): Write;
   /** The same for COPY and MOVE. */

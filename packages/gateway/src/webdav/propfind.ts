@@ -1,5 +1,7 @@
 /** PROPFIND. A listing is complete and of one moment, or it is an error. Source: RFC 4918 section 9.1. */
+import { create } from "@bufbuild/protobuf";
 import { HoldfastError, isHoldfastError } from "@holdfast/base";
+import { EntryKind, EntrySchema, Role, type Entry } from "@holdfast/proto/model/v1/model";
 import type { ListingPage } from "../fs/listing.ts";
 import { header, type Exchange } from "../http/exchange.ts";
 import { nameEncoderFor } from "./addresses.ts";
@@ -63,7 +65,10 @@ async function* walk(
   const { path } = place;
   const encode = nameEncoderFor(exchange);
   const pending: Pending[] = [];
-  function* responses(folder: Pending, { entries, properties }: ListingPage): Generator<string> {
+  function* responses(
+    folder: Pending,
+    { entries, properties }: Pick<ListingPage, "entries" | "properties">,
+  ): Generator<string> {
     const ancestors = [...folder.ancestors, folder.entry];
     for (const entry of entries) {
       const href = folder.href + encode(entry.name) + (isFolder(entry) ? "/" : "");
@@ -76,16 +81,18 @@ async function* walk(
   }
 
   const keepsSharedFolder = dialect.keepsSharedFolder?.(exchange.request) ?? false;
+  const withAbsentFolders = dialect.keepsAbsentShares?.(exchange.request) ?? false;
   let top: Pending | undefined;
   // rclone asks about every file that it has stored, with Depth 1.
   for await (const page of depth === 0
     ? []
-    : files.list({ path }, { withProperties, keepsSharedFolder, acceptsFile: true })) {
+    : files.list({ path }, { withProperties, keepsSharedFolder, withAbsentFolders, acceptsFile: true })) {
     await prepare?.([page.folder, ...page.entries]);
     if (top === undefined) {
       const { folder: entry, ancestors, properties } = page;
       top = { ...resourceAt(place, { entry, ancestors }), path, deadProperties: properties.get(entry.entryId) };
       yield [respond(top.href, top)];
+      yield responses(top, { properties, entries: page.absentFolderNames.map((name) => placeholderIn(entry, name)) });
     }
     yield responses(top, page);
   }
@@ -109,6 +116,18 @@ async function* walk(
       throw isHoldfastError(thrown, "notFound") ? changed() : thrown;
     }
   }
+}
+
+/** A folder that is only listed. Every request for it gets 404. */
+function placeholderIn({ entryId: parentId, modifiedAtMs }: Entry, name: string): Entry {
+  return create(EntrySchema, {
+    parentId,
+    name,
+    modifiedAtMs,
+    kind: EntryKind.FOLDER,
+    role: Role.VIEWER,
+    tag: "absent",
+  });
 }
 
 function tooDeep(): DavError {

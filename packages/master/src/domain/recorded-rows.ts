@@ -23,6 +23,7 @@ import { linkPolicyTable, linkTable } from "./files/links/state.ts";
 import { bucketSettingsTable } from "./files/objects/state.ts";
 import { carriedAccessTable } from "./files/shares/carried.ts";
 import { formerMembershipsTable, shareHistoryBytesTable, shareHistoryTable } from "./files/shares/history.ts";
+import { lostSharesTable } from "./files/shares/lost-shares.ts";
 import { shareTable } from "./files/shares/state.ts";
 import { offerTable } from "./files/transfers/offers.ts";
 import { versioningTable } from "./files/versioning/state.ts";
@@ -59,6 +60,7 @@ const copiedTables = [
   formerMembershipsTable,
   shareHistoryTable,
   shareHistoryBytesTable,
+  lostSharesTable,
   carriedAccessTable,
   linkPolicyTable,
   retentionLimitTable,

@@ -25,6 +25,7 @@ import {
   skippingRecentSampleEvents,
   versionSampleEvents,
 } from "./sample-version-events.ts";
+import { syncSampleEvents } from "./sample-sync-events.ts";
 import { suspensionSampleEvents } from "./sample-suspension-events.ts";
 
 const sha256 = Uint8Array.from({ length: 32 }, (_, index) => index * 7);
@@ -344,6 +345,7 @@ export const sampleEvents: readonly DomainEvent[] = [
   ...carriedSampleEvents,
   ...suspensionSampleEvents,
   ...rollbackSampleEvents,
+  ...syncSampleEvents,
 ];
 
 /** Name of the file with the encoded event. */

@@ -29,7 +29,9 @@ export async function startRecordingProxy(originOf: () => string): Promise<Recor
     if (proxy.refuses(recorded)) return void request.resume().once("end", () => response.writeHead(503).end());
     const onward = forward(originOf() + path, { method, headers }, (answer) => {
       recorded.status = answer.statusCode;
-      answer.once("error", () => response.destroy()).pipe(response.writeHead(answer.statusCode ?? 502, answer.headers));
+      answer
+        .once("error", () => response.destroy())
+        .pipe(response.writeHead(answer.statusCode ?? 502, answer.statusMessage, answer.headers));
     });
     request.pipe(onward.on("error", () => response.destroy()));
     response.once("close", () => void (response.writableFinished || onward.destroy()));

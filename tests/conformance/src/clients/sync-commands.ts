@@ -222,5 +222,13 @@ export const rcloneAsSyncApp: Client = {
   checks: {
     "`nextcloud`: copy with times and checksums": asVendor("nextcloud"),
     "`owncloud`: the same": asVendor("owncloud"),
+    async "compare checksums of files that came another way"(workplace) {
+      await configureRclone(workplace);
+      await saveIn(workplace.api, "bills", "bill", "pay 100");
+      await workplace.write("bills/bill", "pay 900");
+      await expect(runRclone(workplace, "check", "bills", "drive:bills")).rejects.toThrow("sha1 differ");
+      await runRclone(workplace, "sync", "--checksum", "bills", "drive:bills");
+      expect(String(await workplace.stored("/bills/bill"))).toBe("pay 900");
+    },
   },
 };

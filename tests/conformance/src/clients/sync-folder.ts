@@ -1,7 +1,9 @@
+import { randomUUID } from "node:crypto";
 import { globSync } from "node:fs";
-import { mkdir, readdir, utimes } from "node:fs/promises";
+import { mkdir, readdir, rm, utimes } from "node:fs/promises";
 import path from "node:path";
 import { DatabaseSync } from "node:sqlite";
+import type { EdgeClient } from "../edge-client.ts";
 import type { Workplace } from "./client.ts";
 import { startRecordingProxy, type Recorded, type RecordingProxy } from "./recording-proxy.ts";
 
@@ -36,11 +38,13 @@ export class SyncFolder {
   readonly workplace: Workplace;
   readonly proxy: RecordingProxy;
   readonly #options: SyncFolderOptions;
+  #appPassword: string;
   /** The programs notice a change by whole seconds, and leave alone what has only just changed. */
   static #clockSeconds = 1_700_000_000;
 
   private constructor(workplace: Workplace, proxy: RecordingProxy, options: SyncFolderOptions) {
     [this.workplace, this.proxy, this.#options] = [workplace, proxy, options];
+    this.#appPassword = workplace.appPassword;
   }
 
   static async open(workplace: Workplace, options: SyncFolderOptions): Promise<SyncFolder> {
@@ -87,13 +91,20 @@ export class SyncFolder {
     database.exec("DELETE FROM blacklist");
   }
 
+  /** Deletes the program's journal and gives it a new app password, which is what adding the account again does. */
+  async reconnect(session: EdgeClient): Promise<void> {
+    for (const file of globSync(this.pathOf(".{_,}sync_*.db*"))) await rm(file);
+    const name = `a device ${randomUUID()}`;
+    this.#appPassword = (await session.security.createAppPassword({ name })).password;
+  }
+
   /** Runs the program once. */
   async attempt(): Promise<SyncRun> {
     const { workplace, proxy } = this;
     const { program, drivePath, isLarge = false } = this.#options;
     const words = [
       ...(isLarge ? ["--silent"] : []),
-      ...["--non-interactive", "--user", workplace.api.email, "--password", workplace.appPassword],
+      ...["--non-interactive", "--user", workplace.api.email, "--password", this.#appPassword],
       ...["--exclude", "exclude.lst", ...(drivePath === undefined ? [] : ["--path", drivePath])],
       ...[this.pathOf(""), proxy.origin + new URL(workplace.drive.url).pathname],
     ];

@@ -60,6 +60,37 @@ export function shareChecks(program: SyncProgram): Client["checks"] {
       await folder.sync();
       expect(String(await owner.stored("/P/secret"))).toBe("unsent");
     },
+    async "unsent files in subfolders outlast a share that ends, is hidden or is trashed"(workplace) {
+      const { owner, editor, entryId, folder, ownersTrash } = await syncedShare(workplace, program);
+      const request = () => ({ requestId: randomUUID(), entryId });
+      const unshare = () => owner.api.share.removeShare({ ...request(), granteeName: editor.api.email });
+      const share = () =>
+        owner.api.share.setShares({ ...request(), granteeNames: [editor.api.email], role: Role.EDITOR });
+      const hide = (isHidden: boolean) => () => editor.api.share.setShareHidden({ ...request(), isHidden });
+      for (const [name, remove, bringBack] of [
+        ["ended", unshare, share],
+        ["hidden", hide(true), hide(false)],
+        ["trashed", () => owner.api.drive.trashEntry(request()), () => owner.api.drive.restoreEntry(request())],
+      ] as const) {
+        await folder.write(`${shared}/P/sub/${name}`, "unsent");
+        await remove();
+        for (const _ of [1, 2]) await folder.attempt();
+        await bringBack();
+        await folder.forgetFailures();
+        await folder.sync();
+        expect([name, String(await owner.stored(`/P/sub/${name}`))]).toEqual([name, "unsent"]);
+      }
+      // Deleting what an ended share has left behind must not delete anything when the folder is shared again.
+      await unshare();
+      await folder.sync();
+      await rm(folder.pathOf(`${shared}/P`), { recursive: true, force: true });
+      await folder.sync();
+      await owner.api.put("later", Buffer.from("new"), { parentId: entryId });
+      await share();
+      await folder.sync();
+      expect(await ownersTrash()).toEqual([]);
+      expect(await folder.names()).toEqual(expect.arrayContaining([`${shared}/P/later`, `${shared}/P/sub/file`]));
+    },
     async "a move into a team folder keeps ids, versions and links"(workplace) {
       const { owner, editor, folder } = await syncedShare(workplace, program);
       const { admin } = workplace.drive;

@@ -76,8 +76,8 @@ export function SuspendedCredentials(): ReactNode {
           </p>
           {own.some(({ kind }) => kind === "appPassword") && (
             <p className={styles["quiet"]}>
-              If a desktop sync client was reporting errors, copy its synced folder before you confirm its app password.
-              Otherwise it may delete files that the server has lost.
+              If a desktop sync client then reports that it is paused, or keeps reporting errors, remove its account and
+              add it again. Keep the same local folder, so that your newer files are uploaded.
             </p>
           )}
           <SuspendedList credentials={own} />

@@ -8,6 +8,7 @@ import { userName } from "../../kernel/users.ts";
 import { orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
 import type { Tables } from "../../store/tables.ts";
 import { newestFirstKey } from "../../store/time-key.ts";
+import { lastRecoveryIdFloor } from "../suspension/suspend.ts";
 import { accountCommand } from "../users/declarations.ts";
 import { getAppPassword, listAllS3Keys, listAppPasswords } from "../users/queries.ts";
 import {
@@ -17,6 +18,7 @@ import {
   decideResealS3Key,
   isS3Key,
 } from "./decide.ts";
+import { decideRecordFirstSync, evolveFirstSyncRecorded } from "./first-sync.ts";
 import { appPasswordsSet, appPasswordTable, s3KeysSet, s3KeyTable } from "../../kernel/app-passwords.ts";
 
 /** Passwords for programs, and S3 keys. */
@@ -35,6 +37,7 @@ export const appPasswordsFeature = [
   }),
   defineCommand("resealS3Key", { ...accountCommand, since: "first", decide: decideResealS3Key }),
   defineCommand("endAppPassword", { ...accountCommand, since: "first", decide: decideEndAppPassword }),
+  defineCommand("recordFirstSync", { ...accountCommand, since: "isolation", decide: decideRecordFirstSync }),
 
   defineEvent("appPasswordCreated", {
     ...unannounced,
@@ -59,6 +62,12 @@ export const appPasswordsFeature = [
       return userId === undefined ? [] : [{ kind: "personalList", userId, list: "appPasswords" }];
     },
     timeline: accountEvent,
+  }),
+  defineEvent("firstSyncRecorded", {
+    ...unannounced,
+    since: "isolation",
+    evolve: evolveFirstSyncRecorded,
+    describe: ({ isSuccessful }) => `The first sync of a desktop client ${isSuccessful ? "succeeded" : "had errors"}`,
   }),
   defineEvent("appPasswordEnded", {
     ...unannounced,
@@ -134,6 +143,7 @@ function addAppPassword(
     lastAddress: "",
     bypassesTrash: event.kind === "appPasswordCreated" ? event.bypassesTrash : undefined,
     accessEpoch: currentEpoch(tables),
+    idFloor: lastRecoveryIdFloor(tables),
   });
   orderedInsert(tables, appPasswordsSet(userId), newestFirstKey(createdAtMs, tokenSha256));
 }

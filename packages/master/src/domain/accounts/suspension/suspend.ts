@@ -2,11 +2,12 @@
 import { equalBytes, must, type SuspensionReason } from "@holdfast/base";
 import { outJoinTokenIds } from "../../cluster/nodes/join-tokens.ts";
 import { notificationCounter } from "../../files/notifications/state.ts";
+import { beginLostSharesPeriod, endLostSharesPeriod } from "../../files/shares/lost-shares.ts";
 import { endAllOffers } from "../../files/transfers/offers.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
 import { eventsToReach, featureLevels } from "../../kernel/feature-level.ts";
-import { addToCounter, readCounter } from "../../kernel/state.ts";
+import { addToCounter, idFloorCounter, readCounter } from "../../kernel/state.ts";
 import { suspensionTable } from "../../kernel/suspension.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { blob, listOf, nested, record, uint } from "../../store/value-codec.ts";
@@ -41,6 +42,11 @@ export const ancestryTable = defineTable({
     agreeing: listOf(blob),
   }),
 });
+
+/** Returns the id floor of the current epoch, or undefined if there has been no recovery at feature level 10. */
+export function lastRecoveryIdFloor(tables: TableReader): number | undefined {
+  return tables.get(ancestryTable, []) === undefined ? undefined : readCounter(tables, idFloorCounter);
+}
 
 /** Whether one position is later than another. */
 export function isLater(one: LogPosition, other: LogPosition): boolean {
@@ -118,14 +124,16 @@ export function evolveAccessSuspended(tables: Tables, event: EventOf<"accessSusp
     notificationNumber: readCounter(tables, notificationCounter),
     throughUserId: readCounter(tables, "id:user"),
   });
+  beginLostSharesPeriod(tables, context);
 }
 
 /** Lifts the last suspension. What an earlier one suspended stays suspended. */
-export function evolveAccessResumed(tables: Tables): void {
+export function evolveAccessResumed(tables: Tables, _event: EventOf<"accessResumed">, context: EvolveContext): void {
   const suspension = must(tables.get(suspensionTable, []), "only a suspension is lifted");
   tables.set(suspensionTable, [], {
     ...suspension,
     validFromEpoch: suspension.formerValidFromEpoch,
     reason: undefined,
   });
+  endLostSharesPeriod(tables, context);
 }

@@ -58,6 +58,7 @@ import { personOf, userByEmailTable, usersSet, usersTable, type UserRecord } fro
 import { orderedCount, orderedPage, orderedPageAfter } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd, restOfTimeKey } from "../../store/time-key.ts";
+import { isSyncPaused } from "../app-passwords/first-sync.ts";
 import { appPasswordsOf } from "../app-passwords/decide.ts";
 import { appPasswordTable, s3KeysSet, s3KeyTable, type AppPasswordRecord } from "../../kernel/app-passwords.ts";
 import { authenticatorTable } from "../sign-in/authenticator.ts";
@@ -313,5 +314,11 @@ function sessionToWire(tokenSha256: Uint8Array, session: SessionRecord, nowMs: n
 /** Converts an app password to its message. */
 function appPasswordToWire(tables: TableReader, tokenSha256: Uint8Array, appPassword: AppPasswordRecord): AppPassword {
   const accessKeyId = tables.get(s3KeyTable, [tokenSha256])?.accessKeyId ?? "";
-  return messageOf(AppPasswordSchema, { tokenSha256, accessKeyId, ...appPassword });
+  return messageOf(AppPasswordSchema, {
+    ...appPassword,
+    tokenSha256,
+    accessKeyId,
+    isFirstSyncRecorded: appPassword.firstSync !== undefined,
+    isSyncPaused: isSyncPaused(tables, appPassword),
+  });
 }

@@ -2,7 +2,7 @@ import { combineCrc32, ok, type ChecksummedLength } from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
-import { invalid } from "../../kernel/refusals.ts";
+import { decided, invalid, unchanged } from "../../kernel/refusals.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { entryTable } from "./state.ts";
 import { readVersion, writeVersion } from "./versions.ts";
@@ -35,23 +35,35 @@ export function evolveVersionChecksummed(tables: Tables, event: EventOf<"version
   if (version !== undefined) writeVersion(tables, event.versionId, { ...version, crc32: event.crc32 });
 }
 
-/** Stores the SHA-256 that a gateway computed for a version without one. */
+/** Stores the SHA-256 and the SHA-1 that a gateway has computed for a version, unless it has them already. */
 export function decideSaveVersionHash(
   tables: TableReader,
-  { versionId, sha256 }: CommandOf<"saveVersionHash">,
+  { versionId, sha256, sha1Hex }: CommandOf<"saveVersionHash">,
 ): DecideResult {
   if (sha256.length !== 32) return invalid("A SHA-256 has 32 bytes");
-  const isMissing = readVersion(tables, versionId)?.sha256.length === 0;
-  return ok({ events: isMissing ? [{ kind: "versionHashed", versionId, sha256 }] : [], outcome: {} });
+  if (sha1Hex !== undefined && !/^[0-9a-f]{40}$/.test(sha1Hex)) return invalid("A SHA-1 has 40 hex digits");
+  const version = readVersion(tables, versionId);
+  if (version === undefined) return unchanged;
+  const { clientChecksums: stated = "" } = version;
+  const hashed = {
+    kind: "versionHashed",
+    versionId,
+    sha256: version.sha256.length > 0 ? version.sha256 : sha256,
+  } as const;
+  if (sha1Hex !== undefined && !/(^| )SHA1:/.test(stated))
+    return decided({ ...hashed, clientChecksums: `${stated} SHA1:${sha1Hex}`.trim() });
+  return version.sha256.length === 0 ? decided(hashed) : unchanged;
 }
 
-/** Stores the SHA-256 in the version, and in its file if the version is current. No ETag changes. */
-export function evolveVersionHashed(tables: Tables, { versionId, sha256 }: EventOf<"versionHashed">): void {
+/** Stores the checksums in the version, and in its file if the version is current. No ETag changes. */
+export function evolveVersionHashed(tables: Tables, event: EventOf<"versionHashed">): void {
+  const { versionId, sha256, clientChecksums } = event;
+  const checksums = { sha256, ...(clientChecksums !== undefined && { clientChecksums }) };
   const version = readVersion(tables, versionId);
   if (version === undefined) return;
-  writeVersion(tables, versionId, { ...version, sha256 });
+  writeVersion(tables, versionId, { ...version, ...checksums });
   const file = tables.get(entryTable, [version.entryId]);
-  if (file?.versionId === versionId) tables.set(entryTable, [version.entryId], { ...file, sha256 });
+  if (file?.versionId === versionId) tables.set(entryTable, [version.entryId], { ...file, ...checksums });
 }
 
 /** The refusal of checksums that can't be kept; otherwise undefined. The form is that of ownCloud's `OC-Checksum`. */

@@ -13,9 +13,9 @@ export function keepBothName(
   options: { readonly isFolder: boolean; readonly isTaken: (name: string) => boolean },
 ): string | undefined {
   const { stem, extension } = split(name, options.isFolder);
-  const isTaken = (number: number): boolean => options.isTaken(numbered(stem, extension, number));
+  const isTaken = (number: number): boolean => options.isTaken(labelled(stem, extension, number));
   for (let number = 2; number < 2 + triedOneByOne; number++) {
-    if (!isTaken(number)) return numbered(stem, extension, number);
+    if (!isTaken(number)) return labelled(stem, extension, number);
   }
   let taken = 1 + triedOneByOne;
   let free = taken * 2;
@@ -29,7 +29,13 @@ export function keepBothName(
     if (isTaken(middle)) taken = middle;
     else free = middle;
   }
-  return numbered(stem, extension, free);
+  return labelled(stem, extension, free);
+}
+
+/** Returns "name (label).ext", shortened if necessary. */
+export function labelledName(name: string, label: string, { isFolder }: { readonly isFolder: boolean }): string {
+  const { stem, extension } = split(name, isFolder);
+  return labelled(stem, extension, label);
 }
 
 function split(name: string, isFolder: boolean): { readonly stem: string; readonly extension: string } {
@@ -39,8 +45,8 @@ function split(name: string, isFolder: boolean): { readonly stem: string; readon
   return { stem: name.slice(0, dot), extension };
 }
 
-function numbered(stem: string, extension: string, number: number): string {
-  const end = ` (${number})${extension}`;
+function labelled(stem: string, extension: string, label: number | string): string {
+  const end = ` (${label})${extension}`;
   const symbols = Array.from(stem);
   while (utf8Length(symbols.join("")) + utf8Length(end) > nameBytesMax) symbols.pop();
   return (symbols.join("") + end).normalize("NFC");

@@ -130,6 +130,7 @@ function packed(tables: TableReader, request: ListFolderRequest, whole: ListFold
     cursor = childSortKey({ kind: entry.kind, name: entry.name, entryId: Number(entry.entryId) });
     break;
   }
-  const { totalCount, folder, ancestors, index } = whole;
-  return create(ListFolderResponseSchema, { totalCount, folder, ancestors, index, ...page.fields(), cursor });
+  const { totalCount, folder, ancestors, index, absentFolderNames } = whole;
+  const answer = { totalCount, folder, ancestors, index, absentFolderNames };
+  return create(ListFolderResponseSchema, { ...answer, ...page.fields(), cursor });
 }

@@ -12,7 +12,7 @@ import { pageLimit } from "../../kernel/request.ts";
 import { orderedIds, orderedOffsetAfter, orderedPage, type OrderedSet } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { holderOf } from "../shares/held.ts";
-import { hasEverReceived } from "../shares/names.ts";
+import { absentFolderNames, hasEverReceived } from "../shares/names.ts";
 import { allReceived, inFolderOrder, sharedFolder } from "../shares/received.ts";
 import type { View } from "./access.ts";
 import { readWireEntry } from "./entry-message.ts";
@@ -77,14 +77,22 @@ export function* listFolder(
   return create(ListFolderResponseSchema, { ...page, totalCount: entry.childCount, folder, ancestors, index });
 }
 
-function* listReceived(tables: TableReader, userId: number, { offset, cursor }: ListFolderRequest, limit: number) {
-  const all = yield* allReceived(tables, holderOf(tables, userId));
+function* listReceived(tables: TableReader, userId: number, request: ListFolderRequest, limit: number) {
+  const { offset, cursor, withAbsentFolders = false } = request;
+  const holder = holderOf(tables, userId);
+  const all = yield* allReceived(tables, holder);
   const listed = inFolderOrder(all).filter(({ isHidden }) => !isHidden);
+  // A share below another share has no name of its own here, but clients can still reach it.
+  const reachableIds = all
+    .filter(({ found, isHidden }) => !found.isInTrash && !isHidden)
+    .map(({ found }) => found.entryId);
+  const wantsAbsent = withAbsentFolders && cursor.length === 0;
   const rest = cursor.length > 0 ? listed.filter(({ key }) => compareBytes(key, cursor) > 0) : listed.slice(offset);
   return {
     entries: rest.slice(0, limit).map((received) => receivedEntry(tables, userId, received)),
     cursor: (rest.length > limit ? rest[limit - 1]?.key : undefined) ?? new Uint8Array(0),
     totalCount: listed.length,
+    absentFolderNames: wantsAbsent ? yield* absentFolderNames(tables, holder, new Set(reachableIds)) : [],
     folder: sharedFolder(tables, userId, all),
     ancestors: [rootOf(tables, userId)],
   };

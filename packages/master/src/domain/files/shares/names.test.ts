@@ -137,3 +137,35 @@ test("an owner's ended shares are forgotten, oldest first, when they are larger 
   endShares(273);
   expect([expire(), world.history.at(-1)]).toEqual([1, { kind: "shareHistoryExpired", entryId: 100 }]);
 });
+
+/** Plays a restore that may have lost shares. Time passes afterwards. */
+function restore(): void {
+  world.fold([{ kind: "accessSuspended", reason: "recordsMissing" }]);
+  world.atMs += 1000;
+}
+
+test.each(Object.keys(arrivals))("after a restore, %s cannot get the name of a lost share", (arrival) => {
+  restore();
+  arrivals[arrival]?.();
+  expect(received()).toEqual({ [cysId]: `P (id ${cysId.toString(36)})` });
+});
+
+test("a restore changes no existing name, and names are plain again once it has proved complete", () => {
+  share(ann, annsId, bob);
+  restore();
+  const [earlyId, lateId] = [world.folder(cy, cy, "Early"), world.folder(cy, cy, "Late")];
+  share(cy, earlyId, bob);
+  world.fold([{ kind: "accessResumed" }]);
+  world.atMs += 1000;
+  share(cy, lateId, bob);
+  expect(received()).toEqual({ [annsId]: "P", [earlyId]: `Early (id ${earlyId.toString(36)})`, [lateId]: "Late" });
+});
+
+test.each(Object.keys(endings))("a folder's name is reported as absent unless it is still listed: %s", (ending) => {
+  share(ann, annsId, groupId);
+  share(cy, cysId, bob);
+  endings[ending]?.();
+  const request = { path: "/Shared with me", withAbsentFolders: true };
+  const { absentFolderNames } = world.ask(asAccount(bob), "listFolder", request);
+  expect(absentFolderNames).toEqual(ending === "it was renamed" ? [] : ["P"]);
+});

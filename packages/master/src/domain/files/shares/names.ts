@@ -2,13 +2,15 @@
  * The names in "Shared with me". They follow the entries' own names, and differ from each other even on a disk that
  * ignores case. The entry that had a name first keeps it, also after its share has ended or it was renamed: sync clients
  * upload by path, so another entry with that name would receive their unsent files. A later entry gets a number.
+ * After a restore, it gets its id instead; see `lost-shares.ts`.
  */
 import { nameCollisionKey } from "@holdfast/base";
+import type { Slices } from "../../kernel/feature.ts";
 import { idsIn, peopleOf } from "../../kernel/groups.ts";
 import { orderedCount } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { entryKind, type EntryRecord } from "../entries/entry-record.ts";
-import { keepBothName } from "../entries/keep-both.ts";
+import { keepBothName, labelledName } from "../entries/keep-both.ts";
 import { entryTable } from "../entries/state.ts";
 import { holderOf, type Holder } from "./held.ts";
 import {
@@ -19,10 +21,13 @@ import {
   shareHistoryTable,
   type Period,
 } from "./history.ts";
+import { mayBeLostName } from "./lost-shares.ts";
 import { nameFamilyTable, receivedSet, shareTable, type NamedShare } from "./state.ts";
 
 /** In a larger family it is less work to read all of a person's share ids than to ask for each member. */
 const lookupsMax = 100;
+/** Entries whose names are worked out before other work gets a turn. */
+const sliceEntries = 50;
 
 /** The periods in which a person was each grantee: themselves, and their present and former groups. */
 type GranteePeriods = ReadonlyMap<number, readonly Period[]>;
@@ -63,6 +68,31 @@ export function aliasFor(tables: TableReader, granteeId: number, entryId: number
   return isTaken(entry.name) ? numbered(entry, isTaken) : "";
 }
 
+/**
+ * Returns the names that a person has had for folders which are not among `listedIds`: because the share has ended, is
+ * hidden, or its folder is in the trash.
+ */
+export function* absentFolderNames(
+  tables: TableReader,
+  holder: Holder,
+  listedIds: ReadonlySet<number>,
+): Slices<string[]> {
+  const families = new Set<string>();
+  const names = new Set<string>();
+  for (const [position, entryId] of [...heldIds(tables, granteePeriodsOf(tables, holder))].entries()) {
+    if (position % sliceEntries === sliceEntries - 1) yield;
+    if (listedIds.has(entryId)) continue;
+    const formerNames = tables.get(shareHistoryTable, [entryId])?.names ?? [];
+    for (const named of [...formerNames, tables.get(entryTable, [entryId])]) {
+      if (named === undefined || families.has(nameFamilyOf(named.name))) continue;
+      families.add(nameFamilyOf(named.name));
+      for (const claim of namedClaims(tables, holder, named.name))
+        if (claim.kind === entryKind.folder && !listedIds.has(claim.entryId)) names.add(claim.given);
+    }
+  }
+  return [...names];
+}
+
 /** Whether anything is shared with a person or their groups, or was as far back as the history goes. */
 export function hasEverReceived(tables: TableReader, holder: Holder): boolean {
   return [...granteePeriodsOf(tables, holder).keys()]
@@ -77,22 +107,29 @@ function namedClaims(tables: TableReader, holder: Holder, name: string): readonl
   const entryIdsByName = new Map<string, number>();
   const givenBefore = new Map<string, string>();
   return claims.map((claim) => {
-    const { entryId, wanted } = claim;
+    const { entryId } = claim;
     const key = `${entryId}/${claim.name}`;
     const isTaken = (one: string) => (entryIdsByName.get(nameCollisionKey(one)) ?? entryId) !== entryId;
-    const given = givenBefore.get(key) ?? (isTaken(wanted) ? numbered(claim, isTaken) : wanted);
+    const given = givenBefore.get(key) ?? newName(tables, claim, isTaken);
     givenBefore.set(key, given);
     entryIdsByName.set(nameCollisionKey(given), entryId);
     return { ...claim, given };
   });
 }
 
+function newName(tables: TableReader, claim: Claim, isTaken: (name: string) => boolean): string {
+  const { entryId, kind, wanted } = claim;
+  if (!mayBeLostName(tables, claim.sinceMs)) return isTaken(wanted) ? numbered(claim, isTaken) : wanted;
+  const name = labelledName(claim.name, `id ${entryId.toString(36)}`, { isFolder: kind === entryKind.folder });
+  return isTaken(name) ? numbered({ name, kind }, isTaken) : name;
+}
+
 function claimsIn(tables: TableReader, grantees: GranteePeriods, name: string): Claim[] {
   const namedSinceMs = new Map(familyOf(tables, name).map(({ entryId, sinceMs }) => [entryId, sinceMs]));
   let entryIds = [...new Set([...namedSinceMs.keys(), ...formerIds(tables, name)])];
   if (entryIds.length > lookupsMax) {
-    const heldIds = new Set([...grantees.keys()].flatMap(setsOfGrantee).flatMap((set) => idsIn(tables, set)));
-    entryIds = entryIds.filter((entryId) => heldIds.has(entryId));
+    const held = heldIds(tables, grantees);
+    entryIds = entryIds.filter((entryId) => held.has(entryId));
   }
   const family = nameFamilyOf(name);
   return entryIds.flatMap((entryId) => {
@@ -135,6 +172,11 @@ function granteePeriodsOf(tables: TableReader, { userId, grantees }: Holder): Gr
   }));
   const present = grantees.map((grantee) => ({ ...grantee, untilMs: Infinity }));
   return Map.groupBy([...former, ...present], ({ granteeId }) => granteeId);
+}
+
+/** The entries that are or were shared with one of the grantees. */
+function heldIds(tables: TableReader, grantees: GranteePeriods): ReadonlySet<number> {
+  return new Set([...grantees.keys()].flatMap(setsOfGrantee).flatMap((set) => idsIn(tables, set)));
 }
 
 function setsOfGrantee(granteeId: number) {

@@ -1,0 +1,44 @@
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { startHttpGateway, type HttpGateway } from "../testing/http-gateway.ts";
+import { SyncAccount } from "../testing/sync-account.ts";
+
+const desktop = { "User-Agent": "Mozilla/5.0 (Linux) mirall/3.7.3", Depth: "1" };
+
+let edge: HttpGateway;
+beforeAll(async () => {
+  edge = await startHttpGateway();
+});
+afterAll(() => edge.stop());
+
+/** Sends the requests, such as "PUT /file", as a desktop client. Returns the outcomes that the gateway has reported. */
+async function outcomesOf(requests: readonly string[]): Promise<boolean[]> {
+  const account = await SyncAccount.create(edge);
+  await account.store("/folder/file", "a");
+  using execute = vi.spyOn(edge.gateway.masters, "execute");
+  for (const [method = "", path = ""] of requests.map((request) => request.split(" ")))
+    await account.status(method, account.root + path, { headers: desktop });
+  await expect.poll(() => edge.requests.size).toBe(0);
+  return execute.mock.calls.flatMap(([command]) =>
+    command.case === "recordFirstSync" ? command.value.isSuccessful : [],
+  );
+}
+
+test.each([
+  ["a run with nothing to do", ["PROPFIND /", "PROPFIND /", "PROPFIND /"], [true]],
+  ["runs that still transfer files", ["PROPFIND /", "PUT /a", "PROPFIND /", "PUT /b", "PROPFIND /"], []],
+  ["runs that list a folder again", ["PROPFIND /", "PROPFIND /folder", "PROPFIND /", "PROPFIND /folder"], []],
+  ["a refused upload that later runs skip", ["PROPFIND /", "PUT /missing/a", "PROPFIND /", "PROPFIND /"], [false]],
+])("the outcome of the first sync is reported correctly after %s", async (_what, requests, outcomes) => {
+  expect(await outcomesOf(requests)).toEqual(outcomes);
+});
+
+test("a paused app password is refused for desktop clients only, with the reason in the status line", async () => {
+  const account = await SyncAccount.create(edge);
+  const { sessions } = edge.gateway;
+  const caller = await sessions.authenticate(account.password, edge.scope());
+  const desktopSync = { isFirstSyncRecorded: false, isPaused: true };
+  using _paused = vi.spyOn(sessions, "authorise").mockResolvedValue({ ...caller, desktopSync });
+  const { status, statusText } = await account.send("PROPFIND", account.root, { headers: desktop });
+  expect([status, statusText]).toEqual([403, expect.stringContaining("Sync is paused")]);
+  expect(await account.status("PROPFIND", account.root)).toBe(207);
+});

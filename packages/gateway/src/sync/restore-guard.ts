@@ -1,0 +1,110 @@
+/**
+ * A desktop sync client notices a restore by comparing `oc:data-fingerprint` with the value that it has saved. It saves
+ * the value only after a run without errors, and never tells the server. A client without one deletes the files that the
+ * server has lost, so it must not be served after a restore (ADR 81).
+ */
+import { create } from "@bufbuild/protobuf";
+import { HoldfastError, isHoldfastError, toHex } from "@holdfast/base";
+import type { Logger } from "@holdfast/observability";
+import { RecordFirstSyncSchema } from "@holdfast/proto/master/v1/master";
+import type { Random } from "@holdfast/runtime";
+import type { Caller } from "../fs/caller.ts";
+import type { Masters } from "../fs/ports.ts";
+import { actorOf } from "../fs/requester.ts";
+import { header, type Exchange } from "../http/exchange.ts";
+import { isDesktopClient } from "./clients.ts";
+
+export interface RestoreGuardDeps {
+  readonly masters: Masters;
+  readonly random: Random;
+  readonly logger: Logger;
+}
+
+/** What this gateway has seen of a client whose first sync is not recorded yet. */
+interface Observation {
+  /** The folder that the last request listed; undefined if that request did anything else. */
+  listedPath: string | undefined;
+  hasFailed: boolean;
+  /** Whether the masters have the outcome, or it is on its way to them. */
+  isReported: boolean;
+}
+
+const observationsMax = 10_000;
+const multiStatus = 207;
+/** After these statuses a client skips the file for a while, and all its runs count as failed in the meantime. */
+const lastingErrorStatuses: ReadonlySet<number> = new Set([400, 403, 409, 413, 415, 507]);
+
+/** Clients show the status line of a failed listing, but not its body. */
+const pausedMessage =
+  "Sync is paused because the server was restored. To keep your newer files, remove this account from the sync " +
+  "client and add it again. Command-line clients: delete .sync_*.db in the synced folder, then use a new app password.";
+
+/** Finds out which desktop clients have synced without errors, and refuses the others after a restore. */
+export class RestoreGuard {
+  readonly #deps: RestoreGuardDeps;
+  /** By the hash of the app password. */
+  readonly #observations = new Map<string, Observation>();
+
+  constructor(deps: RestoreGuardDeps) {
+    this.#deps = deps;
+  }
+
+  /** Call this before a request for files or uploads is served. Errors: denied, if the client is paused. */
+  admit(exchange: Exchange, caller: Caller): void {
+    const { request, response } = exchange;
+    if (caller.desktopSync === undefined || !isDesktopClient(request)) return;
+    if (caller.desktopSync.isPaused) {
+      response.statusMessage = pausedMessage;
+      throw new HoldfastError("denied", pausedMessage);
+    }
+    // Between their runs, clients poll the ETag of their top folder.
+    const isPoll = request.method === "PROPFIND" && header(request, "depth") === "0";
+    if (caller.desktopSync.isFirstSyncRecorded || isPoll) return;
+    response.once("close", () => this.#observe(exchange, caller));
+  }
+
+  /**
+   * Every run begins by listing the top folder, and a client lists a folder again as long as something in it fails. So if
+   * the same listing comes twice in a row, the first one was a whole run in which nothing was left to do.
+   */
+  #observe({ request, response, sentPath }: Exchange, caller: Caller): void {
+    const observation = this.#observationOf(caller);
+    const isListing = request.method === "PROPFIND";
+    const listedPath =
+      isListing && response.statusCode === multiStatus && response.writableFinished ? sentPath : undefined;
+    const hasSucceeded = listedPath !== undefined && listedPath === observation.listedPath;
+    observation.listedPath = listedPath;
+    observation.hasFailed ||= !isListing && lastingErrorStatuses.has(response.statusCode);
+    if (!observation.isReported && (observation.hasFailed || hasSucceeded)) void this.#report(caller, observation);
+  }
+
+  #observationOf({ tokenSha256 }: Caller): Observation {
+    const key = toHex(tokenSha256);
+    const known = this.#observations.get(key);
+    if (known !== undefined) return known;
+    if (this.#observations.size >= observationsMax) this.#observations.clear();
+    const observation = { listedPath: undefined, hasFailed: false, isReported: false };
+    this.#observations.set(key, observation);
+    return observation;
+  }
+
+  /** Never rejects. If the masters do not record the outcome, a later request reports it again. */
+  async #report(caller: Caller, observation: Observation): Promise<void> {
+    const { masters, random, logger } = this.#deps;
+    const value = create(RecordFirstSyncSchema, {
+      tokenSha256: caller.tokenSha256,
+      isSuccessful: !observation.hasFailed,
+    });
+    // The request has ended already. The masters' client has its own deadline.
+    const scope = { requestId: toHex(random.bytes(16)), signal: new AbortController().signal };
+    observation.isReported = true;
+    try {
+      await masters.execute({ case: "recordFirstSync", value }, { ...scope, actor: actorOf(caller) });
+    } catch (thrown) {
+      observation.isReported = false;
+      // The masters refuse the command until the whole cluster has been upgraded.
+      if (!isHoldfastError(thrown, "precondition"))
+        logger.warn("gateway.first_sync_not_recorded", { reason: String(thrown) });
+    }
+  }
+}
