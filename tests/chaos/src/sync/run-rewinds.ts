@@ -1,6 +1,7 @@
 /**
  * Two people sync all their files, each with nextcloudcmd and owncloudcmd, while shares change and the server is restored,
- * recovered and rolled back. No content may be lost unless a person overwrote or deleted it.
+ * recovered and rolled back. No content may be lost unless a person overwrote or deleted it, and no file may
+ * reach a stranger. Two more computers never complete a sync without errors.
  */
 import { randomUUID } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
@@ -9,6 +10,7 @@ import { Role } from "@holdfast/proto/model/v1/model";
 import { signIn, SyncFolder, testUser, Workplace, type EdgeClient } from "@holdfast/tests-conformance";
 import type { FigureReport } from "../figures/figure.ts";
 import { SeededChance } from "../workload/seeded-chance.ts";
+import { FailingComputer } from "./failing-computer.ts";
 import { differences, type Sha1 } from "./judge.ts";
 import { Person, unchangingName, type Ledger } from "./person.ts";
 import { RewindingCluster, rewinds, type Rewind } from "./rewinding-cluster.ts";
@@ -33,6 +35,11 @@ export async function runRewinds(options: SyncOptions): Promise<FigureReport> {
     };
     workplaces.push(...Object.values(places));
     const scenario = await Scenario.open(cluster, places, options);
+    for (const program of programs) {
+      const workplace = await Workplace.open(drive);
+      workplaces.push(workplace);
+      scenario.failingComputers.push(await FailingComputer.open(workplace, program));
+    }
     const endMs = performance.now() + options.durationMs;
     const done: Rewind[] = [];
     do {
@@ -60,6 +67,7 @@ type Name = "ann" | "bob" | "carl";
 /** Ann and Carl each have a folder "Team", and take turns sharing it with Bob. Carl has no computer. */
 class Scenario {
   readonly violations: string[] = [];
+  readonly failingComputers: FailingComputer[] = [];
   readonly #cluster: RewindingCluster;
   readonly #options: SyncOptions;
   readonly #chance: SeededChance;
@@ -85,11 +93,14 @@ class Scenario {
       for (const program of programs) {
         const name = `${owner}-${program}`;
         const folder = await SyncFolder.open(places[owner], { program, name });
+        await folder.reconnect(places[owner].api);
         scenario.#computers[owner].push(
           new Person(name, folder, new SeededChance(options.seed, name), scenario.#ledger),
         );
       }
     for (const { api } of [places.ann, places.bob]) await api.put(unchangingName, Buffer.from("stays"));
+    // The server needs three runs to see that a client syncs without errors. Otherwise a rewind would pause it.
+    for (let count = 0; count < 3; count++) await scenario.#syncEverywhere();
     await scenario.#changeShare();
     await scenario.#workEverywhere();
     return scenario;
@@ -109,8 +120,10 @@ class Scenario {
     const goBack = await this.#cluster.prepare(rewind);
     await this.#workEverywhere();
     await this.#createSameName();
+    for (const computer of this.failingComputers) await computer.work();
     if (this.#chance.draw() < 0.5) await this.#changeShare();
     await this.#workEverywhere();
+    const lostName = await this.#shareFolderToLose();
     // After one run, the client still has the ETag that this folder had in the saved state.
     await last.save(`${quietFolder}/new`);
     await last.sync();
@@ -121,6 +134,9 @@ class Scenario {
     this.#options.report(`going through the ${rewind}`);
     await goBack();
     await this.#signInAgain();
+    for (const computer of this.failingComputers)
+      this.violations.push(...(await computer.checkAfterRewind(await this.#confirmAs(computer.email))));
+    await this.#shareWithBob("carl", lostName);
     await this.#syncEverywhere();
     // A client lists a folder again only when something in it changes, and that is when it used to delete files.
     const { drive } = this.#sessions.ann;
@@ -128,6 +144,7 @@ class Scenario {
     await drive.createFolder({ requestId: randomUUID(), parentId, name: "added" });
     await this.#syncEverywhere();
     await this.#check(`after the ${rewind}`);
+    await this.#checkNothingLeaked(lostName);
     await this.#changeShare();
     await this.#check(`after a change of shares that followed the ${rewind}`);
   }
@@ -162,7 +179,10 @@ class Scenario {
     ];
   }
 
-  /** Each computer syncs first, because owncloudcmd loses unsent files below a folder that was deleted (docs/guide/devices.md). */
+  /**
+   * Each computer syncs first, because owncloudcmd loses unsent files below an ordinary folder that another computer has
+   * deleted (docs/guide/devices.md). Shares end without such a sync; see `#changeShare`.
+   */
   async #workEverywhere(): Promise<void> {
     for (const computer of this.#chance.shuffle(this.#everyone)) {
       await computer.sync();
@@ -186,31 +206,65 @@ class Scenario {
   async #changeShare(): Promise<void> {
     const granteeName = this.#sessions.bob.email;
     for (const computer of this.#computers.bob)
-      for (const folder of (await computer.folder.names()).filter((name) => /^Shared with me\/[^/]+\/$/.test(name)))
-        await computer.save(`${folder}unsent ${this.#ledger.saved.size}`);
+      for (const share of (await computer.folder.names()).filter((name) => /^Shared with me\/Team[^/]*\/$/.test(name)))
+        await computer.save(
+          `${share}${this.#chance.pick(["", "drafts/", "drafts/"])}unsent ${this.#ledger.saved.size}`,
+        );
     const next = this.#shareChangeCount++ % 2 === 0 ? "ann" : "carl";
     for (const owner of ["ann", "carl"] as const) {
       const { share } = this.#sessions[owner];
-      const request = { requestId: randomUUID(), entryId: await this.#teamIdOf(owner) };
-      if (owner === next) await share.setShares({ ...request, granteeNames: [granteeName], role: Role.EDITOR });
+      const request = { requestId: randomUUID(), entryId: await this.#folderIdOf(owner, "Team") };
+      if (owner === next) await this.#shareWithBob(owner, "Team");
       else await share.removeShare({ ...request, granteeName }).catch(ignoreNotFound);
     }
     await this.#syncEverywhere();
   }
 
+  /** Ann shares a new folder, which most rewinds lose, and Bob saves files in it. Returns its name. */
+  async #shareFolderToLose(): Promise<string> {
+    const name = `Private ${this.#ledger.saved.size}`;
+    await this.#shareWithBob("ann", name);
+    for (const computer of this.#computers.bob) {
+      await computer.sync();
+      for (const path of await computer.folder.names())
+        if (path.startsWith(`Shared with me/${name}`) && path.split("/").length === 3 && path.endsWith("/"))
+          await computer.save(`${path}secret of ${computer.name}`);
+    }
+    return name;
+  }
+
+  /** Carl has shared a folder with the name of Ann's lost one. Bob's files for Ann must not be in it. */
+  async #checkNothingLeaked(name: string): Promise<void> {
+    for (const path of (await readTree(this.#sessions.carl, await this.#folderIdOf("carl", name))).keys())
+      if (path.startsWith("secret")) this.violations.push(`"${path}" was uploaded into a stranger's share`);
+  }
+
+  async #shareWithBob(owner: Name, name: string): Promise<void> {
+    const entryId = await this.#folderIdOf(owner, name);
+    const { drive, share } = this.#sessions[owner];
+    await drive.createFolder({ requestId: randomUUID(), parentId: entryId, name: "drafts", keepExisting: true });
+    const granteeNames = [this.#sessions.bob.email];
+    await share.setShares({ requestId: randomUUID(), entryId, granteeNames, role: Role.EDITOR });
+  }
+
   /** Ann's computers may have moved or deleted her folder, so it is created if necessary. */
-  async #teamIdOf(owner: Name): Promise<bigint> {
-    const request = { requestId: randomUUID(), name: "Team", keepExisting: true };
+  async #folderIdOf(owner: Name, name: string): Promise<bigint> {
+    const request = { requestId: randomUUID(), name, keepExisting: true };
     return (await this.#sessions[owner].drive.createFolder(request)).entry?.entryId ?? 0n;
   }
 
   async #signInAgain(): Promise<void> {
-    const administrator = await signIn(this.#cluster.origin, testUser);
-    await administrator.security.confirmSuspended({ all: true });
-    for (const name of ["ann", "bob", "carl"] as const) {
-      this.#sessions[name] = await signIn(this.#cluster.origin, { ...testUser, email: this.#sessions[name].email });
-      await this.#sessions[name].security.confirmSuspended({ all: true });
-    }
+    // The administrator confirms the other accounts first.
+    await this.#confirmAs(testUser.email);
+    for (const name of ["ann", "bob", "carl"] as const)
+      this.#sessions[name] = await this.#confirmAs(this.#sessions[name].email);
+  }
+
+  /** Signs in, and confirms the account's suspended app passwords. */
+  async #confirmAs(email: string): Promise<EdgeClient> {
+    const session = await signIn(this.#cluster.origin, { ...testUser, email });
+    await session.security.confirmSuspended({ all: true });
+    return session;
   }
 
   async #localContents(): Promise<ReadonlySet<Sha1>> {
