@@ -226,6 +226,7 @@ export function changesOfEvent(event: DomainEvent, tables: TableReader): readonl
   return changes === "none" ? [] : changes(event, tables);
 }
 
+/** Whether an event may change who can share an entry, or who can edit it as a sponsor. */
 export function changesAccess(tables: TableReader, event: DomainEvent): boolean {
   const rule = rulesOfEvent(event).changesAccess;
   return typeof rule === "function" ? rule(event, tables) : rule === true;
