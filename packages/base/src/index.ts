@@ -72,6 +72,8 @@ export {
 } from "./expected-errors.ts";
 export { extensionOf, fileKinds, kindOf, mayBeTransportStream, type FileKind } from "./file-kind.ts";
 export { counted } from "./counted.ts";
+export { dayMs, hourMs, minuteMs, secondMs } from "./durations.ts";
+export { sumOf } from "./sum-of.ts";
 export { distinctBytesFormat, formatBytes } from "./format-bytes.ts";
 export { closestWords, didYouMean, formatTerms, helpColumns, wrapPieces, wrapText } from "./help-text.ts";
 export { errorFromHttp } from "./http-error.ts";
