@@ -1,4 +1,4 @@
-/** Limits how many pieces of work run at the same time. The others wait in order. */
+/** Limits how many tasks run at the same time; the others wait in order. Use `new Semaphore(1)` as a mutex. */
 export class Semaphore {
   readonly #runningMax: number;
   readonly #waiting: (() => void)[] = [];
@@ -8,7 +8,7 @@ export class Semaphore {
     this.#runningMax = runningMax;
   }
 
-  /** Runs `work` as soon as fewer than the maximum are running. */
+  /** Runs `work` as soon as a slot is free, and settles like it. An error does not affect later tasks. */
   async run<T>(work: () => Promise<T>): Promise<T> {
     const leave = await this.enter();
     try {

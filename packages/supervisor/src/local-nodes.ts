@@ -1,4 +1,5 @@
 import { HoldfastError } from "@holdfast/base";
+import { Semaphore } from "@holdfast/runtime";
 import type { LocalNodesFile } from "./local-nodes-file.ts";
 
 export interface NodeProcess {
@@ -40,7 +41,7 @@ export class LocalNodes {
   readonly #known: Set<string>;
   readonly #stopped: Set<string>;
   readonly #added: Set<string>;
-  #last: Promise<unknown> = Promise.resolve();
+  readonly #lock = new Semaphore(1);
   #isEnded = false;
 
   constructor(options: LocalNodesOptions) {
@@ -70,7 +71,7 @@ export class LocalNodes {
    * secret for an existing node, or a malformed one), unavailable (the cluster is stopping).
    */
   start(name: string, joinSecret = ""): Promise<string> {
-    return this.#inTurn(async () => {
+    return this.#change(async () => {
       requireJoinSecret(name, joinSecret);
       if (name !== "") this.#assertKnown(name);
       if (this.#processes.has(name)) return name;
@@ -98,7 +99,7 @@ export class LocalNodes {
 
   /** Stops a node; it stays stopped after a restart. Errors: notFound. */
   stop(name: string): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#change(async () => {
       this.#assertKnown(name);
       if (!this.#stopped.has(name)) {
         const stopped = [...this.#stopped, name].sort(byNumber);
@@ -114,8 +115,7 @@ export class LocalNodes {
   /** Stops all processes for the end of the cluster. They start again next time. */
   async stopAll(): Promise<void> {
     this.#isEnded = true;
-    await this.#last;
-    await Promise.all([...this.#processes.values()].map((process) => process.stop()));
+    await this.#lock.run(() => Promise.all([...this.#processes.values()].map((process) => process.stop())));
     this.#processes.clear();
   }
 
@@ -126,13 +126,11 @@ export class LocalNodes {
   }
 
   /** Runs one change at a time, so that the file matches the running nodes. */
-  #inTurn<T>(work: () => Promise<T>): Promise<T> {
-    const mine = this.#last.then(async () => {
+  #change<T>(work: () => Promise<T>): Promise<T> {
+    return this.#lock.run(() => {
       if (this.#isEnded) throw new HoldfastError("unavailable", "Everything on this machine is being stopped.");
       return work();
     });
-    this.#last = mine.catch(() => undefined);
-    return mine;
   }
 
   #assertKnown(name: string): void {

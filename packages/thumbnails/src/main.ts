@@ -1,5 +1,6 @@
 import { Socket } from "node:net";
 import { errorMessageOf } from "@holdfast/base";
+import { Semaphore } from "@holdfast/runtime";
 import { reasonOf } from "./core/failure.ts";
 import type { SourceFile } from "./decoders/source-file.ts";
 import { receiveFrames, sendFrame, type Frame, type ToWorker } from "./node/frames.ts";
@@ -24,13 +25,11 @@ async function nextFrame(): Promise<Frame<ToWorker>> {
   return step.value;
 }
 
-let lastRead: Promise<unknown> = Promise.resolve();
+const readLock = new Semaphore(1);
 
 /** Reads one range at a time, because answers do not say which request they belong to. */
 function read(offsetBytes: number, lengthBytes: number): Promise<Uint8Array> {
-  const next = lastRead.then(() => readNow(offsetBytes, lengthBytes));
-  lastRead = next.catch(() => undefined);
-  return next;
+  return readLock.run(() => readNow(offsetBytes, lengthBytes));
 }
 
 async function readNow(offsetBytes: number, lengthBytes: number): Promise<Uint8Array> {

@@ -1,5 +1,6 @@
 import { crc32 } from "node:zlib";
 import { parseObject } from "@holdfast/base";
+import { Semaphore } from "@holdfast/runtime";
 import type { DataDirectories } from "./data-directories.ts";
 import { refuseNewer } from "./refuse-newer.ts";
 
@@ -14,9 +15,9 @@ const fileBytes = 64;
  */
 export class HighestTerm {
   readonly #directories: DataDirectories;
+  readonly #saveLock = new Semaphore(1);
   #term: number;
   #durableTerm: number;
-  #saving: Promise<void> = Promise.resolve();
 
   constructor(directories: DataDirectories, term: number) {
     this.#directories = directories;
@@ -34,9 +35,7 @@ export class HighestTerm {
    */
   async observe(term: number): Promise<boolean> {
     this.#term = Math.max(this.#term, term);
-    const save = (): Promise<void> => this.#save();
-    if (this.#durableTerm < this.#term) this.#saving = this.#saving.then(save, save);
-    await this.#saving;
+    if (this.#durableTerm < this.#term) await this.#saveLock.run(() => this.#save());
     return term >= this.#term;
   }
 

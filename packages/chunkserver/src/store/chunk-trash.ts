@@ -1,6 +1,6 @@
 import { isHoldfastError } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
-import type { Clock, Disk, Timer, Timers } from "@holdfast/runtime";
+import { Semaphore, type Clock, type Disk, type Timer, type Timers } from "@holdfast/runtime";
 import { chunkLengthFromFileSize } from "./chunk-file.ts";
 import { chunkFileName, parseTrashName } from "./chunk-paths.ts";
 import type { ChunkKey, HeldChunk } from "./chunk-store.ts";
@@ -40,7 +40,8 @@ export class ChunkTrash {
   readonly #restorable = new Map<string, TrashedReplica>();
   #waitingBytes = 0;
   #timer: Timer | undefined;
-  #unlinking: Promise<void> = Promise.resolve();
+  /** Held while files are deleted or restored, so that no file is removed twice. */
+  readonly #lock = new Semaphore(1);
 
   constructor(options: ChunkTrashOptions) {
     this.#options = options;
@@ -94,14 +95,12 @@ export class ChunkTrash {
    * `moveOut`.
    */
   restore(key: ChunkKey, moveOut: (path: string, chunk: HeldChunk) => Promise<boolean>): Promise<void> {
-    const restoring = this.#unlinking.then(async () => {
+    return this.#lock.run(async () => {
       const replica = this.#restorable.get(chunkFileName(key));
       if (replica?.chunk === undefined || !(await moveOut(`${this.#options.folder}/${replica.name}`, replica.chunk)))
         return;
       this.#forget(replica);
     });
-    this.#unlinking = restoring.catch(() => undefined);
-    return restoring;
   }
 
   #forget(replica: TrashedReplica): void {
@@ -132,15 +131,13 @@ export class ChunkTrash {
     return givenBytes;
   }
 
-  /** Calls wait for each other, so that no file is deleted twice. */
   #unlinkWhile(isWanted: (oldest: TrashedReplica) => boolean): Promise<void> {
-    this.#unlinking = this.#unlinking.then(async () => {
+    return this.#lock.run(async () => {
       for (let oldest = this.#replicas[0]; oldest !== undefined && isWanted(oldest); oldest = this.#replicas[0]) {
         this.#replicas.shift();
         await this.#unlink(oldest);
       }
     });
-    return this.#unlinking;
   }
 
   async #unlink(replica: TrashedReplica): Promise<void> {

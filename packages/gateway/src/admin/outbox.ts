@@ -3,7 +3,7 @@ import { errorMessageOf, isHoldfastError, toHex } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { KeptMessageSchema, type KeptMessage } from "@holdfast/proto/drive/v1/drive";
 import { KeepMessageSchema, ListKeptMessagesRequestSchema } from "@holdfast/proto/master/v1/master";
-import type { Clock, Random, Timer, Timers } from "@holdfast/runtime";
+import { Semaphore, type Clock, type Random, type Timer, type Timers } from "@holdfast/runtime";
 import { findUser } from "../auth/account-lookup.ts";
 import type { Encryptor } from "../auth/encryptor.ts";
 import { linkTokenIn } from "../auth/link-messages.ts";
@@ -40,7 +40,7 @@ const purpose = "outbox";
 /** Implements `Outbox` with the masters. */
 export function createOutbox({ masters, encryptor, file, clock, timers, random, logger }: OutboxDeps): Outbox {
   const stopping = new AbortController();
-  let written = Promise.resolve();
+  const fileLock = new Semaphore(1);
   let nextExpiry: Timer | undefined;
 
   const list = async (signal: AbortSignal): Promise<readonly KeptMessage[]> => {
@@ -67,18 +67,17 @@ export function createOutbox({ masters, encryptor, file, clock, timers, random, 
     nextExpiry?.cancel();
     if (messages.length === 0) return;
     const expiresAtMs = Math.min(...messages.map((message) => Number(message.expiresAtMs)));
-    nextExpiry = timers.after(Math.max(1000, expiresAtMs - clock.wallMs()), refresh);
+    nextExpiry = timers.after(Math.max(1000, expiresAtMs - clock.wallMs()), () => void refresh());
   };
-  const refresh = (): void => {
-    written = written.then(writeFile).catch((thrown: unknown) => {
+  const refresh = (): Promise<void> =>
+    fileLock.run(writeFile).catch((thrown: unknown) => {
       const reason = errorMessageOf(thrown);
       if (!stopping.signal.aborted) logger.warn("gateway.outbox_file_failed", { reason });
     });
-  };
 
   return {
     list,
-    refreshFile: refresh,
+    refreshFile: () => void refresh(),
     async send({ channel, to, subject, text, expiresAtMs }) {
       const clear = toBinary(KeptMessageSchema, create(KeptMessageSchema, { channel, to, subject, text }));
       const value = create(KeepMessageSchema, {
@@ -87,8 +86,7 @@ export function createOutbox({ masters, encryptor, file, clock, timers, random, 
       });
       const requestId = toHex(random.bytes(16));
       await masters.execute({ case: "keepMessage", value }, { requestId, signal: stopping.signal, actor: "messages" });
-      refresh();
-      await written;
+      await refresh();
     },
     close() {
       stopping.abort();

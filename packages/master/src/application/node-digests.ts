@@ -1,7 +1,6 @@
-import type { KeyValueChange, KeyValueStore } from "@holdfast/runtime";
+import { Semaphore, type KeyValueChange, type KeyValueStore } from "@holdfast/runtime";
 import { inventoryBucketCount, nodeBucketTable } from "../domain/cluster/chunks/tables.ts";
 import { parseTableKey, readerOf } from "../domain/store/tables.ts";
-import { OneAtATime } from "./one-at-a-time.ts";
 import { tableRange } from "./table-range.ts";
 
 /**
@@ -14,7 +13,7 @@ export class NodeDigests {
   readonly #byNode = new Map<number, Float64Array>();
   /** Nodes whose rows are being read, with the changes that arrived meanwhile, by bucket. */
   readonly #loading = new Map<number, Map<number, number>>();
-  readonly #loads = new OneAtATime();
+  readonly #loadLock = new Semaphore(1);
 
   constructor(store: KeyValueStore) {
     this.#store = store;
@@ -26,7 +25,7 @@ export class NodeDigests {
    */
   async ready(nodeId: number): Promise<void> {
     if (this.#byNode.has(nodeId)) return;
-    await this.#loads.run(() => this.#load(nodeId));
+    await this.#loadLock.run(() => this.#load(nodeId));
   }
 
   async #load(nodeId: number): Promise<void> {

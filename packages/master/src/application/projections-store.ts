@@ -2,6 +2,7 @@ import { crc32 } from "node:zlib";
 import { HoldfastError, isHoldfastError, must } from "@holdfast/base";
 import {
   replaceFile,
+  Semaphore,
   type Disk,
   type KeyValueChange,
   type KeyValueRange,
@@ -77,8 +78,8 @@ export class ProjectionsStore implements KeyValueStore {
   #current: CheckedStore;
   #other: KeyValueStore | undefined;
   #clearing: Promise<void> = Promise.resolve();
-  /** Serialises access to the inactive folder. Tasks of a cancelled replacement are skipped. */
-  #turn: Promise<unknown> = Promise.resolve();
+  /** Serialises access to the inactive folder. */
+  readonly #inactiveLock = new Semaphore(1);
   #newest: symbol | undefined;
 
   private constructor(place: ProjectionsPlace, { slot, format }: Pointer, current: CheckedStore, onDamage: OnDamage) {
@@ -225,12 +226,10 @@ export class ProjectionsStore implements KeyValueStore {
   }
 
   #inTurn<T>(mine: symbol, work: () => Promise<T>): Promise<T> {
-    const result = this.#turn.then(() => {
+    return this.#inactiveLock.run(() => {
       if (this.#newest === mine) return work();
       throw new HoldfastError("precondition", "A newer state is on its way, or is here. Nothing of this one was kept.");
     });
-    this.#turn = result.catch(() => undefined);
-    return result;
   }
 }
 

@@ -59,7 +59,7 @@ export class RollbackGuard {
   readonly #tables: TableReader;
   readonly #work: OnDemandWork;
   readonly #stopping = new AbortController();
-  readonly #oneAtATime = new Semaphore(1);
+  readonly #lock = new Semaphore(1);
   /** The end of the log at the start. Epochs up to here belong to the state that was rolled back. */
   readonly #startIndex: number;
   #own: FolderRollback | undefined;
@@ -189,7 +189,7 @@ export class RollbackGuard {
   #handle(evidence: RollbackEvidence, sinceIndex: number, term?: number): Promise<boolean> {
     const { store, clock, logger } = this.#options;
     const commit = (eventsFor: (tables: TableReader) => readonly DomainEvent[]) => this.#commit(eventsFor, term);
-    return this.#oneAtATime.run(async () => {
+    return this.#lock.run(async () => {
       if (this.#tables.get(clusterTable, []) === undefined) return true;
       const last = this.#tables.get(rollbackTable, []);
       const noted = last !== undefined && last.index > sinceIndex ? last : undefined;

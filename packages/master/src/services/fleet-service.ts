@@ -10,7 +10,7 @@ import {
   type PollDrillsResponse,
 } from "@holdfast/proto/master/v1/master";
 import { serve, type CallContext, type ServedService } from "@holdfast/rpc";
-import { OneAtATime } from "../application/one-at-a-time.ts";
+import { Semaphore } from "@holdfast/runtime";
 import type { AppliedBatch } from "../application/submission.ts";
 import type { DomainEvent } from "../domain/kernel/events.ts";
 import { drillsOf, drillTable } from "../domain/cluster/nodes/drills.ts";
@@ -34,8 +34,8 @@ export interface Fleet {
 }
 
 /** Serves heartbeats. The leader has a session for each stream; followers redirect to the leader. */
-export function createFleet(given: Omit<SessionOptions, "listings">): Fleet {
-  const options: SessionOptions = { ...given, listings: new OneAtATime() };
+export function createFleet(given: Omit<SessionOptions, "listingLock">): Fleet {
+  const options: SessionOptions = { ...given, listingLock: new Semaphore(1) };
   const sessions = new Sessions();
   const byNode = (nodeId: number): readonly HeartbeatSession[] => sessions.ofNode(nodeId);
   let toldAddresses = options.masterAddresses().join();

@@ -1,6 +1,7 @@
 import { isHoldfastError } from "@holdfast/base";
 import type { Disk } from "../ports/disk.ts";
 import type { Random } from "../ports/random.ts";
+import { Semaphore } from "../semaphore.ts";
 
 export interface BallastOptions {
   readonly disk: Disk;
@@ -34,7 +35,7 @@ export class Ballast {
   readonly #path: string;
   /** Size of the file; 0 = it does not exist. */
   #heldBytes = 0;
-  #turn: Promise<void> = Promise.resolve();
+  readonly #lock = new Semaphore(1);
 
   constructor(options: BallastOptions) {
     this.#options = options;
@@ -50,7 +51,7 @@ export class Ballast {
    * rejects.
    */
   begin(): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#attempt(async () => {
       const { disk, folder } = this.#options;
       this.#heldBytes = (await disk.stat(this.#path))?.sizeBytes ?? 0;
       const { freeBytes } = await disk.space(folder);
@@ -60,12 +61,12 @@ export class Ballast {
 
   /** Deletes the ballast. Never rejects. */
   give(): Promise<void> {
-    return this.#inTurn(() => this.#give());
+    return this.#attempt(() => this.#give());
   }
 
   /** Creates the ballast if there is enough space. Call it from time to time. Never rejects. */
   hold(): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#attempt(async () => {
       const { disk, folder, onChanged } = this.#options;
       const sizeBytes = await this.sizeBytes();
       if (this.#heldBytes === sizeBytes) return;
@@ -110,10 +111,10 @@ export class Ballast {
     }
   }
 
-  #inTurn(work: () => Promise<void>): Promise<void> {
-    this.#turn = this.#turn.then(work).catch((error: unknown) => {
+  /** Runs one change of the file at a time, and ignores errors of the disk. */
+  #attempt(work: () => Promise<void>): Promise<void> {
+    return this.#lock.run(work).catch((error: unknown) => {
       if (!isHoldfastError(error)) throw error;
     });
-    return this.#turn;
   }
 }

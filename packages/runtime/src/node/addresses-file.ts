@@ -2,6 +2,7 @@ import { watch, type FSWatcher } from "node:fs";
 import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { ignoreSystemError, parseObject } from "@holdfast/base";
+import { Semaphore } from "../semaphore.ts";
 
 /** Content of `addresses.json`, which a supervisor keeps up to date for the processes of its machine. */
 export interface ClusterAddresses {
@@ -27,17 +28,18 @@ export async function readAddresses(file: string): Promise<ClusterAddresses | un
 export function followAddresses(file: string, onChanged: (addresses: ClusterAddresses) => void): () => void {
   if (file === "") return () => undefined;
   let known = "";
-  const look = async (): Promise<void> => {
+  const reportChange = async (): Promise<void> => {
     const addresses = await readAddresses(file);
     if (addresses === undefined || JSON.stringify(addresses) === known) return;
     known = JSON.stringify(addresses);
     onChanged(addresses);
   };
-  // One look after the other, so that older content never follows newer.
-  let looking = look();
-  const lookAgain = (): void => void (looking = looking.then(look));
-  const watcher = watchFile(file, lookAgain);
-  const timer = setInterval(lookAgain, watcher === undefined ? checkIntervalMs : watchedCheckIntervalMs).unref();
+  // Reads never overlap, so that older content is never reported after newer content.
+  const lock = new Semaphore(1);
+  const check = (): void => void lock.run(reportChange);
+  check();
+  const watcher = watchFile(file, check);
+  const timer = setInterval(check, watcher === undefined ? checkIntervalMs : watchedCheckIntervalMs).unref();
   return () => {
     watcher?.close();
     clearInterval(timer);

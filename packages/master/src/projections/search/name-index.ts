@@ -1,6 +1,6 @@
 import { fileKinds, isHoldfastError, kindOf, searchForm } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
-import type { KeyValueChange, KeyValueStore } from "@holdfast/runtime";
+import { Semaphore, type KeyValueChange, type KeyValueStore } from "@holdfast/runtime";
 import { tableRange } from "../../application/table-range.ts";
 import { arrivalInRow } from "../../domain/files/entries/entry-message.ts";
 import { entryCodec, entryKind, type EntryRecord } from "../../domain/files/entries/entry-record.ts";
@@ -26,7 +26,7 @@ export class NameIndex {
   #ordered: readonly (readonly [firstId: number, block: NameBlock])[] | undefined;
   /** Entries that were written since the running fill began; the rows that it reads of them may be outdated. */
   #writtenIds: Set<number> | undefined;
-  #filling: Promise<void> = Promise.resolve();
+  readonly #fillLock = new Semaphore(1);
   #isComplete = false;
 
   constructor(options: NameIndexOptions) {
@@ -41,16 +41,14 @@ export class NameIndex {
   refill(): void {
     const writtenIds = new Set<number>();
     this.#writtenIds = writtenIds;
-    this.#isComplete = false;
-    this.#blocks.clear();
-    this.#ordered = undefined;
-    this.#filling = this.#filling.then(() => this.#fill(writtenIds));
+    this.#clear();
+    void this.#fillLock.run(() => this.#fill(writtenIds));
   }
 
-  /** Resolves when the store is not read any more. */
+  /** Empties the index. Resolves when the store is no longer being read. */
   stop(): Promise<void> {
     this.#writtenIds = undefined;
-    return this.#filling;
+    return this.#fillLock.run(async () => this.#clear());
   }
 
   /** Call it with every batch that is written to the store. */
@@ -66,6 +64,12 @@ export class NameIndex {
   /** The highest ids first. */
   blocks(): readonly (readonly [firstId: number, block: NameBlock])[] {
     return (this.#ordered ??= [...this.#blocks].sort((left, right) => right[0] - left[0]));
+  }
+
+  #clear(): void {
+    this.#isComplete = false;
+    this.#blocks.clear();
+    this.#ordered = undefined;
   }
 
   async #fill(writtenIds: ReadonlySet<number>): Promise<void> {

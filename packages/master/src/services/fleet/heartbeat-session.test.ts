@@ -2,10 +2,10 @@ import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import { silentLogger } from "@holdfast/observability";
 import { HeartbeatRequestSchema, type HeartbeatRequest } from "@holdfast/proto/master/v1/master";
 import type { PeerIdentity } from "@holdfast/rpc";
+import { Semaphore } from "@holdfast/runtime";
 import { createSimWorld } from "@holdfast/runtime/sim";
 import { describe, expect, test } from "vitest";
 import { NodeDigests } from "../../application/node-digests.ts";
-import { OneAtATime } from "../../application/one-at-a-time.ts";
 import { presets } from "../../controllers/presets.ts";
 import { listAllNodes } from "../../domain/cluster/nodes/tables.ts";
 import { TestMaster } from "../../testing/test-master.ts";
@@ -55,7 +55,7 @@ async function leaderOf(): Promise<{
     submitter: handler,
     logger: silentLogger,
     digests: new NodeDigests(store),
-    listings: new OneAtATime(),
+    listingLock: new Semaphore(1),
     masterAddresses: () => [],
     joinGate: createJoinGate(undefined),
     leadership: { isReady: () => true, term: () => 1, leaderAddress: () => "" },

@@ -7,9 +7,8 @@ import {
   type HeartbeatResponse,
 } from "@holdfast/proto/master/v1/master";
 import { describeIdentity, errorKindToWire, type PeerIdentity } from "@holdfast/rpc";
-import type { Clock, KeyValueStore, Timers } from "@holdfast/runtime";
+import type { Clock, KeyValueStore, Semaphore, Timers } from "@holdfast/runtime";
 import type { NodeDigests } from "../../application/node-digests.ts";
-import type { OneAtATime } from "../../application/one-at-a-time.ts";
 import type { Submitter } from "../../application/submission.ts";
 import type { HeldReplica } from "../../domain/cluster/chunks/decide-replicas.ts";
 import { decideIntroduction } from "../../domain/cluster/nodes/decide.ts";
@@ -38,7 +37,7 @@ type NodeCommand = NonNullable<MessageInitShape<typeof HeartbeatResponseSchema>[
 export interface SessionOptions {
   readonly store: KeyValueStore;
   readonly digests: NodeDigests;
-  readonly listings: OneAtATime;
+  readonly listingLock: Semaphore;
   readonly submitter: Submitter;
   readonly observer: FleetObserver;
   readonly leadership: Leadership;
@@ -218,13 +217,13 @@ export class HeartbeatSession {
   }
 
   #start({ nodeId, nodeUuid, streamNumber }: Pick<Joined, "nodeId" | "nodeUuid" | "streamNumber">): Joined {
-    const { store, digests, listings, submitter, clock, timers, logger } = this.#options;
+    const { store, digests, listingLock, submitter, clock, timers, logger } = this.#options;
     const replicas = new ReplicaReportBuffer({ nodeId, submitter, timers, logger });
     const buckets = new BucketChecker({
       nodeId,
       store,
       digests,
-      listings,
+      listingLock,
       requestListing: (wanted) => this.#push({ case: "listBuckets", value: { buckets: [...wanted] } }),
       onMatched: () => this.#options.observer.noteCompared(nodeId),
       note: (found, whenCommitted) => {

@@ -10,7 +10,7 @@ import {
   type OfferSnapshotRequest,
   type OfferSnapshotResponse,
 } from "@holdfast/proto/raft/v1/raft";
-import type { Timer, Timers } from "@holdfast/runtime";
+import { Semaphore, type Timer, type Timers } from "@holdfast/runtime";
 import type { StateInstallation, StateMachine } from "../../api.ts";
 import type { SnapshotMeta } from "../../core/entries.ts";
 import type { LogIndex, PeerId, Term } from "../../core/types.ts";
@@ -58,7 +58,8 @@ export class SnapshotReceiver {
   #isHandedOver = false;
   #isRefusing = false;
   #expiry: Timer | undefined;
-  #turn: Promise<unknown> = Promise.resolve();
+  /** Held while an offer is handled or an incomplete snapshot is deleted. */
+  readonly #lock = new Semaphore(1);
 
   constructor(options: SnapshotReceiverOptions) {
     this.#options = options;
@@ -74,11 +75,8 @@ export class SnapshotReceiver {
   }
 
   /** Handles offers, one after another. */
-  readonly offerSnapshot = (offer: OfferSnapshotRequest): Promise<OfferSnapshotResponse> => {
-    const answer = this.#turn.then(() => this.#offer(offer));
-    this.#turn = answer.catch(() => undefined);
-    return answer;
-  };
+  readonly offerSnapshot = (offer: OfferSnapshotRequest): Promise<OfferSnapshotResponse> =>
+    this.#lock.run(() => this.#offer(offer));
 
   /** Handles the pieces. */
   readonly installSnapshot = async (
@@ -111,8 +109,7 @@ export class SnapshotReceiver {
   async stop(): Promise<void> {
     this.refuse();
     this.#expiry?.cancel();
-    await this.#turn;
-    await this.#forget();
+    await this.#lock.run(() => this.#forget());
   }
 
   async #offer(offer: OfferSnapshotRequest): Promise<OfferSnapshotResponse> {
@@ -208,7 +205,7 @@ export class SnapshotReceiver {
     this.#expiry?.cancel();
     if (this.#incoming === undefined) return;
     this.#expiry = this.#options.timers.after(this.#options.keptMs, () => {
-      this.#turn = this.#turn.then(() => this.#forget());
+      void this.#lock.run(() => this.#forget());
     });
   }
 

@@ -1,6 +1,5 @@
-import type { KeyValueStore } from "@holdfast/runtime";
+import type { KeyValueStore, Semaphore } from "@holdfast/runtime";
 import type { NodeDigests } from "../../../application/node-digests.ts";
-import type { OneAtATime } from "../../../application/one-at-a-time.ts";
 import type { HeldReplica } from "../../../domain/cluster/chunks/decide-replicas.ts";
 import { copySetsOfNode } from "../../../domain/cluster/chunks/node-copy-sets.ts";
 import { chunkTable, copySetChunkTable, type CopySetChunkRow } from "../../../domain/cluster/chunks/tables.ts";
@@ -16,7 +15,7 @@ export interface BucketCheckerOptions {
   readonly store: KeyValueStore;
   readonly digests: NodeDigests;
   /** Shared by all nodes, so that the expected replicas of only one node are read at a time. */
-  readonly listings: OneAtATime;
+  readonly listingLock: Semaphore;
   /** Asks the node to list these buckets. */
   readonly requestListing: (buckets: readonly number[]) => void;
   /** Called after digests, once every bucket has been as expected. */
@@ -81,7 +80,7 @@ export class BucketChecker {
     this.#isAsking = true;
     try {
       const buckets = [...this.#waiting].slice(0, listedBucketsMax);
-      const expected = await this.#options.listings.run(() => this.#expectedIn(buckets));
+      const expected = await this.#options.listingLock.run(() => this.#expectedIn(buckets));
       for (const bucket of buckets) {
         this.#waiting.delete(bucket);
         this.#asked.set(bucket, expected.get(bucket) ?? new Map());
