@@ -1,7 +1,7 @@
 import type { Clock } from "@holdfast/runtime";
 import type { AppliedBatch } from "../application/submission.ts";
 
-/** Measures the rate of callers' commands, without those of controllers and nodes. */
+/** Measures the rate of commands from clients. Commands from controllers and nodes are not counted. */
 export class CommandRate {
   readonly #clock: Clock;
   #count = 0;
@@ -12,11 +12,12 @@ export class CommandRate {
     this.#sinceMs = clock.monotonicMs();
   }
 
+  /** Call this for every applied batch. */
   note({ actor }: Pick<AppliedBatch, "actor">): void {
     if (!actor.startsWith("controller:") && !actor.startsWith("node:")) this.#count += 1;
   }
 
-  /** Average rate since the last call. */
+  /** Returns the average rate since the previous call, and starts a new measurement. */
   perSecond(): number {
     const nowMs = this.#clock.monotonicMs();
     const rate = (this.#count * 1000) / Math.max(1, nowMs - this.#sinceMs);

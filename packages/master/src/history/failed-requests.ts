@@ -1,4 +1,4 @@
-/** A report is only sent again for seconds, so few ids need to be remembered. */
+/** A gateway retries a report for a few seconds only, so duplicates are always among the most recent ids. */
 const reportIdsMax = 1000;
 
 /** Counts the failed requests that gateways report to the leader. */
@@ -6,16 +6,16 @@ export class FailedRequests {
   readonly #reportIds = new Set<string>();
   #count = 0;
 
-  /** A report that comes again is not counted again. */
+  /** Adds the failures of a report. A retried report has the same id and is counted only once. */
   note(reportId: string, count: number): void {
     if (this.#reportIds.has(reportId)) return;
     this.#reportIds.add(reportId);
-    const [oldest = ""] = this.#reportIds;
-    if (this.#reportIds.size > reportIdsMax) this.#reportIds.delete(oldest);
+    const [oldest] = this.#reportIds;
+    if (oldest !== undefined && this.#reportIds.size > reportIdsMax) this.#reportIds.delete(oldest);
     this.#count += count;
   }
 
-  /** The number since the last call. */
+  /** Returns the number of failures since the previous call. */
   take(): number {
     const count = this.#count;
     this.#count = 0;

@@ -7,14 +7,23 @@ import { HistoryRecordSchema } from "@holdfast/proto/history/v1/history";
 import { replaceFile, type Disk } from "@holdfast/runtime";
 import { resolutions, type SampleStore } from "./sample-store.ts";
 
-/** The length of a record and its CRC-32, both big-endian. */
+/** Each record starts with the length and the CRC-32 of its body, both as big-endian 32-bit numbers. */
 const headerBytes = 8;
-/** The file is written anew when more was appended than this, and than it had at first. */
-const appendedBytesMin = 256 << 10;
+/** The file is rewritten once the appended records are larger than both this size and the snapshot before them. */
+const rewriteAfterBytes = 256 * 1024;
+/** The `intervalMs` of an appended record. Its samples are new, and belong to every resolution. */
+const appendedIntervalMs = 0;
+
+interface FileSize {
+  /** The size of the records that were written when the file was last rewritten. */
+  readonly snapshotBytes: number;
+  readonly totalBytes: number;
+}
 
 /**
- * The file `history` in a master's folder: a record for each resolution, then records of new samples, which are appended
- * without a sync. Nothing but the history depends on it, so errors of the disk are logged and otherwise ignored.
+ * Saves a `SampleStore` in the file `history` in a master's folder. The file starts with a snapshot, which has one record
+ * for each resolution. New samples are appended to it without a sync. Only the charts depend on this file, so disk errors
+ * are logged and do not stop the master.
  */
 export class HistoryFile {
   readonly #disk: Disk;
@@ -22,8 +31,8 @@ export class HistoryFile {
   readonly #path: string;
   readonly #store: SampleStore;
   #unsaved: HistorySample[] = [];
-  /** Undefined while the file can't be continued, and has to be written anew. */
-  #size: { readonly firstBytes: number; readonly totalBytes: number } | undefined;
+  /** Undefined if the file is missing, damaged or out of date, so that the next `save` must rewrite it. */
+  #size: FileSize | undefined;
 
   constructor(store: SampleStore, ports: { readonly disk: Disk; readonly logger: Logger; readonly data: string }) {
     this.#store = store;
@@ -42,26 +51,26 @@ export class HistoryFile {
       return;
     }
     let position = 0;
-    let firstBytes = 0;
+    let snapshotBytes = 0;
     for (let body = bodyAt(bytes, 0); body !== undefined; body = bodyAt(bytes, position)) {
       const { intervalMs, samples } = fromBinary(HistoryRecordSchema, body);
       position += headerBytes + body.length;
-      if (intervalMs === 0) for (const sample of samples) this.#store.add(sample);
+      if (intervalMs === appendedIntervalMs) for (const sample of samples) this.#store.add(sample);
       else {
         this.#store.fill(intervalMs, samples);
-        firstBytes = position;
+        snapshotBytes = position;
       }
     }
-    if (position === bytes.length) this.#size = { firstBytes, totalBytes: position };
+    if (position === bytes.length) this.#size = { snapshotBytes, totalBytes: position };
     else this.#logger.warn("history.file_damaged", { path: this.#path, lostBytes: bytes.length - position });
   }
 
-  /** Call it for every sample that is added to the store. */
+  /** Call this for every sample that is added to the store. */
   noteAdded(sample: HistorySample): void {
     this.#unsaved.push(sample);
   }
 
-  /** Call it when the store was changed in another way, or when a `save` is left out. */
+  /** Makes the next `save` rewrite the file. Call this after any other change to the store, or when a save is skipped. */
   noteOutdated(): void {
     this.#unsaved = [];
     this.#size = undefined;
@@ -74,26 +83,34 @@ export class HistoryFile {
     if (size === undefined ? this.#store.newest() === undefined : samples.length === 0) return;
     this.noteOutdated();
     try {
-      if (size !== undefined && size.totalBytes - size.firstBytes < Math.max(appendedBytesMin, size.firstBytes)) {
-        const record = encodeRecord(0, samples);
-        const file = await this.#disk.open(this.#path, "readWrite");
-        await file.write(record, size.totalBytes).finally(() => file.close());
-        this.#size = { ...size, totalBytes: size.totalBytes + record.length };
-      } else {
-        const records = resolutions.map(({ intervalMs }) => encodeRecord(intervalMs, this.#store.samples(intervalMs)));
-        const bytes = concatBytes(records);
-        await replaceFile(this.#disk, this.#path, bytes);
-        this.#size = { firstBytes: bytes.length, totalBytes: bytes.length };
-      }
+      this.#size = size === undefined || needsRewrite(size) ? await this.#rewrite() : await this.#append(samples, size);
     } catch (error) {
       this.#warn(error);
     }
+  }
+
+  async #append(samples: readonly HistorySample[], size: FileSize): Promise<FileSize> {
+    const record = encodeRecord(appendedIntervalMs, samples);
+    const file = await this.#disk.open(this.#path, "readWrite");
+    await file.write(record, size.totalBytes).finally(() => file.close());
+    return { ...size, totalBytes: size.totalBytes + record.length };
+  }
+
+  async #rewrite(): Promise<FileSize> {
+    const records = resolutions.map(({ intervalMs }) => encodeRecord(intervalMs, this.#store.samples(intervalMs)));
+    const bytes = concatBytes(records);
+    await replaceFile(this.#disk, this.#path, bytes);
+    return { snapshotBytes: bytes.length, totalBytes: bytes.length };
   }
 
   #warn(error: unknown): void {
     if (!isHoldfastError(error)) throw error;
     this.#logger.warn("history.file_failed", { path: this.#path, message: error.message });
   }
+}
+
+function needsRewrite({ snapshotBytes, totalBytes }: FileSize): boolean {
+  return totalBytes - snapshotBytes >= Math.max(rewriteAfterBytes, snapshotBytes);
 }
 
 function encodeRecord(intervalMs: number, samples: readonly HistorySample[]): Uint8Array {
@@ -104,7 +121,10 @@ function encodeRecord(intervalMs: number, samples: readonly HistorySample[]): Ui
   return concatBytes([new Uint8Array(header.buffer), body]);
 }
 
-/** Undefined at the end of the file and for a damaged record. A power cut can leave zeros, so no record is empty. */
+/**
+ * Returns the body of the record at `position`, or undefined at the end of the file or if the record is damaged. An empty
+ * record counts as damaged, because a power cut can leave zeros, and those have a valid checksum.
+ */
 function bodyAt(bytes: Uint8Array, position: number): Uint8Array | undefined {
   if (position + headerBytes > bytes.length) return undefined;
   const header = new DataView(bytes.buffer, bytes.byteOffset + position, headerBytes);

@@ -27,8 +27,8 @@ const stepsOf = (first: number, last: number) => Array.from({ length: last - fir
 const seconds = (store: SampleStore, intervalMs: number) =>
   store.samples(intervalMs).map(({ fromMs, atMs }) => `${fromMs / 1000n}-${atMs / 1000n}`);
 
-describe("longer samples", () => {
-  test("have mean rates, all failures, the worst latency with its node, and the counts of the worst moment", () => {
+describe("a merged sample", () => {
+  test("has average rates, the sum of failures, the worst latency with its node, and the worst counts", () => {
     const store = storeOf(stepsOf(1, 6), (step) => ({
       readBytesPerSecond: step === 1 ? 600n : 0n,
       failedRequests: 2n,
@@ -46,12 +46,12 @@ describe("longer samples", () => {
     ]);
   });
 
-  test("end at a gap and at a change of leader", () => {
+  test("ends at a gap and at a change of leader", () => {
     const store = storeOf([1, 2, 5, 6, 7, 8], (step) => ({ term: step < 7 ? 1n : 2n }));
     expect(seconds(store, 600_000)).toEqual(["0-10", "20-30", "30-40"]);
   });
 
-  test("stay bounded and keep their whole range while the leader changes all the time", () => {
+  test("spans leader changes if they are so frequent that the history would exceed its limit", () => {
     const store = storeOf(stepsOf(1, 800), (step) => ({ term: BigInt(step) }));
     expect(resolutions.map(({ intervalMs }) => store.samples(intervalMs).length)).toEqual([
       360, 240, 360, 288, 336, 360,
@@ -60,7 +60,7 @@ describe("longer samples", () => {
   });
 });
 
-test("of a thousand nodes, older samples only keep those in trouble", () => {
+test("in a cluster of 1,000 nodes, older samples keep only the troubled nodes", () => {
   const nodes = stepsOf(1, 1000).map((nodeId) => ({
     nodeId,
     intent: Intent.ACTIVE,
@@ -79,7 +79,7 @@ test("another master's samples fill the gaps, and those of a clock that was ahea
   expect(seconds(store, 30_000)).toEqual(["0-30", "30-60"]);
 });
 
-test("a clock that leaps a year ahead and is set right loses nothing", () => {
+test("a clock that jumps a year ahead and is corrected loses no history", () => {
   const store = storeOf([1, 2, 6_400_000]);
   expect(store.recordedMsAfter(5000)).toBe(10_000);
   store.dropAfter(60_000);
@@ -111,7 +111,7 @@ test("a clock that falls back by years erases the history only after an hour", a
   expect(history.store.newest()?.atMs).toBeLessThan(old.fromMs);
 });
 
-test("the file is appended to; damage loses what follows it, and the next save mends the file", async () => {
+test("the file is appended to; damage loses what follows it, and the next save repairs the file", async () => {
   const world = createSimWorld(1);
   const { disk } = world.machine("master").startProcess();
   const open = async () => {

@@ -9,15 +9,18 @@ import type { Leadership } from "../observed/leadership.ts";
 import { HistoryFile } from "./history-file.ts";
 import { resolutions, sampleIntervalMs, SampleStore } from "./sample-store.ts";
 
-/** Nodes report their rates of the last ten seconds, so a sample that is late by less leaves no gap. */
+/** Nodes report their rates over the last ten seconds, so a late sample can cover that much time without a gap. */
 const gapMsMin = 11_000;
-/** A crash of all masters loses the samples of this time. */
+/** How often the file is saved. If all masters crash, the samples since the last save are lost. */
 const saveIntervalMs = 60_000;
-/** Samples that are further in the future than this are dropped, because no new one could follow them. */
+/** Samples further in the future than this are dropped, because they would block all new samples until then. */
 export const clockToleranceMs = 60_000;
-/** A clock that would drop more than this has to stay behind for as long: it may be the wrong one, as after a boot. */
-const doubtMs = 3_600_000;
-/** What takes longer is fetched in the next turn, or stays a gap. */
+/**
+ * If more than this much history lies in the future, the clock may be wrong, as it can be after a boot. The samples are
+ * then dropped only if the clock is still behind after the same amount of time.
+ */
+const clockGraceMs = 3_600_000;
+/** The timeout for fetching samples from another master. */
 const fetchTimeoutMs = 2000;
 
 export interface HistoryOptions {
@@ -27,63 +30,65 @@ export interface HistoryOptions {
   readonly logger: Logger;
   /** The master's folder. */
   readonly data: string;
-  /** With the correct date, as events have it. */
+  /** The cluster's clock, which also provides the timestamps of events. */
   readonly clock: Clock;
   readonly leadership: Leadership;
   /** Addresses of the other masters. */
   readonly peers: () => readonly string[];
   readonly isDiskLow: () => boolean;
-  /** The current state of the cluster, as the leader sees it, without times. A `HoldfastError` leaves a gap. */
+  /** Measures the cluster on the leader. The result has no timestamps. A `HoldfastError` leaves a gap in the history. */
   readonly sample: (signal: AbortSignal) => Promise<HistorySample>;
 }
 
 /**
- * The history of the cluster, on every master (ADR 41). The leader takes a sample every five seconds, and the others
- * fetch it. Each keeps its own file. A master that was away fills its gaps from the leader, and a new leader from all.
+ * Records the measurements behind the admin charts (ADR 41). The leader takes a sample every five seconds, and the
+ * followers fetch it. Every master saves the samples in its own file. A master that was offline fills its gaps from the
+ * leader, and a new leader fills its gaps from all other masters.
  */
 export class History {
   readonly store = new SampleStore();
   readonly #options: HistoryOptions;
   readonly #file: HistoryFile;
-  readonly #turns: RecurringWork;
+  readonly #updates: RecurringWork;
   readonly #stopping = new AbortController();
   #savedAtMs = 0;
+  /** The last term in which this master, as the leader, asked the others for missing samples. */
   #filledTerm = 0;
-  /** Monotonic; undefined unless the clock is in doubt. */
+  /** The monotonic time since which the clock has been far behind the newest samples; undefined if it is not. */
   #behindSinceMs: number | undefined;
 
   constructor(options: HistoryOptions) {
     this.#options = options;
     this.#file = new HistoryFile(this.store, options);
-    this.#turns = new RecurringWork(options, sampleIntervalMs, () => this.#turn());
+    this.#updates = new RecurringWork(options, sampleIntervalMs, () => this.#update());
   }
 
-  /** Reads the file, and begins to record. */
+  /** Loads the file and starts recording. */
   async start(): Promise<void> {
     await this.#file.load();
     this.#savedAtMs = this.#options.clock.monotonicMs();
-    this.#turns.start();
+    this.#updates.start();
   }
 
-  /** Resolves when nothing is running and the file is up to date. */
+  /** Stops recording and saves the file. */
   async stop(): Promise<void> {
     this.#stopping.abort();
-    await this.#turns.stop();
+    await this.#updates.stop();
     await this.#save();
   }
 
-  /** The time that a sample would have now, in ms since 1970. */
+  /** Returns the timestamp that a new sample would get, in milliseconds since 1970. */
   nowMs(): number {
     return Math.floor(this.#options.clock.wallMs());
   }
 
-  async #turn(): Promise<void> {
+  async #update(): Promise<void> {
     const { leadership, clock } = this.#options;
-    await unlessRefused(leadership.isReady() ? this.#lead() : this.#follow());
+    await this.#logFailure(leadership.isReady() ? this.#recordSample() : this.#fetchFromLeader());
     if (clock.monotonicMs() - this.#savedAtMs >= saveIntervalMs) await this.#save();
   }
 
-  async #lead(): Promise<void> {
+  async #recordSample(): Promise<void> {
     const { leadership, peers } = this.#options;
     const sample = await this.#options.sample(this.#stopping.signal);
     const nowMs = this.nowMs();
@@ -94,26 +99,26 @@ export class History {
       this.#add({ ...sample, fromMs: BigInt(fromMs), atMs: BigInt(nowMs), countedAtMs: BigInt(nowMs) });
     if (this.#filledTerm === leadership.term()) return;
     this.#filledTerm = leadership.term();
-    await Promise.all(peers().map((address) => unlessRefused(this.#fillFrom(address))));
+    await Promise.all(peers().map((address) => this.#logFailure(this.#fillFrom(address))));
   }
 
-  async #follow(): Promise<void> {
+  async #fetchFromLeader(): Promise<void> {
     const { leadership, network } = this.#options;
     const address = leadership.leaderAddress();
     if (address === "") return;
     const afterMs = this.store.newest()?.atMs ?? 0n;
     const client = network.client(FleetQueryService, address);
-    const answer = await client.getHistory(create(GetHistoryRequestSchema, { afterMs }), this.#call());
+    const answer = await client.getHistory(create(GetHistoryRequestSchema, { afterMs }), this.#callOptions());
     this.#dropFuture(Number(answer.nowMs));
     for (const sample of answer.samples) this.#add(sample);
     if ((answer.samples[0]?.fromMs ?? 0n) > afterMs) await this.#fillFrom(address);
   }
 
-  /** The finest resolution comes first, so that no other one lacks a sample that it has. */
+  /** Fills gaps from another master. The finest resolution is fetched first, so the coarser ones are at least as recent. */
   async #fillFrom(address: string): Promise<void> {
     const client = this.#options.network.client(HistoryService, address);
     for (const { intervalMs } of resolutions) {
-      const { samples } = await client.getSamples(create(GetSamplesRequestSchema, { intervalMs }), this.#call());
+      const { samples } = await client.getSamples(create(GetSamplesRequestSchema, { intervalMs }), this.#callOptions());
       const limitMs = this.nowMs() + clockToleranceMs;
       this.store.fill(
         intervalMs,
@@ -128,12 +133,13 @@ export class History {
     this.#file.noteAdded(sample);
   }
 
+  /** Drops samples that were recorded while a clock was ahead. */
   #dropFuture(nowMs: number): void {
     const limitMs = nowMs + clockToleranceMs;
     const monotonicMs = this.#options.clock.monotonicMs();
-    const isDoubted = this.store.recordedMsAfter(limitMs) > doubtMs;
-    this.#behindSinceMs = isDoubted ? (this.#behindSinceMs ?? monotonicMs) : undefined;
-    if (this.#behindSinceMs !== undefined && monotonicMs - this.#behindSinceMs < doubtMs) return;
+    const isFarBehind = this.store.recordedMsAfter(limitMs) > clockGraceMs;
+    this.#behindSinceMs = isFarBehind ? (this.#behindSinceMs ?? monotonicMs) : undefined;
+    if (this.#behindSinceMs !== undefined && monotonicMs - this.#behindSinceMs < clockGraceMs) return;
     if (this.store.dropAfter(limitMs)) this.#file.noteOutdated();
   }
 
@@ -143,16 +149,17 @@ export class History {
     else await this.#file.save();
   }
 
-  #call(): { readonly timeoutMs: number; readonly signal: AbortSignal } {
+  #callOptions(): { readonly timeoutMs: number; readonly signal: AbortSignal } {
     return { timeoutMs: fetchTimeoutMs, signal: this.#stopping.signal };
   }
-}
 
-/** There is no leader, or another master does not answer: the history has a gap, or is fetched later. */
-async function unlessRefused(work: Promise<void>): Promise<void> {
-  try {
-    await work;
-  } catch (error) {
-    if (!isHoldfastError(error)) throw error;
+  /** Errors are expected during elections and while a master is offline. The samples are fetched later, or leave a gap. */
+  async #logFailure(work: Promise<void>): Promise<void> {
+    try {
+      await work;
+    } catch (error) {
+      if (!isHoldfastError(error)) throw error;
+      this.#options.logger.debug("history.update_failed", { kind: error.kind, message: error.message });
+    }
   }
 }

@@ -1,39 +1,43 @@
 import type { HistorySample, NodeSample, Spread } from "@holdfast/proto/fleet/v1/fleet";
 import { Intent, Liveness } from "@holdfast/proto/model/v1/model";
 
-/** A sample that has lost its single nodes still lists so many that were not live and active. */
+/** When the per-node data of an old sample is dropped, it still keeps up to this many troubled nodes. */
 const troubledNodesMax = 20;
 
-/** The nodes that were not live, or not active. */
+/** Returns the first few nodes of a sample for which `isTroubled` is true. */
 export function troubledNodes({ nodes }: Pick<HistorySample, "nodes">): NodeSample[] {
   return nodes.filter(isTroubled).slice(0, troubledNodesMax);
 }
 
-/** Whether a node was not live, or not active. */
+/** Whether a node was unreachable or out of normal service, for example because it was being drained. */
 export function isTroubled({ liveness, intent }: Pick<NodeSample, "liveness" | "intent">): boolean {
   return liveness !== Liveness.LIVE || intent !== Intent.ACTIVE;
 }
 
-/** Whether nothing happened between two samples whose time a person would want to see, such as a node's death. */
+/**
+ * Whether no notable event, such as an election or a node failure, happened between two samples. Samples on either side
+ * of such an event are kept separate, so that the charts show exactly when it happened.
+ */
 export function isSameSituation(left: HistorySample, right: HistorySample): boolean {
   return situationOf(left) === situationOf(right);
 }
 
 function situationOf(sample: HistorySample): string {
   const troubled = troubledNodes(sample).map(({ nodeId, liveness, intent }) => [nodeId, liveness, intent]);
-  // Chunks are also short of a replica for a moment during uploads, which is not worth a sample of its own.
+  // Chunks are also briefly under-replicated during uploads, so this counts as a repair only if a node is troubled.
   const isRepairing = troubled.length > 0 && sample.chunksUnder > 0n;
   const { term, mastersLive, nodesLive, nodesTotal, mustStay, chunksMissing } = sample;
   return [term, mastersLive, nodesLive, nodesTotal, mustStay, troubled, isRepairing, chunksMissing > 0n].join(" ");
 }
 
 /**
- * One sample for the time of two adjacent ones. Rates and medians become means, failures are added, and of worst values
- * the worse one stays. The counts of chunks, nodes and masters are those of one moment: the worse, or else the later.
+ * Merges two adjacent samples into one. Rates and medians are averaged, failures are summed, and peak values keep the
+ * maximum. The counts of chunks, nodes and masters all come from one sample, so that they stay consistent: the less
+ * healthy one, or the later one if there is no difference.
  */
 export function mergeSamples(earlier: HistorySample, later: HistorySample): HistorySample {
   const laterShare = Number(later.atMs - later.fromMs) / Math.max(1, Number(later.atMs - earlier.fromMs));
-  const mix = new Mix(laterShare);
+  const merger = new ValueMerger(laterShare);
   const isEarlierWorse =
     (earlier.chunksMissing - later.chunksMissing ||
       earlier.chunksUnder - later.chunksUnder ||
@@ -43,34 +47,34 @@ export function mergeSamples(earlier: HistorySample, later: HistorySample): Hist
   const mergeNode = (node: NodeSample): NodeSample => {
     const same = otherNodes.get(node.nodeId);
     if (same?.liveness !== node.liveness) return node;
-    return { ...node, ...(isEarlierWorse ? mix.nodes(node, same) : mix.nodes(same, node)) };
+    return { ...node, ...(isEarlierWorse ? merger.node(node, same) : merger.node(same, node)) };
   };
-  const isCounted = earlier.failedRequests !== undefined || later.failedRequests !== undefined;
+  const hasFailureCount = earlier.failedRequests !== undefined || later.failedRequests !== undefined;
   return {
     ...kept,
     fromMs: earlier.fromMs,
     atMs: later.atMs,
     usedBytes: later.usedBytes,
-    copyBytesPerSecond: mix.bytes(earlier.copyBytesPerSecond, later.copyBytesPerSecond),
-    repairBytesPerSecond: mix.bytes(earlier.repairBytesPerSecond, later.repairBytesPerSecond),
-    readBytesPerSecond: mix.bytes(earlier.readBytesPerSecond, later.readBytesPerSecond),
-    writeBytesPerSecond: mix.bytes(earlier.writeBytesPerSecond, later.writeBytesPerSecond),
-    commandsPerSecond: mix.mean(earlier.commandsPerSecond, later.commandsPerSecond),
-    latencyTenthMs: mix.spread(earlier.latencyTenthMs, later.latencyTenthMs),
-    p99TenthMs: mix.spread(earlier.p99TenthMs, later.p99TenthMs),
-    busyPermille: mix.spread(earlier.busyPermille, later.busyPermille),
-    failedRequests: isCounted ? (earlier.failedRequests ?? 0n) + (later.failedRequests ?? 0n) : undefined,
+    copyBytesPerSecond: merger.bytes(earlier.copyBytesPerSecond, later.copyBytesPerSecond),
+    repairBytesPerSecond: merger.bytes(earlier.repairBytesPerSecond, later.repairBytesPerSecond),
+    readBytesPerSecond: merger.bytes(earlier.readBytesPerSecond, later.readBytesPerSecond),
+    writeBytesPerSecond: merger.bytes(earlier.writeBytesPerSecond, later.writeBytesPerSecond),
+    commandsPerSecond: merger.mean(earlier.commandsPerSecond, later.commandsPerSecond),
+    latencyTenthMs: merger.spread(earlier.latencyTenthMs, later.latencyTenthMs),
+    p99TenthMs: merger.spread(earlier.p99TenthMs, later.p99TenthMs),
+    busyPermille: merger.spread(earlier.busyPermille, later.busyPermille),
+    failedRequests: hasFailureCount ? (earlier.failedRequests ?? 0n) + (later.failedRequests ?? 0n) : undefined,
     nodes: kept.nodes.map(mergeNode),
   };
 }
 
-/** Of a value that nodes of earlier versions don't report. */
+/** Returns the maximum of an optional measurement, or undefined if the later sample does not have it. */
 function higherOf(earlier: number | undefined, later: number | undefined): number | undefined {
   return later === undefined ? undefined : Math.max(earlier ?? 0, later);
 }
 
-/** Means of an earlier and a later value, weighted by their times. */
-class Mix {
+/** Combines the values of an earlier and a later sample. Averages are weighted by the time that each sample covers. */
+class ValueMerger {
   readonly #laterShare: number;
 
   constructor(laterShare: number) {
@@ -90,7 +94,7 @@ class Mix {
     return { ...(earlier.worst > later.worst ? earlier : later), median: this.mean(earlier.median, later.median) };
   }
 
-  nodes(earlier: NodeSample, later: NodeSample): Partial<NodeSample> {
+  node(earlier: NodeSample, later: NodeSample): Partial<NodeSample> {
     return {
       usedBytes: later.usedBytes,
       readBytesPerSecond: this.bytes(earlier.readBytesPerSecond, later.readBytesPerSecond),

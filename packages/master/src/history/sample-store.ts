@@ -5,10 +5,10 @@ import { isSameSituation, mergeSamples, troubledNodes } from "./merge-samples.ts
 const minuteMs = 60_000;
 const hourMs = 60 * minuteMs;
 
-/** Interval between the samples that the leader takes. */
+/** The interval between the samples that the leader takes. */
 export const sampleIntervalMs = 5000;
 
-/** How long a sample is at most, and for how long such samples are kept. The finest comes first. */
+/** The resolutions, finest first. One sample covers at most `intervalMs`, and samples are kept for `spanMs`. */
 export const resolutions = [
   { intervalMs: sampleIntervalMs, spanMs: 30 * minuteMs },
   { intervalMs: 30_000, spanMs: hourMs },
@@ -20,24 +20,28 @@ export const resolutions = [
 
 type Resolution = (typeof resolutions)[number];
 
-/** Samples of single nodes in each resolution, counted from the newest: 24 hours of 80 nodes, two hours of a thousand. */
+/**
+ * How many per-node samples each resolution keeps; the oldest are dropped first. At ten minutes per sample, that is 24 hours
+ * of 80 nodes, or two hours of 1,000 nodes.
+ */
 export const nodeSamplesMax = 12_000;
-/** Gaps and failures split intervals. A resolution has at most this many samples for each, on average. */
+/** Gaps and failures split an interval into several samples. This limits their average number per interval. */
 const samplesPerIntervalMax = 2;
 
-/** The finest resolution that reaches back so far; the coarsest if none does. */
+/** Returns the finest resolution that covers the last `rangeMs`, or the coarsest one if none does. */
 export function resolutionFor(rangeMs: number): Resolution {
   return resolutions.find(({ spanMs }) => spanMs >= rangeMs) ?? must(resolutions.at(-1), "there are resolutions");
 }
 
 /**
- * The history in memory, in every resolution. A sample covers the time from `fromMs` to `atMs`. Samples never overlap,
- * and time that none covers is a gap. Masters that add the same samples hold the same.
+ * Holds the history in memory, in every resolution. A sample covers the time from `fromMs` to `atMs`. Samples never
+ * overlap, and any time between them is a gap. Merging is deterministic, so masters that add the same samples have the
+ * same history.
  */
 export class SampleStore {
   readonly #byInterval = new Map<number, readonly HistorySample[]>();
 
-  /** Oldest first; empty for an interval that is no resolution's. */
+  /** Returns the samples of a resolution, oldest first. The list is empty if no resolution has this interval. */
   samples(intervalMs: number): readonly HistorySample[] {
     return this.#byInterval.get(intervalMs) ?? [];
   }
@@ -46,19 +50,19 @@ export class SampleStore {
     return this.samples(sampleIntervalMs).at(-1);
   }
 
-  /** Adds a sample to every resolution that has no later one. */
+  /** Adds a new sample to every resolution, except to those that already have a later sample. */
   add(sample: HistorySample): void {
     for (const resolution of resolutions) {
       const samples = this.samples(resolution.intervalMs);
       const last = samples.at(-1);
       if (last !== undefined && sample.atMs <= last.atMs) continue;
-      const next = after(last, sample);
+      const next = withoutOverlap(last, sample);
       const isMerged = last !== undefined && canMerge(resolution, last, next) && isSameSituation(last, next);
       this.#set(resolution, isMerged ? samples.with(-1, mergeSamples(last, next)) : [...samples, next]);
     }
   }
 
-  /** Takes from another master's or a file's samples of one resolution the times that are missing here. */
+  /** Fills the gaps of one resolution with samples from another master or from the file. */
   fill(intervalMs: number, others: readonly HistorySample[]): void {
     const resolution = resolutions.find((each) => each.intervalMs === intervalMs);
     if (resolution === undefined) return;
@@ -67,17 +71,17 @@ export class SampleStore {
     );
     const samples: HistorySample[] = [];
     for (const sample of all)
-      if (sample.atMs > (samples.at(-1)?.atMs ?? 0n)) samples.push(after(samples.at(-1), sample));
+      if (sample.atMs > (samples.at(-1)?.atMs ?? 0n)) samples.push(withoutOverlap(samples.at(-1), sample));
     this.#set(resolution, samples);
   }
 
-  /** For how long something was recorded after a moment. */
+  /** Returns how much of the time after the timestamp `limitMs` is covered by samples. */
   recordedMsAfter(limitMs: number): number {
     const later = this.samples(resolutionFor(Infinity).intervalMs).filter(({ atMs }) => atMs > limitMs);
     return later.reduce((sum, { fromMs, atMs }) => sum + Number(atMs) - Math.max(limitMs, Number(fromMs)), 0);
   }
 
-  /** Drops the samples of a clock that was ahead. Returns whether there were any. */
+  /** Drops all samples that end after the timestamp `limitMs`. Returns whether there were any. */
   dropAfter(limitMs: number): boolean {
     if ((this.newest()?.atMs ?? 0n) <= limitMs) return false;
     for (const [intervalMs, samples] of this.#byInterval)
@@ -88,26 +92,30 @@ export class SampleStore {
     return true;
   }
 
+  /** Stores the samples of a resolution, within its limits of time, sample count and per-node samples. */
   #set(resolution: Resolution, all: readonly HistorySample[]): void {
     const samples = newestCovering(all, resolution.spanMs);
     const countMax = (samplesPerIntervalMax * resolution.spanMs) / resolution.intervalMs;
     const oldestMs = Number(all.at(-1)?.atMs ?? 0n) - resolution.spanMs;
     while (samples.length > countMax)
       if ((samples[0]?.atMs ?? 0n) <= oldestMs) samples.shift();
-      else shorten(resolution, samples);
-    this.#byInterval.set(resolution.intervalMs, withoutOldNodes(samples));
+      else removeOneSample(resolution, samples);
+    this.#byInterval.set(resolution.intervalMs, limitNodeSamples(samples));
   }
 }
 
-/** Gaps don't count, so a clock that leaps ahead pushes nothing out: it may be set right again. */
+/**
+ * Returns the newest samples that together cover `spanMs`. Gaps are not counted, so a clock that jumps ahead by mistake
+ * does not expire the history.
+ */
 function newestCovering(samples: readonly HistorySample[], spanMs: number): HistorySample[] {
   let leftMs = spanMs;
   const position = samples.findLastIndex(({ fromMs, atMs }) => (leftMs -= Number(atMs - fromMs)) <= 0);
   return samples.slice(Math.max(0, position));
 }
 
-/** The part of a sample that the one before it does not cover. */
-function after(last: HistorySample | undefined, sample: HistorySample): HistorySample {
+/** Returns the part of `sample` that does not overlap the previous sample. */
+function withoutOverlap(last: HistorySample | undefined, sample: HistorySample): HistorySample {
   return last !== undefined && sample.fromMs < last.atMs ? { ...sample, fromMs: last.atMs } : sample;
 }
 
@@ -117,8 +125,8 @@ function canMerge({ intervalMs }: Resolution, earlier: HistorySample, later: His
   return intervalMs > sampleIntervalMs && later.fromMs === earlier.atMs && intervalOf(earlier) === intervalOf(later);
 }
 
-/** Merges the oldest two samples that only differ in their situation; without such, drops the oldest. */
-function shorten(resolution: Resolution, samples: HistorySample[]): void {
+/** Makes the list one sample shorter. It merges the oldest pair that can be merged, or else drops the oldest sample. */
+function removeOneSample(resolution: Resolution, samples: HistorySample[]): void {
   for (const [position, later] of samples.entries()) {
     const earlier = samples[position - 1];
     if (earlier === undefined || !canMerge(resolution, earlier, later)) continue;
@@ -128,8 +136,8 @@ function shorten(resolution: Resolution, samples: HistorySample[]): void {
   samples.shift();
 }
 
-/** Limits memory, the file and answers when there are many nodes. */
-function withoutOldNodes(samples: readonly HistorySample[]): readonly HistorySample[] {
+/** Removes the healthy nodes from older samples, to limit the size of the history in a large cluster. */
+function limitNodeSamples(samples: readonly HistorySample[]): readonly HistorySample[] {
   let left = nodeSamplesMax;
   return samples
     .toReversed()
