@@ -6,7 +6,7 @@ import type { PeerId } from "../core/types.ts";
 import type { PeerAnswer } from "../transport/transport.ts";
 import type { ReceivedSnapshot } from "./snapshot/received-snapshot.ts";
 
-/** All inputs of a node's queue: those for the core, and some for the node around it. */
+/** An input in a node's queue. Most are passed to the core; the others are handled by the loop itself. */
 export type NodeInput =
   | Input
   /** A member sent a message. `promiseMs`: see `TransportListener.onMessage`. */
@@ -17,17 +17,17 @@ export type NodeInput =
   | { readonly kind: "snapshotInstalled"; readonly snapshot: ReceivedSnapshot }
   /** An event for subscribers. */
   | { readonly kind: "happened"; readonly event: RaftEvent }
-  /** The log or the state machine failed, so the node must stop. `what` describes it for people. */
+  /** The log or the state machine failed, so the node must stop. `what` is the message for the log file. */
   | { readonly kind: "failed"; readonly what: string; readonly error: unknown };
 
-/** What the loop asks and tells the node that it belongs to. */
+/** The callbacks from the loop to the node that owns it. */
 export interface LoopOwner {
   /** Called for every event, in order. */
   onEvent(event: RaftEvent): void;
   /** Returns the ticks with which a turn begins. */
   beforeTurn(): readonly Tick[];
   afterTurn(view: RaftView): void;
-  /** The node has stopped or failed. */
+  /** Called once the node has stopped or failed. */
   onEnd(): void;
 }
 

@@ -30,13 +30,13 @@ export class RaftLoop {
   #state: "opened" | "running" | "failed" | "stopped" = "opened";
   #inputs: NodeInput[] = [];
   #isTurnDue = false;
-  /** Reference for the next request to the core. */
+  /** The id of the next request to the core, which the core's reply repeats. */
   #nextRef = 1;
   readonly #proposals = new Proposals();
   /** All reads since the last turn share one request. */
   #read: PromiseWithResolvers<Reply> | undefined;
   /** Callers that wait for the core's reply to other requests. */
-  readonly #asked = new Map<number, (reply: Reply) => void>();
+  readonly #openRequests = new Map<number, (reply: Reply) => void>();
   /** Number of leadership transfers in progress. */
   #transferCount = 0;
   readonly #outbox = new Outbox((message) => this.#send(message));
@@ -60,19 +60,19 @@ export class RaftLoop {
     for (const tick of this.#owner.beforeTurn()) this.#core.step(tick);
     const inputs = this.#inputs;
     this.#inputs = [];
-    for (const input of inputs) this.#take(input);
+    for (const input of inputs) this.#handleInput(input);
     if (!this.isRunning) return;
     // Proposals made during a leadership transfer wait, and are then redirected to the new leader.
     const proposals = this.#transferCount > 0 ? [] : this.#proposals.takeFresh();
     if (proposals.length > 0) this.#core.step({ kind: "propose", proposals });
     if (this.#read !== undefined) {
       const ref = this.#nextRef++;
-      this.#asked.set(ref, this.#read.resolve);
+      this.#openRequests.set(ref, this.#read.resolve);
       this.#read = undefined;
       this.#core.step({ kind: "read", ref });
     }
 
-    // 2. Take the core's output. The lease learns of it before any other member can.
+    // 2. Take the core's output. The lease is updated first, so that it ends before a transfer request is sent.
     const ready = this.#core.drain();
     const view = this.view();
     const { lease, installer, members, applier } = this.deps;
@@ -97,13 +97,13 @@ export class RaftLoop {
     if (ready.compact !== undefined) this.#compact(ready.compact);
 
     // 7. Reply to callers, then inform subscribers.
-    for (const reply of ready.replies) this.#answer(reply);
-    for (const event of ready.events) this.#tell(event);
+    for (const reply of ready.replies) this.#handleReply(reply);
+    for (const event of ready.events) this.#handleEvent(event);
     if (this.isRunning) this.#owner.afterTurn(view);
   }
 
-  /** Most inputs are only for the core; some also concern the node. */
-  #take(input: NodeInput): void {
+  /** Passes an input to the core, or handles it here if it concerns the node. */
+  #handleInput(input: NodeInput): void {
     switch (input.kind) {
       case "unreachable":
         this.deps.extension.noteUnreachable(input.peer);
@@ -145,7 +145,7 @@ export class RaftLoop {
     queueMicrotask(() => this.#turn());
   }
 
-  // The work that a turn starts.
+  // Background work that a turn starts.
 
   #persist(request: PersistRequest, sent: readonly Message[]): void {
     this.deps.writer.write(request, sent).then(
@@ -184,15 +184,15 @@ export class RaftLoop {
     this.watch(compacted, "the log could not be shortened");
   }
 
-  #answer(reply: Reply): void {
+  #handleReply(reply: Reply): void {
     if (this.#proposals.answer(reply, this.deps.applied.value)) return;
-    const resolve = this.#asked.get(reply.ref);
+    const resolve = this.#openRequests.get(reply.ref);
     assert(resolve !== undefined, "the core answers what it was asked, once");
-    this.#asked.delete(reply.ref);
+    this.#openRequests.delete(reply.ref);
     resolve(reply);
   }
 
-  #tell(event: CoreEvent): void {
+  #handleEvent(event: CoreEvent): void {
     const { members, sender } = this.deps;
     const { settings, ports } = this.#opened;
     if (event.kind === "inputDropped") ports.logger.debug("raft.input_dropped", { reason: event.reason });
@@ -200,11 +200,11 @@ export class RaftLoop {
     if (event.kind === "leaderChanged") this.deps.elections.noteLeader(event, this.view().id);
     if (event.kind === "logRepaired") members.rederive(event.configurations);
     if (event.kind === "roleChanged" && event.role !== "leader") sender.end();
-    const told = toRaftEvent(event, this.#core, settings.tickMs);
-    if (told !== undefined) this.emit(told);
+    const raftEvent = toRaftEvent(event, this.#core, settings.tickMs);
+    if (raftEvent !== undefined) this.emit(raftEvent);
   }
 
-  // Requests of callers.
+  // Requests from callers.
 
   propose(data: Uint8Array): Promise<ProposeOutcome> {
     this.scheduleTurn();
@@ -218,7 +218,7 @@ export class RaftLoop {
   }
 
   changeConfiguration(change: ConfigurationChange): Promise<Reply> {
-    return this.#ask((ref) => ({ kind: "changeConfiguration", ref, change }));
+    return this.#request((ref) => ({ kind: "changeConfiguration", ref, change }));
   }
 
   /** Transfers leadership without losing accepted proposals: earlier ones are processed first, later ones wait. */
@@ -227,24 +227,24 @@ export class RaftLoop {
     if (before.length > 0) this.post({ kind: "propose", proposals: before });
     this.#transferCount++;
     try {
-      return await this.#ask((ref) => ({ kind: "transfer", ref, to }));
+      return await this.#request((ref) => ({ kind: "transfer", ref, to }));
     } finally {
       this.#transferCount--;
       this.scheduleTurn();
     }
   }
 
-  #ask(question: (ref: number) => Input): Promise<Reply> {
+  #request(inputOf: (ref: number) => Input): Promise<Reply> {
     const ref = this.#nextRef++;
     return new Promise((resolve) => {
-      this.#asked.set(ref, resolve);
-      this.post(question(ref));
+      this.#openRequests.set(ref, resolve);
+      this.post(inputOf(ref));
     });
   }
 
   // Progress of the state machine, and membership of the group.
 
-  /** Call it when everything up to `index` is applied here. */
+  /** Call this when everything up to `index` is applied here. */
   #advance(index: LogIndex): void {
     this.deps.applied.advance(index);
     this.#proposals.advance(index);
@@ -254,7 +254,7 @@ export class RaftLoop {
     this.deps.members.restart(meta);
     this.#advance(meta.index);
     this.refreshPeers();
-    this.#become("member");
+    this.#setJoinState("member");
     this.emit({ kind: "snapshotInstalled", index: meta.index, from });
   }
 
@@ -265,7 +265,7 @@ export class RaftLoop {
     if (begin === undefined) return;
     members.foundedWith(begin.cofounders);
     this.#beginLog(begin.start).then(
-      () => this.#become(begin.joinState),
+      () => this.#setJoinState(begin.joinState),
       (error: unknown) => this.fail("the log could not be founded", error),
     );
   }
@@ -277,18 +277,18 @@ export class RaftLoop {
     if (start === joiningStart) this.#core = createCore({ ...store.boot, logStart: start }, 0 as LogIndex);
   }
 
-  #become(joinState: JoinState): void {
+  #setJoinState(joinState: JoinState): void {
     if (!this.deps.bootstrap.become(joinState)) return;
     this.deps.transport.hello();
     this.emit({ kind: "joinStateChanged", joinState });
   }
 
-  /** Updates the peers to which streams are kept. */
+  /** Tells the transport which peers to stay connected to. */
   refreshPeers(): void {
     this.deps.transport.setPeers(this.deps.members.peers(this.view().membership));
   }
 
-  // Start and end of the node.
+  // Starting and stopping.
 
   /** Starts listening and processing. Returns false if it was started before. */
   start(): boolean {
@@ -359,7 +359,7 @@ export class RaftLoop {
     this.fail("the directory is set aside at the next start, and joins anew", new Error(reason));
   }
 
-  /** Stops when all started work is done. */
+  /** Stops the node, waits for its background work, and closes the log. */
   async stop(): Promise<void> {
     const hasFailed = this.#state === "failed";
     this.#end("stopped");
@@ -378,14 +378,14 @@ export class RaftLoop {
     }
   }
 
-  /** The outcome of open requests will never be known. */
+  /** Ends all open requests with the outcome `unknown`. */
   #end(state: "failed" | "stopped"): void {
     this.#state = state;
     this.#owner.onEnd();
     this.#proposals.end();
     this.#read?.resolve({ ref: 0, kind: "unknown" });
-    for (const [ref, resolve] of this.#asked) resolve({ ref, kind: "unknown" });
-    this.#asked.clear();
+    for (const [ref, resolve] of this.#openRequests) resolve({ ref, kind: "unknown" });
+    this.#openRequests.clear();
     this.deps.applied.end(new HoldfastError("unavailable", "this master is stopping or has failed; ask another one"));
   }
 }

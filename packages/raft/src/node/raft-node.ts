@@ -13,14 +13,14 @@ import { Timekeeper } from "./timekeeper.ts";
 import { waitWithin } from "./wait-within.ts";
 
 /**
- * Interval for checking whether the log's folder still exists. Writes to a deleted file succeed as long as it is open,
- * but nothing is kept.
+ * How often to check that the log's folder still exists. Writes to a deleted file succeed as long as it is open, so the
+ * node would otherwise acknowledge entries that are lost at its next start.
  */
 const directoryCheckMs = 1000;
-/** Time limit for the transfer of leadership when a leader stops, in shortest election timeouts. */
+/** How long a stopping leader waits for the leadership transfer, as a multiple of the shortest election timeout. */
 const transferElections = 2;
 
-/** The public interface of a node: requests of callers, periodic work, and stopping. */
+/** Implements `RaftNode`. It passes requests to the `RaftLoop`, compacts the log periodically, and handles shutdown. */
 export class LocalRaftNode implements RaftNode {
   readonly #opened: OpenedNode;
   readonly #loop: RaftLoop;
@@ -43,7 +43,7 @@ export class LocalRaftNode implements RaftNode {
         for (const timer of this.#timers) timer.cancel();
       },
     });
-    const showMetrics = (): void => opened.metrics.show(this.#describe(), this.#loop.openProposals);
+    const showMetrics = (): void => opened.metrics.show(this.#currentStatus(), this.#loop.openProposals);
     this.#timekeeper = new Timekeeper(opened, this.#loop, showMetrics);
   }
 
@@ -56,11 +56,11 @@ export class LocalRaftNode implements RaftNode {
     const { settings, ports } = this.#opened;
     this.#timekeeper.start();
     this.#timers = [
-      alignedInterval(ports, settings.compactionCheckMs, () => this.#tidy()),
+      alignedInterval(ports, settings.compactionCheckMs, () => this.#maintainLog()),
       alignedInterval(ports, directoryCheckMs, () => this.#checkDirectory()),
     ];
     this.#loop.beginLogWhenClear();
-    if (this.#opened.stateMachine.obsoleteThroughIndex?.() !== undefined) this.#tidy();
+    if (this.#opened.stateMachine.obsoleteThroughIndex?.() !== undefined) this.#maintainLog();
     this.#loop.scheduleTurn();
   }
 
@@ -71,7 +71,7 @@ export class LocalRaftNode implements RaftNode {
   }
 
   async readIndex(signal?: AbortSignal): Promise<LogIndex> {
-    this.#mustRun();
+    this.#requireRunning();
     const leased = this.#loop.deps.lease.index();
     if (leased !== undefined && leased <= this.#loop.deps.applied.value) return leased;
     const { settings, ports } = this.#opened;
@@ -94,7 +94,7 @@ export class LocalRaftNode implements RaftNode {
   }
 
   async changeMembership(requests: readonly MembershipRequest[]): Promise<LogIndex> {
-    const { membership } = this.#mustLead();
+    const { membership } = this.#requireLeader();
     const change = changeOfRequests(requests, { membership, memberInfo: this.#loop.deps.members.memberInfo });
     const index = changeIndexOf(await this.#loop.changeConfiguration(change), this.addressOf);
     await this.waitApplied(index);
@@ -102,7 +102,7 @@ export class LocalRaftNode implements RaftNode {
   }
 
   async transferLeadership(to?: PeerId): Promise<void> {
-    const view = this.#mustLead();
+    const view = this.#requireLeader();
     const target = to ?? transfereeOf(view);
     if (target === undefined)
       throw new HoldfastError("precondition", "there is no other live member with a vote; this one goes on leading");
@@ -118,7 +118,7 @@ export class LocalRaftNode implements RaftNode {
   }
 
   status(): RaftStatus {
-    const status = this.#describe();
+    const status = this.#currentStatus();
     if (this.#loop.isTakingPart) return status;
     return { ...status, role: "follower", leader: undefined, isReadyLeader: false, peers: [] };
   }
@@ -158,8 +158,8 @@ export class LocalRaftNode implements RaftNode {
       await ports.timers.sleep(settings.tickMs);
   }
 
-  /** Deletes log entries that are not needed any more, when there are enough, and releases unused snapshots. */
-  #tidy(): void {
+  /** Compacts the log once enough entries are no longer needed, and releases unused snapshots. */
+  #maintainLog(): void {
     const { settings, stateMachine } = this.#opened;
     const { listener, sender } = this.#loop.deps;
     const throughIndex = compactableIndex({
@@ -178,7 +178,7 @@ export class LocalRaftNode implements RaftNode {
     this.#timekeeper.planIdleWrite();
   }
 
-  /** Before log entries are deleted, the state machine must have their effects durably. */
+  /** Flushes the state machine first, because the deleted entries can no longer be replayed after a crash. */
   async #compact(throughIndex: LogIndex): Promise<void> {
     const { stateMachine } = this.#opened;
     try {
@@ -189,7 +189,7 @@ export class LocalRaftNode implements RaftNode {
     this.#loop.post({ kind: "compact", throughIndex: Math.min(throughIndex, stateMachine.appliedIndex()) as LogIndex });
   }
 
-  /** If the check itself fails, other operations will report the disk's error. */
+  /** Stops the node if the log's folder is gone. A failed check is only logged, because the next write reports disk errors. */
   #checkDirectory(): void {
     const { isDirectoryThere, ports } = this.#opened;
     isDirectoryThere().then(
@@ -200,7 +200,7 @@ export class LocalRaftNode implements RaftNode {
     );
   }
 
-  #describe(): RaftStatus {
+  #currentStatus(): RaftStatus {
     const { applied, bootstrap, sender, receiver } = this.#loop.deps;
     return statusOf(this.#loop.view(), {
       appliedIndex: applied.value,
@@ -213,13 +213,13 @@ export class LocalRaftNode implements RaftNode {
     });
   }
 
-  #mustRun(): void {
+  #requireRunning(): void {
     if (!this.#loop.isRunning)
       throw new HoldfastError("notLeader", "this master does not lead: it is starting, stopping, or has failed");
   }
 
-  #mustLead(): RaftView {
-    this.#mustRun();
+  #requireLeader(): RaftView {
+    this.#requireRunning();
     const view = this.#loop.view();
     if (view.role !== "leader") throw notLeader(view.leader, this.addressOf);
     return view;

@@ -8,12 +8,13 @@ import type { OpenedNode } from "./node-deps.ts";
 import { writeFailed, type RaftLoop } from "./raft-loop.ts";
 import { Ticker } from "./ticker.ts";
 
-/** A follower wakes up when a heartbeat is overdue by so many ticks. Only then can it tell whether it is late itself. */
+/** A follower wakes up when a heartbeat is this many ticks overdue. This lets it notice if its own process was stalled. */
 const overdueTicks = 2;
 
 /**
- * Everything that time does to a node. Each turn begins with the ticks that have passed, and ends with a timer for the
- * next one that matters. So a leader wakes up for its heartbeats, and a follower only when they arrive or are missing.
+ * Drives a node's timeouts. Each turn of the loop begins with the ticks that have passed, and ends by setting one timer for
+ * the next deadline. An idle leader therefore wakes up only to send heartbeats, and an idle follower only when a heartbeat
+ * arrives or is overdue.
  */
 export class Timekeeper {
   readonly #opened: OpenedNode;
@@ -23,7 +24,7 @@ export class Timekeeper {
   #idleWrite: Timer | undefined;
   /** Whether this node was the leader at the end of the last turn. */
   #isLeader = false;
-  /** Ticks of the present turn. */
+  /** The number of ticks that the current turn began with. */
   #ticks = 0;
 
   constructor(opened: OpenedNode, loop: RaftLoop, showMetrics: () => void) {
@@ -51,7 +52,10 @@ export class Timekeeper {
     this.#idleWrite?.cancel();
   }
 
-  /** Returns the ticks for the core. A leader that is late sends its heartbeats at once; a follower listens first. */
+  /**
+   * Returns the ticks that have passed, as inputs for the core. After a stall, a leader sends its heartbeats immediately,
+   * but a follower first gets time to receive waiting messages, so that it does not start a needless election.
+   */
   beforeTurn(): readonly Tick[] {
     const { bootstrap, lease, extension } = this.#loop.deps;
     this.#ticks = this.#ticker.take(!this.#isLeader);
@@ -60,6 +64,7 @@ export class Timekeeper {
     return Array.from({ length: this.#ticks }, () => tick);
   }
 
+  /** Does the periodic work, and sets the timer for the next deadline. */
   afterTurn(view: RaftView): void {
     const { core, deps } = this.#loop;
     this.#isLeader = view.role === "leader";
@@ -70,7 +75,7 @@ export class Timekeeper {
     this.#ticker.plan(Math.min(core.ticksToTimeout(), ticksMax));
   }
 
-  /** Sets a timer if the log has something to write that no entry has taken along. */
+  /** Schedules a write of the log's bookkeeping, which is normally written together with the next entries. */
   planIdleWrite(): void {
     const { writer } = this.#loop.deps;
     if (this.#idleWrite !== undefined || !writer.hasIdleWork || !this.#loop.isRunning) return;
@@ -81,7 +86,7 @@ export class Timekeeper {
     });
   }
 
-  /** The work of a node without a group, and of a leader that maintains the membership. */
+  /** Lets a new node look for its group, lets the leader continue membership changes, and updates the metrics. */
   #doPeriodicWork(view: RaftView): void {
     const { ports, incarnation, config } = this.#opened;
     const { bootstrap, transport, confChanges, listener } = this.#loop.deps;

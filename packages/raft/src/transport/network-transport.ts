@@ -16,27 +16,28 @@ import { isOfLeader, type PeerHello, type PeerStatus, type Transport, type Trans
 
 export interface NetworkTransportOptions extends SenderOptions {
   readonly peers: readonly { readonly id: PeerId; readonly address: string }[];
-  /** The term in which this node leads; 0 = it does not lead, or has not heard from a majority lately. */
+  /** The term in which this node leads. It is 0 if the node is not the leader, or has not heard from a majority recently. */
   readonly ownLeadingTerm: () => Term;
   /** Receives snapshots; see `SnapshotReceiver`. */
   readonly snapshots: Pick<ServiceHandlers<typeof RaftService>, "offerSnapshot" | "installSnapshot">;
 }
 
 /**
- * Maximum number of remembered leaders that neither the log nor the configuration names. More than one in a row is
- * rare.
+ * How many unlisted leaders are remembered. A leader is unlisted if neither this node's log nor its configuration
+ * contains it yet, which rarely applies to more than one.
  */
-const metMax = 4;
+const unlistedLeadersMax = 4;
 
 /** A `Transport` over the cluster's network, with one permanent stream for each direction between two peers. */
 export class NetworkTransport implements Transport {
   readonly services: readonly ServedService[];
   readonly #options: NetworkTransportOptions;
   readonly #senders = new Map<PeerId, PeerSender>();
+  /** The senders to former peers that are still stopping. */
   readonly #ending = new Set<Promise<void>>();
   /** Leaders that this node did not know, with the addresses that they sent; oldest first. */
-  readonly #met = new Map<PeerId, string>();
-  #named: NetworkTransportOptions["peers"] = [];
+  readonly #unlistedLeaders = new Map<PeerId, string>();
+  #listedPeers: NetworkTransportOptions["peers"] = [];
   #listener: TransportListener | undefined;
 
   constructor(options: NetworkTransportOptions) {
@@ -55,17 +56,18 @@ export class NetworkTransport implements Transport {
   }
 
   setPeers(peers: NetworkTransportOptions["peers"]): void {
-    this.#named = peers;
-    for (const { id } of peers) this.#met.delete(id);
-    const met = [...this.#met].map(([id, address]) => ({ id, address }));
-    this.#keepSenders([...peers, ...met]);
+    this.#listedPeers = peers;
+    for (const { id } of peers) this.#unlistedLeaders.delete(id);
+    const unlisted = [...this.#unlistedLeaders].map(([id, address]) => ({ id, address }));
+    this.#keepSenders([...peers, ...unlisted]);
   }
 
   #keepSenders(peers: NetworkTransportOptions["peers"]): void {
     for (const [id, sender] of this.#senders) {
       if (peers.some((peer) => peer.id === id && peer.address === sender.address)) continue;
       this.#senders.delete(id);
-      this.#ending.add(sender.stop().finally(() => undefined));
+      const stopped: Promise<void> = sender.stop().then(() => void this.#ending.delete(stopped));
+      this.#ending.add(stopped);
     }
     for (const { id, address } of peers) {
       if (id === this.#options.self || this.#senders.has(id)) continue;
@@ -95,36 +97,37 @@ export class NetworkTransport implements Transport {
     await Promise.all(this.#ending);
   }
 
-  /** `provenId`: the sender according to its certificate; undefined without TLS. */
+  /** Handles a peer's stream. `certifiedId` is the peer's id according to its certificate, or undefined without TLS. */
   async *#receive(
     requests: AsyncIterable<ExchangeRequest>,
-    provenId: string | undefined,
+    certifiedId: string | undefined,
   ): AsyncGenerator<ExchangeResponse> {
-    this.#mustListen();
+    this.#requireListener();
     yield this.#answer({});
-    let told: PeerStatus | undefined;
-    let isForgetful = false;
+    let reportedStatus: PeerStatus | undefined;
+    let isRolledBack = false;
     let incarnationBytes: Uint8Array = new Uint8Array(0);
     let incarnation = "";
     let address = "";
     for await (const frame of requests) {
       const from = this.#checkFrame(frame);
-      if (provenId !== undefined && provenId !== String(from))
-        throw new HoldfastError("denied", `master ${provenId} may not speak as master ${from}; nothing was changed`);
-      const listener = this.#mustListen();
+      if (certifiedId !== undefined && certifiedId !== String(from))
+        throw new HoldfastError("denied", `master ${certifiedId} may not speak as master ${from}; nothing was changed`);
+      const listener = this.#requireListener();
       if (!equalBytes(frame.incarnation, incarnationBytes)) {
         incarnationBytes = frame.incarnation;
         incarnation = hexOf(incarnationBytes);
       }
       if (frame.isHello) ({ address } = frame);
-      if (!this.#isNamed(from)) {
+      if (!this.#isListed(from)) {
         // The sender wants to join and is in no list. It can't be a leader, because a leader is never undecided.
-        if (frame.isUndecided) throw this.#notForUs(frame);
-        for (const bytes of frame.messages) listener.onMessage(this.#meet(bytes, { from, address }), incarnation, 0);
+        if (frame.isUndecided) throw this.#misaddressed(frame);
+        for (const bytes of frame.messages)
+          listener.onMessage(this.#acceptUnlistedLeader(bytes, { from, address }), incarnation, 0);
         continue;
       }
-      if (frame.isHello) isForgetful = !listener.onHello(from, helloOf(frame, incarnation));
-      const peerStatus = isForgetful ? "rolledBack" : listener.peerStatusOf(from, incarnation);
+      if (frame.isHello) isRolledBack = !listener.onHello(from, helloOf(frame, incarnation));
+      const peerStatus = isRolledBack ? "rolledBack" : listener.peerStatusOf(from, incarnation);
       for (const bytes of frame.messages) {
         const message = this.#decode(bytes, from);
         if (peerStatus === "member" || isOfLeader(message)) listener.onMessage(message, incarnation, frame.promiseMs);
@@ -134,16 +137,16 @@ export class NetworkTransport implements Transport {
         listener.onHeld(from, incarnation, held);
       }
       if (peerStatus === "member") listener.onEveryoneHas(Number(frame.everyoneHasIndex) as LogIndex);
-      if (frame.isHello || peerStatus !== told) {
+      if (frame.isHello || peerStatus !== reportedStatus) {
         const { round } = frame;
         const cofounders = frame.isUndecided ? cofoundersToWire(listener.cofounders()) : [];
         yield this.#answer({ standing: peerStatusToWire(peerStatus), round, cofounders });
       }
-      told = peerStatus;
+      reportedStatus = peerStatus;
     }
   }
 
-  #answer(regard: Partial<Pick<ExchangeResponse, "standing" | "round" | "cofounders">>): ExchangeResponse {
+  #answer(fields: Partial<Pick<ExchangeResponse, "standing" | "round" | "cofounders">>): ExchangeResponse {
     const { clusterId, self, ownHello, ownLeadingTerm } = this.#options;
     const { incarnation, isUndecided, durableTerm } = ownHello();
     return create(ExchangeResponseSchema, {
@@ -153,11 +156,11 @@ export class NetworkTransport implements Transport {
       isUndecided,
       hasHistory: durableTerm > 0,
       leadingTerm: BigInt(ownLeadingTerm()),
-      ...regard,
+      ...fields,
     });
   }
 
-  #mustListen(): TransportListener {
+  #requireListener(): TransportListener {
     if (this.#listener !== undefined) return this.#listener;
     throw new HoldfastError("unavailable", `master ${this.#options.self} is starting or stopping; try again`);
   }
@@ -171,19 +174,19 @@ export class NetworkTransport implements Transport {
       );
     }
     const from = frame.from as PeerId;
-    if (frame.to !== self || from === self || from <= 0) throw this.#notForUs(frame);
+    if (frame.to !== self || from === self || from <= 0) throw this.#misaddressed(frame);
     return from;
   }
 
-  #notForUs({ from, to }: Pick<ExchangeRequest, "from" | "to">): HoldfastError {
+  #misaddressed({ from, to }: Pick<ExchangeRequest, "from" | "to">): HoldfastError {
     return new HoldfastError(
       "wrongCluster",
       `this is master ${this.#options.self}; a frame from ${from} to ${to} is not for it. Nothing was changed; check the list of masters`,
     );
   }
 
-  #isNamed(peer: PeerId): boolean {
-    return this.#named.some(({ id }) => id === peer);
+  #isListed(peer: PeerId): boolean {
+    return this.#listedPeers.some(({ id }) => id === peer);
   }
 
   /**
@@ -191,25 +194,28 @@ export class NetworkTransport implements Transport {
    * contains. It is accepted and answered, because the voters have checked the leader. Other unknown senders are
    * refused.
    */
-  #meet(bytes: Uint8Array, { from, address }: { readonly from: PeerId; readonly address: string }): Message {
+  #acceptUnlistedLeader(
+    bytes: Uint8Array,
+    { from, address }: { readonly from: PeerId; readonly address: string },
+  ): Message {
     const decoded = decodeMessage(bytes);
     const message = decoded.ok && isOfLeader(decoded.value) ? decoded.value : undefined;
     const { self } = this.#options;
-    if (message?.from !== from || message.to !== self) throw this.#notForUs({ from, to: self });
-    if (address === "" || this.#met.get(from) === address) return message;
+    if (message?.from !== from || message.to !== self) throw this.#misaddressed({ from, to: self });
+    if (address === "" || this.#unlistedLeaders.get(from) === address) return message;
     this.#options.logger.info("raft.leader_met", { from, address, term: message.term });
-    this.#met.delete(from);
-    const [oldest] = this.#met.keys();
-    if (oldest !== undefined && this.#met.size >= metMax) this.#met.delete(oldest);
-    this.#met.set(from, address);
-    this.setPeers(this.#named);
+    this.#unlistedLeaders.delete(from);
+    const [oldest] = this.#unlistedLeaders.keys();
+    if (oldest !== undefined && this.#unlistedLeaders.size >= unlistedLeadersMax) this.#unlistedLeaders.delete(oldest);
+    this.#unlistedLeaders.set(from, address);
+    this.setPeers(this.#listedPeers);
     return message;
   }
 
   #decode(bytes: Uint8Array, from: PeerId): Message {
     const decoded = decodeMessage(bytes);
-    const isRight = decoded.ok && decoded.value.from === from && decoded.value.to === this.#options.self;
-    if (isRight) return decoded.value;
+    const isValid = decoded.ok && decoded.value.from === from && decoded.value.to === this.#options.self;
+    if (isValid) return decoded.value;
     const problem = decoded.ok ? "it names another sender or receiver" : decoded.error;
     this.#options.logger.warn("raft.message_refused", { from, fault: problem });
     throw new HoldfastError(

@@ -20,10 +20,10 @@ import type { PeerAnswer, PeerHello } from "./transport.ts";
 /** Approximate maximum size of a frame. A larger message is sent alone. */
 const frameBytesMax = 1024 * 1024;
 
-/** How long a new commit index waits for the next entries. Followers gather entries for longer before they apply them. */
+/** How long a new commit index is held back to travel with the next entries. Followers delay applying for longer anyway. */
 const commitLingerMs = 20;
 
-/** What the senders to all peers have in common. */
+/** The options that the senders to all peers share. */
 export interface SenderOptions {
   readonly network: Network;
   readonly timers: Timers;
@@ -36,11 +36,11 @@ export interface SenderOptions {
   readonly queue: PeerQueueLimits;
   readonly reconnectMsMin: number;
   readonly reconnectMsMax: number;
-  /** What this node promises with every answer to a heartbeat; see `Lease`. */
+  /** For how long this node promises not to vote after it has answered a heartbeat; see `Lease`. */
   readonly promiseMs: number;
   /** The index up to which all members have the log, as far as this node knows. */
   readonly everyoneHas: () => LogIndex;
-  /** What this node says about its folder when it opens a stream. */
+  /** Returns the state of this node's log, which it announces when it opens a stream. */
   readonly ownHello: () => PeerHello;
   /** The term, and the last entry that this node has on disk. */
   readonly ownHeld: () => EntryId;
@@ -65,7 +65,7 @@ export class PeerSender {
   #wake: (() => void) | undefined;
   /** Set while an append without entries is held back, because one with entries may still replace it. */
   #lingering: Timer | undefined;
-  /** Of the last append that was queued. */
+  /** The commit index of the last append that was queued. */
   #commitIndex = 0;
   #failures = 0;
   #isStopped = false;
@@ -85,7 +85,7 @@ export class PeerSender {
     if (!this.#isStopped) this.#running = this.#exchange();
   }
 
-  /** The host:port to which it sends. */
+  /** The peer's host:port. */
   get address(): string {
     return this.#options.address;
   }
@@ -93,15 +93,16 @@ export class PeerSender {
   /** Sends this node's hello, which the peer answers. */
   hello(): void {
     this.#isHelloDue = true;
-    this.#notify();
+    this.#flush();
   }
 
+  /** Queues a message. If the queue overflows, messages are dropped and the peer is reported as unreachable. */
   send(message: Message): void {
     if (this.#isStopped) return;
     const dropped = this.#queue.push(message);
     if (dropped > 0) this.#options.onUnreachable();
     if (isBareAppend(message)) this.#linger(message.commit > this.#commitIndex ? commitLingerMs : 0);
-    else this.#notify();
+    else this.#flush();
     if (message.kind === "appendRequest") this.#commitIndex = message.commit;
   }
 
@@ -109,7 +110,7 @@ export class PeerSender {
     this.#isStopped = true;
     this.#retry?.cancel();
     this.#abort?.abort();
-    this.#notify();
+    this.#flush();
     await this.#running;
   }
 
@@ -121,8 +122,8 @@ export class PeerSender {
     try {
       const client = this.#options.network.client(RaftService, this.#options.address);
       for await (const answer of client.exchange(this.#frames(abort.signal), { signal: abort.signal })) {
-        const isRight = answer.clusterId === this.#options.clusterId && answer.from === this.#options.peer;
-        if (!isRight) {
+        const isExpectedPeer = answer.clusterId === this.#options.clusterId && answer.from === this.#options.peer;
+        if (!isExpectedPeer) {
           this.#options.logger.error("raft.peer_is_another", {
             peer: this.#options.peer,
             address: this.#options.address,
@@ -136,15 +137,15 @@ export class PeerSender {
       }
     } catch (error) {
       if (!isHoldfastError(error)) throw error;
-      if (!this.#isStopped) this.#noteBreak(error.kind, error.message);
+      if (!this.#isStopped) this.#logBrokenStream(error.kind, error.message);
     } finally {
       abort.abort();
-      this.#notify();
+      this.#flush();
     }
     this.#retryLater();
   }
 
-  #noteBreak(kind: string, message: string): void {
+  #logBrokenStream(kind: string, message: string): void {
     const fields = { peer: this.#options.peer, address: this.#options.address, kind, message };
     // Unreachable peers are normal, and logging every attempt as a warning would fill the log.
     if (this.#failures === 0 || kind === "wrongCluster") this.#options.logger.warn("raft.peer_stream_broke", fields);
@@ -201,17 +202,17 @@ export class PeerSender {
   }
 
   /**
-   * A client that just got its answer may soon propose again. Then the commit index is sent together with the new
-   * entries, which halves the messages.
+   * Sends the queued messages after a delay. A client that has just received its answer often proposes again soon. The
+   * commit index is then sent together with the new entries, which halves the number of messages.
    */
   #linger(delayMs: number): void {
     this.#lingering ??= this.#options.timers.after(delayMs, () => {
       this.#lingering = undefined;
-      if (this.#queue.length > 0) this.#notify();
+      if (this.#queue.length > 0) this.#flush();
     });
   }
 
-  #notify(): void {
+  #flush(): void {
     this.#lingering?.cancel();
     this.#lingering = undefined;
     const wake = this.#wake;

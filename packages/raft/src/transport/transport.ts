@@ -3,25 +3,27 @@ import type { EntryId } from "../core/entries.ts";
 import type { Message } from "../core/messages.ts";
 import type { LogIndex, PeerId, Term } from "../core/types.ts";
 
-/** What a member says about its folder when it opens a stream. */
+/** The state of a member's log, which it announces when it opens a stream. */
 export interface PeerHello {
-  /** 32 hex digits. */
+  /** The id of the member's log folder, 32 hex digits. It changes when the folder is recreated. */
   readonly incarnation: string;
-  /** Id of the process, in hex digits; a new one after every start. Empty in messages of older versions. */
+  /** The id of the member's process, in hex digits. It changes at every start. */
   readonly life: string;
   readonly durableTerm: Term;
-  /** The member that got its vote in that term; 0 = none. */
+  /** The member that it voted for in that term, or 0 if it has not voted. */
   readonly durableVote: PeerId;
   readonly durableIndex: LogIndex;
-  /** It does not know yet whether there is a group to join. */
+  /** True while the member does not know yet whether there is a group to join. */
   readonly isUndecided: boolean;
   /** While undecided: see `Admission.round`. */
   readonly round: number;
 }
 
 /**
- * How a member treats another one's folder. `member`: accepted. `stranger`: the group knows another folder for this
- * member. `rolledBack`: the member lost votes or acknowledgements that it gave.
+ * Whether a peer's log is trusted.
+ * - `member`: it is trusted.
+ * - `stranger`: the group knows this peer with a different log folder.
+ * - `rolledBack`: the log lacks votes or entries that the peer has acknowledged, as after a restore from an old copy.
  */
 export type PeerStatus = "member" | "stranger" | "rolledBack";
 
@@ -30,9 +32,9 @@ export interface PeerAnswer {
   readonly incarnation: string;
   /** Undefined when an older or newer version answered. */
   readonly peerStatus: PeerStatus | undefined;
-  /** It has taken part in a term. */
+  /** True if the peer has ever taken part in a term. */
   readonly hasHistory: boolean;
-  /** The round of the hello that it answers. */
+  /** The round of the hello that this answers. */
   readonly round: number;
   /** The folder ids of the other founders. They were new when the group was founded. */
   readonly cofounders: ReadonlyMap<PeerId, string>;
@@ -42,14 +44,14 @@ export interface PeerAnswer {
 export interface TransportListener {
   /**
    * A well-formed message from a member to this node, and the sender's folder id. Its content must still be validated.
-   * `promiseMs`: if it answers a heartbeat, how long its sender elects nobody afterwards; 0 = it promises nothing.
+   * For an answer to a heartbeat, `promiseMs` says for how long its sender will not vote. 0 means that it makes no promise.
    */
   onMessage(message: Message, incarnation: string, promiseMs: number): void;
   /** Recent messages to this peer were lost. */
   onUnreachable(peer: PeerId): void;
-  /** A leader reports which entries it has on disk. It sends nobody else an acknowledgement for them. */
+  /** A leader reports the last entry on its disk. Followers report this in their acknowledgements instead. */
   onHeld(peer: PeerId, incarnation: string, held: EntryId): void;
-  /** A peer reports that all members have the log up to here. */
+  /** A peer reports that all members have the log up to this index. */
   onEveryoneHas(index: LogIndex): void;
   /**
    * A member opened a stream. Return false if it has lost votes or acknowledgements. The member is then informed, and

@@ -25,11 +25,11 @@ export interface SnapshotReceiverOptions {
   readonly logger: Logger;
   readonly clusterId: string;
   readonly self: PeerId;
-  /** The node's current position. */
+  /** Returns the node's current term and commit index. */
   readonly position: () => { readonly term: Term; readonly commitIndex: LogIndex };
   /** An incomplete snapshot is deleted after this time without new pieces. */
   readonly keptMs: number;
-  /** Gets complete snapshots. */
+  /** Installs a snapshot once it is complete. */
   readonly installer: Pick<SnapshotInstaller, "offer">;
 }
 
@@ -55,7 +55,7 @@ export class SnapshotReceiver {
   readonly #options: SnapshotReceiverOptions;
   #incoming: Incoming | undefined;
   /** A complete snapshot is being installed. */
-  #isHandedOver = false;
+  #isInstalling = false;
   #isRefusing = false;
   #expiry: Timer | undefined;
   /** Held while an offer is handled or an incomplete snapshot is deleted. */
@@ -74,11 +74,11 @@ export class SnapshotReceiver {
     return { from, index: meta.index, percent };
   }
 
-  /** Handles offers, one after another. */
+  /** Answers an offer with the position at which the leader should start or resume sending. */
   readonly offerSnapshot = (offer: OfferSnapshotRequest): Promise<OfferSnapshotResponse> =>
     this.#lock.run(() => this.#offer(offer));
 
-  /** Handles the pieces. */
+  /** Receives the pieces of an offered snapshot, and installs it after the last one. Errors: `invalidArgument`. */
   readonly installSnapshot = async (
     pieces: AsyncIterable<InstallSnapshotRequest>,
   ): Promise<InstallSnapshotResponse> => {
@@ -105,11 +105,11 @@ export class SnapshotReceiver {
     this.#isRefusing = true;
   }
 
-  /** Deletes an incomplete snapshot. */
+  /** Refuses further offers, and deletes an incomplete snapshot. */
   async stop(): Promise<void> {
     this.refuse();
     this.#expiry?.cancel();
-    await this.#lock.run(() => this.#forget());
+    await this.#lock.run(() => this.#discardIncoming());
   }
 
   async #offer(offer: OfferSnapshotRequest): Promise<OfferSnapshotResponse> {
@@ -121,12 +121,12 @@ export class SnapshotReceiver {
       );
     }
     if (this.#isRefusing || stateMachine.snapshots === undefined)
-      throw new HoldfastError("unavailable", `member ${self} takes no snapshots now; try again`);
+      throw new HoldfastError("unavailable", `member ${self} does not accept snapshots at the moment; try again`);
     // Only one at a time, because the state machine can store only one other state besides the current one.
-    if (this.#isHandedOver)
+    if (this.#isInstalling)
       throw new HoldfastError(
         "unavailable",
-        `member ${self} puts a snapshot in its place now; offer again in a moment`,
+        `member ${self} is installing another snapshot; offer this one again in a moment`,
       );
     const meta = decodePosition(offer.position);
     if (meta === undefined) throw new HoldfastError("invalidArgument", "the offered position cannot be read");
@@ -136,7 +136,7 @@ export class SnapshotReceiver {
       return create(OfferSnapshotResponseSchema, { term, isWanted: false });
     const id = hexOf(offer.snapshotId);
     if (this.#incoming?.id !== id) {
-      await this.#forget();
+      await this.#discardIncoming();
       this.#incoming = {
         id,
         from: offer.from as PeerId,
@@ -179,7 +179,7 @@ export class SnapshotReceiver {
     try {
       await added;
     } catch (error) {
-      await this.#forget();
+      await this.#discardIncoming();
       throw error;
     }
     incoming.piece++;
@@ -194,9 +194,9 @@ export class SnapshotReceiver {
     this.#expiry?.cancel();
     this.#incoming = undefined;
     const { from, term, meta, installation } = incoming;
-    this.#isHandedOver = true;
+    this.#isInstalling = true;
     const isInstalled = await this.#options.installer.offer({ from, term, meta, installation }).finally(() => {
-      this.#isHandedOver = false;
+      this.#isInstalling = false;
     });
     return create(InstallSnapshotResponseSchema, { term: BigInt(this.#options.position().term), isInstalled });
   }
@@ -205,20 +205,20 @@ export class SnapshotReceiver {
     this.#expiry?.cancel();
     if (this.#incoming === undefined) return;
     this.#expiry = this.#options.timers.after(this.#options.keptMs, () => {
-      void this.#lock.run(() => this.#forget());
+      void this.#lock.run(() => this.#discardIncoming());
     });
   }
 
-  async #forget(): Promise<void> {
+  async #discardIncoming(): Promise<void> {
     const incoming = this.#incoming;
     this.#incoming = undefined;
     if (incoming === undefined) return;
-    incoming.stream = Symbol("forgotten");
+    incoming.stream = Symbol("discarded");
     await incoming.adding;
     await incoming.installation.discard();
   }
 }
 
 function broken(what: string): HoldfastError {
-  return new HoldfastError("invalidArgument", `the snapshot stream is broken at ${what}; offer it again to go on`);
+  return new HoldfastError("invalidArgument", `the snapshot stream is broken at ${what}; offer it again to resume`);
 }
