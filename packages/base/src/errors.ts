@@ -31,8 +31,8 @@ export const errorKinds = [
 
 export type ErrorKind = (typeof errorKinds)[number];
 
-/** Tells errors of one kind apart for S3. The names are its error codes, except `KeySpellingConflict`. */
-const errorReasons = [
+/** The reasons that S3 clients see. The names are S3's error codes, except for `KeySpellingConflict`. */
+const s3Reasons = [
   "NoSuchBucket",
   "NoSuchKey",
   "NoSuchUpload",
@@ -51,7 +51,42 @@ const errorReasons = [
   "MethodNotAllowed",
 ] as const;
 
+/** The reasons for `precondition` that make a caller take another path. They are not part of the public API. */
+const preconditionReasons = [
+  /** The first account already exists. */
+  "AlreadySetUp",
+  /** A multipart upload cannot reuse the chunks of another file, so the bytes must be copied. */
+  "ChunksNotShareable",
+  /** The masters did not accept newly written chunks, for example because their grant expired. Write them again. */
+  "ChunksRejected",
+  /** Another process has locked the folder. */
+  "FolderInUse",
+  /** The change would leave the cluster without an administrator. */
+  "LastAdministrator",
+  /** No lock with this token covers the file or folder. */
+  "NoSuchLock",
+  /** The cluster has no encryption key, or none that decrypts the data. */
+  "NoUsableKey",
+  /** A piece of an upload was deleted or replaced after the caller listed the pieces. */
+  "PieceReplaced",
+  /** The masters do not accept staged files at the moment, so the content must be written as a chunk. */
+  "StagingRefused",
+  /** The process that creates thumbnails cannot be started on this machine. */
+  "WorkerUnavailable",
+  /** A master refused a command for a reason that callers only report. See `isFailedPrecondition`. */
+  "Other",
+] as const;
+
+const errorReasons = [...s3Reasons, ...preconditionReasons];
+
+export type PreconditionReason = (typeof preconditionReasons)[number];
+/** Tells errors of one kind apart. */
 export type ErrorReason = (typeof errorReasons)[number];
+
+/** Returns the reason if S3 clients may see it as an error code, and undefined otherwise. */
+export function s3ReasonOf(reason: ErrorReason | undefined): (typeof s3Reasons)[number] | undefined {
+  return s3Reasons.find((each) => each === reason);
+}
 
 /** The reason that another process has sent; undefined if it is empty or unknown. */
 export function errorReasonOf(sent: string | undefined): ErrorReason | undefined {
@@ -92,6 +127,14 @@ export class HoldfastError extends Error {
 /** Tests for a `HoldfastError`, optionally of one of the given kinds. */
 export function isHoldfastError(thrown: unknown, ...kinds: readonly ErrorKind[]): thrown is HoldfastError {
   return thrown instanceof HoldfastError && (kinds.length === 0 || kinds.includes(thrown.kind));
+}
+
+/**
+ * Tests whether a request to the masters failed with `precondition` for this reason. An error without a reason also
+ * matches, because masters of feature level 9 send none. Newer masters send "Other" instead of no reason.
+ */
+export function isFailedPrecondition(thrown: unknown, reason: PreconditionReason): thrown is HoldfastError {
+  return isHoldfastError(thrown, "precondition") && (thrown.reason ?? reason) === reason;
 }
 
 /** Ends every error message about a full cluster. */

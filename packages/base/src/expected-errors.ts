@@ -2,7 +2,7 @@
  * Handlers for `catch` that name the errors which a caller expects. They turn such an error into undefined and rethrow
  * every other one, so that a bug or a failing disk never looks like an empty result.
  */
-import { type ErrorKind, isHoldfastError } from "./errors.ts";
+import { type ErrorKind, isFailedPrecondition, isHoldfastError, type PreconditionReason } from "./errors.ts";
 import { errorCodeOf, isSystemError } from "./thrown.ts";
 
 type CatchHandler = (thrown: unknown) => undefined;
@@ -16,6 +16,11 @@ function ignoring(isExpected: (thrown: unknown) => boolean): CatchHandler {
 /** Ignores a `HoldfastError` of one of these kinds. */
 export function ignoringKinds(...kinds: readonly [ErrorKind, ...ErrorKind[]]): CatchHandler {
   return ignoring((thrown) => isHoldfastError(thrown, ...kinds));
+}
+
+/** Ignores a `precondition` with this reason; see `isFailedPrecondition`. */
+export function ignoringPrecondition(reason: PreconditionReason): CatchHandler {
+  return ignoring((thrown) => isFailedPrecondition(thrown, reason));
 }
 
 /** Ignores an error of Node.js with one of these codes, such as "ENOENT". */

@@ -57,8 +57,10 @@ export {
   errorReasonOf,
   HoldfastError,
   howToMakeRoom,
+  isFailedPrecondition,
   isHoldfastError,
   makingRoomMessage,
+  s3ReasonOf,
 } from "./errors.ts";
 export type { ErrorKind, ErrorReason, HoldfastErrorDetail } from "./errors.ts";
 export {
@@ -69,6 +71,7 @@ export {
   ignoringCodes,
   ignoringInstancesOf,
   ignoringKinds,
+  ignoringPrecondition,
 } from "./expected-errors.ts";
 export { extensionOf, fileKinds, kindOf, mayBeTransportStream, type FileKind } from "./file-kind.ts";
 export { counted } from "./counted.ts";

@@ -3,7 +3,7 @@ import {
   assert,
   HoldfastError,
   inlineContentBytesMax,
-  isHoldfastError,
+  isFailedPrecondition,
   must,
   stagedContentBytesMax,
 } from "@holdfast/base";
@@ -130,7 +130,7 @@ export class GroupWriter {
         undefined,
       );
     } catch (error) {
-      if (isHoldfastError(error, "precondition")) return false;
+      if (isFailedPrecondition(error, "StagingRefused")) return false;
       member.answer.reject(error);
     }
     return true;

@@ -156,7 +156,8 @@ async function lockRunFolder(dataPath: string): Promise<DirectoryLock> {
   try {
     return await lockNodeDirectory(path.join(dataPath, "run"));
   } catch (error) {
-    throw isHoldfastError(error, "precondition") ? alreadyRunning(dataPath, await readOwner(dataPath)) : error;
+    if (!isHoldfastError(error) || error.reason !== "FolderInUse") throw error;
+    throw alreadyRunning(dataPath, await readOwner(dataPath));
   } finally {
     process.umask(mask);
   }

@@ -1,5 +1,5 @@
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
-import { errorMessageOf, isHoldfastError, toHex } from "@holdfast/base";
+import { errorMessageOf, isFailedPrecondition, toHex } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { KeptMessageSchema, type KeptMessage } from "@holdfast/proto/drive/v1/drive";
 import { KeepMessageSchema, ListKeptMessagesRequestSchema } from "@holdfast/proto/master/v1/master";
@@ -52,7 +52,7 @@ export function createOutbox({ masters, encryptor, file, clock, timers, random, 
         readable.push({ ...message, atMs: keptAtMs, expiresAtMs });
       } catch (thrown) {
         // A message whose key is gone must not hide the newer ones.
-        if (!isHoldfastError(thrown, "precondition")) throw thrown;
+        if (!isFailedPrecondition(thrown, "NoUsableKey")) throw thrown;
       }
     }
     const areUsable = await Promise.all(readable.map(({ text }) => isUsable(masters, text, signal)));

@@ -1,5 +1,5 @@
 import { timingSafeEqual } from "node:crypto";
-import { encodeUtf8, ignoringKinds, toHex } from "@holdfast/base";
+import { encodeUtf8, ignoringPrecondition, toHex } from "@holdfast/base";
 import type { Random } from "@holdfast/runtime";
 import type { Encryptor } from "./encryptor.ts";
 
@@ -17,7 +17,7 @@ export async function issueDeviceToken(
   signal: AbortSignal,
 ): Promise<string | undefined> {
   const nonce = toHex(random.bytes(nonceBytes));
-  const mac = await encryptor.mac(purpose, [email, nonce], signal).catch(ignoringKinds("precondition"));
+  const mac = await encryptor.mac(purpose, [email, nonce], signal).catch(ignoringPrecondition("NoUsableKey"));
   return mac && `${nonce}.${toHex(mac)}`;
 }
 

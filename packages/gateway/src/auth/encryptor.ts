@@ -12,7 +12,7 @@ const tagBytes = 16;
 /**
  * Protects what the log may not hold in clear, with keys of the cluster that are not in the log. `purpose` separates uses:
  * what was made for one is worthless for another. Errors of all methods: unavailable, and precondition if the cluster has
- * no secret.
+ * no secret. Every precondition error has the reason "NoUsableKey".
  */
 export interface Encryptor {
   /** Encrypts with AES-256-GCM. The result is 32 bytes longer. */
@@ -102,5 +102,5 @@ function sha256(bytes: Uint8Array): Uint8Array {
 function unreadable(cause?: unknown): HoldfastError {
   const message =
     "What was stored can't be read with this cluster's keys. Nothing was changed. Set it up again, or restore the files authority.pem and sealing.keys.";
-  return new HoldfastError("precondition", message, { cause });
+  return new HoldfastError("precondition", message, { reason: "NoUsableKey", cause });
 }

@@ -1,5 +1,13 @@
 import { create } from "@bufbuild/protobuf";
-import { AsyncQueue, backOffMs, HoldfastError, isHoldfastError, systemClient, toHex } from "@holdfast/base";
+import {
+  AsyncQueue,
+  backOffMs,
+  HoldfastError,
+  isFailedPrecondition,
+  isHoldfastError,
+  systemClient,
+  toHex,
+} from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import {
   CreateUserSchema,
@@ -131,7 +139,7 @@ async function issueSetupToken(deps: FirstAccountsDeps, signal: AbortSignal): Pr
     });
   } catch (thrown) {
     // Somebody has created the first account in the meantime.
-    if (isHoldfastError(thrown, "precondition")) return;
+    if (isFailedPrecondition(thrown, "AlreadySetUp")) return;
     throw thrown;
   }
   await deps.setupLink.publish(token);

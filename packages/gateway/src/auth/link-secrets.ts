@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { encodeUtf8, HoldfastError, ignoringKinds, toHex, type ClientId } from "@holdfast/base";
+import { encodeUtf8, HoldfastError, ignoringPrecondition, toHex, type ClientId } from "@holdfast/base";
 import { ListAllLinksRequestSchema, ResealLinkSchema, type SealedLink } from "@holdfast/proto/master/v1/master";
 import type { SessionsDeps } from "./session-deps.ts";
 import { newLinkToken, tokenSha256 } from "./token.ts";
@@ -27,7 +27,7 @@ export class LinkSecrets {
   async tokenOf({ sealedToken }: SealedLink, signal: AbortSignal): Promise<string | undefined> {
     const clear = await this.#deps.encryptor
       .decryptStored(purpose, sealedToken, signal)
-      .catch(ignoringKinds("precondition"));
+      .catch(ignoringPrecondition("NoUsableKey"));
     return clear && Buffer.from(clear).toString("utf8");
   }
 

@@ -3,7 +3,7 @@ import {
   anonymousClient,
   encodeUtf8,
   HoldfastError,
-  ignoringKinds,
+  ignoringPrecondition,
   linkClient,
   linkGoneMessage,
   must,
@@ -137,7 +137,7 @@ export class LinkVisits {
     if (cookie === undefined) return undefined;
     const clear = await this.#deps.encryptor
       .decrypt(passPurpose(token), Buffer.from(cookie, "base64url"), signal)
-      .catch(ignoringKinds("precondition"));
+      .catch(ignoringPrecondition("NoUsableKey"));
     // Only a gateway can have encrypted it.
     return clear && (parseObject(Buffer.from(clear).toString("utf8")) as Pass | undefined);
   }

@@ -1,5 +1,14 @@
 import { create } from "@bufbuild/protobuf";
-import { decodeUtf8, encodeUtf8, fromHex, HoldfastError, ignoringKinds, must, toHex } from "@holdfast/base";
+import {
+  decodeUtf8,
+  encodeUtf8,
+  fromHex,
+  HoldfastError,
+  ignoringKinds,
+  ignoringPrecondition,
+  must,
+  toHex,
+} from "@holdfast/base";
 import { GetAppPasswordRequestSchema, RecordUseSchema } from "@holdfast/proto/master/v1/master";
 import type { Caller } from "../fs/caller.ts";
 import type { RequestScope } from "../fs/ports.ts";
@@ -63,7 +72,9 @@ export class LoginFlow {
   async open(text: string, scope: RequestScope): Promise<DeviceRequest> {
     const { encryptor, clock } = this.#deps;
     const encrypted = Buffer.from(text.slice(0, requestCharactersMax), "base64url");
-    const clear = await encryptor.decrypt(requestPurpose, encrypted, scope.signal).catch(ignoringKinds("precondition"));
+    const clear = await encryptor
+      .decrypt(requestPurpose, encrypted, scope.signal)
+      .catch(ignoringPrecondition("NoUsableKey"));
     const request = clear && (JSON.parse(decodeUtf8(clear)) as DeviceRequest);
     if (request === undefined || clock.wallMs() - request.startedAtMs > approvalMsMax)
       throw new HoldfastError("notFound", "This request has expired, or its address is incomplete.");

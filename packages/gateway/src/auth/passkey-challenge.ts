@@ -1,4 +1,4 @@
-import { decodeUtf8, encodeUtf8, HoldfastError, isHoldfastError } from "@holdfast/base";
+import { decodeUtf8, encodeUtf8, HoldfastError, isFailedPrecondition } from "@holdfast/base";
 import type { RequestScope } from "../fs/ports.ts";
 import type { SessionsDeps } from "./session-deps.ts";
 
@@ -46,6 +46,6 @@ export async function challengeOf(
     if (clock.wallMs() - challenge.madeAtMs > challengeMsMax) throw over;
     return challenge;
   } catch (thrown) {
-    throw isHoldfastError(thrown, "precondition") ? over : thrown;
+    throw isFailedPrecondition(thrown, "NoUsableKey") ? over : thrown;
   }
 }

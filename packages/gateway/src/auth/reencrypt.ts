@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { isHoldfastError, toHex } from "@holdfast/base";
+import { isFailedPrecondition, isHoldfastError, toHex } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import {
   GetAuthenticatorRequestSchema,
@@ -22,7 +22,7 @@ export async function reencryptSeeds(deps: ReencryptDeps, signal: AbortSignal): 
     try {
       if (await reencryptSeed(deps, userId, signal)) counts.resealedCount++;
     } catch (thrown) {
-      if (isHoldfastError(thrown, "precondition")) counts.unreadableCount++;
+      if (isFailedPrecondition(thrown, "NoUsableKey")) counts.unreadableCount++;
       else if (!isHoldfastError(thrown, "notFound")) throw thrown;
     }
   }

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { anonymousClient, encodeUtf8, HoldfastError, ignoringKinds, toHex } from "@holdfast/base";
+import { anonymousClient, encodeUtf8, HoldfastError, ignoringPrecondition, toHex } from "@holdfast/base";
 import {
   CreateS3KeySchema,
   GetAppPasswordRequestSchema,
@@ -145,7 +145,7 @@ export class S3Keys {
   #decrypt(accessKeyId: string, sealedSecret: Uint8Array, signal: AbortSignal): Promise<Uint8Array | undefined> {
     return this.#deps.encryptor
       .decryptStored(purposeOf(accessKeyId), sealedSecret, signal)
-      .catch(ignoringKinds("precondition"));
+      .catch(ignoringPrecondition("NoUsableKey"));
   }
 }
 

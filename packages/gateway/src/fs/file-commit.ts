@@ -1,4 +1,4 @@
-import { HoldfastError, isHoldfastError, must } from "@holdfast/base";
+import { HoldfastError, isFailedPrecondition, must } from "@holdfast/base";
 import type { CommitFile, ExecuteResponse } from "@holdfast/proto/master/v1/master";
 import type { WrittenBytes } from "./ports.ts";
 import type { Requester } from "./requester.ts";
@@ -67,13 +67,13 @@ export async function commitPart(
 
 /**
  * Awaits a command with newly written chunks. If the masters refuse the chunks, for example because their grant has
- * expired, sending the data again will succeed, so `precondition` is converted to `unavailable`.
+ * expired, sending the data again will succeed, so that refusal is converted to `unavailable`.
  */
 export async function placing(execution: Promise<ExecuteResponse>): Promise<ExecuteResponse> {
   try {
     return await execution;
   } catch (cause) {
-    if (!isHoldfastError(cause, "precondition")) throw cause;
+    if (!isFailedPrecondition(cause, "ChunksRejected")) throw cause;
     const message =
       "The upload took longer than its places in the cluster were kept. Nothing was stored of it. Send it again.";
     throw new HoldfastError("unavailable", message, { cause });

@@ -1,6 +1,6 @@
 import { createHash, hash } from "node:crypto";
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
-import { HoldfastError, isHoldfastError, must, toHex } from "@holdfast/base";
+import { HoldfastError, isFailedPrecondition, must, toHex } from "@holdfast/base";
 import { StoredPieceSchema } from "@holdfast/proto/master/v1/master";
 import {
   MultipartUploadNameSchema,
@@ -146,7 +146,7 @@ export class MultipartUpload {
       }
       return digests;
     } catch (thrown) {
-      if (isHoldfastError(thrown, "precondition")) return undefined;
+      if (isFailedPrecondition(thrown, "ChunksNotShareable")) return undefined;
       throw thrown;
     }
   }
@@ -175,7 +175,7 @@ export class MultipartUpload {
         return { versionId, isVersioned, etag, checksum };
       } catch (thrown) {
         // A late attempt to store a part has replaced it meanwhile, probably with the same bytes.
-        if (!isHoldfastError(thrown, "precondition") || attempt === completionAttemptsMax) throw thrown;
+        if (!isFailedPrecondition(thrown, "PieceReplaced") || attempt === completionAttemptsMax) throw thrown;
       }
     }
   }

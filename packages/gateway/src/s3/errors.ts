@@ -1,4 +1,4 @@
-import { HoldfastError, type ErrorKind } from "@holdfast/base";
+import { HoldfastError, s3ReasonOf, type ErrorKind } from "@holdfast/base";
 import { outsideError } from "../http/error-response.ts";
 
 /** Every error code that is sent, with its status. Source: Amazon S3 API Reference, "Error responses". */
@@ -109,7 +109,7 @@ const retryHeaders = { "x-amz-retry-after": "1000", "Retry-After": "1" };
 export function s3ErrorOf(thrown: unknown): S3Error {
   if (thrown instanceof S3Error) return thrown;
   const { kind, reason, message } = outsideError(thrown);
-  const code = reason ?? codeByKind[kind];
+  const code = s3ReasonOf(reason) ?? codeByKind[kind];
   return new S3Error(code, message, code === "SlowDown" ? retryHeaders : {});
 }
 

@@ -1,5 +1,5 @@
 /** LOCK and UNLOCK. Source: RFC 4918 sections 9.10 and 9.11. */
-import { activeLocks, isHoldfastError, type HoldfastError } from "@holdfast/base";
+import { activeLocks, isFailedPrecondition, isHoldfastError, type HoldfastError } from "@holdfast/base";
 import type { GrantedLock } from "../fs/locks.ts";
 import { header } from "../http/exchange.ts";
 import { malformed } from "../http/xml-parser.ts";
@@ -45,7 +45,7 @@ async function refresh(request: DavRequest, place: Place): Promise<void> {
   await checkConditions(request, place);
   const refreshing = request.files.locks.refresh({ path: place.path }, timeoutSecondsOf(request));
   const granted = await refreshing.catch((thrown: unknown) => {
-    throw isHoldfastError(thrown, "precondition") ? new DavError(412, thrown.message, wrongToken) : thrown;
+    throw isFailedPrecondition(thrown, "NoSuchLock") ? new DavError(412, thrown.message, wrongToken) : thrown;
   });
   sendLock(request, granted, lockRootOf(await nearestResource(request, place), granted.lock));
 }
@@ -67,7 +67,7 @@ export async function unlock({ exchange, files }: DavRequest, { path }: Place): 
   const token = header(exchange.request, "lock-token")?.replace(/^<(.*)>$/, "$1") ?? "";
   if (token === "") throw new DavError(400, "UNLOCK needs a Lock-Token. Nothing was changed.");
   await files.locks.unlock({ path }, token).catch((thrown: unknown) => {
-    throw isHoldfastError(thrown, "precondition") ? new DavError(409, thrown.message, wrongToken) : thrown;
+    throw isFailedPrecondition(thrown, "NoSuchLock") ? new DavError(409, thrown.message, wrongToken) : thrown;
   });
   exchange.response.writeHead(204).end();
 }

@@ -1,6 +1,7 @@
 import { beforeEach, describe, expect, it } from "vitest";
 import { eventsToReach, newestFeatureLevel } from "../domain/kernel/feature-level.ts";
 import { childNamed } from "../domain/files/entries/children.ts";
+import { refuse } from "../domain/kernel/refusals.ts";
 import { createFolder, TestMaster } from "../testing/test-master.ts";
 import { readProgress } from "./fold-entry.ts";
 
@@ -64,6 +65,11 @@ describe("command handler", () => {
       "varint",
     );
     await expect(master.execute(createFolder(userId, 99, "b"))).rejects.toMatchObject({ kind: "notFound" });
+  });
+
+  it("gives every failed precondition a reason, so that callers can tell it from an older master's", async () => {
+    const decide = () => refuse("precondition", "This is not possible.");
+    await expect(master.handler.submit({ actor: "test", decide })).rejects.toMatchObject({ reason: "Other" });
   });
 
   it("confirms leadership before it refuses", async () => {

@@ -238,7 +238,9 @@ export class CommandHandler implements Submitter {
     const index = tail === undefined ? await this.options.raft.readIndex() : await tail.done;
     if (decided.ok) return { index, outcome: decided.value.outcome, events: [] };
     this.counts.refused.add();
-    throw new HoldfastError(decided.error.kind, decided.error.message, { reason: decided.error.reason });
+    // Callers assume that a `precondition` without a reason comes from an older master; see `isFailedPrecondition`.
+    const { kind, message, reason = kind === "precondition" ? "Other" : undefined } = decided.error;
+    throw new HoldfastError(kind, message, { reason });
   }
 
   private propose(batch: EventBatch): Promise<number> {

@@ -244,7 +244,7 @@ async function markFiles(
 function noEncryptionKeys(): HoldfastError {
   const message =
     "This cluster has no secret of its own, so it can't keep codes and keys of people safe. Nothing was changed. Start the masters with --authority-file or --join-secret-file.";
-  return new HoldfastError("precondition", message);
+  return new HoldfastError("precondition", message, { reason: "NoUsableKey" });
 }
 
 function masterStatus(options: QueryServiceOptions, tables: TableReader): GetMasterStatusResponse {

@@ -16,9 +16,9 @@ export async function lockNodeDirectory(path: string): Promise<DirectoryLock> {
     const store = await openLockStore(join(path, "lock"));
     return { release: () => store.close() };
   } catch (cause) {
-    if (!isHoldfastError(cause, "precondition")) throw cause;
+    if (!isHoldfastError(cause) || cause.reason !== "FolderInUse") throw cause;
     const message = `${path} is in use by another process. Nothing was changed. Stop that one first, or choose another folder.`;
-    throw new HoldfastError("precondition", message, { cause });
+    throw new HoldfastError("precondition", message, { reason: cause.reason, cause });
   }
 }
 

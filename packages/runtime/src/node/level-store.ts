@@ -30,6 +30,7 @@ export async function openLevelStore(path: string, options: LevelStoreOptions = 
   } catch (error) {
     if (isLocked(error)) {
       throw new HoldfastError("precondition", `the store ${path} is open in another process; stop that one first`, {
+        reason: "FolderInUse",
         cause: error,
       });
     }

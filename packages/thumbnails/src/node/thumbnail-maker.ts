@@ -177,7 +177,7 @@ export class ThumbnailMaker implements Thumbnails {
       if (!this.#stopping.signal.aborted) await this.#remember(request, outcome);
       request.resolve(outcome);
     } catch (thrown) {
-      if (isHoldfastError(thrown, "precondition")) {
+      if (isHoldfastError(thrown) && thrown.reason === "WorkerUnavailable") {
         this.#deps.logger.warn("thumbnails.unavailable", { reason: thrown.message });
         this.#unavailableUntilMs = this.#deps.clock.monotonicMs() + unavailableMs;
         request.reject(noneHere());

@@ -79,6 +79,7 @@ export class Worker {
     throw new HoldfastError(
       "precondition",
       `The process that makes thumbnails does not start: ${words ?? "no reason"}`,
+      { reason: "WorkerUnavailable" },
     );
   }
 

@@ -5,6 +5,7 @@ import {
   fromHex,
   HoldfastError,
   ignoringKinds,
+  isFailedPrecondition,
   isHoldfastError,
   must,
   systemClient,
@@ -181,7 +182,7 @@ async function openJourney({ encryptor, clock }: SessionsDeps, text: string, sco
     if (clock.wallMs() - journey.startedAtMs > journeyMsMax) throw over;
     return journey;
   } catch (thrown) {
-    throw isHoldfastError(thrown, "precondition") ? over : thrown;
+    throw isFailedPrecondition(thrown, "NoUsableKey") ? over : thrown;
   }
 }
 
@@ -231,7 +232,7 @@ async function admitted(
     try {
       await execute(deps, { case: "changeUser", value }, scope);
     } catch (thrown) {
-      if (isHoldfastError(thrown, "precondition")) return "last-administrator";
+      if (isFailedPrecondition(thrown, "LastAdministrator")) return "last-administrator";
       throw thrown;
     }
   }

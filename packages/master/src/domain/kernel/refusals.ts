@@ -1,4 +1,4 @@
-import { HoldfastError, ok, refused, type ErrorKind, type Principal } from "@holdfast/base";
+import { HoldfastError, ok, refused, type ErrorKind, type ErrorReason, type Principal } from "@holdfast/base";
 import type { Decision, Refusal } from "./decision.ts";
 import type { DomainEvent } from "./events.ts";
 
@@ -6,8 +6,8 @@ import type { DomainEvent } from "./events.ts";
 export type Refused = { readonly ok: false; readonly error: Refusal };
 
 /** Refuses a command. `message` says why and what to do, and ends with a full stop. */
-export function refuse(kind: ErrorKind, message: string): Refused {
-  return refused({ kind, message: `${message} Nothing was changed.` });
+export function refuse(kind: ErrorKind, message: string, reason?: ErrorReason): Refused {
+  return refused({ kind, message: `${message} Nothing was changed.`, ...(reason && { reason }) });
 }
 
 /** The refusal when something does not exist, or the principal must not learn that it does. */

@@ -112,6 +112,7 @@ export function checkLastAdministrator(
   if (!isOne || canAdminister({ ...user, ...change }) || hasOtherAdministrator(tables, userId)) return undefined;
   return refused({
     kind: "precondition",
+    reason: "LastAdministrator",
     message: "Nobody else is an administrator. Nothing was changed; make somebody else one first.",
   });
 }

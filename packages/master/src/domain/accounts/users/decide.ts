@@ -116,6 +116,7 @@ export function decideIssueSetupToken(
   if (orderedCount(tables, usersSet) > 0) {
     return refused({
       kind: "precondition",
+      reason: "AlreadySetUp",
       message: "There is already an account. Nothing was changed; sign in instead.",
     });
   }

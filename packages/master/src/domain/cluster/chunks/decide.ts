@@ -181,32 +181,26 @@ function flawOf(
   const needed = Math.max(1, Math.min(limits.writeCopiesMin, replication, placeCount));
   if (confirmed.size < needed) {
     const message = `${name} has ${confirmed.size} durable replicas of the ${needed} needed. Nothing was committed; write it again.`;
-    return { kind: "precondition", message };
+    return chunkRejected(message);
   }
   return undefined;
 }
 
 function grantObstacle(tables: TableReader, chunk: WrittenChunk, context: DecideContext): Refusal | undefined {
-  if (tables.get(chunkTable, [chunk.chunkId]) !== undefined) {
-    return {
-      kind: "precondition",
-      message: `Chunk ${chunk.chunkId} is in use already. Write the bytes again under a new grant.`,
-    };
-  }
+  if (tables.get(chunkTable, [chunk.chunkId]) !== undefined)
+    return chunkRejected(`Chunk ${chunk.chunkId} is in use already. Write the bytes again under a new grant.`);
   const granted = tables.get(grantedTable, [chunk.chunkId]);
-  if (granted === undefined) {
-    return {
-      kind: "precondition",
-      message: `Chunk ${chunk.chunkId} was not granted, or its grant ended. Write it again under a new grant.`,
-    };
-  }
-  if (context.atMs >= granted.expiresAtMs) {
-    return {
-      kind: "precondition",
-      message: `The grant of chunk ${chunk.chunkId} ended. Write it again under a new grant.`,
-    };
-  }
+  if (granted === undefined)
+    return chunkRejected(
+      `Chunk ${chunk.chunkId} was not granted, or its grant ended. Write it again under a new grant.`,
+    );
+  if (context.atMs >= granted.expiresAtMs)
+    return chunkRejected(`The grant of chunk ${chunk.chunkId} ended. Write it again under a new grant.`);
   return undefined;
+}
+
+function chunkRejected(message: string): Refusal {
+  return { kind: "precondition", reason: "ChunksRejected", message };
 }
 
 function isTrusted(tables: TableReader, nodeId: number): boolean {

@@ -41,7 +41,11 @@ export function checkStagedUpload(
       `At most ${inlineContentBytesMax} bytes can be stored without chunks, or ${bytesMax} with a SHA-256`,
     );
   if (mayStage && orderedCount(tables, stagedSet) < stagedUploadsMax) return undefined;
-  return refused({ kind: "precondition", message: "The masters take no file contents now. Write a chunk instead." });
+  return refused({
+    kind: "precondition",
+    reason: "StagingRefused",
+    message: "The masters take no file contents now. Write a chunk instead.",
+  });
 }
 
 /** The refusal if a new version with this content would make the backlog too large; otherwise undefined. */

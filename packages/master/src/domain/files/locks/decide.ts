@@ -127,7 +127,11 @@ export function decideRefreshLock(
   return decideSet(tables, refreshed, ancestorIds, { principal: account, atMs });
 }
 
-const noSuchLock = refuse("precondition", "No lock with this token covers the file or folder. It may have ended.");
+const noSuchLock = refuse(
+  "precondition",
+  "No lock with this token covers the file or folder. It may have ended.",
+  "NoSuchLock",
+);
 
 function expiryOf(askedSeconds: number, atMs: number): number {
   return atMs + 1000 * Math.ceil(1.5 * Math.min(askedSeconds || Infinity, askedSecondsMax));

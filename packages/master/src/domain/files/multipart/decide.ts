@@ -113,7 +113,11 @@ function sharedBytes(
   command: SegmentCommand,
   { upload, source }: { readonly upload: MultipartUpload; readonly source: LocatedEntry | undefined },
 ): SegmentFields {
-  const cannotShare = refuse("precondition", "These chunks can't be shared. Nothing was changed; send their bytes.");
+  const cannotShare = refuse(
+    "precondition",
+    "These chunks can't be shared. Send their bytes instead.",
+    "ChunksNotShareable",
+  );
   const { versionId, first, count } = must(command.shared, "the segment shares chunks");
   const version = readVersion(tables, versionId);
   if (version === undefined || version.entryId !== source?.entryId) return cannotShare;

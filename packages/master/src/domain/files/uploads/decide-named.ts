@@ -140,7 +140,11 @@ export function decideSegment(
   const isLast = pieceName !== undefined;
   const areOthersStored = own.length === segment && own.every((one) => (one.segment ?? 0) < segment);
   if (completeId === writeId || (isLast && !areOthersStored))
-    return refuse("precondition", "This piece was sent twice at the same time. Nothing of it was kept; send it again.");
+    return refuse(
+      "precondition",
+      "This piece was sent twice at the same time. Nothing of it was kept; send it again.",
+      "ChunksRejected",
+    );
   const dropped = stored.filter((one) => one.writeId !== writeId && (isLast || one.writeId !== completeId));
   const replacedBytes = totalBytes(stored) - totalBytes(own);
   const tooMuch = checkGrowth(tables, upload, lengthBytes - replacedBytes, context);
@@ -247,7 +251,11 @@ export function decideJoinPieces(
   const stated = new Map(statedPieces.map(({ number, writeId }) => [number, writeId]));
   const pieces = completePieces(tables, upload).filter(({ number, writeId }) => stated.get(number) === writeId);
   if (pieces.length !== statedPieces.length)
-    return refuse("precondition", "A piece of the upload was deleted or replaced meanwhile. No file was stored.");
+    return refuse(
+      "precondition",
+      "A piece of the upload was deleted or replaced meanwhile. No file was stored.",
+      "PieceReplaced",
+    );
   const segments = pieces.flatMap((piece) => piece.segments);
   const chunkIds = segments.flatMap((segment) => segment.chunkIds);
   if (chunkIds.length > fileChunksMax) return tooLarge();

@@ -1,0 +1,12 @@
+import { HoldfastError } from "@holdfast/base";
+import { expect, test } from "vitest";
+import { placing } from "./file-commit.ts";
+
+test.each([
+  { refusal: "rejected chunks", reason: "ChunksRejected", kind: "unavailable" },
+  { refusal: "a refusal from a master that sends no reasons", reason: undefined, kind: "unavailable" },
+  { refusal: "any other refusal", reason: "Other", kind: "precondition" },
+] as const)("an upload reports $refusal as $kind", async ({ reason, kind }) => {
+  const execution = Promise.reject(new HoldfastError("precondition", "Refused.", { reason }));
+  await expect(placing(execution)).rejects.toMatchObject({ kind });
+});
