@@ -8,7 +8,7 @@ import { decodeBatch } from "../event-codec/event-codec.ts";
 import { emptyStateHash, nextStateHash } from "./state-hash.ts";
 import { WriteBuffer, type RowChange } from "./write-buffer.ts";
 
-/** Progress before the first entry. */
+/** The progress of tables to which no entry has been applied. */
 const noProgress: ProgressRecord = {
   appliedIndex: 0,
   atMs: 0,
@@ -17,7 +17,7 @@ const noProgress: ProgressRecord = {
   leadSequence: 0,
 };
 
-/** Up to where the tables contain the log. */
+/** Returns the index and the state hash of the last entry that was applied to the tables. */
 export function readProgress(tables: TableReader): ProgressRecord {
   return tables.get(progressTable, []) ?? noProgress;
 }
@@ -26,26 +26,30 @@ export interface FoldedEntry {
   readonly batch: EventBatch;
   /** The progress before this entry. */
   readonly before: ProgressRecord;
-  /** An earlier batch is missing in the log, so this entry changed nothing. */
+  /** True if the entry changed nothing, because it depends on an earlier batch that never reached the log. */
   readonly isVoid: boolean;
   /** The tables after this entry, with the rows that it touched already decoded. Valid until the next entry. */
   readonly tables: TableReader;
 }
 
-/** What the leader has computed for an entry before it proposed it. */
+/** The row changes that the leader computed for an entry before proposing it. */
 export interface FoldedAhead {
-  /** The applied index of the tables that it read. It expected the entry right after that. */
+  /** The applied index of the tables that the leader read. The changes are valid only for the very next index. */
   readonly afterIndex: number;
   readonly batch: EventBatch;
-  /** The changes by the events, without the outcomes. */
+  /** The changes that the events cause. The commands' outcomes are not included. */
   readonly changes: WriteBuffer;
 }
 
 /**
- * Applies one committed entry and the new progress. A batch whose sequence number is not the next one of its leader's
- * term was decided on top of a batch that never reached the log, so it is void: it changes nothing, on every master.
- * `ahead` saves the work if it was computed from these very tables for this very index.
- * Errors: see `decodeBatch`. In that case nothing was written, and the caller stops.
+ * Applies one committed entry to the tables, and updates the progress row and the state hash.
+ *
+ * The leader numbers the batches of its term consecutively. A gap means that this batch was decided on top of one that
+ * never reached the log. Such a batch is void: every master skips its events.
+ *
+ * On the leader, `ahead` avoids computing the changes a second time. It is ignored unless it was computed for this index.
+ *
+ * Errors: see `decodeBatch`. Nothing has been written in that case, and the caller must stop.
  */
 export function foldEntry(view: MutableByteView, entry: CommittedEntry, ahead?: FoldedAhead): FoldedEntry {
   const before = readProgress(readerOf(view));
@@ -75,6 +79,7 @@ export function foldEntry(view: MutableByteView, entry: CommittedEntry, ahead?: 
   return { batch, before, isVoid, tables: rows };
 }
 
+/** Derived rows may differ between masters, so the state hash leaves them out. */
 function isCompared({ key }: RowChange): boolean {
   return !isDerivedKey(key);
 }

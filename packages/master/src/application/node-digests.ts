@@ -4,9 +4,9 @@ import { parseTableKey, readerOf } from "../domain/store/tables.ts";
 import { tableRange } from "./table-range.ts";
 
 /**
- * The expected inventory digests of all nodes, in memory. Each node has 256, which are compared every ten seconds, and
- * the rows of a thousand nodes don't fit into the store's cache. A node's digests are loaded on first use and then
- * updated by every batch.
+ * Keeps the expected inventory digests of all nodes in memory. Each node has 256 digests, which the leader compares every
+ * ten seconds. For a thousand nodes, these rows would not fit into the store's cache. A node's digests are loaded on
+ * first use, and are then updated by every batch.
  */
 export class NodeDigests {
   readonly #store: KeyValueStore;
@@ -30,43 +30,43 @@ export class NodeDigests {
 
   async #load(nodeId: number): Promise<void> {
     if (this.#byNode.has(nodeId)) return;
-    const late = new Map<number, number>();
-    this.#loading.set(nodeId, late);
+    const newerDigests = new Map<number, number>();
+    this.#loading.set(nodeId, newerDigests);
     const digests = new Float64Array(inventoryBucketCount);
     try {
       for await (const [[, bucket], { digest }] of tableRange(this.#store, nodeBucketTable, { prefix: [nodeId] }))
         digests[bucket] = digest;
-      // The state was replaced, or `digestOf` read the rows: this result may be old.
-      if (this.#loading.get(nodeId) !== late || this.#byNode.has(nodeId)) return;
-      for (const [bucket, digest] of late) digests[bucket] = digest;
+      // This result may be stale if a snapshot replaced the state, or if `digestOf` loaded the rows in the meantime.
+      if (this.#loading.get(nodeId) !== newerDigests || this.#byNode.has(nodeId)) return;
+      for (const [bucket, digest] of newerDigests) digests[bucket] = digest;
       this.#byNode.set(nodeId, digests);
     } finally {
-      if (this.#loading.get(nodeId) === late) this.#loading.delete(nodeId);
+      if (this.#loading.get(nodeId) === newerDigests) this.#loading.delete(nodeId);
     }
   }
 
-  /** The expected digest of a node's bucket; 0 = no replica is expected. Errors: those of the store. */
+  /** Returns the expected digest of a node's bucket, or 0 if no replica is expected. Errors: those of the store. */
   digestOf(nodeId: number, bucket: number): number {
     let digests = this.#byNode.get(nodeId);
     if (digests === undefined) this.#byNode.set(nodeId, (digests = this.#read(nodeId)));
     return digests[bucket] ?? 0;
   }
 
-  /** Call it with every batch of changes, in order, before readers see them. */
+  /** Call this with every batch of changes, in order, before readers see them. */
   note(batch: readonly KeyValueChange[]): void {
     for (const { key, value } of batch) {
       if (key[0] !== nodeBucketTable.tag) continue;
       const [nodeId, bucket] = parseTableKey(nodeBucketTable, key);
       const digests = this.#byNode.get(nodeId);
-      const late = this.#loading.get(nodeId);
-      if (digests === undefined && late === undefined) continue;
+      const newerDigests = this.#loading.get(nodeId);
+      if (digests === undefined && newerDigests === undefined) continue;
       const digest = value === undefined ? 0 : nodeBucketTable.value.decode(value).digest;
-      late?.set(bucket, digest);
+      newerDigests?.set(bucket, digest);
       if (digests !== undefined) digests[bucket] = digest;
     }
   }
 
-  /** Drops everything, because the state was replaced. */
+  /** Drops all digests. Call this when a snapshot has replaced the state. */
   forget(): void {
     this.#byNode.clear();
     this.#loading.clear();

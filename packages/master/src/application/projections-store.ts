@@ -56,8 +56,8 @@ export interface Replacement {
   write(changes: readonly KeyValueChange[]): Promise<void>;
   get(key: Uint8Array): Uint8Array | undefined;
   /**
-   * Makes the added rows the active state, durably and atomically. `onSwap` runs in the moment in which readers see
-   * them. Errors: `precondition` when it was cancelled, `dataLoss` when the rows do not match their digest,
+   * Makes the added rows the active state, durably and atomically. `onSwap` is called at the moment when they become
+   * visible to readers. Errors: `precondition` when it was cancelled, `dataLoss` when the rows do not match their digest,
    * `invalidArgument` when they are from before version 0.1.0.
    */
   activate(onSwap: () => void): Promise<void>;
@@ -75,23 +75,25 @@ export class ProjectionsStore implements KeyValueStore {
   readonly #onDamage: OnDamage;
   #slot: Slot;
   #format: number;
-  #current: CheckedStore;
-  #other: KeyValueStore | undefined;
+  #active: CheckedStore;
+  #inactive: KeyValueStore | undefined;
+  /** Resolves when the rows of the previously active folder have been deleted. */
   #clearing: Promise<void> = Promise.resolve();
   /** Serialises access to the inactive folder. */
   readonly #inactiveLock = new Semaphore(1);
-  #newest: symbol | undefined;
+  /** Identifies the replacement that may use the inactive folder. All earlier ones are cancelled. */
+  #replacementId: symbol | undefined;
 
   private constructor(place: ProjectionsPlace, { slot, format }: Pointer, current: CheckedStore, onDamage: OnDamage) {
     this.#place = place;
     this.#onDamage = onDamage;
     this.#slot = slot;
     this.#format = format;
-    this.#current = current;
+    this.#active = current;
   }
 
   /**
-   * Opens the active folder; `onDamage` hears of damage that is found later. Errors: `dataLoss` when the rows are
+   * Opens the active folder; `onDamage` is called if damage is found later. Errors: `dataLoss` when the rows are
    * damaged, `invalidArgument` when their data format is too new or too old, and those of `openStore`.
    */
   static async open(place: ProjectionsPlace, onDamage: OnDamage): Promise<ProjectionsStore> {
@@ -128,9 +130,9 @@ export class ProjectionsStore implements KeyValueStore {
     }
   }
 
-  /** Describes the rows as of the last `write`. */
+  /** The digest of all rows, as of the last `write`. */
   get digest(): CheckedStore["digest"] {
-    return this.#current.digest;
+    return this.#active.digest;
   }
 
   /** Deletes the inactive folder, which holds the damaged rows after `rebuild`. Call it before any replacement. */
@@ -151,29 +153,29 @@ export class ProjectionsStore implements KeyValueStore {
     if (format <= this.#format) return;
     await writePointer(this.#place, { slot: this.#slot, format });
     this.#format = format;
-    await writeFormat(this.#current, format);
+    await writeFormat(this.#active, format);
   }
 
   get(key: Uint8Array): Uint8Array | undefined {
-    return this.#current.get(key);
+    return this.#active.get(key);
   }
 
   write(batch: readonly KeyValueChange[], options?: { readonly isDurable?: boolean }): Promise<void> {
-    return this.#current.write(batch, options);
+    return this.#active.write(batch, options);
   }
 
   range(range: KeyValueRange): AsyncIterable<readonly [key: Uint8Array, value: Uint8Array]> {
-    return this.#current.range(range);
+    return this.#active.range(range);
   }
 
   snapshot(): Promise<KeyValueSnapshot> {
-    return this.#current.snapshot();
+    return this.#active.snapshot();
   }
 
   async close(): Promise<void> {
     await this.#clearing;
-    await this.#current.close();
-    await this.#other?.close();
+    await this.#active.close();
+    await this.#inactive?.close();
   }
 
   /**
@@ -181,60 +183,61 @@ export class ProjectionsStore implements KeyValueStore {
    * end of the activation.
    */
   replace(): Promise<Replacement> {
-    const mine = Symbol("replacement");
-    this.#newest = mine;
-    return this.#inTurn(mine, async () => {
+    const id = Symbol("replacement");
+    this.#replacementId = id;
+    return this.#useInactive(id, async () => {
       const slot = otherSlot(this.#slot);
       await this.#clearing;
-      await this.#other?.close();
+      await this.#inactive?.close();
       const other = await openEmpty(this.#place, slot);
-      this.#other = other;
+      this.#inactive = other;
       return {
-        write: (changes) => this.#inTurn(mine, () => other.write(changes)),
-        get: (key) => (this.#newest === mine ? other.get(key) : undefined),
-        activate: (onSwap) => this.#inTurn(mine, () => this.#activate(slot, () => this.#swapped(mine, onSwap))),
-        discard: () => this.#discard(mine, other),
+        write: (changes) => this.#useInactive(id, () => other.write(changes)),
+        get: (key) => (this.#replacementId === id ? other.get(key) : undefined),
+        activate: (onSwap) => this.#useInactive(id, () => this.#activate(slot, () => this.#swapped(id, onSwap))),
+        discard: () => this.#discard(id, other),
       };
     });
   }
 
   async #activate(slot: Slot, onSwapped: () => void): Promise<void> {
-    const other = must(this.#other, "what is activated was opened");
+    const other = must(this.#inactive, "what is activated was opened");
     const { checked, format } = await activate(this.#place, { slot, store: other }, this.#onDamage);
-    const former = this.#current.release();
+    const former = this.#active.release();
     this.#format = format;
-    this.#current = checked;
+    this.#active = checked;
     this.#slot = slot;
     onSwapped();
-    // Readers of the old state have their own snapshot.
-    this.#other = await former;
-    this.#clearing = clear(this.#other).catch(ignore);
+    // The old rows can be deleted immediately, because their remaining readers use snapshots.
+    this.#inactive = await former;
+    this.#clearing = clear(this.#inactive).catch(ignore);
   }
 
-  /** The formerly active folder is used by the next replacement. */
-  #swapped(mine: symbol, onSwap: () => void): void {
-    if (this.#newest === mine) this.#newest = undefined;
+  /** Ends the replacement, so that it can no longer write to its folder, which is now the active one. */
+  #swapped(id: symbol, onSwap: () => void): void {
+    if (this.#replacementId === id) this.#replacementId = undefined;
     onSwap();
   }
 
-  async #discard(mine: symbol, other: KeyValueStore): Promise<void> {
-    if (this.#newest !== mine) return;
-    await this.#inTurn(mine, () => clear(other)).catch((error: unknown) => {
+  async #discard(id: symbol, other: KeyValueStore): Promise<void> {
+    if (this.#replacementId !== id) return;
+    await this.#useInactive(id, () => clear(other)).catch((error: unknown) => {
       // A newer replacement began, which deletes these rows itself.
       if (!isHoldfastError(error, "precondition")) throw error;
     });
   }
 
-  #inTurn<T>(mine: symbol, work: () => Promise<T>): Promise<T> {
+  /** Runs `work` with exclusive access to the inactive folder. Errors: `precondition` if the replacement was cancelled. */
+  #useInactive<T>(id: symbol, work: () => Promise<T>): Promise<T> {
     return this.#inactiveLock.run(() => {
-      if (this.#newest === mine) return work();
-      throw new HoldfastError("precondition", "A newer state is on its way, or is here. Nothing of this one was kept.");
+      if (this.#replacementId === id) return work();
+      throw new HoldfastError("precondition", "This snapshot was discarded, because a newer one has arrived.");
     });
   }
 }
 
-/** For trouble with a folder that is deleted, or checked again, before its next use. */
-const ignore = (_trouble: unknown): void => undefined;
+/** Ignores an error in a folder that will be deleted, or checked again, before it is used. */
+const ignore = (_error: unknown): void => undefined;
 
 const otherSlot = (slot: Slot): Slot => (slot === slots[0] ? slots[1] : slots[0]);
 const pathOf = ({ data }: ProjectionsPlace, slot: Slot): string => `${data}/${slot}`;
@@ -262,7 +265,7 @@ async function openEmpty(place: ProjectionsPlace, slot: Slot): Promise<KeyValueS
   return place.openStore(pathOf(place, slot));
 }
 
-/** Checks a complete state and names its folder as the active one. */
+/** Verifies a complete state, and writes the pointer file that makes its folder the active one. */
 async function activate(
   place: ProjectionsPlace,
   { slot, store }: { readonly slot: Slot; readonly store: KeyValueStore },
@@ -279,7 +282,7 @@ async function activate(
   return { checked, format };
 }
 
-/** Without the file that names the active folder, it is the one with the newest complete state. */
+/** Returns the folder with the newest complete state. This is needed only if the pointer file is missing or damaged. */
 async function findActiveSlot(place: ProjectionsPlace): Promise<Slot> {
   if ((await place.disk.stat(pathOf(place, slots[1]))) === undefined) return slots[0];
   const appliedIndexIn = async (slot: Slot): Promise<number> => {

@@ -15,17 +15,17 @@ import { stateSnapshots } from "./state-snapshots.ts";
 import type { AppliedListener } from "./submission.ts";
 import { WriteBuffer } from "./write-buffer.ts";
 
-/** After so many changed rows or entries, the changes are written and other work gets a turn. */
+/** Entries are applied in steps of at most this many rows or entries, so that the event loop is not blocked for long. */
 const stepRowsMax = 1024;
 const stepEntriesMax = 256;
-/** Number of void entries remembered for their proposers. */
-const voidsMax = 10_000;
+/** How many void entries are remembered, so that the commands that proposed them can be told. */
+const voidIndexesMax = 10_000;
 
 export interface ProjectionsOptions {
   /** Holds the tables. Nothing else writes to it. */
   readonly store: KeyValueStore;
   readonly logger: Logger;
-  /** Gives other work a turn. */
+  /** Yields to the event loop. */
   readonly pause: () => Promise<void>;
   /** Called in this order for every batch, before the changes are written. May add rows of its own. */
   readonly projections?: readonly Projection[];
@@ -60,7 +60,7 @@ export class ProjectionsStateMachine implements StateMachine {
   private readonly replacedListeners = new Set<ReplacedListener>();
   private hasFilledSums = false;
   private readonly writtenListeners: (() => void)[] = [];
-  private readonly voids = new Set<number>();
+  private readonly voidIndexes = new Set<number>();
   readonly snapshots?: SnapshotSupport;
   private applied: LogIndex;
   private logNeededAfter: LogIndex | undefined;
@@ -79,7 +79,7 @@ export class ProjectionsStateMachine implements StateMachine {
       onSwap: (index) => {
         replacing.forget();
         this.applied = index;
-        this.voids.clear();
+        this.voidIndexes.clear();
         this.hasFilledSums = false;
         for (const listener of this.replacedListeners) listener(index);
         for (const listener of this.writtenListeners) listener();
@@ -99,27 +99,27 @@ export class ProjectionsStateMachine implements StateMachine {
 
   /** Whether this process applied the entry without effect, because an earlier batch is missing. */
   isVoid(index: number): boolean {
-    return this.voids.has(index);
+    return this.voidIndexes.has(index);
   }
 
-  /** Keeps the leader's result for the entry that will carry this very array, so that it is not folded again. */
+  /** Keeps the changes that the leader computed for a proposal. The entry is recognised by the identity of `data`. */
   keepFoldedAhead(data: Uint8Array, folded: FoldedAhead): void {
     this.ahead = { data, folded };
   }
 
-  /** Calls back for every applied batch. Returns a function that ends this. */
+  /** Calls the listener for every applied batch. Returns a function that unsubscribes it. */
   onApplied(listener: AppliedListener): () => void {
     this.listeners.add(listener);
     return () => this.listeners.delete(listener);
   }
 
-  /** Calls back when a snapshot replaced the state. Returns a function that ends this. */
+  /** Calls the listener whenever a snapshot has replaced the state. Returns a function that unsubscribes it. */
   onReplaced(listener: ReplacedListener): () => void {
     this.replacedListeners.add(listener);
     return () => this.replacedListeners.delete(listener);
   }
 
-  /** Calls back whenever the tables or their applied index have changed, once readers can see it. */
+  /** Calls the listener whenever a change to the tables or to the applied index becomes visible to readers. */
   onWritten(listener: () => void): void {
     this.writtenListeners.push(listener);
   }
@@ -132,13 +132,13 @@ export class ProjectionsStateMachine implements StateMachine {
       const last = entries[end - 1];
       assert(last !== undefined, "a step folds at least one entry");
       start = end;
-      if (start === entries.length) this.passTo(buffer, throughIndex);
+      if (start === entries.length) this.advanceAppliedIndex(buffer, throughIndex);
       await this.commit(buffer, start === entries.length ? throughIndex : last.index);
-      await this.rest(buffer.rowCount());
+      await this.pauseIfDue(buffer.rowCount());
     }
     if (entries.length === 0 && throughIndex > this.applied) {
       const buffer = new WriteBuffer(this.options.store);
-      this.passTo(buffer, throughIndex);
+      this.advanceAppliedIndex(buffer, throughIndex);
       await this.commit(buffer, throughIndex);
     }
   }
@@ -147,7 +147,7 @@ export class ProjectionsStateMachine implements StateMachine {
     await this.options.store.write([], { isDurable: true });
   }
 
-  /** A snapshot of a state that the store has durably. */
+  /** Opens a snapshot, and waits until the state that it contains is on disk. */
   async openDurableSnapshot(): Promise<StateSnapshot> {
     const snapshot = await must(this.snapshots, "the state can be copied").open();
     try {
@@ -159,7 +159,7 @@ export class ProjectionsStateMachine implements StateMachine {
     }
   }
 
-  /** Keeps Raft from deleting the entries after this index; undefined = none are needed. */
+  /** Prevents Raft from deleting the entries after this index. Pass undefined if no entries are needed. */
   keepLogAfter(index: number | undefined): void {
     this.logNeededAfter = index as LogIndex | undefined;
   }
@@ -188,7 +188,7 @@ export class ProjectionsStateMachine implements StateMachine {
     return areSumsFilled(tables) && (this.hasFilledSums || hasLevel(tables, featureLevels.isolation));
   }
 
-  /** Synchronous until the changes are handed to the store, so nobody sees a part of them. */
+  /** Applies the next few entries to a buffer. This is synchronous, so readers never see an entry half applied. */
   private foldStep(
     entries: readonly CommittedEntry[],
     start: number,
@@ -207,7 +207,7 @@ export class ProjectionsStateMachine implements StateMachine {
       try {
         this.foldOne(buffer, entry);
       } catch (error) {
-        // Damaged tables and entries of a newer version have errors of their own.
+        // A `HoldfastError` means damaged tables or an entry from a newer version. Any other error is a bug.
         throw isHoldfastError(error) ? error : new ApplyError(entry, error);
       }
       end += 1;
@@ -230,8 +230,8 @@ export class ProjectionsStateMachine implements StateMachine {
     for (const listener of this.listeners) listener({ index: entry.index, atMs, actor, events, tables });
   }
 
-  /** Trailing entries without application data also count as applied. */
-  private passTo(buffer: WriteBuffer, throughIndex: LogIndex): void {
+  /** Advances the applied index over Raft's own entries, such as membership changes, which carry no events. */
+  private advanceAppliedIndex(buffer: WriteBuffer, throughIndex: LogIndex): void {
     const progress = readProgress(readerOf(buffer));
     assert(throughIndex >= progress.appliedIndex, "the applied index never goes back");
     if (throughIndex === progress.appliedIndex) return;
@@ -250,8 +250,8 @@ export class ProjectionsStateMachine implements StateMachine {
     await written;
   }
 
-  /** Raft delivers batch after batch, and the store's cache answers at once; without a pause nothing else would run. */
-  private async rest(rowCount: number): Promise<void> {
+  /** Yields from time to time. Writes to the store's cache resolve immediately, so a long backlog would starve other work. */
+  private async pauseIfDue(rowCount: number): Promise<void> {
     this.rowsSincePause += rowCount;
     if (this.rowsSincePause < stepRowsMax) return;
     this.rowsSincePause = 0;
@@ -259,10 +259,10 @@ export class ProjectionsStateMachine implements StateMachine {
   }
 
   private rememberVoid(index: number): void {
-    this.voids.add(index);
-    if (this.voids.size <= voidsMax) return;
-    for (const oldest of this.voids) {
-      this.voids.delete(oldest);
+    this.voidIndexes.add(index);
+    if (this.voidIndexes.size <= voidIndexesMax) return;
+    for (const oldest of this.voidIndexes) {
+      this.voidIndexes.delete(oldest);
       return;
     }
   }

@@ -13,24 +13,25 @@ import { Liveness, type Node } from "@holdfast/proto/model/v1/model";
 import type { FleetObserver } from "../observed/fleet-observer.ts";
 import { isTroubled } from "./merge-samples.ts";
 
+/** How many single points of failure a sample names at most. */
 const mustStayMax = 8;
 
 export interface SampleSources {
-  /** The same that the Admin page and the command line show. */
+  /** The cluster status, as the admin pages and the command line show it. */
   readonly status: GetClusterStatusResponse;
   readonly machineCount: number;
-  /** Names of the machines that must not fail now. */
+  /** The names of the machines that are currently single points of failure. */
   readonly mustStay: readonly string[];
   readonly observer: Pick<FleetObserver, "lastReport">;
   readonly copyBytesPerSecond: number;
-  /** These two count since their last call. Undefined: some gateway may not report its failures. */
+  /** Each call of these two functions resets a counter, so they are called only if the sample can be taken. */
   readonly commandsPerSecond: () => number;
   readonly failedRequests: () => number;
 }
 
 /**
- * The current state of the cluster as a sample without times. Errors: `unavailable` until every node has reported to a
- * new leader or is dead; the sample would show the others as empty.
+ * Returns the current state of the cluster as a sample without timestamps. Errors: `unavailable` after an election, until
+ * every node has reported to the new leader or is considered dead. An earlier sample would show those nodes as empty.
  */
 export function takeSample(sources: SampleSources): HistorySample {
   const { status, observer } = sources;
@@ -58,7 +59,7 @@ export function takeSample(sources: SampleSources): HistorySample {
     waitingBytes: sum(reporting, (node) => node.waitingBytes),
     readBytesPerSecond: sum(live, ({ node }) => node.readBytesPerSecond),
     writeBytesPerSecond: sum(live, ({ node }) => node.writeBytesPerSecond),
-    // A node without requests reports 0.
+    // A node that served no requests reports a latency of 0, which must not lower the median.
     latencyTenthMs: spreadOf(live, (node) => Math.max(node.readP95TenthMs, node.writeP95TenthMs) || undefined),
     p99TenthMs: spreadOf(live, (node) => node.p99TenthMs || undefined),
     busyPermille: spreadOf(live, (node) => node.busyPermille),
@@ -101,7 +102,7 @@ function sum<T>(items: readonly T[], valueOf: (item: T) => bigint): bigint {
   return items.reduce((total, item) => total + valueOf(item), 0n);
 }
 
-/** Undefined if no node has a value. */
+/** Returns the median and the worst value among the nodes, or undefined if no node has a value. */
 function spreadOf(
   nodes: readonly { readonly node: Node; readonly sample: NodeSample }[],
   valueOf: (node: NodeSample) => number | undefined,
