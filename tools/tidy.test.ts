@@ -52,6 +52,14 @@ describe("tidy: each rule bites", () => {
     expect(messages("packages/client/src/chunk-sender.ts", call)).toEqual([]);
     expect(messages("packages/chunkserver/src/services/a.ts", call)).toEqual([]);
   });
+  it("refuses to swallow errors without naming the expected one", () => {
+    const file = "packages/cli/src/a.ts";
+    for (const fallback of ["undefined", '""', "[]", "false", "({})"])
+      expect(messages(file, `await read().catch(() => ${fallback});`)[0]).toContain("this hides every error");
+    expect(messages(file, "await read().catch(ignoreMissingFile);")).toEqual([]);
+    expect(messages(file, "} catch {\n  return [];\n}")[0]).toContain("which one is expected");
+    expect(messages(file, "} catch {\n  // The text is not a certificate.\n  return false;\n}")).toEqual([]);
+  });
   it("refuses waiting in a decision", () => {
     expect(messages("packages/master/src/domain/a.ts", "await x;")).toEqual(["decisions are synchronous"]);
     expect(messages("packages/master/src/observed/liveness/plan.ts", "async () => 1;")).toEqual([

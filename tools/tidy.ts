@@ -182,6 +182,11 @@ const bannedTexts: readonly BannedText[] = [
     appliesTo: (file) => !isTool(file),
   },
   {
+    pattern: /\.catch\((async )?\(\) => (undefined|null|true|false|\d+|"[^"]*"|\[\]|\(?\{\}\)?)\)/,
+    message: "this hides every error: use a handler of packages/base/src/expected-errors.ts, or report the error",
+    appliesTo: isProduct,
+  },
+  {
     pattern: /\.\.\/shared\//,
     message: "the project stands without ../shared",
     appliesTo: (file) => !isTool(file) && !file.startsWith("packages/raft/src/testing/"),
@@ -247,7 +252,7 @@ export function checkSource(file: string, text: string): readonly Finding[] {
     const upwards = checkLayer(file, code);
     if (upwards !== undefined) findings.push({ file, line: index + 1, message: upwards });
   });
-  return [...findings, ...checkDocstrings(file, lines)];
+  return [...findings, ...checkDocstrings(file, lines), ...checkCatchBlocks(file, lines)];
 }
 
 function checkArrow(file: string, line: string): string | undefined {
@@ -298,6 +303,17 @@ function checkDocstrings(file: string, lines: readonly string[]): readonly Findi
       findings.push({ file, line: index + 1, message: `${match[1] ?? "this"} is exported and has no docstring` });
   });
   return findings;
+}
+
+/** A `catch` block that does not look at its error either throws another one, or says which error it expects. */
+function checkCatchBlocks(file: string, lines: readonly string[]): readonly Finding[] {
+  if (!isProduct(file)) return [];
+  const message = "check which error this catches, or say in a comment which one is expected";
+  return lines.flatMap((line, index) =>
+    line.endsWith("catch {") && !/^\s*(\/\/|throw )/.test(lines[index + 1] ?? "")
+      ? { file, line: index + 1, message }
+      : [],
+  );
 }
 
 /** Links and paths in a document that lead nowhere. */
