@@ -3,6 +3,7 @@ import { DriveService } from "@holdfast/proto/drive/v1/drive";
 import { ErrorKind } from "@holdfast/proto/errors/v1/errors";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { Requester } from "../fs/requester.ts";
 import { apiOf } from "../testing/calls.ts";
 import { clientOf, makeAppPassword, outcomeOf } from "../testing/connect-clients.ts";
 import { startHttpGateway, type HttpGateway } from "../testing/http-gateway.ts";
@@ -116,17 +117,8 @@ describe("an app password for one folder", () => {
 
   /** Everything that the account has, with revisions. */
   async function everything(): Promise<unknown> {
-    const { entries } = await edge.masters.queries.getTree(
-      {
-        $typeName: "holdfast.master.v1.GetTreeRequest",
-        entryIds: [edge.caller.rootEntryId],
-        versionIds: [],
-        userId: edge.caller.userId,
-        atLeastIndex: 0n,
-        withinFolderId: 0n,
-      },
-      edge.scope(),
-    );
+    const requester = new Requester(edge.masters, edge.caller, edge.scope());
+    const { entries } = await requester.query("getTree", { entryIds: [edge.caller.rootEntryId] });
     return entries.map(({ entryId, depth, name, versionId }) => [entryId, depth, name, versionId]);
   }
 

@@ -23,5 +23,5 @@ test("an election names the previous leader, also one that has left, and is not 
   expect(why("timeout", 2)).toBe("m2 stopped answering.");
   expect(why("timeout", 1)).toContain("elected again");
   expect(why("transfer", 7)).toContain("master-7 handed over");
-  expect(electionText({ masterId: 1, name: "m1" }, masters)).toContain("does not say");
+  expect(electionText({ masterId: 1, name: "m1" }, masters)).toContain("unknown");
 });
