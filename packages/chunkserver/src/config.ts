@@ -1,3 +1,4 @@
+import { dayMs, minuteMs, secondMs } from "@holdfast/base";
 import type { ReporterIntervals } from "./heartbeat/reporter.ts";
 import type { ReplicateLimits } from "./replicate/replicator.ts";
 import type { ScrubPolicy } from "./scrub/plan.ts";
@@ -5,16 +6,16 @@ import type { ForwardLimits } from "./services/chunk-forwarder.ts";
 import type { ChunkStoreLimits } from "./store/file-chunk-store-options.ts";
 
 export interface ChunkserverConfig {
-  /** Empty: the name it had before, or one made from its identity. */
+  /** If empty, the node keeps its previous name or derives one from its identity. */
   readonly name: string;
   /**
-   * host:port to serve on. Port 0: any free one. Empty: loopback if all masters are on this machine, else all
-   * interfaces.
+   * The host:port to listen on; port 0 picks a free port. If empty, the node listens on loopback when all masters are
+   * on this machine, and otherwise on all interfaces.
    */
   readonly listenAddress: string;
-  /** host:port that others reach it at. Empty: the one it listens on. */
+  /** The host:port at which other processes reach this node. If empty, the listen address is used. */
   readonly advertisedAddress: string;
-  /** host:port of all known masters. Empty: those in the identity file. */
+  /** The host:port of each known master. If empty, the addresses in the identity file are used. */
   readonly masterAddresses: readonly string[];
   /** Absolute path. No other node may use this directory. */
   readonly dataDirectory: string;
@@ -22,27 +23,25 @@ export interface ChunkserverConfig {
   readonly moreDataDirectories: readonly string[];
   /** Secret of a join token, or the cluster's join secret. Only needed for the first contact. */
   readonly joinCredential: string;
-  /** The cluster's id or its beginning; the node refuses any other. Empty: it joins the first cluster that accepts it. */
+  /** The id of the only cluster that the node may join, or a prefix of it. If empty, any cluster is accepted. */
   readonly expectedClusterId: string;
   /** Name of a failure domain, such as a building. */
   readonly zone: string;
   /** Name of a failure domain inside the zone. */
   readonly rack: string;
   readonly store: ChunkStoreLimits;
-  /** Once the leader has said how long to keep trimmed replicas, that counts instead of `store.trashRetentionMs`. */
+  /** Whether the trash retention that the leader announces overrides `store.trashRetentionMs`. */
   readonly followsLeaderPreset?: boolean;
   readonly forward: ForwardLimits;
   readonly reporter: ReporterIntervals;
   readonly scrub: ScrubPolicy;
   readonly replicate: ReplicateLimits;
-  /** Ms that calls in progress may take to finish when the process stops. */
+  /** How long calls in progress may take to finish when the process stops. */
   readonly stopGraceMs: number;
 }
 
-const secondMs = 1000;
-const minuteMs = 60 * secondMs;
-const dayMs = 24 * 60 * minuteMs;
 const mebibyte = 1024 * 1024;
+const openFilesShare = 1 / 32;
 
 /** Limits and intervals of a node; `main.ts` changes a few of them by settings. */
 export const chunkserverDefaults = {
@@ -101,5 +100,5 @@ export function scrubPolicyFor(periodMs: number): ScrubPolicy {
  * share, because the other nodes, the masters and the gateway's connections may be in the same process.
  */
 export function keptFilesMaxFor(openFilesMax: number, diskCount: number): number {
-  return Math.min(chunkserverDefaults.store.keptFilesMax, Math.floor(openFilesMax / 32 / diskCount));
+  return Math.min(chunkserverDefaults.store.keptFilesMax, Math.floor((openFilesMax * openFilesShare) / diskCount));
 }

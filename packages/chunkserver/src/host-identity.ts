@@ -9,7 +9,7 @@ export interface InterfaceAddress {
   readonly internal: boolean;
 }
 
-/** As `os.networkInterfaces()` returns them, by interface name. */
+/** The result of `os.networkInterfaces()`, keyed by interface name. */
 export type NetworkInterfaces = Readonly<Record<string, readonly InterfaceAddress[] | undefined>>;
 
 /**
@@ -19,7 +19,7 @@ export type NetworkInterfaces = Readonly<Record<string, readonly InterfaceAddres
 export function hostIdentityFrom(interfaces: NetworkInterfaces, listenHost: string): HostIdentity {
   const all = Object.values(interfaces).flatMap((infos) => infos ?? []);
   const served = all.find(({ address, internal }) => address === listenHost && !internal);
-  const outer = all.filter(({ internal }) => !internal);
-  const chosen = served ?? outer.find(({ family }) => family === "IPv4") ?? outer[0] ?? all[0];
+  const external = all.filter(({ internal }) => !internal);
+  const chosen = served ?? external.find(({ family }) => family === "IPv4") ?? external[0] ?? all[0];
   return { ip: chosen?.address ?? listenHost, mac: chosen?.mac ?? "" };
 }

@@ -1,14 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { networkInterfaces } from "node:os";
 import { resolve } from "node:path";
-import {
-  decodeJoinToken,
-  HoldfastError,
-  isHoldfastError,
-  type JoinToken,
-  presetChoices,
-  trashRetentionMsByPreset,
-} from "@holdfast/base";
+import { dayMs, decodeJoinToken, HoldfastError, isHoldfastError, presetChoices, secondMs, trashRetentionMsByPreset, type JoinToken } from "@holdfast/base";
 import { createJsonLogger, createMetrics, startHealthServer } from "@holdfast/observability/node";
 import { createGrpcNetwork } from "@holdfast/rpc/node";
 import {
@@ -114,9 +107,9 @@ const settings = defineSettings({
   scrubPeriodSeconds: {
     type: "integer",
     unit: "seconds",
-    default: chunkserverDefaults.scrub.periodMs / 1000,
+    default: chunkserverDefaults.scrub.periodMs / secondMs,
     min: 10,
-    max: 365 * 24 * 3600,
+    max: (365 * dayMs) / secondMs,
     help: "Every replica is read and checked once in this time.",
   },
   logLevel: {
@@ -131,16 +124,14 @@ type Joining = Pick<ChunkserverConfig, "masterAddresses" | "expectedClusterId" |
   readonly token: JoinToken | undefined;
 };
 
-/** Errors: invalidArgument (unusable token), precondition (no such file). */
+/**
+ * Works out which cluster to join, and with which credential. Errors: invalidArgument (malformed token), wrongCluster
+ * (the token contradicts `--cluster-id`), precondition (the secret file cannot be read).
+ */
 async function readJoining(values: SettingsOf<typeof settings.table>): Promise<Joining> {
   if (values.join === "") {
     const joinCredential = values.joinSecretFile === "" ? "" : await readSecret(values.joinSecretFile);
-    return {
-      masterAddresses: values.masters,
-      expectedClusterId: values.clusterId,
-      joinCredential,
-      token: undefined,
-    };
+    return { masterAddresses: values.masters, expectedClusterId: values.clusterId, joinCredential, token: undefined };
   }
   const token = decodeJoinToken(values.join);
   if (!token.ok) throw new HoldfastError("invalidArgument", `${token.error} Nothing was changed.`);
@@ -175,17 +166,14 @@ const finalKinds = [
   "nameTaken",
 ] as const;
 
-function isFinal(error: HoldfastError): boolean {
-  return isHoldfastError(error, ...finalKinds);
-}
 
 /** Exiting at once loses nothing: every acknowledged chunk is already on disk. */
-function endRefused(error: HoldfastError): void {
+function exitRefused(error: HoldfastError): void {
   process.stderr.write(`holdfast-chunkserver was refused by the cluster: ${error.message}\n`);
   process.exit(1);
 }
 
-const ballastBytes = 1 << 20;
+const ballastBytes = 1024 * 1024;
 
 const clock = createNodeClock();
 
@@ -216,7 +204,7 @@ function configOf(
       trashRetentionMs: trashRetentionMsByPreset[values.preset === "auto" ? "production" : values.preset],
     },
     followsLeaderPreset: values.preset === "auto",
-    scrub: scrubPolicyFor(values.scrubPeriodSeconds * 1000),
+    scrub: scrubPolicyFor(values.scrubPeriodSeconds * secondMs),
   };
 }
 
@@ -239,7 +227,7 @@ export const program = defineProgram({
       disk: createNodeDisk(),
     };
     const directories = [values.data, ...values.moreData].map((path) => resolve(path));
-    // On each disk, a file that reserves space and is deleted when a start needs that space.
+    // Each disk has a ballast file, which is deleted if the node needs its space in order to start.
     const ballasts = await Promise.all(
       directories.map((folder) =>
         maintainBallast({
@@ -269,15 +257,13 @@ export const program = defineProgram({
       ...(enrolment === undefined ? {} : { security: enrolment.trust }),
     });
     cleanup.defer(() => network.close());
-    const host = hostOf(values.listen);
-    const hostIdentity = (): ReturnType<typeof hostIdentityFrom> => hostIdentityFrom(networkInterfaces(), host);
-    const onRefused = (error: HoldfastError): void => {
-      if (values.exitOnRefusal && isFinal(error)) endRefused(error);
+    const host = hostOf(values.listen); const onRefused = (error: HoldfastError): void => {
+      if (values.exitOnRefusal && isHoldfastError(error, ...finalKinds)) exitRefused(error);
     };
     const chunkserver = await buildChunkserver(configOf(values, joining, await readOpenFilesMax()), {
       ...ports,
       network,
-      hostIdentity,
+      hostIdentity: () => hostIdentityFrom(networkInterfaces(), host),
       onRefused,
       ...(enrolment === undefined ? {} : { enrol: enrolment.enrol, onNodesRefused: enrolment.onNodesRefused }),
     });

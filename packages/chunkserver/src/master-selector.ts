@@ -2,7 +2,7 @@
 export class MasterSelector {
   readonly #addresses: () => readonly string[];
   #next = 0;
-  #hint: string | undefined;
+  #namedLeader: string | undefined;
   /** Redirects since the last welcome. Limits how often masters that name each other are asked without a pause. */
   #redirectCount = 0;
 
@@ -10,24 +10,29 @@ export class MasterSelector {
     this.#addresses = addresses;
   }
 
+  /** Returns the address to contact, and advances to the following one. */
   next(): string {
-    const hint = this.#hint;
-    this.#hint = undefined;
-    if (hint !== undefined) return hint;
-    const address = this.#addresses()[this.#next % this.#addresses().length] ?? "";
-    this.#next = (this.#next + 1) % this.#addresses().length;
+    const namedLeader = this.#namedLeader;
+    this.#namedLeader = undefined;
+    if (namedLeader !== undefined) return namedLeader;
+    const addresses = this.#addresses();
+    const address = addresses[this.#next % addresses.length] ?? "";
+    this.#next = (this.#next + 1) % addresses.length;
     return address;
   }
 
-  /** Records which leader a master named. Returns whether that leader may be contacted without a pause. */
+  /**
+   * Records the leader that a master named; the address is empty if it knows none. Returns whether that leader may be
+   * contacted without a pause.
+   */
   noteRedirect(leaderAddress: string): boolean {
     if (leaderAddress === "") return false;
-    this.#hint = leaderAddress;
+    this.#namedLeader = leaderAddress;
     this.#redirectCount++;
     return this.#redirectCount <= this.#addresses().length;
   }
 
-  /** This master leads; start with it after a broken connection. */
+  /** Records that this master is the leader, so that it is tried first after a broken connection. */
   noteWelcome(address: string): void {
     this.#redirectCount = 0;
     const position = this.#addresses().indexOf(address);

@@ -22,7 +22,7 @@ export interface ChunkserverPorts {
   readonly metrics: Metrics;
   readonly hostIdentity: () => HostIdentity;
   /**
-   * Gets this node a certificate before it serves anybody. Undefined in a cluster without TLS. Errors: `denied`,
+   * Obtains a certificate before the node serves any request. Undefined in a cluster without TLS. Errors: `denied`,
    * `precondition` (the node may not join, or was removed).
    */
   readonly enrol?: (self: {

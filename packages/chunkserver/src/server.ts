@@ -1,4 +1,4 @@
-import { HoldfastError, isHoldfastError, joinAddress, splitAddress, toHex } from "@holdfast/base";
+import { HoldfastError, isHoldfastError, isOnLoopback, joinAddress, splitAddress, toHex } from "@holdfast/base";
 import type { Gauge, Metrics } from "@holdfast/observability";
 import {
   ChunkControlService,
@@ -33,7 +33,8 @@ import { createChunkDataService } from "./services/chunk-data-service.ts";
 import { createChunkRecoveryService } from "./services/chunk-recovery-service.ts";
 import { createChunkScrubService } from "./services/chunk-scrub-service.ts";
 import { createChunkFileService } from "./services/chunk-file-service.ts";
-import type { ChunkStore, InventoryListener, StoreStatus } from "./store/chunk-store.ts";
+import type { ChunkStore, StoreStatus } from "./store/chunk-store.ts";
+import type { FileChunkStoreOptions } from "./store/file-chunk-store-options.ts";
 import { openFileChunkStore } from "./store/file-chunk-store.ts";
 import { openMultiDiskStore } from "./store/open-multi-disk-store.ts";
 
@@ -52,61 +53,49 @@ export interface Chunkserver {
  * Starts a chunkserver. If a step fails, the steps before it are undone. Errors: wrongCluster, precondition
  * (directory in use, port taken, identity missing), diskFailed.
  */
-export async function buildChunkserver(config: ChunkserverConfig, ports: ChunkserverPorts): Promise<Chunkserver> {
-  const undo: (() => Promise<void>)[] = [];
-  const stop = async (): Promise<void> => {
-    for (let step = undo.pop(); step !== undefined; step = undo.pop()) await step();
-  };
-  try {
-    return await start(config, ports, { onStop: (step) => undo.push(step), stop });
-  } catch (error) {
-    await stop();
-    throw error;
-  }
-}
-
-interface Lifetime {
-  /** Registers a step of the shutdown. The steps run in reverse order. */
-  readonly onStop: (step: () => Promise<void>) => void;
-  readonly stop: () => Promise<void>;
-}
-
-async function start(
-  config: ChunkserverConfig,
-  realPorts: ChunkserverPorts,
-  { onStop, stop }: Lifetime,
-): Promise<Chunkserver> {
+export async function buildChunkserver(config: ChunkserverConfig, realPorts: ChunkserverPorts): Promise<Chunkserver> {
+  // The steps of the shutdown run in the reverse order of their registration.
+  await using cleanup = new AsyncDisposableStack();
   const { clock, logger } = realPorts;
   const drills = new Drills({ ...realPorts, dataDirectories: dataDirectoriesOf(config) });
   const ports = { ...realPorts, disk: drills.disk, network: drills.network };
-  const { directories, identity, term } = await claimDirectories(config, ports, onStop);
+  const { directories, identity, term } = await claimDirectories(config, ports, cleanup);
   const node = (): NodeInfo => identity.info;
+  const clusterId = (): string => node().clusterId;
   const masterAddresses = mastersOf(config, identity);
   await ports.enrol?.({ nodeUuid: node().nodeUuid, masterAddresses });
   const deltas = new DeltaLog();
   const writes = new RecentWrites(clock, deltas);
   let leaderTrashRetentionMs: number | undefined;
   const store = await openStore(config, ports, {
-    listener: writes,
-    node,
+    listener: writes, clusterId,
     leaderTrashRetentionMs: () => leaderTrashRetentionMs,
   });
-  onStop(() => store.close());
+  cleanup.defer(() => store.close());
   const meter = new LatencyMeter(clock);
   const background = new MeasuredStore(store, { meter, clock, isTimed: false });
   const throttle = new CopyThrottle({ ...ports, meter, store, policy: config.replicate.throttle });
   throttle.start();
-  onStop(() => throttle.stop());
+  cleanup.defer(() => throttle.stop());
 
   const address = listenAddressOf(config, masterAddresses());
-  const backgroundReads = backgroundReadsOf(config, ports, { store: background, throttle });
+  const { sourceReadsMax: readsMax, bytesPerSecondMax } = config.replicate;
+  const backgroundReads = new BackgroundReads({ ...ports, store: background, throttle, readsMax, bytesPerSecondMax });
   const scrubber = new Scrubber({ ...ports, directories, store: background, policy: config.scrub });
   const served = { store: new MeasuredStore(store, { meter, clock }), meter, node, address };
   const listener = await listen(config, ports, { ...served, backgroundReads, scrubber, writes });
-  onStop(() => listener.close(config.stopGraceMs));
+  cleanup.defer(() => listener.close(config.stopGraceMs));
   const leaderAddress = (): string | undefined => reporter.leaderAddress;
-  const replicator = createReplicator(config, ports, { store: background, node, deltas, leaderAddress, throttle });
-  onStop(() => replicator.stop());
+  const replicator = new Replicator({
+    ...ports,
+    store: background,
+    clusterId,
+    throttle,
+    listener: deltas,
+    limits: config.replicate,
+    onBadSource: createBadSourceReporter({ ...ports, leaderAddress, nodeId: () => node().nodeId }),
+  });
+  cleanup.defer(() => replicator.stop());
   const reporter = new Reporter({
     scrubber,
     ...ports,
@@ -126,49 +115,38 @@ async function start(
   });
   drills.attach(store, { masterAddresses, nodeUuid: node().nodeUuid });
   reporter.start();
-  onStop(() => reporter.stop());
+  cleanup.defer(() => reporter.stop());
   scrubber.start();
-  onStop(() => scrubber.stop());
+  cleanup.defer(() => scrubber.stop());
   writes.onAdded(() => scrubber.wake());
-  ports.metrics.beforeRender(showStatus(ports.metrics, store));
+  ports.metrics.beforeRender(createStatusMetrics(ports.metrics, store));
   // Registered last, so that it runs first: an active drill could block the other steps.
-  onStop(async () => drills.stop());
+  cleanup.defer(async () => drills.stop());
 
   const { chunkCount, usedBytes } = store.status();
   logger.info("chunkserver.started", { address: listener.address, chunkCount, usedBytes });
+  const running = cleanup.move();
   return {
     address: listener.address,
     node,
     status: () => store.status(),
     readiness: () => readinessOf(reporter, store),
-    stop,
+    stop: () => running.disposeAsync(),
   };
 }
 
 function openStore(
   config: ChunkserverConfig,
   ports: ChunkserverPorts,
-  {
-    listener,
-    node,
-    leaderTrashRetentionMs,
-  }: {
-    readonly listener: InventoryListener;
-    readonly node: () => NodeInfo;
-    readonly leaderTrashRetentionMs: () => number | undefined;
-  },
+  deps: Required<Pick<FileChunkStoreOptions, "listener" | "clusterId" | "leaderTrashRetentionMs">>,
 ): Promise<ChunkStore> {
   const dataDirectories = dataDirectoriesOf(config);
   const { capacityBytesMax } = config.store;
   const share = capacityBytesMax === undefined ? undefined : Math.floor(capacityBytesMax / dataDirectories.length);
   const limits = { ...config.store, capacityBytesMax: share };
-  const options = {
-    ...ports,
-    clusterId: () => node().clusterId,
-    listener,
-    limits,
-    ...(config.followsLeaderPreset === true ? { leaderTrashRetentionMs } : {}),
-  };
+  const { leaderTrashRetentionMs, ...rest } = deps;
+  const retention = config.followsLeaderPreset === true ? { leaderTrashRetentionMs } : {};
+  const options = { ...ports, ...rest, ...retention, limits };
   // With a single disk there is nowhere to copy its chunks to if it fails.
   if (dataDirectories.length === 1) return openFileChunkStore({ ...options, dataDirectory: config.dataDirectory });
   return openMultiDiskStore({ ...options, dataDirectories });
@@ -182,7 +160,7 @@ function dataDirectoriesOf(config: ChunkserverConfig): readonly string[] {
 async function claimDirectories(
   config: ChunkserverConfig,
   ports: ChunkserverPorts,
-  onStop: Lifetime["onStop"],
+  cleanup: AsyncDisposableStack,
 ): Promise<{ readonly directories: DataDirectories; readonly identity: NodeIdentity; readonly term: HighestTerm }> {
   const { disk, random } = ports;
   const directories = new DataDirectories(disk, dataDirectoriesOf(config));
@@ -193,7 +171,7 @@ async function claimDirectories(
         ports.logger.warn("chunkserver.identity_repaired", { directory });
       await directories.assertOwn(directory);
       const lock = await disk.lockDirectory(directory);
-      onStop(() => lock.release());
+      cleanup.defer(() => lock.release());
     } catch (error) {
       // If only one of several disks is dead, start without it.
       if (directories.paths.length === 1 || !isHoldfastError(error, "diskFailed", "notFound")) throw error;
@@ -201,38 +179,6 @@ async function claimDirectories(
   }
   const identity = await openNodeIdentity({ directories, random, expectedClusterId: config.expectedClusterId });
   return { directories, identity, term: await openHighestTerm(directories) };
-}
-
-interface ReplicatorDeps {
-  readonly store: ChunkStore;
-  readonly node: () => NodeInfo;
-  readonly deltas: DeltaLog;
-  readonly leaderAddress: () => string | undefined;
-  readonly throttle: CopyThrottle;
-}
-
-function createReplicator(config: ChunkserverConfig, ports: ChunkserverPorts, deps: ReplicatorDeps): Replicator {
-  const { store, node, deltas, leaderAddress, throttle } = deps;
-  const onBadSource = createBadSourceReporter({ ...ports, leaderAddress, nodeId: () => node().nodeId });
-  const clusterId = (): string => node().clusterId;
-  return new Replicator({
-    ...ports,
-    store,
-    clusterId,
-    onBadSource,
-    throttle,
-    listener: deltas,
-    limits: config.replicate,
-  });
-}
-
-function backgroundReadsOf(
-  config: ChunkserverConfig,
-  ports: ChunkserverPorts,
-  deps: { readonly store: ChunkStore; readonly throttle: CopyThrottle },
-): BackgroundReads {
-  const { sourceReadsMax, bytesPerSecondMax } = config.replicate;
-  return new BackgroundReads({ ...ports, ...deps, readsMax: sourceReadsMax, bytesPerSecondMax });
 }
 
 /** The data about this process that every heartbeat repeats. */
@@ -255,7 +201,7 @@ function senderOf(
 }
 
 /** Creates the metrics of the store. Call the returned function to update them. */
-function showStatus(metrics: Metrics, store: ChunkStore): () => void {
+function createStatusMetrics(metrics: Metrics, store: ChunkStore): () => void {
   const gauge = (name: string, help: string): Gauge => metrics.gauge({ name: `holdfast_chunkserver_${name}`, help });
   const chunkCount = gauge("chunks", "Replicas in the inventory.");
   const usedBytes = gauge("used_bytes", "Bytes of chunk data.");
@@ -305,11 +251,13 @@ function reachableAddress(listenedAddress: string, ip: string): string {
 /** The default address: loopback if all masters are on this machine, else all interfaces. */
 function listenAddressOf(config: ChunkserverConfig, masterAddresses: readonly string[]): string {
   if (config.listenAddress !== "") return config.listenAddress;
-  const isLoopback = (address: string): boolean => /^(127\.|localhost$|::1$)/.test(splitAddress(address).host);
-  return masterAddresses.every(isLoopback) ? "127.0.0.1:0" : "0.0.0.0:0";
+  return isOnLoopback({ masterAddresses }) ? "127.0.0.1:0" : "0.0.0.0:0";
 }
 
-/** The configured and the remembered masters, until a leader has named the present ones. */
+/**
+ * Returns a function that lists the masters: the configured and the stored ones at first, and later those that a leader
+ * announced.
+ */
 function mastersOf(config: ChunkserverConfig, identity: NodeIdentity): () => readonly string[] {
   const remembered = identity.masterAddresses;
   const atStart = [...new Set([...config.masterAddresses, ...remembered])];

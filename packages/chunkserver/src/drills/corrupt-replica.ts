@@ -1,4 +1,4 @@
-import { isHoldfastError } from "@holdfast/base";
+import { ignoringKinds } from "@holdfast/base";
 import type { Disk, Random } from "@holdfast/runtime";
 import { ChunkPaths } from "../store/chunk-paths.ts";
 import type { HeldChunk } from "../store/chunk-store.ts";
@@ -19,19 +19,18 @@ export async function corruptReplica(
   chunk: HeldChunk,
 ): Promise<boolean> {
   for (const directory of dataDirectories) {
+    const path = new ChunkPaths(directory).file(chunk);
+    const file = await disk.open(path, "readWrite").catch(ignoringKinds("notFound"));
+    if (file === undefined) continue;
     try {
-      const file = await disk.open(new ChunkPaths(directory).file(chunk), "readWrite");
-      try {
-        const position = Math.floor(random.fraction() * chunk.lengthBytes);
-        const [byte = 0] = await file.read(position, 1);
-        await file.write(Uint8Array.of(byte ^ (1 << Math.floor(random.fraction() * 8))), position);
-        await file.syncData();
-        return true;
-      } finally {
-        await file.close();
-      }
-    } catch (error) {
-      if (!isHoldfastError(error, "notFound")) throw error;
+      const position = Math.floor(random.fraction() * chunk.lengthBytes);
+      const [byte = 0] = await file.read(position, 1);
+      const bitMask = 1 << Math.floor(random.fraction() * 8);
+      await file.write(Uint8Array.of(byte ^ bitMask), position);
+      await file.syncData();
+      return true;
+    } finally {
+      await file.close();
     }
   }
   return false;

@@ -1,4 +1,4 @@
-import { safeInteger } from "@holdfast/base";
+import { hourMs, minuteMs, safeInteger } from "@holdfast/base";
 import { DrillKind } from "@holdfast/proto/fleet/v1/fleet";
 import type { DrillOrder as WireDrillCommand } from "@holdfast/proto/master/v1/master";
 import { chunkKeyFromWire } from "../wire/chunk-requests-from-wire.ts";
@@ -12,7 +12,7 @@ export type DrillName = (typeof drillKinds)[number];
 export interface DrillCommand {
   readonly drillId: number;
   readonly kind: DrillName;
-  /** Measured by the node's own clock. */
+  /** The time until the drill ends. It is a duration because the clocks of machines differ. */
   readonly remainingMs: number;
   /** Only for "slow": added to every disk operation. */
   readonly delayMs: number;
@@ -20,11 +20,11 @@ export interface DrillCommand {
   readonly chunk: HeldChunk | undefined;
 }
 
-/** Longer drills are cut to this, whatever the command says. */
-export const drillMsMax = 3_600_000;
-const delayMsMax = 60_000;
+/** No drill runs longer than this, whatever the command says. */
+const drillMsMax = hourMs;
+const delayMsMax = minuteMs;
 
-const nameByKind: Readonly<Record<number, DrillName>> = {
+const nameByKind: Readonly<Partial<Record<DrillKind, DrillName>>> = {
   [DrillKind.STOP]: "stop",
   [DrillKind.PARTITION]: "partition",
   [DrillKind.SLOW]: "slow",

@@ -2,36 +2,36 @@ import type { Disk, DiskFile, Timers } from "@holdfast/runtime";
 
 /** Wraps a disk so that every operation takes `delayMs()` longer. */
 export function createDrillDisk(disk: Disk, timers: Timers, delayMs: () => number): Disk {
-  const later = <T>(operation: () => Promise<T>): Promise<T> => {
+  const delayed = <T>(operation: () => Promise<T>): Promise<T> => {
     const waitMs = delayMs();
     return waitMs === 0 ? operation() : timers.sleep(waitMs).then(operation);
   };
   return {
-    open: (path, mode) => later(async () => slowFile(await disk.open(path, mode), later)),
-    createDurably: (path, parts) => later(() => disk.createDurably(path, parts)),
-    overwriteDurably: (path, parts) => later(() => disk.overwriteDurably(path, parts)),
-    link: (source, target) => later(() => disk.link(source, target)),
-    readFile: (path) => later(() => disk.readFile(path)),
-    rename: (source, target) => later(() => disk.rename(source, target)),
-    remove: (path) => later(() => disk.remove(path)),
-    makeDirectory: (path) => later(() => disk.makeDirectory(path)),
-    list: (path) => later(() => disk.list(path)),
-    stat: (path) => later(() => disk.stat(path)),
-    syncDirectory: (path) => later(() => disk.syncDirectory(path)),
-    space: (path) => later(() => disk.space(path)),
+    open: (path, mode) => delayed(async () => slowFile(await disk.open(path, mode), delayed)),
+    createDurably: (path, parts) => delayed(() => disk.createDurably(path, parts)),
+    overwriteDurably: (path, parts) => delayed(() => disk.overwriteDurably(path, parts)),
+    link: (source, target) => delayed(() => disk.link(source, target)),
+    readFile: (path) => delayed(() => disk.readFile(path)),
+    rename: (source, target) => delayed(() => disk.rename(source, target)),
+    remove: (path) => delayed(() => disk.remove(path)),
+    makeDirectory: (path) => delayed(() => disk.makeDirectory(path)),
+    list: (path) => delayed(() => disk.list(path)),
+    stat: (path) => delayed(() => disk.stat(path)),
+    syncDirectory: (path) => delayed(() => disk.syncDirectory(path)),
+    space: (path) => delayed(() => disk.space(path)),
     lockDirectory: (path) => disk.lockDirectory(path),
   };
 }
 
-function slowFile(file: DiskFile, later: <T>(operation: () => Promise<T>) => Promise<T>): DiskFile {
+function slowFile(file: DiskFile, delayed: <T>(operation: () => Promise<T>) => Promise<T>): DiskFile {
   return {
-    write: (bytes, positionBytes) => later(() => file.write(bytes, positionBytes)),
-    writeParts: (parts, positionBytes) => later(() => file.writeParts(parts, positionBytes)),
-    writePartsDurably: (parts, positionBytes) => later(() => file.writePartsDurably(parts, positionBytes)),
-    read: (positionBytes, lengthBytes) => later(() => file.read(positionBytes, lengthBytes)),
-    syncData: () => later(() => file.syncData()),
-    truncate: (sizeBytes) => later(() => file.truncate(sizeBytes)),
-    size: () => later(() => file.size()),
+    write: (bytes, positionBytes) => delayed(() => file.write(bytes, positionBytes)),
+    writeParts: (parts, positionBytes) => delayed(() => file.writeParts(parts, positionBytes)),
+    writePartsDurably: (parts, positionBytes) => delayed(() => file.writePartsDurably(parts, positionBytes)),
+    read: (positionBytes, lengthBytes) => delayed(() => file.read(positionBytes, lengthBytes)),
+    syncData: () => delayed(() => file.syncData()),
+    truncate: (sizeBytes) => delayed(() => file.truncate(sizeBytes)),
+    size: () => delayed(() => file.size()),
     close: () => file.close(),
   };
 }

@@ -1,8 +1,12 @@
 import { HoldfastError } from "@holdfast/base";
+import type { CallOptions } from "@holdfast/rpc";
 import type { Timer, Timers } from "@holdfast/runtime";
 
 /** "stopped": calls fail at once, as if the process had died. "partitioned": calls hang, as if packets were lost. */
 export type GateMode = "open" | "stopped" | "partitioned";
+
+/** The ways in which a caller can end a call early. */
+export type CallLimits = Pick<CallOptions, "signal" | "timeoutMs">;
 
 /** All calls of this node, incoming and outgoing, pass through this gate, so that a drill can fail or delay them. */
 export class DrillGate {
@@ -14,11 +18,11 @@ export class DrillGate {
     return this.#mode;
   }
 
-  /** Applies to calls in progress as well as to later ones. */
+  /** Changes the mode for calls in progress as well as for later ones. */
   set(mode: GateMode): void {
     if (mode === this.#mode) return;
     this.#mode = mode;
-    if (mode === "stopped") for (const call of [...this.#calls]) call.cut(gone());
+    if (mode === "stopped") for (const call of [...this.#calls]) call.cut(stoppedByDrill());
     if (mode !== "partitioned") for (const callback of this.#onOpen.splice(0)) callback();
   }
 
@@ -29,10 +33,7 @@ export class DrillGate {
   }
 
   /** Registers a call. The caller must call `end` on the result. */
-  begin(
-    limits: { readonly signal?: AbortSignal | undefined; readonly timeoutMs?: number | undefined },
-    timers: Timers,
-  ): GatedCall {
+  begin(limits: CallLimits, timers: Timers): GatedCall {
     const call = new GatedCall(this, limits, { timers, onEnd: () => this.#calls.delete(call) });
     this.#calls.add(call);
     return call;
@@ -48,11 +49,11 @@ export class GatedCall {
   readonly #rejects = new Set<(error: HoldfastError) => void>();
   readonly #deadline: Timer | undefined;
   readonly #onCallerAbort = (): void => this.cut(new HoldfastError("cancelled", "The call was given up."));
-  #cutWith: HoldfastError | undefined;
+  #cutError: HoldfastError | undefined;
 
   constructor(
     gate: DrillGate,
-    { signal, timeoutMs }: { readonly signal?: AbortSignal | undefined; readonly timeoutMs?: number | undefined },
+    { signal, timeoutMs }: CallLimits,
     { timers, onEnd }: { readonly timers: Timers; readonly onEnd: () => void },
   ) {
     this.#gate = gate;
@@ -78,13 +79,13 @@ export class GatedCall {
     while (this.#gate.mode === "partitioned") {
       await this.race(new Promise<void>((resolve) => this.#gate.whenNotPartitioned(resolve)));
     }
-    if (this.#gate.mode === "stopped") throw gone();
+    if (this.#gate.mode === "stopped") throw stoppedByDrill();
   }
 
   /** Settles as `promise` does, or rejects as soon as the call is cut. */
   race<T>(promise: Promise<T>): Promise<T> {
     return new Promise<T>((resolve, reject) => {
-      if (this.#cutWith !== undefined) reject(this.#cutWith);
+      if (this.#cutError !== undefined) reject(this.#cutError);
       else this.#rejects.add(reject);
       promise.then(
         (value) => {
@@ -96,28 +97,36 @@ export class GatedCall {
           reject(error instanceof Error ? error : new Error(String(error)));
         },
       );
+          resolve(value);
+        },
+        (error: unknown) => {
+          this.#rejects.delete(reject);
+          reject(error instanceof Error ? error : new Error(String(error)));
+        },
+      );
     });
   }
 
+  /** Fails every current and future `race` of this call with `error`, and ends the call. */
   cut(error: HoldfastError): void {
-    this.#cutWith ??= error;
-    for (const reject of this.#rejects) reject(this.#cutWith);
+    this.#cutError ??= error;
+    for (const reject of this.#rejects) reject(this.#cutError);
     this.#rejects.clear();
     this.end();
   }
 
-  /** Idempotent. */
+  /** Releases the call's timer and listener, and aborts `signal` once no partition is active. Idempotent. */
   end(): void {
     this.#deadline?.cancel();
     this.#callerSignal?.removeEventListener("abort", this.#onCallerAbort);
     this.#onEnd();
-    this.#gate.whenNotPartitioned(() => this.#inner.abort(over));
+    this.#gate.whenNotPartitioned(() => this.#inner.abort(callEnded));
   }
 }
 
 /** One shared error object: creating one per call, with its stack trace, would cost more than ending the call. */
-const over = new HoldfastError("cancelled", "The call is over.");
+const callEnded = new HoldfastError("cancelled", "The call is over.");
 
-function gone(): HoldfastError {
+function stoppedByDrill(): HoldfastError {
   return new HoldfastError("unavailable", "This node does not answer: a failure drill has stopped it.");
 }

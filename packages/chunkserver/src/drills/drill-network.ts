@@ -2,12 +2,11 @@ import type { DescMethod, DescService } from "@bufbuild/protobuf";
 import { assert, handledElsewhere } from "@holdfast/base";
 import type { CallContext, CallOptions, Listener, Network, ServedService, ServiceClient } from "@holdfast/rpc";
 import type { Timers } from "@holdfast/runtime";
-import type { DrillGate, GatedCall } from "./drill-gate.ts";
+import type { CallLimits, DrillGate, GatedCall } from "./drill-gate.ts";
 
 /** The decorator does not look into messages, so their types do not matter. */
 type Call = (input: unknown, options: unknown) => Promise<unknown> | AsyncIterable<unknown>;
 
-type Limits = Pick<CallOptions, "signal" | "timeoutMs">;
 
 /** Wraps a network so that every call, incoming and outgoing, passes through the drills' gate. */
 export class DrillNetwork implements Network {
@@ -48,7 +47,7 @@ export class DrillNetwork implements Network {
   #gatedMethod({ methodKind }: DescMethod, inner: Call): Call {
     const isInputStream = methodKind === "bidi_streaming" || methodKind === "client_streaming";
     const isOutputStream = methodKind === "bidi_streaming" || methodKind === "server_streaming";
-    const begin = (options: unknown): { call: GatedCall; innerOptions: Limits } => {
+    const begin = (options: unknown): { call: GatedCall; innerOptions: CallLimits } => {
       const limits = (options ?? {}) as CallOptions | CallContext;
       const call = this.#gate.begin(limits, this.#timers);
       return { call, innerOptions: { ...limits, signal: call.signal } };
@@ -58,12 +57,11 @@ export class DrillNetwork implements Network {
     if (isOutputStream) {
       return (input, options) => {
         const { call, innerOptions } = begin(options);
-        return gatedStream(inner(inputOf(input, call), innerOptions) as AsyncIterable<unknown>, call, {
-          endsCall: true,
-        });
+        const outputs = inner(inputOf(input, call), innerOptions) as AsyncIterable<unknown>;
+        return gatedStream(outputs, call, { endsCall: true });
       };
     }
-    const through = async (work: Call, input: unknown, options: unknown): Promise<unknown> => {
+    const callThroughGate = async (work: Call, input: unknown, options: unknown): Promise<unknown> => {
       const { call, innerOptions } = begin(options);
       try {
         if (!call.mayPass) await call.pass();
@@ -76,10 +74,10 @@ export class DrillNetwork implements Network {
     };
     const isOpen = (): boolean => this.#gate.mode === "open";
     return async (input, options) => {
-      if (isInputStream || !isOpen()) return through(inner, input, options);
-      // A unary call is short, so it is not followed. If a drill begins meanwhile, that holds back its answer.
+      if (isInputStream || !isOpen()) return callThroughGate(inner, input, options);
+      // Unary calls are short, so the gate does not track them. A drill that starts meanwhile holds back the response.
       const output = await inner(input, options);
-      return isOpen() ? output : through(async () => output, undefined, options);
+      return isOpen() ? output : callThroughGate(async () => output, undefined, options);
     };
   }
 }

@@ -13,7 +13,7 @@ import { DrillNetwork } from "./drill-network.ts";
 import { drillKinds } from "./drill-command.ts";
 import type { DrillCommand } from "./drill-command.ts";
 
-/** The real disk and network, not the ones that drills change. */
+/** `disk` and `network` must be the real ones, not the wrappers that inject failures. */
 export interface DrillsOptions {
   readonly disk: Disk;
   readonly network: Network;
@@ -24,20 +24,19 @@ export interface DrillsOptions {
   readonly dataDirectories: readonly string[];
 }
 
-/** How a node that drills cut off asks a master whether its drill is over. */
+/** What a node needs in order to ask a master whether its drill has ended while the drill cuts it off. */
 export interface DrillPoll {
   readonly masterAddresses: () => readonly string[];
   readonly nodeUuid: string;
 }
 
-interface Running {
+interface RunningDrill {
   readonly command: DrillCommand;
-  timer: Timer;
-}
+  readonly timer: Timer; }
 
 const pollIntervalMs = 1000;
 const pollTimeoutMs = 900;
-/** Ended drills that are remembered, so that a late command does not start one again. */
+/** The number of ended drills to remember, so that a delayed command cannot restart one. */
 const endedMax = 256;
 
 /**
@@ -46,13 +45,11 @@ const endedMax = 256;
  * the process ends.
  */
 export class Drills {
-  /** To be used by the rest of the node. */
   readonly disk: Disk;
-  /** To be used by the rest of the node. */
   readonly network: Network;
   readonly #options: DrillsOptions;
   readonly #gate = new DrillGate();
-  readonly #running = new Map<number, Running>();
+  readonly #running = new Map<number, RunningDrill>();
   readonly #ended = new Set<number>();
   #store: Pick<ChunkStore, "verify"> | undefined;
   #poll: DrillPoll | undefined;
@@ -65,14 +62,14 @@ export class Drills {
     this.#options = options;
     this.disk = createDrillDisk(options.disk, options.timers, () => this.#delayMs());
     this.network = new DrillNetwork(options.network, this.#gate, options.timers);
-    this.#showAll();
+    this.#updateMetrics();
   }
 
   get runningIds(): readonly number[] {
     return [...this.#running.keys()];
   }
 
-  /** Sets what is only known later in the start. Must be called once, before any order. */
+  /** Supplies the dependencies that are themselves built on `disk` and `network`. Call it once, before `run`. */
   attach(store: Pick<ChunkStore, "verify">, poll: DrillPoll): void {
     this.#store = store;
     this.#poll = poll;
@@ -98,8 +95,7 @@ export class Drills {
   #start(command: DrillCommand): void {
     const { timers, logger } = this.#options;
     const { drillId, kind, remainingMs, delayMs } = command;
-    const known = this.#running.get(drillId);
-    if (known !== undefined || this.#ended.has(drillId) || remainingMs <= 0) return;
+    if (this.#running.has(drillId) || this.#ended.has(drillId) || remainingMs <= 0) return;
     logger.warn("drill.started", { drillId, kind, remainingMs, delayMs });
     const timer = timers.after(remainingMs, () => {
       this.#end(drillId, "time is over");
@@ -127,16 +123,17 @@ export class Drills {
     if (kind === "corrupt" && chunk !== undefined && !this.#isStopped) this.#verify(chunk);
   }
 
+  /** Makes the gate, the metrics and the polling match the drills that are running. */
   #apply(): void {
     const kinds = new Set([...this.#running.values()].map(({ command }) => command.kind));
     const mode = kinds.has("stop") ? "stopped" : kinds.has("partition") ? "partitioned" : "open";
     this.#gate.set(mode);
-    this.#showAll();
+    this.#updateMetrics();
     if (mode === "open") {
       this.#pollTimer?.cancel();
       this.#pollTimer = undefined;
     } else {
-      this.#pollTimer ??= this.#options.timers.every(pollIntervalMs, () => void this.#ask());
+      this.#pollTimer ??= this.#options.timers.every(pollIntervalMs, () => void this.#pollLeader());
     }
   }
 
@@ -147,7 +144,7 @@ export class Drills {
     return delayMs;
   }
 
-  #showAll(): void {
+  #updateMetrics(): void {
     const running = [...this.#running.values()];
     for (const kind of drillKinds) {
       const description = {
@@ -159,8 +156,11 @@ export class Drills {
     }
   }
 
-  /** Asks the leader, around the gate, which drills still run. Never rejects; without an answer the drill goes on. */
-  async #ask(): Promise<void> {
+  /**
+   * Asks the leader which drills are still running, bypassing the gate. Never rejects; without a response the drills
+   * continue.
+   */
+  async #pollLeader(): Promise<void> {
     if (this.#isPolling || this.#poll === undefined) return;
     this.#isPolling = true;
     const address = this.#masters.next();

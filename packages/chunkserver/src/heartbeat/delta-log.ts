@@ -16,9 +16,9 @@ export interface Deltas {
 interface Delta {
   readonly kind: DeltaKind;
   readonly chunk: HeldChunk;
-  /** Sequence of the report that carried it on the current stream; undefined = not sent yet. */
+  /** The sequence number of the report that carried this change on the current stream; undefined until then. */
   sentSequence: number | undefined;
-  /** An earlier stream has sent it. */
+  /** Whether an earlier stream has already sent this change. */
   isRepeated: boolean;
 }
 
@@ -34,6 +34,7 @@ export class DeltaLog implements InventoryListener {
   readonly #deltas = new Map<string, Delta>();
   #onChange: () => void = () => undefined;
 
+  /** Sets the single callback that runs after every change. */
   onChange(callback: () => void): void {
     this.#onChange = callback;
   }
@@ -68,14 +69,14 @@ export class DeltaLog implements InventoryListener {
     let takenCount = 0;
     for (const delta of this.#deltas.values()) {
       if (delta.sentSequence !== undefined) continue;
-      if (takenCount++ === deltasPerReportMax) break;
+      if (takenCount === deltasPerReportMax) break; takenCount++;
       delta.sentSequence = sequence;
       taken[delta.kind === "added" && delta.isRepeated ? "stillHeld" : delta.kind].push(delta.chunk);
     }
     return taken;
   }
 
-  /** The leader has received all reports up to `sequence`, so their changes are forgotten. */
+  /** Forgets the changes in all reports up to `sequence`, which the leader has received. */
   confirm(sequence: number): void {
     for (const [name, delta] of this.#deltas) {
       if (delta.sentSequence !== undefined && delta.sentSequence <= sequence) this.#deltas.delete(name);

@@ -1,4 +1,4 @@
-import { isHoldfastError, safeInteger } from "@holdfast/base";
+import { errorMessageOf, safeInteger } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import type { ReplicateChunk, RunDrills, TrimChunk, Welcome } from "@holdfast/proto/master/v1/master";
 import { Semaphore } from "@holdfast/runtime";
@@ -12,15 +12,16 @@ import { chunkKeyFromWire } from "../wire/chunk-requests-from-wire.ts";
 import type { ChunkStore } from "../store/chunk-store.ts";
 import type { ReportSender } from "./report.ts";
 
+/** The number of trims that run concurrently. */
 const trimsMax = 4;
 
 export interface LeaderCommandsOptions {
   readonly store: ChunkStore;
   readonly identity: NodeIdentity;
   readonly term: HighestTerm;
-  /** Its name is stored if the welcome does not give the node another one. */
+  /** Supplies the node's name, unless the leader assigns a different one. */
   readonly sender: Pick<ReportSender, "name">;
-  /** Stored with the identity if the leader names none. */
+  /** The addresses to store with the identity if the leader's welcome lists none. */
   readonly masterAddresses: () => readonly string[];
   readonly replicator: Pick<Replicator, "start" | "cancel">;
   readonly drills: Pick<Drills, "run">;
@@ -47,17 +48,17 @@ export class LeaderCommands {
       logger.warn("chunkserver.stale_leader", { term: welcomeTerm, highestTerm: term.term });
       return false;
     }
-    const isFirst = identity.info.nodeId === 0;
+    const isFirstJoin = identity.info.nodeId === 0;
     const { clusterId, nodeId } = welcome;
     const name = welcome.name === "" ? sender.name : welcome.name;
     const masterAddresses =
       welcome.masterAddresses.length > 0 ? welcome.masterAddresses : this.#options.masterAddresses();
     await identity.join({ clusterId, nodeId, name, masterAddresses });
-    if (isFirst) logger.info("chunkserver.joined", { nodeId, clusterId, name });
+    if (isFirstJoin) logger.info("chunkserver.joined", { nodeId, clusterId, name });
     return true;
   }
 
-  /** Stores where the masters are now. Errors: those of the disk. */
+  /** Stores the current addresses of the masters. Errors: those of the disk. */
   async masters(masterAddresses: readonly string[]): Promise<void> {
     const { identity } = this.#options;
     await identity.join({ ...identity.info, name: identity.name, masterAddresses });
@@ -73,7 +74,7 @@ export class LeaderCommands {
       if (nodeId === identity.info.nodeId && isCurrent) replicator.start(replicateCommandFromWire(command));
       else logger.warn("chunkserver.fetch_refused", { nodeId, term: commandTerm, highestTerm: term.term });
     } catch (error) {
-      logger.warn("chunkserver.fetch_refused", { reason: isHoldfastError(error) ? error.message : String(error) });
+      logger.warn("chunkserver.fetch_refused", { reason: errorMessageOf(error) });
     }
   }
 
@@ -90,7 +91,7 @@ export class LeaderCommands {
       }
       drills.run(command.drills.map(drillCommandFromWire).filter((drill) => drill !== undefined));
     } catch (error) {
-      logger.warn("drill.refused", { reason: isHoldfastError(error) ? error.message : String(error) });
+      logger.warn("drill.refused", { reason: errorMessageOf(error) });
     }
   }
 
@@ -100,13 +101,9 @@ export class LeaderCommands {
     try {
       const commandTerm = safeInteger(command.term);
       const key = chunkKeyFromWire(command);
-      if (command.nodeId !== identity.info.nodeId || !(await term.observe(commandTerm))) {
-        logger.warn("chunkserver.trim_refused", {
-          ...key,
-          nodeId: command.nodeId,
-          term: commandTerm,
-          highestTerm: term.term,
-        });
+      const { nodeId } = command;
+      if (nodeId !== identity.info.nodeId || !(await term.observe(commandTerm))) {
+        logger.warn("chunkserver.trim_refused", { ...key, nodeId, term: commandTerm, highestTerm: term.term });
         return;
       }
       // Cancel a fetch of this replica first; it would bring the replica back after the removal.
@@ -114,7 +111,7 @@ export class LeaderCommands {
       await this.#trims.run(() => store.trim(key, commandTerm));
     } catch (error) {
       // No retry here: the leader repeats the command as long as the replica is reported.
-      logger.warn("chunkserver.trim_failed", { reason: isHoldfastError(error) ? error.message : String(error) });
+      logger.warn("chunkserver.trim_failed", { reason: errorMessageOf(error) });
     }
   }
 }

@@ -26,7 +26,7 @@ const confirmAfterReports = 15;
 
 export interface ReportIntervals {
   readonly reportIntervalMs: number;
-  /** How long a change waits, so that others can go with the same report. */
+  /** How long a change is held back, so that other changes can share its report. */
   readonly changeDelayMs: number;
   /** How long a master may take to answer a new stream. */
   readonly welcomeTimeoutMs: number;
@@ -45,8 +45,9 @@ export interface ReportStreamOptions {
   readonly scrubber: Pick<Scrubber, "progress">;
   readonly sender: ReportSender;
   readonly intervals: ReportIntervals;
-  /** Increases over all streams of this process. */
+  /** Returns the next report's sequence number, which increases across all streams of this process. */
   readonly nextSequence: () => number;
+  /** Is aborted to close the stream when the master is too slow to respond or to read. */
   readonly cancel: AbortController;
 }
 
@@ -56,9 +57,9 @@ export class ReportStream {
   readonly #options: ReportStreamOptions;
   readonly #bucketsToList = new Set<number>();
   #reportCount = 0;
-  #interval: Timer | undefined;
-  #soon: Timer | undefined;
-  #welcomeLimit: Timer | undefined;
+  #intervalTimer: Timer | undefined;
+  #changeTimer: Timer | undefined;
+  #welcomeTimeout: Timer | undefined;
   #isWelcome = false;
 
   constructor(options: ReportStreamOptions) {
@@ -73,39 +74,39 @@ export class ReportStream {
     const { timers, intervals, deltas, cancel } = this.#options;
     deltas.startStream();
     this.#report();
-    this.#interval = alignedInterval(this.#options, intervals.reportIntervalMs, () => this.#report());
-    this.#welcomeLimit = timers.after(intervals.welcomeTimeoutMs, () => cancel.abort());
+    this.#intervalTimer = alignedInterval(this.#options, intervals.reportIntervalMs, () => this.#report());
+    this.#welcomeTimeout = timers.after(intervals.welcomeTimeoutMs, () => cancel.abort());
   }
 
   stop(): void {
     this.#isWelcome = false;
-    this.#interval?.cancel();
-    this.#soon?.cancel();
-    this.#welcomeLimit?.cancel();
+    this.#intervalTimer?.cancel();
+    this.#changeTimer?.cancel();
+    this.#welcomeTimeout?.cancel();
     this.requests.end();
   }
 
   /**
-   * The master has accepted this node. The first welcome may have changed the identity, so the next report is sent
-   * soon.
+   * Records that the master accepted this node. The first welcome may have changed the node's identity, so it triggers
+   * an early report.
    */
   noteWelcome(): void {
-    this.#welcomeLimit?.cancel();
+    this.#welcomeTimeout?.cancel();
     if (!this.#isWelcome) this.reportSoon();
     this.#isWelcome = true;
   }
 
-  /** The next report lists all replicas in these buckets. */
+  /** Schedules reports that list every replica in these buckets. */
   list(buckets: readonly number[]): void {
     for (const bucket of buckets) if (bucket < bucketCount) this.#bucketsToList.add(bucket);
     this.reportSoon();
   }
 
-  /** Waits `changeDelayMs` first, so that several changes share a report. */
+  /** Sends a report after `changeDelayMs`, so that several changes share it. */
   reportSoon(): void {
     if (this.requests.isClosed) return;
-    this.#soon ??= this.#options.timers.after(this.#options.intervals.changeDelayMs, () => {
-      this.#soon = undefined;
+    this.#changeTimer ??= this.#options.timers.after(this.#options.intervals.changeDelayMs, () => {
+      this.#changeTimer = undefined;
       this.#report();
     });
   }
@@ -117,7 +118,7 @@ export class ReportStream {
     }
     const { clock, store, identity, term, deltas, drills, meter, replicator, sender, nextSequence } = this.#options;
     const sequence = nextSequence();
-    const digests = this.#reportCount++ % digestEveryReports === 0 ? store.bucketDigests() : [];
+    const digests = this.#reportCount % digestEveryReports === 0 ? store.bucketDigests() : []; this.#reportCount++;
     if (this.#isWelcome) deltas.confirm(sequence - confirmAfterReports);
     const buckets = [...this.#bucketsToList].slice(0, bucketsPerReportMax);
     for (const bucket of buckets) this.#bucketsToList.delete(bucket);

@@ -16,9 +16,11 @@ import type { DiskStatus, HeldChunk, StoreStatus } from "../store/chunk-store.ts
 import type { Deltas } from "./delta-log.ts";
 import { heldChunkToWire } from "../wire/held-chunk-to-wire.ts";
 
+const uint32Max = 2 ** 32 - 1;
+
 /** Values that stay the same until the process ends. */
 export interface ReportSender {
-  /** Random, new with every start of the process. */
+  /** A random id that changes whenever the process restarts. */
   readonly incarnation: string;
   readonly name: string;
   readonly address: string;
@@ -26,7 +28,7 @@ export interface ReportSender {
   readonly mac: string;
   readonly zone: string;
   readonly rack: string;
-  /** Lets a new node join; empty once it has joined. */
+  /** Authorises a new node to join. Reports omit it once the node has an id. */
   readonly joinCredential: string;
 }
 
@@ -52,18 +54,8 @@ export interface ReportInfo {
 /** Converts a report to its wire format. */
 export function reportToWire(info: ReportInfo): HeartbeatRequest {
   const { sender, node, status, deltas } = info;
-  const { incarnation, name, address, ip, mac, zone, rack, joinCredential } = sender;
   return create(HeartbeatRequestSchema, {
-    nodeUuid: node.nodeUuid,
-    clusterId: node.clusterId,
-    incarnation,
-    name,
-    address,
-    ip,
-    mac,
-    zone,
-    rack,
-    joinCredential: node.nodeId === 0 ? joinCredential : "",
+    ...sender, nodeUuid: node.nodeUuid, clusterId: node.clusterId, joinCredential: node.nodeId === 0 ? sender.joinCredential : "",
     sequence: BigInt(info.sequence),
     term: BigInt(info.term),
     clockMs: BigInt(Math.floor(info.clockMs)),
@@ -99,9 +91,7 @@ export function reportToWire(info: ReportInfo): HeartbeatRequest {
 
 function diskToWire(disk: DiskStatus): Disk {
   return create(DiskSchema, {
-    path: disk.path,
-    fileSystemId: disk.fileSystemId,
-    state: disk.state,
+    ...disk,
     sizeBytes: BigInt(disk.sizeBytes),
     capacityBytes: BigInt(disk.capacityBytes),
     usedBytes: BigInt(disk.usedBytes),
@@ -111,7 +101,7 @@ function diskToWire(disk: DiskStatus): Disk {
 }
 
 function latencyToWire(latency: LatencySummary): LatencyReport {
-  const tenths = (ms: number): number => Math.min(Math.round(ms * 10), 2 ** 32 - 1);
+  const tenths = (ms: number): number => Math.min(Math.round(ms * 10), uint32Max);
   return create(LatencyReportSchema, {
     writeP50TenthMs: tenths(latency.writeP50Ms),
     writeP95TenthMs: tenths(latency.writeP95Ms),

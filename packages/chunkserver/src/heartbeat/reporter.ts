@@ -1,22 +1,16 @@
 import { backOffMs, exhaustive, HoldfastError, ignoringKinds, isHoldfastError, type BackOff } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { FleetService } from "@holdfast/proto/master/v1/master";
-import type { HeartbeatResponse, Refused } from "@holdfast/proto/master/v1/master";
+import type { HeartbeatResponse, Refused, Welcome } from "@holdfast/proto/master/v1/master";
 import { errorKindFromWire } from "@holdfast/rpc";
 import type { Network } from "@holdfast/rpc";
-import type { Clock, Random, Timers } from "@holdfast/runtime";
+import type { Random } from "@holdfast/runtime";
 import type { Drills } from "../drills/drills.ts";
-import type { HighestTerm } from "../identity/highest-term.ts";
-import type { NodeIdentity } from "../identity/node-identity.ts";
-import type { LatencyMeter } from "../measure/latency-meter.ts";
 import type { Replicator } from "../replicate/replicator.ts";
 import type { Scrubber } from "../scrub/scrubber.ts";
-import type { ChunkStore } from "../store/chunk-store.ts";
-import type { DeltaLog } from "./delta-log.ts";
 import { MasterSelector } from "../master-selector.ts";
 import { LeaderCommands } from "./leader-commands.ts";
-import { ReportStream, type ReportIntervals } from "./report-stream.ts";
-import type { ReportSender } from "./report.ts";
+import { ReportStream, type ReportIntervals, type ReportStreamOptions } from "./report-stream.ts";
 
 export interface ReporterIntervals extends ReportIntervals {
   /** Pauses between attempts when no master accepts this node. */
@@ -25,22 +19,14 @@ export interface ReporterIntervals extends ReportIntervals {
   readonly refusedDelayMs: number;
 }
 
-export interface ReporterOptions {
+export interface ReporterOptions extends Omit<ReportStreamOptions, "nextSequence" | "cancel"> {
   readonly network: Network;
-  readonly clock: Clock;
-  readonly timers: Timers;
   readonly random: Random;
   readonly logger: Logger;
   readonly masterAddresses: () => readonly string[];
-  readonly store: ChunkStore;
-  readonly identity: NodeIdentity;
-  readonly term: HighestTerm;
   readonly replicator: Pick<Replicator, "start" | "cancel" | "fetches">;
-  readonly meter: Pick<LatencyMeter, "summary">;
   readonly drills: Pick<Drills, "run" | "runningIds">;
   readonly scrubber: Pick<Scrubber, "progress" | "requestPass">;
-  readonly deltas: DeltaLog;
-  readonly sender: ReportSender;
   readonly intervals: ReporterIntervals;
   /** Called with the time for which the leader wants trimmed replicas kept. */
   readonly onTrashRetention: (retentionMs: number) => void;
@@ -87,7 +73,7 @@ export class Reporter {
     this.#running = this.#run();
   }
 
-  /** Ends the stream and waits for commands in progress. */
+  /** Ends the stream and waits until it is closed. Trims and fetches that it started may still be running. */
   async stop(): Promise<void> {
     this.#stopping.abort();
     await this.#running;
@@ -97,7 +83,7 @@ export class Reporter {
     const { signal } = this.#stopping;
     while (!signal.aborted) {
       const end = await this.#runStream(this.#masters.next());
-      const delayMs = this.#delayAfter(end);
+      const delayMs = this.#nextRetryDelayMs(end);
       if (delayMs > 0 && !signal.aborted) await this.#sleep(delayMs);
     }
   }
@@ -116,7 +102,7 @@ export class Reporter {
       stream.start();
       const commands = network.client(FleetService, address).heartbeat(stream.requests, { signal: cancel.signal });
       for await (const command of commands) {
-        const outcome = await this.#obey(command, stream, address);
+        const outcome = await this.#handleCommand(command, stream, address);
         if (outcome === undefined) continue;
         end = outcome;
         break;
@@ -138,8 +124,8 @@ export class Reporter {
     return end;
   }
 
-  /** Returns undefined if the stream continues. Errors end the stream. */
-  async #obey(
+  /** Returns why the stream must end, or undefined if it continues. An error also ends the stream. */
+  async #handleCommand(
     { order: command }: HeartbeatResponse,
     stream: ReportStream,
     address: string,
@@ -179,7 +165,7 @@ export class Reporter {
         this.#options.onNodesRefused(command.value.nodeUuids);
         return undefined;
       case "refused":
-        return this.#refused(command.value, address);
+        return this.#handleRefusal(command.value, address);
       case undefined:
         // A newer master may send commands that this version does not know. Ignore them.
         return undefined;
@@ -188,15 +174,16 @@ export class Reporter {
     }
   }
 
-  /** "unavailable" passes by itself, so it counts as a broken stream and is retried soon. */
-  #refused({ reason, errorKind }: Refused, address: string): StreamEnd {
+  /** An "unavailable" refusal is temporary, so it is treated like a broken stream and retried soon. */
+  #handleRefusal({ reason, errorKind }: Refused, address: string): StreamEnd {
     const kind = errorKindFromWire(errorKind);
     this.#options.logger.error("chunkserver.refused", { address, kind, reason });
     this.#options.onRefused(new HoldfastError(kind, reason));
     return kind === "unavailable" ? "broken" : "refused";
   }
 
-  async #welcome(welcome: Parameters<LeaderCommands["welcome"]>[0]): Promise<boolean> {
+  /** Returns false if this node rejects the leader or cannot store the identity that it assigned. */
+  async #welcome(welcome: Welcome): Promise<boolean> {
     try {
       return await this.#commands.welcome(welcome);
     } catch (error) {
@@ -206,7 +193,7 @@ export class Reporter {
     }
   }
 
-  #delayAfter(end: StreamEnd): number {
+  #nextRetryDelayMs(end: StreamEnd): number {
     const { retryPauses, refusedDelayMs } = this.#options.intervals;
     if (end === "redirected") return 0;
     if (end === "refused") return refusedDelayMs;

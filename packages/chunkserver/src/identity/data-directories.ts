@@ -19,7 +19,7 @@ const ownNames = new Set([
   "log",
   "lost+found",
 ]);
-/** Of spare copies, and of files that were being written. */
+/** Matches the suffixes of spare copies and of unfinished writes. */
 const ownSuffixes = /(\.spare)?(\.new|\.tmp)?$/;
 
 /** What to do when `node.json` and its spare copy are both lost. */
@@ -70,7 +70,7 @@ export class DataDirectories {
     await this.#writeAll(name, (path) => replaceFile(this.#disk, path, new TextEncoder().encode(content)));
   }
 
-  /** As `write`, with a spare copy beside each file. */
+  /** Works like `write`, and keeps a spare copy next to each file. */
   async writeWithSpare(name: string, content: string): Promise<void> {
     await this.#writeAll(name, (path) => this.#spareCopies.write(path, content));
   }
@@ -86,8 +86,8 @@ export class DataDirectories {
   }
 
   /**
-   * As `write`, but works on a full disk too: if there is no space for a new file, the old one of the same length
-   * is overwritten in place. Use it only for files within one sector, which a disk writes atomically.
+   * Works like `write`, even on a full disk: if there is no space for a new file, an existing file of the same length
+   * is overwritten in place. Use it only for files that fit in one sector, which a disk writes atomically.
    */
   async replaceOrOverwrite(name: string, content: string): Promise<void> {
     await this.#writeAll(name, async (path) => {
@@ -99,6 +99,9 @@ export class DataDirectories {
     });
   }
 
+  /**
+   * Runs `write` in every directory. It throws only if all of them fail, because a node survives the loss of a disk.
+   */
   async #writeAll(name: string, write: (path: string) => Promise<void>): Promise<void> {
     const failures: unknown[] = [];
     for (const directory of this.paths) {
@@ -112,8 +115,8 @@ export class DataDirectories {
   }
 
   /**
-   * Refuses a directory with files of somebody else. Errors: precondition, dataLoss (chunks without an identity). A
-   * directory that cannot be read passes; opening it will fail later.
+   * Rejects a directory that contains unrelated files. An unreadable directory is accepted here and fails later, when
+   * it is opened. Errors: precondition, dataLoss (it has chunks but no identity).
    */
   async assertOwn(directory: string): Promise<void> {
     const names = await this.#list(directory);

@@ -15,13 +15,13 @@ export interface NodeInfo {
 export interface NodeIdentityOptions {
   readonly directories: DataDirectories;
   readonly random: Random;
-  /** The node refuses to join a cluster whose id does not begin with this; empty = any cluster will do. */
+  /** The node only joins a cluster whose id starts with this prefix. An empty prefix accepts any cluster. */
   readonly expectedClusterId: string;
 }
 
 interface SavedIdentity {
   readonly info: NodeInfo;
-  /** As of the last time it joined; empty before. */
+  /** The name from the most recent join; empty before the first one. */
   readonly name: string;
   readonly masterAddresses: readonly string[];
 }
@@ -45,19 +45,19 @@ export class NodeIdentity {
     return this.#saved.info;
   }
 
-  /** The name it last joined with; empty if it never did. */
+  /** The name from the most recent join; empty before the first one. */
   get name(): string {
     return this.#saved.name;
   }
 
-  /** host:port of the masters, as a leader last named them; empty if it never joined. */
+  /** The masters' addresses as a leader last announced them; empty before the first join. */
   get masterAddresses(): readonly string[] {
     return this.#saved.masterAddresses;
   }
 
   /**
-   * Stores durably which node of which cluster this is. Idempotent. Errors: wrongCluster (the directory or the
-   * configuration names another cluster), those of the disk.
+   * Durably records the cluster and node id that a leader assigned. Idempotent. Errors: wrongCluster (the directory or
+   * the configuration names another cluster), those of the disk.
    */
   async join(welcome: {
     readonly clusterId: string;
@@ -89,9 +89,9 @@ export function repairNodeIdentity(directories: DataDirectories, directory: stri
 }
 
 /**
- * Reads the identity from a node's data directories and copies it to empty ones. Creates an identity if all are
- * empty. Errors: wrongCluster, invalidArgument (written by a newer version), dataLoss (unreadable), precondition (of
- * different nodes, or files of somebody else), those of the disk.
+ * Reads the identity from a node's data directories and copies it to those that lack it. Creates an identity if none
+ * has one. Errors: wrongCluster, invalidArgument (written by a newer version), dataLoss (unreadable), precondition (the
+ * directories belong to different nodes or contain unrelated files), those of the disk.
  */
 export async function openNodeIdentity(options: NodeIdentityOptions): Promise<NodeIdentity> {
   const { directories, random, expectedClusterId } = options;
@@ -101,21 +101,22 @@ export async function openNodeIdentity(options: NodeIdentityOptions): Promise<No
   }));
   for (const directory of directories.paths) await directories.assertOwn(directory);
   const [first, ...others] = found;
-  const stranger = others.find(({ saved }) => saved.info.nodeUuid !== first?.saved.info.nodeUuid);
-  if (first !== undefined && stranger !== undefined) {
+  const otherNode = others.find(({ saved }) => saved.info.nodeUuid !== first?.saved.info.nodeUuid);
+  if (first !== undefined && otherNode !== undefined) {
     throw new HoldfastError(
       "precondition",
-      `${first.directory} and ${stranger.directory} belong to different nodes. Nothing was changed. Start each node with its own directories.`,
+      `${first.directory} and ${otherNode.directory} belong to different nodes. Nothing was changed. Start each node with its own directories.`,
     );
   }
+  // A crash during the first join can leave some copies without a node id, so prefer a copy that has one.
   const newest = found.map(({ saved }) => saved).sort((left, right) => right.info.nodeId - left.info.nodeId)[0];
   if (newest !== undefined && newest.info.clusterId !== "") assertCluster(expectedClusterId, newest.info.clusterId);
-  const made = {
+  const created = {
     info: { nodeUuid: toHex(random.bytes(16)), clusterId: "", nodeId: 0 },
     name: "",
     masterAddresses: [],
   };
-  const saved = newest ?? made;
+  const saved = newest ?? created;
   const isEverywhere =
     found.length === directories.paths.length && found.every((each) => textOf(each.saved) === textOf(saved));
   await (isEverywhere ? directories.protect(fileName) : directories.writeWithSpare(fileName, textOf(saved)));

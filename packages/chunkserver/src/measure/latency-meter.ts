@@ -1,3 +1,4 @@
+import { secondMs, sumOf } from "@holdfast/base";
 import type { Clock } from "@holdfast/runtime";
 
 const windowMs = 1000;
@@ -8,13 +9,13 @@ const bucketCount = 120;
 const durationMsMin = 0.05;
 const growth = 1.15;
 
-/** Latency percentiles of the last ten seconds; 0 = no requests. */
+/** Statistics for the last ten seconds. A percentile is 0 if there were no requests. */
 export interface LatencySummary {
   readonly writeP50Ms: number;
   readonly writeP95Ms: number;
   readonly readP50Ms: number;
   readonly readP95Ms: number;
-  /** Of reads and writes together. */
+  /** Covers both reads and writes. */
   readonly p99Ms: number;
   readonly writeBytesPerSecond: number;
   readonly readBytesPerSecond: number;
@@ -22,9 +23,9 @@ export interface LatencySummary {
   readonly busyShare: number;
 }
 
+/** The measurements of one second. Windows are reused in a ring. */
 class Window {
-  startMs = 0;
-  readonly writes = new Uint32Array(bucketCount);
+  startMs = Number.NEGATIVE_INFINITY; readonly writes = new Uint32Array(bucketCount);
   readonly reads = new Uint32Array(bucketCount);
   writtenBytes = 0;
   readBytes = 0;
@@ -50,32 +51,31 @@ export class LatencyMeter {
 
   constructor(clock: Clock) {
     this.#clock = clock;
-    for (const window of this.#windows) window.reset(Number.NEGATIVE_INFINITY);
   }
 
-  /** Sets the one function that is called after every read and write that is noted. */
+  /** Sets the single listener that is called after every recorded read and write. */
   onRequest(listener: () => void): void {
     this.#onRequest = listener;
   }
 
-  /** `durationMs`: how long the disk took to store a chunk, without the time spent waiting for the sender. */
+  /** Records how long the disk took to store a chunk, excluding the time spent waiting for the sender. */
   noteWrite(durationMs: number): void {
-    count(this.#window().writes, durationMs);
+    record(this.#currentWindow().writes, durationMs);
     this.#onRequest?.();
   }
 
-  /** `durationMs`: how long the first bytes of a read took. */
+  /** Records a read's time to first byte. */
   noteRead(durationMs: number): void {
-    count(this.#window().reads, durationMs);
+    record(this.#currentWindow().reads, durationMs);
     this.#onRequest?.();
   }
 
   addWrittenBytes(bytes: number): void {
-    this.#window().writtenBytes += bytes;
+    this.#currentWindow().writtenBytes += bytes;
   }
 
   addReadBytes(bytes: number): void {
-    this.#window().readBytes += bytes;
+    this.#currentWindow().readBytes += bytes;
   }
 
   /** Counts the time of an operation of the disks as busy. Operations that overlap count once. */
@@ -88,11 +88,10 @@ export class LatencyMeter {
     }
   }
 
-  /** The last two seconds, without requests of other nodes. `isActive`: there was at least one request. */
+  /** Summarises the last two seconds of client traffic. `isActive` is true if there was at least one request. */
   recent(): { readonly isActive: boolean; readonly readP95Ms: number } {
-    const oldestMs = this.#clock.monotonicMs() - windowMs * recentWindows;
-    const windows = this.#windows.filter(({ startMs }) => startMs > oldestMs);
-    const reads = sumOf(windows.map((window) => window.reads));
+    const windows = this.#latestWindows(recentWindows);
+    const reads = mergeHistograms(windows.map((window) => window.reads));
     const isActive = [reads, ...windows.map((window) => window.writes)].some((buckets) =>
       buckets.some((each) => each > 0),
     );
@@ -101,34 +100,40 @@ export class LatencyMeter {
 
   summary(): LatencySummary {
     this.#noteBusy(0);
-    const oldestMs = this.#clock.monotonicMs() - windowMs * windowCount;
-    const windows = this.#windows.filter(({ startMs }) => startMs > oldestMs);
+    const windows = this.#latestWindows(windowCount);
     // The newest window has only begun.
     const coveredMs = windowMs * (windowCount - 1) + (this.#clock.monotonicMs() % windowMs);
-    const writes = sumOf(windows.map((window) => window.writes));
-    const reads = sumOf(windows.map((window) => window.reads));
+    const writes = mergeHistograms(windows.map((window) => window.writes));
+    const reads = mergeHistograms(windows.map((window) => window.reads));
+    const busyMs = sumOf(windows, (window) => window.busyMs);
     const perSecond = (bytes: (window: Window) => number): number =>
-      Math.round((1000 * windows.reduce((sum, window) => sum + bytes(window), 0)) / coveredMs);
+      Math.round((secondMs * sumOf(windows, bytes)) / coveredMs);
     return {
       writeP50Ms: quantile(writes, 0.5),
       writeP95Ms: quantile(writes, 0.95),
       readP50Ms: quantile(reads, 0.5),
       readP95Ms: quantile(reads, 0.95),
-      p99Ms: quantile(sumOf([writes, reads]), 0.99),
+      p99Ms: quantile(mergeHistograms([writes, reads]), 0.99),
       writeBytesPerSecond: perSecond((window) => window.writtenBytes),
       readBytesPerSecond: perSecond((window) => window.readBytes),
-      busyShare: Math.min(1, windows.reduce((sum, window) => sum + window.busyMs, 0) / coveredMs),
+      busyShare: Math.min(1, busyMs / coveredMs),
     };
   }
 
-  #noteBusy(change: number): void {
+  #latestWindows(count: number): readonly Window[] {
+    const oldestMs = this.#clock.monotonicMs() - windowMs * count;
+    return this.#windows.filter(({ startMs }) => startMs > oldestMs);
+  }
+
+  /** Adds the busy time since the previous call, then adjusts the number of running operations by `change`. */
+  #noteBusy(change: -1 | 0 | 1): void {
     const nowMs = this.#clock.monotonicMs();
-    if (this.#busyCount > 0) this.#window().busyMs += nowMs - this.#busyNotedMs;
+    if (this.#busyCount > 0) this.#currentWindow().busyMs += nowMs - this.#busyNotedMs;
     this.#busyNotedMs = nowMs;
     this.#busyCount += change;
   }
 
-  #window(): Window {
+  #currentWindow(): Window {
     const nowMs = this.#clock.monotonicMs();
     const number = Math.floor(nowMs / windowMs);
     // The array has an entry for every remainder.
@@ -138,13 +143,13 @@ export class LatencyMeter {
   }
 }
 
-function count(buckets: Uint32Array, durationMs: number): void {
+function record(buckets: Uint32Array, durationMs: number): void {
   const exact = Math.ceil(Math.log(Math.max(durationMs, durationMsMin) / durationMsMin) / Math.log(growth));
   const bucket = Math.min(bucketCount - 1, Math.max(0, exact));
   buckets[bucket] = (buckets[bucket] ?? 0) + 1;
 }
 
-function sumOf(parts: readonly Uint32Array[]): Uint32Array {
+function mergeHistograms(parts: readonly Uint32Array[]): Uint32Array {
   const sum = new Uint32Array(bucketCount);
   for (const part of parts)
     for (let bucket = 0; bucket < bucketCount; bucket++) sum[bucket] = (sum[bucket] ?? 0) + (part[bucket] ?? 0);

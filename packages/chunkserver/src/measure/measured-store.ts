@@ -12,6 +12,13 @@ import type {
 } from "../store/chunk-store.ts";
 import type { LatencyMeter } from "./latency-meter.ts";
 
+interface MeasuredStoreOptions {
+  readonly meter: LatencyMeter;
+  readonly clock: Clock;
+  /** False for copies between nodes, whose bytes are counted but whose latency is not. The default is true. */
+  readonly isTimed?: boolean;
+}
+
 /**
  * Measures the reads and writes of a store. For a write only the time spent waiting for the disk counts, so that a
  * slow client does not make the node look slow.
@@ -22,15 +29,7 @@ export class MeasuredStore implements ChunkStore {
   readonly #clock: Clock;
   readonly #isTimed: boolean;
 
-  /** `isTimed: false` counts only bytes. It is used for replicas between nodes. */
-  constructor(
-    store: ChunkStore,
-    {
-      meter,
-      clock,
-      isTimed = true,
-    }: { readonly meter: LatencyMeter; readonly clock: Clock; readonly isTimed?: boolean },
-  ) {
+  constructor(store: ChunkStore, { meter, clock, isTimed = true }: MeasuredStoreOptions) {
     this.#store = store;
     this.#meter = meter;
     this.#clock = clock;
@@ -93,7 +92,7 @@ export class MeasuredStore implements ChunkStore {
     return this.#store.readQuarantined(range);
   }
 
-  /** The caller reads the file next, so that counts as a read here, though without its bytes. */
+  /** Counts as a read, because the caller goes on to read the file itself. The caller accounts for the bytes. */
   async locate(key: ChunkKey): Promise<LocatedChunk> {
     const beganMs = this.#clock.monotonicMs();
     const located = await this.#store.locate(key);

@@ -54,21 +54,21 @@ export async function openEnrolment(sources: EnrolmentSources, ports: EnrolmentP
     enrol: async ({ nodeUuid, masterAddresses }) => {
       const identity: PeerIdentity = { clusterId, role: "node", id: nodeUuid };
       const request = { identity, masterAddresses, credential: sources.credential };
-      const obtain = async (patiently: boolean): Promise<TlsCredentials> => {
+      const obtain = async (requestCertificate: typeof enroll): Promise<TlsCredentials> => {
         const current = trust.current() ?? credentials;
-        const isGood = current.own !== undefined && !isOver(current.own.certificate, ports.clock.wallMs());
-        const shown = isGood ? current : { authority: current.authority };
-        const made = await (patiently ? enrollWithRetries : enroll)({ ...request, credentials: shown }, ports);
-        await writeCertificateFiles(sources.directories, made);
-        return made;
+        const isValid = current.own !== undefined && !isExpired(current.own.certificate, ports.clock.wallMs());
+        const presented = isValid ? current : { authority: current.authority };
+        const issued = await requestCertificate({ ...request, credentials: presented }, ports);
+        await writeCertificateFiles(sources.directories, issued);
+        return issued;
       };
       const known = trust.current() ?? credentials;
       const nowMs = ports.clock.wallMs();
-      if (known.own === undefined || !isOf(known.own.certificate, identity) || isOver(known.own.certificate, nowMs))
-        trust.use(await obtain(true));
-      // Write it again, in case an empty disk replaced one that had it.
+      if (known.own === undefined || !isIssuedTo(known.own.certificate, identity) || isExpired(known.own.certificate, nowMs))
+        trust.use(await obtain(enrollWithRetries));
+      // Write the certificate again, in case one of the disks was replaced with an empty one.
       else await writeCertificateFiles(sources.directories, { ...known, own: known.own });
-      stopRenewal = keepRenewed(trust, () => obtain(false), ports);
+      stopRenewal = keepRenewed(trust, () => obtain(enroll), ports);
     },
     onNodesRefused: (nodeUuids) => {
       const reason = "This node was removed from the cluster; its certificate counts no longer.";
@@ -101,14 +101,11 @@ function noCertificate(): HoldfastError {
   );
 }
 
-function isOf(certificate: string, identity: PeerIdentity): boolean {
-  return identityIn(certificate)?.id === identity.id;
+function isIssuedTo(certificate: string, identity: PeerIdentity): boolean {
+  const uri = (new X509Certificate(certificate).subjectAltName ?? "").replace(/^URI:/, "");
+  return identityOfUri(uri)?.id === identity.id;
 }
 
-function identityIn(certificate: string): PeerIdentity | undefined {
-  return identityOfUri((new X509Certificate(certificate).subjectAltName ?? "").replace(/^URI:/, ""));
-}
-
-function isOver(certificate: string, nowMs: number): boolean {
+function isExpired(certificate: string, nowMs: number): boolean {
   return new X509Certificate(certificate).validToDate.getTime() <= nowMs;
 }

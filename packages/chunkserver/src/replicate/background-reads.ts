@@ -8,14 +8,15 @@ export interface BackgroundReadsOptions {
   readonly clock: Clock;
   readonly timers: Timers;
   readonly throttle: CopyThrottle;
-  /** Reads at the same time; further ones wait. */
+  /** The number of concurrent reads; additional ones wait. */
   readonly readsMax: number;
-  /** Upper limit while clients use this node; it is then reduced further, see `CopyThrottle`. */
+  /** The base rate that `CopyThrottle.share` scales down. Reads are unlimited while that share is 1. */
   readonly bytesPerSecondMax: number;
 }
 
 /**
- * Serves reads of other nodes that copy chunks. They are few at a time and get slower while clients read or write here.
+ * Serves the reads of nodes that copy chunks from this one. It limits their concurrency and slows them down while
+ * clients use this node.
  */
 export class BackgroundReads {
   readonly #options: BackgroundReadsOptions;
@@ -28,7 +29,7 @@ export class BackgroundReads {
     this.#rateLimiter = new RateLimiter(options.clock, options.timers);
   }
 
-  /** As `ChunkStore.read`. Errors: the same, and cancelled. */
+  /** Works like `ChunkStore.read`. Errors: those of that method, and cancelled. */
   async *read(range: ChunkRange, signal: AbortSignal): AsyncGenerator<Uint8Array, void, undefined> {
     const { store, throttle, bytesPerSecondMax } = this.#options;
     const leave = await this.#semaphore.enter();

@@ -20,17 +20,17 @@ export class CopyThrottle {
   readonly #options: CopyThrottleOptions;
   readonly #checks: OnDemandWork;
   #share = 1;
-  #quietMs: number | undefined;
+  #quietReadP95Ms: number | undefined;
   #copyingCount = 0;
   /**
-   * Measurements since copying ended. The first ones still include requests that copying slowed down, so they are
-   * not used.
+   * The number of checks since copying ended. The first `quietChecksMin` do not update the baseline latency, because
+   * they still include requests that copying slowed down.
    */
   #quietChecks = quietChecksMin;
 
   constructor(options: CopyThrottleOptions) {
     this.#options = options;
-    this.#checks = new OnDemandWork({ ...options, intervalMs: checkIntervalMs }, async () => this.#look());
+    this.#checks = new OnDemandWork({ ...options, intervalMs: checkIntervalMs }, async () => this.#adjustShare());
     options.meter.onRequest(() => this.#checks.wake());
   }
 
@@ -47,6 +47,7 @@ export class CopyThrottle {
     return this.#checks.stop();
   }
 
+  /** Runs `work`, which copies one replica. */
   async copying<T>(work: () => Promise<T>): Promise<T> {
     const end = this.begin();
     try {
@@ -56,22 +57,22 @@ export class CopyThrottle {
     }
   }
 
-  /** Marks the start of a replica. Call the returned function at its end. */
+  /** Records that a replica is being copied. Call the returned function when the copy has ended. */
   begin(): () => void {
     this.#copyingCount++;
     this.#checks.wake();
     return () => void this.#copyingCount--;
   }
 
-  /** Returns when to look again. */
-  #look(): number {
+  /** Returns 0 to run again after the usual interval, or `untilWoken` if the node is idle. */
+  #adjustShare(): number {
     const { meter, store, policy } = this.#options;
     const { readP95Ms, isActive } = meter.recent();
     this.#quietChecks = this.#copyingCount > 0 ? 0 : this.#quietChecks + 1;
-    if (this.#quietChecks >= quietChecksMin) this.#quietMs = nextQuietMs(this.#quietMs, readP95Ms);
+    if (this.#quietChecks >= quietChecksMin) this.#quietReadP95Ms = nextQuietMs(this.#quietReadP95Ms, readP95Ms);
     const { activeReadCount, activeWriteCount } = store.status();
     const streamCount = Math.max(0, activeReadCount + activeWriteCount - this.#copyingCount);
-    const view = { isActive: isActive || streamCount > 0, streamCount, readP95Ms, quietReadP95Ms: this.#quietMs };
+    const view = { isActive: isActive || streamCount > 0, streamCount, readP95Ms, quietReadP95Ms: this.#quietReadP95Ms };
     this.#share = nextShare(this.#share, view, policy);
     return view.isActive || this.#share < 1 || this.#quietChecks < quietChecksMin ? 0 : untilWoken;
   }

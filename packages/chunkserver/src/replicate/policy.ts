@@ -6,7 +6,7 @@ export interface ForegroundView {
   readonly streamCount: number;
   /** 95th percentile of the time to the first byte in the last two seconds; 0 = no reads. */
   readonly readP95Ms: number;
-  /** The same, measured while no chunks were being copied; undefined = not measured yet. */
+  /** The same percentile while no chunks were being copied; undefined until it has been measured. */
   readonly quietReadP95Ms: number | undefined;
 }
 
@@ -30,8 +30,8 @@ export function nextShare(share: number, view: ForegroundView, policy: ThrottleP
   if (!view.isActive) return Math.min(1, share * 2);
   const shareMax = view.streamCount >= policy.crowdedStreamCount ? policy.crowdedShareMax : 1;
   const quietMs = Math.max(policy.readMsIgnored, view.quietReadP95Ms ?? 0);
-  const isSuffering = view.readP95Ms > quietMs * policy.slowdownMax;
-  const wanted = isSuffering ? share / 2 : share * 1.25;
+  const areReadsSlow = view.readP95Ms > quietMs * policy.slowdownMax;
+  const wanted = areReadsSlow ? share / 2 : share * 1.25;
   return Math.min(shareMax, Math.max(policy.shareMin, wanted));
 }
 

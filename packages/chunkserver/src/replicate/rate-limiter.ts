@@ -1,14 +1,15 @@
+import { secondMs } from "@holdfast/base";
 import type { Clock, Timers } from "@holdfast/runtime";
 
-/** After an idle time, this much of the rate may be sent in a burst. */
+/** After an idle period, the bytes allowed for this much time may be sent in one burst. */
 const burstMs = 250;
 
 /** Delays bytes so that their rate stays below a limit. */
 export class RateLimiter {
   readonly #clock: Clock;
   readonly #timers: Timers;
-  /** When the bytes so far will have used up their time at the allowed rate. */
-  #paidUntilMs = 0;
+  /** The time at which all bytes so far would have been sent at the allowed rate. */
+  #busyUntilMs = 0;
 
   constructor(clock: Clock, timers: Timers) {
     this.#clock = clock;
@@ -19,8 +20,8 @@ export class RateLimiter {
   async pass(bytes: number, bytesPerSecond: number, signal: AbortSignal): Promise<void> {
     if (bytesPerSecond <= 0) return;
     const nowMs = this.#clock.monotonicMs();
-    this.#paidUntilMs = Math.max(this.#paidUntilMs, nowMs - burstMs) + (bytes * 1000) / bytesPerSecond;
-    const waitMs = this.#paidUntilMs - nowMs;
+    this.#busyUntilMs = Math.max(this.#busyUntilMs, nowMs - burstMs) + (bytes * secondMs) / bytesPerSecond;
+    const waitMs = this.#busyUntilMs - nowMs;
     if (waitMs > 0) await this.#timers.sleep(waitMs, signal);
   }
 }

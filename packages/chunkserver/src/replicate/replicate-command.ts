@@ -1,5 +1,6 @@
 import { safeInteger } from "@holdfast/base";
 import type { ReplicateChunk } from "@holdfast/proto/master/v1/master";
+import { sha256Bytes } from "../store/chunk-store.ts";
 import { chunkKeyFromWire, invalid } from "../wire/chunk-requests-from-wire.ts";
 import { checkNewChunk } from "../store/chunk-requests.ts";
 import type { ChunkInfo } from "../store/chunk-store.ts";
@@ -16,7 +17,7 @@ export interface ReplicateCommand {
   readonly chunk: ChunkInfo;
   /** The best source comes first. */
   readonly sources: readonly ReplicaSource[];
-  /** Shared by all replicas this node fetches; 0 = no limit. */
+  /** The rate limit for all fetches of this node together; 0 means unlimited. */
   readonly bytesPerSecondMax: number;
 }
 
@@ -24,7 +25,7 @@ export interface ReplicateCommand {
 export function replicateCommandFromWire(wire: ReplicateChunk): ReplicateCommand {
   const chunk = { ...chunkKeyFromWire(wire), lengthBytes: wire.lengthBytes, sha256: wire.sha256 };
   checkNewChunk(chunk);
-  if (chunk.sha256.length !== 32) throw invalid("a SHA-256 has 32 bytes");
+  if (chunk.sha256.length !== sha256Bytes) throw invalid("a SHA-256 has 32 bytes");
   const sources = wire.sources.slice(0, sourcesMax).map(({ nodeId, address }) => ({ nodeId, address }));
   if (sources.length === 0) throw invalid("a command to fetch names at least one source");
   return { chunk, sources, bytesPerSecondMax: safeInteger(wire.bytesPerSecondMax) };

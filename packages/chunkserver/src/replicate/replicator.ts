@@ -1,9 +1,10 @@
 import { create } from "@bufbuild/protobuf";
-import { compareBytes, HoldfastError, isHoldfastError } from "@holdfast/base";
+import { equalBytes, errorMessageOf, HoldfastError, isHoldfastError } from "@holdfast/base";
 import type { Logger, Metrics } from "@holdfast/observability";
 import { ChunkDataService, ReadChunkRequestSchema } from "@holdfast/proto/chunk/v1/chunk";
 import type { Network } from "@holdfast/rpc";
 import { Semaphore, type Clock, type Timers } from "@holdfast/runtime";
+import { chunkFileName } from "../store/chunk-paths.ts";
 import type { ChunkInfo, ChunkKey, ChunkStore, InventoryListener } from "../store/chunk-store.ts";
 import type { BadSource } from "./bad-source-reporter.ts";
 import { RateLimiter } from "./rate-limiter.ts";
@@ -32,7 +33,7 @@ export interface ReplicatorOptions {
   readonly timers: Timers;
   readonly logger: Logger;
   readonly metrics: Metrics;
-  /** Gets a second report for a replica that exists already. */
+  /** Is notified again when a requested replica turns out to exist already. */
   readonly listener: InventoryListener;
   readonly clusterId: () => string;
   readonly throttle: CopyThrottle;
@@ -41,7 +42,7 @@ export interface ReplicatorOptions {
   readonly limits: ReplicateLimits;
 }
 
-/** A fetch that runs, and how much has come from its current source. */
+/** The progress of a running fetch. `fetchedBytes` counts only the bytes from its current source. */
 export interface FetchProgress {
   readonly chunkId: number;
   readonly fetchedBytes: number;
@@ -74,14 +75,14 @@ export class Replicator {
     this.#rateLimiter = new RateLimiter(options.clock, options.timers);
   }
 
-  /** Those that run, without those that wait in the queue. */
+  /** Returns the running fetches, without those that are still queued. */
   fetches(): readonly FetchProgress[] {
     return [...this.#pulls.values()].filter(({ isRunning }) => isRunning);
   }
 
   /** Queues a fetch. Does nothing if the replica is already being fetched. Never throws. */
   start(command: ReplicateCommand): void {
-    const key = keyOf(command.chunk);
+    const key = chunkFileName(command.chunk);
     this.#bytesPerSecondMax = command.bytesPerSecondMax;
     if (this.#isStopped || this.#pulls.has(key) || this.#pulls.size >= this.#options.limits.waitingMax) return;
     const pull: Pull = {
@@ -99,7 +100,7 @@ export class Replicator {
 
   /** Cancels the fetch of a replica and waits until it has ended. */
   async cancel(chunk: ChunkKey): Promise<void> {
-    const key = keyOf(chunk);
+    const key = chunkFileName(chunk);
     const pull = this.#pulls.get(key);
     if (pull === undefined) return;
     pull.stop.abort();
@@ -116,7 +117,7 @@ export class Replicator {
     await Promise.all(pulls.map(({ ended }) => ended));
   }
 
-  /** Never rejects. */
+  /** Runs a fetch once a slot is free. It logs failures and never rejects. */
   #run(command: ReplicateCommand, pull: Pull): Promise<void> {
     const { signal } = pull.stop;
     return this.#semaphore.run(async () => {
@@ -125,7 +126,7 @@ export class Replicator {
       try {
         await this.#options.throttle.copying(() => this.#fetch(command, pull));
       } catch (error) {
-        const reason = isHoldfastError(error) ? error.message : String(error);
+        const reason = errorMessageOf(error);
         if (!signal.aborted) this.#options.logger.warn("chunkserver.fetch_failed", { ...keyFields(command), reason });
       }
     });
@@ -135,39 +136,35 @@ export class Replicator {
     const { signal } = pull.stop;
     const { logger } = this.#options;
     const { chunk } = command;
-    if (await this.#isHere(chunk)) return;
+    if (await this.#reportIfPresent(chunk)) return;
     for (const source of command.sources) {
       if (signal.aborted) return;
       try {
         await this.#fetchFrom(source, command, pull);
         return;
       } catch (error) {
-        // An error of our own disk: another source would not help.
+        // Trying another source does not help with a bug or with a failure of the local disk.
         if (!isHoldfastError(error) || error.kind === "noSpace" || error.kind === "diskFailed") throw error;
-        if (!signal.aborted) {
-          const fields = {
-            ...keyFields(command),
-            sourceNodeId: source.nodeId,
-            kind: error.kind,
-            reason: error.message,
-          };
-          logger.warn("chunkserver.source_failed", fields);
-          // A source whose own checksums fail reports that itself.
-          if (error.kind === "checksumMismatch")
-            this.#options.onBadSource({ chunkId: chunk.chunkId, nodeId: source.nodeId });
-        }
+        if (signal.aborted) continue;
+        const { kind, message: reason } = error;
+        logger.warn("chunkserver.source_failed", { ...keyFields(command), sourceNodeId: source.nodeId, kind, reason });
+        // A source reports damaged blocks itself, but it cannot detect a wrong SHA-256.
+        if (kind === "checksumMismatch") this.#options.onBadSource({ chunkId: chunk.chunkId, nodeId: source.nodeId });
       }
     }
     throw new HoldfastError("unavailable", "No source could give the replica. It will be requested again.");
   }
 
-  /** Verifies and reports the replica if it exists already. Errors: precondition if it has other bytes. */
-  async #isHere(chunk: ChunkInfo): Promise<boolean> {
+  /**
+   * If an intact copy of the replica already exists, reports it and returns true. Errors: precondition (the copy has
+   * different content).
+   */
+  async #reportIfPresent(chunk: ChunkInfo): Promise<boolean> {
     const { store, listener } = this.#options;
     if (!store.has(chunk)) return false;
     const info = await store.info(chunk);
     if (info === undefined || !(await store.verify(chunk)) || !store.has(chunk)) return false;
-    if (compareBytes(info.sha256, chunk.sha256) !== 0)
+    if (!equalBytes(info.sha256, chunk.sha256))
       throw new HoldfastError("precondition", "The replica that is here has other bytes. It was left as it is.");
     listener.added(chunk);
     return true;
@@ -182,7 +179,7 @@ export class Replicator {
       for await (const data of this.#read(source, chunk, signal)) {
         await write.append(data);
         pull.fetchedBytes += data.length;
-        await this.#rateLimiter.pass(data.length, this.#rate(), signal);
+        await this.#rateLimiter.pass(data.length, this.#bytesPerSecond(), signal);
       }
       if (signal.aborted) return;
       await write.commit(chunk.sha256);
@@ -206,7 +203,7 @@ export class Replicator {
     const call = new AbortController();
     const onStop = (): void => call.abort();
     signal.addEventListener("abort", onStop);
-    let silence = timers.after(limits.stallMs, onStop);
+    let stallTimer = timers.after(limits.stallMs, onStop);
     try {
       const request = {
         clusterId: clusterId(),
@@ -218,19 +215,19 @@ export class Replicator {
         .client(ChunkDataService, source.address)
         .readChunk(create(ReadChunkRequestSchema, request), { signal: call.signal });
       for await (const { data } of answers) {
-        silence.cancel();
+        stallTimer.cancel();
         yield data;
-        silence = timers.after(limits.stallMs, onStop);
+        stallTimer = timers.after(limits.stallMs, onStop);
       }
     } finally {
-      silence.cancel();
+      stallTimer.cancel();
       signal.removeEventListener("abort", onStop);
       call.abort();
     }
   }
 
-  /** Bytes a second, reduced while clients use this node. 0 = no limit. */
-  #rate(): number {
+  /** Returns the current rate limit, which is reduced while clients use this node; 0 means unlimited. */
+  #bytesPerSecond(): number {
     const { limits, throttle } = this.#options;
     const { share } = throttle;
     if (share === 1) return this.#bytesPerSecondMax;
@@ -238,9 +235,6 @@ export class Replicator {
   }
 }
 
-function keyOf({ chunkId, generation }: ChunkKey): string {
-  return `${chunkId}.${generation}`;
-}
 
 function keyFields({ chunk }: ReplicateCommand): ChunkKey {
   return { chunkId: chunk.chunkId, generation: chunk.generation };

@@ -1,3 +1,5 @@
+import { secondMs } from "@holdfast/base";
+
 /** Times are wall-clock ms, because they are stored over restarts. */
 export interface ScrubView {
   readonly nowMs: number;
@@ -9,7 +11,7 @@ export interface ScrubView {
   readonly usedBytes: number;
   /** Client reads and writes in progress. */
   readonly foregroundCount: number;
-  /** When an administrator last asked for a pass. Buckets that were verified before are due at once. */
+  /** When an administrator last requested a pass. Buckets that were verified before then are due immediately. */
   readonly requestedAtMs?: number | undefined;
 }
 
@@ -32,7 +34,7 @@ export interface ScrubPolicy {
   readonly bytesPerSecondMin: number;
   /** Scrubbing pauses while there are this many client requests. */
   readonly foregroundCountMax: number;
-  /** The least pause before checking again whether there is work. */
+  /** The minimum pause before the scrubber checks for work again. */
   readonly idleMs: number;
   /** Minimum time between two verifications of a bucket. */
   readonly againAfterMs: number;
@@ -40,36 +42,32 @@ export interface ScrubPolicy {
   readonly saveIntervalMs: number;
 }
 
+/** Returns a stored time, or 0 ("never") if it lies in the future because the clock has been set back since. */
+export function pastOrNever(atMs: number, nowMs: number): number {
+  return atMs > nowMs ? 0 : atMs;
+}
+
+/** A `delayMs` of Infinity means waiting until the node has a replica. */
 export type ScrubStep =
-  /** `delayMs`: Infinity = until there is a replica. */
   { readonly kind: "wait"; readonly delayMs: number } | { readonly kind: "verify"; readonly bucket: number };
 
 /** Picks the bucket with the oldest verification. Waits if that is recent enough or if clients need the disk. */
 export function planScrub(view: ScrubView, policy: ScrubPolicy): ScrubStep {
   if (view.usedBytes === 0) return { kind: "wait", delayMs: Infinity };
   if (view.foregroundCount >= policy.foregroundCountMax) return { kind: "wait", delayMs: policy.idleMs };
-  let oldest = 0;
-  let oldestAtMs = Number.POSITIVE_INFINITY;
-  for (let bucket = 0; bucket < view.verifiedAtMs.length; bucket++) {
-    const writtenMs = view.verifiedAtMs[bucket] ?? 0;
-    // The clock was set back since this time was saved, so it means nothing.
-    const atMs = writtenMs > view.nowMs ? 0 : writtenMs;
-    if (atMs >= oldestAtMs) continue;
-    oldest = bucket;
-    oldestAtMs = atMs;
-    if (atMs === 0) break;
-  }
+  const times = view.verifiedAtMs.map((atMs) => pastOrNever(atMs, view.nowMs));
+  const oldestAtMs = Math.min(...times);
   const delayMs = oldestAtMs + policy.againAfterMs - view.nowMs;
   const isDue = delayMs <= 0 || oldestAtMs < (view.requestedAtMs ?? 0);
-  return isDue ? { kind: "verify", bucket: oldest } : { kind: "wait", delayMs };
+  return isDue ? { kind: "verify", bucket: times.indexOf(oldestAtMs) } : { kind: "wait", delayMs };
 }
 
-/** How far the regular pass and a requested one are. An empty node has nothing left to verify. */
+/** Computes the progress of the regular pass and of a requested one. An empty node has nothing left to verify. */
 export function scrubProgress(
   { nowMs, verifiedAtMs, usedBytes, requestedAtMs = 0 }: Omit<ScrubView, "foregroundCount">,
   { periodMs }: Pick<ScrubPolicy, "periodMs">,
 ): ScrubProgress {
-  const times = usedBytes === 0 ? [nowMs] : verifiedAtMs.map((atMs) => (atMs > nowMs ? 0 : atMs));
+  const times = usedBytes === 0 ? [nowMs] : verifiedAtMs.map((atMs) => pastOrNever(atMs, nowMs));
   const perMilleSince = (sinceMs: number): number =>
     Math.floor((1000 * times.filter((atMs) => atMs > 0 && atMs >= sinceMs).length) / times.length);
   return {
@@ -83,6 +81,6 @@ export function scrubProgress(
 
 /** Pause after verifying `verifiedBytes`, so that the speed fits the period. */
 export function scrubRestMs(verifiedBytes: number, usedBytes: number, policy: ScrubPolicy): number {
-  const bytesPerMs = Math.max(policy.bytesPerSecondMin / 1000, usedBytes / policy.periodMs);
+  const bytesPerMs = Math.max(policy.bytesPerSecondMin / secondMs, usedBytes / policy.periodMs);
   return verifiedBytes / bytesPerMs;
 }

@@ -1,12 +1,13 @@
 import type { Clock } from "@holdfast/runtime";
 import type { HeldChunk, InventoryListener } from "../store/chunk-store.ts";
 
-/** At least so many writes are remembered, and at most twice as many. */
+/** The number of remembered writes stays between this and twice this. */
 const rememberedMin = 16_384;
 
 /**
- * When the latest replicas were written, and so compared with their SHA-256. It is kept in memory only; for all others the
- * scrub knows a time. It passes the changes of the inventory on to another listener.
+ * Remembers in memory when the most recent replicas were written, which is also when they were checked against their
+ * SHA-256. For older replicas, the scrubber's time for their bucket applies. Inventory changes are forwarded to the
+ * next listener.
  */
 export class RecentWrites implements InventoryListener {
   readonly #clock: Clock;
@@ -20,12 +21,12 @@ export class RecentWrites implements InventoryListener {
     this.#next = next;
   }
 
-  /** In wall-clock ms; 0 = not remembered. */
+  /** Returns the wall-clock time of the write, or 0 if it is not remembered. */
   writtenAtMs(chunkId: number): number {
     return this.#newer.get(chunkId) ?? this.#older.get(chunkId) ?? 0;
   }
 
-  /** Sets the one function that is called after a replica was added. */
+  /** Sets the single listener that is called after a replica was added. */
   onAdded(listener: () => void): void {
     this.#onAdded = listener;
   }

@@ -44,25 +44,25 @@ export class Scrubber {
   }
 
   progress(): ScrubProgress {
-    return scrubProgress(this.#view(), this.#options.policy);
+    return scrubProgress(this.#refreshView(), this.#options.policy);
   }
 
-  /** Verifies all replicas from now on, faster than usual. A requested pass that is not over goes on instead. */
+  /** Starts a pass over all replicas at a higher speed than usual, unless a requested pass is still running. */
   requestPass(): void {
     const { requestedAtMs, requestedPerMille } = this.progress();
     if (requestedAtMs === 0 || requestedPerMille === 1000) this.#requestedAtMs = this.#options.clock.wallMs();
     this.wake();
   }
 
-  /** Call it when a replica was added, because the scrub of an empty node sleeps. */
+  /** Must be called when a replica is added, because the scrubber of an empty node sleeps indefinitely. */
   wake(): void {
     this.#work.wake();
   }
 
-  #view(): ScrubView {
+  #refreshView(): ScrubView {
     const { usedBytes, activeReadCount, activeWriteCount } = this.#options.store.status();
     const nowMs = this.#options.clock.wallMs();
-    // After the clock was set back, no verification would count for the request.
+    // If the clock was set back, move the request back too. Otherwise no verification would count towards it.
     this.#requestedAtMs = Math.min(this.#requestedAtMs, nowMs);
     return {
       nowMs,
@@ -94,18 +94,20 @@ export class Scrubber {
     }
   }
 
-  /** Verifies the buckets that are due. Returns when there is more to do, in ms. */
+  /** Verifies the buckets that are due, and returns the delay in milliseconds until there is more to do. */
   async #run(): Promise<number> {
     const { policy, clock, logger } = this.#options;
     try {
       if (!this.#isLoaded) await this.#load();
       this.#isLoaded = true;
       while (!this.#stopping.signal.aborted) {
-        const step = planScrub(this.#view(), policy);
+        const step = planScrub(this.#refreshView(), policy);
         if (step.kind === "verify") await this.#verifyBucket(step.bucket);
-        if (this.#isSaveDue()) await this.#saveIfThereIsSpace();
-        const saveInMs = this.#isUnsaved ? this.#savedAtMs + policy.saveIntervalMs - clock.monotonicMs() : untilWoken;
-        if (step.kind === "wait") return Math.min(step.delayMs, saveInMs);
+        if (this.#saveDueInMs() <= 0) {
+          this.#savedAtMs = clock.monotonicMs();
+          await this.#saveIfThereIsSpace();
+        }
+        if (step.kind === "wait") return Math.min(step.delayMs, this.#saveDueInMs());
       }
     } catch (error) {
       if (isHoldfastError(error, "cancelled")) return untilWoken;
@@ -127,7 +129,7 @@ export class Scrubber {
       this.#verifiedBytes.add(chunk.lengthBytes);
       const pace = (this.#verifiedAtMs[bucket] ?? 0) < requestedAtMs ? hurried : policy;
       await timers.sleep(scrubRestMs(chunk.lengthBytes, store.status().usedBytes, pace), this.#stopping.signal);
-      // What was read before a request does not count for it.
+      // A pass was requested meanwhile, and replicas read before the request do not count towards it.
       if (this.#requestedAtMs > requestedAtMs) return;
     }
     this.#verifiedAtMs[bucket] = startedAtMs;
@@ -135,12 +137,10 @@ export class Scrubber {
     if (chunks.length > 0) this.#isUnsaved = true;
   }
 
-  /** Limits the saves: each one is a disk sync that delays clients' writes. */
-  #isSaveDue(): boolean {
-    const nowMs = this.#options.clock.monotonicMs();
-    if (!this.#isUnsaved || nowMs - this.#savedAtMs < this.#options.policy.saveIntervalMs) return false;
-    this.#savedAtMs = nowMs;
-    return true;
+  /** Returns the time until progress must be saved. Saves are rare because each is a disk sync that delays writes. */
+  #saveDueInMs(): number {
+    const { clock, policy } = this.#options;
+    return this.#isUnsaved ? this.#savedAtMs + policy.saveIntervalMs - clock.monotonicMs() : untilWoken;
   }
 
   async #verify(chunk: HeldChunk): Promise<void> {
@@ -166,17 +166,14 @@ export class Scrubber {
 
   /** Ignores a full disk: scrubbing must go on, and the progress file is only an optimisation. */
   async #saveIfThereIsSpace(): Promise<void> {
+    const content = `${JSON.stringify({ formatVersion: 1, verifiedAtMs: this.#verifiedAtMs })}\n`;
     try {
-      await this.#save();
+      await this.#options.directories.write(fileName, content);
+      this.#isUnsaved = false;
     } catch (error) {
       if (!isHoldfastError(error, "noSpace")) throw error;
       this.#options.logger.warn("chunkserver.scrub_times_not_saved", { reason: error.message });
     }
   }
 
-  async #save(): Promise<void> {
-    const content = `${JSON.stringify({ formatVersion: 1, verifiedAtMs: this.#verifiedAtMs })}\n`;
-    await this.#options.directories.write(fileName, content);
-    this.#isUnsaved = false;
-  }
 }

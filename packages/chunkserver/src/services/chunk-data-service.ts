@@ -21,7 +21,7 @@ export interface ChunkDataServiceOptions extends ChunkReceiverOptions {
   readonly backgroundReads: Pick<BackgroundReads, "read">;
 }
 
-/** Counts what readers get, whichever way. */
+/** Returns the counter of bytes sent to readers, which all services share. */
 export function readBytesCounter(metrics: Metrics): Counter {
   return metrics.counter({ name: "holdfast_chunkserver_read_bytes_total", help: "Bytes of chunks sent to readers." });
 }

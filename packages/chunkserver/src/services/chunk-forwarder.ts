@@ -10,9 +10,12 @@ import { toHoldfastError } from "../wire/to-holdfast-error.ts";
 export interface ForwardLimits {
   /** Data that may be buffered for the next node. */
   readonly backlogBytesMax: number;
-  /** Total time that the writer may be delayed by a slow next node. After that, forwarding is given up. */
+  /**
+   * How long the first wait for a slow next node may last. Each further wait may last half as long as the one before.
+   * When a wait times out, forwarding is abandoned.
+   */
   readonly stallMs: number;
-  /** From the trailer to the last acknowledgement. */
+  /** The time allowed between the trailer and the last acknowledgement. */
   readonly ackTimeoutMs: number;
   /** How long an acknowledgement waits for the others, so that they travel in one packet. */
   readonly ackDelayMs: number;
@@ -32,7 +35,8 @@ export interface ChunkForwarderOptions {
 
 /**
  * Forwards a write to the next node of the chain while its data arrives. A slow or dead next node cannot fail this
- * node's own write, and can delay it by at most `stallMs`. It and the nodes behind it are then reported as not durable.
+ * node's own write, and can delay it only briefly (see `stallMs`). That node and those after it are then reported as
+ * not durable.
  */
 export class ChunkForwarder {
   readonly #options: ChunkForwarderOptions;
@@ -43,7 +47,7 @@ export class ChunkForwarder {
   #backlogBytes = 0;
   #stallMsLeft: number;
   #onRoom: (() => void) | undefined;
-  #givenUp: HoldfastError | undefined;
+  #abandonReason: HoldfastError | undefined;
   #isOver = false;
   #ackTimer: Timer | undefined;
 
@@ -51,7 +55,7 @@ export class ChunkForwarder {
     this.#options = options;
     this.#stallMsLeft = options.limits.stallMs;
     this.#unanswered = new Set(options.targets.map(({ nodeId }) => nodeId));
-    this.#frames = new AsyncQueue((frame) => this.#noteTaken(frame));
+    this.#frames = new AsyncQueue((frame) => this.#noteSent(frame));
     const forward = options.targets.slice(1);
     this.#frames.push(
       create(WriteChunkRequestSchema, { frame: { case: "header", value: { ...options.header, forward } } }),
@@ -75,7 +79,7 @@ export class ChunkForwarder {
 
   /** Tells the nodes behind this one to drop the write. */
   abort(): void {
-    this.#giveUp(new HoldfastError("cancelled", "The write was given up before its end."));
+    this.#abandon(new HoldfastError("cancelled", "The write was given up before its end."));
   }
 
   async #run(): Promise<void> {
@@ -86,11 +90,11 @@ export class ChunkForwarder {
         .client(ChunkDataService, address)
         .writeChunk(this.#frames, { signal: this.#cancel.signal, requestId, dataBytes: header.lengthBytes });
       for await (const ack of call) if (this.#unanswered.delete(ack.nodeId)) this.#options.onAck(ack);
-      this.#answerRest(
+      this.#failUnanswered(
         new HoldfastError("unavailable", "The next node ended the write without an answer for this one."),
       );
     } catch (error) {
-      this.#answerRest(this.#givenUp ?? toHoldfastError(error));
+      this.#failUnanswered(this.#abandonReason ?? toHoldfastError(error));
     } finally {
       this.#isOver = true;
       this.#ackTimer?.cancel();
@@ -99,7 +103,7 @@ export class ChunkForwarder {
     }
   }
 
-  #answerRest(error: HoldfastError): void {
+  #failUnanswered(error: HoldfastError): void {
     const errorKind = errorKindToWire(error.kind);
     for (const nodeId of this.#unanswered) {
       this.#options.onAck(
@@ -113,7 +117,7 @@ export class ChunkForwarder {
     this.#frames.end();
     const { timers, limits } = this.#options;
     this.#ackTimer = timers.after(limits.ackTimeoutMs, () => {
-      this.#giveUp(new HoldfastError("deadline", "The next node did not acknowledge in time."));
+      this.#abandon(new HoldfastError("deadline", "The next node did not acknowledge in time."));
     });
   }
 
@@ -130,18 +134,18 @@ export class ChunkForwarder {
     this.#onRoom = undefined;
     // Every wait halves the allowance, so that a node that is always a little slow is given up too.
     this.#stallMsLeft = Math.max(1, stallMs / 2);
-    if (!isInTime) this.#giveUp(new HoldfastError("tooBusy", "The next node took the data too slowly."));
+    if (!isInTime) this.#abandon(new HoldfastError("tooBusy", "The next node took the data too slowly."));
   }
 
-  #giveUp(reason: HoldfastError): void {
+  #abandon(reason: HoldfastError): void {
     if (this.#isOver) return;
-    this.#givenUp ??= reason;
+    this.#abandonReason ??= reason;
     this.#isOver = true;
     this.#frames.end();
     this.#cancel.abort();
   }
 
-  #noteTaken(frame: WriteChunkRequest): void {
+  #noteSent(frame: WriteChunkRequest): void {
     if (frame.frame.case !== "data") return;
     this.#backlogBytes -= frame.frame.value.length;
     if (this.#backlogBytes <= this.#options.limits.backlogBytesMax) this.#onRoom?.();

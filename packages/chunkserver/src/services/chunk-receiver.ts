@@ -8,6 +8,7 @@ import { errorKindToWire } from "@holdfast/rpc";
 import type { CallContext, Network } from "@holdfast/rpc";
 import type { Timer, Timers } from "@holdfast/runtime";
 import type { NodeInfo } from "../identity/node-identity.ts";
+import { sha256Bytes } from "../store/chunk-store.ts";
 import type { ChunkStore, ChunkWrite, NewChunk } from "../store/chunk-store.ts";
 import { toHoldfastError } from "../wire/to-holdfast-error.ts";
 import { ChunkForwarder } from "./chunk-forwarder.ts";
@@ -37,7 +38,7 @@ export interface ChunkReceiverOptions {
 export class ChunkReceiver {
   readonly #options: ChunkReceiverOptions;
   readonly #acks: AsyncQueue<WriteChunkResponse>;
-  readonly #gathered: WriteChunkResponse[] = [];
+  readonly #pendingAcks: WriteChunkResponse[] = [];
   #ackTimer: Timer | undefined;
   #forwarder: ChunkForwarder | undefined;
   #write: ChunkWrite | undefined;
@@ -87,22 +88,13 @@ export class ChunkReceiver {
   }
 
   async #begin(header: WriteHeader, chunk: NewChunk, requestId: string): Promise<void> {
-    const { store, node, network, timers, forwardLimits } = this.#options;
-    checkCluster(node().clusterId, header.clusterId);
+    const { store, node, network, timers, forwardLimits: limits } = this.#options; checkCluster(node().clusterId, header.clusterId);
     const targets = header.forward.filter(({ nodeId }) => nodeId !== node().nodeId);
     if (targets.length > 0) {
-      const onAck = (ack: WriteChunkResponse): void => this.#gather(ack);
-      this.#forwarder = new ChunkForwarder({
-        network,
-        timers,
-        limits: forwardLimits,
-        header,
-        targets,
-        requestId,
-        onAck,
-      });
+      const onAck = (ack: WriteChunkResponse): void => this.#queueAck(ack);
+      this.#forwarder = new ChunkForwarder({ network, timers, limits, header, targets, requestId, onAck });
     }
-    await this.#locally(async () => {
+    await this.#runLocalStep(async () => {
       this.#write = await store.beginWrite(chunk);
     });
   }
@@ -110,12 +102,12 @@ export class ChunkReceiver {
   async #takeData(request: WriteChunkRequest, bytes: Uint8Array): Promise<void> {
     // Forward first, so that both nodes work at the same time.
     const room = this.#forwarder?.push(request);
-    if (this.#localError === undefined) await this.#locally(async () => this.#write?.append(bytes));
+    if (this.#localError === undefined) await this.#runLocalStep(async () => this.#write?.append(bytes));
     if (room !== undefined) await room;
   }
 
   #takeTrailer(request: WriteChunkRequest, sha256: Uint8Array): Uint8Array {
-    if (sha256.length !== 32) throw invalid("a SHA-256 has 32 bytes");
+    if (sha256.length !== sha256Bytes) throw invalid("a SHA-256 has 32 bytes");
     void this.#forwarder?.push(request);
     return sha256;
   }
@@ -125,9 +117,9 @@ export class ChunkReceiver {
     const commit = async (): Promise<void> => {
       checksum = await this.#write?.commit(sha256);
     };
-    if (this.#localError === undefined) await this.#locally(commit);
+    if (this.#localError === undefined) await this.#runLocalStep(commit);
     const error = this.#localError;
-    this.#gather(
+    this.#queueAck(
       create(WriteChunkResponseSchema, {
         nodeId: this.#options.node().nodeId,
         isDurable: error === undefined,
@@ -138,20 +130,21 @@ export class ChunkReceiver {
     );
   }
 
-  #gather(ack: WriteChunkResponse): void {
+  /** Holds an acknowledgement back briefly, so that those of the whole chain travel in one packet. */
+  #queueAck(ack: WriteChunkResponse): void {
     const { timers, forwardLimits } = this.#options;
-    this.#gathered.push(ack);
+    this.#pendingAcks.push(ack);
     this.#ackTimer ??= timers.after(forwardLimits.ackDelayMs, () => this.#sendAcks());
   }
 
   #sendAcks(): void {
     this.#ackTimer?.cancel();
     this.#ackTimer = undefined;
-    for (const ack of this.#gathered.splice(0)) this.#acks.push(ack);
+    for (const ack of this.#pendingAcks.splice(0)) this.#acks.push(ack);
   }
 
   /** Runs a step of the local write. Its error fails the whole write only if there are no nodes behind this one. */
-  async #locally(step: () => Promise<void>): Promise<void> {
+  async #runLocalStep(step: () => Promise<void>): Promise<void> {
     try {
       await step();
     } catch (thrown) {

@@ -65,7 +65,10 @@ export function createChunkRecoveryService({
   };
 }
 
-/** Reads only the end of a chunk that has no index. */
+/**
+ * Lists the extents of a pack. If the chunk is missing or does not end with a pack index, the response is empty and the
+ * rest of the chunk is not read.
+ */
 async function readPackIndex(store: ChunkStore, key: ChunkKey): Promise<ReadPackIndexResponse> {
   const readFrom = async (offsetBytes: number): Promise<Uint8Array> => {
     const pieces: Uint8Array[] = [];
@@ -73,8 +76,9 @@ async function readPackIndex(store: ChunkStore, key: ChunkKey): Promise<ReadPack
     return concatBytes(pieces);
   };
   const info = await store.info(key);
-  if (info === undefined || !endsLikePackIndex(await readFrom(Math.max(0, info.lengthBytes - packIndexFooterBytes))))
-    return create(ReadPackIndexResponseSchema);
+  if (info === undefined) return create(ReadPackIndexResponseSchema);
+  const footer = await readFrom(Math.max(0, info.lengthBytes - packIndexFooterBytes));
+  if (!endsLikePackIndex(footer)) return create(ReadPackIndexResponseSchema);
   const pack = await readFrom(0);
   const extents = [];
   let offsetBytes = 0;

@@ -3,6 +3,7 @@ import { GetVerificationResponseSchema, type ChunkScrubService } from "@holdfast
 import type { ServiceHandlers } from "@holdfast/rpc";
 import type { Clock } from "@holdfast/runtime";
 import type { NodeInfo } from "../identity/node-identity.ts";
+import { pastOrNever } from "../scrub/plan.ts";
 import type { RecentWrites } from "../scrub/recent-writes.ts";
 import type { Scrubber } from "../scrub/scrubber.ts";
 import { bucketOf } from "../store/chunk-index.ts";
@@ -16,22 +17,18 @@ interface ChunkScrubServiceOptions {
 }
 
 /** Handlers of `ChunkScrubService`. They answer with an age, because the clocks of machines differ. */
-export function createChunkScrubService({
-  clock,
-  node,
-  scrubber,
-  writes,
-}: ChunkScrubServiceOptions): ServiceHandlers<typeof ChunkScrubService> {
+export function createChunkScrubService(options: ChunkScrubServiceOptions): ServiceHandlers<typeof ChunkScrubService> { const { clock, node, scrubber, writes } = options;
   return {
     async getVerification({ clusterId, chunkIds }) {
       checkCluster(node().clusterId, clusterId);
       const nowMs = clock.wallMs();
-      // A time in the future means nothing: the clock was set back since.
-      const past = (atMs = 0): number => (atMs > nowMs ? 0 : atMs);
-      const timeOf = (chunkId: number): number =>
+      const past = (atMs = 0): number => pastOrNever(atMs, nowMs);
+      const verifiedAtMsOf = (chunkId: number): number =>
         Math.max(past(scrubber.verifiedAtMs[bucketOf(chunkId)]), past(writes.writtenAtMs(chunkId)));
-      const times = chunkIds.length === 0 ? scrubber.verifiedAtMs.map(past) : chunkIds.map(Number).map(timeOf);
+      // A request without chunk ids asks about the whole node.
+      const times = chunkIds.length === 0 ? scrubber.verifiedAtMs.map(past) : chunkIds.map(Number).map(verifiedAtMsOf);
       const oldestAtMs = times.reduce((one, other) => Math.min(one, other));
+      // The response has no age if one of the replicas has never been verified.
       const ageMs = oldestAtMs === 0 ? undefined : BigInt(Math.ceil(nowMs - oldestAtMs));
       return create(GetVerificationResponseSchema, { ageMs });
     },

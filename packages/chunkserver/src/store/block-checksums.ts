@@ -4,6 +4,9 @@ import { crc32 } from "@node-rs/crc32";
 /** Each block of this size has its own CRC-32. */
 export const blockSizeBytes = 65_536;
 
+/** The size of one entry in the checksum table. */
+export const checksumBytes = 4;
+
 /** Computes the CRC-32 of every 64 KiB block. The data may arrive in pieces of any size. */
 export class BlockChecksums {
   readonly #checksums: number[] = [];
@@ -24,8 +27,8 @@ export class BlockChecksums {
   /** Returns the checksum table as it is written to the chunk file. No `update` may follow. */
   table(): Uint8Array {
     if (this.#blockFillBytes > 0) this.#closeBlock();
-    const table = Buffer.alloc(4 * this.#checksums.length);
-    this.#checksums.forEach((checksum, index) => table.writeUInt32BE(checksum, 4 * index));
+    const table = Buffer.alloc(checksumBytes * this.#checksums.length);
+    this.#checksums.forEach((checksum, index) => table.writeUInt32BE(checksum, checksumBytes * index));
     return table;
   }
 
@@ -39,9 +42,9 @@ export class BlockChecksums {
 /** Computes the CRC-32 of a whole chunk from those of its blocks. */
 export function crc32OfTable(table: Uint8Array, chunkLengthBytes: number): number {
   const view = new DataView(table.buffer, table.byteOffset, table.length);
-  const blocks = Array.from({ length: table.length / 4 }, (_, block) => {
+  const blocks = Array.from({ length: table.length / checksumBytes }, (_, block) => {
     const lengthBytes = Math.min(blockSizeBytes, chunkLengthBytes - block * blockSizeBytes);
-    return { crc32: view.getUint32(4 * block), lengthBytes };
+    return { crc32: view.getUint32(checksumBytes * block), lengthBytes };
   });
   return combineCrc32(blocks);
 }
@@ -53,8 +56,8 @@ export function crc32OfTable(table: Uint8Array, chunkLengthBytes: number): numbe
 export function findDamagedBlock(bytes: Uint8Array, table: Uint8Array, firstBlock: number): number | undefined {
   const view = new DataView(table.buffer, table.byteOffset, table.length);
   for (let offset = 0, block = firstBlock; offset < bytes.length; offset += blockSizeBytes, block++) {
-    if (4 * block + 4 > table.length) return block;
-    if (crc32(bytes.subarray(offset, offset + blockSizeBytes)) !== view.getUint32(4 * block)) return block;
+    const entryOffset = checksumBytes * block; if (entryOffset + checksumBytes > table.length) return block;
+    if (crc32(bytes.subarray(offset, offset + blockSizeBytes)) !== view.getUint32(entryOffset)) return block;
   }
   return undefined;
 }

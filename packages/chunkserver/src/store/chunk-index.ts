@@ -1,5 +1,6 @@
 import { hash } from "node:crypto";
 import { assert } from "@holdfast/base";
+import { generationMax } from "./chunk-store.ts";
 import type { ChunkKey, HeldChunk } from "./chunk-store.ts";
 
 /** Inventories are compared bucket by bucket. */
@@ -7,7 +8,7 @@ export const bucketCount = 256;
 const digestModulus = 2 ** 48;
 /** A slot's value is `generation * generationUnit + length`; lengths stay below 64 MiB. */
 const generationUnit = 2 ** 27;
-const slotsMin = 1024;
+const slotsMin = 1024; const loadFactorMax = 0.7;
 const scratch = Buffer.alloc(16);
 
 /** Digest of one replica, 48 bits (docs/reference/formats/chunk-file.md, "Digest of the inventory"). */
@@ -55,9 +56,9 @@ export class ChunkIndex {
   add(chunk: HeldChunk): boolean {
     assert(chunk.chunkId > 0, "chunk ids start at 1");
     assert(chunk.lengthBytes < generationUnit, "a length fits the index");
-    assert(chunk.generation < 2 ** 26, "a generation fits the index");
+    assert(chunk.generation <= generationMax, "a generation fits the index");
     if (this.#find(chunk) !== undefined) return false;
-    if ((this.#count + 1) * 10 > this.#ids.length * 7) this.#grow();
+    if (this.#count + 1 > this.#ids.length * loadFactorMax) this.#grow();
     this.#insert(chunk.chunkId, chunk.generation * generationUnit + chunk.lengthBytes);
     this.#account(chunk, 1);
     return true;
@@ -93,6 +94,7 @@ export class ChunkIndex {
     return Array.from(this.#digests);
   }
 
+  /** Updates the digests and totals for a replica that was added (1) or removed (-1). */
   #account(chunk: HeldChunk, sign: 1 | -1): void {
     const bucket = bucketOf(chunk.chunkId);
     const digest = (this.#digests[bucket] ?? 0) + sign * replicaDigest(chunk);

@@ -1,3 +1,4 @@
+import { generationMax } from "./chunk-store.ts";
 import type { ChunkKey } from "./chunk-store.ts";
 
 /** Folders and file names below a data directory (docs/reference/formats/chunk-file.md). */
@@ -21,6 +22,10 @@ export class ChunkPaths {
     return `${this.chunks}/${hexByte(Math.floor(chunkId / 65_536))}`;
   }
 
+  /**
+   * The folder of a chunk's file. It is named after the second-lowest byte of the id, and its parent after the
+   * third-lowest.
+   */
   folder(chunkId: number): string {
     return `${this.upperFolder(chunkId)}/${hexByte(Math.floor(chunkId / 256))}`;
   }
@@ -41,13 +46,13 @@ export function chunkKeyFromFileName(name: string): ChunkKey | undefined {
   if (match === null) return undefined;
   const chunkId = Number.parseInt(match[1] ?? "", 16);
   const generation = Number.parseInt(match[2] ?? "", 10);
-  if (!Number.isSafeInteger(chunkId) || chunkId === 0 || generation >= 2 ** 26) return undefined;
+  if (!Number.isSafeInteger(chunkId) || chunkId === 0 || generation > generationMax) return undefined;
   return { chunkId, generation };
 }
 
 /**
- * File name of a replica in the trash. It records when the replica was deleted, by the node's clock, and the term of the
- * order.
+ * Returns a replica's file name in the trash, which records the time of the trim and the term of the leader that
+ * ordered it.
  */
 export function trashName(key: ChunkKey, trim: { readonly term: number; readonly trashedAtMs: number }): string {
   return `${trim.trashedAtMs}-${trim.term}-${chunkFileName(key)}`;

@@ -1,12 +1,12 @@
 import { HoldfastError } from "@holdfast/base";
-import { chunkLengthBytesMax } from "./chunk-store.ts";
+import { chunkLengthBytesMax, generationMax } from "./chunk-store.ts";
 import type { ChunkRange, HeldChunk } from "./chunk-store.ts";
 
 /** Checks id, generation and length of a new chunk. Errors: invalidArgument. */
 export function checkNewChunk(chunk: HeldChunk): void {
   const { chunkId, generation, lengthBytes } = chunk;
   if (!Number.isSafeInteger(chunkId) || chunkId < 1) throw invalid(`chunk id ${chunkId} is not one`);
-  if (!Number.isInteger(generation) || generation < 1 || generation >= 2 ** 26) {
+  if (!Number.isInteger(generation) || generation < 1 || generation > generationMax) {
     throw invalid(`generation ${generation} is out of range`);
   }
   if (!Number.isInteger(lengthBytes) || lengthBytes < 1 || lengthBytes > chunkLengthBytesMax) {

@@ -21,7 +21,10 @@ export interface ChunkRange extends ChunkKey {
 
 /** A chunk that is about to be written. */
 export interface NewChunk extends HeldChunk {
-  /** Lets compaction use the disk's reserve: how many replicas it writes. Absent or 0 for all other writes. */
+  /**
+   * The number of replicas that a compaction writes, which entitles it to the disk's reserve. Absent or 0 for all other
+   * writes.
+   */
   readonly reserveReplicaCount?: number;
   /** The SHA-256 for `commit` was computed from the same memory that `append` receives, so it is not computed again. */
   readonly isHashed?: boolean;
@@ -66,7 +69,7 @@ export interface StoreStatus {
   readonly capacityBytes: number;
   readonly freeBytes: number;
   readonly diskState: DiskState;
-  /** Little is free, so that packs with dead bytes are worth compacting. */
+  /** Whether free space is so low that packs with dead bytes are worth compacting. */
   readonly isLowOnSpace: boolean;
   readonly activeWriteCount: number;
   readonly activeReadCount: number;
@@ -113,18 +116,21 @@ export interface ChunkStore {
    * Errors: notFound, invalidArgument (range), dataLoss (the replica is damaged and is in quarantine), tooBusy.
    */
   read(range: ChunkRange): AsyncIterable<Uint8Array>;
-  /** Reads a range of a quarantined replica, unverified, and less if its file is too short. Errors: notFound. */
+  /** Reads a range of a quarantined replica without verifying it, up to the end of its file. Errors: notFound. */
   readQuarantined(range: ChunkRange): AsyncIterable<Uint8Array>;
   /**
-   * Reads a range in one piece for a reader that has its checksum: unverified, and less if the file is too short. Errors:
-   * those of `read`.
+   * Reads a range in one piece without verifying it, for a caller that has its own checksum. The result is shorter than
+   * requested if the file is truncated. Errors: those of `read`.
    */
   readUnverified(range: ChunkRange): Promise<Uint8Array>;
-  /** Finds the file of a replica, and reads its first byte. Errors: those of `read`. */
+  /**
+   * Returns the path of a replica's file. It reads the first byte, so that a missing file or a failing disk is detected
+   * here. Errors: those of `read`.
+   */
   locate(key: ChunkKey): Promise<LocatedChunk>;
   /** Reads a replica's footer. Returns undefined if there is no such replica. Errors: dataLoss. */
   info(key: ChunkKey): Promise<CheckedInfo | undefined>;
-  /** Looks in memory only. */
+  /** Returns whether the inventory has the replica, without accessing the disk. */
   has(key: ChunkKey): boolean;
   /**
    * Reads and verifies a whole replica. Returns false if it was damaged and moved to quarantine, true also if there is
@@ -139,8 +145,8 @@ export interface ChunkStore {
   /** The trimmed replicas that are not deleted yet, in any order. */
   listTrash(): readonly HeldChunk[];
   /**
-   * Verifies a trimmed replica and puts it back durably. Does nothing if the trash has no intact one; `has` tells. Errors:
-   * those of the disk.
+   * Verifies a trimmed replica and durably moves it back into the inventory. Does nothing if the trash has no intact
+   * copy; call `has` to find out. Errors: those of the disk.
    */
   restore(key: ChunkKey): Promise<void>;
   /** Digests of all 256 buckets in order, from memory (docs/reference/formats/chunk-file.md). */
@@ -154,3 +160,8 @@ export interface ChunkStore {
 
 /** Maximum length of a chunk. */
 export const chunkLengthBytesMax = 64 * 1024 * 1024;
+
+/** The highest generation that fits into the in-memory index. */
+export const generationMax = 2 ** 26 - 1;
+
+export const sha256Bytes = 32;

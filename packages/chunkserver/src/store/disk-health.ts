@@ -43,13 +43,13 @@ export class DiskHealth {
   #space: DiskSpace = { totalBytes: 0, freeBytes: 0, fileSystemId: "" };
   /** Size of all chunk files when the free space was last read. */
   #usedAtCheckBytes = 0;
-  #looking: Promise<void> | undefined;
+  #spaceCheck: Promise<void> | undefined;
   /** Sum of all admitted writes that have not ended. */
   #reservedBytes = 0;
   /** The part of `#reservedBytes` that is being written at this moment. */
   #writingBytes = 0;
   #hasFailed = false;
-  #wasRefusedRoom = false;
+  #hasRunOutOfSpace = false;
 
   constructor(options: DiskHealthOptions) {
     this.#options = options;
@@ -57,8 +57,8 @@ export class DiskHealth {
 
   /** Reads the free space now and then at every interval. Errors: those of `Disk.space`. */
   async start(): Promise<void> {
-    await this.#look();
-    this.#timer = alignedInterval(this.#options, this.#options.spaceCheckIntervalMs, () => void this.#checkQuietly());
+    await this.#checkSpace();
+    this.#timer = alignedInterval(this.#options, this.#options.spaceCheckIntervalMs, () => void this.#checkSpaceInBackground());
   }
 
   stop(): void {
@@ -67,10 +67,10 @@ export class DiskHealth {
 
   get state(): DiskState {
     if (this.#hasFailed) return "failed";
-    return this.#wasRefusedRoom || this.#missingBytes(1) > 0 ? "full" : "ok";
+    return this.#hasRunOutOfSpace || this.#missingBytes(1) > 0 ? "full" : "ok";
   }
 
-  /** By the file system or by the configured capacity. The trash counts as free. */
+  /** Whether the file system or the configured capacity has little space left. The trash counts as free space. */
   get isLowOnSpace(): boolean {
     const { capacityBytesMax, usedBytes, trash } = this.#options;
     if (isLowOnSpace({ ...this.#space, freeBytes: this.#freeOnDiskBytes() + trash.waitingBytes })) return true;
@@ -109,21 +109,22 @@ export class DiskHealth {
     const wantedBytes = this.#reservedBytes + lengthBytes;
     const byOthersBytes = othersOnDiskMax * (this.#writtenSinceCheckBytes() + wantedBytes);
     const leftBytes = this.#freeOnDiskBytes() - wantedBytes - byOthersBytes;
-    return this.#wasRefusedRoom || leftBytes < 2 * reserveBytesOf(this.#space);
+    return this.#hasRunOutOfSpace || leftBytes < 2 * reserveBytesOf(this.#space);
   }
 
   /** Reads the free space and deletes files from the trash if the write needs more. Errors: those of `Disk.space`. */
   async makeRoom(lengthBytes: number): Promise<void> {
-    await this.#look();
+    await this.#checkSpace();
     const missingBytes = this.#missingBytes(lengthBytes);
-    if (missingBytes > 0 && (await this.#options.trash.freeSpace(missingBytes)) > 0) await this.#look();
+    if (missingBytes > 0 && (await this.#options.trash.freeSpace(missingBytes)) > 0) await this.#checkSpace();
   }
 
   /** Reserves space for a write. Returns a function that releases it (idempotent). Errors: diskFailed, noSpace. */
   reserve({ lengthBytes, reserveReplicaCount: replicaCount = 0 }: NewChunk): () => void {
     this.assertWorking();
-    const fits = !this.#wasRefusedRoom && this.#missingBytes(lengthBytes) === 0;
-    if (!fits && !(replicaCount > 0 && fitsInReserve({ lengthBytes, replicaCount }, this.freeBytes))) throw noRoom();
+    const fits = !this.#hasRunOutOfSpace && this.#missingBytes(lengthBytes) === 0;
+    const mayUseReserve = replicaCount > 0 && fitsInReserve({ lengthBytes, replicaCount }, this.freeBytes);
+    if (!fits && !mayUseReserve) throw diskFull();
     this.#reservedBytes += lengthBytes;
     let isHeld = true;
     return () => {
@@ -142,10 +143,11 @@ export class DiskHealth {
     write: () => Promise<void>,
   ): Promise<void> {
     if (reserveReplicaCount === 0 && this.isTight(0)) {
-      await this.#look();
-      // No reading shows what is under way, and the other nodes on this disk may have as much of it as this one.
+      await this.#checkSpace();
+      // The measured free space excludes writes in flight. Assume that other nodes on this disk have as many as this
+      // one.
       const leftBytes = this.#freeOnDiskBytes() - 2 * this.#writingBytes - lengthBytes;
-      if (leftBytes < (1 - reserveShareForWrites) * reserveBytesOf(this.#space)) throw noRoom();
+      if (leftBytes < (1 - reserveShareForWrites) * reserveBytesOf(this.#space)) throw diskFull();
     }
     this.#writingBytes += lengthBytes;
     try {
@@ -155,9 +157,9 @@ export class DiskHealth {
     }
   }
 
-  /** A replica was moved to the trash. It is deleted at once if space is short. */
+  /** Must be called after a replica was moved to the trash, so that it is deleted immediately if space is low. */
   noteTrashed(): void {
-    if (isLowOnSpace({ ...this.#space, freeBytes: this.#freeOnDiskBytes() })) void this.#checkQuietly();
+    if (isLowOnSpace({ ...this.#space, freeBytes: this.#freeOnDiskBytes() })) void this.#checkSpaceInBackground();
   }
 
   /** Throws diskFailed after a failed sync. */
@@ -169,7 +171,7 @@ export class DiskHealth {
   /** Updates the disk's state after a failed operation and returns the error for the caller to throw. */
   noteFailure(error: unknown, step: "read" | "write" | "sync"): unknown {
     if (isHoldfastError(error, "noSpace")) {
-      this.#wasRefusedRoom = true;
+      this.#hasRunOutOfSpace = true;
       this.#options.logger.warn("chunkserver.disk_full", { step });
     } else if (step === "sync" || isHoldfastError(error, "diskFailed")) {
       if (this.#hasFailed) return error;
@@ -182,16 +184,16 @@ export class DiskHealth {
   }
 
   /** Reads the free space; calls at the same time share one reading. Errors: those of `Disk.space`. */
-  #look(): Promise<void> {
-    this.#looking ??= this.#checkOnce().finally(() => (this.#looking = undefined));
-    return this.#looking;
+  #checkSpace(): Promise<void> {
+    this.#spaceCheck ??= this.#checkOnce().finally(() => (this.#spaceCheck = undefined));
+    return this.#spaceCheck;
   }
 
   async #checkOnce(): Promise<void> {
     await this.#readSpace();
     const excessBytes = trashExcessBytes(this.#space);
     if (excessBytes > 0 && (await this.#options.trash.freeSpace(excessBytes)) > 0) await this.#readSpace();
-    this.#wasRefusedRoom &&= this.#missingBytes(1) > 0;
+    this.#hasRunOutOfSpace &&= this.#missingBytes(1) > 0;
   }
 
   async #readSpace(): Promise<void> {
@@ -200,9 +202,9 @@ export class DiskHealth {
     this.#usedAtCheckBytes = usedBytes();
   }
 
-  async #checkQuietly(): Promise<void> {
+  async #checkSpaceInBackground(): Promise<void> {
     try {
-      await this.#look();
+      await this.#checkSpace();
     } catch (error) {
       this.#options.logger.warn("chunkserver.space_check_failed", { reason: String(error) });
     }
@@ -216,7 +218,7 @@ export class DiskHealth {
     return Math.max(0, this.#options.usedBytes() - this.#usedAtCheckBytes);
   }
 
-  /** How many bytes too few there are for a write, by the configured capacity and by the file system; 0 if it fits. */
+  /** Returns how many bytes a write lacks under the configured capacity or on the file system, or 0 if it fits. */
   #missingBytes(lengthBytes: number): number {
     const { capacityBytesMax, usedBytes } = this.#options;
     const wantedBytes = this.#reservedBytes + lengthBytes;
@@ -226,6 +228,6 @@ export class DiskHealth {
   }
 }
 
-function noRoom(): HoldfastError {
+function diskFull(): HoldfastError {
   return new HoldfastError("noSpace", "This node's disk is full; nothing was written. Use another node.");
 }

@@ -16,7 +16,7 @@ export function reserveBytesOf({ totalBytes }: Pick<FileSystemRoom, "totalBytes"
 /** Below this share of free space, the trash is emptied early and packs with any dead bytes are compacted. */
 const lowFreeShare = 0.15;
 
-/** Whether whatever can be freed should be freed now. */
+/** Returns whether free space is so low that everything reclaimable should be reclaimed now. */
 export function isLowOnSpace(room: FileSystemRoom): boolean {
   return room.freeBytes < lowFreeShare * room.totalBytes;
 }

@@ -22,6 +22,7 @@ const retryMs = 10_000;
 /** Pause between two replicas, so that clients' requests are not delayed. */
 const restMs = 5;
 
+/** "done" also covers a replica that no longer needs copying. "later" means that the other disks are full or busy. */
 type Outcome = "done" | "lost" | "later";
 
 /**
@@ -76,15 +77,16 @@ export class Evacuation {
       source.removeFromInventory(chunk);
       return "done";
     }
-    const outcome = await this.#replica(chunk);
+    const outcome = await this.#copy(chunk);
     if (outcome === "later") return outcome;
     source.removeFromInventory(chunk);
     if (outcome === "lost") onLost(chunk);
     return outcome;
   }
 
-  async #replica(chunk: HeldChunk): Promise<Outcome> {
+  async #copy(chunk: HeldChunk): Promise<Outcome> {
     const { source, beginWrite } = this.#options;
+    // Both disks fail with diskFailed, but only a failure of the source means that the replica is lost.
     let isReading = true;
     let write: ChunkWrite | undefined;
     try {

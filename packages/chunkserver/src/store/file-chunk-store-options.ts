@@ -9,7 +9,7 @@ export interface FileChunkStoreOptions {
   readonly random: Random;
   readonly logger: Logger;
   readonly dataDirectory: string;
-  /** Empty until the node has joined; writes are refused until then. */
+  /** Returns the id of the node's cluster, or an empty string until the node has joined one. */
   readonly clusterId: () => string;
   readonly listener: InventoryListener;
   readonly limits: ChunkStoreLimits;
@@ -20,10 +20,11 @@ export interface FileChunkStoreOptions {
 }
 
 export interface ChunkStoreLimits {
+  /** The space that chunk files may use; undefined if only the file system limits it. */
   readonly capacityBytesMax: number | undefined;
   readonly activeWritesMax: number;
   readonly activeReadsMax: number;
-  /** Files of replicas that stay open after a read, on each disk. Further ones are closed at once. */
+  /** The number of replica files per disk that stay open after a read. Additional ones are closed immediately. */
   readonly keptFilesMax: number;
   /** Data of all writes that may wait for the disk. Beyond that, senders have to wait. */
   readonly bufferedBytesMax: number;

@@ -47,8 +47,11 @@ export class FileChunkStore implements ChunkStore {
   readonly #folders: ChunkFolders;
   readonly #prepared: PreparedFiles;
   readonly #publisher: Publisher;
-  /** File names of replicas that are not in the inventory but may still be on disk. */
-  readonly #orphanedFiles = new Set<string>();
+  /**
+   * The file names of replicas that are not in the inventory but may still be on disk, after a failed or unfinished
+   * write, trim or move to quarantine. A restart could find them, so their trim is not reported until they are gone.
+   */
+  readonly #leftoverFiles = new Set<string>();
   readonly #health: DiskHealth;
   readonly #trash: ChunkTrash;
   readonly #quarantine: Quarantine;
@@ -57,7 +60,7 @@ export class FileChunkStore implements ChunkStore {
   #isClosed = false;
 
   constructor(options: FileChunkStoreOptions) {
-    const { disk, clock, timers, logger, dataDirectory, limits } = options;
+    const { disk, timers, dataDirectory, limits } = options;
     this.#options = options;
     this.#paths = new ChunkPaths(dataDirectory);
     this.#buffered = { bytes: 0, bytesMax: limits.bufferedBytesMax };
@@ -66,40 +69,22 @@ export class FileChunkStore implements ChunkStore {
     const batchDelayMs = (): number => (this.#writes.size > 1 ? limits.directorySyncDelayMs : 0);
     this.#syncer = new DirectorySyncer({ disk, timers, batchDelayMs });
     this.#folders = new ChunkFolders(disk, this.#paths, this.#syncer);
-    const { capacityBytesMax, spaceCheckIntervalMs } = limits;
+    const retentionMs = (): number => options.leaderTrashRetentionMs?.() ?? limits.trashRetentionMs;
+    this.#trash = new ChunkTrash({ ...options, folder: this.#paths.trash, retentionMs });
     const usedBytes = (): number => this.#index.usedBytes;
-    this.#trash = new ChunkTrash({
-      disk,
-      clock,
-      timers,
-      logger,
-      folder: this.#paths.trash,
-      retentionMs: () => options.leaderTrashRetentionMs?.() ?? limits.trashRetentionMs,
-    });
-    this.#health = new DiskHealth({
-      disk,
-      timers,
-      clock,
-      logger,
-      dataDirectory,
-      capacityBytesMax,
-      spaceCheckIntervalMs,
-      usedBytes,
-      trash: this.#trash,
-      ...(options.onFailed === undefined ? {} : { onFailed: options.onFailed }),
-    });
+    this.#health = new DiskHealth({ ...options, ...limits, usedBytes, trash: this.#trash });
     const syncFolder = (folder: string): Promise<void> => this.#syncFolder(folder);
     const shared = { ...options, paths: this.#paths, index: this.#index, serial: this.#serial, syncFolder };
     this.#quarantine = new Quarantine({ ...options, folder: this.#paths.quarantine });
-    const onOrphaned = (key: ChunkKey): void => void this.#orphanedFiles.add(chunkFileName(key));
-    this.#replicas = new StoredReplicas({ ...shared, quarantine: this.#quarantine, onOrphaned });
+    const onLeftover = (key: ChunkKey): void => void this.#leftoverFiles.add(chunkFileName(key));
+    this.#replicas = new StoredReplicas({ ...shared, quarantine: this.#quarantine, onLeftover });
     this.#prepared = new PreparedFiles({ ...shared, folders: this.#folders, health: this.#health });
     this.#publisher = new Publisher({
       ...shared,
       folders: this.#folders,
       prepared: this.#prepared,
       writing: this.#writing,
-      orphanedFiles: this.#orphanedFiles,
+      leftoverFiles: this.#leftoverFiles,
       info: (key) => this.info(key),
     });
   }
@@ -113,12 +98,7 @@ export class FileChunkStore implements ChunkStore {
     for (const name of await disk.list(temporary)) await disk.remove(`${temporary}/${name}`);
     await this.#prepared.recover();
     await this.#quarantine.start();
-    await loadInventory({
-      ...this.#options,
-      paths: this.#paths,
-      index: this.#index,
-      quarantine: this.#quarantine,
-    });
+    await loadInventory({ ...this.#options, paths: this.#paths, index: this.#index, quarantine: this.#quarantine });
     await this.#trash.start();
     await this.#health.start();
   }
@@ -230,8 +210,8 @@ export class FileChunkStore implements ChunkStore {
   }
 
   /**
-   * Errors: those of the disk; diskFailed if the disk failed and the replica is not in the inventory, because then its
-   * file may still exist.
+   * Moves a replica's file to the trash, without syncing the folders. Errors: those of the disk; diskFailed if the disk
+   * has failed and the replica is not in the inventory, because its file may then still exist.
    */
   async #moveToTrash(key: ChunkKey, term: number): Promise<void> {
     if (!this.has(key) && this.#health.state === "failed") throw removalUncertain(key);
@@ -247,7 +227,7 @@ export class FileChunkStore implements ChunkStore {
     }
     this.#replicas.forget(key);
     // After a power cut the old name may come back until the folder is synced.
-    this.#orphanedFiles.add(chunkFileName(key));
+    this.#leftoverFiles.add(chunkFileName(key));
   }
 
   /**
@@ -271,7 +251,7 @@ export class FileChunkStore implements ChunkStore {
     if (this.#health.state === "failed") throw removalUncertain(key);
     await Promise.all([this.#syncFolder(this.#paths.folder(key.chunkId)), this.#syncFolder(this.#paths.trash)]);
     await this.#prepared.forget(key);
-    this.#orphanedFiles.delete(chunkFileName(key));
+    this.#leftoverFiles.delete(chunkFileName(key));
   }
 
   listTrash(): readonly HeldChunk[] {
@@ -293,13 +273,13 @@ export class FileChunkStore implements ChunkStore {
 
   /** Removes a replica from the inventory but leaves its file, because another disk has the replica or this disk failed. */
   removeFromInventory(key: ChunkKey): void {
-    this.#orphanedFiles.add(chunkFileName(key));
+    this.#leftoverFiles.add(chunkFileName(key));
     this.#replicas.forget(key);
   }
 
   /** Whether the file of a removed replica may still be on this disk, so that a restart would find it. */
   mayReturn(key: ChunkKey): boolean {
-    return this.#orphanedFiles.has(chunkFileName(key));
+    return this.#leftoverFiles.has(chunkFileName(key));
   }
 
   /** Updates the disk's state after a failed read and returns the error. */

@@ -16,7 +16,7 @@ const flushBytesMin = 480 * 1024;
 const windowBytesMax = 2 * 1024 * 1024;
 
 /**
- * Chunks from this size on are written past the page cache
+ * Chunks of at least this size bypass the page cache
  * (docs/internals/adr/0029-large-chunks-bypass-the-page-cache.md).
  */
 const uncachedBytesMin = 1024 * 1024;
@@ -114,7 +114,7 @@ export class FileChunkWrite implements ChunkWrite {
     return crc32OfTable(table, this.#chunk.lengthBytes);
   }
 
-  /** A small chunk has not reached the disk yet, and is written in one step. */
+  /** Writes a chunk that is so small that none of it was flushed before the commit, in a single step. */
   async #createFile(info: ChunkInfo): Promise<void> {
     const { disk, publisher, temporaryPath } = this.#host;
     const parts = this.#queued;

@@ -29,7 +29,7 @@ export async function loadInventory(options: LoadInventoryOptions): Promise<void
 }
 
 async function loadFolder(options: LoadInventoryOptions, folder: string): Promise<void> {
-  const { disk, logger, index, paths } = options;
+  const { disk, logger, index, paths, quarantine } = options;
   const names = await listOrNothing(disk, folder);
   const stats = await Promise.all(names.map((name) => disk.stat(`${folder}/${name}`)));
   for (const [position, name] of names.entries()) {
@@ -40,19 +40,17 @@ async function loadFolder(options: LoadInventoryOptions, folder: string): Promis
       continue;
     }
     const lengthBytes = chunkLengthFromFileSize(stat.sizeBytes);
-    if (lengthBytes === undefined) await moveAside(options, folder, name);
-    else index.add({ ...key, lengthBytes });
+    if (lengthBytes === undefined) {
+      logger.warn("chunkserver.torn_file", { name });
+      await quarantine.take(`${folder}/${name}`, name);
+    } else index.add({ ...key, lengthBytes });
   }
   if (names.length > 0) await disk.syncDirectory(folder);
 }
 
-async function moveAside(options: LoadInventoryOptions, folder: string, name: string): Promise<void> {
-  const { logger, quarantine } = options;
-  logger.warn("chunkserver.torn_file", { name });
-  await quarantine.take(`${folder}/${name}`, name);
-}
 
 async function listOrNothing(disk: Disk, folder: string): Promise<readonly string[]> {
-  // There may be a file where a folder is expected.
+  // A stray file in place of a folder, or one unreadable folder, must not prevent the start. The leader repairs the
+  // replicas that are missing as a result.
   return (await disk.list(folder).catch(ignoringKinds("notFound", "precondition", "diskFailed"))) ?? [];
 }

@@ -1,4 +1,4 @@
-import { HoldfastError, isHoldfastError } from "@holdfast/base";
+import { HoldfastError, isHoldfastError, sumOf } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import type { Timers } from "@holdfast/runtime";
 import { ChunkIndex } from "./chunk-index.ts";
@@ -9,8 +9,7 @@ import type {
   ChunkRange,
   ChunkStore,
   ChunkWrite,
-  DiskState,
-  HeldChunk,
+  DiskStatus, HeldChunk,
   LocatedChunk,
   NewChunk,
   InventoryListener,
@@ -39,6 +38,7 @@ export interface MultiDiskStoreOptions {
  */
 export class MultiDiskStore implements ChunkStore {
   readonly #options: MultiDiskStoreOptions;
+  /** The combined inventory of all disks. */
   readonly #union = new ChunkIndex();
   /** Writes in progress. Two writes of the same chunk must go to the same disk. */
   readonly #writing = new Map<string, { readonly store: FileChunkStore; count: number }>();
@@ -139,7 +139,7 @@ export class MultiDiskStore implements ChunkStore {
     return store;
   }
 
-  #quarantineOf(key: ChunkKey) {
+  #quarantineOf(key: ChunkKey): FileChunkStore | undefined {
     return this.#disks.find((disk) => disk.store?.hasQuarantined(key) === true)?.store;
   }
 
@@ -224,32 +224,21 @@ export class MultiDiskStore implements ChunkStore {
   }
 
   status(): StoreStatus {
-    const disks = this.#disks.map(({ path, store }) => ({ path, status: store?.status() }));
-    const working = disks.filter(({ status }) => status !== undefined && status.diskState !== "failed");
-    const sum = (of: (status: StoreStatus) => number, among = disks): number =>
-      among.reduce((total, { status }) => total + (status === undefined ? 0 : of(status)), 0);
-    const states = new Set(disks.map(({ status }) => status?.diskState ?? "failed"));
-    const diskState = (["ok", "full", "failed"] satisfies DiskState[]).find((state) => states.has(state)) ?? "failed";
+    const opened = this.#stores().map((store) => store.status());
+    const working = opened.filter(({ diskState }) => diskState !== "failed");
+    const bestState = working.some(({ diskState }) => diskState === "ok") ? "ok" : "full";
+    const openedDisks = opened.flatMap(({ disks }) => disks);
     return {
       chunkCount: this.#union.count,
       usedBytes: this.#union.usedBytes,
-      waitingBytes: sum((status) => status.waitingBytes, working),
-      capacityBytes: sum((status) => status.capacityBytes, working),
-      freeBytes: sum((status) => status.freeBytes, working),
-      diskState,
-      isLowOnSpace: working.length > 0 && working.every(({ status }) => status?.isLowOnSpace),
-      activeWriteCount: sum((status) => status.activeWriteCount),
-      activeReadCount: sum((status) => status.activeReadCount),
-      disks: disks.map(({ path, status }) => ({
-        path,
-        fileSystemId: status?.disks[0]?.fileSystemId ?? "",
-        state: status?.diskState ?? "failed",
-        sizeBytes: status?.disks[0]?.sizeBytes ?? 0,
-        capacityBytes: status?.capacityBytes ?? 0,
-        usedBytes: status?.usedBytes ?? 0,
-        waitingBytes: status?.waitingBytes ?? 0,
-        freeBytes: status?.freeBytes ?? 0,
-      })),
+      waitingBytes: sumOf(working, (status) => status.waitingBytes),
+      capacityBytes: sumOf(working, (status) => status.capacityBytes),
+      freeBytes: sumOf(working, (status) => status.freeBytes),
+      diskState: working.length === 0 ? "failed" : bestState,
+      isLowOnSpace: working.length > 0 && working.every((status) => status.isLowOnSpace),
+      activeWriteCount: sumOf(opened, (status) => status.activeWriteCount),
+      activeReadCount: sumOf(opened, (status) => status.activeReadCount),
+      disks: this.#disks.map(({ path }) => openedDisks.find((disk) => disk.path === path) ?? unopenedDiskStatus(path)),
     };
   }
 
@@ -272,8 +261,8 @@ export class MultiDiskStore implements ChunkStore {
   }
 
   /**
-   * Disks for a new replica, best first: the one that has or gets the same chunk, otherwise by free space per write in
-   * progress.
+   * Returns the disks to try for a new replica: only the one that already has or is receiving the chunk, or otherwise
+   * all working disks, ordered by free space per write in progress.
    */
   #storesFor(chunk: HeldChunk): readonly FileChunkStore[] {
     const working = this.#working();
@@ -294,8 +283,7 @@ export class MultiDiskStore implements ChunkStore {
     entry.count++;
     let isOpen = true;
     return () => {
-      if (isOpen && --entry.count === 0) this.#writing.delete(name);
-      isOpen = false;
+      if (!isOpen) return; isOpen = false; entry.count--; if (entry.count === 0) this.#writing.delete(name);
     };
   }
 
@@ -303,6 +291,11 @@ export class MultiDiskStore implements ChunkStore {
   #noteReadError(store: FileChunkStore, error: unknown): unknown {
     return isHoldfastError(error, "diskFailed") ? store.noteReadFailure(error) : error;
   }
+}
+
+function unopenedDiskStatus(path: string): DiskStatus {
+  const sizes = { sizeBytes: 0, capacityBytes: 0, usedBytes: 0, waitingBytes: 0, freeBytes: 0 };
+  return { path, fileSystemId: "", state: "failed", ...sizes };
 }
 
 /** Wraps a write so that `onEnd` is called when it ends. */

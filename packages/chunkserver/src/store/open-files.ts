@@ -2,7 +2,7 @@ import { ignoreHoldfastError } from "@holdfast/base";
 import type { DiskFile, Timer, Timers } from "@holdfast/runtime";
 import type { ChunkKey, HeldChunk } from "./chunk-store.ts";
 
-/** An open file hides that somebody has deleted or replaced it, and keeps its disk from being unmounted. */
+/** Files are closed after this time, because an open file hides its deletion or replacement and prevents unmounting. */
 const keptMsMax = 10_000;
 
 interface OpenFile {
@@ -26,7 +26,9 @@ export class OpenFiles {
     this.#open = open;
   }
 
-  /** As `DiskFile.read`. Errors: those of opening, and of the disk. */
+  /**
+   * Reads from a replica's file like `DiskFile.read`, opening it if necessary. Errors: those of `open` and of the disk.
+   */
   async read(chunk: HeldChunk, positionBytes: number, lengthBytes: number): Promise<Uint8Array> {
     const open = this.#fileOf(chunk);
     open.readCount++;
@@ -73,6 +75,6 @@ export class OpenFiles {
 }
 
 function closeIfUnused({ file, readCount }: OpenFile): void {
-  // A reader has been told if it could not be opened. Nothing was written, so a failure to close loses nothing.
+  // If opening failed, the reader already got that error. Nothing was written, so a failure to close loses no data.
   if (readCount === 0) file.then((opened) => opened.close()).catch(ignoreHoldfastError);
 }

@@ -18,16 +18,12 @@ export async function openMultiDiskStore(options: OpenMultiDiskStoreOptions): Pr
   const failures: unknown[] = [];
   // Failures during the start are handled after all disks are open.
   const failedEarly = new Set<string>();
-  let tellFailed = (path: string): void => void failedEarly.add(path);
+  let reportFailure = (path: string): void => void failedEarly.add(path);
   for (const path of options.dataDirectories) {
     try {
-      const onFailed = (): void => tellFailed(path);
-      const store = await openFileChunkStore({
-        ...options,
-        dataDirectory: path,
-        listener: multi.listenerFor(path),
-        onFailed,
-      });
+      const onFailed = (): void => reportFailure(path);
+      const listener = multi.listenerFor(path);
+      const store = await openFileChunkStore({ ...options, dataDirectory: path, listener, onFailed });
       disks.push({ path, store });
     } catch (error) {
       if (!isHoldfastError(error, "diskFailed", "notFound")) throw error;
@@ -38,7 +34,7 @@ export async function openMultiDiskStore(options: OpenMultiDiskStoreOptions): Pr
   }
   if (failures.length === disks.length) throw failures[0];
   multi.attach(disks);
-  tellFailed = (path) => multi.noteFailed(path);
+  reportFailure = (path) => multi.noteFailed(path);
   for (const path of failedEarly) multi.noteFailed(path);
   return multi;
 }

@@ -8,7 +8,7 @@ import { chunkFileName, type ChunkPaths } from "./chunk-paths.ts";
 import type { ChunkKey } from "./chunk-store.ts";
 import type { DiskHealth } from "./disk-health.ts";
 
-/** The writes of so long share the syncs of their folders. */
+/** All writes within this time share the syncs of their folders. */
 const refillDelayMs = 100;
 const emptyCountMax = 64;
 
@@ -26,18 +26,18 @@ export interface PreparedFilesOptions {
 }
 
 /**
- * Empty files in `prepared/` whose names are durable already, so that a small replica needs one sync instead of two in a
- * row (ADR 55). A filled file gets its final name as a second one, and loses the first when the second is durable. After a
- * crash in between, its footer says which replica it is.
+ * Keeps a pool of empty files in `prepared/` whose names are already durable, so that a small replica needs one sync
+ * instead of two consecutive ones (ADR 55). A filled file is hard-linked to its final name, and its name in `prepared/`
+ * is removed once the final name is durable. After a crash in between, the footer identifies the replica.
  */
 export class PreparedFiles {
   readonly #options: PreparedFilesOptions;
   #emptyPaths: string[] = [];
-  /** The replica's file name for each path that was written to, until no power cut can bring that path back. */
+  /** Maps each path that was written to the replica's file name, until the removal of that path is durable. */
   readonly #taken = new Map<string, string>();
   /** Files whose write has ended since the last refill, with the folder of their final name. */
   #filled: { readonly path: string; readonly folder: string }[] = [];
-  /** Writes since the last refill, whether they got a file or not. */
+  /** The number of writes since the last refill, including those that got no file. */
   #askedCount = 0;
   #wantedCount = 0;
   #timer: Timer | undefined;
@@ -57,7 +57,7 @@ export class PreparedFiles {
       await this.#recoverFile(`${paths.prepared}/${name}`);
       await this.#remove(`${paths.prepared}/${name}`);
     }
-    // Also without names: a process that was killed may have removed one without a sync.
+    // Sync even an empty folder: a killed process may have removed a file without syncing.
     await syncFolder(paths.prepared);
   }
 
@@ -99,7 +99,7 @@ export class PreparedFiles {
     this.#isStopped = true;
     this.#timer?.cancel();
     await this.#refilling;
-    await this.#quietly(async () => {
+    await this.#bestEffort(async () => {
       for (const path of this.#emptyPaths.splice(0)) await this.#remove(path);
       const removedPaths = await this.#removeFilled();
       if (removedPaths.length > 0) await this.#syncRemovals(removedPaths);
@@ -112,7 +112,8 @@ export class PreparedFiles {
     const key = completeReplicaIn(bytes);
     if (key === undefined) return;
     if ((await disk.stat(paths.file(key))) === undefined) {
-      // Its sync may have failed or never begun, and a second one would prove nothing. So it is written again.
+      // The file's sync may have failed or never started, and repeating a failed sync proves nothing. Rewrite the file
+      // instead.
       await disk.overwriteDurably(path, [bytes]);
       await folders.ensure(key.chunkId);
       await this.#giveFinalName(path, key);
@@ -135,7 +136,7 @@ export class PreparedFiles {
   #refillLater(): void {
     if (this.#timer !== undefined || this.#isStopped) return;
     this.#timer = this.#options.timers.after(refillDelayMs, () => {
-      this.#refilling = this.#quietly(() => this.#refill()).then(() => {
+      this.#refilling = this.#bestEffort(() => this.#refill()).then(() => {
         this.#timer = undefined;
         if (this.#askedCount + this.#filled.length > 0) this.#refillLater();
       });
@@ -150,7 +151,7 @@ export class PreparedFiles {
     await disk.makeDirectory(paths.prepared);
     const newPaths: string[] = [];
     const missingCount = health.state === "ok" ? this.#wantedCount - this.#emptyPaths.length : 0;
-    await this.#quietly(async () => {
+    await this.#bestEffort(async () => {
       while (newPaths.length < missingCount && !this.#isStopped) {
         const path = `${paths.prepared}/${toHex(random.bytes(12))}`;
         await disk.createDurably(path, []);
@@ -161,7 +162,10 @@ export class PreparedFiles {
     this.#emptyPaths.push(...newPaths);
   }
 
-  /** Syncs the final names and removes the first ones. If a sync fails, these stay until the next start. */
+  /**
+   * Syncs the final names of the filled files, then removes their paths in `prepared/` and returns them. If a sync
+   * fails, the paths stay until the next start.
+   */
   async #removeFilled(): Promise<readonly string[]> {
     const filled = this.#filled;
     this.#filled = [];
@@ -185,8 +189,8 @@ export class PreparedFiles {
     await this.#options.disk.remove(path).catch(ignoringKinds("notFound"));
   }
 
-  /** Without prepared files, writes go on with two syncs. */
-  async #quietly(work: () => Promise<void>): Promise<void> {
+  /** Runs maintenance work and only records its failure, because writes still succeed without prepared files. */
+  async #bestEffort(work: () => Promise<void>): Promise<void> {
     const { health, logger } = this.#options;
     try {
       await work();
@@ -198,7 +202,7 @@ export class PreparedFiles {
   }
 }
 
-/** Which replica the bytes of a file are; undefined if it is empty or was written only in part. */
+/** Returns the key of the replica in a file's bytes, or undefined if the file is empty or incomplete. */
 function completeReplicaIn(bytes: Uint8Array): ChunkKey | undefined {
   const lengthBytes = chunkLengthFromFileSize(bytes.length);
   const footer = decodeFooter(bytes.subarray(-footerSizeBytes));

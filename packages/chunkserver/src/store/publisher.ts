@@ -1,4 +1,4 @@
-import { equalBytes, isHoldfastError } from "@holdfast/base";
+import { equalBytes, ignoringKinds } from "@holdfast/base";
 import type { Disk } from "@holdfast/runtime";
 import type { ChunkFolders } from "./chunk-folders.ts";
 import type { ChunkIndex } from "./chunk-index.ts";
@@ -20,7 +20,7 @@ export interface PublisherOptions {
   readonly serial: KeyedMutex;
   readonly writing: WritingReplicas;
   /** File names of replicas that are not in the inventory but may still be on disk. */
-  readonly orphanedFiles: Set<string>;
+  readonly leftoverFiles: Set<string>;
   /** See `ChunkStore.info`. */
   readonly info: (key: ChunkKey) => Promise<ChunkInfo | undefined>;
   readonly syncFolder: (folder: string) => Promise<void>;
@@ -35,14 +35,15 @@ export class Publisher {
   }
 
   /**
-   * Publishes a synced temporary file, or deletes it if the same replica is there. Errors: checksumMismatch (it is there
-   * with other bytes), precondition (trimmed meanwhile), those of the disk.
+   * Publishes a synced temporary file, or deletes it if an identical replica exists. Errors: checksumMismatch (the
+   * replica exists with different content), precondition (it was trimmed meanwhile), those of the disk.
    */
   async publish(info: ChunkInfo, temporaryPath: string): Promise<void> {
     const { disk, folders } = this.#options;
     await folders.ensure(info.chunkId);
     for (;;) {
-      const stored = await this.#undamagedInfo(info);
+      // A damaged replica is moved to quarantine by this call, so it counts as missing.
+      const stored = await this.#options.info(info).catch(ignoringKinds("dataLoss"));
       if (stored !== undefined) {
         await disk.remove(temporaryPath);
         if (!equalBytes(stored.sha256, info.sha256)) throw storedWithOtherBytes(info);
@@ -52,7 +53,10 @@ export class Publisher {
     }
   }
 
-  /** Moves a synced file into its folder, which exists. Returns false if the replica is there. Errors: as `publish`. */
+  /**
+   * Moves a synced file into its folder, which must exist. Returns false if the inventory already has the replica.
+   * Errors: precondition (it was trimmed meanwhile), those of the disk.
+   */
   move(chunk: HeldChunk, sourcePath: string): Promise<boolean> {
     const { disk, paths, index, serial, writing, syncFolder } = this.#options;
     return serial.run(chunkFileName(chunk), async () => {
@@ -67,41 +71,33 @@ export class Publisher {
   }
 
   /**
-   * Lets `fill` write a replica into a prepared file, and publishes it. Returns false if no file is ready, or if anything
-   * is known of this replica already; `publish` has to be used then. Errors: those of `fill` and of the disk.
+   * Lets `fill` write a replica into a prepared file, and publishes it. Returns false if no file is ready, or if the
+   * replica exists, was trimmed or has a leftover file; the caller must then use `publish`. Errors: those of `fill` and
+   * of the disk.
    */
   async publishPrepared(chunk: HeldChunk, fill: (path: string) => Promise<void>): Promise<boolean> {
-    const { folders, prepared, index, serial, writing, orphanedFiles } = this.#options;
+    const { folders, prepared, index, serial, writing, leftoverFiles } = this.#options;
     const name = chunkFileName(chunk);
     await folders.ensure(chunk.chunkId);
     // A restart would find the file as soon as it is filled, so a trim has to wait for that too.
     return serial.run(name, async () => {
-      if (index.lengthOf(chunk) !== undefined || writing.isTrimmed(name) || orphanedFiles.has(name)) return false;
+      if (index.lengthOf(chunk) !== undefined || writing.isTrimmed(name) || leftoverFiles.has(name)) return false;
       return this.#add(chunk, () => prepared.store(chunk, fill));
     });
   }
 
-  /** `store` makes the replica durable, or returns false and leaves nothing. */
+  /** Adds a replica to the inventory once `store` has made it durable. `store` returns false if it wrote nothing. */
   async #add({ chunkId, generation, lengthBytes }: HeldChunk, store: () => Promise<boolean>): Promise<boolean> {
-    const { index, listener, orphanedFiles } = this.#options;
+    const { index, listener, leftoverFiles } = this.#options;
     const chunk = { chunkId, generation, lengthBytes };
     // After an error the file may exist although the replica is not in the inventory.
-    orphanedFiles.add(chunkFileName(chunk));
+    leftoverFiles.add(chunkFileName(chunk));
     const isStored = await store();
-    orphanedFiles.delete(chunkFileName(chunk));
+    leftoverFiles.delete(chunkFileName(chunk));
     if (!isStored) return false;
     index.add(chunk);
     listener.added(chunk);
     return true;
   }
 
-  /** As `info`, but returns undefined for a damaged replica, which is then in quarantine. */
-  async #undamagedInfo(key: ChunkKey): Promise<ChunkInfo | undefined> {
-    try {
-      return await this.#options.info(key);
-    } catch (error) {
-      if (isHoldfastError(error, "dataLoss")) return undefined;
-      throw error;
-    }
-  }
 }

@@ -16,8 +16,8 @@ export function removalUncertain(key: ChunkKey): HoldfastError {
 }
 
 /**
- * The error for a replica that is damaged. Later readers get it too: their report of a missing replica would be undone by
- * an earlier report of the node that is still on its way.
+ * Error for a damaged replica. Later readers get it too, instead of notFound: if they reported the replica as missing,
+ * an older report from this node that is still in transit could undo theirs.
  */
 export function replicaSetAside({ chunkId }: ChunkKey): HoldfastError {
   const message = `This node's replica of chunk ${chunkId} is damaged and was set aside. Read another replica.`;

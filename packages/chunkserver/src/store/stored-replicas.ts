@@ -28,7 +28,7 @@ export interface StoredReplicasOptions {
   readonly clusterId: () => string;
   readonly syncFolder: (folder: string) => Promise<void>;
   /** Called for a damaged replica that could not be moved to quarantine. */
-  readonly onOrphaned: (key: ChunkKey) => void;
+  readonly onLeftover: (key: ChunkKey) => void;
 }
 
 /** Reads the files of replicas, and moves a replica to quarantine when it finds it damaged. */
@@ -69,7 +69,7 @@ export class StoredReplicas {
     }
   }
 
-  /** Checks a read and counts it as active. */
+  /** Validates a read and counts it as active. The caller must decrement the count when the read ends. */
   #admit(range: ChunkRange): { readonly chunk: HeldChunk; readonly startBytes: number; readonly endBytes: number } {
     const { index, quarantine, limits } = this.#options;
     const lengthBytes = index.lengthOf(range);
@@ -86,7 +86,7 @@ export class StoredReplicas {
       const { table } = await this.tailOf(chunk, file);
       const pieces = readVerified({ file, table, chunkLengthBytes: chunk.lengthBytes, startBytes, endBytes });
       for await (const piece of pieces) {
-        if (!piece.ok) throw await this.#moveAside(chunk, piece.error);
+        if (!piece.ok) throw await this.#handleDamage(chunk, piece.error);
         yield piece.value;
       }
     } finally {
@@ -101,7 +101,7 @@ export class StoredReplicas {
     const file = openFile ?? (await this.#open(chunk));
     try {
       const tail = await readTail(file, { ...chunk, clusterId: this.#options.clusterId() });
-      if (!tail.ok) throw await this.#moveAside(chunk, tail.error);
+      if (!tail.ok) throw await this.#handleDamage(chunk, tail.error);
       this.#tails.set(chunk, tail.value);
       return tail.value;
     } finally {
@@ -109,7 +109,10 @@ export class StoredReplicas {
     }
   }
 
-  /** Verifies a whole file outside the inventory; false also if it is gone. Errors: those of the disk. */
+  /**
+   * Verifies a whole file that is not in the inventory. Returns false if it is damaged or missing. Errors: those of the
+   * disk.
+   */
   async isIntact(path: string, chunk: HeldChunk): Promise<boolean> {
     const { disk, clusterId, logger } = this.#options;
     const { chunkId, lengthBytes } = chunk;
@@ -122,13 +125,8 @@ export class StoredReplicas {
     try {
       const tail = await readTail(file, { ...chunk, clusterId: clusterId() });
       if (!tail.ok) return reject(tail.error);
-      const range = {
-        file,
-        table: tail.value.table,
-        chunkLengthBytes: lengthBytes,
-        startBytes: 0,
-        endBytes: lengthBytes,
-      };
+      const { table } = tail.value;
+      const range = { file, table, chunkLengthBytes: lengthBytes, startBytes: 0, endBytes: lengthBytes };
       for await (const piece of readVerified(range)) if (!piece.ok) return reject(piece.error);
       return true;
     } finally {
@@ -161,12 +159,12 @@ export class StoredReplicas {
       if (!isHoldfastError(error, "notFound")) throw error;
       // Either a trim has just removed the replica, or somebody deleted its file; only the second is data loss.
       if (index.lengthOf(chunk) === undefined) throw noSuchReplica(chunk);
-      throw await this.#moveAside(chunk, "the file is gone");
+      throw await this.#handleDamage(chunk, "the file is gone");
     }
   }
 
   /** Removes a damaged replica from the inventory, moves its file to quarantine, and returns the error for the caller. */
-  async #moveAside(chunk: HeldChunk, reason: string): Promise<HoldfastError> {
+  async #handleDamage(chunk: HeldChunk, reason: string): Promise<HoldfastError> {
     const { index, listener, logger } = this.#options;
     const { chunkId, generation, lengthBytes } = chunk;
     if (index.lengthOf(chunk) !== undefined) {
@@ -179,7 +177,7 @@ export class StoredReplicas {
   }
 
   async #quarantine(chunk: HeldChunk): Promise<void> {
-    const { paths, quarantine, logger, syncFolder, onOrphaned } = this.#options;
+    const { paths, quarantine, logger, syncFolder, onLeftover } = this.#options;
     // While this waited, a new replica may have replaced the damaged file.
     if (this.#options.index.lengthOf(chunk) !== undefined) return;
     try {
@@ -187,7 +185,7 @@ export class StoredReplicas {
       await Promise.all([syncFolder(paths.folder(chunk.chunkId)), syncFolder(paths.quarantine)]);
     } catch (error) {
       // The replica is reported and not in the inventory any more. A restart would find the file and check it again.
-      onOrphaned(chunk);
+      onLeftover(chunk);
       logger.warn("chunkserver.quarantine_failed", { chunkId: chunk.chunkId, reason: String(error) });
     }
   }

@@ -2,7 +2,7 @@ import { handledElsewhere, ok, refused } from "@holdfast/base";
 import type { Result } from "@holdfast/base";
 import type { DiskFile } from "@holdfast/runtime";
 import { blockSizeBytes, findDamagedBlock } from "./block-checksums.ts";
-import { blockCount, decodeTail, footerSizeBytes } from "./chunk-file.ts";
+import { decodeTail, tailSizeBytes } from "./chunk-file.ts";
 import type { ChunkTail, TailExpectation } from "./chunk-file.ts";
 
 /** Data is read and returned in pieces of this size, a multiple of the block size. */
@@ -13,7 +13,7 @@ export const pieceBytesMax = 8 * blockSizeBytes;
  */
 export async function readTail(file: DiskFile, expected: TailExpectation): Promise<Result<ChunkTail, string>> {
   const { lengthBytes } = expected;
-  return decodeTail(await file.read(lengthBytes, 4 * blockCount(lengthBytes) + footerSizeBytes), expected);
+  return decodeTail(await file.read(lengthBytes, tailSizeBytes(lengthBytes)), expected);
 }
 
 export interface VerifiedRange {

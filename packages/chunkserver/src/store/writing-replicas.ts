@@ -21,7 +21,7 @@ export class WritingReplicas {
     };
   }
 
-  /** The replica was trimmed: writes of it in progress must not be stored. */
+  /** Records a trim, so that writes of this replica that are in progress are not stored. */
   noteTrimmed(name: string): void {
     if (this.#counts.has(name)) this.#trimmed.add(name);
   }

@@ -40,8 +40,8 @@ export function extentFromWire(request: ReadExtentRequest): ChunkRange {
 }
 
 /**
- * Returns the header, which must be the first frame. Bytes that have crossed a network no longer count as hashed, here or
- * at the nodes behind. Errors: invalidArgument.
+ * Returns the header, which must be the first frame. `isHashedBySender` is cleared if the data crossed a network, so
+ * that this node and those after it verify the SHA-256 themselves. Errors: invalidArgument.
  */
 export function headerFromWire(first: WriteChunkRequest | undefined, isSameProcess: boolean): WriteHeader {
   if (first?.frame.case !== "header") throw invalid("a write begins with a header");

@@ -1,6 +1,6 @@
 import type { HeldChunk } from "../store/chunk-store.ts";
 
-/** A replica as the masters get it. */
+/** Converts a replica to its wire format. */
 export function heldChunkToWire({ chunkId, generation, lengthBytes }: HeldChunk) {
   return { chunkId: BigInt(chunkId), generation, lengthBytes };
 }
