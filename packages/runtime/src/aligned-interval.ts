@@ -6,7 +6,7 @@ export interface IntervalPorts {
   readonly clock: Pick<Clock, "monotonicMs">;
 }
 
-/** A timer counts whole milliseconds, so it can fire this much before the clock shows its time. */
+/** Timers count whole milliseconds, so one can fire this much earlier than the clock says it should. */
 const earlyMsMax = 2;
 
 /** The time until the next multiple of the interval on the monotonic clock. */
@@ -15,15 +15,15 @@ export function untilNextMultipleMs(nowMs: number, intervalMs: number): number {
 }
 
 /**
- * Like `timers.every`, but at the multiples of the interval on the monotonic clock, so the first call may come sooner.
- * All such timers of a process fire together, and it wakes once for them. Not for deadlines.
+ * Works like `timers.every`, but fires at multiples of the interval on the monotonic clock, so the first call may come
+ * early. All such timers of a process fire together, which saves wake-ups. Do not use it for deadlines.
  */
 export function alignedInterval({ timers, clock }: IntervalPorts, intervalMs: number, callback: () => void): Timer {
-  const plan = (): Timer =>
+  const scheduleNext = (): Timer =>
     timers.after(untilNextMultipleMs(clock.monotonicMs(), intervalMs), () => {
-      timer = plan();
+      timer = scheduleNext();
       callback();
     });
-  let timer = plan();
+  let timer = scheduleNext();
   return { cancel: () => timer.cancel() };
 }

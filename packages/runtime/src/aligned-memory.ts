@@ -1,10 +1,10 @@
 /** Direct I/O needs memory, position and length aligned to the disk's blocks, which are at most this large. */
 export const alignmentBytes = 4096;
 
-/** Where the aligned part of a buffer begins. JavaScript can't ask for an address. */
+/** The offset at which each buffer's aligned part begins. It is recorded because JavaScript cannot query an address. */
 const startByBuffer = new WeakMap<ArrayBufferLike, number>();
 
-/** Returns memory with any content, from which a disk can write past the page cache without a copy. */
+/** Returns uninitialised memory that is aligned for direct I/O, so that it can be written without copying. */
 export function allocateAligned(sizeBytes: number): Uint8Array {
   // Node 26 takes an alignment; its type declarations do not say so yet.
   const { buffer, byteOffset } = Reflect.apply(Buffer.allocUnsafeSlow, Buffer, [sizeBytes, alignmentBytes]) as Buffer;

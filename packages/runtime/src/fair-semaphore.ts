@@ -12,7 +12,7 @@ export class FairSemaphore {
   readonly #waiting: FairQueue<PromiseWithResolvers<void>>;
   #running = 0;
 
-  /** `refusal` creates the error for work that finds no place in the queue, or loses it to another client. */
+  /** `refusal` creates the error for work that does not fit into the queue, or is evicted from it by another client. */
   constructor({ runningMax, waiting }: FairSemaphoreLimits, refusal: () => Error) {
     this.#runningMax = runningMax;
     this.#refusal = refusal;
@@ -24,7 +24,7 @@ export class FairSemaphore {
     if (this.#running < this.#runningMax) this.#running++;
     else {
       const turn = Promise.withResolvers<void>();
-      this.#waiting.push(client, turn)?.reject(this.#refusal());
+      const evicted = this.#waiting.push(client, turn); evicted?.reject(this.#refusal());
       await turn.promise;
     }
     try {

@@ -10,7 +10,7 @@ export interface LinkedAbort {
   release(): void;
 }
 
-/** Made once, because an error with its stack costs as much as a small request. */
+/** One shared abort reason, because creating an error with its stack trace costs as much as a small request. */
 const notWanted = new Error("The work is not wanted any more.");
 
 /**

@@ -1,22 +1,23 @@
+import { hourMs } from "@holdfast/base";
 import type { Clock } from "./ports/clock.ts";
 import type { Timer, Timers } from "./ports/timers.ts";
 
-/** What a job returns when nothing is left to do until something changes. */
+/** The delay that a job returns when it has nothing to do until something changes. */
 export const untilWoken = Number.POSITIVE_INFINITY;
 
-/** No job sleeps longer. That limits the harm of a missed wake-up, and is too long to hide one from a test. */
-const sleepMsMax = 3_600_000;
+/** Every job runs at least this often. That limits the harm of a missed wake-up, while tests still notice one. */
+const sleepMsMax = hourMs;
 
 export interface OnDemandWorkOptions {
   readonly timers: Timers;
   readonly clock: Pick<Clock, "monotonicMs">;
-  /** The least pause between two runs, and the longest wait after `wake`. It is read before every pause. */
+  /** The minimum pause between two runs, and the maximum wait after `wake`. It is read again before every pause. */
   readonly intervalMs: number;
 }
 
 /**
- * Runs a job when it is woken or its next deadline comes, and has no timer running out in between (ADR 56). Runs never
- * overlap. Any number of wake-ups before a run count as one, and one during a run causes another.
+ * Runs a job when it is woken or when its next deadline arrives, without polling in between (ADR 56). Runs never
+ * overlap. Several wake-ups before a run count as one, and a wake-up during a run causes another run.
  */
 export class OnDemandWork {
   readonly #options: OnDemandWorkOptions;
@@ -28,15 +29,15 @@ export class OnDemandWork {
   #running: Promise<void> | undefined;
 
   /**
-   * `work` returns in how many ms it has to run again even if nobody wakes it: 0 while work is left, or `untilWoken`. It
-   * must handle its errors; an error that it throws is a bug and ends the process.
+   * `work` returns the delay in milliseconds after which it must run again even without a wake-up: 0 if work remains,
+   * or `untilWoken`. It must handle its own errors; an error that it throws is a bug and ends the process.
    */
   constructor(options: OnDemandWorkOptions, work: () => Promise<number>) {
     this.#options = options;
     this.#work = work;
   }
 
-  /** Plans the first run. Call it once. */
+  /** Schedules the first run. Call it once. */
   start(delayMs = 0): void {
     this.#isStarted = true;
     this.#isWoken = false;
@@ -44,8 +45,9 @@ export class OnDemandWork {
   }
 
   /**
-   * Call it when something has changed that the job depends on. It is cheap enough for every request. The job waits for
-   * the next multiple of its interval: it must not delay the request that woke it, and jobs then share their wake-ups.
+   * Requests a run because something that the job depends on has changed. It is cheap enough to call for every request.
+   * The run waits for the next multiple of the interval, so that it does not delay the request and several jobs share
+   * one wake-up of the process.
    */
   wake(): void {
     if (this.#isWoken) return;

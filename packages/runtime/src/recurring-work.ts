@@ -1,7 +1,7 @@
 import { alignedInterval, type IntervalPorts } from "./aligned-interval.ts";
 import type { Timer } from "./ports/timers.ts";
 
-/** Runs a job as `alignedInterval` does. If the previous run has not ended, the next one is skipped. */
+/** Runs a job at aligned intervals (see `alignedInterval`). A run is skipped if the previous one has not ended. */
 export class RecurringWork {
   readonly #ports: IntervalPorts;
   readonly #intervalMs: number;

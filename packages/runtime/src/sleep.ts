@@ -13,10 +13,7 @@ export function sleepWith(
   return new Promise((resolve, reject) => {
     const cancelled = (): HoldfastError =>
       new HoldfastError("cancelled", "the wait was given up before its time was over");
-    if (signal?.aborted === true) {
-      reject(cancelled());
-      return;
-    }
+    if (signal?.aborted === true) return reject(cancelled());
     const onAbort = (): void => {
       timer.cancel();
       reject(cancelled());

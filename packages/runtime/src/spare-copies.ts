@@ -19,8 +19,8 @@ export function sparePathOf(path: string): string {
 }
 
 /**
- * Protects small files that have no checksum of their own and can't be made again: keys, and identities (ADR 37). Beside
- * each lies a spare copy with a checksum, so it is always clear which of the two is damaged. Errors: those of `files`.
+ * Protects small, irreplaceable files that have no checksum of their own, such as keys and identities (ADR 37). Each
+ * gets a spare copy with a checksum, so it is always clear which of the two is damaged. Errors: those of `files`.
  */
 export class SpareCopies {
   readonly #files: TextFiles;
@@ -29,14 +29,17 @@ export class SpareCopies {
     this.#files = files;
   }
 
-  /** Replaces a file and its spare copy. The old spare goes first, so that a crash can't leave it beside a newer file. */
+  /**
+   * Replaces a file and its spare copy. The old spare is removed first, so that a crash cannot leave it next to a newer
+   * file.
+   */
   async write(path: string, text: string): Promise<void> {
     await this.#files.remove(sparePathOf(path));
     await this.#files.write(path, text);
     await this.#writeSpare(path, text);
   }
 
-  /** Makes a spare copy of a file that has no sound one. Call it only when the file has been found valid. */
+  /** Creates a spare copy unless an intact one exists. Call it only after the file has been validated. */
   async protect(path: string): Promise<void> {
     if ((await this.#readSpare(path)) !== undefined) return;
     const text = await this.#files.read(path);
@@ -44,8 +47,8 @@ export class SpareCopies {
   }
 
   /**
-   * Repairs a file that is missing or differs from its spare copy. Returns whether it had to. Without a sound spare it
-   * does nothing. Must not overlap with a `write` of the same file.
+   * Repairs a file that is missing or differs from its spare copy, and returns whether the file was changed. Does
+   * nothing without an intact spare. It must not overlap with a `write` of the same file.
    */
   async repair(path: string, reconcile: Reconcile = (_found, spare) => spare): Promise<boolean> {
     const spare = await this.#readSpare(path);
@@ -64,7 +67,7 @@ export class SpareCopies {
     return content === withChecksum(text) ? text : undefined;
   }
 
-  /** A full disk must not stop anything for want of a spare. The next `protect` makes it. */
+  /** Ignores disk errors, because a missing spare must not stop the process. The next `protect` creates it. */
   async #writeSpare(path: string, text: string): Promise<void> {
     await this.#files.write(sparePathOf(path), withChecksum(text)).catch(ignoreDiskError);
   }

@@ -20,7 +20,7 @@ export const ballastFileName = "holdfast.ballast";
 /** The ballast takes at most this share of the disk. */
 const shareMax = 0.02;
 
-/** It is created again only when this many times its size is free. */
+/** The ballast is recreated only when this many times its size is free. */
 const roomFactor = 4;
 
 const blockBytes = 256 * 1024;
@@ -33,7 +33,7 @@ const blockBytes = 256 * 1024;
 export class Ballast {
   readonly #options: BallastOptions;
   readonly #path: string;
-  /** Size of the file; 0 = it does not exist. */
+  /** The size of the file, or 0 if it does not exist. */
   #heldBytes = 0;
   readonly #lock = new Semaphore(1);
 
@@ -91,13 +91,13 @@ export class Ballast {
     this.#options.onChanged("given");
   }
 
-  /** The size that it has on this disk while it is held. Errors: those of `Disk.space`. */
+  /** Returns the size of the ballast on this disk. Errors: those of `Disk.space`. */
   async sizeBytes(): Promise<number> {
     const { totalBytes } = await this.#options.disk.space(this.#options.folder);
     return Math.floor(Math.min(this.#options.sizeBytes, totalBytes * shareMax));
   }
 
-  /** Random data, because a file system with compression would not reserve space for zeros. */
+  /** Writes random data, because a compressing file system would not reserve space for zeros. */
   async #write(sizeBytes: number): Promise<void> {
     const { disk, random } = this.#options;
     const file = await disk.open(this.#path, "openOrCreate");

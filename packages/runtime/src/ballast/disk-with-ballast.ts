@@ -7,7 +7,7 @@ import type { Ballast } from "./ballast.ts";
  * sync is never repeated, because nobody knows what is on the disk then.
  */
 export function diskWithBallast(disk: Disk, ballast: Pick<Ballast, "give">): Disk {
-  const withRoom = async <T>(write: () => Promise<T>): Promise<T> => {
+  const retryIfFull = async <T>(write: () => Promise<T>): Promise<T> => {
     try {
       return await write();
     } catch (error) {
@@ -16,23 +16,23 @@ export function diskWithBallast(disk: Disk, ballast: Pick<Ballast, "give">): Dis
       return write();
     }
   };
-  const withRoomInFile = (file: DiskFile): DiskFile => ({
-    write: (bytes, positionBytes) => withRoom(() => file.write(bytes, positionBytes)),
-    writeParts: (parts, positionBytes) => withRoom(() => file.writeParts(parts, positionBytes)),
-    writePartsDurably: (parts, positionBytes) => withRoom(() => file.writePartsDurably(parts, positionBytes)),
-    truncate: (sizeBytes) => withRoom(() => file.truncate(sizeBytes)),
+  const wrapFile = (file: DiskFile): DiskFile => ({
+    write: (bytes, positionBytes) => retryIfFull(() => file.write(bytes, positionBytes)),
+    writeParts: (parts, positionBytes) => retryIfFull(() => file.writeParts(parts, positionBytes)),
+    writePartsDurably: (parts, positionBytes) => retryIfFull(() => file.writePartsDurably(parts, positionBytes)),
+    truncate: (sizeBytes) => retryIfFull(() => file.truncate(sizeBytes)),
     read: (positionBytes, lengthBytes) => file.read(positionBytes, lengthBytes),
     syncData: () => file.syncData(),
     size: () => file.size(),
     close: () => file.close(),
   });
   return {
-    open: async (path, mode) => withRoomInFile(await withRoom(() => disk.open(path, mode))),
-    makeDirectory: (path) => withRoom(() => disk.makeDirectory(path)),
-    rename: (source, target) => withRoom(() => disk.rename(source, target)),
+    open: async (path, mode) => wrapFile(await retryIfFull(() => disk.open(path, mode))),
+    makeDirectory: (path) => retryIfFull(() => disk.makeDirectory(path)),
+    rename: (source, target) => retryIfFull(() => disk.rename(source, target)),
     createDurably: (path, parts) => disk.createDurably(path, parts),
     overwriteDurably: (path, parts) => disk.overwriteDurably(path, parts),
-    link: (source, target) => withRoom(() => disk.link(source, target)),
+    link: (source, target) => retryIfFull(() => disk.link(source, target)),
     readFile: (path) => disk.readFile(path),
     remove: (path) => disk.remove(path),
     list: (path) => disk.list(path),

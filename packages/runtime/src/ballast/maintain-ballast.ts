@@ -6,7 +6,7 @@ import { Ballast, type BallastOptions } from "./ballast.ts";
 import { diskWithBallast } from "./disk-with-ballast.ts";
 
 export interface MaintainedBallast {
-  /** Use it for essential writes; they may use up the ballast. */
+  /** A disk for essential writes, which deletes the ballast if it runs out of space. */
   readonly disk: Disk;
   /**
    * Starts to create the ballast whenever there is space. Call it once the folder is known to belong to this process.
@@ -17,7 +17,7 @@ export interface MaintainedBallast {
   readonly sizeBytes: () => Promise<number>;
 }
 
-/** While there is no ballast. */
+/** How often free space is checked while the ballast is missing. */
 const checkIntervalMs = 5000;
 
 /**

@@ -6,15 +6,15 @@ import { Semaphore } from "../semaphore.ts";
 
 /** Content of `addresses.json`, which a supervisor keeps up to date for the processes of its machine. */
 export interface ClusterAddresses {
-  /** With host:port. */
+  /** Each address has the form host:port. */
   readonly masters: readonly { readonly id: number; readonly address: string }[];
   /** URLs of the gateways that other machines can reach. */
   readonly gateways: readonly string[];
 }
 
-/** Where the folder can't be watched. */
+/** The polling interval if the folder cannot be watched. */
 const checkIntervalMs = 500;
-/** Some file systems accept a watcher and report nothing. */
+/** The polling interval despite a watcher, because some file systems accept watchers but never notify them. */
 const watchedCheckIntervalMs = 10_000;
 
 /** Returns undefined if the file is unreadable, damaged or names no master. Callers then keep the addresses they have. */
@@ -24,7 +24,10 @@ export async function readAddresses(file: string): Promise<ClusterAddresses | un
   return Array.isArray(masters) && masters.length > 0 && Array.isArray(gateways) ? { masters, gateways } : undefined;
 }
 
-/** Calls back with the file's content and after each change; never for an empty path. Returns a function that ends this. */
+/**
+ * Calls `onChanged` with the file's content initially and after each change. An empty path disables it. Returns a
+ * function that stops watching.
+ */
 export function followAddresses(file: string, onChanged: (addresses: ClusterAddresses) => void): () => void {
   if (file === "") return () => undefined;
   let known = "";
@@ -46,7 +49,7 @@ export function followAddresses(file: string, onChanged: (addresses: ClusterAddr
   };
 }
 
-/** Watches the folder, because the file is replaced as a whole. Undefined if the system refuses. */
+/** Watches the file's folder, because the file is replaced by renaming. Returns undefined if the system refuses. */
 function watchFile(file: string, onChanged: () => void): FSWatcher | undefined {
   try {
     const watcher = watch(path.dirname(file), { persistent: false }, (_kind, name) => {

@@ -1,10 +1,13 @@
 import { fork } from "node:child_process";
 import { once } from "node:events";
-import { HoldfastError, isHoldfastError, type ErrorKind } from "@holdfast/base";
+import { errorMessageOf, HoldfastError, isHoldfastError, type ErrorKind } from "@holdfast/base";
 
 type Answer = { readonly value: unknown } | { readonly kind: ErrorKind; readonly message: string };
 
-/** Runs a script of another package to its end, and returns what it gave to `answerParent`. Errors: the script's own. */
+/**
+ * Runs a script in a child process and returns the value that it passed to `answerParent`. Errors: those of the script,
+ * and `internal` if it exits without answering.
+ */
 export async function askScript(script: string, parameters: readonly string[]): Promise<unknown> {
   const child = fork(script, parameters, { serialization: "advanced", stdio: ["ignore", "ignore", "inherit", "ipc"] });
   const answers: Answer[] = [];
@@ -16,12 +19,15 @@ export async function askScript(script: string, parameters: readonly string[]): 
   throw new HoldfastError(answer.kind, answer.message);
 }
 
-/** Sends the result or the error of `work` to the process that called `askScript`, and exits; at once if that one ends. */
+/**
+ * Sends the result or error of `work` to the process that called `askScript`, then exits. It exits immediately if that
+ * process ends first.
+ */
 export async function answerParent(work: Promise<unknown>): Promise<void> {
   process.once("disconnect", () => process.exit(1));
   const answer = await work.then<Answer, Answer>(
     (value) => ({ value }),
-    (thrown: Error) => ({ kind: isHoldfastError(thrown) ? thrown.kind : "internal", message: thrown.message }),
+    (thrown: unknown) => ({ kind: isHoldfastError(thrown) ? thrown.kind : "internal", message: errorMessageOf(thrown) }),
   );
   process.send?.(answer, () => process.exit(0));
 }

@@ -2,8 +2,8 @@ import { must } from "@holdfast/base";
 import options from "./bulk-options.json" with { type: "json" };
 
 /**
- * How to start a process that moves file data, as every role does: small files pass through the masters' log.
- * It is JSON because `tools/launch.mjs` reads it too.
+ * The Node flags and environment for a process that moves file data. Masters do too: small files pass through their log.
+ * The values are stored as JSON because `tools/launch.mjs` reads it too.
  *
  * - File data is in buffers outside of V8's heap. By default V8 runs a full garbage collection after every few MB of them,
  *   which took a third of a chunkserver's CPU time. With the first two flags the buffers count towards a heap of this size
@@ -34,7 +34,10 @@ export function replaceProcess(script: string, parameters: readonly string[], en
   return execve(process.execPath, command, { ...bulkOptions.environment, ...environment });
 }
 
-/** Starts this program anew unless it has `bulkOptions`, which Node reads only at its start. Call it before anything else. */
+/**
+ * Restarts this program with `bulkOptions` unless it already has them, because Node reads them only at startup. Call it
+ * before anything else.
+ */
 export function ensureBulkOptions(): void {
   if (bulkOptions.nodeFlags.every((flag) => process.execArgv.includes(flag))) return;
   const [, script = "", ...parameters] = process.argv;

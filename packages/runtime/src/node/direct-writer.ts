@@ -1,12 +1,16 @@
 import { constants } from "node:fs";
 import { open, type FileHandle } from "node:fs/promises";
+import { errorCodeOf, ignoreSystemError, sumOf } from "@holdfast/base";
 import { alignmentBytes, isAligned } from "../aligned-memory.ts";
 import { JoinBuffers } from "./join-buffers.ts";
 
 const bufferBytes = 2 * 1024 * 1024;
 const buffers = new JoinBuffers(bufferBytes);
 
-/** Writes to a file past the page cache (O_DIRECT), which saves the kernel finding, clearing and filling pages. */
+/**
+ * Writes to a file with O_DIRECT. Bypassing the page cache saves the kernel from allocating, clearing and filling
+ * pages.
+ */
 export class DirectWriter {
   readonly #file: FileHandle;
   #direct: Promise<FileHandle | undefined> | undefined;
@@ -17,17 +21,17 @@ export class DirectWriter {
   }
 
   /**
-   * Writes whole blocks from the start of `parts`, and returns how many bytes that were. It is 0 if the position is not
-   * aligned or the file system has no direct I/O. Errors: those of the operating system.
+   * Writes whole blocks from the start of `parts` and returns the number of bytes written. Returns 0 if the position is
+   * unaligned or the file system lacks direct I/O. Errors: those of the operating system.
    */
   async writeBlocks(parts: readonly Uint8Array[], positionBytes: number): Promise<number> {
-    const totalBytes = parts.reduce((sum, part) => sum + part.length, 0);
+    const totalBytes = sumOf(parts, (part) => part.length);
     const lengthBytes = Math.min(bufferBytes, totalBytes - (totalBytes % alignmentBytes));
     if (!this.#isPossible || lengthBytes === 0 || positionBytes % alignmentBytes !== 0) return 0;
-    // Open it by its descriptor, because another file may have the name by now.
-    this.#direct ??= open(`/proc/self/fd/${this.#file.fd}`, constants.O_WRONLY | constants.O_DIRECT).catch(
-      () => undefined,
-    );
+    // Reopen the file by its descriptor, because its name may belong to another file by now. If direct I/O is not
+    // supported, this fails and the caller writes normally.
+    const path = `/proc/self/fd/${this.#file.fd}`;
+    this.#direct ??= open(path, constants.O_WRONLY | constants.O_DIRECT).catch(ignoreSystemError);
     const direct = await this.#direct;
     if (direct === undefined) return 0;
     try {
@@ -36,7 +40,7 @@ export class DirectWriter {
       const write = (joined: Uint8Array) => direct.write(joined, 0, lengthBytes, positionBytes);
       return (await buffers.withJoined(parts, lengthBytes, write)).bytesWritten;
     } catch (error) {
-      if (!(error instanceof Error && "code" in error && error.code === "EINVAL")) throw error;
+      if (errorCodeOf(error) !== "EINVAL") throw error;
       this.#isPossible = false;
       return 0;
     }
@@ -47,7 +51,7 @@ export class DirectWriter {
   }
 }
 
-/** The start of `parts` that can be written from where it is: whole blocks in aligned memory. */
+/** Returns the leading whole blocks of `parts` that are in aligned memory and so need no copying. */
 function leadingBlocks(parts: readonly Uint8Array[]): Uint8Array[] {
   const blocks: Uint8Array[] = [];
   for (const part of parts) {

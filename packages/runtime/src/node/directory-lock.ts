@@ -22,7 +22,10 @@ export async function lockNodeDirectory(path: string): Promise<DirectoryLock> {
   }
 }
 
-/** The store holds nothing, so damaged files are thrown away. `LOCK` stays: another process may hold it. */
+/**
+ * Opens the lock's store. It holds no data, so damaged files are deleted, except `LOCK`, which another process may
+ * hold.
+ */
 async function openLockStore(folder: string): Promise<KeyValueStore> {
   try {
     return await openLevelStore(folder);

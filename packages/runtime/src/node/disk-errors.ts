@@ -1,4 +1,4 @@
-import { HoldfastError, type ErrorKind } from "@holdfast/base";
+import { errorCodeOf, HoldfastError, type ErrorKind } from "@holdfast/base";
 
 const kindByCode: Readonly<Record<string, ErrorKind>> = {
   ENOENT: "notFound",
@@ -22,23 +22,25 @@ const sentenceByKind: Readonly<Partial<Record<ErrorKind, string>>> = {
   tooBusy: "too many files are open; raise the limit of open files",
 };
 
-/** LevelDB's errors tell their reason only in words, which are the system's where the system refused. */
-const kindByWordsOfLevel: readonly (readonly [RegExp, ErrorKind])[] = [
+/**
+ * LevelDB reports the reason for an error only in its message, which quotes the operating system's if a call failed.
+ */
+const kindByLevelMessage: readonly (readonly [RegExp, ErrorKind])[] = [
   [/No space left on device|Disk quota exceeded/, "noSpace"],
   [/^IO error: .*: No such device$/, "invalidArgument"],
   [/^Corruption: /, "dataLoss"],
-  // A file that another one names is missing, or shorter than that one says.
+  // A file that the manifest lists is missing or truncated.
   [/^IO error: .*((?<!LOCK): No such file or directory|\.ldb: Invalid argument)$/s, "dataLoss"],
 ];
 
 /** Converts an error of the operating system or of LevelDB. Unknown errors count as `diskFailed`. */
 export function toDiskError(action: string, cause: unknown): HoldfastError {
   if (cause instanceof HoldfastError) return cause;
-  const code = cause instanceof Error && "code" in cause ? String(cause.code) : "unknown";
-  const words = innermostMessage(cause);
-  const kind = kindByCode[code] ?? kindByWordsOfLevel.find(([pattern]) => pattern.test(words))?.[1] ?? "diskFailed";
+  const code = errorCodeOf(cause) ?? "unknown";
+  const message = innermostMessage(cause);
+  const kind = kindByCode[code] ?? kindByLevelMessage.find(([pattern]) => pattern.test(message))?.[1] ?? "diskFailed";
   const sentence = sentenceByKind[kind] ?? "the disk failed; what was not synced before may be gone";
-  const reason = code.startsWith("LEVEL_") ? words : code;
+  const reason = code.startsWith("LEVEL_") ? message : code;
   return new HoldfastError(kind, `cannot ${action}: ${sentence} (${reason})`, { cause });
 }
 

@@ -9,7 +9,7 @@ export interface MountInfo {
   readonly device: number;
   /** Content of /proc/self/mountinfo (proc(5)); empty on other systems. */
   readonly mounts: string;
-  /** The same for all containers on a machine. */
+  /** An id that all containers on a machine share. */
   readonly machineId: string;
 }
 
@@ -27,11 +27,8 @@ interface Mount {
 export function fileSystemIdFrom({ path, device, mounts, machineId }: MountInfo): string {
   const isAbove = ({ point }: Mount): boolean => point === "/" || path === point || path.startsWith(`${point}/`);
   const above = mounts.split("\n").flatMap(parseMount).filter(isAbove);
-  // Of several mounts on the same path, the last one is visible.
-  const mount = above.reduce<Mount | undefined>(
-    (best, one) => (best === undefined || one.point.length >= best.point.length ? one : best),
-    undefined,
-  );
+  // The deepest mount point applies. If several mounts share it, the last one hides the others.
+  const mount = above.toSorted((left, right) => left.point.length - right.point.length).at(-1);
   if (mount === undefined) return `${machineId}:${device}`;
   const { type, source } = mount;
   if (source.startsWith("/dev/")) return `${machineId}:${source}`;
@@ -40,7 +37,7 @@ export function fileSystemIdFrom({ path, device, mounts, machineId }: MountInfo)
   return `${machineId}:${device}`;
 }
 
-/** As `fileSystemIdFrom`, for an existing path on this machine. Errors: those of the system. */
+/** Returns the file system id of an existing path on this machine. Errors: those of the operating system. */
 export async function findFileSystemId(path: string): Promise<string> {
   const [real, { dev }, mounts, bootId] = await Promise.all([
     realpath(path),
@@ -60,6 +57,7 @@ function parseMount(line: string): readonly Mount[] {
   const point = before.split(" ")[4];
   const [type, source] = after?.split(" ") ?? [];
   if (point === undefined || type === undefined || source === undefined) return [];
+  // The kernel escapes spaces and similar characters in octal.
   const plain = point.replace(/\\(\d{3})/g, (_, octal: string) => String.fromCharCode(Number.parseInt(octal, 8)));
   return [{ point: plain, type, source }];
 }

@@ -1,6 +1,6 @@
-// LevelDB writes a checksum with every block, but `classic-level` 3.0.0 can't make it compare them. It skips damaged
-// records of its journal, answers from damaged tables, and may abort the process on one. So the files are verified here
-// before LevelDB sees them. Source of the formats: doc/log_format.md and doc/table_format.md of LevelDB 1.20.
+// LevelDB stores a checksum with every block, but `classic-level` 3.0.0 has no option to verify them. It skips damaged
+// journal records, serves reads from damaged tables, and may abort the process. The files are therefore verified here
+// before LevelDB opens them. The formats are described in doc/log_format.md and doc/table_format.md of LevelDB 1.20.
 import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { crc32c } from "@node-rs/crc32";
@@ -8,12 +8,12 @@ import { ByteReader, HoldfastError, ignoringCodes } from "@holdfast/base";
 import { uncompress } from "snappyjs";
 
 /**
- * Verifies the files of the LevelDB in `folder`; a folder that does not exist is sound. Files may be written meanwhile.
- * Errors: `dataLoss`, which names the file; those of the file system.
+ * Verifies the files of the LevelDB in `folder`, which may be missing or in use. Errors: `dataLoss`, naming the damaged
+ * file; those of the file system.
  */
 export async function verifyLevelFiles(folder: string): Promise<void> {
   const names = (await readdir(folder).catch(ignoringCodes("ENOENT"))) ?? [];
-  // Without this file LevelDB would begin anew and delete the tables.
+  // Without this file, LevelDB would create an empty store and delete the tables.
   if (!names.includes("CURRENT") && names.some((name) => name.endsWith(".ldb")))
     throw new HoldfastError("dataLoss", `${join(folder, "CURRENT")} is missing`);
   for (const name of names) {
@@ -25,7 +25,7 @@ export async function verifyLevelFiles(folder: string): Promise<void> {
   }
 }
 
-/** LevelDB stores a CRC-32C rotated and offset. */
+/** Returns a CRC-32C as LevelDB stores it: rotated, and with a constant added. */
 function maskedChecksum(bytes: Buffer): number {
   const crc = crc32c(bytes);
   return (((crc >>> 15) | (crc << 17)) + 0xa282ead8) >>> 0;
@@ -33,17 +33,17 @@ function maskedChecksum(bytes: Buffer): number {
 
 const journalBlockBytes = 32 * 1024;
 /** Checksum (4), length (2) and type (1). */
-const recordHeaderBytes = 7;
+const recordHeaderBytes = 7; const recordLengthOffset = 4; const recordTypeOffset = 6;
 
-/** The offset of the first damaged record. An unfinished write at the end is no damage: nothing follows it. */
+/** Returns the offset of the first damaged record. An unfinished write is not damage if only zeros follow its block. */
 function findInJournal(bytes: Buffer): number | undefined {
   for (let start = 0; start < bytes.length; start += journalBlockBytes) {
     const end = Math.min(bytes.length, start + journalBlockBytes);
     for (let at = start; at + recordHeaderBytes <= end;) {
-      const next = at + recordHeaderBytes + bytes.readUInt16LE(at + 4);
-      const isUnwritten = next > end || bytes[at + 6] === 0;
+      const next = at + recordHeaderBytes + bytes.readUInt16LE(at + recordLengthOffset);
+      const isUnwritten = next > end || bytes[at + recordTypeOffset] === 0;
       if (isUnwritten) return bytes.subarray(end).some((byte) => byte !== 0) ? at : undefined;
-      if (maskedChecksum(bytes.subarray(at + 6, next)) !== bytes.readUInt32LE(at)) return at;
+      if (maskedChecksum(bytes.subarray(at + recordTypeOffset, next)) !== bytes.readUInt32LE(at)) return at;
       at = next;
     }
   }
@@ -62,8 +62,8 @@ interface Block {
 }
 
 /**
- * The offset of the first damaged block. A file without a footer is passed over: it is either unfinished, or LevelDB
- * itself refuses it.
+ * Returns the offset of the first damaged block. A file without a footer is skipped: either it is still being written,
+ * or LevelDB rejects it itself.
  */
 function findInTable(bytes: Buffer): number | undefined {
   if (bytes.length < footerBytes || bytes.readBigUInt64LE(bytes.length - 8) !== tableMagic) return undefined;
@@ -86,9 +86,11 @@ function blocksListedIn(bytes: Buffer, { offset, sizeBytes }: Block): readonly B
   const entries = new ByteReader(index.subarray(0, index.length - 4 * (restartCount + 1)));
   const blocks: Block[] = [];
   while (entries.remaining > 0) {
-    // An entry: length of the key's shared prefix, of its rest and of the value; then that rest and the value.
-    const [, keyBytes] = [entries.varint(), entries.varint(), entries.varint()] as const;
-    entries.bytes(keyBytes);
+    // Only an entry's value matters here. Skip the lengths of the shared key prefix and of the value, and the key.
+    entries.varint();
+    const unsharedKeyBytes = entries.varint();
+    entries.varint();
+    entries.bytes(unsharedKeyBytes);
     blocks.push(readBlockHandle(entries));
   }
   return blocks;

@@ -1,6 +1,6 @@
 import { open, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { HoldfastError, ignoringCodes, must, plainBytes } from "@holdfast/base";
+import { errorCodeOf, handledElsewhere, HoldfastError, ignoringCodes, must, plainBytes } from "@holdfast/base";
 import type { Level } from "level";
 import type { KeyValueChange, KeyValueRange, KeyValueSnapshot, KeyValueStore } from "../ports/key-value-store.ts";
 import { diskCall, toDiskError } from "./disk-errors.ts";
@@ -17,7 +17,7 @@ export interface LevelStoreOptions {
  */
 export async function openLevelStore(path: string, options: LevelStoreOptions = {}): Promise<KeyValueStore> {
   await diskCall(`verify the store ${path}`, () => verifyLevelFiles(path));
-  // Loaded here, because only masters need it.
+  // The module is loaded lazily, so that programs that open no store do not pay for it.
   const { Level } = await import("level");
   const level = new Level<Buffer, Buffer>(path, {
     keyEncoding: "buffer",
@@ -45,8 +45,8 @@ export function removeLevelStore(path: string): Promise<void> {
 }
 
 /**
- * Tries whether LevelDB works on the file system, in a store at `path` that is removed again. LevelDB maps a file into
- * memory only when it has written its first table, so it would otherwise fail after the first users' data has arrived.
+ * Tests whether LevelDB works on a file system, using a temporary store at `path`. LevelDB first maps a file into
+ * memory when it writes a table, so an unsuitable file system would otherwise fail only after users have stored data.
  * Errors: `invalidArgument` if it does not work, and those of `openLevelStore`.
  */
 export async function probeLevelStore(path: string): Promise<void> {
@@ -62,15 +62,14 @@ export async function probeLevelStore(path: string): Promise<void> {
 }
 
 function isLocked(error: unknown): boolean {
-  const cause = error instanceof Error ? error.cause : undefined;
-  return cause instanceof Error && "code" in cause && cause.code === "LEVEL_LOCKED";
+  return error instanceof Error && errorCodeOf(error.cause) === "LEVEL_LOCKED";
 }
 
 interface QueuedBatch {
   readonly sequence: number;
   readonly changes: readonly KeyValueChange[];
   readonly isDurable: boolean;
-  readonly settle: { resolve: () => void; reject: (error: HoldfastError) => void };
+  readonly settle: PromiseWithResolvers<void>;
 }
 
 interface PendingValue {
@@ -84,7 +83,7 @@ class LevelStore implements KeyValueStore {
   readonly #level: Level<Buffer, Buffer>;
   /** Values that are not in LevelDB yet, by key as latin1 text. */
   readonly #pending = new Map<string, PendingValue>();
-  /** Batches that enter `#pending` at the next read. Most are in LevelDB by then. */
+  /** Batches that are added to `#pending` lazily, at the next read. Most have reached LevelDB by then. */
   #unindexed: Pick<QueuedBatch, "sequence" | "changes">[] = [];
   #queue: QueuedBatch[] = [];
   #sequence = 0;
@@ -119,15 +118,10 @@ class LevelStore implements KeyValueStore {
     const sequence = ++this.#sequence;
     this.#unindexed.push({ sequence, changes: batch });
     if (this.#failure !== undefined) return Promise.reject(this.#failure);
-    const written = new Promise<void>((resolve, reject) => {
-      this.#queue.push({
-        sequence,
-        changes: batch,
-        isDurable: options.isDurable ?? false,
-        settle: { resolve, reject },
-      });
-    });
-    this.#newest = written.then(noResult, noResult);
+    const settle = Promise.withResolvers<void>();
+    const written = settle.promise;
+    this.#queue.push({ sequence, changes: batch, isDurable: options.isDurable ?? false, settle });
+    this.#newest = written.catch(handledElsewhere);
     this.#running ??= this.#drain();
     return written;
   }
@@ -233,8 +227,8 @@ class LevelStore implements KeyValueStore {
 }
 
 /**
- * Makes all writes so far durable. The option `sync` does not: `level` 10 skips a batch without changes, and LevelDB syncs
- * only its newest journal. A journal that has vanished is in a synced table.
+ * Makes all previous writes durable. The `sync` option is not enough: `level` 10 skips empty batches, and LevelDB syncs
+ * only its newest journal. A journal that has disappeared was converted into a synced table.
  */
 async function syncJournals(folder: string): Promise<void> {
   const journals = (await readdir(folder)).filter((name) => name.endsWith(".log"));
@@ -250,7 +244,6 @@ async function approximateBytes(level: Level<Buffer, Buffer>): Promise<number> {
   return (await sized.approximateSize?.(Buffer.alloc(0), Buffer.alloc(64, 0xff))) ?? 0;
 }
 
-const noResult = (): void => undefined;
 
 /** Entries read from LevelDB in one call. */
 const pageEntriesMax = 256;

@@ -24,10 +24,7 @@ export function createNodeDisk(): Disk {
     link: (source, target) => diskCall(`link ${source} to ${target}`, () => link(source, target)),
     remove: (path) => diskCall(`remove ${path}`, () => unlink(path)),
     makeDirectory,
-    list: async (path) => {
-      const names = await diskCall(`list ${path}`, () => readdir(path));
-      return names.sort((left, right) => (left < right ? -1 : left > right ? 1 : 0));
-    },
+    list: async (path) => (await diskCall(`list ${path}`, () => readdir(path))).sort(),
     stat: statOrUndefined,
     syncDirectory,
     space: async (path) => {
@@ -59,7 +56,7 @@ async function syncDirectory(path: string): Promise<void> {
   });
 }
 
-/** Syncs the parents of all new folders. */
+/** Creates a folder and its missing ancestors, and syncs the parent of each new one. */
 async function makeDirectory(path: string): Promise<void> {
   const first = await diskCall(`make folder ${path}`, () => mkdir(path, { recursive: true }));
   if (first === undefined) return;

@@ -1,6 +1,6 @@
 import { constants } from "node:fs";
 import { open, writeFile, type FileHandle } from "node:fs/promises";
-import { handledElsewhere, HoldfastError, ignoringCodes, plainBytes } from "@holdfast/base";
+import { handledElsewhere, HoldfastError, ignoringCodes, plainBytes, sumOf } from "@holdfast/base";
 import type { Disk, DiskFile } from "../ports/disk.ts";
 import { DirectWriter } from "./direct-writer.ts";
 import { diskCall } from "./disk-errors.ts";
@@ -13,7 +13,7 @@ const flagsByMode = { read: "r", readCached: "r", readWrite: "r+", create: "wx+"
 const partsPerCallMax = 1024;
 /** On Linux, a write to a file opened with O_DSYNC is durable when it returns. Other systems may promise less. */
 const isWriteSyncKnown = process.platform === "linux";
-/** For small replicas. */
+/** Buffers for files that are written in one step, such as small replicas. */
 const wholeFileBuffers = new JoinBuffers(512 * 1024);
 
 /** Opens a file for `createNodeDisk`. */
@@ -36,10 +36,10 @@ export function overwriteFileDurably(path: string, parts: readonly Uint8Array[])
   return diskCall(`write ${path}`, () => writeFileDurably(path, parts, constants.O_WRONLY));
 }
 
-/** Without `flush`, Node opens, writes and closes in one job of its thread pool. */
+/** Prefers O_DSYNC to `flush`, because Node then opens, writes and closes the file in one thread pool job. */
 function writeFileDurably(path: string, parts: readonly Uint8Array[], flag: number): Promise<void> {
   const options = isWriteSyncKnown ? { flag: flag | constants.O_DSYNC } : { flag, flush: true };
-  const lengthBytes = parts.reduce((sum, part) => sum + part.length, 0);
+  const lengthBytes = sumOf(parts, (part) => part.length);
   return wholeFileBuffers.withJoined(parts, lengthBytes, (joined) => writeFile(path, joined, options));
 }
 
@@ -148,12 +148,12 @@ class NodeFile implements DiskFile {
   }
 }
 
-/** Copying more holds up the event loop for longer than it takes to hand the read to the thread pool. */
+/** A larger synchronous read would block the event loop for longer than handing it to the thread pool does. */
 const cachedReadBytesMax = 256 * 1024;
-/** Reads in this process that the page cache could not answer, and that have not ended. */
+/** The number of running reads in this process that missed the page cache. */
 let missCount = 0;
 
-/** A file that is opened with `readCached`. */
+/** A file opened with `readCached`. It serves small reads synchronously if they are in the page cache. */
 class CachedFile extends NodeFile {
   readonly #handle: FileHandle;
 
@@ -176,8 +176,8 @@ class CachedFile extends NodeFile {
   }
 
   /**
-   * A miss can start the kernel's read-ahead, which waits for room in the disk's queue. So none is risked while a disk may
-   * be hanging.
+   * A cache miss can start the kernel's read-ahead, which blocks while the disk's queue is full. The cache is therefore
+   * not tried while an earlier miss is still waiting for a disk.
    */
   #mayTryCache(lengthBytes: number): boolean {
     return missCount === 0 && lengthBytes <= cachedReadBytesMax && !this.isClosed;
@@ -202,14 +202,9 @@ async function writeAll(
 
 function skipBytes(parts: readonly Uint8Array[], count: number): Uint8Array[] {
   let left = count;
-  let index = 0;
-  for (; index < parts.length; index++) {
-    const length = parts[index]?.length ?? 0;
-    if (length > left) break;
-    left -= length;
+  for (const [index, part] of parts.entries()) {
+    if (part.length > left) return [part.subarray(left), ...parts.slice(index + 1)];
+    left -= part.length;
   }
-  const rest = parts.slice(index);
-  const first = rest[0];
-  if (first !== undefined && left > 0) rest[0] = first.subarray(left);
-  return rest;
+  return [];
 }

@@ -10,7 +10,7 @@ export interface ProcessToSpawn {
   readonly parameters: readonly string[];
   /** Standard input, output and error. */
   readonly stdio: Exclude<StdioOptions, string>;
-  /** Environment variables for code that is not ours. */
+  /** Real environment variables, for Node and the C library. */
   readonly environment: Readonly<Record<string, string>>;
   /** Settings by the names of their environment variables. They are passed through a pipe instead. */
   readonly settings: EnvironmentSettings;
@@ -23,9 +23,9 @@ const descriptor = 3;
 const isOurs = (name: string): boolean => /^(HOLDFAST|DFS)_/.test(name);
 
 /**
- * Starts a process of Holdfast and passes it its settings through a pipe, because environment variables, including
- * passwords, can be read in `/proc`. The process gets its own process group, so that Ctrl+C only reaches this one,
- * which then stops it. When this process dies, the other one ends too (`runMain`).
+ * Starts a Holdfast process and passes its settings through a pipe, because environment variables, including passwords,
+ * are visible in `/proc`. The child gets its own process group, so Ctrl+C reaches only the parent, which then stops it
+ * in order. The child also exits if the parent dies (see `runMain`).
  */
 export function spawnWithSettings({ program, parameters, stdio, environment, settings }: ProcessToSpawn): ChildProcess {
   const inherited = Object.entries(process.env).filter(([name]) => !isOurs(name));
@@ -50,8 +50,8 @@ export function takeSettings(): EnvironmentSettings {
   for (const name of Object.keys(settings)) if (isOurs(name)) delete process.env[name];
   const source = settings[descriptorName];
   if (source === undefined) return settings;
-  const handed = readFileSync(Number(source), "utf8");
+  const piped = readFileSync(Number(source), "utf8");
   closeSync(Number(source));
   // Empty if the parent died before it sent the settings.
-  return { ...settings, ...(handed === "" ? {} : (JSON.parse(handed) as EnvironmentSettings)) };
+  return { ...settings, ...(piped === "" ? {} : (JSON.parse(piped) as EnvironmentSettings)) };
 }

@@ -15,7 +15,7 @@ export interface MainLogger {
 export interface RunningProcess {
   /** Called once, when the process has to end. */
   stop(): Promise<void>;
-  /** Rejects when it cannot go on; the process then ends as when `start` had thrown that. */
+  /** Rejects if the program cannot continue. The process then ends as if `start` had thrown that error. */
   readonly failed?: Promise<never>;
 }
 
@@ -24,7 +24,7 @@ export interface MainProgram<T extends SettingsTable, L extends MainLogger> {
   /** Used in messages, for example "holdfast-master". */
   readonly name: string;
   readonly settings: Settings<T>;
-  /** `write` takes the log's lines; undefined = standard error. */
+  /** Creates the logger. `write` receives each line; if it is undefined, the log goes to standard error. */
   readonly createLogger: (values: SettingsOf<T>, write?: (line: string) => void) => L;
   /**
    * Starts the process. If it throws a `HoldfastError`, the process ends with its message and exit code 1, or 2 if a
@@ -41,7 +41,8 @@ export interface MainProgram<T extends SettingsTable, L extends MainLogger> {
   readonly stopTimeoutMs?: number;
 }
 
-const exitLasting = 2;
+/** The exit code for a failure that a restart would not fix. */
+const exitLasting = 2; const stopTimeoutMsDefault = 15_000;
 const parentCheckIntervalMs = 500;
 /** How long a start may continue after the process was asked to stop. */
 const startGraceMs = 3000;
@@ -103,13 +104,16 @@ export function ignoreDebugSignal(): void {
 export interface ProgramRun<L extends MainLogger> {
   readonly logger: L;
   readonly stopWanted: Promise<void>;
-  /** Called when it has started, with a function that stops it in time. After a failure only the caller can stop it. */
+  /**
+   * Is called after a successful start, with a function that stops the program within its timeout. If the program fails
+   * later, the caller is responsible for stopping it.
+   */
   readonly onStarted?: (stop: () => Promise<void>) => void;
 }
 
 /**
- * Runs a program until it has stopped, and logs each step. A start that still waits for others when it has to stop is
- * left behind after a while. Errors: those of its start and its stop, and the one with which it gives up.
+ * Runs a program until it has stopped, and logs each step. If a stop is requested during a slow start, the start is
+ * abandoned after a grace period. Errors: those of `start` and `stop`, and the rejection of `failed`.
  */
 export async function runProgram<T extends SettingsTable, L extends MainLogger>(
   program: MainProgram<T, L>,
@@ -125,22 +129,21 @@ export async function runProgram<T extends SettingsTable, L extends MainLogger>(
     const starting = program.start(values, logger);
     const running = await Promise.race([starting, stopWanted.then(() => startedInTime(starting))]);
     if (running === undefined) {
-      starting.then((late) => late.stop()).catch((error: unknown) => logger.error("process.failed", describe(error)));
+      starting.then((late) => late.stop()).catch((error: unknown) => logger.error("process.failed", logFieldsOf(error)));
       return logger.info("process.stopped_while_starting", { name: program.name });
     }
-    const stop = (): Promise<void> => stopInTime(running, program.stopTimeoutMs ?? 15_000);
+    const stop = (): Promise<void> => stopInTime(running, program.stopTimeoutMs ?? stopTimeoutMsDefault);
     onStarted?.(stop);
     const pidFile = program.pidFile?.(values);
     if (pidFile !== undefined) await writeFile(pidFile, `${process.pid}\n`);
     logger.info("process.started", { name: program.name });
-    // Node keeps compiled code only at a clean exit, but it is the start after a crash that has to be quick.
+    // Node saves its compile cache only on a clean exit, but a restart after a crash needs it most.
     flushCompileCache();
     await Promise.race([stopWanted, ...(running.failed === undefined ? [] : [running.failed])]);
     await stop();
     logger.info("process.stopped", { name: program.name });
   } catch (error) {
-    logger.error("process.failed", describe(error));
-    throw error;
+    logger.error("process.failed", logFieldsOf(error)); throw error;
   }
 }
 
@@ -179,11 +182,12 @@ export function followParent(environment: EnvironmentSettings, onGone: () => voi
 }
 
 /**
- * A start may wait a long time for other processes. Ending it is safe, because every start can recover from a crash.
+ * Waits up to `startGraceMs` for the start, and returns undefined after that. Abandoning a start is safe, because the
+ * next one can recover from a crash.
  */
 async function startedInTime(starting: Promise<RunningProcess>): Promise<RunningProcess | undefined> {
-  const isLate = new Promise<undefined>((resolve) => void setTimeout(() => resolve(undefined), startGraceMs).unref());
-  return Promise.race([starting, isLate]);
+  const timeout = new Promise<undefined>((resolve) => void setTimeout(() => resolve(undefined), startGraceMs).unref());
+  return Promise.race([starting, timeout]);
 }
 
 function stopInTime(running: RunningProcess, timeoutMs: number): Promise<void> {
@@ -198,14 +202,14 @@ function stopInTime(running: RunningProcess, timeoutMs: number): Promise<void> {
 
 function endOnUncaught(logger: MainLogger): void {
   const end = (error: unknown): void => {
-    logger.error("process.uncaught", describe(error));
+    logger.error("process.uncaught", logFieldsOf(error));
     process.exit(1);
   };
   process.on("uncaughtException", end);
   process.on("unhandledRejection", end);
 }
 
-function describe(error: unknown): Record<string, string> {
+function logFieldsOf(error: unknown): Record<string, string> {
   if (!(error instanceof Error)) return { message: String(error) };
   return { message: error.message, kind: isHoldfastError(error) ? error.kind : error.name, stack: error.stack ?? "" };
 }

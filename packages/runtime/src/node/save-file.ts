@@ -3,7 +3,10 @@ import { dirname } from "node:path";
 import { ignoringCodes } from "@holdfast/base";
 import { writeFileDurably } from "./write-file-durably.ts";
 
-/** Reads a secret file; the first call makes it with the result of `create`. Errors: those of the file system. */
+/**
+ * Returns the content of a private file, creating it durably from `create` if it is missing. Errors: those of the file
+ * system.
+ */
 export async function saveFile(file: string, create: () => Promise<string> | string): Promise<string> {
   const saved = await readFile(file, "utf8").catch(ignoringCodes("ENOENT"));
   if (saved !== undefined) return saved;

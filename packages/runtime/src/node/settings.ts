@@ -6,7 +6,10 @@ interface SettingBase {
   readonly help: string;
   /** Begins a section of `--help`, which lasts until the next heading. */
   readonly heading?: string;
-  /** Stands for a text or a list in `--help`. Without it, the flag's last word does: `--smtp-host HOST`. */
+  /**
+   * The placeholder for a text or list value in `--help`. The default is the flag's last word, as in `--smtp-host
+   * HOST`.
+   */
   readonly valueName?: string;
   /** Name of the environment variable if it differs from the derived one. */
   readonly environment?: string;
@@ -14,7 +17,10 @@ interface SettingBase {
   readonly isSecret?: boolean;
 }
 
-/** A setting. Without a default it is required. A text may be empty if its default is, or with `isEmptyAllowed`. */
+/**
+ * A setting, which is required unless it has a default. A text may be empty only if its default is empty or
+ * `isEmptyAllowed` is set.
+ */
 export type SettingSpec =
   | (SettingBase & { readonly type: "text"; readonly default?: string; readonly isEmptyAllowed?: boolean })
   | (SettingBase & {
@@ -151,7 +157,7 @@ function readFlags(table: SettingsTable, argv: readonly string[], problems: stri
     if (key === undefined) {
       const suggestion = flag.startsWith("-") ? didYouMean(flag, [...keyByFlag.keys()]) : "";
       problems.push(`${flag}: no such setting${suggestion === "" ? "; --help lists them" : `.${suggestion}`}`);
-      // Its value is no second mistake.
+      // Skip the unknown flag's value, so that it is not reported as a second mistake.
       if (flag.startsWith("-") && inline.length === 0 && argv[index + 1]?.startsWith("-") === false) index++;
       continue;
     }

@@ -1,14 +1,14 @@
 import { createRequire } from "node:module";
 import type * as ffi from "node:ffi";
 
-/** Calls of Linux that Node does not offer. */
+/** Linux system calls that Node does not expose. */
 export interface SystemCalls {
   /**
-   * Fills `target` if all its bytes are in the page cache, without waiting for a disk. Returns false otherwise, also after
-   * any error and at the end of the file: an ordinary read then tells more. Source: `RWF_NOWAIT` in readv(2).
+   * Fills `target` without waiting for a disk, if all its bytes are in the page cache. Otherwise, including on errors
+   * and at the end of the file, it returns false and the caller should read normally. See `RWF_NOWAIT` in readv(2).
    */
   readFromPageCache(descriptor: number, positionBytes: number, target: Uint8Array): boolean;
-  /** The memory does not move, but is valid only for as long as the caller holds the array. */
+  /** Returns the address of an array's memory, which is valid only while the caller keeps a reference to the array. */
   addressOf(bytes: Uint8Array): bigint;
 }
 
@@ -17,9 +17,9 @@ const rwfNowait = 8;
 
 let loaded: { readonly calls: SystemCalls | undefined } | undefined;
 
-/** Undefined on other systems, where the C library lacks a call, or where Node forbids calling it. */
+/** Returns the system calls, or undefined if the platform, the C library or Node's permissions do not support them. */
 export function systemCalls(): SystemCalls | undefined {
-  return (loaded ??= { calls: load() }).calls;
+  loaded ??= { calls: load() }; return loaded.calls;
 }
 
 function load(): SystemCalls | undefined {

@@ -6,7 +6,7 @@
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { Worker } from "node:worker_threads";
-import { must } from "@holdfast/base";
+import { must, sumOf } from "@holdfast/base";
 import { systemCalls } from "./system-calls.ts";
 
 const threadsMax = 4;
@@ -18,12 +18,15 @@ const jobBytesMin = 512 * 1024;
 const jobsBeforeHashMax = 1;
 
 const threads = new Set<TransferThread>();
-/** Zero on a single core, where threads would only add work, and after a thread has failed. */
+/**
+ * The current limit on threads. It is zero on a single core, where threads would only add work, and after a thread has
+ * failed.
+ */
 let wantedCount = availableParallelism() === 1 ? 0 : Math.min(threadsMax, availableParallelism());
 
 /**
- * Fills `targets` from the start of a file, and returns their CRC-32. Undefined if that was not done, for example because
- * the bytes are not in the page cache. Keep the file open until it settles; it never rejects.
+ * Fills `targets` from the start of a file and returns their CRC-32. Returns undefined if no thread is available or the
+ * bytes are not in the page cache. Keep the file open until the promise settles. Never rejects.
  */
 export async function readInThread(descriptor: number, targets: readonly Uint8Array[]): Promise<number | undefined> {
   return threadFor(lengthOf(targets))?.run("readAll", { descriptor, regions: regionsOf(targets) }, targets);
@@ -37,7 +40,7 @@ export async function sha256InThread(pieces: readonly Uint8Array[]): Promise<Uin
 }
 
 function lengthOf(pieces: readonly Uint8Array[]): number {
-  return pieces.reduce((sum, { length }) => sum + length, 0);
+  return sumOf(pieces, ({ length }) => length);
 }
 
 function regionsOf(pieces: readonly Uint8Array[]) {
@@ -53,13 +56,13 @@ function threadFor(lengthBytes: number): TransferThread | undefined {
     try {
       threads.add(new TransferThread());
     } catch (error) {
-      giveUp(error);
+      disableThreads(error);
     }
   }
   return byLoad.find(({ isReady }) => isReady);
 }
 
-function giveUp(error: unknown): void {
+function disableThreads(error: unknown): void {
   wantedCount = 0;
   process.emitWarning(
     `A transfer thread failed, so no more are started. Large transfers may be slower: ${String(error)}`,
@@ -96,7 +99,7 @@ class TransferThread {
       this.#worker.unref();
       this.#idle.refresh();
     });
-    this.#worker.on("error", giveUp).on("exit", () => {
+    this.#worker.on("error", disableThreads).on("exit", () => {
       threads.delete(this);
       for (const { resolve } of this.#jobs.splice(0)) resolve(undefined);
     });

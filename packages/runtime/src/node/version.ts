@@ -8,13 +8,15 @@ const root = path.resolve(import.meta.dirname, "../../../..");
 export function readVersion(): string {
   const { version } = JSON.parse(read("package.json")) as { readonly version: string };
   const head = read(".git/HEAD").trim().replace("ref: ", "");
+  // A branch's commit is in a file of its own, or else at the start of its line in `packed-refs`.
   const packed = read(".git/packed-refs")
     .split("\n")
     .find((line) => line.endsWith(` ${head}`));
-  const commit = head.startsWith("refs/") ? read(`.git/${head}`) || (packed ?? "") : head;
+  const isDetached = !head.startsWith("refs/"); const commit = isDetached ? head : read(`.git/${head}`) || (packed ?? "");
   return commit === "" ? version : `${version}+${commit.slice(0, 8)}`;
 }
 
+/** Returns the content of a file in the checkout, or an empty string if it cannot be read. */
 function read(name: string): string {
   try {
     return readFileSync(path.join(root, name), "utf8");

@@ -1,7 +1,7 @@
 /** Port for the time. The product reads clocks only through it. */
 export interface Clock {
-  /** Ms since 1970. It can jump, so it is only for timestamps that people read; correctness must not depend on it. */
+  /** Milliseconds since 1970. The value can jump, so use it only for timestamps; correctness must not depend on it. */
   wallMs(): number;
-  /** Ms since an arbitrary start, with fractions. Never decreases. */
+  /** Milliseconds, with fractions, since an arbitrary start. The value never decreases. */
   monotonicMs(): number;
 }

@@ -8,20 +8,19 @@
  */
 export interface Disk {
   /**
-   * Opens a file. `create` fails with `precondition` if it exists; `openOrCreate` does not. `createUncached` is `create`
-   * for a large file that is written in order by `writeParts` and need not stay in the system's cache. `readCached` is
-   * `read` for what probably is in that cache; its reads may end without a turn of the event loop.
+   * Opens a file. `create` fails with `precondition` if the file exists, whereas `openOrCreate` opens it.
+   * `createUncached` creates a large file that `writeParts` fills sequentially, bypassing the page cache. `readCached`
+   * opens a file that is probably in the page cache; its reads may complete without yielding to the event loop.
    */
   open(
     path: string,
     mode: "read" | "readCached" | "readWrite" | "create" | "createUncached" | "openOrCreate",
   ): Promise<DiskFile>;
-  /**
-   * Creates a small file as `open` with `create`, `write`, `syncData` and `close` do, in one step if possible. After an
-   * error the file may exist.
-   */
+  /** Creates, writes, syncs and closes a small file, in one step if possible. After an error, the file may exist. */
   createDurably(path: string, parts: readonly Uint8Array[]): Promise<void>;
-  /** The same for a file that exists and is not longer than the parts together. Errors: `notFound`. */
+  /**
+   * Works like `createDurably` for an existing file, which must not be longer than the new content. Errors: `notFound`.
+   */
   overwriteDurably(path: string, parts: readonly Uint8Array[]): Promise<void>;
   /** Reads a whole, small file. */
   readFile(path: string): Promise<Uint8Array>;
@@ -64,7 +63,7 @@ export interface DiskStat {
 export interface DiskSpace {
   readonly totalBytes: number;
   readonly freeBytes: number;
-  /** The part of the total that is neither used nor free, because only root may use it. Absent = none. */
+  /** The space that is neither used nor free because it is reserved for root. Absent if there is none. */
   readonly withheldBytes?: number;
   /** Two paths have the same id exactly if they are on the same file system. */
   readonly fileSystemId: string;
@@ -77,18 +76,19 @@ export interface DiskFile {
   /** Writes the parts one after another, in one system call if possible. */
   writeParts(parts: readonly Uint8Array[], positionBytes: number): Promise<void>;
   /**
-   * As `writeParts` followed by `syncData`, in one system call if possible, because a second one can cost more than the
-   * write. Earlier writes may not be durable.
+   * Writes the parts and syncs them, in one system call if possible, because a second call can cost more than the
+   * write. It does not make earlier writes durable.
    */
   writePartsDurably(parts: readonly Uint8Array[], positionBytes: number): Promise<void>;
   /**
-   * Reads up to `lengthBytes`; less only at the end of the file. The caller may change the result. It may be a view of
-   * `buffer`, which has at least `lengthBytes`; that saves new memory.
+   * Reads `lengthBytes`, or fewer at the end of the file. The caller may modify the result. To avoid an allocation,
+   * pass a `buffer` of at least `lengthBytes`; the result may then be a view of it.
    */
   read(positionBytes: number, lengthBytes: number, buffer?: Uint8Array): Promise<Uint8Array>;
   /**
-   * Of a file that was opened with `readCached`: fills `targets` from its start on another core, and returns their CRC-32. Undefined if that can't be done
-   * without waiting for the disk; `read` then tells more. Don't close the file meanwhile.
+   * Fills `targets` from the start of the file on another thread and returns their CRC-32. Only files opened with
+   * `readCached` support it. Returns undefined if it would have to wait for the disk; use `read` in that case. Keep the
+   * file open until the promise settles.
    */
   readWithCrc32?(targets: readonly Uint8Array[]): Promise<number | undefined>;
   /** Makes all written data and the size durable (fdatasync). */

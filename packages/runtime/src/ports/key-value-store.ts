@@ -1,6 +1,6 @@
 /**
- * Port for an ordered map of bytes with atomic batches: LevelDB in production, memory in the simulator. Keys are sorted
- * by unsigned bytes. `get` is synchronous, because decisions are.
+ * Port for an ordered map of bytes with atomic batches: LevelDB in production, and memory in the simulator. Keys are
+ * sorted as unsigned bytes. `get` is synchronous, because the domain logic that calls it is synchronous.
  */
 export interface KeyValueStore {
   /** Includes every batch whose `write` was called, even if its promise has not settled. */
@@ -31,9 +31,7 @@ export interface KeyValueSnapshot {
 }
 
 /** An undefined value removes the key. */
-export type KeyValueChange =
-  | { readonly key: Uint8Array; readonly value: Uint8Array }
-  | { readonly key: Uint8Array; readonly value: undefined };
+export interface KeyValueChange { readonly key: Uint8Array; readonly value: Uint8Array | undefined; }
 
 export interface KeyValueRange {
   /** Inclusive; undefined = from the first key. */

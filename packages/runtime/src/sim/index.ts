@@ -1,5 +1,5 @@
 export { createMemoryStore, MemoryStoreData } from "./memory-store.ts";
-export type { MemoryStore } from "./memory-store.ts";
+export type { MemoryStore, RowDamage } from "./memory-store.ts";
 export { followRealTime } from "./real-time.ts";
 export type { RealTime } from "./real-time.ts";
 export { Scheduler } from "./scheduler.ts";
@@ -9,6 +9,4 @@ export type { SeededRandom } from "./seeded-random.ts";
 export type { SimDisk, SimDiskOptions } from "./sim-disk.ts";
 export { createSimWorld } from "./sim-world.ts";
 export type { SimWorld } from "./sim-world.ts";
-export type { SimMachine } from "./sim-machine.ts";
-export type { SimProcess } from "./sim-machine.ts";
-export type { RowDamage } from "./memory-store.ts";
+export type { SimMachine, SimProcess } from "./sim-machine.ts";

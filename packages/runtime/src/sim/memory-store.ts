@@ -5,7 +5,7 @@ import { SortedMap, type SortedSnapshot } from "./sorted-map.ts";
 /** Waits until a batch counts as written. The simulator adds latency; by default there is none. */
 export type WriteDelay = (isDurable: boolean) => Promise<void>;
 
-/** What a store can do to a row. */
+/** The ways in which `damage` can corrupt a row. */
 export type RowDamage = "drop" | "changeKey" | "changeValue";
 
 function withFlippedBit(bytes: Uint8Array): Uint8Array {
@@ -14,7 +14,7 @@ function withFlippedBit(bytes: Uint8Array): Uint8Array {
 }
 
 /** The previous values of a batch's keys, to undo it at a power cut. */
-type UndoBatch = readonly { readonly key: Uint8Array; readonly value: Uint8Array | undefined }[];
+type UndoBatch = readonly KeyValueChange[];
 
 /**
  * The data of a store, which survives the process that has opened it. A power cut removes the newest batches that are
@@ -25,26 +25,22 @@ export class MemoryStoreData {
   /** Batches that are not durable, oldest first. The first one has the number `#firstUndo`. */
   #undo: UndoBatch[] = [];
   #firstUndo = 0;
-  #opener: object | undefined;
+  #isOpen = false;
 
   /** Opens the store for one process. Errors: `precondition` if it is open. */
   open(delay: WriteDelay = () => Promise.resolve()): MemoryStore {
-    if (this.#opener !== undefined)
+    if (this.#isOpen)
       throw new HoldfastError("precondition", "the store is open in another process; stop that one first");
-    const store = new MemoryStore(this, delay);
-    this.#opener = store;
-    return store;
+    this.#isOpen = true; return new MemoryStore(this, delay);
   }
 
   /** Allows another process to open the store, because the last one has ended. */
-  release(): void {
-    this.#opener = undefined;
+  release(): void { this.#isOpen = false;
   }
 
-  /** Removes the newest batches that are not durable; the oldest `keepCount` of them stay. */
+  /** Loses the newest batches that are not durable. `keepCount` chooses how many of the oldest ones survive. */
   powerCut(keepCount: (undurableCount: number) => number): void {
-    this.#opener = undefined;
-    const kept = keepCount(this.#undo.length);
+    this.release(); const kept = keepCount(this.#undo.length);
     for (const batch of this.#undo.slice(kept).reverse()) {
       for (const { key, value } of batch.toReversed()) this.#map.set(key, value);
     }
@@ -159,7 +155,7 @@ async function* pairsOf(
   const countMax = range.limit ?? Number.POSITIVE_INFINITY;
   let count = 0;
   for (const entry of entries) {
-    if (count++ >= countMax) return;
+    if (count >= countMax) return; count++;
     yield [entry.key, entry.value];
   }
 }

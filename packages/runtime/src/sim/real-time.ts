@@ -1,14 +1,16 @@
+import { secondMs } from "@holdfast/base";
 import type { SimWorld } from "./sim-world.ts";
 
-/** A world whose time passes as the real one does. */
+/** Controls a simulated world that advances in real time. */
 export interface RealTime {
-  /** Time stands still again. Rejects with what a process of the world threw. */
+  /** Stops advancing the world's time. Rejects with any error that a simulated process threw. */
   stop(): Promise<void>;
 }
 
 /**
- * Lets a world's time pass with the real one, so that something outside it can take part: a socket, a browser. Such a run
- * can't be repeated. What a process of the world throws is an unhandled rejection until somebody calls `stop`.
+ * Advances a simulated world in real time, so that something outside it, such as a socket or a browser, can take part.
+ * Such a run is not reproducible. An error in a simulated process is an unhandled rejection unless `stop` is being
+ * awaited.
  */
 export function followRealTime(world: SimWorld): RealTime {
   const { scheduler } = world;
@@ -20,7 +22,7 @@ export function followRealTime(world: SimWorld): RealTime {
     new Promise((resolve) => {
       const waitMs = (scheduler.nextAtMs ?? Number.POSITIVE_INFINITY) - realMs();
       if (isStopped || waitMs <= 0) return resolve();
-      const timer = setTimeout(resolve, Math.min(waitMs, 1_000));
+      const timer = setTimeout(resolve, Math.min(waitMs, secondMs));
       wake = () => {
         clearTimeout(timer);
         resolve();

@@ -28,7 +28,7 @@ export class Scheduler {
   #nowMs = 0;
   #sequence = 0;
   #executedCount = 0;
-  #trace = 0x811c9dc5;
+  #trace = hash32("");
   readonly #heap: Item[] = [];
   #onItem: ((atMs: number, label: string) => void) | undefined;
   #onEarlier: (() => void) | undefined;
@@ -53,7 +53,7 @@ export class Scheduler {
     return this.#heap[0]?.atMs;
   }
 
-  /** Calls back whenever something is scheduled before everything else; undefined ends it. */
+  /** Sets the callback for when a new item becomes the earliest one. Pass undefined to remove it. */
   onEarlier(callback: (() => void) | undefined): void {
     this.#onEarlier = callback;
   }
@@ -99,11 +99,10 @@ export class Scheduler {
   async #run(condition: () => boolean, limitMs: number): Promise<void> {
     await drainMicrotasks();
     if (runMicrotasks === undefined) {
-      while (!condition() && (await this.step(limitMs)));
-      return;
+      let hasMore = true; while (hasMore && !condition()) hasMore = await this.step(limitMs); return;
     }
     // Waiting for the event loop after every item would take a third of the run's time.
-    while (!(await this.#runSlice(runMicrotasks, condition, limitMs)));
+    let isDone = false; while (!isDone) isDone = await this.#runSlice(runMicrotasks, condition, limitMs);
   }
 
   /** Runs many items within one event loop callback. Returns true when the run has ended. */
@@ -142,6 +141,7 @@ export class Scheduler {
     }
   }
 
+  /** Inserts an item into the binary min-heap. */
   #push(item: Item): void {
     const heap = this.#heap;
     let index = heap.length;
@@ -156,6 +156,7 @@ export class Scheduler {
     heap[index] = item;
   }
 
+  /** Removes the earliest item from the heap. */
   #pop(): void {
     const heap = this.#heap;
     const last = heap.pop();

@@ -17,7 +17,7 @@ export interface SeededRandom extends Random {
   fork(label: string): SeededRandom;
 }
 
-/** Source: sfc32 (C. Doty-Humphrey, PractRand), seeded with FNV-1a. Not for secrets. */
+/** Creates an sfc32 generator (C. Doty-Humphrey, PractRand), seeded with FNV-1a. Do not use it for secrets. */
 export function createSeededRandom(seed: number | string): SeededRandom {
   const text = String(seed);
   let a = hash32(`${text}/a`);
@@ -33,9 +33,10 @@ export function createSeededRandom(seed: number | string): SeededRandom {
     c = (c + sum) | 0;
     return sum >>> 0;
   };
+  // Discard the first outputs, which still resemble the seed.
   for (let round = 0; round < 16; round++) next();
 
-  const fraction = (): number => next() / 4_294_967_296;
+  const fraction = (): number => next() / 2 ** 32;
   const integer = (limit: number): number => Math.floor(fraction() * limit);
   return {
     fraction,
@@ -70,18 +71,20 @@ function fewBytes(count: number, next: () => number): Uint8Array {
   return bytes;
 }
 
-/** FNV-1a, 32 bits. */
-export function hash32(text: string, start = 0x811c9dc5): number {
+const fnvOffsetBasis = 0x811c9dc5;
+const fnvPrime = 0x01000193;
+
+/** Hashes a text with 32-bit FNV-1a, optionally continuing from an earlier hash. */
+export function hash32(text: string, start = fnvOffsetBasis): number {
   let hash = start;
   for (let index = 0; index < text.length; index++) {
     hash ^= text.charCodeAt(index);
-    hash = Math.imul(hash, 0x01000193);
+    hash = Math.imul(hash, fnvPrime);
   }
   return hash >>> 0;
 }
 
 /** Adds an integer of up to 53 bits to an FNV-1a hash. */
 export function mix32(hash: number, value: number): number {
-  const low = Math.imul(hash ^ (value >>> 0), 0x01000193);
-  return Math.imul(low ^ (Math.floor(value / 4_294_967_296) >>> 0), 0x01000193) >>> 0;
+  const low = Math.imul(hash ^ (value >>> 0), fnvPrime); return Math.imul(low ^ (Math.floor(value / 2 ** 32) >>> 0), fnvPrime) >>> 0;
 }

@@ -1,8 +1,9 @@
-import { HoldfastError, must } from "@holdfast/base";
+import { assert, HoldfastError } from "@holdfast/base";
 import type { DiskStat } from "../ports/disk.ts";
 import type { SeededRandom } from "./seeded-random.ts";
 import { SimInode } from "./sim-inode.ts";
 
+/** What a path refers to. */
 type Named = SimInode | "directory";
 
 /** Names changed by one operation. Each becomes durable when its folder is synced. */
@@ -76,7 +77,7 @@ export class SimDiskData {
     this.#change({ isRename: false, parts: [{ path, named: undefined }] });
   }
 
-  /** Durable at once, as the port requires. */
+  /** Creates a folder and its ancestors. They are durable immediately, as the `Disk` port requires. */
   makeDirectory(path: string): void {
     for (let end = path.indexOf("/", 1); ; end = path.indexOf("/", end + 1)) {
       const ancestor = end < 0 ? path : path.slice(0, end);
@@ -96,7 +97,7 @@ export class SimDiskData {
       if (name.length > prefix.length && name.startsWith(prefix) && !name.includes("/", prefix.length))
         names.push(name.slice(prefix.length));
     }
-    return names.sort((left, right) => (left < right ? -1 : 1));
+    return names.sort();
   }
 
   syncDirectory(path: string): void {
@@ -140,12 +141,12 @@ export class SimDiskData {
 
   /** Loses some of the unsynced changes, chosen with `random`. */
   powerCut(random: SeededRandom): void {
-    const manner = random.integer(3);
-    const keptCount =
-      manner === 0 ? 0 : manner === 1 ? this.#unsynced.length : random.integer(this.#unsynced.length + 1);
+    const loss = random.pick(["all", "none", "newest"] as const);
+    const { length } = this.#unsynced;
+    const keptCount = loss === "newest" ? random.integer(length + 1) : { all: 0, none: length }[loss];
     for (const [index, change] of this.#unsynced.entries()) {
       if (index < keptCount) for (const part of change.parts) this.#keep(part);
-      else if (change.isRename) this.#undoHalfRename(change);
+      else if (change.isRename) this.#completeHalfSyncedRename(change);
     }
     this.#unsynced = [];
     this.#names = new Map([...this.#durableNames].filter(([path]) => this.#durableNames.has(parentOf(path))));
@@ -156,9 +157,9 @@ export class SimDiskData {
   }
 
   /** If only the removal of the old name was synced, the new name is kept as well. */
-  #undoHalfRename(change: NameChange): void {
-    const isWhole = change.parts.some((part) => part.named === undefined);
-    if (!isWhole) for (const part of change.parts) this.#keep(part);
+  #completeHalfSyncedRename(change: NameChange): void {
+    const isRemovalUnsynced = change.parts.some((part) => part.named === undefined);
+    if (!isRemovalUnsynced) for (const part of change.parts) this.#keep(part);
   }
 
   #change(change: NameChange): void {
@@ -166,7 +167,7 @@ export class SimDiskData {
     this.#unsynced.push(change);
   }
 
-  #keep(part: { readonly path: string; readonly named: Named | undefined }): void {
+  #keep(part: NameChange["parts"][number]): void {
     setName(this.#durableNames, part.path, part.named);
   }
 
@@ -189,6 +190,6 @@ function notFound(path: string): HoldfastError {
 function parentOf(path: string): string {
   if (path === "/") return "/";
   const slash = path.lastIndexOf("/");
-  must(slash >= 0 ? slash : undefined, "paths are absolute");
+  assert(slash >= 0, "paths are absolute");
   return slash === 0 ? "/" : path.slice(0, slash);
 }

@@ -1,4 +1,4 @@
-import { HoldfastError } from "@holdfast/base";
+import { HoldfastError, sumOf } from "@holdfast/base";
 import type { Disk, DiskFile } from "../ports/disk.ts";
 import type { Scheduler } from "./scheduler.ts";
 import type { SeededRandom } from "./seeded-random.ts";
@@ -24,6 +24,12 @@ export interface DiskUser {
   enter(callback: () => void): void;
 }
 
+/** What makes an operation slower than the minimum. */
+interface Cost {
+  readonly isSync?: boolean;
+  readonly bytes?: number;
+}
+
 interface Operation {
   readonly user: DiskUser;
   /** Applies the operation. The returned function reports the result to the process. */
@@ -45,7 +51,7 @@ export class SimDisk {
   foreignBytes = 0;
   /** If true, every operation fails with `diskFailed`. */
   isFailed = false;
-  /** That many next syncs fail with `diskFailed` and lose their data. */
+  /** The number of upcoming syncs that fail with `diskFailed` and lose their data. */
   failingSyncCount = 0;
   /** If true, all operations fail after a failed sync, as on a file system that became read-only. */
   failsAfterSyncFault = false;
@@ -92,7 +98,7 @@ export class SimDisk {
     this.data.file(path).flipBit(positionBytes);
   }
 
-  /** The process has died. Each of its operations in progress takes effect or not, by chance. */
+  /** Handles the death of a process. Each of its operations in progress randomly takes effect or not. */
   abandon(user: DiskUser): void {
     for (const operation of [...this.#inFlight]) {
       if (operation.user !== user) continue;
@@ -107,7 +113,7 @@ export class SimDisk {
     }
   }
 
-  /** All processes must have ended before. */
+  /** Loses a random part of the unsynced changes. All processes must have ended first. */
   powerCut(): void {
     this.#stalled = undefined;
     this.data.powerCut(this.#random);
@@ -130,7 +136,7 @@ export class SimDisk {
   }
 
   /** Applies `effect` after the latency of an operation. If the process has died, the promise never settles. */
-  operate<T>(user: DiskUser, label: string, cost: { isSync?: boolean; bytes?: number }, effect: () => T): Promise<T> {
+  operate<T>(user: DiskUser, label: string, cost: Cost, effect: () => T): Promise<T> {
     return new Promise<T>((resolve, reject) => {
       if (!user.isAlive) return;
       const operation: Operation = {
@@ -164,7 +170,7 @@ export class SimDisk {
     );
   }
 
-  /** Writes data; on a full disk only a part of it. Errors: `noSpace`. */
+  /** Writes data. If the disk is full, it writes a random prefix and throws `noSpace`. */
   put(inode: SimInode, bytes: Uint8Array, positionBytes: number): void {
     const growthBytes = Math.max(0, positionBytes + bytes.length - inode.sizeBytes);
     if (growthBytes > 0 && growthBytes > this.freeBytes()) {
@@ -188,7 +194,7 @@ export class SimDisk {
     operation.user.enter(operation.finish());
   }
 
-  #latencyMs(cost: { isSync?: boolean; bytes?: number }): number {
+  #latencyMs(cost: Cost): number {
     const { operationMs, syncMs, perMiBMs } = this.#options;
     const sync = cost.isSync === true ? this.#random.between(...syncMs) + this.syncStallMs / this.slowness : 0;
     const nowMs = this.#scheduler.nowMs;
@@ -240,11 +246,7 @@ export function createSimDiskView(disk: SimDisk, user: DiskUser): Disk {
       return { release: async () => disk.unlock(path, user) };
     },
     space: () =>
-      run("space", () => ({
-        totalBytes: disk.capacityBytes,
-        freeBytes: disk.freeBytes(),
-        fileSystemId: disk.name,
-      })),
+      run("space", () => ({ totalBytes: disk.capacityBytes, freeBytes: disk.freeBytes(), fileSystemId: disk.name })),
   };
 }
 
@@ -267,7 +269,7 @@ class SimFile implements DiskFile {
   }
 
   writeParts(parts: readonly Uint8Array[], positionBytes: number): Promise<void> {
-    const lengthBytes = parts.reduce((sum, part) => sum + part.length, 0);
+    const lengthBytes = sumOf(parts, (part) => part.length);
     return this.#run("write", { bytes: lengthBytes }, () => {
       let position = positionBytes;
       for (const part of parts) {
@@ -313,7 +315,7 @@ class SimFile implements DiskFile {
     return closed;
   }
 
-  #run<T>(verb: string, cost: { isSync?: boolean; bytes?: number }, effect: () => T): Promise<T> {
+  #run<T>(verb: string, cost: Cost, effect: () => T): Promise<T> {
     if (this.#isClosed)
       return Promise.reject(new HoldfastError("precondition", `cannot ${verb} ${this.#path}: the file was closed`));
     return this.#disk.operate(this.#user, `${verb} ${this.#path}`, cost, effect);

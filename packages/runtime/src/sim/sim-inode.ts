@@ -16,7 +16,7 @@ export class SimInode {
   #bytes: Uint8Array = new Uint8Array(256);
   #sizeBytes = 0;
   #unsynced: UnsyncedChange[] = [];
-  #isDoomed = false;
+  #hasFailedSync = false;
   #changeCount = 0;
 
   /** Increases with every change of the content; used as a cache key. */
@@ -41,7 +41,7 @@ export class SimInode {
   }
 
   write(bytes: Uint8Array, positionBytes: number): void {
-    if (this.#isDoomed && this.#coversDoomed(bytes, positionBytes)) this.#writeAnew(bytes, positionBytes);
+    if (this.#hasFailedSync && this.#coversUnsynced(bytes, positionBytes)) this.#rewriteUnsynced(bytes, positionBytes);
     else {
       this.#remember(positionBytes, bytes.length);
       this.#put(bytes, positionBytes);
@@ -55,7 +55,7 @@ export class SimInode {
 
   /** Makes all changes durable, unless a sync has failed before: Linux then believes that the data was written. */
   sync(): void {
-    if (!this.#isDoomed) this.#unsynced = [];
+    if (!this.#hasFailedSync) this.#unsynced = [];
   }
 
   /**
@@ -63,7 +63,7 @@ export class SimInode {
    * again.
    */
   failSync(): void {
-    this.#isDoomed = true;
+    this.#hasFailedSync = true;
   }
 
   /** Changes one bit, also in the durable content. */
@@ -73,41 +73,39 @@ export class SimInode {
   }
 
   /**
-   * Loses unsynced changes by chance: none, all, the newest ones (the last kept one possibly incomplete), or single
+   * Randomly loses unsynced changes: all, none, the newest ones (with a torn write at the boundary), or individual
    * sectors.
    */
   powerCut(random: SeededRandom): void {
-    const redo = this.#takeBack();
-    const manner = random.integer(4);
-    const keptCount = manner === 0 ? 0 : manner === 1 ? redo.length : random.integer(redo.length + 1);
+    const redo = this.#undoUnsynced();
+    const loss = random.pick(["all", "none", "newest", "sectors"] as const);
+    const keptCount = loss === "all" ? 0 : loss === "none" ? redo.length : random.integer(redo.length + 1);
     for (const [index, change] of redo.entries()) {
-      if (manner < 3) {
-        if (index < keptCount) this.#redo(change, change.bytes.length);
-        else if (index === keptCount && manner === 2) this.#redo(change, tornLength(change.bytes.length, random));
-      } else {
-        this.#redoSectors(change, random);
-      }
+      if (loss === "sectors") this.#redoSectors(change, random);
+      else if (index < keptCount) this.#redo(change, change.bytes.length);
+      else if (index === keptCount && loss === "newest") this.#redo(change, tornLength(change.bytes.length, random));
     }
     this.#unsynced = [];
-    this.#isDoomed = false;
+    this.#hasFailedSync = false;
   }
 
-  #coversDoomed(bytes: Uint8Array, positionBytes: number): boolean {
+  #coversUnsynced(bytes: Uint8Array, positionBytes: number): boolean {
     const first = Math.min(...this.#unsynced.map((change) => change.positionBytes));
     return positionBytes <= first && positionBytes + bytes.length >= this.#sizeBytes;
   }
 
   /** All unsynced data is overwritten, so the next sync can make it durable again. */
-  #writeAnew(bytes: Uint8Array, positionBytes: number): void {
-    this.#takeBack();
+  #rewriteUnsynced(bytes: Uint8Array, positionBytes: number): void {
+    this.#undoUnsynced();
     this.#unsynced = [];
-    this.#isDoomed = false;
+    this.#hasFailedSync = false;
     this.#remember(positionBytes, Math.max(bytes.length, this.#sizeBytes - positionBytes));
     this.#put(bytes, positionBytes);
     this.#resize(positionBytes + bytes.length);
   }
 
-  #takeBack(): Redo[] {
+  /** Restores the durable content, and returns the changes that were undone, oldest first. */
+  #undoUnsynced(): Redo[] {
     const redo: Redo[] = [];
     for (const change of this.#unsynced.toReversed()) {
       const bytes = this.read(change.positionBytes, change.lengthBytes);

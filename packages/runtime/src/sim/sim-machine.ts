@@ -25,7 +25,7 @@ export class SimMachine {
   readonly #stores = new Map<string, MemoryStoreData>();
   readonly #processes = new Set<SimProcess>();
   #startCount = 0;
-  /** Virtual ms for which the machine was suspended, without the present time. */
+  /** The total virtual time of past suspensions, excluding one that is in progress. */
   #suspendedMs = 0;
   #suspendedAtMs: number | undefined;
 
@@ -76,13 +76,16 @@ export class SimMachine {
     for (const process of this.#processes) process.pause();
   }
 
-  /** Like `pause`, and the monotonic clock stands still too, as in a sleeping laptop. Timers may then fire early by it. */
+  /**
+   * Pauses all processes and stops the monotonic clock, as in a sleeping laptop. By that clock, timers may then fire
+   * early.
+   */
   suspend(): void {
     this.#suspendedAtMs ??= this.#scheduler.nowMs;
     this.pause();
   }
 
-  /** The monotonic clock of its processes. */
+  /** Returns the monotonic time that this machine's processes see. */
   monotonicMs(): number {
     return ((this.#suspendedAtMs ?? this.#scheduler.nowMs) - this.#suspendedMs) * this.clockRate;
   }
@@ -213,6 +216,7 @@ export class SimProcess {
     for (const callback of this.#onEnd) callback();
   }
 
+  /** Runs the held callbacks one per scheduler item, so that promise reactions run in between. */
   #catchUp(): void {
     this.#scheduler.schedule(0, `resumed ${this.name}`, () => {
       if (!this.#isAlive || this.#isPaused) return;
@@ -252,11 +256,11 @@ export class SimProcess {
     };
     const every: Timers["every"] = (intervalMs, callback) => {
       assert(intervalMs > 0, "a timer's interval is positive");
-      const beat = (): void => {
-        timer = after(intervalMs, beat);
+      const tick = (): void => {
+        timer = after(intervalMs, tick);
         callback();
       };
-      let timer = after(intervalMs, beat);
+      let timer = after(intervalMs, tick);
       return { cancel: () => timer.cancel() };
     };
     return { after, every, sleep: (delayMs, signal) => sleepWith(after, delayMs, signal) };

@@ -36,11 +36,8 @@ export function createSimWorld(seed: number | string): SimWorld {
     random: root.fork("test"),
     nowMs: () => scheduler.nowMs,
     machine: (name, options) => {
-      let machine = machines.get(name);
-      if (machine === undefined) {
-        machine = new SimMachine(name, scheduler, root.fork(`machine ${name}`), options);
-        machines.set(name, machine);
-      }
+      const machine = machines.get(name) ?? new SimMachine(name, scheduler, root.fork(`machine ${name}`), options);
+      machines.set(name, machine);
       return machine;
     },
     machines: () => [...machines.values()],

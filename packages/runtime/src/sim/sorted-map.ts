@@ -1,6 +1,5 @@
 import { compareBytes, must } from "@holdfast/base";
 
-/** Immutable. */
 export interface SortedEntry {
   readonly key: Uint8Array;
   readonly value: Uint8Array;
@@ -18,6 +17,7 @@ export class SortedMap {
   #leaves: Leaf[] = [];
   /** Leaves that no snapshot uses; undefined if there was never a snapshot. */
   #ownLeaves: Set<Leaf> | undefined;
+  /** Whether a snapshot uses the array of leaves itself. */
   #isShared = false;
   #size = 0;
 
@@ -80,14 +80,14 @@ export class SortedMap {
 }
 
 const slabBytes = 65_536;
-const slabShareMin = 65;
-const slabShareMax = 4096;
+const sharedBytesMin = 65;
+const sharedBytesMax = 4096;
 let slab = new Uint8Array(slabBytes);
 let slabUsedBytes = 0;
 
 /** Medium-sized arrays share a buffer, because allocating one each would dominate the cost of a change. */
 function copyOf(bytes: Uint8Array): Uint8Array {
-  if (bytes.length < slabShareMin || bytes.length > slabShareMax) return bytes.slice();
+  if (bytes.length < sharedBytesMin || bytes.length > sharedBytesMax) return bytes.slice();
   if (slabUsedBytes + bytes.length > slabBytes) {
     slab = new Uint8Array(slabBytes);
     slabUsedBytes = 0;
@@ -111,11 +111,8 @@ export class SortedSnapshot {
     const first = start === undefined ? 0 : leafIndex(this.#leaves, start);
     for (let index = first; index < this.#leaves.length; index++) {
       const leaf = must(this.#leaves[index], "the index is inside");
-      for (
-        let position = index === first && start !== undefined ? entryIndex(leaf, start) : 0;
-        position < leaf.length;
-        position++
-      ) {
+      const from = index === first && start !== undefined ? entryIndex(leaf, start) : 0;
+      for (let position = from; position < leaf.length; position++) {
         const entry = must(leaf[position], "the position is inside");
         if (end !== undefined && compareBytes(entry.key, end) >= 0) return;
         yield entry;
