@@ -1,7 +1,7 @@
 import { readdir, readFile, rm } from "node:fs/promises";
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { describeOneDisk, describeOpenKeyFiles, HoldfastError, ignoringCodes, type Advice } from "@holdfast/base";
+import { describeOneDisk, describeOpenKeyFiles, HoldfastError, ignoringCodes, secondMs, type Advice } from "@holdfast/base";
 import { closeToOthers } from "@holdfast/runtime/node";
 import { claimDataDirectory, type DataDirectory, hasIdentity, isOurProcess, refuseRunning } from "./data-directory.ts";
 import { makeRoomToStart } from "./full-disk.ts";
@@ -37,12 +37,12 @@ export interface LocalCluster {
   stop(): Promise<void>;
 }
 
-/** For whoever runs a machine that was removed. */
+/** The message for the operator of a machine that was removed. */
 export const removedMessage =
   "An administrator removed this machine from the cluster. Delete its data folder; it can join again with a new token.";
 
 const readyTimeoutMs = 80_000;
-/** Time before a start first says why it is not ready, and the least time between two reasons. */
+/** How long a start waits before it explains why it is not ready, and the minimum time between two explanations. */
 const notReadyPauseMs = 15_000;
 
 /**
@@ -53,12 +53,12 @@ export async function startCluster(asked: GivenSettings, options: ClusterOptions
   await using cleanup = new AsyncDisposableStack();
   const data = await openData(asked, options);
   cleanup.defer(() => data.release());
-  // Not earlier, because a restart does not repeat `--restore`.
+  // Request restarts only now, because a restart would skip an unfinished `--restore`.
   if (!data.settings.noRestart && !data.settings.processes) requestRestarts(options.environment);
   cleanup.defer(keepLogsShort(data.runPath));
   const openReason = await closeToOthers(data.path);
   if (openReason !== undefined) options.report(openReason);
-  await endLeftovers(data, options.report);
+  await killLeftovers(data, options.report);
   for (const link of ["setup-url", "recovery-url"]) await rm(path.join(data.runPath, link), { force: true });
   const isFirstStart = (await readMachineState(data.path)) === undefined && data.settings.restore === "";
   const machine = await startMachine(data.settings, data, options, cleanup);
@@ -84,7 +84,7 @@ export async function startCluster(asked: GivenSettings, options: ClusterOptions
   };
 }
 
-/** Checks what can be checked first; then locks the data directory, and joins a cluster or restores one if that is asked. */
+/** Validates the settings and ports, locks the data directory, and then joins or restores a cluster if requested. */
 async function openData(
   asked: GivenSettings,
   { callerDirectory, report, signal }: ClusterOptions,
@@ -97,8 +97,8 @@ async function openData(
   const token = tokenOf(settings);
   if (!/^[A-Za-z0-9][\w.-]{0,62}$/.test(settings.name))
     throw new HoldfastError("invalidArgument", "--name takes up to 63 letters, digits, dots, dashes and underscores.");
-  if ((await readMachineState(dataPath))?.hasGateway ?? (token === undefined || asked.given.port !== undefined))
-    await requirePort(settings.port, settings.host);
+  const wantsGateway = token === undefined || asked.given.port !== undefined;
+  if ((await readMachineState(dataPath))?.hasGateway ?? wantsGateway) await requirePort(settings.port, settings.host);
   if (settings.httpPort !== 0 || settings.https === "acme")
     await requirePort(settings.httpPort || 80, settings.host, "--http-port");
   const s3Port = await chooseS3Port(settings, asked.given.s3Port !== undefined);
@@ -112,19 +112,18 @@ async function openData(
     const keyFile = settings.restoreKeyFile === "" ? "" : path.resolve(callerDirectory, settings.restoreKeyFile);
     return restoreBackup(dataPath, { backupPath, keyFile, masters, host: settings.advertiseHost, report });
   });
-  return {
-    ...data,
-    settings: { ...(token === undefined ? settings : await resolveSettings(asked, dataPath)), s3Port },
-  };
+  // Joining stores defaults for this machine, so the settings have to be resolved again.
+  const resolved = token === undefined ? settings : await resolveSettings(asked, dataPath);
+  return { ...data, settings: { ...resolved, s3Port } };
 }
 
 /** Ends processes of a previous supervisor that was killed. They would still use the ports and the data. */
-async function endLeftovers(data: DataDirectory, report: (line: string) => void): Promise<void> {
+async function killLeftovers(data: DataDirectory, report: (line: string) => void): Promise<void> {
   const names = (await readdir(data.runPath)).filter((name) => name.endsWith(".pid") && name !== "supervisor.pid");
   for (const name of names) {
     const pid = Number(((await readText(path.join(data.runPath, name))) ?? "").trim());
     if (await isOurProcess(pid, data.path)) {
-      report(`${name.slice(0, -4)} was left over from an earlier run (process ${pid}); ending it`);
+      report(`${path.basename(name, ".pid")} was left over from an earlier run (process ${pid}); ending it`);
       process.kill(pid, "SIGKILL");
       while (await isOurProcess(pid, data.path)) await delay(20);
     }
@@ -133,15 +132,15 @@ async function endLeftovers(data: DataDirectory, report: (line: string) => void)
 }
 
 /**
- * Says from time to time what it waits for. A machine that depends on others waits forever: after a power cut they may
- * start much later.
+ * Waits until the cluster serves requests, and periodically reports what is missing. A machine that depends on others
+ * has no timeout, because they may start much later after a power cut.
  */
 async function waitUntilReady(
   { roles, reporter, processes }: RunningMachine,
   { origin, runPath, signal, report }: Pick<ClusterOptions, "signal" | "report"> & Record<"origin" | "runPath", string>,
 ): Promise<void> {
   const untilMs = performance.now() + readyTimeoutMs;
-  let told = { reason: "", atMs: performance.now() };
+  let reported = { reason: "", atMs: performance.now() };
   for (;;) {
     if (signal.aborted)
       throw new HoldfastError("cancelled", "Stopped before it was ready. Data that was there is safe.");
@@ -153,13 +152,13 @@ async function waitUntilReady(
       .map(({ plan, refusal, deaths }) => ({ name: plan.name, reason: refusal || deaths.last }))
       .filter(({ reason }) => reason !== "");
     const reason = explainNotReady({ runPath, ended, leaderTrouble: reporter.trouble, gateway });
-    if (performance.now() > untilMs && roles.isAlone && roles.state.host === "127.0.0.1")
+    const isStandalone = roles.isAlone && roles.state.host === "127.0.0.1"; if (isStandalone && performance.now() > untilMs)
       throw new HoldfastError(
         "unavailable",
-        `The cluster was not ready within ${readyTimeoutMs / 1_000} s and was stopped. Data that was there is safe. ${reason} If folders were lost, see docs/operations/losses.md.`,
+        `The cluster was not ready within ${readyTimeoutMs / secondMs} s and was stopped. Data that was there is safe. ${reason} If folders were lost, see docs/operations/losses.md.`,
       );
-    if (reason !== told.reason && performance.now() - told.atMs > notReadyPauseMs) {
-      told = { reason, atMs: performance.now() };
+    if (reason !== reported.reason && performance.now() - reported.atMs > notReadyPauseMs) {
+      reported = { reason, atMs: performance.now() };
       report(`Holdfast is not ready yet. ${reason}`);
     }
     if (await Promise.race([reporter.removed.promise.then(() => true), delay(100, false)]))

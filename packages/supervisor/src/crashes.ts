@@ -1,10 +1,16 @@
 import type { MessageInitShape } from "@bufbuild/protobuf";
+import { minuteMs } from "@holdfast/base";
 import type { CrashSchema } from "@holdfast/proto/machines/v1/machines";
 
-/** Of one process, so many crashes in a period are reported one by one, and the others together at its end. */
-const loop = { singleCrashesMax: 3, periodMs: 600_000 };
-/** While no leader answers, older ones are dropped. */
+/**
+ * A process's first `singleCrashesMax` crashes in a period are reported individually, and the rest together when the
+ * period ends.
+ */
+const loop = { singleCrashesMax: 3, periodMs: 10 * minuteMs };
+/** The number of unconfirmed crashes to keep; older ones are dropped. */
 const waitingMax = 32;
+/** Reasons are truncated, because the size of a report is limited. */
+const reasonLengthMax = 200;
 
 /** How a process ended without being stopped. */
 export interface Crash {
@@ -14,7 +20,7 @@ export interface Crash {
   readonly isRestarted: boolean;
 }
 
-/** That of the supervisor and of all roles that ran inside it. Only its next start can tell. */
+/** Describes a crash of the supervisor and of all roles embedded in it, which only the next start can report. */
 export function wholeCrash(reason = "it was killed or failed, or its machine went down"): Crash {
   return { name: "Holdfast", reason, isRestarted: true };
 }
@@ -32,7 +38,7 @@ export class Crashes {
   #waiting: readonly (Crash & { readonly id: number; readonly count: number; readonly atMs: number })[] = [];
   #nextId: number;
 
-  /** `firstId` must differ from the ids of earlier starts; the date does. */
+  /** `firstId` must be higher than the ids of earlier starts. The current time is suitable. */
   constructor(firstId: number) {
     this.#nextId = firstId;
   }
@@ -44,7 +50,7 @@ export class Crashes {
     if (count < loop.singleCrashesMax) this.#add(crash, 1, nowMs);
   }
 
-  /** What the next report has to contain, oldest first. Call `confirm` when the leader has answered it. */
+  /** Returns the crashes for the next report, oldest first. Call `confirm` once the leader has responded to it. */
   unreported(nowMs: number): { readonly crashes: MessageInitShape<typeof CrashSchema>[]; confirm(): void } {
     this.#endPeriods(nowMs);
     const sent = this.#waiting;
@@ -67,8 +73,7 @@ export class Crashes {
   }
 
   #add(crash: Crash, count: number, atMs: number): void {
-    // A report has a limited size.
-    const reason = crash.reason.slice(0, 200);
+    const reason = crash.reason.slice(0, reasonLengthMax);
     this.#waiting = [...this.#waiting, { ...crash, reason, count, atMs, id: this.#nextId++ }].slice(-waitingMax);
   }
 }

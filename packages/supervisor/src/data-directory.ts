@@ -3,14 +3,7 @@ import { constants, existsSync } from "node:fs";
 import { access, mkdir, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { crc32 } from "node:zlib";
-import {
-  errorMessageOf,
-  HoldfastError,
-  ignoreSystemError,
-  ignoringCodes,
-  isHoldfastError,
-  parseObject,
-} from "@holdfast/base";
+import { errorCodeOf, errorMessageOf, HoldfastError, ignoreSystemError, ignoringCodes, isHoldfastError, parseObject } from "@holdfast/base";
 import type { DirectoryLock } from "@holdfast/runtime";
 import { lockNodeDirectory, spareCopies } from "@holdfast/runtime/node";
 import { explainFullDisk } from "./full-disk.ts";
@@ -21,7 +14,7 @@ export interface ClusterIdentity {
   readonly format: number;
   /** 32 random hex digits. Every node's identity and every chunk's footer contain it. */
   readonly clusterId: string;
-  /** How many the cluster began with here: 1, 3 or 5; 0 on a machine that joined. */
+  /** The number of masters that the cluster was founded with here: 1, 3 or 5. It is 0 on a machine that joined. */
   readonly masters: number;
   /** Cannot be changed later. */
   readonly chunkSizeBytes: number;
@@ -32,7 +25,7 @@ export interface DataDirectory {
   /** `<data>/run`: pid files, logs and the set-up link. */
   readonly runPath: string;
   readonly identity: ClusterIdentity;
-  /** The run before this one ended without releasing the lock. */
+  /** Whether the previous run ended without releasing the lock. */
   readonly hasCrashed: boolean;
   /** Releases the lock. */
   release(): Promise<void>;
@@ -44,11 +37,14 @@ const pidName = "supervisor.pid";
 const formatNewest = 13;
 /** See `oldestDataFormat` in packages/master. */
 const formatOldest = 12;
+/** Names that an interrupted start leaves behind, or that an administrator puts here for a restore. */
+const allowedWithoutIdentity =
+  /^(run|tls|backups|lost\+found|authority\.crt|machine\.json|addresses\.json|user_store\.json|local-nodes\.json|node-\d+)(\.spare)?$/;
 
 /**
- * Creates or opens the data directory and locks it for this process. Errors (`precondition`): not writable, files of
- * somebody else, too old or too new data, another number of masters or chunk size, another running instance. `prepare` runs under the lock,
- * before the identity is read.
+ * Creates or opens the data directory and locks it for this process. `prepare` runs under the lock, before the identity
+ * is read. Errors: `precondition` if the directory is not writable, contains unrelated files, has an unsupported
+ * format, has a different number of masters, or is in use.
  */
 export async function claimDataDirectory(
   dataPath: string,
@@ -69,13 +65,12 @@ export async function claimDataDirectory(
     await prepare?.();
     const identity = await saveFormat(dataPath, await readOrCreateIdentity(dataPath, wanted));
     const release = async (): Promise<void> => {
-      await saveFormat(dataPath, identity);
-      await unlock();
+      await saveFormat(dataPath, identity).finally(unlock);
     };
     return { path: dataPath, runPath, identity, hasCrashed, release };
   } catch (error) {
-    await unlock();
-    throw error;
+    // A failure to clean up must not hide the reason why the start failed.
+    await unlock().catch(ignoreSystemError); throw error;
   }
 }
 
@@ -84,12 +79,15 @@ export function hasIdentity(dataPath: string): boolean {
   return existsSync(path.join(dataPath, identityName));
 }
 
-/** Gives a directory the identity of the cluster that it has joined. Versions that can't join refuse it. */
+/** Stores the identity of the cluster that this machine has joined. */
 export function writeJoinedIdentity(
   dataPath: string,
   cluster: Pick<ClusterIdentity, "clusterId" | "chunkSizeBytes">,
 ): Promise<void> {
-  const identity: ClusterIdentity = { format: formatNewest, masters: 0, ...cluster };
+  return writeIdentity(dataPath, { format: formatNewest, masters: 0, ...cluster });
+}
+
+function writeIdentity(dataPath: string, identity: ClusterIdentity): Promise<void> {
   return spareCopies.write(path.join(dataPath, identityName), `${JSON.stringify(identity, undefined, 2)}\n`);
 }
 
@@ -119,7 +117,7 @@ async function makeFolders(folder: string): Promise<void> {
   try {
     await mkdir(folder);
   } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
+    const code = errorCodeOf(error);
     if (code === "EEXIST") return;
     const parent = path.dirname(folder);
     if (code !== "ENOENT" || parent === folder || existsSync(parent)) throw error;
@@ -131,13 +129,7 @@ async function makeFolders(folder: string): Promise<void> {
 async function refuseForeign(dataPath: string): Promise<void> {
   const names = await readdir(dataPath);
   if (names.length === 0 || names.includes(identityName)) return;
-  // `run` can exist without an identity after an interrupted start; nodes are moved here for a restore.
-  const foreign = names.filter(
-    (name) =>
-      !/^(run|tls|backups|lost\+found|authority\.crt|machine\.json|addresses\.json|user_store\.json|local-nodes\.json|node-\d+)(\.spare)?$/.test(
-        name,
-      ),
-  );
+  const foreign = names.filter((name) => !allowedWithoutIdentity.test(name));
   if (foreign.length === 0) return;
   if (foreign.includes("join.secret")) throw lostIdentity(path.join(dataPath, identityName), "missing");
   throw new HoldfastError(
@@ -147,11 +139,11 @@ async function refuseForeign(dataPath: string): Promise<void> {
 }
 
 /**
- * Takes a lock of the operating system. A process id can't serve as one: in another container it means nothing, and after
- * a reboot another program has it. Errors: `precondition` if a supervisor holds it, those of the disk.
+ * Takes an operating system lock. A pid file would not be enough: a pid means nothing in another container, and is
+ * reused after a reboot. Errors: `precondition` if another supervisor holds the lock, those of the disk.
  */
 async function lockRunFolder(dataPath: string): Promise<DirectoryLock> {
-  // The mask of this process is narrowed only when the page is built.
+  // The process's own umask is not restricted until the web app has been built, so restrict it temporarily.
   const mask = process.umask(0o077);
   try {
     return await lockNodeDirectory(path.join(dataPath, "run"));
@@ -174,7 +166,8 @@ export async function refuseRunning(dataPath: string): Promise<void> {
   try {
     await (await lockRunFolder(dataPath)).release();
   } catch (error) {
-    // A full disk gets room before the directory is claimed. Other errors are reported then.
+    // Ignore other errors here. Space is freed on a full disk next, and claiming the directory reports whatever
+    // remains.
     if (isHoldfastError(error, "precondition")) throw error;
   }
 }
@@ -218,7 +211,7 @@ async function readOrCreateIdentity(
   const text = await readFile(file, "utf8").catch(ignoringCodes("ENOENT"));
   if (text !== undefined) return checkedIdentity(file, text, wanted.masters);
   const identity: ClusterIdentity = { format: formatOldest, clusterId: randomBytes(16).toString("hex"), ...wanted };
-  await spareCopies.write(file, `${JSON.stringify(identity, undefined, 2)}\n`);
+  await writeIdentity(dataPath, identity);
   return identity;
 }
 
@@ -230,11 +223,14 @@ async function saveFormat(dataPath: string, identity: ClusterIdentity): Promise<
   const format = Math.max(identity.format, ...(await readMasterFormats(dataPath)));
   if (format === identity.format) return identity;
   const raised = { ...identity, format };
-  await spareCopies.write(path.join(dataPath, identityName), `${JSON.stringify(raised, undefined, 2)}\n`);
+  await writeIdentity(dataPath, raised);
   return raised;
 }
 
-/** Returns the data formats that the masters' folders state. A master whose file is unreadable or damaged deals with that itself. */
+/**
+ * Returns the data formats recorded in the masters' folders. Unreadable or damaged files are skipped, because their
+ * master reports them.
+ */
 async function readMasterFormats(dataPath: string): Promise<readonly number[]> {
   const formats: number[] = [];
   for (const name of await readdir(dataPath)) {
@@ -257,7 +253,10 @@ async function refuseOlder(dataPath: string): Promise<void> {
   );
 }
 
-/** What a damaged identity should hold. That of a newer version is never overwritten. Errors: `precondition`. */
+/**
+ * Chooses the spare copy's content for a damaged identity file. Errors: `precondition` if a newer version wrote the
+ * file, which must never be overwritten.
+ */
 export function reconcileIdentity(file: string, found: string, spare: string): string {
   refuseNewer(file, found, ` If none ran here, ${file} is damaged: delete it, and its spare copy takes its place.`);
   return spare;
@@ -282,12 +281,8 @@ function lostIdentity(file: string, state: "damaged" | "missing"): HoldfastError
 function checkedIdentity(file: string, text: string, masters: number): ClusterIdentity {
   refuseNewer(file, text);
   const found: Partial<ClusterIdentity> = parseObject(text) ?? {};
-  if (
-    typeof found.format !== "number" ||
-    typeof found.clusterId !== "string" ||
-    !/^[0-9a-f]{32}$/.test(found.clusterId)
-  )
-    throw lostIdentity(file, "damaged");
+  const hasClusterId = typeof found.clusterId === "string" && /^[0-9a-f]{32}$/.test(found.clusterId);
+  if (typeof found.format !== "number" || !hasClusterId) throw lostIdentity(file, "damaged");
   if (found.masters !== 0 && found.masters !== masters) {
     throw new HoldfastError(
       "precondition",

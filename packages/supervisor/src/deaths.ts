@@ -1,8 +1,12 @@
+import { minuteMs } from "@holdfast/base";
+
 const restartDelayMs = 1_000;
 const restartDelayMaxMs = 10_000;
 /** A process that ran for longer than this is restarted without a longer delay. */
 const healthyAfterMs = 10_000;
-const failing = { deathsMin: 5, withinMs: 600_000 };
+/** After this many quick deaths in a row, each further one adds `restartDelayMs` to the delay. */
+const quickDeathsAtFullSpeed = 4;
+const failing = { deathsMin: 5, withinMs: 10 * minuteMs };
 
 /** The recent deaths of one process. */
 export class Deaths {
@@ -10,20 +14,23 @@ export class Deaths {
   #quickCount = 0;
   #description = "";
 
-  /** Returns the time to wait before the restart: 1 s, and more for a process that keeps dying at once. */
+  /**
+   * Records a death and returns the delay before the restart, which grows if the process keeps dying right after its
+   * start.
+   */
   note(description: string, livedMs: number): number {
     this.#atMs = [...this.#recent(), performance.now()];
     this.#description = description;
     this.#quickCount = livedMs > healthyAfterMs ? 0 : this.#quickCount + 1;
-    return Math.min(restartDelayMaxMs, restartDelayMs * Math.max(1, this.#quickCount - 3));
+    return Math.min(restartDelayMaxMs, restartDelayMs * (1 + Math.max(0, this.#quickCount - quickDeathsAtFullSpeed)));
   }
 
-  /** How it ended last; empty if it has not ended recently. */
+  /** Describes the most recent death; empty if there was none in the last ten minutes. */
   get last(): string {
     return this.#recent().length === 0 ? "" : this.#description;
   }
 
-  /** A sentence if the process dies again and again; otherwise empty. */
+  /** A message for administrators if the process keeps dying; otherwise empty. */
   get trouble(): string {
     const { length } = this.#recent();
     return length < failing.deathsMin ? "" : `It ended ${length} times in ten minutes (${this.#description}).`;

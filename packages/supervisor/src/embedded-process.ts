@@ -1,15 +1,15 @@
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
-import { errorMessageOf, HoldfastError, isHoldfastError } from "@holdfast/base";
+import { errorMessageOf, HoldfastError, isHoldfastError, secondMs } from "@holdfast/base";
 import { openLogFile } from "@holdfast/observability/node";
 import { isLasting, runProgram, type MainLogger, type MainProgram, type SettingsTable } from "@holdfast/runtime/node";
 import { Deaths } from "./deaths.ts";
-import type { ProcessPlan, Supervised, SupervisionOptions } from "./supervised-process.ts";
+import { recordDeath, type ProcessPlan, type Supervised, type SupervisionOptions } from "./supervised-process.ts";
 
 /**
- * Runs a master, node or gateway inside the supervisor's own process. When it gives up, it is restarted alone. An uncaught
- * error ends the whole process, which the launcher then restarts.
+ * Runs a master, node or gateway inside the supervisor's own process. If the role fails, only that role is restarted.
+ * An uncaught error ends the whole process, which the launcher then restarts.
  */
 export class EmbeddedProcess implements Supervised {
   readonly plan: ProcessPlan;
@@ -19,7 +19,7 @@ export class EmbeddedProcess implements Supervised {
   readonly #options: SupervisionOptions;
   readonly #stopWanted = Promise.withResolvers<void>();
   #isStopping = false;
-  /** A run that failed could not be stopped, so it may still hold its folder or its ports. */
+  /** Whether a failed run could not be stopped, and so may still hold its folder or its ports. */
   #hasLeftovers = false;
   #ended: Promise<void> = Promise.resolve();
 
@@ -36,16 +36,16 @@ export class EmbeddedProcess implements Supervised {
     this.#ended = this.#supervise().finally(() => (this.state = "stopped"));
   }
 
-  /** What has not stopped after `graceMs` is left behind; every start can recover from a crash. */
+  /** Stops the role. It is abandoned after `graceMs`, which is safe because the next start can recover from a crash. */
   async stop(graceMs: number): Promise<void> {
     this.#isStopping = true;
     this.#stopWanted.resolve();
     const isLate = await Promise.race([this.#ended, delay(graceMs, true, { ref: false })]);
-    if (isLate === true) this.#options.report(`${this.plan.name} did not stop within ${graceMs / 1_000} s`);
+    if (isLate === true) this.#options.report(`${this.plan.name} did not stop within ${graceMs / secondMs} s`);
   }
 
   async #supervise(): Promise<void> {
-    const { report, isRestarted, ending, onCrash } = this.#options;
+    const { report, ending, onCrash } = this.#options;
     const { name } = this.plan;
     while (!this.#isStopping && !ending.aborted) {
       const startedAtMs = performance.now();
@@ -55,17 +55,16 @@ export class EmbeddedProcess implements Supervised {
       } catch (error) {
         if (this.#isStopping || ending.aborted) return;
         const reason = errorMessageOf(error);
-        // Nobody handles this rejection: only the end of the process releases what is left.
+        // This rejection is deliberately unhandled: only restarting the whole process releases the leftovers.
         if (this.#hasLeftovers && isHoldfastError(error, "precondition"))
           throw new Error(`${name} cannot be restarted alone: ${reason}`, { cause: error });
-        onCrash({ name, reason, isRestarted: isRestarted && !isLasting(error) });
         if (isLasting(error)) {
+          onCrash({ name, reason, isRestarted: false });
           this.refusal = reason;
           return report(`${name} cannot start: ${reason}`);
         }
-        const delayMs = this.deaths.note(reason, performance.now() - startedAtMs);
-        if (!isRestarted) return report(`${name} ended (${reason}); not started again (--no-restart)`);
-        report(`${name} ended (${reason}); starting it again in ${delayMs / 1_000} s`);
+        const delayMs = recordDeath(this, this.#options, { reason, livedMs: performance.now() - startedAtMs });
+        if (delayMs === undefined) return;
         this.state = "restarting";
         await Promise.race([this.#stopWanted.promise, delay(delayMs)]);
       }

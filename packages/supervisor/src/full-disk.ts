@@ -6,12 +6,12 @@ import { ballastFileName } from "@holdfast/runtime";
 import { toDiskError } from "@holdfast/runtime/node";
 
 /** More than the supervisor writes at a start: its lock, pid files, ports, a secret and a certificate. */
-const startBytes = 256 << 10;
+const startBytes = 256 * 1024;
 
 /**
- * If the disk is too full for a start, deletes what a data directory can do without: first the ballast of its masters
- * and nodes, thumbnails, the search index and older logs, then the newest logs too. Call it only while nothing runs on the directory.
- * Errors: those of the file system.
+ * Frees space if the disk is too full for a start. It deletes the ballast files, thumbnails, the search index and
+ * rotated logs first, and the current logs only if that is not enough. Call it only while nothing runs on the
+ * directory.
  */
 export async function makeRoomToStart(dataPath: string, report: (line: string) => void): Promise<void> {
   if (await hasRoomToStart(dataPath)) return;
@@ -32,7 +32,7 @@ export async function makeRoomToStart(dataPath: string, report: (line: string) =
   );
 }
 
-/** Tries a write, because only that tells of disk quotas and of inodes that are used up. */
+/** Attempts a real write, because free space alone does not reveal disk quotas or exhausted inodes. */
 async function hasRoomToStart(dataPath: string): Promise<boolean> {
   const probe = path.join(dataPath, ".probe-space");
   try {
@@ -46,7 +46,7 @@ async function hasRoomToStart(dataPath: string): Promise<boolean> {
   }
 }
 
-/** What can't be removed is left; the start then says that the disk is full. */
+/** Ignores failures. If too little was removed, the start reports a full disk. */
 async function removeAll(paths: readonly string[]): Promise<void> {
   await Promise.allSettled(paths.map((each) => rm(each, { recursive: true, force: true })));
 }
@@ -63,8 +63,8 @@ export function explainFullDisk(cause: unknown, dataPath: string): HoldfastError
 }
 
 /**
- * Checks that a write which can wait leaves the masters' reserve alone. Without it they would fail, and nobody could
- * delete anything. Errors: `noSpace`, those of the file system.
+ * Checks that a postponable write leaves the masters' reserve untouched. Without the reserve they would fail, and
+ * nobody could delete anything. Errors: `noSpace`, those of the file system.
  */
 export async function requireSpareRoom(folder: string, lengthBytes: number): Promise<void> {
   const { blocks, bavail, bsize } = await statfs(folder);
@@ -75,7 +75,10 @@ export async function requireSpareRoom(folder: string, lengthBytes: number): Pro
   );
 }
 
-/** Passes on the pieces of such a write into `folder` for as long as there is room. Errors: as `requireSpareRoom`. */
+/**
+ * Yields the pieces of a postponable write to `folder`, calling `requireSpareRoom` before each. Errors: those of that
+ * function.
+ */
 export async function* whileSpareRoom(folder: string, pieces: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   for await (const piece of pieces) {
     await requireSpareRoom(folder, piece.length);

@@ -7,7 +7,10 @@ import { writeFileDurably } from "@holdfast/runtime/node";
 export interface JoinFiles {
   /** Stores the secret of a join token for a new node; durable when it settles. */
   keep(name: string, joinSecret: string): Promise<void>;
-  /** The file with the secret for starting a node. After the node has joined it needs no token. */
+  /**
+   * Returns the file with the join secret for starting a node. Once the node has joined, its own token is deleted and
+   * the cluster's secret is used.
+   */
   secretFileOf(name: string): Promise<string>;
   /** The node's id in the cluster; 0 if it has not joined or its directory cannot be read. */
   nodeIdOf(name: string): Promise<number>;
@@ -15,7 +18,7 @@ export interface JoinFiles {
 
 const suffix = ".join";
 
-/** The node to which a file or folder in the data directory belongs. */
+/** Returns the name of the node that a file or folder in the data directory belongs to. */
 export function nodeNameOf(fileName: string): string {
   return fileName.endsWith(suffix) ? fileName.slice(0, -suffix.length) : fileName;
 }

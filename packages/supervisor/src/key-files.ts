@@ -1,4 +1,4 @@
-import { glob, stat } from "node:fs/promises";
+import { constants, glob, stat } from "node:fs/promises";
 import path from "node:path";
 import { ignoreSystemError } from "@holdfast/base";
 
@@ -11,8 +11,8 @@ const keyFilePatterns = [
 ];
 
 /**
- * The paths of the key files whose mode lets other users read them, sorted. Holdfast creates them with mode 0600, but
- * some file systems keep no modes, and copying can change them. Empty on Windows, where modes mean nothing.
+ * Returns the sorted paths of the key files that other users can read. Holdfast creates them with mode 0600, but some
+ * file systems do not store modes, and copying can change them. The result is empty on Windows, which has no modes.
  */
 export async function findOpenKeyFiles(dataPath: string): Promise<string[]> {
   if (process.platform === "win32") return [];
@@ -21,7 +21,7 @@ export async function findOpenKeyFiles(dataPath: string): Promise<string[]> {
     const file = path.join(dataPath, name);
     // A file on a failed disk must not hide the others from the report.
     const { mode = 0 } = (await stat(file).catch(ignoreSystemError)) ?? {};
-    if ((mode & 0o044) !== 0) open.push(file);
+    if ((mode & (constants.S_IRGRP | constants.S_IROTH)) !== 0) open.push(file);
   }
   return open.sort();
 }

@@ -16,7 +16,7 @@ import { clusterOfAuthority, ClusterTrust } from "@holdfast/trust";
 
 export type MachineReport = Omit<MessageInitShape<typeof ReportRequestSchema>, "secret" | "$typeName">;
 
-/** Up to where recovery records are current; see `FetchLabelsRequest`. */
+/** The position that a machine's recovery records have reached; see `FetchLabelsRequest`. */
 export interface RecoveryPosition {
   readonly versionId: number;
   readonly changeNumber?: number | undefined;
@@ -25,10 +25,13 @@ export interface RecoveryPosition {
 /** A supervisor's calls to the leading master. Errors: those of `MachineService`, `unavailable`, `cancelled`. */
 export interface LeaderLink {
   report(report: MachineReport, signal: AbortSignal): Promise<ReportResponse>;
-  /** These three ask the master that answered last. */
+  /** Like the next two methods, it calls the master that responded to the last report. */
   fetchBackup(signal: AbortSignal, isWithoutRows?: boolean): AsyncIterable<Uint8Array>;
   fetchLabels(after: RecoveryPosition, signal: AbortSignal): AsyncIterable<FetchLabelsResponse>;
-  /** Resolves when records that end here may lack a revocation. It is cancelled when another master answers a report. */
+  /**
+   * Resolves when there may be a revocation after the `recorded` position. It is cancelled if a different master
+   * responds to a report.
+   */
   awaitRevocation(
     recorded: { readonly idFloor: number; readonly changeNumber: number },
     signal: AbortSignal,
@@ -39,7 +42,10 @@ export interface LeaderLink {
 /** The leader answers within a minute. */
 const awaitRevocationTimeoutMs = 70_000;
 
-/** `authority`: the certificate of the cluster's authority. The secret is sent only to masters that it vouches for. */
+/**
+ * Connects to the masters. The secret is sent only to those whose certificate was issued by `authority`, a PEM
+ * certificate.
+ */
 export function openLeaderLink(authority: string, secret: string, addresses: () => readonly string[]): LeaderLink {
   const ports = { clock: createNodeClock(), timers: createNodeTimers(), random: createNodeRandom() };
   const security = new ClusterTrust(clusterOfAuthority(authority), { authority });
@@ -57,10 +63,8 @@ export function openLeaderLink(authority: string, secret: string, addresses: () 
     },
     async *fetchBackup(signal, isWithoutRows = false) {
       const client = network.client(MachineService, caller.leaderAddress());
-      for await (const { data } of client.fetchBackup(create(FetchBackupRequestSchema, { secret, isWithoutRows }), {
-        signal,
-      }))
-        yield data;
+      const request = create(FetchBackupRequestSchema, { secret, isWithoutRows });
+      for await (const { data } of client.fetchBackup(request, { signal })) yield data;
     },
     fetchLabels({ versionId, changeNumber }, signal) {
       const request = create(FetchLabelsRequestSchema, {

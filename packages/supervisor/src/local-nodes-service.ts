@@ -21,24 +21,21 @@ export function createLocalNodesService(
   { secret, nodeIdOf }: { readonly secret: string; readonly nodeIdOf: JoinFiles["nodeIdOf"] },
 ): ServiceHandlers<typeof LocalNodesService> {
   const secretSha256 = sha256(secret);
-  const check = (shown: string): void => {
-    if (timingSafeEqual(sha256(shown), secretSha256)) return;
+  const requireSecret = (presented: string): void => {
+    if (timingSafeEqual(sha256(presented), secretSha256)) return;
     throw new HoldfastError("denied", "The supervisor's secret is another one. Nothing was changed.");
   };
   return {
-    async listNodes(request) {
-      check(request.secret);
+    async listNodes(request) { requireSecret(request.secret);
       const processes = nodes
         .list()
         .map(async (node) => create(LocalProcessSchema, { ...node, nodeId: await nodeIdOf(node.name) }));
       return create(ListNodesResponseSchema, { nodes: await Promise.all(processes) });
     },
-    async startNode(request) {
-      check(request.secret);
+    async startNode(request) { requireSecret(request.secret);
       return create(StartNodeResponseSchema, { name: await nodes.start(request.name, request.joinSecret) });
     },
-    async stopNode(request) {
-      check(request.secret);
+    async stopNode(request) { requireSecret(request.secret);
       await nodes.stop(request.name);
       return create(StopNodeResponseSchema, {});
     },

@@ -10,11 +10,7 @@ export interface NodeProcess {
   stop(): Promise<void>;
 }
 
-export interface LocalNode {
-  readonly name: string;
-  readonly state: "running" | "stopped" | "restarting";
-  readonly pid: number;
-}
+export interface LocalNode extends Pick<NodeProcess, "state" | "pid"> { readonly name: string; }
 
 export interface LocalNodesOptions {
   /** Names of the nodes that the settings ask for. */
@@ -57,7 +53,7 @@ export class LocalNodes {
     for (const name of this.#known) if (!this.#stopped.has(name)) await this.#run(name);
   }
 
-  /** Sorted by name; numbers in numeric order. */
+  /** Returns all nodes, including stopped ones, in numeric order of their names. */
   list(): readonly LocalNode[] {
     return [...this.#known].sort(byNumber).map((name) => {
       const { state = "stopped", pid = 0 } = this.#processes.get(name) ?? {};
@@ -112,7 +108,7 @@ export class LocalNodes {
     });
   }
 
-  /** Stops all processes for the end of the cluster. They start again next time. */
+  /** Stops all nodes because the cluster is shutting down. Unlike `stop`, this does not prevent their next start. */
   async stopAll(): Promise<void> {
     this.#isEnded = true;
     await this.#lock.run(() => Promise.all([...this.#processes.values()].map((process) => process.stop())));

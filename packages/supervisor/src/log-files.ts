@@ -1,12 +1,12 @@
 import { copyFile, readdir, rm, stat, truncate } from "node:fs/promises";
 import path from "node:path";
-import { ignoreSystemError } from "@holdfast/base";
+import { ignoreSystemError, minuteMs } from "@holdfast/base";
 import { requireSpareRoom } from "./full-disk.ts";
 
 /** Maximum size of a log file. One older file of the same size is kept. */
 export const logSizeMaxBytes = 16 * 1024 * 1024;
 
-const checkIntervalMs = 60_000;
+const checkIntervalMs = minuteMs;
 
 /** Limits the size of the logs of running processes. Returns a function that stops it. */
 export function keepLogsShort(runPath: string): () => void {

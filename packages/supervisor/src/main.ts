@@ -1,7 +1,7 @@
 import { X509Certificate } from "node:crypto";
 import { once } from "node:events";
 import path from "node:path";
-import { HoldfastError, isHoldfastError } from "@holdfast/base";
+import { HoldfastError, isHoldfastError, isSystemError } from "@holdfast/base";
 import { openLogOutput } from "@holdfast/observability/node";
 import {
   type EnvironmentSettings,
@@ -65,10 +65,13 @@ function givenOf(values: ClusterSettings, environment: EnvironmentSettings): Par
   return Object.fromEntries(given.map(([key]) => [key, values[key as keyof ClusterSettings]]));
 }
 
-/** Puts a failed start into words. Errors that come from neither Holdfast nor the system are bugs, and are thrown again. */
+/**
+ * Converts the error of a failed start into one for the user. An error from neither Holdfast nor the operating system
+ * is a bug, and is rethrown.
+ */
 function explainFailure(thrown: unknown, dataPath: string): HoldfastError {
   if (isHoldfastError(thrown)) return thrown;
-  if (!(thrown instanceof Error && "syscall" in thrown)) throw thrown;
+  if (!isSystemError(thrown)) throw thrown;
   const advice = `Data that was there is safe. Check that this user may read and write all of ${dataPath}, and that its disk works.`;
   return explainFullDisk(thrown, dataPath) ?? new HoldfastError("precondition", `${thrown.message}. ${advice}`);
 }
@@ -90,7 +93,7 @@ async function main(): Promise<number> {
     );
     return 2;
   }
-  // These are meant for one start, not for a restart after a crash.
+  // Recovery flags apply to a single start, and must not be repeated when the launcher restarts after a crash.
   const values = {
     ...parsed.values,
     ...(restartReasonOf(environment) && { restore: "", recoverAccount: "", rolledBack: false }),

@@ -11,7 +11,9 @@ export interface StartState {
   readonly gateway: { readonly origin: string; readonly answer: GatewayAnswer | undefined } | undefined;
 }
 
-/** Says why a start is not ready and what to do, in sentences. Causes come before what follows from them. */
+/**
+ * Explains to the operator why a start is not ready and what to do. Root causes are listed before their consequences.
+ */
 export function explainNotReady({ runPath, ended, leaderTrouble, gateway }: StartState): string {
   const causes = ended.map(({ name, reason }) => `${name} has ended (${reason}); read ${runPath}/${name}.log.`);
   return [...causes, leaderTrouble || explainWithLeader(runPath, gateway)].join(" ");

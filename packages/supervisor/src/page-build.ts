@@ -1,14 +1,17 @@
 import { spawn } from "node:child_process";
 import { createHash, randomBytes } from "node:crypto";
+import { once } from "node:events";
 import { existsSync, readFileSync } from "node:fs";
 import { mkdir, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { HoldfastError, ignoreMissingFile, ignoringCodes } from "@holdfast/base";
+import { errorCodeOf, errorMessageOf, HoldfastError, ignoreMissingFile, ignoringCodes } from "@holdfast/base";
 
 /** A file in the built page with the hash of its sources. */
 const stampName = "source.sha256";
+/** How much of the end of a failed build's output is shown. */
+const outputLengthMax = 8000;
 
-/** Hash of all source files of the page. Every start reads these hundreds, which is cheaper without the thread pool. */
+/** Hashes all source files of the web app. Every start reads these hundreds of files, which is faster synchronously. */
 async function pageFingerprint(root: string): Promise<string> {
   const hash = createHash("sha256");
   const names = await readdir(path.join(root, "packages/web"));
@@ -23,7 +26,7 @@ async function pageFingerprint(root: string): Promise<string> {
   return hash.digest("hex");
 }
 
-/** The files below a folder, sorted; a file is itself. */
+/** Returns the sorted files below a folder, or the path itself if it is a file. */
 async function filesIn(place: string): Promise<readonly string[]> {
   try {
     const found = await readdir(place, { recursive: true, withFileTypes: true });
@@ -32,7 +35,7 @@ async function filesIn(place: string): Promise<readonly string[]> {
       .map((entry) => path.join(entry.parentPath, entry.name))
       .sort();
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "ENOTDIR") return [place];
+    if (errorCodeOf(error) === "ENOTDIR") return [place];
     throw error;
   }
 }
@@ -44,26 +47,29 @@ async function filesIn(place: string): Promise<readonly string[]> {
 export async function ensurePageBuilt(root: string, nodePath: string, report: (line: string) => void): Promise<string> {
   const web = path.join(root, "packages/web");
   const output = path.join(web, "dist");
-  // An image has the page without its sources.
+  // A container image has the built web app without its sources.
   if (!existsSync(path.join(web, "package.json")) && existsSync(output)) return output;
   const fingerprint = await pageFingerprint(root);
   const built = await readFile(path.join(output, stampName), "utf8").catch(ignoreMissingFile);
   if (built === fingerprint) return output;
   report("Building the web page (once for each version) ...");
-  const workshop = path.join(web, ".holdfast", `${process.pid}-${randomBytes(4).toString("hex")}`);
+  const scratch = path.join(web, ".holdfast", `${process.pid}-${randomBytes(4).toString("hex")}`);
   try {
-    const draft = path.join(workshop, "new");
-    await mkdir(workshop, { recursive: true });
-    await runBuild({ web, nodePath, output: draft });
+    const draft = path.join(scratch, "new");
+    await mkdir(scratch, { recursive: true });
+    await runBuild(web, nodePath, draft);
     await writeFile(path.join(draft, stampName), fingerprint);
-    await replaceFolder(output, draft, path.join(workshop, "old"));
+    await replaceFolder(output, draft, path.join(scratch, "old"));
   } finally {
-    await rm(workshop, { recursive: true, force: true });
+    await rm(scratch, { recursive: true, force: true });
   }
   return output;
 }
 
-/** Puts `next` in the place of `folder`, whose content goes to `previous`; again when somebody else was faster. */
+/**
+ * Moves `folder` to `previous` and `next` to `folder`. It retries if another process puts its own build there in
+ * between.
+ */
 async function replaceFolder(folder: string, next: string, previous: string): Promise<void> {
   for (;;) {
     await rm(previous, { recursive: true, force: true });
@@ -73,35 +79,20 @@ async function replaceFolder(folder: string, next: string, previous: string): Pr
   }
 }
 
-async function runBuild(to: {
-  readonly web: string;
-  readonly nodePath: string;
-  readonly output: string;
-}): Promise<void> {
-  const vite = path.join(to.web, "node_modules/vite/bin/vite.js");
-  await new Promise<void>((resolve, reject) => {
-    const child = spawn(to.nodePath, [vite, "build", "--logLevel", "warn", "--outDir", to.output], {
-      cwd: to.web,
-      stdio: ["ignore", "pipe", "pipe"],
-    });
-    let output = "";
-    const collect = (part: Buffer): void => {
-      output = (output + part.toString()).slice(-8_000);
-    };
-    child.stdout.on("data", collect);
-    child.stderr.on("data", collect);
-    child.once("error", (cause) =>
-      reject(new HoldfastError("internal", `The page could not be built: ${cause.message}`, { cause })),
-    );
-    child.once("exit", (code) => {
-      if (code === 0) resolve();
-      else
-        reject(
-          new HoldfastError(
-            "internal",
-            `The page could not be built; no data was touched. The builder said:\n${output}`,
-          ),
-        );
-    });
+async function runBuild(web: string, nodePath: string, outputFolder: string): Promise<void> {
+  const vite = path.join(web, "node_modules/vite/bin/vite.js");
+  const parameters = [vite, "build", "--logLevel", "warn", "--outDir", outputFolder];
+  const child = spawn(nodePath, parameters, { cwd: web, stdio: ["ignore", "pipe", "pipe"] });
+  let output = "";
+  const collect = (part: Buffer): void => {
+    output = (output + part.toString()).slice(-outputLengthMax);
+  };
+  child.stdout.on("data", collect);
+  child.stderr.on("data", collect);
+  // Wait for "close" rather than "exit", which can come before the last output.
+  await once(child, "close").catch((cause: unknown) => {
+    throw new HoldfastError("internal", `The page could not be built: ${errorMessageOf(cause)}`, { cause });
   });
+  if (child.exitCode === 0) return;
+  throw new HoldfastError("internal", `The page could not be built; no data was touched. The builder said:\n${output}`);
 }

@@ -19,7 +19,7 @@ export interface ClusterShape {
   readonly moreData: readonly string[];
   /** All masters of the cluster, with host:port. */
   readonly masters: readonly { readonly id: number; readonly address: string }[];
-  /** Masters run on other machines too, so those here must never begin a new cluster. */
+  /** Whether the cluster already exists, in which case the masters here must never found a new one. */
   readonly isFounded: boolean;
   readonly addressesFile: string;
   readonly replication: number;
@@ -29,7 +29,7 @@ export interface ClusterShape {
   readonly pagePath: string;
   /** Nodes of this machine join with this secret instead of a token; empty = the machine does not have it. */
   readonly joinSecretFile: string;
-  /** Empty = the encryption key was never changed. */
+  /** The file with additional encryption keys; empty if the key was never rotated. */
   readonly encryptionKeysFile: string;
   /** Address for connections between the cluster's processes. */
   readonly innerHost: string;
@@ -77,14 +77,8 @@ export function planMaster(shape: ClusterShape, id: number, ports: Readonly<Reco
 /** Flags of a chunkserver. `ports` has the names of `portNamesOf`. */
 export function planNode(shape: ClusterShape, name: string, ports: Readonly<Record<string, number>>): PlannedProcess {
   const parameters = [
-    ...[
-      "--name",
-      nodeName(shape, name),
-      "--listen",
-      addressOf(shape, ports, name),
-      "--masters",
-      masterAddresses(shape),
-    ],
+    ...["--name", nodeName(shape, name), "--listen", addressOf(shape, ports, name)],
+    ...["--masters", masterAddresses(shape)],
     ...["--data", `${shape.dataPath}/${name}`, "--health-port", String(ports[`${name}-health`] ?? 0)],
     ...["--join-secret-file", shape.joinSecretFile, "--authority", shape.authority.certificateFile],
     ...["--zone", shape.zone, "--more-data", name === "node-1" ? shape.moreData.join(",") : ""],
@@ -96,16 +90,8 @@ export function planNode(shape: ClusterShape, name: string, ports: Readonly<Reco
 /** Flags of the gateway. */
 export function planGateway(shape: ClusterShape): PlannedProcess {
   const parameters = [
-    ...[
-      "--name",
-      shape.joinedName || "gateway-1",
-      "--host",
-      shape.host,
-      "--port",
-      String(shape.port),
-      "--masters",
-      masterAddresses(shape),
-    ],
+    ...["--name", shape.joinedName || "gateway-1", "--host", shape.host, "--port", String(shape.port)],
+    ...["--masters", masterAddresses(shape)],
     ...["--public-url", shape.publicUrl, "--trusted-proxies", shape.trustedProxies.join(",")],
     ...shape.gatewayFlags,
     ...["--web-directory", shape.pagePath, "--run-directory", shape.runPath, "--addresses-file", shape.addressesFile],
@@ -117,7 +103,7 @@ export function planGateway(shape: ClusterShape): PlannedProcess {
   return { name: "gateway-1", package: "gateway", parameters };
 }
 
-/** Every machine has a folder node-1, but names are unique in the cluster. */
+/** Returns a node's name, which must be unique in the cluster although every machine has a folder node-1. */
 function nodeName({ joinedName }: ClusterShape, folder: string): string {
   if (joinedName === "") return folder;
   return folder === "node-1" ? joinedName : `${joinedName}.${folder}`;
@@ -127,11 +113,7 @@ function masterAddresses({ masters }: ClusterShape): string {
   return masters.map(({ address }) => address).join(",");
 }
 
-function addressOf(
-  { innerHost }: Pick<ClusterShape, "innerHost">,
-  ports: Readonly<Record<string, number>>,
-  name: string,
-): string {
+function addressOf({ innerHost }: ClusterShape, ports: Readonly<Record<string, number>>, name: string): string {
   return joinAddress(innerHost, ports[name] ?? 0);
 }
 

@@ -8,7 +8,7 @@ export interface PortRegistryOptions {
   readonly basePort?: number | undefined;
   /** Addresses on which the ports must be free. Default loopback. */
   readonly hosts?: readonly string[];
-  /** Ports that other machines know, by name. They count even if the file is gone. */
+  /** Ports that other machines already know, by name. They are preferred even if `ports.json` was lost. */
   readonly published?: Readonly<Record<string, number>>;
   /** Ports that must not be used although they are free now. */
   readonly reserved?: readonly number[];

@@ -20,14 +20,12 @@ async function probePort(port: number, host: string): Promise<{ readonly port: n
 export async function requirePort(port: number, host: string, flag = "--port"): Promise<void> {
   const probe = await probePort(port, host);
   if ("port" in probe) return;
-  const reason =
-    probe.code === "EADDRINUSE"
-      ? "another program is listening on it"
-      : probe.code === "EACCES"
-        ? "this user may not listen on it"
-        : probe.code === "EADDRNOTAVAIL"
-          ? `${host} is not an address of this machine`
-          : probe.code;
+  const reasonByCode: Readonly<Record<string, string>> = {
+    EADDRINUSE: "another program is listening on it",
+    EACCES: "this user may not listen on it",
+    EADDRNOTAVAIL: `${host} is not an address of this machine`,
+  };
+  const reason = reasonByCode[probe.code] ?? probe.code;
   throw new HoldfastError(
     "precondition",
     `Port ${port} on ${host} cannot be used: ${reason}. Nothing was started. Choose another with ${flag}.`,
@@ -35,17 +33,17 @@ export async function requirePort(port: number, host: string, flag = "--port"): 
 }
 
 /**
- * The port on which S3 is to listen; 0 if it is off, or the default can't be used. Errors: `precondition` if a port that
- * was asked for can't be used.
+ * Returns the S3 port, or 0 if S3 is off or its default port is unavailable. Errors: `precondition` if an explicitly
+ * requested port is unavailable.
  */
 export async function chooseS3Port(
   { s3Port, port, httpPort, host }: Pick<ClusterSettings, "s3Port" | "port" | "httpPort" | "host">,
   isAskedFor: boolean,
 ): Promise<number> {
   if (s3Port === 0) return 0;
-  const isOwn = s3Port === port || s3Port === httpPort;
-  if (!isAskedFor) return !isOwn && "port" in (await probePort(s3Port, host)) ? s3Port : 0;
-  if (isOwn) {
+  const isUsedByGateway = s3Port === port || s3Port === httpPort;
+  if (!isAskedFor) return !isUsedByGateway && "port" in (await probePort(s3Port, host)) ? s3Port : 0;
+  if (isUsedByGateway) {
     const message = `S3 needs a port of its own, and the page has ${s3Port}. Nothing was started. Choose another with --s3-port.`;
     throw new HoldfastError("precondition", message);
   }
@@ -81,16 +79,16 @@ async function probeOnAll(port: number, hosts: readonly string[]): ReturnType<ty
 }
 
 /**
- * Below the ranges that Linux, macOS and Windows use for outgoing connections, which could take a port between two
- * starts.
+ * Random ports are chosen below the ranges that Linux, macOS and Windows use for outgoing connections, which could take
+ * a port between two starts.
  */
 const firstPort = 20_000;
 const endPort = 32_768;
-const anyPortTries = 20;
+const anyPortTries = 20; const portsAboveBase = 300;
 
 /**
- * Chooses a port for each name: the previous one if it is free and stays so, otherwise from `basePort` upwards, or a
- * random free one.
+ * Chooses a free port for each name. It prefers the previous port, and otherwise searches upwards from `basePort` or at
+ * random. Errors: `precondition` if none is free.
  */
 export async function choosePorts(
   names: readonly string[],
@@ -126,16 +124,16 @@ export async function choosePorts(
   return chosen;
 }
 
-/** The previous port first, because other machines know it; then those that no other process had. */
+/** Lists the previous port first, because other machines know it, and then the ports that no other process has used. */
 function portsFrom(basePort: number, name: string, previous: Readonly<Record<string, number>>): number[] {
-  const range = Array.from({ length: 300 }, (_, step) => basePort + step).filter((port) => port < 65_536);
+  const range = Array.from({ length: portsAboveBase }, (_, step) => basePort + step).filter((port) => port < 65_536);
   const used = Object.values(previous);
   return [...range.filter((port) => port === previous[name]), ...range.filter((port) => !used.includes(port))];
 }
 
 /**
- * The previous port, then random ones. A previous port in the range of outgoing connections, as earlier versions chose them,
- * is only kept if other machines know it. 0 lets the system choose and is the last resort.
+ * Lists the previous port, then random ones, and finally 0, which lets the system choose. Older versions chose ports in
+ * the range of outgoing connections; such a port is kept only if other machines know it.
  */
 function anyPorts(previous = 0, isKnownElsewhere: boolean): number[] {
   const isKept = previous !== 0 && (previous < endPort || isKnownElsewhere);

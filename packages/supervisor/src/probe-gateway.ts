@@ -3,6 +3,8 @@ import { get as getSecure } from "node:https";
 import { text } from "node:stream/consumers";
 import { connect } from "node:tls";
 
+const timeoutMs = 2000;
+
 export interface GatewayAnswer {
   /** The status is 200. */
   readonly isOk: boolean;
@@ -15,7 +17,7 @@ export interface GatewayAnswer {
  */
 export function probeGateway(url: string): Promise<GatewayAnswer | undefined> {
   const get = url.startsWith("https:") ? getSecure : getPlain;
-  const options = { agent: false, rejectUnauthorized: false, signal: AbortSignal.timeout(2_000) };
+  const options = { agent: false, rejectUnauthorized: false, signal: AbortSignal.timeout(timeoutMs) };
   return new Promise((resolve) => {
     const fail = (): void => resolve(undefined);
     get(url, options, (response) => {
@@ -24,10 +26,12 @@ export function probeGateway(url: string): Promise<GatewayAnswer | undefined> {
   });
 }
 
-/** When the certificate of the supervisor's own gateway ends, in ms since 1970; 0 if it shows none. */
+/**
+ * Returns when the local gateway's certificate expires, in milliseconds since 1970, or 0 if the TLS handshake fails.
+ */
 export function probeCertificateEndMs(host: string, port: number): Promise<number> {
   return new Promise((resolve) => {
-    const socket = connect({ host, port, rejectUnauthorized: false, timeout: 2_000 });
+    const socket = connect({ host, port, rejectUnauthorized: false, timeout: timeoutMs });
     const end = (endMs = 0): void => {
       socket.destroy();
       resolve(endMs);

@@ -23,7 +23,10 @@ export interface ProcessMakerOptions {
   readonly onCrash: (crash: Crash) => void;
 }
 
-/** Prepares a process without starting it. It is planned again for each restart, because the masters may be others by then. */
+/**
+ * Prepares a process without starting it. `plan` is called again for each restart, because the set of masters may have
+ * changed.
+ */
 export type ProcessMaker = (plan: () => PlannedProcess) => Supervised;
 
 /** Returns a function that adds paths and settings to a planned process. */

@@ -7,7 +7,7 @@ import { spareCopies } from "@holdfast/runtime/node";
 import { isKeyOf, isSoundAuthorityCertificate } from "@holdfast/trust";
 import { reconcileIdentity } from "./data-directory.ts";
 
-/** Files that the supervisor rewrites while it runs. Whoever reads one checks it. */
+/** Files that the supervisor rewrites while it runs. Their readers validate them. */
 const stateFiles = ["holdfast.json", "machine.json", "addresses.json", "local-nodes.json"];
 
 /** The cluster's keys, each with a check of its content. */
@@ -28,7 +28,7 @@ export function repairFiles(dataPath: string, report: Report): Promise<void> {
   return repair(dataPath, [...stateFiles, ...Object.keys(keyFiles)], report);
 }
 
-/** The same for the keys alone, while the cluster runs: a process that is started again reads them again. */
+/** Repairs only the keys. It is called while the cluster runs, because a restarted process reads them again. */
 export function repairKeys(dataPath: string, report: Report): Promise<void> {
   return repair(dataPath, Object.keys(keyFiles), report);
 }
@@ -48,31 +48,32 @@ async function repair(dataPath: string, names: readonly string[], report: Report
 }
 
 /**
- * Refuses a key that is damaged, or `required` and missing. A new one in its place would shut out the other machines, and
- * make the recovery records and all that is encrypted unreadable. Errors: `dataLoss`.
+ * Throws `dataLoss` if a key is damaged, or is `required` and missing. Generating a replacement would lock out the
+ * other machines, and make the recovery records and all encrypted data unreadable.
  */
 export async function requireSoundKeys(dataPath: string, required: readonly string[]): Promise<void> {
   for (const [name, isSound] of Object.entries(keyFiles)) {
     const file = path.join(dataPath, name);
-    const isThere = existsSync(file);
-    // A machine that has authority.pem writes the certificate anew.
+    const exists = existsSync(file);
+    // A machine that has authority.pem regenerates the certificate from it.
     if (name === "authority.crt" && !required.includes(name)) continue;
-    if (isThere ? isSound(await readFile(file, "utf8")) : !required.includes(name)) continue;
+    if (exists ? isSound(await readFile(file, "utf8")) : !required.includes(name)) continue;
     throw new HoldfastError(
       "dataLoss",
-      `${file} is ${isThere ? "damaged" : "missing"}, and has no sound spare copy. Nothing was changed. Copy it from another machine with a master. If there is none, move it and the masters' folders away, and start with --restore BACKUP: backups hold the keys (docs/operations/losses.md).`,
+      `${file} is ${exists ? "damaged" : "missing"}, and has no sound spare copy. Nothing was changed. Copy it from another machine with a master. If there is none, move it and the masters' folders away, and start with --restore BACKUP: backups hold the keys (docs/operations/losses.md).`,
     );
   }
 }
 
-/** Makes the spare copies that are lacking. Call it when every file has been checked, and before any is rewritten. */
+/** Creates the missing spare copies. Call it after every file has been validated, and before any is rewritten. */
 export async function protectFiles(dataPath: string): Promise<void> {
   for (const name of [...stateFiles, ...Object.keys(keyFiles)]) await spareCopies.protect(path.join(dataPath, name));
 }
 
 /**
- * Administrators add encryption keys, and copy the file between machines. So new keys stay, and lost ones come back. A key
- * that shares half of its digits with a known one is a damaged copy of it, and no new key.
+ * Merges the encryption keys file with its spare copy. Administrators edit and copy this file, so new keys are kept and
+ * lost ones are restored. A key that shares its first or last half with a known key is treated as a damaged copy of
+ * that key.
  */
 export function reconcileEncryptionKeys(found: string, spare: string): string {
   const keysIn = (text: string): readonly string[] => text.match(/^[0-9a-f]{64}(?=\s*$)/gm) ?? [];

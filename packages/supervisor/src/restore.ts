@@ -1,15 +1,7 @@
 import { existsSync, statSync } from "node:fs";
 import { readdir, readFile, rename, rm } from "node:fs/promises";
 import path from "node:path";
-import {
-  describeSuspension,
-  errorMessageOf,
-  HoldfastError,
-  ignoreMissingFile,
-  isSystemError,
-  splitAddress,
-  type SuspensionReason,
-} from "@holdfast/base";
+import { describeSuspension, errorMessageOf, HoldfastError, ignoreMissingFile, ignoreSystemError, isSystemError, splitAddress, type SuspensionReason } from "@holdfast/base";
 import type { BackupHeader } from "@holdfast/proto/master/v1/master";
 import { sparePathOf } from "@holdfast/runtime";
 import { askScript, syncFolder, writeFileDurably } from "@holdfast/runtime/node";
@@ -29,7 +21,10 @@ type Restored = BackupHeader &
 export interface RestoreOptions {
   /** The folder of a backup, its file, or the folder of a node with recovery records. */
   readonly backupPath: string;
-  /** Empty = backup.key in the backup's folder, or else in the data directory. */
+  /**
+   * The file with the backup key. If empty, `backup.key` is looked for next to the backup and then in the data
+   * directory.
+   */
   readonly keyFile: string;
   /** The number of masters that is about to start. */
   readonly masters: number;
@@ -39,8 +34,9 @@ export interface RestoreOptions {
 }
 
 /**
- * Makes master-1 and the cluster's secrets from a backup, in a locked data directory without masters. The master's folder gets
- * its name last, so after a crash this can be repeated. Errors: `precondition`, `denied` (wrong key), `dataLoss`.
+ * Recreates master-1 and the cluster's secrets from a backup, in a locked data directory that has no masters. The
+ * master's folder is renamed into place last, so the restore can be repeated after a crash. Errors: `precondition`,
+ * `denied` (wrong key), `dataLoss`.
  */
 export async function restoreBackup(
   dataPath: string,
@@ -66,26 +62,21 @@ export async function restoreBackup(
   await rm(unfinished, { recursive: true, force: true });
   try {
     const records = await recoveryFilesIn(dataPath, keysOfNode === undefined ? undefined : backupPath);
-    const header = (await askScript(script, [
-      "restore",
-      unfinished,
-      file,
-      keyFile,
-      String(masters),
-      ...records.slice(0, 1),
-    ])) as Restored;
+    const parameters = ["restore", unfinished, file, keyFile, String(masters), ...records.slice(0, 1)];
+    const header = (await askScript(script, parameters)) as Restored;
     const addresses = Object.values(header.masterAddresses);
     await requireSameCluster(dataPath, header.clusterId);
     const state = await readMachineState(dataPath);
     const own = (await readKnownAddresses(dataPath, [])).masters.filter(({ id }) => state?.masterIds.includes(id));
-    // Other machines look for the masters where they were, so the ports that this machine had come first.
+    // Other machines look for the masters at their old addresses, so prefer the ports that this machine used.
     const known = [
       ...own.map(({ address }) => address),
       ...addresses.filter((address) => splitAddress(address).host === host),
       ...addresses,
     ];
     const oldPorts = [...new Set(known.map((address) => splitAddress(address).port))];
-    // Keys that are still here may be newer, and the first one counts.
+    // The keys on this machine may be newer than the backup's. They come first, because the first key is the active
+    // one.
     const sealingKeys = [...new Set(`${presentKeys}\n${header.sealingKeys}`.match(/[0-9a-f]{64}/g))].join("\n");
     for (const [name, text] of Object.entries(filesOf({ ...header, sealingKeys }, masters, oldPorts))) {
       if (text === "") continue;
@@ -98,7 +89,7 @@ export async function restoreBackup(
     await rm(addressesFileOf(dataPath), { force: true });
     await rename(unfinished, path.join(dataPath, "master-1"));
     await syncFolder(dataPath);
-    report(describe(header));
+    report(describeFiles(header));
     report(describeAccess(header));
     if (records.length === 0)
       report(
@@ -109,7 +100,8 @@ export async function restoreBackup(
         `The contents of files are on the nodes, and ${dataPath} has none of their folders. Waiting for nodes of other machines at ${addresses.join(", ")}.`,
       );
   } finally {
-    await rm(unfinished, { recursive: true, force: true });
+    // A failure here must not hide the outcome of the restore. The next restore removes the folder first.
+    await rm(unfinished, { recursive: true, force: true }).catch(ignoreSystemError);
   }
 }
 
@@ -128,12 +120,12 @@ export async function markRolledBack(dataPath: string, report: (line: string) =>
 }
 
 /**
- * Refuses to found new masters for nodes that had others: these would give out the ids of the nodes' chunks again, and remove
- * them when nobody uses them. Errors: `precondition`.
+ * Refuses to found a new cluster for nodes whose masters are lost. New masters would reuse the ids of the nodes'
+ * chunks, and delete the chunks as unreferenced. Errors: `precondition`.
  */
 export async function refuseLostMasters(dataPath: string): Promise<void> {
   const { masterIds = [] } = (await readMachineState(dataPath)) ?? {};
-  // With masters on other machines, an empty one here waits to be let in.
+  // If other machines have masters, an empty master here waits for them to admit it.
   if ((await readKnownAddresses(dataPath, [])).masters.some(({ id }) => !masterIds.includes(id))) return;
   if ((await mastersIn(dataPath)).length > 0 || (await joinedNodesIn(dataPath)).length === 0) return;
   refuse(
@@ -141,31 +133,23 @@ export async function refuseLostMasters(dataPath: string): Promise<void> {
   );
 }
 
-function describe(restored: Restored): string {
+function describeFiles(restored: Restored): string {
   const { index, madeAtMs, fileCount, replacedCount, movedCount, deletedCount, damagedCount } = restored;
-  return [
-    index > 0n
-      ? `Restored the backup of ${new Date(Number(madeAtMs)).toISOString()}.`
-      : restored.accessThroughMs === undefined
-        ? "Began anew without a backup, so no account has a password: see --recover-account."
-        : "Restored from the recovery records alone, without a backup.",
-    ...(fileCount === 0
-      ? []
-      : [
-          `Files found on the nodes: ${fileCount}. They are back in their folders, or in "Recovered" if a folder is unknown.`,
-        ]),
-    ...(replacedCount + movedCount + deletedCount === 0
-      ? []
-      : [
-          `Changes since the backup were repeated: ${replacedCount} replaced, ${movedCount} moved, ${deletedCount} deleted.`,
-        ]),
-    ...(damagedCount === 0
-      ? []
-      : [
-          "Some recovery records on this machine are damaged, so files may be lacking, and deleted ones are in the trash; other machines have their own.",
-        ]),
+  const origin =
+    restored.accessThroughMs === undefined
+      ? "Began anew without a backup, so no account has a password: see --recover-account."
+      : "Restored from the recovery records alone, without a backup.";
+  const sentences = [
+    index > 0n ? `Restored the backup of ${new Date(Number(madeAtMs)).toISOString()}.` : origin,
+    fileCount > 0 &&
+      `Files found on the nodes: ${fileCount}. They are back in their folders, or in "Recovered" if a folder is unknown.`,
+    replacedCount + movedCount + deletedCount > 0 &&
+      `Changes since the backup were repeated: ${replacedCount} replaced, ${movedCount} moved, ${deletedCount} deleted.`,
+    damagedCount > 0 &&
+      "Some recovery records on this machine are damaged, so files may be lacking, and deleted ones are in the trash; other machines have their own.",
     "Leave --restore out from now on.",
-  ].join(" ");
+  ];
+  return sentences.filter((sentence) => sentence !== false).join(" ");
 }
 
 function describeAccess({ suspension, accessThroughMs }: Restored): string {

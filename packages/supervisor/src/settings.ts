@@ -2,7 +2,7 @@ import path from "node:path";
 import { presetChoices } from "@holdfast/base";
 import { defineSettings, flagOf, type SettingsOf, type SettingsTable } from "@holdfast/runtime/node";
 
-/** Passed on to the gateway as they are; it checks them. */
+/** Settings that are passed to the gateway unchanged, and that it validates. */
 const gatewaySettings = {
   https: {
     heading: "HTTPS",
@@ -100,7 +100,7 @@ const gatewaySettings = {
   },
 } as const satisfies SettingsTable;
 
-/** The port that S3 programs expect. A start goes on without S3 if it is taken and was not asked for. */
+/** The port that S3 clients expect. If it is taken and was not requested explicitly, the cluster starts without S3. */
 const usualS3Port = 9000;
 
 const role = { type: "choice", choices: ["auto", "yes", "no"], default: "auto" } as const;
@@ -290,23 +290,18 @@ export function gatewayFlags(settings: ClusterSettings, directory: string): read
   const { s3Port, s3PublicUrl } = settings;
   // Another cluster that starts at the same time may take the usual port after it was found free.
   const isOptional = s3Port === usualS3Port;
-  return [
-    ...passed,
-    "--s3-port",
-    String(s3Port),
-    "--s3-port-optional",
-    String(isOptional),
-    "--s3-public-url",
-    s3PublicUrl,
-  ];
+  const s3 = ["--s3-port", String(s3Port), "--s3-port-optional", String(isOptional), "--s3-public-url", s3PublicUrl];
+  return [...passed, ...s3];
 }
 
-/** What can't be sent with these settings: "e-mail or SMS", one of them, or nothing. */
+/** Names the message types that these settings cannot send: "e-mail or SMS", one of the two, or an empty string. */
 export function missingTransports({ smtpHost, smsUrl }: Pick<ClusterSettings, "smtpHost" | "smsUrl">): string {
   return [smtpHost === "" ? "e-mail" : "", smsUrl === "" ? "SMS" : ""].filter((name) => name !== "").join(" or ");
 }
 
-/** What the gateway is set up for; all gateways of a cluster should agree. */
+/**
+ * Lists the optional features that the gateway is configured for. All gateways of a cluster should have the same ones.
+ */
 export function gatewayFeatures({ smtpHost, smsUrl, oidcIssuer }: ClusterSettings): string[] {
   const features = { "e-mail": smtpHost, SMS: smsUrl, "single sign-on": oidcIssuer };
   return Object.entries(features).flatMap(([name, value]) => (value === "" ? [] : [name]));

@@ -1,3 +1,4 @@
+import { rmSync } from "node:fs";
 import { mkdir, mkdtemp, readFile, rm, rmdir, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
@@ -88,5 +89,14 @@ test("a process that cannot be started is tried again", async () => {
   await rmdir(path.join(folder, "x-1.log"));
   await vi.waitFor(() => expect(reports).toHaveLength(2), { timeout: 20_000 });
   expect(reports[1]).toContain("is not valid");
+  await supervised.stop(100);
+});
+
+test("a process whose log was deleted is still restarted", async () => {
+  const { process: supervised, reports } = await failing(1);
+  supervised.start();
+  rmSync(path.join(folder, "x-1.log"));
+  const report = "x-1 ended (exit code 1); starting it again in 1 s";
+  await vi.waitFor(() => expect(reports).toEqual([report]), { timeout: 20_000 });
   await supervised.stop(100);
 });

@@ -1,6 +1,7 @@
 import type { ChildProcess } from "node:child_process";
 import { closeSync, openSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import { ignoreSystemError, secondMs } from "@holdfast/base";
 import { bulkOptions, type EnvironmentSettings, spawnWithSettings } from "@holdfast/runtime/node";
 import type { Crash } from "./crashes.ts";
 import { Deaths } from "./deaths.ts";
@@ -11,7 +12,7 @@ export interface ProcessPlan {
   readonly name: string;
   /** Path of its `main.ts`. */
   readonly script: string;
-  /** Read anew for each restart. */
+  /** The command-line arguments, which are read again for each restart. */
   readonly parameters: readonly string[];
   /** Passed through a pipe, because every user of the machine can read the parameters of a process. */
   readonly settings: EnvironmentSettings;
@@ -31,7 +32,7 @@ export interface SupervisionOptions {
 
 const pidRetryMs = 1_000;
 
-/** Exit code for errors that a restart would not help, such as wrong settings or data of another cluster. */
+/** The exit code for errors that a restart would not fix, such as wrong settings or another cluster's data. */
 const exitLasting = 2;
 
 /** A master, node or gateway, whether or not it has a process of its own. */
@@ -75,7 +76,7 @@ export class SupervisedProcess {
     try {
       this.#spawn();
     } catch (error) {
-      this.#died(`it could not be started: ${String(error)}`, 0);
+      this.#scheduleRestart(`it could not be started: ${String(error)}`, 0);
     }
   }
 
@@ -94,9 +95,9 @@ export class SupervisedProcess {
         resolve();
         // A service manager may have signalled all processes at once.
         if (this.#isStopping || this.#options.ending.aborted) return;
-        const words = code === null ? undefined : lastWords(logPath, logStart);
-        if (code === exitLasting) this.#giveUp(words ?? `${logPath} says why.`);
-        else this.#died(words ?? description, performance.now() - startedAtMs);
+        const message = code === null ? undefined : readLastError(logPath, logStart);
+        if (code === exitLasting) this.#giveUp(message ?? `${logPath} says why.`);
+        else this.#scheduleRestart(message ?? description, performance.now() - startedAtMs);
       };
       child.once("exit", (code, signal) => ended(signal === null ? `exit code ${code}` : `signal ${signal}`, code));
       child.once("error", (error) => ended(error.message, null));
@@ -145,15 +146,9 @@ export class SupervisedProcess {
     this.#options.report(`${this.plan.name} cannot start: ${this.#refusal}`);
   }
 
-  #died(description: string, livedMs: number): void {
-    const delayMs = this.deaths.note(description, livedMs);
-    this.#options.onCrash({ name: this.plan.name, reason: description, isRestarted: this.#options.isRestarted });
-    if (!this.#options.isRestarted) {
-      this.#options.report(`${this.plan.name} ended (${description}); not started again (--no-restart)`);
-      return;
-    }
-    this.#options.report(`${this.plan.name} ended (${description}); starting it again in ${delayMs / 1_000} s`);
-    this.#restartTimer = setTimeout(() => this.start(), delayMs);
+  #scheduleRestart(description: string, livedMs: number): void {
+    const delayMs = recordDeath(this, this.#options, { reason: description, livedMs });
+    if (delayMs !== undefined) this.#restartTimer = setTimeout(() => this.start(), delayMs);
   }
 
   /** Sends SIGTERM, and SIGKILL after `graceMs`. Waits until the process has ended. Idempotent. */
@@ -164,7 +159,7 @@ export class SupervisedProcess {
     if (child === undefined) return;
     child.kill("SIGTERM");
     const force = setTimeout(() => {
-      this.#options.report(`${this.plan.name} did not stop within ${graceMs / 1_000} s; killing it`);
+      this.#options.report(`${this.plan.name} did not stop within ${graceMs / secondMs} s; killing it`);
       child.kill("SIGKILL");
     }, graceMs);
     await this.#exited;
@@ -174,6 +169,19 @@ export class SupervisedProcess {
   #pidPath(): string {
     return path.join(this.#options.runPath, `${this.plan.name}.pid`);
   }
+}
+
+/** Records and reports a death. Returns the delay before the restart, or undefined if restarts are turned off. */
+export function recordDeath(
+  { plan: { name }, deaths }: Supervised,
+  { isRestarted, report, onCrash }: SupervisionOptions,
+  { reason, livedMs }: { readonly reason: string; readonly livedMs: number },
+): number | undefined {
+  const delayMs = deaths.note(reason, livedMs);
+  onCrash({ name, reason, isRestarted });
+  const next = isRestarted ? `starting it again in ${delayMs / secondMs} s` : "not started again (--no-restart)";
+  report(`${name} ended (${reason}); ${next}`);
+  return isRestarted ? delayMs : undefined;
 }
 
 /**
@@ -187,9 +195,16 @@ function rotate(logPath: string): number {
   return 0;
 }
 
-/** Finds the last error message that a process wrote to its log after `startByte`. */
-function lastWords(logPath: string, startByte: number): string | undefined {
-  const text = readFileSync(logPath).subarray(startByte).toString();
-  const words = text.split("\n").findLast((line) => /^holdfast-\w+ (failed|cannot start)/.test(line));
-  return words?.replace(/^holdfast-\w+ failed: /, "");
+/**
+ * Returns the last error message that a process logged after `startByte`; undefined if there is none or the log is
+ * unreadable.
+ */
+function readLastError(logPath: string, startByte: number): string | undefined {
+  try {
+    const lines = readFileSync(logPath).subarray(startByte).toString().split("\n");
+    const message = lines.findLast((line) => /^holdfast-\w+ (failed|cannot start)/.test(line));
+    return message?.replace(/^holdfast-\w+ failed: /, "");
+  } catch (error) {
+    return ignoreSystemError(error);
+  }
 }

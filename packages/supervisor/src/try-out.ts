@@ -1,4 +1,4 @@
-// The cluster of compose/compose.yaml has no supervisor. This program does the two things that it needs of one:
+// The cluster in compose/compose.yaml has no supervisor. This program performs the two steps that would need one:
 //   keys GATEWAY_URL...        writes what all processes need into the data folder, unless it is there
 //   welcome SHOWN_URL OWN_URL  waits for the gateway whose run directory is the data folder, and says that it is ready
 import { readFile } from "node:fs/promises";

@@ -1,11 +1,12 @@
 import { watch, type FSWatcher } from "node:fs";
+import { errorCodeOf } from "@holdfast/base";
 
-/** Some file systems accept a watcher and report nothing. */
+/** Results expire after this time, because some file systems accept watchers but never notify them. */
 const ageMsMax = 10_000;
 
 /**
- * Remembers what was read from the files in some folders until the system reports a change in one of them, so that a
- * report in every second costs no reads. Where the folders can't be watched, it remembers nothing.
+ * Caches what was read from some folders until the system reports a change in one of them, so that the report every
+ * second needs no disk reads. If the folders cannot be watched, nothing is cached.
  */
 export class WatchedFiles implements Disposable {
   readonly #folders: () => readonly string[];
@@ -14,7 +15,7 @@ export class WatchedFiles implements Disposable {
   #watchedAtMs = Number.NEGATIVE_INFINITY;
   #changeCount = 0;
 
-  /** Folders below these are not watched. One that may be missing needs its parent in the list. */
+  /** Subfolders are not watched. For a folder that may not exist yet, list its parent as well. */
   constructor(folders: () => readonly string[]) {
     this.#folders = folders;
   }
@@ -25,11 +26,11 @@ export class WatchedFiles implements Disposable {
   }
 
   /**
-   * The last result of the work with this name, or a new one if a file or the `inputs` (JSON) have changed since. Errors:
-   * those of `work`, which are not remembered.
+   * Returns the cached result of the work with this name, or runs `work` if a file or the JSON-serialisable `inputs`
+   * have changed. Errors: those of `work`, which are not cached.
    */
   async remember<T>(name: string, inputs: unknown, work: () => Promise<T>): Promise<T> {
-    if (performance.now() - this.#watchedAtMs >= ageMsMax) this.#watchAnew();
+    if (performance.now() - this.#watchedAtMs >= ageMsMax) this.#restartWatchers();
     const text = JSON.stringify(inputs);
     const known = this.#results.get(name);
     // A name always comes with the same work.
@@ -54,8 +55,8 @@ export class WatchedFiles implements Disposable {
     this.#watchedAtMs = Number.NEGATIVE_INFINITY;
   }
 
-  /** A folder may have been replaced, so every change ends all watchers. */
-  #watchAnew(): void {
+  /** Recreates all watchers. Every change closes them, because it may have replaced a watched folder. */
+  #restartWatchers(): void {
     const onChange = (): void => {
       this.#changeCount++;
       this.#forget();
@@ -65,7 +66,7 @@ export class WatchedFiles implements Disposable {
       try {
         this.#watchers.push(watch(folder, { persistent: false }, onChange).on("error", onChange));
       } catch (error) {
-        if ((error as NodeJS.ErrnoException).code !== "ENOENT") return;
+        if (errorCodeOf(error) !== "ENOENT") return;
       }
     this.#watchedAtMs = performance.now();
   }

@@ -4,7 +4,7 @@ import { readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { isSystemError } from "@holdfast/base";
 
-// The key of the backups is not on the machine, so only a checksum can show damage before a restore needs them.
+// The backup key is not kept on the machine, so only a checksum can reveal damage before a restore.
 const backupFile = "metadata.age";
 const checksumFile = "SHA256SUMS";
 
@@ -13,7 +13,10 @@ export async function writeBackupChecksum(folder: string): Promise<void> {
   await writeFile(path.join(folder, checksumFile), await checksumLineOf(folder), { flush: true });
 }
 
-/** Whether the backup in a folder is missing, unreadable or changed. Earlier versions wrote no checksum. */
+/**
+ * Returns whether the backup in a folder is missing, unreadable or altered. A backup from an older version, which has
+ * no checksum file, counts as intact.
+ */
 export async function isBackupDamaged(folder: string): Promise<boolean> {
   try {
     const line = await checksumLineOf(folder);

@@ -1,39 +1,41 @@
 import { existsSync } from "node:fs";
 import { mkdir, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { errorMessageOf, HoldfastError, ignoreSystemError, isSystemError } from "@holdfast/base";
+import { errorMessageOf, HoldfastError, ignoreSystemError, isSystemError, minuteMs } from "@holdfast/base";
 import { saveFile, syncFolder, toDiskError } from "@holdfast/runtime/node";
 import { whileSpareRoom } from "../full-disk.ts";
 import { isBackupDamaged, writeBackupChecksum } from "./backup-checksum.ts";
 import { backupName, backupTimeMs, planPruning } from "./plan.ts";
 
 /** The time before the first attempt, and between attempts that fail. */
-const pauseMs = 60_000;
+const pauseMs = minuteMs;
 
 export interface BackupsOptions {
   readonly dataPath: string;
-  /** 0 = this machine keeps none. */
+  /** The time between backups; 0 disables backups on this machine. */
   readonly intervalMs: number;
-  /** Replace the cluster's key by `backup.key`. */
+  /** Whether `backup.key` should replace the cluster's current backup key. */
   readonly isKeyNew: boolean;
   readonly fetch: (signal: AbortSignal) => AsyncIterable<Uint8Array>;
   readonly report: (line: string) => void;
 }
 
-/** Keeps encrypted backups in `<data>/backups`. Every machine does, so they outlive any of them. */
+/**
+ * Keeps encrypted backups in `<data>/backups`. Every machine has its own, so backups survive the loss of any machine.
+ */
 export class Backups {
-  /** A public key that the leader has yet to take; otherwise empty. */
+  /** A new public key that the leader has not adopted yet; empty if there is none. */
   newRecipient = "";
   readonly #options: BackupsOptions;
   readonly #folder: string;
   readonly #keyFile: string;
   #isKeyNew: boolean;
   #recipient = "";
-  /** The newest backup is of no use: it is damaged, or for an earlier key. */
-  #isNewestUseless = false;
+  /** Whether the newest backup is damaged or was encrypted for a previous key. */
+  #isNewestUnusable = false;
   #checkedKey = { text: "", isDamaged: true };
   #triedAtMs = performance.now();
-  /** The check of the newest backup at the start, or the making of a new one. */
+  /** The running task: either the initial check of the newest backup, or the download of a new one. */
   #working: Promise<void> | undefined;
   #failure = "";
   /** The time of the newest backup when the folder was last read. */
@@ -47,15 +49,15 @@ export class Backups {
     this.#working = this.#checkNewest().finally(() => (this.#working = undefined));
   }
 
-  /** Why the last attempt failed; otherwise empty. */
+  /** The reason why the last attempt failed; empty if it succeeded. */
   get failure(): string {
     return this.#failure;
   }
 
-  /** Its part of `MachineCondition`. */
+  /** Returns the backup fields of `MachineCondition`. */
   async condition() {
     return {
-      backupAtMs: BigInt(await this.#newestMs()),
+      backupAtMs: BigInt(await this.#readNewestMs()),
       backupIntervalMs: BigInt(this.#options.intervalMs),
       backupFailure: this.#failure,
       backupKeyFile: existsSync(this.#keyFile) ? this.#keyFile : "",
@@ -63,20 +65,23 @@ export class Backups {
     };
   }
 
-  /** Call it whenever the leader has answered. Makes the key if the cluster has none, and begins a backup that is due. */
+  /**
+   * Handles a response from the leader. It creates the backup key if the cluster has none, and starts a backup if one
+   * is due.
+   */
   async onAnswer(
     { recipient, mayMakeKey }: { readonly recipient: string; readonly mayMakeKey: boolean },
     signal: AbortSignal,
   ): Promise<void> {
     const { intervalMs } = this.#options;
     if (recipient === this.newRecipient) this.newRecipient = "";
-    this.#isNewestUseless ||= this.#recipient !== "" && recipient !== this.#recipient;
+    this.#isNewestUnusable ||= this.#recipient !== "" && recipient !== this.#recipient;
     this.#recipient = recipient;
     if (intervalMs === 0 || this.newRecipient !== "" || this.#working !== undefined) return;
     if (mayMakeKey && (recipient === "" || this.#isKeyNew)) return this.#makeKey();
     if (performance.now() - this.#triedAtMs < Math.min(pauseMs, intervalMs)) return;
     const isRecent = (atMs: number): boolean => atMs <= Date.now() && Date.now() - atMs < intervalMs;
-    if (!this.#isNewestUseless && (isRecent(this.#newestSeenMs) || isRecent(await this.#newestMs()))) return;
+    if (!this.#isNewestUnusable && (isRecent(this.#newestSeenMs) || isRecent(await this.#readNewestMs()))) return;
     this.#working = this.#fetch(signal).finally(() => (this.#working = undefined));
   }
 
@@ -86,15 +91,17 @@ export class Backups {
   }
 
   async #checkNewest(): Promise<void> {
-    const newestMs = await this.#newestMs();
+    const newestMs = await this.#readNewestMs();
     const folder = path.join(this.#folder, backupName(newestMs));
     if (this.#options.intervalMs === 0 || newestMs === 0 || !(await isBackupDamaged(folder))) return;
     this.#options.report(`The backup ${folder} is damaged. A new one is made. Check this disk.`);
-    this.#isNewestUseless = true;
+    this.#isNewestUnusable = true;
     this.#triedAtMs = -Infinity;
   }
 
-  /** An administrator who takes a damaged key away would have nothing that opens the backups. */
+  /**
+   * Checks the key file, because an administrator who stores a damaged key elsewhere could never decrypt the backups.
+   */
   async #isKeyDamaged(): Promise<boolean> {
     let text: string;
     try {
@@ -104,17 +111,16 @@ export class Backups {
       // A key that was moved away, or that only the administrator may read, is not damaged.
       return !["ENOENT", "EACCES"].includes(error.code) && toDiskError("read", error).kind !== "tooBusy";
     }
-    if (text !== this.#checkedKey.text) this.#checkedKey = { text, isDamaged: (await recipientOf(text)) === "" };
+    if (text !== this.#checkedKey.text) this.#checkedKey = { text, isDamaged: (await recipientOf(text)) === undefined };
     return this.#checkedKey.isDamaged;
   }
 
   async #makeKey(): Promise<void> {
     const age = await import("age-encryption");
     const text = await saveFile(this.#keyFile, async () => `${await age.generateIdentity()}\n`);
-    this.newRecipient = await recipientOf(text);
-    if (this.newRecipient === "")
+    const recipient = await recipientOf(text); if (recipient === undefined)
       throw new HoldfastError("dataLoss", `${this.#keyFile} is damaged. Delete it, and a new key is made.`);
-    this.#isKeyNew = false;
+    this.newRecipient = recipient; this.#isKeyNew = false;
     if (this.newRecipient === this.#recipient)
       return this.#options.report(`${this.#keyFile} is the present key already. Move it away to get a new one.`);
     this.#options.report(`Backups go to ${this.#folder}. Only ${this.#keyFile} opens them: move it off this machine.`);
@@ -125,17 +131,16 @@ export class Backups {
     const name = backupName(Date.now());
     try {
       await mkdir(unfinished, { recursive: true });
-      await writeFile(path.join(unfinished, "metadata.age"), whileSpareRoom(unfinished, this.#options.fetch(signal)), {
-        flush: true,
-      });
+      const pieces = whileSpareRoom(unfinished, this.#options.fetch(signal));
+      await writeFile(path.join(unfinished, "metadata.age"), pieces, { flush: true });
       await writeBackupChecksum(unfinished);
       await syncFolder(unfinished);
       await rename(unfinished, path.join(this.#folder, name));
       await syncFolder(this.#folder);
-      for (const atMs of planPruning(await this.#timesMs()))
+      for (const atMs of planPruning(await this.#readTimesMs()))
         await rm(path.join(this.#folder, backupName(atMs)), { recursive: true });
       this.#failure = "";
-      this.#isNewestUseless = false;
+      this.#isNewestUnusable = false;
     } catch (error) {
       this.#failure = `The last attempt failed: ${errorMessageOf(error)}`;
       await rm(unfinished, { recursive: true, force: true }).catch(ignoreSystemError);
@@ -143,26 +148,29 @@ export class Backups {
     this.#triedAtMs = performance.now();
   }
 
-  async #newestMs(): Promise<number> {
-    this.#newestSeenMs = Math.max(0, ...(await this.#timesMs()));
+  async #readNewestMs(): Promise<number> {
+    this.#newestSeenMs = Math.max(0, ...(await this.#readTimesMs()));
     return this.#newestSeenMs;
   }
 
-  /** Backups from the future were made while the clock was wrong; they must not keep new ones from being made. */
-  async #timesMs(): Promise<readonly number[]> {
+  /**
+   * Returns the times of all backups. It ignores those in the future, which a wrong clock created and which must not
+   * suppress new ones.
+   */
+  async #readTimesMs(): Promise<readonly number[]> {
     // An unreadable folder has no usable backup. Health then warns, and the next attempt reports the error.
     const names = (await readdir(this.#folder).catch(ignoreSystemError)) ?? [];
     return names.flatMap((name) => backupTimeMs(name) ?? []).filter((atMs) => atMs <= Date.now());
   }
 }
 
-/** The public key for the content of a key file; empty if that is damaged. Keys of age have a checksum. */
-async function recipientOf(keyText: string): Promise<string> {
+/** Returns the public key for a key file's content, or undefined if the key's built-in checksum shows damage. */
+async function recipientOf(keyText: string): Promise<string | undefined> {
   const age = await import("age-encryption");
   try {
     return await age.identityToRecipient(/^AGE-SECRET-KEY-\S+/m.exec(keyText)?.[0] ?? "");
   } catch {
     // The library throws a plain error for a malformed key.
-    return "";
+ return undefined;
   }
 }

@@ -1,7 +1,11 @@
-const dayMs = 86_400_000;
+import { dayMs } from "@holdfast/base";
+
 const kept = { newest: 7, weeks: 5 };
 
-/** The backups to delete, by their times: all but the newest seven, and the first of each of the last five weeks that have one. */
+/**
+ * Returns the times of the backups to delete. The seven newest are kept, and so is the first backup in each of the five
+ * most recent weeks that have one.
+ */
 export function planPruning(timesMs: readonly number[]): readonly number[] {
   const sorted = timesMs.toSorted((left, right) => left - right);
   const weekly = [...Map.groupBy(sorted, (atMs) => Math.floor(atMs / (7 * dayMs))).values()].map(([first]) => first);

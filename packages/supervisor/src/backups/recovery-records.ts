@@ -1,49 +1,57 @@
 import { existsSync } from "node:fs";
 import { mkdir, open, readdir, readFile, rename, rm, stat, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { ignoreSystemError, isHoldfastError, parseObject, type ErrorKind } from "@holdfast/base";
+import { dayMs, ignoreSystemError, isHoldfastError, parseObject, type ErrorKind } from "@holdfast/base";
 import { Semaphore } from "@holdfast/runtime";
 import { writeFileDurably } from "@holdfast/runtime/node";
 import { requireSpareRoom } from "../full-disk.ts";
 import type { RecoveryPosition, LeaderLink } from "../leader-link.ts";
 import { backupName } from "./plan.ts";
 
-/** A rewrite drops the recovery records that are out of date. It may take one part in 200 of the time. */
-const rewriting = { restFactor: 200, restMsMin: 30_000, restMsMax: 86_400_000 };
+/** A rewrite drops outdated records. The pause after it is `restFactor` times its duration, within these limits. */
+const rewriting = { restFactor: 200, restMsMin: 30_000, restMsMax: dayMs };
 
 /** These errors accompany every change of leader, so they are not reported. */
 const transientKinds: readonly ErrorKind[] = ["notLeader", "unavailable", "deadline", "cancelled", "tooBusy"];
 
-/** What the first `sizeBytes` of a file of recovery records cover. */
+/** The position that the first `sizeBytes` of a records file reach. */
 interface Written extends RecoveryPosition {
   readonly sizeBytes: number;
 }
 
 /** Content of `position.json`. */
 interface Position extends Written {
-  /** Since 1970. */
+  /** The wall-clock time at which the next rewrite is due; 0 means immediately. */
   readonly rewriteAtMs: number;
   /** The backup key for which the cluster's keys are encrypted. */
   readonly recipient: string;
   /** Changes with every recovery and restore. */
   readonly idFloor: number;
-  /** The file began with all recorded rows, as it does from feature level 10. */
+  /** Whether the file starts with a full listing of the recorded rows, as it does from feature level 10. */
   readonly hasRows?: boolean;
 }
 
 /** What a machine recorded before the last recovery. */
 interface EarlierRecords {
-  /** The newest version; 0 if there are no such records. */
+  /** The highest version id in those records; 0 if there are none. */
   readonly versionId: number;
   /** Where the newest of them end; undefined if there are none, or that is not known. */
   readonly position: { readonly idFloor: bigint; readonly changeNumber: bigint } | undefined;
 }
 
+function isCount(value: unknown): value is number {
+  return Number.isSafeInteger(value) && Number(value) >= 0;
+}
+
+/** How long the final update may delay a shutdown. */
+const lastUpdateTimeoutMs = 2000;
+
 type RecoverySource = Pick<LeaderLink, "fetchLabels" | "fetchBackup" | "awaitRevocation">;
 
 /**
- * Keeps the recovery records of all files beside the chunks of this machine's first node (docs/reference/formats/recovery-records.md). New
- * recovery records are appended also while a rewrite fills a second file, which can take long.
+ * Stores the recovery records of all files next to the chunks of this machine's first node
+ * (docs/reference/formats/recovery-records.md). A rewrite fills a second file and can take a long time, so new records
+ * are still appended to the current file meanwhile.
  */
 export class RecoveryRecordStore {
   readonly #node: string;
@@ -53,12 +61,12 @@ export class RecoveryRecordStore {
   #appendedIndex = 0n;
   #rewrittenIndex = 0n;
   #notBeforeMs = 0;
-  /** How long the last rewrite became, finished or not. The next one waits for that much room. */
+  /** The size that the last rewrite reached, even if it failed. The next one requires that much free space. */
   #rewrittenBytes = 0;
   #updating: Promise<void> | undefined;
   #rewriting: Promise<void> | undefined;
   #following: Promise<void> | undefined;
-  /** For `files` and `position.json`. */
+  /** Guards `files` and `position.json`. */
   readonly #lock = new Semaphore(1);
 
   constructor(dataPath: string, link: RecoverySource, report: (line: string) => void) {
@@ -67,7 +75,7 @@ export class RecoveryRecordStore {
     this.#report = report;
   }
 
-  /** Call it whenever the leader has answered. Fetches what is new, in the background. */
+  /** Handles a response from the leader by fetching new records in the background. */
   onAnswer(latest: { readonly index: bigint } & Pick<Position, "recipient" | "idFloor">, signal: AbortSignal): void {
     this.#latest = latest;
     if (performance.now() < this.#notBeforeMs) return;
@@ -76,41 +84,43 @@ export class RecoveryRecordStore {
     this.#updating ??= this.#tryUpdate(signal, false).finally(() => (this.#updating = undefined));
   }
 
-  /** By the leader's last answer; undefined before the first. It changes with every recovery and restore. */
+  /**
+   * The id floor in the leader's last response; undefined before the first. It changes with every recovery and restore.
+   */
   get idFloor(): number | undefined {
     return this.#latest.index === 0n ? undefined : this.#latest.idFloor;
   }
 
-  /** Undefined until the leader has answered, or if the folder can't be read. */
+  /**
+   * Summarises the records from before the last recovery. Returns undefined until the leader has responded, or if the
+   * folder is unreadable.
+   */
   async earlierRecords(): Promise<EarlierRecords | undefined> {
     if (this.#latest.index === 0n) return undefined;
     const names = existsSync(this.#node) ? await readdir(this.#node).catch(ignoreSystemError) : [];
     if (names === undefined) return undefined;
     let newest = 0;
-    const ends: (readonly [idFloor: number, changeNumber: number])[] = [];
+    const ends: NonNullable<EarlierRecords["position"]>[] = [];
     for (const name of names.filter((one) => one === "labels" || one.startsWith("labels-before-"))) {
-      const text =
-        (await readFile(path.join(this.#node, name, "position.json"), "utf8").catch(ignoreSystemError)) ?? "";
-      const { versionId, changeNumber, idFloor = this.#latest.idFloor } = parseObject(text) ?? {};
+      const text = await readFile(path.join(this.#node, name, "position.json"), "utf8").catch(ignoreSystemError);
+      const { versionId, changeNumber, idFloor = this.#latest.idFloor } = parseObject(text ?? "") ?? {};
       if (name === "labels" && idFloor === this.#latest.idFloor) continue;
-      if ([idFloor, changeNumber].every((one) => Number.isSafeInteger(one) && Number(one) >= 0))
-        ends.push([Number(idFloor), Number(changeNumber)]);
-      // Recovery records without a position may know anything.
-      newest = Math.max(
-        newest,
-        Number.isSafeInteger(versionId) ? Math.abs(Number(versionId)) : Number.MAX_SAFE_INTEGER,
-      );
+      if (isCount(idFloor) && isCount(changeNumber))
+        ends.push({ idFloor: BigInt(idFloor), changeNumber: BigInt(changeNumber) });
+      // Records without a valid position may contain any version.
+      const reached = Number.isSafeInteger(versionId) ? Math.abs(Number(versionId)) : Number.MAX_SAFE_INTEGER;
+      newest = Math.max(newest, reached);
     }
-    const end = ends.toSorted((one, other) => one[0] - other[0] || one[1] - other[1]).at(-1);
-    return { versionId: newest, position: end && { idFloor: BigInt(end[0]), changeNumber: BigInt(end[1]) } };
+    ends.sort((left, right) => Number(left.idFloor - right.idFloor || left.changeNumber - right.changeNumber));
+    return { versionId: newest, position: ends.at(-1) };
   }
 
-  /** Fetches the last changes, if the leader answers at once. Abort the signal of `onAnswer` first. */
+  /** Fetches the final changes if the leader responds quickly. Abort the signal that was passed to `onAnswer` first. */
   async stop(): Promise<void> {
     await this.#updating;
     await this.#rewriting;
     await this.#following;
-    if (this.#latest.index > 0n) await this.#tryUpdate(AbortSignal.timeout(2000), true);
+    if (this.#latest.index > 0n) await this.#tryUpdate(AbortSignal.timeout(lastUpdateTimeoutMs), true);
     await this.#rewriting;
   }
 
@@ -121,7 +131,7 @@ export class RecoveryRecordStore {
       this.#rewriting ??= this.#rewrite(signal)
         .then(() => (isLast ? undefined : this.#startFollowing(signal)))
         .catch(async (error: unknown) => {
-          await rm(this.#at("files.new"), { force: true }).catch(ignoreSystemError);
+          await rm(this.#pathOf("files.new"), { force: true }).catch(ignoreSystemError);
           this.#noteFailure(error, signal);
         })
         .finally(() => (this.#rewriting = undefined));
@@ -158,7 +168,7 @@ export class RecoveryRecordStore {
           ? `The recovery records on this machine are written anew once there is room. ${error.message}`
           : `The recovery records of new files can't be kept on this machine: ${String(error)}`,
       );
-    // Only a failing local disk is given a rest; the leader is asked again at its next answer.
+    // Back off only after a local disk failure. After any other error, retry at the leader's next response.
     this.#notBeforeMs = performance.now() + (isHoldfastError(error) ? 0 : rewriting.restMsMin);
   }
 
@@ -167,16 +177,17 @@ export class RecoveryRecordStore {
     const { index, recipient, idFloor } = this.#latest;
     let position = await this.#readPosition();
     if (position?.idFloor !== idFloor) {
-      // Records from before a recovery may know files that the restored masters lack. Without a position, these may be such.
-      const mayBeEarlier = position !== undefined || (idFloor !== 0 && existsSync(this.#at("files")));
-      if (mayBeEarlier) await rename(this.#at(""), `${this.#at("")}-before-${backupName(Date.now())}`);
+      // Keep records from before a recovery, because they may list files that the restored masters lack. Records
+      // without a position may be that old too.
+      const mayBeEarlier = position !== undefined || (idFloor !== 0 && existsSync(this.#pathOf("files")));
+      if (mayBeEarlier) await rename(this.#pathOf(""), `${this.#pathOf("")}-before-${backupName(Date.now())}`);
       return true;
     }
     if (index !== this.#appendedIndex || isLast) {
       position = await this.#appendChanges(position, signal);
       this.#appendedIndex = index;
     }
-    // Nothing reads these files before a restore, so every start writes them anew: that ends any damage.
+    // Nothing reads these files until a restore, so every start rewrites them to repair unnoticed damage.
     const isTime = this.#rewrittenIndex === 0n || Date.now() >= position.rewriteAtMs;
     const isDue = position.recipient !== recipient || (isTime && !isLast);
     if (!isDue) this.#notBeforeMs = 0;
@@ -195,21 +206,22 @@ export class RecoveryRecordStore {
     const { index, recipient, idFloor } = this.#latest;
     await requireSpareRoom(this.#node, this.#rewrittenBytes);
     const startedAtMs = performance.now();
-    await mkdir(this.#at(""), { recursive: true });
+    await mkdir(this.#pathOf(""), { recursive: true });
     const listed = await this.#append("files.new", { versionId: 0, sizeBytes: 0 }, signal);
     const restMs = (performance.now() - startedAtMs) * rewriting.restFactor;
     if (recipient !== "") {
-      await writeFile(this.#at("keys.new"), this.#link.fetchBackup(signal, true), { flush: true });
-      await rename(this.#at("keys.new"), this.#at("keys.age"));
+      await writeFile(this.#pathOf("keys.new"), this.#link.fetchBackup(signal, true), { flush: true });
+      await rename(this.#pathOf("keys.new"), this.#pathOf("keys.age"));
     }
-    // The new file catches up twice: with what happened during the listing, and under the lock with the little since.
-    const nearly = await this.#append("files.new", listed, signal);
+    // The new file catches up twice: first with the changes during the listing, and then, under the lock, with the few
+    // since.
+    const caughtUp = await this.#append("files.new", listed, signal);
     await this.#lock.run(async () => {
-      const { needsFullListing, ...reached } = await this.#append("files.new", nearly, signal);
+      const { needsFullListing, ...reached } = await this.#append("files.new", caughtUp, signal);
       if (this.#latest.idFloor !== idFloor) return;
       // The old position would cut the new file short after a crash.
-      await rm(this.#at("position.json"), { force: true });
-      await rename(this.#at("files.new"), this.#at("files"));
+      await rm(this.#pathOf("position.json"), { force: true });
+      await rename(this.#pathOf("files.new"), this.#pathOf("files"));
       const dueAtMs = Date.now() + Math.min(rewriting.restMsMax, Math.max(rewriting.restMsMin, Math.round(restMs)));
       await this.#writePosition({
         ...reached,
@@ -223,6 +235,10 @@ export class RecoveryRecordStore {
     });
   }
 
+  /**
+   * Truncates a records file to `from.sizeBytes`, appends the leader's records after `from`, and returns the new
+   * position.
+   */
   async #append(
     name: string,
     from: Written,
@@ -230,10 +246,10 @@ export class RecoveryRecordStore {
   ): Promise<Written & { readonly needsFullListing: boolean; readonly hasRows: boolean }> {
     let { versionId, changeNumber, sizeBytes } = from;
     let [needsFullListing, hasRows] = [false, false];
-    await using file = await open(this.#at(name), "a");
+    await using file = await open(this.#pathOf(name), "a");
     await file.truncate(sizeBytes);
     for await (const response of this.#link.fetchLabels(from, signal)) {
-      // Deletions and compactions are appended also on a full disk; a second file can wait.
+      // Only a rewrite waits for free space. Deletions and compactions must be recorded even on a caughtUp full disk.
       if (name === "files.new") {
         this.#rewrittenBytes = sizeBytes + response.data.length;
         await requireSpareRoom(this.#node, response.data.length);
@@ -250,17 +266,17 @@ export class RecoveryRecordStore {
 
   /** Returns undefined if the position is unreadable or does not fit the file. The records are then fetched again. */
   async #readPosition(): Promise<Position | undefined> {
-    const text = await readFile(this.#at("position.json"), "utf8").catch(ignoreSystemError);
+    const text = await readFile(this.#pathOf("position.json"), "utf8").catch(ignoreSystemError);
     const position = parseObject(text ?? "") as Position | undefined;
-    const file = await stat(this.#at("files")).catch(ignoreSystemError);
+    const file = await stat(this.#pathOf("files")).catch(ignoreSystemError);
     return position !== undefined && file !== undefined && file.size >= position.sizeBytes ? position : undefined;
   }
 
   #writePosition(position: Position): Promise<void> {
-    return writeFileDurably(this.#at("position.json"), JSON.stringify(position));
+    return writeFileDurably(this.#pathOf("position.json"), JSON.stringify(position));
   }
 
-  #at(name: string): string {
+  #pathOf(name: string): string {
     return path.join(this.#node, "labels", name);
   }
 }

@@ -13,17 +13,15 @@ import type { MachineReport } from "../leader-link.ts";
 import type { WatchedFiles } from "../watched-files.ts";
 import type { Roles } from "./roles.ts";
 
-/** Unless a watcher reports a change sooner. The folders of the keys for HTTPS have none. */
+/** How often the key files' modes are checked without a change notification. The HTTPS key folders are not watched. */
 const keyFilesCheckMs = 60_000;
 const certificateCheckMs = 10_000;
 
-/** The gateway's URL for this machine's supervisor (`own`), for people (`shown`), and for S3 programs (empty = S3 is off). */
-export function gatewayUrls(settings: ClusterSettings): {
-  readonly own: string;
-  readonly shown: string;
-  readonly s3: string;
-} {
-  const { https, tlsCertificate, host, port, publicUrl, advertiseHost, s3Port, s3PublicUrl } = settings;
+/**
+ * Returns the gateway's URLs: `own` for this supervisor, `shown` for users, and `s3` for S3 clients (empty if S3 is
+ * off).
+ */
+export function gatewayUrls(settings: ClusterSettings): Readonly<Record<"own" | "shown" | "s3", string>> { const { https, tlsCertificate, host, port, publicUrl, advertiseHost, s3Port, s3PublicUrl } = settings;
   const scheme = https === "off" && tlsCertificate === "" ? "http" : "https";
   const isAdvertised = ["0.0.0.0", "::"].includes(host) && advertiseHost !== "127.0.0.1";
   const shown =
@@ -35,19 +33,19 @@ export function gatewayUrls(settings: ClusterSettings): {
   };
 }
 
-/** Returns a function that says how this machine is now. */
-export function describeMachine(
-  settings: ClusterSettings,
-  deps: {
-    readonly dataPath: string;
-    readonly files: WatchedFiles;
-    readonly roles: Roles;
-    readonly nodes: LocalNodes;
-    readonly processes: () => readonly Supervised[];
-    readonly backups: Backups;
-    readonly records: RecoveryRecordStore;
-  },
-): () => Promise<MachineReport> {
+/** The parts of a running machine that its reports describe. */
+export interface MachineParts {
+  readonly dataPath: string;
+  readonly files: WatchedFiles;
+  readonly roles: Roles;
+  readonly nodes: LocalNodes;
+  readonly processes: () => readonly Supervised[];
+  readonly backups: Backups;
+  readonly records: RecoveryRecordStore;
+}
+
+/** Returns a function that describes this machine's current state for the leader, caching what is costly to read. */
+export function describeMachine(settings: ClusterSettings, deps: MachineParts): () => Promise<MachineReport> {
   const { dataPath, files, roles, nodes, processes, backups, records } = deps;
   // Read once: after `git pull` the old version still runs.
   const version = readVersion();

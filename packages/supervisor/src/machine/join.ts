@@ -13,11 +13,11 @@ import { openLeaderLink } from "../leader-link.ts";
 import { withPreset, writeAddresses, writeMachineState } from "./machine-file.ts";
 import { addressTowards, smallShape, type GivenSettings } from "./resolve-settings.ts";
 
-/** The first inner port of a machine that joins, so that one rule in a firewall fits all. */
+/** The first internal port of every machine that joins, so that the same firewall rule works for all of them. */
 const basePort = 7300;
-const choices = { auto: undefined, yes: true, no: false } as const;
+const wishByChoice = { auto: undefined, yes: true, no: false } as const;
 
-/** Undefined without a token. Errors: `invalidArgument`. */
+/** Decodes the `--join` token; undefined if none was given. Errors: `invalidArgument`. */
 export function tokenOf({ join }: ClusterSettings): JoinToken | undefined {
   if (join === "") return undefined;
   const token = decodeJoinToken(join);
@@ -26,8 +26,9 @@ export function tokenOf({ join }: ClusterSettings): JoinToken | undefined {
 }
 
 /**
- * Makes a locked data directory part of the token's cluster, unless it is already. Its identity is written last, so after a
- * crash this can be repeated with the same token. Errors: `denied`, `wrongCluster`, `unavailable`, `precondition`.
+ * Joins a locked data directory to the token's cluster, unless it is already a member. The identity is written last, so
+ * after a crash the join can be repeated with the same token. Errors: `denied`, `wrongCluster`, `unavailable`,
+ * `precondition`.
  */
 export async function joinCluster(
   dataPath: string,
@@ -58,7 +59,7 @@ export async function joinCluster(
   });
   const secret = await saveSecretFile(inData("run/joining.secret"));
   const link = openLeaderLink(authority, secret, () => token.masterAddresses);
-  const roles = { wantsMaster: choices[values.master], wantsGateway: choices[values.gateway] };
+  const roles = { wantsMaster: wishByChoice[values.master], wantsGateway: wishByChoice[values.gateway] };
   const answer = await link
     .report({ ...roles, credential: token.secret, name: values.name, host }, signal)
     .finally(() => link.close());
@@ -76,7 +77,7 @@ export async function joinCluster(
     isFirst: false,
     name: answer.name,
     host,
-    // The roles come with their keys, in the answer to the next report.
+    // The leader assigns the roles, along with their keys, in its response to the next report.
     masterIds: [],
     hasGateway: false,
     isGatewayOpen: given.host === undefined && answer.gatewayUrls.some((url) => url.startsWith("http:")),

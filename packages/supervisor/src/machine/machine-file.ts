@@ -8,24 +8,30 @@ import type { ClusterSettings } from "../settings.ts";
 export interface MachineState {
   /** Identifies the machine to the leader. */
   readonly secret: string;
-  /** It began its cluster, and did not join it. */
+  /** Whether this machine founded its cluster, as opposed to joining it. */
   readonly isFirst: boolean;
   readonly name: string;
-  /** The address at which others last reached it. */
+  /** The address at which other machines last reached this one. */
   readonly host: string;
   readonly masterIds: readonly number[];
   readonly hasGateway: boolean;
-  /** Without `--host`, its gateway listens on `host`, because another one served plain HTTP to the network when it joined. */
+  /**
+   * Whether the gateway listens on `host` by default. That is so if another gateway served plain HTTP to the network
+   * when this machine joined.
+   */
   readonly isGatewayOpen: boolean;
-  /** `defaults.preset` was asked for. Earlier versions also stored their default there. */
+  /** Whether `defaults.preset` was chosen explicitly. Older versions also stored their default there. */
   readonly isPresetChosen?: boolean;
-  /** From earlier starts; flags override them. */
+  /** Settings remembered from earlier starts. Flags override them. */
   readonly defaults: Partial<
     Pick<ClusterSettings, "masters" | "chunkservers" | "preset" | "port" | "basePort" | "moreData">
   >;
 }
 
-/** The part of a machine's state that remembers a preset. "auto" is stored as earlier versions stored their default. */
+/**
+ * Adds a preset to the stored defaults. "auto" is stored as "demo" without `isPresetChosen`, as older versions stored
+ * their default.
+ */
 export function withPreset(
   defaults: MachineState["defaults"],
   preset: ClusterSettings["preset"],
@@ -33,7 +39,9 @@ export function withPreset(
   return { isPresetChosen: preset !== "auto", defaults: { ...defaults, preset: preset === "auto" ? "demo" : preset } };
 }
 
-/** Undefined before the first start. Errors: `precondition` (the file is damaged). */
+/**
+ * Reads `machine.json`; undefined before the first start. Errors: `precondition` (the file is unreadable or damaged).
+ */
 export async function readMachineState(dataPath: string): Promise<MachineState | undefined> {
   const file = path.join(dataPath, "machine.json");
   const text = await readFile(file, "utf8").catch((error: NodeJS.ErrnoException) => {
@@ -50,7 +58,7 @@ export async function readMachineState(dataPath: string): Promise<MachineState |
   );
 }
 
-/** Durable when it settles. */
+/** Durably stores `machine.json`. */
 export function writeMachineState(dataPath: string, state: MachineState): Promise<void> {
   return writeIfChanged(path.join(dataPath, "machine.json"), state);
 }
@@ -60,20 +68,21 @@ export function addressesFileOf(dataPath: string): string {
   return path.join(dataPath, "addresses.json");
 }
 
-/** Durable when it settles. */
+/** Durably stores `addresses.json`. */
 export function writeAddresses(dataPath: string, { masters, gateways }: ClusterAddresses): Promise<void> {
   const sorted = masters.map(({ id, address }) => ({ id, address })).sort((left, right) => left.id - right.id);
   return writeIfChanged(addressesFileOf(dataPath), { masters: sorted, gateways });
 }
 
 /**
- * Keeps what `--moved` said until the leader knows it too. A leader learns the new address of a master from the report
- * of its machine, and until then answers with the old one. Masters that went back to it would lose each other for good.
+ * Remembers the address changes from `--moved` until the leader knows them. The leader learns a master's new address
+ * from that machine's report and announces the old one until then. If masters reverted to it, they would lose contact
+ * permanently.
  */
 export class PendingMoves {
   readonly #byMasterId = new Map<number, { readonly from: string; readonly to: string }>();
 
-  /** Takes the stored addresses without and with the moves. */
+  /** Takes the stored addresses before and after `--moved` was applied. */
   constructor(before: ClusterAddresses["masters"], after: ClusterAddresses["masters"]) {
     for (const { id, address: from } of before) {
       const to = after.find((master) => master.id === id)?.address ?? from;
@@ -81,7 +90,9 @@ export class PendingMoves {
     }
   }
 
-  /** The addresses of a leader's answer, with those replaced that it has not heard to have moved. */
+  /**
+   * Replaces outdated addresses in a leader's response, and forgets each move that the response no longer contradicts.
+   */
   applyTo(answered: ClusterAddresses["masters"]): ClusterAddresses["masters"] {
     return answered.map(({ id, address }) => {
       const move = this.#byMasterId.get(id);
@@ -109,7 +120,7 @@ export async function readKnownAddresses(dataPath: string, moved: readonly strin
   return { masters: masters.map(({ id, address }) => ({ id, address: move(address) })), gateways };
 }
 
-/** Most calls change nothing, and must then work on a full disk. An unreadable file is replaced. */
+/** Skips the write if nothing changed, so that most calls succeed on a full disk. An unreadable file is replaced. */
 async function writeIfChanged(file: string, value: object): Promise<void> {
   const text = `${JSON.stringify(value, undefined, 2)}\n`;
   if ((await readFile(file, "utf8").catch(ignoreSystemError)) !== text) await spareCopies.write(file, text);

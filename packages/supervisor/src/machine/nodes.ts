@@ -50,7 +50,7 @@ export async function openNodes(
   return { nodes, nodeProcesses };
 }
 
-/** Lets this machine's gateway start and stop its nodes. Returns a function that ends this. */
+/** Lets this machine's gateway start and stop its nodes. Returns a function that closes the listener. */
 export async function serveLocalNodes(
   nodes: LocalNodes,
   authority: CertificateAuthority,

@@ -20,7 +20,7 @@ const keyCheckIntervalMs = 60_000;
 
 export interface ReporterOptions {
   readonly dataPath: string;
-  /** Of the data folder. */
+  /** Caches what was read from the data directory. */
   readonly files: WatchedFiles;
   readonly link: LeaderLink;
   readonly roles: Roles;
@@ -30,16 +30,19 @@ export interface ReporterOptions {
   readonly crashes: Crashes;
   /** The secret of the join token that this start was given; otherwise empty. */
   readonly tokenSecret: string;
-  /** Ask once for a gateway. */
+  /** Whether to request the gateway role until the leader has accepted this machine. */
   readonly wantsGateway: boolean;
-  /** The part of a report that does not follow from the roles. */
+  /** Returns the fields of a report that do not depend on the roles. */
   readonly describe: () => Promise<MachineReport>;
   readonly report: (line: string) => void;
 }
 
-/** Tells the leader every second what runs here, and does what it answers. Without an answer everything runs on as it is. */
+/**
+ * Reports this machine's state to the leader every second, and applies the roles in its response. While the leader is
+ * unreachable, everything keeps running unchanged.
+ */
 export class Reporter {
-  /** Whether the leader knows this machine with a node, and its roles were started. */
+  /** Whether this machine has reported a joined node to the leader and has started its roles. */
   isSettled = false;
   /** Resolves when an administrator has removed this machine. */
   readonly removed = Promise.withResolvers<void>();
@@ -71,17 +74,16 @@ export class Reporter {
       try {
         await this.#checkKeys();
         await this.#exchange(signal);
-        this.#tell("");
+        this.#setTrouble("");
       } catch (error) {
-        if (!signal.aborted) this.#tell(this.#explain(error));
+        if (!signal.aborted) this.#setTrouble(this.#explain(error));
       }
-      await delay(untilNextMultipleMs(performance.now(), intervalMs), undefined, { signal }).catch(
-        ignoringCodes("ABORT_ERR"),
-      );
+      const waitMs = untilNextMultipleMs(performance.now(), intervalMs);
+      await delay(waitMs, undefined, { signal }).catch(ignoringCodes("ABORT_ERR"));
     }
   }
 
-  /** It runs in turn with the exchanges, because these write keys too. */
+  /** Repairs damaged keys once a minute. It runs between exchanges, because those write keys too. */
   async #checkKeys(): Promise<void> {
     if (performance.now() - this.#keysCheckedAtMs < keyCheckIntervalMs) return;
     this.#keysCheckedAtMs = performance.now();
@@ -141,7 +143,7 @@ export class Reporter {
     return `No master leads at ${addresses}. Waiting for most of them; if they are lost or have moved, see docs/operations/losses.md.`;
   }
 
-  #tell(trouble: string): void {
+  #setTrouble(trouble: string): void {
     if (trouble !== this.#trouble) this.#options.report(trouble || "The leading master answers again.");
     this.#trouble = trouble;
   }
@@ -152,12 +154,12 @@ function missingKeys(dataPath: string, { masterIds, hasGateway }: ReportResponse
   return needed.filter((name) => !existsSync(path.join(dataPath, name)));
 }
 
-/** The authority comes last, because with it nothing counts as missing. */
+/**
+ * Stores the keys that are missing. The authority is written last, because `missingKeys` would not request
+ * `sealing.keys` after that.
+ */
 async function saveKeys(dataPath: string, { joinSecret, sealingKeys, authority }: ReportResponse): Promise<void> {
-  for (const [name, text] of Object.entries({
-    "join.secret": joinSecret,
-    "sealing.keys": sealingKeys,
-    "authority.pem": authority,
-  }))
+  const keys = { "join.secret": joinSecret, "sealing.keys": sealingKeys, "authority.pem": authority };
+  for (const [name, text] of Object.entries(keys))
     if (text !== "" && !existsSync(path.join(dataPath, name))) await spareCopies.write(path.join(dataPath, name), text);
 }

@@ -9,13 +9,16 @@ import { readKnownAddresses, readMachineState } from "./machine-file.ts";
 
 const smallBelowBytes = 2 * 1024 ** 3;
 
-/** The settings as they were parsed, and which of them a flag or a variable has set. */
+/**
+ * `values` has all parsed settings, including defaults. `given` has only those that a flag or an environment variable
+ * set.
+ */
 export interface GivenSettings {
   readonly values: ClusterSettings;
   readonly given: Partial<ClusterSettings>;
 }
 
-/** The cluster that a small machine begins with, and the share of a machine that joins. */
+/** The roles with which a small machine founds a cluster, and the defaults of a machine that joins one. */
 export const smallShape = { masters: "1", chunkservers: 1 } as const;
 
 /** Whether this machine, or its container, has less than 2 GB. */
@@ -23,7 +26,7 @@ export function hasLittleMemory(): boolean {
   return Math.min(totalmem(), process.constrainedMemory() || Infinity) < smallBelowBytes;
 }
 
-/** Fills in what was not given from this machine's memory, network and earlier starts. Changes nothing. */
+/** Completes the given settings from this machine's memory size, network and earlier starts. It has no side effects. */
 export async function resolveSettings({ values, given }: GivenSettings, dataPath: string): Promise<ClusterSettings> {
   const state = await readMachineState(dataPath);
   const small = given.small ?? (hasLittleMemory() && !values.processes);
@@ -41,13 +44,18 @@ export async function resolveSettings({ values, given }: GivenSettings, dataPath
     ...given,
     small,
     advertiseHost,
-    name: state?.name ?? (values.name || (/[A-Za-z0-9][\w-]{0,57}/.exec(hostname())?.[0] ?? "machine")),
+    name: state?.name ?? (values.name || defaultName()),
   };
 }
 
+/** Derives a valid machine name from the first label of the host name. */
+function defaultName(): string {
+  return /[A-Za-z0-9][\w-]{0,57}/.exec(hostname())?.[0] ?? "machine";
+}
+
 /**
- * The address from which this machine reaches others (host:port); loopback if there are none. Sends nothing. Errors:
- * `unavailable` (no route).
+ * Returns the local address that routes to one of the given host:port addresses, or loopback if the list is empty. It
+ * sends no packets. Errors: `unavailable` (no route).
  */
 export async function addressTowards(addresses: readonly string[]): Promise<string> {
   if (addresses.length === 0) return "127.0.0.1";

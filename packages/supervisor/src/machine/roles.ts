@@ -25,7 +25,7 @@ export interface RolesOptions {
   readonly report: (line: string) => void;
 }
 
-/** The masters and the gateway of this machine, which come and go as the leader says. */
+/** The masters and the gateway on this machine, which are started and stopped as the leader assigns them. */
 export class Roles {
   readonly masters = new Map<number, Supervised>();
   gateway: Supervised | undefined;
@@ -48,23 +48,23 @@ export class Roles {
     return this.#addresses.every(({ id }) => this.#state.masterIds.includes(id));
   }
 
-  /** Of all masters of the cluster. */
+  /** The addresses of all masters in the cluster. */
   get masterAddresses(): readonly string[] {
     return this.#addresses.map(({ address }) => address);
   }
 
-  /** It looks at the disk. */
+  /** The current inputs for planning a process. It checks on disk which key files exist. */
   get shape(): ClusterShape {
     const { fixed } = this.#options;
-    const ifThere = (name: string): string => [path.join(fixed.dataPath, name)].find(existsSync) ?? "";
+    const pathIfExists = (name: string): string => [path.join(fixed.dataPath, name)].find(existsSync) ?? "";
     return {
       ...fixed,
       masters: this.#addresses,
       // No cluster begins with an even number of masters; that only occurs during a change of members.
       isFounded: !this.isAlone || this.#addresses.length % 2 === 0,
       addressesFile: addressesFileOf(fixed.dataPath),
-      joinSecretFile: ifThere("join.secret"),
-      encryptionKeysFile: ifThere("sealing.keys"),
+      joinSecretFile: pathIfExists("join.secret"),
+      encryptionKeysFile: pathIfExists("sealing.keys"),
     };
   }
 
@@ -73,11 +73,8 @@ export class Roles {
     const { fixed, make, portRegistry } = this.#options;
     for (const id of this.masters.keys()) if (!state.masterIds.includes(id)) await this.#retire(id);
     const newIds = state.masterIds.filter((id) => !this.masters.has(id));
-    if (newIds.length > 0)
-      this.#ports = {
-        ...this.#ports,
-        ...(await portRegistry.take(newIds.flatMap((id) => portNamesOf(`master-${id}`)))),
-      };
+    const portNames = newIds.flatMap((id) => portNamesOf(`master-${id}`));
+    if (portNames.length > 0) this.#ports = { ...this.#ports, ...(await portRegistry.take(portNames)) };
     this.#addresses = [
       ...state.masterIds.map((id) => ({ id, address: joinAddress(fixed.innerHost, this.#ports[`master-${id}`] ?? 0) })),
       ...known.masters.filter(({ id }) => !state.masterIds.includes(id)),
@@ -97,12 +94,12 @@ export class Roles {
     }
   }
 
-  /** Why this machine will never be ready; empty while it may be. */
+  /** The reason why this machine can never become ready; empty as long as it still can. */
   get refusal(): string {
     const refusals = [...this.masters.values()].map(({ refusal }) => refusal).filter((refusal) => refusal !== "");
-    // Those that are left can lead without it while they are most.
-    const [refusal = ""] = 2 * refusals.length > this.#addresses.length ? refusals : [];
-    return this.gateway?.refusal || refusal;
+    // Masters that cannot start are fatal only if they are the majority.
+    const isMajorityLost = 2 * refusals.length > this.#addresses.length;
+    return this.gateway?.refusal || (isMajorityLost ? (refusals[0] ?? "") : "");
   }
 
   async stopGateway(): Promise<void> {
@@ -114,7 +111,10 @@ export class Roles {
     await Promise.all([...this.masters.values()].map((master) => master.stop(stopGraceMs)));
   }
 
-  /** The folder is kept: after a restore from an old backup, it may know more than the leader does. */
+  /**
+   * Stops a master and moves its folder aside. The folder is kept because, after a restore from an old backup, it may
+   * have newer data than the leader.
+   */
   async #retire(id: number): Promise<void> {
     const { fixed, report } = this.#options;
     await this.masters.get(id)?.stop(stopGraceMs);

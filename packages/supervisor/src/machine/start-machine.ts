@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import path from "node:path";
-import { HoldfastError, splitAddress } from "@holdfast/base";
+import { HoldfastError, secondMs, splitAddress } from "@holdfast/base";
 import { makeFilesPrivate, spareCopies, type EnvironmentSettings } from "@holdfast/runtime/node";
 import { openAuthority, type CertificateAuthority } from "@holdfast/trust";
 import { saveAuthorityFile } from "@holdfast/trust/node";
@@ -19,7 +19,7 @@ import { saveSecretFile, newSecret } from "../secret-file.ts";
 import { gatewayFlags, type ClusterSettings } from "../settings.ts";
 import type { Supervised } from "../supervised-process.ts";
 import { WatchedFiles } from "../watched-files.ts";
-import { describeMachine } from "./condition.ts";
+import { describeMachine, type MachineParts } from "./condition.ts";
 import { tokenOf } from "./join.ts";
 import { openLeaderLink } from "../leader-link.ts";
 import { PendingMoves, readKnownAddresses, readMachineState, withPreset, type MachineState } from "./machine-file.ts";
@@ -44,13 +44,16 @@ export interface ClusterOptions {
 export interface RunningMachine {
   readonly roles: Roles;
   readonly reporter: Reporter;
-  /** Its masters, nodes and gateway at this moment. */
+  /** Returns the machine's current masters, nodes and gateway. */
   readonly processes: () => readonly Supervised[];
 }
 
-const littleMemoryUploadsHeldBytes = 64 << 20;
+const littleMemoryUploadsHeldBytes = 64 * 1024 * 1024;
 
-/** Starts what this machine ran last, and follows the leader from then on. `cleanup` stops it, the gateway first. */
+/**
+ * Starts the roles that this machine ran last, and then follows the leader's assignments. It registers the shutdown,
+ * gateway first, with `cleanup`.
+ */
 export async function startMachine(
   settings: ClusterSettings,
   data: DataDirectory,
@@ -60,7 +63,7 @@ export async function startMachine(
   const { root, report, callerDirectory } = options;
   const dataPath = data.path;
   const pagePath = await ensurePageBuilt(root, process.execPath, report);
-  // Not earlier, because other users of the machine may need to read the built page.
+  // Restrict the umask only now, because other users of the machine may need to read the built web app.
   makeFilesPrivate();
   const state = await stateOf(settings, dataPath, callerDirectory);
   if (state.isFirst && data.identity.masters === 0)
@@ -99,12 +102,8 @@ export async function startMachine(
   });
   const roles = new Roles({ fixed, make, portRegistry, report }, state);
   const tokenSecret = tokenOf(settings)?.secret ?? "";
-  const { nodes, nodeProcesses } = await openNodes(settings.chunkservers, tokenSecret, {
-    roles,
-    fixed,
-    make,
-    portRegistry,
-  });
+  const nodeOptions = { roles, fixed, make, portRegistry };
+  const { nodes, nodeProcesses } = await openNodes(settings.chunkservers, tokenSecret, nodeOptions);
   await protectFiles(dataPath);
   cleanup.defer(() => roles.stopMasters());
   cleanup.defer(() => nodes.stopAll());
@@ -118,11 +117,8 @@ export async function startMachine(
     ...nodeProcesses.values(),
     ...(roles.gateway ? [roles.gateway] : []),
   ];
-  return {
-    roles,
-    processes,
-    reporter: await followLeader(settings, { dataPath, roles, nodes, processes, crashes, report }, moves, cleanup),
-  };
+  const parts = { dataPath, roles, nodes, processes, crashes, report };
+  return { roles, processes, reporter: await followLeader(settings, parts, moves, cleanup) };
 }
 
 function crashesAtStart({ hasCrashed }: DataDirectory, { environment }: ClusterOptions): Crashes {
@@ -133,19 +129,20 @@ function crashesAtStart({ hasCrashed }: DataDirectory, { environment }: ClusterO
 
 async function followLeader(
   settings: ClusterSettings,
-  deps: Omit<Parameters<typeof describeMachine>[1], "backups" | "records" | "files"> &
+  deps: Omit<MachineParts, "backups" | "records" | "files"> &
     Pick<ReporterOptions, "crashes" | "report">,
   moves: PendingMoves,
   cleanup: AsyncDisposableStack,
 ): Promise<Reporter> {
-  const { dataPath, roles, crashes, report } = deps;
+  const { dataPath, roles, report } = deps;
   const tokenSecret = tokenOf(settings)?.secret ?? "";
   const certificate = await readFile(roles.shape.authority.certificateFile, "utf8");
-  // A new token helps a machine that was off while all masters that it knew were replaced.
+  // The addresses in a new token let a machine reconnect if all masters that it knew were replaced while it was
+  // offline.
   const tokenAddresses = tokenOf(settings)?.masterAddresses ?? [];
   const addresses = () => [...new Set([...roles.masterAddresses, ...tokenAddresses])];
   const link = openLeaderLink(certificate, roles.state.secret, addresses);
-  const intervalMs = settings.backupIntervalSeconds * 1000;
+  const intervalMs = settings.backupIntervalSeconds * secondMs;
   const backups = new Backups({
     dataPath,
     intervalMs,
@@ -157,20 +154,8 @@ async function followLeader(
   const folderNames = (): string[] => ["", "backups", ...deps.nodes.list().map(({ name }) => name)];
   const files = cleanup.use(new WatchedFiles(() => folderNames().map((name) => path.join(dataPath, name))));
   const describe = describeMachine(settings, { ...deps, files, backups, records });
-  const reporter = new Reporter({
-    dataPath,
-    files,
-    link,
-    roles,
-    moves,
-    records,
-    backups,
-    crashes,
-    tokenSecret,
-    describe,
-    wantsGateway: settings.gateway === "yes",
-    report,
-  });
+  const wantsGateway = settings.gateway === "yes";
+  const reporter = new Reporter({ ...deps, files, link, moves, records, backups, tokenSecret, describe, wantsGateway });
   cleanup.defer(() => link.close());
   cleanup.defer(() => backups.settled());
   cleanup.defer(() => records.stop());
@@ -178,7 +163,10 @@ async function followLeader(
   return reporter;
 }
 
-/** The keys that this machine has had, and that the leader would not send again. Its state is stored after them. */
+/**
+ * Returns the key files that must exist because an earlier start stored them and the leader would not send them again.
+ * `machine.json` is written after them, so it proves that they existed.
+ */
 async function keysOfEarlierStarts(dataPath: string): Promise<readonly string[]> {
   const state = await readMachineState(dataPath);
   if (state === undefined) return [];
@@ -186,7 +174,10 @@ async function keysOfEarlierStarts(dataPath: string): Promise<readonly string[]>
   return existsSync(path.join(dataPath, "authority.pem")) ? [] : ["authority.crt"];
 }
 
-/** A machine without a stored state founds a cluster, or did so before machines could join. */
+/**
+ * Returns the stored state, updated from the settings. A machine without one is founding a cluster, or founded it with
+ * a version that could not join machines.
+ */
 async function stateOf(settings: ClusterSettings, dataPath: string, callerDirectory: string): Promise<MachineState> {
   const { name, masters, chunkservers, basePort, preset, advertiseHost: host } = settings;
   const state = (await readMachineState(dataPath)) ?? {
@@ -227,7 +218,7 @@ function shapeOf(
     joinedName: state.isFirst ? "" : state.name,
     moreData: state.defaults.moreData ?? [],
     noLeaderLease: settings.noLeaderLease,
-    // The leader raises it as nodes join.
+    // A single node can hold only one replica. The leader raises the factor as nodes join.
     replication: settings.chunkservers === 1 ? 1 : settings.replication,
     gatewayFlags: [
       ...gatewayFlags(settings, callerDirectory),
@@ -243,9 +234,8 @@ function shapeOf(
 
 /** Creates the cluster's authority at the first start. Only masters get its private key; all processes get its certificate. */
 async function loadOrCreateAuthority(data: DataDirectory): Promise<CertificateAuthority> {
-  const authority = openAuthority(
-    await saveAuthorityFile(path.join(data.path, "authority.pem"), data.identity.clusterId),
-  );
+  const pem = await saveAuthorityFile(path.join(data.path, "authority.pem"), data.identity.clusterId);
+  const authority = openAuthority(pem);
   await spareCopies.write(path.join(data.path, "authority.crt"), authority.certificate);
   return authority;
 }
