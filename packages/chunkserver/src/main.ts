@@ -1,7 +1,16 @@
 import { readFile } from "node:fs/promises";
 import { networkInterfaces } from "node:os";
 import { resolve } from "node:path";
-import { dayMs, decodeJoinToken, HoldfastError, isHoldfastError, presetChoices, secondMs, trashRetentionMsByPreset, type JoinToken } from "@holdfast/base";
+import {
+  dayMs,
+  decodeJoinToken,
+  HoldfastError,
+  isHoldfastError,
+  presetChoices,
+  secondMs,
+  trashRetentionMsByPreset,
+  type JoinToken,
+} from "@holdfast/base";
 import { createJsonLogger, createMetrics, startHealthServer } from "@holdfast/observability/node";
 import { createGrpcNetwork } from "@holdfast/rpc/node";
 import {
@@ -166,7 +175,6 @@ const finalKinds = [
   "nameTaken",
 ] as const;
 
-
 /** Exiting at once loses nothing: every acknowledged chunk is already on disk. */
 function exitRefused(error: HoldfastError): void {
   process.stderr.write(`holdfast-chunkserver was refused by the cluster: ${error.message}\n`);
@@ -257,7 +265,8 @@ export const program = defineProgram({
       ...(enrolment === undefined ? {} : { security: enrolment.trust }),
     });
     cleanup.defer(() => network.close());
-    const host = hostOf(values.listen); const onRefused = (error: HoldfastError): void => {
+    const host = hostOf(values.listen);
+    const onRefused = (error: HoldfastError): void => {
       if (values.exitOnRefusal && isHoldfastError(error, ...finalKinds)) exitRefused(error);
     };
     const chunkserver = await buildChunkserver(configOf(values, joining, await readOpenFilesMax()), {

@@ -68,7 +68,8 @@ export async function buildChunkserver(config: ChunkserverConfig, realPorts: Chu
   const writes = new RecentWrites(clock, deltas);
   let leaderTrashRetentionMs: number | undefined;
   const store = await openStore(config, ports, {
-    listener: writes, clusterId,
+    listener: writes,
+    clusterId,
     leaderTrashRetentionMs: () => leaderTrashRetentionMs,
   });
   cleanup.defer(() => store.close());
@@ -80,21 +81,15 @@ export async function buildChunkserver(config: ChunkserverConfig, realPorts: Chu
 
   const address = listenAddressOf(config, masterAddresses());
   const { sourceReadsMax: readsMax, bytesPerSecondMax } = config.replicate;
-  const backgroundReads = new BackgroundReads({ ...ports, store: background, throttle, readsMax, bytesPerSecondMax });
+  const copying = { ...ports, store: background, throttle };
+  const backgroundReads = new BackgroundReads({ ...copying, readsMax, bytesPerSecondMax });
   const scrubber = new Scrubber({ ...ports, directories, store: background, policy: config.scrub });
   const served = { store: new MeasuredStore(store, { meter, clock }), meter, node, address };
   const listener = await listen(config, ports, { ...served, backgroundReads, scrubber, writes });
   cleanup.defer(() => listener.close(config.stopGraceMs));
   const leaderAddress = (): string | undefined => reporter.leaderAddress;
-  const replicator = new Replicator({
-    ...ports,
-    store: background,
-    clusterId,
-    throttle,
-    listener: deltas,
-    limits: config.replicate,
-    onBadSource: createBadSourceReporter({ ...ports, leaderAddress, nodeId: () => node().nodeId }),
-  });
+  const onBadSource = createBadSourceReporter({ ...ports, leaderAddress, nodeId: () => node().nodeId });
+  const replicator = new Replicator({ ...copying, clusterId, onBadSource, listener: deltas, limits: config.replicate });
   cleanup.defer(() => replicator.stop());
   const reporter = new Reporter({
     scrubber,
@@ -110,8 +105,6 @@ export async function buildChunkserver(config: ChunkserverConfig, realPorts: Chu
     sender: senderOf(config, ports, { listener, identity }),
     intervals: config.reporter,
     onTrashRetention: (retentionMs) => (leaderTrashRetentionMs = retentionMs),
-    onRefused: (error) => ports.onRefused?.(error),
-    onNodesRefused: (nodeUuids) => ports.onNodesRefused?.(nodeUuids),
   });
   drills.attach(store, { masterAddresses, nodeUuid: node().nodeUuid });
   reporter.start();

@@ -24,7 +24,8 @@ export class FairSemaphore {
     if (this.#running < this.#runningMax) this.#running++;
     else {
       const turn = Promise.withResolvers<void>();
-      const evicted = this.#waiting.push(client, turn); evicted?.reject(this.#refusal());
+      const evicted = this.#waiting.push(client, turn);
+      evicted?.reject(this.#refusal());
       await turn.promise;
     }
     try {

@@ -1,7 +1,14 @@
 import { readdir, readFile, rm } from "node:fs/promises";
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { describeOneDisk, describeOpenKeyFiles, HoldfastError, ignoringCodes, secondMs, type Advice } from "@holdfast/base";
+import {
+  describeOneDisk,
+  describeOpenKeyFiles,
+  HoldfastError,
+  ignoringCodes,
+  secondMs,
+  type Advice,
+} from "@holdfast/base";
 import { closeToOthers } from "@holdfast/runtime/node";
 import { claimDataDirectory, type DataDirectory, hasIdentity, isOurProcess, refuseRunning } from "./data-directory.ts";
 import { makeRoomToStart } from "./full-disk.ts";
@@ -152,7 +159,8 @@ async function waitUntilReady(
       .map(({ plan, refusal, deaths }) => ({ name: plan.name, reason: refusal || deaths.last }))
       .filter(({ reason }) => reason !== "");
     const reason = explainNotReady({ runPath, ended, leaderTrouble: reporter.trouble, gateway });
-    const isStandalone = roles.isAlone && roles.state.host === "127.0.0.1"; if (isStandalone && performance.now() > untilMs)
+    const isStandalone = roles.isAlone && roles.state.host === "127.0.0.1";
+    if (isStandalone && performance.now() > untilMs)
       throw new HoldfastError(
         "unavailable",
         `The cluster was not ready within ${readyTimeoutMs / secondMs} s and was stopped. Data that was there is safe. ${reason} If folders were lost, see docs/operations/losses.md.`,

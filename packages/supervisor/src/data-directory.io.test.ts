@@ -53,6 +53,13 @@ describe("the data directory", () => {
     await (await claimDataDirectory(folder, wanted)).release();
     await expect(claimDataDirectory(folder, wanted)).rejects.toThrow("start the newer version again");
   });
+  it("is unlocked even if the format cannot be recorded at its release", async () => {
+    const claim = await claimDataDirectory(folder, wanted);
+    await writeMasterFormat(13);
+    await mkdir(path.join(folder, "holdfast.json.tmp"));
+    await expect(claim.release()).rejects.toThrow("EISDIR");
+    await expect(refuseRunning(folder)).resolves.toBeUndefined();
+  });
   it("refuses data from before version 0.1.0 without writing to it", async () => {
     await writeFile(path.join(folder, "holdfast.json"), "{}");
     await writeMasterFormat(11);

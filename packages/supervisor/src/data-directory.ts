@@ -3,7 +3,15 @@ import { constants, existsSync } from "node:fs";
 import { access, mkdir, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { crc32 } from "node:zlib";
-import { errorCodeOf, errorMessageOf, HoldfastError, ignoreSystemError, ignoringCodes, isHoldfastError, parseObject } from "@holdfast/base";
+import {
+  errorCodeOf,
+  errorMessageOf,
+  HoldfastError,
+  ignoreSystemError,
+  ignoringCodes,
+  isHoldfastError,
+  parseObject,
+} from "@holdfast/base";
 import type { DirectoryLock } from "@holdfast/runtime";
 import { lockNodeDirectory, spareCopies } from "@holdfast/runtime/node";
 import { explainFullDisk } from "./full-disk.ts";
@@ -70,7 +78,8 @@ export async function claimDataDirectory(
     return { path: dataPath, runPath, identity, hasCrashed, release };
   } catch (error) {
     // A failure to clean up must not hide the reason why the start failed.
-    await unlock().catch(ignoreSystemError); throw error;
+    await unlock().catch(ignoreSystemError);
+    throw error;
   }
 }
 

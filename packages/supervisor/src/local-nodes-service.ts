@@ -26,16 +26,19 @@ export function createLocalNodesService(
     throw new HoldfastError("denied", "The supervisor's secret is another one. Nothing was changed.");
   };
   return {
-    async listNodes(request) { requireSecret(request.secret);
+    async listNodes(request) {
+      requireSecret(request.secret);
       const processes = nodes
         .list()
         .map(async (node) => create(LocalProcessSchema, { ...node, nodeId: await nodeIdOf(node.name) }));
       return create(ListNodesResponseSchema, { nodes: await Promise.all(processes) });
     },
-    async startNode(request) { requireSecret(request.secret);
+    async startNode(request) {
+      requireSecret(request.secret);
       return create(StartNodeResponseSchema, { name: await nodes.start(request.name, request.joinSecret) });
     },
-    async stopNode(request) { requireSecret(request.secret);
+    async stopNode(request) {
+      requireSecret(request.secret);
       await nodes.stop(request.name);
       return create(StopNodeResponseSchema, {});
     },

@@ -10,7 +10,9 @@ export interface NodeProcess {
   stop(): Promise<void>;
 }
 
-export interface LocalNode extends Pick<NodeProcess, "state" | "pid"> { readonly name: string; }
+export interface LocalNode extends Pick<NodeProcess, "state" | "pid"> {
+  readonly name: string;
+}
 
 export interface LocalNodesOptions {
   /** Names of the nodes that the settings ask for. */

@@ -84,7 +84,8 @@ async function probeOnAll(port: number, hosts: readonly string[]): ReturnType<ty
  */
 const firstPort = 20_000;
 const endPort = 32_768;
-const anyPortTries = 20; const portsAboveBase = 300;
+const anyPortTries = 20;
+const portsAboveBase = 300;
 
 /**
  * Chooses a free port for each name. It prefers the previous port, and otherwise searches upwards from `basePort` or at

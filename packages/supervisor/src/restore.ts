@@ -1,7 +1,16 @@
 import { existsSync, statSync } from "node:fs";
 import { readdir, readFile, rename, rm } from "node:fs/promises";
 import path from "node:path";
-import { describeSuspension, errorMessageOf, HoldfastError, ignoreMissingFile, ignoreSystemError, isSystemError, splitAddress, type SuspensionReason } from "@holdfast/base";
+import {
+  describeSuspension,
+  errorMessageOf,
+  HoldfastError,
+  ignoreMissingFile,
+  ignoreSystemError,
+  isSystemError,
+  splitAddress,
+  type SuspensionReason,
+} from "@holdfast/base";
 import type { BackupHeader } from "@holdfast/proto/master/v1/master";
 import { sparePathOf } from "@holdfast/runtime";
 import { askScript, syncFolder, writeFileDurably } from "@holdfast/runtime/node";

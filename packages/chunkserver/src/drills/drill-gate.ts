@@ -97,13 +97,6 @@ export class GatedCall {
           reject(error instanceof Error ? error : new Error(String(error)));
         },
       );
-          resolve(value);
-        },
-        (error: unknown) => {
-          this.#rejects.delete(reject);
-          reject(error instanceof Error ? error : new Error(String(error)));
-        },
-      );
     });
   }
 

@@ -7,7 +7,6 @@ import type { CallLimits, DrillGate, GatedCall } from "./drill-gate.ts";
 /** The decorator does not look into messages, so their types do not matter. */
 type Call = (input: unknown, options: unknown) => Promise<unknown> | AsyncIterable<unknown>;
 
-
 /** Wraps a network so that every call, incoming and outgoing, passes through the drills' gate. */
 export class DrillNetwork implements Network {
   readonly #network: Network;

@@ -32,7 +32,8 @@ export interface DrillPoll {
 
 interface RunningDrill {
   readonly command: DrillCommand;
-  readonly timer: Timer; }
+  readonly timer: Timer;
+}
 
 const pollIntervalMs = 1000;
 const pollTimeoutMs = 900;

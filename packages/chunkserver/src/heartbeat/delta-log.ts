@@ -69,7 +69,8 @@ export class DeltaLog implements InventoryListener {
     let takenCount = 0;
     for (const delta of this.#deltas.values()) {
       if (delta.sentSequence !== undefined) continue;
-      if (takenCount === deltasPerReportMax) break; takenCount++;
+      if (takenCount === deltasPerReportMax) break;
+      takenCount++;
       delta.sentSequence = sequence;
       taken[delta.kind === "added" && delta.isRepeated ? "stillHeld" : delta.kind].push(delta.chunk);
     }

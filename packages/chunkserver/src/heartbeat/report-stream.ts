@@ -118,7 +118,8 @@ export class ReportStream {
     }
     const { clock, store, identity, term, deltas, drills, meter, replicator, sender, nextSequence } = this.#options;
     const sequence = nextSequence();
-    const digests = this.#reportCount % digestEveryReports === 0 ? store.bucketDigests() : []; this.#reportCount++;
+    const digests = this.#reportCount % digestEveryReports === 0 ? store.bucketDigests() : [];
+    this.#reportCount++;
     if (this.#isWelcome) deltas.confirm(sequence - confirmAfterReports);
     const buckets = [...this.#bucketsToList].slice(0, bucketsPerReportMax);
     for (const bucket of buckets) this.#bucketsToList.delete(bucket);

@@ -55,7 +55,10 @@ export interface ReportInfo {
 export function reportToWire(info: ReportInfo): HeartbeatRequest {
   const { sender, node, status, deltas } = info;
   return create(HeartbeatRequestSchema, {
-    ...sender, nodeUuid: node.nodeUuid, clusterId: node.clusterId, joinCredential: node.nodeId === 0 ? sender.joinCredential : "",
+    ...sender,
+    nodeUuid: node.nodeUuid,
+    clusterId: node.clusterId,
+    joinCredential: node.nodeId === 0 ? sender.joinCredential : "",
     sequence: BigInt(info.sequence),
     term: BigInt(info.term),
     clockMs: BigInt(Math.floor(info.clockMs)),

@@ -31,9 +31,9 @@ export interface ReporterOptions extends Omit<ReportStreamOptions, "nextSequence
   /** Called with the time for which the leader wants trimmed replicas kept. */
   readonly onTrashRetention: (retentionMs: number) => void;
   /** Called each time a leader refuses this node. */
-  readonly onRefused: (error: HoldfastError) => void;
+  readonly onRefused?: (error: HoldfastError) => void;
   /** Called with the uuids of all nodes whose certificates are revoked. */
-  readonly onNodesRefused: (nodeUuids: readonly string[]) => void;
+  readonly onNodesRefused?: (nodeUuids: readonly string[]) => void;
 }
 
 type StreamEnd = "redirected" | "refused" | "broken";
@@ -110,7 +110,7 @@ export class Reporter {
     } catch (error) {
       if (isHoldfastError(error, "unauthenticated", "denied")) {
         logger.warn("chunkserver.refused", { address, kind: error.kind, reason: error.message });
-        this.#options.onRefused(error);
+        this.#options.onRefused?.(error);
         end = "refused";
       } else if (!this.#stopping.signal.aborted)
         logger.debug("chunkserver.heartbeat_broken", { address, reason: String(error) });
@@ -162,7 +162,7 @@ export class Reporter {
         this.#options.onTrashRetention(Number(command.value.retentionMs));
         return undefined;
       case "refusedNodes":
-        this.#options.onNodesRefused(command.value.nodeUuids);
+        this.#options.onNodesRefused?.(command.value.nodeUuids);
         return undefined;
       case "refused":
         return this.#handleRefusal(command.value, address);
@@ -178,7 +178,7 @@ export class Reporter {
   #handleRefusal({ reason, errorKind }: Refused, address: string): StreamEnd {
     const kind = errorKindFromWire(errorKind);
     this.#options.logger.error("chunkserver.refused", { address, kind, reason });
-    this.#options.onRefused(new HoldfastError(kind, reason));
+    this.#options.onRefused?.(new HoldfastError(kind, reason));
     return kind === "unavailable" ? "broken" : "refused";
   }
 
@@ -188,7 +188,7 @@ export class Reporter {
       return await this.#commands.welcome(welcome);
     } catch (error) {
       this.#options.logger.error("chunkserver.welcome_refused", { reason: String(error) });
-      if (isHoldfastError(error, "wrongCluster")) this.#options.onRefused(error);
+      if (isHoldfastError(error, "wrongCluster")) this.#options.onRefused?.(error);
       return false;
     }
   }

@@ -4,7 +4,11 @@ import { HoldfastError } from "@holdfast/base";
 const formatVersion = 1;
 
 /** Throws `invalidArgument` if a newer version of Holdfast has written the file. `advice` ends the message. */
-export function refuseNewer(fileName: string, content: Readonly<Record<string, unknown>> | undefined, advice = ""): void {
+export function refuseNewer(
+  fileName: string,
+  content: Readonly<Record<string, unknown>> | undefined,
+  advice = "",
+): void {
   const found = content?.["formatVersion"];
   if (typeof found !== "number" || found <= formatVersion) return;
   throw new HoldfastError(

@@ -25,7 +25,8 @@ export interface LatencySummary {
 
 /** The measurements of one second. Windows are reused in a ring. */
 class Window {
-  startMs = Number.NEGATIVE_INFINITY; readonly writes = new Uint32Array(bucketCount);
+  startMs = Number.NEGATIVE_INFINITY;
+  readonly writes = new Uint32Array(bucketCount);
   readonly reads = new Uint32Array(bucketCount);
   writtenBytes = 0;
   readBytes = 0;

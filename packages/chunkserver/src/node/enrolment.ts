@@ -48,6 +48,7 @@ export async function openEnrolment(sources: EnrolmentSources, ports: EnrolmentP
   }
   const clusterId = clusterOfAuthority(credentials.authority);
   const trust = new ClusterTrust(clusterId, credentials);
+  const isExpired = (pem: string): boolean => new X509Certificate(pem).validToDate.getTime() <= ports.clock.wallMs();
   let stopRenewal = (): void => undefined;
   return {
     trust,
@@ -56,18 +57,18 @@ export async function openEnrolment(sources: EnrolmentSources, ports: EnrolmentP
       const request = { identity, masterAddresses, credential: sources.credential };
       const obtain = async (requestCertificate: typeof enroll): Promise<TlsCredentials> => {
         const current = trust.current() ?? credentials;
-        const isValid = current.own !== undefined && !isExpired(current.own.certificate, ports.clock.wallMs());
+        const isValid = current.own !== undefined && !isExpired(current.own.certificate);
         const presented = isValid ? current : { authority: current.authority };
         const issued = await requestCertificate({ ...request, credentials: presented }, ports);
         await writeCertificateFiles(sources.directories, issued);
         return issued;
       };
       const known = trust.current() ?? credentials;
-      const nowMs = ports.clock.wallMs();
-      if (known.own === undefined || !isIssuedTo(known.own.certificate, identity) || isExpired(known.own.certificate, nowMs))
-        trust.use(await obtain(enrollWithRetries));
-      // Write the certificate again, in case one of the disks was replaced with an empty one.
-      else await writeCertificateFiles(sources.directories, { ...known, own: known.own });
+      const { own } = known;
+      if (own !== undefined && isIssuedTo(own.certificate, identity) && !isExpired(own.certificate)) {
+        // Write the certificate again, in case one of the disks was replaced with an empty one.
+        await writeCertificateFiles(sources.directories, { ...known, own });
+      } else trust.use(await obtain(enrollWithRetries));
       stopRenewal = keepRenewed(trust, () => obtain(enroll), ports);
     },
     onNodesRefused: (nodeUuids) => {
@@ -104,8 +105,4 @@ function noCertificate(): HoldfastError {
 function isIssuedTo(certificate: string, identity: PeerIdentity): boolean {
   const uri = (new X509Certificate(certificate).subjectAltName ?? "").replace(/^URI:/, "");
   return identityOfUri(uri)?.id === identity.id;
-}
-
-function isExpired(certificate: string, nowMs: number): boolean {
-  return new X509Certificate(certificate).validToDate.getTime() <= nowMs;
 }

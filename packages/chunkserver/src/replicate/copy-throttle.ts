@@ -72,7 +72,8 @@ export class CopyThrottle {
     if (this.#quietChecks >= quietChecksMin) this.#quietReadP95Ms = nextQuietMs(this.#quietReadP95Ms, readP95Ms);
     const { activeReadCount, activeWriteCount } = store.status();
     const streamCount = Math.max(0, activeReadCount + activeWriteCount - this.#copyingCount);
-    const view = { isActive: isActive || streamCount > 0, streamCount, readP95Ms, quietReadP95Ms: this.#quietReadP95Ms };
+    const quietReadP95Ms = this.#quietReadP95Ms;
+    const view = { isActive: isActive || streamCount > 0, streamCount, readP95Ms, quietReadP95Ms };
     this.#share = nextShare(this.#share, view, policy);
     return view.isActive || this.#share < 1 || this.#quietChecks < quietChecksMin ? 0 : untilWoken;
   }

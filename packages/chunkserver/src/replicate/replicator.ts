@@ -235,7 +235,6 @@ export class Replicator {
   }
 }
 
-
 function keyFields({ chunk }: ReplicateCommand): ChunkKey {
   return { chunkId: chunk.chunkId, generation: chunk.generation };
 }

@@ -49,7 +49,8 @@ export function pastOrNever(atMs: number, nowMs: number): number {
 
 /** A `delayMs` of Infinity means waiting until the node has a replica. */
 export type ScrubStep =
-  { readonly kind: "wait"; readonly delayMs: number } | { readonly kind: "verify"; readonly bucket: number };
+  | { readonly kind: "wait"; readonly delayMs: number }
+  | { readonly kind: "verify"; readonly bucket: number };
 
 /** Picks the bucket with the oldest verification. Waits if that is recent enough or if clients need the disk. */
 export function planScrub(view: ScrubView, policy: ScrubPolicy): ScrubStep {

@@ -103,11 +103,12 @@ export class Scrubber {
       while (!this.#stopping.signal.aborted) {
         const step = planScrub(this.#refreshView(), policy);
         if (step.kind === "verify") await this.#verifyBucket(step.bucket);
-        if (this.#saveDueInMs() <= 0) {
+        if (this.#isSaveDue()) {
           this.#savedAtMs = clock.monotonicMs();
           await this.#saveIfThereIsSpace();
         }
-        if (step.kind === "wait") return Math.min(step.delayMs, this.#saveDueInMs());
+        const saveInMs = this.#isUnsaved ? this.#savedAtMs + policy.saveIntervalMs - clock.monotonicMs() : untilWoken;
+        if (step.kind === "wait") return Math.min(step.delayMs, saveInMs);
       }
     } catch (error) {
       if (isHoldfastError(error, "cancelled")) return untilWoken;
@@ -137,10 +138,10 @@ export class Scrubber {
     if (chunks.length > 0) this.#isUnsaved = true;
   }
 
-  /** Returns the time until progress must be saved. Saves are rare because each is a disk sync that delays writes. */
-  #saveDueInMs(): number {
+  /** Progress is saved rarely, because each save is a disk sync that delays clients' writes. */
+  #isSaveDue(): boolean {
     const { clock, policy } = this.#options;
-    return this.#isUnsaved ? this.#savedAtMs + policy.saveIntervalMs - clock.monotonicMs() : untilWoken;
+    return this.#isUnsaved && clock.monotonicMs() - this.#savedAtMs >= policy.saveIntervalMs;
   }
 
   async #verify(chunk: HeldChunk): Promise<void> {
@@ -175,5 +176,4 @@ export class Scrubber {
       this.#options.logger.warn("chunkserver.scrub_times_not_saved", { reason: error.message });
     }
   }
-
 }

@@ -17,7 +17,8 @@ export interface ChunkFileServiceOptions extends ChunkControlServiceOptions {
 }
 
 /** Handlers of `ChunkFileService`, for a gateway that verifies the bytes itself (ADR 28, ADR 54). */
-export function createChunkFileService(options: ChunkFileServiceOptions): ServiceHandlers<typeof ChunkFileService> { const { store, node, metrics, meter } = options;
+export function createChunkFileService(options: ChunkFileServiceOptions): ServiceHandlers<typeof ChunkFileService> {
+  const { store, node, metrics, meter } = options;
   const readBytes = readBytesCounter(metrics);
   return {
     async locateChunk(request) {

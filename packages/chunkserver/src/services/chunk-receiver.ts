@@ -88,7 +88,8 @@ export class ChunkReceiver {
   }
 
   async #begin(header: WriteHeader, chunk: NewChunk, requestId: string): Promise<void> {
-    const { store, node, network, timers, forwardLimits: limits } = this.#options; checkCluster(node().clusterId, header.clusterId);
+    const { store, node, network, timers, forwardLimits: limits } = this.#options;
+    checkCluster(node().clusterId, header.clusterId);
     const targets = header.forward.filter(({ nodeId }) => nodeId !== node().nodeId);
     if (targets.length > 0) {
       const onAck = (ack: WriteChunkResponse): void => this.#queueAck(ack);

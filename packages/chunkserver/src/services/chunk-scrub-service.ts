@@ -17,7 +17,8 @@ interface ChunkScrubServiceOptions {
 }
 
 /** Handlers of `ChunkScrubService`. They answer with an age, because the clocks of machines differ. */
-export function createChunkScrubService(options: ChunkScrubServiceOptions): ServiceHandlers<typeof ChunkScrubService> { const { clock, node, scrubber, writes } = options;
+export function createChunkScrubService(options: ChunkScrubServiceOptions): ServiceHandlers<typeof ChunkScrubService> {
+  const { clock, node, scrubber, writes } = options;
   return {
     async getVerification({ clusterId, chunkIds }) {
       checkCluster(node().clusterId, clusterId);

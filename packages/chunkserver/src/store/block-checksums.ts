@@ -56,7 +56,8 @@ export function crc32OfTable(table: Uint8Array, chunkLengthBytes: number): numbe
 export function findDamagedBlock(bytes: Uint8Array, table: Uint8Array, firstBlock: number): number | undefined {
   const view = new DataView(table.buffer, table.byteOffset, table.length);
   for (let offset = 0, block = firstBlock; offset < bytes.length; offset += blockSizeBytes, block++) {
-    const entryOffset = checksumBytes * block; if (entryOffset + checksumBytes > table.length) return block;
+    const entryOffset = checksumBytes * block;
+    if (entryOffset + checksumBytes > table.length) return block;
     if (crc32(bytes.subarray(offset, offset + blockSizeBytes)) !== view.getUint32(entryOffset)) return block;
   }
   return undefined;

@@ -71,7 +71,8 @@ export function encodeFooter(footer: ChunkFooter): Uint8Array {
 export function decodeFooter(encoded: Uint8Array): Result<ChunkFooter, string> {
   if (encoded.length !== footerSizeBytes) return refused(`footer has ${encoded.length} bytes`);
   const bytes = Buffer.from(encoded.buffer, encoded.byteOffset, encoded.length);
-  const footerCrc = crc32(bytes.subarray(0, offsets.footerCrc)); if (bytes.readUInt32BE(offsets.footerCrc) !== footerCrc) return refused("footer CRC does not match");
+  const footerCrc = crc32(bytes.subarray(0, offsets.footerCrc));
+  if (bytes.readUInt32BE(offsets.footerCrc) !== footerCrc) return refused("footer CRC does not match");
   if (!equalBytes(bytes.subarray(0, magic.length), magic)) return refused("not a chunk file");
   const version = bytes.readUInt16BE(offsets.formatVersion);
   if (version !== formatVersion) return refused(`format version ${version} is not known`);

@@ -8,7 +8,8 @@ export const bucketCount = 256;
 const digestModulus = 2 ** 48;
 /** A slot's value is `generation * generationUnit + length`; lengths stay below 64 MiB. */
 const generationUnit = 2 ** 27;
-const slotsMin = 1024; const loadFactorMax = 0.7;
+const slotsMin = 1024;
+const loadFactorMax = 0.7;
 const scratch = Buffer.alloc(16);
 
 /** Digest of one replica, 48 bits (docs/reference/formats/chunk-file.md, "Digest of the inventory"). */

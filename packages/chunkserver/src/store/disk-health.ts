@@ -58,7 +58,11 @@ export class DiskHealth {
   /** Reads the free space now and then at every interval. Errors: those of `Disk.space`. */
   async start(): Promise<void> {
     await this.#checkSpace();
-    this.#timer = alignedInterval(this.#options, this.#options.spaceCheckIntervalMs, () => void this.#checkSpaceInBackground());
+    this.#timer = alignedInterval(
+      this.#options,
+      this.#options.spaceCheckIntervalMs,
+      () => void this.#checkSpaceInBackground(),
+    );
   }
 
   stop(): void {

@@ -48,7 +48,6 @@ async function loadFolder(options: LoadInventoryOptions, folder: string): Promis
   if (names.length > 0) await disk.syncDirectory(folder);
 }
 
-
 async function listOrNothing(disk: Disk, folder: string): Promise<readonly string[]> {
   // A stray file in place of a folder, or one unreadable folder, must not prevent the start. The leader repairs the
   // replicas that are missing as a result.

@@ -9,7 +9,8 @@ import type {
   ChunkRange,
   ChunkStore,
   ChunkWrite,
-  DiskStatus, HeldChunk,
+  DiskStatus,
+  HeldChunk,
   LocatedChunk,
   NewChunk,
   InventoryListener,
@@ -283,7 +284,10 @@ export class MultiDiskStore implements ChunkStore {
     entry.count++;
     let isOpen = true;
     return () => {
-      if (!isOpen) return; isOpen = false; entry.count--; if (entry.count === 0) this.#writing.delete(name);
+      if (!isOpen) return;
+      isOpen = false;
+      entry.count--;
+      if (entry.count === 0) this.#writing.delete(name);
     };
   }
 

@@ -99,5 +99,4 @@ export class Publisher {
     listener.added(chunk);
     return true;
   }
-
 }

@@ -27,7 +27,10 @@ export async function answerParent(work: Promise<unknown>): Promise<void> {
   process.once("disconnect", () => process.exit(1));
   const answer = await work.then<Answer, Answer>(
     (value) => ({ value }),
-    (thrown: unknown) => ({ kind: isHoldfastError(thrown) ? thrown.kind : "internal", message: errorMessageOf(thrown) }),
+    (thrown: unknown) => ({
+      kind: isHoldfastError(thrown) ? thrown.kind : "internal",
+      message: errorMessageOf(thrown),
+    }),
   );
   process.send?.(answer, () => process.exit(0));
 }

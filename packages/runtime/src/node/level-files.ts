@@ -33,7 +33,9 @@ function maskedChecksum(bytes: Buffer): number {
 
 const journalBlockBytes = 32 * 1024;
 /** Checksum (4), length (2) and type (1). */
-const recordHeaderBytes = 7; const recordLengthOffset = 4; const recordTypeOffset = 6;
+const recordHeaderBytes = 7;
+const recordLengthOffset = 4;
+const recordTypeOffset = 6;
 
 /** Returns the offset of the first damaged record. An unfinished write is not damage if only zeros follow its block. */
 function findInJournal(bytes: Buffer): number | undefined {

@@ -244,7 +244,6 @@ async function approximateBytes(level: Level<Buffer, Buffer>): Promise<number> {
   return (await sized.approximateSize?.(Buffer.alloc(0), Buffer.alloc(64, 0xff))) ?? 0;
 }
 
-
 /** Entries read from LevelDB in one call. */
 const pageEntriesMax = 256;
 

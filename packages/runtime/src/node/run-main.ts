@@ -42,7 +42,8 @@ export interface MainProgram<T extends SettingsTable, L extends MainLogger> {
 }
 
 /** The exit code for a failure that a restart would not fix. */
-const exitLasting = 2; const stopTimeoutMsDefault = 15_000;
+const exitLasting = 2;
+const stopTimeoutMsDefault = 15_000;
 const parentCheckIntervalMs = 500;
 /** How long a start may continue after the process was asked to stop. */
 const startGraceMs = 3000;
@@ -129,7 +130,9 @@ export async function runProgram<T extends SettingsTable, L extends MainLogger>(
     const starting = program.start(values, logger);
     const running = await Promise.race([starting, stopWanted.then(() => startedInTime(starting))]);
     if (running === undefined) {
-      starting.then((late) => late.stop()).catch((error: unknown) => logger.error("process.failed", logFieldsOf(error)));
+      starting
+        .then((late) => late.stop())
+        .catch((error: unknown) => logger.error("process.failed", logFieldsOf(error)));
       return logger.info("process.stopped_while_starting", { name: program.name });
     }
     const stop = (): Promise<void> => stopInTime(running, program.stopTimeoutMs ?? stopTimeoutMsDefault);
@@ -143,7 +146,8 @@ export async function runProgram<T extends SettingsTable, L extends MainLogger>(
     await stop();
     logger.info("process.stopped", { name: program.name });
   } catch (error) {
-    logger.error("process.failed", logFieldsOf(error)); throw error;
+    logger.error("process.failed", logFieldsOf(error));
+    throw error;
   }
 }
 

@@ -19,7 +19,8 @@ let loaded: { readonly calls: SystemCalls | undefined } | undefined;
 
 /** Returns the system calls, or undefined if the platform, the C library or Node's permissions do not support them. */
 export function systemCalls(): SystemCalls | undefined {
-  loaded ??= { calls: load() }; return loaded.calls;
+  loaded ??= { calls: load() };
+  return loaded.calls;
 }
 
 function load(): SystemCalls | undefined {

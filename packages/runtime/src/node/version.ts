@@ -12,7 +12,8 @@ export function readVersion(): string {
   const packed = read(".git/packed-refs")
     .split("\n")
     .find((line) => line.endsWith(` ${head}`));
-  const isDetached = !head.startsWith("refs/"); const commit = isDetached ? head : read(`.git/${head}`) || (packed ?? "");
+  const isDetached = !head.startsWith("refs/");
+  const commit = isDetached ? head : read(`.git/${head}`) || (packed ?? "");
   return commit === "" ? version : `${version}+${commit.slice(0, 8)}`;
 }
 

@@ -12,12 +12,15 @@ let commonPasswords: ReadonlySet<string> | undefined;
  * digits or symbols, as well as short repeated patterns. See NIST SP 800-63B, section 3.1.1.2.
  */
 export function checkCommonPassword(password: string, email: string): string | undefined {
-  commonPasswords ??= new Set((require("@zxcvbn-ts/language-common") as typeof commonLanguage).dictionary["passwords-common"]);
+  commonPasswords ??= new Set(
+    (require("@zxcvbn-ts/language-common") as typeof commonLanguage).dictionary["passwords-common"],
+  );
   const plain = password.normalize("NFKC").toLowerCase();
   const address = email.trim().toLowerCase();
   const guessableWords = ["holdfast", address, address.split("@")[0]];
   const suffixLength = /[\d\p{P}\p{S}]{0,4}$/u.exec(plain)?.[0].length ?? 0;
   const stems = Array.from({ length: suffixLength + 1 }, (_, cut) => plain.slice(0, plain.length - cut));
-  const isCommon = /^(.{1,4})\1+$/u.test(plain) || stems.some((stem) => commonPasswords?.has(stem) || guessableWords.includes(stem));
+  const isCommon =
+    /^(.{1,4})\1+$/u.test(plain) || stems.some((stem) => commonPasswords?.has(stem) || guessableWords.includes(stem));
   return isCommon ? "This password is too common or too easy to guess. Try a few unrelated words." : undefined;
 }

@@ -31,7 +31,10 @@ export interface KeyValueSnapshot {
 }
 
 /** An undefined value removes the key. */
-export interface KeyValueChange { readonly key: Uint8Array; readonly value: Uint8Array | undefined; }
+export interface KeyValueChange {
+  readonly key: Uint8Array;
+  readonly value: Uint8Array | undefined;
+}
 
 export interface KeyValueRange {
   /** Inclusive; undefined = from the first key. */

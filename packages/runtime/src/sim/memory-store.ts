@@ -31,16 +31,19 @@ export class MemoryStoreData {
   open(delay: WriteDelay = () => Promise.resolve()): MemoryStore {
     if (this.#isOpen)
       throw new HoldfastError("precondition", "the store is open in another process; stop that one first");
-    this.#isOpen = true; return new MemoryStore(this, delay);
+    this.#isOpen = true;
+    return new MemoryStore(this, delay);
   }
 
   /** Allows another process to open the store, because the last one has ended. */
-  release(): void { this.#isOpen = false;
+  release(): void {
+    this.#isOpen = false;
   }
 
   /** Loses the newest batches that are not durable. `keepCount` chooses how many of the oldest ones survive. */
   powerCut(keepCount: (undurableCount: number) => number): void {
-    this.release(); const kept = keepCount(this.#undo.length);
+    this.release();
+    const kept = keepCount(this.#undo.length);
     for (const batch of this.#undo.slice(kept).reverse()) {
       for (const { key, value } of batch.toReversed()) this.#map.set(key, value);
     }
@@ -155,7 +158,8 @@ async function* pairsOf(
   const countMax = range.limit ?? Number.POSITIVE_INFINITY;
   let count = 0;
   for (const entry of entries) {
-    if (count >= countMax) return; count++;
+    if (count >= countMax) return;
+    count++;
     yield [entry.key, entry.value];
   }
 }

@@ -99,10 +99,13 @@ export class Scheduler {
   async #run(condition: () => boolean, limitMs: number): Promise<void> {
     await drainMicrotasks();
     if (runMicrotasks === undefined) {
-      let hasMore = true; while (hasMore && !condition()) hasMore = await this.step(limitMs); return;
+      let hasMore = true;
+      while (hasMore && !condition()) hasMore = await this.step(limitMs);
+      return;
     }
     // Waiting for the event loop after every item would take a third of the run's time.
-    let isDone = false; while (!isDone) isDone = await this.#runSlice(runMicrotasks, condition, limitMs);
+    let isDone = false;
+    while (!isDone) isDone = await this.#runSlice(runMicrotasks, condition, limitMs);
   }
 
   /** Runs many items within one event loop callback. Returns true when the run has ended. */

@@ -86,5 +86,6 @@ export function hash32(text: string, start = fnvOffsetBasis): number {
 
 /** Adds an integer of up to 53 bits to an FNV-1a hash. */
 export function mix32(hash: number, value: number): number {
-  const low = Math.imul(hash ^ (value >>> 0), fnvPrime); return Math.imul(low ^ (Math.floor(value / 2 ** 32) >>> 0), fnvPrime) >>> 0;
+  const low = Math.imul(hash ^ (value >>> 0), fnvPrime);
+  return Math.imul(low ^ (Math.floor(value / 2 ** 32) >>> 0), fnvPrime) >>> 0;
 }

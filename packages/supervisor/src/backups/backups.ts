@@ -118,9 +118,11 @@ export class Backups {
   async #makeKey(): Promise<void> {
     const age = await import("age-encryption");
     const text = await saveFile(this.#keyFile, async () => `${await age.generateIdentity()}\n`);
-    const recipient = await recipientOf(text); if (recipient === undefined)
+    const recipient = await recipientOf(text);
+    if (recipient === undefined)
       throw new HoldfastError("dataLoss", `${this.#keyFile} is damaged. Delete it, and a new key is made.`);
-    this.newRecipient = recipient; this.#isKeyNew = false;
+    this.newRecipient = recipient;
+    this.#isKeyNew = false;
     if (this.newRecipient === this.#recipient)
       return this.#options.report(`${this.#keyFile} is the present key already. Move it away to get a new one.`);
     this.#options.report(`Backups go to ${this.#folder}. Only ${this.#keyFile} opens them: move it off this machine.`);
@@ -171,6 +173,6 @@ async function recipientOf(keyText: string): Promise<string | undefined> {
     return await age.identityToRecipient(/^AGE-SECRET-KEY-\S+/m.exec(keyText)?.[0] ?? "");
   } catch {
     // The library throws a plain error for a malformed key.
- return undefined;
+    return undefined;
   }
 }

@@ -21,7 +21,8 @@ const certificateCheckMs = 10_000;
  * Returns the gateway's URLs: `own` for this supervisor, `shown` for users, and `s3` for S3 clients (empty if S3 is
  * off).
  */
-export function gatewayUrls(settings: ClusterSettings): Readonly<Record<"own" | "shown" | "s3", string>> { const { https, tlsCertificate, host, port, publicUrl, advertiseHost, s3Port, s3PublicUrl } = settings;
+export function gatewayUrls(settings: ClusterSettings): Readonly<Record<"own" | "shown" | "s3", string>> {
+  const { https, tlsCertificate, host, port, publicUrl, advertiseHost, s3Port, s3PublicUrl } = settings;
   const scheme = https === "off" && tlsCertificate === "" ? "http" : "https";
   const isAdvertised = ["0.0.0.0", "::"].includes(host) && advertiseHost !== "127.0.0.1";
   const shown =

@@ -129,8 +129,7 @@ function crashesAtStart({ hasCrashed }: DataDirectory, { environment }: ClusterO
 
 async function followLeader(
   settings: ClusterSettings,
-  deps: Omit<MachineParts, "backups" | "records" | "files"> &
-    Pick<ReporterOptions, "crashes" | "report">,
+  deps: Omit<MachineParts, "backups" | "records" | "files"> & Pick<ReporterOptions, "crashes" | "report">,
   moves: PendingMoves,
   cleanup: AsyncDisposableStack,
 ): Promise<Reporter> {

@@ -130,10 +130,10 @@ export const defectBank: readonly PlantedDefect[] = [
     name: "damageUnseen",
     what: "blocks are served and copied without comparing their checksums",
     patches: [
-      inStore("block-checksums.ts", "4 * block + 4 > table.length", "false"),
+      inStore("block-checksums.ts", "entryOffset + checksumBytes > table.length", "false"),
       inStore(
         "block-checksums.ts",
-        "crc32(bytes.subarray(offset, offset + blockSizeBytes)) !== view.getUint32(4 * block)",
+        "crc32(bytes.subarray(offset, offset + blockSizeBytes)) !== view.getUint32(entryOffset)",
         "false",
       ),
     ],
