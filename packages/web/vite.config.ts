@@ -26,7 +26,7 @@ function compressed(): Plugin {
   return {
     name: "compressed",
     apply: "build",
-    // It is built last.
+    // This environment is built last, so all files exist by then.
     applyToEnvironment: ({ name }) => name === "client",
     async writeBundle(output) {
       const directory = output.dir ?? "dist";
@@ -44,7 +44,7 @@ function compressed(): Plugin {
 async function developmentGateway(): Promise<string> {
   const given = process.env["HOLDFAST_GATEWAY"];
   if (given !== undefined) return given;
-  // Not written out, so that Vite leaves these modules to Node.
+  // The path is computed, so that Node loads these modules and Vite does not bundle them with this file.
   const address = new URL("./dev/cluster.ts", import.meta.url).href;
   const { startPageCluster, seedAccount } = (await import(address)) as typeof development;
   const { origin } = await startPageCluster();
@@ -52,7 +52,9 @@ async function developmentGateway(): Promise<string> {
   return origin;
 }
 
-/** Starts that gateway when the development server starts, not when a tool only reads this file. */
+/**
+ * Proxies API calls to the development gateway, which starts with the server and not when a tool only reads this file.
+ */
 function proxied(): Plugin {
   return {
     name: "proxied",
@@ -136,7 +138,7 @@ export default defineConfig(({ command }) => {
       rolldownOptions: {
         output: {
           codeSplitting: { groups: [{ name: "drive", tags: ["$initial"] }, adminChunk, smallModulesChunk] },
-          // The first view lists all later files. Their names would take a kB of it.
+          // The first view lists all lazy files, and readable names would add a kilobyte to it.
           chunkFileNames: "assets/[hash].js",
           assetFileNames: "assets/[hash][extname]",
         },

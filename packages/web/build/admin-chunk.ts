@@ -4,8 +4,8 @@ const firstView = /\/features\/admin\/(frame\/admin-layout|overview\/overview-pa
 const adminOnly = /\/features\/admin\/|\?admin$/;
 
 /**
- * Puts the Admin pages' own code that their frame and overview import into one file. The other Admin pages share parts of
- * it, which would otherwise make thirty small files that load six at a time.
+ * Bundles the admin code that the Admin frame and overview import into one file. Other Admin pages share parts of that
+ * code, so it would otherwise be split into thirty small files, which browsers load six at a time.
  */
 export const adminChunk: Rolldown.CodeSplittingGroup = {
   name(moduleId, context) {
@@ -17,13 +17,13 @@ export const adminChunk: Rolldown.CodeSplittingGroup = {
     }
     return null;
   },
-  // What the Drive uses too stays in files of its own.
+  // Modules that the rest of the web app also uses stay in their own files.
   includeDependenciesRecursively: false,
 };
 
 /**
- * The icons that the first view lacks, and the modules of a few lines that the Admin overview shares with other pages. Each
- * would be a file, or lie in a file that imports `adminChunk`.
+ * Bundles the icons outside the first view, and the tiny modules that the Admin overview shares with other pages.
+ * Otherwise each would be a separate file, or end up in a file that imports `adminChunk`.
  */
 export const smallModulesChunk: Rolldown.CodeSplittingGroup = {
   name: "small-modules",

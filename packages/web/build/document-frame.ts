@@ -30,7 +30,7 @@ export function documentFrame(): Plugin {
       handler: async () => `export default "${(await frameFiles()).folder}/";`,
     },
     async writeBundle({ dir = "dist" }) {
-      // It is built first.
+      // The files are written once, with the environment that is built first.
       if (this.environment.name !== "link") return;
       const { folder, files } = await frameFiles();
       for (const [name, content] of files) {
@@ -70,20 +70,20 @@ async function buildFrameFiles(): Promise<FrameFiles> {
   return { folder: `frame-${hash.digest("hex").slice(0, 10)}`, files };
 }
 
-/** One classic script that needs no other: the frame can't load any. */
+/** Bundles a module into one self-contained classic script, because the frame cannot load additional scripts. */
 async function bundle(input: string): Promise<string> {
   const { output } = await build({
     input,
     write: false,
     plugins: [rawImports, classicWorkers],
-    // The libraries make addresses of files from it, which they never ask for here.
+    // The libraries derive file URLs from this value, but never request them in the frame.
     transform: { define: { "import.meta.url": '"https://frame.invalid/"' } },
     output: { format: "iife", name: "bundle", strict: true, codeSplitting: false, minify: true },
   });
   return output[0].code;
 }
 
-/** `import text from "./file?raw"`, as in Vite. */
+/** Supports `import text from "./file?raw"`, as Vite does. */
 const rawImports: RolldownPlugin = {
   name: "raw-imports",
   load: {
@@ -92,7 +92,9 @@ const rawImports: RolldownPlugin = {
   },
 };
 
-/** Chromium starts no module worker in an opaque origin. Those of @silurus/ooxml run as classic scripts too. */
+/**
+ * Runs the workers of @silurus/ooxml as classic scripts, because Chromium refuses module workers in an opaque origin.
+ */
 const classicWorkers: RolldownPlugin = {
   name: "classic-workers",
   transform: {

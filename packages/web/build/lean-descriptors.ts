@@ -6,22 +6,24 @@ import type { Plugin } from "vite";
 
 const embedded = /fileDesc\("([A-Za-z0-9+/=]+)"/;
 const adminFolder = "/src/features/admin/";
-/** Ends the id of a generated file in a copy other than the first view's. */
+/** The suffix of a generated module's id in the admin copy or the late copy. */
 const copyMark = /\?(admin|late)$/;
 const firstViewServices = /\.(Session|Drive)Service$/;
 
 /**
- * Generated code carries the description of its whole proto file, and the page's files import those of the masters and of
- * the log, of which the page speaks little. This plugin empties the descriptions of other services, and of messages that
- * no call of the named services can carry (their places stay, so that the generated code still finds its own).
+ * Shrinks the protobuf descriptors in the bundle. Generated code embeds the descriptor of its whole proto file, and the
+ * web app's proto files import those of the masters and the log, of which it uses little. This plugin empties all other
+ * services, and all messages that the named services cannot carry. Their positions are kept, because generated code
+ * finds descriptors by index.
  *
- * There are three copies, so that the first view describes only its own calls. The Admin pages have one. The late one is
- * for files named `x-client.ts`, and for the services of sharing. Messages are plain objects, and can pass between them.
+ * The generated code is bundled in three copies, so that the first view describes only its own calls. The admin copy
+ * serves the Admin pages, and the late copy serves files named `x-client.ts` and the sharing services. Messages are
+ * plain objects, so they can pass between the copies.
  */
 export function leanDescriptors(options: {
   readonly folder: string;
   readonly services: readonly string[];
-  /** Messages that come with a call in another way. */
+  /** Additional messages to keep, such as error details. */
   readonly messages: readonly string[];
   /** Matches those of `services` that are called outside `features/admin`. */
   readonly driveServices: RegExp;
@@ -66,7 +68,7 @@ export function leanDescriptors(options: {
   };
 }
 
-/** Undefined for the first view's copy. */
+/** Returns the copy that an import needs, or undefined for the first view's copy. */
 function copyFor(source: string, importer: string): string | undefined {
   if (importer.includes(adminFolder)) return "admin";
   const isLate = /\/web\/src\/.*-client\.ts$/.test(importer) || source.startsWith("@holdfast/proto/sharing/");
@@ -84,7 +86,10 @@ function decode(text: string): FileDescriptorProto {
   return fromBinary(FileDescriptorProtoSchema, Buffer.from(text, "base64"));
 }
 
-/** Full names of the given messages, of all that a call of one of the services can carry, and of all in these. */
+/**
+ * Returns the full names of the given messages, of the services' requests and responses, and of all their fields'
+ * types.
+ */
 function reachableMessages(
   files: readonly FileDescriptorProto[],
   { services, messages: others }: { readonly services: readonly string[]; readonly messages: readonly string[] },
@@ -117,11 +122,12 @@ function reachableMessages(
 
 interface Location {
   readonly parent: string;
-  /** Among the messages of its parent. */
+  /** The index among the messages of its parent. */
   readonly place: number;
   readonly reachable: ReadonlySet<string>;
 }
 
+/** Removes the fields of an unreachable message, and shortens its name unless a nested message is reachable. */
 function empty(message: DescriptorProto, { parent, place, reachable }: Location): void {
   const name = `${parent}.${message.name}`;
   for (const [nestedPlace, nested] of message.nestedType.entries())

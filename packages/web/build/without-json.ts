@@ -1,8 +1,8 @@
 import type { Plugin } from "vite";
 
 /**
- * Connect brings protobuf's JSON format along, although the page only speaks the binary one. This plugin replaces its
- * functions with ones that throw. Saves 8 kB of the first view.
+ * Replaces the functions of protobuf's JSON format with ones that throw. Connect imports them, but the web app uses
+ * only the binary format. This saves 8 kB of the first view.
  */
 export function withoutJson(): Plugin {
   return {

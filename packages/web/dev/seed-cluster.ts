@@ -1,8 +1,9 @@
+import { hourMs } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { HttpGateway } from "../../gateway/src/testing/http-gateway.ts";
 import { apiOf, storeFile } from "../../gateway/src/testing/calls.ts";
 
-/** An account that is no administrator. */
+/** An account without administrator rights. */
 export const guest = { email: "guest@example.org", password: "correct horse" } as const;
 
 const folders = ["Contracts", "Design", "Holidays 2026", "Invoices", "Music", "Recipes"];
@@ -23,9 +24,8 @@ const files: readonly (readonly [name: string, sizeBytes: number])[] = [
   [".editorconfig", 211],
   ["server.ts", 912],
 ];
-const hourMs = 3_600_000;
 
-/** Fills a cluster with what a person might have. */
+/** Fills a cluster with a second account and sample files and folders. */
 export async function seed({ caller, gateway, process, scope }: HttpGateway): Promise<void> {
   const account = { ...guest, isAdmin: false, phone: "", channels: [], isForced: false };
   await apiOf(gateway, caller, scope()).createUser(account);

@@ -1,4 +1,4 @@
-/** The start of the public page, at a link's address. Its routes have the Drive's paths, so that the Drive's list works in it. */
+/** The entry point of a link's public page. It has the web app's folder routes, so that it can reuse the file list. */
 import "../ui/base.css";
 import "../ui/tokens.css";
 import { createRootRoute, createRoute, createRouter, RouterProvider } from "@tanstack/react-router";
@@ -21,7 +21,7 @@ const router = createRouter({ routeTree: root.addChildren(routes), basepath: bas
 
 followLink(router.history);
 
-// This address is relative to the first page; the browser would resolve it anew at every other one.
+// Make the icon's URL absolute. Otherwise the browser would resolve it again after every navigation.
 for (const link of document.querySelectorAll<HTMLLinkElement>("link[rel=icon]")) link.setAttribute("href", link.href);
 
 createRoot(must(document.getElementById("root"), "the page has a root element")).render(

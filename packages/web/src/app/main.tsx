@@ -25,12 +25,12 @@ onSignedOut(() => {
 
 onPasswordNeeded(async () => (await import("../ui/password-question.ts")).askForPassword());
 
-// These addresses are relative to the first page; the browser would resolve them anew at every other one.
+// Make these URLs absolute. Otherwise the browser would resolve them again after every navigation.
 for (const link of document.querySelectorAll<HTMLLinkElement>("link[rel$=icon], link[rel=manifest]"))
   link.setAttribute("href", link.href);
 
 if (isAdminPath(router.state.location.pathname)) {
-  // The gateway and the leader work while React starts. The routes report failures.
+  // Send the first requests before React starts, so that the server works in the meantime. The routes report failures.
   loadSession().catch(handledElsewhere);
   void loadAdmin()
     .then(({ takeEarlyAnswer }) => takeEarlyAnswer())

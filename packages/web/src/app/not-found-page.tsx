@@ -5,7 +5,7 @@ import { EmptyNote } from "../ui/empty-note.tsx";
 import { Sheet, SheetTitle } from "../ui/sheet.tsx";
 import styles from "./not-found-page.module.css";
 
-/** Any address that the page does not have. */
+/** The page for any URL that matches no route. */
 export function NotFoundPage(): ReactNode {
   const navigate = useNavigate();
   return (

@@ -69,15 +69,16 @@ export function Overlays({ rootId }: { readonly rootId: number }): ReactNode {
   );
 }
 
-/** Brings the editor back if this tab has a text that is not saved: after a reload, or after signing in again. */
+/** Reopens the editor if this tab has an unsaved draft, such as after a reload or after signing in again. */
 function useKeptDraft(account: string | undefined, isDialogOpen: boolean): void {
   useEffect(() => {
     const draft = account === undefined || isDialogOpen ? undefined : draftOf(account);
     if (draft !== undefined) openDialog({ kind: "editor", entryId: draft.entryId, encoding: draft.format.encoding });
   }, [account, isDialogOpen]);
   // Whoever signs in next must not find a dialog of this session.
-  useEffect(
-    () => () => void (useSession.getState().signedIn === undefined && useOverlays.setState({ dialog: undefined })),
-    [],
-  );
+  useEffect(() => closeDialogIfSignedOut, []);
+}
+
+function closeDialogIfSignedOut(): void {
+  if (useSession.getState().signedIn === undefined) useOverlays.setState({ dialog: undefined });
 }

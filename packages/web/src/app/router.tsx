@@ -7,6 +7,7 @@ import {
   Outlet,
   redirect,
   useParams,
+  type RouteComponent,
 } from "@tanstack/react-router";
 import type { ReactNode } from "react";
 import { loadSession, useSession } from "../features/auth/session.ts";
@@ -16,6 +17,40 @@ import { handledElsewhere, isHoldfastError, sharedWithMeId, type PagePath } from
 import { basePath } from "../lib/base-path.ts";
 import { StartFailure } from "./start-failure.tsx";
 import { isAdminPath, loadAdmin, Shell } from "./shell.tsx";
+
+const loadShared = () => import("../features/sharing/shared-pages.tsx");
+const RecentPage = lazyRouteComponent(() => import("../features/files/recent-page.tsx"), "RecentPage");
+const StarredPage = lazyRouteComponent(() => import("../features/files/starred-page.tsx"), "StarredPage");
+const SharedWithMePage = lazyRouteComponent(loadShared, "SharedWithMePage");
+const SharedByMePage = lazyRouteComponent(loadShared, "SharedByMePage");
+const StoragePage = lazyRouteComponent(() => import("../features/storage/storage-page.tsx"), "StoragePage");
+const ProfilePage = lazyRouteComponent(() => import("../features/security/profile-page.tsx"), "ProfilePage");
+const NotFoundPage = lazyRouteComponent(() => import("./not-found-page.tsx"), "NotFoundPage");
+const SecurityPage = lazyRouteComponent(() => import("../features/security/security-page.tsx"), "SecurityPage");
+const ConnectPage = lazyRouteComponent(() => import("../features/devices/connect-page.tsx"), "ConnectPage");
+const OverviewPage = lazyRouteComponent(() => import("../features/admin/overview/overview-page.tsx"), "OverviewPage");
+const MachinesPage = lazyRouteComponent(
+  () => import("../features/admin/overview/machines-section.tsx"),
+  "MachinesPage",
+);
+const MachinePage = lazyRouteComponent(() => import("../features/admin/machine/machine-page.tsx"), "MachinePage");
+const NodePage = lazyRouteComponent(() => import("../features/admin/machine/node-page.tsx"), "NodePage");
+const DataPage = lazyRouteComponent(() => import("../features/admin/data/data-page.tsx"), "DataPage");
+const MastersPage = lazyRouteComponent(() => import("../features/admin/masters/masters-page.tsx"), "MastersPage");
+const SettingsPage = lazyRouteComponent(() => import("../features/admin/settings/settings-page.tsx"), "SettingsPage");
+const AddMachinePage = lazyRouteComponent(() => import("../features/admin/add/add-machine-page.tsx"), "AddMachinePage");
+const PeoplePage = lazyRouteComponent(() => import("../features/admin/people/people-page.tsx"), "PeoplePage");
+const GroupsPage = lazyRouteComponent(() => import("../features/admin/teams/groups-page.tsx"), "GroupsPage");
+const TeamFoldersPage = lazyRouteComponent(
+  () => import("../features/admin/teams/team-folders-page.tsx"),
+  "TeamFoldersPage",
+);
+const LinksPage = lazyRouteComponent(() => import("../features/admin/links/links-page.tsx"), "LinksPage");
+const SetUpPage = lazyRouteComponent(() => import("../features/auth/set-up-page.tsx"), "SetUpPage");
+const ForgottenPage = lazyRouteComponent(() => import("../features/auth/forgotten-page.tsx"), "ForgottenPage");
+const ApprovePage = lazyRouteComponent(() => import("../features/devices/approve-page.tsx"), "ApprovePage");
+const TrashPage = lazyRouteComponent(() => import("../features/files/trash-page.tsx"), "TrashPage");
+const AccountLinkPage = lazyRouteComponent(() => import("../features/auth/account-link-page.tsx"), "AccountLinkPage");
 
 const root = createRootRoute({ component: () => <Outlet /> });
 
@@ -40,47 +75,7 @@ const inside = createRoute({
   },
 });
 
-const home = createRoute({ getParentRoute: () => inside, path: "/", component: HomeView });
-const folder = createRoute({
-  getParentRoute: () => inside,
-  path: "/f/$folderId",
-  component: FolderView,
-});
-const recent = createRoute({
-  getParentRoute: () => inside,
-  path: "/recent",
-  component: lazyRouteComponent(() => import("../features/files/recent-page.tsx"), "RecentPage"),
-});
-const starred = createRoute({
-  getParentRoute: () => inside,
-  path: "/starred",
-  component: lazyRouteComponent(() => import("../features/files/starred-page.tsx"), "StarredPage"),
-});
-const loadShared = () => import("../features/sharing/shared-pages.tsx");
-const sharedWithMe = createRoute({
-  getParentRoute: () => inside,
-  path: "/shared",
-  component: lazyRouteComponent(loadShared, "SharedWithMePage"),
-});
-const sharedByMe = createRoute({
-  getParentRoute: () => inside,
-  path: "/shared-by-me",
-  component: lazyRouteComponent(loadShared, "SharedByMePage"),
-});
-const TrashPage = lazyRouteComponent(() => import("../features/files/trash-page.tsx"), "TrashPage");
-const trash = createRoute({ getParentRoute: () => inside, path: "/trash", component: TrashPage });
-const inTrash = createRoute({ getParentRoute: () => inside, path: "/trash/$folderId", component: TrashPage });
-const teamTrash = createRoute({
-  getParentRoute: () => inside,
-  path: "/trash/team/$teamFolderId",
-  component: TrashPage,
-});
-const storage = createRoute({
-  getParentRoute: () => inside,
-  path: "/storage",
-  component: lazyRouteComponent(() => import("../features/storage/storage-page.tsx"), "StoragePage"),
-});
-const found = createRoute({
+const searchResults = createRoute({
   getParentRoute: () => inside,
   path: "/search",
   // The router reads `?q=2026` as a number.
@@ -89,26 +84,6 @@ const found = createRoute({
   }),
   component: lazyRouteComponent(() => import("../features/search/search-page.tsx"), "SearchPage"),
 });
-const profile = createRoute({
-  getParentRoute: () => inside,
-  path: "/profile",
-  component: lazyRouteComponent(() => import("../features/security/profile-page.tsx"), "ProfilePage"),
-});
-const notFound = createRoute({
-  getParentRoute: () => inside,
-  path: "/$",
-  component: lazyRouteComponent(() => import("./not-found-page.tsx"), "NotFoundPage"),
-});
-const security = createRoute({
-  getParentRoute: () => inside,
-  path: "/security",
-  component: lazyRouteComponent(() => import("../features/security/security-page.tsx"), "SecurityPage"),
-});
-const connect = createRoute({
-  getParentRoute: () => inside,
-  path: "/connect",
-  component: lazyRouteComponent(() => import("../features/devices/connect-page.tsx"), "ConnectPage"),
-});
 const admin = createRoute({
   getParentRoute: () => inside,
   path: "/admin",
@@ -116,66 +91,6 @@ const admin = createRoute({
   validateSearch: ({ range }: Record<string, unknown>): { readonly range?: string | undefined } =>
     typeof range === "string" ? { range } : {},
   component: lazyRouteComponent(loadAdmin, "AdminLayout"),
-});
-const overview = createRoute({
-  getParentRoute: () => admin,
-  path: "/",
-  component: lazyRouteComponent(() => import("../features/admin/overview/overview-page.tsx"), "OverviewPage"),
-});
-const machines = createRoute({
-  getParentRoute: () => admin,
-  path: "/machines",
-  component: lazyRouteComponent(() => import("../features/admin/overview/machines-section.tsx"), "MachinesPage"),
-});
-const machine = createRoute({
-  getParentRoute: () => admin,
-  path: "/machines/$name",
-  component: lazyRouteComponent(() => import("../features/admin/machine/machine-page.tsx"), "MachinePage"),
-});
-const node = createRoute({
-  getParentRoute: () => admin,
-  path: "/nodes/$name",
-  component: lazyRouteComponent(() => import("../features/admin/machine/node-page.tsx"), "NodePage"),
-});
-const data = createRoute({
-  getParentRoute: () => admin,
-  path: "/data",
-  component: lazyRouteComponent(() => import("../features/admin/data/data-page.tsx"), "DataPage"),
-});
-const masters = createRoute({
-  getParentRoute: () => admin,
-  path: "/masters",
-  component: lazyRouteComponent(() => import("../features/admin/masters/masters-page.tsx"), "MastersPage"),
-});
-const settings = createRoute({
-  getParentRoute: () => admin,
-  path: "/settings",
-  component: lazyRouteComponent(() => import("../features/admin/settings/settings-page.tsx"), "SettingsPage"),
-});
-const addMachine = createRoute({
-  getParentRoute: () => admin,
-  path: "/add",
-  component: lazyRouteComponent(() => import("../features/admin/add/add-machine-page.tsx"), "AddMachinePage"),
-});
-const people = createRoute({
-  getParentRoute: () => admin,
-  path: "/people",
-  component: lazyRouteComponent(() => import("../features/admin/people/people-page.tsx"), "PeoplePage"),
-});
-const groups = createRoute({
-  getParentRoute: () => admin,
-  path: "/groups",
-  component: lazyRouteComponent(() => import("../features/admin/teams/groups-page.tsx"), "GroupsPage"),
-});
-const teams = createRoute({
-  getParentRoute: () => admin,
-  path: "/teams",
-  component: lazyRouteComponent(() => import("../features/admin/teams/team-folders-page.tsx"), "TeamFoldersPage"),
-});
-const links = createRoute({
-  getParentRoute: () => admin,
-  path: "/links",
-  component: lazyRouteComponent(() => import("../features/admin/links/links-page.tsx"), "LinksPage"),
 });
 const timeline = createRoute({
   getParentRoute: () => admin,
@@ -191,25 +106,25 @@ interface TimelineSearch extends Partial<Readonly<Record<"q" | "kind" | "machine
 }
 
 const adminPages = admin.addChildren([
-  overview,
-  machines,
-  machine,
-  node,
-  data,
-  masters,
+  adminPage("/", OverviewPage),
+  adminPage("/machines", MachinesPage),
+  adminPage("/machines/$name", MachinePage),
+  adminPage("/nodes/$name", NodePage),
+  adminPage("/data", DataPage),
+  adminPage("/masters", MastersPage),
   timeline,
-  settings,
-  addMachine,
-  people,
-  groups,
-  teams,
-  links,
+  adminPage("/settings", SettingsPage),
+  adminPage("/add", AddMachinePage),
+  adminPage("/people", PeoplePage),
+  adminPage("/groups", GroupsPage),
+  adminPage("/teams", TeamFoldersPage),
+  adminPage("/links", LinksPage),
 ]);
 
 interface SignInSearch {
   readonly next?: string;
   readonly ended?: boolean;
-  /** See `refusalOf`. */
+  /** Why signing in through the identity provider failed. `refusalOf` lists the values. */
   readonly refused?: string;
 }
 
@@ -221,61 +136,40 @@ const signIn = createRoute({
   component: lazyRouteComponent(() => import("../features/auth/sign-in-page.tsx"), "SignInPage"),
 });
 
-const setUp = createRoute({
-  getParentRoute: () => root,
-  path: "/setup",
-  component: lazyRouteComponent(() => import("../features/auth/set-up-page.tsx"), "SetUpPage"),
-});
-
-const AccountLinkPage = lazyRouteComponent(() => import("../features/auth/account-link-page.tsx"), "AccountLinkPage");
-const invite = createRoute({ getParentRoute: () => root, path: "/invite", component: AccountLinkPage });
-const forgotten = createRoute({
-  getParentRoute: () => root,
-  path: "/forgotten",
-  component: lazyRouteComponent(() => import("../features/auth/forgotten-page.tsx"), "ForgottenPage"),
-});
-const reset = createRoute({ getParentRoute: () => root, path: "/reset", component: AccountLinkPage });
-
-const approve = createRoute({
-  getParentRoute: () => root,
-  path: "/approve/$request",
-  component: lazyRouteComponent(() => import("../features/devices/approve-page.tsx"), "ApprovePage"),
-});
-
 /** URLs contain ids, so that links survive a rename. */
 export const router = createRouter({
   routeTree: root.addChildren([
     inside.addChildren([
-      home,
-      folder,
-      recent,
-      starred,
-      sharedWithMe,
-      sharedByMe,
-      trash,
-      inTrash,
-      teamTrash,
-      storage,
-      found,
-      profile,
-      notFound,
-      security,
-      connect,
+      page("/", HomeView),
+      page("/f/$folderId", FolderView),
+      page("/recent", RecentPage),
+      page("/starred", StarredPage),
+      page("/shared", SharedWithMePage),
+      page("/shared-by-me", SharedByMePage),
+      page("/trash", TrashPage),
+      page("/trash/$folderId", TrashPage),
+      page("/trash/team/$teamFolderId", TrashPage),
+      page("/storage", StoragePage),
+      searchResults,
+      page("/profile", ProfilePage),
+      page("/$", NotFoundPage),
+      page("/security", SecurityPage),
+      page("/connect", ConnectPage),
       adminPages,
     ]),
     signIn,
-    setUp,
-    invite,
-    reset,
-    forgotten,
-    approve,
+    standalonePage("/setup", SetUpPage),
+    standalonePage("/invite", AccountLinkPage),
+    standalonePage("/reset", AccountLinkPage),
+    standalonePage("/forgotten", ForgottenPage),
+    standalonePage("/approve/$request", ApprovePage),
   ]),
   basepath: basePath,
   defaultPreload: false,
   scrollRestoration: false,
 });
 
-/** Gateways answer with 404 at addresses that `PagePath` lacks. The compiler names them here. */
+/** Gateways respond with 404 to any path that is missing from `PagePath`, so such a route is a compile error here. */
 type UnlistedPath = Exclude<keyof typeof router.routesByPath, PagePath | `${PagePath}/` | "" | "/$">;
 true satisfies [UnlistedPath] extends [never] ? true : UnlistedPath;
 
@@ -283,6 +177,21 @@ declare module "@tanstack/react-router" {
   interface Register {
     router: typeof router;
   }
+}
+
+/** Creates the route of a page for signed-in users. */
+function page<Path extends string>(path: Path, component: RouteComponent) {
+  return createRoute({ getParentRoute: () => inside, path, component });
+}
+
+/** Creates the route of a page below `/admin`. */
+function adminPage<Path extends string>(path: Path, component: RouteComponent) {
+  return createRoute({ getParentRoute: () => admin, path, component });
+}
+
+/** Creates the route of a page that has no sidebar and does not require a session. */
+function standalonePage<Path extends string>(path: Path, component: RouteComponent) {
+  return createRoute({ getParentRoute: () => root, path, component });
 }
 
 function HomeView(): ReactNode {

@@ -25,7 +25,7 @@ const SidebarFoot = lazy(() => import("./sidebar-foot.tsx").then((module) => ({ 
 const Bell = lazy(() =>
   import("../features/notifications/notification-bell.tsx").then((module) => ({ default: module.NotificationBell })),
 );
-/** The frame of the Admin pages. */
+/** Loads the layout of the Admin pages. */
 export const loadAdmin = () => import("../features/admin/frame/admin-layout.tsx");
 const AdminSidebar = lazy(() => loadAdmin().then((module) => ({ default: module.AdminSidebar })));
 const AdminSearch = lazy(() => loadAdmin().then((module) => ({ default: module.AdminSearch })));
@@ -45,7 +45,7 @@ export function Shell(): ReactNode {
   useChromeState();
   const account = useSession((state) => state.signedIn?.email ?? "");
   const isStarting = useChrome((chrome) => chrome.isAdminStarting);
-  useEffect(() => (isStarting ? undefined : followLater(account)), [account, isStarting]);
+  useEffect(() => (isStarting ? undefined : loadAndFollowChanges(account)), [account, isStarting]);
   return (
     <div className={styles["frame"]}>
       <a className={styles["skip"]} href="#view">
@@ -83,21 +83,21 @@ export function Shell(): ReactNode {
         </div>
       )}
       <WindowDrop folderId={folderId} rootId={rootId} />
-      <Late isStarting={isStarting} />
+      <DeferredParts isStarting={isStarting} />
     </div>
   );
 }
 
-/** Loads the code for live changes after the first rows are shown. */
-function followLater(account: string): () => void {
+/** Loads the code for live changes, which the first view omits, and starts it. Returns a function that stops it. */
+function loadAndFollowChanges(account: string): () => void {
   let isStopped = false;
-  let stop = () => undefined as void;
+  let stop: (() => void) | undefined;
   void import("../features/files/live-share.ts").then(({ followChanges }) => {
     if (!isStopped) stop = followChanges(account);
   });
   return () => {
     isStopped = true;
-    stop();
+    stop?.();
   };
 }
 
@@ -173,11 +173,11 @@ function NewButton({ isRound = false }: { readonly isRound?: boolean }): ReactNo
 }
 
 /** Menus, dialogs, tooltips and the upload engine. They are loaded when the browser is idle or when first used. */
-function Late({ isStarting }: { readonly isStarting: boolean }): ReactNode {
+function DeferredParts({ isStarting }: { readonly isStarting: boolean }): ReactNode {
   const [isIdle, setIdle] = useState(false);
   const [offers, setOffers] = useState<readonly UploadOffer[]>([]);
   const isOverlaid = useOverlays((state) => state.menu !== undefined || state.dialog !== undefined);
-  const isTold = useToasts((state) => state.toasts.length > 0);
+  const hasToasts = useToasts((state) => state.toasts.length > 0);
   const signedIn = useSession((state) => state.signedIn);
   useEffect(() => (isStarting ? undefined : whenIdle(() => setIdle(true))), [isStarting]);
   useEffect(() => onUploadOffered((offer) => setOffers((known) => [...known, offer])), []);
@@ -186,7 +186,9 @@ function Late({ isStarting }: { readonly isStarting: boolean }): ReactNode {
     <>
       {/* A dialog hides the page from screen readers, except the live regions that exist when it opens. */}
       <div className={styles["messages"]} aria-live="polite">
-        <Suspense fallback={null}>{(isIdle || isOverlaid || isTold) && <Overlays rootId={signedIn.rootId} />}</Suspense>
+        <Suspense fallback={null}>
+          {(isIdle || isOverlaid || hasToasts) && <Overlays rootId={signedIn.rootId} />}
+        </Suspense>
       </div>
       <Suspense fallback={null}>
         {(isIdle || offers.length > 0) && (
@@ -217,12 +219,13 @@ export function isAdminPath(path: string): boolean {
   return /^\/admin(\/|$)/.test(path);
 }
 
-/** Others than administrators keep the Drive's sidebar, also where they are told that a page is not for them. */
+/** Whether to show the Admin sidebar. Other users keep the normal sidebar, even at the URL of an Admin page. */
 function useAdminPage(): boolean {
   const isAdmin = useSession((state) => state.signedIn?.isAdmin === true);
   return useRouterState({ select: (state) => isAdminPath(state.location.pathname) }) && isAdmin;
 }
 
+/** Returns the id of the open folder, or undefined on pages that do not show one. */
 function useCurrentFolder(): number | undefined {
   const params: { readonly folderId?: string } = useParams({ strict: false });
   const path = useRouterState({ select: (state) => state.location.pathname });

@@ -8,7 +8,7 @@ import styles from "./start-failure.module.css";
 
 const retryMs = 3000;
 
-/** Shown if the page cannot find out who is signed in. It keeps asking while the cluster is away. */
+/** Shown if the web app cannot find out who is signed in. It retries automatically while the cluster is unreachable. */
 export function StartFailure({ error }: { readonly error: unknown }): ReactNode {
   const router = useRouter();
   const failure = explainFailure(error);

@@ -5,11 +5,11 @@ import { after } from "../lib/time.ts";
 import { useChrome } from "../ui/chrome-store.ts";
 import { closeToast, showToast } from "../ui/toast-store.ts";
 
-const patienceMs = 2000;
+const offerAfterMs = 2000;
 
 /**
- * Offers the other gateways when this one has been away for two seconds. The page does not go there by itself: uploads that
- * are under way would end, and the browser has a separate sign-in for each address.
+ * Offers the other gateways when this one has been unreachable for two seconds. The web app does not switch
+ * automatically, because that would interrupt uploads, and the browser has a separate session for each address.
  */
 export function useOtherGateways(): void {
   const isLost = useChrome((chrome) => chrome.connection === "lost");
@@ -19,7 +19,7 @@ export function useOtherGateways(): void {
       (url) => new URL(url).origin !== location.origin && (url.startsWith("https:") || location.protocol === "http:"),
     );
     const toastIds: number[] = [];
-    const cancel = after(patienceMs, () => toastIds.push(...others.slice(0, 2).map(offer)));
+    const cancel = after(offerAfterMs, () => toastIds.push(...others.slice(0, 2).map(offer)));
     return () => {
       cancel();
       for (const id of toastIds) closeToast(id);

@@ -2,5 +2,5 @@ import { createClient } from "@connectrpc/connect";
 import { ActivityService } from "@holdfast/proto/sharing/v1/activity";
 import { translated, transport } from "./rpc.ts";
 
-/** Not in `rpc.ts`, because the first view does not need it. */
+/** The client of the activity service. It is kept out of `rpc.ts`, because the first view does not need it. */
 export const activityClient = translated(createClient(ActivityService, transport));

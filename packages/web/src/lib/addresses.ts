@@ -1,6 +1,7 @@
 import { gatewayUrl } from "./base-path.ts";
 import { tryStorage } from "./browser-storage.ts";
 
+/** Identifies one version of a file. */
 export interface FileVersion {
   readonly id: number;
   readonly versionId: number;
@@ -16,8 +17,8 @@ export function setClusterId(clusterId: string): void {
 }
 
 /**
- * Makes the browser fetch all files anew; call it when the session changes. Its cache knows a file by ids, and a new
- * cluster at the same address gives the same ids to other files.
+ * Makes the browser fetch all files again; call it when the session changes. The browser caches files by URLs that
+ * contain ids, and a new cluster at the same address gives the same ids to other files.
  */
 export function renewCacheKey(): string {
   const key = crypto.getRandomValues(new Uint32Array(1)).join("");
@@ -31,7 +32,7 @@ function storedCacheKey(): string | undefined {
   return tryStorage(() => localStorage.getItem(storageKey)) ?? undefined;
 }
 
-/** The gateway ignores `cache`. */
+/** Builds the URL of a file's route. The `cache` parameter only separates browser caches; the gateway ignores it. */
 function fileUrl(id: number, route: string, query = ""): string {
   cacheKey ??= storedCacheKey() ?? renewCacheKey();
   return gatewayUrl(`api/v1/files/${id}/${route}?${query}${query === "" ? "" : "&"}cache=${clusterKey}${cacheKey}`);

@@ -6,14 +6,15 @@ const drivePath = import.meta.env.DEV ? "/" : new URL("../", import.meta.url).pa
 
 const linkPath = /^s\/[^/]+/.exec(location.pathname.slice(drivePath.length))?.[0];
 
-/** This is the public page of a link. Its visitor has no account, and can only read or only upload. */
+/** Whether this is the public page of a link. Its visitor has no account, and can only read or only upload. */
 export const isLinkPage = linkPath !== undefined;
 
-/** What all addresses of this page begin with. Below a link's address, gateways repeat the part of the API that it allows. */
+/** The prefix of all URLs of this page. Gateways serve the part of the API that a link allows below the link's URL. */
 export const basePath = isLinkPage ? `${drivePath}${linkPath}/` : drivePath;
 
 /**
- * Identifies our page to the gateway if the browser sends no `Sec-Fetch-Site` (plain HTTP). Send it with every change.
+ * The header that identifies the web app if the browser sends no `Sec-Fetch-Site`, as over plain HTTP. Every request
+ * that changes something must carry it.
  */
 export const pageMark = ["X-Holdfast-Page", "1"] as const;
 

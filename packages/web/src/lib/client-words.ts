@@ -28,12 +28,7 @@ export function clientWords(userAgent: string): string {
   return system === undefined ? program : `${program} on ${system}`;
 }
 
-/** Whether it is a phone or a tablet. */
+/** Whether a user agent belongs to a phone or a tablet. */
 export function isHandheld(userAgent: string): boolean {
   return /\b(iPhone|iPad|Android)\b/.test(userAgent);
-}
-
-/** For the beginning of a line. */
-export function capitalised(text: string): string {
-  return text.charAt(0).toUpperCase() + text.slice(1);
 }

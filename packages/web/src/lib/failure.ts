@@ -5,7 +5,7 @@ export interface Failure {
   readonly kind: ErrorKind;
   readonly title: string;
   readonly advice: string;
-  /** For searching in the server's log; can be empty. */
+  /** The id under which the server logged the request. It is empty if there is none. */
   readonly requestId: string;
 }
 
@@ -48,13 +48,13 @@ export function explainFailure(thrown: unknown): Failure {
     };
   }
   const title = titles[thrown.kind] ?? (thrown.message === "" ? "That did not work" : thrown.message);
-  // The masters name it in every such refusal (`checkObjectLock`).
+  // Refusals because of Object Lock have no error kind of their own, but `checkObjectLock` always names it.
   const isObjectLock = thrown.kind === "denied" && thrown.message.includes("(Object Lock)");
-  // The server's message often has advice of its own.
-  const unsaid = (isObjectLock ? "This holds for administrators too." : (advice[thrown.kind] ?? ""))
+  // The server's message often includes advice, so sentences that it already contains are dropped.
+  const newSentences = (isObjectLock ? "This holds for administrators too." : (advice[thrown.kind] ?? ""))
     .split(/(?<=\.) /)
     .filter((sentence) => !title.toLowerCase().includes(sentence.slice(0, -1).toLowerCase()));
-  return { kind: thrown.kind, title, advice: unsaid.join(" "), requestId: thrown.requestId ?? "" };
+  return { kind: thrown.kind, title, advice: newSentences.join(" "), requestId: thrown.requestId ?? "" };
 }
 
 /** Whether a retry may succeed without the user. */

@@ -16,7 +16,7 @@ const words: Readonly<Record<FileKind, string>> = {
   other: "File",
 };
 
-/** For example "Picture · JPG". */
+/** Describes the type of a file or folder, such as "Picture · JPG". */
 export function kindName(entry: { readonly kind: "folder" | "file"; readonly name: string }): string {
   const kind = kindOf(entry);
   const extension = extensionOf(entry.name).toUpperCase();

@@ -1,21 +1,26 @@
-import { formatBytes } from "@holdfast/base";
+import { dayMs, formatBytes, hourMs, minuteMs } from "@holdfast/base";
 
 /** Groups the digits of a whole number with thin spaces: "12 480". */
 export function formatCount(count: number): string {
   return String(count).replaceAll(/\B(?=(\d{3})+$)/g, "\u202f");
 }
 
-/** "1 file", "3 files". */
+/** Converts the first letter to upper case. */
+export function capitalized(text: string): string {
+  return text.charAt(0).toUpperCase() + text.slice(1);
+}
+
+/** Formats a count with its noun: "1 file", "3 files". */
 export function formatItems(count: number, one: string, many = `${one}s`): string {
   return `${formatCount(count)} ${count === 1 ? one : many}`;
 }
 
-/** "12 MB/s". */
+/** Formats a transfer rate: "12 MB/s". */
 export function formatRate(bytesPerSecond: number): string {
   return `${formatBytes(Math.round(bytesPerSecond))}/s`;
 }
 
-/** Rounded so that it does not flicker: "4 s", "2 min", "1 h 20 min". */
+/** Formats a duration coarsely, so that a changing estimate does not flicker: "4 s", "2 min", "1 h 20 min". */
 export function formatDuration(durationMs: number): string {
   const seconds = Math.max(1, Math.round(durationMs / 1000));
   if (seconds < 60) return `${seconds} s`;
@@ -26,38 +31,38 @@ export function formatDuration(durationMs: number): string {
   return minutes % 60 === 0 ? `${hours} h` : `${hours} h ${minutes % 60} min`;
 }
 
-/** A format is made when first used: that takes milliseconds, and the first one loads the browser's calendar data. */
+/**
+ * Returns a date formatter that is created on first use. Creating one takes milliseconds, and the first one loads the
+ * browser's calendar data.
+ */
 export function dateFormatOf(options: Intl.DateTimeFormatOptions): (atMs: number) => string {
   let format: Intl.DateTimeFormat | undefined;
   return (atMs) => (format ??= new Intl.DateTimeFormat("en-GB", options)).format(atMs);
 }
 
-const clockFormat = dateFormatOf({ hour: "2-digit", minute: "2-digit" });
-const dayFormat = dateFormatOf({ day: "numeric", month: "short" });
+/** Formats the time of day: "09:12". */
+export const formatTimeOfDay = dateFormatOf({ hour: "2-digit", minute: "2-digit" });
+/** Formats the time of day with seconds: "09:12:07". */
+export const formatClock = dateFormatOf({ timeStyle: "medium" });
+/** Formats a day without its year: "12 Mar". */
+export const formatDay = dateFormatOf({ day: "numeric", month: "short" });
+/** Formats a moment to the second: "14 Aug 2026, 05:52:07". */
+export const formatExactDate = dateFormatOf({ dateStyle: "medium", timeStyle: "medium" });
+
 const yearFormat = dateFormatOf({ day: "numeric", month: "short", year: "numeric" });
 const fullFormat = dateFormatOf({ dateStyle: "full", timeStyle: "medium" });
 
-/** For lists: "just now", "4 min ago", "09:12", "yesterday", "12 Mar", "12 Mar 2024". */
+/** Formats a time for a list: "just now", "4 min ago", "09:12", "yesterday", "12 Mar". An unset time (0) is a dash. */
 export function formatWhen(atMs: number, nowMs: number): string {
   if (atMs <= 0) return "–";
   const ageMs = nowMs - atMs;
-  if (ageMs < 60_000 && ageMs > -60_000) return "just now";
-  if (ageMs > 0 && ageMs < 3_600_000) return `${Math.floor(ageMs / 60_000)} min ago`;
+  if (Math.abs(ageMs) < minuteMs) return "just now";
+  if (ageMs > 0 && ageMs < hourMs) return `${Math.floor(ageMs / minuteMs)} min ago`;
   const dayDistance = dayNumber(nowMs) - dayNumber(atMs);
-  if (dayDistance === 0) return clockFormat(atMs);
+  if (dayDistance === 0) return formatTimeOfDay(atMs);
   if (dayDistance === 1) return "yesterday";
   const isSameYear = new Date(atMs).getFullYear() === new Date(nowMs).getFullYear();
-  return (isSameYear ? dayFormat : yearFormat)(atMs);
-}
-
-/** "09:12". */
-export function formatTimeOfDay(atMs: number): string {
-  return clockFormat(atMs);
-}
-
-/** "12 Mar". */
-export function formatDay(atMs: number): string {
-  return dayFormat(atMs);
+  return (isSameYear ? formatDay : yearFormat)(atMs);
 }
 
 /** The full date and time, for tooltips and the details panel. */
@@ -67,30 +72,16 @@ export function formatMoment(atMs: number): string {
 
 const dateFormat = dateFormatOf({ dateStyle: "long", timeStyle: "short" });
 
-/** For sentences: "14 August 2026 at 05:52". */
+/** Formats a time for use in a sentence: "14 August 2026 at 05:52". */
 export function formatDate(atMs: number): string {
   return atMs <= 0 ? "–" : dateFormat(atMs);
 }
 
 const minuteFormat = dateFormatOf({ dateStyle: "medium", timeStyle: "short" });
 
-/** The last minute before an end, so that the end of a day is named by that day: "31 Jan 2027, 23:59". */
+/** Formats the last minute before an expiry, so that midnight is shown as the day that ends: "31 Jan 2027, 23:59". */
 export function formatLastMinute(endsAtMs: number): string {
   return minuteFormat(endsAtMs - 1);
-}
-
-const exactFormat = dateFormatOf({ dateStyle: "medium", timeStyle: "medium" });
-
-/** For things that can be seconds apart: "14 Aug 2026, 05:52:07". */
-export function formatExactDate(atMs: number): string {
-  return exactFormat(atMs);
-}
-
-const secondsFormat = dateFormatOf({ timeStyle: "medium" });
-
-/** Time of day with seconds. */
-export function formatClock(atMs: number): string {
-  return secondsFormat(atMs);
 }
 
 /**
@@ -101,12 +92,13 @@ export function stemLength(name: string): number {
   return dot <= 0 ? name.length : dot;
 }
 
+/** Counts calendar days since 1970 in the local time zone. */
 function dayNumber(atMs: number): number {
   const date = new Date(atMs);
-  return Math.floor(Date.UTC(date.getFullYear(), date.getMonth(), date.getDate()) / 86_400_000);
+  return Math.floor(Date.UTC(date.getFullYear(), date.getMonth(), date.getDate()) / dayMs);
 }
 
-/** "/Trips/2026" as "Trips › 2026". */
+/** Formats the path "/Trips/2026" as "Trips › 2026". */
 export function formatFolderPath(folderPath: string): string {
   return folderPath === "/" ? "My files" : folderPath.slice(1).replaceAll("/", " › ");
 }

@@ -1,4 +1,4 @@
-/** Links in words, for those who manage them and for administrators. */
+/** Describes the state and usage of links to the people who manage them and to administrators. */
 import { formatBytes } from "@holdfast/base";
 import { LinkState, type Link, type LinkPolicy } from "@holdfast/proto/model/v1/link";
 import { formatCount, formatItems, formatWhen } from "./format.ts";
@@ -22,12 +22,12 @@ export function isStopped({ state }: Pick<Link, "state">): boolean {
   return state === LinkState.CREATOR_LOST_ACCESS || state === LinkState.APP_PASSWORD_REVOKED;
 }
 
-/** Why a link does not work; empty if it does. */
+/** Explains why a link does not work. The text is empty if it works. */
 export function obstacleOf({ state }: Pick<Link, "state">): string {
   return obstacles[state] ?? "It is unknown whether it works";
 }
 
-/** "12 visits · last used yesterday", or what an upload-only link has received. */
+/** Describes a link's visits ("12 visits · last used yesterday"), or the files that it has received. */
 export function usageOf(link: Link, nowMs: number): string {
   if (link.visitCount === 0) return "Not used yet";
   const used =
@@ -37,12 +37,12 @@ export function usageOf(link: Link, nowMs: number): string {
   return `${used} · last used ${formatWhen(Number(link.lastVisitAtMs), nowMs)}`;
 }
 
-/** "2 of 5 visitors"; empty without a limit. */
+/** Describes the use of the visitor limit, such as "2 of 5 visitors". The text is empty without a limit. */
 export function placesOf({ visitorCount, visitorsMax }: Link): string {
   return visitorsMax === 0 ? "" : `${formatCount(visitorCount)} of ${formatItems(visitorsMax, "visitor")}`;
 }
 
-/** What the policy demands, as a sentence; empty if nothing. */
+/** States the requirements of the link policy in a sentence. The text is empty if there are none. */
 export function demandsOf({ isForbidden, requiresPassword, requiresExpiry, expiryDaysMax }: LinkPolicy): string {
   if (isForbidden) return "The administrators have forbidden links.";
   const within = expiryDaysMax === 0 ? "" : ` within ${formatItems(expiryDaysMax, "day")}`;

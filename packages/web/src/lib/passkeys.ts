@@ -17,21 +17,25 @@ export function passkeyObstacle(): string | undefined {
 }
 
 /**
- * Signs in with a passkey. `isOffered`: the browser only lists them in the e-mail field, until somebody chooses one. Errors:
- * those of `SessionService.FinishPasskeySignIn`; the browser's own if the person cancels.
+ * Signs in with a passkey. With `isOffered`, the browser opens no dialog, but suggests passkeys in the e-mail field
+ * until the user chooses one. Fails with the errors of `SessionService.FinishPasskeySignIn`, or with one that
+ * `isPasskeyCancelled` recognises.
  */
 export async function signInWithPasskey({ isOffered }: { readonly isOffered: boolean }): Promise<void> {
   const { startAuthentication } = await library();
   const { options, state } = await sessions.beginPasskeySignIn({});
   const optionsJSON = JSON.parse(options) as PublicKeyCredentialRequestOptionsJSON;
   const response = await startAuthentication({ optionsJSON, useBrowserAutofill: isOffered }).catch((cause: Error) => {
-    // Nobody has asked for a passkey yet, so nobody is told why the browser offers none.
+    // The user has not asked for a passkey, so a failure to suggest one counts as a cancellation and shows no message.
     throw isOffered ? new DOMException(cause.message, "AbortError") : explained(cause);
   });
   await sessions.finishPasskeySignIn({ state, response: JSON.stringify(response), keepSignedIn: false });
 }
 
-/** Makes a passkey for the signed-in account. Errors: as above. */
+/**
+ * Creates a passkey for the signed-in account. Fails with the errors of `SecurityService.AddPasskey`, or with one that
+ * `isPasskeyCancelled` recognises.
+ */
 export async function addPasskey(name: string): Promise<void> {
   const { startRegistration } = await library();
   const { options, state } = await security.preparePasskey({});
@@ -47,8 +51,10 @@ const reasonByError: Readonly<Record<string, string>> = {
   SecurityError: "Passkeys belong to another address of this Drive",
 };
 
+/** Converts the browser errors that the user can do something about to a `HoldfastError`, and keeps all others. */
 function explained(cause: Error): Error {
-  // Only the message tells Chromium's refusal on a page with a warning from a dialog that was cancelled.
+  // Chromium refuses passkeys on a page with a certificate warning. Only the message distinguishes that from a
+  // cancelled dialog.
   const reason = cause.message.includes("certificate")
     ? "Passkeys work only after this device trusts the Drive's certificate"
     : reasonByError[cause.name];

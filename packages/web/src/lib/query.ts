@@ -6,7 +6,7 @@ import * as library from "@tanstack/react-query";
 import { useEffect, useRef } from "react";
 import { explainFailure, type Failure } from "./failure.ts";
 
-// By default a timer tells components, and a button would stay enabled for a moment after its click.
+// By default, components are notified by a timer, so a button would stay enabled for a moment after it was clicked.
 library.notifyManager.setScheduler(queueMicrotask);
 
 export const queryClient = new library.QueryClient({
@@ -24,14 +24,14 @@ export function useQuery<Data>(options: library.UseQueryOptions<Data>): library.
   return library.useQuery(options, queryClient);
 }
 
-/** As `useQuery`, for what comes in pages. */
+/** Like `useQuery`, for results that come in pages. */
 export function useInfiniteQuery<Page, Cursor>(
   options: library.UseInfiniteQueryOptions<Page, Error, library.InfiniteData<Page>, library.QueryKey, Cursor>,
 ): library.UseInfiniteQueryResult<library.InfiniteData<Page>> {
   return library.useInfiniteQuery(options, queryClient);
 }
 
-/** Submits something, and tells whether that is pending or has failed. */
+/** Sends a change, and reports whether it is pending or has failed. */
 export function useMutation<Data, Input = void>(
   options: library.UseMutationOptions<Data, Error, Input>,
 ): library.UseMutationResult<Data, Error, Input> {
@@ -51,12 +51,12 @@ export function useRefetchOnChange(
   }, [isFetching, refetch, value]);
 }
 
-/** The error of a query or a mutation, for the user. */
+/** Converts the error of a query or a mutation to a message for the user. */
 export function failureOf(error: Error | null): Failure | undefined {
   return error === null ? undefined : explainFailure(error);
 }
 
-/** As `failureOf`, in one text; empty without an error. */
+/** Like `failureOf`, but joins the title and the advice. The text is empty if there is no error. */
 export function problemOf(error: Error | null): string {
   const failure = failureOf(error);
   return failure === undefined ? "" : `${failure.title.replace(/\.$/, "")}. ${failure.advice}`.trim();

@@ -12,7 +12,7 @@ export function onSignedOut(listener: () => void): void {
   signedOutListener = listener;
 }
 
-/** Also used by plain HTTP requests. */
+/** Calls the listener for the end of the session. Requests that bypass Connect must call this themselves. */
 export function reportSignedOut(): void {
   signedOutListener();
 }
@@ -20,14 +20,14 @@ export function reportSignedOut(): void {
 let askForPassword: () => Promise<boolean> = () => Promise.resolve(false);
 
 /**
- * Registers what asks for the user's password when the server wants it again before a dangerous change. It returns
- * whether the right one was given; the call is then repeated.
+ * Registers the function that asks for the user's password when the server requires it before a sensitive change. If
+ * the function returns true, the right password was given and the call is repeated.
  */
 export function onPasswordNeeded(ask: () => Promise<boolean>): void {
   askForPassword = ask;
 }
 
-/** Converts a Connect error. */
+/** Converts any error of a Connect call to a `HoldfastError`. */
 export function fromConnect(thrown: unknown): HoldfastError {
   if (thrown instanceof HoldfastError) return thrown;
   const error = ConnectError.from(thrown);
@@ -42,8 +42,11 @@ export function fromConnect(thrown: unknown): HoldfastError {
 }
 
 /**
- * Makes the unary calls of a client fail with `HoldfastError`, reports the end of the session, and asks for the password
- * if it is needed again. An interceptor cannot do this, because the library wraps its errors. Streams are not changed; their readers must call `fromConnect`.
+ * Wraps a client so that its unary calls fail with `HoldfastError`, ask for the password when the server requires it,
+ * and report the end of the session. An interceptor cannot do this, because the library wraps its errors. Streams are
+ * not changed, so their readers must call `fromConnect`.
+ *
+ * In the session service, `unauthenticated` can mean a wrong password, so it is not reported as the end of the session.
  */
 export function translated<Client extends object>(client: Client, isSessionService = false): Client {
   return new Proxy(client, {
@@ -71,7 +74,7 @@ function fail(thrown: unknown, isSessionService: boolean): never {
   throw error;
 }
 
-/** All gateways of the cluster, as the last answer named them. */
+/** The URLs of all gateways of the cluster, from the last response that listed them. */
 export let gatewayUrls: readonly string[] = [];
 
 /** Transport for all Connect calls. Streams must set `timeoutMs: 0`. */

@@ -8,7 +8,7 @@ const renewMs = 1000;
 /** Time for tabs to see each other's writes to the storage. */
 const settleMs = 100;
 
-/** Tabs ask here who holds a name, with null, and the holders answer with their names. */
+/** A tab posts null on this channel to ask which names are held, and each holder replies with its name. */
 const namesChannel = "holdfast.names";
 const answerMs = 2000;
 
@@ -34,7 +34,8 @@ export async function inOneTab(
   }
   if (!hasStorage()) return work(signal);
   const tab = randomHex(8);
-  // A page that is left still runs for a moment. If it took the lease again, the next page would have to wait it out.
+  // A page keeps running briefly after the user leaves it. If it took the lease again, the next page would have to wait
+  // for that lease to expire.
   let isLeft = false;
   const onLeft = (): void => {
     isLeft = true;
@@ -55,8 +56,8 @@ export async function inOneTab(
 }
 
 /**
- * Shows other tabs that this page is open, until the returned function is called. Without locks it answers their
- * questions: unlike the timer of a lease, messages are not delayed in a tab in the background.
+ * Shows other tabs that this page is open, until the returned function is called. Without Web Locks, it replies on
+ * `namesChannel`. A lease would not do, because browsers delay timers in background tabs, but not messages.
  */
 export function holdName(name: string): () => void {
   if (!("locks" in navigator)) {
@@ -72,7 +73,7 @@ export function holdName(name: string): () => void {
   return release;
 }
 
-/** Names held by any tab with `holdName`. Without locks it takes two seconds. */
+/** Returns the names that any tab holds with `holdName`. Without Web Locks, this takes two seconds. */
 export async function heldNames(): Promise<ReadonlySet<string | undefined>> {
   if ("locks" in navigator) return new Set((await navigator.locks.query()).held?.map((lock) => lock.name));
   const names = new Set<string>();
@@ -103,11 +104,14 @@ async function whileHeld(
   addEventListener("storage", check);
   addEventListener("pagehide", leave);
   signal.addEventListener("abort", leave, { once: true });
-  await work(held.signal);
-  stopRenewing();
-  removeEventListener("storage", check);
-  removeEventListener("pagehide", leave);
-  signal.removeEventListener("abort", leave);
+  try {
+    await work(held.signal);
+  } finally {
+    stopRenewing();
+    removeEventListener("storage", check);
+    removeEventListener("pagehide", leave);
+    signal.removeEventListener("abort", leave);
+  }
 }
 
 /** Waits until another tab releases the lease, or until it is time to check whether that tab still exists. */

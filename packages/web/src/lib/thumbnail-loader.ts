@@ -12,9 +12,14 @@ interface ThumbnailRequest {
 /** Browsers limit HTTP/1.1 to six connections per host, and other requests need some of them. */
 const loadingMax = 3;
 const attemptsMax = 6;
+/** Requests within this time form a batch. The newest batch loads first, in the order of its requests. */
 const sameBatchMs = 100;
+const defaultRetrySeconds = 2;
+const unreachableRetryMs = 5000;
 const outcomes = new Map<string, "ready" | "none">();
 const requests = new Map<string, ThumbnailRequest>();
+/** The URLs that are being loaded or that wait for a retry. */
+const inFlight = new Set<string>();
 let loading = 0;
 
 /** Returns the state without loading the thumbnail. */
@@ -36,16 +41,14 @@ export function wantThumbnail(url: string, onState: (state: ThumbnailState) => v
   const request = requests.get(url) ?? { url, batch, listeners: new Set(), attempts: 0 };
   request.listeners.add(onState);
   requests.set(url, request);
-  after(0, pump);
+  after(0, startLoads);
   return () => {
     request.listeners.delete(onState);
     if (request.listeners.size === 0) requests.delete(url);
   };
 }
 
-const inFlight = new Set<string>();
-
-function pump(): void {
+function startLoads(): void {
   while (loading < loadingMax) {
     let next: ThumbnailRequest | undefined;
     for (const request of requests.values())
@@ -59,13 +62,13 @@ async function load(request: ThumbnailRequest): Promise<void> {
   const { url } = request;
   inFlight.add(url);
   loading += 1;
-  const outcome = (await canShow(url)) ? "ready" : await whyNot(url);
+  const outcome = (await canShow(url)) ? "ready" : await diagnoseFailure(url);
   loading -= 1;
   request.attempts += 1;
   if (typeof outcome === "number" && request.attempts < attemptsMax) {
     void delay(outcome).then(() => {
       inFlight.delete(url);
-      pump();
+      startLoads();
     });
   } else {
     const state = outcome === "ready" ? "ready" : "none";
@@ -75,7 +78,7 @@ async function load(request: ThumbnailRequest): Promise<void> {
     requests.delete(url);
     for (const listener of listeners) listener(state);
   }
-  pump();
+  startLoads();
 }
 
 async function canShow(url: string): Promise<boolean> {
@@ -91,17 +94,17 @@ async function canShow(url: string): Promise<boolean> {
 }
 
 /**
- * An `<img>` does not tell why it failed, so request the URL again. Returns the ms until the next attempt if that may
- * succeed.
+ * Fetches a thumbnail that failed to load, because an `<img>` does not reveal why. Returns its final state, or the
+ * delay in milliseconds after which another attempt may succeed.
  */
-async function whyNot(url: string): Promise<"ready" | "none" | number> {
+async function diagnoseFailure(url: string): Promise<"ready" | "none" | number> {
   try {
     const { ok, status, headers } = await fetch(url);
     if (ok) return (await canShow(url)) ? "ready" : "none";
     if (status !== 429 && status < 500) return "none";
-    return Math.max(1, Number(headers.get("Retry-After")) || 2) * 1000;
+    return Math.max(1, Number(headers.get("Retry-After")) || defaultRetrySeconds) * 1000;
   } catch {
     // The gateway cannot be reached.
-    return 5000;
+    return unreachableRetryMs;
   }
 }

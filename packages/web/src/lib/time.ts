@@ -1,23 +1,23 @@
 /** The only module that uses the clock and timers; all other code gets times as values. */
 
-/** Ms since 1970. */
+/** Returns the milliseconds since 1970. */
 export function nowMs(): number {
   return Date.now();
 }
 
-/** Returns a function that cancels the timer. */
+/** Runs `action` once after a delay. Returns a function that cancels it. */
 export function after(waitMs: number, action: () => void): () => void {
   const timer = setTimeout(action, waitMs);
   return () => clearTimeout(timer);
 }
 
-/** Returns a function that stops the timer. */
+/** Runs `action` at an interval. Returns a function that stops it. */
 export function every(intervalMs: number, action: () => void): () => void {
   const timer = setInterval(action, intervalMs);
   return () => clearInterval(timer);
 }
 
-/** Settles early if the signal aborts. Never rejects. */
+/** Resolves after a delay, or as soon as the signal aborts. It never rejects. */
 export function delay(waitMs: number, signal?: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     if (signal?.aborted === true) return resolve();

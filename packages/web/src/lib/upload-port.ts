@@ -6,13 +6,16 @@ export interface UploadOffer {
   /** Shown in the upload panel. */
   readonly folderName: string;
   readonly files?: readonly File[];
-  /** Must be read in the drop event itself. */
+  /** The dropped items, which browsers provide only during the drop event. */
   readonly entries?: readonly FileSystemEntry[];
   /** Handles can be stored for continuing after a reload, but only some browsers have them. */
   readonly handles?: Promise<readonly FileSystemHandle[]>;
-  /** Set if the one file is a new version of this one, as the user saw it. */
+  /** If the upload is a new version of a file, this is the version that the user saw. */
   readonly replaced?: FileVersion;
 }
+
+/** Larger files are uploaded in resumable parts, unless the server specifies another size. */
+export const defaultPartSizeBytes = 8 * 1024 * 1024;
 
 let receiver: (offer: UploadOffer) => void = () => undefined;
 
@@ -21,6 +24,7 @@ export function onUploadOffered(next: (offer: UploadOffer) => void): void {
   receiver = next;
 }
 
+/** Passes files to the upload engine, whose code is loaded separately. */
 export function offerUpload(offer: UploadOffer): void {
   receiver(offer);
 }

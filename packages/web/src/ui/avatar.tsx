@@ -11,7 +11,10 @@ interface AvatarProps {
   readonly sizePx?: number;
 }
 
-/** A person's initials, or the symbol of a group or a team folder, in a colour that stays. Screen readers skip it. */
+/**
+ * Shows a person's initials, or the icon of a group or team folder. The id determines the colour. Screen readers skip
+ * it.
+ */
 export function Avatar({ profile, sizePx = 36 }: AvatarProps): ReactNode {
   const Icon = profile.kind === ProfileKind.GROUP ? Users : profile.kind === ProfileKind.TEAM ? Building2 : undefined;
   const style = { "--size": `${sizePx}px`, "--hue": `var(--t-${colours[Number(profile.id) % colours.length]})` };

@@ -7,6 +7,7 @@ interface ButtonProps extends ButtonHTMLAttributes<HTMLButtonElement> {
   readonly ref?: Ref<HTMLButtonElement>;
 }
 
+/** A button with a text label. Unlike `<button>`, it submits a form only with `type="submit"`. */
 export function Button({
   look = "plain",
   size = "normal",
@@ -31,6 +32,7 @@ interface IconButtonProps extends ButtonHTMLAttributes<HTMLButtonElement> {
   readonly ref?: Ref<HTMLButtonElement>;
 }
 
+/** A button that shows only an icon, with its label as a tooltip. */
 export function IconButton({ label, shortcut, className = "", ...rest }: IconButtonProps): ReactNode {
   const tip = shortcut === undefined ? label : `${label}  ${shortcut}`;
   return (

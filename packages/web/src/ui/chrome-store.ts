@@ -8,7 +8,9 @@ export interface Chrome {
   /** For example "0.1.0". */
   readonly version: string;
   readonly isDrawerOpen: boolean;
-  /** The tab was opened at an Admin page, which waits for its first answer. Other code loads after that. */
+  /**
+   * Whether the tab was opened at an Admin page that still waits for its first response. Other code loads after that.
+   */
   readonly isAdminStarting: boolean;
   /** State of the change feed; "lost" is shown to the user. */
   readonly connection: "connecting" | "live" | "lost";

@@ -5,7 +5,7 @@ import { Kelp } from "./kelp.tsx";
 interface EmptyNoteProps {
   readonly title: string;
   readonly text: string;
-  /** Suggestions below the text. The picture makes room for them. */
+  /** Suggestions to show below the text. The illustration is omitted if there are any. */
   readonly list?: ReactNode;
   /** Buttons for the next step. */
   readonly children?: ReactNode;

@@ -16,7 +16,7 @@ interface KelpProps {
 export function Kelp({ widthPx, heightPx, everyPx, reach, seed, colour }: KelpProps): ReactNode {
   const count = Math.ceil(widthPx / everyPx);
   const stalks = Array.from({ length: count }, (_, index) => {
-    const chance = (turn: number) => wave(seed * 31 + index * 7.3 + turn * 1.7);
+    const chance = (draw: number) => noise(seed * 31 + index * 7.3 + draw * 1.7);
     return stalk({
       x: (index + 0.2 + 0.6 * chance(1)) * everyPx,
       bottom: heightPx,
@@ -39,8 +39,8 @@ export function Kelp({ widthPx, heightPx, everyPx, reach, seed, colour }: KelpPr
   );
 }
 
-/** A pseudo-random number in [0, 1). */
-function wave(value: number): number {
+/** Maps a value to a pseudo-random number in [0, 1), so that the drawing is the same on every render. */
+function noise(value: number): number {
   const spread = Math.sin(value * 12.9898) * 43_758.5453;
   return spread - Math.floor(spread);
 }
@@ -49,10 +49,13 @@ interface Stalk {
   readonly x: number;
   readonly bottom: number;
   readonly length: number;
+  /** The horizontal offset of the tip. */
   readonly lean: number;
+  /** The length of the lowest leaf. */
   readonly leaf: number;
 }
 
+/** Returns the SVG paths of a wavy stem and of its leaves, which alternate sides and get smaller towards the tip. */
 function stalk({ x, bottom, length, lean, leaf }: Stalk): { readonly stem: string; readonly leaves: string } {
   const at = (share: number) => ({
     x: x + lean * share + Math.sin(share * 5 + x) * leaf * 0.3,

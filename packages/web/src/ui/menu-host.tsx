@@ -6,6 +6,7 @@ import styles from "./overlay.module.css";
 /** Shows the open menu; there is at most one. */
 export function MenuHost(): ReactNode {
   const open = useOverlays((state) => state.menu);
+  // The last menu stays rendered while it closes, so that it can return the focus.
   const last = useRef<OpenMenu | undefined>(undefined);
   if (open !== undefined) last.current = open;
   const menu = last.current;

@@ -1,5 +1,6 @@
 import { Dialog } from "@base-ui/react/dialog";
 import type { ReactNode, RefObject } from "react";
+import { Button } from "./button.tsx";
 import { usePasswordQuestion } from "./password-question.ts";
 import styles from "./overlay.module.css";
 
@@ -13,7 +14,7 @@ interface ModalProps {
   readonly returnTo?: HTMLElement | undefined;
   readonly footer: ReactNode;
   readonly children?: ReactNode;
-  /** Stays visible while the user is asked for the password. Others are hidden then, and keep their state. */
+  /** Marks the password prompt. While it is open, all other dialogs are hidden and keep their state. */
   readonly isPasswordQuestion?: boolean;
 }
 
@@ -38,5 +39,25 @@ export function Modal(props: ModalProps): ReactNode {
         </Dialog.Popup>
       </Dialog.Portal>
     </Dialog.Root>
+  );
+}
+
+interface FormButtonsProps {
+  readonly formId: string;
+  /** The label of the submit button. */
+  readonly verb: string;
+  readonly isDisabled: boolean;
+  readonly onCancel: () => void;
+}
+
+/** The footer of a dialog that contains a form: a cancel button and a submit button. */
+export function FormButtons({ formId, verb, isDisabled, onCancel }: FormButtonsProps): ReactNode {
+  return (
+    <>
+      <Button onClick={onCancel}>Cancel</Button>
+      <Button look="primary" type="submit" form={formId} disabled={isDisabled}>
+        {verb}
+      </Button>
+    </>
   );
 }

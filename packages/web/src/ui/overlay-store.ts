@@ -28,7 +28,7 @@ export interface OpenMenu {
   readonly onClosed?: (() => void) | undefined;
 }
 
-/** The dialogs are in a separate chunk that loads later. */
+/** The dialog to show, described as data, because the components are in a chunk that loads later. */
 export type OpenDialog =
   | { readonly kind: "newFolder"; readonly parentId: number }
   | { readonly kind: "newFile"; readonly parentId: number; readonly extension: "txt" | "md" }
@@ -44,7 +44,7 @@ export type OpenDialog =
       readonly title: string;
       readonly text: string;
       readonly verb: string;
-      /** Of its button; default: "danger". */
+      /** The look of the confirm button. The default is "danger". */
       readonly look?: "primary";
       readonly onConfirm: () => void;
     }
@@ -69,6 +69,7 @@ export function openMenu(menu: OpenMenu): void {
   useOverlays.setState({ menu });
 }
 
+/** Opens a dialog in place of the current one, after the user has saved or discarded any unsaved input. */
 export function openDialog(dialog: OpenDialog): void {
   afterUnsavedInput(() => useOverlays.setState({ dialog }));
 }
@@ -79,6 +80,7 @@ export function closeMenu(): void {
   if (onClosed !== undefined) queueMicrotask(onClosed);
 }
 
+/** Closes the dialog, after the user has saved or discarded any unsaved input. */
 export function closeDialog(): void {
   afterUnsavedInput(() => useOverlays.setState({ dialog: undefined }));
 }

@@ -6,7 +6,7 @@ export function PasswordInput(props: Omit<ComponentProps<"input">, "type">): Rea
   const [isShown, setShown] = useState(false);
   return (
     <div className={styles["frame"]}>
-      {/* Some browsers send text that they check for spelling to their makers. */}
+      {/* Spell checking is off, because some browsers send the checked text to their vendor. */}
       <input
         {...props}
         type={isShown ? "text" : "password"}
@@ -17,7 +17,7 @@ export function PasswordInput(props: Omit<ComponentProps<"input">, "type">): Rea
       <button
         type="button"
         className={styles["toggle"]}
-        // The input keeps the focus, and a phone its keyboard.
+        // This keeps the focus in the input, so that a phone's keyboard stays open.
         onMouseDown={(event) => event.preventDefault()}
         onClick={() => setShown(!isShown)}
       >

@@ -29,7 +29,7 @@ export function useThumbnail(entry: Pictured): string | undefined {
   return useThumbnailState(url) === "ready" ? url : undefined;
 }
 
-/** Asks for a thumbnail, again where the server is too busy, and says how far that is. */
+/** Loads a thumbnail, retrying while the server is busy, and returns its state. */
 export function useThumbnailState(url: string | undefined): ThumbnailState {
   const [known, setKnown] = useState<{ readonly url: string | undefined; readonly state: ThumbnailState }>({
     url,

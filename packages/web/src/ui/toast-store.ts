@@ -6,7 +6,7 @@ export interface Toast {
   readonly text: string;
   readonly detail: string;
   readonly isError: boolean;
-  /** It tells of work that is going on, and stays until it is closed. */
+  /** Whether it reports work in progress. Such a toast stays until it is closed. */
   readonly isBusy: boolean;
   readonly undo: (() => Promise<void>) | undefined;
   /** A button in addition to undo. */
@@ -59,6 +59,7 @@ export function showToast(
   return toast.id;
 }
 
+/** Replaces the text of a message that is on screen. */
 export function rewordToast(id: number, text: string): void {
   useToasts.setState((state) => ({
     toasts: state.toasts.map((toast) => (toast.id === id && toast.text !== text ? { ...toast, text } : toast)),

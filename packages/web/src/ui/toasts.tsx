@@ -7,7 +7,7 @@ import styles from "./toasts.module.css";
 
 const showMs = 6000;
 
-/** The messages. They must be put into a live region. */
+/** Shows the current toasts. The parent must be a live region, so that screen readers announce them. */
 export function Toasts(): ReactNode {
   const toasts = useToasts((state) => state.toasts);
   return (

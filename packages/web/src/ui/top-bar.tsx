@@ -9,9 +9,10 @@ import styles from "./top-bar.module.css";
 import { setTheme, useTheme } from "./theme.ts";
 import { useMedia } from "./use-media.ts";
 
+/** A shorter interruption of the connection is not shown. */
 const lostAfterMs = 1500;
 
-/** Behind a button of their own; on a phone in the account's menu, which leaves the room to the search field. */
+/** These items have their own button. On a phone they are in the account menu, to leave room for the search field. */
 const themeItems: readonly MenuItem[] = [
   { label: "System theme", icon: Monitor, onSelect: () => setTheme("system") },
   { label: "Light theme", icon: Sun, onSelect: () => setTheme("light") },
@@ -25,6 +26,7 @@ interface TopBarProps {
   readonly onAccountMenu: (menu: OpenMenu) => void;
 }
 
+/** The header of every signed-in page. `children` is the search field. */
 export function TopBar({ children, bell, onAccountMenu }: TopBarProps): ReactNode {
   const isDrawerOpen = useChrome((chrome) => chrome.isDrawerOpen);
   return (
@@ -75,17 +77,13 @@ function ConnectionNote(): ReactNode {
   );
 }
 
+/** Shows whether the theme is light or dark, and opens the theme menu. */
 export function ThemeButton({ className = "" }: { readonly className?: string }): ReactNode {
   const theme = useTheme((state) => state.theme);
   const isSystemDark = useMedia("(prefers-color-scheme: dark)");
   const Icon = theme === "dark" || (theme === "system" && isSystemDark) ? Moon : Sun;
   const choose = (event: MouseEvent<HTMLButtonElement>) =>
-    openMenu({
-      label: "Theme",
-      anchor: event.currentTarget,
-      align: "end",
-      items: themeItems,
-    });
+    openMenu({ label: "Theme", anchor: event.currentTarget, align: "end", items: themeItems });
   return (
     <IconButton label="Theme" className={className} aria-haspopup="menu" onClick={choose}>
       <Icon size={18} />

@@ -1,4 +1,4 @@
-/** A form in a dialog can hold input that is not saved yet. Whatever would lose or ignore that input asks the form first. */
+/** Protects unsaved input in dialogs: any action that would lose or ignore it first lets the form ask the user. */
 
 /** Asks the user to save or discard the input, and calls `proceed` once they have. */
 type Question = (proceed: () => void) => void;
@@ -11,7 +11,7 @@ export function holdUnsavedInput(ask: Question): () => void {
   return () => void questions.delete(ask);
 }
 
-/** Runs an action immediately, or after the user has saved or discarded the input of every form. They may do neither. */
+/** Runs an action once no form has unsaved input. It never runs if the user neither saves nor discards that input. */
 export function afterUnsavedInput(action: () => void): void {
   const [ask] = questions;
   if (ask === undefined) return action();

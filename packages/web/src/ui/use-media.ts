@@ -1,5 +1,6 @@
 import { useSyncExternalStore } from "react";
 
+/** Returns whether a CSS media query matches, and renders again when that changes. */
 export function useMedia(query: string): boolean {
   return useSyncExternalStore(
     (listener) => {

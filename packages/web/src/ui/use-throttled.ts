@@ -1,7 +1,7 @@
 import { useEffect, useRef, useState } from "react";
 import { after } from "../lib/time.ts";
 
-/** Follows a value with at most one change every `everyMs`; 0 = at once. */
+/** Returns `value`, but changes at most once per `everyMs`. With an interval of 0, it changes immediately. */
 export function useThrottled<Value>(value: Value, everyMs: number): Value {
   const [shown, setShown] = useState(value);
   const latest = useRef(value);

@@ -1,17 +1,19 @@
 import { useEffectEvent, useLayoutEffect } from "react";
 
-/** Listens on the window from the first frame on. `isFirst`: before the elements get the event, instead of after them. */
+/**
+ * Listens on the window, starting before the first paint. With `isCapturing`, it gets events before their targets do.
+ */
 export function useWindowEvent<Type extends keyof WindowEventMap>(
   type: Type,
   listener: (event: WindowEventMap[Type]) => void,
-  isFirst = false,
+  isCapturing = false,
 ): void {
   const latest = useEffectEvent(listener);
   useLayoutEffect(() => {
     const listen = (event: WindowEventMap[Type]) => latest(event);
-    addEventListener(type, listen, isFirst);
-    return () => removeEventListener(type, listen, isFirst);
-  }, [type, isFirst]);
+    addEventListener(type, listen, isCapturing);
+    return () => removeEventListener(type, listen, isCapturing);
+  }, [type, isCapturing]);
 }
 
 /** Whether an event happened in an element that matches the selector. */
@@ -19,13 +21,19 @@ export function isWithin({ target }: { readonly target: EventTarget | null }, se
   return target instanceof Element && target.closest(selector) !== null;
 }
 
-/** Whether a key belongs to an input method, as the Enter that accepts a Japanese word does. Safari only tells by `which`. */
+/** The key code that browsers report while an input method handles a key. */
+const inputMethodKeyCode = 229;
+
+/**
+ * Whether a key belongs to an input method, like the Enter that accepts a Japanese word. Safari reveals this only
+ * through the key code.
+ */
 export function isComposing(event: { readonly which: number; readonly nativeEvent: KeyboardEvent }): boolean {
-  return event.nativeEvent.isComposing || event.which === 229;
+  return event.nativeEvent.isComposing || event.which === inputMethodKeyCode;
 }
 
 /** Matches elements that need all keys, the clipboard and the browser's own menu. */
 export const fields = "input, textarea, select";
 
-/** Matches what lies over the page and has the keyboard while it is open. */
+/** Matches dialogs and menus, which receive the keyboard input while they are open. */
 export const popups = "[role=dialog], [role=menu]";

@@ -1,9 +1,9 @@
 import { ignoreHoldfastError } from "@holdfast/base";
-import { useState, type FormEvent, type ReactNode } from "react";
+import { useState, type ReactNode } from "react";
 import type { OpenAccountLinkResponse } from "@holdfast/proto/drive/v1/drive";
 import { basePath } from "../../lib/base-path.ts";
 import { explainFailure, type Failure } from "../../lib/failure.ts";
-import { formText } from "../../lib/form-text.ts";
+import { formText, submitHandler } from "../../lib/form-text.ts";
 import { useMutation, useQuery } from "../../lib/query.ts";
 import { sessions } from "../../lib/rpc.ts";
 import { Button } from "../../ui/button.tsx";
@@ -24,18 +24,17 @@ export function AccountLinkPage(): ReactNode {
   return account === undefined ? null : <PasswordForm token={token} account={account} />;
 }
 
-/** Loads the page anew, which forgets whoever was signed in here before. */
+/** Loads the web app from scratch, which discards the state of whoever was signed in before. */
 function enter(): void {
   location.replace(basePath);
 }
 
-function PasswordForm({
-  token,
-  account,
-}: {
+interface PasswordFormProps {
   readonly token: string;
   readonly account: OpenAccountLinkResponse;
-}): ReactNode {
+}
+
+function PasswordForm({ token, account }: PasswordFormProps): ReactNode {
   const { email, name, isInvited } = account;
   const {
     mutate,
@@ -53,10 +52,6 @@ function PasswordForm({
       return answer?.secondStep;
     },
   });
-  const submit = (event: FormEvent<HTMLFormElement>) => {
-    event.preventDefault();
-    mutate(new FormData(event.currentTarget));
-  };
   if (challenge !== undefined) return <CodeStep step={challenge} onSignedIn={async () => enter()} onLeave={enter} />;
   return (
     <AuthCard
@@ -67,7 +62,7 @@ function PasswordForm({
           : "Your files stay as they are. You are signed out everywhere else."
       }
     >
-      <form className={styles["form"]} onSubmit={submit}>
+      <form className={styles["form"]} onSubmit={submitHandler(mutate)}>
         {isInvited && <NameField name={name} />}
         <div className={styles["field"]}>
           <label htmlFor="email">E-mail</label>
@@ -84,20 +79,19 @@ function PasswordForm({
 }
 
 function LinkFailure({ failure }: { readonly failure: Failure }): ReactNode {
-  const isOver = failure.kind === "denied";
+  if (failure.kind !== "denied")
+    return (
+      <AuthCard title="The link could not be checked" lead={`${failure.title}. Reload the page.`}>
+        <p className={styles["lead"]} />
+      </AuthCard>
+    );
   return (
     <AuthCard
-      title={isOver ? "This link does not work any more" : "The link could not be checked"}
-      lead={
-        isOver
-          ? "It was used already, has expired, or a newer one took its place."
-          : `${failure.title}. Reload the page.`
-      }
+      title="This link does not work any more"
+      lead="It was used already, has expired, or a newer one took its place."
     >
       <p className={styles["lead"]}>
-        {isOver && "Nothing was changed. Ask whoever sent it for a new one, or "}
-        {isOver && <a href={`${basePath}signin`}>sign in</a>}
-        {isOver && "."}
+        Nothing was changed. Ask whoever sent it for a new one, or <a href={`${basePath}signin`}>sign in</a>.
       </p>
     </AuthCard>
   );

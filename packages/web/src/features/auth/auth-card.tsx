@@ -30,6 +30,7 @@ export function AuthCard({ title, lead, children }: AuthCardProps): ReactNode {
   );
 }
 
+/** Shows an error in an `AuthCard`, and announces it to screen readers. */
 export function AuthFailure({ failure }: { readonly failure: Failure }): ReactNode {
   return (
     <div className={styles["failure"]} role="alert">

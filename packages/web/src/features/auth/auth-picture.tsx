@@ -47,17 +47,15 @@ export function AuthPicture(): ReactNode {
   );
 }
 
-function Photo({
-  x,
-  y,
-  turn,
-  children,
-}: {
+interface PhotoProps {
   readonly x: number;
   readonly y: number;
+  /** The rotation in degrees. */
   readonly turn: number;
   readonly children: ReactNode;
-}): ReactNode {
+}
+
+function Photo({ x, y, turn, children }: PhotoProps): ReactNode {
   return (
     <g transform={`translate(${x} ${y}) rotate(${turn})`}>
       <rect x="-9" y="-9" width="258" height="186" rx="7" fill="var(--paper)" className={styles["lift"]} />

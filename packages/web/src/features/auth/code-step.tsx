@@ -1,14 +1,15 @@
 import { isHoldfastError } from "@holdfast/base";
 import { ArrowLeft, Inbox, KeyRound, Mail, ShieldCheck, Smartphone, type LucideIcon } from "lucide-react";
-import { useRef, useState, type ChangeEvent, type FormEvent, type ReactNode } from "react";
+import { useRef, useState, type ChangeEvent, type ReactNode } from "react";
 import type { CodeWay, SecondStep } from "@holdfast/proto/drive/v1/drive";
 import { explainFailure, type Failure } from "../../lib/failure.ts";
+import { submitHandler } from "../../lib/form-text.ts";
 import { failureOf, useMutation } from "../../lib/query.ts";
 import { sessions } from "../../lib/rpc.ts";
 import { Button } from "../../ui/button.tsx";
 import { AuthCard, AuthFailure } from "./auth-card.tsx";
 import styles from "./auth.module.css";
-import { codeDigits, shownCode } from "./model/typed-code.ts";
+import { codeDigits, codeLength, shownCode } from "./model/typed-code.ts";
 import { useSecondsLeft } from "./use-seconds-left.ts";
 
 interface CodeStepProps {
@@ -30,7 +31,7 @@ const icons: Readonly<Record<string, LucideIcon>> = {
 export function CodeStep({ step, onSignedIn, onLeave }: CodeStepProps): ReactNode {
   const [factorKind, setFactorKind] = useState(step.sentBy || (step.ways[0]?.kind ?? ""));
   const [code, setCode] = useState("");
-  const [secondsLeft, waitMs] = useSecondsLeft(step.nextCodeInMs);
+  const [secondsLeft, restartCountdown] = useSecondsLeft(step.nextCodeInMs);
   const field = useRef<HTMLInputElement>(null);
   const isRecovery = factorKind === "recovery";
 
@@ -46,29 +47,27 @@ export function CodeStep({ step, onSignedIn, onLeave }: CodeStepProps): ReactNod
       field.current?.focus();
     },
   });
-  const told = failureOf(error);
-  const failure = told?.kind === "unauthenticated" ? { ...told, advice: "" } : told;
+  const explained = failureOf(error);
+  const failure = explained?.kind === "unauthenticated" ? { ...explained, advice: "" } : explained;
   const enter = (typed: string) =>
     attempt(async () => {
       await sessions.continueSignIn({ ticket: step.ticket, code: typed, way: factorKind });
       await onSignedIn();
     });
-  const use = ({ kind, sentTo }: CodeWay) =>
+  const chooseFactor = ({ kind, sentTo }: CodeWay) =>
     attempt(async () => {
-      if (sentTo !== "") waitMs((await sessions.sendCode({ ticket: step.ticket, way: kind })).nextCodeInMs);
+      if (sentTo !== "") restartCountdown((await sessions.sendCode({ ticket: step.ticket, way: kind })).nextCodeInMs);
       setFactorKind(kind);
     });
-  const type = ({ target }: ChangeEvent<HTMLInputElement>) => {
+  const onType = ({ target }: ChangeEvent<HTMLInputElement>) => {
     if (isRecovery) return setCode(target.value);
     const digits = codeDigits(target.value);
+    // Regrouping the digits would move the caret, so it is only done while the user types at the end.
     const isAtEnd = target.selectionStart === target.value.length;
     setCode(isAtEnd ? shownCode(digits) : target.value);
-    if (digits.length === 6 && !isPending) enter(digits);
+    if (digits.length === codeLength && !isPending) enter(digits);
   };
-  const submit = (event: FormEvent<HTMLFormElement>) => {
-    event.preventDefault();
-    if (!isPending) enter(code);
-  };
+  const submit = submitHandler(() => isPending || enter(code));
 
   return (
     <AuthCard title="Enter the code" lead={<Lead factor={step.ways.find(({ kind }) => kind === factorKind)} />}>
@@ -85,7 +84,7 @@ export function CodeStep({ step, onSignedIn, onLeave }: CodeStepProps): ReactNod
             autoCapitalize="none"
             spellCheck={false}
             value={code}
-            onChange={type}
+            onChange={onType}
             readOnly={isPending}
             aria-invalid={failure !== undefined}
             required
@@ -107,7 +106,12 @@ export function CodeStep({ step, onSignedIn, onLeave }: CodeStepProps): ReactNod
               {factor.kind === factorKind && secondsLeft > 0 ? (
                 <span>You can ask for another code in {secondsLeft} s</span>
               ) : (
-                <button type="button" className={styles["link"]} disabled={isPending} onClick={() => use(factor)}>
+                <button
+                  type="button"
+                  className={styles["link"]}
+                  disabled={isPending}
+                  onClick={() => chooseFactor(factor)}
+                >
                   {factorWords(factor, factor.kind === factorKind)}
                 </button>
               )}

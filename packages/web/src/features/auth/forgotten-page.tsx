@@ -1,14 +1,14 @@
 import { Link } from "@tanstack/react-router";
-import type { FormEvent, ReactNode } from "react";
+import type { ReactNode } from "react";
 import { explainFailure } from "../../lib/failure.ts";
-import { formText } from "../../lib/form-text.ts";
+import { formText, submitHandler } from "../../lib/form-text.ts";
 import { useMutation } from "../../lib/query.ts";
 import { sessions } from "../../lib/rpc.ts";
 import { Button } from "../../ui/button.tsx";
 import { AuthCard, AuthFailure } from "./auth-card.tsx";
 import styles from "./auth.module.css";
 
-/** `/forgotten`: asks for a link for a new password. The page never says whether there is such an account. */
+/** `/forgotten`: requests a password reset link. The page never reveals whether the account exists. */
 export function ForgottenPage(): ReactNode {
   const {
     mutate,
@@ -19,10 +19,7 @@ export function ForgottenPage(): ReactNode {
   } = useMutation({
     mutationFn: (email: string) => sessions.requestPasswordLink({ email }),
   });
-  const submit = (event: FormEvent<HTMLFormElement>) => {
-    event.preventDefault();
-    mutate(formText(new FormData(event.currentTarget), "email").trim());
-  };
+  const submit = submitHandler((form) => mutate(formText(form, "email").trim()));
   if (isSuccess)
     return (
       <AuthCard

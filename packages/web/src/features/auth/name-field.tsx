@@ -1,7 +1,7 @@
 import type { ReactNode } from "react";
 import styles from "./auth.module.css";
 
-/** A field for the name of somebody who gets an account now. */
+/** The field in which the user of a new account enters their name. */
 export function NameField({ name = "" }: { readonly name?: string }): ReactNode {
   return (
     <div className={styles["field"]}>

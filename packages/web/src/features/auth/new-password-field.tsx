@@ -2,14 +2,13 @@ import type { ReactNode } from "react";
 import { PasswordInput } from "../../ui/password-input.tsx";
 import styles from "./auth.module.css";
 
-/** A field for a password that somebody chooses now. */
-export function NewPasswordField({
-  label,
-  hasFocus = false,
-}: {
+interface NewPasswordFieldProps {
   readonly label: string;
   readonly hasFocus?: boolean;
-}): ReactNode {
+}
+
+/** The field in which the user chooses a password, with a hint about its length. */
+export function NewPasswordField({ label, hasFocus = false }: NewPasswordFieldProps): ReactNode {
   return (
     <div className={styles["field"]}>
       <label htmlFor="password">{label}</label>

@@ -4,7 +4,7 @@ import { showToast } from "../../ui/toast-store.ts";
 
 const offeredKey = "holdfast.passkey-offered";
 
-/** After the first sign-in with a password in this browser: says that a passkey is easier. */
+/** Suggests adding a passkey, once per browser. Without storage it would repeat at every sign-in, so it is skipped. */
 export function offerPasskey(open: (page: "/security") => void): void {
   if (passkeyObstacle() !== undefined || tryStorage(() => localStorage.getItem(offeredKey)) !== null) return;
   tryStorage(() => localStorage.setItem(offeredKey, "1"));

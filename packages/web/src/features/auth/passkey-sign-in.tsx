@@ -9,7 +9,7 @@ interface PasskeySignInProps {
   readonly onFailure: (failure: Failure) => void;
 }
 
-/** "Use a passkey", and passkeys in the list of the e-mail field, where the browser allows them. */
+/** Shows the "Use a passkey" button and suggests passkeys in the e-mail field, if the browser supports them. */
 export function PasskeySignIn({ onSignedIn, onFailure }: PasskeySignInProps): ReactNode {
   const isPossible = passkeyObstacle() === undefined;
   const signIn = async (isOffered: boolean) => {

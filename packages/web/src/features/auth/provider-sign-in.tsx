@@ -5,7 +5,9 @@ import { Button } from "../../ui/button.tsx";
 import styles from "./auth.module.css";
 import { useSession } from "./session.ts";
 
-/** What the gateway adds as `refused` to the page's address when a provider's sign-in led to nothing. */
+/**
+ * The messages for the `refused` parameter, which the gateway adds to the URL if signing in through the provider fails.
+ */
 const refusals: Readonly<Record<string, Pick<Failure, "title" | "advice">>> = {
   provider: { title: "The provider did not sign you in.", advice: "Try again, or use your password." },
   unavailable: { title: "The provider can't be reached.", advice: "Use your password, or try again later." },
@@ -22,13 +24,16 @@ const refusals: Readonly<Record<string, Pick<Failure, "title" | "advice">>> = {
   },
 };
 
-/** Why the provider's sign-in led to nothing; undefined if it did not. */
+/** Explains why signing in through the identity provider failed. Returns undefined for a missing or unknown reason. */
 export function refusalOf(reason: string | undefined): Failure | undefined {
   const refusal = refusals[reason ?? ""];
   return refusal === undefined ? undefined : { kind: "denied", requestId: "", ...refusal };
 }
 
-/** "Sign in with PROVIDER", if there is one. */
+/**
+ * The button that signs in through the identity provider. It is hidden if `name` is empty, which means that there is
+ * none.
+ */
 export function ProviderSignIn({ name, next }: { readonly name: string; readonly next: string }): ReactNode {
   const providerAddress = useSession((state) => state.providerAddress);
   if (name === "") return null;

@@ -1,12 +1,12 @@
 import { safeInteger } from "@holdfast/base";
-import type { Account } from "@holdfast/proto/drive/v1/drive";
 import { create } from "zustand";
 import { renewCacheKey, setClusterId } from "../../lib/addresses.ts";
 import { sessions } from "../../lib/rpc.ts";
+import { defaultPartSizeBytes } from "../../lib/upload-port.ts";
 
 export interface SignedIn {
   readonly email: string;
-  /** Can be empty. */
+  /** The display name, which can be empty. */
   readonly name: string;
   readonly isAdmin: boolean;
   readonly rootId: number;
@@ -16,11 +16,13 @@ export interface SignedIn {
 
 interface SessionState {
   readonly signedIn: SignedIn | undefined;
-  /** After signing out: where the browser can sign out from the person's provider, too; empty if there is none. */
+  /**
+   * The URL that also signs out from the identity provider. It is set by signing out, and is empty if there is none.
+   */
   readonly providerAddress: string;
 }
 
-/** Undefined if nobody is signed in or the server was not asked yet. */
+/** The current session. `signedIn` is undefined if nobody is signed in or the server was not asked yet. */
 export const useSession = create<SessionState>(() => ({ signedIn: undefined, providerAddress: "" }));
 
 let loading: Promise<SignedIn> | undefined;
@@ -28,18 +30,27 @@ let loading: Promise<SignedIn> | undefined;
 /** Asks the server who is signed in and caches the answer. Errors: unauthenticated, unavailable. */
 export async function loadSession(): Promise<SignedIn> {
   const known = useSession.getState().signedIn;
-  return known ?? (loading ??= askWhoIsSignedIn().finally(() => (loading = undefined)));
+  if (known !== undefined) return known;
+  loading ??= askWhoIsSignedIn().finally(() => (loading = undefined));
+  return loading;
 }
 
 async function askWhoIsSignedIn(): Promise<SignedIn> {
-  const answer = await sessions.whoAmI({});
-  setClusterId(answer.clusterId);
-  const signedIn = fromAccount(answer.account, { partSizeBytes: answer.partSizeBytes, version: answer.version });
+  const { account, clusterId, partSizeBytes, version } = await sessions.whoAmI({});
+  setClusterId(clusterId);
+  const signedIn: SignedIn = {
+    email: account?.email ?? "",
+    name: account?.name ?? "",
+    isAdmin: account?.isAdmin ?? false,
+    rootId: safeInteger(account?.rootEntryId ?? 0n),
+    partSizeBytes: partSizeBytes === 0 ? defaultPartSizeBytes : partSizeBytes,
+    version,
+  };
   useSession.setState({ signedIn });
   return signedIn;
 }
 
-/** Only changes this page, not the session on the server. */
+/** Discards the cached session. The session on the server is not affected. */
 export function forgetSession(): void {
   renewCacheKey();
   useSession.setState({ signedIn: undefined });
@@ -51,21 +62,8 @@ export async function changeName(name: string): Promise<void> {
   useSession.setState(({ signedIn }) => ({ signedIn: signedIn && { ...signedIn, name } }));
 }
 
+/** Ends the session on the server and in this page. Errors: unavailable. */
 export async function signOut(): Promise<void> {
   const { providerAddress } = await sessions.signOut({});
   useSession.setState({ signedIn: undefined, providerAddress });
-}
-
-function fromAccount(
-  account: Account | undefined,
-  server: { readonly partSizeBytes: number; readonly version: string },
-): SignedIn {
-  return {
-    email: account?.email ?? "",
-    name: account?.name ?? "",
-    isAdmin: account?.isAdmin ?? false,
-    rootId: safeInteger(account?.rootEntryId ?? 0n),
-    partSizeBytes: server.partSizeBytes === 0 ? 8_388_608 : server.partSizeBytes,
-    version: server.version,
-  };
 }

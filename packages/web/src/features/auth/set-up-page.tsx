@@ -1,7 +1,7 @@
 import { useNavigate } from "@tanstack/react-router";
-import type { FormEvent, ReactNode } from "react";
+import type { ReactNode } from "react";
 import { explainFailure } from "../../lib/failure.ts";
-import { formText } from "../../lib/form-text.ts";
+import { formText, submitHandler } from "../../lib/form-text.ts";
 import { useMutation } from "../../lib/query.ts";
 import { sessions } from "../../lib/rpc.ts";
 import { Button } from "../../ui/button.tsx";
@@ -29,15 +29,11 @@ export function SetUpPage(): ReactNode {
       await navigate({ to: "/", replace: true });
     },
   });
-  const submit = (event: FormEvent<HTMLFormElement>) => {
-    event.preventDefault();
-    mutate(new FormData(event.currentTarget));
-  };
 
   if (token === "") return <MissingToken />;
   return (
     <AuthCard title="Set up Holdfast" lead="This makes the first account. It is an administrator and can add others.">
-      <form className={styles["form"]} onSubmit={submit}>
+      <form className={styles["form"]} onSubmit={submitHandler(mutate)}>
         <NameField />
         <div className={styles["field"]}>
           <label htmlFor="email">E-mail</label>

@@ -1,9 +1,9 @@
 import { Link, useNavigate, useSearch } from "@tanstack/react-router";
-import { useState, type FormEvent, type ReactNode } from "react";
+import { useState, type PropsWithChildren, type ReactNode } from "react";
 import type { SecondStep } from "@holdfast/proto/drive/v1/drive";
 import { explainFailure, type Failure } from "../../lib/failure.ts";
 import { isOwnPath } from "../../lib/own-path.ts";
-import { formText } from "../../lib/form-text.ts";
+import { formText, submitHandler } from "../../lib/form-text.ts";
 import { useMutation, useQuery } from "../../lib/query.ts";
 import { sessions } from "../../lib/rpc.ts";
 import { Button } from "../../ui/button.tsx";
@@ -22,10 +22,11 @@ export function SignInPage(): ReactNode {
     strict: false,
   });
   const next = isOwnPath(search.next) ? search.next : "/";
+  const isForApproval = next.startsWith("/approve/");
   const navigate = useNavigate();
   const [failure, setFailure] = useState<Failure | undefined>(() => refusalOf(search.refused));
   const [challenge, setChallenge] = useState<SecondStep | undefined>(undefined);
-  // Without an answer, the password is what is offered; signing in will say what is wrong.
+  // If this request fails, the form offers only the password, and signing in reports the problem.
   const { data: options } = useQuery({
     queryKey: ["signInOptions"],
     queryFn: () => sessions.getSignInOptions({}),
@@ -47,30 +48,24 @@ export function SignInPage(): ReactNode {
         channel: "browser",
         keepSignedIn: formText(form, "keep") === "on",
       });
-      if (answer.secondStep === undefined) {
-        await enter();
-        // The approval page shows no messages.
-        return next.startsWith("/approve/") ? undefined : offerPasskey((to) => void navigate({ to }));
-      }
-      setChallenge(answer.secondStep);
+      if (answer.secondStep !== undefined) return setChallenge(answer.secondStep);
+      await enter();
+      // The approval page shows no toasts.
+      if (!isForApproval) offerPasskey((to) => void navigate({ to }));
     },
     onError: (thrown) => {
-      const told = explainFailure(thrown);
+      const explained = explainFailure(thrown);
       setFailure(
-        told.kind === "unauthenticated"
-          ? { ...told, title: "E-mail or password is not right.", advice: "Check both and try again." }
-          : told,
+        explained.kind === "unauthenticated"
+          ? { ...explained, title: "E-mail or password is not right.", advice: "Check both and try again." }
+          : explained,
       );
     },
   });
-  const submit = (event: FormEvent<HTMLFormElement>) => {
-    event.preventDefault();
-    mutate(new FormData(event.currentTarget));
-  };
   const lead =
     search.ended === true
       ? "Your session ended. Sign in again to go on where you were."
-      : next.startsWith("/approve/")
+      : isForApproval
         ? "An app wants to connect. You decide on the next page."
         : "Your files are where you left them.";
 
@@ -86,7 +81,7 @@ export function SignInPage(): ReactNode {
   }
   return (
     <AuthCard title="Sign in" lead={lead}>
-      <form className={styles["form"]} onSubmit={submit}>
+      <form className={styles["form"]} onSubmit={submitHandler(mutate)}>
         <div className={styles["field"]}>
           <label htmlFor="email">E-mail</label>
           <input id="email" name="email" type="email" autoComplete="username webauthn" required autoFocus />
@@ -113,13 +108,7 @@ export function SignInPage(): ReactNode {
   );
 }
 
-function NoAccountYet({
-  failure,
-  children,
-}: {
-  readonly failure: Failure | undefined;
-  readonly children: ReactNode;
-}): ReactNode {
+function NoAccountYet({ failure, children }: PropsWithChildren<{ readonly failure: Failure | undefined }>): ReactNode {
   return (
     <AuthCard
       title="No account yet"

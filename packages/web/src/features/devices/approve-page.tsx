@@ -16,10 +16,13 @@ import { DeleteChoice } from "./delete-choice.tsx";
 import { devices } from "./device-client.ts";
 import styles from "./devices.module.css";
 
-/** `/approve/REQUEST`: an app has opened this page to get a password. It has none of the Drive's frame, for web views. */
+/**
+ * `/approve/REQUEST`: an app opens this page to get an app password. It has no sidebar or header, to fit into a web
+ * view.
+ */
 export function ApprovePage(): ReactNode {
   const params: { readonly request?: string } = useParams({ strict: false });
-  // The address changes while the sign-in page loads.
+  // The request id is kept in state, because the URL changes while the sign-in page loads.
   const [request] = useState(params.request ?? "");
   const navigate = useNavigate();
   const [mayDeletePermanently, setMayDelete] = useState(false);
@@ -47,8 +50,9 @@ export function ApprovePage(): ReactNode {
   if (declining.isSuccess) {
     return <Outcome title="Not connected">The app got no access. If it is still waiting, cancel there.</Outcome>;
   }
-  const over = [error, approval.error, declining.error].find((one) => isHoldfastError(one, "notFound"));
-  if (over) return <Outcome title="Nothing to approve">{over.message} To connect an app, log in there again.</Outcome>;
+  const notFound = [error, approval.error, declining.error].find((one) => isHoldfastError(one, "notFound"));
+  if (notFound)
+    return <Outcome title="Nothing to approve">{notFound.message} To connect an app, log in there again.</Outcome>;
   if (error !== null) {
     return (
       <AuthCard title="Connect this app?" lead="The request could not be loaded.">
@@ -107,7 +111,7 @@ export function ApprovePage(): ReactNode {
 }
 
 function Outcome({ title, children }: { readonly title: string; readonly children: ReactNode }): ReactNode {
-  // The button that had the focus is gone, so screen readers are told.
+  // The focused button has disappeared, so an alert announces the outcome to screen readers.
   return (
     <AuthCard title={title} lead={<span role="alert">{children}</span>}>
       {null}

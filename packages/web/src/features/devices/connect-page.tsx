@@ -31,14 +31,14 @@ const icons: Readonly<Record<DeviceKindId, LucideIcon>> = {
   s3: Database,
 };
 
-/** `/connect`: choose a device, get what it needs, and see it arrive. */
+/** `/connect`: shows the setup steps for a kind of device, and reports when the device has connected. */
 export function ConnectPage(): ReactNode {
   const { data: settings, error } = useQuery({
     queryKey: ["deviceSettings"],
     queryFn: () => devices.getDeviceSettings({}),
   });
   const [kindId, setKindId] = useState<DeviceKindId>("phone");
-  // A password can't be shown again, so it stays while another kind is looked at.
+  // A password cannot be shown again, so it is kept while the user looks at another kind of device.
   const [made, setMade] = useState<Partial<Record<DeviceKindId, MadePassword>>>({});
   const [s3Key, setS3Key] = useState<MadeS3Key | undefined>(undefined);
   const arrived = useArrivals();

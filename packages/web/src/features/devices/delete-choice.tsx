@@ -6,7 +6,7 @@ interface DeleteChoiceProps {
   readonly onChange: (isChecked: boolean) => void;
 }
 
-/** Whether a device's app password may delete permanently. */
+/** The checkbox that lets a device's app password delete files permanently. */
 export function DeleteChoice({ isChecked, onChange }: DeleteChoiceProps): ReactNode {
   return (
     <label className={styles["choice"]}>

@@ -20,11 +20,11 @@ interface DeviceStepsProps {
   readonly settings: { readonly address: string; readonly loginName: string };
   readonly made: MadePassword | undefined;
   readonly onMade: (made: MadePassword) => void;
-  /** Whether the device has arrived. */
+  /** The status line that says whether the device has connected. */
   readonly children: ReactNode;
 }
 
-/** The steps for one kind of device, with the lines or the QR code that it needs. */
+/** Shows the setup steps for one kind of device, with the credentials or the QR code that it needs. */
 export function DeviceSteps({ kindId, settings, made, onMade, children }: DeviceStepsProps): ReactNode {
   const { label, steps, note, passwordName, addressAt } = deviceKinds[kindId];
   const email = useSession((state) => state.signedIn?.email ?? "");
@@ -34,7 +34,7 @@ export function DeviceSteps({ kindId, settings, made, onMade, children }: Device
     onSuccess: onMade,
   });
   const lines = useRef<HTMLDivElement>(null);
-  // The button that had the focus is gone.
+  // The focused button disappears on success, so the focus moves to the credentials.
   useEffect(() => (isSuccess ? lines.current?.focus() : undefined), [isSuccess]);
   const isPhone = kindId === "phone";
   const link = isPhone && made !== undefined ? loginLinkOf({ ...settings, ...made }) : undefined;
@@ -80,7 +80,7 @@ export function DeviceSteps({ kindId, settings, made, onMade, children }: Device
   );
 }
 
-/** What will not work. */
+/** Shows each text as a warning. */
 export function Warnings({ texts }: { readonly texts: readonly string[] }): ReactNode {
   return texts.map((text) => (
     <p key={text} className={styles["warning"]}>

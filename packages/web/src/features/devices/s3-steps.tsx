@@ -15,11 +15,11 @@ interface S3StepsProps {
   readonly endpoint: string;
   readonly made: MadeS3Key | undefined;
   readonly onMade: (made: MadeS3Key) => void;
-  /** Whether the program has arrived. */
+  /** The status line that says whether the client has connected. */
   readonly children: ReactNode;
 }
 
-/** Makes an S3 key, and shows what a program needs of it. */
+/** Creates an S3 key, and shows the settings and commands with which a client uses it. */
 export function S3Steps({ endpoint, made, onMade, children }: S3StepsProps): ReactNode {
   const { label, steps, passwordName } = deviceKinds.s3;
   const { mutate, error, isPending, isSuccess } = useMutation({
@@ -27,7 +27,7 @@ export function S3Steps({ endpoint, made, onMade, children }: S3StepsProps): Rea
     onSuccess: onMade,
   });
   const lines = useRef<HTMLDivElement>(null);
-  // The button that had the focus is gone.
+  // The focused button disappears on success, so the focus moves to the credentials.
   useEffect(() => (isSuccess ? lines.current?.focus() : undefined), [isSuccess]);
   if (endpoint === "") return <Warnings texts={[s3OffWords]} />;
   return (

@@ -10,13 +10,13 @@ import type { OpenLink } from "./visit.ts";
 
 interface LinkHeadingProps {
   readonly link: OpenLink;
-  /** Such as the size; can be empty. The link's end is added. */
+  /** Details such as the size, which can be empty. The link's expiry date is appended. */
   readonly facts: string;
   /** The title, with its `h1`. */
   readonly children: ReactNode;
 }
 
-/** Who shares what, and until when. */
+/** Shows who shared the link, its title and its expiry date. */
 export function LinkHeading({ link, facts, children }: LinkHeadingProps): ReactNode {
   const { sharerName: name, expiresAtMs, isUploadOnly } = link;
   const until = expiresAtMs === 0 ? "" : `until ${formatLastMinute(expiresAtMs)}`;
@@ -34,7 +34,7 @@ export function LinkHeading({ link, facts, children }: LinkHeadingProps): ReactN
   );
 }
 
-/** "71 files · 486 MB"; empty if that is unknown. */
+/** Describes a size, such as "71 files · 486 MB". The text is empty if the size is unknown. */
 export function sizeWords({ isFolder, fileCount, sizeBytes }: Pick<OpenLink, "isFolder" | "fileCount" | "sizeBytes">) {
   if (sizeBytes === undefined) return "";
   return `${isFolder ? `${formatItems(fileCount, "file")} · ` : ""}${formatBytes(sizeBytes)}`;

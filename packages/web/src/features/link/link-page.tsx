@@ -34,12 +34,12 @@ export function LinkPage(): ReactNode {
 }
 
 function Contents({ link }: { readonly link: OpenLink }): ReactNode {
-  const [hasAsked, setAsked] = useState(false);
-  // When the place that they took is over, they are asked again.
-  if (hasAsked && link.placesLeft === undefined) setAsked(false);
+  const [hasConfirmed, setConfirmed] = useState(false);
+  // Once the visitor is counted, the confirmation is reset, so that they are asked again when their visit expires.
+  if (hasConfirmed && link.placesLeft === undefined) setConfirmed(false);
   if (link.isUploadOnly) return <SendFiles link={link} />;
-  if (link.placesLeft !== undefined && !hasAsked)
-    return <PlaceStep link={link} placesLeft={link.placesLeft} onOpen={() => setAsked(true)} />;
+  if (link.placesLeft !== undefined && !hasConfirmed)
+    return <PlaceStep link={link} placesLeft={link.placesLeft} onOpen={() => setConfirmed(true)} />;
   return link.isFolder ? <SharedFolder link={link} /> : <SharedFile link={link} />;
 }
 
@@ -47,11 +47,11 @@ function Contents({ link }: { readonly link: OpenLink }): ReactNode {
 function LateOverlays(): ReactNode {
   const [isIdle, setIdle] = useState(false);
   const isOverlaid = useOverlays((state) => state.menu !== undefined || state.dialog !== undefined);
-  const isTold = useToasts((state) => state.toasts.length > 0);
+  const hasToasts = useToasts((state) => state.toasts.length > 0);
   useEffect(() => whenIdle(() => setIdle(true)), []);
   return (
     <div className={styles["messages"]} aria-live="polite">
-      <Suspense>{(isIdle || isOverlaid || isTold) && <Overlays />}</Suspense>
+      <Suspense>{(isIdle || isOverlaid || hasToasts) && <Overlays />}</Suspense>
     </div>
   );
 }

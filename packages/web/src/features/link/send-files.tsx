@@ -4,7 +4,7 @@ import { EntryKind, EntrySchema } from "@holdfast/proto/model/v1/model";
 import { Check, Upload } from "lucide-react";
 import { useEffect, useRef, useState, type ReactNode } from "react";
 import { formatItems } from "../../lib/format.ts";
-import { chooseFiles, onUploadOffered } from "../../lib/upload-port.ts";
+import { chooseFiles, defaultPartSizeBytes, onUploadOffered } from "../../lib/upload-port.ts";
 import { Button } from "../../ui/button.tsx";
 import { showToast } from "../../ui/toast-store.ts";
 import { useMedia } from "../../ui/use-media.ts";
@@ -19,20 +19,17 @@ import { LinkHeading } from "./link-heading.tsx";
 import styles from "./link.module.css";
 import { checkLink, sendVisit, useVisit, type OpenLink } from "./visit.ts";
 
-/** Larger files go in parts, and can continue. */
-const partSizeBytes = 8_388_608;
-
-/** An upload-only link: the Drive's uploads into a folder of which the visitor sees only the name. */
+/** The page of an upload-only link. The visitor uploads into a folder, and sees only its name. */
 export function SendFiles({ link }: { readonly link: OpenLink }): ReactNode {
   const { entryId, name } = link;
-  const uploader = { account: `link to ${entryId}`, partSizeBytes };
+  const uploader = { account: `link to ${entryId}`, partSizeBytes: defaultPartSizeBytes };
   const nameInput = useRef<HTMLInputElement>(null);
   const [firstName] = useState(link.senderName);
   const isEmpty = useUploads((view) => view.summary.total === 0 && view.preparing === undefined);
-  // If this fails, the uploads say why.
-  const tellName = () => sendVisit({ senderName: nameInput.current?.value.trim() ?? "" }).catch(handledElsewhere);
-  useEffect(() => onUploadOffered((offer) => void tellName().then(() => takeOffer(offer, uploader))));
-  // A drag over the window names its target.
+  // If this request fails, the uploads fail for the same reason and report it.
+  const saveSenderName = () => sendVisit({ senderName: nameInput.current?.value.trim() ?? "" }).catch(handledElsewhere);
+  useEffect(() => onUploadOffered((offer) => void saveSenderName().then(() => takeOffer(offer, uploader))));
+  // The drop overlay looks up the name of its target folder in the store.
   useEffect(
     () =>
       storeEntries([entryFromWire(create(EntrySchema, { entryId: BigInt(entryId), name, kind: EntryKind.FOLDER }))]),
@@ -53,7 +50,7 @@ export function SendFiles({ link }: { readonly link: OpenLink }): ReactNode {
             autoComplete="name"
             maxLength={100}
             defaultValue={firstName}
-            onBlur={({ target }) => target.value.trim() !== link.senderName && void tellName()}
+            onBlur={({ target }) => target.value.trim() !== link.senderName && void saveSenderName()}
           />
         </div>
         <DropPlace link={link} />
@@ -71,7 +68,7 @@ export function SendFiles({ link }: { readonly link: OpenLink }): ReactNode {
   );
 }
 
-/** Asks for files, and thanks for them when all have arrived. */
+/** The drop area with its buttons. It thanks the visitor once all files are uploaded. */
 function DropPlace({ link }: { readonly link: OpenLink }): ReactNode {
   const { summary, preparing } = useUploads();
   const isTouch = useMedia("(hover: none)");
@@ -102,11 +99,14 @@ function DropPlace({ link }: { readonly link: OpenLink }): ReactNode {
   );
 }
 
-/** Learns the room that is left when uploads rest or fail. If the link has ended, stops them and says what is missing. */
+/**
+ * Checks the link and its remaining space whenever uploads stop or fail. If the link no longer works, the page
+ * unmounts; this hook then cancels the uploads and reports how many arrived.
+ */
 function useLinkChecks(): void {
-  const isResting = useUploads(({ summary }) => summary.total > 0 && summary.moving === 0);
+  const isIdle = useUploads(({ summary }) => summary.total > 0 && summary.moving === 0);
   const hasFailed = useUploads(({ summary }) => summary.failed > 0);
-  useEffect(() => void ((isResting || hasFailed) && checkLink()), [isResting, hasFailed]);
+  useEffect(() => void ((isIdle || hasFailed) && checkLink()), [isIdle, hasFailed]);
   useEffect(
     () => () => {
       const { total, done } = useUploads.getState().summary;

@@ -16,7 +16,7 @@ const retryMs = 3000;
 
 function Step({ icon: Icon, title, children }: { icon: LucideIcon; title: string; children: ReactNode }): ReactNode {
   const heading = useRef<HTMLHeadingElement>(null);
-  // A screen reader would not notice that the content has given way to this.
+  // Focus the heading, because a screen reader would not notice that this step has replaced the content.
   useEffect(() => void (document.activeElement === document.body && heading.current?.focus()), []);
   return (
     <main className={styles["step"]}>
@@ -34,6 +34,7 @@ function Step({ icon: Icon, title, children }: { icon: LucideIcon; title: string
   );
 }
 
+/** Asks for the password of a protected link. */
 export function PasswordStep(): ReactNode {
   const input = useRef<HTMLInputElement>(null);
   const [problem, setProblem] = useState("");
@@ -80,7 +81,9 @@ export function PasswordStep(): ReactNode {
   );
 }
 
-/** A link with a limit of visitors loads no bytes, not even a thumbnail, until the visitor asks. */
+/**
+ * Asks before opening a link with a visitor limit, because loading any content, even a thumbnail, counts the visitor.
+ */
 export function PlaceStep(props: { link: OpenLink; placesLeft: number; onOpen: () => void }): ReactNode {
   const { link, placesLeft, onOpen } = props;
   const sharer = link.sharerName === "" ? "" : `Shared by ${link.sharerName}`;
@@ -99,7 +102,9 @@ export function PlaceStep(props: { link: OpenLink; placesLeft: number; onOpen: (
   );
 }
 
-/** The same for every reason, so that a stranger learns nothing. */
+/**
+ * Says that a link does not work. Except for a suspension, the reason is withheld, so that a stranger learns nothing.
+ */
 export function LinkGone({ isSuspended }: { readonly isSuspended: boolean }): ReactNode {
   if (isSuspended)
     return (
@@ -114,6 +119,7 @@ export function LinkGone({ isSuspended }: { readonly isSuspended: boolean }): Re
   );
 }
 
+/** Shows why the link could not be checked, and keeps retrying. */
 export function VisitFailure({ failure }: { readonly failure: Failure }): ReactNode {
   useEffect(() => every(retryMs, checkLink), []);
   return (

@@ -14,28 +14,34 @@ export interface OpenLink {
   readonly entryId: number;
   readonly name: string;
   readonly isFolder: boolean;
-  /** Of a folder: of all files below it. Undefined if the server does not tell. */
+  /** For a folder, this is the total of all files below it. It is undefined if the server does not report it. */
   readonly sizeBytes: number | undefined;
   readonly fileCount: number;
   readonly isUploadOnly: boolean;
-  /** Can be empty. */
+  /** The name of the person who shared it, which can be empty. */
   readonly sharerName: string;
-  /** 0 = never. */
+  /** The expiry time, or 0 if the link never expires. */
   readonly expiresAtMs: number;
-  /** Set if the link has a limit of visitors, and this one is not counted yet. Their first bytes take a place. */
+  /**
+   * How many more visitors the link admits. It is set only if there is a limit and this visitor is not counted yet,
+   * which happens with their first download or upload.
+   */
   readonly placesLeft: number | undefined;
   readonly uploadBytesLeft: number;
   readonly senderName: string;
 }
 
-/** `gone`: unknown, ended or revoked, which the server does not tell apart. */
+/**
+ * The state of the public page. `gone` covers unknown, expired and revoked links, which the server does not
+ * distinguish.
+ */
 type Visit =
   | { readonly step: "loading" | "password" }
   | { readonly step: "gone"; readonly isSuspended: boolean }
   | { readonly step: "failed"; readonly failure: Failure }
   | { readonly step: "open"; readonly link: OpenLink };
 
-/** `VisitResponse` in JSON, which leaves out what is zero and has large numbers as texts. */
+/** `VisitResponse` as JSON, which omits zero values and encodes 64-bit numbers as strings. */
 interface VisitAnswer {
   readonly needsPassword?: boolean;
   readonly isUploadOnly?: boolean;
@@ -57,8 +63,8 @@ let isCheckWaiting = false;
 export const useVisit = create<{ readonly visit: Visit }>(() => ({ visit: { step: "loading" } }));
 
 /**
- * Begins or continues the visit, and shows the answer. Requests take turns, because each answer replaces the visitor's
- * cookie. Errors: unauthenticated (a wrong password), tooBusy, invalidArgument, unavailable.
+ * Begins or continues the visit, and shows the result. Requests are sent one at a time, because each response replaces
+ * the visitor's cookie. Errors: unauthenticated (a wrong password), tooBusy, invalidArgument, unavailable.
  */
 export function sendVisit(request: { readonly password?: string; readonly senderName?: string }): Promise<void> {
   const sent = lastRequest.then(async () => show(await ask(request)));
@@ -77,7 +83,10 @@ export function checkLink(): void {
   });
 }
 
-/** Visitors get no live changes. So the link is checked whenever something fails, at each step, and now and then. */
+/**
+ * Checks the link periodically, after each navigation and whenever something fails, because visitors get no live
+ * changes.
+ */
 export function followLink(history: RouterHistory): void {
   const checkIfShown = () => document.hidden || checkLink();
   checkLink();
@@ -85,7 +94,7 @@ export function followLink(history: RouterHistory): void {
   document.addEventListener("visibilitychange", checkIfShown);
   history.subscribe(checkLink);
   onSignedOut(checkLink);
-  // A picture or a film could not be loaded.
+  // This event means that an image or a video could not be loaded.
   addEventListener("error", ({ target }) => target instanceof Element && checkLink(), true);
   useDrive.subscribe((now, before) => now.failures.size > before.failures.size && checkLink());
   useToasts.subscribe(({ toasts }) => toasts.some(({ isError }) => isError) && checkLink());

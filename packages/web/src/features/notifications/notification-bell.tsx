@@ -17,15 +17,19 @@ import { useNow } from "../../ui/use-now.ts";
 import { useDrive } from "../files/drive-store.ts";
 import styles from "./notification-bell.module.css";
 
+/** The shortest time between two requests. */
 const pauseMs = 300;
 const retryMs = 5000;
 
-/** The bell with the number of unread notifications, and their list. Opening it reads them, on every device. */
+/**
+ * The bell with the unread count and the list of notifications. Opening the list marks them as read on every device.
+ */
 export function NotificationBell(): ReactNode {
   const answer = useNotifications();
   const panelId = useId();
   const panel = useRef<HTMLDivElement>(null);
-  // While the list is open, what was unread stays marked.
+  // This is set while the list is open. Notifications with a higher number stay marked as new, although they are read
+  // now.
   const [markedAfter, setMarkedAfter] = useState<bigint>();
   const all = answer === "unknown" ? undefined : answer?.notifications;
   const unread = all?.filter(({ isUnread }) => isUnread) ?? [];
@@ -53,7 +57,8 @@ export function NotificationBell(): ReactNode {
         ref={panel}
         id={panelId}
         popover="auto"
-        // While the page has a dialog, the list leaves the keys to it.
+        // Keyboard shortcuts are disabled while the page contains a dialog, so the role is set only while the list is
+        // open.
         role={isOpen ? "dialog" : undefined}
         tabIndex={-1}
         aria-label="Notifications"
@@ -86,7 +91,9 @@ export function NotificationBell(): ReactNode {
   );
 }
 
-/** Loads them, and again whenever they may have changed, one request at a time. */
+/**
+ * Loads the notifications, and reloads them after changes, one request at a time. Returns "unknown" after a failure.
+ */
 function useNotifications(): ListNotificationsResponse | "unknown" | undefined {
   const [answer, setAnswer] = useState<ListNotificationsResponse | "unknown">();
   useEffect(() => {

@@ -14,7 +14,7 @@ import { conditionsOf, type ChosenFilters } from "../files/model/filters.ts";
 import styles from "./search-page.module.css";
 
 const nearNamesMax = 5;
-/** A search with typos costs the leader more, so it waits for a pause in the typing. */
+/** A search that allows typos is expensive for the leader, so it waits for a pause in the typing. */
 const pauseMs = 150;
 
 interface NoResultsProps {
@@ -36,6 +36,7 @@ export function NoResults({ text, chosen, onClearFilters }: NoResultsProps): Rea
     },
   });
   if (near.isPending) return null;
+  // Similar names are only a suggestion, so a failure to load them is not reported.
   const found = near.data ?? [];
   const advice =
     filter === undefined
@@ -86,7 +87,7 @@ function NearName({ found, text }: { readonly found: FoundEntry; readonly text: 
 
 const wordPattern = /([\p{L}\p{M}\p{N}]+)/gu;
 
-/** Marks the words of a name that are near a typed one. */
+/** Highlights the words of a name that are similar to a typed word. */
 function marked(name: string, text: string): ReactNode {
   const queries = (text.match(wordPattern) ?? []).map((word) => parseSearch(word, { allowsTypos: true }));
   return name.split(wordPattern).map((part, position) => {

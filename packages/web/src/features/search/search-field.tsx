@@ -6,41 +6,44 @@ import styles from "../../ui/search-field.module.css";
 import { useSlashKey } from "../../ui/use-slash-key.ts";
 import { isComposing } from "../../ui/use-window-event.ts";
 
-/** `submitted`: the text for which Enter or ↓ was pressed, until the page of results has taken the focus. */
+/**
+ * `submitted` is the text for which Enter or ↓ was pressed. It is cleared once the results page has taken the focus.
+ */
 export const useSearchField = create<{ readonly submitted: string | undefined }>(() => ({ submitted: undefined }));
 
-/** Call it when the user has gone on, or the page of results has answered. */
+/** Cancels the pending move of the focus to the results, because it is done or the user has moved on. */
 export function forgetSubmitted(): void {
   useSearchField.setState({ submitted: undefined });
 }
 
-/** The field in the top bar. Its text is kept in the address, which the page of results follows. */
+/** The search field in the top bar. It keeps its text in the URL, from which the results page reads it. */
 export function SearchField(): ReactNode {
   const navigate = useNavigate();
   const { history } = useRouter();
-  const addressed = useRouterState({
+  const urlText = useRouterState({
     select: ({ location }) => (location.pathname === "/search" ? String(location.search.q ?? "") : undefined),
   });
-  // The address follows a moment later, which would move the caret.
+  // The URL changes a moment after each key. Using it as the value would move the caret, so the typed text is kept
+  // until then.
   const [typed, setTyped] = useState<string>();
-  useEffect(() => setTyped((text) => (addressed === undefined || text === addressed ? undefined : text)), [addressed]);
+  useEffect(() => setTyped((text) => (urlText === undefined || text === urlText ? undefined : text)), [urlText]);
   const input = useRef<HTMLInputElement>(null);
   useSlashKey(input);
   const change = (q: string) => {
     forgetSubmitted();
     setTyped(q);
-    const replace = (typed ?? addressed) !== undefined;
-    // The filters stay.
+    const replace = (typed ?? urlText) !== undefined;
+    // Refining a search keeps its filters and adds no history entry.
     void navigate({ to: "/search", search: (before) => ({ ...(replace ? before : {}), q }), replace });
   };
   const onKeyDown = (event: KeyboardEvent) => {
     if (isComposing(event) || !["Escape", "ArrowDown", "Enter"].includes(event.key)) return;
     event.preventDefault();
     // Without text, the page of results offers its filters.
-    if (event.key === "Enter" && (typed ?? addressed) === undefined) return change("");
-    if (event.key !== "Escape") return useSearchField.setState({ submitted: typed ?? addressed });
+    if (event.key === "Enter" && (typed ?? urlText) === undefined) return change("");
+    if (event.key !== "Escape") return useSearchField.setState({ submitted: typed ?? urlText });
     input.current?.blur();
-    if (addressed === undefined) return;
+    if (urlText === undefined) return;
     if (history.canGoBack()) history.back();
     else void navigate({ to: "/" });
   };
@@ -57,7 +60,7 @@ export function SearchField(): ReactNode {
         autoComplete="off"
         spellCheck={false}
         maxLength={255}
-        value={typed ?? addressed ?? ""}
+        value={typed ?? urlText ?? ""}
         onChange={(event) => change(event.target.value)}
         onKeyDown={onKeyDown}
       />

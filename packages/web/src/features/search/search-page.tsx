@@ -19,7 +19,7 @@ const typingMs = 60;
 /** The first page is smaller, because it is loaded for every key. */
 const laterPageRows = 200;
 
-/** Why matches inside files may be missing. */
+/** The notes that explain why matches inside files may be missing. */
 const indexGaps: Partial<Record<IndexState, string>> = {
   [IndexState.FILLING]: "Still reading files…",
   [IndexState.SCANNING]: "Still reading scans…",
@@ -89,36 +89,33 @@ export function SearchPage(): ReactNode {
 }
 
 /**
- * After Enter in the search field, goes to the first result or similar name, as soon as the results for that text are
- * there. `resultCount`: undefined until then.
+ * After Enter in the search field, focuses the first result or similar name as soon as the results for that text have
+ * loaded. `resultCount` is undefined until then.
  */
 function useSubmitted(text: string, resultCount: number | undefined): void {
   const isSubmitted = useSearchField(({ submitted }) => submitted === text);
   useEffect(() => {
     if (!isSubmitted || resultCount === undefined) return undefined;
     let frame = 0;
-    const go = () => {
+    const focusFirst = () => {
       const result = document.querySelector<HTMLElement>("[data-row][tabindex='0']");
       // A new list draws its rows when it knows its height.
-      if (result === null && resultCount > 0) return void (frame = requestAnimationFrame(go));
+      if (result === null && resultCount > 0) {
+        frame = requestAnimationFrame(focusFirst);
+        return;
+      }
       forgetSubmitted();
       // A click selects the result and gives it the focus.
-      if (result !== null) return result.click();
-      return document.querySelector<HTMLElement>("[data-similar-names] a")?.focus();
+      if (result !== null) result.click();
+      else document.querySelector<HTMLElement>("[data-similar-names] a")?.focus();
     };
-    go();
+    focusFirst();
     return () => cancelAnimationFrame(frame);
   }, [isSubmitted, resultCount]);
 }
 
-function pageOf({
-  entries,
-  cursor,
-  orderCursor,
-  totalCount,
-  isIncomplete,
-  indexState,
-}: SearchResponse): ListingPage<Cursor> {
+function pageOf(response: SearchResponse): ListingPage<Cursor> {
+  const { entries, cursor, orderCursor, totalCount, isIncomplete, indexState } = response;
   return {
     rows: entries.map((found) => ({ entry: found.entry, ...infoOf(found) })),
     next: cursor === 0n && orderCursor.length === 0 ? undefined : { cursor, orderCursor },

@@ -1,4 +1,6 @@
 import { create } from "zustand";
 
-/** Counts up when the change feed says that an app password was used, or may have missed that. */
+/**
+ * A counter that increases when the change feed reports the use of an app password, or may have missed such a report.
+ */
 export const useAppPasswordUses = create(() => ({ count: 0 }));

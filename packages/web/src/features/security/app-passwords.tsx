@@ -25,12 +25,12 @@ const words = {
   },
 } as const;
 
-/** Passwords for programs, or their S3 keys. */
+/** Lists the account's app passwords or its S3 keys, with buttons that create and revoke them. */
 export function AppPasswords({ kind }: { readonly kind: AppPasswordKind }): ReactNode {
   const { data, error } = useAppPasswords();
-  const listed = data?.appPasswords.filter(({ accessKeyId }) => (accessKeyId === "") === (kind === "password"));
+  const listed = data?.appPasswords.filter(({ accessKeyId }) => kind === (accessKeyId === "" ? "password" : "s3Key"));
   const [isOpen, setOpen] = useState(false);
-  const end = ({ appPasswordId, name }: AppPasswordInfo) =>
+  const revoke = ({ appPasswordId, name }: AppPasswordInfo) =>
     followChange(security.endAppPassword({ appPasswordId }), `“${name}” gives no access any more`);
   return (
     <SecuritySection
@@ -55,9 +55,9 @@ export function AppPasswords({ kind }: { readonly kind: AppPasswordKind }): Reac
             icon={appPassword.folderId === 0n ? KeyRound : Folder}
             title={appPassword.name}
             tags={tagsOf(appPassword)}
-            detail={[appPassword.accessKeyId, useOf(appPassword)].filter(Boolean).join(" · ")}
+            detail={[appPassword.accessKeyId, describeUse(appPassword)].filter(Boolean).join(" · ")}
             action={
-              <Button onClick={() => end(appPassword)} aria-label={`End ${appPassword.name}`}>
+              <Button onClick={() => revoke(appPassword)} aria-label={`End ${appPassword.name}`}>
                 End
               </Button>
             }
@@ -69,29 +69,23 @@ export function AppPasswords({ kind }: { readonly kind: AppPasswordKind }): Reac
   );
 }
 
-function tagsOf({
-  folderId,
-  folderPath,
-  isReadOnly,
-  mayDeletePermanently,
-  bypassesTrash,
-  mayLockObjects,
-  expiresAtMs,
-}: AppPasswordInfo): readonly string[] {
+function tagsOf(info: AppPasswordInfo): readonly string[] {
+  const { folderId, folderPath, isReadOnly, mayDeletePermanently, bypassesTrash, mayLockObjects } = info;
   const folderName = folderPath.slice(folderPath.lastIndexOf("/") + 1);
   const place = folderId === 0n ? "All files" : folderPath === "" ? "A deleted folder" : `Only ${folderName}`;
-  const end = Number(expiresAtMs);
+  const expiresAtMs = Number(info.expiresAtMs);
+  const expiry = expiresAtMs <= nowMs() ? "Expired" : `Ends ${formatWhen(expiresAtMs, nowMs())}`;
   return [
     place,
     ...(isReadOnly ? ["Read only"] : []),
     ...(mayDeletePermanently ? ["Can delete permanently"] : []),
     ...(bypassesTrash ? ["Bypasses the trash"] : []),
     ...(mayLockObjects ? ["Can use Object Lock"] : []),
-    ...(end === 0 ? [] : [end <= nowMs() ? "Expired" : `Ends ${formatWhen(end, nowMs())}`]),
+    ...(expiresAtMs === 0 ? [] : [expiry]),
   ];
 }
 
-function useOf({ lastUsedAtMs, lastAddress }: AppPasswordInfo): string {
+function describeUse({ lastUsedAtMs, lastAddress }: AppPasswordInfo): string {
   if (lastUsedAtMs === 0n) return "Not used yet";
   const when = `Used ${formatWhen(Number(lastUsedAtMs), nowMs())}`;
   return lastAddress === "" ? when : `${when} from ${lastAddress}`;

@@ -1,10 +1,9 @@
-import { useRef, type FormEvent, type ReactNode } from "react";
+import { useRef, type ReactNode } from "react";
 import type { PrepareAuthenticatorResponse } from "@holdfast/proto/drive/v1/drive";
-import { formText } from "../../lib/form-text.ts";
+import { formText, submitHandler } from "../../lib/form-text.ts";
 import { failureOf, useMutation } from "../../lib/query.ts";
 import { security } from "../../lib/security-client.ts";
-import { Button } from "../../ui/button.tsx";
-import { Modal } from "../../ui/modal.tsx";
+import { FormButtons, Modal } from "../../ui/modal.tsx";
 import styles from "./dialogs.module.css";
 import { Field } from "./field.tsx";
 import { QrCode } from "./qr-code.tsx";
@@ -24,10 +23,7 @@ export function AuthenticatorDialog({ prepared, onClose }: AuthenticatorDialogPr
     onSuccess: reloadSecurity,
     onError: () => input.current?.select(),
   });
-  const submit = (event: FormEvent<HTMLFormElement>) => {
-    event.preventDefault();
-    mutate(formText(new FormData(event.currentTarget), "code"));
-  };
+  const submit = submitHandler((form) => mutate(formText(form, "code")));
   if (data !== undefined) {
     return (
       <SecretDialog
@@ -45,14 +41,7 @@ export function AuthenticatorDialog({ prepared, onClose }: AuthenticatorDialogPr
       text="Any app for one-time codes will do. Let it read this picture, or type the secret into it."
       onClose={onClose}
       initialFocus={input}
-      footer={
-        <>
-          <Button onClick={onClose}>Cancel</Button>
-          <Button look="primary" type="submit" form="authenticator" disabled={isPending}>
-            Set up
-          </Button>
-        </>
-      }
+      footer={<FormButtons formId="authenticator" verb="Set up" isDisabled={isPending} onCancel={onClose} />}
     >
       <form id="authenticator" className={styles["form"]} onSubmit={submit}>
         <QrCode text={prepared.uri} label="QR code with the secret" />

@@ -9,12 +9,14 @@ import { SecurityItem } from "./security-list.tsx";
 import styles from "./security-page.module.css";
 import { followChange, useAuthenticator } from "./security-queries.ts";
 
-// It brings the code that draws QR codes.
+// The dialog is loaded on demand, because it includes the QR code library.
 const AuthenticatorDialog = lazy(() =>
   import("./authenticator-dialog.tsx").then((module) => ({ default: module.AuthenticatorDialog })),
 );
 
-/** The account's authenticator app: set up, replaced or removed here. Below it, where codes are sent. */
+/**
+ * The row that sets up, replaces or removes the authenticator app, followed by a row for each address that gets codes.
+ */
 export function AuthenticatorItem(): ReactNode {
   const { data, error } = useAuthenticator();
   const prepare = useMutation({ mutationFn: () => security.prepareAuthenticator({}), onError: showFailure });

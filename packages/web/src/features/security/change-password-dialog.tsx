@@ -1,16 +1,16 @@
-import { useRef, type FormEvent, type ReactNode } from "react";
-import { formText } from "../../lib/form-text.ts";
+import { useRef, type ReactNode } from "react";
+import { formText, submitHandler } from "../../lib/form-text.ts";
 import { failureOf, useMutation } from "../../lib/query.ts";
 import { sessions } from "../../lib/rpc.ts";
-import { Button } from "../../ui/button.tsx";
 import { useChrome } from "../../ui/chrome-store.ts";
-import { Modal } from "../../ui/modal.tsx";
+import { FormButtons, Modal } from "../../ui/modal.tsx";
 import { PasswordInput } from "../../ui/password-input.tsx";
 import { showToast } from "../../ui/toast-store.ts";
 import { Field } from "./field.tsx";
 import styles from "./dialogs.module.css";
 import { reloadSecurity } from "./security-queries.ts";
 
+/** Changes the account's password, which signs out all other devices. */
 export function ChangePasswordDialog({ onClose }: { readonly onClose: () => void }): ReactNode {
   const email = useChrome((chrome) => chrome.email);
   const first = useRef<HTMLInputElement>(null);
@@ -25,25 +25,16 @@ export function ChangePasswordDialog({ onClose }: { readonly onClose: () => void
   });
   const { kind, title = "" } = failureOf(error) ?? {};
   const problem = kind === "invalidArgument" ? { old: "", next: title } : { old: title, next: "" };
-  const submit = (event: FormEvent<HTMLFormElement>) => {
-    event.preventDefault();
-    mutate(new FormData(event.currentTarget));
-  };
   return (
     <Modal
       title="Change the password"
       onClose={onClose}
       initialFocus={first}
       footer={
-        <>
-          <Button onClick={onClose}>Cancel</Button>
-          <Button look="primary" type="submit" form="change-password" disabled={isPending}>
-            Change the password
-          </Button>
-        </>
+        <FormButtons formId="change-password" verb="Change the password" isDisabled={isPending} onCancel={onClose} />
       }
     >
-      <form id="change-password" className={styles["form"]} onSubmit={submit}>
+      <form id="change-password" className={styles["form"]} onSubmit={submitHandler(mutate)}>
         <input className="visually-hidden" name="email" autoComplete="username" value={email} readOnly tabIndex={-1} />
         <Field label="Current password" problem={problem.old}>
           <PasswordInput ref={first} name="old" autoComplete="current-password" required />

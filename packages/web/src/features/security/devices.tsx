@@ -1,18 +1,18 @@
 import type { SessionInfo } from "@holdfast/proto/drive/v1/drive";
 import { Laptop, Smartphone, SquareTerminal } from "lucide-react";
 import type { ReactNode } from "react";
-import { formatWhen } from "../../lib/format.ts";
+import { capitalized, formatWhen } from "../../lib/format.ts";
 import { problemOf } from "../../lib/query.ts";
 import { sessions } from "../../lib/rpc.ts";
 import { security } from "../../lib/security-client.ts";
 import { nowMs } from "../../lib/time.ts";
 import { Button } from "../../ui/button.tsx";
-import { capitalised, clientWords, isHandheld } from "../../lib/client-words.ts";
+import { clientWords, isHandheld } from "../../lib/client-words.ts";
 import { SecurityItem, SecuritySection } from "./security-list.tsx";
 import styles from "./security-page.module.css";
 import { followChange, useSecurityQuery } from "./security-queries.ts";
 
-/** Where the account is signed in. */
+/** Lists the account's sessions, the current one first, with buttons that sign out the others. */
 export function Devices(): ReactNode {
   const { data, error } = useSecurityQuery("sessions", () => sessions.listSessions({}));
   const all = data?.sessions ?? [];
@@ -45,7 +45,7 @@ export function Devices(): ReactNode {
 
 function Device({ session, onEnd }: { readonly session: SessionInfo; readonly onEnd: () => void }): ReactNode {
   const isTerminal = session.channel === "cli";
-  const title = capitalised(isTerminal ? "the command line" : clientWords(session.client));
+  const title = capitalized(isTerminal ? "the command line" : clientWords(session.client));
   return (
     <SecurityItem
       icon={isTerminal ? SquareTerminal : isHandheld(session.client) ? Smartphone : Laptop}
@@ -70,5 +70,5 @@ function describeUse({ address, startedAtMs, lastAddress, lastUsedAtMs }: Sessio
   const used = lastUsedAtMs === startedAtMs ? "" : `used ${formatWhen(Number(lastUsedAtMs), nowMs())}`;
   const from = address === "" || address === lastAddress ? "" : ` from ${address}`;
   const parts = [used, `signed in ${formatWhen(Number(startedAtMs), nowMs())}${from}`].filter((part) => part !== "");
-  return lastAddress === "" ? capitalised(parts.join(" · ")) : [lastAddress, ...parts].join(" · ");
+  return lastAddress === "" ? capitalized(parts.join(" · ")) : [lastAddress, ...parts].join(" · ");
 }

@@ -1,9 +1,10 @@
-import { useRef, useState, type FormEvent, type ReactNode } from "react";
+import { dayMs } from "@holdfast/base";
+import { useRef, useState, type ReactNode } from "react";
 import { basePath } from "../../lib/base-path.ts";
+import { submitHandler } from "../../lib/form-text.ts";
 import { failureOf, useMutation } from "../../lib/query.ts";
 import { security } from "../../lib/security-client.ts";
-import { Button } from "../../ui/button.tsx";
-import { Modal } from "../../ui/modal.tsx";
+import { FormButtons, Modal } from "../../ui/modal.tsx";
 import { useSession } from "../auth/session.ts";
 import { devices } from "../devices/device-client.ts";
 import { s3OffWords, s3Variables } from "../devices/model/s3-snippets.ts";
@@ -14,7 +15,6 @@ import styles from "./dialogs.module.css";
 import { SecretDialog } from "./secret-dialog.tsx";
 import { reloadSecurity } from "./security-queries.ts";
 
-const dayMs = 86_400_000;
 const lifetimes = [
   [0, "Until I end it"],
   [30 * dayMs, "30 days"],
@@ -69,10 +69,6 @@ export function NewAppPasswordDialog({ kind, onClose }: NewAppPasswordDialogProp
     },
     onSuccess: reloadSecurity,
   });
-  const submit = (event: FormEvent) => {
-    event.preventDefault();
-    mutate();
-  };
   if (data !== undefined && "accessKeyId" in data) {
     const text = `The secret is shown only now. ${data.s3Endpoint === "" ? s3OffWords : "Most S3 programs read these variables."}`;
     return (
@@ -104,15 +100,10 @@ export function NewAppPasswordDialog({ kind, onClose }: NewAppPasswordDialogProp
       onClose={onClose}
       initialFocus={first}
       footer={
-        <>
-          <Button onClick={onClose}>Cancel</Button>
-          <Button look="primary" type="submit" form="new-app-password" disabled={isPending}>
-            {words[kind].submit}
-          </Button>
-        </>
+        <FormButtons formId="new-app-password" verb={words[kind].submit} isDisabled={isPending} onCancel={onClose} />
       }
     >
-      <form id="new-app-password" className={styles["form"]} onSubmit={submit}>
+      <form id="new-app-password" className={styles["form"]} onSubmit={submitHandler(() => mutate())}>
         <Field label="Name" hint="So that you know it again" problem={failureOf(error)?.title ?? ""}>
           <input
             ref={first}
@@ -154,9 +145,9 @@ export function NewAppPasswordDialog({ kind, onClose }: NewAppPasswordDialogProp
         </fieldset>
         <Field label="Works for">
           <select value={lifetimeMs} onChange={(event) => setLifetimeMs(Number(event.target.value))}>
-            {lifetimes.map(([durationMs, words]) => (
+            {lifetimes.map(([durationMs, label]) => (
               <option key={durationMs} value={durationMs}>
-                {words}
+                {label}
               </option>
             ))}
           </select>

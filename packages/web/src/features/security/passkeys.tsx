@@ -26,7 +26,7 @@ export function Passkeys(): ReactNode {
           key={passkey.credentialId.join()}
           icon={KeyRound}
           title={`Passkey of ${passkey.name}`}
-          detail={useOf(passkey)}
+          detail={describeUse(passkey)}
           action={
             <Button onClick={() => remove(passkey)} aria-label={`Remove the passkey of ${passkey.name}`}>
               Remove
@@ -37,11 +37,7 @@ export function Passkeys(): ReactNode {
       <SecurityItem
         icon={KeyRound}
         title={passkeys.length === 0 ? "Passkey" : "Another passkey"}
-        detail={
-          error === null
-            ? (obstacle ?? "Sign in with your fingerprint, face or PIN instead of the password")
-            : problemOf(error)
-        }
+        detail={problemOf(error) || (obstacle ?? "Sign in with your fingerprint, face or PIN instead of the password")}
         action={
           <Button onClick={add} disabled={obstacle !== undefined} aria-label="Add a passkey">
             Add
@@ -52,7 +48,7 @@ export function Passkeys(): ReactNode {
   );
 }
 
-function useOf({ createdAtMs, lastUsedAtMs }: PasskeyInfo): string {
+function describeUse({ createdAtMs, lastUsedAtMs }: PasskeyInfo): string {
   const isUsed = lastUsedAtMs > 0n;
   return `${isUsed ? "Used" : "Added"} ${formatWhen(Number(isUsed ? lastUsedAtMs : createdAtMs), nowMs())}`;
 }

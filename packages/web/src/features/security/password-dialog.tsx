@@ -1,11 +1,10 @@
 import { useLocation } from "@tanstack/react-router";
-import { useRef, type FormEvent, type ReactNode } from "react";
-import { formText } from "../../lib/form-text.ts";
+import { useRef, type ReactNode } from "react";
+import { formText, submitHandler } from "../../lib/form-text.ts";
 import { failureOf, useMutation, useQuery } from "../../lib/query.ts";
 import { sessions } from "../../lib/rpc.ts";
 import { security } from "../../lib/security-client.ts";
-import { Button } from "../../ui/button.tsx";
-import { Modal } from "../../ui/modal.tsx";
+import { FormButtons, Modal } from "../../ui/modal.tsx";
 import { PasswordInput } from "../../ui/password-input.tsx";
 import { usePasswordQuestion } from "../../ui/password-question.ts";
 import { ProviderSignIn } from "../auth/provider-sign-in.tsx";
@@ -17,7 +16,7 @@ import styles from "./dialogs.module.css";
 export function PasswordDialog(): ReactNode {
   const answer = usePasswordQuestion((state) => state.answer);
   const email = useSession((state) => state.signedIn?.email ?? "");
-  // People who come through the provider may have no password. Signing in there again counts as giving it.
+  // Users of the identity provider may have no password. Signing in there again also confirms who they are.
   const { data: options } = useQuery({ queryKey: ["signInOptions"], queryFn: () => sessions.getSignInOptions({}) });
   const { href } = useLocation();
   const input = useRef<HTMLInputElement>(null);
@@ -26,10 +25,7 @@ export function PasswordDialog(): ReactNode {
     onSuccess: () => answer?.(true),
     onError: () => input.current?.select(),
   });
-  const submit = (event: FormEvent<HTMLFormElement>) => {
-    event.preventDefault();
-    mutate(formText(new FormData(event.currentTarget), "password"));
-  };
+  const submit = submitHandler((form) => mutate(formText(form, "password")));
   const cancel = () => answer?.(false);
   return (
     <Modal
@@ -38,14 +34,7 @@ export function PasswordDialog(): ReactNode {
       text="This could give others access to your files, so it needs your password again."
       onClose={cancel}
       initialFocus={input}
-      footer={
-        <>
-          <Button onClick={cancel}>Cancel</Button>
-          <Button look="primary" type="submit" form="password-again" disabled={isPending}>
-            Go on
-          </Button>
-        </>
-      }
+      footer={<FormButtons formId="password-again" verb="Go on" isDisabled={isPending} onCancel={cancel} />}
     >
       <form id="password-again" className={styles["form"]} onSubmit={submit}>
         <input className="visually-hidden" name="email" autoComplete="username" value={email} readOnly tabIndex={-1} />

@@ -1,5 +1,6 @@
 import { Link } from "@tanstack/react-router";
-import { useState, type FormEvent, type ReactNode } from "react";
+import { useState, type ReactNode } from "react";
+import { submitHandler } from "../../lib/form-text.ts";
 import { initialsOf } from "../../lib/initials.ts";
 import { failureOf, useMutation } from "../../lib/query.ts";
 import { Button } from "../../ui/button.tsx";
@@ -9,7 +10,7 @@ import { changeName, useSession, type SignedIn } from "../auth/session.ts";
 import { Field } from "./field.tsx";
 import styles from "./profile-page.module.css";
 
-/** `/profile`: whose account this is. */
+/** `/profile`: shows the user's name and e-mail address, and lets them change the name. */
 export function ProfilePage(): ReactNode {
   const account = useSession((state) => state.signedIn);
   return (
@@ -25,10 +26,7 @@ function Profile({ account }: { readonly account: SignedIn }): ReactNode {
     mutationFn: () => changeName(name.trim()),
     onSuccess: () => showToast("Your name is saved"),
   });
-  const submit = (event: FormEvent) => {
-    event.preventDefault();
-    if (!isPending) mutate();
-  };
+  const submit = submitHandler(() => isPending || mutate());
   return (
     <div className={styles["page"]}>
       <div className={styles["person"]}>

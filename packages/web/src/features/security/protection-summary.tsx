@@ -4,7 +4,10 @@ import { judgeProtection } from "./model/protection.ts";
 import styles from "./security-page.module.css";
 import { useAuthenticator, usePasskeys } from "./security-queries.ts";
 
-/** How well the account is protected, in a sentence. While that is unknown, only its place is kept. */
+/**
+ * Says how well the account is protected. An empty box reserves the space until that is known; the rows below report
+ * errors.
+ */
 export function ProtectionSummary(): ReactNode {
   const { data: passkeys } = usePasskeys();
   const { data: authenticator } = useAuthenticator();

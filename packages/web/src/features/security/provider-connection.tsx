@@ -6,7 +6,9 @@ import { showFailure } from "../../ui/failure-toast.ts";
 import { SecurityItem } from "./security-list.tsx";
 import { followChange, useSecurityQuery } from "./security-queries.ts";
 
-/** The sign-in provider, if there is one. */
+/**
+ * The row that connects the account to the identity provider or disconnects it. It is hidden if there is no provider.
+ */
 export function ProviderConnection(): ReactNode {
   const { data } = useSecurityQuery("provider", () => security.getProviderConnection({}));
   if (data === undefined || data.providerName === "") return null;

@@ -2,7 +2,7 @@ import { create } from "qrcode";
 import type { ReactNode } from "react";
 import styles from "./qr-code.module.css";
 
-/** Light modules around the code, without which some cameras don't find it. */
+/** The width of the blank border in modules. Some cameras do not find a code without it. */
 const margin = 4;
 
 /** A text as a QR code, dark on light in every theme. */

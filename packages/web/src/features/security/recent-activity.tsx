@@ -17,8 +17,8 @@ const load = async (): Promise<readonly Incident[]> =>
 export function RecentActivity(): ReactNode {
   const { data = [], error } = useSecurityQuery("history", load);
   const [isAll, setAll] = useState(false);
-  const told = tellIncidents(data);
-  const shown = isAll ? told : told.slice(0, shownAtFirst);
+  const incidents = tellIncidents(data);
+  const shown = isAll ? incidents : incidents.slice(0, shownAtFirst);
   return (
     <section className={styles["activity"]} aria-label="Recent activity">
       <header className={styles["head"]}>
@@ -33,7 +33,7 @@ export function RecentActivity(): ReactNode {
           </li>
         ))}
       </ul>
-      {shown.length < told.length && <Button onClick={() => setAll(true)}>Show older ones</Button>}
+      {shown.length < incidents.length && <Button onClick={() => setAll(true)}>Show older ones</Button>}
     </section>
   );
 }

@@ -9,7 +9,7 @@ interface SecretDialogProps {
   readonly title: string;
   readonly text: string;
   readonly lines: readonly string[];
-  /** The button that closes the dialog. */
+  /** The label of the button that closes the dialog. */
   readonly done: string;
   readonly onClose: () => void;
   /** Shown below the secret. */

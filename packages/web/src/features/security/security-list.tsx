@@ -33,7 +33,7 @@ interface SecurityItemProps {
   readonly action: ReactNode;
 }
 
-/** A row of such a list. */
+/** A row in a `SecuritySection`. */
 export function SecurityItem(props: SecurityItemProps): ReactNode {
   const { icon: Icon, title, tags = [], detail, isHighlighted = false, action } = props;
   return (

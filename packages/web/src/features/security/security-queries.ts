@@ -16,7 +16,7 @@ export function useSecurityQuery<Data>(name: string, load: () => Promise<Data>):
   return useQuery({ queryKey: ["security", name], queryFn: load });
 }
 
-/** Loaded again whenever one is used. */
+/** Loads the app passwords and S3 keys, and reloads them whenever one is used. */
 export function useAppPasswords(): UseQueryResult<ListAppPasswordsResponse> {
   const query = useSecurityQuery("appPasswords", () => security.listAppPasswords({}));
   useRefetchOnChange(query, useAppPasswordUses().count);
@@ -36,7 +36,7 @@ export function reloadSecurity(): void {
   void queryClient.invalidateQueries({ queryKey: ["security"] });
 }
 
-/** Waits for a change of the account and tells how it went. */
+/** Waits for a change to the account, then shows `message` and reloads the page's data, or shows the error. */
 export function followChange(change: Promise<unknown>, message: string): void {
   change.then(
     () => {

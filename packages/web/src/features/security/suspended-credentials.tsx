@@ -57,7 +57,10 @@ async function disableAccount({ granteeId }: SuspendedCredential): Promise<void>
   await admin.changeUser({ userId: granteeId, isDisabled: true });
 }
 
-/** What a restore has suspended and the user can confirm. It shows nothing if there is no such item. */
+/**
+ * Lists the credentials and shares that a restore has suspended, for the user to confirm. It is hidden if there are
+ * none.
+ */
 export function SuspendedCredentials(): ReactNode {
   const { data, error } = useSecurityQuery("suspended", () => security.listSuspended({}));
   if (error !== null) return <p role="alert">{problemOf(error)}</p>;
@@ -65,7 +68,7 @@ export function SuspendedCredentials(): ReactNode {
     kind === "otherShare" ? "others" : "own",
   );
   const confirmAll = ({ currentTarget }: MouseEvent<HTMLElement>) =>
-    resolve(security.confirmSuspended({ all: true }), "Everything in the list works again", currentTarget);
+    followRowChange(security.confirmSuspended({ all: true }), "Everything in the list works again", currentTarget);
   return (
     <>
       {own.length > 0 && (
@@ -109,7 +112,11 @@ function SuspendedItem({ credential }: { readonly credential: SuspendedCredentia
   const { credentialId, name, createdAtMs, detail } = credential;
   const { name: kindName, icon, refusal } = kinds[credential.kind] ?? { name: credential.kind, icon: KeyRound };
   const confirm = ({ currentTarget }: MouseEvent<HTMLElement>) =>
-    resolve(security.confirmSuspended({ credentialIds: [credentialId] }), `“${name}” works again`, currentTarget);
+    followRowChange(
+      security.confirmSuspended({ credentialIds: [credentialId] }),
+      `“${name}” works again`,
+      currentTarget,
+    );
   return (
     <SecurityItem
       icon={icon}
@@ -122,7 +129,7 @@ function SuspendedItem({ credential }: { readonly credential: SuspendedCredentia
             <Button
               aria-label={`${refusal.verb} ${name}`}
               onClick={({ currentTarget }) =>
-                resolve(refusal.run(credential), `“${name}” was ${refusal.verb.toLowerCase()}d`, currentTarget)
+                followRowChange(refusal.run(credential), `“${name}” was ${refusal.verb.toLowerCase()}d`, currentTarget)
               }
             >
               {refusal.verb}
@@ -141,7 +148,7 @@ function SuspendedItem({ credential }: { readonly credential: SuspendedCredentia
  * Reports a change that removes the pressed button. The keyboard focus moves to the same button of a neighbouring row, or
  * to the page if there is none.
  */
-function resolve(change: Promise<unknown>, message: string, button: HTMLElement): void {
+function followRowChange(change: Promise<unknown>, message: string, button: HTMLElement): void {
   const moveFocus = () => {
     const row = button.closest("li");
     const neighbour = row?.nextElementSibling ?? row?.previousElementSibling;

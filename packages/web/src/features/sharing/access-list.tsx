@@ -6,19 +6,19 @@ import { Avatar } from "../../ui/avatar.tsx";
 import { Button } from "../../ui/button.tsx";
 import { useChrome } from "../../ui/chrome-store.ts";
 import { openDialog } from "../../ui/overlay-store.ts";
-import { describeProfile, explainAccess, type Access } from "./model/access.ts";
+import { describeProfile, explainAccess, noRole, type Access } from "./model/access.ts";
 import { RoleMenu } from "./role-menu.tsx";
 import styles from "./share-dialog.module.css";
 import type { EntryAccess } from "./use-access.ts";
 
-/** So many are drawn at a time. */
+/** The number of rows shown at first, and added by each "Show more". */
 const pageRows = 50;
 /** A longer list has a field that filters it. */
 const unfilteredMax = 10;
 
 interface AccessListProps {
   readonly access: EntryAccess;
-  /** Undefined if the user may not share. Role 0 ends the entry's own share. */
+  /** Changes a role; `noRole` removes the entry's own share. It is undefined if the user may not share. */
   readonly onChange: ((one: Access, role: Role) => void) | undefined;
 }
 
@@ -85,24 +85,24 @@ function Row({ profile, note = "", children }: RowProps): ReactNode {
   );
 }
 
-function AccessMenu({
-  one,
-  onChange,
-}: {
+interface AccessMenuProps {
   readonly one: Access;
   readonly onChange: (one: Access, role: Role) => void;
-}): ReactNode {
+}
+
+function AccessMenu({ one, onChange }: AccessMenuProps): ReactNode {
   const { grantee, role, ownRole, inherited } = one;
+  // The server omits the id of a parent folder that the user cannot see.
   const entryId = Number(inherited?.entryId ?? 0);
-  const inheritedRole: number = inherited?.role ?? 0;
-  const above = {
+  const inheritedRole: number = inherited?.role ?? noRole;
+  const openParent = {
     label: `Change it at “${inherited?.entryName}”…`,
     onSelect: () => openDialog({ kind: "share", entryId }),
   };
-  const ending = {
+  const removal = {
     label: inherited === undefined ? "Remove access" : "Remove the share given here",
     isDangerous: true,
-    onSelect: () => onChange(one, 0),
+    onSelect: () => onChange(one, noRole),
   };
   return (
     <RoleMenu
@@ -110,7 +110,7 @@ function AccessMenu({
       role={role}
       roleMin={inheritedRole}
       onChange={(chosen) => onChange(one, chosen)}
-      items={[...(entryId === 0 ? [] : [above]), ...(ownRole === 0 ? [] : [ending])]}
+      items={[...(entryId === 0 ? [] : [openParent]), ...(ownRole === noRole ? [] : [removal])]}
     />
   );
 }

@@ -4,12 +4,13 @@ import type { Profile } from "@holdfast/proto/model/v1/model";
 import type { ReactNode } from "react";
 import { isStopped } from "../../lib/link-words.ts";
 import { formatRole, nameOf } from "../../lib/profile-words.ts";
-import { problemOf, queryClient, useMutation, useQuery } from "../../lib/query.ts";
+import { problemOf, useMutation, useQuery } from "../../lib/query.ts";
 import { randomHex } from "../../lib/random.ts";
 import { shares } from "../../lib/share-client.ts";
 import { Button } from "../../ui/button.tsx";
 import styles from "./access-review.module.css";
 import { links } from "./link-client.ts";
+import { reloadAccess } from "./use-access.ts";
 
 interface AccessReviewProps {
   readonly entryId: number;
@@ -30,7 +31,7 @@ export function AccessReview({ entryId, formerManager }: AccessReviewProps): Rea
     mutationFn: async (changes: readonly Change[]) => {
       for (const change of changes) await change();
     },
-    onSettled: () => Promise.all(["links", "access"].map((key) => queryClient.invalidateQueries({ queryKey: [key] }))),
+    onSettled: reloadAccess,
   });
   if (data === undefined) return null;
   const action = (label: string, ...changes: readonly Change[]) => (
@@ -42,7 +43,7 @@ export function AccessReview({ entryId, formerManager }: AccessReviewProps): Rea
   // The entry's own stopped links are in the link section.
   const listed = data.links.filter((link) => formerManager !== undefined || Number(link.entryId) !== entryId);
   if (listed.length + addedShares.length + remainingShares.length === 0) return null;
-  const who = nameOrRemoved(formerManager);
+  const who = nameOf(formerManager);
   return (
     <section className={styles["review"]} aria-label="Access to review">
       <Group title={`${who} still has access through these shares`}>
@@ -64,7 +65,7 @@ export function AccessReview({ entryId, formerManager }: AccessReviewProps): Rea
             <span>
               Link to “{link.entryName}”
               <small>
-                Created by {nameOrRemoved(link.creator)} · {isStopped(link) ? "Stopped" : "Not stopped"}
+                Created by {nameOf(link.creator)} · {isStopped(link) ? "Stopped" : "Not stopped"}
               </small>
             </span>
             {isStopped(link) &&
@@ -81,7 +82,7 @@ export function AccessReview({ entryId, formerManager }: AccessReviewProps): Rea
           <li key={keyOf(share)}>
             <span>
               {describeShare(share)}
-              <small>Added by {nameOrRemoved(share.sharedBy)}</small>
+              <small>Added by {nameOf(share.sharedBy)}</small>
             </span>
             {action("Keep", confirmation(share))}
             {action("Remove", removal(share))}
@@ -122,7 +123,7 @@ function removal({ entryId, grantee }: Share): Change {
   return () => shares.removeShare({ requestId: randomHex(), entryId, granteeId: grantee?.id ?? 0n });
 }
 
-/** Sharing again makes the share one's own. */
+/** Keeps a share by granting it again, which records the current user as the one who shared. */
 function confirmation({ entryId, grantee, role }: Share): Change {
   return () => shares.setShares({ requestId: randomHex(), entryId, granteeIds: [grantee?.id ?? 0n], role });
 }
@@ -132,9 +133,5 @@ function keyOf({ entryId, grantee }: Share): string {
 }
 
 function describeShare({ grantee, role, entryName }: Share): string {
-  return `${nameOrRemoved(grantee)} ${formatRole(role)} ${entryName === "" ? "a folder above" : `“${entryName}”`}`;
-}
-
-function nameOrRemoved(profile: Profile | undefined): string {
-  return profile === undefined ? "a removed account" : nameOf(profile);
+  return `${nameOf(grantee)} ${formatRole(role)} ${entryName === "" ? "a folder above" : `“${entryName}”`}`;
 }

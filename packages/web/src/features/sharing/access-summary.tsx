@@ -1,4 +1,4 @@
-/** Who has access, in short: above a folder and in the details. Both lead to the share dialog. */
+/** Summaries of who has access, for the folder header and the details panel. Both open the share dialog. */
 import type { Profile } from "@holdfast/proto/model/v1/model";
 import { UserPlus, Users } from "lucide-react";
 import type { ReactNode } from "react";
@@ -22,22 +22,25 @@ interface Person {
   readonly role: string;
 }
 
-/** The owner first. The server is not asked about what is known to be private. */
+/**
+ * Returns the people who have access, the owner first. It sends no request for an entry that is known to be private.
+ */
 function usePeople(entryId: number): readonly Person[] | "private" | "loading" | "unknown" {
   const isOnlyOwn = useDrive(() => isPrivate(entryId));
   const { data, isError } = useAccess(entryId, !isOnlyOwn);
   if (isOnlyOwn) return "private";
-  if (isError || data === undefined) return isError ? "unknown" : "loading";
+  if (isError) return "unknown";
+  if (data === undefined) return "loading";
   const others = data.others.map(({ grantee, role }) => ({ profile: grantee, role: formatRole(role) }));
   return data.owner === undefined ? others : [{ profile: data.owner, role: "owner" }, ...others];
 }
 
 /** The button above an open folder, with the avatars of the others who have access. */
 export function ShareButton({ folderId }: { readonly folderId: number }): ReactNode {
-  const isThere = useDrive(
+  const exists = useDrive(
     ({ entries, failures }) => entries.has(folderId) && failures.get(folderId)?.kind !== "notFound",
   );
-  return isThere && <FolderAccess folderId={folderId} />;
+  return exists && <FolderAccess folderId={folderId} />;
 }
 
 function FolderAccess({ folderId }: { readonly folderId: number }): ReactNode {
@@ -71,7 +74,7 @@ function FolderAccess({ folderId }: { readonly folderId: number }): ReactNode {
   );
 }
 
-/** The section of the details. */
+/** The "Who has access" section of the details panel. */
 export function AccessSummary({ entry }: { readonly entry: DriveEntry }): ReactNode {
   const people = usePeople(entry.id);
   const mayShare = useMay("share", entry.id);
@@ -102,6 +105,7 @@ export function AccessSummary({ entry }: { readonly entry: DriveEntry }): ReactN
   );
 }
 
+/** Whether the entry or any folder above it has a link. */
 function hasLinkAbove(entryId: number): boolean {
   const { entries, ancestors } = useDrive.getState();
   const parentId = entries.get(entryId)?.parentId ?? 0;

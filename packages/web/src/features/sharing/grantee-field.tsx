@@ -13,14 +13,14 @@ import styles from "./share-dialog.module.css";
 /** A suggestion that was chosen, or an address or a group's name as it was typed. */
 export type Grantee = Profile | string;
 
-/** What the field holds. */
+/** The value of a `GranteeField`. */
 export interface Chosen {
   readonly grantees: readonly Grantee[];
-  /** Typed, and not yet one of them. */
+  /** The text that was typed but not yet added to `grantees`. */
   readonly text: string;
 }
 
-/** The chosen grantees together with further ones, by default those of the text; each once. */
+/** Adds grantees without duplicates, by default those in the typed text, and clears the text. */
 export function withGrantees({ grantees, text }: Chosen, more: readonly Grantee[] = typedIn(text)): Chosen {
   return { grantees: [...new Map([...grantees, ...more].map((one) => [keyOf(one), one])).values()], text: "" };
 }
@@ -37,14 +37,17 @@ const typingMs = 80;
 interface GranteeFieldProps {
   readonly chosen: Chosen;
   readonly onChange: (chosen: Chosen) => void;
-  /** A refusal that quotes a typed name marks it. */
+  /** The server's error message. A typed name that it quotes is highlighted. */
   readonly problem: string;
   readonly input: RefObject<HTMLInputElement | null>;
-  /** At the end of the field. */
+  /** The controls at the end of the field. */
   readonly children: ReactNode;
 }
 
-/** The field for people and groups. It suggests them while one types, and takes a pasted list of addresses. */
+/**
+ * The field for adding people and groups. It shows suggestions while the user types, and accepts a pasted list of
+ * addresses.
+ */
 export function GranteeField({ chosen, onChange, problem, input, children }: GranteeFieldProps): ReactNode {
   const { grantees, text } = chosen;
   const listId = useId();
@@ -116,7 +119,10 @@ export function GranteeField({ chosen, onChange, problem, input, children }: Gra
   );
 }
 
-/** Without those that are chosen. Until the answer for the text is there, those for an earlier one stay. */
+/**
+ * Suggests grantees that are not chosen yet. Earlier suggestions stay until new ones arrive; `isCurrent` is false
+ * meanwhile.
+ */
 function useSuggestions({ grantees, text }: Chosen): { found: readonly Profile[]; isCurrent: boolean } {
   const typed = text.trim();
   const asked = useThrottled(typed, typingMs);
@@ -128,7 +134,7 @@ function useSuggestions({ grantees, text }: Chosen): { found: readonly Profile[]
   });
   const keys = new Set(grantees.map(keyOf));
   const found = typed === "" ? [] : (data ?? []).filter((one) => !keys.has(keyOf(one)));
-  // A whole address means that person, also if a longer one begins with it.
+  // An exact match comes first, even if a longer address begins with the same text.
   const isExact = (one: Profile) => Number(keyOf(one) === typed.toLowerCase());
   return {
     found: found.sort((one, other) => isExact(other) - isExact(one)),

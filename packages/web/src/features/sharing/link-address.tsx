@@ -9,10 +9,10 @@ import styles from "./link-section.module.css";
 
 const copiedMs = 2000;
 
-/** A link's address, with a button that copies it. If the browser refuses, it is selected for the keys. */
-export function LinkAddress({ address: told }: { readonly address: string }): ReactNode {
+/** Shows a link's URL with a copy button. If the browser refuses to copy, the URL is selected for Ctrl+C. */
+export function LinkAddress({ address: serverAddress }: { readonly address: string }): ReactNode {
   // Without `--public-url` a gateway does not know under which path a proxy has put it.
-  const address = told.replace(`//${location.host}/s/`, () => `//${location.host}${gatewayUrl("s/")}`);
+  const address = serverAddress.replace(`//${location.host}/s/`, () => `//${location.host}${gatewayUrl("s/")}`);
   const input = useRef<HTMLInputElement>(null);
   const [isCopied, setCopied] = useState(false);
   useEffect(() => (isCopied ? after(copiedMs, () => setCopied(false)) : undefined), [isCopied]);

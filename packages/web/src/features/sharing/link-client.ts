@@ -6,7 +6,7 @@ import { translated, transport } from "../../lib/rpc.ts";
 
 export const links = translated(createClient(LinkService, transport));
 
-/** Changes links. It is pending until the links on screen were read again. */
+/** Sends a change of links with a new request id. It stays pending until the links on screen are reloaded. */
 export function useLinkChange<Input = void>(change: (requestId: string, input: Input) => Promise<unknown>) {
   return useMutation({
     mutationFn: (input: Input) => change(randomHex(), input),

@@ -34,7 +34,7 @@ export function LinkSection({ entry }: { readonly entry: Linked }): ReactNode {
           {data.inheritedLinks.map((link) => (
             <InheritedLink key={link.linkId} link={link} />
           ))}
-          {!policy.isForbidden && <FurtherLinks entry={entry} policy={policy} hasFirst={first !== undefined} />}
+          {!policy.isForbidden && <AddLinkButtons entry={entry} policy={policy} hasFirst={first !== undefined} />}
           {demandsOf(policy) !== "" && <p className={styles["note"]}>{demandsOf(policy)}</p>}
         </>
       )}
@@ -84,7 +84,10 @@ function useLinks(entryId: number) {
   });
 }
 
-/** Makes a link with what the policy demands: it picks an end date, and `form` asks for a password first. */
+/**
+ * Creates a link that satisfies the policy. A required expiry date is chosen automatically, and `form` asks for a
+ * required password.
+ */
 function useNewLink(entry: Linked, policy: LinkPolicy) {
   const [asked, setAsked] = useState<{ readonly isUploadOnly: boolean; readonly opener: HTMLElement }>();
   const create = useLinkChange((requestId, settings: { isUploadOnly: boolean; password?: string }) => {
@@ -115,7 +118,7 @@ function useNewLink(entry: Linked, policy: LinkPolicy) {
 
 interface LinkCardProps {
   readonly entry: Linked;
-  /** Undefined: its switch makes one. */
+  /** The link, or undefined for the card whose switch creates one. */
   readonly link: Link | undefined;
   readonly policy: LinkPolicy;
 }
@@ -160,7 +163,7 @@ function LinkCard({ entry, link, policy }: LinkCardProps): ReactNode {
       {newLink.form}
       {link !== undefined && (
         <div key={link.linkId} className={styles["card"]}>
-          {isEnding && <EndQuestion link={link} onClose={closeQuestion} />}
+          {isEnding && <RevokeQuestion link={link} onClose={closeQuestion} />}
           {obstacleOf(link) !== "" && <p className={styles["obstacle"]}>{obstacleOf(link)}.</p>}
           {isStopped(link) && <TakeOver link={link} />}
           <LinkAddress address={link.address} />
@@ -184,16 +187,15 @@ function TakeOver({ link: { linkId, creator } }: { readonly link: Link }): React
         <Button onClick={() => takeOver.isPending || takeOver.mutate()}>Take over this link</Button>
       </div>
       <p className={styles["note"]}>
-        It was created by {creator === undefined ? "a removed account" : nameOf(creator)}. If you take it over, it works
-        again for everyone who knows its URL.
+        It was created by {nameOf(creator)}. If you take it over, it works again for everyone who knows its URL.
       </p>
       <Problem error={takeOver.error} />
     </div>
   );
 }
 
-/** Switching off can't be undone: the next link has another address. */
-function EndQuestion({ link, onClose }: { readonly link: Link; readonly onClose: () => void }): ReactNode {
+/** Asks before revoking a link. That cannot be undone, because a new link has a different URL. */
+function RevokeQuestion({ link, onClose }: { readonly link: Link; readonly onClose: () => void }): ReactNode {
   const remove = useLinkChange(async (requestId) => {
     await links.removeLink({ requestId, linkId: link.linkId });
     onClose();
@@ -227,7 +229,7 @@ function InheritedLink({ link }: { readonly link: Link }): ReactNode {
   );
 }
 
-function FurtherLinks({ entry, policy, hasFirst }: Omit<LinkCardProps, "link"> & { hasFirst: boolean }): ReactNode {
+function AddLinkButtons({ entry, policy, hasFirst }: Omit<LinkCardProps, "link"> & { hasFirst: boolean }): ReactNode {
   const { start, form } = useNewLink(entry, policy);
   if (!hasFirst && entry.kind === "file") return null;
   return (

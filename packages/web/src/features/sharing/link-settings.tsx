@@ -26,7 +26,10 @@ interface SettingProps {
 const usualDays = 30;
 const gigabyte = 1e9;
 
-/** The end that is offered: that of the day in a month, or the latest that the policy allows. */
+/**
+ * Returns the suggested expiry time: the end of the day in 30 days, or the latest day that the policy allows if that is
+ * sooner.
+ */
 export function defaultEndMs(policy: LinkPolicy): number {
   return endOfDayMs(dayAfter(nowMs(), Math.min(usualDays, daysMaxOf(policy) ?? usualDays))) ?? 0;
 }
@@ -36,7 +39,7 @@ function daysMaxOf({ requiresExpiry, expiryDaysMax }: LinkPolicy): number | unde
 }
 
 export function LinkSettings({ link, policy }: Pick<SettingProps, "link" | "policy">): ReactNode {
-  const [openName, setOpenName] = useState("");
+  const [openName, setOpenName] = useState<string>();
   const opener = useRef<HTMLElement>(undefined);
   const leave = useRef<LeaveForm>(null);
   const update = useLinkChange((requestId, change: Change) =>
@@ -53,7 +56,7 @@ export function LinkSettings({ link, policy }: Pick<SettingProps, "link" | "poli
   ];
   const Open = settings.find(({ name }) => name === openName)?.Form;
   const close = () => {
-    setOpenName("");
+    setOpenName(undefined);
     opener.current?.focus();
   };
   return (
@@ -68,7 +71,7 @@ export function LinkSettings({ link, policy }: Pick<SettingProps, "link" | "poli
             onClick={({ currentTarget }) => {
               const open = () => {
                 opener.current = currentTarget;
-                setOpenName(name === openName ? "" : name);
+                setOpenName(name === openName ? undefined : name);
               };
               if (leave.current === null) open();
               else leave.current(open);
@@ -87,16 +90,16 @@ export function LinkSettings({ link, policy }: Pick<SettingProps, "link" | "poli
 }
 
 function EndSetting({ link, policy, save, ...form }: SettingProps): ReactNode {
-  const setMs = Number(link.expiresAtMs);
-  const [day, setDay] = useState(() => lastDayOf(setMs > nowMs() ? setMs : defaultEndMs(policy)));
-  // One that was set in another time zone, or by a program, stays as it is unless another day is chosen.
-  const endMs = setMs > 0 && day === lastDayOf(setMs) ? setMs : endOfDayMs(day);
+  const savedMs = Number(link.expiresAtMs);
+  const [day, setDay] = useState(() => lastDayOf(savedMs > nowMs() ? savedMs : defaultEndMs(policy)));
+  // An expiry time that was set in another time zone or through the API is kept, unless the user chooses another day.
+  const endMs = savedMs > 0 && day === lastDayOf(savedMs) ? savedMs : endOfDayMs(day);
   const daysMax = daysMaxOf(policy);
   const zone = Intl.DateTimeFormat().resolvedOptions().timeZone.replaceAll("_", " ");
   return (
     <SettingForm
       name="end date"
-      isUnsaved={endMs !== setMs}
+      isUnsaved={endMs !== savedMs}
       label="Last day"
       input={{
         type: "date",
@@ -107,7 +110,7 @@ function EndSetting({ link, policy, save, ...form }: SettingProps): ReactNode {
       }}
       hint={endMs === undefined ? "Choose a day." : `It works until ${formatLastMinute(endMs)} (${zone}).`}
       onSave={endMs === undefined ? undefined : () => save({ expiresAtMs: BigInt(endMs) })}
-      onRemove={setMs > 0 && !policy.requiresExpiry ? () => save({ expiresAtMs: 0n }) : undefined}
+      onRemove={savedMs > 0 && !policy.requiresExpiry ? () => save({ expiresAtMs: 0n }) : undefined}
       {...form}
     />
   );
@@ -128,6 +131,7 @@ type PasswordFormProps = Pick<SettingFormProps, "hint" | "verb" | "leave" | "onR
   readonly onSave: (password: string) => Promise<unknown>;
 };
 
+/** Asks for the password of a new or an existing link. */
 export function PasswordForm({ onSave, ...rest }: PasswordFormProps): ReactNode {
   const [password, setPassword] = useState("");
   return (

@@ -1,13 +1,13 @@
 import { formatBytes } from "@holdfast/base";
 import type { Link, LinkVisit } from "@holdfast/proto/model/v1/link";
 import { useState, type ReactNode } from "react";
-import { capitalised, clientWords } from "../../lib/client-words.ts";
-import { formatDay, formatItems, formatMoment, formatTimeOfDay } from "../../lib/format.ts";
+import { clientWords } from "../../lib/client-words.ts";
+import { capitalized, formatDay, formatItems, formatMoment, formatTimeOfDay } from "../../lib/format.ts";
 import { problemOf, useQuery } from "../../lib/query.ts";
 import { links } from "./link-client.ts";
 import styles from "./link-section.module.css";
 
-/** Who used a link, and when. It is loaded when it is opened. */
+/** A collapsible list of a link's visits, which is loaded when the user opens it. */
 export function LinkVisits({ link }: { readonly link: Link }): ReactNode {
   const [isOpen, setOpen] = useState(false);
   const { data, error } = useQuery({
@@ -42,7 +42,7 @@ function VisitRow({ visit }: { readonly visit: LinkVisit }): ReactNode {
     <li>
       <div className={styles["words"]}>
         <p>{senderName === "" ? did : `${senderName} · ${did}`}</p>
-        <p className={styles["note"]}>{[capitalised(clientWords(visit.client)), ip].filter(Boolean).join(" · ")}</p>
+        <p className={styles["note"]}>{[capitalized(clientWords(visit.client)), ip].filter(Boolean).join(" · ")}</p>
       </div>
       <span className={styles["note"]} title={formatMoment(atMs)}>
         {formatDay(atMs)}, {formatTimeOfDay(atMs)}

@@ -3,7 +3,8 @@ import { roles } from "@holdfast/base";
 import type { Role } from "@holdfast/proto/model/v1/model";
 import { Check, ChevronDown } from "lucide-react";
 import type { ReactNode } from "react";
-import { capitalized, formatRole } from "../../lib/profile-words.ts";
+import { capitalized } from "../../lib/format.ts";
+import { formatRole } from "../../lib/profile-words.ts";
 import overlay from "../../ui/overlay.module.css";
 import styles from "./share-dialog.module.css";
 
@@ -20,7 +21,7 @@ interface RoleMenuProps {
   /** Weaker roles can't be chosen. */
   readonly roleMin?: number;
   readonly onChange: (role: Role) => void;
-  /** Below the roles. */
+  /** Additional menu items, shown below the roles. */
   readonly items?: readonly { readonly label: string; readonly isDangerous?: boolean; readonly onSelect: () => void }[];
 }
 

@@ -26,10 +26,10 @@ export interface SettingFormProps {
   readonly hint: string;
   /** The field shows a value that the link does not have. That includes a suggested one, which looks as if it were set. */
   readonly isUnsaved: boolean;
-  /** Default: "Save". */
+  /** The label of the submit button. The default is "Save". */
   readonly verb?: string;
   readonly leave?: Ref<LeaveForm>;
-  /** Undefined while the value is invalid. What it throws is shown. */
+  /** Saves the value; the form shows any error. It is undefined while the value is invalid. */
   readonly onSave: (() => Promise<unknown>) | undefined;
   readonly onRemove?: (() => Promise<unknown>) | undefined;
   readonly onClose: () => void;

@@ -1,12 +1,11 @@
 import { Dialog } from "@base-ui/react/dialog";
-import { listFewWords, must, roles } from "@holdfast/base";
+import { isHoldfastError, listFewWords, must, roles } from "@holdfast/base";
 import type { Profile, Role } from "@holdfast/proto/model/v1/model";
 import { X } from "lucide-react";
 import { useRef, useState, type FormEvent, type ReactNode, type RefObject } from "react";
-import { explainFailure } from "../../lib/failure.ts";
 import { formatItems } from "../../lib/format.ts";
 import { formatRole, nameOf } from "../../lib/profile-words.ts";
-import { problemOf, queryClient, useMutation, useQuery } from "../../lib/query.ts";
+import { problemOf, useMutation, useQuery } from "../../lib/query.ts";
 import { randomHex } from "../../lib/random.ts";
 import { drive } from "../../lib/rpc.ts";
 import { shares } from "../../lib/share-client.ts";
@@ -20,24 +19,26 @@ import { AccessList } from "./access-list.tsx";
 import { AccessReview } from "./access-review.tsx";
 import { GranteeField, withGrantees, type Chosen, type Grantee } from "./grantee-field.tsx";
 import { CarriedLinks, LinkSection } from "./link-section.tsx";
-import type { Access } from "./model/access.ts";
+import { noRole, type Access } from "./model/access.ts";
 import { RoleMenu } from "./role-menu.tsx";
 import styles from "./share-dialog.module.css";
 import { Ownership } from "./team-folders.tsx";
-import { useAccess } from "./use-access.ts";
+import { reloadAccess, useAccess } from "./use-access.ts";
 
-/** The most that one request takes. */
+/** The maximum number of grantees in one request. */
 const granteesAtOnceMax = 100;
 
 /** Who has access to a file or folder. Its owner and its managers change that here; others only read it. */
 export function ShareDialog({ entryId }: { readonly entryId: number }): ReactNode {
   const entry = useEntry(entryId);
   const { data, error } = useAccess(entryId);
-  const access = failureHides(error) ? undefined : data;
+  // After this error, the previous response is no longer true.
+  const isGone = isHoldfastError(error, "notFound");
+  const access = isGone ? undefined : data;
   const input = useRef<HTMLInputElement>(null);
   const popup = useRef<HTMLDivElement>(null);
-  const mayShare = !failureHides(error) && (access?.role ?? entry?.role ?? roles.owner) >= roles.manager;
-  const { change, outcome, tell, formerManager } = useShareChange(entryId);
+  const mayShare = !isGone && (access?.role ?? entry?.role ?? roles.owner) >= roles.manager;
+  const { change, outcome, showOutcome, formerManager } = useShareChange(entryId);
   return (
     <Dialog.Root open onOpenChange={(isOpen) => !isOpen && closeDialog()}>
       <Dialog.Portal>
@@ -50,12 +51,12 @@ export function ShareDialog({ entryId }: { readonly entryId: number }): ReactNod
         >
           <Head entry={entry} verb={mayShare ? "Share" : "Access to"} />
           <div className={styles["body"]} aria-busy={data === undefined && error === null}>
-            {mayShare && <AddForm entryId={entryId} input={input} onShared={tell} />}
+            {mayShare && <AddForm entryId={entryId} input={input} onShared={showOutcome} />}
             {outcome}
             {mayShare && <AccessReview entryId={entryId} formerManager={formerManager} />}
             {error !== null && (
               <p role="alert" className={styles["problem"]}>
-                {failureHides(error) ? "You no longer have access to it, or it was deleted." : problemOf(error)}
+                {isGone ? "You no longer have access to it, or it was deleted." : problemOf(error)}
               </p>
             )}
             {access !== undefined && <AccessList access={access} onChange={mayShare ? change : undefined} />}
@@ -77,12 +78,7 @@ export function ShareDialog({ entryId }: { readonly entryId: number }): ReactNod
   );
 }
 
-/** Whether an error means that the last answer is no longer true. */
-function failureHides(error: Error | null): boolean {
-  return error !== null && explainFailure(error).kind === "notFound";
-}
-
-/** A folder above a result of a search is not loaded yet. */
+/** Returns the entry from the store, or loads it if it is missing, as the parent folder of a search result can be. */
 function useEntry(entryId: number): DriveEntry | undefined {
   const [known] = useState(() => entriesOf([entryId])[0]);
   const { data } = useQuery({
@@ -113,7 +109,10 @@ function Head({ entry, verb }: { readonly entry: DriveEntry | undefined; readonl
   );
 }
 
-/** Gives grantees a role. If one is unknown, none of the hundred in its request gets it. */
+/**
+ * Gives grantees a role, in batches. If a grantee is unknown, its batch fails, and only the earlier batches take
+ * effect.
+ */
 async function setShares(entryId: number, grantees: readonly Grantee[], role: Role): Promise<void> {
   for (let first = 0; first < grantees.length; first += granteesAtOnceMax) {
     const some = grantees.slice(first, first + granteesAtOnceMax);
@@ -126,10 +125,6 @@ async function setShares(entryId: number, grantees: readonly Grantee[], role: Ro
     });
   }
 }
-
-/** A change of roles can stop links, too. */
-const reloadAccess = () =>
-  Promise.all(["access", "links"].map((key) => queryClient.invalidateQueries({ queryKey: [key] })));
 
 interface AddFormProps {
   readonly entryId: number;
@@ -160,8 +155,8 @@ function AddForm({ entryId, input, onShared }: AddFormProps): ReactNode {
     setChosen(edited);
     if (error !== null) reset();
   };
-  // The usual advice for what is not found is about files.
-  const problem = error !== null && failureHides(error) ? error.message : problemOf(error);
+  // The standard advice for `notFound` is about files, so only the server's message about the grantee is shown.
+  const problem = isHoldfastError(error, "notFound") ? error.message : problemOf(error);
   return (
     <form onSubmit={submit}>
       <GranteeField chosen={chosen} onChange={edit} problem={problem} input={input}>
@@ -179,22 +174,25 @@ function AddForm({ entryId, input, onShared }: AddFormProps): ReactNode {
   );
 }
 
-/** Changes or ends a share. `outcome` is the line that says what was done last; after an end it has the focus and an undo. */
+/**
+ * Changes or removes a share. `outcome` is the status line for the last change, with a focused Undo button after a
+ * removal.
+ */
 function useShareChange(entryId: number) {
-  const [told, setTold] = useState<{ readonly text: string; readonly ended?: Access }>({ text: "" });
+  const [lastChange, setLastChange] = useState<{ readonly text: string; readonly ended?: Access }>({ text: "" });
   const [formerManager, setFormerManager] = useState<Profile>();
   const line = useRef<HTMLDivElement>(null);
   const { mutate, error, reset } = useMutation({
     mutationFn: async ({ one: { grantee }, role }: { one: Access; role: Role }) => {
-      if (role !== 0) await setShares(entryId, [grantee], role);
+      if (role !== noRole) await setShares(entryId, [grantee], role);
       else await shares.removeShare({ requestId: randomHex(), entryId: BigInt(entryId), granteeId: grantee.id });
     },
     onSuccess: (_answer, { one, role }) => {
       const name = nameOf(one.grantee);
       if (role === roles.manager) setFormerManager((known) => (known?.id === one.grantee.id ? undefined : known));
       else if (one.ownRole === roles.manager) setFormerManager(one.grantee);
-      setTold(
-        role === 0
+      setLastChange(
+        role === noRole
           ? { text: `The share with ${name} has ended.`, ended: one }
           : { text: `${name} ${formatRole(role)} now.` },
       );
@@ -205,7 +203,7 @@ function useShareChange(entryId: number) {
     line.current?.focus();
     mutate({ one, role: one.ownRole });
   };
-  const { text, ended } = told;
+  const { text, ended } = lastChange;
   const outcome = (
     <div ref={line} tabIndex={-1} className={error === null ? styles["status"] : styles["problem"]}>
       <span role="status">{problemOf(error) || text}</span>
@@ -216,9 +214,9 @@ function useShareChange(entryId: number) {
       )}
     </div>
   );
-  const tell = (message: string) => {
+  const showOutcome = (message: string) => {
     reset();
-    setTold({ text: message });
+    setLastChange({ text: message });
   };
-  return { outcome, tell, formerManager, change: (one: Access, role: Role) => mutate({ one, role }) };
+  return { outcome, showOutcome, formerManager, change: (one: Access, role: Role) => mutate({ one, role }) };
 }

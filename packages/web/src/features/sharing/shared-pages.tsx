@@ -80,7 +80,7 @@ export function SharedByMePage(): ReactNode {
   return <ListingSheet title="Shared by me" source={source} />;
 }
 
-/** All pages at once, because the server does not sort them. */
+/** Loads all pages at once, because the list is sorted in the browser. */
 async function loadSharedByMe(_cursor: undefined, signal: AbortSignal): Promise<ListingPage<undefined>> {
   const all: SharedEntry[] = [];
   let cursor: Uint8Array = new Uint8Array();

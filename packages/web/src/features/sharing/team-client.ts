@@ -19,7 +19,7 @@ export function useOffers() {
   return useLive("offers", async (signal) => (await teams.listTransferOffers({}, { signal })).offers);
 }
 
-/** Loads again after shares have changed. */
+/** Runs a query, and repeats it whenever shares have changed. */
 function useLive<Data>(name: string, load: (signal: AbortSignal) => Promise<Data>) {
   const query = useQuery({ queryKey: [name], queryFn: ({ signal }) => load(signal) });
   const sharingCount = useDrive((state) => state.sharingCount);

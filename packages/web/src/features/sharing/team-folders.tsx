@@ -10,7 +10,7 @@ import { useMay } from "../files/permissions.ts";
 import { useTeamFolders } from "./team-client.ts";
 import styles from "./teams.module.css";
 
-/** Hidden for somebody who has none. */
+/** Lists the user's team folders on the Storage page. It is hidden if there are none. */
 export function TeamFoldersSection(): ReactNode {
   const { data: teamFolders = [] } = useTeamFolders();
   if (teamFolders.length === 0) return null;
@@ -30,11 +30,11 @@ export function TeamFoldersSection(): ReactNode {
 
 interface OwnershipProps {
   readonly entryId: number;
-  /** It has a folder above it that the user sees. */
+  /** Whether the entry has a parent folder that the user can see. */
   readonly isInFolder: boolean;
 }
 
-/** The end of the share dialog: a team folder's usage, or the way to give something away. */
+/** The last section of the share dialog: a team folder's usage, or the button that transfers ownership. */
 export function Ownership({ entryId, isInFolder }: OwnershipProps): ReactNode {
   const team = useTeamFolders().data?.find((one) => Number(one.entryId) === entryId);
   const mayTransfer = useMay("purge", entryId) && isInFolder;
@@ -56,11 +56,9 @@ export function Ownership({ entryId, isInFolder }: OwnershipProps): ReactNode {
 
 function TeamRow({ team, children }: { readonly team: TeamFolder; readonly children: ReactNode }): ReactNode {
   const { name, appointment } = team;
-  const [usedBytes, quotaBytes, trashBytes] = [
-    Number(team.usedBytes),
-    Number(team.quotaBytes),
-    Number(team.trashBytes),
-  ];
+  const usedBytes = Number(team.usedBytes);
+  const quotaBytes = Number(team.quotaBytes);
+  const trashBytes = Number(team.trashBytes);
   const role: number = team.role;
   return (
     <div className={styles["row"]}>

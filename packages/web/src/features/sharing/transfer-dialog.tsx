@@ -1,9 +1,8 @@
-import { formatBytes, listWords, roles } from "@holdfast/base";
+import { formatBytes, isHoldfastError, listWords, roles } from "@holdfast/base";
 import type { TransferOffer } from "@holdfast/proto/master/v1/master";
 import type { Role } from "@holdfast/proto/model/v1/model";
-import { useId, useRef, useState, type FormEvent, type ReactNode } from "react";
-import { explainFailure } from "../../lib/failure.ts";
-import { formText } from "../../lib/form-text.ts";
+import { useId, useRef, useState, type ReactNode } from "react";
+import { formText, submitHandler } from "../../lib/form-text.ts";
 import { formatCount, formatDay, formatItems } from "../../lib/format.ts";
 import { formatRole, nameFor, nameOf } from "../../lib/profile-words.ts";
 import { problemOf, queryClient, useMutation, useQuery } from "../../lib/query.ts";
@@ -11,11 +10,12 @@ import { randomHex } from "../../lib/random.ts";
 import { shares } from "../../lib/share-client.ts";
 import { Button } from "../../ui/button.tsx";
 import { useChrome } from "../../ui/chrome-store.ts";
-import { Modal } from "../../ui/modal.tsx";
+import { FormButtons, Modal } from "../../ui/modal.tsx";
 import { closeDialog } from "../../ui/overlay-store.ts";
 import { showToast } from "../../ui/toast-store.ts";
 import { useThrottled } from "../../ui/use-throttled.ts";
 import { entriesOf } from "../files/drive-store.ts";
+import { noRole } from "./model/access.ts";
 import { teams, useOffers, useTeamFolders } from "./team-client.ts";
 import styles from "./teams.module.css";
 import { useAccess } from "./use-access.ts";
@@ -37,15 +37,15 @@ export function TransferDialog({ entryId }: { readonly entryId: number }): React
       teams.offerTransfer({ requestId: randomHex(), entryId: BigInt(entryId), receiverName, keptRole }),
     onSuccess: (answer) => {
       closeDialog();
-      const detail = answer.name === "" ? "They find the offer under “Shared with me”, and have 14 days." : "";
-      showToast(`“${name}” ${answer.name === "" ? "is offered" : "belongs"} to ${receiverName} now`, { detail });
+      // The response has a name only if the transfer took effect immediately.
+      const isOffered = answer.name === "";
+      const detail = isOffered ? "They find the offer under “Shared with me”, and have 14 days." : "";
+      showToast(`“${name}” ${isOffered ? "is offered" : "belongs"} to ${receiverName} now`, { detail });
     },
   });
-  const submit = (event: FormEvent<HTMLFormElement>) => {
-    event.preventDefault();
-    const chosen = formText(new FormData(event.currentTarget), "role");
-    mutate(keptRoles.find((role) => String(role) === chosen) ?? 0);
-  };
+  const submit = submitHandler((form) =>
+    mutate(keptRoles.find((role) => String(role) === formText(form, "role")) ?? noRole),
+  );
   const names = losing.slice(0, namedMax).map(({ grantee }) => nameOf(grantee));
   if (losing.length > namedMax) names.push(`${formatCount(losing.length - namedMax)} more`);
   return (
@@ -54,14 +54,7 @@ export function TransferDialog({ entryId }: { readonly entryId: number }): React
       text="It moves to the new owner once they accept, with its versions, shares and links. Only they can give it back."
       onClose={closeDialog}
       initialFocus={input}
-      footer={
-        <>
-          <Button onClick={closeDialog}>Cancel</Button>
-          <Button look="primary" type="submit" form={formId} disabled={isPending}>
-            Transfer
-          </Button>
-        </>
-      }
+      footer={<FormButtons formId={formId} verb="Transfer" isDisabled={isPending} onCancel={closeDialog} />}
     >
       <form id={formId} className={styles["form"]} onSubmit={submit}>
         {waiting !== undefined && <OfferRow offer={waiting} onEnded={() => input.current?.focus()} />}
@@ -88,7 +81,7 @@ export function TransferDialog({ entryId }: { readonly entryId: number }): React
                 {formatRole(role)}
               </option>
             ))}
-            <option value={0}>keep no share of it</option>
+            <option value={noRole}>keep no share of it</option>
           </select>
           <span className={styles["note"]}>
             Unless you can manage it, your links stop until the new owner takes them over.
@@ -121,9 +114,11 @@ function Receivers({ id, typed }: { readonly id: string; readonly typed: string 
   );
 }
 
-/** The usual advice is about uploads and files, so the server's own words are shown. */
+/**
+ * Shows an error. The standard advice for some kinds is about uploads and files, so they get only the server's message.
+ */
 function Problem({ error }: { readonly error: Error | null }): ReactNode {
-  const isPlain = error !== null && ["notFound", "quotaExceeded", "denied"].includes(explainFailure(error).kind);
+  const isPlain = isHoldfastError(error, "notFound", "quotaExceeded", "denied");
   return (
     <p role="alert" className={styles["problem"]}>
       {isPlain ? error.message : problemOf(error)}
@@ -131,7 +126,7 @@ function Problem({ error }: { readonly error: Error | null }): ReactNode {
   );
 }
 
-/** The button of "Shared with me" for transfers that wait; hidden without any. */
+/** The button on "Shared with me" that lists the pending ownership transfers. It is hidden if there are none. */
 export function OffersButton(): ReactNode {
   const { data: offers = [] } = useOffers();
   const [isOpen, setOpen] = useState(false);
@@ -164,15 +159,17 @@ export function OffersButton(): ReactNode {
   );
 }
 
-/** `onEnded`: the button with the focus is about to vanish. */
+/** An offer with its buttons. `onEnded` is called before the row disappears, so that the parent can move the focus. */
 function OfferRow({ offer, onEnded }: { readonly offer: TransferOffer; readonly onEnded: () => void }): ReactNode {
   const { entryId, name, isIncoming, offeredBy, receiver, keptRole } = offer;
   const email = useChrome((chrome) => chrome.email);
   const { mutate, error, isPending } = useMutation({
     async mutationFn(isAccepted: boolean) {
       const request = { requestId: randomHex(), entryId };
-      if (!isAccepted) return void (await teams.endTransferOffer(request));
-      showToast(`“${(await teams.acceptTransfer(request)).name}” belongs to ${nameFor(receiver, email)} now`);
+      if (isAccepted) {
+        const accepted = await teams.acceptTransfer(request);
+        showToast(`“${accepted.name}” belongs to ${nameFor(receiver, email)} now`);
+      } else await teams.endTransferOffer(request);
     },
     onSuccess: () => {
       onEnded();

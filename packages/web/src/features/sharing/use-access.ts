@@ -1,5 +1,5 @@
 import type { Profile } from "@holdfast/proto/model/v1/model";
-import { useQuery, useRefetchOnChange } from "../../lib/query.ts";
+import { queryClient, useQuery, useRefetchOnChange } from "../../lib/query.ts";
 import { shares } from "../../lib/share-client.ts";
 import { useThrottled } from "../../ui/use-throttled.ts";
 import { useDrive } from "../files/drive-store.ts";
@@ -9,13 +9,18 @@ import { accessOf, type Access } from "./model/access.ts";
 export interface EntryAccess {
   readonly owner: Profile | undefined;
   readonly others: readonly Access[];
-  /** The user's. */
+  /** The current user's role. */
   readonly role: number;
-  /** The user moved the entry to its owner together with links. */
+  /** Whether the user created links to the entry before moving it to its current owner. */
   readonly hasCarriedLinks: boolean;
 }
 
 const reloadEveryMs = 300;
+
+/** Reloads the shares on screen. It reloads the links too, because a change of roles can stop them. */
+export function reloadAccess(): Promise<unknown> {
+  return Promise.all(["access", "links"].map((key) => queryClient.invalidateQueries({ queryKey: [key] })));
+}
 
 /** Loads who has access to an entry, and again after shares have changed or it was moved. */
 export function useAccess(entryId: number, isEnabled = true) {
@@ -29,6 +34,7 @@ export function useAccess(entryId: number, isEnabled = true) {
     enabled: isEnabled,
   });
   const change = useDrive(({ sharingCount, entries }) => `${sharingCount} ${entries.get(entryId)?.parentId}`);
+  // A disabled query is passed as fetching, so that it is reloaded only once it is enabled.
   useRefetchOnChange({ ...query, isFetching: query.isFetching || !isEnabled }, useThrottled(change, reloadEveryMs));
   return query;
 }

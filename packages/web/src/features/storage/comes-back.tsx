@@ -18,11 +18,11 @@ import { reloadUsage, type Usage } from "./usage.ts";
 
 interface ComesBackProps {
   readonly usage: Usage;
-  /** By age, the oldest first; undefined while they are unknown. */
+  /** The older versions for each minimum age, the highest age first. It is undefined until they are known. */
   readonly olderVersions: readonly OlderVersions[] | undefined;
 }
 
-/** What can be deleted without touching a current file, with the buttons that do it. */
+/** Shows how much space the trash and older versions take, with buttons that free it. */
 export function ComesBack({ usage, olderVersions }: ComesBackProps): ReactNode {
   // The dialog keeps the figures and times with which it was opened: that is what the user agrees to.
   const [offers, setOffers] = useState<readonly OlderVersions[]>();
@@ -95,14 +95,16 @@ function offerText({ versionCount, bytes, isPartial }: OlderVersions): string {
   return `${isPartial ? "At least " : ""}${formatBytes(safeInteger(bytes))}, ${formatItems(versionCount, "version")}`;
 }
 
-/** Asks from which age older versions go, and deletes them batch by batch. Closing it stops that. */
-function ThinOutDialog({
-  offers,
-  onClose,
-}: {
+interface ThinOutDialogProps {
   readonly offers: readonly OlderVersions[];
   readonly onClose: () => void;
-}): ReactNode {
+}
+
+/**
+ * Asks for a minimum age, and deletes those older versions in batches. Closing the dialog stops after the current
+ * batch.
+ */
+function ThinOutDialog({ offers, onClose }: ThinOutDialogProps): ReactNode {
   const [chosen, choose] = useState(offers.find(({ versionCount }) => versionCount > 0));
   const [deletedCount, setDeletedCount] = useState(0);
   const isOpen = useRef(true);

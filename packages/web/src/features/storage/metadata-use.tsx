@@ -9,9 +9,12 @@ import { openDialog } from "../../ui/overlay-store.ts";
 import styles from "./storage-page.module.css";
 import { reloadUsage, type Usage } from "./usage.ts";
 
+/** With this id, `removeProperties` applies to all files and folders of the user. */
+const allEntriesId = 0n;
+
 interface MetadataUseProps {
   readonly usage: Usage;
-  /** The button with the focus may be about to vanish. */
+  /** Called before a removal, so that the parent can move the focus from a button that may disappear. */
   readonly onRemove: () => void;
 }
 
@@ -21,7 +24,9 @@ export function MetadataUse({ usage, onRemove }: MetadataUseProps): ReactNode {
   const { mutate, error, isPending } = useMutation({
     onMutate: onRemove,
     mutationFn: async (entryId: bigint) => {
-      while ((await drive.removeProperties({ requestId: randomHex(), entryId })).entryCount > 0);
+      // Each request handles a limited number of entries.
+      let isDone = false;
+      while (!isDone) isDone = (await drive.removeProperties({ requestId: randomHex(), entryId })).entryCount === 0;
     },
     onSettled: reloadUsage,
   });
@@ -40,7 +45,7 @@ export function MetadataUse({ usage, onRemove }: MetadataUseProps): ReactNode {
       <header className={styles["head"]}>
         <h2>{`${formatBytes(usage.metadataBytes)} of ${formatBytes(usage.metadataBytesMax)} metadata used`}</h2>
         {uses.some(({ propertyBytes }) => propertyBytes > 0n) && (
-          <Button disabled={isPending} onClick={() => askToRemove(0n, "all your files and folders")}>
+          <Button disabled={isPending} onClick={() => askToRemove(allEntriesId, "all your files and folders")}>
             Remove all properties
           </Button>
         )}
@@ -62,7 +67,7 @@ export function MetadataUse({ usage, onRemove }: MetadataUseProps): ReactNode {
                 look="quiet"
                 aria-label={`Remove properties of ${use.path}`}
                 disabled={isPending}
-                onClick={() => askToRemove(use.entry?.entryId ?? 0n, nameOf(use))}
+                onClick={() => use.entry && askToRemove(use.entry.entryId, nameOf(use))}
               >
                 Remove properties
               </Button>

@@ -10,18 +10,17 @@ import styles from "./storage-page.module.css";
 const cancelsAtOnce = 4;
 
 interface UnfinishedUploadsProps {
-  /** The button with the focus is about to vanish. */
+  /** Called before cancelling, so that the parent can move the focus from the button that will disappear. */
   readonly onCancel: () => void;
 }
 
-/** The account's uploads in parts that are not finished, from any device or visitor, with buttons to cancel them. Hidden if none is. */
+/**
+ * Lists the account's unfinished multipart uploads from any device or visitor, with buttons that cancel them. It is
+ * hidden if there are none.
+ */
 export function UnfinishedUploads({ onCancel }: UnfinishedUploadsProps): ReactNode {
   const query = useQuery({ queryKey: ["uploads"], queryFn: loadUploads });
-  const {
-    mutate: cancel,
-    error,
-    isPending,
-  } = useMutation({
+  const { mutate, error, isPending } = useMutation({
     onMutate: onCancel,
     mutationFn: async (chosen: readonly UnfinishedUpload[]) => {
       for (let first = 0; first < chosen.length; first += cancelsAtOnce)
@@ -39,7 +38,7 @@ export function UnfinishedUploads({ onCancel }: UnfinishedUploadsProps): ReactNo
       <header className={styles["head"]}>
         <h2>{uploads.length === 0 ? "Unfinished uploads" : formatItems(uploads.length, "unfinished upload")}</h2>
         {uploads.length > 1 && (
-          <Button disabled={isPending} onClick={() => cancel(uploads)}>
+          <Button disabled={isPending} onClick={() => mutate(uploads)}>
             Cancel all
           </Button>
         )}
@@ -60,7 +59,7 @@ export function UnfinishedUploads({ onCancel }: UnfinishedUploadsProps): ReactNo
               look="quiet"
               aria-label={`Cancel ${upload.name}`}
               disabled={isPending}
-              onClick={() => cancel([upload])}
+              onClick={() => mutate([upload])}
             >
               Cancel
             </Button>

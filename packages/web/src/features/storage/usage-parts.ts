@@ -1,11 +1,11 @@
-import { kindOf, safeInteger, type FileKind } from "@holdfast/base";
+import { kindOf, safeInteger, sumOf, type FileKind } from "@holdfast/base";
 import type { ExtensionUsage } from "@holdfast/proto/master/v1/master";
 
 /** One part of the bar. */
 export interface UsagePart {
   readonly name: string;
   readonly bytes: number;
-  /** As in CSS. */
+  /** A CSS colour. */
   readonly colour: string;
 }
 
@@ -18,8 +18,8 @@ const groups: readonly (Omit<UsagePart, "bytes"> & { readonly kinds: readonly Fi
 ];
 
 /**
- * Divides the size of the current files by type, largest first, without empty parts. The parts never add up to more than
- * `filesBytes`, although `extensions` can be older or estimated. Undefined = the types are unknown.
+ * Divides the size of the current files by type, largest first, without empty parts. If `extensions` is outdated or
+ * estimated and exceeds `filesBytes`, the parts are scaled down to fit. Without `extensions` there is a single part.
  */
 export function partsByType(
   filesBytes: number,
@@ -27,14 +27,15 @@ export function partsByType(
 ): UsagePart[] {
   if (extensions === undefined) return [{ name: "Files", bytes: filesBytes, colour: "var(--accent)" }];
   const bytesOf = (kinds: readonly FileKind[]): number =>
-    extensions
-      .filter(({ extension }) => kinds.includes(kindOf({ kind: "file", name: `file.${extension}` })))
-      .reduce((sum, { bytes }) => sum + safeInteger(bytes), 0);
+    sumOf(
+      extensions.filter(({ extension }) => kinds.includes(kindOf({ kind: "file", name: `file.${extension}` }))),
+      ({ bytes }) => safeInteger(bytes),
+    );
   const scale = Math.min(1, filesBytes / Math.max(1, bytesOf(groups.flatMap(({ kinds }) => kinds))));
   const named = groups
     .map(({ name, colour, kinds }) => ({ name, colour, bytes: Math.round(scale * bytesOf(kinds)) }))
     .sort((one, other) => other.bytes - one.bytes);
-  const otherBytes = scale < 1 ? 0 : named.reduce((rest, { bytes }) => rest - bytes, filesBytes);
+  const otherBytes = scale < 1 ? 0 : filesBytes - sumOf(named, ({ bytes }) => bytes);
   const other = { name: "Other and small files", bytes: otherBytes, colour: "var(--t-slides)" };
   return [...named, other].filter(({ bytes }) => bytes > 0);
 }

@@ -15,9 +15,11 @@ export interface Usage {
   readonly oldVersionsBytes: number;
   readonly trashBytes: number;
   readonly trashCount: number;
-  /** Files and folders with the trash, and their limit. Undefined if the server does not tell. */
+  /** The number of files and folders, including the trash, and its limit. It is undefined if the server omits it. */
   readonly entries: { readonly count: number; readonly max: number } | undefined;
-  /** Properties, S3 tags, older versions, shares and links, and their limit. Both are 0 if the server does not tell. */
+  /**
+   * The size of properties, S3 tags, older versions, shares and links. It and its limit are 0 if the server omits them.
+   */
   readonly metadataBytes: number;
   readonly metadataBytesMax: number;
 }
@@ -27,30 +29,20 @@ const reloadEveryMs = 1000;
 /** Loads the usage, and again after changes of files. Undefined until it is loaded; it stays if loading fails later. */
 export function useUsage(): Usage | undefined {
   const query = useQuery({ queryKey: ["usage"], queryFn: async () => usageFromWire(await drive.getUsage({})) });
-  useRefetchOnChange(
-    query,
-    useThrottled(
-      useDrive((state) => state.tick),
-      reloadEveryMs,
-    ),
-  );
+  const tick = useDrive((state) => state.tick);
+  useRefetchOnChange(query, useThrottled(tick, reloadEveryMs));
   return query.data;
 }
 
-/** As `useUsage`, for storage by type and older versions by age. It stays undefined if the server can't tell. */
+/** Like `useUsage`, for the usage by file type and the older versions by age. It stays undefined if loading fails. */
 export function useUsageBreakdown(): GetUsageBreakdownResponse | undefined {
   const query = useQuery({ queryKey: ["usage", "breakdown"], queryFn: () => drive.getUsageBreakdown({}) });
-  useRefetchOnChange(
-    query,
-    useThrottled(
-      useDrive((state) => state.changeCount),
-      reloadEveryMs,
-    ),
-  );
+  const changeCount = useDrive((state) => state.changeCount);
+  useRefetchOnChange(query, useThrottled(changeCount, reloadEveryMs));
   return query.data;
 }
 
-/** Loads both again at once, after the user has made room. */
+/** Reloads the usage and its breakdown immediately. Call it after the user has freed space. */
 export function reloadUsage(): void {
   void queryClient.invalidateQueries({ queryKey: ["usage"] });
 }

@@ -1,6 +1,9 @@
-/** The digits of what was typed or pasted, at most six: "Your code: 123 456" -> "123456". */
+/** The number of digits in a one-time code. */
+export const codeLength = 6;
+
+/** Extracts the code from typed or pasted text: "Your code: 123 456" -> "123456". */
 export function codeDigits(text: string): string {
-  return text.replaceAll(/[^0-9]/g, "").slice(0, 6);
+  return text.replaceAll(/[^0-9]/g, "").slice(0, codeLength);
 }
 
 /** Six digits are easier to compare in two groups: "1234" -> "123 4". */

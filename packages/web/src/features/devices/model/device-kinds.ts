@@ -1,12 +1,12 @@
 import { isLoopbackUrl } from "@holdfast/base";
 
-/** What a person can connect, and how. */
+/** A kind of device or app, with the instructions for connecting it. */
 export interface DeviceKind {
   readonly label: string;
   readonly detail: string;
-  /** Of its app password; undefined if the app gets one by signing in through the browser. */
+  /** The name of its app password. It is undefined if the app gets one by signing in through the browser. */
   readonly passwordName: string | undefined;
-  /** What to type as the address. `drive`: the Drive's, without a slash at the end. */
+  /** Returns the URL to enter in the app. `drive` is the URL of the web app, without a trailing slash. */
   readonly addressAt: (drive: string, loginName: string) => string;
   readonly steps: readonly string[];
   readonly note: string;
@@ -14,7 +14,7 @@ export interface DeviceKind {
 
 const webDavAt = (drive: string) => `${drive}/dav/`;
 
-/** In the order in which they are offered. */
+/** All kinds, in the order in which the page offers them. */
 export const deviceKinds = {
   phone: {
     label: "Phone or tablet",
@@ -103,7 +103,7 @@ export const deviceKinds = {
 
 export type DeviceKindId = keyof typeof deviceKinds;
 
-/** What will not work at the Drive's address, and what helps. */
+/** Returns warnings about what will not work for this kind of device at the URL `drive`, each with a remedy. */
 export function obstaclesOf(kindId: DeviceKindId, drive: string): readonly string[] {
   const { protocol, hostname, pathname } = new URL(drive);
   const isLocal = isLoopbackUrl(drive);
@@ -138,7 +138,7 @@ export function isWaitingFor(
   made: Partial<Record<DeviceKindId, { readonly name: string }>>,
   arrived: readonly { readonly name: string }[],
 ): boolean {
-  // An app that signs in through the browser brings a name of its own.
+  // An app that signs in through the browser chooses its own name, so any unfamiliar name counts as that app.
   if (deviceKinds[kindId].passwordName === undefined) {
     return arrived.every(({ name }) => Object.values(made).some((password) => password.name === name));
   }
@@ -146,7 +146,10 @@ export function isWaitingFor(
   return own !== undefined && !arrived.some(({ name }) => name === own.name);
 }
 
-/** What Nextcloud's apps scan or open. The iOS app does not decode the values, so they are not percent-encoded. */
+/**
+ * Returns the login link that Nextcloud's apps scan or open. Values are not percent-encoded, because the iOS app does
+ * not decode them.
+ */
 export function loginLinkOf(login: {
   readonly address: string;
   readonly loginName: string;

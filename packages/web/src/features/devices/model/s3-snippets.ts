@@ -1,4 +1,4 @@
-/** What an S3 program must be told. See `holdfast.devices.v1.CreateS3KeyResponse`. */
+/** The settings that an S3 client needs. See `holdfast.devices.v1.CreateS3KeyResponse`. */
 export interface S3Login {
   readonly accessKeyId: string;
   readonly secretAccessKey: string;
@@ -6,7 +6,7 @@ export interface S3Login {
   readonly s3Endpoint: string;
 }
 
-/** S3 programs insist on a region. Holdfast takes any. */
+/** S3 clients require a region, and Holdfast accepts any. */
 export const s3Region = "us-east-1";
 
 export const s3OffWords =
@@ -22,7 +22,7 @@ export function s3Variables({ accessKeyId, secretAccessKey, s3Endpoint }: S3Logi
   ];
 }
 
-/** For each program, the lines for a shell that end in its first request. */
+/** The shell commands that configure each client and send its first request. */
 export const s3Snippets = {
   aws: (login) => [...exportsOf(login), `aws --endpoint-url ${login.s3Endpoint} s3 ls`],
   rclone: ({ accessKeyId, secretAccessKey, s3Endpoint }) => [
@@ -35,7 +35,10 @@ export const s3Snippets = {
   restic: (login) => [...exportsOf(login), `restic -r s3:${login.s3Endpoint}/backups init`],
 } as const satisfies Record<string, (login: S3Login) => readonly string[]>;
 
-/** The commands name the endpoint again, because older programs pass over its variable and would ask Amazon. */
+/**
+ * Exports the variables. Commands still pass the endpoint, because older clients ignore its variable and would contact
+ * AWS.
+ */
 function exportsOf(login: S3Login): readonly string[] {
   return s3Variables(login).map((variable) => `export ${variable}`);
 }

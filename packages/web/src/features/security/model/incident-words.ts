@@ -11,7 +11,7 @@ export interface Incident {
 
 export interface ToldIncident {
   readonly text: string;
-  /** Somebody else may have caused it. */
+  /** Whether somebody other than the account's owner may have caused it. */
   readonly isWarning: boolean;
 }
 
@@ -36,8 +36,15 @@ const sentences: Readonly<Record<string, (incident: Incident) => string>> = {
   accountLinkIssued: ({ subject }) => (subject === "invitation" ? "Invited" : "A link for a new password was made"),
 };
 
-/** Kinds that somebody else may have caused. */
-const doubtful = /^(attemptsFailed|userReplaced|authenticatorRemoved|identityConnected|codeWaysSet|accountLinkIssued)$/;
+/** The kinds of incident that somebody other than the account's owner may have caused. */
+const suspiciousKinds = new Set([
+  "attemptsFailed",
+  "userReplaced",
+  "authenticatorRemoved",
+  "identityConnected",
+  "codeWaysSet",
+  "accountLinkIssued",
+]);
 
 /** Puts incidents, newest first, into words. Kinds that this version of the page does not know are left out. */
 export function tellIncidents(incidents: readonly Incident[]): readonly (Incident & ToldIncident)[] {
@@ -52,7 +59,7 @@ export function tellIncidents(incidents: readonly Incident[]): readonly (Inciden
       incident.kind === "sessionStarted" &&
       earlier.length > 0 &&
       earlier.every(({ subject }) => clientWords(subject) !== clientWords(incident.subject));
-    const isWarning = isNewClient || doubtful.test(incident.kind);
+    const isWarning = isNewClient || suspiciousKinds.has(incident.kind);
     const told = isNewClient ? `New sign-in with ${clientWords(incident.subject)}` : text;
     return [{ ...incident, text: told, isWarning }];
   });
@@ -62,8 +69,8 @@ function isInvitation({ kind, subject }: Incident): boolean {
   return kind === "accountLinkIssued" && subject === "invitation";
 }
 
-/** The first password of somebody who was invited, and has not come in by another way. */
+/** Whether an incident is an invited user choosing their first password, without having used the account before. */
 function isAcceptance({ kind }: Incident, before: readonly Incident[]): boolean {
-  const wasInUse = before.some((one) => /^(userPasswordChanged|userReplaced|sessionStarted)$/.test(one.kind));
+  const wasInUse = before.some((one) => ["userPasswordChanged", "userReplaced", "sessionStarted"].includes(one.kind));
   return kind === "userPasswordChanged" && before.some(isInvitation) && !wasInUse;
 }

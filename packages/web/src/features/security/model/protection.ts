@@ -1,8 +1,7 @@
 import { listWords } from "@holdfast/base";
-import { formatItems } from "../../../lib/format.ts";
-import { capitalised } from "../../../lib/client-words.ts";
+import { capitalized, formatItems } from "../../../lib/format.ts";
 
-/** What an account has besides its password. */
+/** The authentication factors that an account has besides its password. */
 export interface Factors {
   readonly passkeyCount: number;
   readonly hasAuthenticator: boolean;
@@ -44,6 +43,6 @@ export function judgeProtection(factors: Factors): Protection {
   return {
     isGood: true,
     title: "Your account is well protected",
-    detail: `${capitalised(listWords(ready))} are ready.`,
+    detail: `${capitalized(listWords(ready))} are ready.`,
   };
 }

@@ -1,26 +1,29 @@
 import type { Share } from "@holdfast/proto/master/v1/master";
 import { ProfileKind, type Profile, type Role } from "@holdfast/proto/model/v1/model";
-import { formatItems } from "../../../lib/format.ts";
-import { capitalized, formatRole, nameOf } from "../../../lib/profile-words.ts";
+import { capitalized, formatItems } from "../../../lib/format.ts";
+import { formatRole, nameOf } from "../../../lib/profile-words.ts";
 
-/** All that a person or a group has on an entry. */
+/** The role of somebody who has no share. */
+export const noRole = 0;
+
+/** The access that one person or group has to an entry. */
 export interface Access {
   readonly grantee: Profile;
-  /** The stronger of the two below. */
+  /** The effective role, which is the stronger of `ownRole` and the inherited one. */
   readonly role: number;
-  /** That of the entry's own share; 0 = none. */
+  /** The role from the entry's own share, or `noRole`. */
   readonly ownRole: Role;
-  /** The strongest share of a folder above; of equal ones the nearest. */
+  /** The strongest share of a parent folder. Among equally strong ones, it is the nearest. */
   readonly inherited: Share | undefined;
 }
 
-/** One element for each grantee of the shares that reach an entry, by name. */
+/** Combines the shares that apply to an entry into one `Access` per grantee, sorted by name. */
 export function accessOf(shares: readonly Share[]): Access[] {
   const all = new Map<bigint, Access>();
   for (const share of shares) {
     const { grantee, isInherited } = share;
     if (grantee === undefined) continue;
-    const known = all.get(grantee.id) ?? { grantee, role: 0, ownRole: 0, inherited: undefined };
+    const known = all.get(grantee.id) ?? { grantee, role: noRole, ownRole: noRole, inherited: undefined };
     const isStronger = known.inherited === undefined || share.role > known.inherited.role;
     all.set(grantee.id, {
       grantee,
@@ -33,26 +36,26 @@ export function accessOf(shares: readonly Share[]): Access[] {
   return [...all.values()].sort((one, other) => collator.compare(nameOf(one.grantee), nameOf(other.grantee)));
 }
 
-/** Where a role comes from; empty if only from the entry's own share. */
+/** Explains how a parent folder's share affects the role. The text is empty if nothing is inherited. */
 export function explainAccess({ ownRole, inherited }: Access): string {
   if (inherited === undefined) return "";
   const folder = inherited.entryName === "" ? "a folder above" : `“${inherited.entryName}”`;
   const inheritedRole: number = inherited.role;
   if (ownRole > inheritedRole) return `Given here, and stronger than “${formatRole(inheritedRole)}” from ${folder}`;
   const reason = `${capitalized(formatRole(inheritedRole))}, because ${folder} is shared with them`;
-  return ownRole > 0 && ownRole < inheritedRole
+  return ownRole > noRole && ownRole < inheritedRole
     ? `${reason}. That is stronger than “${formatRole(ownRole)}” here`
     : reason;
 }
 
-/** The line below a name: the address, or what it is if not a person. */
+/** Returns the line below a name: a person's e-mail address, a group's size, or "Team folder". */
 export function describeProfile({ kind, name, email, memberCount, isDisabled }: Profile): string {
   if (kind === ProfileKind.GROUP) return `Group · ${formatItems(memberCount, "member")}`;
   if (kind === ProfileKind.TEAM) return "Team folder";
   return [name !== "" && email, isDisabled && "account disabled"].filter(Boolean).join(" · ");
 }
 
-/** The e-mail addresses in a text, such as the recipients of a mail or a column of a spreadsheet; in lower case. */
+/** Extracts the distinct e-mail addresses from a text, such as a list of recipients, in lower case. */
 export function addressesIn(text: string): string[] {
   const words = text.toLowerCase().split(/[\s,;:<>()"]+/);
   return [...new Set(words.filter((word) => /^[^@]+@[^@]+$/.test(word)))];
