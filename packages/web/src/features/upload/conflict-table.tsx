@@ -14,7 +14,7 @@ import { describeDifference } from "./model/difference.ts";
 import type { UploadItem } from "./model/upload-item.ts";
 import { changeUploads, existingOf, fileOf, uploadQueue, useUploads } from "./upload-engine.ts";
 
-/** Rows are as high as their names need, so a long list is drawn in steps. */
+/** Rows differ in height and cannot be virtualised, so a long list is shown in steps of this many rows. */
 const rowsAtOnce = 30;
 
 /**
@@ -31,7 +31,7 @@ export function ConflictTable({ isHidden }: { readonly isHidden: boolean }): Rea
     setAnswers((known) => new Map([...known, ...some.map(({ id }) => [id, value] as const)]));
   const decide = (choose: (item: UploadItem) => Answer) =>
     changeUploads((queue) => {
-      for (const item of items) queue.choose([item.id], choose(item), false);
+      for (const item of items) queue.choose(item.id, choose(item));
     });
   const chooseForAll = (event: MouseEvent<HTMLButtonElement>) =>
     openMenu({
@@ -92,7 +92,7 @@ interface ConflictRowProps {
   readonly onAnswer: (answer: Answer) => void;
 }
 
-/** A narrow screen has one line about the difference in place of the two columns. */
+/** Compares a new file with the stored one. On a narrow screen, a one-line summary replaces the two columns. */
 function ConflictRow({ item, answer, onAnswer }: ConflictRowProps): ReactNode {
   const nowMs = useNow();
   const file = fileOf(item);

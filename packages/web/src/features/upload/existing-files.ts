@@ -2,15 +2,15 @@ import { activeLocks, isHoldfastError, safeInteger, toHex, unreadableReason } fr
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { drive } from "../../lib/rpc.ts";
 import type { Pictured } from "../../ui/thumbnail.tsx";
-import { hashRanges } from "./range-hashes.ts";
+import { hashRanges, type FileRange } from "./range-hashes.ts";
 
 export interface ExistingFile extends Pictured {
   readonly modifiedAtMs: number;
   /** The content is equal, so nothing needs to be uploaded. */
   readonly isSame: boolean;
-  /** Its content is lost. It is never the same then, because an upload is the way to get it back. */
+  /** Whether the stored content is lost. `isSame` is then false, because uploading the file restores it. */
   readonly isLost: boolean;
-  /** A program has locked it, or a folder above it with all that is below. */
+  /** Whether a client has locked the file, or holds a deep lock on a folder above it. */
   readonly isLocked: boolean;
   /** Others have access to it, and may be able to replace it too. */
   readonly isShared: boolean;
@@ -21,10 +21,13 @@ interface LocalFile {
   readonly signal: AbortSignal;
 }
 
-/** Hashed before the next look for a difference. */
+/** This many ranges are hashed at a time, so that the comparison stops soon after the first difference. */
 const rangesAtOnce = 4;
 
-/** Compares a file with the stored one of its name. Undefined if there is none, or a folder. Errors: unavailable. */
+/**
+ * Compares a local file with the stored file of the same name. Returns undefined if the name is free or belongs to a
+ * folder. Errors: unavailable, cancelled, and those of `hashRange`.
+ */
 export async function findExisting(
   place: { readonly parentId: number; readonly name: string },
   local: LocalFile,
@@ -63,10 +66,11 @@ async function hasSameBytes({ entryId, versionId, sizeBytes }: Entry, { file, si
   let endBytes = 0;
   for (let first = 0; first < ranges.length; first += rangesAtOnce) {
     const some = ranges.slice(first, first + rangesAtOnce);
-    const placed = some.map(({ lengthBytes }) => ({
-      offsetBytes: (endBytes += lengthBytes) - lengthBytes,
-      lengthBytes,
-    }));
+    const placed: FileRange[] = [];
+    for (const { lengthBytes } of some) {
+      placed.push({ offsetBytes: endBytes, lengthBytes });
+      endBytes += lengthBytes;
+    }
     const hashes = await hashRanges(file, placed, signal);
     if (some.some(({ sha256 }, position) => toHex(sha256) !== hashes[position])) return false;
   }

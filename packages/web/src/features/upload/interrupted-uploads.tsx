@@ -25,10 +25,13 @@ interface Uploader {
   readonly partSizeBytes: number;
 }
 
-/** Further ones appear as these are dealt with. */
+/** The number of cards on screen. More appear as the user deals with these. */
 const cardsMax = 2;
 
-/** Tells about uploads that a reload, a closed tab or a crash has cut short. Those that can go on by themselves do so. */
+/**
+ * Shows the uploads that a reload, a closed tab or a crash interrupted. Those whose files are still readable resume
+ * automatically.
+ */
 export function InterruptedUploads(uploader: Uploader): ReactNode {
   const batches = useStoppedBatches(uploader);
   return batches
@@ -41,7 +44,7 @@ function useStoppedBatches({ account, partSizeBytes }: Uploader): readonly Saved
   useEffect(() => {
     const ended = new AbortController();
     let abandoned: readonly SavedBatch[] = [];
-    // A batch that was saved again since is alive after all.
+    // A batch that was saved again since the check is still running in another tab.
     const isAbandoned = (batch: SavedBatch) =>
       abandoned.some(({ batchKey, savedAtMs }) => batchKey === batch.batchKey && savedAtMs === batch.savedAtMs);
     const stopped = () => savedBatches(account).filter((batch) => batch.isClosed || isAbandoned(batch));
@@ -49,11 +52,11 @@ function useStoppedBatches({ account, partSizeBytes }: Uploader): readonly Saved
       const found = stopped();
       if (!ended.signal.aborted) setBatches((known) => (known.length + found.length === 0 ? known : found));
     };
-    const look = async () => {
+    const refreshAbandoned = async () => {
       abandoned = await findAbandoned(account);
     };
     const begin = async () => {
-      await look();
+      await refreshAbandoned();
       for (const batch of stopped()) {
         const handles = await loadHandles(batch);
         if (handles === undefined || !(await mayRead(handles.roots, "queryPermission"))) continue;
@@ -64,8 +67,8 @@ function useStoppedBatches({ account, partSizeBytes }: Uploader): readonly Saved
       if (ended.signal.aborted) return;
       show();
       ended.signal.addEventListener("abort", onBatchesChanged(show));
-      const lookAgain = () => document.hidden || void look().then(show);
-      document.addEventListener("visibilitychange", lookAgain, { signal: ended.signal });
+      const refreshIfVisible = () => document.hidden || void refreshAbandoned().then(show);
+      document.addEventListener("visibilitychange", refreshIfVisible, { signal: ended.signal });
     };
     void begin();
     return () => ended.abort();
@@ -73,23 +76,22 @@ function useStoppedBatches({ account, partSizeBytes }: Uploader): readonly Saved
   return batches;
 }
 
-function StoppedCard({
-  batch,
-  partSizeBytes,
-}: {
+interface StoppedCardProps {
   readonly batch: SavedBatch;
   readonly partSizeBytes: number;
-}): ReactNode {
-  const [canGoOn, setCanGoOn] = useState(batch.hasHandles);
+}
+
+function StoppedCard({ batch, partSizeBytes }: StoppedCardProps): ReactNode {
+  const [canResume, setCanResume] = useState(batch.hasHandles);
   const { parentId, folderName, progress } = batch;
   const isFolder = progress.names[0]?.endsWith("/") === true;
   const isOne = progress.names.length === 1;
-  const goOn = async () => {
+  const resume = async () => {
     const handles = await loadHandles(batch);
-    if (handles === undefined || !(await mayRead(handles.roots, "requestPermission"))) return setCanGoOn(false);
+    if (handles === undefined || !(await mayRead(handles.roots, "requestPermission"))) return setCanResume(false);
     await resumeBatch(batch, handles, partSizeBytes);
   };
-  const advice = canGoOn
+  const advice = canResume
     ? "Your browser may ask whether it can read the rest."
     : `Drop ${isOne ? "it" : "them"} on ${folderName} again, or choose ${isOne ? "it" : "them"} here.`;
   return (
@@ -103,8 +105,8 @@ function StoppedCard({
         <Button look="quiet" onClick={() => forgetBatch(batch)}>
           Dismiss
         </Button>
-        {canGoOn ? (
-          <Button look="primary" onClick={() => void goOn()}>
+        {canResume ? (
+          <Button look="primary" onClick={() => void resume()}>
             Go on
           </Button>
         ) : (
@@ -117,6 +119,7 @@ function StoppedCard({
   );
 }
 
+/** Whether the browser grants read access to all handles. Only "requestPermission" may prompt the user. */
 async function mayRead(roots: readonly FileSystemHandle[], how: keyof PermissionHandle): Promise<boolean> {
   for (const root of roots as readonly (FileSystemHandle & PermissionHandle)[])
     if ((await root[how]({ mode: "read" }).catch(ignoringInstancesOf(DOMException))) !== "granted") return false;

@@ -4,19 +4,18 @@ import styles from "./local-thumbnail.module.css";
 
 /** Decoding larger pictures would block the page noticeably. */
 const decodedBytesMax = 12_000_000;
-const shown = /^image\/(jpeg|png|webp|gif|avif)$/;
+const decodableTypes = /^image\/(jpeg|png|webp|gif|avif)$/;
 
-/** Shows a thumbnail of a local file, or an icon for its type. */
-export function LocalThumbnail({
-  file,
-  className = "",
-}: {
+interface LocalThumbnailProps {
   readonly file: File;
   readonly className?: string | undefined;
-}): ReactNode {
+}
+
+/** Shows a thumbnail of a local file, or an icon for its type. */
+export function LocalThumbnail({ file, className = "" }: LocalThumbnailProps): ReactNode {
   const [url, setUrl] = useState<string | undefined>(undefined);
   useEffect(() => {
-    if (!shown.test(file.type) || file.size > decodedBytesMax) return setUrl(undefined);
+    if (!decodableTypes.test(file.type) || file.size > decodedBytesMax) return setUrl(undefined);
     const created = URL.createObjectURL(file);
     setUrl(created);
     return () => URL.revokeObjectURL(created);

@@ -20,14 +20,14 @@ export function putBytes(
   return new Promise((resolve, reject) => {
     const request = new XMLHttpRequest();
     let cancelSilence = after(silenceMaxMs, () => request.abort());
-    const alive = () => {
+    const restartSilenceTimer = () => {
       cancelSilence();
       cancelSilence = after(silenceMaxMs, () => request.abort());
     };
     const abort = () => request.abort();
     options.signal.addEventListener("abort", abort, { once: true });
     request.upload.onprogress = (event) => {
-      alive();
+      restartSilenceTimer();
       options.onProgress(event.loaded);
     };
     request.onloadend = () => {

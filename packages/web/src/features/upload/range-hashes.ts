@@ -7,19 +7,20 @@ export interface FileRange {
 }
 
 /** Browsers hash in other threads, so several ranges at once are faster. */
-const lanes = 4;
+const rangesAtOnce = 4;
 
-/** By range: its last SHA-256, with the quick sum of the bytes that had it. */
+/** The last SHA-256 of each range of a file, with the `quickSum` of the bytes from which it was computed. */
 const knownHashes = new WeakMap<File, Map<string, { readonly sum: number; readonly sha256: string }>>();
 
 /**
- * The SHA-256 in hex of a range, as it is on the disk now. Errors: precondition if the browser no longer reads the file.
+ * Returns the SHA-256 in hex of a range's current content. Errors: precondition if the browser can no longer read the
+ * file.
  */
 export async function hashRange(file: File, { offsetBytes, lengthBytes }: FileRange): Promise<string> {
   const body = file.slice(offsetBytes, offsetBytes + lengthBytes);
   try {
     if (isSecureContext || body.size === file.size) return await sha256Of(body);
-    // Over plain HTTP hashing is slow, so that of a part is only repeated if its bytes have changed.
+    // Over plain HTTP, hashing is slow, so a part is hashed again only if its bytes have changed.
     const known = knownHashes.get(file) ?? new Map<string, { sum: number; sha256: string }>();
     knownHashes.set(file, known);
     const key = `${offsetBytes}+${lengthBytes}`;
@@ -38,14 +39,16 @@ export async function hashRange(file: File, { offsetBytes, lengthBytes }: FileRa
 /** As `hashRange`, for each of the ranges. Errors: those of `hashRange`, cancelled. */
 export async function hashRanges(file: File, ranges: readonly FileRange[], signal?: AbortSignal): Promise<string[]> {
   const hashes: string[] = [];
-  for (let first = 0; first < ranges.length; first += lanes) {
+  for (let first = 0; first < ranges.length; first += rangesAtOnce) {
     if (signal?.aborted === true) throw new HoldfastError("cancelled", "Stopped.");
-    hashes.push(...(await Promise.all(ranges.slice(first, first + lanes).map((range) => hashRange(file, range)))));
+    hashes.push(
+      ...(await Promise.all(ranges.slice(first, first + rangesAtOnce).map((range) => hashRange(file, range)))),
+    );
   }
   return hashes;
 }
 
-/** 32 bits that notice a change of the bytes, several times faster than SHA-256. */
+/** Computes a 32-bit checksum for detecting changes. It is not cryptographic, but several times faster than SHA-256. */
 function quickSum(buffer: ArrayBuffer): number {
   const words = new Int32Array(buffer, 0, Math.floor(buffer.byteLength / 4));
   let sum = buffer.byteLength;

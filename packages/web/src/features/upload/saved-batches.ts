@@ -1,9 +1,10 @@
 /**
- * What the browser keeps of running uploads, for a page that comes back. Their progress is in the local storage, which
- * works over plain HTTP and can be written as a page is left. Where the browser gives handles of the dropped files, these
- * are in its database, and the upload can go on by itself. Uploads also work if storage is forbidden or full.
+ * Saves running uploads in the browser, so that they can be reported and resumed after a reload. Progress goes into
+ * `localStorage`, which works over plain HTTP and can be written while the page unloads. If the browser provides
+ * handles of the dropped files, they go into IndexedDB, and the upload can resume automatically. Uploads also work if
+ * storage is forbidden or full.
  */
-import { ignoringInstancesOf, parseObject } from "@holdfast/base";
+import { dayMs, ignoringInstancesOf, parseObject } from "@holdfast/base";
 import { createStore, delMany, entries, keys, set } from "idb-keyval";
 import { isLinkPage } from "../../lib/base-path.ts";
 import { tryStorage } from "../../lib/browser-storage.ts";
@@ -23,19 +24,19 @@ export interface SavedBatch extends BatchTarget {
   readonly batchKey: string;
   readonly progress: BatchProgress;
   readonly savedAtMs: number;
-  /** Its page was left. A page that crashes, or that a phone ends, can't say so. */
+  /** Whether its page was closed normally. A page that crashes, or that a phone terminates, cannot record this. */
   readonly isClosed: boolean;
   readonly hasHandles: boolean;
 }
 
-/** What is needed to go on without the user. */
+/** The handles of the dropped items and the paths that are already uploaded, which suffice to resume a batch. */
 export interface SavedHandles {
   readonly roots: readonly FileSystemHandle[];
   readonly donePaths: ReadonlySet<string>;
 }
 
 const prefix = "holdfast.batch.";
-const keptMs = 30 * 86_400_000;
+const keptMs = 30 * dayMs;
 const store = createStore("holdfast-uploads", "batches");
 const listeners = new Set<() => void>();
 /** The batches of this page. */
@@ -52,7 +53,7 @@ export class BatchLog {
   #donePaths: string[] = [];
   #savedText = "";
 
-  /** With `stopped`, that batch is continued. */
+  /** Starts a new record, or continues the record of the interrupted batch `stopped`. */
   constructor({ account, parentId, folderName }: BatchTarget, stopped?: SavedBatch) {
     this.#target = { account, parentId, folderName };
     this.#batchKey = stopped?.batchKey ?? randomHex(8);
@@ -62,6 +63,7 @@ export class BatchLog {
     if (stopped !== undefined) this.save(stopped.progress, false);
   }
 
+  /** Saves the handles of the dropped items, unless the batch is complete by the time they are available. */
   keepHandles(handles: Promise<readonly FileSystemHandle[]>): void {
     const keep = async (roots: readonly FileSystemHandle[]) => {
       if (!running.has(this.#batchKey)) return;
@@ -71,12 +73,13 @@ export class BatchLog {
     handles.then(keep).catch(ignoreRefusal);
   }
 
-  /** The file with this path is stored. */
+  /** Notes that a file is uploaded. The next `save` writes the note. */
   done(path: string, file: File): void {
     if (this.#hasHandles) this.#donePaths.push(path);
     if (isLinkPage) this.#donePaths.push(sentKey(path, file));
   }
 
+  /** Writes the newly uploaded paths, and the progress if it has changed. */
   save(progress: BatchProgress, isClosed: boolean): void {
     if (this.#donePaths.length > 0)
       set(`${this.#batchKey}/${randomHex(8)}`, this.#donePaths.splice(0), store).catch(ignoreRefusal);
@@ -86,7 +89,7 @@ export class BatchLog {
     this.#savedText = text;
   }
 
-  /** The batch is complete. */
+  /** Deletes the record of a complete batch. */
   end(): void {
     forgetBatch({ batchKey: this.#batchKey, hasHandles: this.#hasHandles });
     running.delete(this.#batchKey);
@@ -94,7 +97,10 @@ export class BatchLog {
   }
 }
 
-/** The batches of an account that this page does not run, newest first. Those of all accounts expire here. */
+/**
+ * Returns an account's batches that this page is not running, newest first. It also deletes the expired batches of all
+ * accounts.
+ */
 export function savedBatches(account: string): readonly SavedBatch[] {
   const all = readAll();
   const isExpired = ({ savedAtMs }: SavedBatch) => nowMs() - savedAtMs > keptMs;
@@ -104,7 +110,7 @@ export function savedBatches(account: string): readonly SavedBatch[] {
     .sort((left, right) => right.savedAtMs - left.savedAtMs);
 }
 
-/** Finds the batches whose page is gone without saying so. It can take two seconds to ask the other tabs. */
+/** Finds the batches whose page has crashed or was terminated. Asking the other tabs can take two seconds. */
 export async function findAbandoned(account: string): Promise<readonly SavedBatch[]> {
   const open = savedBatches(account).filter(({ isClosed }) => !isClosed);
   if (open.length === 0) return [];
@@ -123,7 +129,7 @@ export function onBatchesChanged(listener: () => void): () => void {
   };
 }
 
-/** Undefined if the browser has none. */
+/** Loads the handles of a batch. Returns undefined if the browser has none. */
 export async function loadHandles({ batchKey, hasHandles }: SavedBatch): Promise<SavedHandles | undefined> {
   if (!hasHandles) return undefined;
   const all = await readDatabase<Pick<SavedHandles, "roots"> | readonly string[]>();
@@ -134,8 +140,8 @@ export async function loadHandles({ batchKey, hasHandles }: SavedBatch): Promise
 }
 
 /**
- * Tells which files interrupted batches have stored. A link's visitor can't compare with the folder, and a file that is sent
- * again would be kept twice.
+ * Returns a test for whether an interrupted batch has already uploaded a file. A link's visitor cannot compare files
+ * with the folder, so a file that is sent again would be stored twice.
  */
 export async function loadSentFiles(account: string): Promise<(path: string, file: File) => boolean> {
   const batchKeys = new Set(savedBatches(account).map(({ batchKey }) => batchKey));
@@ -148,12 +154,15 @@ async function readDatabase<Value>(): Promise<readonly [string, Value][]> {
   return (await entries<string, Value>(store).catch(ignoreRefusal)) ?? [];
 }
 
-/** No path begins with a slash. */
+/** Identifies a file that was sent through a link. The leading slash distinguishes these keys from plain paths. */
 function sentKey(path: string, { size, lastModified }: File): string {
   return `/${size}/${lastModified}/${path}`;
 }
 
-/** These names were dropped on the target again, so earlier batches don't miss them any more. */
+/**
+ * Removes names that were dropped on the same folder again from the interrupted batches, since a new batch uploads
+ * them.
+ */
 export function takeOver({ account, parentId }: BatchTarget, dropped: ReadonlySet<string>): void {
   for (const batch of savedBatches(account)) {
     const names = batch.progress.names.filter((name) => !dropped.has(name));
@@ -163,6 +172,7 @@ export function takeOver({ account, parentId }: BatchTarget, dropped: ReadonlySe
   }
 }
 
+/** Deletes the record of a batch, and notifies the listeners. */
 export function forgetBatch(batch: Pick<SavedBatch, "batchKey" | "hasHandles">): void {
   remove(batch);
   for (const listener of listeners) listener();

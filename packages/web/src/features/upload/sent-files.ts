@@ -3,7 +3,9 @@ import { showToast } from "../../ui/toast-store.ts";
 import { loadSentFiles, type BatchLog } from "./saved-batches.ts";
 import { join, type WalkChunk } from "./walk-drop.ts";
 
-/** Leaves out what an interrupted batch has sent through a link, and notes it as done in the new one. */
+/**
+ * Skips the files that an interrupted batch has already sent through a link, and records them as done in the new batch.
+ */
 export async function* withoutSent(
   chunks: AsyncIterable<WalkChunk> | Iterable<WalkChunk>,
   account: string,

@@ -8,15 +8,15 @@ export async function checkRoom(items: Iterable<UploadItem>, folderId: number): 
   if (isLinkPage) return undefined;
   const usage = await drive.getUsage({}).catch(ignoreHoldfastError);
   if (usage === undefined) return undefined;
-  // What was stored until the answer came is counted there.
+  // Finished items are skipped, because the usage already includes them.
   let neededBytes = 0;
   for (const item of items) if (!isFinished(item)) neededBytes += item.sizeBytes;
   const freeBytes = safeInteger(usage.freeBytes);
   if (neededBytes <= freeBytes) return undefined;
-  // What goes into somebody else's folder counts for them, and their space is not known here.
+  // Uploads into somebody else's folder count against that owner's quota, which is not known here.
   const folder = await drive.getEntry({ entryId: BigInt(folderId) }).catch(ignoreHoldfastError);
   if (folder === undefined || folder.entry?.role !== undefined) return undefined;
-  // Versions give way to the quota, not to a full cluster.
+  // Older versions are deleted automatically to stay within the quota, but not when the cluster is full.
   const isQuotaShort = usage.quotaBytes > 0n && usage.usedBytes + BigInt(neededBytes) > usage.quotaBytes;
   const hasOlder = isQuotaShort && (usage.oldVersions?.bytes ?? 0n) > 0n;
   const format = distinctBytesFormat([neededBytes, freeBytes]);

@@ -1,11 +1,11 @@
-import { backOffMs, ignoreHoldfastError, isHoldfastError } from "@holdfast/base";
+import { backOffMs, ignoreHoldfastError } from "@holdfast/base";
 import { create } from "zustand";
 import { isLinkPage } from "../../lib/base-path.ts";
 import { explainFailure, isRetryable } from "../../lib/failure.ts";
 import { randomFraction, randomHex } from "../../lib/random.ts";
 import { drive, fromConnect, reportSignedOut } from "../../lib/rpc.ts";
 import { after, delay, every, nowMs } from "../../lib/time.ts";
-import type { UploadOffer } from "../../lib/upload-port.ts";
+import { defaultPartSizeBytes, type UploadOffer } from "../../lib/upload-port.ts";
 import { showToast } from "../../ui/toast-store.ts";
 import type { ExistingFile } from "./existing-files.ts";
 import { droppedName, progressOf } from "./model/batch-progress.ts";
@@ -44,7 +44,7 @@ interface OpenBatch {
   isCounted: boolean;
 }
 
-const mirrorMs = 250;
+const updateViewMs = 250;
 
 /** A copy of the queue's state for the upload panel. */
 export const useUploads = create<UploadView>(() => ({
@@ -65,18 +65,20 @@ const stops = new Map<number, AbortController>();
 const existingFiles = new Map<number, ExistingFile>();
 /** By batch id. */
 const openBatches = new Map<number, OpenBatch>();
-/** The page is being left without a question; it was left. */
+/** Whether the page is reloading on purpose, so that the browser must not ask for confirmation. */
 let isLeaving = false;
+/** Whether the user has left the page. */
 let isClosed = false;
 
-/** The server's part size is needed only at the first call. */
-export function uploadQueue(partSizeBytes = 8_388_608): UploadQueue {
+/** Returns the page's upload queue. The first call creates it, and only that call uses `partSizeBytes`. */
+export function uploadQueue(partSizeBytes = defaultPartSizeBytes): UploadQueue {
   if (queue !== undefined) return queue;
+  // A file may not use all requests, so that a large file does not block small ones.
   queue = new UploadQueue(
     { partSizeBytes, requestsMax: requestsMax(), partsPerFileMax: requestsMax() - 1, foldersMax: 4 },
     () => randomHex(),
   );
-  every(mirrorMs, mirror);
+  every(updateViewMs, updateView);
   addEventListener("beforeunload", (event) => {
     if (!isLeaving && hasUnfinished(queue?.items.values() ?? [])) event.preventDefault();
   });
@@ -85,7 +87,9 @@ export function uploadQueue(partSizeBytes = 8_388_608): UploadQueue {
   return queue;
 }
 
-/** Loads the page anew, because somebody else has signed in. Its owner finds unfinished uploads as interrupted ones. */
+/**
+ * Reloads the page, because another user has signed in. The previous user will find their uploads as interrupted ones.
+ */
 export function leaveUploads(): void {
   isLeaving = true;
   location.reload();
@@ -150,7 +154,7 @@ async function queueFiles(
   open.isCounted = true;
   openBatches.set(batchId, open);
   isDirty = true;
-  mirror();
+  updateView();
   void checkRoom(target.items.values(), parentId).then((warning) =>
     useUploads.setState(({ summary }) => ({ roomWarning: summary.moving > 0 ? warning : undefined })),
   );
@@ -168,10 +172,10 @@ export function changeUploads(change: (queue: UploadQueue) => void): void {
   for (const byItem of [files, existingFiles])
     for (const id of byItem.keys()) if (!target.items.has(id)) byItem.delete(id);
   run();
-  mirror();
+  updateView();
 }
 
-/** Applies a button to those of the items for which it makes sense. `retry` is for failed ones, `resume` for paused. */
+/** Applies an action to the items that it fits. `retry` affects only failed items, and `resume` only paused ones. */
 export function changeItems(items: Iterable<UploadItem>, how: "pause" | "resume" | "retry" | "cancel"): void {
   changeUploads((target) => {
     for (const { id, status } of items) {
@@ -272,7 +276,7 @@ function finish(item: UploadItem): void {
 
 function onFailure(effect: ItemEffect, thrown: unknown): void {
   const target = uploadQueue();
-  const error = isHoldfastError(thrown) ? thrown : fromConnect(thrown);
+  const error = fromConnect(thrown);
   if (error.kind === "unauthenticated") {
     for (const item of target.items.values()) target.pause(item.id);
     reportSignedOut();
@@ -294,12 +298,8 @@ async function makeFolder(effect: Extract<UploadEffect, { kind: "makeFolder" }>)
   const requestId = randomHex();
   for (let attempt = 0; ; attempt++) {
     try {
-      const answer = await drive.createFolder({
-        requestId,
-        parentId: BigInt(effect.parentId),
-        name: effect.name,
-        keepExisting: true,
-      });
+      const parentId = BigInt(effect.parentId);
+      const answer = await drive.createFolder({ requestId, parentId, name: effect.name, keepExisting: true });
       target.folderMade(effect.batchId, effect.path, Number(answer.entry?.entryId ?? 0n));
       break;
     } catch (thrown) {
@@ -308,11 +308,8 @@ async function makeFolder(effect: Extract<UploadEffect, { kind: "makeFolder" }>)
         continue;
       }
       const { title, advice } = explainFailure(thrown);
-      target.folderRefused(
-        effect.batchId,
-        effect.path,
-        `The folder “${effect.name}” could not be made. ${title}. ${advice}`,
-      );
+      const message = `The folder “${effect.name}” could not be made. ${title}. ${advice}`;
+      target.folderRefused(effect.batchId, effect.path, message);
       break;
     }
   }
@@ -348,8 +345,8 @@ function saveBatches(): void {
 }
 
 /**
- * One request is reserved for the next file, so that a large file does not block small ones. Over HTTP/1.1 browsers
- * open six connections per host, and the change feed needs one.
+ * Returns how many requests may be open at a time. Over HTTP/1.1, browsers open only six connections per host, and the
+ * change feed and the rest of the page need some of them.
  */
 function requestsMax(): number {
   const [navigation] = performance.getEntriesByType("navigation");
@@ -357,7 +354,8 @@ function requestsMax(): number {
   return protocol === "h2" || protocol === "h3" ? 6 : 4;
 }
 
-function mirror(): void {
+/** Copies the queue's state to `useUploads` and saves the batches, if anything has changed. */
+function updateView(): void {
   if (!isDirty || queue === undefined) return;
   const summary = summarize(queue.items.values());
   isDirty = summary.moving > 0;

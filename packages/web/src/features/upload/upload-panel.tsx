@@ -48,7 +48,7 @@ export function UploadPanel({ offers, onTaken, account, partSizeBytes }: UploadP
   );
 }
 
-/** Raises the toasts where they would cover the corner. Returns a function that ends that. */
+/** Raises the toasts when they would cover the panel. Returns a function that undoes this. */
 function keepToastsAbove(corner: HTMLDivElement): () => void {
   const { style } = document.documentElement;
   const observer = new ResizeObserver(() => {
@@ -74,7 +74,7 @@ export function UploadProgress(): ReactNode {
   const hasFailed = summary.failed > 0;
   useEffect(() => {
     if (!isAllDone) return setOpen(true);
-    // On the page of a link it covers nothing, and is the sender's only receipt.
+    // On a link's page the panel stays open, because it covers nothing and is the sender's only receipt.
     return isLinkPage ? undefined : after(collapseAfterMs, () => setOpen(false));
   }, [isAllDone, isAsking, hasFailed]);
   const changeAll = (how: Parameters<typeof changeItems>[1]) => changeItems(uploadQueue().items.values(), how);
@@ -129,13 +129,13 @@ export function UploadProgress(): ReactNode {
   );
 }
 
-/** Size, speed and remaining time; afterwards, what did not have to be sent. */
+/** Shows the size, speed and remaining time while uploading, and afterwards the number of identical files. */
 function Pace({ summary }: { readonly summary: UploadSummary }): ReactNode {
   const rate = useUploads((view) => view.rate);
   const { moving, identical, totalBytes, sentBytes } = summary;
   if (moving === 0) {
-    const told = `${formatItems(identical, "identical file")} ${identical === 1 ? "was" : "were"} already here`;
-    return identical > 0 && <p className={styles["pace"]}>{told}</p>;
+    const note = `${formatItems(identical, "identical file")} ${identical === 1 ? "was" : "were"} already here`;
+    return identical > 0 && <p className={styles["pace"]}>{note}</p>;
   }
   const leftMs = timeLeftMs(rate, totalBytes - sentBytes);
   const info = [`${formatBytes(sentBytes)} of ${formatBytes(totalBytes)}`];
@@ -169,11 +169,14 @@ function Rows({ shownMax }: { readonly shownMax: number }): ReactNode {
   );
 }
 
-/** Each reason of a failure once, in full. The early warning of too little space gives way to the first refusal. */
+/**
+ * Shows each distinct failure once. The early warning about space is hidden once the server refuses a file for lack of
+ * space.
+ */
 function Problems(): ReactNode {
   const { tick, roomWarning, summary } = useUploads();
   const problems = useMemo(() => problemsOf(uploadQueue().items.values()), [tick]);
-  // Its figure counts files that have turned out to need no space.
+  // The warning is also hidden if files turn out to be identical, because its figure includes them.
   const isWarningOver = summary.identical > 0 || problems.some(({ isOutOfRoom }) => isOutOfRoom);
   const warning = isWarningOver ? undefined : roomWarning;
   if (problems.length === 0 && warning === undefined) return null;

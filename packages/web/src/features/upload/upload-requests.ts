@@ -9,7 +9,7 @@ import { partRange } from "./model/upload-parts.ts";
 import { putBytes } from "./put-bytes.ts";
 import { hashRange, hashRanges, type FileRange } from "./range-hashes.ts";
 
-/** What the hash of a part takes in the commit request at most, with its share of the rest. */
+/** An upper bound for the size of a commit request per part, including the hash and all overhead. */
 const listedPartBytes = 64;
 
 export type ItemEffect = Exclude<UploadEffect, { kind: "makeFolder" | "abort" | "stop" }>;
@@ -58,7 +58,7 @@ export async function sendRequest(effect: ItemEffect, context: RequestContext): 
         name,
         parentId: BigInt(effect.parentId),
         sizeBytes: BigInt(item.sizeBytes),
-        conflict: policyOf(item),
+        conflict: policies[conflictOf(item)],
         bodyBytesMax: context.bodyBytesMax,
         modifiedAtMs: BigInt(keptModifiedAtMs(context.file.lastModified)),
       };
@@ -96,6 +96,7 @@ async function findEqualParts(
 async function commit(item: UploadItem, context: RequestContext): Promise<void> {
   const { file, signal, bodyBytesMax } = context;
   const parts = must(item.parts, "an upload is started before it is committed");
+  // If the list of hashes is too large for a proxy, the parts are compared here instead of on the server.
   const passesProxy = bodyBytesMax === 0 || parts.count * listedPartBytes <= bodyBytesMax;
   if (!passesProxy && (await findEqualParts(item, context)).storedParts.length < parts.count)
     throw new HoldfastError("checksumMismatch", "The stored parts differ from the file.");
@@ -129,11 +130,7 @@ async function putRange(
 ): Promise<void> {
   const sha256 = await hashRange(context.file, range);
   const body = context.file.slice(range.offsetBytes, range.offsetBytes + range.lengthBytes);
-  const headers = {
-    "Content-Type": "application/octet-stream",
-    ...context.headers,
-    "X-Content-SHA256": sha256,
-  };
+  const headers = { "Content-Type": "application/octet-stream", ...context.headers, "X-Content-SHA256": sha256 };
   await putBytes(url, body, { headers, signal: context.signal, onProgress: context.onProgress });
 }
 
@@ -147,7 +144,3 @@ const policies = {
   replace: ConflictPolicy.REPLACE,
   fail: ConflictPolicy.FAIL,
 } as const;
-
-function policyOf(item: UploadItem): ConflictPolicy {
-  return policies[conflictOf(item)];
-}

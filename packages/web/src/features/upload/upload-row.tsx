@@ -54,14 +54,13 @@ export function UploadRow({ row, top }: { readonly row: PanelRow; readonly top: 
   );
 }
 
-/** How much of the bytes was sent. */
-export function ProgressBar({
-  label,
-  summary,
-}: {
+interface ProgressBarProps {
   readonly label: string;
   readonly summary: UploadSummary;
-}): ReactNode {
+}
+
+/** Shows the share of the bytes that was sent. */
+export function ProgressBar({ label, summary }: ProgressBarProps): ReactNode {
   const percent = summary.totalBytes === 0 ? 0 : (summary.sentBytes / summary.totalBytes) * 100;
   return (
     <div
@@ -82,7 +81,7 @@ function describeFile(item: UploadItem): string {
   return item.status === "done" ? formatBytes(item.sizeBytes) : words[item.status];
 }
 
-/** `first`: its most active file. */
+/** Describes the progress of a dropped folder. `first` is its most active file. */
 function describeFolder({ total, done, identical, failed }: UploadSummary, first: UploadItem): string {
   const arrived = done + identical;
   if (arrived === total) return total === 0 ? words.skipped : formatItems(total, "file");

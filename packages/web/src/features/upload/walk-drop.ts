@@ -11,52 +11,61 @@ const chunkFilesMax = 200;
  * Reads dropped files and folders in pieces, so that large folders do not block the page. `onUnreadable` is called for
  * unreadable ones.
  */
-export async function* walkEntries(
+export function walkEntries(
   entries: readonly FileSystemEntry[],
   onUnreadable: (name: string) => void,
 ): AsyncGenerator<WalkChunk> {
-  const stack = [...entries].reverse().map((entry) => ({ entry, folderPath: "" }));
-  let chunk: { folders: string[]; files: { folderPath: string; file: File }[] } = { folders: [], files: [] };
-  for (let next = stack.pop(); next !== undefined; next = stack.pop()) {
-    const { entry, folderPath } = next;
-    try {
-      if (entry.isDirectory) {
-        const path = join(folderPath, entry.name);
-        chunk.folders.push(path);
-        const children = await readFolder(entry as FileSystemDirectoryEntry);
-        for (const child of children.reverse()) stack.push({ entry: child, folderPath: path });
-      } else chunk.files.push({ folderPath, file: await readFile(entry as FileSystemFileEntry) });
-    } catch {
-      // The browser cannot read this item. The user is told, and the other items are still uploaded.
-      onUnreadable(entry.name);
-    }
-    if (chunk.files.length + chunk.folders.length >= chunkFilesMax) {
-      yield chunk;
-      chunk = { folders: [], files: [] };
-    }
-  }
-  yield chunk;
+  return walk(entries, {
+    isFolder: (entry) => entry.isDirectory,
+    childrenOf: async (entry) => (await readFolder(entry as FileSystemDirectoryEntry)).reverse(),
+    fileOf: (entry) => readFile(entry as FileSystemFileEntry),
+    onUnreadable,
+  });
 }
 
-/** As `walkEntries`, for handles that were stored before a reload. `isDone`: whether a path is already uploaded. */
-export async function* walkHandles(
+/** Like `walkEntries`, for handles that were stored before a reload. It skips the files for which `isDone` is true. */
+export function walkHandles(
   roots: readonly FileSystemHandle[],
   options: { readonly isDone: (path: string) => boolean; readonly onUnreadable: (name: string) => void },
 ): AsyncGenerator<WalkChunk> {
-  const stack = [...roots].reverse().map((handle) => ({ handle, folderPath: "" }));
+  return walk(roots, {
+    isFolder: (handle) => handle instanceof FileSystemDirectoryHandle,
+    childrenOf: async (handle) => (handle as FileSystemDirectoryHandle).values(),
+    fileOf: async (handle, path) => (options.isDone(path) ? undefined : (handle as FileSystemFileHandle).getFile()),
+    onUnreadable: options.onUnreadable,
+  });
+}
+
+/** Reads a tree through one of the browser's two file system APIs. */
+interface TreeReader<Item> {
+  readonly isFolder: (item: Item) => boolean;
+  /** Lists a folder. The last child is visited first. */
+  readonly childrenOf: (folder: Item) => Promise<Iterable<Item> | AsyncIterable<Item>>;
+  /** Returns undefined for a file that is to be skipped. */
+  readonly fileOf: (item: Item, path: string) => Promise<File | undefined>;
+  readonly onUnreadable: (name: string) => void;
+}
+
+async function* walk<Item extends { readonly name: string }>(
+  roots: readonly Item[],
+  reader: TreeReader<Item>,
+): AsyncGenerator<WalkChunk> {
+  const stack = [...roots].reverse().map((item) => ({ item, folderPath: "" }));
   let chunk: { folders: string[]; files: { folderPath: string; file: File }[] } = { folders: [], files: [] };
   for (let next = stack.pop(); next !== undefined; next = stack.pop()) {
-    const { handle, folderPath } = next;
-    const path = join(folderPath, handle.name);
+    const { item, folderPath } = next;
+    const path = join(folderPath, item.name);
     try {
-      if (handle instanceof FileSystemDirectoryHandle) {
+      if (reader.isFolder(item)) {
         chunk.folders.push(path);
-        for await (const child of handle.values()) stack.push({ handle: child, folderPath: path });
-      } else if (handle instanceof FileSystemFileHandle && !options.isDone(path))
-        chunk.files.push({ folderPath, file: await handle.getFile() });
+        for await (const child of await reader.childrenOf(item)) stack.push({ item: child, folderPath: path });
+      } else {
+        const file = await reader.fileOf(item, path);
+        if (file !== undefined) chunk.files.push({ folderPath, file });
+      }
     } catch {
       // The browser cannot read this item. The user is told, and the other items are still uploaded.
-      options.onUnreadable(handle.name);
+      reader.onUnreadable(item.name);
     }
     if (chunk.files.length + chunk.folders.length >= chunkFilesMax) {
       yield chunk;
@@ -66,7 +75,7 @@ export async function* walkHandles(
   yield chunk;
 }
 
-/** As `walkEntries`, for files from a file chooser, whose folders are in `webkitRelativePath`. */
+/** Like `walkEntries`, for files from a file chooser, whose folders are in `webkitRelativePath`. */
 export function* chunkFiles(files: readonly File[]): Generator<WalkChunk> {
   for (let start = 0; start < files.length; start += chunkFilesMax) {
     const chunk = files

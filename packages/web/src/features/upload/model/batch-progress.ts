@@ -2,17 +2,17 @@ import { formatBytes } from "@holdfast/base";
 import { formatCount, formatItems } from "../../../lib/format.ts";
 import { isFinished, topFolderOf, type UploadItem } from "./upload-item.ts";
 
-/** How far a batch is: all that is needed to tell about it after its page was closed. */
+/** The progress of a batch, with everything that is needed to describe it after its page was closed. */
 export interface BatchProgress {
   /** Dropped files and folders that are not complete; a folder's name ends with "/". At most `namesMax`. */
   readonly names: readonly string[];
-  /** How many more of them there are. */
+  /** The number of incomplete files and folders that did not fit into `names`. */
   readonly moreCount: number;
   readonly doneCount: number;
   readonly totalCount: number;
   /** False while the dropped folders are still being read. */
   readonly isCounted: boolean;
-  /** Only if all that is missing is the rest of one file. */
+  /** This is set if the only thing missing is the rest of one partly uploaded file. */
   readonly lastFile?: { readonly storedBytes: number; readonly sizeBytes: number };
 }
 
@@ -23,7 +23,10 @@ export function droppedName(item: UploadItem): string {
   return item.folderPath === "" ? item.name : `${topFolderOf(item)}/`;
 }
 
-/** `earlierCount`: files that a page before has uploaded, and that are not among the items. Undefined if it is complete. */
+/**
+ * Returns the progress of a batch, or undefined if it is complete. `earlierCount` is the number of files that were
+ * uploaded before a reload and are not among the items.
+ */
 export function progressOf(
   items: readonly UploadItem[],
   { isCounted, earlierCount }: { readonly isCounted: boolean; readonly earlierCount: number },
@@ -31,7 +34,7 @@ export function progressOf(
   const open = items.filter((item) => !isFinished(item));
   if (isCounted && open.length === 0) return undefined;
   const names = [...new Set((isCounted ? open : items).map(droppedName))];
-  // A folder that is named alone gets its own figures.
+  // If only one folder is incomplete, the counts refer to that folder.
   const isOneFolder = names.length === 1 && names[0]?.endsWith("/") === true;
   const counted = isOneFolder ? items.filter((item) => droppedName(item) === names[0]) : items;
   const doneCount = earlierCount + counted.filter(({ status }) => status === "done" || status === "identical").length;

@@ -10,13 +10,16 @@ export type Answer = (typeof allAnswers)[number]["value"];
 /** The file that has the name; undefined if it is a folder, or not known yet. */
 type Stored = { readonly isLost: boolean; readonly isLocked: boolean } | undefined;
 
-/** The answers that fit at least one of these files. A locked one can't be replaced. */
+/** Returns the answers that apply to at least one of the files. A locked file cannot be replaced. */
 export function answersFor(files: readonly Stored[]): readonly { readonly value: Answer; readonly label: string }[] {
   const mayReplace = files.some((file) => file?.isLocked !== true);
   return allAnswers.filter(({ value }) => value !== "replace" || mayReplace);
 }
 
-/** What will be done. `chosen` may have been chosen for all files at once, or before the file was compared. */
+/**
+ * Returns the effective answer for a file. `chosen` may not apply to it, because the user can choose for all files at
+ * once, or before the file was compared.
+ */
 export function answerFor(file: Stored, chosen: Answer | undefined): Answer {
   const wanted = chosen ?? (file?.isLost === true ? "replace" : "keepBoth");
   return wanted === "replace" && file?.isLocked === true ? "keepBoth" : wanted;

@@ -1,3 +1,4 @@
+/** The estimated upload speed, with the time and the byte count of the last sample. */
 export interface Rate {
   readonly bytesPerSecond: number;
   readonly atMs: number;
@@ -20,10 +21,16 @@ export function startRate(sentBytes: number, atMs: number): Rate {
 export function withSample(rate: Rate, sentBytes: number, atMs: number): Rate {
   const elapsedMs = atMs - rate.atMs;
   if (elapsedMs <= 0) return rate;
-  const now = (Math.max(0, sentBytes - rate.sentBytes) * 1000) / elapsedMs;
+  const sampleRate = (Math.max(0, sentBytes - rate.sentBytes) * 1000) / elapsedMs;
   const ageMs = atMs - rate.sinceMs;
+  // The second term makes this a plain average at first, so that the initial rate of 0 does not distort it.
   const weight = Math.max(1 - 2 ** (-elapsedMs / halfLifeMs), elapsedMs / Math.max(ageMs, elapsedMs));
-  return { ...rate, bytesPerSecond: rate.bytesPerSecond + (now - rate.bytesPerSecond) * weight, atMs, sentBytes };
+  return {
+    ...rate,
+    bytesPerSecond: rate.bytesPerSecond + (sampleRate - rate.bytesPerSecond) * weight,
+    atMs,
+    sentBytes,
+  };
 }
 
 /** Estimates the remaining time in ms; undefined until the rate is stable. */

@@ -1,7 +1,8 @@
 import { must } from "@holdfast/base";
 
 interface BatchFolder {
-  state: "waiting" | "making" | "ready" | "failed";
+  state: "waiting" | "ready" | "failed";
+  /** The id on the server, which is valid once the folder is ready. */
   entryId: number;
   /** Files and subfolders that wait for this folder. */
   readonly heldItemIds: number[];
@@ -12,10 +13,11 @@ interface BatchFolder {
 export interface UploadBatch {
   readonly batchId: number;
   readonly folderName: string;
+  /** The folders by their path within the batch. The empty path is the target folder. */
   readonly folders: Map<string, BatchFolder>;
-  /** Folders whose parent exists. */
+  /** The paths of the folders that can be created now, because their parent exists. */
   readonly creatable: string[];
-  /** The name of one of its files was taken, so more of them may be there already. */
+  /** Whether the name of one of its files was taken, which suggests that others are already stored too. */
   hasTakenName: boolean;
 }
 
@@ -31,12 +33,8 @@ export function makeBatch(
 /** Adds a folder and its parents. */
 export function addFolder(batch: UploadBatch, path: string): void {
   if (path === "" || batch.folders.has(path)) return;
-  const parentPath = parentOf(path);
-  addFolder(batch, parentPath);
-  batch.folders.set(path, { state: "waiting", entryId: 0, heldItemIds: [], heldPaths: [] });
-  const parent = batch.folders.get(parentPath);
-  if (parent?.state === "ready") batch.creatable.push(path);
-  else parent?.heldPaths.push(path);
+  addFolder(batch, parentOf(path));
+  scheduleFolder(batch, path);
 }
 
 /** Returns the next folder to create. */
@@ -80,18 +78,21 @@ export function folderFailed(batch: UploadBatch, path: string): readonly number[
 
 /** Allows a retry of a failed folder and its parents. */
 export function reviveFolder(batch: UploadBatch, path: string): void {
-  const folder = batch.folders.get(path);
-  if (path === "" || folder?.state !== "failed") return;
-  const parentPath = parentOf(path);
-  reviveFolder(batch, parentPath);
-  folder.state = "waiting";
-  folder.heldPaths.length = 0;
-  const parent = batch.folders.get(parentPath);
-  if (parent?.state === "ready") batch.creatable.push(path);
-  else parent?.heldPaths.push(path);
+  if (batch.folders.get(path)?.state !== "failed") return;
+  reviveFolder(batch, parentOf(path));
+  scheduleFolder(batch, path);
 }
 
-/** "a/b" for "a/b/c". */
+/** Lets a folder be created as soon as its parent exists. Below a failed parent, it fails too. */
+function scheduleFolder(batch: UploadBatch, path: string): void {
+  const parent = must(batch.folders.get(parentOf(path)), "a folder's parent is known");
+  const state = parent.state === "failed" ? "failed" : "waiting";
+  batch.folders.set(path, { state, entryId: 0, heldItemIds: [], heldPaths: [] });
+  if (parent.state === "ready") batch.creatable.push(path);
+  else if (parent.state === "waiting") parent.heldPaths.push(path);
+}
+
+/** Returns "a/b" for "a/b/c", and the empty path for a top-level folder. */
 function parentOf(path: string): string {
   const slash = path.lastIndexOf("/");
   return slash < 0 ? "" : path.slice(0, slash);

@@ -2,8 +2,9 @@
 export type ConflictChoice = "ask" | "keepBoth" | "replace" | "skip";
 
 /**
- * `asking`: the user must decide about an existing name. `identical`: a file with this name and content is stored already.
- * `retrying`: waits for the next attempt. `paused` and `failed` need a click.
+ * The state of an upload. It is `asking` while the user must decide about a name conflict, `identical` if a file with
+ * the same name and content is already stored, and `retrying` while it waits for its next attempt. A `paused` or
+ * `failed` upload continues only when the user asks for it.
  */
 export type UploadStatus =
   | "waiting"
@@ -37,18 +38,21 @@ export interface UploadItem {
   hasChanged: boolean;
   status: UploadStatus;
   choice: ConflictChoice;
-  /** With the stored file of its name. `due`: the name was refused, so the comparison comes next. */
+  /**
+   * Whether it was compared with the stored file of the same name. `due` means that the server refused the name, so the
+   * comparison comes next.
+   */
   comparison: "none" | "due" | "made";
   /** Number of failures since the last progress. */
   attempt: number;
   retryAtMs: number;
   /** Error message for the user. */
   problem: string;
-  /** The problem is the quota, or a full cluster. */
+  /** Whether it failed because the quota is used up or the cluster is full. */
   isOutOfRoom: boolean;
-  /** Only for large files whose upload was started. */
+  /** This is set once the server has started a multipart upload. */
   parts: UploadParts | undefined;
-  /** Bytes sent but not yet confirmed, by part; 0 for a small file. */
+  /** The bytes sent by each open request, by part number. A request that is not for a part uses the key 0. */
   readonly inFlight: Map<number, number>;
   /** Bytes confirmed by the server. */
   storedBytes: number;

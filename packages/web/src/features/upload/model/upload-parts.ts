@@ -1,7 +1,7 @@
 import { assert } from "@holdfast/base";
 import type { UploadItem, UploadParts } from "./upload-item.ts";
 
-/** Divides a file into parts. `storedParts`: parts that the server already has. */
+/** Divides a file into parts. `storedParts` lists those that the server already has. */
 export function cutIntoParts(
   item: UploadItem,
   answer: { readonly partSizeBytes: number; readonly storedParts?: readonly number[] },
@@ -13,7 +13,7 @@ export function cutIntoParts(
   return { partSizeBytes, count, stored, next: 0, again: [] };
 }
 
-/** Where a part lies in the file. The last one can be shorter. */
+/** Returns the byte range of a part. The last part can be shorter than the others. */
 export function partRange(
   item: UploadItem,
   { partSizeBytes }: Pick<UploadParts, "partSizeBytes">,
@@ -23,6 +23,7 @@ export function partRange(
   return { offsetBytes, lengthBytes: Math.min(partSizeBytes, item.sizeBytes - offsetBytes) };
 }
 
+/** Returns the total size of the stored parts in bytes. */
 export function storedLength(item: UploadItem, parts: UploadParts): number {
   let bytes = 0;
   for (const part of parts.stored) bytes += partRange(item, parts, part).lengthBytes;

@@ -90,16 +90,6 @@ describe("upload queue", () => {
     expect(drain()).toEqual(["look big"]);
   });
 
-  test("a choice for the rest does not change a request that was sent under its id", () => {
-    const [taken, lost] = [add("taken", 1), add("lost", 1)];
-    drain();
-    queue.failed(lost.id, retryable, at(0));
-    findDifferent(taken);
-    queue.choose([taken.id], "replace", true);
-    expect(drain(10_000).sort()).toEqual(["putWhole lost", "putWhole taken"]);
-    expect([lost.sent?.choice, taken.sent?.choice]).toEqual(["ask", "replace"]);
-  });
-
   test("after a proxy refuses a request as too large, this and later files use smaller parts", () => {
     const mebibyte = 2 ** 20;
     queue = new UploadQueue({ ...limits, partSizeBytes: 8 * mebibyte }, () => `id ${++idCount}`);
@@ -221,15 +211,15 @@ describe("upload queue: interruptions and decisions", () => {
     expect([big.status, small.status]).toEqual(["cancelled", "cancelled"]);
   });
 
-  test("an existing name needs a decision, which can apply to all files; the others continue", () => {
+  test("an existing name needs a decision, and the others continue", () => {
     const [first, second] = [add("a", 10), add("b", 10)];
     drain();
     findDifferent(first);
     expect(first.status).toBe("asking");
-    queue.choose([first.id], "replace", true);
+    queue.choose(first.id, "replace");
     expect(drain()).toEqual(["putWhole a"]);
     expect(first.uploadId).toBe("id 3");
-    expect([first.choice, second.choice, add("c", 1).choice]).toEqual(["replace", "replace", "replace"]);
+    expect([first.choice, second.choice, add("c", 1).choice]).toEqual(["replace", "ask", "ask"]);
   });
 
   test("if a name gets taken during a large upload, it starts again after the decision", () => {
@@ -240,7 +230,7 @@ describe("upload queue: interruptions and decisions", () => {
     for (const part of [0, 1]) queue.partStored(item.id, part);
     expect(drain()).toEqual(["commit big"]);
     findDifferent(item);
-    queue.choose([item.id], "keepBoth", false);
+    queue.choose(item.id, "keepBoth");
     expect(drain()).toEqual(["abort id 1", "start big"]);
     expect(item.uploadId).toBe("id 2");
   });
@@ -267,13 +257,12 @@ describe("upload queue: interruptions and decisions", () => {
     expect(drain()).toEqual(["start large"]);
   });
 
-  test("skip removes the file, and later ones if chosen", () => {
-    const [first, second] = [add("a", 10), add("b", 10)];
+  test("skip removes the file", () => {
+    const item = add("a", 10);
     drain();
-    findDifferent(first);
-    queue.choose([first.id], "skip", true);
-    queue.failed(second.id, nameTaken, at(0));
-    expect([first.status, second.status]).toEqual(["skipped", "skipped"]);
+    findDifferent(item);
+    queue.choose(item.id, "skip");
+    expect([item.status, drain()]).toEqual(["skipped", []]);
   });
 });
 
@@ -302,6 +291,18 @@ describe("upload queue: folders and many files", () => {
     expect(drain()).toEqual(["makeFolder a/b in 20"]);
     queue.folderMade(batch, "a/b", 30);
     expect(drain()).toEqual(["putWhole deep.txt"]);
+  });
+
+  test("a file in a new subfolder of a failed folder fails too, and can be retried", () => {
+    add("near.txt", 1, "a");
+    drain();
+    queue.folderRefused(batch, "a", "A file has that name.");
+    const late = add("late.txt", 1, "a/b");
+    expect(late.status).toBe("failed");
+    queue.resume(late.id);
+    expect(drain()).toEqual(["makeFolder a in 1"]);
+    queue.folderMade(batch, "a", 20);
+    expect(drain()).toEqual(["makeFolder a/b in 20"]);
   });
 
   test("the summary and the order of the panel", () => {

@@ -33,7 +33,7 @@ export interface UploadLimits {
 const smallBodyBytes = 1024 * 1024;
 const bodyBytesMin = 64 * 1024;
 
-/** A smaller file is sent sooner than it is looked up. */
+/** Uploading a file below this size is faster than looking it up first. */
 const comparedFirstBytesMin = 64 * 1024;
 
 /** Pauses before a retry. */
@@ -81,11 +81,8 @@ export class UploadQueue {
 
   add(batchId: number, upload: NewUpload): UploadItem {
     const uploadId = upload.resumedUploadId ?? this.#freshId();
-    const item = makeItem(this.#nextId++, batchId, {
-      ...upload,
-      uploadId,
-      choice: this.#choices.get(batchId) ?? "ask",
-    });
+    const choice = this.#choices.get(batchId) ?? "ask";
+    const item = makeItem(this.#nextId++, batchId, { ...upload, uploadId, choice });
     this.items.set(item.id, item);
     this.#enqueue(item);
     return item;
@@ -156,7 +153,7 @@ export class UploadQueue {
   completed(id: number): void {
     const item = this.#settle(id);
     item.storedBytes = item.sizeBytes;
-    this.#leave(item, "done");
+    this.#deactivate(item, "done");
   }
 
   /** The item was compared with the stored file of its name. */
@@ -166,9 +163,8 @@ export class UploadQueue {
     item.comparison = "made";
     item.attempt = 0;
     if (isNameFree) return this.#enqueue(item, "first");
-    if (result === "identical" && item.parts !== undefined)
-      this.#effects.push({ kind: "abort", uploadId: item.uploadId });
-    this.#leave(item, result === "identical" ? "identical" : "asking");
+    if (result === "identical") this.#abortIfStarted(item);
+    this.#deactivate(item, result === "identical" ? "identical" : "asking");
   }
 
   /** A request has failed. `jitter` is random in [0, 1). */
@@ -189,30 +185,24 @@ export class UploadQueue {
     item.retryAtMs = at.nowMs + backOffMs(retryPauses, item.attempt, at.jitter);
     item.attempt += 1;
     item.problem = failure.message;
-    this.#leave(item, "retrying");
+    this.#deactivate(item, "retrying");
     this.#retrying.add(id);
   }
 
-  /** The user has decided about existing names. */
-  choose(ids: readonly number[], choice: "keepBoth" | "replace" | "skip", isForRest: boolean): void {
-    for (const id of ids) {
-      const item = this.#item(id);
-      if (item.status !== "asking") continue;
-      if (isForRest) this.#choices.set(item.batchId, choice);
-      item.choice = choice;
-      if (item.parts !== undefined) this.#effects.push({ kind: "abort", uploadId: item.uploadId });
-      this.#restart(item);
-      if (choice === "skip") this.#leave(item, "skipped");
-      else this.#enqueue(item, "first");
-    }
-    if (!isForRest) return;
-    for (const item of this.items.values())
-      if (item.choice === "ask" && this.#choices.has(item.batchId) && !isFinished(item)) item.choice = choice;
+  /** Applies the user's decision about an item's name conflict. */
+  choose(id: number, choice: Exclude<ConflictChoice, "ask">): void {
+    const item = this.#item(id);
+    if (item.status !== "asking") return;
+    item.choice = choice;
+    this.#abortIfStarted(item);
+    this.#restart(item);
+    if (choice === "skip") this.#deactivate(item, "skipped");
+    else this.#enqueue(item, "first");
   }
 
   pause(id: number): void {
     const item = this.#item(id);
-    if (["waiting", "comparing", "uploading", "retrying"].includes(item.status)) this.#leave(item, "paused");
+    if (["waiting", "comparing", "uploading", "retrying"].includes(item.status)) this.#deactivate(item, "paused");
   }
 
   /** Continues a paused or failed item; stored parts are kept. */
@@ -229,7 +219,7 @@ export class UploadQueue {
     const item = this.#item(id);
     if (isFinished(item)) return;
     if (item.parts !== undefined || item.isResumed) this.#effects.push({ kind: "abort", uploadId: item.uploadId });
-    this.#leave(item, "cancelled");
+    this.#deactivate(item, "cancelled");
   }
 
   /** Removes finished items. */
@@ -279,20 +269,20 @@ export class UploadQueue {
     return true;
   }
 
-  /** So that a folder that is dropped again is not sent again. */
+  /** Whether to compare a file before uploading it, so that a folder that is dropped twice is not sent twice. */
   #isLikelyStored(item: UploadItem): boolean {
     const isFresh = item.comparison === "none" && item.sent === undefined && !item.isResumed && item.choice === "ask";
     return isFresh && item.sizeBytes >= comparedFirstBytesMin && this.#batch(item.batchId).hasTakenName;
   }
 
+  /** Handles a refused name by comparing the item with the stored file next. */
   #compareNext(item: UploadItem): void {
-    if (item.choice === "skip") return this.#leave(item, "skipped");
     item.comparison = "due";
     this.#batch(item.batchId).hasTakenName = true;
-    this.#leave(item, "waiting");
-    this.#enqueue(item, "first");
+    this.#requeue(item);
   }
 
+  /** Plans the next part of a multipart upload, or its commit. Returns whether a request was planned. */
   #planPart(item: UploadItem): boolean {
     const { parts } = item;
     if (parts === undefined || item.status !== "uploading" || item.inFlight.size >= this.#limits.partsPerFileMax)
@@ -326,20 +316,18 @@ export class UploadQueue {
     const nextBytes = sentBytes > smallBodyBytes ? smallBodyBytes : Math.floor(sentBytes / 2);
     this.#bodyBytesMax = Math.min(this.#bodyBytesMax, nextBytes);
     if (this.#bodyBytesMax < bodyBytesMin) return this.#fail(item, message);
-    if (item.parts !== undefined) this.#effects.push({ kind: "abort", uploadId: item.uploadId });
+    this.#abortIfStarted(item);
     this.#restart(item);
-    this.#leave(item, "waiting");
-    this.#enqueue(item, "first");
+    this.#requeue(item);
   }
 
-  /** Sends the parts again that differ from the file. After a second change the user has to ask for that. */
+  /** Resends the parts that no longer match the file. If the file changes a second time, the upload fails. */
   #compareAgain(item: UploadItem, message: string): void {
     item.isResumed = true;
     item.parts = undefined;
     if (item.hasChanged) return this.#fail(item, message);
     item.hasChanged = true;
-    this.#leave(item, "waiting");
-    this.#enqueue(item, "first");
+    this.#requeue(item);
   }
 
   /** Restarts the upload with a new id. */
@@ -352,6 +340,12 @@ export class UploadQueue {
     item.storedBytes = 0;
   }
 
+  /** Deletes an item's multipart upload on the server, if it has one. */
+  #abortIfStarted(item: UploadItem): void {
+    if (item.parts !== undefined) this.#effects.push({ kind: "abort", uploadId: item.uploadId });
+  }
+
+  /** Stops an item's open requests, and notes their parts for sending again. */
   #interrupt(item: UploadItem): void {
     if (item.inFlight.size === 0) return;
     this.#requests -= item.inFlight.size;
@@ -361,16 +355,25 @@ export class UploadQueue {
     this.#effects.push({ kind: "stop", item });
   }
 
-  #leave(item: UploadItem, status: UploadStatus): void {
+  /**
+   * Takes an item out of the active ones. Its requests are stopped, except that other parts may finish before a retry.
+   */
+  #deactivate(item: UploadItem, status: UploadStatus): void {
     if (status !== "retrying") this.#interrupt(item);
     item.status = status;
     this.#active.delete(item.id);
     this.#retrying.delete(item.id);
   }
 
+  /** Stops an item's requests, and puts it at the front of the queue. */
+  #requeue(item: UploadItem): void {
+    this.#deactivate(item, "waiting");
+    this.#enqueue(item, "first");
+  }
+
   #fail(item: UploadItem, message: string, isOutOfRoom = false): void {
     item.isOutOfRoom = isOutOfRoom;
-    this.#leave(item, "failed");
+    this.#deactivate(item, "failed");
     item.problem = message;
   }
 

@@ -11,9 +11,9 @@ export interface UploadSummary {
   readonly paused: number;
   /** Items that continue without the user. */
   readonly moving: number;
-  /** Those of them that may yet need a decision: their name is taken, and they are not compared yet. */
+  /** The moving items that may still need a decision, because their name is taken and they are not compared yet. */
   readonly comparing: number;
-  /** Without identical files. */
+  /** The size of all files except the identical ones. */
   readonly totalBytes: number;
   readonly sentBytes: number;
 }
@@ -23,7 +23,7 @@ export interface PanelRow {
   readonly key: string;
   /** Empty for a file. */
   readonly folderName: string;
-  /** The first one is the most active. */
+  /** The files of the row, beginning with the most active one. */
   readonly items: readonly [UploadItem, ...UploadItem[]];
 }
 
@@ -35,6 +35,7 @@ export interface UploadProblem {
   readonly isOutOfRoom: boolean;
 }
 
+/** The position of each status in the panel; lower numbers come first. */
 const order: Readonly<Record<UploadStatus, number>> = {
   uploading: 0,
   comparing: 0,
@@ -50,7 +51,7 @@ const order: Readonly<Record<UploadStatus, number>> = {
   cancelled: 5,
 };
 
-/** Cancelled and skipped items are not counted. */
+/** Counts the items by status, and adds up their sizes. Cancelled and skipped items are left out. */
 export function summarize(items: Iterable<UploadItem>): UploadSummary {
   const counts = { total: 0, done: 0, identical: 0, failed: 0, asking: 0, paused: 0, moving: 0, comparing: 0 };
   const bytes = { totalBytes: 0, sentBytes: 0 };
@@ -97,7 +98,7 @@ export function panelRows(items: Iterable<UploadItem>): PanelRow[] {
   }
   const groups: PanelRow[][] = [[], [], [], [], [], []];
   for (const row of rows.values()) groups[order[row.items[0].status]]?.push(row);
-  groups[5]?.reverse();
+  groups[order.done]?.reverse();
   return groups.flat();
 }
 
@@ -120,7 +121,7 @@ export function problemsOf(items: Iterable<UploadItem>): UploadProblem[] {
   });
 }
 
-/** The panel's title. `preparing`: files found so far, while a dropped folder is being read. */
+/** Returns the panel's title. While a dropped folder is being read, `preparing` is the number of files found so far. */
 export function headlineOf(summary: UploadSummary, preparing: number | undefined): string {
   const { done, identical, moving, paused, total } = summary;
   const needed = summary.failed + summary.asking;
