@@ -1,4 +1,4 @@
-/** Who asks. */
+/** The party on whose behalf a request is made. */
 export type Principal = AccountPrincipal | LinkPrincipal | { readonly kind: "cluster" };
 
 /** The visitor of a link. See `holdfast.master.v1.LinkPrincipal`. */
@@ -12,7 +12,7 @@ export interface LinkPrincipal {
   readonly senderName: string;
 }
 
-/** What a stranger is told of every link that is unknown or does not work, whatever the reason is. */
+/** The message for a link that is unknown or does not work. It does not reveal the reason. */
 export const linkGoneMessage = "This link does not exist, or it has ended. Ask the person who sent it for a new one.";
 
 /** What the visitor of a link is told while a restore has suspended it. */
@@ -23,7 +23,7 @@ export const linkSuspendedMessage =
 export interface AccountPrincipal {
   readonly kind: "account";
   readonly userId: number;
-  /** An app password's only folder; 0 = all that the account reaches. */
+  /** The folder to which an app password is limited, or 0 if the whole account is accessible. */
   readonly folderId: number;
   /** Set for a restricted app password, one that may not delete permanently. */
   readonly appPasswordId?: number | undefined;
@@ -36,7 +36,7 @@ export interface AccountPrincipal {
 /** The numbers of `holdfast.model.v1.Role`. Each role includes the lower ones; 0 is none. */
 export const roles = { viewer: 1, editor: 2, manager: 3, owner: 4 } as const;
 
-/** "viewer", "editor", "manager" or "owner"; "unknown" for a role of a later release. */
+/** Returns the name of a role, such as "viewer", or "unknown" for a role of a later release. */
 export function roleName(role: number | undefined): string {
   return Object.entries(roles).find(([, number]) => number === role)?.[0] ?? "unknown";
 }
@@ -76,22 +76,25 @@ export interface HeldShare {
 /** An entry with the folders above it. */
 export interface AccessTarget {
   readonly entryId: number;
-  /** Nearest first. For an entry in the trash they end at the trashed folder. */
+  /** The folders above the entry, nearest first. For an entry in the trash, the list ends at the trashed folder. */
   readonly ancestorIds: readonly number[];
-  /** The owner of the topmost of them. */
+  /** The owner of the topmost folder. */
   readonly ownerId: number;
-  /** It, or a folder above it. */
+  /** Whether the entry or a folder above it is in the trash. */
   readonly isInTrash: boolean;
-  /** The shares through which the account that asks reaches it, nearest first. */
+  /** The shares that give the requesting account access to the entry, nearest first. */
   readonly shares?: readonly HeldShare[] | undefined;
-  /** Of a folder that came through an upload-only link: who made it. */
+  /** The visitor who created this folder through an upload-only link. */
   readonly visitorId?: number | undefined;
 }
 
 /** `absent`: the principal must not learn that the entry exists. */
 export type AccessVerdict = "allowed" | "denied" | "absent";
 
-/** The one rule for access to files and folders. Masters ask it for commands and queries, gateways for the change feed. */
+/**
+ * Decides whether a principal may perform an action on a file or folder. This is the only access rule: masters use it
+ * for commands and queries, and gateways use it for the change feed.
+ */
 export function judgeAccess(principal: Principal, action: Action, target: AccessTarget): AccessVerdict {
   switch (principal.kind) {
     case "cluster":
@@ -112,14 +115,14 @@ function judgeAccount(account: AccountPrincipal, action: Action, target: AccessT
   if (role === 0 || (folderId !== 0 && !isWithin(target, folderId))) return "absent";
   if (action === "purge" && appPasswordId !== undefined) return "denied";
   if (action !== "change" && action !== "purge") return role >= roleNeeded[action] ? "allowed" : "denied";
-  // These two change the folder that the entry is in, so its own shares don't count.
+  // Both actions modify the entry's parent folder, so shares on the entry itself do not count.
   const { entryId } = target;
   if (entryId === folderId) return "denied";
   const shares = target.shares?.filter((share) => share.entryId !== entryId);
   return roleOf(userId, { ownerId: target.ownerId, shares }) >= roleNeeded[action] ? "allowed" : "denied";
 }
 
-/** An account's role on an entry: the strongest that reaches it; 0 = none. */
+/** Returns the strongest role that an account has on an entry, or 0 if it has none. */
 export function roleOf(
   userId: number,
   { ownerId, shares = [] }: Pick<AccessTarget, "ownerId" | "shares">,
@@ -128,12 +131,12 @@ export function roleOf(
   return Object.values(roles).findLast((one) => shares.some(({ role }) => role === one)) ?? 0;
 }
 
-/** An account as a principal. */
+/** Returns the principal for an account, optionally limited to one folder. */
 export function asAccount(userId: number, folderId = 0): AccountPrincipal {
   return { kind: "account", userId, folderId };
 }
 
-/** Asks the rule about something of which only the owner is known: a trash, an upload, a zip, a message of the feed. */
+/** Applies the access rule to something that has only an owner, such as a trash, an upload, a zip or a feed message. */
 export function mayUseOwn(userId: number, action: Action, ownerId: number): boolean {
   return (
     judgeAccess(asAccount(userId), action, { entryId: -1, ancestorIds: [], ownerId, isInTrash: false }) === "allowed"

@@ -1,9 +1,9 @@
-/** Makes "host:port"; an IPv6 address gets brackets. */
+/** Formats "host:port", with brackets around an IPv6 address. */
 export function joinAddress(host: string, port: number): string {
   return `${host.includes(":") ? `[${host}]` : host}:${port}`;
 }
 
-/** The reverse of `joinAddress`. */
+/** Splits "host:port" and removes the brackets from an IPv6 address. */
 export function splitAddress(address: string): { readonly host: string; readonly port: number } {
   const colon = address.lastIndexOf(":");
   return { host: address.slice(0, colon).replace(/^\[|\]$/g, ""), port: Number(address.slice(colon + 1)) };

@@ -1,16 +1,16 @@
 import { listWords } from "./list-words.ts";
 
-/** Something that both a start and the cluster's health tell an administrator. */
+/** A warning for administrators that is shown both at startup and in the cluster's health report. */
 export interface Advice {
-  /** Without a full stop. */
+  /** A headline without a full stop. */
   readonly title: string;
-  /** Sentences: what follows from it. */
+  /** The consequences of the problem, in complete sentences. */
   readonly cause: string;
-  /** Sentences: what to do. */
+  /** The remedy, in complete sentences. */
   readonly action: string;
 }
 
-/** For a cluster whose masters and nodes all use one disk, and which keeps `replicaCount` replicas of each chunk. */
+/** Warns that all masters and nodes use one disk. `replicaCount` is the number of replicas of each chunk. */
 export function describeOneDisk(replicaCount: number): Advice {
   const protection =
     replicaCount === 1
@@ -26,7 +26,7 @@ export function describeOneDisk(replicaCount: number): Advice {
 
 const namedFilesMax = 5;
 
-/** For key files, given by their paths, that other users of the machine can read. */
+/** Warns that other users of the machine can read the key files at these paths. */
 export function describeOpenKeyFiles(files: readonly string[]): Advice {
   const more = files.length > namedFilesMax ? [`${files.length - namedFilesMax} more`] : [];
   return {
@@ -48,7 +48,7 @@ const suspensionCauses = {
 /** Why revocations may have been lost. With "unverified", other machines can still show that none were. */
 export type SuspensionReason = keyof typeof suspensionCauses;
 
-/** For a cluster that has suspended its credentials after a restore, a recovery or a rollback. */
+/** Warns that credentials were suspended after a restore, a recovery or a rollback. */
 export function describeSuspension(reason: SuspensionReason): Advice {
   const automatic =
     reason === "unverified"

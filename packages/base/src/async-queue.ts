@@ -56,7 +56,7 @@ export class AsyncQueue<T> implements AsyncIterable<T> {
         }
       }
     } finally {
-      this.#ending ??= { error: undefined };
+      this.end();
       this.#items.length = 0;
     }
   }

@@ -18,12 +18,12 @@ export class ByteReader {
     this.#end = end;
   }
 
-  /** Bytes were missing or malformed. */
+  /** Whether a read found missing or malformed bytes. */
   get isFailed(): boolean {
     return this.#isFailed;
   }
 
-  /** Everything was read without errors. */
+  /** Whether all bytes were read without an error. */
   get isComplete(): boolean {
     return !this.#isFailed && this.#offset === this.#end;
   }
@@ -47,7 +47,7 @@ export class ByteReader {
     return this.#bytes[this.#offset++] ?? 0;
   }
 
-  /** A safe integer in its shortest LEB128 form. */
+  /** Reads a safe integer, which must be in its shortest LEB128 form. */
   varint(): number {
     const bytes = this.#bytes;
     // Two halves of 28 bits: arithmetic on larger numbers is slow, and every row has a dozen varints.
@@ -68,8 +68,8 @@ export class ByteReader {
   }
 
   /**
-   * A number of items that take at least `itemBytesMin` bytes each. Fails if so many don't fit into the remaining
-   * bytes, so that malicious input can't cause a large allocation.
+   * Reads the number of following items, each of which takes at least `itemBytesMin` bytes. Fails if they cannot fit
+   * into the remaining bytes, so that malicious input cannot cause a large allocation.
    */
   count(itemBytesMin: number): number {
     const value = this.varint();
@@ -78,30 +78,30 @@ export class ByteReader {
     return 0;
   }
 
-  /** The next `length` bytes as a view that shares memory. */
+  /** Reads `length` bytes as a view that shares memory with the input. */
   bytes(length: number): Uint8Array {
     const start = this.skip(length);
     return this.#bytes.subarray(start, this.#offset);
   }
 
-  /** A length as a varint, then so many bytes; shares memory. */
+  /** Reads a varint length and then that many bytes, as a view that shares memory with the input. */
   sized(): Uint8Array {
     return this.bytes(this.varint());
   }
 
-  /** The same as a copy of its own. */
+  /** Reads `length` bytes into a new array. */
   copy(length: number): Uint8Array {
     const start = this.skip(length);
     return this.#bytes.slice(start, this.#offset);
   }
 
-  /** See `ByteWriter.text`. */
+  /** Reads a varint length and then that many bytes of UTF-8. */
   text(): string {
     const start = this.skip(this.varint());
     return decodeUtf8(this.#bytes, start, this.#offset);
   }
 
-  /** UTF-8 up to a NUL, which is skipped. */
+  /** Reads UTF-8 up to the next NUL byte, and skips that byte. */
   textUntilNul(): string {
     const end = this.#bytes.indexOf(0, this.#offset);
     const start = this.skip(end < 0 ? Infinity : end - this.#offset);
@@ -110,14 +110,14 @@ export class ByteReader {
     return text;
   }
 
-  /** See `ByteWriter.bigEndian`. */
+  /** Reads an unsigned big-endian integer. */
   bigEndian(byteCount: number): number {
     let value = 0;
     for (let count = 0; count < byteCount; count++) value = value * 0x100 + this.byte();
     return value;
   }
 
-  /** Passes over bytes. Returns where they begin. */
+  /** Skips `length` bytes and returns the offset at which they begin. */
   skip(length: number): number {
     if (length > this.remaining) this.fail();
     const start = this.#offset;

@@ -7,7 +7,7 @@ import { utf8Length, writeUtf8 } from "./utf8.ts";
  */
 const smallBytesMax = 64;
 
-/** Builds byte arrays: one with `finish`, which ends the writer, or one after another with `take`. */
+/** Builds byte arrays. Call `finish` to get a single array, or `take` to reuse the writer for several. */
 export class ByteWriter {
   #bytes: Uint8Array;
   #length = 0;
@@ -26,7 +26,7 @@ export class ByteWriter {
     this.#bytes[this.#length++] = value;
   }
 
-  /** A safe integer >= 0 in its shortest LEB128 form. */
+  /** Writes a non-negative safe integer in its shortest LEB128 form. */
   varint(value: number): void {
     assert(Number.isSafeInteger(value) && value >= 0, "a varint is a safe integer that is not negative");
     this.#reserve(8);
@@ -50,13 +50,13 @@ export class ByteWriter {
     this.#length += bytes.length;
   }
 
-  /** The length as a varint, then the bytes. */
+  /** Writes the length as a varint, followed by the bytes. */
   sized(bytes: Uint8Array): void {
     this.varint(bytes.length);
     this.bytes(bytes);
   }
 
-  /** Big-endian, so that bytes sort as the numbers do. */
+  /** Writes an unsigned integer in big-endian order, so that the bytes sort like the numbers. */
   bigEndian(value: number, byteCount: number): void {
     assert(Number.isSafeInteger(value) && value >= 0, "a key integer is a safe integer >= 0");
     this.#reserve(byteCount);
@@ -72,13 +72,13 @@ export class ByteWriter {
     this.#length += byteCount;
   }
 
-  /** UTF-8 without a length. */
+  /** Writes UTF-8 without a length prefix. */
   utf8(text: string): void {
     this.#reserve(text.length * 3);
     this.#length = writeUtf8(text, this.#bytes, this.#length);
   }
 
-  /** The length of the UTF-8 as a varint, then the UTF-8. */
+  /** Writes the length in bytes as a varint, followed by the UTF-8. */
   text(text: string): void {
     // The length of a short text takes one byte. It is filled in afterwards, which saves a pass over the text.
     const isShort = text.length * 3 < 0x80;
@@ -111,7 +111,7 @@ export class ByteWriter {
     return written;
   }
 
-  /** Drops what a failed write may have left. */
+  /** Discards the bytes written so far, such as the remains of a failed encoding. */
   restart(): void {
     this.#length = 0;
   }

@@ -1,6 +1,8 @@
+import { sumOf } from "./sum-of.ts";
+
 const hexPairs = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, "0"));
 
-/** Lower-case hex. */
+/** Encodes bytes as lower-case hex. */
 export function toHex(bytes: Uint8Array): string {
   let text = "";
   for (let index = 0; index < bytes.length; index++) text += hexPairs[bytes[index] ?? 0] ?? "";
@@ -17,7 +19,7 @@ export function fromHex(text: string): Uint8Array | undefined {
   return bytes;
 }
 
-/** Not constant-time: compare hashes of secrets, not the secrets. */
+/** Compares two arrays for equality. This does not take constant time, so compare only the hashes of secrets. */
 export function equalBytes(left: Uint8Array, right: Uint8Array): boolean {
   if (left.length !== right.length) return false;
   for (let index = 0; index < left.length; index++) if (left[index] !== right[index]) return false;
@@ -43,7 +45,7 @@ export function plainBytes(bytes: Uint8Array): Uint8Array {
   return new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
 }
 
-/** As `concatBytes`, but a single part is not copied. */
+/** Concatenates like `concatBytes`, but returns a single part without copying it. */
 export function joinBytes(parts: readonly Uint8Array[]): Uint8Array {
   const [first] = parts;
   return parts.length === 1 && first !== undefined ? plainBytes(first) : concatBytes(parts);
@@ -51,9 +53,7 @@ export function joinBytes(parts: readonly Uint8Array[]): Uint8Array {
 
 /** Copies all parts into one array. */
 export function concatBytes(parts: readonly Uint8Array[]): Uint8Array {
-  let length = 0;
-  for (const part of parts) length += part.length;
-  const whole = new Uint8Array(length);
+  const whole = new Uint8Array(sumOf(parts, (part) => part.length));
   let offset = 0;
   for (const part of parts) {
     whole.set(part, offset);

@@ -1,12 +1,12 @@
-import type { ClientId } from "./client-id.ts";
+import { topLevelOf, type ClientId } from "./client-id.ts";
 
 /** One level of a `ClientId`. It exists only while there are items at or below it. */
 interface Level<T> {
   readonly path: string;
   readonly parent: Level<T> | undefined;
-  /** In the order of their next turns. */
+  /** The levels below this one, in round-robin order. */
   readonly children: Set<Level<T>>;
-  /** Oldest first. */
+  /** The items of exactly this client, oldest first. */
   readonly items: Set<T>;
   weight: number;
 }
@@ -53,7 +53,9 @@ export class ClientTree<T> {
     place.level.items.delete(item);
     for (let at: Level<T> | undefined = place.level; at !== undefined; at = at.parent) {
       at.weight -= place.weight;
-      if (at.items.size === 0 && at.children.size === 0 && at.parent?.children.delete(at)) this.#levels.delete(at.path);
+      if (at.items.size > 0 || at.children.size > 0) continue;
+      at.parent?.children.delete(at);
+      this.#levels.delete(at.path);
     }
     return true;
   }
@@ -72,7 +74,7 @@ export class ClientTree<T> {
    * the same top level as that client are considered.
    */
   itemsOfLargest(sharingWith?: ClientId): ReadonlySet<T> {
-    let level = sharingWith === undefined ? this.#root : this.#levels.get(sharingWith.split("/", 1)[0] ?? "");
+    let level = sharingWith === undefined ? this.#root : this.#levels.get(topLevelOf(sharingWith));
     while (level !== undefined && level.items.size === 0) {
       let largest: Level<T> | undefined;
       for (const child of level.children) if (largest === undefined || child.weight >= largest.weight) largest = child;

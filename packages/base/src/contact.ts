@@ -3,10 +3,10 @@ export function isPhoneNumber(text: string): boolean {
   return /^\+[1-9][0-9]{5,14}$/.test(text);
 }
 
-/** How messages reach people. */
+/** A way to send a message to a person. */
 export type ContactChannel = "email" | "sms";
 
-/** Whether a value names one of them. */
+/** Whether a value is a `ContactChannel`. */
 export function isContactChannel(value: unknown): value is ContactChannel {
   return value === "email" || value === "sms";
 }

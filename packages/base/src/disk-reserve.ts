@@ -6,8 +6,8 @@ export interface ReserveWrite {
 }
 
 /**
- * Whether compaction may write the pack to a disk with `freeBytes`, the reserve included. All replicas could land on
- * this disk, and half of what is free remains for the masters' logs.
+ * Whether compaction may write the pack to a disk that has `freeBytes`, including its reserve. The check assumes that
+ * all replicas land on this disk, and leaves half of the free space for the masters' logs.
  */
 export function fitsInReserve({ lengthBytes, replicaCount }: ReserveWrite, freeBytes: number): boolean {
   return 2 * lengthBytes * replicaCount <= freeBytes;
@@ -16,7 +16,10 @@ export function fitsInReserve({ lengthBytes, replicaCount }: ReserveWrite, freeB
 /** The default of `reserveBytesMax` in `masterReserveBytes`. */
 export const masterReserveBytesDefault = 256 << 20;
 
-/** The free space that only the masters' logs and whatever frees space may use: 5 % of the disk, up to a limit. */
+/**
+ * Returns the free space that is reserved for the masters' logs and for operations that free space: 5 % of the disk, up
+ * to a limit.
+ */
 export function masterReserveBytes(totalBytes: number, reserveBytesMax = masterReserveBytesDefault): number {
   return Math.min(reserveBytesMax, 0.05 * totalBytes);
 }

@@ -1,3 +1,5 @@
+import { sumOf } from "./sum-of.ts";
+
 /** What a node reports of one of its disks; see `Disk` in model.proto. */
 interface ReportedDisk {
   readonly path: string;
@@ -9,54 +11,52 @@ interface ReportedDisk {
   readonly freeBytes: number | bigint;
 }
 
-/** One disk, however many nodes use it. Its size is the sum of the four parts. */
+/** The use of one disk, which several nodes may share. Used, waiting, other and free bytes add up to its size. */
 export interface DiskUse {
-  /** The folder of the first node on it. */
+  /** The data folder of the first node on this disk. */
   readonly path: string;
   readonly sizeBytes: number;
-  /** By the replicas of these nodes. */
+  /** The space taken by the nodes' replicas. */
   readonly usedBytes: number;
-  /** By their trimmed replicas that are not deleted yet. */
+  /** The space taken by trimmed replicas that have not been deleted yet. */
   readonly waitingBytes: number;
-  /** By anything else. */
+  /** The space taken by all other files. */
   readonly otherBytes: number;
   readonly freeBytes: number;
 }
 
-/** The disks of some nodes, each counted once. Silent nodes and failed disks are left out: their use is not known. */
+/** Returns the use of the nodes' disks, counting shared ones once. Skips silent nodes and failed disks. */
 export function measureDisks(
   nodes: readonly { readonly isSilent: boolean; readonly disks: readonly ReportedDisk[] }[],
 ): readonly DiskUse[] {
   const reports = nodes
     .flatMap(({ isSilent, disks }) => (isSilent ? [] : disks))
     .filter(({ state }) => state !== "failed");
-  return [...Map.groupBy(reports, (disk) => disk.fileSystemId || disk).values()].map((same) => {
-    const all = (field: keyof ReportedDisk & `${string}Bytes`) => same.map((disk) => Number(disk[field]));
-    const usedBytes = all("usedBytes").reduce((sum, bytes) => sum + bytes);
-    const waitingBytes = all("waitingBytes").reduce((sum, bytes) => sum + bytes);
-    // The nodes measured at different times; the smallest value is the safest.
-    const freeBytes = Math.min(...all("freeBytes"));
-    const ownBytes = usedBytes + waitingBytes + freeBytes;
-    const sizeBytes = all("sizeBytes").includes(0) ? ownBytes : Math.max(ownBytes, ...all("sizeBytes"));
-    return {
-      path: same[0]?.path ?? "",
-      sizeBytes,
-      usedBytes,
-      waitingBytes,
-      otherBytes: sizeBytes - ownBytes,
-      freeBytes,
-    };
-  });
+  // A report without a file system id counts as a separate disk.
+  return [...Map.groupBy(reports, (disk) => disk.fileSystemId || disk).values()].map(combineReports);
 }
 
-/** The sums over some disks. */
+/** Combines the reports of all nodes that share one disk. */
+function combineReports(reports: readonly ReportedDisk[]): DiskUse {
+  const usedBytes = sumOf(reports, (disk) => Number(disk.usedBytes));
+  const waitingBytes = sumOf(reports, (disk) => Number(disk.waitingBytes));
+  // The nodes measured at different times, and the smallest value is the safest.
+  const freeBytes = Math.min(...reports.map((disk) => Number(disk.freeBytes)));
+  const ownBytes = usedBytes + waitingBytes + freeBytes;
+  const sizesBytes = reports.map((disk) => Number(disk.sizeBytes));
+  const isSizeKnown = !sizesBytes.includes(0);
+  const sizeBytes = isSizeKnown ? Math.max(ownBytes, ...sizesBytes) : ownBytes;
+  const otherBytes = sizeBytes - ownBytes;
+  return { path: reports[0]?.path ?? "", sizeBytes, usedBytes, waitingBytes, otherBytes, freeBytes };
+}
+
+/** Adds up the use of several disks. */
 export function sumDisks(disks: readonly DiskUse[]): Omit<DiskUse, "path"> {
-  const sum = (field: keyof DiskUse & `${string}Bytes`) => disks.reduce((total, disk) => total + disk[field], 0);
   return {
-    sizeBytes: sum("sizeBytes"),
-    usedBytes: sum("usedBytes"),
-    waitingBytes: sum("waitingBytes"),
-    otherBytes: sum("otherBytes"),
-    freeBytes: sum("freeBytes"),
+    sizeBytes: sumOf(disks, (disk) => disk.sizeBytes),
+    usedBytes: sumOf(disks, (disk) => disk.usedBytes),
+    waitingBytes: sumOf(disks, (disk) => disk.waitingBytes),
+    otherBytes: sumOf(disks, (disk) => disk.otherBytes),
+    freeBytes: sumOf(disks, (disk) => disk.freeBytes),
   };
 }

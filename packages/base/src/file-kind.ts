@@ -1,4 +1,4 @@
-/** What an entry can be. The page chooses icon, colour and viewer by it, and a search can be limited to some. */
+/** The kinds of entries. The web app chooses the icon, colour and viewer by kind, and a search can filter by kind. */
 export const fileKinds = [
   "folder",
   "picture",
@@ -21,6 +21,7 @@ const extensions: Readonly<Partial<Record<FileKind, string>>> = {
     "jpg jpeg jpe png apng gif webp avif svg bmp ico tif tiff heic heif hif jxl jp2 psd dng cr2 cr3 nef arw orf rw2 raf pef srw j2k jpf tga pcx ppm pgm pbm dds exr qoi xcf mpo",
   video: "mp4 m4v mov mkv webm avi mpg mpeg m2ts ogv wmv flv 3gp 3g2 m2t m2v vob asf rm rmvb mxf dv f4v divx ogm wtv",
   music: "mp3 flac wav ogg oga opus m4a m4b aac aiff aif wma ape",
+  pdf: "pdf",
   document: "doc docx odt rtf pages epub",
   sheet: "xls xlsx ods csv tsv numbers",
   slides: "ppt pptx odp key",
@@ -33,9 +34,15 @@ const extensions: Readonly<Partial<Record<FileKind, string>>> = {
     "sql graphql proto diff patch env editorconfig gitignore gitattributes dockerfile makefile cmake gradle tf nix",
 };
 
-const kindByExtension = new Map<string, FileKind>([["pdf", "pdf"]]);
+const kindByExtension = new Map<string, FileKind>();
 for (const [kind, list] of Object.entries(extensions) as [FileKind, string][])
   for (const extension of list.split(" ")) kindByExtension.set(extension, kind);
+
+/** TypeScript and MPEG transport streams share these extensions. */
+const ambiguousExtension = /\.m?ts$/i;
+const typeScriptBytesMax = 1e6;
+/** The packet sizes of a transport stream, without and with timestamps. */
+const packetSizesBytes = [188, 192];
 
 interface Named {
   readonly name: string;
@@ -43,22 +50,23 @@ interface Named {
 }
 
 /**
- * Determines the kind from the extension, or from the whole name for files such as "Makefile" and ".gitignore". A ".ts" or
- * ".mts" is TypeScript, unless it is as large as a film or in capitals, as cameras write it.
+ * Determines the kind from the extension, or from the whole name for files such as "Makefile" and ".gitignore". A ".ts"
+ * or ".mts" file counts as a video if it is too large for source code, or if it ends in ".MTS" as cameras write it.
  */
 export function kindOf(entry: Named & { readonly kind: "folder" | "file" }): FileKind {
   if (entry.kind === "folder") return "folder";
-  if (((entry.sizeBytes ?? 0) > 1e6 ? /\.m?ts$/i : /\.MTS$/).test(entry.name)) return "video";
+  const isLarge = (entry.sizeBytes ?? 0) > typeScriptBytesMax;
+  if (entry.name.endsWith(".MTS") || (isLarge && ambiguousExtension.test(entry.name))) return "video";
   const extension = extensionOf(entry.name) || entry.name.replace(/^\./, "").toLowerCase();
   return kindByExtension.get(extension) ?? "other";
 }
 
-/** Whether a ".ts" or ".mts" consists of whole packets of an MPEG transport stream. Only its bytes tell for sure. */
+/** Whether a file has the name and size of an MPEG transport stream. Only its content can confirm that it is one. */
 export function mayBeTransportStream({ name, sizeBytes = 0 }: Named): boolean {
-  return /\.m?ts$/i.test(name) && (sizeBytes % 188 === 0 || sizeBytes % 192 === 0);
+  return ambiguousExtension.test(name) && packetSizesBytes.some((packetBytes) => sizeBytes % packetBytes === 0);
 }
 
-/** Lower case, without the dot; can be empty. */
+/** Returns the extension in lower case and without the dot, or "" if the name has none. */
 export function extensionOf(name: string): string {
   const dot = name.lastIndexOf(".");
   return dot <= 0 ? "" : name.slice(dot + 1).toLowerCase();

@@ -43,14 +43,17 @@ export function didYouMean(typed: string, known: readonly string[]): string {
   return closest.length === 0 ? "" : ` Did you mean ${closest.join(" or ")}?`;
 }
 
-/** Up to three words that begin with the typed one, or differ from it by a slip or two. Leading dashes don't count. */
+/**
+ * Returns up to three known words that begin with the typed word or differ from it by one or two typos, depending on
+ * its length. Case and leading dashes are ignored.
+ */
 export function closestWords(typed: string, known: readonly string[]): readonly string[] {
   const bare = (word: string): string => word.replace(/^-+/, "").toLowerCase();
   const wanted = bare(typed);
   const editsMax = wanted.length < 2 ? 0 : wanted.length < 6 ? 1 : 2;
   const rated = [...new Set(known)].map((word) => {
-    const isBegun = wanted.length > 2 && bare(word).startsWith(wanted);
-    return { word, edits: Math.min(editDistance(wanted, bare(word)), isBegun ? 1 : Infinity) };
+    const isPrefix = wanted.length > 2 && bare(word).startsWith(wanted);
+    return { word, edits: Math.min(editDistance(wanted, bare(word)), isPrefix ? 1 : Infinity) };
   });
   const fewest = Math.min(editsMax, ...rated.map(({ edits }) => edits));
   return rated.flatMap(({ word, edits }) => (edits === fewest ? [word] : [])).slice(0, 3);

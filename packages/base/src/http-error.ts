@@ -21,16 +21,16 @@ const kindByStatus: Readonly<Record<number, ErrorKind>> = {
 };
 
 /**
- * Converts a gateway's HTTP answer to its error. Answers of others, such as proxies, have no error in their body, and
- * their status decides. Status 0: the connection broke.
+ * Converts an HTTP error response to a `HoldfastError`. A gateway describes the error in the body. For other responses,
+ * such as those of a proxy, the status decides. Status 0 means that the connection broke.
  */
 export function errorFromHttp(status: number, body: string): HoldfastError {
   const { kind, message, requestId } = parseObject(body) ?? {};
-  const told = errorKinds.find((known) => known === kind);
-  const said = status === 0 ? "The connection broke." : `The server answered ${status}.`;
+  const sentKind = errorKinds.find((known) => known === kind);
+  const defaultMessage = status === 0 ? "The connection broke." : `The server answered ${status}.`;
   return new HoldfastError(
-    told ?? kindByStatus[status] ?? (status >= 500 ? "unavailable" : "invalidArgument"),
-    typeof message === "string" ? message : said,
+    sentKind ?? kindByStatus[status] ?? (status >= 500 ? "unavailable" : "invalidArgument"),
+    typeof message === "string" ? message : defaultMessage,
     typeof requestId === "string" ? { requestId } : {},
   );
 }

@@ -6,7 +6,7 @@ export type Brand<T, Name extends string> = T & { readonly [brand]: Name };
 
 /** Id of a file or folder; assigned by the log and never reused. */
 export type EntryId = Brand<number, "EntryId">;
-/** Assigned by the log and never reused. */
+/** Id of a chunk; assigned by the log and never reused. */
 export type ChunkId = Brand<number, "ChunkId">;
 /** Id of one content of a file. */
 export type VersionId = Brand<number, "VersionId">;
@@ -26,7 +26,10 @@ export function safeInteger(wire: bigint | number): number {
 
 const eightBytes = new DataView(new ArrayBuffer(8));
 
-/** The inverse of `safeInteger`, for lists: V8 compiles this, while `BigInt` calls into its runtime. */
+/**
+ * Converts a safe integer to a protobuf `uint64`. In long lists this is faster than `BigInt(value)`, which V8 cannot
+ * inline.
+ */
 export function wireInteger(value: number): bigint {
   if (value === 0) return 0n;
   eightBytes.setUint32(0, value / 2 ** 32);

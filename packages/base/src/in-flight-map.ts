@@ -3,9 +3,9 @@ const renewAfterDeletionsMin = 32;
 /**
  * A long-lived map of short-lived entries, such as calls in progress.
  *
- * As entries come and go, V8 keeps replacing the table of a `Map` or `Set`. The discarded tables of an old map are old too,
- * and hold their entries until the next full collection, so every request that they lead to is copied twice. This map is
- * made anew before it gets old.
+ * As entries come and go, V8 keeps replacing the hash table of a `Map` or `Set`. Once the map has reached the old
+ * generation, its discarded tables keep their entries alive until the next full garbage collection, and the collector
+ * copies every finished request twice. This class replaces its `Map` before that can happen.
  */
 export class InFlightMap<K, V> {
   #entries = new Map<K, V>();
@@ -29,7 +29,9 @@ export class InFlightMap<K, V> {
 
   delete(key: K): void {
     this.#entries.delete(key);
-    if (++this.#deletionCount < renewAfterDeletionsMin + 4 * this.#entries.size) return;
+    this.#deletionCount++;
+    // Larger maps are copied less often, so that the cost of a deletion stays constant on average.
+    if (this.#deletionCount < renewAfterDeletionsMin + 4 * this.#entries.size) return;
     this.#deletionCount = 0;
     this.#entries = new Map(this.#entries);
   }
@@ -38,13 +40,13 @@ export class InFlightMap<K, V> {
     this.#entries = new Map();
   }
 
-  /** A copy, oldest first. */
+  /** Returns a copy of the values, oldest first. */
   values(): V[] {
     return [...this.#entries.values()];
   }
 }
 
-/** The same for a set. */
+/** A long-lived set of short-lived values. See `InFlightMap`. */
 export class InFlightSet<V> extends InFlightMap<V, V> {
   add(value: V): void {
     this.set(value, value);

@@ -34,9 +34,9 @@ const checksumLength = 7;
 const textLengthMax = 4096;
 const clusterIdBytes = 4;
 const fingerprintBytes = 16;
-/** In the byte with the number of masters. */
+/** This bit is set in the byte that holds the number of masters. */
 const hasFingerprintFlag = 0x80;
-/** The byte before a host; any other value is the length of its name. */
+/** Special values of the byte that precedes a host. Any other value is the length of a host name. */
 const hostMarks = { sameAsBefore: 0, ipv4: 255 } as const;
 const alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
 const addressPattern = /^(?:\[[0-9A-Fa-f:.]{2,45}\]|[A-Za-z0-9.-]{1,253}):([0-9]{1,5})$/;
@@ -116,15 +116,15 @@ function addressBytes(address: string, previous: string): readonly number[] {
   return [host.length, ...Array.from(host, (character) => character.charCodeAt(0)), ...portBytes];
 }
 
-/** Bytes that end too early give fields that `checkFields` refuses. */
+/** Reads a token of version 2. Truncated input results in fields that `checkFields` refuses. */
 function readPacked(bytes: readonly number[]): UncheckedToken {
-  const [, shape = 0, ...rest] = bytes;
+  const [, countAndFlag = 0, ...rest] = bytes;
   const take = (count: number): number[] => rest.splice(0, count);
   const takeHex = (count: number): string => toHex(Uint8Array.from(take(count)));
   const clusterId = takeHex(clusterIdBytes);
-  const trust = (shape & hasFingerprintFlag) === 0 ? {} : { authorityFingerprint: takeHex(fingerprintBytes) };
+  const trust = (countAndFlag & hasFingerprintFlag) === 0 ? {} : { authorityFingerprint: takeHex(fingerprintBytes) };
   let host = "";
-  const masterAddresses = Array.from({ length: shape & ~hasFingerprintFlag }, () => {
+  const masterAddresses = Array.from({ length: countAndFlag & ~hasFingerprintFlag }, () => {
     const [mark = hostMarks.sameAsBefore] = take(1);
     if (mark === hostMarks.ipv4) host = take(4).join(".");
     else if (mark !== hostMarks.sameAsBefore) host = String.fromCharCode(...take(mark));
@@ -134,7 +134,7 @@ function readPacked(bytes: readonly number[]): UncheckedToken {
   return { clusterId, masterAddresses, secret: takeHex(rest.length), ...trust };
 }
 
-/** Version 1; undefined for anything else. */
+/** Reads a token of version 1. Returns undefined for any other input. */
 function readJson(bytes: readonly number[]): UncheckedToken | undefined {
   const { v, c, m, s, f } = parseObject(String.fromCharCode(...bytes)) ?? {};
   if (v !== 1) return undefined;

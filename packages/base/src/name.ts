@@ -27,7 +27,7 @@ function hasControl(name: string): boolean {
   return false;
 }
 
-/** A name as it is stored and compared: in NFC. macOS sends "é" as two code points. */
+/** Converts a name to NFC, the form in which names are stored and compared. macOS sends "é" as two code points. */
 export function normaliseName(name: string): string {
   return name.normalize("NFC");
 }
@@ -39,7 +39,7 @@ export function normaliseGranteeName(name: string): string {
 
 const pathLengthMax = 16_384;
 
-/** Describes what is wrong with the form of a path; undefined if it is valid. Whether its names exist is another matter. */
+/** Describes what is wrong with the syntax of a path, or returns undefined if it is valid. */
 export function checkPath(path: string): string | undefined {
   if (!path.startsWith("/")) return 'A path begins with "/"';
   if (path.length > pathLengthMax) return `A path has at most ${pathLengthMax} characters`;

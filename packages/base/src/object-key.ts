@@ -5,12 +5,12 @@ import { utf8Length } from "./utf8.ts";
 const keyBytesMax = 1024;
 const shallowNamesMax = 8;
 
-/** The names in an S3 key, as it spells them. The "/" at the end of a folder's key begins no name. */
+/** Splits an S3 key into names without normalising them. The trailing "/" of a folder's key is ignored. */
 export function keyNames(key: string): string[] {
   return (key.endsWith("/") ? key.slice(0, -1) : key).split("/");
 }
 
-/** Why nothing can be stored at a key; undefined if it can. Blanks and backslashes are allowed. */
+/** Describes why a key is invalid, or returns undefined if it is valid. Spaces and backslashes are allowed. */
 export function checkKey(key: string): { readonly message: string; readonly reason?: ErrorReason } | undefined {
   if (utf8Length(key) > keyBytesMax)
     return { message: `A key can have at most ${keyBytesMax} bytes of UTF-8`, reason: "KeyTooLongError" };

@@ -2,12 +2,16 @@
  * The index that compaction puts at the end of a pack, so that a restore finds its files
  * (docs/reference/formats/chunk-file.md).
  */
+import { sumOf } from "./sum-of.ts";
+
+/** "HFPACKIX" in ASCII. */
 const magic = 0x48_46_50_41_43_4b_49_58n;
+/** An entry consists of a 64-bit version id and a 32-bit length. */
 const entryBytes = 12;
-/** Packed files are larger. This bounds the work for a file that only looks like a pack. */
+/** Every packed file is larger than this, which limits the work spent on a file that only looks like a pack. */
 const contentBytesMin = 1024;
 
-/** The last bytes of a pack, which say how long its index is. */
+/** The size of the footer, which holds the number of entries and the magic number. */
 export const packIndexFooterBytes = 12;
 
 /** A run of bytes in a pack. The runs follow each other from offset 0. */
@@ -22,7 +26,7 @@ export function packIndexBytes(entryCount: number): number {
   return entryCount * entryBytes + packIndexFooterBytes;
 }
 
-/** The bytes that follow the last entry's content. */
+/** Encodes the index, which is appended after the content of the last entry. */
 export function encodePackIndex(entries: readonly PackIndexEntry[]): Uint8Array {
   const view = new DataView(new ArrayBuffer(packIndexBytes(entries.length)));
   for (const [position, { versionId, lengthBytes }] of entries.entries()) {
@@ -34,12 +38,12 @@ export function encodePackIndex(entries: readonly PackIndexEntry[]): Uint8Array 
   return new Uint8Array(view.buffer);
 }
 
-/** Whether bytes end as an index does. The last `packIndexFooterBytes` of a chunk are enough. */
+/** Whether the bytes end with the footer of an index. The last `packIndexFooterBytes` of a chunk are enough. */
 export function endsLikePackIndex(bytes: Uint8Array): boolean {
   return bytes.length >= packIndexFooterBytes && viewOf(bytes).getBigUint64(bytes.length - 8) === magic;
 }
 
-/** The entries of a whole chunk's index; none if it has no index that fits its length. */
+/** Decodes the index of a whole chunk. Returns no entries if the chunk has no index that matches its length. */
 export function decodePackIndex(chunk: Uint8Array): readonly PackIndexEntry[] {
   if (!endsLikePackIndex(chunk)) return [];
   const view = viewOf(chunk);
@@ -50,7 +54,7 @@ export function decodePackIndex(chunk: Uint8Array): readonly PackIndexEntry[] {
     versionId: view.getBigUint64(contentBytes + position * entryBytes),
     lengthBytes: view.getUint32(contentBytes + position * entryBytes + 8),
   }));
-  return entries.reduce((sum, { lengthBytes }) => sum + lengthBytes, 0) === contentBytes ? entries : [];
+  return sumOf(entries, (entry) => entry.lengthBytes) === contentBytes ? entries : [];
 }
 
 function viewOf(bytes: Uint8Array): DataView {

@@ -1,4 +1,4 @@
-/** The addresses of the page, as its router writes them: `$name` is any one segment. */
+/** The routes of the web app, in the syntax of its router: `$name` matches any one segment. */
 const pagePaths = [
   "/",
   "/f/$folderId",
@@ -37,7 +37,7 @@ const pagePaths = [
 
 export type PagePath = (typeof pagePaths)[number];
 
-/** Whether the page has a view at a path. Like its router, it ignores the case of letters and a slash at the end. */
+/** Whether the web app has a route for a path. Like the router, this ignores case and a trailing slash. */
 export function isPagePath(path: string): boolean {
   const segments = segmentsOf(path.toLowerCase());
   return pagePaths.some((known) => {

@@ -4,16 +4,16 @@ const deviceName = /^(?:con|prn|aux|nul|conin\$|conout\$|(?:com|lpt)[0-9¹²³])
 const ignoredByMacOs = /[\u200c-\u200f\u202a-\u202e\u206a-\u206f\ufeff]/g;
 
 /**
- * A file name that Windows can store as it is. Forbidden characters and a final dot or space become "_", and the name of a
- * device gets one: "nul.txt" becomes "nul_.txt".
+ * Converts a name to one that Windows can store. Forbidden characters and a trailing dot or space become "_", and a
+ * device name gets an underscore: "nul.txt" becomes "nul_.txt".
  */
 export function portableName(name: string): string {
   return name.replaceAll(/[\\:*?"<>|]|[. ]$/g, "_").replace(deviceName, "$&_");
 }
 
 /**
- * Equal for all names that Windows or macOS could take for the same one: it ignores case, the Unicode form, invisible
- * characters, and dots and spaces at the end.
+ * Returns a key that is equal for all names that Windows or macOS could treat as the same. It ignores case, the Unicode
+ * normal form, invisible characters, and trailing dots and spaces.
  */
 export function nameCollisionKey(name: string): string {
   // Lower case first, because "ẞ" and "ß" only become "SS" that way.

@@ -1,4 +1,6 @@
-/** The names under which times and rates of the cluster's automatic work are set. */
+import { dayMs, minuteMs } from "./durations.ts";
+
+/** A preset sets the delays and rates of the cluster's automatic maintenance. */
 export const presetNames = ["demo", "production", "test"] as const;
 
 export type PresetName = (typeof presetNames)[number];
@@ -10,7 +12,7 @@ export type PresetChoice = (typeof presetChoices)[number];
 
 /** How long nodes keep trimmed replicas. */
 export const trashRetentionMsByPreset: Readonly<Record<PresetName, number>> = {
-  demo: 600_000,
-  production: 86_400_000,
-  test: 600_000,
+  demo: 10 * minuteMs,
+  production: dayMs,
+  test: 10 * minuteMs,
 };

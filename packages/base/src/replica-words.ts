@@ -1,3 +1,4 @@
+import { minuteMs } from "./durations.ts";
 import { spanText } from "./span-text.ts";
 import { unreadableReason, type UnreadableReason } from "./unreadable.ts";
 
@@ -14,8 +15,8 @@ interface ReplicaCounts {
 export type ReplicaState = "inline" | "healthy" | "short" | UnreadableReason;
 
 /**
- * How safe a file is, in one line for its owner, such as "3 replicas, checked 2 hours ago". The last parameter is the word
- * for a replica and its plural; the Drive says "copies".
+ * Describes the replication of a file for its owner, such as "3 replicas, checked 2 hours ago". The last parameter is
+ * the singular and plural word for a replica, because the web app says "copies".
  */
 export function describeReplicas(
   { chunkCount, replicaCount, wantedReplicaCount, unreadable, verifiedAtMs }: ReplicaCounts,
@@ -32,9 +33,9 @@ export function describeReplicas(
   return { state: "healthy", text: `${replicaCount} ${replicaCount === 1 ? singular : plural}, ${checked}` };
 }
 
-/** When replicas were verified; 0 = unknown. */
+/** Describes when replicas were last verified. `verifiedAtMs` is 0 if that is unknown. */
 export function describeCheck(verifiedAtMs: number, nowMs: number): string {
   if (verifiedAtMs === 0) return "last check unknown";
   const ageMs = nowMs - verifiedAtMs;
-  return ageMs < 60_000 ? "checked just now" : `checked ${spanText(ageMs)} ago`;
+  return ageMs < minuteMs ? "checked just now" : `checked ${spanText(ageMs)} ago`;
 }

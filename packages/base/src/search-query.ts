@@ -1,4 +1,4 @@
-/** Letters that Unicode does not take apart. */
+/** Replacements for letters that Unicode normalisation does not decompose. */
 const plainLetters: Readonly<Record<string, string>> = {
   ß: "ss",
   æ: "ae",
@@ -12,8 +12,8 @@ const plainLetters: Readonly<Record<string, string>> = {
 const specialLetter = new RegExp(`[${Object.keys(plainLetters).join("")}]`, "g");
 
 /**
- * A text without case and accents, with one space for each run of spaces, dashes and underscores. Marks that make another
- * letter, as in Devanagari, stay.
+ * Converts text to the form in which it is searched: lower case, without accents, and with one space for each run of
+ * spaces, dashes and underscores. Combining marks that form a different letter, as in Devanagari, are kept.
  */
 export function searchForm(text: string): string {
   if (/^[ -~]*$/.test(text)) return text.toLowerCase().replace(/[ _-]+/g, " ");
@@ -26,52 +26,55 @@ export function searchForm(text: string): string {
     .replace(/[\s_\p{Pd}]+/gu, " ");
 }
 
-/** What somebody searches for. All texts are in their search form. */
+/** A parsed search. All of its strings have been converted by `searchForm`. */
 export interface SearchQuery {
-  /** Texts that a name must contain, the longest first. None if nothing was typed. */
+  /** The substrings that a name must contain, longest first. The list is empty if nothing was typed. */
   readonly words: readonly string[];
-  /** For each word that may have a typo, two parts of it. A name contains at least one of the two. */
+  /** The two halves of each word that may have a typo. A matching name contains at least one half of each word. */
   readonly halves: readonly (readonly string[])[];
-  /** Whether a name that contains all words also fits the wildcards, and the words that may have a typo. */
+  /** Whether a name that contains all `words` also matches the terms with wildcards or possible typos. */
   fits(name: string): boolean;
 }
 
-/** A phrase in quotes, of which the last may not be typed yet, or a word. */
+/** Matches a word, or a quoted phrase whose closing quote may not have been typed yet. */
 const termPattern = /["“”„«»]([^"“”„«»]*)["“”„«»]?|\S+/g;
 
 const letter = String.raw`[\p{L}\p{N}]`;
 
-/** The words and the phrases of a search as they were typed, without quotes. */
+/** Splits a search into its words and phrases as they were typed, without the quotes. */
 export function searchTerms(text: string): readonly string[] {
   return [...text.matchAll(termPattern)].map(([word, phrase]) => phrase ?? word);
 }
 
 /**
- * Reads words, phrases in quotes, and words with the wildcards `*` and `?`. With `allowsTypos`, those of 4 to 32 characters
- * without wildcards may have one typo each.
+ * Parses words, quoted phrases and the wildcards `*` and `?`. With `allowsTypos`, each term that has 4 to 32 characters
+ * and no wildcards may contain one typo.
  */
 export function parseSearch(text: string, { allowsTypos = false } = {}): SearchQuery {
   const terms = searchTerms(text)
     .map(searchForm)
     .filter((term) => term !== "");
-  const near = terms.filter((term) => allowsTypos && /^[^*?]{4,32}$/u.test(term));
-  const words = new Set(terms.flatMap((term) => (near.includes(term) ? "" : term.split(/[*?]/))));
-  const patterns = [...terms.filter((term) => /[*?]/.test(term)).map(wildcardTest), ...near.map(typoTest)];
+  const fuzzyTerms = terms.filter((term) => allowsTypos && /^[^*?]{4,32}$/u.test(term));
+  const words = new Set(terms.flatMap((term) => (fuzzyTerms.includes(term) ? "" : term.split(/[*?]/))));
+  const patterns = [...terms.filter((term) => /[*?]/.test(term)).map(wildcardTest), ...fuzzyTerms.map(typoTest)];
   return {
     words: [...words].sort((left, right) => right.length - left.length),
-    halves: near.map(halvesOf),
+    halves: fuzzyTerms.map(halvesOf),
     fits: (name) => patterns.every((fits) => fits(name)),
   };
 }
 
-/** Without the character in the middle, so that two swapped ones never spoil both. */
+/** Splits a term around its middle character, which is left out so that a swap never affects both halves. */
 function halvesOf(term: string): readonly string[] {
   const symbols = Array.from(term);
   const middle = Math.floor(symbols.length / 2);
   return [symbols.slice(0, middle).join(""), symbols.slice(middle + 1).join("")];
 }
 
-/** A word of the name begins with the term, but for one character that is wrong, extra, missing or swapped with the next. */
+/**
+ * Returns a test of whether a word in a name begins with the term, allowing for one character that is wrong, extra,
+ * missing or swapped with the next.
+ */
 function typoTest(term: string): (name: string) => boolean {
   const symbols = Array.from(term, escaped);
   const variants = symbols.flatMap((symbol, at) => [
@@ -89,8 +92,9 @@ function escaped(text: string): string {
 }
 
 /**
- * A pattern begins and ends with a word of the name. If it names an extension, it ends with the name. Its pieces are
- * searched one after the other, because one expression with many stars could take very long.
+ * Returns a test for a term with wildcards. A match starts and ends at word boundaries, and if the term has an
+ * extension, it ends at the end of the name. The pieces between the stars are searched for one by one, because a single
+ * regular expression with many stars could backtrack for a very long time.
  */
 function wildcardTest(term: string): (name: string) => boolean {
   const sources = term.split("*").map((piece) => escaped(piece).replaceAll("?", "."));
@@ -100,14 +104,14 @@ function wildcardTest(term: string): (name: string) => boolean {
     return new RegExp(start + source + (position === sources.length - 1 ? end : ""), "gu");
   });
   return (name) => {
+    // A name can contain a literal "*" or "?".
+    if (name.includes(term)) return true;
     let position = 0;
-    const isFound = (piece: RegExp): boolean => {
+    for (const piece of pieces) {
       piece.lastIndex = position;
-      const isMatch = piece.test(name);
+      if (!piece.test(name)) return false;
       position = piece.lastIndex;
-      return isMatch;
-    };
-    // Names can contain these signs themselves.
-    return name.includes(term) || pieces.every(isFound);
+    }
+    return true;
   };
 }

@@ -1,18 +1,19 @@
-const spans = [
-  ["day", 86_400_000],
-  ["hour", 3_600_000],
-  ["minute", 60_000],
-  ["second", 1000],
+import { dayMs, hourMs, minuteMs, secondMs } from "./durations.ts";
+
+const units = [
+  ["day", dayMs],
+  ["hour", hourMs],
+  ["minute", minuteMs],
 ] as const;
 
-/** A duration in its largest unit, such as "3 days". */
+/** Formats a duration in its largest unit, such as "3 days". From 95 % of a unit on, it is rounded up to that unit. */
 export function spanText(ms: number): string {
-  const [unit, unitMs] = spans.find(([, each]) => ms >= 0.95 * each) ?? ["second", 1000];
+  const [unit, unitMs] = units.find(([, lengthMs]) => ms >= 0.95 * lengthMs) ?? ["second", secondMs];
   const count = Math.round(ms / unitMs);
   return `${count} ${unit}${count === 1 ? "" : "s"}`;
 }
 
-/** A time in ms since 1970 as "2030-01-31 12:00", in UTC. It reads no clock and no time zone. */
+/** Formats a time in ms since 1970 as "2030-01-31 12:00", in UTC. */
 export function utcMinuteText(atMs: number): string {
   return new Date(atMs).toISOString().slice(0, 16).replace("T", " ");
 }

@@ -1,2 +1,2 @@
-/** The longest time that an administrator can set for the trash, short of "never". */
+/** The longest time for which an administrator can have items kept in the trash, other than indefinitely. */
 export const trashDaysMax = 3650;

@@ -1,4 +1,4 @@
-/** What owners are told about a file that can't be read: a word for lists, and sentences. */
+/** What owners are told about a file that cannot be read: a label for lists, and a full message. */
 export const unreadableWords = {
   away: {
     label: "unavailable",

@@ -8,3 +8,7 @@ test.each([0, 4, 5, 1024, 1025, 200_000])("a text of %i ASCII characters is deco
     expect(decodeUtf8(bytes, 1, bytes.length - 1) === text).toBe(true);
   }
 });
+
+test("damaged bytes that encode a code point beyond Unicode are decoded without an error", () => {
+  expect(decodeUtf8(Uint8Array.of(0x61, 0xf7, 0xbf, 0xbf, 0xbf, 0x62))).toBe("a\ufffdb");
+});

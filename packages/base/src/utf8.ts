@@ -1,6 +1,6 @@
 /**
- * Length of a text in UTF-8. The domain code may not use host APIs, so it has its own UTF-8 functions. Unpaired
- * surrogates are written as U+FFFD; names that contain them are refused earlier (`nameFault`).
+ * Returns the length of a text in UTF-8 bytes. Domain code may not use host APIs, so it has its own UTF-8 functions.
+ * Unpaired surrogates are written as U+FFFD, although `checkName` refuses names that contain them.
  */
 export function utf8Length(text: string): number {
   let length = 0;
@@ -8,7 +8,7 @@ export function utf8Length(text: string): number {
     const unit = text.charCodeAt(index);
     if (unit < 0x80) length += 1;
     else if (unit < 0x800) length += 2;
-    else if (isPair(text, index)) {
+    else if (isSurrogatePair(text, index)) {
       length += 4;
       index += 1;
     } else length += 3;
@@ -30,7 +30,7 @@ export function writeUtf8(text: string, target: Uint8Array, offset: number): num
       target[at++] = 0x80 | (point & 0x3f);
       continue;
     }
-    if (isPair(text, index)) {
+    if (isSurrogatePair(text, index)) {
       point = 0x10000 + ((point - 0xd800) << 10) + (text.charCodeAt(index + 1) - 0xdc00);
       index += 1;
       target[at++] = 0xf0 | (point >> 18);
@@ -52,10 +52,13 @@ export function encodeUtf8(text: string): Uint8Array {
   return bytes;
 }
 
-/** From the first length on, one call is faster than a new text for each character. A call takes only so many arguments. */
+/**
+ * ASCII text of these lengths is decoded with one call of `String.fromCharCode`. Shorter text is faster to concatenate,
+ * and longer text could exceed the limit on the number of arguments.
+ */
 const inOnePieceBytes = { min: 5, max: 1024 } as const;
 
-/** The text of bytes written by `writeUtf8`. */
+/** Decodes bytes that `writeUtf8` has written. Invalid UTF-8 results in arbitrary characters, but never in an error. */
 export function decodeUtf8(bytes: Uint8Array, start = 0, end = bytes.length): string {
   const length = end - start;
   if (length < inOnePieceBytes.min || length > inOnePieceBytes.max) return decodeByCharacter(bytes, start, end);
@@ -69,6 +72,8 @@ export function decodeUtf8(bytes: Uint8Array, start = 0, end = bytes.length): st
   return String.fromCharCode.apply(undefined, units);
 }
 
+const codePointMax = 0x10ffff;
+
 function decodeByCharacter(bytes: Uint8Array, start: number, end: number): string {
   let text = "";
   let at = start;
@@ -81,18 +86,19 @@ function decodeByCharacter(bytes: Uint8Array, start: number, end: number): strin
       at += 2;
     } else {
       const point = ((lead & 0x07) << 18) | (tail(bytes, at) << 12) | (tail(bytes, at + 1) << 6) | tail(bytes, at + 2);
-      text += String.fromCodePoint(point);
+      text += point > codePointMax ? "\ufffd" : String.fromCodePoint(point);
       at += 3;
     }
   }
   return text;
 }
 
+/** Returns the six payload bits of a continuation byte. */
 function tail(bytes: Uint8Array, at: number): number {
   return (bytes[at] ?? 0) & 0x3f;
 }
 
-function isPair(text: string, index: number): boolean {
+function isSurrogatePair(text: string, index: number): boolean {
   const high = text.charCodeAt(index);
   if (high < 0xd800 || high > 0xdbff) return false;
   const low = text.charCodeAt(index + 1);

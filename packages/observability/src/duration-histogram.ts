@@ -2,7 +2,7 @@ import type { Histogram, MetricDescription, Metrics } from "./metrics.ts";
 
 const defaultBoundsMs = [0.1, 0.25, 0.5, 1, 2.5, 5, 10, 25, 50, 100, 250, 500, 1000, 2500, 5000, 10_000];
 
-/** A histogram that observes ms, as clocks give them, and shows seconds, as Prometheus wants them. */
+/** Creates a histogram that takes milliseconds and exports seconds, as is the convention in Prometheus. */
 export function durationHistogram(
   metrics: Metrics,
   description: MetricDescription,

@@ -15,8 +15,8 @@ export function limitWarnings(logger: Logger, clock: Pick<Clock, "monotonicMs">)
     const nowMs = clock.monotonicMs();
     const isNewPeriod = nowMs - periodStartMs >= periodMs;
     const omittedCount = isNewPeriod ? Math.max(0, lineCount - linesMax) : 0;
-    if (isNewPeriod) [periodStartMs, lineCount] = [nowMs, 0];
-    lineCount++;
+    if (isNewPeriod) periodStartMs = nowMs;
+    lineCount = isNewPeriod ? 1 : lineCount + 1;
     if (lineCount <= linesMax) logger.warn(event, omittedCount === 0 ? fields : { ...fields, omittedCount });
   };
 }

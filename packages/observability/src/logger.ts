@@ -1,4 +1,4 @@
-/** Fields of a log line; no secrets. */
+/** The fields of a log line. They must not contain secrets. */
 export type LogFields = Readonly<Record<string, string | number | boolean | undefined>>;
 
 /**
@@ -14,11 +14,21 @@ export interface Logger {
   child(fields: LogFields): Logger;
 }
 
+export type LogLevel = "debug" | "info" | "warn" | "error";
+
+/** Creates a logger that passes every line to `write`, together with the fields that `child` calls have added. */
+export function createLogger(
+  write: (level: LogLevel, event: string, boundFields: LogFields, fields: LogFields | undefined) => void,
+  boundFields: LogFields = {},
+): Logger {
+  return {
+    debug: (event, fields) => write("debug", event, boundFields, fields),
+    info: (event, fields) => write("info", event, boundFields, fields),
+    warn: (event, fields) => write("warn", event, boundFields, fields),
+    error: (event, fields) => write("error", event, boundFields, fields),
+    child: (fields) => createLogger(write, { ...boundFields, ...fields }),
+  };
+}
+
 /** A logger that discards everything. */
-export const silentLogger: Logger = {
-  debug: () => undefined,
-  info: () => undefined,
-  warn: () => undefined,
-  error: () => undefined,
-  child: () => silentLogger,
-};
+export const silentLogger = createLogger(() => undefined);

@@ -32,8 +32,8 @@ export function createMetrics(): Metrics {
     return made;
   };
   return {
-    counter: (description) => seriesOf("counter", description, () => new MemoryCounter()),
-    gauge: (description) => seriesOf("gauge", description, () => new MemoryGauge()),
+    counter: (description) => seriesOf("counter", description, () => new MemoryValue()),
+    gauge: (description) => seriesOf("gauge", description, () => new MemoryValue()),
     histogram: (description, bounds) => seriesOf("histogram", description, () => new MemoryHistogram(bounds)),
     beforeRender: (update) => void updates.push(update),
     render: () => {
@@ -46,19 +46,13 @@ export function createMetrics(): Metrics {
   };
 }
 
-class MemoryCounter implements Counter, Series {
+/** The value of a counter or a gauge. */
+class MemoryValue implements Counter, Gauge, Series {
   #value = 0;
   add(amount = 1): void {
     assert(amount >= 0, "a counter only goes up");
     this.#value += amount;
   }
-  render(name: string, labels: string): string {
-    return `${name}${braced(labels)} ${this.#value}\n`;
-  }
-}
-
-class MemoryGauge implements Gauge, Series {
-  #value = 0;
   set(value: number): void {
     this.#value = value;
   }
@@ -99,18 +93,18 @@ class MemoryHistogram implements Histogram, Series {
 
 function renderFamily(name: string, family: Family): string {
   const lines = [...family.series].sort(byName).map(([labels, series]) => series.render(name, labels));
-  return `# HELP ${name} ${family.help.replaceAll("\\", "\\\\").replaceAll("\n", "\\n")}\n# TYPE ${name} ${family.kind}\n${lines.join("")}`;
+  return `# HELP ${name} ${escapeText(family.help)}\n# TYPE ${name} ${family.kind}\n${lines.join("")}`;
 }
 
 function renderLabels(labels: Readonly<Record<string, string>>): string {
   return Object.entries(labels)
     .sort(byName)
-    .map(([name, value]) => `${name}="${escapeLabel(value)}"`)
+    .map(([name, value]) => `${name}="${escapeText(value).replaceAll('"', '\\"')}"`)
     .join(",");
 }
 
-function escapeLabel(value: string): string {
-  return value.replaceAll("\\", "\\\\").replaceAll('"', '\\"').replaceAll("\n", "\\n");
+function escapeText(text: string): string {
+  return text.replaceAll("\\", "\\\\").replaceAll("\n", "\\n");
 }
 
 function braced(labels: string): string {

@@ -1,6 +1,6 @@
 /**
- * Walks the pages of `FsckService` and splits changes into requests that it takes, for the page and the command line.
- * Each function gets the call that it needs, and passes on its errors.
+ * Client functions for `FsckService`, shared by the web app and the CLI. They read all pages of a listing and split
+ * large changes into requests of the permitted size. Each takes the RPC that it needs, and passes on its errors.
  */
 import { unreadableReason } from "@holdfast/base";
 import type {
@@ -15,14 +15,19 @@ import type {
   UnreadableVersion,
 } from "./gen/holdfast/fsck/v1/fsck_pb.ts";
 
-/** The most versions and uploads in one `GiveUp`. Both limits keep a batch of the log at about a thousand rows. */
+/**
+ * The most versions or uploads in one `GiveUp` request. This limit and the next keep a log entry at about 1,000 rows.
+ */
 export const givenUpAtOnceMax = 32;
 /** The most replicas in one `FreeOrphans`. */
 export const freedAtOnceMax = 128;
 
 type Finding = { readonly version: UnreadableVersion } | { readonly upload: UnreadableUpload };
 
-/** The versions that can't be read as they are found, then the uploads: each once, with a lost chunk if it has one. */
+/**
+ * Yields the unreadable versions as they are found, and then the unreadable uploads. An upload can appear on several
+ * pages. It is yielded once, as lost if any of its chunks is lost.
+ */
 export async function* listAllUnreadable(
   call: (request: { cursor: UnreadableCursor | undefined }) => Promise<ListUnreadableResponse>,
 ): AsyncGenerator<Finding> {
@@ -39,7 +44,7 @@ export async function* listAllUnreadable(
   for (const upload of uploads.values()) yield { upload };
 }
 
-/** The replicas on one node that belong to nothing. */
+/** Lists the replicas on one node that belong to no file or upload. */
 export async function listAllOrphans(
   call: (request: { nodeId: number; firstBucket: number }) => Promise<ListOrphansResponse>,
   nodeId: number,
@@ -55,7 +60,7 @@ export async function listAllOrphans(
 
 type GivenUp = Pick<GiveUpResponse, "deletedFileCount" | "revertedFileCount" | "olderVersionCount" | "uploadCount">;
 
-/** Gives up versions, and uploads by one chunk of each. Returns the sums of all answers. */
+/** Gives up unreadable versions and uploads, and returns the totals. An upload is identified by one of its chunks. */
 export async function giveUpAll(
   call: (request: { versionIds: bigint[] } | { uploadChunkIds: bigint[] }) => Promise<GiveUpResponse>,
   { versionIds, uploadChunkIds }: Readonly<Record<"versionIds" | "uploadChunkIds", readonly bigint[]>>,
@@ -90,7 +95,7 @@ function batchesOf<T>(items: readonly T[], size: number): T[][] {
   return Array.from({ length: Math.ceil(items.length / size) }, (_, at) => items.slice(at * size, (at + 1) * size));
 }
 
-/** What holds for lists that were made between two statuses: a node that was away at either time was not checked. */
+/** Combines the statuses from before and after a listing. A node that was offline at either time was not checked. */
 export function statusOfListing(before: GetFsckStatusResponse, after: GetFsckStatusResponse): GetFsckStatusResponse {
   const awayById = new Map([...before.awayNodes, ...after.awayNodes].map((node) => [node.nodeId, node]));
   return { ...before, awayNodes: [...awayById.values()], orphansKeptReason: after.orphansKeptReason };

@@ -1,8 +1,8 @@
 /**
- * The entries of a listing as one byte array, which is written and read several times as fast as their messages.
+ * Encodes the entries of a listing as one byte array, which is several times faster than protobuf messages.
  *
- * Each entry begins with a byte of `flags`. The usual fields follow as varints, texts and sized bytes, in the order of
- * `packUsual`. An entry with any other field is a sized protobuf message instead, so new fields need no change here.
+ * Each entry begins with a byte of `flags`. The usual fields follow in the order of `packUsual`. An entry that has any
+ * other field is stored as a length-prefixed protobuf message instead, so new fields need no change here.
  */
 import { fromBinary, toBinary } from "@bufbuild/protobuf";
 import { assert, ByteReader, wireInteger, type ByteWriter } from "@holdfast/base";
@@ -19,6 +19,7 @@ const otherFields = EntrySchema.fields
   .map(({ localName }) => localName as keyof Entry)
   .filter((name) => !usualFields.has(name));
 
+/** Whether the packed form can represent the entry, which requires that all other fields are unset or empty. */
 function isUsual(entry: Entry): boolean {
   for (const name of otherFields) {
     const value: unknown = entry[name];
@@ -36,7 +37,7 @@ type Integers =
   | "revision"
   | `${"created" | "modified" | "arrived"}AtMs`;
 
-/** The usual fields of files and folders. Numbers spare a caller the work of making a message. */
+/** The usual fields of files and folders. Integers may be numbers, so that a caller need not build a message first. */
 export interface UsualFields
   extends
     Readonly<Record<Integers, number | bigint>>,
@@ -85,7 +86,9 @@ function packUsual(writer: ByteWriter, entry: UsualFields, kindFlag: number): vo
   if (birthAtMs !== undefined) writer.varint(Number(birthAtMs));
 }
 
-/** The inverse of `packEntry`, for all entries in the bytes: in one batch or more, each of at most `batchEntriesMax`. */
+/**
+ * Decodes all entries in batches of at most `batchEntriesMax`. Always yields at least one batch, which may be empty.
+ */
 export function* unpackEntries(bytes: Uint8Array, batchEntriesMax: number): Generator<Entry[]> {
   const reader = new ByteReader(bytes);
   do yield unpackBatch(reader, batchEntriesMax);
@@ -95,16 +98,16 @@ export function* unpackEntries(bytes: Uint8Array, batchEntriesMax: number): Gene
 function unpackBatch(reader: ByteReader, entriesMax: number): Entry[] {
   const entries: Entry[] = [];
   while (reader.remaining > 0 && entries.length < entriesMax) {
-    const set = reader.byte();
-    entries.push((set & flags.isMessage) === 0 ? unpackEntry(reader, set) : fromBinary(EntrySchema, reader.sized()));
+    const bits = reader.byte();
+    entries.push((bits & flags.isMessage) === 0 ? unpackEntry(reader, bits) : fromBinary(EntrySchema, reader.sized()));
   }
   assert(!reader.isFailed, "packed entries are whole");
   return entries;
 }
 
-/** The fields are read in the order in which they stand here. */
-function unpackEntry(reader: ByteReader, set: number): Entry {
-  const isFolder = (set & flags.isFolder) !== 0;
+/** The properties below are evaluated in order, which must match the order in which `packEntry` writes them. */
+function unpackEntry(reader: ByteReader, bits: number): Entry {
+  const isFolder = (bits & flags.isFolder) !== 0;
   return {
     $typeName: "holdfast.model.v1.Entry",
     kind: isFolder ? EntryKind.FOLDER : EntryKind.FILE,
@@ -122,13 +125,13 @@ function unpackEntry(reader: ByteReader, set: number): Entry {
     tag: reader.text(),
     clientChecksums: reader.text() || undefined,
     role: (reader.byte() as Role) || undefined,
-    birthAtMs: (set & flags.hasBirth) === 0 ? undefined : wireInteger(reader.varint()),
+    birthAtMs: (bits & flags.hasBirth) === 0 ? undefined : wireInteger(reader.varint()),
     childCount: isFolder ? reader.varint() : 0,
     treeFileCount: isFolder ? wireInteger(reader.varint()) : 0n,
     treeBytes: isFolder ? wireInteger(reader.varint()) : 0n,
     treeFolderCount: isFolder ? wireInteger(reader.varint()) : undefined,
     treeRevision: isFolder ? wireInteger(reader.varint()) : undefined,
-    hasProperties: (set & flags.hasProperties) === 0 ? undefined : true,
+    hasProperties: (bits & flags.hasProperties) === 0 ? undefined : true,
     trashedAtMs: 0n,
     originParentId: 0n,
     unreadable: Unreadable.UNSPECIFIED,

@@ -1,10 +1,10 @@
-/** The objects of a listing as one byte array, which is written and read several times as fast as messages. */
+/** Encodes the objects of an S3 listing as one byte array, which is several times faster than protobuf messages. */
 import { assert, ByteReader, type ByteWriter } from "@holdfast/base";
 
 /** An object as a listing shows it. */
 export interface ListedObject {
   readonly key: string;
-  /** Without quotes. */
+  /** The ETag without its quotes. */
   readonly etag: string;
   readonly sizeBytes: number;
   /** S3's LastModified, in ms since 1970. */
@@ -19,7 +19,7 @@ export function packObject(writer: ByteWriter, key: string, object: Omit<ListedO
   writer.varint(object.storedAtMs);
 }
 
-/** The inverse of `packObject`, for all objects in the bytes. */
+/** Decodes all objects that `packObject` has written. */
 export function unpackObjects(bytes: Uint8Array): ListedObject[] {
   const reader = new ByteReader(bytes);
   const objects: ListedObject[] = [];

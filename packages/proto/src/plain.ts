@@ -1,5 +1,6 @@
 import {
   create,
+  ScalarType,
   type DescField,
   type DescMessage,
   type DescOneof,
@@ -31,7 +32,7 @@ export type CasesOf<O extends OneofCase> = O extends { readonly case: infer C ex
 
 type Fields = Record<string, unknown>;
 
-/** How one field or oneof changes; undefined where both forms are the same. */
+/** Converts the value of one field or oneof in both directions. */
 interface Conversion {
   readonly toPlain: (value: never) => unknown;
   readonly toMessage: (value: never) => unknown;
@@ -39,10 +40,14 @@ interface Conversion {
 
 interface Member {
   readonly name: string;
+  /** Undefined if the value is the same in both forms. */
   readonly conversion: Conversion | undefined;
 }
 
-/** The plain form of a message without maps. Errors: `invalidArgument` for a 64-bit integer above 2^53 - 1, or below 0 unless it is a `sint64`. */
+/**
+ * Converts a message to plain data. Map fields are not supported. Errors: `invalidArgument` for a 64-bit integer that
+ * is above 2^53 - 1, or negative in a field other than `sint64`.
+ */
 export function plainOf<D extends DescMessage>(schema: D, message: MessageShape<D>): PlainOf<MessageShape<D>> {
   const source: Fields = message;
   const plain: Fields = {};
@@ -54,14 +59,14 @@ export function plainOf<D extends DescMessage>(schema: D, message: MessageShape<
 }
 
 /**
- * The message of plain data, in which messages and bigints are taken as they are. Fields that the data lacks keep their
- * default. It takes a fraction of the time of `create`.
+ * Converts plain data to a message, several times faster than `create`. Missing fields get their defaults, and values
+ * that are already messages or bigints are accepted.
  */
 export function messageOf<D extends DescMessage>(schema: D, plain: object): MessageShape<D> {
   return compiledOf(schema).toMessage(plain) as MessageShape<D>;
 }
 
-/** The plain form of what a message's only oneof holds. Errors: see `plainOf`. */
+/** Converts the selected case of a message's only oneof to plain data. Errors: see `plainOf`. */
 export function caseToPlain<O extends OneofCase>(schema: DescMessage, { case: kind, value }: O): CasesOf<O> {
   return compiledOf(caseSchema(schema, kind)).toCase(value, kind) as CasesOf<O>;
 }
@@ -79,7 +84,10 @@ interface Compiled {
 
 const compiledBySchema = new WeakMap<DescMessage, Compiled>();
 
-/** Gives each kind of message code of its own. The page's security policy forbids that, so it can use only `plainOf`. */
+/**
+ * Generates and caches conversion functions for one message type. The web app's content security policy forbids
+ * generated code, so the web app can use only `plainOf`.
+ */
 function compiledOf(schema: DescMessage): Compiled {
   const known = compiledBySchema.get(schema);
   if (known !== undefined) return known;
@@ -113,7 +121,7 @@ function defaultSourceOf(member: DescField | DescOneof): string {
 
 const membersBySchema = new WeakMap<DescMessage, readonly Member[]>();
 
-/** Worked out from the descriptor once. */
+/** Returns the fields and oneofs of a message type with their conversions, which are derived once and cached. */
 function membersOf(schema: DescMessage): readonly Member[] {
   const known = membersBySchema.get(schema);
   if (known !== undefined) return known;
@@ -167,16 +175,21 @@ function messageConversion(schema: DescMessage): Conversion {
   };
 }
 
-// descriptor.proto: INT64 3, UINT64 4, FIXED64 6, SFIXED64 16, SINT64 18.
-const sint64 = 18;
-const wideScalars: ReadonlySet<number> = new Set([3, 4, 6, 16, sint64]);
+/** The scalar types that protobuf-es represents as bigints. */
+const wideScalars = new Set([
+  ScalarType.INT64,
+  ScalarType.UINT64,
+  ScalarType.FIXED64,
+  ScalarType.SFIXED64,
+  ScalarType.SINT64,
+]);
 
 function integerConversion({ scalar, name }: DescField): Conversion | undefined {
   if (scalar === undefined || !wideScalars.has(scalar)) return undefined;
   return {
     toPlain: (wide: bigint) => {
       const plain = Number(wide);
-      if (Number.isSafeInteger(plain) && (plain >= 0 || scalar === sint64)) return plain;
+      if (Number.isSafeInteger(plain) && (plain >= 0 || scalar === ScalarType.SINT64)) return plain;
       throw new HoldfastError("invalidArgument", `The field ${name} is out of range. Nothing was changed.`);
     },
     toMessage: (plain: number) => BigInt(plain),

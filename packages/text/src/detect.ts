@@ -1,6 +1,6 @@
 import { createDecoder, type Encoding } from "./encodings.ts";
 
-/** So many bytes are examined. */
+/** The size of the sample that is examined. */
 const sampleBytes = 64 * 1024;
 
 /** UTF-32 comes first, because its mark begins like that of UTF-16. */
@@ -12,7 +12,7 @@ const byteOrderMarks: readonly (readonly [Encoding, readonly number[]])[] = [
   ["utf-8", [0xef, 0xbb, 0xbf]],
 ];
 
-/** What jschardet may answer, by its own names. Rare encodings are left out: they would win for short texts. */
+/** Maps jschardet's names to ours. Rare encodings are left out, because it would often choose them for short texts. */
 const guessable: Readonly<Record<string, Encoding>> = {
   "utf-16-le": "utf-16le",
   "utf-16-be": "utf-16be",
@@ -41,8 +41,8 @@ const guessable: Readonly<Record<string, Encoding>> = {
 };
 
 /**
- * Recognises the encoding of a file from its bytes, or from its first ones, which may end within a character. Undefined if
- * it is no text. ASCII counts as UTF-8, and so does UTF-8 with a few broken characters.
+ * Detects the encoding of a file from its bytes or its first bytes, which may end within a character. Returns undefined
+ * if the file is not text. ASCII counts as UTF-8, and so does UTF-8 with a few invalid characters.
  */
 export async function detectEncoding(bytes: Uint8Array): Promise<Encoding | undefined> {
   const marked = byteOrderMarks.find(([, mark]) => mark.every((byte, at) => bytes[at] === byte));
@@ -54,31 +54,36 @@ export async function detectEncoding(bytes: Uint8Array): Promise<Encoding | unde
   if (controlCount > start.length / 100) return undefined;
   const firstNonAscii = bytes.findIndex((byte) => byte >= 0x80);
   if (firstNonAscii < 0) return hasJapaneseEscape(start) ? "iso-2022-jp" : "utf-8";
-  // ASCII tells nothing, and a file may begin with a lot of it. An even offset keeps UTF-16 aligned.
+  // ASCII is the same in most encodings, so sample around the first other byte. An even offset keeps UTF-16 aligned.
   const from = Math.max(0, firstNonAscii - 1024) & ~1;
   const sample = bytes.subarray(from, from + sampleBytes);
   return isUtf8(sample) ? "utf-8" : await guess(sample);
 }
 
-/** The text of a file, or of its first bytes, without a BOM. Undefined if it is no text. */
+/** Decodes a file or its first bytes, without the byte order mark. Returns undefined if the file is not text. */
 export async function decodeText(bytes: Uint8Array): Promise<string | undefined> {
   const encoding = await detectEncoding(bytes);
   return encoding === undefined ? undefined : createDecoder(encoding).decode(bytes, { stream: true });
 }
 
-/** Bell to carriage return, the end-of-file mark of DOS and escape do occur in texts. */
+/**
+ * Whether a byte is a control code that text does not contain. Text may contain BEL to CR, DOS's end of file and ESC.
+ */
 function isControl(code: number): boolean {
   return code < 0x07 || (code > 0x0d && code < 0x20 && code !== 0x1a && code !== 0x1b);
 }
 
-/** The byte order in which the bytes read as printable characters, with blanks or line ends among them or mostly ASCII. */
+/**
+ * Detects UTF-16 without a byte order mark. The decoded text must have hardly any unprintable characters, and must
+ * either be mostly ASCII or contain some ASCII with spaces or line breaks.
+ */
 function utf16Of(bytes: Uint8Array): Encoding | undefined {
   return (["utf-16le", "utf-16be"] as const).find((encoding) => {
     const text = createDecoder(encoding).decode(bytes, { stream: true });
-    const oddCount = countOf(text, /[^\P{Cc}\t-\r]|[\p{Cn}\p{Co}\ufffd]/gu);
+    const unprintableCount = countOf(text, /[^\P{Cc}\t-\r]|[\p{Cn}\p{Co}\ufffd]/gu);
     const asciiCount = countOf(text, /[\t-~]/g);
     const isPlausible = asciiCount > text.length / 2 || (/[ \n]/.test(text) && asciiCount > text.length / 500);
-    return isPlausible && oddCount <= text.length / 1000;
+    return isPlausible && unprintableCount <= text.length / 1000;
   });
 }
 
@@ -88,14 +93,15 @@ function hasJapaneseEscape(bytes: Uint8Array): boolean {
   return text.includes("\u001b$B") || text.includes("\u001b$@");
 }
 
-/** Other encodings give valid UTF-8 only by chance, for a minority of their characters. */
+/** Whether at least 80 % of the non-ASCII characters are valid UTF-8. In other encodings, only a few are by chance. */
 function isUtf8(bytes: Uint8Array): boolean {
   const text = createDecoder("utf-8").decode(bytes, { stream: true });
-  // U+FFFD in the file itself is valid.
+  // A U+FFFD that is stored in the file is not a decoding error. Its three bytes read as "ï¿½" in Windows-1252.
   const writtenCount = countOf(createDecoder("windows-1252").decode(bytes), /ï¿½/g);
   const brokenCount = countOf(text, /\ufffd/g) - writtenCount;
   const nonAsciiCount = countOf(text, /\P{ASCII}/gu);
-  // "café" in Windows-1252 ends like a character that is cut off.
+  // The only non-ASCII bytes are an incomplete character at the end. In a long sample it was probably cut off, but a
+  // short one is more likely a word such as "café" in Windows-1252.
   if (nonAsciiCount === 0) return bytes.length > 1024;
   return brokenCount <= nonAsciiCount / 5;
 }

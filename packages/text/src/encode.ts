@@ -3,8 +3,9 @@ import { createDecoder, type Encoding } from "./encodings.ts";
 const doubleByteEncodings: ReadonlySet<Encoding> = new Set(["shift_jis", "euc-jp", "euc-kr", "gb18030", "big5"]);
 
 /**
- * The bytes of a text in an encoding; undefined unless they read back as the same text. A BOM is written where the text
- * begins with U+FEFF. Of the older encodings, only characters of one or two bytes are written, and of ISO-2022-JP only ASCII.
+ * Encodes a text. Returns undefined if the bytes would not decode to the same text. A byte order mark is written if the
+ * text begins with U+FEFF. In legacy encodings only characters of one or two bytes can be written, and in ISO-2022-JP
+ * only ASCII.
  */
 export function encodeText(text: string, encoding: Encoding): Uint8Array<ArrayBuffer> | undefined {
   const bytes = encode(text, encoding);
@@ -34,7 +35,7 @@ function encode(text: string, encoding: Encoding): Uint8Array<ArrayBuffer> {
   return new Uint8Array(view.buffer, 0, length);
 }
 
-/** Browsers encode nothing but UTF-8, so the table is made by decoding every code. */
+/** Builds the table from characters to codes by decoding every code, because browsers can encode only UTF-8. */
 function codesOf(encoding: Encoding): ReadonlyMap<string, number> {
   const decoder = createDecoder(encoding);
   const codes = new Map<string, number>();
@@ -44,7 +45,8 @@ function codesOf(encoding: Encoding): ReadonlyMap<string, number> {
   };
   for (let code = 0; code <= 0xff; code++) add(code, Uint8Array.of(code));
   if (!doubleByteEncodings.has(encoding)) return codes;
-  // Some characters have two codes. Those from 0xa140 are the standard ones; Big5 has extensions below.
+  // Some characters have two codes. The standard codes start at 0xa140 and take precedence over Big5's extensions
+  // below.
   for (const [from, to] of [
     [0xa140, 0xfefe],
     [0x8140, 0xa0fe],

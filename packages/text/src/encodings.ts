@@ -36,7 +36,7 @@ export const encodingNames = {
 
 export type Encoding = keyof typeof encodingNames;
 
-/** In the order of a menu. */
+/** All encodings, in the order in which a menu shows them. */
 export const encodings = Object.keys(encodingNames) as readonly Encoding[];
 
 interface Decoder {

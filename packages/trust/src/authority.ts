@@ -1,20 +1,18 @@
 import {
   createPrivateKey,
   createPublicKey,
-  generateKeyPairSync,
   randomBytes,
   sign,
   verify,
   X509Certificate,
   type KeyObject,
 } from "node:crypto";
-import { HoldfastError } from "@holdfast/base";
+import { dayMs, HoldfastError } from "@holdfast/base";
 import { uriOfIdentity, type PeerIdentity } from "@holdfast/rpc";
 import { provenKey, type CertificateRequest } from "./certificate-request.ts";
-import { signCertificate, spkiOf } from "./certificate.ts";
+import { createSelfSigned, signCertificate, spkiOf } from "./certificate.ts";
 import { pemBlock } from "./pem.ts";
 
-const dayMs = 24 * 3_600_000;
 /** Lifetime of all certificates except the authority's. They are renewed after two thirds of it. */
 export const certificateLifetimeMs = 90 * dayMs;
 /**
@@ -24,7 +22,6 @@ export const certificateLifetimeMs = 90 * dayMs;
 const notBeforeMs = 0;
 /** The authority's certificate never expires: "no well-defined expiration date" in RFC 5280, 4.1.2.5. */
 const neverMs = Date.UTC(9999, 11, 31, 23, 59, 59);
-const serialNumberBytes = 16;
 
 /**
  * Issues the certificates of one cluster. Only masters have its private key, because whoever has it can pretend to be
@@ -41,23 +38,7 @@ export interface CertificateAuthority {
 
 /** Creates an authority. Returns the content of its file: certificate and private key in PEM. */
 export function createAuthority(clusterId: string): string {
-  const keys = generateKeyPairSync("ec", { namedCurve: "P-256" });
-  const publicKey = spkiOf(keys.publicKey);
-  const name = `Holdfast cluster ${clusterId}`;
-  const certificate = signCertificate(
-    {
-      serialNumber: randomBytes(serialNumberBytes),
-      issuer: name,
-      subject: name,
-      notBeforeMs,
-      notAfterMs: neverMs,
-      purpose: { kind: "clusterAuthority" },
-      publicKey,
-      issuerPublicKey: publicKey,
-    },
-    keys.privateKey,
-  );
-  return certificate + String(keys.privateKey.export({ format: "pem", type: "pkcs8" }));
+  return createSelfSigned(`Holdfast cluster ${clusterId}`, { kind: "clusterAuthority" }, neverMs);
 }
 
 /** Reads the cluster id from an authority's certificate (PEM); empty if it is not an authority's. */
@@ -65,7 +46,7 @@ export function clusterOfAuthority(certificate: string): string {
   return /^CN=Holdfast cluster ([0-9a-f]{32})$/.exec(new X509Certificate(certificate).subject)?.[1] ?? "";
 }
 
-/** Whether the first certificate in a text (PEM) is an authority's, and its own signature proves it undamaged. */
+/** Whether the first certificate in a PEM text belongs to an authority and has a valid self-signature. */
 export function isSoundAuthorityCertificate(text: string): boolean {
   try {
     const certificate = new X509Certificate(text);
@@ -77,8 +58,8 @@ export function isSoundAuthorityCertificate(text: string): boolean {
 }
 
 /**
- * Whether a private key belongs to a certificate (both PEM). It tries a signature: the file of a key holds its public half
- * too, so comparing the public halves would miss damage to the private one.
+ * Whether a private key belongs to a certificate (both in PEM). This makes a test signature, because a key file also
+ * contains the public key, so comparing public keys would miss damage to the private part.
  */
 export function isKeyOf(certificate: string, privateKey: string): boolean {
   try {
@@ -95,25 +76,18 @@ export function openAuthority(text: string): CertificateAuthority {
   const certificate = pemBlock(text, "CERTIFICATE");
   const keyPem = pemBlock(text, "PRIVATE KEY");
   if (certificate === undefined || keyPem === undefined) throw noAuthority();
-  try {
-    const key = createPrivateKey(keyPem);
-    const own = new X509Certificate(certificate);
-    const [, issuer] = /^CN=([^\n]+)$/.exec(own.subject) ?? [];
-    if (issuer === undefined || !isKeyOf(certificate, keyPem) || !isSoundAuthorityCertificate(certificate))
-      throw noAuthority();
-    return { certificate, issue: (request, identity, nowMs) => issue({ key, issuer }, { request, identity, nowMs }) };
-  } catch (cause) {
-    throw noAuthority(cause);
-  }
+  if (!isKeyOf(certificate, keyPem) || !isSoundAuthorityCertificate(certificate)) throw noAuthority();
+  const [, issuer] = /^CN=([^\n]+)$/.exec(new X509Certificate(certificate).subject) ?? [];
+  if (issuer === undefined) throw noAuthority();
+  const signer = { key: createPrivateKey(keyPem), issuer };
+  return { certificate, issue: (request, identity, nowMs) => issue(signer, request, identity, nowMs) };
 }
 
 function issue(
   { key, issuer }: { readonly key: KeyObject; readonly issuer: string },
-  {
-    request,
-    identity,
-    nowMs,
-  }: { readonly request: CertificateRequest; readonly identity: PeerIdentity; readonly nowMs: number },
+  request: CertificateRequest,
+  identity: PeerIdentity,
+  nowMs: number,
 ): string {
   const proven = provenKey(request, identity);
   if (proven === undefined) {
@@ -123,7 +97,6 @@ function issue(
   }
   return signCertificate(
     {
-      serialNumber: randomBytes(serialNumberBytes),
       issuer,
       subject: `${identity.role} ${identity.id}`,
       notBeforeMs,
@@ -137,8 +110,8 @@ function issue(
   );
 }
 
-function noAuthority(cause?: unknown): HoldfastError {
+function noAuthority(): HoldfastError {
   const message =
     "The file of the cluster's authority holds no certificate and key of one. Nothing was changed. Restore it.";
-  return new HoldfastError("precondition", message, { cause });
+  return new HoldfastError("precondition", message);
 }

@@ -1,5 +1,7 @@
-import { createPublicKey, generateKeyPairSync, sign, verify, type KeyObject } from "node:crypto";
+import { createPublicKey, sign, verify, type KeyObject } from "node:crypto";
 import { uriOfIdentity, type PeerIdentity } from "@holdfast/rpc";
+import { generateKeys, spkiOf } from "./certificate.ts";
+import { pemOfKey } from "./pem.ts";
 
 export interface CertificateRequest {
   /** SubjectPublicKeyInfo in DER. */
@@ -16,10 +18,10 @@ export interface CertificateRequest {
  * file.
  */
 export function createCertificateRequest(identity: PeerIdentity): CertificateRequest & { readonly privateKey: string } {
-  const keys = generateKeyPairSync("ec", { namedCurve: "P-256" });
-  const publicKey = new Uint8Array(keys.publicKey.export({ format: "der", type: "spki" }));
+  const keys = generateKeys();
+  const publicKey = spkiOf(keys.publicKey);
   const proof = new Uint8Array(sign("sha256", statement(identity, publicKey), keys.privateKey));
-  return { publicKey, proof, privateKey: String(keys.privateKey.export({ format: "pem", type: "pkcs8" })) };
+  return { publicKey, proof, privateKey: pemOfKey(keys.privateKey) };
 }
 
 /** Verifies a request. Returns its public key, or undefined if the key or the proof is wrong. */

@@ -1,4 +1,4 @@
-import { createHash, sign, type KeyObject } from "node:crypto";
+import { createHash, generateKeyPairSync, randomBytes, sign, type KeyObject, type KeyPairKeyObjectResult } from "node:crypto";
 import {
   bitString,
   integer,
@@ -12,13 +12,11 @@ import {
   utf8String,
   type Der,
 } from "./der.ts";
-import { pemOf } from "./pem.ts";
+import { pemOf, pemOfKey } from "./pem.ts";
 
 /** Fields of an X.509 certificate (RFC 5280). */
 export interface CertificateInfo {
-  /** 16 random bytes. */
-  readonly serialNumber: Uint8Array;
-  /** Common names. */
+  /** The common names of the issuer and the subject. */
   readonly issuer: string;
   readonly subject: string;
   readonly notBeforeMs: number;
@@ -39,17 +37,43 @@ export type CertificatePurpose =
 
 /** Tags of a GeneralName (RFC 5280, 4.2.1.6). */
 const nameTags = { dns: 0x82, uri: 0x86, address: 0x87 } as const;
+/** Object identifiers from RFC 5280 and RFC 5758. */
+const oids = {
+  commonName: "2.5.4.3",
+  subjectKeyIdentifier: "2.5.29.14",
+  keyUsage: "2.5.29.15",
+  subjectAltName: "2.5.29.17",
+  basicConstraints: "2.5.29.19",
+  nameConstraints: "2.5.29.30",
+  authorityKeyIdentifier: "2.5.29.35",
+  extendedKeyUsage: "2.5.29.37",
+  ecdsaWithSha256: "1.2.840.10045.4.3.2",
+} as const;
 const serverUsage = "1.3.6.1.5.5.7.3.1";
 const clientUsage = "1.3.6.1.5.5.7.3.2";
+const serialNumberBytes = 16;
 
-const ecdsaWithSha256 = (): Der => sequence(objectId("1.2.840.10045.4.3.2"));
+const ecdsaWithSha256 = (): Der => sequence(objectId(oids.ecdsaWithSha256));
+
+/** Generates a key pair on P-256, the only curve that Holdfast's certificates use. */
+export function generateKeys(): KeyPairKeyObjectResult {
+  return generateKeyPairSync("ec", { namedCurve: "P-256" });
+}
+
+/** Creates a key and a self-signed certificate that is valid from 1970 on. Returns the certificate and key in PEM. */
+export function createSelfSigned(name: string, purpose: CertificatePurpose, notAfterMs: number): string {
+  const keys = generateKeys();
+  const publicKey = spkiOf(keys.publicKey);
+  const info = { issuer: name, subject: name, notBeforeMs: 0, notAfterMs, purpose, publicKey };
+  return signCertificate({ ...info, issuerPublicKey: publicKey }, keys.privateKey) + pemOfKey(keys.privateKey);
+}
 
 /** Creates a certificate in PEM, signed with the issuer's key (ECDSA on P-256). */
 export function signCertificate(info: CertificateInfo, issuerKey: KeyObject): string {
   const content = sequence(
     // Version 3 is encoded as 2.
     tagged(0xa0, integer(Buffer.from([2]))),
-    integer(info.serialNumber),
+    integer(randomBytes(serialNumberBytes)),
     ecdsaWithSha256(),
     commonName(info.issuer),
     sequence(time(info.notBeforeMs), time(info.notAfterMs)),
@@ -64,24 +88,24 @@ export function signCertificate(info: CertificateInfo, issuerKey: KeyObject): st
 function extensionsOf({ purpose, publicKey, issuerPublicKey }: CertificateInfo): readonly Der[] {
   return [
     ...extensionsFor(purpose),
-    extension("2.5.29.14", octetString(keyIdentifier(publicKey))),
-    extension("2.5.29.35", sequence(tagged(0x80, keyIdentifier(issuerPublicKey)))),
+    extension(oids.subjectKeyIdentifier, octetString(keyIdentifier(publicKey))),
+    extension(oids.authorityKeyIdentifier, sequence(tagged(0x80, keyIdentifier(issuerPublicKey)))),
   ];
 }
 
 function extensionsFor(purpose: CertificatePurpose): readonly Der[] {
-  // Basic constraints: an authority without further ones below it. Key usage: signs certificates (bit 5).
+  // An authority may sign certificates (key usage bit 5), but may not have other authorities below it.
   const authority = [
-    extension("2.5.29.19", sequence(isTrue(), integer(Buffer.from([0]))), { isCritical: true }),
-    extension("2.5.29.15", bitString(Buffer.from([0b0000_0100]), 2), { isCritical: true }),
+    extension(oids.basicConstraints, sequence(isTrue(), integer(Buffer.from([0]))), { isCritical: true }),
+    extension(oids.keyUsage, bitString(Buffer.from([0b0000_0100]), 2), { isCritical: true }),
   ];
-  // Basic constraints: no authority. Key usage: signs TLS handshakes (bit 0).
+  // An end entity is not an authority, and may only sign TLS handshakes (key usage bit 0).
   const endEntity = [
-    extension("2.5.29.19", sequence(), { isCritical: true }),
-    extension("2.5.29.15", bitString(Buffer.from([0b1000_0000]), 7), { isCritical: true }),
+    extension(oids.basicConstraints, sequence(), { isCritical: true }),
+    extension(oids.keyUsage, bitString(Buffer.from([0b1000_0000]), 7), { isCritical: true }),
   ];
-  const usages = (...ids: readonly string[]): Der => extension("2.5.29.37", sequence(...ids.map(objectId)));
-  const names = (...items: readonly Der[]): Der => extension("2.5.29.17", sequence(...items));
+  const usages = (...ids: readonly string[]): Der => extension(oids.extendedKeyUsage, sequence(...ids.map(objectId)));
+  const names = (...items: readonly Der[]): Der => extension(oids.subjectAltName, sequence(...items));
   switch (purpose.kind) {
     case "clusterAuthority":
       return authority;
@@ -95,12 +119,12 @@ function extensionsFor(purpose: CertificatePurpose): readonly Der[] {
 }
 
 /**
- * Limits an authority to these hosts and their subdomains (RFC 5280, 4.2.1.10). A kind of name that is not listed would be
- * unlimited, so the list always has a name and an address that nobody uses.
+ * Limits an authority to these hosts and their subdomains (RFC 5280, 4.2.1.10). A type of name that is not listed would
+ * be unrestricted, so the list always includes a DNS name and an IP address that nobody uses.
  */
 function nameConstraints(hosts: readonly string[]): Der {
   const subtrees = [...hosts, "invalid", "0.0.0.0"].map((host) => sequence(hostName(host, [255, 255, 255, 255])));
-  return extension("2.5.29.30", sequence(tagged(0xa0, ...subtrees)), { isCritical: true });
+  return extension(oids.nameConstraints, sequence(tagged(0xa0, ...subtrees)), { isCritical: true });
 }
 
 function hostName(host: string, addressMask: readonly number[]): Der {
@@ -113,7 +137,7 @@ function extension(id: string, value: Der, { isCritical = false }: { readonly is
 }
 
 function commonName(name: string): Der {
-  return sequence(set(sequence(objectId("2.5.4.3"), utf8String(name))));
+  return sequence(set(sequence(objectId(oids.commonName), utf8String(name))));
 }
 
 /** A shortened hash of the key (RFC 7093, 2, method 4). */
@@ -121,7 +145,7 @@ function keyIdentifier(publicKey: Uint8Array): Uint8Array {
   return createHash("sha256").update(publicKey).digest().subarray(0, 20);
 }
 
-/** A public key in the format of `CertificateInfo`. */
+/** Exports a public key as SubjectPublicKeyInfo in DER. */
 export function spkiOf(key: KeyObject): Uint8Array {
   return new Uint8Array(key.export({ format: "der", type: "spki" }));
 }

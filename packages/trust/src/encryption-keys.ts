@@ -9,11 +9,11 @@ const keyBytes = 32;
  * cluster that got an authority later still reads what it encrypted before. Empty if there is no secret at all.
  */
 export function deriveEncryptionKeys(secrets: {
-  /** Content of the file of `holdfast admin new-encryption-key`: a secret a line, the newest first. */
+  /** The content of the file that `holdfast admin new-encryption-key` writes: one secret per line, newest first. */
   readonly added?: string;
-  /** Content of the authority's file; empty = none. */
+  /** The content of the authority's file, or "" if the cluster has no authority. */
   readonly authority: string;
-  /** Empty = none. */
+  /** The join secret, or "" if the cluster has none. */
   readonly joinSecret: string;
 }): readonly Uint8Array[] {
   const added = (secrets.added ?? "").split("\n").map((line) => line.trim());

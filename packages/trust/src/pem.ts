@@ -1,3 +1,10 @@
+import type { KeyObject } from "node:crypto";
+
+/** Exports a private key as PKCS #8 in PEM. */
+export function pemOfKey(key: KeyObject): string {
+  return String(key.export({ format: "pem", type: "pkcs8" }));
+}
+
 /** Encodes DER bytes as PEM. */
 export function pemOf(label: "CERTIFICATE" | "PRIVATE KEY", der: Uint8Array): string {
   const lines =

@@ -6,7 +6,7 @@ import type { Clock, Timers } from "@holdfast/runtime";
 import { certificateLifetimeMs } from "./authority.ts";
 import type { ClusterTrust } from "./cluster-trust.ts";
 
-/** Check often: if a wrong clock is corrected, a certificate can expire from one moment to the next. */
+/** Checks are frequent, because correcting a wrong clock can make a certificate expire suddenly. */
 const checkIntervalMs = 300_000;
 /** A certificate is renewed when this share of its lifetime is left. */
 const leftShareMin = 1 / 3;
@@ -25,24 +25,25 @@ export function keepRenewed(
   renew: () => Promise<TlsCredentials>,
   { clock, timers, logger }: { readonly clock: Clock; readonly timers: Timers; readonly logger: Logger },
 ): () => void {
-  let isBusy = false;
+  let isRenewing = false;
+  // Parsing a certificate is slow, so its due time is cached.
   let known = { certificate: "", dueAtMs: 0 };
-  const look = async (): Promise<void> => {
+  const renewIfDue = async (): Promise<void> => {
     const { certificate } = trust.current()?.own ?? {};
-    if (certificate === undefined || isBusy) return;
+    if (certificate === undefined || isRenewing) return;
     if (certificate !== known.certificate) known = { certificate, dueAtMs: renewalAtMs(certificate) };
     if (clock.wallMs() <= known.dueAtMs) return;
-    isBusy = true;
+    isRenewing = true;
     try {
       trust.use(await renew());
       logger.info("trust.certificate_renewed", {});
     } catch (error) {
       logger.warn("trust.renewal_failed", { reason: errorMessageOf(error) });
     } finally {
-      isBusy = false;
+      isRenewing = false;
     }
   };
-  void look();
-  const timer = timers.every(checkIntervalMs, () => void look());
+  void renewIfDue();
+  const timer = timers.every(checkIntervalMs, () => void renewIfDue());
   return () => timer.cancel();
 }

@@ -1,8 +1,9 @@
-import { createPrivateKey, generateKeyPairSync, randomBytes, X509Certificate, type KeyObject } from "node:crypto";
+import { createPrivateKey, X509Certificate } from "node:crypto";
+import { dayMs } from "@holdfast/base";
 import { certificateLifetimeMs } from "./authority.ts";
-import { signCertificate, spkiOf } from "./certificate.ts";
+import { createSelfSigned, generateKeys, signCertificate, spkiOf } from "./certificate.ts";
+import { pemOfKey } from "./pem.ts";
 
-const dayMs = 24 * 3_600_000;
 const authorityLifetimeMs = 30 * 365 * dayMs;
 
 /**
@@ -10,23 +11,9 @@ const authorityLifetimeMs = 30 * 365 * dayMs;
  * addresses). Returns its certificate and private key in PEM.
  */
 export function createSiteAuthority(hosts: readonly string[], nowMs: number): string {
-  const keys = generateKeyPairSync("ec", { namedCurve: "P-256" });
   // A common name has at most 64 characters.
   const name = `Holdfast at ${hosts[0]}`.slice(0, 64);
-  const certificate = signCertificate(
-    {
-      serialNumber: randomBytes(16),
-      issuer: name,
-      subject: name,
-      notBeforeMs: 0,
-      notAfterMs: nowMs + authorityLifetimeMs,
-      purpose: { kind: "siteAuthority", hosts },
-      publicKey: spkiOf(keys.publicKey),
-      issuerPublicKey: spkiOf(keys.publicKey),
-    },
-    keys.privateKey,
-  );
-  return certificate + pemOfKey(keys.privateKey);
+  return createSelfSigned(name, { kind: "siteAuthority", hosts }, nowMs + authorityLifetimeMs);
 }
 
 /** Returns a new key and its certificate for a web server, in PEM. `authority` is a result of `createSiteAuthority`. */
@@ -36,13 +23,13 @@ export function issueSiteCertificate(
   nowMs: number,
 ): { readonly certificate: string; readonly key: string } {
   const issuer = new X509Certificate(authority);
-  const keys = generateKeyPairSync("ec", { namedCurve: "P-256" });
+  const keys = generateKeys();
   const certificate = signCertificate(
     {
-      serialNumber: randomBytes(16),
       issuer: issuer.subject.replace("CN=", ""),
       subject: "Holdfast",
-      // Not from 1970 as inside the cluster: Apple's systems refuse more than 825 days (support.apple.com/103769).
+      // The validity cannot start in 1970, because Apple's systems refuse more than 825 days
+      // (support.apple.com/103769).
       notBeforeMs: nowMs - dayMs,
       notAfterMs: nowMs + certificateLifetimeMs,
       purpose: { kind: "site", hosts },
@@ -52,8 +39,4 @@ export function issueSiteCertificate(
     createPrivateKey(authority),
   );
   return { certificate, key: pemOfKey(keys.privateKey) };
-}
-
-function pemOfKey(key: KeyObject): string {
-  return String(key.export({ format: "pem", type: "pkcs8" }));
 }

@@ -5,14 +5,14 @@ import type { Metrics } from "../metrics.ts";
 
 const intervalMs = 1000;
 /**
- * Each sample wakes the process, and a delay can look shorter by this much. `samplePerIteration` needs no timer, but
- * Node 26.10 then misses what blocks in a callback of I/O.
+ * The sampling interval. Each sample wakes the process, and a measured delay can be too short by this much. The
+ * `samplePerIteration` option needs no timer, but in Node 26.10 it misses delays inside I/O callbacks.
  */
 const resolutionMs = 50;
-/** Samples are taken for so long after a busy second. */
+/** Sampling continues for this long after a busy second. */
 const samplingMs = 10_000;
 
-/** All roles of a process share its event loop, and so one monitor. */
+/** All roles in a process share one event loop, so they also share one monitor. */
 const observers = new Set<(delayMs: number) => void>();
 let stopMonitor = (): void => undefined;
 
@@ -34,19 +34,20 @@ export function measureEventLoopDelay(metrics: Metrics): () => void {
 }
 
 /**
- * Samples are taken only while the process is busy: in a second with less work than the resolution they would show no
- * delay. Otherwise the delay is that of the timer of each second.
+ * Reports the longest delay to the observers once a second. Sampling is paused while the process is idle, because a
+ * second with less work than the resolution cannot show a delay. During the pause, the lateness of the one-second timer
+ * is reported instead.
  */
 function startMonitor(): () => void {
   const monitor = monitorEventLoopDelay({ resolution: resolutionMs });
   let activeMs = performance.eventLoopUtilization().active;
   let busyAtMs = performance.now();
   monitor.enable();
-  const plan = (): NodeJS.Timeout => {
+  const scheduleReport = (): NodeJS.Timeout => {
     const waitMs = untilNextMultipleMs(performance.now(), intervalMs);
-    return setTimeout(endSecond, waitMs, performance.now() + waitMs).unref();
+    return setTimeout(report, waitMs, performance.now() + waitMs).unref();
   };
-  const endSecond = (dueAtMs: number): void => {
+  const report = (dueAtMs: number): void => {
     const nowMs = performance.now();
     // The monitor counts nanoseconds, and includes the interval of its own timer.
     const delayMs = Math.max(0, monitor.max / 1e6 - resolutionMs, nowMs - dueAtMs);
@@ -57,9 +58,9 @@ function startMonitor(): () => void {
     activeMs = active;
     if (nowMs - busyAtMs < samplingMs) monitor.enable();
     else monitor.disable();
-    timer = plan();
+    timer = scheduleReport();
   };
-  let timer = plan();
+  let timer = scheduleReport();
   return () => {
     clearTimeout(timer);
     monitor.disable();

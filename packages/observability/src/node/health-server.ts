@@ -1,6 +1,6 @@
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
-import { errorMessageOf, HoldfastError } from "@holdfast/base";
+import { errorMessageOf, HoldfastError, joinAddress, splitAddress } from "@holdfast/base";
 import type { Logger } from "../logger.ts";
 import type { Metrics } from "../metrics.ts";
 import { measureEventLoopDelay } from "./event-loop-delay.ts";
@@ -11,7 +11,7 @@ export interface Readiness {
 }
 
 export interface HealthServerOptions {
-  /** host:port; port 0 = any free one. */
+  /** The host:port to listen on. Port 0 selects a free port. */
   readonly address: string;
   readonly metrics: Metrics;
   readonly logger: Logger;
@@ -34,9 +34,7 @@ export async function startHealthServer(options: HealthServerOptions): Promise<H
       response.destroy();
     });
   });
-  const split = options.address.lastIndexOf(":");
-  const host = options.address.slice(0, split);
-  const port = Number(options.address.slice(split + 1));
+  const { host, port } = splitAddress(options.address);
   await new Promise<void>((resolve, reject) => {
     server.once("error", (cause) => {
       reject(
@@ -46,10 +44,10 @@ export async function startHealthServer(options: HealthServerOptions): Promise<H
     server.listen(port, host, resolve);
   });
   const stopMeasuring = measureEventLoopDelay(options.metrics);
-  // True for every TCP server that listens.
+  // A listening TCP server always has an `AddressInfo`.
   const bound = server.address() as AddressInfo;
   return {
-    address: `${host}:${bound.port}`,
+    address: joinAddress(host, bound.port),
     stop: () =>
       new Promise((resolve) => {
         stopMeasuring();
@@ -67,12 +65,8 @@ async function answer(request: IncomingMessage, response: ServerResponse, option
     case "/healthz":
       return send(response, 200, "ok\n");
     case "/readyz": {
-      const readiness = await options.readiness();
-      return send(
-        response,
-        readiness.isReady ? 200 : 503,
-        `${readiness.isReady ? "ready" : (readiness.reason ?? "not ready")}\n`,
-      );
+      const { isReady, reason = "not ready" } = await options.readiness();
+      return isReady ? send(response, 200, "ready\n") : send(response, 503, `${reason}\n`);
     }
     case "/metrics":
       return send(response, 200, options.metrics.render(), "text/plain; version=0.0.4; charset=utf-8");

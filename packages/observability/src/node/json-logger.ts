@@ -1,10 +1,9 @@
 import { closeSync, openSync, writeSync } from "node:fs";
 import type { Clock } from "@holdfast/runtime";
-import type { LogFields, Logger } from "../logger.ts";
+import { createLogger, type LogFields, type Logger, type LogLevel } from "../logger.ts";
 import { LogOutput, openLogOutput } from "./log-output.ts";
 
-const levels = ["debug", "info", "warn", "error"] as const;
-export type LogLevel = (typeof levels)[number];
+const severities: Readonly<Record<LogLevel, number>> = { debug: 0, info: 1, warn: 2, error: 3 };
 
 export interface JsonLoggerOptions {
   readonly clock: Clock;
@@ -14,38 +13,26 @@ export interface JsonLoggerOptions {
   readonly fields?: LogFields;
   /** Receives whole lines, each with its newline. Default: writes to standard error. */
   readonly write?: ((lines: string) => void) | undefined;
-  /** Events that come by the thousand. At the level info they are written up to 100 ms late, so a crash can lose them. */
+  /** Very frequent events. At the info level they are written up to 100 ms late, so a crash can lose them. */
   readonly bufferedEvents?: readonly string[];
 }
 
 /** Writes one JSON object per line: time, level, event, then the fields. */
 export function createJsonLogger(options: JsonLoggerOptions): Logger {
   const output = new LineBuffer(options.write ?? standardErrorWriter(options));
-  const lowest = levels.indexOf(options.levelMin ?? "info");
-  const bind = (bound: LogFields): Logger => {
-    const at =
-      (level: LogLevel) =>
-      (event: string, fields?: LogFields): void => {
-        if (levels.indexOf(level) < lowest) return;
-        output.add(lineOf(options.clock, level, event, bound, fields));
-        if (level !== "info" || options.bufferedEvents?.includes(event) !== true) output.flush();
-        else output.flushSoon();
-      };
-    return {
-      debug: at("debug"),
-      info: at("info"),
-      warn: at("warn"),
-      error: at("error"),
-      child: (fields) => bind({ ...bound, ...fields }),
-    };
-  };
-  return bind(options.fields ?? {});
+  const severityMin = severities[options.levelMin ?? "info"];
+  return createLogger((level, event, boundFields, fields) => {
+    if (severities[level] < severityMin) return;
+    output.add(lineOf(options.clock, level, event, boundFields, fields));
+    if (level === "info" && options.bufferedEvents?.includes(event) === true) output.flushSoon();
+    else output.flush();
+  }, options.fields);
 }
 
 const bufferMs = 100;
 const bufferedLengthMax = 64 * 1024;
 
-/** Gathers lines in their order, to save a system call for each. */
+/** Collects lines so that several can be written with one system call. */
 class LineBuffer {
   readonly #write: (lines: string) => void;
   #lines = "";
@@ -83,14 +70,17 @@ function standardErrorWriter({ clock, fields }: JsonLoggerOptions): (line: strin
 }
 
 /**
- * Appends a logger's lines to a file, which stays open until this is disposed; later lines are dropped. Never throws: lines
- * that can't be written are counted in the next one that can.
+ * Returns a writer that appends log lines to a file until it is disposed, and drops them afterwards. It never throws:
+ * lines that cannot be written are counted and reported with the next successful write.
  */
 export function openLogFile(file: string): Disposable & { readonly write: (line: string) => void } {
   let descriptor: number | undefined;
   let isClosed = false;
   const output = new LogOutput(
-    (bytes) => writeSync((descriptor ??= openSync(file, "a")), bytes),
+    (bytes) => {
+      descriptor ??= openSync(file, "a");
+      return writeSync(descriptor, bytes);
+    },
     (lineCount) => lineOf({ wallMs: Date.now }, "warn", "log.lines_lost", { lineCount }),
   );
   return {
@@ -113,7 +103,7 @@ function lineOf(
 
 let lastSecond = { seconds: Number.NaN, text: "" };
 
-/** As `toISOString`, which takes longer than all the rest of a line. */
+/** Formats a time like `toISOString`. That call costs more than the rest of a line, so it is made once a second. */
 function isoTime(atMs: number): string {
   const seconds = Math.floor(atMs / 1000);
   if (seconds !== lastSecond.seconds) lastSecond = { seconds, text: new Date(atMs).toISOString().slice(0, -4) };

@@ -13,7 +13,7 @@ export class LogOutput {
   readonly #sink: ByteSink;
   readonly #describeLoss: (lineCount: number) => string;
   #lostCount = 0;
-  /** Only a part of the last line was written. */
+  /** Whether only a part of the last line was written. */
   #isTorn = false;
 
   constructor(sink: ByteSink, describeLoss: (lineCount: number) => string) {
@@ -26,14 +26,14 @@ export class LogOutput {
     const end = this.#isTorn ? "\n" : "";
     const loss = this.#lostCount > 0 ? this.#describeLoss(this.#lostCount) : "";
     const bytes = Buffer.from(`${end}${loss}${lines}`);
-    const taken = this.#take(bytes);
-    const isWhole = taken === bytes.length;
-    if (taken > 0) this.#isTorn = !isWhole;
-    const lostBytes = bytes.subarray(Math.max(taken, bytes.length - Buffer.byteLength(lines)));
+    const writtenBytes = this.#tryWrite(bytes);
+    const isWhole = writtenBytes === bytes.length;
+    if (writtenBytes > 0) this.#isTorn = !isWhole;
+    const lostBytes = bytes.subarray(Math.max(writtenBytes, bytes.length - Buffer.byteLength(lines)));
     this.#lostCount = isWhole ? 0 : this.#lostCount + lostBytes.filter((byte) => byte === newline).length;
   }
 
-  #take(bytes: Uint8Array): number {
+  #tryWrite(bytes: Uint8Array): number {
     try {
       return this.#sink(bytes);
     } catch {
@@ -46,7 +46,10 @@ export class LogOutput {
 /** Standard output and standard error. */
 export type StandardDescriptor = 1 | 2;
 
-/** Opens a standard output. Files are written synchronously; terminals and pipes as Node does. Never throws. */
+/**
+ * Opens standard output or standard error for log lines. A file is written synchronously, and a terminal or pipe
+ * through Node's stream.
+ */
 export function openLogOutput(descriptor: StandardDescriptor, describeLoss: (lineCount: number) => string): LogOutput {
   return new LogOutput(sinkOf(descriptor), describeLoss);
 }

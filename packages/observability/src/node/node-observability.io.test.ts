@@ -1,3 +1,4 @@
+import { networkInterfaces } from "node:os";
 import { expect, test } from "vitest";
 import { createRecordingLogger } from "../recording-logger.ts";
 import { startHealthServer, type Readiness } from "./health-server.ts";
@@ -58,5 +59,14 @@ test("the health server answers liveness, readiness with its reason, metrics, an
   await expect(
     startHealthServer({ address: server.address, metrics, logger, readiness: () => readiness }),
   ).rejects.toMatchObject({ kind: "precondition" });
+  await server.stop();
+});
+
+const hasIpv6Loopback = Object.values(networkInterfaces()).some((all) => all?.some(({ address }) => address === "::1"));
+
+test.runIf(hasIpv6Loopback)("the health server listens on an IPv6 address in brackets", async () => {
+  const options = { metrics: createMetrics(), logger: createRecordingLogger(), readiness: () => ({ isReady: true }) };
+  const server = await startHealthServer({ ...options, address: "[::1]:0" });
+  expect(await (await fetch(`http://${server.address}/healthz`)).text()).toBe("ok\n");
   await server.stop();
 });

@@ -30,7 +30,7 @@ export async function readCertificateFiles(directories: readonly string[]): Prom
   return undefined;
 }
 
-/** Undefined unless the three parts are there and prove each other. */
+/** Parses the file. Returns undefined unless the key matches the certificate and the authority has signed it. */
 function credentialsIn(text: string): TlsCredentials | undefined {
   const certificate = pemBlock(text, "CERTIFICATE") ?? "";
   const privateKey = pemBlock(text, "PRIVATE KEY") ?? "";
@@ -41,8 +41,8 @@ function credentialsIn(text: string): TlsCredentials | undefined {
 }
 
 /**
- * Writes the file to every directory, readable only by its owner. Errors: the last one, if no directory could be
- * written.
+ * Writes the file to every directory, readable only by its owner. One successful write is enough; if all fail, the
+ * first error is thrown.
  */
 export async function writeCertificateFiles(
   directories: readonly string[],

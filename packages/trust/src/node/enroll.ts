@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { HoldfastError, isHoldfastError } from "@holdfast/base";
+import { isHoldfastError } from "@holdfast/base";
 import type { Logger, Metrics } from "@holdfast/observability";
 import { IssueCertificateRequestSchema, JoinService } from "@holdfast/proto/master/v1/master";
 import { createLeaderCaller, type LeaderCallerOptions, type PeerIdentity } from "@holdfast/rpc";
@@ -41,9 +41,9 @@ export async function enroll(
     const caller = createLeaderCaller({ ...ports, network, addresses: masterAddresses });
     const { privateKey, publicKey, proof } = createCertificateRequest(identity);
     const { role, id } = identity;
-    const question = create(IssueCertificateRequestSchema, { role, id, publicKey, proof, credential });
+    const message = create(IssueCertificateRequestSchema, { role, id, publicKey, proof, credential });
     const { certificate } = await caller.call(JoinService, (client, options) =>
-      client.issueCertificate(question, options),
+      client.issueCertificate(message, options),
     );
     return { authority: credentials.authority, own: { certificate, privateKey } };
   } finally {
@@ -51,14 +51,14 @@ export async function enroll(
   }
 }
 
-/** As `enroll`, but retries while no master answers. Errors: those that a retry would not change. */
+/** Calls `enroll` until a master answers. Errors: those of `enroll` that a retry would not change. */
 export async function enrollWithRetries(request: EnrolmentRequest, ports: EnrolmentPorts): ReturnType<typeof enroll> {
   for (;;) {
     try {
       return await enroll(request, ports);
     } catch (error) {
       if (!isHoldfastError(error, "unavailable", "notLeader", "tooBusy", "deadline")) throw error;
-      ports.logger.info("trust.waiting_for_masters", { reason: error instanceof HoldfastError ? error.message : "" });
+      ports.logger.info("trust.waiting_for_masters", { reason: error.message });
     }
     await ports.timers.sleep(pauseMs);
   }

@@ -1,5 +1,5 @@
 import { connect, type DetailedPeerCertificate } from "node:tls";
-import { assert, HoldfastError } from "@holdfast/base";
+import { assert, HoldfastError, splitAddress } from "@holdfast/base";
 import { fingerprintOf } from "../fingerprint.ts";
 import { pemOf } from "../pem.ts";
 
@@ -8,21 +8,21 @@ const timeoutMs = 5_000;
 const chainMax = 4;
 
 /**
- * Gets the certificate of a cluster's authority from a master. Only a certificate whose fingerprint begins with the
- * given hex digits, at least 32, is accepted. Errors: `denied` (the masters belong to another cluster, or somebody intercepts the connection),
- * `unavailable`.
+ * Fetches the certificate of a cluster's authority from a master. It is accepted only if its fingerprint begins with
+ * the given hex digits, of which there must be at least 32. Errors: `unavailable`, `denied` (the masters belong to
+ * another cluster, or somebody is intercepting the connection).
  */
 export async function fetchAuthority(masterAddresses: readonly string[], fingerprint: string): Promise<string> {
   assert(fingerprint.length >= 32, "a fingerprint has at least 128 bits");
-  let isOther = false;
+  let hasAnyAnswered = false;
   for (const address of masterAddresses) {
     const chain = await chainOf(address);
     const found = chain.find((pem) => fingerprintOf(pem).startsWith(fingerprint));
     if (found !== undefined) return found;
-    isOther ||= chain.length > 0;
+    hasAnyAnswered ||= chain.length > 0;
   }
   const masters = masterAddresses.join(", ");
-  if (!isOther)
+  if (!hasAnyAnswered)
     throw new HoldfastError(
       "unavailable",
       `No master could be reached at ${masters}. Nothing was changed; check firewalls, and try again.`,
@@ -36,16 +36,9 @@ export async function fetchAuthority(masterAddresses: readonly string[], fingerp
 
 /** Returns the certificates that a server presents, in PEM; empty if it does not answer. */
 function chainOf(address: string): Promise<readonly string[]> {
-  const split = address.lastIndexOf(":");
-  const host = address.slice(0, split).replace(/^\[|\]$/g, "");
   return new Promise((resolve) => {
     // Accept any certificate here; the caller checks the fingerprint.
-    const socket = connect({
-      host,
-      port: Number(address.slice(split + 1)),
-      rejectUnauthorized: false,
-      ALPNProtocols: ["h2"],
-    });
+    const socket = connect({ ...splitAddress(address), rejectUnauthorized: false, ALPNProtocols: ["h2"] });
     const end = (chain: readonly string[]): void => {
       socket.destroy();
       resolve(chain);
