@@ -21,16 +21,18 @@ export interface RaftConfig {
    * will be added to an existing group lists the members that it knows, and itself.
    */
   readonly peers: readonly RaftPeer[];
-  /** The group is known to exist: a new folder waits to be let in, even if all members' folders are new. */
+  /** True if the group is known to exist. A node with a new folder then waits to join, even if all folders are new. */
   readonly isFounded?: boolean;
   /**
-   * The folder may be a restored snapshot, so this node forgets what the others have promised it. Otherwise, in a group that
-   * was restored from snapshots of different ages, the newest member would make all others set their logs aside.
+   * True if the folder may have been restored from a snapshot. The node then forgets what the others have promised it.
+   * Otherwise, in a group restored from snapshots of different ages, the newest member would make all others set their
+   * logs aside.
    */
   readonly mayBeRolledBack?: boolean;
   /**
-   * Default true: a leader reads without asking the others while its lease holds. That needs clocks that run within 10 %
-   * of real time. False: this node relies on no member's clock, and no member on this node's.
+   * If true (the default), a leader serves reads without asking the others while its lease holds. This requires clocks
+   * that run within 10 % of real time. If false, this node relies on no member's clock, and no member relies on its
+   * clock.
    */
   readonly hasLease?: boolean;
   /** Absolute path of the log's folder, which is created if necessary. Nothing else may write to it. */
@@ -173,7 +175,7 @@ export interface RaftStatus {
   readonly lastIndex: LogIndex;
   /** The oldest entry in the log. */
   readonly firstIndex: LogIndex;
-  /** About how much the log takes on disk. */
+  /** The approximate size of the log on disk. */
   readonly logBytes: number;
   /**
    * Entries that are damaged on disk and were not received from the leader again yet. Until then this node applies
@@ -209,13 +211,13 @@ export interface RaftStatus {
 export interface RaftElection {
   readonly term: Term;
   /**
-   * "transfer": the leader handed over. "timeout": it fell silent, or lost its majority. "start": this node had not
-   * known a leader since its start.
+   * "transfer": the previous leader handed over. "timeout": it stopped responding or lost its majority. "start": this
+   * node had not known a leader since it started.
    */
   readonly cause: "transfer" | "timeout" | "start";
-  /** May be the winner itself. */
+  /** The previous leader, which may be the winner itself. */
   readonly previousLeader: PeerId | undefined;
-  /** Ms since 1970. */
+  /** The time of the election, in ms since 1970. */
   readonly atMs: number;
 }
 

@@ -1,4 +1,4 @@
-import { createHash, generateKeyPairSync, randomBytes, sign, type KeyObject, type KeyPairKeyObjectResult } from "node:crypto";
+import { createHash, generateKeyPairSync, randomBytes, sign, type KeyObject } from "node:crypto";
 import {
   bitString,
   integer,
@@ -56,7 +56,7 @@ const serialNumberBytes = 16;
 const ecdsaWithSha256 = (): Der => sequence(objectId(oids.ecdsaWithSha256));
 
 /** Generates a key pair on P-256, the only curve that Holdfast's certificates use. */
-export function generateKeys(): KeyPairKeyObjectResult {
+export function generateKeys(): { readonly publicKey: KeyObject; readonly privateKey: KeyObject } {
   return generateKeyPairSync("ec", { namedCurve: "P-256" });
 }
 

@@ -1,4 +1,5 @@
-import { payloadBytes, type Entry } from "./entries.ts";
+import { sumOf } from "@holdfast/base";
+import { payloadBytes, type Entry, type Membership } from "./entries.ts";
 import type { Progress } from "./progress.ts";
 import { header, send, type RaftState } from "./state.ts";
 import type { LogIndex, PeerId } from "./types.ts";
@@ -39,7 +40,7 @@ export function sendFetched(state: RaftState, to: PeerId, fetched: FetchedEntrie
     sendAppend(state, to);
     return;
   }
-  emit(state, { to, progress, entries: fetched.entries });
+  sendEntries(state, { to, progress, entries: fetched.entries });
   sendAllAppends(state, to);
 }
 
@@ -55,15 +56,18 @@ function trySend(state: RaftState, to: PeerId, evenIfEmpty: boolean): boolean {
   const progress = state.progress.get(to);
   if (progress === undefined || progress.isPaused) return false;
   if (state.log.termAt((progress.next - 1) as LogIndex) === undefined) return sendSnapshot(state, to, progress);
-  const entries = readFor(state, to, progress);
+  const entries = readOrFetch(state, to, progress);
   if (entries === "fetching") return false;
   if (entries.length === 0 && !evenIfEmpty) return false;
-  emit(state, { to, progress, entries });
+  sendEntries(state, { to, progress, entries });
   return true;
 }
 
-/** If the window is full, only empty appends are sent. Their answers show whether the earlier appends were lost. */
-function readFor(state: RaftState, to: PeerId, progress: Progress): readonly Entry[] | "fetching" {
+/**
+ * Returns the next entries for a follower, or requests them from the log store if they are not in memory. While the
+ * window is full it returns none, because the answers to empty appends show whether earlier ones were lost.
+ */
+function readOrFetch(state: RaftState, to: PeerId, progress: Progress): readonly Entry[] | "fetching" {
   if (progress.state === "replicate" && progress.inflights.isFull) return [];
   const { log, config } = state;
   const range = { fromIndex: progress.next, toIndex: log.lastIndex, bytesMax: config.appendBytesMax };
@@ -77,7 +81,7 @@ function readFor(state: RaftState, to: PeerId, progress: Progress): readonly Ent
   return "fetching";
 }
 
-function emit(state: RaftState, append: { to: PeerId; progress: Progress; entries: readonly Entry[] }): void {
+function sendEntries(state: RaftState, append: { to: PeerId; progress: Progress; entries: readonly Entry[] }): void {
   const { to, progress, entries } = append;
   const { log } = state;
   const index = (progress.next - 1) as LogIndex;
@@ -85,8 +89,7 @@ function emit(state: RaftState, append: { to: PeerId; progress: Progress; entrie
   if (term === undefined) return;
   const commit = log.committed;
   send(state, { ...header(state, to), kind: "appendRequest", previous: { term, index }, entries, commit });
-  let bytes = 0;
-  for (const entry of entries) bytes += payloadBytes(entry.payload);
+  const bytes = sumOf(entries, (entry) => payloadBytes(entry.payload));
   progress.sentEntries({ count: entries.length, bytes });
   progress.sentCommit = commit;
 }
@@ -110,9 +113,7 @@ export function sendSnapshot(state: RaftState, to: PeerId, progress: Progress): 
  * Returns the configuration that was active when `index` was applied; undefined if this node does not know it (any
  * more).
  */
-export function membershipAt(state: RaftState, index: LogIndex): RaftState["membership"] | undefined {
+export function membershipAt(state: RaftState, index: LogIndex): Membership | undefined {
   if (index < state.log.start.index || index > Math.max(state.log.applied, state.snapshotIndex)) return undefined;
-  let found: RaftState["membership"] | undefined;
-  for (const at of state.membershipHistory) if (at.index <= index) found = at.membership;
-  return found;
+  return state.membershipHistory.findLast((at) => at.index <= index)?.membership;
 }

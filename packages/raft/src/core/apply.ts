@@ -1,7 +1,7 @@
-import { assert } from "@holdfast/base";
+import { assert, sumOf } from "@holdfast/base";
 import { activateThrough, leaveJointWhenDue } from "./configuration.ts";
 import { entryBytes, payloadBytes, type Entry } from "./entries.ts";
-import { tell, type RaftState } from "./state.ts";
+import { emitEvent, type RaftState } from "./state.ts";
 import type { LogIndex } from "./types.ts";
 
 /** Returns the next entries for the state machine: committed, durable on this node, and limited in size. */
@@ -34,14 +34,10 @@ function appliableThrough(state: RaftState): LogIndex {
 
 /** Records entries as handed to the state machine. Pauses when the size limit is reached. */
 function accept(state: RaftState, entries: readonly Entry[]): readonly Entry[] {
-  const last = entries[entries.length - 1];
+  const last = entries.at(-1);
   if (last === undefined) return [];
-  let bytes = 0;
-  let payload = 0;
-  for (const entry of entries) {
-    bytes += entryBytes(entry);
-    payload += payloadBytes(entry.payload);
-  }
+  const bytes = sumOf(entries, entryBytes);
+  const payload = sumOf(entries, (entry) => payloadBytes(entry.payload));
   state.log.applying = last.index;
   state.openApplies.push({ lastIndex: last.index, bytes, payloadBytes: payload });
   state.applyingBytes += bytes;
@@ -54,7 +50,7 @@ export function applyFetched(state: RaftState, entries: readonly Entry[] | "comp
   // A snapshot has replaced the log meanwhile.
   if (state.log.pendingSnapshot !== undefined) return;
   if (entries === "compacted") {
-    tell(state, {
+    emitEvent(state, {
       kind: "inputDropped",
       reason: `entries after ${state.log.applying} are gone before they were applied`,
     });
@@ -80,7 +76,7 @@ export function advanceApplied(state: RaftState, index: LogIndex): void {
   finishBatches(state);
   if (state.role === "leader" && state.readyTerm !== state.term && log.termAt(log.applied) === state.term) {
     state.readyTerm = state.term;
-    tell(state, { kind: "readyToLead", term: state.term });
+    emitEvent(state, { kind: "readyToLead", term: state.term });
   }
   leaveJointWhenDue(state);
 }

@@ -20,7 +20,7 @@ export function cloneState(state: RaftState): RaftState {
     openPersists: [...state.openPersists],
     openApplies: [...state.openApplies],
     openFetches: [...state.openFetches],
-    told: { ...state.told },
+    reported: { ...state.reported },
     outbox: {
       ...outbox,
       messages: [...outbox.messages],

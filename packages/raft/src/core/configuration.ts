@@ -5,7 +5,7 @@ import { changeMembership, isJoint, leavesJoint } from "./membership.ts";
 import { appendOwn } from "./own-log.ts";
 import { isVoter } from "./quorum.ts";
 import { becomeFollower } from "./role-change.ts";
-import { tell, trackMembers, type RaftState } from "./state.ts";
+import { emitEvent, trackMembers, type RaftState } from "./state.ts";
 import { abortTransfer } from "./transfer.ts";
 import { nobody, type LogIndex } from "./types.ts";
 
@@ -50,13 +50,13 @@ function activate(state: RaftState, entry: Entry): void {
   const changed = changeMembership(state.membership, entry.payload.change);
   if (!changed.ok) {
     // This depends only on the log, so all members refuse the change.
-    tell(state, { kind: "inputDropped", reason: `configuration entry ${entry.index}: ${changed.error}` });
+    emitEvent(state, { kind: "inputDropped", reason: `configuration entry ${entry.index}: ${changed.error}` });
     return;
   }
   state.membership = changed.value.membership;
   state.membershipHistory.push({ index: entry.index, membership: state.membership });
   trackMembers(state, changed.value.newcomers);
-  tell(state, { kind: "configurationChanged", index: entry.index });
+  emitEvent(state, { kind: "configurationChanged", index: entry.index });
   afterChange(state);
 }
 

@@ -18,7 +18,7 @@ import { onRead } from "./read-index.ts";
 import { receive } from "./receive.ts";
 import { becomeFollower } from "./role-change.ts";
 import { onSnapshotSent, onUnreachable } from "./snapshot.ts";
-import { createState, emptyOutbox, knownLeader, tell, type RaftState } from "./state.ts";
+import { createState, emptyOutbox, knownLeader, emitEvent, type RaftState } from "./state.ts";
 import { onTick, ticksToTimeout } from "./tick.ts";
 import { onTransfer, resolveTransfers } from "./transfer.ts";
 import { nobody, type LogIndex, type Random } from "./types.ts";
@@ -53,14 +53,14 @@ function step(state: RaftState, input: Input): void {
     return;
   }
   const committedBefore = state.log.committed;
-  take(state, input);
+  dispatch(state, input);
   if (state.hasFailed) return;
   if (state.log.committed !== committedBefore) resolveProposals(state);
   resolveTransfers(state);
-  tellChanges(state);
+  reportChanges(state);
 }
 
-function take(state: RaftState, input: Input): void {
+function dispatch(state: RaftState, input: Input): void {
   switch (input.kind) {
     case "tick":
       return onTick(state, input);
@@ -111,7 +111,7 @@ function take(state: RaftState, input: Input): void {
 function onReceive(state: RaftState, message: Message): void {
   const problem = checkMessage(message, state.config);
   if (problem === undefined) receive(state, message);
-  else tell(state, { kind: "inputDropped", reason: problem });
+  else emitEvent(state, { kind: "inputDropped", reason: problem });
 }
 
 function forgetLeader(state: RaftState): void {
@@ -130,7 +130,7 @@ function onFetched(
     const progress = request.peer === undefined ? undefined : state.progress.get(request.peer);
     // The answer to the next heartbeat triggers another attempt.
     if (progress?.fetchRef === request.ref) progress.fetchRef = 0;
-    tell(state, { kind: "inputDropped", reason: `nothing was fetched from ${request.fromIndex} on` });
+    emitEvent(state, { kind: "inputDropped", reason: `nothing was fetched from ${request.fromIndex} on` });
     return;
   }
   if (request.peer === undefined) applyFetched(state, answer.entries);
@@ -160,26 +160,26 @@ function refuseWhenFailed(state: RaftState, input: Input): void {
   }
 }
 
-function tellChanges(state: RaftState): void {
-  const { told } = state;
-  if (told.role !== state.role || told.term !== state.term) {
-    tell(state, { kind: "roleChanged", role: state.role, term: state.term });
+function reportChanges(state: RaftState): void {
+  const { reported } = state;
+  if (reported.role !== state.role || reported.term !== state.term) {
+    emitEvent(state, { kind: "roleChanged", role: state.role, term: state.term });
   }
-  if (told.leader !== state.leader) {
-    tell(state, { kind: "leaderChanged", leader: knownLeader(state), term: state.term });
+  if (reported.leader !== state.leader) {
+    emitEvent(state, { kind: "leaderChanged", leader: knownLeader(state), term: state.term });
   }
-  told.role = state.role;
-  told.term = state.term;
-  told.leader = state.leader;
+  reported.role = state.role;
+  reported.term = state.term;
+  reported.leader = state.leader;
 }
 
 function drain(state: RaftState): Output {
   if (state.hasFailed) return takeOutbox(state, undefined, []);
   const taken = takePersist(state);
   const apply = takeApply(state);
-  if (state.told.commit !== state.log.committed) {
-    state.told.commit = state.log.committed;
-    tell(state, { kind: "committed", index: state.log.committed });
+  if (state.reported.commit !== state.log.committed) {
+    state.reported.commit = state.log.committed;
+    emitEvent(state, { kind: "committed", index: state.log.committed });
   }
   return takeOutbox(state, taken, apply);
 }

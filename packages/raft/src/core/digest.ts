@@ -34,7 +34,10 @@ export function digestState(state: RaftState): bigint {
   return mix.result();
 }
 
-/** FNV-1a in two lanes over all values, with object fields sorted by name. */
+/**
+ * Hashes values with FNV-1a in two lanes. Object fields are sorted by name. Each value is preceded by a byte from 1 to
+ * 7 that identifies its type, so that different structures hash differently.
+ */
 class Mixer {
   #low = 0x811c9dc5;
   #high = 0x9e3779b9;
@@ -72,7 +75,7 @@ class Mixer {
   #number(value: number): void {
     this.#byte(7);
     this.#word(value | 0);
-    this.#word(Math.floor(value / 4294967296) | 0);
+    this.#word(Math.floor(value / 2 ** 32) | 0);
   }
 
   #word(word: number): void {

@@ -4,6 +4,7 @@ import type { VoteRequest, VoteResponse } from "./messages.ts";
 import { allVoters, quorumVote } from "./quorum.ts";
 import { becomeCandidate, becomeFollower, becomeLeader, becomePreCandidate } from "./role-change.ts";
 import { header, isPromotable, send, sendAfterPersist, type RaftState } from "./state.ts";
+import { unknownTerm } from "./term-runs.ts";
 import { nobody, type LogIndex, type PeerId, type Term } from "./types.ts";
 
 /** An election starts after a timeout, or when the leader transfers its leadership (§3.10). */
@@ -103,7 +104,7 @@ function isTermDurable(state: RaftState): boolean {
  */
 function learnCommit(state: RaftState, commit: EntryId): void {
   const { log } = state;
-  if (!state.config.switches.commitByVote || state.role === "leader" || commit.term === 0) return;
+  if (!state.config.switches.commitByVote || state.role === "leader" || commit.term === unknownTerm) return;
   if (commit.index <= log.committed || !log.holds(commit)) return;
   const before = log.committed;
   log.committed = commit.index;
@@ -115,8 +116,8 @@ function learnCommit(state: RaftState, commit: EntryId): void {
 
 function knownCommit(state: RaftState): EntryId {
   const { log } = state;
-  if (!state.config.switches.commitByVote) return { term: 0 as Term, index: 0 as LogIndex };
-  return { term: log.termAt(log.committed) ?? (0 as Term), index: log.committed };
+  if (!state.config.switches.commitByVote) return { term: unknownTerm, index: 0 as LogIndex };
+  return { term: log.termAt(log.committed) ?? unknownTerm, index: log.committed };
 }
 
 /** Whether this node knows an active leader, so that it ignores candidates (§4.2.3). */

@@ -1,6 +1,10 @@
 import { assert } from "@holdfast/base";
 import { entryBytes, type Entry } from "./entries.ts";
+import type { ReadRange } from "./output.ts";
 import type { LogIndex } from "./types.ts";
+
+/** The array is copied only when more slots than this, and more than half of all, are unused. */
+const unusedSlotsMax = 1024;
 
 /** The newest entries of the log in memory, without gaps. Older ones are only in the log store. */
 export class EntryWindow {
@@ -51,11 +55,7 @@ export class EntryWindow {
    * Returns entries from `fromIndex` to `toIndex`, limited by `bytesMax` but at least one. Undefined if `fromIndex` is
    * not in the window.
    */
-  read(range: {
-    readonly fromIndex: LogIndex;
-    readonly toIndex: LogIndex;
-    readonly bytesMax: number;
-  }): Entry[] | undefined {
+  read(range: ReadRange): Entry[] | undefined {
     if (range.fromIndex < this.firstIndex) return undefined;
     const entries: Entry[] = [];
     let bytes = 0;
@@ -106,7 +106,7 @@ export class EntryWindow {
     this.#bytes -= entryBytes(entry);
     this.#head++;
     this.#emptyNext = (entry.index + 1) as LogIndex;
-    if (this.#head > 1024 && this.#head * 2 > this.#slots.length) {
+    if (this.#head > unusedSlotsMax && this.#head * 2 > this.#slots.length) {
       this.#slots = this.#slots.slice(this.#head);
       this.#head = 0;
     }

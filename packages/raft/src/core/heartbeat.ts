@@ -1,10 +1,11 @@
 import type { EntryId } from "./entries.ts";
 import type { HeartbeatRequest, HeartbeatResponse } from "./messages.ts";
 import type { Progress } from "./progress.ts";
-import { tellLoss } from "./log-repair.ts";
+import { reportLoss } from "./log-repair.ts";
 import { quorumReached } from "./quorum.ts";
 import { header, send, type RaftState } from "./state.ts";
-import type { LogIndex, Term } from "./types.ts";
+import { unknownTerm } from "./term-runs.ts";
+import type { LogIndex } from "./types.ts";
 import { sendAppend } from "./append-sender.ts";
 
 /**
@@ -23,14 +24,12 @@ export function broadcastHeartbeat(state: RaftState): void {
   confirmRounds(state);
 }
 
+/** Returns the committed entry that a heartbeat announces to this follower; see `HeartbeatRequest`. */
 function commitFor(state: RaftState, progress: Progress): EntryId {
   const { log, config } = state;
   const matched = Math.min(progress.match, log.committed) as LogIndex;
   const index = config.switches.commitInHeartbeats ? log.committed : matched;
-  return {
-    index,
-    term: index === matched && index < log.start.index ? (0 as Term) : (log.termAt(index) ?? (0 as Term)),
-  };
+  return { index, term: log.termAt(index) ?? unknownTerm };
 }
 
 /**
@@ -43,10 +42,10 @@ export function onHeartbeat(state: RaftState, request: HeartbeatRequest): void {
   const isKnown = commit.term === 0 ? commit.index <= log.lastIndex : log.holds(commit);
   if (isKnown && commit.index > log.committed) log.committed = commit.index;
   send(state, { ...header(state, request.from), kind: "heartbeatResponse", round: request.round });
-  tellLoss(state, request.from);
+  reportLoss(state, request.from);
 }
 
-/** Returns whether a quorum has now answered a further round. */
+/** Handles the answer to a heartbeat. Returns true if a quorum has now confirmed a new round. */
 export function onHeartbeatResponse(state: RaftState, response: HeartbeatResponse): boolean {
   const progress = state.progress.get(response.from);
   if (progress === undefined) return false;
@@ -59,7 +58,7 @@ export function onHeartbeatResponse(state: RaftState, response: HeartbeatRespons
   return confirmRounds(state);
 }
 
-/** Counts the answers to heartbeat rounds, including this node's own. */
+/** Updates the latest round that a quorum has answered, counting this node too. Returns true if it has advanced. */
 export function confirmRounds(state: RaftState): boolean {
   const { reads } = state;
   const confirmed = quorumReached(state.membership, (id) =>

@@ -1,6 +1,7 @@
+import { sumOf } from "@holdfast/base";
 import type { LogIndex } from "./types.ts";
 
-/** Inclusive on both sides. */
+/** A range of log indexes that includes both ends. */
 export interface IndexRange {
   readonly from: LogIndex;
   readonly to: LogIndex;
@@ -11,13 +12,13 @@ export type IndexRanges = readonly IndexRange[];
 
 /** Number of indexes in the set. */
 export function countOf(ranges: IndexRanges): number {
-  return ranges.reduce((sum, { from, to }) => sum + to - from + 1, 0);
+  return sumOf(ranges, ({ from, to }) => to - from + 1);
 }
 
 /** Adds a range that comes after all others. */
-export function addedBehind(ranges: IndexRanges, added: IndexRange): IndexRanges {
+export function withAppended(ranges: IndexRanges, added: IndexRange): IndexRanges {
   if (added.from > added.to) return ranges;
-  const last = ranges[ranges.length - 1];
+  const last = ranges.at(-1);
   if (last === undefined || last.to + 1 < added.from) return [...ranges, added];
   return [...ranges.slice(0, -1), { from: last.from, to: added.to }];
 }
@@ -35,7 +36,7 @@ export function without(ranges: IndexRanges, removed: { readonly from: number; r
 }
 
 /** Returns the part of the set within `wanted`. */
-export function common(ranges: IndexRanges, wanted: IndexRange): IndexRanges {
+export function intersection(ranges: IndexRanges, wanted: IndexRange): IndexRanges {
   return ranges.flatMap((range) => {
     const from = Math.max(range.from, wanted.from) as LogIndex;
     const to = Math.min(range.to, wanted.to) as LogIndex;

@@ -14,9 +14,9 @@ export interface Proposal {
 /** Time has passed. All timeouts in `Config` are in ticks. */
 export interface Tick {
   readonly kind: "tick";
-  /** This node has promised a leader to elect nobody yet, so it must not campaign. */
+  /** True while this node must not campaign, because it has promised that to a leader that holds a lease. */
   readonly isBound?: boolean;
-  /** Until the next tick, silent members and a slow disk get so many more ticks than `Config` says. Default 0. */
+  /** The number of ticks by which the timeouts for silent members and a slow disk are extended. Default 0. */
   readonly extensionTicks?: number;
 }
 

@@ -1,8 +1,9 @@
+import { sumOf } from "@holdfast/base";
 import type { Entry, EntryId } from "./entries.ts";
 import { countOf, type IndexRange } from "./index-ranges.ts";
 import type { AppendRequest } from "./messages.ts";
-import { changeMembership } from "./membership.ts";
-import { header, send, sendAfterPersist, tell, trackMembers, type RaftState } from "./state.ts";
+import { membershipHistoryOf } from "./membership.ts";
+import { header, send, sendAfterPersist, emitEvent, trackMembers, type RaftState } from "./state.ts";
 import { unknownTerm } from "./term-runs.ts";
 import type { LogIndex, PeerId } from "./types.ts";
 
@@ -18,7 +19,7 @@ import type { LogIndex, PeerId } from "./types.ts";
  * Handles an append while entries are missing. Returns the index up to which the logs agree; undefined if the append
  * was refused or dropped.
  */
-export function appendToHoled(state: RaftState, request: AppendRequest): LogIndex | undefined {
+export function appendWithGaps(state: RaftState, request: AppendRequest): LogIndex | undefined {
   const { log } = state;
   const { previous, entries } = request;
   const lost = log.missing[0];
@@ -26,7 +27,7 @@ export function appendToHoled(state: RaftState, request: AppendRequest): LogInde
   for (const [position, entry] of entries.entries()) {
     const gap = log.missing[0];
     if (gap !== undefined && entry.index >= gap.from) {
-      if (takeBehind(state, gap, entry) === "agrees") continue;
+      if (repairGap(state, gap, entry) === "agrees") continue;
       return replaceFrom(state, request, gap, position);
     }
     if (entry.index <= log.committed || log.holds(entry)) continue;
@@ -53,12 +54,15 @@ function regainedOf(state: RaftState): readonly Entry[] {
   return state.regained.term === state.term ? state.regained.entries : [];
 }
 
-/** Handles an entry in the first gap or directly after it. */
-function takeBehind(state: RaftState, gap: IndexRange, entry: Entry): "agrees" | "conflicts" {
+/**
+ * Compares a leader's entry in the first gap, or directly after it, with what this log still knows. Agreeing entries
+ * are collected, and they fill the gap when the leader's log has reached the first known entry.
+ */
+function repairGap(state: RaftState, gap: IndexRange, entry: Entry): "agrees" | "conflicts" {
   const { log } = state;
-  const behindIndex = (gap.to + 1) as LogIndex;
+  const indexAfterGap = (gap.to + 1) as LogIndex;
   const isEndLost = gap.to === log.lastIndex;
-  const known = isEndLost ? log.last : { index: behindIndex, term: log.termAt(behindIndex) ?? unknownTerm };
+  const known = isEndLost ? log.last : { index: indexAfterGap, term: log.termAt(indexAfterGap) ?? unknownTerm };
   // Terms never decrease within a log, so the lost entries cannot have a higher term than the entry after them.
   if (entry.term > known.term || (entry.index === known.index && entry.term !== known.term)) return "conflicts";
   if (entry.index <= gap.to) {
@@ -88,7 +92,7 @@ function replaceFrom(
   const { log } = state;
   const conflict = request.entries[position]?.index ?? gap.from;
   if (conflict <= log.committed) {
-    tell(state, { kind: "inputDropped", reason: `append from ${request.from} contradicts a committed entry` });
+    emitEvent(state, { kind: "inputDropped", reason: `append from ${request.from} contradicts a committed entry` });
     return undefined;
   }
   const regained = regainedOf(state).filter(({ index }) => index < conflict);
@@ -128,7 +132,7 @@ function endOfKnown(state: RaftState): EntryId {
 }
 
 /** Tells the leader about missing entries. Otherwise a leader without new entries to send would not notice. */
-export function tellLoss(state: RaftState, leader: PeerId): void {
+export function reportLoss(state: RaftState, leader: PeerId): void {
   if (state.log.missing.length === 0) return;
   const hint = endOfKnown(state);
   send(state, { ...header(state, leader), kind: "appendResponse", index: hint.index, hint, hasLost: true });
@@ -138,33 +142,24 @@ export function tellLoss(state: RaftState, leader: PeerId): void {
 export function onRepairsStored(state: RaftState, token: number): void {
   const { log } = state;
   log.repairs = log.repairs.filter((repair) => (repair.token ?? Infinity) > token);
-  if (log.isWhole) deriveAnew(state);
+  if (log.isWhole) rebuildMembership(state);
 }
 
 /** Recalculates the configuration after all missing entries were restored, because some of them may have changed it. */
-export function deriveAnew(state: RaftState): void {
+export function rebuildMembership(state: RaftState): void {
   const { log } = state;
   const [start] = state.membershipHistory;
   if (start === undefined) return;
-  const history = [start];
-  let active = start.membership;
   const configurations = log.configurationEntries(log.start.index, state.activatedIndex);
-  for (const { index, payload } of configurations) {
-    if (payload.kind !== "configuration") continue;
-    const changed = changeMembership(active, payload.change);
-    if (!changed.ok) continue;
-    active = changed.value.membership;
-    history.push({ index, membership: active });
-  }
-  state.membershipHistory = history;
-  state.membership = active;
+  state.membershipHistory = membershipHistoryOf(start, configurations);
+  state.membership = (state.membershipHistory.at(-1) ?? start).membership;
   trackMembers(state, []);
-  tell(state, { kind: "logRepaired", entries: state.lostCount, configurations });
-  tell(state, { kind: "configurationChanged", index: state.activatedIndex });
+  emitEvent(state, { kind: "logRepaired", entries: state.lostCount, configurations });
+  emitEvent(state, { kind: "configurationChanged", index: state.activatedIndex });
   state.lostCount = 0;
 }
 
 /** Number of entries that are missing or not durable again. */
 export function missingCount(state: RaftState): number {
-  return countOf(state.log.missing) + state.log.repairs.reduce((sum, { entries }) => sum + entries.length, 0);
+  return countOf(state.log.missing) + sumOf(state.log.repairs, ({ entries }) => entries.length);
 }

@@ -3,14 +3,9 @@ import type { DurableState } from "./config.ts";
 import { emptyMembership, type Entry, type EntryId, type SnapshotMeta, type TermRun } from "./entries.ts";
 import { EntryWindow } from "./entry-window.ts";
 import { without, type IndexRanges } from "./index-ranges.ts";
+import type { ReadRange } from "./output.ts";
 import { compactRuns, extendRuns, fillRuns, runOf, truncateRuns, unknownTerm } from "./term-runs.ts";
 import { nobody, type LogIndex, type Term } from "./types.ts";
-
-export interface ReadRange {
-  readonly fromIndex: LogIndex;
-  readonly toIndex: LogIndex;
-  readonly bytesMax: number;
-}
 
 /** Restored entries that are being written to disk. */
 export interface LogRepair {
@@ -114,19 +109,19 @@ export class LogView {
   }
 
   /**
-   * Returns the highest entry up to `index` whose term is at most `term`, where another log with that term may agree.
-   * Term 0 = unknown (compacted or beyond the end), so it may agree as well.
+   * Returns the highest entry up to `index` whose term is at most `term`. Another log with that term at `index` may
+   * agree with this one there. An entry whose term is unknown (compacted, or beyond the end) may agree as well.
    */
   findAgreement(index: LogIndex, term: Term): EntryId {
     let at = index;
     while (at > 0) {
       const own = this.termAt(at);
-      if (own === undefined) return { term: 0 as Term, index: at };
+      if (own === undefined) return { term: unknownTerm, index: at };
       if (own <= term) return { term: own, index: at };
       const runStart = at === this.start.index ? at : (runOf(this.#runs, at)?.firstIndex ?? at);
       at = (runStart - 1) as LogIndex;
     }
-    return { term: 0 as Term, index: 0 as LogIndex };
+    return { term: unknownTerm, index: 0 as LogIndex };
   }
 
   /** Returns the first of these entries that the log does not contain; undefined if it contains all. */
@@ -168,7 +163,7 @@ export class LogView {
   /** Restores missing entries without changing the others. */
   fill(entries: readonly Entry[]): void {
     const first = entries[0];
-    const last = entries[entries.length - 1];
+    const last = entries.at(-1);
     if (first === undefined || last === undefined) return;
     this.missing = without(this.missing, { from: first.index, to: last.index });
     this.#runs = fillRuns(this.#runs, entries, this.lastIndex);

@@ -1,11 +1,17 @@
 import { ok, refused, type Result } from "@holdfast/base";
-import type { ConfigurationChange, Membership, MemberStep } from "./entries.ts";
-import { nobody, type PeerId } from "./types.ts";
+import type { ConfigurationChange, Entry, Membership, MemberStep } from "./entries.ts";
+import { nobody, type LogIndex, type PeerId } from "./types.ts";
 
 /** The new membership. `newcomers` are members whose progress is reset, because they are new or have returned. */
 export interface ChangedMembership {
   readonly membership: Membership;
   readonly newcomers: readonly PeerId[];
+}
+
+/** The membership that took effect at a log index. */
+export interface MembershipAt {
+  readonly index: LogIndex;
+  readonly membership: Membership;
 }
 
 /** Mutable sets for calculating a change. */
@@ -41,6 +47,20 @@ export function changeMembership(base: Membership, change: ConfigurationChange):
     return enterJoint(base, { steps: change.steps, autoLeave: change.transition !== "explicit" });
   }
   return changeSimply(base, change.steps);
+}
+
+/** Applies configuration entries in order, and returns `start` and every later membership. Skips invalid changes. */
+export function membershipHistoryOf(start: MembershipAt, entries: readonly Entry[]): MembershipAt[] {
+  const history = [{ index: start.index, membership: start.membership }];
+  let active = start.membership;
+  for (const { index, payload } of entries) {
+    if (payload.kind !== "configuration") continue;
+    const changed = changeMembership(active, payload.change);
+    if (!changed.ok) continue;
+    active = changed.value.membership;
+    history.push({ index, membership: active });
+  }
+  return history;
 }
 
 /** Enters a joint configuration, in which majorities of both the old and the new voters are needed. */

@@ -42,15 +42,19 @@ export type Reply =
   /** The leadership was lost, and the entry may still be committed. For reads and transfers: no answer in time. */
   | { readonly ref: number; readonly kind: "unknown" };
 
-/** Requests entries from the log store that are not in memory any more. Answered by `fetched` with the same ref. */
-export interface FetchRequest {
-  readonly ref: number;
+/** A range of entries to read. */
+export interface ReadRange {
   /** First index. */
   readonly fromIndex: LogIndex;
   /** Last index; the answer may contain fewer entries. */
   readonly toIndex: LogIndex;
   /** Maximum size; the answer contains at least one entry. */
   readonly bytesMax: number;
+}
+
+/** Requests entries from the log store that are not in memory any more. Answered by `fetched` with the same ref. */
+export interface FetchRequest extends ReadRange {
+  readonly ref: number;
 }
 
 /** Events for logs, metrics and tests. */

@@ -1,17 +1,26 @@
+import { sumOf } from "@holdfast/base";
 import { payloadBytes, type Entry, type Payload } from "./entries.ts";
 import { header, sendAfterPersist, type RaftState } from "./state.ts";
 import type { LogIndex } from "./types.ts";
 
 /**
- * Appends to the leader's own log, which is acknowledged like a follower's once it is durable. Returns false if there
- * are too many uncommitted entries. Payloads without data always fit, and so does anything if nothing is uncommitted.
+ * Whether `addedBytes` of payloads may follow `uncommittedBytes` in the log. Payloads without data always fit, and so
+ * does anything if nothing is uncommitted.
+ */
+export function fitsUncommitted(state: RaftState, uncommittedBytes: number, addedBytes: number): boolean {
+  return (
+    uncommittedBytes === 0 || addedBytes === 0 || uncommittedBytes + addedBytes <= state.config.uncommittedBytesMax
+  );
+}
+
+/**
+ * Appends to the leader's own log, which is acknowledged like a follower's once it is durable. Returns false if too
+ * much is uncommitted.
  */
 export function appendOwn(state: RaftState, payloads: readonly Payload[]): boolean {
-  let bytes = 0;
-  for (const payload of payloads) bytes += payloadBytes(payload);
-  const total = state.uncommittedBytes + bytes;
-  if (state.uncommittedBytes > 0 && bytes > 0 && total > state.config.uncommittedBytesMax) return false;
-  state.uncommittedBytes = total;
+  const bytes = sumOf(payloads, payloadBytes);
+  if (!fitsUncommitted(state, state.uncommittedBytes, bytes)) return false;
+  state.uncommittedBytes += bytes;
   const first = state.log.lastIndex + 1;
   const entries = payloads.map((payload, offset): Entry => ({
     term: state.term,

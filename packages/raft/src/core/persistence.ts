@@ -5,7 +5,7 @@ import type { PersistRequest } from "./output.ts";
 import { onRepairsStored } from "./log-repair.ts";
 import { abandonProposals } from "./proposal-outcome.ts";
 import { receive } from "./receive.ts";
-import { emptyOutbox, tell, type OpenPersist, type RaftState } from "./state.ts";
+import { emptyOutbox, emitEvent, type OpenPersist, type RaftState } from "./state.ts";
 import type { LogIndex } from "./types.ts";
 
 /** A write and the messages that must wait for it. */
@@ -34,8 +34,8 @@ export function takePersist(state: RaftState): TakenPersist | undefined {
 
   const token = state.nextToken++;
   const last = log.hasUndurable ? log.last : undefined;
-  const isOwnHeld = !state.config.switches.deliverOwnMessages;
-  const isOwn = (message: Message): boolean => isOwnHeld && message.to === state.config.id;
+  const handlesOwnMessages = !state.config.switches.deliverOwnMessages;
+  const isOwn = (message: Message): boolean => handlesOwnMessages && message.to === state.config.id;
   state.openPersists.push({
     token,
     term: state.term,
@@ -96,5 +96,5 @@ export function onPersistFailed(state: RaftState): void {
   const { events } = state.outbox;
   state.outbox = { ...emptyOutbox(), replies, events };
   state.hasFailed = true;
-  tell(state, { kind: "diskFailed" });
+  emitEvent(state, { kind: "diskFailed" });
 }

@@ -1,26 +1,25 @@
+import { assert } from "@holdfast/base";
 import { broadcastAppend } from "./append-sender.ts";
 import { admitPayloads, refuseChange } from "./configuration.ts";
 import { payloadBytes, type ConfigurationChange, type Entry, type EntryId, type Payload } from "./entries.ts";
 import type { Proposal } from "./input.ts";
-import { appendOwn } from "./own-log.ts";
-import type { Reply } from "./output.ts";
+import { appendOwn, fitsUncommitted } from "./own-log.ts";
 import { header, knownLeader, send, type RaftState } from "./state.ts";
-import { nobody, type LogIndex, type Term } from "./types.ts";
+import { nobody, type LogIndex, type PeerId, type Term } from "./types.ts";
 
 /** Appends as many proposals of a batch as possible, in order; the others are `overloaded`. */
 export function onPropose(state: RaftState, proposals: readonly Proposal[]): void {
-  const blocked = blockedBy(
-    state,
-    proposals.map(({ data }) => ({ kind: "application", data })),
-  );
+  const payloads = proposals.map(({ data }): Payload => ({ kind: "application", data }));
+  const blocked = forwardOrRefuse(state, payloads);
   if (blocked !== undefined) {
     for (const { ref } of proposals) state.outbox.replies.push({ ref, ...blocked });
     return;
   }
-  const admitted = proposals.slice(0, roomFor(state, proposals));
-  const firstIndex = state.log.lastIndex + 1;
-  const payloads = admitted.map(({ data }): Payload => ({ kind: "application", data }));
-  if (admitted.length > 0 && appendOwn(state, payloads)) {
+  const admitted = proposals.slice(0, countFitting(state, payloads));
+  if (admitted.length > 0) {
+    const firstIndex = state.log.lastIndex + 1;
+    const isAppended = appendOwn(state, payloads.slice(0, admitted.length));
+    assert(isAppended, "payloads that fit one by one also fit together");
     admitted.forEach(({ ref }, offset) => {
       state.openProposals.push({ ref, term: state.term, index: (firstIndex + offset) as LogIndex });
     });
@@ -29,15 +28,13 @@ export function onPropose(state: RaftState, proposals: readonly Proposal[]): voi
   for (const { ref } of proposals.slice(admitted.length)) state.outbox.replies.push({ ref, kind: "overloaded" });
 }
 
-/**
- * How many proposals fit within the limit on uncommitted entries. If nothing is uncommitted, the first one always fits.
- */
-function roomFor(state: RaftState, proposals: readonly Proposal[]): number {
+/** Returns how many payloads, from the first one on, fit within the limit on uncommitted entries. */
+function countFitting(state: RaftState, payloads: readonly Payload[]): number {
   let total = state.uncommittedBytes;
   let count = 0;
-  for (const { data } of proposals) {
-    const bytes = payloadBytes({ kind: "application", data });
-    if (total > 0 && bytes > 0 && total + bytes > state.config.uncommittedBytesMax) break;
+  for (const payload of payloads) {
+    const bytes = payloadBytes(payload);
+    if (!fitsUncommitted(state, total, bytes)) break;
     total += bytes;
     count++;
   }
@@ -52,7 +49,7 @@ export function onChangeConfiguration(
   const { ref, change } = request;
   const { replies } = state.outbox;
   const payload: Payload = { kind: "configuration", change };
-  const blocked = blockedBy(state, [payload]);
+  const blocked = forwardOrRefuse(state, [payload]);
   if (blocked !== undefined) {
     replies.push({ ref, ...blocked });
     return;
@@ -68,8 +65,11 @@ export function onChangeConfiguration(
   broadcastAppend(state);
 }
 
-/** Why this node cannot append now. A follower may forward the payloads instead; it does not learn their outcome. */
-function blockedBy(state: RaftState, payloads: readonly Payload[]): Blocked | undefined {
+/**
+ * Returns undefined if this node can append now, and otherwise the reply for the caller. With `forwardProposals`, a
+ * follower sends the payloads to its leader and replies `unknown`, because it will not learn their outcome.
+ */
+function forwardOrRefuse(state: RaftState, payloads: readonly Payload[]): Blocked | undefined {
   if (state.role === "leader") {
     if (!state.progress.has(state.config.id)) return { kind: "notLeader", leader: undefined };
     return state.transferee === nobody ? undefined : { kind: "overloaded" };
@@ -82,13 +82,15 @@ function blockedBy(state: RaftState, payloads: readonly Payload[]): Blocked | un
   return { kind: "notLeader", leader: knownLeader(state) };
 }
 
-type Blocked = DistributiveOmit<Extract<Reply, { kind: "notLeader" | "overloaded" | "unknown" }>, "ref">;
-type DistributiveOmit<T, K extends PropertyKey> = T extends unknown ? Omit<T, K> : never;
+/** A `Reply`, without its `ref`, for payloads that this node did not append. */
+type Blocked =
+  | { readonly kind: "notLeader"; readonly leader: PeerId | undefined }
+  | { readonly kind: "overloaded" | "unknown" };
 
 /** Appends proposals that a follower has forwarded. */
 export function onForwardedProposal(state: RaftState, forwarded: { readonly entries: readonly Entry[] }): void {
   const payloads = forwarded.entries.map((entry) => entry.payload);
   if (!state.config.switches.forwardProposals) return;
-  if (blockedBy(state, payloads) !== undefined || payloads.length === 0) return;
+  if (forwardOrRefuse(state, payloads) !== undefined || payloads.length === 0) return;
   if (appendOwn(state, admitPayloads(state, payloads))) broadcastAppend(state);
 }

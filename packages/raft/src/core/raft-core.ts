@@ -1,14 +1,14 @@
 import type { Membership } from "./entries.ts";
 import type { Input } from "./input.ts";
 import type { Output } from "./output.ts";
+import type { ProgressState } from "./progress.ts";
 import type { Role } from "./role.ts";
 import type { LogIndex, PeerId, Random, Term } from "./types.ts";
 
 /** The leader's knowledge of a member. */
 export interface PeerView {
   readonly id: PeerId;
-  /** How entries are sent; see `ProgressState`. */
-  readonly state: "probe" | "replicate" | "snapshot";
+  readonly state: ProgressState;
   readonly matchIndex: LogIndex;
   readonly nextIndex: LogIndex;
   readonly isLearner: boolean;
@@ -42,7 +42,7 @@ export interface RaftView {
   readonly missingEntries: number;
   /** The node leads and has applied the first entry of its term. */
   readonly isReadyLeader: boolean;
-  /** The node leads only because timeouts are extended: no quorum answered before its last check. */
+  /** True if the node still leads only because timeouts are extended: no quorum answered before its last check. */
   readonly isQuorumOverdue: boolean;
   readonly hasFailed: boolean;
   readonly membership: Membership;

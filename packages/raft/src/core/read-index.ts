@@ -89,6 +89,10 @@ export function expireForwardedReads(state: RaftState): void {
   state.reads.forwarded = forwarded.filter((read) => !isLate(read.sentAtTick));
 }
 
+/**
+ * Answers a read on the leader as soon as that is safe. A round that has already started proves nothing about a later
+ * read, so the read waits for the next one.
+ */
 function serve(state: RaftState, origin: ReadOrigin): void {
   const { reads, membership } = state;
   const isSingle = membership.voters.length === 1 && membership.votersOutgoing.length === 0;

@@ -1,10 +1,10 @@
 import { broadcastAppend, sendAllAppends, sendAppend, sendAppendWithEntries, sendSnapshot } from "./append-sender.ts";
 import { advanceCommit } from "./commit.ts";
-import { appendToHoled, deriveAnew } from "./log-repair.ts";
+import { appendWithGaps, rebuildMembership } from "./log-repair.ts";
 import type { EntryId } from "./entries.ts";
 import type { AppendRequest, AppendResponse } from "./messages.ts";
 import type { Progress } from "./progress.ts";
-import { header, sendAfterPersist, tell, type RaftState } from "./state.ts";
+import { header, sendAfterPersist, emitEvent, type RaftState } from "./state.ts";
 import { sendTimeoutNow } from "./transfer.ts";
 import type { LogIndex, PeerId } from "./types.ts";
 
@@ -13,9 +13,9 @@ export function onAppendRequest(state: RaftState, request: AppendRequest): void 
   const { log } = state;
   const answer = { ...header(state, request.from), kind: "appendResponse" } as const;
   if (log.missing.length > 0) {
-    const index = appendToHoled(state, request);
+    const index = appendWithGaps(state, request);
     // The last gap may have been removed together with conflicting entries.
-    if (log.isWhole) deriveAnew(state);
+    if (log.isWhole) rebuildMembership(state);
     if (index === undefined) return;
     learnCommit(state, Math.min(request.commit, index) as LogIndex);
     sendAfterPersist(state, { ...answer, index });
@@ -25,13 +25,13 @@ export function onAppendRequest(state: RaftState, request: AppendRequest): void 
     sendAfterPersist(state, { ...answer, index: log.committed });
     return;
   }
-  if (!log.holds(request.previous) || (request.previous.index === 0 && isBlank(state))) {
+  if (!log.holds(request.previous) || (request.previous.index === 0 && lacksConfiguration(state))) {
     sendAfterPersist(state, { ...answer, index: request.previous.index, hint: hintFor(state, request.previous) });
     return;
   }
   const firstNew = log.findNew(request.entries);
   if (firstNew !== undefined && firstNew.index <= log.committed) {
-    tell(state, { kind: "inputDropped", reason: `append from ${request.from} contradicts a committed entry` });
+    emitEvent(state, { kind: "inputDropped", reason: `append from ${request.from} contradicts a committed entry` });
     return;
   }
   if (firstNew !== undefined) {
@@ -50,7 +50,7 @@ function learnCommit(state: RaftState, commit: LogIndex): void {
  * Whether this node has no configuration yet. The founding configuration precedes the first entry, so a new member only
  * gets it with a snapshot. If it accepted entries without it, it would form a group of its own.
  */
-function isBlank(state: RaftState): boolean {
+function lacksConfiguration(state: RaftState): boolean {
   const founding = state.membershipHistory[0];
   return state.log.start.index === 0 && founding?.membership.voters.length === 0;
 }
@@ -73,7 +73,7 @@ export function onAppendResponse(state: RaftState, response: AppendResponse): vo
     return;
   }
   if (response.index > state.log.lastIndex) {
-    tell(state, { kind: "inputDropped", reason: `peer ${response.from} acknowledges more than there is` });
+    emitEvent(state, { kind: "inputDropped", reason: `peer ${response.from} acknowledges more than there is` });
     return;
   }
   const isProbed = progress.match === response.index && progress.state === "probe";
@@ -99,6 +99,7 @@ function onLoss(state: RaftState, { from, progress, index, hint }: Refusal): voi
 
 function onRefusal(state: RaftState, refusal: Refusal): void {
   const { progress, hint } = refusal;
+  // A member that refuses even the start of the log has no configuration, which only a snapshot can provide.
   if (refusal.index === 0) {
     if (progress.match === 0 && progress.state !== "snapshot") sendSnapshot(state, refusal.from, progress);
     return;
@@ -109,6 +110,7 @@ function onRefusal(state: RaftState, refusal: Refusal): void {
   sendAppend(state, refusal.from);
 }
 
+/** Handles an acknowledgement: advances the commit index, and sends the member what it can take next. */
 function onProgress(state: RaftState, response: AppendResponse, progress: Progress): void {
   const { from } = response;
   const isOwn = from === state.config.id;

@@ -1,7 +1,8 @@
 import { assert } from "@holdfast/base";
 import { appendOwn } from "./own-log.ts";
+import { Progress } from "./progress.ts";
 import { dropReads } from "./read-index.ts";
-import { drawElectionTimeout, knownLeader, newProgress, type RaftState } from "./state.ts";
+import { drawElectionTimeout, knownLeader, type RaftState } from "./state.ts";
 import { nobody, type LogIndex, type PeerId, type Term } from "./types.ts";
 
 /** Becomes a follower of `leader` in `term`; the leader may still be unknown. */
@@ -48,6 +49,7 @@ export function becomeLeader(state: RaftState): void {
   assert(isAppended, "an empty entry always fits");
 }
 
+/** Clears the state that belongs to one role. The vote is kept unless the term changes. */
 function reset(state: RaftState, term: Term): void {
   if (state.term !== term) {
     state.term = term;
@@ -63,11 +65,12 @@ function reset(state: RaftState, term: Term): void {
   for (const id of state.peerIds) {
     const isLearner = state.progress.get(id)?.isLearner ?? false;
     const next = (state.log.lastIndex + 1) as LogIndex;
-    const fresh = newProgress(state.config, { next, isLearner });
+    const fresh = new Progress({ next, isLearner, limits: state.config });
     if (id === state.config.id) fresh.match = state.log.lastIndex;
     state.progress.set(id, fresh);
   }
   state.pendingConfigurationIndex = 0 as LogIndex;
   state.uncommittedBytes = 0;
+  // Fetches for followers belong to the previous role, but the state machine still needs its own.
   state.openFetches = state.openFetches.filter((fetch) => fetch.peer === undefined);
 }

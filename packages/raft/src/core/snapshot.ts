@@ -2,8 +2,8 @@ import type { SnapshotMeta } from "./entries.ts";
 import { membersOf } from "./membership.ts";
 import type { SnapshotRequest } from "./messages.ts";
 import { becomeFollower } from "./role-change.ts";
-import { header, sendAfterPersist, tell, trackMembers, type RaftState } from "./state.ts";
-import { nobody, type PeerId, type Term } from "./types.ts";
+import { header, sendAfterPersist, emitEvent, trackMembers, type RaftState } from "./state.ts";
+import { nobody, type LogIndex, type PeerId, type Term } from "./types.ts";
 
 /** A snapshot was received (§5). Installs it if it is newer, and acknowledges the index up to which the logs agree. */
 export function onSnapshotRequest(state: RaftState, request: SnapshotRequest): void {
@@ -14,18 +14,19 @@ export function onSnapshotRequest(state: RaftState, request: SnapshotRequest): v
   sendAfterPersist(state, { ...header(state, request.from), kind: "appendResponse", index });
 }
 
+/** Replaces the log with a snapshot. Returns false if the snapshot is not needed or cannot be used. */
 function restore(state: RaftState, meta: SnapshotMeta): boolean {
   const { log } = state;
-  const isHoled = log.missing.length > 0;
+  const hasGaps = log.missing.length > 0;
   // Entries after a gap may have been acknowledged, so the snapshot must cover all of them.
-  if (isHoled ? meta.index < log.lastIndex : meta.index <= log.committed) return false;
+  if (hasGaps ? meta.index < log.lastIndex : meta.index <= log.committed) return false;
   if (state.role !== "follower") {
     becomeFollower(state, (state.term + 1) as Term, nobody);
     return false;
   }
   // An old snapshot from before this node was added. Its configuration does not include this node.
   if (!membersOf(meta.membership).includes(state.config.id)) return false;
-  if (!isHoled && log.holds(meta)) {
+  if (!hasGaps && log.holds(meta)) {
     log.committed = meta.index;
     return false;
   }
@@ -35,7 +36,7 @@ function restore(state: RaftState, meta: SnapshotMeta): boolean {
   state.activatedIndex = meta.index;
   state.progress.clear();
   trackMembers(state, []);
-  tell(state, { kind: "configurationChanged", index: meta.index });
+  emitEvent(state, { kind: "configurationChanged", index: meta.index });
   return true;
 }
 
@@ -43,7 +44,7 @@ function restore(state: RaftState, meta: SnapshotMeta): boolean {
 export function onSnapshotSent(state: RaftState, sent: { readonly peer: PeerId; readonly isOk: boolean }): void {
   const progress = state.progress.get(sent.peer);
   if (state.role !== "leader" || progress?.state !== "snapshot") return;
-  if (!sent.isOk) progress.pendingSnapshot = 0 as typeof progress.pendingSnapshot;
+  if (!sent.isOk) progress.pendingSnapshot = 0 as LogIndex;
   progress.becomeProbe();
   progress.isPausedForAnswer = true;
 }

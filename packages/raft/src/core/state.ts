@@ -1,7 +1,7 @@
 import { assertConfig, type Config, type DurableState } from "./config.ts";
 import type { Entry, EntryId, HardState, Membership } from "./entries.ts";
 import { LogView } from "./log-view.ts";
-import { changeMembership, membersOf } from "./membership.ts";
+import { membershipHistoryOf, membersOf, type MembershipAt } from "./membership.ts";
 import type { Message } from "./messages.ts";
 import type { CoreEvent, FetchRequest, Output, Reply } from "./output.ts";
 import { Progress } from "./progress.ts";
@@ -73,7 +73,7 @@ export interface Outbox {
   fetches: FetchRequest[];
   events: CoreEvent[];
   compact: Output["compact"];
-  apply: NonNullable<Output["apply"]>[number][];
+  apply: Entry[];
 }
 
 /** The complete, mutable state of a core. Only this folder may use it. */
@@ -87,7 +87,7 @@ export interface RaftState {
   readonly log: LogView;
   membership: Membership;
   /** Ascending. The first is the configuration at the log's start, the last one is active. */
-  membershipHistory: { readonly index: LogIndex; readonly membership: Membership }[];
+  membershipHistory: MembershipAt[];
   /** Configuration entries up to this index are active. */
   activatedIndex: LogIndex;
   readonly progress: Map<PeerId, Progress>;
@@ -98,12 +98,13 @@ export interface RaftState {
   electionElapsed: number;
   heartbeatElapsed: number;
   randomizedElectionTicks: number;
-  /** See `Tick`. */
+  /** The number of ticks by which timeouts are currently extended; see `Tick`. */
   extensionTicks: number;
   /** For how long this leader's checks of its quorum have failed. */
   quorumOverdueTicks: number;
   /** Target of a leadership transfer in progress; `nobody` = none. */
   transferee: PeerId;
+  /** The requests for a leadership transfer that have not been answered yet. */
   transferRefs: { readonly ref: number; readonly fromLeader: PeerId; readonly sinceTick: number }[];
   /** The next configuration change must wait until this index is applied. */
   pendingConfigurationIndex: LogIndex;
@@ -124,37 +125,35 @@ export interface RaftState {
   snapshotIndex: LogIndex;
   hasFailed: boolean;
   isDiskStallReported: boolean;
+  /** The last term in which this node, as the leader, has applied its first entry. */
   readyTerm: Term;
   /** Entries for the first gap that the leader of `term` has sent, not verified yet. */
   regained: { readonly term: Term; readonly entries: readonly Entry[] };
   /** Number of entries restored since the log was damaged. */
   lostCount: number;
   /** Values in the last events, to detect changes. */
-  told: { role: Role; leader: PeerId; term: Term; commit: LogIndex };
+  reported: { role: Role; leader: PeerId; term: Term; commit: LogIndex };
   outbox: Outbox;
 }
 
-/** Nothing to return. */
+/** Creates an outbox without any output. */
 export function emptyOutbox(): Outbox {
   return { messages: [], afterPersist: [], replies: [], fetches: [], events: [], compact: undefined, apply: [] };
 }
 
-/** Removes all reads, but continues the numbers of the rounds. */
+/** Creates a read state without reads, in which the numbering of rounds continues after `round`. */
 export function emptyReads(round: number): ReadState {
   return { round, confirmedRound: round, waiting: [], postponed: [], forwarded: [] };
-}
-
-/** Creates the progress of a new member. */
-export function newProgress(config: Config, start: { next: LogIndex; isLearner: boolean }): Progress {
-  return new Progress({ ...start, limits: config });
 }
 
 /** Creates the initial state of a follower from the state on disk. */
 export function createState(config: Config, boot: DurableState, random: Random): RaftState {
   assertConfig(config);
   const log = new LogView(boot);
-  const history = historyAtBoot(boot);
-  const membership = history[history.length - 1]?.membership ?? boot.logStart.membership;
+  // The membership is not stored separately. It follows from the log's start and the applied entries.
+  const appliedChanges = boot.configurationEntries.filter((entry) => entry.index <= boot.appliedIndex);
+  const history = membershipHistoryOf(boot.logStart, appliedChanges);
+  const { membership } = history.at(-1) ?? boot.logStart;
   // After a crash the log can contain entries of a term that was not stored. This node has not voted in that term.
   const isTermTorn = log.lastIndex > log.start.index && log.last.term > boot.hardState.term;
   const term = isTermTorn ? log.last.term : boot.hardState.term;
@@ -199,26 +198,12 @@ export function createState(config: Config, boot: DurableState, random: Random):
     readyTerm: 0 as Term,
     regained: { term: 0 as Term, entries: [] },
     lostCount: 0,
-    told: { role: "follower", leader: nobody, term, commit: log.committed },
+    reported: { role: "follower", leader: nobody, term, commit: log.committed },
     outbox: emptyOutbox(),
   };
   trackMembers(state, membersOf(membership));
   drawElectionTimeout(state);
   return state;
-}
-
-/** Derives the configuration from the log's start and the applied entries, because it is not stored separately. */
-function historyAtBoot(boot: DurableState): { index: LogIndex; membership: Membership }[] {
-  const history = [{ index: boot.logStart.index, membership: boot.logStart.membership }];
-  let active = boot.logStart.membership;
-  for (const entry of boot.configurationEntries) {
-    if (entry.index > boot.appliedIndex || entry.payload.kind !== "configuration") continue;
-    const changed = changeMembership(active, entry.payload.change);
-    if (!changed.ok) continue;
-    active = changed.value.membership;
-    history.push({ index: entry.index, membership: active });
-  }
-  return history;
 }
 
 /** Updates `progress` and `peerIds` after a change of the membership. The progress of `newcomers` is reset. */
@@ -234,7 +219,7 @@ export function trackMembers(state: RaftState, newcomers: readonly PeerId[]): vo
       continue;
     }
     const next = Math.max(state.log.lastIndex, 1) as LogIndex;
-    const fresh = newProgress(config, { next, isLearner });
+    const fresh = new Progress({ next, isLearner, limits: config });
     // A new member gets a full election timeout before it counts as inactive.
     fresh.isActive = true;
     progress.set(id, fresh);
@@ -268,12 +253,12 @@ export function header(state: RaftState, to: PeerId): { from: PeerId; to: PeerId
   return { from: state.config.id, to, term: state.term };
 }
 
-/** Undefined if the leader is unknown. */
+/** Returns the leader, or undefined if it is unknown. */
 export function knownLeader(state: RaftState): PeerId | undefined {
   return state.leader === nobody ? undefined : state.leader;
 }
 
 /** Adds an event to the output. */
-export function tell(state: RaftState, event: CoreEvent): void {
+export function emitEvent(state: RaftState, event: CoreEvent): void {
   state.outbox.events.push(event);
 }

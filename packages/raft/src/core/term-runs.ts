@@ -1,7 +1,7 @@
 import type { Entry, TermRun } from "./entries.ts";
 import type { LogIndex, Term } from "./types.ts";
 
-/** Term of missing entries. */
+/** Stands for a term that is not known, such as that of a missing or compacted entry. */
 export const unknownTerm = 0 as Term;
 
 /**
@@ -20,12 +20,12 @@ export function runOf(runs: readonly TermRun[], index: LogIndex): TermRun | unde
 
 /** Removes all terms from `fromIndex` on. Changes the array. */
 export function truncateRuns(runs: TermRun[], fromIndex: LogIndex): void {
-  while (runs.length > 0 && (runs[runs.length - 1]?.firstIndex ?? 0) >= fromIndex) runs.pop();
+  while (runs.length > 0 && (runs.at(-1)?.firstIndex ?? 0) >= fromIndex) runs.pop();
 }
 
 /** Adds the terms of new entries. Changes the array. */
 export function extendRuns(runs: TermRun[], entries: readonly Entry[]): void {
-  let term = runs[runs.length - 1]?.term;
+  let term = runs.at(-1)?.term;
   for (const entry of entries) {
     if (entry.term === term) continue;
     runs.push({ term: entry.term, firstIndex: entry.index });
@@ -37,13 +37,12 @@ export function extendRuns(runs: TermRun[], entries: readonly Entry[]): void {
 export function fillRuns(runs: readonly TermRun[], entries: readonly Entry[], lastIndex: LogIndex): TermRun[] {
   const first = entries[0];
   if (first === undefined) return [...runs];
-  const behind = (first.index + entries.length) as LogIndex;
+  const nextIndex = (first.index + entries.length) as LogIndex;
   const filled = runs.filter((run) => run.firstIndex < first.index);
   extendRuns(filled, entries);
-  const next = behind <= lastIndex ? runOf(runs, behind) : undefined;
-  if (next !== undefined && next.term !== filled[filled.length - 1]?.term)
-    filled.push({ term: next.term, firstIndex: behind });
-  return [...filled, ...runs.filter((run) => run.firstIndex > behind)];
+  const next = nextIndex <= lastIndex ? runOf(runs, nextIndex) : undefined;
+  if (next !== undefined && next.term !== filled.at(-1)?.term) filled.push({ term: next.term, firstIndex: nextIndex });
+  return [...filled, ...runs.filter((run) => run.firstIndex > nextIndex)];
 }
 
 /** Removes the terms before `firstIndex` in a log that ends at `lastIndex`. Changes the array. */

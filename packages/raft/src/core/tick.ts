@@ -3,7 +3,7 @@ import type { Tick } from "./input.ts";
 import { expireProposals } from "./proposal-outcome.ts";
 import { beginRound, expireForwardedReads } from "./read-index.ts";
 import { becomeFollower } from "./role-change.ts";
-import { isPromotable, tell, type RaftState } from "./state.ts";
+import { isPromotable, emitEvent, type RaftState } from "./state.ts";
 import { abortTransfer, sendTimeoutNow } from "./transfer.ts";
 import { nobody, type PeerId } from "./types.ts";
 
@@ -36,7 +36,7 @@ function noticeStall(state: RaftState): boolean {
   const limit = state.config.persistStallTicks;
   const ticks = oldest === undefined ? 0 : state.tick - oldest.givenAtTick;
   const isStalled = limit > 0 && ticks >= limit + state.extensionTicks;
-  if (isStalled && !state.isDiskStallReported) tell(state, { kind: "diskStalled", ticks });
+  if (isStalled && !state.isDiskStallReported) emitEvent(state, { kind: "diskStalled", ticks });
   state.isDiskStallReported = isStalled;
   return isStalled;
 }

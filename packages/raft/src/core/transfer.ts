@@ -2,7 +2,7 @@ import { sendAppend } from "./append-sender.ts";
 import { header, knownLeader, send, type RaftState } from "./state.ts";
 import { nobody, type PeerId } from "./types.ts";
 
-/** The caller wants `to` to become leader. */
+/** Handles a request to make `to` the leader. */
 export function onTransfer(state: RaftState, transfer: { readonly ref: number; readonly to: PeerId }): void {
   const { ref, to } = transfer;
   const { replies } = state.outbox;
@@ -22,7 +22,7 @@ export function onTransfer(state: RaftState, transfer: { readonly ref: number; r
   }
 }
 
-/** The caller of a follower wants `target` to become leader. */
+/** Handles a transfer request that a follower has forwarded. */
 export function onForwardedTransfer(state: RaftState, target: PeerId): void {
   if (state.role === "leader") {
     if (refusalOf(state, target) === undefined) beginTransfer(state, target);
@@ -52,7 +52,7 @@ function beginTransfer(state: RaftState, to: PeerId): void {
   else sendAppend(state, to);
 }
 
-/** The target has all entries and can start an election. Voters do not ignore it although there is an active leader. */
+/** Tells the target to start an election immediately. Voters take part in it even though there is an active leader. */
 export function sendTimeoutNow(state: RaftState, to: PeerId): void {
   send(state, { ...header(state, to), kind: "timeoutNow" });
 }

@@ -14,18 +14,20 @@ export function checkMessage(message: Message, config: Config): string | undefin
   if (raw["from"] === config.id && !config.switches.deliverOwnMessages) return "own message from outside";
   const hasTerm = raw["kind"] === "forwardedProposal" ? raw["term"] === 0 : isNatural(raw["term"]) && raw["term"] > 0;
   if (!hasTerm) return "wrong term";
-  const isSound = Object.hasOwn(bodies, String(raw["kind"])) && bodies[raw["kind"] as Message["kind"]](raw);
-  return isSound ? undefined : `unsound ${String(raw["kind"])}`;
+  const isValid = Object.hasOwn(bodyChecks, String(raw["kind"])) && bodyChecks[raw["kind"] as Message["kind"]](raw);
+  return isValid ? undefined : `unsound ${String(raw["kind"])}`;
 }
 
 type Fields = Readonly<Record<string, unknown>>;
 
-const bodies: Readonly<Record<Message["kind"], (raw: Fields) => boolean>> = {
+const bodyChecks: Readonly<Record<Message["kind"], (raw: Fields) => boolean>> = {
   voteRequest: (raw) =>
     isBoolean(raw["isPreVote"]) && isBoolean(raw["isTransfer"]) && isEntryId(raw["last"]) && isEntryId(raw["commit"]),
   voteResponse: (raw) => isBoolean(raw["isPreVote"]) && isBoolean(raw["isRejected"]) && isEntryId(raw["commit"]),
   appendRequest: (raw) =>
-    isEntryId(raw["previous"]) && isNatural(raw["commit"]) && isRun(raw["entries"], raw["previous"], raw["term"]),
+    isEntryId(raw["previous"]) &&
+    isNatural(raw["commit"]) &&
+    areConsecutive(raw["entries"], raw["previous"], raw["term"]),
   appendResponse: (raw) =>
     isNatural(raw["index"]) &&
     (raw["hint"] === undefined ? raw["hasLost"] === undefined : isEntryId(raw["hint"])) &&
@@ -34,7 +36,7 @@ const bodies: Readonly<Record<Message["kind"], (raw: Fields) => boolean>> = {
   heartbeatResponse: (raw) => isNatural(raw["round"]),
   snapshotRequest: (raw) => isSnapshotMeta(raw["snapshot"]) && raw["snapshot"].term <= Number(raw["term"]),
   timeoutNow: () => true,
-  forwardedProposal: (raw) => Array.isArray(raw["entries"]) && raw["entries"].every(isEntryOrBlank),
+  forwardedProposal: (raw) => Array.isArray(raw["entries"]) && raw["entries"].every(isEntry),
   forwardedTransfer: (raw) => isPeer(raw["target"]),
   readIndexRequest: (raw) => isNatural(raw["request"]),
   readIndexResponse: (raw) => isNatural(raw["request"]) && isNatural(raw["index"]),
@@ -63,16 +65,16 @@ function isEntryId(value: unknown): value is EntryId {
   return isRecord(value) && isNatural(value["term"]) && isNatural(value["index"]);
 }
 
-function isEntryOrBlank(value: unknown): value is Entry {
+function isEntry(value: unknown): value is Entry {
   return isEntryId(value) && isRecord(value) && isPayload((value as Fields)["payload"]);
 }
 
 /** Whether the entries follow `previous` without gaps, with terms that neither decrease nor exceed the sender's. */
-function isRun(entries: unknown, previous: EntryId, senderTerm: unknown): boolean {
+function areConsecutive(entries: unknown, previous: EntryId, senderTerm: unknown): boolean {
   if (!Array.isArray(entries) || !isNatural(senderTerm) || previous.term > senderTerm) return false;
   let { term, index } = previous as { term: number; index: number };
   for (const entry of entries) {
-    if (!isEntryOrBlank(entry) || entry.index !== index + 1) return false;
+    if (!isEntry(entry) || entry.index !== index + 1) return false;
     if (entry.term < term || entry.term > senderTerm || entry.term === 0) return false;
     ({ term, index } = entry);
   }

@@ -1,4 +1,4 @@
-import { assert, ByteReader, ByteWriter } from "@holdfast/base";
+import { assert, ByteReader, ByteWriter, sumOf } from "@holdfast/base";
 import { entryBytes, type Entry, type HardState, type SnapshotMeta } from "../core/entries.ts";
 import type { LogIndex, Term } from "../core/types.ts";
 import { readEntry, readPeer, readSnapshotMeta, writeEntry, writeSnapshotMeta } from "../transport/entry-codec.ts";
@@ -33,13 +33,14 @@ const flagBits = {
   promises: 64,
 } as const;
 
+/** All known flags together. A higher bit was set by a newer version. */
 const flagsMax = 127;
+/** The usual size of a change without its entries, for the first allocation. */
+const otherFieldsBytes = 128;
 
 /** Encodes a change with space for the record header before it and padding after it, as `sealRecord` needs it. */
 export function encodeChange(change: RecordedChange): { readonly record: Uint8Array; readonly bodyBytes: number } {
-  let expectedBytes = recordHeaderBytes + 128;
-  for (const entry of change.entries) expectedBytes += entryBytes(entry);
-  const writer = new ByteWriter(expectedBytes);
+  const writer = new ByteWriter(recordHeaderBytes + otherFieldsBytes + sumOf(change.entries, entryBytes));
   writer.skip(recordHeaderBytes);
   const startBit =
     change.start === undefined ? 0 : change.start.entries === "keep" ? flagBits.startKeep : flagBits.startDrop;
@@ -80,13 +81,12 @@ export function decodeChange(
 ): RecordedChange | undefined {
   const reader = new ByteReader(body);
   const flags = reader.byte();
-  const hardState = (flags & flagBits.hardState) === 0 ? undefined : readHardState(reader);
-  const hasStart = (flags & (flagBits.startKeep | flagBits.startDrop)) !== 0;
-  const position = hasStart ? readSnapshotMeta(reader) : undefined;
-  const hasContext = (flags & flagBits.startContext) !== 0;
-  const meta = position === undefined || !hasContext ? position : { ...position, context: reader.sized() };
-  const intent = (flags & flagBits.intent) === 0 ? undefined : readPosition(reader);
-  const promises = (flags & flagBits.promises) === 0 ? undefined : reader.sized();
+  const has = (flag: keyof typeof flagBits): boolean => (flags & flagBits[flag]) !== 0;
+  const hardState = has("hardState") ? readHardState(reader) : undefined;
+  const position = has("startKeep") || has("startDrop") ? readSnapshotMeta(reader) : undefined;
+  const meta = position !== undefined && has("startContext") ? { ...position, context: reader.sized() } : position;
+  const intent = has("intent") ? readPosition(reader) : undefined;
+  const promises = has("promises") ? reader.sized() : undefined;
   if (flags > flagsMax) return undefined;
   const decoded: Entry[] = [];
   for (let offset = 0; offset < entries.entryCount && !reader.isFailed; offset++) {
@@ -95,13 +95,11 @@ export function decodeChange(
   if (!reader.isComplete) return undefined;
   return {
     entries: decoded,
-    ...((flags & flagBits.repair) === 0 ? {} : { isRepair: true as const }),
-    ...(intent === undefined ? {} : { intent }),
-    ...(promises === undefined ? {} : { promises }),
-    ...(hardState === undefined ? {} : { hardState }),
-    ...(meta === undefined
-      ? {}
-      : { start: { meta, entries: (flags & flagBits.startDrop) === 0 ? ("keep" as const) : ("drop" as const) } }),
+    ...(has("repair") && { isRepair: true }),
+    ...(intent && { intent }),
+    ...(promises && { promises }),
+    ...(hardState && { hardState }),
+    ...(meta && { start: { meta, entries: has("startDrop") ? "drop" : "keep" } }),
   };
 }
 

@@ -1,10 +1,10 @@
 import { HoldfastError, isHoldfastError } from "@holdfast/base";
 import type { Clock, Disk } from "@holdfast/runtime";
-import type { Entry, HardState, SnapshotMeta } from "../core/entries.ts";
-import { entryBytes } from "../core/entries.ts";
+import { entryBytes, type Entry, type HardState, type SnapshotMeta } from "../core/entries.ts";
+import type { ReadRange } from "../core/output.ts";
 import { decodeChange, encodeChange, type RecordedChange } from "./change-codec.ts";
 import type { LogMap, LogRun } from "./log-map.ts";
-import type { LogBoot, LogChange, LogRange, LogStore } from "./log-store.ts";
+import type { LogBoot, LogChange, LogStore } from "./log-store.ts";
 import { tipAfter, tipAtBoot, type LogTip } from "./log-tip.ts";
 import { placeOf, readRecordBody, readRecordHeader, recordSalt, recordTypes, sealRecord } from "./record.ts";
 import type { LogEnd, RecoveredLog } from "./recover.ts";
@@ -27,8 +27,8 @@ export interface FileLogStoreDeps {
 }
 
 /**
- * A busy log is extended with zeros ahead of its end. A write that leaves the file's size alone needs no sync of its
- * metadata, and takes half as long. After a large write the zeros would serve too few others.
+ * A busy log is extended with zeros ahead of its end. A write that does not change the file's size needs no sync of its
+ * metadata, and takes half as long. Large writes are excluded, because too few of them would fit into the zeros.
  */
 const preallocation = { afterWriteCount: 8, writeBytesMax: 64 * 1024, zeros: new Uint8Array(256 * 1024) };
 
@@ -56,8 +56,8 @@ export class FileLogStore implements LogStore {
   #tip: LogTip;
   /** The last record states that everything before it is durable, and nothing important was written since. */
   #isMarked = false;
-  #writes = 0;
-  #writesAtMark = -1;
+  #writeCount = 0;
+  #writeCountAtMark = -1;
   /** Writes since the log was last idle. */
   #busyWriteCount = 0;
   /** Where the zeros after the last record end; not beyond that record if there are none. */
@@ -94,18 +94,15 @@ export class FileLogStore implements LogStore {
     return this.#enqueue(recordsOf(change), change.mustSync);
   }
 
-  async read(range: LogRange): Promise<readonly Entry[] | "compacted"> {
+  async read(range: ReadRange): Promise<readonly Entry[] | "compacted"> {
     if (this.#failure !== undefined) throw this.#failure;
     const entries: Entry[] = [];
     let bytes = 0;
-    for (
-      let index: number = range.fromIndex;
-      index <= range.toIndex && (entries.length === 0 || bytes < range.bytesMax);
-    ) {
+    let index: number = range.fromIndex;
+    while (index <= range.toIndex && (entries.length === 0 || bytes < range.bytesMax)) {
       const run = index <= this.#start.index ? undefined : this.#map.find(index);
-      if (run === undefined) return entries.length === 0 ? "compacted" : entries;
-      const found = await this.#readRun(run);
-      if (found === "compacted") return entries.length === 0 ? "compacted" : entries;
+      const found = run === undefined ? "compacted" : await this.#readRun(run);
+      if (run === undefined || found === "compacted") return entries.length === 0 ? "compacted" : entries;
       for (const entry of found) {
         if (entry.index < index || entry.index > run.lastIndex) continue;
         if (entry.index > range.toIndex || (entries.length > 0 && bytes >= range.bytesMax)) break;
@@ -132,8 +129,8 @@ export class FileLogStore implements LogStore {
   }
 
   async mark(): Promise<void> {
-    const isIdle = this.#writes === this.#writesAtMark;
-    this.#writesAtMark = this.#writes;
+    const isIdle = this.#writeCount === this.#writeCountAtMark;
+    this.#writeCountAtMark = this.#writeCount;
     if (isIdle && !this.isMarked && this.#running === undefined) await this.#enqueue([{ entries: [] }], true);
   }
 
@@ -171,7 +168,7 @@ export class FileLogStore implements LogStore {
 
   async #commit(group: readonly QueuedChange[]): Promise<void> {
     const changes = group.flatMap((queued) => queued.changes);
-    if (group.some(({ mustSync }) => mustSync) || changes.some(isOfTheLog)) {
+    if (group.some(({ mustSync }) => mustSync) || changes.some(changesEntries)) {
       await this.#write(changes);
       return;
     }
@@ -181,9 +178,10 @@ export class FileLogStore implements LogStore {
 
   async #write(changes: readonly RecordedChange[]): Promise<void> {
     const startedMs = this.#deps.clock.monotonicMs();
-    if (this.#end.offset >= this.#deps.segmentBytesMax) await this.#roll();
+    if (this.#end.offset >= this.#deps.segmentBytesMax) await this.#startNextSegment();
+    // Every segment repeats the log's start and the promises, so that older segments can be deleted.
     const opening: RecordedChange[] = this.#end.isSegmentEmpty
-      ? [{ entries: [], start: { meta: this.#start, entries: "keep" }, ...ifThere(this.#promises) }]
+      ? [{ entries: [], start: { meta: this.#start, entries: "keep" }, ...promisesField(this.#promises) }]
       : [];
     const parts: Uint8Array[] = [];
     const runs: { readonly change: RecordedChange; readonly offset: number; readonly bytes: number }[] = [];
@@ -211,18 +209,21 @@ export class FileLogStore implements LogStore {
       runs.push({ change, offset, bytes: record.length });
       offset += record.length;
     }
-    const isMark = changes.every((change) => !matters(change) && change.promises === undefined);
+    const isMark = changes.every((change) => !isEssential(change) && change.promises === undefined);
     this.#busyWriteCount = isMark ? 0 : this.#busyWriteCount + 1;
-    parts.push(this.#zerosAfter(offset));
+    parts.push(this.#preallocateAfter(offset));
     const file = await this.#files.get(this.#end.segment);
     await file.writePartsDurably(parts, syncedBytes);
-    if (isMark && this.#zerosEndOffset > offset) await file.truncate((this.#zerosEndOffset = offset));
+    if (isMark && this.#zerosEndOffset > offset) {
+      this.#zerosEndOffset = offset;
+      await file.truncate(offset);
+    }
     this.#end = { segment: this.#end.segment, offset, chain, isSegmentEmpty: false };
     this.#tip = tip;
-    this.#writes++;
-    this.#isMarked = !changes.some(matters);
+    this.#writeCount++;
+    this.#isMarked = !changes.some(isEssential);
     for (const run of runs)
-      this.#note(run.change, { segment: this.#end.segment, offset: run.offset, bytes: run.bytes });
+      this.#recordWritten(run.change, { segment: this.#end.segment, offset: run.offset, bytes: run.bytes });
     this.#deps.onSynced?.({
       durationMs: this.#deps.clock.monotonicMs() - startedMs,
       changes: changes.length,
@@ -230,8 +231,11 @@ export class FileLogStore implements LogStore {
     });
   }
 
-  /** The zeros to write after records that end here. None reach beyond the limit, so a full segment ends with a record. */
-  #zerosAfter(offset: number): Uint8Array {
+  /**
+   * Preallocates space: returns the zeros to write after records that end at `offset`, and notes where they end. They
+   * never extend beyond the size limit, so that a full segment ends with a record.
+   */
+  #preallocateAfter(offset: number): Uint8Array {
     const isBusy = this.#busyWriteCount > preallocation.afterWriteCount;
     const isDue = isBusy && offset > this.#zerosEndOffset && offset - this.#end.offset <= preallocation.writeBytesMax;
     const zeros = preallocation.zeros.subarray(0, isDue ? Math.max(0, this.#deps.segmentBytesMax - offset) : 0);
@@ -239,7 +243,7 @@ export class FileLogStore implements LogStore {
     return zeros;
   }
 
-  #note(change: RecordedChange, place: Pick<LogRun, "segment" | "offset" | "bytes">): void {
+  #recordWritten(change: RecordedChange, place: Pick<LogRun, "segment" | "offset" | "bytes">): void {
     if (change.start !== undefined) {
       this.#start = change.start.meta;
       if (change.start.entries === "drop") this.#map.clear();
@@ -255,7 +259,7 @@ export class FileLogStore implements LogStore {
     this.#promises = change.promises ?? this.#promises;
   }
 
-  async #roll(): Promise<void> {
+  async #startNextSegment(): Promise<void> {
     const { disk, directory, identity } = this.#deps;
     const sequence = this.#end.segment + 1;
     const nextIndex = this.#tip.index + 1;
@@ -327,25 +331,26 @@ function recordsOf(change: LogChange): readonly RecordedChange[] {
   const main: RecordedChange = {
     entries,
     ...common,
-    ...ifThere(change.promises),
+    ...promisesField(change.promises),
     ...(snapshot === undefined ? {} : { start: { meta: snapshot, entries: "drop" } }),
   };
   return repair.length === 0 ? [main] : [{ entries: repair, isRepair: true, ...common }, main];
 }
 
-function ifThere(promises: Uint8Array | undefined): { readonly promises?: Uint8Array } {
+function promisesField(promises: Uint8Array | undefined): { readonly promises?: Uint8Array } {
   return promises === undefined ? {} : { promises };
 }
 
-/** Whether a loss of this record would be noticed. Other members' promises are not essential. */
-function matters(change: RecordedChange): boolean {
-  return isOfTheLog(change) || change.hardState !== undefined || change.intent !== undefined;
+/** Whether the log would be incomplete without this change. That is not true of the other members' promises. */
+function isEssential(change: RecordedChange): boolean {
+  return changesEntries(change) || change.hardState !== undefined || change.intent !== undefined;
 }
 
-function isOfTheLog({ start, entries }: RecordedChange): boolean {
+function changesEntries({ start, entries }: RecordedChange): boolean {
   return start !== undefined || entries.length > 0;
 }
 
+/** Converts a disk error to the log's permanent failure. Any other error is a bug, and is rethrown. */
 function toFailure(error: unknown, directory: string): HoldfastError {
   if (!isHoldfastError(error)) throw error;
   const kind = error.kind === "noSpace" ? "noSpace" : "diskFailed";

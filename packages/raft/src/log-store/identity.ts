@@ -1,4 +1,4 @@
-import { HoldfastError, isHoldfastError } from "@holdfast/base";
+import { HoldfastError, ignoringKinds } from "@holdfast/base";
 import { replaceFile, type Disk, type Random } from "@holdfast/runtime";
 import { writtenByNewerVersion } from "./newer-version.ts";
 import { chainBytes } from "./record.ts";
@@ -36,7 +36,7 @@ export async function findIdentity(disk: Disk, directory: string): Promise<LogId
   return header.identity;
 }
 
-/** As `findIdentity`. Further errors: `wrongCluster` when the log belongs to another cluster or peer. */
+/** Reads the identity like `findIdentity`, and throws `wrongCluster` if it is that of another cluster or peer. */
 export async function readIdentity(disk: Disk, place: LogPlace): Promise<LogIdentity | undefined> {
   const identity = await findIdentity(disk, place.directory);
   if (identity === undefined) return undefined;
@@ -52,13 +52,11 @@ export async function readIdentity(disk: Disk, place: LogPlace): Promise<LogIden
 }
 
 /**
- * Writes a missing or damaged identity file again from the header of a segment, for a log that no other member can
- * replace. Returns whether it did. Errors: those of the disk, `invalidArgument` when a newer version wrote the file.
+ * Restores a missing or damaged identity file from a segment's header, for a log that no other member can replace.
+ * Returns whether it wrote the file. Errors: those of the disk, `invalidArgument` when a newer version wrote the file.
  */
 export async function restoreIdentity(disk: Disk, directory: string): Promise<boolean> {
-  const found = await findIdentity(disk, directory).catch((error: unknown) => {
-    if (!isHoldfastError(error, "dataLoss")) throw error;
-  });
+  const found = await findIdentity(disk, directory).catch(ignoringKinds("dataLoss"));
   if (found !== undefined || (await disk.stat(directory)) === undefined) return false;
   for (const sequence of await listSegments(disk, directory)) {
     const header = decodeSegmentHeader(await disk.readFile(segmentPath(directory, sequence)));

@@ -3,7 +3,7 @@ import { silentLogger } from "@holdfast/observability";
 import type { Clock, Disk, Random } from "@holdfast/runtime";
 import { expect } from "vitest";
 import type { Entry, HardState } from "../core/entries.ts";
-import { common } from "../core/index-ranges.ts";
+import { intersection } from "../core/index-ranges.ts";
 import type { LogIndex } from "../core/types.ts";
 import type { FileLogStore } from "./file-log-store.ts";
 import { contractFounding, makeEntries, makeHardState } from "./log-store.contract.ts";
@@ -82,7 +82,7 @@ export async function judge(ports: DamagePorts, truth: TrueLog): Promise<number 
   });
   expect(hardState.commit).toBeLessThanOrEqual(truth.hardState.commit);
   const ranges = missing?.ranges ?? [];
-  const isLost = ({ index }: Entry): boolean => common(ranges, { from: index, to: index }).length > 0;
+  const isLost = ({ index }: Entry): boolean => intersection(ranges, { from: index, to: index }).length > 0;
   const lost = truth.entries.filter(isLost);
   if (last !== undefined && isLost(last)) expect(missing?.lastTerm).toBe(last.term);
   for (const entry of truth.entries) {

@@ -1,6 +1,6 @@
 import type { DurableState } from "../core/config.ts";
 import type { Entry, SnapshotMeta } from "../core/entries.ts";
-import type { FetchRequest, PersistRequest } from "../core/output.ts";
+import type { PersistRequest, ReadRange } from "../core/output.ts";
 
 /**
  * The content of the log when it was opened, which the Raft core needs to start. The applied index comes from the state
@@ -18,9 +18,6 @@ export type LogChange = Pick<PersistRequest, "snapshot" | "repair" | "append" | 
   readonly promises?: Uint8Array;
 };
 
-/** The entries to read; see `FetchRequest`. */
-export type LogRange = Omit<FetchRequest, "ref">;
-
 /**
  * Durable storage of a node's log. Changes take effect in the order of the calls and may overlap: everything that waits
  * during a sync is covered by the next one. After a failed write or sync every later call fails with the same error,
@@ -36,7 +33,7 @@ export interface LogStore {
   readonly intent: SnapshotMeta | undefined;
   /** The stored promises of the other members, as opaque bytes. */
   readonly promises: Uint8Array | undefined;
-  /** About how much it takes on disk. */
+  /** The approximate size of the log on disk. */
   readonly sizeBytes: number;
   /**
    * With `mustSync`, resolves when this change and all earlier ones are durable. Otherwise it resolves when all earlier
@@ -47,7 +44,7 @@ export interface LogStore {
    * Reads durable entries from `fromIndex` to at most `toIndex`: at least one, and no more after `bytesMax` is reached.
    * Returns "compacted" when the first one was deleted. Errors: `dataLoss` when a record is damaged, `diskFailed`.
    */
-  read(range: LogRange): Promise<readonly Entry[] | "compacted">;
+  read(range: ReadRange): Promise<readonly Entry[] | "compacted">;
   /**
    * Records durably that this snapshot is about to replace the state machine's state. After a crash before the snapshot
    * is appended to the log, the next start finds it as `intent`. Errors: see `append`.

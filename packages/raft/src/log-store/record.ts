@@ -13,13 +13,21 @@ export const chainBytes = 16;
 
 /** "HFRr" as a little-endian number. */
 const recordMagic = 0x72524648;
-/** The part of the header that the hash chain covers: everything before the chain value. */
-const chainedHeaderBytes = 40;
-const headerCrcOffset = 60;
-const lastTermOffset = 28;
+/** The positions of the header's fields. The hash chain covers everything before `chain`. */
+const offsets = {
+  bodyBytes: 4,
+  type: 8,
+  bodyCrc32: 12,
+  firstIndex: 16,
+  entryCount: 24,
+  lastTerm: 28,
+  syncedBytes: 32,
+  chain: 40,
+  place: 56,
+  headerCrc32: 60,
+} as const;
 /** Larger terms are not stored in the header. */
 const lastTermMax = 0xffff_ffff;
-const placeOffset = 56;
 /** 2^32 divided by the golden ratio; distributes segment numbers evenly. */
 const placeFactor = 2_654_435_761;
 
@@ -42,7 +50,7 @@ export interface RecordHeader {
    * Depends on segment and offset, so that a record that was copied elsewhere is not accepted. 0 in earlier versions.
    */
   readonly place: number;
-  /** So many bytes of the segment were synced when this record was written, so damage there is not a torn write. */
+  /** How much of the segment had been synced when this record was written. Damage in that part is not a torn write. */
   readonly syncedBytes: number;
   readonly chain: Uint8Array;
 }
@@ -56,14 +64,7 @@ export function recordSalt(incarnation: Uint8Array): number {
 }
 
 /** Properties of a record for `sealRecord`. */
-export interface RecordSeal {
-  readonly salt: number;
-  readonly type: number;
-  readonly firstIndex: number;
-  readonly entryCount: number;
-  readonly lastTerm: number;
-  readonly place: number;
-  readonly syncedBytes: number;
+export interface RecordSeal extends Omit<RecordHeader, "bodyBytes" | "bodyCrc32" | "chain"> {
   readonly previousChain: Uint8Array;
 }
 
@@ -87,17 +88,17 @@ export function sealRecord(record: Uint8Array, bodyBytes: number, seal: RecordSe
   const view = new DataView(record.buffer, record.byteOffset, recordHeaderBytes);
   const body = record.subarray(recordHeaderBytes, recordHeaderBytes + bodyBytes);
   view.setUint32(0, recordMagic, true);
-  view.setUint32(4, bodyBytes, true);
-  view.setUint32(8, seal.type, true);
-  view.setUint32(12, crc32(body, seal.salt), true);
-  setSafeInteger(view, 16, seal.firstIndex);
-  view.setUint32(24, seal.entryCount, true);
-  view.setUint32(lastTermOffset, seal.lastTerm <= lastTermMax ? seal.lastTerm : 0, true);
-  setSafeInteger(view, 32, seal.syncedBytes);
-  const chain = nextChain(seal.previousChain, record.subarray(0, chainedHeaderBytes), body);
-  record.set(chain, chainedHeaderBytes);
-  view.setUint32(placeOffset, seal.place, true);
-  view.setUint32(headerCrcOffset, crc32(record.subarray(0, headerCrcOffset), seal.salt), true);
+  view.setUint32(offsets.bodyBytes, bodyBytes, true);
+  view.setUint32(offsets.type, seal.type, true);
+  view.setUint32(offsets.bodyCrc32, crc32(body, seal.salt), true);
+  setSafeInteger(view, offsets.firstIndex, seal.firstIndex);
+  view.setUint32(offsets.entryCount, seal.entryCount, true);
+  view.setUint32(offsets.lastTerm, seal.lastTerm <= lastTermMax ? seal.lastTerm : 0, true);
+  setSafeInteger(view, offsets.syncedBytes, seal.syncedBytes);
+  const chain = nextChain(seal.previousChain, record.subarray(0, offsets.chain), body);
+  record.set(chain, offsets.chain);
+  view.setUint32(offsets.place, seal.place, true);
+  view.setUint32(offsets.headerCrc32, crc32(record.subarray(0, offsets.headerCrc32), seal.salt), true);
   return chain;
 }
 
@@ -106,19 +107,19 @@ export function readRecordHeader(bytes: Uint8Array, offset: number, salt: number
   if (offset + recordHeaderBytes > bytes.length) return undefined;
   const view = new DataView(bytes.buffer, bytes.byteOffset + offset, recordHeaderBytes);
   if (view.getUint32(0, true) !== recordMagic) return undefined;
-  const crc = crc32(bytes.subarray(offset, offset + headerCrcOffset), salt);
-  if (view.getUint32(headerCrcOffset, true) !== crc) return undefined;
+  const crc = crc32(bytes.subarray(offset, offset + offsets.headerCrc32), salt);
+  if (view.getUint32(offsets.headerCrc32, true) !== crc) return undefined;
   const header = {
     salt,
-    type: view.getUint32(8, true),
-    bodyBytes: view.getUint32(4, true),
-    bodyCrc32: view.getUint32(12, true),
-    firstIndex: Number(view.getBigUint64(16, true)),
-    entryCount: view.getUint32(24, true),
-    lastTerm: view.getUint32(lastTermOffset, true),
-    place: view.getUint32(placeOffset, true),
-    syncedBytes: Number(view.getBigUint64(32, true)),
-    chain: Uint8Array.from(bytes.subarray(offset + chainedHeaderBytes, offset + chainedHeaderBytes + chainBytes)),
+    type: view.getUint32(offsets.type, true),
+    bodyBytes: view.getUint32(offsets.bodyBytes, true),
+    bodyCrc32: view.getUint32(offsets.bodyCrc32, true),
+    firstIndex: Number(view.getBigUint64(offsets.firstIndex, true)),
+    entryCount: view.getUint32(offsets.entryCount, true),
+    lastTerm: view.getUint32(offsets.lastTerm, true),
+    place: view.getUint32(offsets.place, true),
+    syncedBytes: Number(view.getBigUint64(offsets.syncedBytes, true)),
+    chain: Uint8Array.from(bytes.subarray(offset + offsets.chain, offset + offsets.chain + chainBytes)),
   };
   const isPossible =
     header.bodyBytes <= recordBodyBytesMax && Number.isSafeInteger(header.firstIndex + header.entryCount);
@@ -139,11 +140,11 @@ export function isChained(
   offset: number,
   link: { header: RecordHeader; body: Uint8Array; previousChain: Uint8Array },
 ): boolean {
-  const chained = bytes.subarray(offset, offset + chainedHeaderBytes);
+  const chained = bytes.subarray(offset, offset + offsets.chain);
   return equalBytes(nextChain(link.previousChain, chained, link.body), link.header.chain);
 }
 
-/** Small records are copied together here, because hashing them in one call takes half as long as in four. */
+/** A buffer for hashing a small record in one call, which takes half as long as hashing its parts separately. */
 const joined = new Uint8Array(2048);
 
 function nextChain(previous: Uint8Array, headerStart: Uint8Array, body: Uint8Array): Uint8Array {

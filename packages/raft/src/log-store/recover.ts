@@ -95,12 +95,9 @@ interface SegmentTail {
   readonly endOffset: number;
   readonly chain: Uint8Array | undefined;
   readonly problem: SegmentProblem | undefined;
-  /**
-   * The last written bytes, for which no record states that they were synced. For a segment without records, that is
-   * everything.
-   */
+  /** The last bytes written, which no record confirms as synced. In a segment without records, that is all bytes. */
   readonly unsynced: { readonly offset: number; readonly bytes: Uint8Array };
-  /** What is lost at its end, and why. */
+  /** A description of the damage at the end of the segment, if there is any. */
   readonly lost: string | undefined;
 }
 
@@ -129,6 +126,7 @@ async function recoverSegment(recovery: SegmentRecovery): Promise<SegmentTail> {
   return { sequence, path, sizeBytes: bytes.length, recordCount, endOffset, chain, problem, unsynced, lost };
 }
 
+/** Applies one record. `lost` describes damage directly before it. Returns the reason if recovery cannot continue. */
 function replayRecord(
   { options, replay, sequence }: SegmentRecovery,
   record: ScannedRecord,
@@ -137,7 +135,7 @@ function replayRecord(
   const isKnown = record.header.type === recordTypes.change;
   // Copied, so that cached entries don't keep the whole segment in memory.
   const change = isKnown ? decodeChange(Uint8Array.from(record.body), record.header) : undefined;
-  // The checksums match, so this is what was written.
+  // The checksums match, so the record is not damaged but has a format that this version does not know.
   if (change === undefined) {
     const path = segmentPath(options.directory, sequence);
     throw writtenByNewerVersion(path, `a record of an unknown kind at byte ${record.offset}`);
@@ -151,15 +149,15 @@ function replayRecord(
   return replay.take(change, { segment: sequence, offset: record.offset, bytes: recordBytes(record.header.bodyBytes) });
 }
 
-/** The chain value at the beginning of a segment, and what is lost before it. */
+/** Checks a segment's header. Returns the chain value at its beginning, and a description of any damage before it. */
 function beginSegment(
   { options, sequence, before }: SegmentRecovery,
   path: string,
   header: SegmentHeader | undefined,
 ): { readonly previousChain: Uint8Array | undefined; readonly damage?: string } {
   const isMissing = before !== undefined && sequence !== before.sequence + 1;
-  const isBehindLoss = isMissing || before?.lost !== undefined;
-  const chain = isBehindLoss ? undefined : (before?.chain ?? (sequence === 1 ? new Uint8Array(chainBytes) : undefined));
+  const followsLoss = isMissing || before?.lost !== undefined;
+  const chain = followsLoss ? undefined : (before?.chain ?? (sequence === 1 ? new Uint8Array(chainBytes) : undefined));
   if (header === undefined) {
     if (!options.isRepairable) throw damaged(path, "its header is not sound");
     // The header is not needed: every record identifies its log and its position.
@@ -196,7 +194,7 @@ async function settleTail(options: RecoveryOptions, tail: SegmentTail): Promise<
   return { segment: sequence, offset: endOffset, chain, isSegmentEmpty: recordCount === 0 };
 }
 
-/** The segments, without a last one whose creation was interrupted by a crash. That one is deleted. */
+/** Lists the segments. If a crash interrupted the creation of the last one, it is deleted and left out. */
 async function listFinishedSegments(options: RecoveryOptions): Promise<readonly number[]> {
   const { disk, directory, logger } = options;
   const sequences = await listSegments(disk, directory);

@@ -1,6 +1,7 @@
+import { sumOf } from "@holdfast/base";
 import { entryBytes, type Entry, type HardState, type SnapshotMeta, type TermRun } from "../core/entries.ts";
-import { addedBehind, common, without, type IndexRanges } from "../core/index-ranges.ts";
-import { fillRuns, runOf, truncateRuns, unknownTerm } from "../core/term-runs.ts";
+import { withAppended, intersection, without, type IndexRanges } from "../core/index-ranges.ts";
+import { extendRuns, fillRuns, runOf, truncateRuns, unknownTerm } from "../core/term-runs.ts";
 import { nobody, type LogIndex, type Term } from "../core/types.ts";
 import type { RecordedChange } from "./change-codec.ts";
 import { LogMap, type LogRun } from "./log-map.ts";
@@ -61,7 +62,7 @@ export class Replay {
     if (change.intent !== undefined) this.#intent = change.intent;
     if (change.promises !== undefined) this.#promises = change.promises;
     if (change.start !== undefined) {
-      this.#begin(change.start.meta, change.start.entries === "drop");
+      this.#moveStart(change.start.meta, change.start.entries === "drop");
       if (change.start.entries === "drop") this.#isDecided = true;
       if (change.start.meta.index >= (this.#intent?.index ?? 0)) this.#intent = undefined;
     }
@@ -85,7 +86,7 @@ export class Replay {
     if (base < this.#start.index) return "the log's end lies before its start";
     const kept = this.#isSameLog(known) ? Math.min(this.#lastIndex, base) : this.#certainThrough(base);
     this.#cutFrom(kept + 1);
-    this.#lose(base, outline.lastTerm);
+    this.#markMissingThrough(base, outline.lastTerm);
     return undefined;
   }
 
@@ -98,7 +99,7 @@ export class Replay {
     return this.#termAt(shared) === known.term;
   }
 
-  /** Committed entries are never replaced. */
+  /** Returns the last entry up to `base` that the lost records cannot have replaced, because it was committed. */
   #certainThrough(base: number): number {
     return Math.max(this.#start.index, Math.min(this.#hardState.commit, this.#lastIndex, base));
   }
@@ -109,11 +110,11 @@ export class Replay {
     return term === unknownTerm && index === this.#lastIndex ? this.#lostTerm : term;
   }
 
-  #lose(through: LogIndex, lastTerm: number): void {
+  #markMissingThrough(through: LogIndex, lastTerm: number): void {
     const from = (this.#lastIndex + 1) as LogIndex;
     this.#lostTerm = lastTerm as Term;
     if (from > through) return;
-    this.#missing = addedBehind(this.#missing, { from, to: through });
+    this.#missing = withAppended(this.#missing, { from, to: through });
     if (this.#termRuns.at(-1)?.term !== unknownTerm) this.#termRuns.push({ term: unknownTerm, firstIndex: from });
     this.#lastIndex = through;
     this.#window = [];
@@ -129,6 +130,7 @@ export class Replay {
     this.#cutFrom(first.index);
     this.map.append({ ...place, firstIndex: first.index, lastIndex: last.index });
     this.#lastIndex = last.index;
+    extendRuns(this.#termRuns, entries);
     for (const entry of entries) this.#add(entry);
     this.#trimWindow(2 * this.#windowBytesMax);
     return undefined;
@@ -139,7 +141,7 @@ export class Replay {
     const first = entries[0];
     const last = entries.at(-1);
     if (first === undefined || last === undefined) return;
-    for (const { from, to } of common(this.#missing, { from: first.index, to: last.index })) {
+    for (const { from, to } of intersection(this.#missing, { from: first.index, to: last.index })) {
       this.map.fill({ ...place, firstIndex: from, lastIndex: to });
       const filled = entries.slice(from - first.index, to - first.index + 1);
       this.#termRuns = fillRuns(this.#termRuns, filled, this.#lastIndex);
@@ -155,7 +157,7 @@ export class Replay {
     if (Number.isFinite(firstIndex) && firstIndex > this.#start.index + 1) {
       return `the log begins at entry ${firstIndex}, but the entries after ${this.#start.index} are needed`;
     }
-    this.#begin(this.#start, false);
+    this.#moveStart(this.#start, false);
     this.#trimWindow(this.#windowBytesMax);
     const lastIndex = this.#lastIndex;
     const missing = { ranges: this.#missing, lastTerm: this.#lostTerm };
@@ -170,7 +172,7 @@ export class Replay {
     };
   }
 
-  #begin(meta: SnapshotMeta, isDroppingEntries: boolean): void {
+  #moveStart(meta: SnapshotMeta, isDroppingEntries: boolean): void {
     this.#start = meta;
     if (isDroppingEntries) {
       this.#cutFrom(0);
@@ -181,7 +183,7 @@ export class Replay {
     this.#missing = without(this.#missing, { from: 0, to: meta.index });
     this.#configurations = this.#configurations.filter((entry) => entry.index > meta.index);
     this.#window = this.#window.filter((entry) => entry.index > meta.index);
-    this.#windowBytes = this.#window.reduce((sum, entry) => sum + entryBytes(entry), 0);
+    this.#windowBytes = sumOf(this.#window, entryBytes);
     const first = meta.index + 1;
     const later = this.#termRuns.filter((run) => run.firstIndex > first);
     const atStart = this.#termRuns.findLast((run) => run.firstIndex <= first);
@@ -203,14 +205,14 @@ export class Replay {
   }
 
   #add(entry: Entry): void {
-    if (this.#termRuns.at(-1)?.term !== entry.term) this.#termRuns.push({ term: entry.term, firstIndex: entry.index });
     if (entry.payload.kind === "configuration") this.#configurations.push(entry);
     this.#window.push(entry);
     this.#windowBytes += entryBytes(entry);
   }
 
-  #trimWindow(bytesMax: number): void {
-    if (this.#windowBytes <= bytesMax) return;
+  /** Shrinks the window to its limit if it exceeds `thresholdBytes`. A higher threshold avoids frequent copying. */
+  #trimWindow(thresholdBytes: number): void {
+    if (this.#windowBytes <= thresholdBytes) return;
     let drop = 0;
     while (this.#windowBytes > this.#windowBytesMax) {
       const entry = this.#window[drop++];

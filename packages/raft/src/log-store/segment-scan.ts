@@ -76,7 +76,7 @@ export function scanSegment(bytes: Uint8Array, options: ScanOptions): SegmentSca
     }
     if (isLast && bytes.subarray(offset).every((byte) => byte === 0))
       return { records, endOffset: offset, chain, problem: { offset, kind: "unused", reason: found } };
-    const isTorn = isLast && syncedBytesBehind(bytes, offset, salt) <= offset;
+    const isTorn = isLast && syncedBytesAfter(bytes, offset, salt) <= offset;
     const next = isTorn ? undefined : findRecord(bytes, offset, { salt, sequence });
     if (next === undefined) {
       const kind = isTorn ? "torn" : "corrupt";
@@ -95,6 +95,7 @@ interface RecordLink {
   readonly previousChain: Uint8Array | undefined;
 }
 
+/** Returns the record at `offset`, or the reason why there is no valid one. */
 function readRecord(bytes: Uint8Array, offset: number, link: RecordLink): ScannedRecord | string {
   const { salt, sequence, previousChain } = link;
   const header = readRecordHeader(bytes, offset, salt);
@@ -108,7 +109,7 @@ function readRecord(bytes: Uint8Array, offset: number, link: RecordLink): Scanne
   return { offset, header, body };
 }
 
-/** Position of the next valid record that belongs to this position. */
+/** Returns the offset of the next valid record whose place number shows that it was written there. */
 function findRecord(
   bytes: Uint8Array,
   offset: number,
@@ -121,7 +122,7 @@ function findRecord(
 }
 
 /** The largest synced size in any valid record header after `offset`. */
-function syncedBytesBehind(bytes: Uint8Array, offset: number, salt: number): number {
+function syncedBytesAfter(bytes: Uint8Array, offset: number, salt: number): number {
   let synced = 0;
   for (let at = offset + recordAlignmentBytes; at < bytes.length; at += recordAlignmentBytes) {
     const header = readRecordHeader(bytes, at, salt);

@@ -13,7 +13,7 @@ export function splitChange(change: RecordedChange): readonly RecordedChange[] {
   let piece: Entry[] = [];
   let bytes = 0;
   for (const entry of change.entries) {
-    const isNext = entry.index === (piece.at(-1)?.index ?? entry.index - 1) + 1;
+    const isNext = piece.at(-1)?.index === entry.index - 1;
     if (piece.length > 0 && (!isNext || bytes + entryBytes(entry) > recordEntriesBytesMax)) {
       pieces.push(piece);
       piece = [];
@@ -24,8 +24,6 @@ export function splitChange(change: RecordedChange): readonly RecordedChange[] {
   }
   if (pieces.length === 0) return [change];
   return [...pieces, piece].map((entries, position) =>
-    position === 0
-      ? { ...change, entries }
-      : { entries, ...(change.isRepair === true ? { isRepair: true as const } : {}) },
+    position === 0 ? { ...change, entries } : { entries, ...(change.isRepair && { isRepair: true }) },
   );
 }

@@ -3,8 +3,8 @@ import type { LogIndex } from "../core/types.ts";
 
 interface Waiter {
   readonly index: LogIndex;
-  readonly resolve: () => void;
-  readonly reject: (error: HoldfastError) => void;
+  /** Ends the wait, successfully unless an error is given, and removes the waiter. */
+  readonly settle: (error?: HoldfastError) => void;
 }
 
 /** The index of the last applied entry. Callers can wait for a later one. */
@@ -29,17 +29,14 @@ export class AppliedIndex {
       new HoldfastError("cancelled", "the caller no longer waits for the entry to be applied");
     if (signal?.aborted === true) return Promise.reject(cancelled());
     return new Promise((resolve, reject) => {
-      const onAbort = (): void => {
+      const onAbort = (): void => settle(cancelled());
+      const settle = (error?: HoldfastError): void => {
         this.#waiters.delete(waiter);
-        reject(cancelled());
+        signal?.removeEventListener("abort", onAbort);
+        if (error === undefined) resolve();
+        else reject(error);
       };
-      const settled =
-        <T>(settle: (value: T) => void) =>
-        (value: T): void => {
-          signal?.removeEventListener("abort", onAbort);
-          settle(value);
-        };
-      const waiter: Waiter = { index, resolve: settled<void>(resolve), reject: settled(reject) };
+      const waiter = { index, settle };
       this.#waiters.add(waiter);
       signal?.addEventListener("abort", onAbort, { once: true });
     });
@@ -48,17 +45,12 @@ export class AppliedIndex {
   /** Call it when everything up to `index` is applied. */
   advance(index: LogIndex): void {
     this.#value = index;
-    for (const waiter of this.#waiters) {
-      if (waiter.index > index) continue;
-      this.#waiters.delete(waiter);
-      waiter.resolve();
-    }
+    for (const waiter of this.#waiters) if (waiter.index <= index) waiter.settle();
   }
 
   /** Rejects all waiting and future callers. */
   end(error: HoldfastError): void {
     this.#ending = error;
-    for (const waiter of this.#waiters) waiter.reject(error);
-    this.#waiters.clear();
+    for (const waiter of this.#waiters) waiter.settle(error);
   }
 }

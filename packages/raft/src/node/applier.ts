@@ -4,14 +4,14 @@ import type { CommittedEntry, StateMachine } from "../api.ts";
 import { entryBytes, type Entry } from "../core/entries.ts";
 import type { Post } from "./node-input.ts";
 
-/** More would keep a follower from answering for too long when it applies them. */
+/** The most that `pushLater` holds back. Applying more at once would keep a follower from answering for too long. */
 const delayedBytesMax = 256 * 1024;
 
 export interface ApplierOptions {
   readonly stateMachine: StateMachine;
   readonly batchEntriesMax: number;
   readonly batchBytesMax: number;
-  /** See `pushLater`. */
+  /** The longest time for which `pushLater` holds entries back. */
   readonly delayMsMax: number;
   readonly timers: Timers;
   readonly random: Random;
@@ -42,15 +42,15 @@ export class Applier {
   }
 
   /**
-   * As `push`, but a few entries of the application wait for more, which makes each one cheaper. Use it where nobody
-   * waits for them. The delay is random, so that a leader's followers are not all busy at the same moment.
+   * Queues entries like `push`, but holds application entries back briefly, because larger batches are cheaper. Use it
+   * when nobody waits for them. The delay is random, so that the followers are not all busy at the same moment.
    */
   pushLater(entries: readonly Entry[]): void {
     if (this.#isStopped || entries.length === 0) return;
     const { delayMsMax, timers, random } = this.#options;
     for (const entry of entries) this.#delayedBytes += entryBytes(entry);
-    const isOfApplication = entries.every(({ payload }) => payload.kind === "application");
-    if (!isOfApplication || this.#delayedBytes > delayedBytesMax) return this.push(entries);
+    const isOnlyApplicationData = entries.every(({ payload }) => payload.kind === "application");
+    if (!isOnlyApplicationData || this.#delayedBytes > delayedBytesMax) return this.push(entries);
     for (const entry of entries) this.#queue.push(entry);
     this.#delay ??= timers.after((delayMsMax * (1 + random.fraction())) / 2, () => {
       this.#cancelDelay();
@@ -104,9 +104,7 @@ export class Applier {
       if (count > 0 && (count >= batchEntriesMax || bytes > batchBytesMax)) break;
       count++;
     }
-    const batch = this.#queue.slice(0, count);
-    this.#queue = this.#queue.slice(count);
-    return batch;
+    return this.#queue.splice(0, count);
   }
 }
 

@@ -17,11 +17,11 @@ export interface LeaseOptions {
   readonly self: PeerId;
   /** How long this node elects nobody after it has answered a heartbeat. */
   readonly promiseMs: number;
-  /** False: this node does not rely on promises. It still keeps its own. */
+  /** If false, this node does not rely on the others' promises, but it still keeps its own. */
   readonly isOn: boolean;
 }
 
-/** A moment by both clocks. */
+/** A point in time, as read from both clocks. */
 interface Moment {
   readonly monotonicMs: number;
   readonly wallMs: number;
@@ -30,26 +30,31 @@ interface Moment {
 const never: Moment = { monotonicMs: -Infinity, wallMs: -Infinity };
 
 /**
- * Both sides of the leader lease (dissertation §6.4.1, ADR 53). A member that answers a heartbeat promises to elect
- * nobody for some time. While a majority is bound like this there can be no other leader, so the leader reads without
- * asking anybody. Everything is measured by the clock and not in ticks, because a paused process does not tick.
+ * Implements both sides of the leader lease (dissertation §6.4.1, ADR 53). A member that answers a heartbeat promises
+ * not to vote for some time. While a majority is bound by that promise there can be no other leader, so the leader
+ * serves reads alone. Time is measured by the clock and not in ticks, because a paused process does not tick.
  */
 export class Lease {
   readonly #options: LeaseOptions;
-  /** When this node last made a promise. At first that is its start: it does not know what it promised before. */
+  /**
+   * When this node last made a promise. Its start counts as one, because it may have made a promise before a restart.
+   */
   #promisedMs: number;
   #view: RaftView | undefined;
   /** The term in which this node leads, to which the fields below belong. */
   #term: Term | undefined;
-  /** The latest heartbeat rounds, oldest first, with a moment before they were sent. */
+  /** The latest heartbeat rounds, oldest first, each with a time just before it was sent. */
   #rounds: { readonly round: number; readonly start: Moment }[] = [];
-  /** By member: until when this node relies on its promise. */
+  /** For each member, the time until which this node relies on its promise. */
   readonly #ends = new Map<PeerId, Moment>();
   #end = never;
   #isEndOutdated = false;
   /** The longest time for which this node has relied on a promise. */
   #reliedMsMax = 0;
-  /** Votes in a transfer ignore promises, and the request for one may arrive at any later time of the term. */
+  /**
+   * Whether this node has requested a leadership transfer in this term. That ends the lease for the rest of the term,
+   * because votes in a transfer ignore promises and the request may arrive at any time.
+   */
   #hasTransferred = false;
 
   constructor(options: LeaseOptions) {
@@ -64,8 +69,8 @@ export class Lease {
   }
 
   /**
-   * While the lease holds: an index that includes everything committed so far. The monotonic clock stands still while
-   * a machine is suspended and the wall clock can be set back, so both must agree that the time is not over.
+   * Returns an index that includes everything committed so far, or undefined if the lease does not hold. The monotonic
+   * clock stops while a machine is suspended and the wall clock can be set back, so the lease must hold by both.
    */
   index(): LogIndex | undefined {
     const { clock } = this.#options;
@@ -82,8 +87,8 @@ export class Lease {
   }
 
   /**
-   * Call it for every message before the core gets it. `promiseMs`: what its sender promises with a heartbeat's answer.
-   * Returns false if the message must be dropped.
+   * Call this for every message before the core gets it. Returns false if the message must be dropped. For the answer
+   * to a heartbeat, `promiseMs` is the length of the sender's promise.
    */
   admit(message: Message, promiseMs: number): boolean {
     if (message.kind === "voteRequest") return message.isTransfer || !this.isBound;

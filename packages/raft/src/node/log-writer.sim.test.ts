@@ -19,7 +19,7 @@ function start() {
     timers,
     clock,
     installer: { install: async () => expect.fail("there is no snapshot") },
-    members: { takeDuePromises: () => undefined, takeChangedPromises: () => undefined, hasChangedPromises: false },
+    promises: { takeDue: () => undefined, takeChanged: () => undefined, isChanged: false },
   });
   return { world, writer, written };
 }

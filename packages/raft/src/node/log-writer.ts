@@ -3,7 +3,7 @@ import type { Clock, Timers } from "@holdfast/runtime";
 import type { Message } from "../core/messages.ts";
 import type { PersistRequest } from "../core/output.ts";
 import type { LogStore } from "../log-store/log-store.ts";
-import type { Members } from "./membership/members.ts";
+import type { PromiseMemory } from "./membership/promises.ts";
 import type { SnapshotInstaller } from "./snapshot/snapshot-installer.ts";
 
 export interface LogWriterOptions {
@@ -11,8 +11,8 @@ export interface LogWriterOptions {
   readonly timers: Timers;
   readonly clock: Clock;
   readonly installer: Pick<SnapshotInstaller, "install">;
-  /** Provides other members' promises, which are written together with the log. */
-  readonly members: Pick<Members, "takeDuePromises" | "takeChangedPromises" | "hasChangedPromises">;
+  /** The other members' promises, which are written together with the log. */
+  readonly promises: Pick<PromiseMemory, "takeDue" | "takeChanged" | "isChanged">;
 }
 
 /** Writes the core's persist requests to the log in order. During the installation of a snapshot, later requests wait. */
@@ -39,15 +39,15 @@ export class LogWriter {
     return new Promise((begin) => this.#waiting.push({ request, begin }));
   }
 
-  /** Whether further calls of `writePromises` would write anything. */
+  /** Whether `writePromises` has anything left to write. */
   get hasIdleWork(): boolean {
-    return this.#options.members.hasChangedPromises || !this.#options.store.isMarked;
+    return this.#options.promises.isChanged || !this.#options.store.isMarked;
   }
 
   /** Writes the other members' promises, if no other write has included them. Errors: see `LogStore.append`. */
   async writePromises(): Promise<void> {
-    const { store, members } = this.#options;
-    const promises = members.takeChangedPromises();
+    const { store } = this.#options;
+    const promises = this.#options.promises.takeChanged();
     if (promises === undefined) await store.mark();
     else await store.append({ promises, append: [], mustSync: true });
   }
@@ -66,9 +66,9 @@ export class LogWriter {
   }
 
   #begin(request: PersistRequest): Promise<void> {
-    const { store, members, clock } = this.#options;
+    const { store, clock } = this.#options;
     if (this.#installing === undefined && request.snapshot === undefined) {
-      const promises = members.takeDuePromises(clock.monotonicMs());
+      const promises = this.#options.promises.takeDue(clock.monotonicMs());
       return store.append(promises === undefined ? request : { ...request, promises });
     }
     const written = (this.#installing ?? Promise.resolve()).then(() => this.#writeOne(request));

@@ -1,9 +1,9 @@
+import { toHex } from "@holdfast/base";
 import type { RaftConfig, RaftPorts, JoinState, StateMachine } from "../api.ts";
 import type { SnapshotMeta } from "../core/entries.ts";
 import type { RaftCore, RaftView } from "../core/raft-core.ts";
 import type { LogBoot, LogStore } from "../log-store/log-store.ts";
 import type { LogIndex, Term } from "../core/types.ts";
-import { hexOf } from "../transport/hello-codec.ts";
 import { NetworkTransport } from "../transport/network-transport.ts";
 import type { PeerHello } from "../transport/transport.ts";
 import { AppliedIndex } from "./applied-index.ts";
@@ -34,7 +34,7 @@ export interface OpenedNode {
   readonly createCore: (boot: LogBoot, appliedIndex: LogIndex) => RaftCore;
   /** Id of the log folder, 32 hex digits. */
   readonly incarnation: string;
-  /** The joinState at the start. */
+  /** Whether the node belonged to a group when it started. */
   readonly joinState: JoinState;
   /** The start of a founder's log. */
   readonly founding: SnapshotMeta;
@@ -82,7 +82,7 @@ export function createNodeDeps(opened: OpenedNode, post: Post, core: () => RaftC
     confirmationTicksMax: settings.electionTicksMin,
   });
   const snapshots = createSnapshotDeps(opened, post, { applied, applier, members, core });
-  const writer = new LogWriter({ ...ports, store, installer: snapshots.installer, members });
+  const writer = new LogWriter({ ...ports, store, installer: snapshots.installer, promises: members.promises });
   const listener = new PeerListener({ ...ports, members, bootstrap, confChanges, post });
   const transport = createTransport(opened, { listener, bootstrap, receiver: snapshots.receiver, core });
   const elections = new ElectionHistory(ports.clock);
@@ -137,7 +137,7 @@ function createTransport(
 ): NetworkTransport {
   const { listener, bootstrap, receiver, core } = known;
   const { id, clusterId, peers } = config;
-  const life = hexOf(ports.random.bytes(8));
+  const life = toHex(ports.random.bytes(8));
   return new NetworkTransport({
     ...ports,
     clusterId,
@@ -169,7 +169,7 @@ export function appliedIndexOf({ joinState, stateMachine }: Pick<OpenedNode, "jo
   return joinState === "member" ? stateMachine.appliedIndex() : (0 as LogIndex);
 }
 
-/** What a node says about its folder when it opens a stream. Must never be less than it promised. */
+/** Describes the node's log for a peer to which it opens a stream. It must never report less than it has promised. */
 function helloOf(
   view: RaftView,
   { joinState, round }: Pick<Bootstrap, "joinState" | "round">,
@@ -196,5 +196,5 @@ function describe(core: RaftCore, members: Members, index: LogIndex): SnapshotMe
   const term = core.termAt(index);
   const membership = core.membershipAt(index);
   if (term === undefined || membership === undefined || index === 0) return undefined;
-  return members.describe({ index, term, membership });
+  return members.infoHistory.describe({ index, term, membership });
 }

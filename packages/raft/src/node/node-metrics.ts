@@ -1,51 +1,21 @@
-import type { Metrics } from "@holdfast/observability";
+import type { Counter, Gauge, Histogram, Metrics } from "@holdfast/observability";
 import type { RaftEvent, RaftStatus } from "../api.ts";
 
 const secondsBounds = [0.0005, 0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5];
 
 /** A node's metrics. Their names must not change. */
 export class NodeMetrics {
-  readonly #gauges: Readonly<
-    Record<
-      | "term"
-      | "isLeader"
-      | "commitIndex"
-      | "appliedIndex"
-      | "logEntries"
-      | "openProposals"
-      | "snapshotIndex"
-      | "snapshotPercent"
-      | "isVoter"
-      | "missingEntries",
-      ReturnType<Metrics["gauge"]>
-    >
-  >;
-  readonly #syncSeconds: ReturnType<Metrics["histogram"]>;
-  readonly #syncBytes: ReturnType<Metrics["histogram"]>;
-  readonly #repaired: ReturnType<Metrics["counter"]>;
-  readonly #stalls: ReturnType<Metrics["counter"]>;
-  readonly #events = new Map<string, ReturnType<Metrics["counter"]>>();
+  readonly #gauges: ReturnType<typeof createGauges>;
+  readonly #syncSeconds: Histogram;
+  readonly #syncBytes: Histogram;
+  readonly #repaired: Counter;
+  readonly #stalls: Counter;
+  readonly #events = new Map<RaftEvent["kind"], Counter>();
   readonly #metrics: Metrics;
 
   constructor(metrics: Metrics) {
-    const gauge = (name: string, help: string): ReturnType<Metrics["gauge"]> =>
-      metrics.gauge({ name: `holdfast_raft_${name}`, help });
     this.#metrics = metrics;
-    this.#gauges = {
-      term: gauge("term", "Current term."),
-      isLeader: gauge("is_leader", "1 while this node leads."),
-      commitIndex: gauge("commit_index", "Last entry known to be committed."),
-      appliedIndex: gauge("applied_index", "Last entry applied here."),
-      logEntries: gauge("log_entries", "Entries in the log, compacted ones not counted."),
-      snapshotIndex: gauge("snapshot_index", "The log up to here lives in the state machine only."),
-      snapshotPercent: gauge(
-        "snapshot_percent",
-        "How much of a snapshot on its way to this node is here; 100: none is.",
-      ),
-      isVoter: gauge("is_voter", "1 while this node has a vote, as it knows."),
-      missingEntries: gauge("missing_entries", "Entries that the disk lost and the leader has not given back yet."),
-      openProposals: gauge("open_proposals", "Proposals that wait for their outcome."),
-    };
+    this.#gauges = createGauges(metrics);
     this.#syncSeconds = metrics.histogram(
       { name: "holdfast_raft_sync_seconds", help: "One write and sync of the log." },
       secondsBounds,
@@ -95,4 +65,20 @@ export class NodeMetrics {
     }
     counter.add();
   }
+}
+
+function createGauges(metrics: Metrics) {
+  const gauge = (name: string, help: string): Gauge => metrics.gauge({ name: `holdfast_raft_${name}`, help });
+  return {
+    term: gauge("term", "Current term."),
+    isLeader: gauge("is_leader", "1 while this node leads."),
+    commitIndex: gauge("commit_index", "Last entry known to be committed."),
+    appliedIndex: gauge("applied_index", "Last entry applied here."),
+    logEntries: gauge("log_entries", "Entries in the log, compacted ones not counted."),
+    snapshotIndex: gauge("snapshot_index", "The log up to here lives in the state machine only."),
+    snapshotPercent: gauge("snapshot_percent", "How much of a snapshot on its way to this node is here; 100: none is."),
+    isVoter: gauge("is_voter", "1 while this node has a vote, as it knows."),
+    missingEntries: gauge("missing_entries", "Entries that the disk lost and the leader has not given back yet."),
+    openProposals: gauge("open_proposals", "Proposals that wait for their outcome."),
+  };
 }

@@ -16,9 +16,9 @@ export interface ReadyLog {
 export interface OpenOrRenewOptions {
   readonly log: FileLogStoreOptions;
   /** There are no other members, or they can't send snapshots, so lost data can't be recovered. */
-  readonly isBeyondHelp: boolean;
+  readonly isIrreplaceable: boolean;
   /** Returns why the log does not match the state machine; undefined if it does. */
-  readonly findMisfit: (log: LogStore) => string | undefined;
+  readonly findMismatch: (log: LogStore) => string | undefined;
   /** The state machine's applied index. */
   readonly appliedIndex: LogIndex;
   /** Resolves when the other members have a leader, or wait for this one to found the group. */
@@ -36,23 +36,23 @@ export async function openOrRenewLog(options: OpenOrRenewOptions): Promise<Ready
   await disk.makeDirectory(directory);
   if (await isRenewalRequested(disk, directory)) return renew(options);
   try {
-    return await openSound(options);
+    return await openChecked(options);
   } catch (error) {
-    if (!isHoldfastError(error, "dataLoss") || options.isBeyondHelp) throw error;
+    if (!isHoldfastError(error, "dataLoss") || options.isIrreplaceable) throw error;
     logger.error("raft.log_unusable", { directory, message: error.message });
     return renew(options);
   }
 }
 
-async function openSound(options: OpenOrRenewOptions): Promise<ReadyLog> {
+async function openChecked(options: OpenOrRenewOptions): Promise<ReadyLog> {
   let opened = await openFileLogStore(options.log);
   try {
     if (isSnapshotUnfinished(opened.store, options.appliedIndex)) opened = await finishSnapshot(options, opened);
     const { store, incarnation } = opened;
     const joinState = joinStateOf(opened);
-    const misfit = joinState === "joining" ? undefined : options.findMisfit(store);
-    if (misfit === undefined) return { store, incarnation, joinState };
-    throw new HoldfastError("dataLoss", misfit);
+    const mismatch = joinState === "joining" ? undefined : options.findMismatch(store);
+    if (mismatch === undefined) return { store, incarnation, joinState };
+    throw new HoldfastError("dataLoss", mismatch);
   } catch (error) {
     await opened.store.close();
     throw error;
@@ -87,6 +87,7 @@ async function finishSnapshot(options: OpenOrRenewOptions, { store }: OpenedLog)
   return openFileLogStore(options.log);
 }
 
+/** Sets the current log aside and creates a new one, with which the node joins the group again. */
 async function renew(options: OpenOrRenewOptions): Promise<ReadyLog> {
   const { disk, directory, logger } = options.log;
   // Without an identity file, an earlier start had already waited and was interrupted afterwards.
@@ -98,9 +99,9 @@ async function renew(options: OpenOrRenewOptions): Promise<ReadyLog> {
   } finally {
     await lock.release();
   }
-  const made = await openFileLogStore(options.log);
-  if (group === "led") await made.store.append({ snapshot: joiningStart, append: [], mustSync: true });
+  const created = await openFileLogStore(options.log);
+  if (group === "led") await created.store.append({ snapshot: joiningStart, append: [], mustSync: true });
   await endRenewal(disk, directory);
-  await made.store.close();
-  return openSound(options);
+  await created.store.close();
+  return openChecked(options);
 }

@@ -1,13 +1,12 @@
-import { assert, HoldfastError } from "@holdfast/base";
+import { assert, HoldfastError, toHex } from "@holdfast/base";
 import type { RaftConfig, RaftNode, RaftPorts, StateMachine } from "../api.ts";
 import { createRaft } from "../core/create-raft.ts";
 import { productSwitches, type Config } from "../core/config.ts";
-import type { Membership, SnapshotMeta } from "../core/entries.ts";
+import { emptyMembership, type SnapshotMeta } from "../core/entries.ts";
 import type { LogIndex, PeerId, Term } from "../core/types.ts";
 import type { LogBoot, LogStore } from "../log-store/log-store.ts";
 import { writtenByNewerVersion } from "../log-store/newer-version.ts";
 import { requestRenewal } from "../log-store/set-aside.ts";
-import { hexOf } from "../transport/hello-codec.ts";
 import { isMemberInfoNewer } from "./membership/member-info.ts";
 import { arePromisesNewer } from "./membership/promises.ts";
 import { NodeMetrics } from "./node-metrics.ts";
@@ -17,14 +16,21 @@ import { untilOthersLead } from "./until-others-lead.ts";
 import { resolveSettings, type RaftSettings } from "./settings.ts";
 
 /**
- * Opens a node's log folder, or creates it. The node does not take part in the group before `start()`.  const raft =
- * await openRaftNode(config, ports, stateMachine); const listener = await network.listen(address, [...raft.services,
- * ...otherServices]); raft.start();  Unreadable log entries are received from the leader later. A log that is damaged
- * further, or that does not match the state, is set aside if there are other members. This waits until they have a
- * leader; then the node joins them again, without a vote until it has caught up.  Errors: `wrongCluster` when the
- * folder belongs to another cluster or peer; `precondition` when another process uses it or `config` is invalid;
- * `invalidArgument` when a newer version wrote to it; `dataLoss` when it is damaged and there are no other members;
- * `diskFailed`, `noSpace`.
+ * Opens or creates a node's log folder. The node does not take part in the group until `start()` is called:
+ *
+ * ```ts
+ * const raft = await openRaftNode(config, ports, stateMachine);
+ * const listener = await network.listen(address, [...raft.services, ...otherServices]);
+ * raft.start();
+ * ```
+ *
+ * Unreadable log entries are received from the leader later. A log that has worse damage, or does not match the state,
+ * is set aside if there are other members. In that case the call waits until they have a leader, and the node then
+ * joins them again, without a vote until it has caught up.
+ *
+ * Errors: `wrongCluster` when the folder belongs to another cluster or peer; `precondition` when another process uses
+ * it or `config` is invalid; `invalidArgument` when a newer version wrote to it; `dataLoss` when it is damaged and
+ * there are no other members; `diskFailed`; `noSpace`.
  */
 export async function openRaftNode(
   config: RaftConfig,
@@ -49,8 +55,8 @@ export async function openRaftNode(
       isRepairable: config.peers.length > 1,
       onSynced: (sync) => metrics.synced(sync),
     },
-    isBeyondHelp: config.peers.length === 1 || stateMachine.snapshots === undefined,
-    findMisfit: (log) => findMisfit(config, stateMachine.appliedIndex(), log),
+    isIrreplaceable: config.peers.length === 1 || stateMachine.snapshots === undefined,
+    findMismatch: (log) => findMismatch(config, stateMachine.appliedIndex(), log),
     appliedIndex: stateMachine.appliedIndex(),
     untilOthersLead: () =>
       untilOthersLead({
@@ -72,7 +78,7 @@ export async function openRaftNode(
     metrics,
     createCore: (boot, appliedIndex) =>
       createRaft(coreConfig(config.id, settings), { ...boot, appliedIndex }, () => ports.random.fraction()),
-    incarnation: hexOf(opened.incarnation),
+    incarnation: toHex(opened.incarnation),
     joinState: opened.joinState,
     founding,
     isDirectoryThere: async () => (await ports.disk.stat(`${directory}/identity`)) !== undefined,
@@ -80,30 +86,29 @@ export async function openRaftNode(
   });
 }
 
-/** A leader without followers stops saying that it leads within two of the shortest election timeouts. */
+/**
+ * How many of the shortest election timeouts a leader must last to prove that it has a majority. Without one, it stops
+ * reporting itself as the leader within two.
+ */
 const provenElections = 3;
 
 function foundingOf(config: RaftConfig): SnapshotMeta {
   const voters = config.peers.map(({ id }) => id).sort((left, right) => left - right);
-  const isSound = new Set(voters).size === voters.length && voters.every((id) => Number.isSafeInteger(id) && id > 0);
-  if (!isSound || !voters.includes(config.id)) {
+  const isValid = new Set(voters).size === voters.length && voters.every((id) => Number.isSafeInteger(id) && id > 0);
+  if (!isValid || !voters.includes(config.id)) {
     throw new HoldfastError(
       "precondition",
       `the list of masters must hold every id once, this one (${config.id}) included; it holds ${voters.join(", ")}. Correct the configuration`,
     );
   }
-  return { index: 0 as LogIndex, term: 0 as Term, membership: membershipOf(voters) };
-}
-
-function membershipOf(voters: readonly PeerId[]): Membership {
-  return { voters, votersOutgoing: [], learners: [], learnersNext: [], autoLeave: false };
+  return { index: 0 as LogIndex, term: 0 as Term, membership: { ...emptyMembership, voters } };
 }
 
 /**
  * Returns why the log does not match the state machine; undefined if it does. A wrong list of founders is an operator's
  * mistake and throws.
  */
-function findMisfit(config: RaftConfig, appliedIndex: LogIndex, { boot, promises }: LogStore): string | undefined {
+function findMismatch(config: RaftConfig, appliedIndex: LogIndex, { boot, promises }: LogStore): string | undefined {
   refuseNewer(config.directory, boot, promises);
   const { voters } = boot.logStart.membership;
   const wanted = foundingOf(config).membership.voters;

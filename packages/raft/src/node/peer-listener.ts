@@ -60,12 +60,12 @@ export class PeerListener implements TransportListener {
   }
 
   onHeld(peer: PeerId, incarnation: string, held: EntryId): void {
-    this.#options.members.noteHeld(peer, incarnation, held);
+    this.#options.members.promises.noteHeld(peer, incarnation, held);
   }
 
   onHello(peer: PeerId, hello: PeerHello): boolean {
     const { members, logger } = this.#options;
-    const hasKeptPromises = members.hasKeptPromises(peer, hello);
+    const hasKeptPromises = !members.promises.hasLostPromises(peer, hello);
     if (!hasKeptPromises)
       logger.error("raft.member_rolled_back", { peer, term: hello.durableTerm, last: hello.durableIndex });
     return hasKeptPromises;
@@ -77,7 +77,7 @@ export class PeerListener implements TransportListener {
   }
 
   cofounders(): ReadonlyMap<PeerId, string> {
-    return this.#options.members.cofounders;
+    return this.#options.members.promises.cofounders;
   }
 
   onAnswer(peer: PeerId, answer: PeerAnswer): void {

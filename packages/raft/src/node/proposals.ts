@@ -12,7 +12,7 @@ type Settle = (outcome: ProposeOutcome) => void;
  */
 export class Proposals {
   readonly #replies = new Map<number, Settle>();
-  #fresh: Proposal[] = [];
+  #unsubmitted: Proposal[] = [];
   /** Committed and not applied here yet, in ascending order. */
   #committed: { readonly id: EntryId; readonly settle: Settle }[] = [];
 
@@ -24,16 +24,16 @@ export class Proposals {
   /** Adds a proposal for the next turn, with an unused reference. */
   add(ref: number, data: Uint8Array): Promise<ProposeOutcome> {
     return new Promise((resolve) => {
-      this.#fresh.push({ ref, data });
+      this.#unsubmitted.push({ ref, data });
       this.#replies.set(ref, resolve);
     });
   }
 
   /** Returns the proposals added since the last call. */
   takeFresh(): readonly Proposal[] {
-    if (this.#fresh.length === 0) return this.#fresh;
-    const fresh = this.#fresh;
-    this.#fresh = [];
+    if (this.#unsubmitted.length === 0) return this.#unsubmitted;
+    const fresh = this.#unsubmitted;
+    this.#unsubmitted = [];
     return fresh;
   }
 
@@ -64,14 +64,14 @@ export class Proposals {
    * is unknown.
    */
   end(): void {
-    for (const { ref } of this.#fresh) {
+    for (const { ref } of this.#unsubmitted) {
       this.#replies.get(ref)?.({ kind: "notLeader", leader: undefined });
       this.#replies.delete(ref);
     }
     const open = [...this.#replies.values(), ...this.#committed.map(({ settle }) => settle)];
     this.#replies.clear();
     this.#committed = [];
-    this.#fresh = [];
+    this.#unsubmitted = [];
     for (const settle of open) settle({ kind: "unknown" });
   }
 }

@@ -179,7 +179,7 @@ export class RaftLoop {
 
   #compact(start: SnapshotMeta): void {
     const compacted = this.#opened.store
-      .compact(this.deps.members.compact(start))
+      .compact(this.deps.members.infoHistory.compact(start))
       .then(() => this.emit({ kind: "compacted", index: start.index }));
     this.watch(compacted, "the log could not be shortened");
   }
@@ -198,7 +198,7 @@ export class RaftLoop {
     if (event.kind === "inputDropped") ports.logger.debug("raft.input_dropped", { reason: event.reason });
     if (event.kind === "configurationChanged") this.refreshPeers();
     if (event.kind === "leaderChanged") this.deps.elections.noteLeader(event, this.view().id);
-    if (event.kind === "logRepaired") members.rederive(event.configurations);
+    if (event.kind === "logRepaired") members.infoHistory.rederive(event.configurations);
     if (event.kind === "roleChanged" && event.role !== "leader") sender.end();
     const raftEvent = toRaftEvent(event, this.#core, settings.tickMs);
     if (raftEvent !== undefined) this.emit(raftEvent);
@@ -263,7 +263,7 @@ export class RaftLoop {
     const { bootstrap, members } = this.deps;
     const begin = bootstrap.decide();
     if (begin === undefined) return;
-    members.foundedWith(begin.cofounders);
+    for (const [peer, incarnation] of begin.cofounders) members.promises.noteCofounder(peer, incarnation);
     this.#beginLog(begin.start).then(
       () => this.#setJoinState(begin.joinState),
       (error: unknown) => this.fail("the log could not be founded", error),
@@ -272,7 +272,7 @@ export class RaftLoop {
 
   async #beginLog(start: SnapshotMeta): Promise<void> {
     const { store, createCore } = this.#opened;
-    const promises = this.deps.members.takeChangedPromises();
+    const promises = this.deps.members.promises.takeChanged();
     await store.append({ snapshot: start, append: [], mustSync: true, ...(promises && { promises }) });
     if (start === joiningStart) this.#core = createCore({ ...store.boot, logStart: start }, 0 as LogIndex);
   }

@@ -75,11 +75,11 @@ export class LocalRaftNode implements RaftNode {
     const leased = this.#loop.deps.lease.index();
     if (leased !== undefined && leased <= this.#loop.deps.applied.value) return leased;
     const { settings, ports } = this.#opened;
-    const late = "no majority of the masters confirmed the read in time; nothing was read. Try again";
-    const limits = { timers: ports.timers, timeoutMs: settings.readTimeoutMs, signal, late };
-    return waitWithin(limits, async (untilLate) => {
+    const timeoutMessage = "no majority of the masters confirmed the read in time; nothing was read. Try again";
+    const limits = { timers: ports.timers, timeoutMs: settings.readTimeoutMs, signal, timeoutMessage };
+    return waitWithin(limits, async (limitSignal) => {
       const index = leased ?? readIndexOf(await this.#loop.readIndex(), this.addressOf);
-      await this.waitApplied(index, untilLate);
+      await this.waitApplied(index, limitSignal);
       return index;
     });
   }

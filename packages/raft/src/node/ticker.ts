@@ -14,8 +14,8 @@ export interface TickerOptions {
 const earlyShare = 0.1;
 
 /**
- * Turns time into ticks without waking up for each: there is one timer, for the next tick that matters. Time by which the
- * process is late does not count, because it could hear nothing then.
+ * Converts time into ticks without waking up for each one: it sets a single timer for the next tick that matters. The
+ * time for which the process was stalled does not count, because it could not receive messages then.
  */
 export class Ticker {
   readonly #options: TickerOptions;
@@ -29,28 +29,28 @@ export class Ticker {
     this.#options = options;
   }
 
-  /** Counts from now on. */
+  /** Starts counting ticks from now. */
   start(): void {
     this.#countedMs = this.#options.clock.monotonicMs();
     this.plan(this.#plannedTicks);
   }
 
-  /** Cancels the timer. Call `start` before anything else. */
+  /** Cancels the timer. Call `start` before using the ticker again. */
   stop(): void {
     this.#timer?.handle.cancel();
     this.#timer = undefined;
   }
 
   /**
-   * Returns how many ticks have passed since the last call, at most as many as were planned. `mayWait`: if the process
-   * is late, the last of them comes a tick later, so that it can first read what has arrived.
+   * Returns how many ticks have passed since the last call, but no more than were planned. With `mayWait`, a process
+   * that was stalled gets the last of them one tick later, so that it can first read the messages that have arrived.
    */
   take(mayWait: boolean): number {
     const { clock, tickMs, onLate } = this.#options;
     const nowMs = clock.monotonicMs();
     const lateMs = nowMs - this.#dueMs;
     const isLate = lateMs >= tickMs;
-    // Never twice in a row, or a process that is always late would never get there.
+    // It never waits twice in a row, or a process that is always late would never reach its timeout.
     this.#hasWaited = isLate && mayWait && !this.#hasWaited;
     if (isLate) {
       this.#countedMs += lateMs + (this.#hasWaited ? tickMs : 0);
@@ -62,7 +62,7 @@ export class Ticker {
     return ticks;
   }
 
-  /** Sets the timer to so many ticks (at least 1) after the last one that was taken. */
+  /** Sets the timer to `ticks` (at least 1) after the last tick that was taken. */
   plan(ticks: number): void {
     const { clock, timers, tickMs, onDue } = this.#options;
     this.#plannedTicks = ticks;

@@ -20,7 +20,7 @@ export interface UntilOthersLeadOptions {
   readonly clusterId: string;
   readonly self: PeerId;
   readonly others: readonly RaftPeer[];
-  /** How long the same leader must be there: longer than a leader without followers can last. */
+  /** How long a leader must stay in office. It must be longer than a leader without followers can last. */
   readonly provenMs: number;
   /** This member's state machine has applied nothing. */
   readonly isEmpty: boolean;
@@ -31,10 +31,11 @@ const answerTimeoutMs = 1000;
 const reportIntervalMs = 10_000;
 
 /**
- * Resolves when another member has led the same term for `provenMs`. This node does not take part meanwhile, so a
- * majority without it has the log. May wait forever, and logs this from time to time.
+ * Resolves with "led" when another member has led the same term for `provenMs`. This node does not take part meanwhile,
+ * so a majority without it has the log. The wait has no limit, and is logged periodically.
  *
- * "unfounded": no member has anything. All others wait for this one to found the group, so none would ever lead.
+ * Resolves with "unfounded" if no member has any data. The others are then waiting for this one to found the group, so
+ * none of them would ever lead.
  */
 export async function untilOthersLead(options: UntilOthersLeadOptions): Promise<"led" | "unfounded"> {
   const { clock, timers, logger, others, provenMs } = options;
@@ -59,7 +60,7 @@ export async function untilOthersLead(options: UntilOthersLeadOptions): Promise<
   }
 }
 
-/** Undefined if the member does not answer. */
+/** Asks a member for its state. Returns undefined if it does not answer. */
 async function ask(options: UntilOthersLeadOptions, { id, address }: RaftPeer): Promise<ExchangeResponse | undefined> {
   const { network, timers, clusterId, self } = options;
   const abort = new AbortController();

@@ -7,7 +7,7 @@ export interface WaitLimits {
   /** Aborted when the caller cancels. */
   readonly signal: AbortSignal | undefined;
   /** Message of the `deadline` error. */
-  readonly late: string;
+  readonly timeoutMessage: string;
 }
 
 /**
@@ -15,7 +15,7 @@ export interface WaitLimits {
  * when the caller cancelled, otherwise those of `wait`.
  */
 export function waitWithin<T>(limits: WaitLimits, wait: (signal: AbortSignal) => Promise<T>): Promise<T> {
-  const { timers, timeoutMs, signal, late } = limits;
+  const { timers, timeoutMs, signal, timeoutMessage } = limits;
   return new Promise((resolve, reject) => {
     const waiting = new AbortController();
     const end = (): void => {
@@ -28,7 +28,7 @@ export function waitWithin<T>(limits: WaitLimits, wait: (signal: AbortSignal) =>
       reject(error);
     };
     const onAbort = (): void => giveUp(new HoldfastError("cancelled", "the caller gave up"));
-    const timer = timers.after(timeoutMs, () => giveUp(new HoldfastError("deadline", late)));
+    const timer = timers.after(timeoutMs, () => giveUp(new HoldfastError("deadline", timeoutMessage)));
     if (signal?.aborted === true) return onAbort();
     signal?.addEventListener("abort", onAbort, { once: true });
     wait(waiting.signal).finally(end).then(resolve, reject);

@@ -2,7 +2,7 @@ import { assert } from "@holdfast/base";
 import type { Config, DurableState } from "../core/config.ts";
 import { createRaft } from "../core/create-raft.ts";
 import type { Entry, HardState, Membership, SnapshotMeta } from "../core/entries.ts";
-import { addedBehind, common, without, type IndexRanges } from "../core/index-ranges.ts";
+import { withAppended, intersection, without, type IndexRanges } from "../core/index-ranges.ts";
 import type { Message } from "../core/messages.ts";
 import type { CoreEvent, FetchRequest, PersistRequest, Reply } from "../core/output.ts";
 import type { RaftCore, RaftView } from "../core/raft-core.ts";
@@ -88,7 +88,7 @@ export class TestNode {
   /** Damages entries on the disk. Only while the node is down. */
   rot(from: LogIndex, to: LogIndex): void {
     const rest = without(this.disk.lost, { from, to });
-    this.disk.lost = [...rest, { from, to }].sort((left, right) => left.from - right.from).reduce(addedBehind, []);
+    this.disk.lost = [...rest, { from, to }].sort((left, right) => left.from - right.from).reduce(withAppended, []);
   }
 
   /** Crashes the node. Everything that was not on disk is lost. */
@@ -163,7 +163,7 @@ export class TestNode {
   finishFetch(): void {
     const fetch = this.pendingFetches.shift();
     if (fetch === undefined || this.core === undefined) return;
-    const isReadable = common(this.disk.lost, { from: fetch.fromIndex, to: fetch.toIndex }).length === 0;
+    const isReadable = intersection(this.disk.lost, { from: fetch.fromIndex, to: fetch.toIndex }).length === 0;
     assert(isReadable, "nobody asks for entries that are lost");
     const entries = this.disk.entries.filter((entry) => entry.index >= fetch.fromIndex && entry.index <= fetch.toIndex);
     const isThere = entries[0]?.index === fetch.fromIndex;
@@ -174,7 +174,7 @@ export class TestNode {
 /** The state with which a core starts from this disk. */
 export function bootFrom(disk: TestDisk, appliedIndex: LogIndex): DurableState {
   const termRuns: { term: Term; firstIndex: LogIndex }[] = [];
-  const isLost = (index: LogIndex): boolean => common(disk.lost, { from: index, to: index }).length > 0;
+  const isLost = (index: LogIndex): boolean => intersection(disk.lost, { from: index, to: index }).length > 0;
   for (const { term: trueTerm, index } of disk.entries) {
     const term = isLost(index) ? unknownTerm : trueTerm;
     if (termRuns[termRuns.length - 1]?.term !== term) termRuns.push({ term, firstIndex: index });

@@ -1,8 +1,16 @@
-import { assert, type Result, exhaustive, ok, refused, ByteReader, ByteWriter } from "@holdfast/base";
+import { assert, type Result, exhaustive, ok, refused, ByteReader, ByteWriter, sumOf } from "@holdfast/base";
 import { entryBytes, type Entry, type EntryId } from "../core/entries.ts";
 import type { Message } from "../core/messages.ts";
 import type { LogIndex, PeerId, Term } from "../core/types.ts";
-import { entryBytesMin, readEntry, readPeer, readSnapshotMeta, writeEntry, writeSnapshotMeta } from "./entry-codec.ts";
+import {
+  entryBytesMin,
+  readEntry,
+  readList,
+  readPeer,
+  readSnapshotMeta,
+  writeEntry,
+  writeSnapshotMeta,
+} from "./entry-codec.ts";
 
 /** Longer messages are refused without decoding them. */
 export const messageBytesMax = 64 * 1024 * 1024;
@@ -36,7 +44,7 @@ interface Header {
 
 /** Encodes a message: version, kind, from, to and term, then the fields of the kind; numbers as varints. */
 export function encodeMessage(message: Message): Uint8Array {
-  const writer = new ByteWriter(expectedBytes(message));
+  const writer = new ByteWriter(estimateMessageBytes(message));
   writer.byte(formatVersion);
   writer.byte(kindNumbers[message.kind]);
   writer.varint(message.from);
@@ -63,20 +71,22 @@ export function decodeMessage(bytes: Uint8Array): Result<Message, MessageProblem
   return reader.isComplete ? ok(message) : refused("malformed");
 }
 
-function expectedBytes(message: Message): number {
-  let bytes = 64;
-  if (message.kind === "appendRequest") for (const entry of message.entries) bytes += entryBytes(entry);
-  return bytes;
+/** The size that is assumed for a message without entries. */
+const smallMessageBytes = 64;
+
+/** Estimates the encoded size of a message. */
+export function estimateMessageBytes(message: Message): number {
+  return smallMessageBytes + ("entries" in message ? sumOf(message.entries, entryBytes) : 0);
 }
 
 function writeFields(writer: ByteWriter, message: Message): void {
   switch (message.kind) {
     case "voteRequest":
-      writer.byte((message.isPreVote ? 1 : 0) | (message.isTransfer ? 2 : 0));
+      writeFlags(writer, message.isPreVote, message.isTransfer);
       writeId(writer, message.last);
       return writeId(writer, message.commit);
     case "voteResponse":
-      writer.byte((message.isPreVote ? 1 : 0) | (message.isRejected ? 2 : 0));
+      writeFlags(writer, message.isPreVote, message.isRejected);
       return writeId(writer, message.commit);
     case "appendRequest":
       writeId(writer, message.previous);
@@ -86,7 +96,7 @@ function writeFields(writer: ByteWriter, message: Message): void {
       return;
     case "appendResponse":
       writer.varint(message.index);
-      writer.byte((message.hint === undefined ? 0 : 1) | (message.hasLost === true ? 2 : 0));
+      writeFlags(writer, message.hint !== undefined, message.hasLost === true);
       if (message.hint !== undefined) writeId(writer, message.hint);
       return;
     case "heartbeatRequest":
@@ -115,19 +125,12 @@ function writeFields(writer: ByteWriter, message: Message): void {
 function readFields(reader: ByteReader, kind: Message["kind"], header: Header): Message {
   switch (kind) {
     case "voteRequest": {
-      const flags = readFlags(reader);
-      return {
-        ...header,
-        kind,
-        isPreVote: flags.low,
-        isTransfer: flags.high,
-        last: readId(reader),
-        commit: readId(reader),
-      };
+      const [isPreVote, isTransfer] = readFlags(reader);
+      return { ...header, kind, isPreVote, isTransfer, last: readId(reader), commit: readId(reader) };
     }
     case "voteResponse": {
-      const flags = readFlags(reader);
-      return { ...header, kind, isPreVote: flags.low, isRejected: flags.high, commit: readId(reader) };
+      const [isPreVote, isRejected] = readFlags(reader);
+      return { ...header, kind, isPreVote, isRejected, commit: readId(reader) };
     }
     case "appendRequest": {
       const previous = readId(reader);
@@ -136,13 +139,11 @@ function readFields(reader: ByteReader, kind: Message["kind"], header: Header): 
     }
     case "appendResponse": {
       const index = readIndex(reader);
-      const flags = readFlags(reader);
-      if (!flags.low) {
-        if (flags.high) reader.fail();
-        return { ...header, kind, index };
-      }
+      const [hasHint, hasLost] = readFlags(reader);
+      if (hasLost && !hasHint) reader.fail();
+      if (!hasHint) return { ...header, kind, index };
       const response = { ...header, kind, index, hint: readId(reader) };
-      return flags.high ? { ...response, hasLost: true } : response;
+      return hasLost ? { ...response, hasLost } : response;
     }
     case "heartbeatRequest":
       return { ...header, kind, commit: readId(reader), round: reader.varint() };
@@ -178,10 +179,15 @@ function readIndex(reader: ByteReader): LogIndex {
   return reader.varint() as LogIndex;
 }
 
-function readFlags(reader: ByteReader): { readonly low: boolean; readonly high: boolean } {
+/** Writes two booleans as the lowest bits of one byte. */
+function writeFlags(writer: ByteWriter, first: boolean, second: boolean): void {
+  writer.byte((first ? 1 : 0) | (second ? 2 : 0));
+}
+
+function readFlags(reader: ByteReader): readonly [boolean, boolean] {
   const flags = reader.byte();
   if (flags > 3) reader.fail();
-  return { low: (flags & 1) !== 0, high: (flags & 2) !== 0 };
+  return [(flags & 1) !== 0, (flags & 2) !== 0];
 }
 
 function readEntries(reader: ByteReader, previousIndex: number): readonly Entry[] {
@@ -193,17 +199,14 @@ function readEntries(reader: ByteReader, previousIndex: number): readonly Entry[
   return entries;
 }
 
+function readForwarded(reader: ByteReader): readonly Entry[] {
+  return readList(reader, entryBytesMin + 1, () => readEntry(reader, readIndex(reader)));
+}
+
 function writeForwarded(writer: ByteWriter, entries: readonly Entry[]): void {
   writer.varint(entries.length);
   for (const entry of entries) {
     writer.varint(entry.index);
     writeEntry(writer, entry);
   }
-}
-
-function readForwarded(reader: ByteReader): readonly Entry[] {
-  const count = reader.count(entryBytesMin + 1);
-  const entries: Entry[] = [];
-  for (let index = 0; index < count && !reader.isFailed; index++) entries.push(readEntry(reader, readIndex(reader)));
-  return entries;
 }

@@ -91,14 +91,14 @@ export function readSnapshotMeta(reader: ByteReader): SnapshotMeta {
   return { index, term, membership };
 }
 
-/** A byte that must be 0 or 1. */
+/** Reads a boolean, whose byte must be 0 or 1. */
 export function readFlag(reader: ByteReader): boolean {
   const value = reader.byte();
   if (value > 1) reader.fail();
   return value === 1;
 }
 
-/** A peer's id; 0 = none. */
+/** Reads a peer's id, which may be `nobody`. */
 export function readPeer(reader: ByteReader): PeerId {
   const value = reader.varint();
   if (value > 0xffff_ffff) reader.fail();
@@ -111,7 +111,8 @@ function readChoice<T>(reader: ByteReader, choices: readonly T[], otherwise: T):
   return choice ?? otherwise;
 }
 
-function readList<T>(reader: ByteReader, itemBytesMin: number, readItem: () => T): readonly T[] {
+/** Reads a count and then that many items, each of at least `itemBytesMin` bytes. Stops at the first error. */
+export function readList<T>(reader: ByteReader, itemBytesMin: number, readItem: () => T): readonly T[] {
   const count = reader.count(itemBytesMin);
   const items: T[] = [];
   for (let index = 0; index < count && !reader.isFailed; index++) items.push(readItem());

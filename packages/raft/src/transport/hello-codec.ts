@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { assert, toHex } from "@holdfast/base";
+import { fromHex, must, toHex } from "@holdfast/base";
 import { CofounderSchema, Standing as WirePeerStatus, type Cofounder } from "@holdfast/proto/raft/v1/raft";
 import type { PeerId } from "../core/types.ts";
 import type { PeerStatus } from "./transport.ts";
@@ -31,16 +31,10 @@ export function cofoundersToWire(cofounders: ReadonlyMap<PeerId, string>): Cofou
 
 /** Converts the message to the founders' folder ids. */
 export function cofoundersFromWire(wire: readonly Cofounder[]): ReadonlyMap<PeerId, string> {
-  return new Map(wire.map(({ member, incarnation }) => [member as PeerId, hexOf(incarnation)]));
+  return new Map(wire.map(({ member, incarnation }) => [member as PeerId, toHex(incarnation)]));
 }
 
-/** Bytes as lower-case hex digits. Folder ids are compared and stored in this form. */
-export function hexOf(bytes: Uint8Array): string {
-  return toHex(bytes);
-}
-
-/** The reverse of `hexOf`. */
+/** Decodes an id that this process has encoded as hex, the form in which folder ids are compared. */
 export function bytesOfHex(hex: string): Uint8Array {
-  assert(/^([0-9a-f]{2})*$/.test(hex), "hex digits come in pairs");
-  return Uint8Array.from(Buffer.from(hex, "hex"));
+  return must(fromHex(hex), "hex digits come in pairs");
 }

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { equalBytes, HoldfastError } from "@holdfast/base";
+import { equalBytes, HoldfastError, toHex } from "@holdfast/base";
 import {
   ExchangeResponseSchema,
   RaftService,
@@ -10,7 +10,7 @@ import { serve, type CallContext, type ServedService, type ServiceHandlers } fro
 import type { Message } from "../core/messages.ts";
 import type { LogIndex, PeerId, Term } from "../core/types.ts";
 import { decodeMessage } from "./codec.ts";
-import { bytesOfHex, cofoundersToWire, hexOf, peerStatusToWire } from "./hello-codec.ts";
+import { bytesOfHex, cofoundersToWire, peerStatusToWire } from "./hello-codec.ts";
 import { PeerSender, type SenderOptions } from "./peer-sender.ts";
 import { isOfLeader, type PeerHello, type PeerStatus, type Transport, type TransportListener } from "./transport.ts";
 
@@ -116,9 +116,9 @@ export class NetworkTransport implements Transport {
       const listener = this.#requireListener();
       if (!equalBytes(frame.incarnation, incarnationBytes)) {
         incarnationBytes = frame.incarnation;
-        incarnation = hexOf(incarnationBytes);
+        incarnation = toHex(incarnationBytes);
       }
-      if (frame.isHello) ({ address } = frame);
+      if (frame.isHello) address = frame.address;
       if (!this.#isListed(from)) {
         // The sender wants to join and is in no list. It can't be a leader, because a leader is never undecided.
         if (frame.isUndecided) throw this.#misaddressed(frame);
@@ -228,7 +228,7 @@ export class NetworkTransport implements Transport {
 function helloOf(frame: ExchangeRequest, incarnation: string): PeerHello {
   return {
     incarnation,
-    life: hexOf(frame.life),
+    life: toHex(frame.life),
     durableTerm: Number(frame.durableTerm) as Term,
     durableVote: frame.durableVote as PeerId,
     durableIndex: Number(frame.durableIndex) as LogIndex,

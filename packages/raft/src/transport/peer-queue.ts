@@ -1,5 +1,6 @@
-import { entryBytes } from "../core/entries.ts";
+import { sumOf } from "@holdfast/base";
 import type { AppendRequest, Message } from "../core/messages.ts";
+import { estimateMessageBytes } from "./codec.ts";
 
 /** Limits of the queue for one peer. */
 export interface PeerQueueLimits {
@@ -12,8 +13,8 @@ interface QueuedMessage {
   readonly bytes: number;
 }
 
-/** Size that is assumed for a message without entries. */
-const smallMessageBytes = 64;
+/** The array is copied only when more slots than this, and more than half of all, are unused. */
+const unusedSlotsMax = 64;
 
 /**
  * Messages waiting for one peer. While it is connected, the oldest ones are dropped when a limit is reached. Otherwise
@@ -41,13 +42,11 @@ export class PeerQueue {
    * information.
    */
   push(message: Message): number {
-    if (!this.#isConnected) return this.length + 1 - this.#keepNewest(message);
-    if (this.length > 0 && isSaidBy(message, this.#messages.at(-1)?.message)) {
-      this.#messages.pop();
-      this.#bytes -= smallMessageBytes;
-    }
+    if (!this.#isConnected) return this.#keepNewest(message);
+    if (this.length > 0 && supersedes(message, this.#messages.at(-1)?.message))
+      this.#bytes -= this.#messages.pop()?.bytes ?? 0;
     const before = this.length;
-    const bytes = sizeOf(message);
+    const bytes = estimateMessageBytes(message);
     this.#messages.push({ message, bytes });
     this.#bytes += bytes;
     while (this.length > 1 && (this.length > this.#limits.messagesMax || this.#bytes > this.#limits.bytesMax))
@@ -58,7 +57,8 @@ export class PeerQueue {
   /** Takes the oldest messages: about `bytesMax` in total, but at least one if there is any. */
   take(bytesMax: number): Message[] {
     const taken: Message[] = [];
-    for (let bytes = 0; this.length > 0;) {
+    let bytes = 0;
+    while (this.length > 0) {
       const next = this.#messages[this.#head];
       if (next === undefined || (taken.length > 0 && bytes + next.bytes > bytesMax)) break;
       taken.push(next.message);
@@ -81,20 +81,21 @@ export class PeerQueue {
     this.#isConnected = true;
   }
 
+  /** Replaces the waiting messages of the same kind. Returns how many messages were dropped. */
   #keepNewest(message: Message): number {
+    const before = this.length;
     const others = this.#messages.slice(this.#head).filter((queued) => queued.message.kind !== message.kind);
     const isKept = !(message.kind === "appendRequest" && message.entries.length > 0);
-    this.#messages = isKept ? [...others, { message, bytes: smallMessageBytes }] : others;
+    this.#messages = isKept ? [...others, { message, bytes: estimateMessageBytes(message) }] : others;
     this.#head = 0;
-    this.#bytes = this.#messages.length * smallMessageBytes;
-    return this.#messages.length;
+    this.#bytes = sumOf(this.#messages, (queued) => queued.bytes);
+    return before + 1 - this.length;
   }
 
   #shift(): void {
     this.#bytes -= this.#messages[this.#head]?.bytes ?? 0;
     this.#head++;
-    // Copies the array only rarely, so that taking a message has constant cost on average.
-    if (this.#head > 64 && this.#head * 2 > this.#messages.length) {
+    if (this.#head > unusedSlotsMax && this.#head * 2 > this.#messages.length) {
       this.#messages = this.#messages.slice(this.#head);
       this.#head = 0;
     }
@@ -106,7 +107,8 @@ export function isBareAppend(message: Message): message is AppendRequest {
   return message.kind === "appendRequest" && message.entries.length === 0;
 }
 
-function isSaidBy(next: Message, waiting: Message | undefined): boolean {
+/** Whether `next` makes the waiting message redundant, because it contains the same information. */
+function supersedes(next: Message, waiting: Message | undefined): boolean {
   return (
     waiting !== undefined &&
     isBareAppend(waiting) &&
@@ -116,12 +118,4 @@ function isSaidBy(next: Message, waiting: Message | undefined): boolean {
     next.previous.index === waiting.previous.index &&
     next.commit >= waiting.commit
   );
-}
-
-function sizeOf(message: Message): number {
-  let bytes = smallMessageBytes;
-  if (message.kind === "appendRequest" || message.kind === "forwardedProposal") {
-    for (const entry of message.entries) bytes += entryBytes(entry);
-  }
-  return bytes;
 }

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { backOffMs, isHoldfastError } from "@holdfast/base";
+import { backOffMs, isHoldfastError, toHex } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import {
   ExchangeRequestSchema,
@@ -13,7 +13,7 @@ import type { EntryId } from "../core/entries.ts";
 import type { Message } from "../core/messages.ts";
 import type { LogIndex, PeerId } from "../core/types.ts";
 import { encodeMessage } from "./codec.ts";
-import { bytesOfHex, cofoundersFromWire, hexOf, peerStatusFromWire } from "./hello-codec.ts";
+import { bytesOfHex, cofoundersFromWire, peerStatusFromWire } from "./hello-codec.ts";
 import { isBareAppend, PeerQueue, type PeerQueueLimits } from "./peer-queue.ts";
 import type { PeerAnswer, PeerHello } from "./transport.ts";
 
@@ -223,7 +223,7 @@ export class PeerSender {
 
 function answerOf(answer: ExchangeResponse): PeerAnswer {
   return {
-    incarnation: hexOf(answer.incarnation),
+    incarnation: toHex(answer.incarnation),
     peerStatus: peerStatusFromWire(answer.standing),
     hasHistory: answer.hasHistory,
     round: answer.round,

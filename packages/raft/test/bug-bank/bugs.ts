@@ -283,8 +283,8 @@ export const plantedBugs: readonly PlantedBug[] = [
     patches: [
       core(
         "log-repair.ts",
-        'takeBehind(state, gap, entry) === "agrees"',
-        'entry.index === gap.to ? fill(state, [...regainedOf(state), entry]) === undefined : takeBehind(state, gap, entry) === "agrees"',
+        'repairGap(state, gap, entry) === "agrees"',
+        'entry.index === gap.to ? fill(state, [...regainedOf(state), entry]) === undefined : repairGap(state, gap, entry) === "agrees"',
       ),
     ],
     finder: "random",

@@ -7,6 +7,12 @@ const inMembership = (file: string, find: string, replace: string): Patch => ({
   replace,
 });
 
+const inPeerListener = (find: string, replace: string): Patch => ({
+  file: "packages/raft/src/node/peer-listener.ts",
+  find,
+  replace,
+});
+
 /** Bugs outside the core, each with a test of its own that looks for it. */
 export const furtherBugs: readonly Defect[] = [
   {
@@ -25,7 +31,7 @@ export const furtherBugs: readonly Defect[] = [
   },
   {
     name: "leaderWordUnheard",
-    patches: [inMembership("members.ts", "this.#promises.noteHeld(peer, incarnation, held)", "undefined")],
+    patches: [inPeerListener("this.#options.members.promises.noteHeld(peer, incarnation, held)", "undefined")],
   },
   {
     name: "leaderTermUnheard",
@@ -60,7 +66,7 @@ export const furtherBugs: readonly Defect[] = [
   },
   {
     name: "foundersForgotten",
-    patches: [inMembership("members.ts", "this.#promises.cofounders", "new Map()")],
+    patches: [inPeerListener("this.#options.members.promises.cofounders", "new Map()")],
   },
   {
     name: "joinersVouch",

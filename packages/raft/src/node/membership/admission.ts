@@ -11,17 +11,18 @@ export interface AdmissionDecision {
 const nobodyKnown: ReadonlyMap<PeerId, string> = new Map();
 
 /**
- * Decides whether a node with a new folder founds a group with the others, or is a member that lost its folder and must
- * join again. A group is founded once, with all members present. Otherwise members that lost their folders while the
- * others are down could found a second group.  An answer from a member that knows no other folder for this node proves
- * nothing, because that member may not have heard of it. Founding is safe if no member has taken part in a term: every
- * acknowledged entry was acknowledged by a majority, so at least one of these members would have a history or a lost
- * folder.  A node that founds because all are new also knows that the others' folders are new, since they answered
- * after it knew these folders (`round`). It can confirm this to them later, when the group has a history. Without this,
- * a member that could not write its founding (because its disk was full) would never get a vote, although the group may
- * need it (VOPR seed 858). A node that founds because of such a confirmation passes on only that confirmation, because
- * what it hears itself is from a later time. A node that joins confirms nothing, because the group already existed when
- * it met the others.
+ * Decides whether a node with a new folder founds a group with the others, or has lost its folder and must join again.
+ *
+ * A group is founded only once, with all members present. Otherwise, members that lost their folders while the others
+ * are down could found a second group. It proves nothing that a member knows no other folder for this node, because
+ * that member may never have heard of it. Founding is safe if no member has taken part in a term: every acknowledged
+ * entry was stored by a majority, so at least one member would have a history or a lost folder.
+ *
+ * A founder knows that the others' folders were new too, because they answered after it had learned their ids (see
+ * `round`). It can confirm this to them later, when the group has a history. Without that, a member that could not
+ * write its founding record, for example on a full disk, would never get a vote that the group may need (VOPR seed
+ * 858). A node that founds because of such a confirmation passes on only that confirmation, because its own
+ * observations are from a later time. A node that joins confirms nothing.
  */
 export class Admission {
   readonly #self: { readonly id: PeerId; readonly incarnation: string };
@@ -55,7 +56,7 @@ export class Admission {
     const isGroup = isLed || answers.some(({ hasHistory }) => hasHistory);
     // A member that does not answer may be the one that can confirm this folder. Without a leader, joining earlier
     // would gain nothing.
-    if (!this.#isHeard && !(isGroup && isLed)) return { kind: "wait", cofounders: nobodyKnown };
+    if (!this.#haveAllAnswered && !(isGroup && isLed)) return { kind: "wait", cofounders: nobodyKnown };
     const heard = new Map([...this.#answers].map(([peer, { incarnation }]) => [peer, incarnation]));
     return isGroup ? { kind: "join", cofounders: nobodyKnown } : { kind: "found", cofounders: heard };
   }
@@ -74,7 +75,7 @@ export class Admission {
   }
 
   /** Whether all members answered after this node knew all folder ids. */
-  get #isHeard(): boolean {
+  get #haveAllAnswered(): boolean {
     const answers = [...this.#answers.values()];
     return answers.length === this.#others.length && answers.every(({ round }) => round === this.#round);
   }

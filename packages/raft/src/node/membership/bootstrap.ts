@@ -48,7 +48,7 @@ export class Bootstrap {
   #joinState: JoinState;
   #ticks = 0;
   #isDecided: boolean;
-  #isLed = false;
+  #hasHeardLeader = false;
 
   constructor(options: BootstrapOptions) {
     this.#options = options;
@@ -76,7 +76,7 @@ export class Bootstrap {
     return this.#unheard.size === 0 || this.#ticks >= this.#options.confirmationTicksMax;
   }
 
-  /** Returns whether the other members should be asked now. */
+  /** Counts a tick. Returns whether it is time to send another hello to the other members. */
   tick(): boolean {
     this.#ticks++;
     return this.#joinState !== "member" && this.#ticks % helloTicks === 0;
@@ -93,13 +93,13 @@ export class Bootstrap {
 
   /** Call it when there is a leader. */
   heardLeader(): void {
-    this.#isLed = true;
+    this.#hasHeardLeader = true;
   }
 
-  /** Returns how the new log begins, once, as soon as it is decided. */
+  /** Returns how the new log begins on the first call after that is decided, and undefined on every other call. */
   decide(): NewLog | undefined {
     if (this.#isDecided) return undefined;
-    const { kind, cofounders } = this.#admission.decide(this.#isLed && this.#ticks >= confirmationTicks);
+    const { kind, cofounders } = this.#admission.decide(this.#hasHeardLeader && this.#ticks >= confirmationTicks);
     if (kind === "wait") return undefined;
     if (kind === "found" && this.#options.isFounded === true) return undefined;
     this.#isDecided = true;

@@ -1,8 +1,5 @@
 import type { LogIndex } from "../../core/types.ts";
 
-/** After so many rounds the comparison starts again. */
-const roundsMax = 10;
-
 /**
  * Decides whether a learner is fast enough to get a vote (dissertation §4.2.1). Entries are sent in rounds; each round
  * ends at the leader's last entry when it began. If a round takes less than an election timeout, the learner would not
@@ -10,7 +7,6 @@ const roundsMax = 10;
  */
 export class CatchUp {
   readonly #electionMs: number;
-  #round = 0;
   #targetIndex: LogIndex;
   #startedMs: number;
 
@@ -20,21 +16,10 @@ export class CatchUp {
     this.#startedMs = begin.nowMs;
   }
 
-  /** Number of completed rounds. */
-  get rounds(): number {
-    return this.#round;
-  }
-
   /** Call it with the current positions. Returns true when the learner may get a vote. */
   observe(now: { readonly matchIndex: LogIndex; readonly lastIndex: LogIndex; readonly nowMs: number }): boolean {
     if (now.matchIndex < this.#targetIndex) return false;
-    const isFast = now.nowMs - this.#startedMs <= this.#electionMs;
-    this.#round++;
-    if (isFast || this.#round >= roundsMax) {
-      // The learner was too slow in all rounds, so start again.
-      this.#round = isFast ? this.#round : 0;
-      if (isFast) return true;
-    }
+    if (now.nowMs - this.#startedMs <= this.#electionMs) return true;
     this.#targetIndex = now.lastIndex;
     this.#startedMs = now.nowMs;
     return false;

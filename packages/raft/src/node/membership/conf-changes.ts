@@ -1,5 +1,5 @@
 import type { ConfigurationChange, MemberStep } from "../../core/entries.ts";
-import { membersOf } from "../../core/membership.ts";
+import { isJoint, membersOf } from "../../core/membership.ts";
 import type { RaftView } from "../../core/raft-core.ts";
 import { nobody, type PeerId } from "../../core/types.ts";
 import { CatchUp } from "./catch-up.ts";
@@ -8,12 +8,12 @@ import type { Members } from "./members.ts";
 
 /** How long a new leader waits, in election timeouts, so that it can register several members with one change. */
 const patienceElections = 2;
-/** After so many election timeouts without a message, a folder id is forgotten. */
+/** A folder id is forgotten after this many election timeouts without a message. */
 const seenElections = 10;
 
 /**
- * The membership changes that a leader makes by itself: it registers the members' folder ids, readmits members that
- * lost their folder, and gives learners a vote when they have caught up (dissertation §4.2.1).
+ * Plans the membership changes that a leader makes automatically: it registers the members' folder ids, readmits
+ * members that lost their folder, and gives learners a vote when they have caught up (dissertation §4.2.1).
  */
 export class ConfChanges {
   readonly #electionMs: number;
@@ -29,7 +29,7 @@ export class ConfChanges {
     this.#members = members;
   }
 
-  /** Call it for every message: this folder id speaks for the member. */
+  /** Records the folder id that a member currently uses. Call this for every message. */
   saw(peer: PeerId, incarnation: string, nowMs: number): void {
     this.#seen.set(peer, { incarnation, atMs: nowMs });
   }
@@ -46,11 +46,13 @@ export class ConfChanges {
     }
     this.#readySinceMs ??= nowMs;
     const caughtUp = this.#observeLearners(view, nowMs);
-    if (this.#isUnderWay || nowMs < this.#notBeforeMs || view.membership.votersOutgoing.length > 0) return undefined;
-    const isPatient = nowMs - this.#readySinceMs < patienceElections * this.#electionMs;
+    if (this.#isUnderWay || nowMs < this.#notBeforeMs || isJoint(view.membership)) return undefined;
+    const mayWaitForOthers = nowMs - this.#readySinceMs < patienceElections * this.#electionMs;
     const seen = this.#seenSince(nowMs - seenElections * this.#electionMs);
     const change =
-      this.#readmission(view, seen) ?? this.#registration(view, seen, isPatient) ?? this.#promotion(view, caughtUp);
+      this.#readmission(view, seen) ??
+      this.#registration(view, seen, mayWaitForOthers) ??
+      this.#promotion(view, caughtUp);
     if (change === undefined) return undefined;
     this.#isUnderWay = true;
     // A refused change is not repeated at once, because every refusal costs an empty entry.
@@ -58,7 +60,7 @@ export class ConfChanges {
     return change;
   }
 
-  /** Whether a learner's catching up is being timed. Then `next` must be called at every tick. */
+  /** Whether a learner's progress is being timed, which requires calling `next` at every tick. */
   get isTiming(): boolean {
     return this.#catchUps.size > 0;
   }
@@ -95,8 +97,8 @@ export class ConfChanges {
     const { memberInfo } = this.#members;
     for (const peer of membersOf(view.membership)) {
       const known = memberInfo.get(peer);
-      const incarnation = seen.get(peer) ?? "";
-      if (peer === view.id || incarnation === "" || (known?.incarnation ?? "") === "") continue;
+      const incarnation = seen.get(peer);
+      if (peer === view.id || incarnation === undefined || !isRegistered(known)) continue;
       if (incarnation === known?.incarnation) continue;
       // If this is the last other voter, readmitting it leaves a group that can't lose any member. The folder is
       // already lost anyway.
@@ -110,15 +112,17 @@ export class ConfChanges {
   #registration(
     view: RaftView,
     seen: ReadonlyMap<PeerId, string>,
-    isPatient: boolean,
+    mayWaitForOthers: boolean,
   ): ConfigurationChange | undefined {
     const { memberInfo } = this.#members;
-    const unknown = membersOf(view.membership).filter((peer) => (memberInfo.get(peer)?.incarnation ?? "") === "");
-    const heard = unknown.filter((peer) => (seen.get(peer) ?? "") !== "");
-    const [first] = heard;
-    if (first === undefined || (isPatient && heard.length < unknown.length)) return undefined;
-    const infos = heard.map((peer) => this.#infoOf(peer, seen.get(peer) ?? ""));
-    return changeOf([{ action: "update", peer: first }], infos);
+    const unknown = membersOf(view.membership).filter((peer) => !isRegistered(memberInfo.get(peer)));
+    const infos = unknown.flatMap((peer) => {
+      const incarnation = seen.get(peer);
+      return incarnation === undefined ? [] : [this.#infoOf(peer, incarnation)];
+    });
+    const [first] = infos;
+    if (first === undefined || (mayWaitForOthers && infos.length < unknown.length)) return undefined;
+    return changeOf([{ action: "update", peer: first.peer }], infos);
   }
 
   #promotion(view: RaftView, caughtUp: ReadonlySet<PeerId>): ConfigurationChange | undefined {
@@ -146,7 +150,12 @@ export class ConfChanges {
   }
 }
 
-/** A configuration change with member info. */
+/** Whether the log contains the member's folder id. */
+function isRegistered(info: MemberInfo | undefined): boolean {
+  return info !== undefined && info.incarnation !== "";
+}
+
+/** Creates a configuration change that carries member info. */
 export function changeOf(steps: readonly MemberStep[], infos: readonly MemberInfo[]): ConfigurationChange {
   const version = steps.length === 1 ? 1 : 2;
   return { version, transition: "auto", steps, context: encodeMemberInfo(infos) };

@@ -1,8 +1,8 @@
-import { ByteReader, ByteWriter } from "@holdfast/base";
+import { ByteReader, ByteWriter, toHex } from "@holdfast/base";
 import type { Entry, SnapshotMeta } from "../../core/entries.ts";
 import { nobody, type LogIndex, type PeerId } from "../../core/types.ts";
-import { readFlag, readPeer } from "../../transport/entry-codec.ts";
-import { bytesOfHex, hexOf } from "../../transport/hello-codec.ts";
+import { readFlag, readList, readPeer } from "../../transport/entry-codec.ts";
+import { bytesOfHex } from "../../transport/hello-codec.ts";
 
 /** What the log says about a member, besides its role. */
 export interface MemberInfo {
@@ -48,17 +48,13 @@ export function isMemberInfoNewer(bytes: Uint8Array): boolean {
 export function decodeMemberInfo(bytes: Uint8Array): readonly MemberInfo[] {
   const reader = new ByteReader(bytes);
   if (bytes.length === 0 || reader.byte() !== formatVersion) return [];
-  const infos: MemberInfo[] = [];
-  const count = reader.count(infoBytesMin);
-  for (let position = 0; position < count && !reader.isFailed; position++) {
-    infos.push({
-      peer: readPeer(reader),
-      address: new TextDecoder().decode(reader.sized()),
-      incarnation: hexOf(reader.sized()),
-      isVoterWanted: readFlag(reader),
-      replaces: readPeer(reader),
-    });
-  }
+  const infos = readList(reader, infoBytesMin, () => ({
+    peer: readPeer(reader),
+    address: new TextDecoder().decode(reader.sized()),
+    incarnation: toHex(reader.sized()),
+    isVoterWanted: readFlag(reader),
+    replaces: readPeer(reader),
+  }));
   return reader.isComplete ? infos : [];
 }
 
@@ -66,7 +62,7 @@ export function decodeMemberInfo(bytes: Uint8Array): readonly MemberInfo[] {
 export class MemberInfoHistory {
   /** In ascending order. The first element belongs to the start of the log. */
   #history: { readonly index: LogIndex; readonly memberInfo: MemberInfoMap }[] = [];
-  /** Of the last element. Every read of files asks for it, and V8 14 kept deoptimising code that took it from there. */
+  /** The info of the last element. It is cached because every read needs it, and V8 14 kept deoptimising the lookup. */
   #current: MemberInfoMap = new Map();
 
   constructor(start: SnapshotMeta) {

@@ -1,20 +1,19 @@
-import type { Entry, EntryId, SnapshotMeta } from "../../core/entries.ts";
+import type { Entry, Membership, SnapshotMeta } from "../../core/entries.ts";
 import type { Message } from "../../core/messages.ts";
-import type { Membership } from "../../core/entries.ts";
 import { membersOf } from "../../core/membership.ts";
 import type { LogIndex, PeerId } from "../../core/types.ts";
 import type { RaftPeer } from "../../api.ts";
 import type { LogBoot } from "../../log-store/log-store.ts";
-import type { PeerHello, PeerStatus } from "../../transport/transport.ts";
+import type { PeerStatus } from "../../transport/transport.ts";
 import { MemberInfoHistory, type MemberInfoMap } from "./member-info.ts";
 import { PromiseMemory } from "./promises.ts";
 
 /** The members of the group, their addresses, and their promises: the votes and acknowledgements that they gave. */
 export class Members {
+  readonly promises: PromiseMemory;
+  readonly infoHistory: MemberInfoHistory;
   readonly #self: PeerId;
   #configured: readonly RaftPeer[];
-  readonly #promises: PromiseMemory;
-  #infoHistory: MemberInfoHistory;
   /** Configuration entries that are being applied. */
   #applying: Entry[] = [];
 
@@ -28,15 +27,15 @@ export class Members {
   }) {
     this.#self = options.self;
     this.#configured = options.configured;
-    this.#promises = new PromiseMemory(options.self, options.promises);
-    this.#infoHistory = new MemberInfoHistory(options.boot.logStart);
+    this.promises = new PromiseMemory(options.self, options.promises);
+    this.infoHistory = new MemberInfoHistory(options.boot.logStart);
     for (const entry of options.boot.configurationEntries)
-      if (entry.index <= options.appliedIndex) this.#infoHistory.take(entry);
+      if (entry.index <= options.appliedIndex) this.infoHistory.take(entry);
   }
 
   /** The latest member info. */
   get memberInfo(): MemberInfoMap {
-    return this.#infoHistory.current;
+    return this.infoHistory.current;
   }
 
   /**
@@ -69,14 +68,6 @@ export class Members {
       });
   }
 
-  /**
-   * Call it when a member opens a stream. Returns false when the member has lost votes or acknowledgements that it
-   * gave.
-   */
-  hasKeptPromises(peer: PeerId, hello: PeerHello): boolean {
-    return !this.#promises.hasLostPromises(peer, hello);
-  }
-
   /** How a peer with this folder id is treated. */
   peerStatusOf(peer: PeerId, incarnation: string): PeerStatus {
     const known = this.memberInfo.get(peer)?.incarnation ?? "";
@@ -85,36 +76,7 @@ export class Members {
 
   /** Records the promises in a message, unless it comes from an unknown folder (which a leader's message may). */
   note(message: Message, incarnation: string): void {
-    if (this.peerStatusOf(message.from, incarnation) === "member") this.#promises.note(message, incarnation);
-  }
-
-  /** Records that this node founds the group, and which folder ids of the others were new at that time. */
-  foundedWith(cofounders: ReadonlyMap<PeerId, string>): void {
-    for (const [peer, incarnation] of cofounders) this.#promises.noteCofounder(peer, incarnation);
-  }
-
-  /** The folder ids recorded by `foundedWith`. */
-  get cofounders(): ReadonlyMap<PeerId, string> {
-    return this.#promises.cofounders;
-  }
-
-  /** Records which entries a leader has on disk, according to its own message. */
-  noteHeld(peer: PeerId, incarnation: string, held: EntryId): void {
-    this.#promises.noteHeld(peer, incarnation, held);
-  }
-
-  /** New promises that should be included in the next write to the log. */
-  takeDuePromises(nowMs: number): Uint8Array | undefined {
-    return this.#promises.takeDue(nowMs);
-  }
-
-  get hasChangedPromises(): boolean {
-    return this.#promises.isChanged;
-  }
-
-  /** All new promises, to be stored. */
-  takeChangedPromises(): Uint8Array | undefined {
-    return this.#promises.takeChanged();
+    if (this.peerStatusOf(message.from, incarnation) === "member") this.promises.note(message, incarnation);
   }
 
   /** Call it when these entries are passed to the state machine. */
@@ -127,29 +89,14 @@ export class Members {
     let isChanged = false;
     for (let first = this.#applying[0]; first !== undefined && first.index <= index; first = this.#applying[0]) {
       this.#applying.shift();
-      if (this.#infoHistory.take(first)) isChanged = true;
+      if (this.infoHistory.take(first)) isChanged = true;
     }
     return isChanged;
-  }
-
-  /** Computes the info again from all applied configuration entries in the log, some of which were missing before. */
-  rederive(entries: readonly Entry[]): void {
-    this.#infoHistory.rederive(entries);
   }
 
   /** Call it when a snapshot replaced the log. */
   restart(meta: SnapshotMeta): void {
     this.#applying = [];
-    this.#infoHistory.restart(meta);
-  }
-
-  /** Returns the new start of the log with the info at its index. */
-  compact(start: SnapshotMeta): SnapshotMeta {
-    return this.#infoHistory.compact(start);
-  }
-
-  /** Adds the info at its index to a position. */
-  describe(meta: SnapshotMeta): SnapshotMeta {
-    return this.#infoHistory.describe(meta);
+    this.infoHistory.restart(meta);
   }
 }

@@ -1,14 +1,14 @@
-import { ByteReader, ByteWriter } from "@holdfast/base";
+import { ByteReader, ByteWriter, toHex } from "@holdfast/base";
 import type { EntryId } from "../../core/entries.ts";
 import type { Message } from "../../core/messages.ts";
 import type { LogIndex, PeerId } from "../../core/types.ts";
-import { readFlag, readPeer } from "../../transport/entry-codec.ts";
-import { bytesOfHex, hexOf } from "../../transport/hello-codec.ts";
+import { readFlag, readList, readPeer } from "../../transport/entry-codec.ts";
+import { bytesOfHex } from "../../transport/hello-codec.ts";
 import { isOfLeader, type PeerHello } from "../../transport/transport.ts";
 
 interface Promises {
   readonly incarnation: string;
-  /** The last entry that it had on disk in `ackTerm`, the highest term in which it acknowledged or led. */
+  /** The last entry that the member had on disk in `ackTerm`, the highest term in which it acknowledged or led. */
   ackTerm: number;
   ackIndex: number;
   /** The highest term in which it voted for this node. */
@@ -21,16 +21,13 @@ const formatVersion = 2;
 /** Peer, length of the folder id, two terms and an index take at least one byte each. Version 2 added a flag. */
 const promisesBytesMin = 5;
 /** Number of processes remembered per member. Messages of older ones don't arrive any more. */
-const livesMax = 16;
+const processesMax = 16;
 
 /** Promises are written after this time at the latest, if no other write includes them. */
 export const promisesKeptMs = 250;
 
-/**
- * Minimum time between two writes that include promises. This is safe, because an old copy of a folder is older than
- * that.
- */
-const rideMs = 50;
+/** The minimum time between two writes that include promises. A restored copy of a folder is always older than this. */
+const writeIntervalMsMin = 50;
 
 /**
  * Remembers the votes and acknowledgements of the other members, which were durable there when they were sent. If a
@@ -105,10 +102,10 @@ export class PromiseMemory {
     const known = hello.life === "" ? undefined : verdicts.get(hello.life);
     if (known !== undefined) return known;
     const promises = this.#promises.get(peer);
-    const verdict = promises?.incarnation === hello.incarnation && isLess(hello, promises, this.#self);
+    const verdict = promises?.incarnation === hello.incarnation && lacksPromised(hello, promises, this.#self);
     verdicts.set(hello.life, verdict);
     const [oldest] = verdicts.keys();
-    if (verdicts.size > livesMax && oldest !== undefined) verdicts.delete(oldest);
+    if (verdicts.size > processesMax && oldest !== undefined) verdicts.delete(oldest);
     this.#verdicts.set(peer, verdicts);
     return verdict;
   }
@@ -118,17 +115,17 @@ export class PromiseMemory {
    * time.
    */
   takeDue(nowMs: number): Uint8Array | undefined {
-    if (nowMs - this.#takenMs < rideMs && !this.#isUrgent) return undefined;
+    if (nowMs - this.#takenMs < writeIntervalMsMin && !this.#isUrgent) return undefined;
     this.#takenMs = nowMs;
     return this.takeChanged();
   }
 
-  /** Whether there are promises that were not taken yet. */
+  /** Whether the promises have changed since they were last taken for writing. */
   get isChanged(): boolean {
     return this.#isChanged;
   }
 
-  /** All promises if there are new ones, to be stored. */
+  /** Returns all promises for writing, or undefined if they have not changed since the last time. */
   takeChanged(): Uint8Array | undefined {
     if (!this.#isChanged) return undefined;
     this.#isChanged = false;
@@ -151,7 +148,7 @@ export function arePromisesNewer(bytes: Uint8Array): boolean {
   return (bytes[0] ?? 0) > formatVersion;
 }
 
-function isLess(hello: PeerHello, { ackTerm, ackIndex, voteTerm }: Promises, self: PeerId): boolean {
+function lacksPromised(hello: PeerHello, { ackTerm, ackIndex, voteTerm }: Promises, self: PeerId): boolean {
   if (hello.durableTerm < Math.max(ackTerm, voteTerm)) return true;
   if (hello.durableTerm === ackTerm && hello.durableIndex < ackIndex) return true;
   return voteTerm > 0 && hello.durableTerm === voteTerm && hello.durableVote !== self;
@@ -177,14 +174,12 @@ function decode(bytes: Uint8Array): readonly (readonly [PeerId, Promises])[] {
   const reader = new ByteReader(bytes);
   const version = bytes.length === 0 ? 0 : reader.byte();
   if (version < 1 || version > formatVersion) return [];
-  const found: (readonly [PeerId, Promises])[] = [];
-  const count = reader.count(promisesBytesMin);
-  for (let position = 0; position < count && !reader.isFailed; position++) {
+  const found = readList(reader, promisesBytesMin, () => {
     const peer = readPeer(reader);
-    const incarnation = hexOf(reader.sized());
+    const incarnation = toHex(reader.sized());
     const [ackTerm, ackIndex, voteTerm] = [reader.varint(), reader.varint(), reader.varint()];
     const isCofounder = version > 1 && readFlag(reader);
-    found.push([peer, { incarnation, ackTerm, ackIndex, voteTerm, isCofounder }]);
-  }
+    return [peer, { incarnation, ackTerm, ackIndex, voteTerm, isCofounder }] as const;
+  });
   return reader.isComplete ? found : [];
 }

@@ -28,9 +28,10 @@ export interface Survivor {
   /** Applies every entry of the log, because any of them may have been acknowledged. */
   applyAll(): Promise<void>;
   /**
-   * After `applyAll`: applies `first`, and begins the log anew behind it with this member as the only voter. The other
-   * `members` get a snapshot and their vote when they come. Index and term of `first` must be above all that the group ever
-   * reached, so that a lost member that does come back gives up its log. A damaged log is set aside. Can be repeated after a crash.
+   * Applies `first` and starts a new log after it, with this member as the only voter. Call `applyAll` before. The
+   * other `members` receive a snapshot and their vote when they connect. The index and term of `first` must be higher
+   * than any that the group has reached, so that a lost member that comes back gives up its log. A damaged log is set
+   * aside. The call can be repeated after a crash.
    */
   leadAlone(first: CommittedEntry, members: readonly PeerId[]): Promise<void>;
   close(): Promise<void>;
@@ -51,6 +52,7 @@ export async function openSurvivor(
   const options = { ...ports, ...place, founding: joiningStart, segmentBytesMax, windowBytesMax: 0 };
   const opened = await openReadable(options);
   const { reason } = opened;
+  // `leadAlone` replaces a damaged log.
   let { store } = opened;
   const boot = store?.boot;
   const appliedIndex = stateMachine.appliedIndex();
@@ -60,10 +62,8 @@ export async function openSurvivor(
     throw new HoldfastError("dataLoss", `Neither the state nor ${place.directory} has ${gap}`);
   }
   const gap = boot?.missing?.ranges.find(({ to }) => to > appliedIndex);
-  const lastIndex = Math.min(
-    gap === undefined ? (boot?.lastIndex ?? 0) : gap.from - 1,
-    discardedFromIndex - 1,
-  ) as LogIndex;
+  const lastReadableIndex = gap === undefined ? (boot?.lastIndex ?? 0) : gap.from - 1;
+  const lastIndex = Math.min(lastReadableIndex, discardedFromIndex - 1) as LogIndex;
   const lastVotedTerm = (boot?.hardState.term ?? 0) as Term;
   return {
     term: lastVotedTerm,
@@ -98,7 +98,9 @@ export async function openSurvivor(
   };
 }
 
-/** Opens as much of a log as can be read. `reason` says what is damaged; without `store`, nothing is known of it. */
+/**
+ * Opens as much of a log as can be read. `reason` describes any damage, and `store` is missing if nothing is readable.
+ */
 async function openReadable(options: FileLogStoreOptions): Promise<{ store?: LogStore; reason?: string }> {
   const found: { store?: LogStore; reason?: string } = {};
   for (const isRepairable of [false, true]) {
@@ -123,8 +125,8 @@ async function replaceLog(options: FileLogStoreOptions): Promise<LogStore> {
 const skippedTermsMin = 10_000;
 
 /**
- * Whether a voter has met a group that was recovered without it. It must not campaign: if its side had most of the old votes,
- * it would win, in the terms of the survivor.
+ * Whether a voter has met a group that was recovered without it. It must not campaign, because with a majority of the
+ * old voters it could win an election in the recovered group's terms.
  */
 export function isSuperseded({ id, role, term, lastTerm, membership }: RaftView): boolean {
   return role === "follower" && term - lastTerm >= skippedTermsMin && membership.voters.includes(id);

@@ -36,6 +36,11 @@ export interface OutgoingSnapshotOptions {
   readonly stallMs: number;
 }
 
+/** Estimates the progress of an unfinished transfer, from 0 to 99. It is 0 if the size is unknown. */
+export function transferPercent(bytes: number, sizeBytesEstimate: number): number {
+  return sizeBytesEstimate <= 0 ? 0 : Math.min(99, Math.floor((100 * bytes) / sizeBytesEstimate));
+}
+
 /** A snapshot that is being sent to one member. It continues over several streams if necessary. */
 export class OutgoingSnapshot {
   readonly #options: OutgoingSnapshotOptions;
@@ -61,11 +66,9 @@ export class OutgoingSnapshot {
     return this.#streams;
   }
 
-  /** 0 to 100; 100 only when it is complete. */
+  /** The estimated progress in percent, at most 99. */
   get percent(): number {
-    const { sizeBytesEstimate } = this.#options.snapshot;
-    if (sizeBytesEstimate <= 0) return 0;
-    return Math.min(99, Math.floor((100 * this.#sentBytes) / sizeBytesEstimate));
+    return transferPercent(this.#sentBytes, this.#options.snapshot.sizeBytesEstimate);
   }
 
   /**
@@ -81,7 +84,7 @@ export class OutgoingSnapshot {
     try {
       const offer = await client.offerSnapshot(this.#offer(term), { timeoutMs: offerTimeoutMs, signal: abort.signal });
       if (!offer.isWanted) return;
-      this.#watch();
+      this.#restartWatchdog();
       const answer = await client.installSnapshot(this.#pieces(term, offer), { signal: abort.signal });
       if (!answer.isInstalled)
         throw new HoldfastError("unavailable", `member ${this.#options.to} did not install the snapshot`);
@@ -141,13 +144,13 @@ export class OutgoingSnapshot {
       });
       number++;
       this.#sentBytes += data.length;
-      this.#watch();
+      this.#restartWatchdog();
     }
     yield create(InstallSnapshotRequestSchema, { ...base, piece: number, isLast: true, chain });
-    this.#watch();
+    this.#restartWatchdog();
   }
 
-  #watch(): void {
+  #restartWatchdog(): void {
     this.#watchdog?.cancel();
     this.#watchdog = this.#options.timers.after(this.#options.stallMs, () => this.#abort?.abort());
   }

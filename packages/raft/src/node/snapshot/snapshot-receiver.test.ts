@@ -1,6 +1,7 @@
 import { crc32 } from "node:zlib";
 import { create } from "@bufbuild/protobuf";
-import { silentLogger } from "@holdfast/observability";
+import { HoldfastError, must } from "@holdfast/base";
+import { createRecordingLogger, silentLogger } from "@holdfast/observability";
 import {
   InstallSnapshotRequestSchema,
   OfferSnapshotRequestSchema,
@@ -8,7 +9,7 @@ import {
   type OfferSnapshotRequest,
 } from "@holdfast/proto/raft/v1/raft";
 import { createSimWorld } from "@holdfast/runtime/sim";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { RecordingStateMachine } from "../../../test/sim-cluster.ts";
 import type { LogIndex, PeerId, Term } from "../../core/types.ts";
 import { encodePosition } from "../../transport/position-codec.ts";
@@ -72,5 +73,36 @@ describe("the receiver of snapshots", () => {
     expect(await installed).toMatchObject({ isInstalled: true });
     expect(await receiver.offerSnapshot(offerOf(2, 20))).toMatchObject({ isWanted: true });
     await receiver.stop();
+  });
+
+  it("logs a failure to discard a snapshot, and still reports why it was discarded", async () => {
+    let expire = (): void => undefined;
+    const { timers } = createSimWorld(1).machine("m").startProcess();
+    vi.spyOn(timers, "after").mockImplementation((_delayMs, callback) => {
+      expire = callback;
+      return { cancel: () => undefined };
+    });
+    const stateMachine = new RecordingStateMachine(10);
+    vi.spyOn(must(stateMachine.snapshots, "it supports snapshots"), "begin").mockResolvedValue({
+      add: () => Promise.reject(new HoldfastError("noSpace", "The disk is full.")),
+      install: () => expect.fail("the snapshot is never complete"),
+      discard: () => Promise.reject(new HoldfastError("diskFailed", "The disk has failed.")),
+    });
+    const logger = createRecordingLogger();
+    const receiver = new SnapshotReceiver({
+      stateMachine,
+      timers,
+      logger,
+      clusterId: "c",
+      self: 2 as PeerId,
+      position: () => ({ term: 1 as Term, commitIndex: 3 as LogIndex }),
+      keptMs: 1000,
+      installer: { offer: () => expect.fail("the snapshot is never complete") },
+    });
+    await receiver.offerSnapshot(offerOf(1, 10));
+    expire();
+    await receiver.offerSnapshot(offerOf(2, 20));
+    await expect(receiver.installSnapshot(piecesOf(2))).rejects.toMatchObject({ kind: "noSpace" });
+    expect(logger.records.filter(({ event }) => event === "raft.snapshot_discard_failed")).toHaveLength(2);
   });
 });

@@ -1,6 +1,6 @@
 import { crc32 } from "node:zlib";
 import { create } from "@bufbuild/protobuf";
-import { equalBytes, handledElsewhere, HoldfastError } from "@holdfast/base";
+import { equalBytes, errorMessageOf, handledElsewhere, HoldfastError, toHex } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import {
   InstallSnapshotResponseSchema,
@@ -14,8 +14,8 @@ import { Semaphore, type Timer, type Timers } from "@holdfast/runtime";
 import type { StateInstallation, StateMachine } from "../../api.ts";
 import type { SnapshotMeta } from "../../core/entries.ts";
 import type { LogIndex, PeerId, Term } from "../../core/types.ts";
-import { hexOf } from "../../transport/hello-codec.ts";
 import { decodePosition } from "../../transport/position-codec.ts";
+import { transferPercent } from "./outgoing-snapshot.ts";
 import { chainOf } from "./snapshot-chain.ts";
 import type { SnapshotInstaller } from "./snapshot-installer.ts";
 
@@ -70,8 +70,7 @@ export class SnapshotReceiver {
     const incoming = this.#incoming;
     if (incoming === undefined) return undefined;
     const { from, meta, bytes, sizeBytesEstimate } = incoming;
-    const percent = sizeBytesEstimate === 0 ? 0 : Math.min(99, Math.floor((100 * bytes) / sizeBytesEstimate));
-    return { from, index: meta.index, percent };
+    return { from, index: meta.index, percent: transferPercent(bytes, sizeBytesEstimate) };
   }
 
   /** Answers an offer with the position at which the leader should start or resume sending. */
@@ -134,7 +133,7 @@ export class SnapshotReceiver {
     const term = BigInt(position.term);
     if (Number(offer.term) < position.term || meta.index <= position.commitIndex)
       return create(OfferSnapshotResponseSchema, { term, isWanted: false });
-    const id = hexOf(offer.snapshotId);
+    const id = toHex(offer.snapshotId);
     if (this.#incoming?.id !== id) {
       await this.#discardIncoming();
       this.#incoming = {
@@ -164,7 +163,7 @@ export class SnapshotReceiver {
 
   #incomingOf(piece: InstallSnapshotRequest, stream: symbol): Incoming {
     const incoming = this.#incoming;
-    if (incoming?.id !== hexOf(piece.snapshotId)) throw broken("a snapshot that was not offered");
+    if (incoming?.id !== toHex(piece.snapshotId)) throw broken("a snapshot that was not offered");
     incoming.stream ??= stream;
     if (incoming.stream !== stream) throw broken("a stream that another one has replaced");
     return incoming;
@@ -179,7 +178,7 @@ export class SnapshotReceiver {
     try {
       await added;
     } catch (error) {
-      await this.#discardIncoming();
+      await this.#discardIncoming().catch((failure: unknown) => this.#logFailedDiscard(failure));
       throw error;
     }
     incoming.piece++;
@@ -205,8 +204,12 @@ export class SnapshotReceiver {
     this.#expiry?.cancel();
     if (this.#incoming === undefined) return;
     this.#expiry = this.#options.timers.after(this.#options.keptMs, () => {
-      void this.#lock.run(() => this.#discardIncoming());
+      this.#lock.run(() => this.#discardIncoming()).catch((error: unknown) => this.#logFailedDiscard(error));
     });
+  }
+
+  #logFailedDiscard(error: unknown): void {
+    this.#options.logger.warn("raft.snapshot_discard_failed", { message: errorMessageOf(error) });
   }
 
   async #discardIncoming(): Promise<void> {

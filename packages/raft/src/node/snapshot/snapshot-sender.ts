@@ -54,7 +54,7 @@ export class SnapshotSender {
   readonly #options: SnapshotSenderOptions;
   readonly #transfers = new Map<PeerId, Transfer>();
   readonly #opening = new Set<PeerId>();
-  #running = new Set<Promise<void>>();
+  readonly #running = new Set<Promise<void>>();
   #isStopped = false;
 
   constructor(options: SnapshotSenderOptions) {
@@ -68,9 +68,7 @@ export class SnapshotSender {
   send(request: SnapshotRequest): void {
     const { peer } = request;
     if (this.#isStopped || this.#opening.has(peer) || this.#transfers.get(peer)?.isRunning === true) return;
-    const done = this.#send(request);
-    this.#running.add(done);
-    void done.finally(() => this.#running.delete(done));
+    this.#track(this.#send(request));
   }
 
   /** Transfers in progress. */
@@ -111,7 +109,7 @@ export class SnapshotSender {
     const { peer } = request;
     const { logger, timers, retryMs, post } = this.#options;
     try {
-      const transfer = this.#usable(request) ?? (await this.#begin(request));
+      const transfer = this.#resumeOrDrop(request) ?? (await this.#begin(request));
       await this.#run(request, transfer);
       this.#drop(peer);
       post({ kind: "snapshotSent", peer, isOk: true });
@@ -145,7 +143,8 @@ export class SnapshotSender {
     post({ kind: "happened", event: { kind: "snapshotSent", peer, index, bytes } });
   }
 
-  #usable({ peer, firstIndex }: SnapshotRequest): Transfer | undefined {
+  /** Returns the member's interrupted transfer, unless the log no longer continues its snapshot. Then it is dropped. */
+  #resumeOrDrop({ peer, firstIndex }: SnapshotRequest): Transfer | undefined {
     const transfer = this.#transfers.get(peer);
     if (transfer === undefined) return undefined;
     if (transfer.outgoing.meta.index + 1 >= firstIndex) return transfer;
@@ -155,15 +154,15 @@ export class SnapshotSender {
 
   async #begin({ peer, address }: SnapshotRequest): Promise<Transfer> {
     const { stateMachine, random, clock } = this.#options;
-    if (stateMachine.snapshots === undefined) throw cannot(peer, "the state machine makes no snapshots");
-    if (address === undefined) throw cannot(peer, "its address is not known");
+    if (stateMachine.snapshots === undefined) throw cannotSend(peer, "the state machine makes no snapshots");
+    if (address === undefined) throw cannotSend(peer, "its address is not known");
     this.#opening.add(peer);
     let snapshot: StateSnapshot | undefined;
     try {
       snapshot = await stateMachine.snapshots.open();
       const meta = await this.#options.describe(snapshot.index);
       if (meta === undefined || this.#isStopped)
-        throw cannot(peer, `entry ${snapshot.index} is not known here any more`);
+        throw cannotSend(peer, `entry ${snapshot.index} is not known here any more`);
       const outgoing = new OutgoingSnapshot({
         ...this.#options,
         to: peer,
@@ -190,11 +189,16 @@ export class SnapshotSender {
     const closed = transfer.outgoing.close().catch((error: unknown) => {
       this.#options.logger.warn("raft.snapshot_close_failed", { peer, message: String(error) });
     });
-    this.#running.add(closed);
-    void closed.finally(() => this.#running.delete(closed));
+    this.#track(closed);
+  }
+
+  /** Makes `stop` wait for background work. */
+  #track(work: Promise<void>): void {
+    this.#running.add(work);
+    void work.finally(() => this.#running.delete(work));
   }
 }
 
-function cannot(peer: PeerId, why: string): HoldfastError {
+function cannotSend(peer: PeerId, why: string): HoldfastError {
   return new HoldfastError("unavailable", `member ${peer} needs a snapshot and gets none: ${why}`);
 }
