@@ -10,7 +10,7 @@ import { falsify } from "../test/falsify.ts";
 import { userOf } from "../test/sim-files.ts";
 import { simClusterId, SimMasters } from "../test/sim-masters.ts";
 import { readProgress } from "./application/fold-entry.ts";
-import { entryTable } from "./domain/files/entries/state.ts";
+import { entryTable } from "./domain/files/tree/entries.ts";
 import { readerOf, tableKey } from "./domain/store/tables.ts";
 import { encodeBatch } from "./event-codec/event-codec.ts";
 import { recoverMaster } from "./recovery/recover.ts";

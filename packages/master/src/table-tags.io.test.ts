@@ -1,8 +1,8 @@
 import { globSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
-import { orderedFamily } from "./domain/store/ordered-index.ts";
 import { recordedPrefixes } from "./domain/recorded-rows.ts";
+import { orderedFamily } from "./domain/store/ordered-index.ts";
 import { isProjectionTag } from "./domain/store/tables.ts";
 
 /** Read from the sources, because many tables are private to their file. */
@@ -38,7 +38,8 @@ test("recovery records hold every table about accounts, shares and links, except
   const recordedTags = new Set(recordedPrefixes.map(([tag]) => tag));
   const unrecorded = tables.filter(
     ({ file, tag }) =>
-      /^domain\/(accounts|files\/(links|shares|versioning))\//.test(file) && !recordedTags.has(Number(tag)),
+      /^domain\/(accounts\/|files\/.*(link|share|sharing|versioning|protection))/.test(file) &&
+      !recordedTags.has(Number(tag)),
   );
   // A new table belongs in `domain/recorded-rows.ts` if a restore could give access back without it.
   expect(unrecorded.map(({ name }) => name).toSorted((one = "", other = "") => one.localeCompare(other))).toEqual([

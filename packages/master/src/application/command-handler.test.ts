@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from "vitest";
+import { childNamed } from "../domain/files/tree/children.ts";
 import { eventsToReach, newestFeatureLevel } from "../domain/kernel/feature-level.ts";
-import { childNamed } from "../domain/files/entries/children.ts";
 import { refuse } from "../domain/kernel/refusals.ts";
 import { createFolder, TestMaster } from "../testing/test-master.ts";
 import { readProgress } from "./fold-entry.ts";

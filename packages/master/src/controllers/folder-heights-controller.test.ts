@@ -1,6 +1,6 @@
 import { featureLevels, oldestFeatureLevel, ok } from "@holdfast/base";
 import { expect, test } from "vitest";
-import { heightOf } from "../domain/files/entries/heights.ts";
+import { heightOf } from "../domain/files/tree/heights.ts";
 import type { DomainEvent } from "../domain/kernel/events.ts";
 import { createUser, testChunkSizeBytes } from "../testing/domain-world.ts";
 import { TestMaster } from "../testing/test-master.ts";

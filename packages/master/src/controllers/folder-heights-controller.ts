@@ -1,8 +1,8 @@
 import { ok } from "@holdfast/base";
 import { untilWoken } from "@holdfast/runtime";
 import { tableRange } from "../application/table-range.ts";
-import { unmeasuredIds } from "../domain/files/entries/heights.ts";
-import { entryKind, entryTable } from "../domain/files/entries/state.ts";
+import { entryKind, entryTable } from "../domain/files/tree/entries.ts";
+import { unmeasuredIds } from "../domain/files/tree/heights.ts";
 import { readerOf } from "../domain/store/tables.ts";
 import type { Controller } from "./controller.ts";
 import type { StepControllerOptions } from "./step-controller.ts";

@@ -1,14 +1,14 @@
 import { beforeEach, describe, expect, it } from "vitest";
-import { chunksPerBatchMax } from "./garbage/controller.ts";
-import { flushReplicasMax } from "../services/fleet/replica-report-buffer.ts";
-import { commitFile, DomainWorld, moveEntry, testChunkSizeBytes } from "../testing/domain-world.ts";
 import { decideReplicaReport, decideTrimGarbage } from "../domain/cluster/chunks/decide-replicas.ts";
 import { chunkTable, garbageTable, trimTable } from "../domain/cluster/chunks/tables.ts";
+import { flushReplicasMax } from "../services/fleet/replica-report-buffer.ts";
+import { commitFile, DomainWorld, moveEntry, testChunkSizeBytes } from "../testing/domain-world.ts";
+import { chunksPerBatchMax } from "./garbage/controller.ts";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { decideContinuePurge, freedAtOnceMax, trashCount } from "../domain/files/changes/purge.ts";
+import { entryTable, versionTable } from "../domain/files/tree/entries.ts";
+import { recentVersionsMax } from "../domain/files/tree/version-retention.ts";
 import { parseTableKey } from "../domain/store/tables.ts";
-import { recentVersionsMax } from "../domain/files/versions/retention.ts";
-import { decideContinuePurge, freedAtOnceMax, trashCount } from "../domain/files/entries/decide-purge.ts";
-import { entryTable, versionTable } from "../domain/files/entries/state.ts";
 
 /** What one batch may change: some ten milliseconds on every master. */
 const rowsMax = 1200;

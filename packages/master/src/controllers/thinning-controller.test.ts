@@ -1,12 +1,12 @@
 import { assert } from "@holdfast/base";
 import { createMemoryStore } from "@holdfast/runtime/sim";
 import { expect, test } from "vitest";
-import { unindexVersions } from "../testing/unindex-versions.ts";
 import type { Submitter } from "../application/submission.ts";
-import { versionTable } from "../domain/files/entries/state.ts";
+import { versionTable } from "../domain/files/tree/entries.ts";
+import { evictableSet } from "../domain/files/tree/eviction-index.ts";
 import { orderedCount } from "../domain/store/ordered-index.ts";
-import { evictableSet } from "../domain/files/versions/eviction-index.ts";
 import { commitFile, DomainWorld } from "../testing/domain-world.ts";
+import { unindexVersions } from "../testing/unindex-versions.ts";
 import { createThinningController } from "./thinning-controller.ts";
 
 test("reaches every file in limited steps, and again after its rest", async () => {

@@ -1,9 +1,9 @@
 import { tableRange } from "../application/table-range.ts";
-import type { Decision } from "../domain/kernel/decision.ts";
-import { entryTable } from "../domain/files/entries/state.ts";
-import type { TableReader } from "../domain/store/tables.ts";
-import { decideIndexVersions } from "../domain/files/versions/eviction-index.ts";
+import { entryTable } from "../domain/files/tree/entries.ts";
+import { decideIndexVersions } from "../domain/files/tree/eviction-index.ts";
 import { decideThinVersions } from "../domain/files/versions/thinning.ts";
+import type { Decision } from "../domain/kernel/decision.ts";
+import type { TableReader } from "../domain/store/tables.ts";
 import type { Controller } from "./controller.ts";
 import { createStepController, type StepControllerOptions } from "./step-controller.ts";
 

@@ -1,7 +1,7 @@
 import { must } from "@holdfast/base";
 import { expect, test } from "vitest";
 import { dayMs } from "../domain/cluster/setup/trash-retention.ts";
-import { lineageOf } from "../domain/files/entries/lookup.ts";
+import { lineageOf } from "../domain/files/tree/lookup.ts";
 import type { DomainEvent } from "../domain/kernel/events.ts";
 import { decided } from "../domain/kernel/refusals.ts";
 import { commitFile } from "../testing/domain-world.ts";

@@ -6,7 +6,7 @@ import {
   findExpired,
   trashDueAtMs,
 } from "../domain/files/entries/trash-expiry.ts";
-import { trashSumsTable } from "../domain/files/usage/state.ts";
+import { trashSumsTable } from "../domain/files/tree/usage.ts";
 import { readerOf } from "../domain/store/tables.ts";
 import type { Controller } from "./controller.ts";
 import { createStepController, type StepControllerOptions } from "./step-controller.ts";

@@ -1,10 +1,10 @@
 import { asAccount, ok } from "@holdfast/base";
 import { expect, it } from "vitest";
-import { featureLevels, oldestFeatureLevel } from "./kernel/feature-level.ts";
 import { DomainWorld } from "../testing/domain-world.ts";
 import { applyEventRules, decide } from "./features.ts";
-import { destination } from "./files/entries/access.ts";
-import { decideTrashEntry } from "./files/entries/decide-trash.ts";
+import { decideTrashEntry } from "./files/changes/trash.ts";
+import { destination } from "./files/tree/access.ts";
+import { featureLevels, oldestFeatureLevel } from "./kernel/feature-level.ts";
 import { aboutFiles, complete, defineCommand, defineEvent } from "./kernel/feature.ts";
 import { unchanged } from "./kernel/refusals.ts";
 

@@ -1,7 +1,7 @@
 import { toHex } from "@holdfast/base";
 import { appPasswordsOf } from "./accounts/app-passwords/decide.ts";
+import { uploadsOfUserSet, uploadTable } from "./files/tree/upload-tables.ts";
 import { appPasswordTable } from "./kernel/app-passwords.ts";
-import { uploadsOfUserSet, uploadTable } from "./files/uploads/state.ts";
 import { orderedPage } from "./store/ordered-index.ts";
 import type { TableReader } from "./store/tables.ts";
 import { restOfTimeKey } from "./store/time-key.ts";

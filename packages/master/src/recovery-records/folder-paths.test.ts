@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { folderDepthMax } from "../domain/files/entries/depth.ts";
-import { newRecord } from "../domain/files/entries/evolve.ts";
-import { entryKind, entryTable } from "../domain/files/entries/state.ts";
+import { folderDepthMax } from "../domain/files/changes/depth.ts";
+import { entryKind, entryTable } from "../domain/files/tree/entries.ts";
+import { newRecord } from "../domain/files/tree/evolve-entries.ts";
 import { tablesOf } from "../domain/store/tables.ts";
 import { MemoryView } from "../testing/memory-view.ts";
 import { FolderPaths, namesOf } from "./folder-paths.ts";

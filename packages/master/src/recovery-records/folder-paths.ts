@@ -1,7 +1,7 @@
-import { folderDepthMax } from "../domain/files/entries/depth.ts";
-import type { EntryRecord } from "../domain/files/entries/entry-record.ts";
-import { isGone } from "../domain/files/entries/lookup.ts";
-import { entryTable } from "../domain/files/entries/state.ts";
+import { folderDepthMax } from "../domain/files/changes/depth.ts";
+import { entryTable } from "../domain/files/tree/entries.ts";
+import type { EntryRecord } from "../domain/files/tree/entry-record.ts";
+import { isGone } from "../domain/files/tree/lookup.ts";
 import type { TableReader } from "../domain/store/tables.ts";
 
 /** About 10 MB. Beyond this number, the cache starts again. */

@@ -1,7 +1,7 @@
 import { HoldfastError, toHex, type SuspensionReason } from "@holdfast/base";
 import type { Label, LabelledRow, ListingEnd } from "@holdfast/proto/machines/v1/machines";
 import { ancestryTable, type LogPosition } from "../domain/accounts/suspension/suspend.ts";
-import { lastChangeNumber } from "../domain/files/entries/change-journal.ts";
+import { lastChangeNumber } from "../domain/files/tree/change-journal.ts";
 import { newestFeatureLevel } from "../domain/kernel/feature-level.ts";
 import { idFloorCounter, readCounter } from "../domain/kernel/state.ts";
 import { parseTableKey, readerOf, type Table, type TableReader } from "../domain/store/tables.ts";

@@ -4,17 +4,17 @@ import { LabelSchema, type Label } from "@holdfast/proto/machines/v1/machines";
 import type { KeyValueStore } from "@holdfast/runtime";
 import { createSimWorld } from "@holdfast/runtime/sim";
 import { expect, it } from "vitest";
+import { entryTable } from "../domain/files/tree/entries.ts";
+import { etagOf } from "../domain/files/tree/etags.ts";
 import type { DomainCommand } from "../domain/kernel/commands.ts";
 import type { DomainEvent } from "../domain/kernel/events.ts";
 import { newestFeatureLevel, readLevel } from "../domain/kernel/feature-level.ts";
-import { entryTable } from "../domain/files/entries/state.ts";
-import { etagOf } from "../domain/files/entries/etags.ts";
 import { applyWithoutLog, recoverFiles } from "../recovery/recover-files.ts";
 import { commitFile, DomainWorld } from "../testing/domain-world.ts";
 import { commitPacked, compactInto, packedFileBytes } from "../testing/pack-commands.ts";
 import { createFolder, TestMaster } from "../testing/test-master.ts";
-import { decryptRecoveryRecords, encryptRecoveryRecords } from "./record-file.ts";
 import { listRecoveryRecords } from "./list-records.ts";
+import { decryptRecoveryRecords, encryptRecoveryRecords } from "./record-file.ts";
 
 async function* each<T>(items: readonly T[]): AsyncGenerator<T> {
   yield* items;

@@ -1,10 +1,10 @@
 import { equalBytes, type SuspensionReason } from "@holdfast/base";
 import type { Label } from "@holdfast/proto/machines/v1/machines";
 import { readProgress } from "../application/fold-entry.ts";
-import type { VersionRecord } from "../domain/files/entries/entry-record.ts";
-import { entryTable } from "../domain/files/entries/state.ts";
-import { readVersion, versionsOf } from "../domain/files/entries/versions.ts";
-import { recordedFields } from "../domain/files/versions/evolve.ts";
+import { recordedFields } from "../domain/files/changes/evolve-versions.ts";
+import { entryTable } from "../domain/files/tree/entries.ts";
+import type { VersionRecord } from "../domain/files/tree/entry-record.ts";
+import { readVersion, versionsOf } from "../domain/files/tree/versions.ts";
 import { idFloorCounter, readCounter } from "../domain/kernel/state.ts";
 import type { TableReader } from "../domain/store/tables.ts";
 import type { RecordedOwner } from "./plan.ts";

@@ -1,18 +1,18 @@
 /** Makes the settings, folder markers and delete markers of a backup's buckets equal to those in the recovery records. */
 import { equalBytes, toHex } from "@holdfast/base";
 import type { KeyValueStore } from "@holdfast/runtime";
-import { lineageOf } from "../domain/files/entries/lookup.ts";
-import { ownerOf } from "../domain/files/entries/new-owners.ts";
-import { entryTable } from "../domain/files/entries/state.ts";
-import { versionWithId } from "../domain/files/entries/versions.ts";
-import { bucketSettingsTable } from "../domain/files/objects/state.ts";
 import {
   hiddenAfter,
   hiddenKeyOf,
   hiddenKind,
   versioningTable,
   type Hidden,
-} from "../domain/files/versioning/state.ts";
+} from "../domain/files/tree/bucket-versioning.ts";
+import { bucketSettingsTable } from "../domain/files/tree/buckets.ts";
+import { entryTable } from "../domain/files/tree/entries.ts";
+import { lineageOf } from "../domain/files/tree/lookup.ts";
+import { ownerOf } from "../domain/files/tree/new-owners.ts";
+import { versionWithId } from "../domain/files/tree/versions.ts";
 import { readerOf, type TableReader } from "../domain/store/tables.ts";
 import { withFreeName, type AsyncSteps, type Steps } from "./plan.ts";
 import type { RecordedState } from "./recorded-state.ts";

@@ -1,11 +1,11 @@
 import { must } from "@holdfast/base";
-import { runningCopies } from "../domain/files/copy/state.ts";
-import { purgeEvents, trashCount, versionPurged } from "../domain/files/entries/decide-purge.ts";
-import { lineageOf, type NumberedEntry } from "../domain/files/entries/lookup.ts";
-import { ownerOf } from "../domain/files/entries/new-owners.ts";
-import { entryKind, entryTable, trashSet } from "../domain/files/entries/state.ts";
-import { readVersion } from "../domain/files/entries/versions.ts";
+import { purgeEvents, trashCount, versionPurged } from "../domain/files/changes/purge.ts";
+import { runningCopies } from "../domain/files/changes/running-copies.ts";
 import { decideFollowTransfers } from "../domain/files/transfers/transfer.ts";
+import { entryKind, entryTable, trashSet } from "../domain/files/tree/entries.ts";
+import { lineageOf, type NumberedEntry } from "../domain/files/tree/lookup.ts";
+import { ownerOf } from "../domain/files/tree/new-owners.ts";
+import { readVersion } from "../domain/files/tree/versions.ts";
 import type { DomainEvent } from "../domain/kernel/events.ts";
 import { usersTable } from "../domain/kernel/users.ts";
 import { orderedPage } from "../domain/store/ordered-index.ts";

@@ -1,12 +1,12 @@
 /** Brings back the files and versions that a backup lacks, and repeats changes to the locks and metadata of the others. */
 import { equalBytes } from "@holdfast/base";
 import type { Label } from "@holdfast/proto/machines/v1/machines";
-import type { VersionRecord } from "../domain/files/entries/entry-record.ts";
-import { lineageOf } from "../domain/files/entries/lookup.ts";
-import { entryTable } from "../domain/files/entries/state.ts";
-import { nextFileIds, readVersion } from "../domain/files/entries/versions.ts";
-import { protectionEndOf } from "../domain/files/versioning/protection.ts";
-import { recordedFields } from "../domain/files/versions/evolve.ts";
+import { recordedFields } from "../domain/files/changes/evolve-versions.ts";
+import { entryTable } from "../domain/files/tree/entries.ts";
+import type { VersionRecord } from "../domain/files/tree/entry-record.ts";
+import { lineageOf } from "../domain/files/tree/lookup.ts";
+import { protectionEndOf } from "../domain/files/tree/version-protection.ts";
+import { nextFileIds, readVersion } from "../domain/files/tree/versions.ts";
 import type { DomainEvent } from "../domain/kernel/events.ts";
 import { nextIds } from "../domain/kernel/state.ts";
 import type { TableReader } from "../domain/store/tables.ts";

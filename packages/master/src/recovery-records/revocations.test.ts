@@ -2,7 +2,7 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { silentLogger } from "@holdfast/observability";
 import { expect, it, onTestFinished } from "vitest";
 import { machineChanged } from "../domain/cluster/machines/state.ts";
-import { lastChangeNumber } from "../domain/files/entries/change-journal.ts";
+import { lastChangeNumber } from "../domain/files/tree/change-journal.ts";
 import { History, machineWithId } from "../testing/recorded-history.ts";
 import { RevocationTracker } from "./revocations.ts";
 

@@ -3,7 +3,7 @@ import type { Logger } from "@holdfast/observability";
 import type { Clock, KeyValueStore, Timers } from "@holdfast/runtime";
 import { listMachines } from "../domain/cluster/machines/state.ts";
 import { changesAccess } from "../domain/features.ts";
-import { lastChangeNumber } from "../domain/files/entries/change-journal.ts";
+import { lastChangeNumber } from "../domain/files/tree/change-journal.ts";
 import type { DomainCommand } from "../domain/kernel/commands.ts";
 import type { DomainEvent } from "../domain/kernel/events.ts";
 import { featureLevels, hasLevel } from "../domain/kernel/feature-level.ts";

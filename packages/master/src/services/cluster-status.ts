@@ -17,7 +17,7 @@ import type { RepairNumbers } from "../controllers/repair/progress.ts";
 import type { StagingController } from "../controllers/staging/staging-controller.ts";
 import { replicasCount } from "../domain/cluster/nodes/standing.ts";
 import { listNodes } from "../domain/cluster/nodes/tables.ts";
-import { nameSortKey } from "../domain/files/entries/collation.ts";
+import { nameSortKey } from "../domain/files/tree/collation.ts";
 import { clusterTable, readCounter, readHousekeeping, usageTable } from "../domain/kernel/state.ts";
 import { readerOf } from "../domain/store/tables.ts";
 import { countChunks } from "../observed/count-chunks.ts";

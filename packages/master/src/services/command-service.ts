@@ -27,10 +27,10 @@ import type { StagingController } from "../controllers/staging/staging-controlle
 import { nodeByUuidTable } from "../domain/cluster/nodes/tables.ts";
 import { decide, isRefusedOnFullDisk, rulesOfCommand } from "../domain/features.ts";
 import type { InPlacePlan } from "../domain/files/content/in-place.ts";
-import { anyEntry, viewOf } from "../domain/files/entries/access.ts";
-import { clusterEtagSuffix, etagOf } from "../domain/files/entries/etags.ts";
-import { locate } from "../domain/files/entries/locate.ts";
-import { shownEntry } from "../domain/files/entries/shown.ts";
+import { anyEntry, viewOf } from "../domain/files/tree/access.ts";
+import { clusterEtagSuffix, etagOf } from "../domain/files/tree/etags.ts";
+import { locate } from "../domain/files/tree/locate.ts";
+import { shownEntry } from "../domain/files/tree/shown.ts";
 import type { CommandOutcome, DomainCommand } from "../domain/kernel/commands.ts";
 import { readerOf, type TableReader } from "../domain/store/tables.ts";
 import { mayRevoke, type RevocationTracker } from "../recovery-records/revocations.ts";

@@ -1,13 +1,12 @@
 import { expect } from "vitest";
 import { chunkTable, garbageTable, isHeld } from "../domain/cluster/chunks/tables.ts";
-import { propertiesTable } from "../domain/files/attributes/properties.ts";
-import { holdersOf, isSparse } from "../domain/files/content/holders.ts";
-import { sparsePacksSet } from "../domain/files/content/state.ts";
-import { childNamed } from "../domain/files/entries/children.ts";
-import { childSortKey } from "../domain/files/entries/collation.ts";
-import type { EntryRecord } from "../domain/files/entries/entry-record.ts";
-import { isGone } from "../domain/files/entries/lookup.ts";
-import { ownerOf } from "../domain/files/entries/new-owners.ts";
+import { sparsePacksSet } from "../domain/files/changes/content-tables.ts";
+import { holdersOf, isSparse } from "../domain/files/changes/holders.ts";
+import { hiddenSet } from "../domain/files/tree/bucket-versioning.ts";
+import { childrenByKeySet } from "../domain/files/tree/buckets.ts";
+import { childNamed } from "../domain/files/tree/children.ts";
+import { childSortKey } from "../domain/files/tree/collation.ts";
+import { propertiesTable } from "../domain/files/tree/dead-properties.ts";
 import {
   childrenSet,
   childTable,
@@ -15,18 +14,24 @@ import {
   entryTable,
   trashSet,
   versionTable,
-} from "../domain/files/entries/state.ts";
-import { readVersion } from "../domain/files/entries/versions.ts";
-import { heightOf, heightTable } from "../domain/files/entries/heights.ts";
-import { childrenByKeySet } from "../domain/files/objects/state.ts";
-import { unfinishedTable, uploadMetadataTable, uploadPartTable, uploadTable } from "../domain/files/uploads/state.ts";
+} from "../domain/files/tree/entries.ts";
+import type { EntryRecord } from "../domain/files/tree/entry-record.ts";
+import { decideIndexVersions, evictableSet, olderVersionsOf } from "../domain/files/tree/eviction-index.ts";
+import { heightOf, heightTable } from "../domain/files/tree/heights.ts";
+import { isGone } from "../domain/files/tree/lookup.ts";
+import { folderMetadataBytes } from "../domain/files/tree/metadata-bytes.ts";
+import { ownerOf } from "../domain/files/tree/new-owners.ts";
+import { addSums, noSums, sumsOf } from "../domain/files/tree/sums.ts";
+import {
+  unfinishedTable,
+  uploadMetadataTable,
+  uploadPartTable,
+  uploadTable,
+} from "../domain/files/tree/upload-tables.ts";
+import { trashSumsTable, type SumsRecord } from "../domain/files/tree/usage.ts";
+import { isDispensable } from "../domain/files/tree/version-retention.ts";
+import { readVersion } from "../domain/files/tree/versions.ts";
 import { uploadMetadataBytes } from "../domain/files/uploads/totals.ts";
-import { folderMetadataBytes } from "../domain/files/usage/metadata.ts";
-import { trashSumsTable, type SumsRecord } from "../domain/files/usage/state.ts";
-import { addSums, noSums, sumsOf } from "../domain/files/usage/sums.ts";
-import { hiddenSet } from "../domain/files/versioning/state.ts";
-import { decideIndexVersions, evictableSet, olderVersionsOf } from "../domain/files/versions/eviction-index.ts";
-import { isDispensable } from "../domain/files/versions/retention.ts";
 import { usageTable } from "../domain/kernel/state.ts";
 import { teamOf } from "../domain/kernel/users.ts";
 import { orderedCount, orderedHas, orderedPage } from "../domain/store/ordered-index.ts";

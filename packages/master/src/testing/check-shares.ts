@@ -1,6 +1,6 @@
 import { expect } from "vitest";
-import type { EntryRecord } from "../domain/files/entries/entry-record.ts";
-import { familyOf } from "../domain/files/shares/names.ts";
+import type { EntryRecord } from "../domain/files/tree/entry-record.ts";
+import { familyOf } from "../domain/files/tree/share-names.ts";
 import {
   granteesSet,
   nameFamilyTable,
@@ -9,7 +9,7 @@ import {
   sharedBySet,
   shareTable,
   trashedByGuestSet,
-} from "../domain/files/shares/state.ts";
+} from "../domain/files/tree/shares.ts";
 import { idsIn } from "../domain/kernel/groups.ts";
 import { readCounter } from "../domain/kernel/state.ts";
 import { parseTableKey, type TableReader } from "../domain/store/tables.ts";

@@ -1,8 +1,8 @@
 import { asAccount, encodeUtf8, must } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { Entry } from "@holdfast/proto/model/v1/model";
-import { versionsOf } from "../domain/files/entries/versions.ts";
-import { entryTable } from "../domain/files/entries/state.ts";
+import { entryTable } from "../domain/files/tree/entries.ts";
+import { versionsOf } from "../domain/files/tree/versions.ts";
 import type { CommandOf, DomainCommand } from "../domain/kernel/commands.ts";
 import { commitFile, moveEntry, type DomainWorld } from "./domain-world.ts";
 

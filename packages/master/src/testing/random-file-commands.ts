@@ -1,10 +1,10 @@
 /** Random commands about files, for property tests of the domain. */
 import { crc32OfSmall, encodeUtf8 } from "@holdfast/base";
-import { ownerOf } from "../domain/files/entries/new-owners.ts";
-import { entryKind, entryTable } from "../domain/files/entries/state.ts";
-import { readVersion } from "../domain/files/entries/versions.ts";
-import { vacatedNamesTable } from "../domain/files/saving/vacated-names.ts";
-import { uploadTable } from "../domain/files/uploads/state.ts";
+import { vacatedNamesTable } from "../domain/files/changes/vacated-names.ts";
+import { entryKind, entryTable } from "../domain/files/tree/entries.ts";
+import { ownerOf } from "../domain/files/tree/new-owners.ts";
+import { uploadTable } from "../domain/files/tree/upload-tables.ts";
+import { readVersion } from "../domain/files/tree/versions.ts";
 import type { DomainCommand, WrittenChunk } from "../domain/kernel/commands.ts";
 import { nextIds, readCounter } from "../domain/kernel/state.ts";
 import type { TableReader } from "../domain/store/tables.ts";

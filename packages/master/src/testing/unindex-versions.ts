@@ -1,6 +1,6 @@
 import { must } from "@holdfast/base";
-import { entryTable } from "../domain/files/entries/state.ts";
-import { olderVersionsOf, unindexVersion } from "../domain/files/versions/eviction-index.ts";
+import { entryTable } from "../domain/files/tree/entries.ts";
+import { olderVersionsOf, unindexVersion } from "../domain/files/tree/eviction-index.ts";
 import type { Tables } from "../domain/store/tables.ts";
 
 /** Removes a file's versions from the eviction index. Upgraded clusters have such files until a controller indexes them. */

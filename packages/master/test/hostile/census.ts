@@ -3,12 +3,12 @@
  * indexes or access checks, so that it can contradict them.
  */
 import { roles, toHex } from "@holdfast/base";
-import type { EntryRecord } from "../../src/domain/files/entries/entry-record.ts";
-import { isGone } from "../../src/domain/files/entries/lookup.ts";
-import { entryKind, entryTable } from "../../src/domain/files/entries/state.ts";
-import { versionsOf, type Version } from "../../src/domain/files/entries/versions.ts";
-import { shareTable } from "../../src/domain/files/shares/state.ts";
-import { holderOf } from "../../src/domain/files/shares/held.ts";
+import { entryKind, entryTable } from "../../src/domain/files/tree/entries.ts";
+import type { EntryRecord } from "../../src/domain/files/tree/entry-record.ts";
+import { holderOf } from "../../src/domain/files/tree/held-shares.ts";
+import { isGone } from "../../src/domain/files/tree/lookup.ts";
+import { shareTable } from "../../src/domain/files/tree/shares.ts";
+import { versionsOf, type Version } from "../../src/domain/files/tree/versions.ts";
 import { readCounter } from "../../src/domain/kernel/state.ts";
 import { usersTable } from "../../src/domain/kernel/users.ts";
 import type { TableReader } from "../../src/domain/store/tables.ts";

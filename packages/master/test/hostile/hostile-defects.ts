@@ -8,7 +8,7 @@ export const hostileDefects: readonly Defect[] = [
     name: "moveIgnoresSubtreeHeight",
     patches: [
       {
-        file: `${files}/entries/decide-move.ts`,
+        file: `${files}/changes/move.ts`,
         find: "checkSubtreeFits(tables, source, parent)",
         replace: "undefined",
       },
@@ -17,7 +17,11 @@ export const hostileDefects: readonly Defect[] = [
   {
     name: "moveDropsOldSource",
     patches: [
-      { file: `${files}/saving/transient.ts`, find: "atMs - createdAtMs <= saveDurationMsMax", replace: "true" },
+      {
+        file: `${files}/changes/transient-entries.ts`,
+        find: "atMs - createdAtMs <= saveDurationMsMax",
+        replace: "true",
+      },
     ],
   },
 ];

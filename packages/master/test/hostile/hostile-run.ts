@@ -3,7 +3,7 @@ import { asAccount, must, roles } from "@holdfast/base";
 import { createSeededRandom, type SeededRandom } from "@holdfast/runtime/sim";
 import { WriteBuffer } from "../../src/application/write-buffer.ts";
 import { controllerRules, decide, decideStep, evolveBatch, rulesOfCommand } from "../../src/domain/features.ts";
-import { readLink } from "../../src/domain/files/links/access.ts";
+import { readLink } from "../../src/domain/files/changes/link-access.ts";
 import type { DomainCommand } from "../../src/domain/kernel/commands.ts";
 import type { DomainEvent } from "../../src/domain/kernel/events.ts";
 import { readCounter } from "../../src/domain/kernel/state.ts";

@@ -1,12 +1,12 @@
 /** What must hold after every command, whoever sent it. Each function returns the violations that it finds. */
 import { asAccount, roles, type Principal } from "@holdfast/base";
 import { LinkState } from "@holdfast/proto/model/v1/link";
-import { folderDepthMax, inheritedDepthMax } from "../../src/domain/files/entries/depth.ts";
-import type { Version } from "../../src/domain/files/entries/versions.ts";
-import { readLink, stateOf } from "../../src/domain/files/links/access.ts";
-import { uploadsOfUserSet } from "../../src/domain/files/uploads/state.ts";
-import { entriesMaxOf, uploadsMaxOf } from "../../src/domain/files/usage/limits.ts";
-import { protectionEndOf } from "../../src/domain/files/versioning/protection.ts";
+import { folderDepthMax, inheritedDepthMax } from "../../src/domain/files/changes/depth.ts";
+import { readLink, stateOf } from "../../src/domain/files/changes/link-access.ts";
+import { entriesMaxOf, uploadsMaxOf } from "../../src/domain/files/tree/account-limits.ts";
+import { uploadsOfUserSet } from "../../src/domain/files/tree/upload-tables.ts";
+import { protectionEndOf } from "../../src/domain/files/tree/version-protection.ts";
+import type { Version } from "../../src/domain/files/tree/versions.ts";
 import type { DomainCommand } from "../../src/domain/kernel/commands.ts";
 import { readCounter } from "../../src/domain/kernel/state.ts";
 import { usersTable } from "../../src/domain/kernel/users.ts";

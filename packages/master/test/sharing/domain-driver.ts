@@ -12,14 +12,14 @@ import {
   type SharingState,
 } from "../../../../tests/linearizability/src/index.ts";
 import { decide } from "../../src/domain/features.ts";
-import { childNamed } from "../../src/domain/files/entries/children.ts";
-import { decideContinuePurge } from "../../src/domain/files/entries/decide-purge.ts";
-import { entryTable } from "../../src/domain/files/entries/state.ts";
+import { decideContinuePurge } from "../../src/domain/files/changes/purge.ts";
+import { decideRemoveOrphans } from "../../src/domain/files/changes/sharing.ts";
 import { decideRemoveOrphanedLinks } from "../../src/domain/files/links/decide.ts";
 import { decideReviewLinks } from "../../src/domain/files/links/review.ts";
-import { hasLocks } from "../../src/domain/files/locks/state.ts";
 import { decideReviewLocks } from "../../src/domain/files/locks/upkeep.ts";
-import { decideRemoveOrphans } from "../../src/domain/files/shares/decide.ts";
+import { childNamed } from "../../src/domain/files/tree/children.ts";
+import { entryTable } from "../../src/domain/files/tree/entries.ts";
+import { hasLocks } from "../../src/domain/files/tree/locks.ts";
 import type { DomainCommand } from "../../src/domain/kernel/commands.ts";
 import { commitFile, DomainWorld, moveEntry } from "../../src/testing/domain-world.ts";
 

@@ -158,7 +158,7 @@ export const defectBank: readonly PlantedDefect[] = [
     name: "sharedChunkFreed",
     what: "the purge of one holder frees a chunk that others share",
     patches: [
-      inDomain("files/content/holders.ts", "removeHolder(tables, { chunkId, row }, holding.versionId)", "noHolder"),
+      inDomain("files/changes/holders.ts", "removeHolder(tables, { chunkId, row }, holding.versionId)", "noHolder"),
     ],
   },
   {

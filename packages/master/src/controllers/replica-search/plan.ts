@@ -3,9 +3,9 @@ import { chunkAvailability } from "../../domain/cluster/chunks/availability.ts";
 import type { HeldReplica } from "../../domain/cluster/chunks/decide-replicas.ts";
 import { isOrphan } from "../../domain/cluster/chunks/orphans.ts";
 import { chunkTable, isHeld, trimTable } from "../../domain/cluster/chunks/tables.ts";
-import { holdersOf } from "../../domain/files/content/holders.ts";
+import { holdersOf } from "../../domain/files/changes/holders.ts";
+import { readVersion } from "../../domain/files/tree/versions.ts";
 import type { DomainEvent } from "../../domain/kernel/events.ts";
-import { readVersion } from "../../domain/files/entries/versions.ts";
 import { nextIds } from "../../domain/kernel/state.ts";
 import type { TableReader } from "../../domain/store/tables.ts";
 

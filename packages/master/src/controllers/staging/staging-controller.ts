@@ -11,7 +11,7 @@ import {
   decideStagedPacked,
   planStagedPack,
   type StagedFile,
-} from "../../domain/files/content/staging.ts";
+} from "../../domain/files/changes/staging.ts";
 import type { CommandOutcome, WrittenChunk } from "../../domain/kernel/commands.ts";
 import { clusterTable, readCounter } from "../../domain/kernel/state.ts";
 import { readerOf, type TableReader } from "../../domain/store/tables.ts";

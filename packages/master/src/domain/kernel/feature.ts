@@ -16,7 +16,7 @@ export type Since = "first" | keyof typeof featureLevels;
 
 /**
  * Something that a request names, with the access that it needs to it. The dispatcher calls it with the principal; a
- * refusal ends the request. `kernel/resources.ts` and `files/entries/access.ts` have them.
+ * refusal ends the request. `kernel/resources.ts` and `files/tree/access.ts` have them.
  */
 export type Resource<T> = (tables: TableReader, principal: Principal) => Result<T, Refusal>;
 

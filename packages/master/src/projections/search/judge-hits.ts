@@ -6,9 +6,9 @@ import {
   type JudgeHitsRequest,
   type JudgeHitsResponse,
 } from "@holdfast/proto/master/v1/master";
-import { entryWithFolderPath } from "../../domain/files/entries/shown.ts";
 import { sortedPage, type SortedRow } from "../../domain/files/entries/sorted-page.ts";
-import { entryTable } from "../../domain/files/entries/state.ts";
+import { entryTable } from "../../domain/files/tree/entries.ts";
+import { entryWithFolderPath } from "../../domain/files/tree/shown.ts";
 import type { Slices } from "../../domain/kernel/feature.ts";
 import { pageLimit } from "../../domain/kernel/request.ts";
 import type { TableReader } from "../../domain/store/tables.ts";

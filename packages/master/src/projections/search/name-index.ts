@@ -2,9 +2,9 @@ import { fileKinds, isHoldfastError, kindOf, searchForm } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { Semaphore, type KeyValueChange, type KeyValueStore } from "@holdfast/runtime";
 import { tableRange } from "../../application/table-range.ts";
-import { arrivalInRow } from "../../domain/files/entries/entry-message.ts";
-import { entryCodec, entryKind, type EntryRecord } from "../../domain/files/entries/entry-record.ts";
-import { entryTable } from "../../domain/files/entries/state.ts";
+import { entryTable } from "../../domain/files/tree/entries.ts";
+import { arrivalInRow } from "../../domain/files/tree/entry-message.ts";
+import { entryCodec, entryKind, type EntryRecord } from "../../domain/files/tree/entry-record.ts";
 import { parseTableKey } from "../../domain/store/tables.ts";
 import { blockEntries, NameBlock } from "./name-block.ts";
 

@@ -9,13 +9,13 @@ import {
   type SearchRequest,
   type SearchResponse,
 } from "@holdfast/proto/master/v1/master";
-import { ownView } from "../../domain/files/entries/access.ts";
-import { readWireEntry } from "../../domain/files/entries/entry-message.ts";
-import { resolveOwnerId } from "../../domain/files/entries/new-owners.ts";
-import { entryWithFolderPath } from "../../domain/files/entries/shown.ts";
 import { sortedPage, type SortedPage, type SortedRow } from "../../domain/files/entries/sorted-page.ts";
-import { holderOf } from "../../domain/files/shares/held.ts";
-import { allReceived } from "../../domain/files/shares/received.ts";
+import { ownView } from "../../domain/files/tree/access.ts";
+import { readWireEntry } from "../../domain/files/tree/entry-message.ts";
+import { holderOf } from "../../domain/files/tree/held-shares.ts";
+import { resolveOwnerId } from "../../domain/files/tree/new-owners.ts";
+import { allReceived } from "../../domain/files/tree/received-shares.ts";
+import { entryWithFolderPath } from "../../domain/files/tree/shown.ts";
 import type { Granted, Slices } from "../../domain/kernel/feature.ts";
 import { pageLimit, requestInteger } from "../../domain/kernel/request.ts";
 import { ownAccount } from "../../domain/kernel/resources.ts";

@@ -1,12 +1,12 @@
 import type { KeyValueStore } from "@holdfast/runtime";
+import { tableRange } from "../../application/table-range.ts";
 import type { CountedSet } from "../../domain/cluster/chunks/counted-set.ts";
 import { copySetChunkTable } from "../../domain/cluster/chunks/tables.ts";
-import { holdersOf } from "../../domain/files/content/holders.ts";
-import { isGone } from "../../domain/files/entries/lookup.ts";
-import { entryTable } from "../../domain/files/entries/state.ts";
-import { readVersion } from "../../domain/files/entries/versions.ts";
+import { holdersOf } from "../../domain/files/changes/holders.ts";
+import { entryTable } from "../../domain/files/tree/entries.ts";
+import { isGone } from "../../domain/files/tree/lookup.ts";
+import { readVersion } from "../../domain/files/tree/versions.ts";
 import type { TableReader } from "../../domain/store/tables.ts";
-import { tableRange } from "../../application/table-range.ts";
 
 /** Counting stops at this number of files. */
 const filesMax = 10_000;

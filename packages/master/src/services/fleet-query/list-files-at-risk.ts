@@ -8,10 +8,10 @@ import {
 import { tableRange } from "../../application/table-range.ts";
 import { copySetChunkTable } from "../../domain/cluster/chunks/tables.ts";
 import { readStandings } from "../../domain/cluster/nodes/standing.ts";
-import { holdersOf } from "../../domain/files/content/holders.ts";
-import { ownerOf } from "../../domain/files/entries/new-owners.ts";
-import { entryTable } from "../../domain/files/entries/state.ts";
-import { readVersion } from "../../domain/files/entries/versions.ts";
+import { holdersOf } from "../../domain/files/changes/holders.ts";
+import { entryTable } from "../../domain/files/tree/entries.ts";
+import { ownerOf } from "../../domain/files/tree/new-owners.ts";
+import { readVersion } from "../../domain/files/tree/versions.ts";
 import { clusterTable } from "../../domain/kernel/state.ts";
 import { userName } from "../../domain/kernel/users.ts";
 import type { TableReader } from "../../domain/store/tables.ts";

@@ -1,10 +1,10 @@
 import type { KeyValueChange } from "@holdfast/runtime";
 import { WriteBuffer } from "../../application/write-buffer.ts";
-import { childSortKey } from "../../domain/files/entries/collation.ts";
-import type { EntryRecord } from "../../domain/files/entries/entry-record.ts";
-import { newRecord } from "../../domain/files/entries/evolve.ts";
-import { childrenSet, entryKind, entryTable, versionTable } from "../../domain/files/entries/state.ts";
-import { noteFileSize } from "../../domain/files/usage/sums.ts";
+import { childSortKey } from "../../domain/files/tree/collation.ts";
+import { childrenSet, entryKind, entryTable, versionTable } from "../../domain/files/tree/entries.ts";
+import type { EntryRecord } from "../../domain/files/tree/entry-record.ts";
+import { newRecord } from "../../domain/files/tree/evolve-entries.ts";
+import { noteFileSize } from "../../domain/files/tree/sums.ts";
 import type { EvolveContext } from "../../domain/kernel/evolve-context.ts";
 import { orderedInsert } from "../../domain/store/ordered-index.ts";
 import { tableKey, tablesOf } from "../../domain/store/tables.ts";

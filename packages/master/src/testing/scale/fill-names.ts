@@ -1,7 +1,7 @@
 import type { KeyValueStore } from "@holdfast/runtime";
 import { WriteBuffer } from "../../application/write-buffer.ts";
-import { newRecord } from "../../domain/files/entries/evolve.ts";
-import { entryKind, entryTable } from "../../domain/files/entries/state.ts";
+import { entryKind, entryTable } from "../../domain/files/tree/entries.ts";
+import { newRecord } from "../../domain/files/tree/evolve-entries.ts";
 import { tablesOf } from "../../domain/store/tables.ts";
 
 /** Far above the ids that a new cluster gives. */

@@ -4,7 +4,7 @@ import { fillSums } from "../../application/fill-sums.ts";
 import { readProgress } from "../../application/fold-entry.ts";
 import { WriteBuffer } from "../../application/write-buffer.ts";
 import { evolve } from "../../domain/features.ts";
-import { entryTable } from "../../domain/files/entries/state.ts";
+import { entryTable } from "../../domain/files/tree/entries.ts";
 import type { EvolveContext } from "../../domain/kernel/evolve-context.ts";
 import { addToUsage, nextIds, noteId } from "../../domain/kernel/state.ts";
 import { readerOf, tablesOf } from "../../domain/store/tables.ts";

@@ -1,4 +1,5 @@
-import { destination } from "../../files/entries/access.ts";
+import { destination } from "../../files/tree/access.ts";
+import { appPasswordsSet, appPasswordTable, s3KeysSet, s3KeyTable } from "../../kernel/app-passwords.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
 import { accountEvent, defineCommand, defineEvent, defineQuery, unannounced } from "../../kernel/feature.ts";
@@ -19,7 +20,6 @@ import {
   isS3Key,
 } from "./decide.ts";
 import { decideRecordFirstSync, evolveFirstSyncRecorded } from "./first-sync.ts";
-import { appPasswordsSet, appPasswordTable, s3KeysSet, s3KeyTable } from "../../kernel/app-passwords.ts";
 
 /** Passwords for programs, and S3 keys. */
 export const appPasswordsFeature = [

@@ -1,10 +1,10 @@
 import { must } from "@holdfast/base";
 import { ListGroupMembersResponseSchema, ListGroupsResponseSchema } from "@holdfast/proto/master/v1/master";
 import { messageOf } from "@holdfast/proto/plain";
-import { sortedByText } from "../../files/entries/collation.ts";
-import { forgetRecipient } from "../../files/notifications/state.ts";
-import { unindexGrantee } from "../../files/shares/indexes.ts";
-import { receivedSet } from "../../files/shares/state.ts";
+import { sortedByText } from "../../files/tree/collation.ts";
+import { forgetRecipient } from "../../files/tree/notifications.ts";
+import { unindexGrantee } from "../../files/tree/share-indexes.ts";
+import { receivedSet } from "../../files/tree/shares.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { accountEvent, defineCommand, defineEvent, defineQuery, unannounced } from "../../kernel/feature.ts";
 import { groupsSet, groupTable, idsIn, membershipsOf, membersSet, profileOf } from "../../kernel/groups.ts";

@@ -3,7 +3,7 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import { checkAgreement } from "../../../testing/check-agreement.ts";
 import { DomainWorld } from "../../../testing/domain-world.ts";
 import { changesOfEvent } from "../../features.ts";
-import { decideRemoveOrphans } from "../../files/shares/decide.ts";
+import { decideRemoveOrphans } from "../../files/changes/sharing.ts";
 import { changedAtOnceMax, membershipsMax } from "./decide.ts";
 
 const [ann, bob] = [1, 2] as const;

@@ -1,4 +1,4 @@
-import { rememberMembership } from "../../files/shares/history.ts";
+import { rememberMembership } from "../../files/tree/share-history.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import type { EvolveContext } from "../../kernel/evolve-context.ts";
 import { membershipsOf, membershipsTable, membersSet } from "../../kernel/groups.ts";

@@ -1,9 +1,9 @@
 /** Who may confirm what a restore has suspended, and what a confirmation stores (ADR 80). */
 import { must, ok, type AccountPrincipal } from "@holdfast/base";
-import { aliveEntry } from "../../files/entries/access.ts";
-import { managedLink } from "../../files/links/access.ts";
-import { linkTable } from "../../files/links/state.ts";
-import { shareTable } from "../../files/shares/state.ts";
+import { managedLink } from "../../files/changes/link-access.ts";
+import { aliveEntry } from "../../files/tree/access.ts";
+import { linkTable } from "../../files/tree/links.ts";
+import { shareTable } from "../../files/tree/shares.ts";
 import { appPasswordTable } from "../../kernel/app-passwords.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { batchCostMax, type Resource } from "../../kernel/feature.ts";

@@ -1,9 +1,9 @@
 /** Suspends credentials when revocations may have been lost, and finds out afterwards whether any were (ADR 80). */
 import { equalBytes, must, type SuspensionReason } from "@holdfast/base";
 import { outJoinTokenIds } from "../../cluster/nodes/join-tokens.ts";
-import { notificationCounter } from "../../files/notifications/state.ts";
-import { beginLostSharesPeriod, endLostSharesPeriod } from "../../files/shares/lost-shares.ts";
 import { endAllOffers } from "../../files/transfers/offers.ts";
+import { beginLostSharesPeriod, endLostSharesPeriod } from "../../files/tree/lost-shares.ts";
+import { notificationCounter } from "../../files/tree/notifications.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
 import { eventsToReach, featureLevels } from "../../kernel/feature-level.ts";

@@ -2,8 +2,8 @@ import { asAccount, roles } from "@holdfast/base";
 import { beforeEach, expect, test } from "vitest";
 import { DomainWorld } from "../../../testing/domain-world.ts";
 import { decide } from "../../features.ts";
-import { findFor } from "../../files/entries/access.ts";
 import { decideReviewLinks } from "../../files/links/review.ts";
+import { findFor } from "../../files/tree/access.ts";
 import { suspendAccess } from "./suspend.ts";
 
 const [ann, bob, cy] = [1, 2, 3] as const;

@@ -1,8 +1,8 @@
 import { must } from "@holdfast/base";
-import { entryKind } from "../../files/entries/entry-record.ts";
-import { entryOf, newRecord, stamp } from "../../files/entries/evolve.ts";
-import { entryTable } from "../../files/entries/state.ts";
-import { reindexName } from "../../files/shares/indexes.ts";
+import { entryTable } from "../../files/tree/entries.ts";
+import { entryKind } from "../../files/tree/entry-record.ts";
+import { entryOf, newRecord, stamp } from "../../files/tree/evolve-entries.ts";
+import { reindexName } from "../../files/tree/share-indexes.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
 import { noteId } from "../../kernel/state.ts";

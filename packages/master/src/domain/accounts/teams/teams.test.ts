@@ -3,7 +3,7 @@ import { asAccount, roles } from "@holdfast/base";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { checkAgreement } from "../../../testing/check-agreement.ts";
 import { commitFile, DomainWorld } from "../../../testing/domain-world.ts";
-import { decideRemoveOrphans } from "../../files/shares/decide.ts";
+import { decideRemoveOrphans } from "../../files/changes/sharing.ts";
 import { decideAdoptTrash } from "../users/remove-user.ts";
 
 const [admin, ann, bob, teamId] = [1, 2, 3, 4] as const;

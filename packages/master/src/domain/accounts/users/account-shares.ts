@@ -6,13 +6,13 @@ import {
   type GetAccountSharesResponse,
 } from "@holdfast/proto/master/v1/master";
 import { messageOf } from "@holdfast/proto/plain";
-import { findFor } from "../../files/entries/access.ts";
-import { locate, type LocatedEntry } from "../../files/entries/locate.ts";
-import { ownersOf } from "../../files/entries/new-owners.ts";
+import { managersOf } from "../../files/changes/managers.ts";
 import { linkEnding } from "../../files/links/decide.ts";
-import { linkIdsOf } from "../../files/links/state.ts";
-import { managersOf } from "../../files/shares/managers.ts";
-import { granteesSet, sharedBySet } from "../../files/shares/state.ts";
+import { findFor } from "../../files/tree/access.ts";
+import { linkIdsOf } from "../../files/tree/links.ts";
+import { locate, type LocatedEntry } from "../../files/tree/locate.ts";
+import { ownersOf } from "../../files/tree/new-owners.ts";
+import { granteesSet, sharedBySet } from "../../files/tree/shares.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult, Decision } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";

@@ -1,6 +1,6 @@
 import { ok, refused } from "@holdfast/base";
-import { trashCount } from "../../files/entries/decide-purge.ts";
-import { entryTable } from "../../files/entries/state.ts";
+import { trashCount } from "../../files/changes/purge.ts";
+import { entryTable } from "../../files/tree/entries.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";

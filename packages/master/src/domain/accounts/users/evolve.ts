@@ -1,6 +1,6 @@
 import { must } from "@holdfast/base";
-import { newRecord } from "../../files/entries/evolve.ts";
-import { entryKind, entryTable } from "../../files/entries/state.ts";
+import { entryKind, entryTable } from "../../files/tree/entries.ts";
+import { newRecord } from "../../files/tree/evolve-entries.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
 import { noteId } from "../../kernel/state.ts";

@@ -1,5 +1,5 @@
 import { ok } from "@holdfast/base";
-import { entryName } from "../../files/entries/lookup.ts";
+import { entryName } from "../../files/tree/lookup.ts";
 import {
   aboutFiles,
   accountEvent,

@@ -1,9 +1,9 @@
 import { beforeEach, describe, expect, it } from "vitest";
-import { unindexVersions } from "../../../testing/unindex-versions.ts";
 import { commitFile, createUser, DomainWorld, moveEntry, startUpload } from "../../../testing/domain-world.ts";
-import { entryTable } from "../../files/entries/state.ts";
-import { usedBytes } from "../../files/usage/quota.ts";
-import { recentVersionsMax } from "../../files/versions/retention.ts";
+import { unindexVersions } from "../../../testing/unindex-versions.ts";
+import { usedBytes } from "../../files/changes/quota.ts";
+import { entryTable } from "../../files/tree/entries.ts";
+import { recentVersionsMax } from "../../files/tree/version-retention.ts";
 import type { CommandOf, CommandOutcome, DomainCommand } from "../../kernel/commands.ts";
 import { usersSet, usersTable } from "../../kernel/users.ts";
 import { orderedCount } from "../../store/ordered-index.ts";

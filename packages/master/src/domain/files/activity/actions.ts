@@ -1,9 +1,9 @@
 /** What features use to declare the `activity` of their events. */
 import type { Action, ActivityKind } from "../../kernel/activity.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { locate, type LocatedEntry } from "../entries/locate.ts";
-import { wayBack } from "../entries/lookup.ts";
-import { entryKind, entryTable } from "../entries/state.ts";
+import { entryKind, entryTable } from "../tree/entries.ts";
+import { locate, type LocatedEntry } from "../tree/locate.ts";
+import { wayBack } from "../tree/lookup.ts";
 
 /** An entry was created, or appeared in a folder in another way. */
 export const added: ActivityKind = {

@@ -4,7 +4,7 @@ import { profileName } from "../../kernel/groups.ts";
 import { pageLimit } from "../../kernel/request.ts";
 import { ownAccount } from "../../kernel/resources.ts";
 import { earliestTimeMs } from "../../store/time-key.ts";
-import { aliveEntry, idOrPath, ownView } from "../entries/access.ts";
+import { aliveEntry, idOrPath, ownView } from "../tree/access.ts";
 import { listActivity } from "./list.ts";
 import { tidyingSet } from "./state.ts";
 import { decideTidyActivity, evolveActivityTidied } from "./tidy.ts";

@@ -6,8 +6,8 @@ import type { PlainOf } from "@holdfast/proto/plain";
 import type { ActivityKind, ActivityPhrases } from "../../kernel/activity.ts";
 import { profileOf } from "../../kernel/groups.ts";
 import type { TableReader } from "../../store/tables.ts";
-import type { LocatedEntry } from "../entries/locate.ts";
-import { entryTable } from "../entries/state.ts";
+import { entryTable } from "../tree/entries.ts";
+import type { LocatedEntry } from "../tree/locate.ts";
 import { subjectOf, visitorActorId } from "./actors.ts";
 import type { ActivityItem } from "./state.ts";
 

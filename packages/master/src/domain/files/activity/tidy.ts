@@ -8,8 +8,8 @@ import { usersTable } from "../../kernel/users.ts";
 import { orderedInsert, orderedPage, orderedRemove } from "../../store/ordered-index.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { idAtEnd, oldestFirstKey } from "../../store/time-key.ts";
-import { locate } from "../entries/locate.ts";
-import { entryTable } from "../entries/state.ts";
+import { entryTable } from "../tree/entries.ts";
+import { locate } from "../tree/locate.ts";
 import { withoutOldestRow } from "./record.ts";
 import {
   activityRowsOf,

@@ -3,9 +3,9 @@ import { checkAgreement, rows } from "../../../testing/check-agreement.ts";
 import { DomainWorld } from "../../../testing/domain-world.ts";
 import { MountedDrive } from "../../../testing/mounted-drive.ts";
 import { evolve, rulesOfEvent } from "../../features.ts";
+import { decideContinuePurge } from "../changes/purge.ts";
 import { decideContinueCopy } from "../copy/decide.ts";
-import { decideContinuePurge } from "../entries/decide-purge.ts";
-import { propertiesTable, propertyLimits } from "./properties.ts";
+import { propertiesTable, propertyLimits } from "../tree/dead-properties.ts";
 
 let world: DomainWorld;
 let drive: MountedDrive;

@@ -3,15 +3,15 @@ import type { EventOf } from "../../kernel/events.ts";
 import type { EvolveContext } from "../../kernel/evolve-context.ts";
 import { aboutFiles, defineCommand, defineEvent } from "../../kernel/feature.ts";
 import type { Tables } from "../../store/tables.ts";
-import { aliveEntry, idOrPath } from "../entries/access.ts";
-import { touchFolders } from "../entries/etags.ts";
-import { entryOf } from "../entries/evolve.ts";
-import { entryName } from "../entries/lookup.ts";
-import { entryKind, entryTable } from "../entries/state.ts";
-import { readVersion, writeVersion } from "../entries/versions.ts";
-import { addMetadata } from "../usage/sums.ts";
-import { decideSetAttributes } from "./decide.ts";
-import { propertiesOf, propertiesTable, propertyBytes, withChanges } from "./properties.ts";
+import { decideSetAttributes } from "../changes/set-attributes.ts";
+import { aliveEntry, idOrPath } from "../tree/access.ts";
+import { propertiesOf, propertiesTable, propertyBytes, withChanges } from "../tree/dead-properties.ts";
+import { entryKind, entryTable } from "../tree/entries.ts";
+import { touchFolders } from "../tree/etags.ts";
+import { entryOf } from "../tree/evolve-entries.ts";
+import { entryName } from "../tree/lookup.ts";
+import { addMetadata } from "../tree/sums.ts";
+import { readVersion, writeVersion } from "../tree/versions.ts";
 
 type AttributesSet = EventOf<"attributesSet">;
 

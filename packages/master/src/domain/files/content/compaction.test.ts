@@ -4,12 +4,12 @@ import { checkChunks } from "../../../testing/check-agreement.ts";
 import { commitFile, DomainWorld } from "../../../testing/domain-world.ts";
 import { commitPacked, compactInto, packedFileBytes } from "../../../testing/pack-commands.ts";
 import { garbageTable } from "../../cluster/chunks/tables.ts";
-import { decideContent } from "../entries/decide-commit.ts";
-import { locateFolder } from "../entries/locate.ts";
-import { readVersion } from "../entries/versions.ts";
+import { decideContent } from "../changes/commit.ts";
+import { holdersOf } from "../changes/holders.ts";
+import { contentOf } from "../changes/version-content.ts";
+import { locateFolder } from "../tree/locate.ts";
+import { readVersion } from "../tree/versions.ts";
 import { planCompaction } from "./compaction.ts";
-import { contentOf } from "./content.ts";
-import { holdersOf } from "./holders.ts";
 import fc from "fast-check";
 
 /** A pack with room for eight files, of which the first ones are committed. */

@@ -12,12 +12,12 @@ import { clusterTable, nextIds, noteId } from "../../kernel/state.ts";
 import { orderedPageAfter, orderedRemove } from "../../store/ordered-index.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { idAtEnd, idKey } from "../../store/time-key.ts";
-import type { VersionRecord } from "../entries/entry-record.ts";
-import { readVersion, writeVersion, writeVersionCompactly } from "../entries/versions.ts";
-import { extentsOf, type Extent } from "./content.ts";
-import { changeHolders, holdersOf, holdForVersion, releaseForVersions } from "./holders.ts";
-import { isStaged } from "./staging.ts";
-import { compactedTable, sparsePacksSet, stagedSet } from "./state.ts";
+import { compactedTable, sparsePacksSet, stagedSet } from "../changes/content-tables.ts";
+import { changeHolders, holdersOf, holdForVersion, releaseForVersions } from "../changes/holders.ts";
+import { isStaged } from "../changes/staging.ts";
+import { extentsOf, type Extent } from "../changes/version-content.ts";
+import type { VersionRecord } from "../tree/entry-record.ts";
+import { readVersion, writeVersion, writeVersionCompactly } from "../tree/versions.ts";
 
 /** Limits of one compaction. A single pack is taken even if it has more holders. */
 const packsMax = 64;

@@ -1,11 +1,11 @@
 import { defineCommand, defineEvent, defineQuery, unannounced } from "../../kernel/feature.ts";
 import { permittedByGateway } from "../../kernel/resources.ts";
-import { anyEntry, idOrPath, ownView } from "../entries/access.ts";
-import { decideSaveVersionHash, evolveVersionHashed } from "../entries/checksums.ts";
-import { evolveChunksFreed } from "../versions/evolve.ts";
+import { decideSaveVersionHash, evolveVersionHashed } from "../changes/checksums.ts";
+import { evolveChunksFreed } from "../changes/evolve-versions.ts";
+import { releaseForVersions } from "../changes/holders.ts";
+import { anyEntry, idOrPath, ownView } from "../tree/access.ts";
 import { decideCompactPacks, evolveExtentsMoved } from "./compaction.ts";
 import { countFileReplicas } from "./file-replicas.ts";
-import { releaseForVersions } from "./holders.ts";
 import { fileToRead, getFileLayout } from "./layout.ts";
 
 /** Where the bytes of versions are: in chunks of their own, or in packs that small files share. */

@@ -8,9 +8,9 @@ import { nodeIntent, nodeTable, type NodeRow } from "../../cluster/nodes/tables.
 import type { Slices } from "../../kernel/feature.ts";
 import { clusterTable } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { unreadableToWire } from "../entries/entry-message.ts";
-import { entryKind, type EntryRecord } from "../entries/entry-record.ts";
-import { readVersion } from "../entries/versions.ts";
+import { unreadableToWire } from "../tree/entry-message.ts";
+import { entryKind, type EntryRecord } from "../tree/entry-record.ts";
+import { readVersion } from "../tree/versions.ts";
 
 /** Chunks read before other work gets a turn. */
 const sliceChunks = 500;

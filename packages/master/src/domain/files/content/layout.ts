@@ -6,14 +6,14 @@ import { absent, notFound } from "../../kernel/refusals.ts";
 import { requestInteger } from "../../kernel/request.ts";
 import { clusterTable } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { aliveEntry, anyEntry, type EntryRef, mayReadHistory, type View } from "../entries/access.ts";
-import { unreadableToWire } from "../entries/entry-message.ts";
-import { entryKind } from "../entries/entry-record.ts";
-import { hiddenIn, type LocatedEntry } from "../entries/locate.ts";
-import { shownEntry, type SeenEntry } from "../entries/shown.ts";
-import { entryTable } from "../entries/state.ts";
-import { modificationTimeOf, readVersion } from "../entries/versions.ts";
-import { extentsOf, type Extent } from "./content.ts";
+import { extentsOf, type Extent } from "../changes/version-content.ts";
+import { aliveEntry, anyEntry, type EntryRef, mayReadHistory, type View } from "../tree/access.ts";
+import { entryTable } from "../tree/entries.ts";
+import { unreadableToWire } from "../tree/entry-message.ts";
+import { entryKind } from "../tree/entry-record.ts";
+import { hiddenIn, type LocatedEntry } from "../tree/locate.ts";
+import { shownEntry, type SeenEntry } from "../tree/shown.ts";
+import { modificationTimeOf, readVersion } from "../tree/versions.ts";
 
 /**
  * As `anyEntry` for reading. Only editors get a version other than the current one, unless a running download continues

@@ -1,8 +1,8 @@
 import { worstAvailability } from "../../cluster/chunks/availability.ts";
 import type { FileMessage } from "../../kernel/feature.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { unreadableToWire } from "../entries/entry-message.ts";
-import { readVersion } from "../entries/versions.ts";
+import { unreadableToWire } from "../tree/entry-message.ts";
+import { readVersion } from "../tree/versions.ts";
 
 /** Chunks read before other work gets a turn. */
 const sliceChunks = 200;

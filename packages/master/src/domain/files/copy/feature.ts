@@ -7,14 +7,14 @@ import { defineCommand, defineController, defineEvent, defineQuery, unannounced 
 import { orderedInsert } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idKey } from "../../store/time-key.ts";
-import { accessToTransfer, anyEntry, idOrPath } from "../entries/access.ts";
-import { decideTransfer } from "../entries/decide-move.ts";
-import { identifyTransfer } from "../entries/identify.ts";
-import type { LocatedEntry } from "../entries/locate.ts";
-import { entryName } from "../entries/lookup.ts";
-import { sumsOf } from "../usage/sums.ts";
+import { decideTransfer } from "../changes/move.ts";
+import { identifyTransfer } from "../changes/request-identity.ts";
+import { folderCopyTable, forgetCopy, runningSet } from "../changes/running-copies.ts";
+import { accessToTransfer, anyEntry, idOrPath } from "../tree/access.ts";
+import type { LocatedEntry } from "../tree/locate.ts";
+import { entryName } from "../tree/lookup.ts";
+import { sumsOf } from "../tree/sums.ts";
 import { decideContinueCopy, decideCopyEntry } from "./decide.ts";
-import { folderCopyTable, forgetCopy, runningSet } from "./state.ts";
 
 /** Copies of files and folders, which share the content of their originals. */
 export const copyFeature = [

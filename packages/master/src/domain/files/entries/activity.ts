@@ -4,8 +4,8 @@ import type { EventOf } from "../../kernel/events.ts";
 import { usersTable } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { actionOn, added, moved, restored, unlessTransient } from "../activity/actions.ts";
-import { locate } from "./locate.ts";
-import { entryTable } from "./state.ts";
+import { entryTable } from "../tree/entries.ts";
+import { locate } from "../tree/locate.ts";
 
 /** A file or folder was created. When a command creates a long path, only the innermost folder is recorded. */
 export const creationActivity: ActivityRule<EventOf<"fileCreated" | "folderCreated">> = {

@@ -12,14 +12,19 @@ import {
 import { requestInteger } from "../../kernel/request.ts";
 import { optional, ownAccount, ownWriter, purgingAccount, wholeAccount } from "../../kernel/resources.ts";
 import { userName } from "../../kernel/users.ts";
-import { propertiesOf } from "../attributes/properties.ts";
-import { releaseForVersions } from "../content/holders.ts";
+import { decideCommitFile } from "../changes/commit.ts";
+import { retainArrived } from "../changes/evolve-versioning.ts";
+import { evolveEntryPurged, evolveTrashEmptied } from "../changes/evolve-versions.ts";
+import { releaseForVersions } from "../changes/holders.ts";
+import { decideMoveEntry, decideTransfer } from "../changes/move.ts";
+import { decideCreateFolder, decideIn, named } from "../changes/new-entries.ts";
+import { accessToPut } from "../changes/object-access.ts";
+import { decideContinuePurge, decideEmptyTrash, decidePurgeEntry } from "../changes/purge.ts";
+import { identifyContent, identifyPlace, identifyTransfer } from "../changes/request-identity.ts";
+import { decideStoreObject } from "../changes/store-object.ts";
+import { isTransfer } from "../changes/transferring-move.ts";
+import { decideRestoreEntry, decideTrashEntry, restoreTargetOf } from "../changes/trash.ts";
 import { decideMoveByCopy } from "../copy/decide.ts";
-import { accessToPut } from "../objects/access.ts";
-import { decideStoreObject } from "../objects/decide-store.ts";
-import { isTransfer } from "../transfers/move.ts";
-import { retainArrived } from "../versioning/evolve.ts";
-import { evolveEntryPurged, evolveTrashEmptied } from "../versions/evolve.ts";
 import {
   accessToStore,
   accessToTransfer,
@@ -30,7 +35,19 @@ import {
   ownView,
   trashableEntry,
   trashOwner,
-} from "./access.ts";
+} from "../tree/access.ts";
+import { propertiesOf } from "../tree/dead-properties.ts";
+import {
+  entryOf,
+  evolveEntryMoved,
+  evolveEntryRestored,
+  evolveEntryTrashed,
+  evolveFileCreated,
+  evolveFolderCreated,
+} from "../tree/evolve-entries.ts";
+import { evolveFoldersMeasured } from "../tree/heights.ts";
+import { locate } from "../tree/locate.ts";
+import { entryName } from "../tree/lookup.ts";
 import {
   creationActivity,
   emptyTrashActivity,
@@ -39,25 +56,8 @@ import {
   restoreActivity,
   trashActivity,
 } from "./activity.ts";
-import { decideCommitFile } from "./decide-commit.ts";
-import { decideMoveEntry, decideTransfer } from "./decide-move.ts";
-import { decideContinuePurge, decideEmptyTrash, decidePurgeEntry } from "./decide-purge.ts";
-import { decideRestoreEntry, decideTrashEntry, restoreTargetOf } from "./decide-trash.ts";
-import { decideCreateFolder, decideIn, named } from "./decide.ts";
-import {
-  entryOf,
-  evolveEntryMoved,
-  evolveEntryRestored,
-  evolveEntryTrashed,
-  evolveFileCreated,
-  evolveFolderCreated,
-} from "./evolve.ts";
-import { evolveFoldersMeasured } from "./heights.ts";
-import { identifyContent, identifyPlace, identifyTransfer } from "./identify.ts";
 import { listTrash } from "./list-trash.ts";
 import { listingPage } from "./listing.ts";
-import { locate } from "./locate.ts";
-import { entryName } from "./lookup.ts";
 import { getEntry, listFolder } from "./queries.ts";
 
 /** Files and folders: making, moving, trashing, deleting and listing them. */

@@ -12,13 +12,13 @@ import { absent } from "../../kernel/refusals.ts";
 import { pageLimit } from "../../kernel/request.ts";
 import { orderedCount, orderedIds, orderedOffsetAfter, orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { propertiesOf, propertyBytes, type DeadProperty } from "../attributes/properties.ts";
-import { childNamed } from "./children.ts";
-import { childSortKey } from "./collation.ts";
-import { entryToWire, usualFileFields } from "./entry-message.ts";
+import { childNamed } from "../tree/children.ts";
+import { childSortKey } from "../tree/collation.ts";
+import { propertiesOf, propertyBytes, type DeadProperty } from "../tree/dead-properties.ts";
+import { childrenSet, entryKind, entryTable } from "../tree/entries.ts";
+import { entryToWire, usualFileFields } from "../tree/entry-message.ts";
+import { showChildren, shownEntry } from "../tree/shown.ts";
 import { getEntry, listFolder, sliceEntries, type Listed, type Place } from "./queries.ts";
-import { showChildren, shownEntry } from "./shown.ts";
-import { childrenSet, entryKind, entryTable } from "./state.ts";
 
 const pageLimits = { whenZero: 16_000, max: 16_000 } as const;
 /** A page ends with the entry that takes it beyond this size. */

@@ -1,10 +1,10 @@
 import { must } from "@holdfast/base";
 import { beforeEach, describe, expect, it } from "vitest";
 import { commitFile, DomainWorld, moveEntry, startUpload } from "../../../testing/domain-world.ts";
-import { readWireEntry } from "./entry-message.ts";
+import { readWireEntry } from "../tree/entry-message.ts";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
-import { entryTable } from "./state.ts";
-import { readVersion } from "./versions.ts";
+import { entryTable } from "../tree/entries.ts";
+import { readVersion } from "../tree/versions.ts";
 
 let world: DomainWorld;
 let userId: number;

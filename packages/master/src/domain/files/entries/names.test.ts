@@ -1,7 +1,7 @@
 import { checkName, compareBytes, decodeUtf8, encodeUtf8, nameBytesMax, utf8Length } from "@holdfast/base";
 import { describe, expect, it } from "vitest";
-import { nameSortKey } from "./collation.ts";
-import { keepBothName } from "./keep-both.ts";
+import { nameSortKey } from "../tree/collation.ts";
+import { keepBothName } from "../tree/keep-both.ts";
 import fc from "fast-check";
 
 function sorted(names: readonly string[]): readonly string[] {

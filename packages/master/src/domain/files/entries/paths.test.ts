@@ -4,8 +4,8 @@ import { describe, expect, it } from "vitest";
 import { commitFile, DomainWorld, moveEntry } from "../../../testing/domain-world.ts";
 import { garbageTable } from "../../cluster/chunks/tables.ts";
 import type { DomainCommand } from "../../kernel/commands.ts";
-import { usedBytes } from "../usage/quota.ts";
-import { decideContinuePurge } from "./decide-purge.ts";
+import { decideContinuePurge } from "../changes/purge.ts";
+import { usedBytes } from "../changes/quota.ts";
 
 function withDocs() {
   const world = new DomainWorld();

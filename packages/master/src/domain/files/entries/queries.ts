@@ -11,14 +11,14 @@ import { absent } from "../../kernel/refusals.ts";
 import { pageLimit } from "../../kernel/request.ts";
 import { orderedIds, orderedOffsetAfter, orderedPage, type OrderedSet } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { holderOf } from "../shares/held.ts";
-import { absentFolderNames, hasEverReceived } from "../shares/names.ts";
-import { allReceived, inFolderOrder, sharedFolder } from "../shares/received.ts";
-import type { View } from "./access.ts";
-import { readWireEntry } from "./entry-message.ts";
-import type { LocatedEntry } from "./locate.ts";
-import { entryWithAncestors, receivedEntry, rootOf, showChildren } from "./shown.ts";
-import { childrenSet, entryKind } from "./state.ts";
+import type { View } from "../tree/access.ts";
+import { childrenSet, entryKind } from "../tree/entries.ts";
+import { readWireEntry } from "../tree/entry-message.ts";
+import { holderOf } from "../tree/held-shares.ts";
+import type { LocatedEntry } from "../tree/locate.ts";
+import { allReceived, inFolderOrder, sharedFolder } from "../tree/received-shares.ts";
+import { absentFolderNames, hasEverReceived } from "../tree/share-names.ts";
+import { entryWithAncestors, receivedEntry, rootOf, showChildren } from "../tree/shown.ts";
 
 const cursorBytesMax = 2048;
 

@@ -2,8 +2,8 @@ import { compareBytes, concatBytes, encodeUtf8, type FileKind } from "@holdfast/
 import { SortKey, type ListOrder } from "@holdfast/proto/master/v1/master";
 import type { Slices } from "../../kernel/feature.ts";
 import { oldestFirstKey } from "../../store/time-key.ts";
-import { childSortKey } from "./collation.ts";
-import { entryKind } from "./state.ts";
+import { childSortKey } from "../tree/collation.ts";
+import { entryKind } from "../tree/entries.ts";
 
 /** What an entry of a list is sorted by. */
 export interface SortedRow {

@@ -5,12 +5,12 @@ import { batchCostMax } from "../../kernel/feature.ts";
 import { orderedPage, orderedPageAfter, orderedRank, type OrderedSet } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd, newestFirstKey } from "../../store/time-key.ts";
-import { freedAtOnceMax, purgeEvents, trashCount } from "./decide-purge.ts";
-import type { EntryRecord } from "./entry-record.ts";
-import { locate } from "./locate.ts";
-import { isGone } from "./lookup.ts";
-import { childrenSet, entryKind, entryTable, trashSet } from "./state.ts";
-import { versionsOf } from "./versions.ts";
+import { freedAtOnceMax, purgeEvents, trashCount } from "../changes/purge.ts";
+import { childrenSet, entryKind, entryTable, trashSet } from "../tree/entries.ts";
+import type { EntryRecord } from "../tree/entry-record.ts";
+import { locate } from "../tree/locate.ts";
+import { isGone } from "../tree/lookup.ts";
+import { versionsOf } from "../tree/versions.ts";
 
 const noteEveryMs = 3_600_000;
 /** Entries and versions that are read before other work gets a turn. */

@@ -7,9 +7,9 @@ import { personOf } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { actionOn, added, unlessTransient } from "../activity/actions.ts";
 import { clusterActorId, visitorActorId } from "../activity/actors.ts";
-import { locate } from "../entries/locate.ts";
 import { ownersOfEntry } from "../notifications/recipients.ts";
-import { linkTable } from "./state.ts";
+import { linkTable } from "../tree/links.ts";
+import { locate } from "../tree/locate.ts";
 
 /** The rule for a change to a link. Only those who manage the entry see it, because only they know about its links. */
 export function linkActivity(name: string, sentence: ActivityKind["sentence"]): ActivityRule<{ entryId: number }> {

@@ -10,9 +10,6 @@ import { nextIds } from "../../kernel/state.ts";
 import { orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd, restOfTimeKey } from "../../store/time-key.ts";
-import { entryKind, entryTable } from "../entries/state.ts";
-import { checkShareable, type Sharing } from "../shares/decide.ts";
-import { uploadsOfUserSet } from "../uploads/state.ts";
 import {
   isExpiryAllowed,
   linkByToken,
@@ -21,7 +18,9 @@ import {
   type Visitor,
   isStopped,
   stateOf,
-} from "./access.ts";
+} from "../changes/link-access.ts";
+import { checkShareable, type Sharing } from "../changes/sharing.ts";
+import { entryKind, entryTable } from "../tree/entries.ts";
 import {
   goneLinkedEntriesSet,
   linkIdsOf,
@@ -31,7 +30,8 @@ import {
   visitMs,
   visitsMax,
   visitsOf,
-} from "./state.ts";
+} from "../tree/links.ts";
+import { uploadsOfUserSet } from "../tree/upload-tables.ts";
 
 const hourMs = 3_600_000;
 const linksOfEntryMax = 20;

@@ -7,9 +7,8 @@ import { currentEpoch } from "../../kernel/suspension.ts";
 import { orderedCount, orderedHas, orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
 import type { Tables } from "../../store/tables.ts";
 import { idKey } from "../../store/time-key.ts";
-import { entryOf } from "../entries/evolve.ts";
-import { entryTable } from "../entries/state.ts";
-import { countSharing } from "../shares/indexes.ts";
+import { entryTable } from "../tree/entries.ts";
+import { entryOf } from "../tree/evolve-entries.ts";
 import {
   goneLinkedEntriesSet,
   linksSet,
@@ -22,7 +21,8 @@ import {
   visitsMax,
   visitsOf,
   type LinkRecord,
-} from "./state.ts";
+} from "../tree/links.ts";
+import { countSharing } from "../tree/share-indexes.ts";
 
 const initialUsage = {
   passwordRevision: 0,

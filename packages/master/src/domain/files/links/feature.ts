@@ -12,10 +12,11 @@ import {
 import { decided, notFound, unchanged } from "../../kernel/refusals.ts";
 import { requestInteger } from "../../kernel/request.ts";
 import { permittedByGateway, wholeAccount } from "../../kernel/resources.ts";
-import { aliveEntry, idOrPath, ownView } from "../entries/access.ts";
-import { entryName } from "../entries/lookup.ts";
+import { entryWithLinks, managedLink, ownVisit, readLink, revocableLink } from "../changes/link-access.ts";
 import { inboxChanged, ownersOfEntry } from "../notifications/recipients.ts";
-import { entryWithLinks, managedLink, ownVisit, readLink, revocableLink } from "./access.ts";
+import { aliveEntry, idOrPath, ownView } from "../tree/access.ts";
+import { linkPolicyTable, type LinkPolicy } from "../tree/links.ts";
+import { entryName } from "../tree/lookup.ts";
 import {
   linkActivity,
   revokeActivity,
@@ -48,7 +49,6 @@ import { findShare } from "./find-share.ts";
 import { getLink, listAllLinks, listLinks, resolveLink } from "./queries.ts";
 import { reviewAccess } from "./review-access.ts";
 import { decideReviewLinks, evolveLinkReviewAdvanced } from "./review.ts";
-import { linkPolicyTable, type LinkPolicy } from "./state.ts";
 
 /** Removing a link changes more rows than most events do. */
 const removedAtOnceMax = batchCostMax / 2;

@@ -6,13 +6,13 @@ import type { Slices } from "../../kernel/feature.ts";
 import { idsIn } from "../../kernel/groups.ts";
 import { absent } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { aliveEntry } from "../entries/access.ts";
-import { ownersOf } from "../entries/new-owners.ts";
-import { holderOf } from "../shares/held.ts";
-import { allReceived } from "../shares/received.ts";
-import { granteesSet, sharedBySet } from "../shares/state.ts";
-import { readLink } from "./access.ts";
-import { linkIdsOf, type LinkRecord } from "./state.ts";
+import { readLink } from "../changes/link-access.ts";
+import { aliveEntry } from "../tree/access.ts";
+import { holderOf } from "../tree/held-shares.ts";
+import { linkIdsOf, type LinkRecord } from "../tree/links.ts";
+import { ownersOf } from "../tree/new-owners.ts";
+import { allReceived } from "../tree/received-shares.ts";
+import { granteesSet, sharedBySet } from "../tree/shares.ts";
 
 /** The query yields to other work after this many entries. */
 const sliceEntries = 200;

@@ -5,12 +5,12 @@ import { DomainWorld, startUpload } from "../../../testing/domain-world.ts";
 import { decide } from "../../features.ts";
 import type { CommandOf, DomainCommand } from "../../kernel/commands.ts";
 import { orderedCount } from "../../store/ordered-index.ts";
+import { goneLinkedEntriesSet, linksSet, linkTokensSet, visitsOf } from "../tree/links.ts";
+import { unfinishedTable } from "../tree/upload-tables.ts";
 import { decideExpireUploads } from "../uploads/decide.ts";
-import { unfinishedTable } from "../uploads/state.ts";
 import { archivesMax, linkArchivesMax } from "../zip/feature.ts";
 import { archivesSet } from "../zip/state.ts";
 import { decideRemoveOrphanedLinks } from "./decide.ts";
-import { goneLinkedEntriesSet, linksSet, linkTokensSet, visitsOf } from "./state.ts";
 import { idleUploadMs } from "./visitor-uploads.ts";
 
 const visit = { kind: "recordLinkVisit", isTransfer: true, ip: "", client: "", originId: 0 } as const;

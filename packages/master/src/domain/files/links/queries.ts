@@ -22,10 +22,6 @@ import { pageLimit, requestInteger } from "../../kernel/request.ts";
 import { orderedCount, orderedPage, orderedRank } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
-import { aliveEntry, viewOf } from "../entries/access.ts";
-import { locate, type LocatedEntry } from "../entries/locate.ts";
-import { shownEntry, type SeenEntry } from "../entries/shown.ts";
-import { entryKind } from "../entries/state.ts";
 import {
   linkByToken,
   linkGone,
@@ -35,10 +31,14 @@ import {
   stateOf,
   worksFor,
   type FoundLink,
-} from "./access.ts";
+} from "../changes/link-access.ts";
+import { aliveEntry, viewOf } from "../tree/access.ts";
+import { entryKind } from "../tree/entries.ts";
+import { linkIdsOf, linksSet, readLinkPolicy, visitsOf } from "../tree/links.ts";
+import { locate, type LocatedEntry } from "../tree/locate.ts";
+import { shownEntry, type SeenEntry } from "../tree/shown.ts";
 import { isRecorded } from "./decide.ts";
 import { numberOfLink } from "./find-share.ts";
-import { linkIdsOf, linksSet, readLinkPolicy, visitsOf } from "./state.ts";
 
 /** A query yields to other work after this many links. */
 const sliceLinks = 200;

@@ -11,16 +11,16 @@ import { idsIn, peopleOf } from "../../kernel/groups.ts";
 import { queryError } from "../../kernel/refusals.ts";
 import { requestInteger } from "../../kernel/request.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { locate, type LocatedEntry } from "../entries/locate.ts";
-import { ownersOf } from "../entries/new-owners.ts";
-import { shownEntry, type SeenEntry } from "../entries/shown.ts";
-import { findGrantee } from "../shares/decide.ts";
-import { holderOf, needsReview } from "../shares/held.ts";
+import { isStopped } from "../changes/link-access.ts";
+import { findGrantee } from "../changes/sharing.ts";
 import { sharesOn } from "../shares/queries.ts";
-import { sharedBySet } from "../shares/state.ts";
-import { isStopped } from "./access.ts";
+import { holderOf, needsReview } from "../tree/held-shares.ts";
+import { linkIdsOf } from "../tree/links.ts";
+import { locate, type LocatedEntry } from "../tree/locate.ts";
+import { ownersOf } from "../tree/new-owners.ts";
+import { sharedBySet } from "../tree/shares.ts";
+import { shownEntry, type SeenEntry } from "../tree/shown.ts";
 import { describeLink } from "./queries.ts";
-import { linkIdsOf } from "./state.ts";
 
 const listedMax = 200;
 /** The query yields to other work after this many rows. */

@@ -5,9 +5,9 @@ import { commitFile, DomainWorld, moveEntry, startUpload } from "../../../testin
 import { decide, evolve, rulesOfEvent } from "../../features.ts";
 import type { DomainCommand } from "../../kernel/commands.ts";
 import { orderedCount } from "../../store/ordered-index.ts";
+import { workingLink } from "../changes/link-access.ts";
 import { decideContinueCopy } from "../copy/decide.ts";
-import { uploadsOfUserSet } from "../uploads/state.ts";
-import { workingLink } from "./access.ts";
+import { uploadsOfUserSet } from "../tree/upload-tables.ts";
 import { decideReviewLinks } from "./review.ts";
 
 /** Ann owns Clients/Cafe. Bob manages Clients through the group Staff, and has created a link to Cafe. */

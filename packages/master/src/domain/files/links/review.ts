@@ -10,10 +10,10 @@ import { counterTable, readCounter } from "../../kernel/state.ts";
 import { orderedCount, orderedPageAfter } from "../../store/ordered-index.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { idAtEnd, idKey } from "../../store/time-key.ts";
-import { locate } from "../entries/locate.ts";
-import { readLink, reasonToStop } from "./access.ts";
+import { readLink, reasonToStop } from "../changes/link-access.ts";
+import { linksSet, stopReason } from "../tree/links.ts";
+import { locate } from "../tree/locate.ts";
 import { givingUpUploads } from "./decide.ts";
-import { linksSet, stopReason } from "./state.ts";
 
 /** The link at which the review continues; 0 = no review is running. */
 const nextLinkCounter = "links:review";

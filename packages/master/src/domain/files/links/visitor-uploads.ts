@@ -8,11 +8,17 @@ import type { UserRecord } from "../../kernel/users.ts";
 import { orderedPage, type OrderedSet } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { restOfTimeKey } from "../../store/time-key.ts";
+import type { FoundLink } from "../changes/link-access.ts";
+import { metadataBytesMaxOf, uploadsMaxOf } from "../tree/account-limits.ts";
+import {
+  linkUploadsSet,
+  uploadPartTable,
+  uploadsOfUserSet,
+  uploadTable,
+  type UploadRecord,
+} from "../tree/upload-tables.ts";
 import { uploadLifetimeMs } from "../uploads/decide.ts";
-import { linkUploadsSet, uploadPartTable, uploadsOfUserSet, uploadTable, type UploadRecord } from "../uploads/state.ts";
 import { partMetadataBytes, uploadMetadataBytes } from "../uploads/totals.ts";
-import { metadataBytesMaxOf, uploadsMaxOf } from "../usage/limits.ts";
-import type { FoundLink } from "./access.ts";
 
 /** The most unfinished uploads of one link. Revoking the link cancels them all in one batch. */
 const uploadsOfLinkMax = 100;

@@ -10,12 +10,12 @@ import type { DomainEvent } from "../../kernel/events.ts";
 import { refuse, type Refused } from "../../kernel/refusals.ts";
 import { usersTable } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { childNamed } from "../entries/children.ts";
-import { keepBothName } from "../entries/keep-both.ts";
-import { locate } from "../entries/locate.ts";
-import { uploadTable } from "../uploads/state.ts";
-import { entriesMaxOf } from "../usage/limits.ts";
-import { workingLink, type FoundLink } from "./access.ts";
+import { workingLink, type FoundLink } from "../changes/link-access.ts";
+import { entriesMaxOf } from "../tree/account-limits.ts";
+import { childNamed } from "../tree/children.ts";
+import { keepBothName } from "../tree/keep-both.ts";
+import { locate } from "../tree/locate.ts";
+import { uploadTable } from "../tree/upload-tables.ts";
 import { uploadsToCancel, type UploadGrowth } from "./visitor-uploads.ts";
 
 const allowedRequests: Readonly<Record<LinkPrincipal["role"], ReadonlySet<string>>> = {

@@ -5,12 +5,15 @@ import { appPasswordTable } from "../../kernel/app-passwords.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Decision } from "../../kernel/decision.ts";
 import type { Resource } from "../../kernel/feature.ts";
+import type { MayDraft } from "../../kernel/feature.ts";
 import { invalid, refuse, type Refused } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { aliveEntry, destination, idOrPath } from "../entries/access.ts";
-import { checkPlannedQuota, decideCommitFile } from "../entries/decide-commit.ts";
-import { locate, type LocatedEntry } from "../entries/locate.ts";
-import { entryKind } from "../entries/state.ts";
+import { checkPlannedQuota, decideCommitFile } from "../changes/commit.ts";
+import type { MayBeSaving } from "../changes/transient-entries.ts";
+import { aliveEntry, destination, idOrPath } from "../tree/access.ts";
+import { entryKind } from "../tree/entries.ts";
+import { locate, type LocatedEntry } from "../tree/locate.ts";
+import { deepLocks, lockCountsOf, ownLocks, shownLock, type PlacedLock } from "../tree/locks.ts";
 import {
   checkAllSeen,
   endEvents,
@@ -23,9 +26,6 @@ import {
   mayBreak,
   type Asker,
 } from "./judge.ts";
-import type { MayDraft } from "../../kernel/feature.ts";
-import type { MayBeSaving } from "../saving/transient.ts";
-import { deepLocks, lockCountsOf, ownLocks, shownLock, type PlacedLock } from "./state.ts";
 
 /** Locks of one account. davfs2 holds one for each file that waits for its upload. */
 export const locksOfAccountMax = 10_000;

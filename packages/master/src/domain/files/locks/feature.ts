@@ -14,9 +14,10 @@ import { userName } from "../../kernel/users.ts";
 import { orderedCount } from "../../store/ordered-index.ts";
 import { earliestTimeMs } from "../../store/time-key.ts";
 import { actionOn } from "../activity/actions.ts";
-import { aliveEntry, idOrPath, ownView } from "../entries/access.ts";
-import { entryName } from "../entries/lookup.ts";
-import { entryWithFolderPath } from "../entries/shown.ts";
+import { aliveEntry, idOrPath, ownView } from "../tree/access.ts";
+import { lockedBelowSet, lockExpirySet, ownLocks, writeLocks } from "../tree/locks.ts";
+import { entryName } from "../tree/lookup.ts";
+import { entryWithFolderPath } from "../tree/shown.ts";
 import {
   breakableLocks,
   decideBreakLocks,
@@ -26,7 +27,6 @@ import {
   lockTarget,
 } from "./decide.ts";
 import { lockedBelow } from "./judge.ts";
-import { lockedBelowSet, lockExpirySet, ownLocks, writeLocks } from "./state.ts";
 import { decideExpireLocks, decideReviewLocks, evolveLockReviewAdvanced } from "./upkeep.ts";
 
 /** A lock changes neither the ETag of its entry nor its revision. */

@@ -13,13 +13,13 @@ import { isEnabledPerson } from "../../kernel/users.ts";
 import { orderedPage, orderedPageAfter } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd, idKey } from "../../store/time-key.ts";
-import { isProtectedProperty } from "../attributes/properties.ts";
+import { replacedBy } from "../changes/commit.ts";
 import { sourceIdOf } from "../copy/step.ts";
-import { aliveEntry, findFor } from "../entries/access.ts";
-import { replacedBy } from "../entries/decide-commit.ts";
-import { locate, type LocatedEntry } from "../entries/locate.ts";
-import { entryName } from "../entries/lookup.ts";
-import { deepLocks, lockedBelowSet, ownLocks, reviewCounter, shownLock, type PlacedLock } from "./state.ts";
+import { aliveEntry, findFor } from "../tree/access.ts";
+import { isProtectedProperty } from "../tree/dead-properties.ts";
+import { locate, type LocatedEntry } from "../tree/locate.ts";
+import { deepLocks, lockedBelowSet, ownLocks, reviewCounter, shownLock, type PlacedLock } from "../tree/locks.ts";
+import { entryName } from "../tree/lookup.ts";
 
 /** Locked entries below a folder that one command looks at. */
 const lockedBelowMax = 200;

@@ -8,8 +8,8 @@ import { decide, evolve, rulesOfEvent } from "../../features.ts";
 import type { CommandOf, DomainCommand } from "../../kernel/commands.ts";
 import { decideContinueCopy } from "../copy/decide.ts";
 import { stepEntriesMax } from "../copy/step.ts";
+import { hasLocks, lapsedKeptMs, lockCountsOf } from "../tree/locks.ts";
 import { locksOfEntryMax } from "./decide.ts";
-import { hasLocks, lapsedKeptMs, lockCountsOf } from "./state.ts";
 import { decideExpireLocks, decideReviewLocks, lapsedOfAccountMax } from "./upkeep.ts";
 
 const [ann, bob, cy] = [1, 2, 3] as const;

@@ -5,8 +5,8 @@ import { counterTable } from "../../kernel/state.ts";
 import { orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
+import { dueAtMsOf, lockCountsOf, lockExpirySet, ownLocks, reviewCounter, type PlacedLock } from "../tree/locks.ts";
 import { endEvents, reviewStep } from "./judge.ts";
-import { dueAtMsOf, lockCountsOf, lockExpirySet, ownLocks, reviewCounter, type PlacedLock } from "./state.ts";
 
 /** Entries of one step. Each changes its rows, and the index of every folder above it. */
 const stepEntriesMax = 100;

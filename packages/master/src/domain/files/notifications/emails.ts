@@ -18,8 +18,14 @@ import { usersTable } from "../../kernel/users.ts";
 import { orderedHas, orderedInsert, orderedPage, orderedPageAfter, orderedRemove } from "../../store/ordered-index.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { idAtEnd, idKey } from "../../store/time-key.ts";
+import {
+  changeRecipient,
+  dueEmailsSet,
+  notificationCounter,
+  recipientOf,
+  waitingEmailsSet,
+} from "../tree/notifications.ts";
 import { notificationsFor, receivedBy } from "./inbox.ts";
-import { changeRecipient, dueEmailsSet, notificationCounter, recipientOf, waitingEmailsSet } from "./state.ts";
 
 /** The shortest time between two e-mails to one person. Each e-mail reports everything that is new. */
 export const emailPauseMs = 10 * 60_000;

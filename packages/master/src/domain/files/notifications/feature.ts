@@ -8,6 +8,7 @@ import { decided, unchanged } from "../../kernel/refusals.ts";
 import { permittedByGateway, wholeAccount } from "../../kernel/resources.ts";
 import { userName, usersTable } from "../../kernel/users.ts";
 import { earliestTimeMs } from "../../store/time-key.ts";
+import { changeRecipient, recipientOf, waitingEmailsSet } from "../tree/notifications.ts";
 import {
   decideClaimEmails,
   decideDueEmails,
@@ -18,7 +19,6 @@ import {
 } from "./emails.ts";
 import { notificationsFor, receivedBy } from "./inbox.ts";
 import { inboxChanged } from "./recipients.ts";
-import { changeRecipient, recipientOf, waitingEmailsSet } from "./state.ts";
 
 /** The notifications in the web app (ADR 49). `kinds` are those that the other features' events declare. */
 export const notificationsFeature = (kinds: NotificationKinds) => [

@@ -8,10 +8,10 @@ import type { AddressedNotice, NoticeTarget, NotificationKind, NotificationKinds
 import { suspensionTable } from "../../kernel/suspension.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { clusterActorId, subjectOf } from "../activity/actors.ts";
-import { viewOf } from "../entries/access.ts";
-import { entryWithFolderPath } from "../entries/shown.ts";
-import { holderOf } from "../shares/held.ts";
-import { inboxTable, recipientOf, type StoredNotification } from "./state.ts";
+import { viewOf } from "../tree/access.ts";
+import { holderOf } from "../tree/held-shares.ts";
+import { inboxTable, recipientOf, type StoredNotification } from "../tree/notifications.ts";
+import { entryWithFolderPath } from "../tree/shown.ts";
 
 /** The inbox of a person or a group keeps this many notifications, and a person is shown this many. */
 export const inboxMax = 100;

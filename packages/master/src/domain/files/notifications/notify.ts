@@ -5,9 +5,9 @@ import type { Notice, NotificationKind, NotificationRule } from "../../kernel/no
 import { addToCounter, readCounter } from "../../kernel/state.ts";
 import type { Tables } from "../../store/tables.ts";
 import { clusterActorId, userIdOf } from "../activity/actors.ts";
+import { inboxTable, notificationCounter, recipientOf, type StoredNotification } from "../tree/notifications.ts";
 import { queueEmail } from "./emails.ts";
 import { inboxMax } from "./inbox.ts";
-import { inboxTable, notificationCounter, recipientOf, type StoredNotification } from "./state.ts";
 
 /** Sends the notifications that an event declares. Call it before the event is applied. */
 export function notifyOfEvent(

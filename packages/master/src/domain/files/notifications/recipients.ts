@@ -4,8 +4,8 @@ import type { FeedChange } from "../../kernel/feature.ts";
 import { idsIn } from "../../kernel/groups.ts";
 import { teamOf } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { locate } from "../entries/locate.ts";
-import { granteesSet, shareTable } from "../shares/state.ts";
+import { locate } from "../tree/locate.ts";
+import { granteesSet, shareTable } from "../tree/shares.ts";
 
 /** One notification goes to at most this many people and groups, which limits the size of its batch. */
 export const recipientsMax = 20;

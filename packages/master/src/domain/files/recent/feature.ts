@@ -11,11 +11,11 @@ import { userName } from "../../kernel/users.ts";
 import { idPart } from "../../store/key-codec.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { blob, record } from "../../store/value-codec.ts";
-import { aliveEntry, ownView, type View } from "../entries/access.ts";
-import { entryKind } from "../entries/entry-record.ts";
-import { entryOf } from "../entries/evolve.ts";
-import { locate, type LocatedEntry } from "../entries/locate.ts";
-import { entryWithFolderPath } from "../entries/shown.ts";
+import { aliveEntry, ownView, type View } from "../tree/access.ts";
+import { entryKind } from "../tree/entry-record.ts";
+import { entryOf } from "../tree/evolve-entries.ts";
+import { locate, type LocatedEntry } from "../tree/locate.ts";
+import { entryWithFolderPath } from "../tree/shown.ts";
 
 /** Recent files of one account, with those that were deleted since and whose place was not needed yet. */
 export const recentFilesMax = 100;

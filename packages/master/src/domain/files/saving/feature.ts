@@ -1,6 +1,6 @@
 import { defineEvent, unannounced } from "../../kernel/feature.ts";
-import { entryName } from "../entries/lookup.ts";
-import { evolveNameVacated } from "./vacated-names.ts";
+import { evolveNameVacated } from "../changes/vacated-names.ts";
+import { entryName } from "../tree/lookup.ts";
 
 /** How a file keeps its identity when a program saves it in several steps (ADR 57). The commands are those of entries. */
 export const savingFeature = [

@@ -7,10 +7,10 @@ import { currentEpoch } from "../../kernel/suspension.ts";
 import { orderedCount, orderedHas, orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
 import type { Tables } from "../../store/tables.ts";
 import { idKey } from "../../store/time-key.ts";
-import { entryOf } from "../entries/evolve.ts";
-import { entryTable } from "../entries/state.ts";
-import { rememberShare } from "./history.ts";
-import { countSharing } from "./indexes.ts";
+import { entryTable } from "../tree/entries.ts";
+import { entryOf } from "../tree/evolve-entries.ts";
+import { rememberShare } from "../tree/share-history.ts";
+import { countSharing } from "../tree/share-indexes.ts";
 import {
   goneEntriesSet,
   goneGranteesSet,
@@ -19,7 +19,7 @@ import {
   receivedSet,
   shareCounter,
   shareTable,
-} from "./state.ts";
+} from "../tree/shares.ts";
 
 /** Adds a share or changes its role. A new share shows the entry again if the person had hidden it. */
 export function evolveShareSet(tables: Tables, event: EventOf<"shareSet">, context: EvolveContext): void {

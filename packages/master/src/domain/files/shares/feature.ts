@@ -14,20 +14,20 @@ import { profileName } from "../../kernel/groups.ts";
 import { invalid } from "../../kernel/refusals.ts";
 import { ownAccount, wholeAccount } from "../../kernel/resources.ts";
 import { userName } from "../../kernel/users.ts";
-import { aliveEntry, destination, idOrPath, ownView } from "../entries/access.ts";
-import type { LocatedEntry } from "../entries/locate.ts";
-import { entryName } from "../entries/lookup.ts";
-import { shareActivity, shareNotification, unshareActivity } from "./activity.ts";
-import { decideReviewCarried, evolveCarriedAccessSet, evolveCarriedReviewAdvanced } from "./carried.ts";
+import { decideReviewCarried, evolveCarriedAccessSet, evolveCarriedReviewAdvanced } from "../changes/carried-shares.ts";
 import {
   decideRemoveOrphans,
   decideRemoveShare,
   decideSetShareHidden,
   decideShareWithOthers,
   isLowering,
-} from "./decide.ts";
+} from "../changes/sharing.ts";
+import { aliveEntry, destination, idOrPath, ownView } from "../tree/access.ts";
+import type { LocatedEntry } from "../tree/locate.ts";
+import { entryName } from "../tree/lookup.ts";
+import { decideExpireHistories, evolveShareHistoryExpired, firstHistoryExpiryMs } from "../tree/share-history.ts";
+import { shareActivity, shareNotification, unshareActivity } from "./activity.ts";
 import { evolveShareHidden, evolveShareRemoved, evolveShareSet } from "./evolve.ts";
-import { decideExpireHistories, evolveShareHistoryExpired, firstHistoryExpiryMs } from "./history.ts";
 import { previewMove } from "./preview-move.ts";
 import { findGrantees, listHeldShares, listSharedByMe, listSharedWithMe, listShares } from "./queries.ts";
 

@@ -5,10 +5,10 @@ import { ProfileKind } from "@holdfast/proto/model/v1/model";
 import { messageOf } from "@holdfast/proto/plain";
 import { idsIn, membershipsOf, profileOf } from "../../kernel/groups.ts";
 import type { TableReader } from "../../store/tables.ts";
-import type { LocatedEntry } from "../entries/locate.ts";
-import { entryTable } from "../entries/state.ts";
-import { isTransfer, managesTarget } from "../transfers/move.ts";
-import { granteesSet } from "./state.ts";
+import { isTransfer, managesTarget } from "../changes/transferring-move.ts";
+import { entryTable } from "../tree/entries.ts";
+import type { LocatedEntry } from "../tree/locate.ts";
+import { granteesSet } from "../tree/shares.ts";
 
 /** The most people and groups that are listed in each direction. The rest are only counted. */
 const namedMax = 20;

@@ -4,8 +4,8 @@ import { DomainWorld } from "../../../testing/domain-world.ts";
 import { DecodedRows } from "../../store/decoded-rows.ts";
 import { orderedInsert } from "../../store/ordered-index.ts";
 import { idKey } from "../../store/time-key.ts";
-import { sharedEntriesMax } from "./decide.ts";
-import { sharedBySet } from "./state.ts";
+import { sharedEntriesMax } from "../changes/sharing.ts";
+import { sharedBySet } from "../tree/shares.ts";
 
 test("an owner at the limit of shared items can still change the existing shares", () => {
   const world = new DomainWorld();

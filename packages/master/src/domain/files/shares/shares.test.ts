@@ -6,11 +6,11 @@ import { checkAgreement } from "../../../testing/check-agreement.ts";
 import { commitFile, DomainWorld, moveEntry, startUpload } from "../../../testing/domain-world.ts";
 import { evolve, isRefusedOnFullDisk, rulesOfEvent } from "../../features.ts";
 import { usersTable } from "../../kernel/users.ts";
+import { decideContinuePurge } from "../changes/purge.ts";
+import { decideRemoveOrphans } from "../changes/sharing.ts";
 import { decideContinueCopy } from "../copy/decide.ts";
 import { stepEntriesMax } from "../copy/step.ts";
-import { decideContinuePurge } from "../entries/decide-purge.ts";
-import { recentVersionsMax } from "../versions/retention.ts";
-import { decideRemoveOrphans } from "./decide.ts";
+import { recentVersionsMax } from "../tree/version-retention.ts";
 
 const [ann, bob, cy] = [1, 2, 3] as const;
 const [secretId, tripsId, innerId, fileId] = [4, 5, 6, 7] as const;

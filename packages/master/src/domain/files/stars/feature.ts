@@ -8,11 +8,11 @@ import { decided, invalid, refuse, unchanged } from "../../kernel/refusals.ts";
 import { ownAccount } from "../../kernel/resources.ts";
 import { userName } from "../../kernel/users.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
-import { aliveEntry, anyEntry, findFor, ownView, type View } from "../entries/access.ts";
-import type { LocatedEntry } from "../entries/locate.ts";
-import { entryName } from "../entries/lookup.ts";
-import { entryWithFolderPath } from "../entries/shown.ts";
-import { starredIds, starsTable } from "./state.ts";
+import { starredIds, starsTable } from "../changes/stars.ts";
+import { aliveEntry, anyEntry, findFor, ownView, type View } from "../tree/access.ts";
+import type { LocatedEntry } from "../tree/locate.ts";
+import { entryName } from "../tree/lookup.ts";
+import { entryWithFolderPath } from "../tree/shown.ts";
 
 /** Stars of one account, with those in the trash. */
 export const starsMax = 1000;

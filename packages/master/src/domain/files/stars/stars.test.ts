@@ -2,8 +2,8 @@ import { asAccount } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { expect, test } from "vitest";
 import { DomainWorld, moveEntry } from "../../../testing/domain-world.ts";
+import { starsTable } from "../changes/stars.ts";
 import { starsMax } from "./feature.ts";
-import { starsTable } from "./state.ts";
 
 function setUp() {
   const world = new DomainWorld();

@@ -7,9 +7,9 @@ import type { NotificationKind, NotificationRule, Notice, ShownNotice } from "..
 import { teamOf } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { actionOn, moved } from "../activity/actions.ts";
-import { locate } from "../entries/locate.ts";
 import { recipientsMax, representativesOf } from "../notifications/recipients.ts";
-import { granteesSet } from "../shares/state.ts";
+import { locate } from "../tree/locate.ts";
+import { granteesSet } from "../tree/shares.ts";
 import { offerOf } from "./offers.ts";
 
 type Transfer = EventOf<"entryTransferred">;

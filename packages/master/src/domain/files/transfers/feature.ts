@@ -13,9 +13,9 @@ import { refuse } from "../../kernel/refusals.ts";
 import { wholeAccount } from "../../kernel/resources.ts";
 import { teamOf, userName } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { aliveEntry } from "../entries/access.ts";
-import type { LocatedEntry } from "../entries/locate.ts";
-import { entryName } from "../entries/lookup.ts";
+import { aliveEntry } from "../tree/access.ts";
+import type { LocatedEntry } from "../tree/locate.ts";
+import { entryName } from "../tree/lookup.ts";
 import { offerNotification, transferActivity, transferNotifications } from "./activity.ts";
 import {
   decideAccept,

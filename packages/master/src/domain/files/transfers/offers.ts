@@ -22,10 +22,10 @@ import {
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { earliestTimeMs, idAtEnd, oldestFirstKey } from "../../store/time-key.ts";
 import { record, uint } from "../../store/value-codec.ts";
-import { aliveEntry, findFor } from "../entries/access.ts";
-import type { LocatedEntry } from "../entries/locate.ts";
-import { findGrantee } from "../shares/decide.ts";
-import { sumsOf } from "../usage/sums.ts";
+import { findGrantee } from "../changes/sharing.ts";
+import { aliveEntry, findFor } from "../tree/access.ts";
+import type { LocatedEntry } from "../tree/locate.ts";
+import { sumsOf } from "../tree/sums.ts";
 import { decideTransfer } from "./transfer.ts";
 
 const offerLifetimeMs = 14 * 86_400_000;

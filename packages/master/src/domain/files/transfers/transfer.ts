@@ -1,6 +1,6 @@
 /**
  * A transfer is a move into a folder of another owner. Access and quota follow from an entry's place, so they are
- * right at once. What is indexed by each entry's `ownerId` follows in steps; `entries/new-owners.ts` keeps track of it.
+ * right at once. What is indexed by each entry's `ownerId` follows in steps; `tree/new-owners.ts` keeps track of it.
  */
 import { asAccount, concatBytes, distinctBytesFormat, must, ok } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
@@ -15,26 +15,20 @@ import { userName, usersTable } from "../../kernel/users.ts";
 import { orderedPage, orderedPageAfter } from "../../store/ordered-index.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { idAtEnd, idKey } from "../../store/time-key.ts";
-import { holdsAnything } from "../entries/children.ts";
-import { chooseName } from "../entries/decide.ts";
-import { entryKind } from "../entries/entry-record.ts";
-import { changeOwner, entryOf, evolveEntryMoved, followTransfer } from "../entries/evolve.ts";
-import { locateFolder, type LocatedEntry } from "../entries/locate.ts";
-import {
-  beginFollowing,
-  ownerOf,
-  pendingFoldersSet,
-  pendingFolderTable,
-  unmarkPending,
-} from "../entries/new-owners.ts";
-import { childrenSet, entryTable } from "../entries/state.ts";
-import { decideSetShares } from "../shares/decide.ts";
-import { shareTable } from "../shares/state.ts";
-import { checkEntryLimit } from "../usage/limits.ts";
-import { bytesOverQuota, fitsQuota } from "../usage/quota.ts";
-import { sumsOf } from "../usage/sums.ts";
-import { retainArrived } from "../versioning/evolve.ts";
-import { hiddenAfter, hiddenKeyOf, hiddenKind, type Hidden } from "../versioning/state.ts";
+import { retainArrived } from "../changes/evolve-versioning.ts";
+import { chooseName } from "../changes/new-entries.ts";
+import { bytesOverQuota, fitsQuota } from "../changes/quota.ts";
+import { decideSetShares } from "../changes/sharing.ts";
+import { checkEntryLimit } from "../tree/account-limits.ts";
+import { hiddenAfter, hiddenKeyOf, hiddenKind, type Hidden } from "../tree/bucket-versioning.ts";
+import { holdsAnything } from "../tree/children.ts";
+import { childrenSet, entryTable } from "../tree/entries.ts";
+import { entryKind } from "../tree/entry-record.ts";
+import { changeOwner, entryOf, evolveEntryMoved, followTransfer } from "../tree/evolve-entries.ts";
+import { locateFolder, type LocatedEntry } from "../tree/locate.ts";
+import { beginFollowing, ownerOf, pendingFoldersSet, pendingFolderTable, unmarkPending } from "../tree/new-owners.ts";
+import { shareTable } from "../tree/shares.ts";
+import { sumsOf } from "../tree/sums.ts";
 
 /** Entries and older versions that follow in one batch. Each changes a few rows. */
 const followedAtOnceMax = 100;

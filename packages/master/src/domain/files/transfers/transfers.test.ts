@@ -9,12 +9,12 @@ import { commitFile, DomainWorld, moveEntry, startUpload } from "../../../testin
 import { evolve, rulesOfEvent } from "../../features.ts";
 import type { DomainCommand } from "../../kernel/commands.ts";
 import { idsIn } from "../../kernel/groups.ts";
+import { readLink, stateOf } from "../changes/link-access.ts";
 import { decideContinueCopy } from "../copy/decide.ts";
 import { stepEntriesMax } from "../copy/step.ts";
-import { readWireEntry } from "../entries/entry-message.ts";
-import { locate } from "../entries/locate.ts";
-import { pendingFoldersSet, resolveOwnerId } from "../entries/new-owners.ts";
-import { readLink, stateOf } from "../links/access.ts";
+import { readWireEntry } from "../tree/entry-message.ts";
+import { locate } from "../tree/locate.ts";
+import { pendingFoldersSet, resolveOwnerId } from "../tree/new-owners.ts";
 import { decideExpireOffers } from "./offers.ts";
 import { decideFollowTransfers } from "./transfer.ts";
 import fc from "fast-check";

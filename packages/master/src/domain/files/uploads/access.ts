@@ -4,9 +4,9 @@ import { notFound } from "../../kernel/refusals.ts";
 import { optional, ownWriter, writerOf } from "../../kernel/resources.ts";
 import { orderedPageAfter } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { destination, fileDestination, type Destination, type FilePlace } from "../entries/access.ts";
-import { managedLink } from "../links/access.ts";
-import { namedUploadKey, namedUploadsSet, uploadTable, type UploadRecord } from "./state.ts";
+import { managedLink } from "../changes/link-access.ts";
+import { destination, fileDestination, type Destination, type FilePlace } from "../tree/access.ts";
+import { namedUploadKey, namedUploadsSet, uploadTable, type UploadRecord } from "../tree/upload-tables.ts";
 
 /** The upload with an id that a request names, whoever started it. */
 function readUpload(tables: TableReader, uploadId: string): UploadRecord | undefined {

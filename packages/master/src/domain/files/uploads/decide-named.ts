@@ -11,16 +11,17 @@ import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import { invalid, notFound, refuse, type Refused } from "../../kernel/refusals.ts";
 import { usersTable } from "../../kernel/users.ts";
 import type { TableReader } from "../../store/tables.ts";
-import type { VersionContent } from "../content/content.ts";
-import { findFor, type Destination } from "../entries/access.ts";
-import { checksumOf } from "../entries/checksums.ts";
-import { checkFileChunks } from "../entries/check-content.ts";
-import { checkPartialUpload, checkPlannedQuota, decideContent, type SaveContext } from "../entries/decide-commit.ts";
-import { named } from "../entries/decide.ts";
-import type { LocatedEntry } from "../entries/locate.ts";
-import { holderOf, receivedIds } from "../shares/held.ts";
-import { checkUploadLimit, checkUploadMetadata } from "../usage/limits.ts";
-import { checkUnfinishedUploads } from "../usage/quota.ts";
+import { checkFileChunks } from "../changes/check-content.ts";
+import { checksumOf } from "../changes/checksums.ts";
+import { checkPartialUpload, checkPlannedQuota, decideContent, type SaveContext } from "../changes/commit.ts";
+import { named } from "../changes/new-entries.ts";
+import { checkUnfinishedUploads } from "../changes/quota.ts";
+import type { VersionContent } from "../changes/version-content.ts";
+import { findFor, type Destination } from "../tree/access.ts";
+import { checkUploadLimit, checkUploadMetadata } from "../tree/account-limits.ts";
+import { holderOf, receivedIds } from "../tree/held-shares.ts";
+import type { LocatedEntry } from "../tree/locate.ts";
+import { unfinishedTable, uploadPieceTable, type UploadRecord } from "../tree/upload-tables.ts";
 import type { FoundUpload } from "./access.ts";
 import {
   checkNewUpload,
@@ -36,7 +37,6 @@ import {
   type UploadContext,
 } from "./decide.ts";
 import { allSegments, completePieces, segmentsOf, totalBytes, type Piece, type Segment } from "./pieces.ts";
-import { unfinishedTable, uploadPieceTable, type UploadRecord } from "./state.ts";
 
 const pieceNameLengthMax = 64;
 const noBytes = new Uint8Array(0);

@@ -7,12 +7,12 @@ import type { DomainCommand, WrittenChunk } from "../../kernel/commands.ts";
 import { usageTable } from "../../kernel/state.ts";
 import { orderedCount, orderedInsert } from "../../store/ordered-index.ts";
 import { idKey } from "../../store/time-key.ts";
-import { childNamed } from "../entries/children.ts";
-import { entryTable } from "../entries/state.ts";
-import { readVersion } from "../entries/versions.ts";
-import { clusterUploadsMax } from "../usage/limits.ts";
+import { clusterUploadsMax } from "../tree/account-limits.ts";
+import { childNamed } from "../tree/children.ts";
+import { entryTable } from "../tree/entries.ts";
+import { uploadExpirySet, uploadPartTable, uploadTable } from "../tree/upload-tables.ts";
+import { readVersion } from "../tree/versions.ts";
 import { decideExpireUploads, fileChunksMax, uploadLifetimeMs, uploadPartsMax } from "./decide.ts";
-import { uploadExpirySet, uploadPartTable, uploadTable } from "./state.ts";
 
 const uploadId = "0123456789abcdef0123456789abcdef";
 const partSizeBytes = 2 * testChunkSizeBytes;

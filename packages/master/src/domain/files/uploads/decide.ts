@@ -10,22 +10,23 @@ import { clusterTable } from "../../kernel/state.ts";
 import { orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { restOfTimeKey } from "../../store/time-key.ts";
-import type { Destination } from "../entries/access.ts";
-import { checksumOf } from "../entries/checksums.ts";
-import { childNamed } from "../entries/children.ts";
-import { checkFileChunks } from "../entries/check-content.ts";
+import { checkFileChunks } from "../changes/check-content.ts";
+import { checksumOf } from "../changes/checksums.ts";
 import {
   checkCondition,
   checkPartialUpload,
   checkPlannedQuota,
   decideContent,
   type SaveContext,
-} from "../entries/decide-commit.ts";
-import { freedAtOnceMax } from "../entries/decide-purge.ts";
-import { locate, type LocatedEntry } from "../entries/locate.ts";
-import { nameTaken } from "../entries/lookup.ts";
-import { checkUploadLimit, checkUploadMetadata } from "../usage/limits.ts";
-import { checkUnfinishedUploads } from "../usage/quota.ts";
+} from "../changes/commit.ts";
+import { freedAtOnceMax } from "../changes/purge.ts";
+import { checkUnfinishedUploads } from "../changes/quota.ts";
+import { decideStoreObject } from "../changes/store-object.ts";
+import type { Destination } from "../tree/access.ts";
+import { checkUploadLimit, checkUploadMetadata } from "../tree/account-limits.ts";
+import { childNamed } from "../tree/children.ts";
+import { locate, type LocatedEntry } from "../tree/locate.ts";
+import { nameTaken } from "../tree/lookup.ts";
 import {
   hasPieces,
   uploadExpirySet,
@@ -33,8 +34,7 @@ import {
   uploadTable,
   type UploadPartRecord,
   type UploadRecord,
-} from "./state.ts";
-import { decideStoreObject } from "../objects/decide-store.ts";
+} from "../tree/upload-tables.ts";
 
 /** Parts of one upload. */
 export const uploadPartsMax = 10_000;

@@ -4,8 +4,8 @@ import type { EvolveContext } from "../../kernel/evolve-context.ts";
 import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
 import type { Tables } from "../../store/tables.ts";
-import { locate } from "../entries/locate.ts";
-import { linkTable } from "../links/state.ts";
+import { linkTable } from "../tree/links.ts";
+import { locate } from "../tree/locate.ts";
 import {
   multipartUploadTable,
   namedUploadKey,
@@ -20,7 +20,7 @@ import {
   type UnfinishedRecord,
   type UploadPartRecord,
   type UploadRecord,
-} from "./state.ts";
+} from "../tree/upload-tables.ts";
 import { updateUploadTotals } from "./totals.ts";
 
 /** Adds an upload without parts. */

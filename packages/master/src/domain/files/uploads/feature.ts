@@ -12,10 +12,12 @@ import {
 } from "../../kernel/feature.ts";
 import { optional, ownAccount, ownWriter } from "../../kernel/resources.ts";
 import { earliestTimeMs } from "../../store/time-key.ts";
-import { holdForUpload, releaseForUpload } from "../content/holders.ts";
-import { accessToStore, destination, ownView } from "../entries/access.ts";
-import { decideIn, named } from "../entries/decide.ts";
-import { identifyContent, identifyPlace } from "../entries/identify.ts";
+import { holdForUpload, releaseForUpload } from "../changes/holders.ts";
+import { decideIn, named } from "../changes/new-entries.ts";
+import { accessToPut, accessToUpload } from "../changes/object-access.ts";
+import { identifyContent, identifyPlace } from "../changes/request-identity.ts";
+import { accessToStore, destination, ownView } from "../tree/access.ts";
+import { uploadExpirySet } from "../tree/upload-tables.ts";
 import { accessToContinue, cancellableUpload, ownUpload, ownUploadsNamed, plannedDestination } from "./access.ts";
 import {
   decideCommitNamedUpload,
@@ -39,8 +41,6 @@ import {
   evolveUploadStarted,
 } from "./evolve.ts";
 import { getUpload, listUploads } from "./queries.ts";
-import { uploadExpirySet } from "./state.ts";
-import { accessToPut, accessToUpload } from "../objects/access.ts";
 
 /** Uploads in parts, which go on after any interruption. */
 export const uploadsFeature = [

@@ -1,6 +1,11 @@
 import { must } from "@holdfast/base";
 import type { TableReader } from "../../store/tables.ts";
-import { uploadPartTable, uploadPieceTable, type UploadPartRecord, type UploadPieceRecord } from "./state.ts";
+import {
+  uploadPartTable,
+  uploadPieceTable,
+  type UploadPartRecord,
+  type UploadPieceRecord,
+} from "../tree/upload-tables.ts";
 
 /** A part of a named upload, with its number among the parts. */
 export type Segment = UploadPartRecord & { readonly part: number };

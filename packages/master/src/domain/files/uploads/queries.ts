@@ -23,18 +23,24 @@ import { teamOf, teamsSet } from "../../kernel/users.ts";
 import { orderedCount, orderedPageAfter } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { restOfTimeKey } from "../../store/time-key.ts";
-import { wholeChunk } from "../content/content.ts";
+import { wholeChunk } from "../changes/version-content.ts";
 import { extentLayout } from "../content/layout.ts";
-import type { View } from "../entries/access.ts";
-import { childNamed } from "../entries/children.ts";
-import { ownersOf } from "../entries/new-owners.ts";
-import { shownEntry, shownFormerPath } from "../entries/shown.ts";
-import { entryTable } from "../entries/state.ts";
-import { visitsOf } from "../links/state.ts";
+import type { View } from "../tree/access.ts";
+import { childNamed } from "../tree/children.ts";
+import { entryTable } from "../tree/entries.ts";
+import { visitsOf } from "../tree/links.ts";
+import { ownersOf } from "../tree/new-owners.ts";
+import { shownEntry, shownFormerPath } from "../tree/shown.ts";
+import {
+  linkUploadsSet,
+  uploadPartTable,
+  uploadsOfUserSet,
+  uploadTable,
+  type UploadRecord,
+} from "../tree/upload-tables.ts";
 import { isOthers, managesUpload, type FoundUpload } from "./access.ts";
 import { isOpen, uploadLifetimeMs } from "./decide.ts";
 import { completePieces } from "./pieces.ts";
-import { linkUploadsSet, uploadPartTable, uploadsOfUserSet, uploadTable, type UploadRecord } from "./state.ts";
 
 interface Found {
   readonly upload: UploadRecord | undefined;

@@ -1,14 +1,14 @@
 /** What is derived from the rows of unfinished uploads: their metadata, and the lists of uploads through links. */
 import { orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
-import { rowBytes } from "../usage/metadata.ts";
+import { rowBytes } from "../tree/metadata-bytes.ts";
 import {
   linkUploadsSet,
   multipartUploadTable,
   uploadExpiryKey,
   uploadMetadataTable,
   type UploadRecord,
-} from "./state.ts";
+} from "../tree/upload-tables.ts";
 
 /** The metadata of an upload, or of one part with its chunk, in bytes. */
 export const partMetadataBytes = 2 * rowBytes;

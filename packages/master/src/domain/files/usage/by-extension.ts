@@ -3,9 +3,9 @@ import type { Slices } from "../../kernel/feature.ts";
 import { orderedCount, orderedPage, type OrderedSet } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
-import type { View } from "../entries/access.ts";
-import { ownersOf } from "../entries/new-owners.ts";
-import { largeFilesSet } from "./state.ts";
+import type { View } from "../tree/access.ts";
+import { ownersOf } from "../tree/new-owners.ts";
+import { largeFilesSet } from "../tree/usage.ts";
 
 /** So many of the largest files count for themselves, and as many again stand for the rest. */
 const sampleFiles = 1000;

@@ -12,13 +12,13 @@ import { pageLimit } from "../../kernel/request.ts";
 import { orderedPageAfter } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
-import { propertiesOf, propertyBytes } from "../attributes/properties.ts";
-import type { View } from "../entries/access.ts";
-import type { EntryRecord } from "../entries/entry-record.ts";
-import type { LocatedEntry } from "../entries/locate.ts";
-import { shownEntry, shownFormerPath } from "../entries/shown.ts";
-import { childrenSet, entryTable } from "../entries/state.ts";
-import { sumsOf } from "./sums.ts";
+import type { View } from "../tree/access.ts";
+import { propertiesOf, propertyBytes } from "../tree/dead-properties.ts";
+import { childrenSet, entryTable } from "../tree/entries.ts";
+import type { EntryRecord } from "../tree/entry-record.ts";
+import type { LocatedEntry } from "../tree/locate.ts";
+import { shownEntry, shownFormerPath } from "../tree/shown.ts";
+import { sumsOf } from "../tree/sums.ts";
 
 /** Entries that are read before other work gets a turn. */
 const sliceEntries = 200;

@@ -7,10 +7,10 @@ import { evolve, rulesOfEvent } from "../../features.ts";
 import type { DomainCommand } from "../../kernel/commands.ts";
 import { orderedInsert } from "../../store/ordered-index.ts";
 import { idKey } from "../../store/time-key.ts";
+import { sharesOfGranteeMax } from "../changes/sharing.ts";
 import { decideContinueCopy } from "../copy/decide.ts";
-import { sharesOfGranteeMax } from "../shares/decide.ts";
-import { receivedSet, sharedBySet } from "../shares/state.ts";
-import { metadataBytesOf } from "./limits.ts";
+import { metadataBytesOf } from "../tree/account-limits.ts";
+import { receivedSet, sharedBySet } from "../tree/shares.ts";
 
 /** An account with a quota of 1 MB, and so with 1 MB for metadata. */
 function smallAccount() {

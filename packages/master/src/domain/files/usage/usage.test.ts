@@ -3,7 +3,7 @@ import { EntryKind } from "@holdfast/proto/model/v1/model";
 import { beforeEach, expect, it } from "vitest";
 import { commitFile, DomainWorld } from "../../../testing/domain-world.ts";
 import { counterTable, idFloorCounter } from "../../kernel/state.ts";
-import { locate } from "../entries/locate.ts";
+import { locate } from "../tree/locate.ts";
 import { usageByExtension } from "./by-extension.ts";
 
 let world: DomainWorld;

@@ -2,7 +2,7 @@ import { counted } from "@holdfast/base";
 import type { ActivityRule } from "../../kernel/activity.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { actionOn, unlessTransient } from "../activity/actions.ts";
-import { entryTable } from "../entries/state.ts";
+import { entryTable } from "../tree/entries.ts";
 
 /** A new version was saved. A file's first version is not recorded, because the file was just recorded as added. */
 export const saveActivity: ActivityRule<EventOf<"versionCommitted">> = {

@@ -19,16 +19,27 @@ import { firstVisitorWriterId, ownAccount, purgingAccount } from "../../kernel/r
 import { userName, usersTable } from "../../kernel/users.ts";
 import { orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { contentOf } from "../content/content.ts";
-import { holdForVersion, releaseForVersions } from "../content/holders.ts";
-import { isLost } from "../content/lost.ts";
-import { aliveEntry, anyEntry, idOrPath, mayReadHistory, ownView } from "../entries/access.ts";
-import { decideContent, type ContentContext } from "../entries/decide-commit.ts";
-import { versionPurged } from "../entries/decide-purge.ts";
-import { entryKind, type EntryRecord } from "../entries/entry-record.ts";
-import { locateFolder } from "../entries/locate.ts";
-import { entryName } from "../entries/lookup.ts";
-import type { SeenEntry } from "../entries/shown.ts";
+import { decideContent, type ContentContext } from "../changes/commit.ts";
+import { decideContinueEviction, evictingKey, evictingSet } from "../changes/eviction.ts";
+import {
+  evolveVersionCommitted,
+  evolveVersionPinned,
+  evolveVersionPurged,
+  evolveVersionResaved,
+} from "../changes/evolve-versions.ts";
+import { holdForVersion, releaseForVersions } from "../changes/holders.ts";
+import { isLost } from "../changes/lost-content.ts";
+import { versionPurged } from "../changes/purge.ts";
+import { contentOf } from "../changes/version-content.ts";
+import { noteSave } from "../recent/feature.ts";
+import { lockActivity, lockNotification } from "../s3/activity.ts";
+import { aliveEntry, anyEntry, idOrPath, mayReadHistory, ownView } from "../tree/access.ts";
+import { journalObject } from "../tree/change-journal.ts";
+import { entryKind, type EntryRecord } from "../tree/entry-record.ts";
+import { evolveVersionsIndexed } from "../tree/eviction-index.ts";
+import { locateFolder } from "../tree/locate.ts";
+import { entryName } from "../tree/lookup.ts";
+import type { SeenEntry } from "../tree/shown.ts";
 import {
   countedOlder,
   modificationTimeOf,
@@ -36,15 +47,9 @@ import {
   versionsOf,
   type Version,
   versionWithId,
-} from "../entries/versions.ts";
-import { noteSave } from "../recent/feature.ts";
-import { lockActivity, lockNotification } from "../versioning/activity.ts";
+} from "../tree/versions.ts";
 import { saveActivity } from "./activity.ts";
-import { evolveVersionsIndexed } from "./eviction-index.ts";
-import { decideContinueEviction, evictingKey, evictingSet } from "./eviction.ts";
-import { evolveVersionCommitted, evolveVersionPinned, evolveVersionPurged, evolveVersionResaved } from "./evolve.ts";
 import { decidePurgeOlderVersions } from "./purge-older.ts";
-import { journalObject } from "../entries/change-journal.ts";
 
 /** Well below `recentVersionsMax`, so that recent versions always have room. */
 export const pinnedVersionsMax = 20;

@@ -1,15 +1,15 @@
 import { chunkAvailability } from "../../cluster/chunks/availability.ts";
 import { chunkTable } from "../../cluster/chunks/tables.ts";
-import { contentOf } from "../content/content.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
-import { purgeEvents, versionPurged } from "../entries/decide-purge.ts";
-import { lineageOf } from "../entries/lookup.ts";
-import { modificationTimeOf, readVersion, versionsOf } from "../entries/versions.ts";
 import { nextIds } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
+import { purgeEvents, versionPurged } from "../changes/purge.ts";
+import { contentOf } from "../changes/version-content.ts";
 import { skippingRecent } from "../recent/feature.ts";
+import { lineageOf } from "../tree/lookup.ts";
+import { uploadTable } from "../tree/upload-tables.ts";
+import { modificationTimeOf, readVersion, versionsOf } from "../tree/versions.ts";
 import { discarded } from "../uploads/decide.ts";
-import { uploadTable } from "../uploads/state.ts";
 
 /** See `holdfast.fsck.v1.GiveUpRequest`. */
 export interface GiveUpRequest {

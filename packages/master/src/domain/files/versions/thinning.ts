@@ -1,10 +1,10 @@
 import type { Decision } from "../../kernel/decision.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { purgesOfOneBatch } from "../entries/decide-purge.ts";
-import { locate } from "../entries/locate.ts";
-import { entryTable } from "../entries/state.ts";
-import { versionsOf } from "../entries/versions.ts";
-import { thinnedOut } from "./retention.ts";
+import { purgesOfOneBatch } from "../changes/purge.ts";
+import { entryTable } from "../tree/entries.ts";
+import { locate } from "../tree/locate.ts";
+import { thinnedOut } from "../tree/version-retention.ts";
+import { versionsOf } from "../tree/versions.ts";
 
 /** Deletes as many dispensable versions of one file as fit into a batch. Files in the trash stay as they are. */
 export function decideThinVersions(tables: TableReader, entryId: number, nowMs: number): Decision {

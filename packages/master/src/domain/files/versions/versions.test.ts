@@ -4,10 +4,10 @@ import { beforeEach, expect, test } from "vitest";
 import { checkAgreement } from "../../../testing/check-agreement.ts";
 import { commitFile, DomainWorld, moveEntry } from "../../../testing/domain-world.ts";
 import { garbageTable } from "../../cluster/chunks/tables.ts";
-import { entryTable, versionTable } from "../entries/state.ts";
-import { readVersion, versionsOf, writeVersion } from "../entries/versions.ts";
+import { entryTable, versionTable } from "../tree/entries.ts";
+import { recentVersionsMax, thinnedOut } from "../tree/version-retention.ts";
+import { readVersion, versionsOf, writeVersion } from "../tree/versions.ts";
 import { pinnedVersionsMax } from "./feature.ts";
-import { recentVersionsMax, thinnedOut } from "./retention.ts";
 import { decideThinVersions } from "./thinning.ts";
 
 const dayMs = 86_400_000;

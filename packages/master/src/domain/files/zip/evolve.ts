@@ -4,8 +4,8 @@ import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
 import { orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { idKey } from "../../store/time-key.ts";
-import { locate } from "../entries/locate.ts";
-import { linkTable } from "../links/state.ts";
+import { linkTable } from "../tree/links.ts";
+import { locate } from "../tree/locate.ts";
 import { archiveKey, archivesSet, archiveTable, linkArchivesSet } from "./state.ts";
 
 /** Stores the list of a zip's contents. */

@@ -13,11 +13,11 @@ import { absent } from "../../kernel/refusals.ts";
 import { requestInteger } from "../../kernel/request.ts";
 import { orderedIds } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
-import type { View } from "../entries/access.ts";
-import type { EntryRecord } from "../entries/entry-record.ts";
-import { shownEntry } from "../entries/shown.ts";
-import { childrenSet, entryKind, entryTable } from "../entries/state.ts";
-import { readVersion } from "../entries/versions.ts";
+import type { View } from "../tree/access.ts";
+import { childrenSet, entryKind, entryTable } from "../tree/entries.ts";
+import type { EntryRecord } from "../tree/entry-record.ts";
+import { shownEntry } from "../tree/shown.ts";
+import { readVersion } from "../tree/versions.ts";
 
 /** Entries of one answer, which must fit into one message. */
 const entriesMax = 200_000;

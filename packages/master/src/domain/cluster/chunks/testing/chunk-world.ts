@@ -1,6 +1,6 @@
 import { must } from "@holdfast/base";
 import { evolve } from "../../../features.ts";
-import { holdForUpload, holdForVersion, releaseForUpload, releaseForVersions } from "../../../files/content/holders.ts";
+import { holdForUpload, holdForVersion, releaseForUpload, releaseForVersions } from "../../../files/changes/holders.ts";
 import type { DecideContext, ObservedNode } from "../../../kernel/decision.ts";
 import type { DomainEvent } from "../../../kernel/events.ts";
 import { clusterTable, readCounter } from "../../../kernel/state.ts";

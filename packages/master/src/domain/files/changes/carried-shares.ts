@@ -1,0 +1,124 @@
+/**
+ * Shares and links that an editor brought along by moving their own files to another owner. The editor could not have
+ * created them there, so they last only while that person, their sponsor, can edit the entry (ADR 82).
+ */
+import { roles } from "@holdfast/base";
+import type { Decision } from "../../kernel/decision.ts";
+import type { DomainEvent, EventOf } from "../../kernel/events.ts";
+import { batchCostMax } from "../../kernel/feature.ts";
+import { counterTable, readCounter } from "../../kernel/state.ts";
+import { idPart } from "../../store/key-codec.ts";
+import {
+  orderedCount,
+  orderedFamily,
+  orderedInsert,
+  orderedPageAfter,
+  orderedRemove,
+  type OrderedSet,
+} from "../../store/ordered-index.ts";
+import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
+import { idAtEnd, idKey } from "../../store/time-key.ts";
+import { listOf, record, uint } from "../../store/value-codec.ts";
+import { holderOf } from "../tree/held-shares.ts";
+import { locate, type LocatedEntry } from "../tree/locate.ts";
+import { shareTable } from "../tree/shares.ts";
+
+type CarriedAccess = Omit<EventOf<"carriedAccessSet">, "kind" | "entryId">;
+
+/** See `holdfast.events.v1.CarriedAccessSet`; key: entry id. */
+export const carriedAccessTable = defineTable({
+  name: "carriedAccess",
+  tag: 0x9e,
+  keyParts: [idPart],
+  value: record<CarriedAccess>({ sponsorId: uint, granteeIds: listOf(uint) }),
+});
+
+/** The entries in `carriedAccessTable`; keys by `idKey`. */
+const carriedSet: OrderedSet = { family: orderedFamily.carriedAccess, group: 0 };
+
+/** The review goes round `carriedSet`, so frequent changes can't keep it from reaching an entry. */
+const reviewedIdCounter = "carried:reviewedId";
+/** How many entries the review still has to check. */
+const uncheckedCounter = "carried:unchecked";
+
+/** Whether a person brought the shares and links of an entry along, and can still edit it. */
+export function isSponsor(tables: TableReader, userId: number, found: LocatedEntry): boolean {
+  if (tables.get(carriedAccessTable, [found.entryId])?.sponsorId !== userId) return false;
+  const { grantees } = holderOf(tables, userId);
+  // Carried shares don't count, or two people could keep each other's access alive.
+  const isCarried = (entryId: number, granteeId: number) =>
+    tables.get(carriedAccessTable, [entryId])?.granteeIds.includes(granteeId) === true;
+  const letsEdit = (entryId: number, granteeId: number) =>
+    (tables.get(shareTable, [entryId, granteeId])?.role ?? 0) >= roles.editor && !isCarried(entryId, granteeId);
+  return found.sharedIds.some((entryId) => grantees.some(({ granteeId }) => letsEdit(entryId, granteeId)));
+}
+
+/** Returns the event that makes carried shares permanent when a manager sets them; none if none of them is carried. */
+export function confirmingShares(
+  tables: TableReader,
+  entryId: number,
+  confirmedIds: ReadonlySet<number>,
+): readonly DomainEvent[] {
+  const carried = tables.get(carriedAccessTable, [entryId]);
+  if (carried?.granteeIds.some((id) => confirmedIds.has(id)) !== true) return [];
+  const granteeIds = carried.granteeIds.filter((id) => !confirmedIds.has(id));
+  return [{ kind: "carriedAccessSet", entryId, sponsorId: carried.sponsorId, granteeIds }];
+}
+
+/** Stores or deletes what an entry carries. */
+export function evolveCarriedAccessSet(tables: Tables, event: EventOf<"carriedAccessSet">): void {
+  const { entryId, sponsorId, granteeIds } = event;
+  if (sponsorId === 0) {
+    tables.delete(carriedAccessTable, [entryId]);
+    orderedRemove(tables, carriedSet, idKey(entryId));
+  } else {
+    tables.set(carriedAccessTable, [entryId], { sponsorId, granteeIds });
+    const isNew = orderedInsert(tables, carriedSet, idKey(entryId));
+    if (isNew) scheduleCarriedReview(tables);
+  }
+}
+
+/** Starts the review again for all entries. Call it when a sponsor may have lost the right to edit. */
+export function scheduleCarriedReview(tables: Tables): void {
+  const count = orderedCount(tables, carriedSet);
+  if (count > 0) tables.set(counterTable, [uncheckedCounter], { value: count });
+}
+
+/** Decides the next step of the review, which revokes the shares whose sponsor has lost access. */
+export function decideReviewCarried(tables: TableReader): Decision {
+  const limit = Math.min(readCounter(tables, uncheckedCounter), batchCostMax);
+  if (limit === 0) return { events: [], outcome: {} };
+  const idsAfter = (id: number) => orderedPageAfter(tables, carriedSet, { key: idKey(id), limit }).map(idAtEnd);
+  const following = idsAfter(readCounter(tables, reviewedIdCounter));
+  const entryIds = following.length > 0 ? following : idsAfter(0);
+  const events: DomainEvent[] = [];
+  let checkedCount = 0;
+  for (const entryId of entryIds) {
+    if (events.length >= batchCostMax) break;
+    events.push(...reviewEntry(tables, entryId));
+    checkedCount++;
+  }
+  const uncheckedCount = checkedCount === 0 ? 0 : readCounter(tables, uncheckedCounter) - checkedCount;
+  const reviewedId = entryIds[checkedCount - 1] ?? 0;
+  // It comes first, because each revocation schedules another review.
+  return { events: [{ kind: "carriedReviewAdvanced", reviewedId, uncheckedCount }, ...events], outcome: {} };
+}
+
+function reviewEntry(tables: TableReader, entryId: number): readonly DomainEvent[] {
+  const { sponsorId = 0, granteeIds = [] } = tables.get(carriedAccessTable, [entryId]) ?? {};
+  const found = locate(tables, entryId);
+  const forgotten = { kind: "carriedAccessSet", entryId, sponsorId: 0, granteeIds: [] } as const;
+  if (found?.ownerId === sponsorId) return [forgotten];
+  // An entry in the trash is checked when it is restored.
+  if (found !== undefined && (found.isInTrash || isSponsor(tables, sponsorId, found))) return [];
+  const revoked = granteeIds
+    .filter((granteeId) => tables.get(shareTable, [entryId, granteeId]) !== undefined)
+    .map((granteeId) => ({ kind: "shareRemoved", entryId, granteeId, userId: sponsorId }) as const);
+  return [...revoked, forgotten];
+}
+
+/** Stores how far the review is. */
+export function evolveCarriedReviewAdvanced(tables: Tables, event: EventOf<"carriedReviewAdvanced">): void {
+  tables.set(counterTable, [reviewedIdCounter], { value: event.reviewedId });
+  tables.set(counterTable, [uncheckedCounter], { value: event.uncheckedCount });
+}

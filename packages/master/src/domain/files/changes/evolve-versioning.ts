@@ -1,0 +1,102 @@
+import { must } from "@holdfast/base";
+import type { EventOf } from "../../kernel/events.ts";
+import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
+import { addToCounter, noteId } from "../../kernel/state.ts";
+import { orderedFirstWithPrefix } from "../../store/ordered-index.ts";
+import type { Tables } from "../../store/tables.ts";
+import {
+  hiddenKeyOf,
+  hiddenKind,
+  hiddenSet,
+  markerPrefix,
+  versioningCounter,
+  versioningIn,
+  versioningTable,
+} from "../tree/bucket-versioning.ts";
+import { attach, changeHidden, detach } from "../tree/children.ts";
+import { entryTable } from "../tree/entries.ts";
+import { entryKind, listedAs, type ObjectLock } from "../tree/entry-record.ts";
+import { restoreMarkFor, touchFolders } from "../tree/etags.ts";
+import { entryOf, leavingEntry } from "../tree/evolve-entries.ts";
+import { markerBytes } from "../tree/metadata-bytes.ts";
+import { addMetadata, addToFolders, sumsOf } from "../tree/sums.ts";
+import { defaultRetention, noteProtection, protectionEndOf } from "../tree/version-protection.ts";
+import { versionWithId, writeVersion } from "../tree/versions.ts";
+import { forgetIfPurged } from "./evolve-versions.ts";
+
+/** Stores a folder's versioning. */
+export function evolveVersioningSet(tables: Tables, event: EventOf<"versioningSet">): void {
+  const { kind: _kind, entryId, ...versioning } = event;
+  tables.set(versioningTable, [entryId], versioning);
+  tables.set(entryTable, [entryId], { ...entryOf(tables, entryId), hasVersioning: true });
+  addToCounter(tables, versioningCounter, 1);
+}
+
+/** Replaces the lock of a version, which is listed from now on. Only a current version can be unlisted before. */
+export function setLock(tables: Tables, versionId: number, lock: ObjectLock): void {
+  const version = versionWithId(tables, versionId);
+  const { retentionMode, retainUntilMs } = lock;
+  const locked = { retentionMode, retainUntilMs, hasLegalHold: lock.hasLegalHold === true || undefined };
+  const { versionId: id, ...row } = version;
+  writeVersion(tables, id, { ...row, ...locked, listedAs: version.listedAs ?? listedAs.null });
+  noteProtection(tables, version.entryId, { id, beforeMs: protectionEndOf(version), afterMs: protectionEndOf(lock) });
+}
+
+/** Gives the default retention to a file that has just come into its bucket from `sourceId` (0 = from nowhere). */
+export function retainArrived(tables: Tables, entryId: number, sourceId: number, { atMs }: EvolveContext): void {
+  const { kind, parentId, versionId, isTransient } = entryOf(tables, entryId);
+  const versioning = kind === entryKind.file && isTransient !== true ? versioningIn(tables, parentId) : undefined;
+  if (versioning?.defaultMode === undefined || versioningIn(tables, sourceId)?.entryId === versioning.entryId) return;
+  const version = versionWithId(tables, versionId);
+  if ((version.retainUntilMs ?? 0) <= atMs)
+    setLock(tables, versionId, { ...version, ...defaultRetention(versioning, atMs) });
+}
+
+/** Adds a delete marker. */
+export function evolveMarkerAdded(tables: Tables, event: EventOf<"deleteMarkerAdded">, context: EvolveContext): void {
+  noteId(tables, "version", event.markerId);
+  const kind = event.isNull ? hiddenKind.nullMarker : hiddenKind.marker;
+  changeHidden(tables, event.bucketId, hiddenKeyOf({ ...event, kind, value: dateOf(context) }), 1);
+  addMetadata(tables, event.bucketId, markerBytes(event.key));
+}
+
+/** Removes a delete marker. */
+export function evolveMarkerRemoved(tables: Tables, { bucketId, key, markerId }: EventOf<"deleteMarkerRemoved">): void {
+  const found = orderedFirstWithPrefix(tables, hiddenSet(bucketId), markerPrefix(key, markerId));
+  changeHidden(tables, bucketId, must(found, "a removed marker was there"), -1);
+  addMetadata(tables, bucketId, -markerBytes(key));
+  forgetIfPurged(tables, bucketId);
+}
+
+/** Takes a file out of the tree. Its current version is listed from now on. */
+export function evolveFileHidden(tables: Tables, event: EventOf<"fileHidden">, context: EvolveContext): void {
+  const { entryId, bucketId: parentId } = event;
+  const { versionId } = entryOf(tables, entryId);
+  setLock(tables, versionId, versionWithId(tables, versionId));
+  const hiddenKey = hiddenKeyOf({ ...event, kind: hiddenKind.file, value: entryId });
+  relocate(tables, entryId, { parentId, hiddenKey }, context);
+}
+
+/** Puts a hidden file back. */
+export function evolveFileRevealed(tables: Tables, event: EventOf<"fileRevealed">, context: EvolveContext): void {
+  relocate(tables, event.entryId, { parentId: event.targetParentId, hiddenKey: undefined }, context);
+}
+
+function relocate(
+  tables: Tables,
+  entryId: number,
+  place: { readonly parentId: number; readonly hiddenKey: Uint8Array | undefined },
+  context: EvolveContext,
+): void {
+  const before = leavingEntry(tables, entryId);
+  const restoreMark =
+    place.hiddenKey === undefined ? restoreMarkFor(tables, before, place.parentId) : before.restoreMark;
+  const after = { ...before, ...place, restoreMark, revision: context.index };
+  addToFolders(tables, before.parentId, sumsOf(tables, entryId, before), -1);
+  detach(tables, entryId, before);
+  tables.set(entryTable, [entryId], after);
+  attach(tables, entryId, after);
+  addToFolders(tables, after.parentId, sumsOf(tables, entryId, after));
+  touchFolders(tables, before.parentId, context);
+  touchFolders(tables, after.parentId, context);
+}

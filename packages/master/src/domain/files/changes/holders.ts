@@ -1,0 +1,132 @@
+import { must } from "@holdfast/base";
+import { changeChunk } from "../../cluster/chunks/replicas.ts";
+import { chunkTable, garbageTable, isHeld, type ChunkRow } from "../../cluster/chunks/tables.ts";
+import type { EvolveContext } from "../../kernel/evolve-context.ts";
+import { orderedInsert, orderedPage, orderedRemove } from "../../store/ordered-index.ts";
+import type { TableReader, Tables } from "../../store/tables.ts";
+import { idAtEnd, idKey } from "../../store/time-key.ts";
+import { readVersion } from "../tree/versions.ts";
+import { compactedTable, furtherHoldersSet, sparsePacksSet } from "./content-tables.ts";
+import type { VersionContent } from "./version-content.ts";
+
+/** A version and chunks that it needs. */
+export interface Holding extends Pick<VersionContent, "chunkIds" | "offsetBytes" | "sizeBytes"> {
+  readonly versionId: number;
+}
+
+/** Enough for the files of a pack. Further holders go into `furtherHoldersSet`, so that the row stays small. */
+const moreHoldersMax = 127;
+
+const noVersion = { holderEntryId: 0, holderVersionId: 0 } as const;
+
+/** The ids of the versions that hold a chunk, at most `limit`. */
+export function holdersOf(tables: TableReader, chunkId: number, limit = Infinity): readonly number[] {
+  return holdersFrom(tables, chunkId, { offset: 0, limit });
+}
+
+/** A page of `holdersOf`. */
+export function holdersFrom(
+  tables: TableReader,
+  chunkId: number,
+  { offset, limit }: { readonly offset: number; readonly limit: number },
+): readonly number[] {
+  const row = tables.get(chunkTable, [chunkId]);
+  if (row === undefined || row.holderVersionId === 0) return [];
+  const inRow = [row.holderVersionId, ...(row.moreHolderIds ?? [])];
+  const first = inRow.slice(offset, offset + limit);
+  const page = { offset: Math.max(0, offset - inRow.length), limit: limit - first.length };
+  return [...first, ...orderedPage(tables, furtherHoldersSet(chunkId), page).map(idAtEnd)];
+}
+
+/** Adds a version to the holders of its chunks. It takes them over from an upload. */
+export function holdForVersion(tables: Tables, holding: Holding & { readonly entryId: number }): void {
+  for (const chunkId of holding.chunkIds) {
+    const row = must(tables.get(chunkTable, [chunkId]), "a chunk is placed before it is held");
+    const holder = addHolder(tables, { chunkId, row }, holding);
+    changeHolders(tables, chunkId, row, { ...holder, packedBytes: packedBytesAfter(row, holding, 1) });
+    if (row.holderVersionId === 0) tables.delete(garbageTable, [chunkId]);
+  }
+}
+
+/** Returns the change of the row. */
+function addHolder(
+  tables: Tables,
+  { chunkId, row }: { readonly chunkId: number; readonly row: ChunkRow },
+  { entryId, versionId }: { readonly entryId: number; readonly versionId: number },
+): Partial<ChunkRow> {
+  if (row.holderVersionId === 0) return { holderUploadId: "", holderEntryId: entryId, holderVersionId: versionId };
+  const { moreHolderIds = [] } = row;
+  if (moreHolderIds.length < moreHoldersMax) return { moreHolderIds: [...moreHolderIds, versionId] };
+  orderedInsert(tables, furtherHoldersSet(chunkId), idKey(versionId));
+  return {};
+}
+
+/** Removes versions from the holders of their chunks. A chunk that loses its last holder becomes garbage. */
+export function releaseForVersions(tables: Tables, holdings: readonly Holding[], { atMs }: EvolveContext): void {
+  for (const holding of holdings)
+    for (const chunkId of holding.chunkIds) {
+      const row = tables.get(chunkTable, [chunkId]);
+      if (row === undefined || row.holderVersionId === 0) continue;
+      const holder = removeHolder(tables, { chunkId, row }, holding.versionId);
+      changeHolders(tables, chunkId, row, { ...holder, packedBytes: packedBytesAfter(row, holding, -1) });
+      if (holder !== noVersion || row.holderUploadId !== "") continue;
+      tables.set(garbageTable, [chunkId], { reason: "purged", sinceMs: atMs });
+      if (row.compactionId !== undefined) tables.delete(compactedTable, [row.compactionId]);
+    }
+}
+
+/** Returns the change of the row: if the version was its first holder, the next one takes its place. */
+function removeHolder(
+  tables: Tables,
+  { chunkId, row }: { readonly chunkId: number; readonly row: ChunkRow },
+  versionId: number,
+): Partial<ChunkRow> {
+  const isFirst = row.holderVersionId === versionId;
+  const goneId = isFirst ? holdersOf(tables, chunkId, 2)[1] : versionId;
+  if (goneId === undefined) return noVersion;
+  const left = row.moreHolderIds?.filter((id) => id !== goneId) ?? [];
+  if (left.length === (row.moreHolderIds?.length ?? 0))
+    orderedRemove(tables, furtherHoldersSet(chunkId), idKey(goneId));
+  const moreHolderIds = left.length === 0 ? undefined : left;
+  if (!isFirst) return { moreHolderIds };
+  return { moreHolderIds, holderVersionId: goneId, holderEntryId: readVersion(tables, goneId)?.entryId ?? 0 };
+}
+
+function packedBytesAfter(row: ChunkRow, holding: Holding, sign: 1 | -1): number | undefined {
+  return holding.offsetBytes === undefined ? row.packedBytes : (row.packedBytes ?? 0) + sign * holding.sizeBytes;
+}
+
+/** Changes who or what is held in a chunk, and keeps the set of sparse packs right. */
+export function changeHolders(tables: Tables, chunkId: number, before: ChunkRow, change: Partial<ChunkRow>): void {
+  const after = { ...before, ...change };
+  changeChunk(tables, chunkId, after);
+  if (isSparse(before) === isSparse(after)) return;
+  (isSparse(after) ? orderedInsert : orderedRemove)(tables, sparsePacksSet, idKey(chunkId));
+}
+
+/** Whether the chunk is a pack of which something, but less than half, is held. */
+export function isSparse(row: ChunkRow): boolean {
+  return isHeld(row) && row.packedBytes !== undefined && 2 * row.packedBytes < row.lengthBytes;
+}
+
+/** Lets an upload hold chunks that were just placed, or that versions hold too (ADR 67). A chunk has one upload at most. */
+export function holdForUpload(
+  tables: Tables,
+  { uploadId, chunkIds }: { readonly uploadId: string; readonly chunkIds: readonly number[] },
+): void {
+  for (const chunkId of chunkIds) {
+    const row = must(tables.get(chunkTable, [chunkId]), "a chunk is placed before it is held");
+    changeChunk(tables, chunkId, { ...row, holderUploadId: uploadId });
+    tables.delete(garbageTable, [chunkId]);
+  }
+}
+
+/** Turns an upload's chunks into garbage, except those that a version holds. */
+export function releaseForUpload(tables: Tables, chunkIds: readonly number[], { atMs }: EvolveContext): void {
+  for (const chunkId of chunkIds) {
+    const row = tables.get(chunkTable, [chunkId]);
+    if (row === undefined || row.holderUploadId === "") continue;
+    changeChunk(tables, chunkId, { ...row, holderUploadId: "" });
+    if (row.holderVersionId === 0) tables.set(garbageTable, [chunkId], { reason: "upload-ended", sinceMs: atMs });
+  }
+}

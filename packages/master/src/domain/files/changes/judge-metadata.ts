@@ -1,0 +1,48 @@
+/**
+ * The limit of metadata. The dispatcher checks the events of every command against it, so no decision can forget it.
+ */
+import { createDraft } from "../../kernel/draft.ts";
+import type { DomainEvent } from "../../kernel/events.ts";
+import type { MayDraft, ReadsDeclarations } from "../../kernel/feature.ts";
+import type { Refused } from "../../kernel/refusals.ts";
+import { usersTable } from "../../kernel/users.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { checkMetadataLimit, metadataBytesMaxOf, metadataBytesOf } from "../tree/account-limits.ts";
+import { entryTable } from "../tree/entries.ts";
+import { ownerOf } from "../tree/new-owners.ts";
+
+/** No decision adds this much, except by a transfer. With more room than this, the events need not be tried out. */
+const decisionBytesMax = 32_000_000;
+
+/**
+ * The refusal if these events would add metadata to an account beyond its limit; otherwise undefined. An account that
+ * is over its limit can still do everything that adds nothing.
+ */
+export function judgeMetadata(
+  tables: TableReader,
+  events: readonly DomainEvent[],
+  context: MayDraft & ReadsDeclarations,
+): Refused | undefined {
+  const ownerIds = new Set(events.flatMap((event) => chargedOwnerOf(tables, event, context) ?? []));
+  const isTransfer = events.some(({ kind }) => kind === "entryTransferred");
+  const checkedIds = [...ownerIds].filter((ownerId) => isTransfer || isNearLimit(tables, ownerId));
+  if (checkedIds.length === 0) return undefined;
+  const draft = createDraft(tables, context);
+  draft.add(events);
+  const addedBytes = (ownerId: number) => metadataBytesOf(draft.tables, ownerId) - metadataBytesOf(tables, ownerId);
+  return checkedIds.map((ownerId) => checkMetadataLimit(tables, ownerId, addedBytes(ownerId))).find(Boolean);
+}
+
+function isNearLimit(tables: TableReader, ownerId: number): boolean {
+  const owner = tables.get(usersTable, [ownerId]);
+  return owner !== undefined && metadataBytesOf(tables, ownerId) + decisionBytesMax > metadataBytesMaxOf(owner);
+}
+
+/** The owner whose metadata an event may increase. `decideDeleteObjects` checks delete markers itself, key by key. */
+function chargedOwnerOf(tables: TableReader, event: DomainEvent, context: ReadsDeclarations): number | undefined {
+  if (event.kind === "fileCreated" || event.kind === "folderCreated" || event.kind === "entryTransferred")
+    return event.ownerId;
+  if (context.rulesOfEvent(event).addsMetadata !== true || !("entryId" in event)) return undefined;
+  const entry = tables.get(entryTable, [event.entryId ?? 0]);
+  return entry && ownerOf(tables, entry);
+}

@@ -1,0 +1,66 @@
+import type { ObjectConditions, ObjectWrite } from "@holdfast/proto/model/v1/objects";
+import type { PlainOf } from "@holdfast/proto/plain";
+import type { Refused } from "../../kernel/refusals.ts";
+import type { TableReader } from "../../store/tables.ts";
+import type { Destination } from "../tree/access.ts";
+import { childNamed } from "../tree/children.ts";
+import type { EntryRecord } from "../tree/entry-record.ts";
+import { noSuchKey, refuseFor } from "./object-access.ts";
+import { summaryOf } from "./object-metadata.ts";
+
+type Conditions = PlainOf<ObjectConditions>;
+
+/** The refusal if the object at a key, or that there is none, does not meet the conditions; otherwise undefined. */
+export function checkConditions(
+  tables: TableReader,
+  object: EntryRecord | undefined,
+  conditions: Conditions | undefined,
+): Refused | undefined {
+  if (conditions === undefined) return undefined;
+  if (object === undefined) return conditions.ifMatch.length > 0 ? noSuchKey : undefined;
+  if (areMet(tables, object, conditions)) return undefined;
+  return refuseFor("versionConflict", "PreconditionFailed", "The object does not meet a condition of the request.");
+}
+
+/** The same for the `target` of `accessToPut`. */
+export function checkConditionsAt(
+  tables: TableReader,
+  { folder, missingNames, fileName = "" }: Destination,
+  conditions: Conditions | undefined,
+): Refused | undefined {
+  if (conditions === undefined) return undefined;
+  const present = missingNames.length === 0 ? childNamed(tables, folder.entryId, fileName)?.entry : undefined;
+  return checkConditions(tables, present?.isImplied === true ? undefined : present, conditions);
+}
+
+/** An ETag goes before a time, as in RFC 9110, section 13.2.2. */
+function areMet(tables: TableReader, object: EntryRecord, conditions: Conditions): boolean {
+  const { etag, sizeBytes, storedAtMs } = summaryOf(tables, object);
+  const { ifMatch, ifNoneMatch, ifSizeBytes = sizeBytes, ifModifiedAtMs = storedAtMs } = conditions;
+  const { ifModifiedSinceMs = -Infinity, ifUnmodifiedSinceMs = Infinity } = conditions;
+  const isAmong = (etags: readonly string[]) => etags.includes("*") || etags.includes(etag);
+  const stored = secondOf(storedAtMs);
+  return (
+    (ifMatch.length > 0 ? isAmong(ifMatch) : stored <= secondOf(ifUnmodifiedSinceMs)) &&
+    (ifNoneMatch.length > 0 ? !isAmong(ifNoneMatch) : stored > secondOf(ifModifiedSinceMs)) &&
+    ifSizeBytes === sizeBytes &&
+    secondOf(ifModifiedAtMs) === stored
+  );
+}
+
+function secondOf(atMs: number): number {
+  return Math.floor(atMs / 1000);
+}
+
+/** A key with its conditions, as a part of a `RequestIdentity`. */
+export function identifyKey(key: string, conditions: Conditions | undefined): readonly unknown[] {
+  if (conditions === undefined) return [key];
+  const { ifMatch, ifNoneMatch, ifSizeBytes, ifModifiedAtMs, ifModifiedSinceMs, ifUnmodifiedSinceMs } = conditions;
+  const numbers = [ifSizeBytes, ifModifiedAtMs, ifModifiedSinceMs, ifUnmodifiedSinceMs];
+  return [key, ifMatch.join(), ifNoneMatch.join(), numbers.join()];
+}
+
+/** Where an object is to be stored, as a part of a `RequestIdentity`. */
+export function identifyObject({ bucket, key, conditions }: PlainOf<ObjectWrite>): readonly unknown[] {
+  return [bucket, ...identifyKey(key, conditions)];
+}

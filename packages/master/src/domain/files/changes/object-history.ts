@@ -1,0 +1,214 @@
+/**
+ * The versions and delete markers of a key, newest first: those of the file that has the key, then the bucket's markers,
+ * each followed by the versions of the file that it has hidden.
+ */
+import { checkKey, encodeUtf8, must, ok, type Action } from "@holdfast/base";
+import type { ListedObject } from "@holdfast/proto/packed-objects";
+import type { Resource } from "../../kernel/feature.ts";
+import { findFirst, takeFirst } from "../../kernel/sequences.ts";
+import { orderedFirstWithPrefix } from "../../store/ordered-index.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { aliveEntry, mayReadHistory } from "../tree/access.ts";
+import { hiddenAfter, hiddenKind, hiddenSet, markerPrefix, parseHiddenKey } from "../tree/bucket-versioning.ts";
+import { entryTable } from "../tree/entries.ts";
+import { entryKind, listedAs, type EntryRecord } from "../tree/entry-record.ts";
+import { hiddenIn, type LocatedEntry } from "../tree/locate.ts";
+import { objectFieldsInEntry, readVersion, versionBefore, versionWithId, type Version } from "../tree/versions.ts";
+import { bucketNamed, noSuchKey, objectAt, refuseFor, type Child } from "./object-access.ts";
+import { summaryOf } from "./object-metadata.ts";
+
+/** A version, or a kept folder, which has none. */
+export interface StoredItem extends Child {
+  readonly id: number;
+  readonly isNull: boolean;
+  readonly version: Version | undefined;
+}
+
+/** A delete marker. */
+export interface MarkerItem {
+  readonly id: number;
+  readonly isNull: boolean;
+  readonly entry?: undefined;
+  readonly atMs: number;
+}
+
+export type Item = StoredItem | MarkerItem;
+
+/** A key of a bucket, with the object that has it now. */
+export interface KeyInBucket {
+  readonly bucket: Child;
+  readonly key: string;
+  readonly object: Child | undefined;
+}
+
+const noSuchVersion = refuseFor("notFound", "NoSuchVersion", "The object has no such version.");
+
+/** Looks up the object. */
+export function keyIn(tables: TableReader, bucket: Child, key: string): KeyInBucket {
+  return { bucket, key, object: objectAt(tables, bucket.entryId, key) };
+}
+
+/** The id as S3 writes it. */
+export function idText({ id, isNull }: Item): string {
+  return isNull ? "null" : String(id);
+}
+
+/** All of a key, newest first. */
+export function* historyOf(tables: TableReader, place: KeyInBucket): Generator<Item, undefined> {
+  const { object } = place;
+  if (object?.entry.kind === entryKind.folder) yield { ...object, id: 0, isNull: true, version: undefined };
+  else if (object !== undefined) yield* listedFrom(tables, object, versionWithId(tables, object.entry.versionId));
+  yield* hiddenItems(tables, place, encodeUtf8(place.key));
+}
+
+/** What follows an item. If that is deleted by now, what has a smaller id. */
+export function* historyBelow(tables: TableReader, place: KeyInBucket, id: string): Generator<Item, undefined> {
+  const item = findItem(tables, place, id);
+  if (item === undefined) {
+    for (const one of historyOf(tables, place)) if (one.id < Number(id)) yield one;
+  } else if (item.entry === undefined) {
+    for (const one of hiddenItems(tables, place, markerPrefix(place.key, item.id))) if (one.id !== item.id) yield one;
+  } else if (item.version !== undefined) {
+    yield* listedFrom(tables, item, versionBefore(tables, item.entry, item.version));
+    yield* hiddenItems(tables, place, item.entry.hiddenKey ?? encodeUtf8(place.key));
+  }
+}
+
+/** Whether S3 shows no other version of its file. */
+export function isLastListed(tables: TableReader, item: StoredItem): boolean {
+  return item.id === item.entry.versionId && takeFirst(listedFrom(tables, item, item.version), 2).length === 1;
+}
+
+/** The versions of a file that S3 shows, from one downwards. */
+function* listedFrom(tables: TableReader, file: Child, from: Version | undefined): Generator<StoredItem, undefined> {
+  for (let version = from; version !== undefined; version = versionBefore(tables, file.entry, version))
+    if (isListed(file.entry, version)) yield itemOf(file, version);
+}
+
+function isListed(entry: EntryRecord, version: Version): boolean {
+  return version.listedAs !== undefined || version.versionId === entry.versionId;
+}
+
+function itemOf({ entryId, entry }: Child, version: Version): StoredItem {
+  return { entryId, entry, version, id: version.versionId, isNull: version.listedAs !== listedAs.id };
+}
+
+function* hiddenItems(
+  tables: TableReader,
+  { bucket, key }: KeyInBucket,
+  after: Uint8Array,
+): Generator<Item, undefined> {
+  if (bucket.entry.hiddenCount === undefined || checkKey(key) !== undefined) return;
+  for (const { key: found, markerId, kind, value } of hiddenAfter(tables, bucket.entryId, after)) {
+    if (found !== key) return;
+    if (kind === hiddenKind.file) {
+      const entry = must(tables.get(entryTable, [value]), "a hidden file is there");
+      yield* listedFrom(tables, { entryId: value, entry }, versionWithId(tables, entry.versionId));
+    } else yield { id: markerId, isNull: kind === hiddenKind.nullMarker, atMs: value };
+  }
+}
+
+/** The item with an id as S3 writes it, or without one the newest. Only "null" is searched for. */
+export function findItem(tables: TableReader, place: KeyInBucket, text: string | undefined): Item | undefined {
+  if (text === undefined || text === "null")
+    return findFirst(historyOf(tables, place), (one) => text === undefined || one.isNull);
+  if (!/^[1-9]\d{0,14}$/.test(text)) return undefined;
+  const { bucket, key, object } = place;
+  const versionId = Number(text);
+  const version = readVersion(tables, versionId);
+  if (version === undefined) {
+    const prefix = markerPrefix(key, versionId);
+    const isThere = orderedFirstWithPrefix(tables, hiddenSet(bucket.entryId), prefix) !== undefined;
+    const first = isThere ? hiddenItems(tables, place, prefix).next().value : undefined;
+    return first?.id === versionId ? first : undefined;
+  }
+  const { entryId } = version;
+  const entry = tables.get(entryTable, [entryId]);
+  if (entry === undefined || !isListed(entry, { ...version, versionId })) return undefined;
+  const isHiddenHere =
+    entry.parentId === bucket.entryId && entry.hiddenKey && parseHiddenKey(entry.hiddenKey).key === key;
+  return isHiddenHere === true || entryId === object?.entryId
+    ? itemOf({ entryId, entry }, { ...version, versionId })
+    : undefined;
+}
+
+/** The entry as it would be if this version were its current one, for what reads an object from its entry. */
+export function entryAt({ entry, version }: StoredItem): EntryRecord {
+  if (version === undefined || version.versionId === entry.versionId) return entry;
+  const { versionId, sizeBytes, sha256, modifiedAtMs, createdAtMs: changedAtMs } = version;
+  return {
+    ...entry,
+    versionId,
+    sizeBytes,
+    sha256,
+    modifiedAtMs,
+    changedAtMs,
+    ...objectFieldsInEntry(version, undefined),
+  };
+}
+
+/** As `summaryOf`. A delete marker has only a time. */
+export function summaryOfItem(tables: TableReader, item: Item): Omit<ListedObject, "key"> {
+  return item.entry === undefined
+    ? { etag: "", sizeBytes: 0, storedAtMs: item.atMs }
+    : summaryOf(tables, entryAt(item));
+}
+
+/** Names a version; without an id the current one. */
+interface VersionName {
+  readonly bucket: string;
+  readonly key: string;
+  readonly versionId?: string | undefined;
+  /** See `GetObjectRequest.is_continuing`. */
+  readonly isContinuing?: boolean | undefined;
+}
+
+/** What a name leads to. The entry of `found` is `entryAt` the version. */
+export type Named = { readonly bucket: LocatedEntry } & (
+  | { readonly item: StoredItem; readonly found: LocatedEntry }
+  | { readonly item: MarkerItem; readonly found?: undefined }
+);
+
+/** Whether an item is the object that its key has now, which is all that a viewer sees of the key. */
+function isCurrent({ id, entry }: Item): boolean {
+  return entry !== undefined && entry.hiddenKey === undefined && id === entry.versionId;
+}
+
+/** A version to which the principal may do this, or a delete marker. Errors: those of `bucketNamed`. */
+export function itemNamed(
+  action: Action,
+  { bucket: name, key, versionId, isContinuing }: VersionName,
+): Resource<Named> {
+  return (tables, principal) => {
+    const named = bucketNamed("read", name)(tables, principal);
+    if (!named.ok) return named;
+    const bucket = named.value;
+    const item = findItem(tables, keyIn(tables, bucket, key), versionId);
+    const isShown =
+      item !== undefined && (isCurrent(item) || isContinuing === true || mayReadHistory(principal, bucket));
+    if (!isShown) return versionId === undefined ? noSuchKey : noSuchVersion;
+    if (item.entry === undefined) return ok({ bucket, item });
+    const isHidden = item.entry.hiddenKey !== undefined;
+    if (isHidden && versionId === undefined) return noSuchKey;
+    const allowed = aliveEntry(action, isHidden ? bucket.entryId : item.entryId)(tables, principal);
+    if (!allowed.ok) return allowed;
+    return ok({
+      bucket,
+      item,
+      found: { ...(isHidden ? hiddenIn(bucket, item) : allowed.value), entry: entryAt(item) },
+    });
+  };
+}
+
+/** As `itemNamed`, but a delete marker is refused. */
+export function objectNamed(action: Action, name: VersionName): Resource<LocatedEntry & { readonly item: StoredItem }> {
+  return (tables, principal) => {
+    const named = itemNamed(action, name)(tables, principal);
+    if (!named.ok) return named;
+    const { found, item } = named.value;
+    if (found !== undefined) return ok({ ...found, item });
+    if (name.versionId === undefined) return noSuchKey;
+    const reason = action === "read" ? "InvalidRequest" : "MethodNotAllowed";
+    return refuseFor("invalidArgument", reason, "This version is a delete marker.");
+  };
+}

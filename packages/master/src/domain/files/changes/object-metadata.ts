@@ -1,0 +1,65 @@
+/** What an entry shows as an object. */
+import { fromBinary, toBinary } from "@bufbuild/protobuf";
+import { must } from "@holdfast/base";
+import { ObjectMetadataSchema, type ObjectMetadata } from "@holdfast/proto/model/v1/objects";
+import type { ListedObject } from "@holdfast/proto/packed-objects";
+import { messageOf, plainOf, type PlainOf } from "@holdfast/proto/plain";
+import { refuse, type Refused } from "../../kernel/refusals.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { entryKind, type EntryRecord } from "../tree/entry-record.ts";
+import { clusterEtagSuffix } from "../tree/etags.ts";
+import { readVersion } from "../tree/versions.ts";
+
+/** The MD5 of nothing. */
+const emptyEtag = "d41d8cd98f00b204e9800998ecf8427e";
+/** Room for 10,000 parts with their checksums. */
+const metadataBytesMax = 2 ** 20;
+const noBytes = new Uint8Array(0);
+
+/**
+ * The ETag, size and time of a file or a kept folder. A file that came another way has no MD5; the "-1" at the end of its
+ * ETag tells clients so.
+ */
+export function summaryOf(tables: TableReader, entry: EntryRecord): Omit<ListedObject, "key"> {
+  const { sizeBytes, versionId, storedAtMs = entry.changedAtMs } = entry;
+  if (entry.kind === entryKind.folder) return { etag: emptyEtag, sizeBytes: 0, storedAtMs };
+  return { etag: entry.objectEtag ?? foreignEtag(tables, versionId), sizeBytes, storedAtMs };
+}
+
+/** S3 clients expect 32 hex digits, so those that identify the cluster come first and the version's id fills the rest. */
+function foreignEtag(tables: TableReader, versionId: number): string {
+  const clusterDigits = clusterEtagSuffix(tables).replace("-c", "");
+  return `${clusterDigits}${versionId.toString(16).padStart(32 - clusterDigits.length, "0")}-1`;
+}
+
+/** The modification time of a file that came another way, if it has one. An object has its own in its metadata. */
+export function foreignModifiedAtMs({ kind, objectEtag, modifiedAtMs }: EntryRecord): number | undefined {
+  return kind === entryKind.file && objectEtag === undefined && modifiedAtMs !== 0 ? modifiedAtMs : undefined;
+}
+
+/** The encoded metadata of a folder, or of a file's current version. */
+export function metadataOf(tables: TableReader, entry: EntryRecord): Uint8Array {
+  const isInEntry = entry.kind === entryKind.folder || entry.onlyVersion !== undefined;
+  const holder = isInEntry ? entry : must(readVersion(tables, entry.versionId), "a file has a version");
+  return holder.objectMetadata ?? noBytes;
+}
+
+/** The refusal of metadata that is too large; otherwise undefined. */
+export function checkMetadata(metadata: Uint8Array): Refused | undefined {
+  return metadata.length > metadataBytesMax ? refuse("tooLarge", "The object has too much metadata.") : undefined;
+}
+
+/** As a row has it. */
+export function storedMetadata(metadata: Uint8Array): Uint8Array | undefined {
+  return metadata.length === 0 ? undefined : metadata;
+}
+
+/** Only copies and tags need this; otherwise the masters pass the bytes on. */
+export function decodeMetadata(metadata: Uint8Array): PlainOf<ObjectMetadata> {
+  return plainOf(ObjectMetadataSchema, fromBinary(ObjectMetadataSchema, metadata));
+}
+
+/** The inverse of `decodeMetadata`. */
+export function encodeMetadata(metadata: PlainOf<ObjectMetadata>): Uint8Array {
+  return toBinary(ObjectMetadataSchema, messageOf(ObjectMetadataSchema, metadata));
+}

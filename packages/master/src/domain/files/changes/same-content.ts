@@ -1,0 +1,85 @@
+import { equalBytes } from "@holdfast/base";
+import type { ContentComparison as WireComparison } from "@holdfast/proto/master/v1/master";
+import type { PlainOf } from "@holdfast/proto/plain";
+import { chunkTable } from "../../cluster/chunks/tables.ts";
+import { standingsIn } from "../../cluster/nodes/standing.ts";
+import type { WrittenChunk } from "../../kernel/commands.ts";
+import type { DecideContext } from "../../kernel/decision.ts";
+import { clusterTable } from "../../kernel/state.ts";
+import type { TableReader } from "../../store/tables.ts";
+import type { Version } from "../tree/versions.ts";
+import { extentsOf, type VersionContent } from "./version-content.ts";
+
+type Comparison = PlainOf<WireComparison>;
+type Piece = Comparison["pieces"][number];
+
+/** Content that is about to be stored. */
+export interface IncomingContent extends VersionContent {
+  /** Set if its chunks come with the command, and so are not in the tables yet. */
+  readonly chunks?: readonly WrittenChunk[];
+}
+
+/**
+ * Whether content is that of a file's current version, and can be dropped for it. Only checksums that the cluster computed
+ * count: the SHA-256 of a whole upload in parts may be a client's word, so those of the chunks are compared. If the two are
+ * cut at different places, returns the question with which the gateway compares the bytes.
+ */
+export function compareContent(
+  tables: TableReader,
+  { incoming, current }: { readonly incoming: IncomingContent; readonly current: Version },
+  { comparison: answer, writeCopiesMin }: Pick<DecideContext, "comparison" | "writeCopiesMin">,
+): "same" | "different" | Comparison {
+  if (incoming.sizeBytes !== current.sizeBytes) return "different";
+  if (incoming.crc32 !== undefined && current.crc32 !== undefined && incoming.crc32 !== current.crc32)
+    return "different";
+  // This proves nothing, but a false SHA-256 of the current version must not outlive a right one.
+  if (incoming.sha256.length > 0 && current.sha256.length > 0 && !equalBytes(incoming.sha256, current.sha256))
+    return "different";
+  if (incoming.chunkIds.length === 0 && current.chunkIds.length === 0)
+    return equalBytes(incoming.inlineContent, current.inlineContent) ? "same" : "different";
+  if (isSamePlace(incoming, current)) return "same";
+  // Uploading a file again is how its owner mends it.
+  if (!isDurable(tables, current, writeCopiesMin)) return "different";
+  const pieces = piecesOf(tables, incoming);
+  const currentPieces = piecesOf(tables, current);
+  if (areAll(pieces, currentPieces, isSameLength))
+    return areAll(pieces, currentPieces, isSamePiece) ? "same" : "different";
+  if (answer === undefined) return "different";
+  const { entryId, versionId } = current;
+  const isAnswered = answer.versionId === versionId && areAll(pieces, answer.pieces, isSamePiece);
+  if (!isAnswered) return { entryId, versionId, pieces, isEqual: false };
+  return answer.isEqual ? "same" : "different";
+}
+
+function isSamePlace(one: VersionContent, other: VersionContent): boolean {
+  return one.offsetBytes === other.offsetBytes && areAll(one.chunkIds, other.chunkIds, Object.is);
+}
+
+/** Whether every chunk has as many replicas as a write needs to be acknowledged. */
+function isDurable(tables: TableReader, { chunkIds }: VersionContent, writeCopiesMin: number): boolean {
+  const { counts } = standingsIn(tables);
+  const neededCount = Math.min(writeCopiesMin, tables.get(clusterTable, [])?.replication ?? 1);
+  return chunkIds.every((chunkId) => {
+    const confirmedNodeIds = tables.get(chunkTable, [chunkId])?.confirmedNodeIds ?? [];
+    return confirmedNodeIds.filter(counts).length >= neededCount;
+  });
+}
+
+/** A gateway has hashed inline content and a file in a pack as a whole, and everything else by chunks. */
+function piecesOf(tables: TableReader, content: IncomingContent): readonly Piece[] {
+  if (content.chunkIds.length === 0 || content.offsetBytes !== undefined)
+    return [{ lengthBytes: content.sizeBytes, sha256: content.sha256 }];
+  return (content.chunks ?? extentsOf(tables, content)).map(({ lengthBytes, sha256 }) => ({ lengthBytes, sha256 }));
+}
+
+function isSameLength(one: Piece, other: Piece): boolean {
+  return one.lengthBytes === other.lengthBytes;
+}
+
+function isSamePiece(one: Piece, other: Piece): boolean {
+  return isSameLength(one, other) && equalBytes(one.sha256, other.sha256);
+}
+
+function areAll<T>(ones: readonly T[], others: readonly T[], isSame: (one: T, other: T) => boolean): boolean {
+  return ones.length === others.length && ones.every((one, position) => isSame(one, others[position] as T));
+}

@@ -1,0 +1,105 @@
+import { checkModifiedAt, must, ok } from "@holdfast/base";
+import type { CommandOf } from "../../kernel/commands.ts";
+import type { DecideResult } from "../../kernel/decision.ts";
+import type { EventOf } from "../../kernel/events.ts";
+import { invalid, type Refused } from "../../kernel/refusals.ts";
+import type { TableReader } from "../../store/tables.ts";
+import {
+  checkPropertyLimits,
+  isProtectedProperty,
+  propertiesOf,
+  withChanges,
+  type DeadProperty,
+} from "../tree/dead-properties.ts";
+import { entryKind, entryTable } from "../tree/entries.ts";
+import type { LocatedEntry } from "../tree/locate.ts";
+import { hasLocks } from "../tree/locks.ts";
+import type { NumberedEntry } from "../tree/lookup.ts";
+import { checkClientChecksums } from "./checksums.ts";
+import { checkEtag } from "./new-entries.ts";
+
+/** Times that a client states for an entry. */
+type StatedTimes = Pick<EventOf<"attributesSet">, "modifiedAtMs" | "birthAtMs">;
+
+/** The event has only what differs, so setting what is there already writes nothing. */
+export function decideSetAttributes(
+  tables: TableReader,
+  command: CommandOf<"setAttributes">,
+  found: LocatedEntry,
+): DecideResult {
+  const { entryId, entry } = found;
+  if (command.clientChecksums !== undefined && entry.kind !== entryKind.file)
+    return invalid("A folder has no checksums");
+  if (command.propertyChanges.some(({ name }) => name === "")) return invalid("A property has a name");
+  const before = propertiesOf(tables, entryId, entry);
+  const after = withChanges(before, command.propertyChanges);
+  const unmet =
+    checkTimes(command) ??
+    checkClientChecksums(command.clientChecksums) ??
+    checkEtag(tables, found, command.ifTag) ??
+    checkPropertyLimits(after);
+  if (unmet !== undefined) return unmet;
+  const ifOther = <T>(wanted: T, present: T) => (wanted === present ? undefined : wanted);
+  const values = {
+    modifiedAtMs: ifOther(storedTime(command.modifiedAtMs), entry.modifiedAtMs),
+    birthAtMs: ifOther(command.birthAtMs, entry.birthAtMs),
+    clientChecksums: ifOther(command.clientChecksums, entry.clientChecksums),
+  };
+  const changed = differences(before, after);
+  // Locks judge events, and must also refuse to give a property the value that it has.
+  const repeated = hasLocks(tables) ? command.propertyChanges.filter(isProtectedProperty).slice(-1) : [];
+  const propertyChanges = changed.length > 0 ? changed : repeated;
+  const isUnchanged = propertyChanges.length === 0 && Object.values(values).every((value) => value === undefined);
+  const event = { kind: "attributesSet", entryId, ...values, propertyChanges } as const;
+  return ok({ events: isUnchanged ? [] : [event], outcome: { entryId } });
+}
+
+/** However many changes a command has, these are within twice the limits of an entry. */
+function differences(before: readonly DeadProperty[], after: readonly DeadProperty[]) {
+  const find = (all: readonly DeadProperty[], { namespace, name }: DeadProperty) =>
+    all.find((one) => one.name === name && one.namespace === namespace);
+  return [
+    ...before.filter((one) => find(after, one) === undefined).map(({ namespace, name }) => ({ namespace, name })),
+    ...after.filter((one) => find(before, one)?.value !== one.value),
+  ];
+}
+
+/** In a row, 0 stands for no modification time. */
+function storedTime(atMs: number | undefined): number | undefined {
+  return atMs === 0 ? 1 : atMs;
+}
+
+function checkTimes({ modifiedAtMs = 0, birthAtMs = 0 }: StatedTimes): Refused | undefined {
+  const problem = checkModifiedAt(modifiedAtMs) ?? checkModifiedAt(birthAtMs)?.replace("modification", "creation");
+  return problem === undefined ? undefined : invalid(problem);
+}
+
+/** A decision that stores, moves or copies an entry, which also gets these times. */
+export function withTimes(decided: DecideResult, times: StatedTimes): DecideResult {
+  const { modifiedAtMs, birthAtMs } = times;
+  if (modifiedAtMs === undefined && birthAtMs === undefined) return decided;
+  return checkTimes(times) ?? withSet(decided, { modifiedAtMs: storedTime(modifiedAtMs), birthAtMs });
+}
+
+/**
+ * A decision that makes a copy of an entry, or gives its content to another file. That also gets the original's creation
+ * time, and its dead properties in place of its own (RFC 4918, section 9.8.4).
+ */
+export function withAttributesOf(tables: TableReader, decided: DecideResult, original: NumberedEntry): DecideResult {
+  if (!decided.ok) return decided;
+  const { entryId = 0, isReplaced = false } = decided.value.outcome;
+  // A program's temporary file only brings new content.
+  const isSave = isReplaced && original.isTransient === true;
+  const birthAtMs = isSave ? undefined : original.birthAtMs;
+  const losesOwn = isReplaced && !isSave && tables.get(entryTable, [entryId])?.hasProperties === true;
+  if (original.hasProperties === true || losesOwn)
+    return withSet(decided, { birthAtMs, propertiesSourceId: original.entryId });
+  return birthAtMs === undefined ? decided : withSet(decided, { birthAtMs });
+}
+
+function withSet(decided: DecideResult, values: Partial<EventOf<"attributesSet">>): DecideResult {
+  if (!decided.ok || decided.value.outcome.comparison !== undefined) return decided;
+  const { events, outcome } = decided.value;
+  const entryId = must(outcome.entryId, "what is stored has an id");
+  return ok({ events: [...events, { ...values, kind: "attributesSet", entryId, propertyChanges: [] }], outcome });
+}

@@ -1,0 +1,212 @@
+/** Decisions that give a key content or tags. */
+import { keyNames, must, normaliseName, ok, type AccountPrincipal } from "@holdfast/base";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import type { ObjectWrite } from "@holdfast/proto/model/v1/objects";
+import type { PlainOf } from "@holdfast/proto/plain";
+import type { CommandOf } from "../../kernel/commands.ts";
+import type { DecideResult } from "../../kernel/decision.ts";
+import { createDraft } from "../../kernel/draft.ts";
+import type { DomainEvent } from "../../kernel/events.ts";
+import type { MayDraft } from "../../kernel/feature.ts";
+import { invalid } from "../../kernel/refusals.ts";
+import type { TableReader } from "../../store/tables.ts";
+import type { Destination } from "../tree/access.ts";
+import { versioningIn } from "../tree/bucket-versioning.ts";
+import { entryTable } from "../tree/entries.ts";
+import { entryKind } from "../tree/entry-record.ts";
+import type { LocatedEntry } from "../tree/locate.ts";
+import { readVersion, versionsOf, type Version } from "../tree/versions.ts";
+import { decideContent, type ContentContext, type SaveContext } from "./commit.ts";
+import { checkNotLost } from "./lost-content.ts";
+import { decideCreateFolder, decideIn, type PathFolder } from "./new-entries.ts";
+import { bucketNamed } from "./object-access.ts";
+import { checkConditions, checkConditionsAt } from "./object-conditions.ts";
+import { findItem, idText, isLastListed, keyIn, type StoredItem } from "./object-history.ts";
+import { checkStatedLock, folderHasNoLock, isOwnerOf } from "./object-lock.ts";
+import {
+  checkMetadata,
+  decodeMetadata,
+  encodeMetadata,
+  metadataOf,
+  storedMetadata,
+  summaryOf,
+} from "./object-metadata.ts";
+import { purgeEvents, versionPurged } from "./purge.ts";
+import { contentOf, type VersionContent } from "./version-content.ts";
+
+/** The fields of a `Content` that say where it goes. */
+interface ObjectPlace {
+  readonly parent: LocatedEntry;
+  readonly name: string;
+  readonly conflict: number;
+}
+
+type Write = PlainOf<ObjectWrite> & { readonly sizeBytes: number };
+type StoreContext = MayDraft & SaveContext & { readonly target: Destination };
+type DecideFile = (tables: TableReader, place: ObjectPlace) => DecideResult;
+
+const noBytes = new Uint8Array(0);
+const noContent: VersionContent = { sizeBytes: 0, sha256: noBytes, crc32: 0, chunkIds: [], inlineContent: noBytes };
+
+/**
+ * Stores content at a key, however it has come: judges the conditions, makes the missing folders, lets `decideFile` store
+ * an ordinary file, and gives its version the metadata. `target` is that of `accessToPut`. A refusal makes no folder.
+ */
+export function decideStoreObject(
+  tables: TableReader,
+  write: Write,
+  context: StoreContext,
+  decideFile: DecideFile,
+): DecideResult {
+  const versioning = versioningIn(tables, context.target.folder.entryId);
+  const { folder } = context.target;
+  const stored =
+    (write.lock && checkStatedLock(tables, write.lock, { ...context, folder })) ??
+    decideAtKey(tables, write, context, decideFile);
+  if (!stored.ok || versioning === undefined || stored.value.events.length === 0 || write.key.endsWith("/"))
+    return stored;
+  const { events, outcome } = stored.value;
+  if (versioning.isSuspended !== true) return ok({ events, outcome: { ...outcome, isVersioned: true } });
+  const draft = createDraft(tables, context);
+  draft.add(events);
+  const removal = formerNullRemoval({ before: tables, after: draft.tables }, write, context.writer);
+  return ok({ events: [...events, ...removal], outcome });
+}
+
+/** While versioning is suspended, a new object takes the place of the null marker, or of a null version that S3 has stored. */
+function formerNullRemoval(
+  { before, after }: { readonly before: TableReader; readonly after: TableReader },
+  { bucket: name, key }: Write,
+  writer: AccountPrincipal,
+): readonly DomainEvent[] {
+  const bucket = bucketNamed("read", name)(before, writer);
+  const former = bucket.ok ? findItem(before, keyIn(before, bucket.value, key), "null") : undefined;
+  if (!bucket.ok || former === undefined) return [];
+  if (former.entry === undefined)
+    return [{ kind: "deleteMarkerRemoved", bucketId: bucket.value.entryId, key, markerId: former.id }];
+  const { entryId, version } = former;
+  if (version?.isFromS3 !== true || version.isKept || !isOwnerOf(bucket.value, writer)) return [];
+  const entry = must(after.get(entryTable, [entryId]), "a save deletes no file");
+  if (entry.hiddenKey !== undefined) return hiddenVersionRemoval(after, former, version);
+  // The save may have had the same content, or have pushed the version out.
+  return entry.versionId === former.id || readVersion(after, former.id) === undefined ? [] : [versionPurged(version)];
+}
+
+/** A hidden file goes with its last listed version: to the trash if it has older ones that are not S3's to delete. */
+function hiddenVersionRemoval(tables: TableReader, item: StoredItem, version: Version): readonly DomainEvent[] {
+  const { entryId, entry } = item;
+  if (!isLastListed(tables, item)) return [versionPurged(version)];
+  return [...versionsOf(tables, entry)].every(({ isFromS3, isKept }) => isFromS3 === true && !isKept)
+    ? purgeEvents(tables, entryId, entry)
+    : [versionPurged(version), { kind: "entryTrashed", entryId, sourceParentId: entry.parentId }];
+}
+
+function decideAtKey(tables: TableReader, write: Write, context: StoreContext, decideFile: DecideFile): DecideResult {
+  return (
+    checkMetadata(write.metadata) ??
+    checkConditionsAt(tables, context.target, write.conditions) ??
+    decideIn(tables, context, (now, parent) => decideLastName(now, write, parent, decideFile), impliedFolder)
+  );
+}
+
+function decideLastName(tables: TableReader, write: Write, parent: LocatedEntry, decideFile: DecideFile): DecideResult {
+  const spelled = keyNames(write.key).at(-1) ?? "";
+  if (write.key.endsWith("/")) return decideKeptFolder(tables, write, parent, spelled);
+  const name = normaliseName(spelled);
+  const fields = {
+    objectEtag: write.etag || undefined,
+    objectMetadata: storedMetadata(write.metadata),
+    isFromS3: true,
+  };
+  return withEvents(decideFile(tables, { parent, name, conflict: ConflictPolicy.REPLACE }), (event) => {
+    if (event.kind === "fileCreated" && name !== spelled) return { ...event, spelling: spelled };
+    if (event.kind === "versionCommitted") return { ...event, ...fields, ...write.lock, skipsRecent: true };
+    return event.kind === "versionResaved" ? { ...event, ...fields } : event;
+  });
+}
+
+function decideKeptFolder(tables: TableReader, write: Write, parent: LocatedEntry, spelled: string): DecideResult {
+  if (write.sizeBytes > 0) return invalid('A key that ends with "/" is a folder, and can\'t have content');
+  if (write.lock !== undefined) return folderHasNoLock;
+  const folder = decideNewFolder(tables, parent, spelled, { keepExisting: true });
+  if (!folder.ok) return folder;
+  const { events, outcome } = folder.value;
+  const entryId = must(outcome.entryId, "a folder has an id");
+  const marked = { kind: "folderMarked", entryId, isImplied: false, objectMetadata: write.metadata } as const;
+  return ok({ events: [...events, marked], outcome });
+}
+
+/** A folder that exists only for the keys below it. */
+export function impliedFolder(spelled: string): PathFolder {
+  return { ...folderFromS3(spelled), isImplied: true };
+}
+
+function folderFromS3(spelled: string): PathFolder {
+  const name = normaliseName(spelled);
+  return { name, isFromS3: true, spelling: name === spelled ? undefined : spelled };
+}
+
+/** A folder that is made through S3. */
+export function decideNewFolder(
+  tables: TableReader,
+  parent: LocatedEntry,
+  spelled: string,
+  { keepExisting = false }: { readonly keepExisting?: boolean },
+): DecideResult {
+  const { name, ...fields } = folderFromS3(spelled);
+  return withEvents(decideCreateFolder(tables, parent, { name, keepExisting, modifiedAtMs: 0 }), (event) =>
+    event.kind === "folderCreated" ? { ...event, ...fields } : event,
+  );
+}
+
+function withEvents(result: DecideResult, change: (event: DomainEvent) => DomainEvent): DecideResult {
+  return result.ok ? ok({ events: result.value.events.map(change), outcome: result.value.outcome }) : result;
+}
+
+/** The copy shares the bytes of its source. Onto itself it is a save of equal content, with new metadata. */
+export function decideCopyObject(
+  tables: TableReader,
+  command: CommandOf<"copyObject">,
+  context: ContentContext & {
+    readonly source: LocatedEntry & { readonly item: StoredItem };
+    readonly target: Destination;
+  },
+): DecideResult {
+  const { entry } = context.source;
+  const unmet = checkConditions(tables, entry, command.sourceConditions) ?? checkNotLost(tables, entry);
+  if (unmet !== undefined) return unmet;
+  const target = must(command.target, "a copy without a target has no bucket");
+  const stated = decodeMetadata(target.metadata);
+  const own = decodeMetadata(metadataOf(tables, entry));
+  const { headers } = command.replacesHeaders ? stated : own;
+  const { tags } = command.replacesTags ? stated : own;
+  const { etag, sizeBytes } = summaryOf(tables, entry);
+  const checksum = stated.checksum ?? own.checksum;
+  // The checksums of the parts belong to that of the source.
+  const parts = stated.checksum === undefined ? own.parts : own.parts.map((part) => ({ ...part, checksum: "" }));
+  const write = { ...target, etag, sizeBytes, metadata: encodeMetadata({ ...own, headers, tags, checksum, parts }) };
+  const content =
+    entry.kind === entryKind.file
+      ? contentOf(must(readVersion(tables, entry.versionId), "a file has a version"))
+      : noContent;
+  const { modifiedAtMs } = command.replacesHeaders ? command : entry;
+  const stored = decideStoreObject(tables, write, context, (now, place) =>
+    decideContent(now, { ...content, ...place, modifiedAtMs }, context),
+  );
+  if (!stored.ok) return stored;
+  const sourceVersionId = versioningIn(tables, entry.parentId) && idText(context.source.item);
+  const objectResults = [{ etag, storedAtMs: context.atMs, checksum, sourceVersionId }];
+  return ok({ ...stored.value, outcome: { ...stored.value.outcome, objectResults } });
+}
+
+/** Makes no version. */
+export function decideSetObjectTags(
+  tables: TableReader,
+  { tags }: CommandOf<"setObjectTags">,
+  { found: { entryId, entry, item } }: { readonly found: LocatedEntry & { readonly item: StoredItem } },
+): DecideResult {
+  const objectMetadata = encodeMetadata({ ...decodeMetadata(metadataOf(tables, entry)), tags });
+  const event = { kind: "objectMetadataSet", entryId, versionId: entry.versionId, objectMetadata } as const;
+  const objectResults = [{ taggedVersionId: versioningIn(tables, entry.parentId) && idText(item) }];
+  return checkMetadata(objectMetadata) ?? ok({ events: [event], outcome: { objectResults } });
+}

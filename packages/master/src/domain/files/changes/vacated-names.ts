@@ -1,0 +1,84 @@
+import { crc32OfSmall, encodeUtf8 } from "@holdfast/base";
+import type { EventOf } from "../../kernel/events.ts";
+import type { EvolveContext } from "../../kernel/evolve-context.ts";
+import { idPart } from "../../store/key-codec.ts";
+import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
+import { listOf, nested, record, remembered, uint } from "../../store/value-codec.ts";
+import { locate, type LocatedEntry } from "../tree/locate.ts";
+
+/** The longest pause between two steps of a save. davfs2 sends a file 10 s after it was closed. */
+export const savePauseMsMax = 30_000;
+/** Of one account. Programs save a few files at a time. */
+const namesMax = 16;
+
+interface VacatedName {
+  readonly clientId: number;
+  readonly entryId: number;
+  readonly parentId: number;
+  /** Not the name itself, because the row can outlast a file that is deleted permanently. */
+  readonly nameCrc32: number;
+  readonly atMs: number;
+  /** The file's revision after it left. */
+  readonly revision: number;
+}
+
+/** The names that an account's clients have vacated last, newest first; key: user id. */
+export const vacatedNamesTable = defineTable({
+  name: "vacatedNames",
+  tag: 0x45,
+  keyParts: [idPart],
+  value: remembered(
+    record<{ readonly names: readonly VacatedName[] }>({
+      names: listOf(
+        nested<VacatedName>({
+          clientId: uint,
+          entryId: uint,
+          parentId: uint,
+          nameCrc32: uint,
+          atMs: uint,
+          revision: uint,
+        }),
+      ),
+    }),
+  ),
+});
+
+function crc32Of(name: string): number {
+  return crc32OfSmall(encodeUtf8(name));
+}
+
+/** Follows the event by which the file left, in the same batch. */
+export function evolveNameVacated(tables: Tables, event: EventOf<"nameVacated">, { atMs, index }: EvolveContext): void {
+  const { userId, clientId, entryId, parentId, name } = event;
+  const others = tables.get(vacatedNamesTable, [userId])?.names.slice(0, namesMax - 1) ?? [];
+  const names = [{ clientId, entryId, parentId, nameCrc32: crc32Of(name), atMs, revision: index }, ...others];
+  tables.set(vacatedNamesTable, [userId], { names });
+}
+
+/** Deletes the row of an account. Without one it writes nothing, so that old logs keep their state hash. */
+export function forgetVacatedNames(tables: Tables, userId: number): void {
+  if (tables.get(vacatedNamesTable, [userId]) !== undefined) tables.delete(vacatedNamesTable, [userId]);
+}
+
+/** A free name that a client is about to give to a file. */
+export interface WantedName {
+  readonly parent: LocatedEntry;
+  readonly name: string;
+  readonly userId: number;
+  readonly clientId: number | undefined;
+  /** Leader time at which the client began to send the file. */
+  readonly atMs: number;
+}
+
+/** The file that the same client took away from there moments before, if nothing has happened to it since. */
+export function formerFile(tables: TableReader, wanted: WantedName): LocatedEntry | undefined {
+  const { parent, name, userId, clientId, atMs } = wanted;
+  const vacated = tables
+    .get(vacatedNamesTable, [userId])
+    ?.names.find(
+      (one) => atMs - one.atMs <= savePauseMsMax && one.parentId === parent.entryId && one.nameCrc32 === crc32Of(name),
+    );
+  if (vacated === undefined || vacated.clientId !== clientId) return undefined;
+  const found = locate(tables, vacated.entryId);
+  return found?.entry.revision === vacated.revision && found.ownerId === parent.ownerId ? found : undefined;
+}

@@ -1,0 +1,137 @@
+/** The activity and notifications of delete markers and Object Lock. Object Lock has them from the level `isolation`. */
+import { counted, roles } from "@holdfast/base";
+import type { ActivityKind, ActivityRule } from "../../kernel/activity.ts";
+import type { EventOf } from "../../kernel/events.ts";
+import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
+import type { NotificationRule } from "../../kernel/notifications.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { actionOn, actionOnLocated, restored } from "../activity/actions.ts";
+import { ownersOfEntry } from "../notifications/recipients.ts";
+import {
+  defaultDaysOf,
+  haveSameDefault,
+  versioningIn,
+  versioningTable,
+  type Versioning,
+} from "../tree/bucket-versioning.ts";
+import { entryTable } from "../tree/entries.ts";
+import { locate, type LocatedEntry } from "../tree/locate.ts";
+import { isLocking } from "../tree/version-protection.ts";
+
+type LockEvent = EventOf<"versionCommitted" | "versionLockSet">;
+
+/** A delete marker hid a file. */
+export const hideActivity: ActivityRule<EventOf<"fileHidden">> = {
+  kind: {
+    name: "hidden",
+    grouping: "summary",
+    sentence: ({ what, folder }) => `hid ${what}${folder("in")} with a delete marker (S3)`,
+  },
+  action: ({ entryId, sourceParentId, bucketId }, tables) =>
+    actionOn(tables, entryId, { folder: remainingFolder(tables, sourceParentId, bucketId) }),
+};
+
+/** Implied folders are deleted with their last object, so the activity goes to the nearest folder that remains. */
+function remainingFolder(tables: TableReader, folderId: number, bucketId: number): LocatedEntry | undefined {
+  for (let id = folderId; ;) {
+    const folder = tables.get(entryTable, [id]);
+    if (folder?.isImplied !== true || folder.childCount !== 1 || id === bucketId) return locate(tables, id);
+    id = folder.parentId;
+  }
+}
+
+/** A hidden file came back, because its delete marker was removed. */
+export const revealActivity: ActivityRule<EventOf<"fileRevealed">> = {
+  kind: restored,
+  action({ entryId, targetParentId }, tables) {
+    const [entry, folder] = [tables.get(entryTable, [entryId]), locate(tables, targetParentId)];
+    return entry && folder && { ...actionOnLocated(tables, { ...folder, entryId, entry }), folder };
+  },
+};
+
+/** Object Lock was turned on for a bucket, or its default retention was changed. */
+export const lockSettingsActivity = [
+  whenSettingChanges(
+    { name: "objectLockEnabled", sentence: ({ what }) => `turned on Object Lock for ${what}` },
+    (before) => before.hasObjectLock !== true,
+  ),
+  whenSettingChanges(
+    { name: "defaultRetentionSet", sentence: ({ what }) => `set a default retention for ${what} (Object Lock)` },
+    (before, after) => after.defaultMode !== undefined && !haveSameDefault(before, after),
+  ),
+  whenSettingChanges(
+    {
+      name: "defaultRetentionRemoved",
+      sentence: ({ what }) => `removed the default retention of ${what} (Object Lock)`,
+    },
+    (before, after) => after.defaultMode === undefined && !haveSameDefault(before, after),
+  ),
+];
+
+function whenSettingChanges(
+  kind: Pick<ActivityKind, "name" | "sentence">,
+  isChanged: (before: Versioning, after: Versioning) => boolean,
+): ActivityRule<EventOf<"versioningSet">> {
+  return {
+    kind: { ...kind, grouping: "summary" },
+    action: (event, tables) =>
+      reportsSettings(tables, event) && isChanged(tables.get(versioningTable, [event.entryId]) ?? {}, event)
+        ? actionOn(tables, event.entryId)
+        : undefined,
+  };
+}
+
+/** A version was locked on request, or its lock was extended. */
+export const lockActivity: ActivityRule<LockEvent> = {
+  kind: {
+    name: "versionsLocked",
+    grouping: "summary",
+    sentence: ({ what, folder }) => `locked ${what}${folder("in")} with Object Lock`,
+  },
+  action: (event, tables) => (reportsLock(tables, event) ? actionOn(tables, event.entryId) : undefined),
+};
+
+/** Owners are notified even if their own account did it, because somebody else may have their S3 key. */
+const forOwners = { roleMin: roles.owner, notifiesActor: true } as const;
+
+/** Owners are notified of every change to the Object Lock settings of a bucket. */
+export const lockSettingsNotification: NotificationRule<EventOf<"versioningSet">> = {
+  kind: {
+    ...forOwners,
+    name: "objectLockSet",
+    sentence: ({ what, entryId }, tables) =>
+      `set up Object Lock for ${what}, which now has ${describeDefault(versioningIn(tables, entryId) ?? {})}`,
+  },
+  notice: (event, tables) =>
+    reportsSettings(tables, event)
+      ? { recipientIds: ownersOfEntry(tables, event.entryId), entryId: event.entryId }
+      : undefined,
+};
+
+/** Owners are notified that files in a bucket were locked. Backup tools do that every night, so once a week is enough. */
+export const lockNotification: NotificationRule<LockEvent> = {
+  kind: {
+    ...forOwners,
+    name: "versionsLocked",
+    quietForMs: 7 * 86_400_000,
+    sentence: ({ what }) => `locked files in ${what} with Object Lock`,
+  },
+  notice(event, tables) {
+    if (!reportsLock(tables, event)) return undefined;
+    const { entryId } = versioningIn(tables, event.entryId) ?? event;
+    return { recipientIds: ownersOfEntry(tables, entryId), entryId };
+  },
+};
+
+function reportsSettings(tables: TableReader, event: EventOf<"versioningSet">): boolean {
+  return event.hasObjectLock === true && hasLevel(tables, featureLevels.isolation);
+}
+
+function reportsLock(tables: TableReader, event: LockEvent): boolean {
+  return isLocking(tables, event) && hasLevel(tables, featureLevels.isolation);
+}
+
+function describeDefault(settings: Versioning): string {
+  if (settings.defaultMode === undefined) return "no default retention";
+  return `a default retention of ${counted(Math.round(defaultDaysOf(settings)), "day")} (${settings.defaultMode})`;
+}

@@ -1,0 +1,104 @@
+/** Folders as buckets. */
+import { fromBinary, toBinary } from "@bufbuild/protobuf";
+import { must, ok, type AccountPrincipal } from "@holdfast/base";
+import { BucketSettingsSchema, type Bucket, type BucketSettings } from "@holdfast/proto/model/v1/objects";
+import { messageOf, plainOf, type PlainOf } from "@holdfast/proto/plain";
+import type { CommandOf } from "../../kernel/commands.ts";
+import type { DecideResult } from "../../kernel/decision.ts";
+import type { Slices } from "../../kernel/feature.ts";
+import { decided, refuse } from "../../kernel/refusals.ts";
+import { orderedPage, orderedRank } from "../../store/ordered-index.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { idAtEnd } from "../../store/time-key.ts";
+import { refuseFor, type TopFolder } from "../changes/object-access.ts";
+import { checkConsent, versioningIsInherited } from "../changes/object-lock.ts";
+import { decideNewFolder } from "../changes/store-object.ts";
+import type { Destination, View } from "../tree/access.ts";
+import { versioningIn } from "../tree/bucket-versioning.ts";
+import { bucketSettingsTable } from "../tree/buckets.ts";
+import { childNamed } from "../tree/children.ts";
+import { childrenSet, entryKind, entryTable } from "../tree/entries.ts";
+import type { LocatedEntry } from "../tree/locate.ts";
+
+const listedBucketsMax = 10_000;
+const sliceBuckets = 1000;
+const settingsBytesMax = 128 * 1024;
+/** In `childrenSet` the folders come before this key, and the files after it. */
+const firstFileKey = Uint8Array.of(1);
+
+/** A new bucket needs a name that S3 allows. Folders that exist are buckets whatever their names are. */
+export function decideCreateBucket(
+  tables: TableReader,
+  { bucket, hasObjectLock }: CommandOf<"createBucket">,
+  { top, target, writer }: { readonly top: TopFolder; readonly target: Destination; readonly writer: AccountPrincipal },
+): DecideResult {
+  // Before the name is judged: rclone creates its bucket before each upload.
+  const present = childNamed(tables, top.entryId, bucket)?.entry;
+  if (bucket === top.ownName || present?.kind === entryKind.folder)
+    return refuseFor("nameTaken", "BucketAlreadyOwnedByYou", "You have this bucket already.");
+  if (!isBucketName(bucket)) {
+    const rule =
+      "3 to 63 small letters, digits, dots and hyphens, with a letter or digit at each end and beside each dot";
+    return refuseFor("invalidArgument", "InvalidBucketName", `The name of a bucket has ${rule}, and is no IP address.`);
+  }
+  if (present !== undefined)
+    return refuseFor("nameTaken", "BucketAlreadyExists", "A file has the name of this bucket.");
+  const created = decideNewFolder(tables, target.folder, bucket, {});
+  if (!created.ok || hasObjectLock !== true) return created;
+  if (versioningIn(tables, top.entryId) !== undefined) return versioningIsInherited;
+  const refusal = checkConsent({ folder: target.folder, writer }, "create a bucket with Object Lock", {
+    isLockedBucket: true,
+  });
+  if (refusal !== undefined) return refusal;
+  const { events, outcome } = created.value;
+  const entryId = must(outcome.entryId, "a folder has an id");
+  return ok({ events: [...events, { kind: "versioningSet", entryId, hasObjectLock }], outcome });
+}
+
+function isBucketName(name: string): boolean {
+  return /^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/.test(name) && !/\.\.|\.-|-\.|^\d+\.\d+\.\d+\.\d+$/.test(name);
+}
+
+/** The settings that the command does not replace stay. */
+export function decideSetBucketSettings(
+  tables: TableReader,
+  command: CommandOf<"setBucketSettings">,
+  { bucket }: { readonly bucket: LocatedEntry },
+): DecideResult {
+  const present = settingsOf(tables, bucket);
+  const { tags = [], corsRules = [] } = command.settings ?? {};
+  const wanted = { ...present, ...(command.replacesTags && { tags }), ...(command.replacesCorsRules && { corsRules }) };
+  const settings = toBinary(BucketSettingsSchema, messageOf(BucketSettingsSchema, wanted));
+  if (settings.length > settingsBytesMax) return refuse("tooLarge", "The settings of the bucket are too large.");
+  return decided({ kind: "bucketSettingsSet", entryId: bucket.entryId, settings });
+}
+
+/** The settings of a folder; empty ones if it has none. */
+export function settingsOf(tables: TableReader, { entryId, entry }: LocatedEntry): PlainOf<BucketSettings> {
+  const row = entry.hasBucketSettings === true ? tables.get(bucketSettingsTable, [entryId]) : undefined;
+  return plainOf(BucketSettingsSchema, fromBinary(BucketSettingsSchema, row?.settings ?? new Uint8Array(0)));
+}
+
+/** A folder as a bucket. */
+export function bucketOf({
+  entryId,
+  entry,
+  ownerId,
+}: Pick<LocatedEntry, "entryId" | "entry" | "ownerId">): PlainOf<Bucket> {
+  return { name: entry.name, entryId, ownerId, createdAtMs: entry.createdAtMs };
+}
+
+/** By name. None if the top folder is in the trash, or no longer shared. */
+export function* listBuckets(tables: TableReader, top: TopFolder, view: View): Slices<readonly PlainOf<Bucket>[]> {
+  const folder = view.find(top.entryId);
+  if (folder === undefined) return [];
+  const children = childrenSet(top.entryId);
+  const limit = Math.min(listedBucketsMax, orderedRank(tables, children, firstFileKey));
+  const buckets = top.ownName === undefined ? [] : [bucketOf(folder)];
+  for (const entryId of orderedPage(tables, children, { offset: 0, limit }).map(idAtEnd)) {
+    const entry = must(tables.get(entryTable, [entryId]), "what lies in a folder is there");
+    if (entry.name === top.ownName) continue;
+    if (buckets.push(bucketOf({ entryId, entry, ownerId: folder.ownerId })) % sliceBuckets === 0) yield;
+  }
+  return buckets.sort((one, other) => (one.name < other.name ? -1 : 1));
+}

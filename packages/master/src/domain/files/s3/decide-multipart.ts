@@ -1,0 +1,167 @@
+/** Multipart uploads (ADR 67). Their parts are the pieces of ADR 60, so they are limited, listed and freed like all uploads. */
+import { toBinary } from "@bufbuild/protobuf";
+import { checkModifiedAt, crc32OfSmall, inlineContentBytesMax, must, ok, type Result } from "@holdfast/base";
+import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { ObjectWriteSchema } from "@holdfast/proto/model/v1/objects";
+import { messageOf } from "@holdfast/proto/plain";
+import type { CommandOf } from "../../kernel/commands.ts";
+import type { DecideContext, DecideResult, Refusal } from "../../kernel/decision.ts";
+import type { EventOf } from "../../kernel/events.ts";
+import { decided, invalid, refuse } from "../../kernel/refusals.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { checksumOf } from "../changes/checksums.ts";
+import { decideContent, type SaveContext } from "../changes/commit.ts";
+import { isLost } from "../changes/lost-content.ts";
+import { objectAt } from "../changes/object-access.ts";
+import { checkStatedLock } from "../changes/object-lock.ts";
+import { checkMetadata } from "../changes/object-metadata.ts";
+import { isStaged } from "../changes/staging.ts";
+import { decideStoreObject } from "../changes/store-object.ts";
+import { wholeChunk } from "../changes/version-content.ts";
+import type { Destination } from "../tree/access.ts";
+import { checkUploadLimit } from "../tree/account-limits.ts";
+import type { LocatedEntry } from "../tree/locate.ts";
+import { readVersion } from "../tree/versions.ts";
+import { checkSegmentChunks, decideJoinPieces, decideSegment } from "../uploads/decide-named.ts";
+import {
+  checkNewUpload,
+  discarded,
+  isOpen,
+  partSizeBytesMax,
+  uploadLifetimeMs,
+  uploadPartsMax,
+  type UploadContext,
+} from "../uploads/decide.ts";
+import { segmentsOf, totalBytes } from "../uploads/pieces.ts";
+import { noSuchUpload, type MultipartUpload } from "./multipart-access.ts";
+
+type Context = Omit<UploadContext, "upload" | "target"> & { readonly upload: MultipartUpload };
+type SegmentCommand = CommandOf<"storeMultipartSegment">;
+type SegmentFields = Result<Partial<EventOf<"uploadPartStored">>, Refusal>;
+
+/** An upload without parts. `target` is the bucket: the folders of the key are made at the end. */
+export function decideCreateMultipartUpload(
+  tables: TableReader,
+  { uploadId, object, modifiedAtMs }: CommandOf<"createMultipartUpload">,
+  { writer, target, atMs }: SaveContext & { readonly target: Destination },
+): DecideResult {
+  const write = must(object, "an upload without an object has no bucket");
+  const timeError = checkModifiedAt(modifiedAtMs);
+  if (timeError !== undefined) return invalid(timeError);
+  const refusal =
+    checkNewUpload(tables, { uploadId, sizeBytes: 0 }) ??
+    checkMetadata(write.metadata) ??
+    checkStatedLock(tables, write.lock ?? {}, { folder: target.folder, writer, atMs }) ??
+    checkUploadLimit(tables, writer.userId);
+  if (refusal !== undefined) return refusal;
+  const started: EventOf<"uploadStarted"> = {
+    kind: "uploadStarted",
+    uploadId,
+    ownerId: writer.userId,
+    appPasswordId: writer.appPasswordId ?? 0,
+    parentId: target.folder.entryId,
+    name: write.key,
+    conflict: ConflictPolicy.REPLACE,
+    sizeBytes: 0,
+    partSizeBytes: partSizeBytesMax,
+    expiresAtMs: atMs + uploadLifetimeMs,
+    modifiedAtMs,
+    objectWrite: toBinary(ObjectWriteSchema, messageOf(ObjectWriteSchema, write)),
+  };
+  return ok({ events: [started], outcome: { name: uploadId } });
+}
+
+/** A segment of a part. `source` is the file whose chunks it shares, if the writer may read that. */
+export function decideStoreMultipartSegment(
+  tables: TableReader,
+  command: SegmentCommand,
+  context: Context & { readonly source: LocatedEntry | undefined },
+): DecideResult {
+  const { upload, atMs } = context;
+  const { number, etag: pieceName, checksum } = command;
+  if (!isOpen(upload, context)) return noSuchUpload;
+  if (number < 1 || number > uploadPartsMax) return invalid(`The number of a part is 1 to ${uploadPartsMax}`);
+  const bytes = command.shared === undefined ? ownBytes(tables, command) : sharedBytes(tables, command, context);
+  if (!bytes.ok) return bytes;
+  const ofPart = pieceName !== undefined && {
+    storedAtMs: atMs,
+    checksumAlgorithm: checksum?.algorithm,
+    checksum: checksum?.value,
+  };
+  // The quota is told which file the object will replace.
+  const { parentId, name } = objectAt(tables, upload.parentId, upload.name)?.entry ?? upload;
+  const placed = { upload: { ...upload, parentId, name }, target: { folder: upload.bucket, missingNames: [] } };
+  const segment = { ...command, uploadId: upload.uploadId, pieceName };
+  return decideSegment(tables, segment, { ...context, ...placed }, { ...bytes.value, ...ofPart });
+}
+
+function ownBytes(tables: TableReader, command: SegmentCommand): SegmentFields {
+  const { inlineContent, inlineSha256: sha256, lengthBytes } = command;
+  if (inlineContent.length === 0) return checkSegmentChunks(tables, command) ?? ok({});
+  const isWhole = command.chunks.length === 0 && lengthBytes === inlineContent.length && sha256.length === 32;
+  if (!isWhole || command.number !== 1 || lengthBytes > inlineContentBytesMax)
+    return invalid(`Only a whole part 1 of up to ${inlineContentBytesMax} bytes can be stored without chunks`);
+  return ok({ inlineContent, sha256, crc32: crc32OfSmall(inlineContent) });
+}
+
+/**
+ * Packs are not shared, because compaction moves their files. Nor is a chunk that any other part holds. A staged file has
+ * no chunk yet.
+ */
+function sharedBytes(
+  tables: TableReader,
+  command: SegmentCommand,
+  { upload, source }: { readonly upload: MultipartUpload; readonly source: LocatedEntry | undefined },
+): SegmentFields {
+  const cannotShare = refuse(
+    "precondition",
+    "These chunks can't be shared. Send their bytes instead.",
+    "ChunksNotShareable",
+  );
+  const { versionId, first, count } = must(command.shared, "the segment shares chunks");
+  const version = readVersion(tables, versionId);
+  if (version === undefined || version.entryId !== source?.entryId) return cannotShare;
+  if (version.offsetBytes !== undefined || isStaged(version)) return cannotShare;
+  const chunkIds = version.chunkIds.slice(first, first + count);
+  const extents = chunkIds.map((chunkId) => wholeChunk(tables, chunkId));
+  if (command.chunks.length > 0 || totalBytes(extents) !== command.lengthBytes)
+    return invalid("The length of a segment is that of the chunks which it shares");
+  // The only segment of a part drops all that its number had before.
+  const isOnly = command.segment === 0 && command.etag !== undefined;
+  const dropped = isOnly ? segmentsOf(tables, upload.uploadId, command.number) : [];
+  const freedIds = new Set(dropped.flatMap((segment) => segment.chunkIds));
+  const isTaken = extents.some(({ chunkId, chunk }) => chunk.holderUploadId !== "" && !freedIds.has(chunkId));
+  if (isTaken || isLost(tables, chunkIds)) return cannotShare;
+  return ok({ chunkIds, crc32: checksumOf(extents), isShared: true });
+}
+
+/** The parts become an object, as a PUT would store it. After a refusal the upload is as it was. */
+export function decideCompleteMultipartUpload(
+  tables: TableReader,
+  { object, parts, checksum }: CommandOf<"completeMultipartUpload">,
+  context: Context & { readonly target: Destination },
+): DecideResult {
+  const { upload } = context;
+  if (!isOpen(upload, context)) return noSuchUpload;
+  if (parts.length === 0) return invalid("An object has at least one part");
+  const write = must(object, "an upload without an object has no bucket");
+  const joined = decideJoinPieces(tables, upload, parts, (content) =>
+    decideStoreObject(tables, { ...write, sizeBytes: content.sizeBytes }, context, (now, place) =>
+      decideContent(now, { ...content, ...place, modifiedAtMs: upload.modifiedAtMs }, context),
+    ),
+  );
+  if (!joined.ok) return joined;
+  const { events, outcome } = joined.value;
+  const objectResults = [{ ...outcome.objectResults?.[0], etag: write.etag, checksum }];
+  return ok({ events, outcome: { ...outcome, objectResults } });
+}
+
+/** The chunks of its parts become garbage, unless versions hold them. */
+export function decideAbortMultipartUpload(
+  tables: TableReader,
+  _command: CommandOf<"abortMultipartUpload">,
+  context: DecideContext & { readonly upload: MultipartUpload },
+): DecideResult {
+  const { upload } = context;
+  return isOpen(upload, context) ? decided(discarded(tables, upload.uploadId, upload)) : noSuchUpload;
+}

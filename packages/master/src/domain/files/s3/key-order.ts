@@ -1,0 +1,164 @@
+/**
+ * A tree in the order of its S3 keys. Folders that S3 has made have an index of their children in that order. Other
+ * folders are sorted when they are read, or get the index when a listing first meets them large. So who does not use S3
+ * pays nothing for it.
+ */
+import { compareBytes, encodeUtf8, equalBytes, must } from "@holdfast/base";
+import type { DecideResult } from "../../kernel/decision.ts";
+import type { EventOf } from "../../kernel/events.ts";
+import { decided, unchanged } from "../../kernel/refusals.ts";
+import { orderedIds, orderedInsert, orderedPageAfter, orderedRank } from "../../store/ordered-index.ts";
+import type { TableReader, Tables } from "../../store/tables.ts";
+import { idAtEnd } from "../../store/time-key.ts";
+import type { Child } from "../changes/object-access.ts";
+import { childKey, childrenByKeySet, keyIndexingTable, keyPartOf } from "../tree/buckets.ts";
+import { childrenSet, entryKind, entryTable } from "../tree/entries.ts";
+import { entryOf } from "../tree/evolve-entries.ts";
+
+/** A folder with more children is listed only through its index. */
+export const sortedChildrenMax = 256;
+const indexedAtOnceMax = 1000;
+/** Children are read in growing pages, because a listing may need only the first. */
+const pageSizes = { min: 8, max: 512 } as const;
+/** The work before other requests get a turn. A page of keys in a few folders needs less. */
+const sliceCostMax = 2000;
+/** Opening a folder reads its index, and makes every key below it longer. */
+const folderCost = 24;
+const slash = 0x2f;
+const noBytes = new Uint8Array(0);
+
+/** The next step of indexing a folder, if it needs one. */
+export function decideIndexKeys(tables: TableReader, folder: Child): DecideResult {
+  if (isListable(tables, folder)) return unchanged;
+  return decided({ kind: "keysIndexed", entryId: folder.entryId, childCount: indexedAtOnceMax });
+}
+
+/** From the first step on, `attach` and `detach` keep the index right for children that come and go. */
+export function evolveKeysIndexed(tables: Tables, { entryId, childCount }: EventOf<"keysIndexed">): void {
+  const key = tables.get(keyIndexingTable, [entryId])?.afterKey ?? noBytes;
+  const keys = orderedPageAfter(tables, childrenSet(entryId), { key, limit: childCount });
+  for (const childId of keys.map(idAtEnd))
+    orderedInsert(tables, childrenByKeySet(entryId), childKey(childId, entryOf(tables, childId)));
+  const afterKey = keys[childCount - 1];
+  if (afterKey === undefined) tables.delete(keyIndexingTable, [entryId]);
+  else tables.set(keyIndexingTable, [entryId], { afterKey });
+  tables.set(entryTable, [entryId], { ...entryOf(tables, entryId), hasKeyIndex: true });
+}
+
+function isIndexed(tables: TableReader, { entryId, entry }: Child): boolean {
+  return (
+    entry.hasKeyIndex === true && (entry.isFromS3 === true || tables.get(keyIndexingTable, [entryId]) === undefined)
+  );
+}
+
+function isListable(tables: TableReader, folder: Child): boolean {
+  return folder.entry.childCount <= sortedChildrenMax || isIndexed(tables, folder);
+}
+
+/** An entry with its key. That of a folder ends with "/". */
+export interface KeyedEntry extends Child {
+  readonly key: string;
+}
+
+/** A folder that a walk is in. */
+interface Level {
+  readonly key: string;
+  readonly children: Iterator<Child, void>;
+}
+
+/** Walks through a bucket in the order of keys. A folder comes before what is in it, and is entered only on request. */
+export class KeyWalk {
+  /** Set when the walk has met a folder that needs its index first. It ends there. */
+  unindexedFolderId: number | undefined;
+  /** The work since the last slice ended, in units of one child that is read. */
+  #cost = 0;
+  readonly #tables: TableReader;
+  readonly #bucket: Child;
+  /** Small folders without an index, by id. */
+  readonly #sorted = new Map<number, readonly (Child & { readonly sortKey: Uint8Array })[]>();
+  #levels: Level[] = [];
+
+  constructor(tables: TableReader, bucket: Child) {
+    this.#tables = tables;
+    this.#bucket = bucket;
+  }
+
+  /** Goes on at the first key whose UTF-8 is not less than these bytes. */
+  seek(from: Uint8Array): void {
+    this.#levels = [];
+    let folder: KeyedEntry = { ...this.#bucket, key: "" };
+    for (let rest = from; ;) {
+      const head = rest.subarray(0, rest.indexOf(slash) + 1 || rest.length);
+      rest = rest.subarray(head.length);
+      const first = rest.length === 0 ? undefined : this.#childrenFrom(folder, head).next().value;
+      const isOnWay = first?.entry.kind === entryKind.folder && equalBytes(encodeUtf8(keyPartOf(first.entry)), head);
+      const children = this.#childrenFrom(folder, head);
+      this.#levels.push({ key: folder.key, children });
+      if (!isOnWay) return;
+      children.next();
+      folder = { ...first, key: folder.key + keyPartOf(first.entry) };
+    }
+  }
+
+  /** Goes on with what is in the folder that `next` has just given. */
+  enter(folder: KeyedEntry): void {
+    if (folder.entry.childCount > 0)
+      this.#levels.push({ key: folder.key, children: this.#childrenFrom(folder, noBytes) });
+  }
+
+  /** Whether the walk has done enough work for one slice. If so, the next slice begins. */
+  endsSlice(): boolean {
+    if (this.#cost < sliceCostMax) return false;
+    this.#cost = 0;
+    return true;
+  }
+
+  /** Undefined at the end. */
+  next(): KeyedEntry | undefined {
+    for (let level = this.#levels.at(-1); level !== undefined; level = this.#levels.at(-1)) {
+      const step = level.children.next();
+      if (this.unindexedFolderId !== undefined) break;
+      if (step.done !== true) {
+        const { entryId, entry } = step.value;
+        return { entryId, entry, key: level.key + keyPartOf(entry) };
+      }
+      this.#levels.pop();
+    }
+    return undefined;
+  }
+
+  *#childrenFrom(folder: Child, from: Uint8Array): Generator<Child, undefined> {
+    const tables = this.#tables;
+    this.#cost += folderCost;
+    if (isIndexed(tables, folder)) {
+      const set = childrenByKeySet(folder.entryId);
+      let offset = from.length === 0 ? 0 : orderedRank(tables, set, from);
+      for (
+        let limit: number = pageSizes.min;
+        offset < folder.entry.childCount;
+        limit = Math.min(4 * limit, pageSizes.max)
+      ) {
+        for (const entryId of orderedIds(tables, set, { offset, limit })) yield this.#child(entryId);
+        offset += limit;
+      }
+    } else if (isListable(tables, folder)) {
+      for (const child of this.#sortedChildren(folder.entryId)) if (compareBytes(child.sortKey, from) >= 0) yield child;
+    } else this.unindexedFolderId ??= folder.entryId;
+  }
+
+  #sortedChildren(folderId: number): readonly (Child & { readonly sortKey: Uint8Array })[] {
+    const children =
+      this.#sorted.get(folderId) ??
+      orderedIds(this.#tables, childrenSet(folderId), { offset: 0, limit: sortedChildrenMax })
+        .map((entryId) => this.#child(entryId))
+        .map((child) => ({ ...child, sortKey: childKey(child.entryId, child.entry) }))
+        .sort((one, other) => compareBytes(one.sortKey, other.sortKey));
+    this.#sorted.set(folderId, children);
+    return children;
+  }
+
+  #child(entryId: number): Child {
+    this.#cost++;
+    return { entryId, entry: must(this.#tables.get(entryTable, [entryId]), "what lies in a folder is there") };
+  }
+}

@@ -1,0 +1,74 @@
+import { create } from "@bufbuild/protobuf";
+import { ByteWriter, compareBytes, concatBytes, encodeUtf8 } from "@holdfast/base";
+import {
+  ListObjectsResponseSchema,
+  type ListObjectsRequest,
+  type ListObjectsResponse,
+} from "@holdfast/proto/master/v1/master";
+import { packObject } from "@holdfast/proto/packed-objects";
+import type { Slices } from "../../kernel/feature.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { summaryOf } from "../changes/object-metadata.ts";
+import type { LocatedEntry } from "../tree/locate.ts";
+import { KeyWalk } from "./key-order.ts";
+
+const pageKeysMax = 1000;
+
+/** A page of a bucket. What is below a common prefix is skipped, so the work does not grow with the bucket. */
+export function* listObjects(
+  tables: TableReader,
+  request: ListObjectsRequest,
+  { bucket }: { readonly bucket: LocatedEntry },
+): Slices<ListObjectsResponse> {
+  const page = create(ListObjectsResponseSchema, { ownerId: BigInt(bucket.ownerId) });
+  let leftCount = Math.min(request.limit, pageKeysMax);
+  if (leftCount === 0) return page;
+  const objects = new ByteWriter(4096);
+  const walk = new KeyWalk(tables, bucket);
+  let last = "";
+  walk.seek(startOf(request));
+  for (let found = walk.next(); found?.key.startsWith(request.prefix) === true; found = walk.next()) {
+    const { key, entry } = found;
+    const commonPrefix = commonPrefixOf(key, request);
+    if (commonPrefix !== undefined || entry.isImplied !== true) {
+      if (leftCount-- === 0) {
+        page.nextAfter = last;
+        break;
+      }
+      last = commonPrefix ?? key;
+      if (commonPrefix === undefined) packObject(objects, key, summaryOf(tables, entry));
+      else page.commonPrefixes.push(commonPrefix);
+    }
+    if (commonPrefix === undefined) walk.enter(found);
+    // All keys with the prefix of a folder are in it.
+    else if (commonPrefix !== key || !key.endsWith("/")) walk.seek(beyond(commonPrefix));
+    if (walk.endsSlice()) yield;
+  }
+  if (walk.unindexedFolderId !== undefined)
+    return create(ListObjectsResponseSchema, { unindexedFolderId: BigInt(walk.unindexedFolderId) });
+  page.packedObjects = objects.take();
+  return page;
+}
+
+/** The common prefix under which a key that has the prefix is listed; undefined if it is listed itself. */
+export function commonPrefixOf(
+  key: string,
+  { prefix, delimiter }: Pick<ListObjectsRequest, "prefix" | "delimiter">,
+): string | undefined {
+  const at = delimiter === "" ? -1 : key.indexOf(delimiter, prefix.length);
+  return at < 0 ? undefined : key.slice(0, at + delimiter.length);
+}
+
+/** The least key of a page. No key has a control character, so none lies between a text and that text with U+0001. */
+export function startOf(request: Pick<ListObjectsRequest, "prefix" | "delimiter" | "after">): Uint8Array {
+  const [after = ""] = request.after.split("\0", 1);
+  const prefix = encodeUtf8(request.prefix);
+  const passed = after.startsWith(request.prefix) ? commonPrefixOf(after, request) : undefined;
+  const start = passed === undefined ? encodeUtf8(`${after}\u0001`) : beyond(passed);
+  return compareBytes(start, prefix) > 0 ? start : prefix;
+}
+
+/** Sorts after all keys with this prefix, because UTF-8 has no byte 0xff. */
+export function beyond(prefix: string): Uint8Array {
+  return concatBytes([encodeUtf8(prefix), Uint8Array.of(0xff)]);
+}

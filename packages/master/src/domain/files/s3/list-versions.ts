@@ -1,0 +1,118 @@
+import { compareBytes, encodeUtf8 } from "@holdfast/base";
+import {
+  ListObjectVersionsResponseSchema,
+  type ListObjectVersionsRequest,
+  type ListObjectVersionsResponse,
+} from "@holdfast/proto/master/v1/master";
+import { messageOf, type PlainOf } from "@holdfast/proto/plain";
+import type { Slices } from "../../kernel/feature.ts";
+import { takeFirst } from "../../kernel/sequences.ts";
+import type { TableReader } from "../../store/tables.ts";
+import type { Child } from "../changes/object-access.ts";
+import { historyBelow, historyOf, idText, keyIn, summaryOfItem, type Item } from "../changes/object-history.ts";
+import { mayReadHistory, type View } from "../tree/access.ts";
+import { hiddenAfter } from "../tree/bucket-versioning.ts";
+import type { LocatedEntry } from "../tree/locate.ts";
+import { KeyWalk } from "./key-order.ts";
+import { beyond, commonPrefixOf, startOf } from "./list-objects.ts";
+
+const pageItemsMax = 1000;
+/** Items read before other work gets a turn. */
+const sliceItems = 500;
+
+/** A version or a delete marker; without `item`, a common prefix. */
+interface Line {
+  readonly key: string;
+  readonly item?: Item;
+  readonly isLatest?: boolean;
+}
+
+/** A page of a bucket's versions and delete markers. A viewer gets only the current versions. */
+export function* listObjectVersions(
+  tables: TableReader,
+  request: ListObjectVersionsRequest,
+  { bucket, view }: { readonly bucket: LocatedEntry; readonly view: View },
+): Slices<ListObjectVersionsResponse> {
+  const limit = Math.min(request.limit, pageItemsMax);
+  const walk = new KeyWalk(tables, bucket);
+  const hasHistory = mayReadHistory(view.principal, bucket);
+  const lines: Line[] = [];
+  for (const line of limit === 0 ? [] : linesOf(tables, request, { bucket, walk, hasHistory })) {
+    if (line !== undefined && lines.push(line) > limit) break;
+    if (line === undefined || lines.length % sliceItems === 0) yield;
+  }
+  const last = lines.splice(limit).length > 0 ? lines.at(-1) : undefined;
+  const page: PlainOf<ListObjectVersionsResponse> = {
+    versions: lines.flatMap(({ key, item, isLatest = false }) =>
+      item === undefined
+        ? []
+        : {
+            key,
+            versionId: idText(item),
+            isLatest,
+            isDeleteMarker: item.entry === undefined,
+            ...summaryOfItem(tables, item),
+          },
+    ),
+    commonPrefixes: lines.filter(({ item }) => item === undefined).map(({ key }) => key),
+    nextAfter: last?.key,
+    // The number, also of a null version: it still tells the place when that has been deleted.
+    nextAfterVersionId: last?.item && String(last.item.id),
+    ownerId: bucket.ownerId,
+    unindexedFolderId: walk.unindexedFolderId,
+  };
+  return messageOf(ListObjectVersionsResponseSchema, page);
+}
+
+/** Merges the keys of the tree with those of the delete markers. It yields undefined when other work should get a turn. */
+function* linesOf(
+  tables: TableReader,
+  request: ListObjectVersionsRequest,
+  { bucket, walk, hasHistory }: { readonly bucket: Child; readonly walk: KeyWalk; readonly hasHistory: boolean },
+): Generator<Line | undefined, undefined> {
+  const { prefix, after, afterVersionId } = request;
+  if (
+    hasHistory &&
+    afterVersionId !== undefined &&
+    after.startsWith(prefix) &&
+    commonPrefixOf(after, request) === undefined
+  )
+    for (const item of historyBelow(tables, keyIn(tables, bucket, after), afterVersionId)) yield { key: after, item };
+  const hiddenFrom = (from: Uint8Array) =>
+    hasHistory ? hiddenAfter(tables, bucket.entryId, from).next().value?.key : undefined;
+  walk.seek(startOf(request));
+  let present = walk.next();
+  let hiddenKey = hiddenFrom(startOf(request));
+  while (walk.unindexedFolderId === undefined) {
+    if (walk.endsSlice()) yield;
+    const isHiddenFirst =
+      hiddenKey !== undefined &&
+      (present === undefined || compareBytes(encodeUtf8(hiddenKey), encodeUtf8(present.key)) < 0);
+    const key = isHiddenFirst ? hiddenKey : present?.key;
+    if (key?.startsWith(prefix) !== true) return;
+    const commonPrefix = commonPrefixOf(key, request);
+    if (commonPrefix !== undefined) {
+      yield { key: commonPrefix };
+      walk.seek(beyond(commonPrefix));
+      present = walk.next();
+      hiddenKey = hiddenFrom(beyond(commonPrefix));
+      continue;
+    }
+    const object = isHiddenFirst || present?.entry.isImplied === true ? undefined : present;
+    const place = { bucket: key === hiddenKey ? bucket : withoutHidden(bucket), key, object };
+    let count = 0;
+    for (const item of hasHistory ? historyOf(tables, place) : takeFirst(historyOf(tables, place), 1))
+      yield { key, item, isLatest: count++ === 0 && item.entry?.hiddenKey === undefined };
+    if (key === hiddenKey) hiddenKey = hiddenFrom(encodeUtf8(`${key}\u0001`));
+    if (isHiddenFirst || present === undefined) continue;
+    walk.enter(present);
+    present = walk.next();
+  }
+}
+
+/** Saves looking for the markers of a key that is known to have none. */
+function withoutHidden({ entryId, entry }: Child): Child {
+  return entry.hiddenCount === undefined
+    ? { entryId, entry }
+    : { entryId, entry: { ...entry, hiddenCount: undefined } };
+}

@@ -1,0 +1,35 @@
+import { ok } from "@holdfast/base";
+import type { MultipartUploadName } from "@holdfast/proto/model/v1/multipart";
+import type { PlainOf } from "@holdfast/proto/plain";
+import type { Resource } from "../../kernel/feature.ts";
+import { bucketNamed, refuseFor } from "../changes/object-access.ts";
+import type { LocatedEntry } from "../tree/locate.ts";
+import { ownUpload, type FoundUpload } from "../uploads/access.ts";
+
+/** A multipart upload with its bucket. It may have expired. */
+export type MultipartUpload = FoundUpload & { readonly bucket: LocatedEntry };
+
+/** The refusal when an upload is not there, or not the caller's. */
+export const noSuchUpload = refuseFor(
+  "notFound",
+  "NoSuchUpload",
+  "The upload does not exist. It may have been completed or aborted, or have expired.",
+);
+
+const noName = { bucket: "", key: "", uploadId: "" };
+
+/** The caller's own upload, under its own bucket and key. Errors: those of `bucketNamed`, `noSuchUpload`. */
+export function multipartUploadNamed(
+  action: "read" | "add",
+  { bucket: bucketName, key, uploadId }: PlainOf<MultipartUploadName> = noName,
+): Resource<MultipartUpload> {
+  return (tables, principal) => {
+    const bucket = bucketNamed(action, bucketName)(tables, principal);
+    if (!bucket.ok) return bucket;
+    const found = ownUpload(uploadId)(tables, principal);
+    const upload = found.ok ? found.value : undefined;
+    if (upload?.isMultipart !== true || upload.parentId !== bucket.value.entryId || upload.name !== key)
+      return noSuchUpload;
+    return ok({ ...upload, uploadId, bucket: bucket.value });
+  };
+}

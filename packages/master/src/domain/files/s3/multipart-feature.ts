@@ -1,0 +1,65 @@
+import { defineCommand, defineQuery } from "../../kernel/feature.ts";
+import { optional, ownAccount } from "../../kernel/resources.ts";
+import { accessToPut, accessToUpload, bucketNamed } from "../changes/object-access.ts";
+import { aliveEntry } from "../tree/access.ts";
+import {
+  decideAbortMultipartUpload,
+  decideCompleteMultipartUpload,
+  decideCreateMultipartUpload,
+  decideStoreMultipartSegment,
+} from "./decide-multipart.ts";
+import { multipartUploadNamed } from "./multipart-access.ts";
+import { getMultipartUpload, listMultipartUploads } from "./multipart-queries.ts";
+
+const noObject = { bucket: "", key: "" };
+
+/** The multipart uploads of S3 (ADR 67). Their events are those of all uploads. */
+export const multipartFeature = [
+  defineCommand("createMultipartUpload", {
+    since: "first",
+    onFullDisk: "refuse",
+    identify: ({ object }) => [object?.bucket, object?.key],
+    access: ({ object = noObject }) => accessToUpload(object),
+    decide: decideCreateMultipartUpload,
+  }),
+  defineCommand("storeMultipartSegment", {
+    since: "first",
+    onFullDisk: "refuse",
+    identify: ({ upload, number, writeId, segment }) => [upload?.uploadId, number, writeId, segment],
+    access: ({ upload, shared }) => ({
+      writer: ownAccount,
+      upload: multipartUploadNamed("add", upload),
+      source: optional(shared && aliveEntry("read", shared.entryId)),
+    }),
+    decide: decideStoreMultipartSegment,
+  }),
+  // Its parts are stored already; refusing it on a full disk would keep them for nothing.
+  defineCommand("completeMultipartUpload", {
+    since: "first",
+    onFullDisk: "allow",
+    identify: ({ uploadId }) => [uploadId],
+    access: ({ uploadId, object = noObject }) => ({
+      upload: multipartUploadNamed("add", { ...object, uploadId }),
+      ...accessToPut(object),
+    }),
+    decide: decideCompleteMultipartUpload,
+  }),
+  defineCommand("abortMultipartUpload", {
+    since: "first",
+    onFullDisk: "allow",
+    identify: ({ upload }) => [upload?.uploadId],
+    access: ({ upload }) => ({ upload: multipartUploadNamed("read", upload) }),
+    decide: decideAbortMultipartUpload,
+  }),
+
+  defineQuery("getMultipartUpload", {
+    access: ({ upload }) => ({ upload: multipartUploadNamed("read", upload) }),
+    answer: getMultipartUpload,
+    files: "none",
+  }),
+  defineQuery("listMultipartUploads", {
+    access: ({ bucket }) => ({ account: ownAccount, bucket: bucketNamed("read", bucket) }),
+    answer: listMultipartUploads,
+    files: "none",
+  }),
+];

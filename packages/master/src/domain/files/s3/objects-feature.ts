@@ -1,0 +1,244 @@
+import { must } from "@holdfast/base";
+import {
+  GetBucketResponseSchema,
+  ListBucketsResponseSchema,
+  type GetObjectRequest,
+  type GetObjectResponse,
+} from "@holdfast/proto/master/v1/master";
+import { ObjectLockSchema } from "@holdfast/proto/model/v1/objects";
+import { messageOf } from "@holdfast/proto/plain";
+import type { EventOf } from "../../kernel/events.ts";
+import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
+import { defineCommand, defineEvent, defineQuery, unannounced, type QueryContext } from "../../kernel/feature.ts";
+import { ownAccount, wholeAccount } from "../../kernel/resources.ts";
+import type { TableReader, Tables } from "../../store/tables.ts";
+import { accessToPut, bucketNamed, topFolder } from "../changes/object-access.ts";
+import { identifyKey, identifyObject } from "../changes/object-conditions.ts";
+import { idText, itemNamed, objectNamed, summaryOfItem, type Named } from "../changes/object-history.ts";
+import { decideEnableObjectLock, decideSetObjectLock, decideSetVersioning } from "../changes/object-lock.ts";
+import { foreignModifiedAtMs, metadataOf, storedMetadata } from "../changes/object-metadata.ts";
+import { decideCopyObject, decideSetObjectTags } from "../changes/store-object.ts";
+import { getFileLayout } from "../content/layout.ts";
+import { aliveEntry, destination, ownView, type View } from "../tree/access.ts";
+import { versioningIn } from "../tree/bucket-versioning.ts";
+import { bucketSettingsTable } from "../tree/buckets.ts";
+import { journalObject } from "../tree/change-journal.ts";
+import { entryTable } from "../tree/entries.ts";
+import { entryOf } from "../tree/evolve-entries.ts";
+import { entryName } from "../tree/lookup.ts";
+import { addMetadata } from "../tree/sums.ts";
+import { readVersion, writeVersion } from "../tree/versions.ts";
+import { bucketOf, decideCreateBucket, decideSetBucketSettings, listBuckets, settingsOf } from "./bucket-operations.ts";
+import { decideDeleteBucket, decideDeleteObjects } from "./decide-delete.ts";
+import { decideIndexKeys, evolveKeysIndexed } from "./key-order.ts";
+import { listObjects } from "./list-objects.ts";
+import { listObjectVersions } from "./list-versions.ts";
+
+function getObject(
+  tables: TableReader,
+  { withLayout }: GetObjectRequest,
+  context: QueryContext & { readonly named: Named; readonly view: View },
+): GetObjectResponse {
+  const { bucket, item, found } = context.named;
+  const versioning = versioningIn(tables, bucket.entryId);
+  const { etag, sizeBytes, storedAtMs } = summaryOfItem(tables, item);
+  const version = item.entry && item.version;
+  const modifiedAtMs = found && foreignModifiedAtMs(found.entry);
+  const isRead = withLayout && found !== undefined && version !== undefined;
+  // Not by `create`, which takes several times as long.
+  return {
+    $typeName: "holdfast.master.v1.GetObjectResponse",
+    etag,
+    sizeBytes: BigInt(sizeBytes),
+    storedAtMs: BigInt(storedAtMs),
+    modifiedAtMs: modifiedAtMs === undefined ? undefined : BigInt(modifiedAtMs),
+    metadata: found === undefined ? new Uint8Array(0) : metadataOf(tables, found.entry),
+    layout: isRead ? getFileLayout(tables, { versionId: 0n, readsExtents: true }, { ...context, found }) : undefined,
+    versionId: versioning && idText(item),
+    isDeleteMarker: found === undefined || undefined,
+    lock: versioning?.hasObjectLock === true ? messageOf(ObjectLockSchema, version ?? {}) : undefined,
+  };
+}
+
+function evolveFolderMarked(tables: Tables, event: EventOf<"folderMarked">, context: EvolveContext): void {
+  const folder = entryOf(tables, event.entryId);
+  addMetadata(tables, event.entryId, event.objectMetadata.length - (folder.objectMetadata?.length ?? 0));
+  tables.set(entryTable, [event.entryId], {
+    ...folder,
+    isImplied: event.isImplied || undefined,
+    objectMetadata: storedMetadata(event.objectMetadata),
+    storedAtMs: dateOf(context),
+  });
+}
+
+function evolveObjectMetadataSet(tables: Tables, event: EventOf<"objectMetadataSet">): void {
+  const { entryId, versionId } = event;
+  const objectMetadata = storedMetadata(event.objectMetadata);
+  const entry = entryOf(tables, entryId);
+  const version = versionId === 0 ? undefined : must(readVersion(tables, versionId), "a changed version is there");
+  addMetadata(tables, entryId, event.objectMetadata.length - ((version ?? entry).objectMetadata?.length ?? 0));
+  if (version === undefined) tables.set(entryTable, [entryId], { ...entry, objectMetadata });
+  else writeVersion(tables, versionId, { ...version, objectMetadata });
+}
+
+function evolveBucketSettingsSet(tables: Tables, { entryId, settings }: EventOf<"bucketSettingsSet">): void {
+  addMetadata(tables, entryId, settings.length - (tables.get(bucketSettingsTable, [entryId])?.settings.length ?? 0));
+  const hasBucketSettings = settings.length > 0 || undefined;
+  if (hasBucketSettings) tables.set(bucketSettingsTable, [entryId], { settings });
+  else tables.delete(bucketSettingsTable, [entryId]);
+  tables.set(entryTable, [entryId], { ...entryOf(tables, entryId), hasBucketSettings });
+}
+
+/** Folders and files as the buckets and objects of S3 (ADR 63). A PUT is a `commitFile` or `commitUpload` with `object`. */
+export const objectsFeature = [
+  defineCommand("createBucket", {
+    since: "first",
+    onFullDisk: "refuse",
+    identify: ({ bucket, hasObjectLock }) => [bucket, hasObjectLock],
+    access: () => ({ top: topFolder, target: destination({ path: "/" }), writer: ownAccount }),
+    decide: decideCreateBucket,
+  }),
+  defineCommand("deleteBucket", {
+    since: "first",
+    onFullDisk: "allow",
+    identify: ({ bucket }) => [bucket],
+    access: ({ bucket }) => ({ writer: ownAccount, bucket: bucketNamed("change", bucket) }),
+    decide: decideDeleteBucket,
+  }),
+  defineCommand("setBucketSettings", {
+    since: "first",
+    onFullDisk: "refuse",
+    identify: ({ bucket, replacesTags, replacesCorsRules }) => [bucket, replacesTags, replacesCorsRules],
+    access: ({ bucket }) => ({ bucket: bucketNamed("share", bucket) }),
+    decide: decideSetBucketSettings,
+  }),
+  defineCommand("deleteObjects", {
+    since: "first",
+    onFullDisk: "allow",
+    identify: ({ bucket, objects }) => [
+      bucket,
+      ...objects.flatMap(({ key, conditions, versionId }) => [...identifyKey(key, conditions), versionId]),
+    ],
+    access: ({ bucket }) => ({ writer: ownAccount, bucket: bucketNamed("read", bucket) }),
+    decide: decideDeleteObjects,
+  }),
+  defineCommand("copyObject", {
+    since: "first",
+    onFullDisk: "refuse",
+    identify: ({ sourceBucket, sourceKey, sourceVersionId, target }) => [
+      sourceVersionId,
+      sourceBucket,
+      sourceKey,
+      ...(target ? identifyObject(target) : []),
+    ],
+    access: ({ sourceBucket, sourceKey, sourceVersionId, target }) => ({
+      ...accessToPut(target ?? { bucket: "", key: "" }),
+      source: objectNamed("read", { bucket: sourceBucket, key: sourceKey, versionId: sourceVersionId }),
+    }),
+    decide: decideCopyObject,
+  }),
+  defineCommand("setObjectTags", {
+    since: "first",
+    onFullDisk: "refuse",
+    identify: ({ bucket, key, versionId }) => [bucket, key, versionId],
+    access: (object) => ({ found: objectNamed("edit", object) }),
+    decide: decideSetObjectTags,
+  }),
+  defineCommand("setVersioning", {
+    since: "first",
+    onFullDisk: "refuse",
+    identify: ({ bucket, versioning }) => [bucket, JSON.stringify(versioning)],
+    access: ({ bucket }) => ({ writer: ownAccount, bucket: bucketNamed("share", bucket) }),
+    decide: decideSetVersioning,
+  }),
+  defineCommand("enableObjectLock", {
+    since: "isolation",
+    onFullDisk: "refuse",
+    identify: ({ entryId, defaultMode, defaultDays }) => [entryId, defaultMode, defaultDays],
+    access: ({ entryId }) => ({ writer: wholeAccount, bucket: aliveEntry("read", entryId) }),
+    decide: decideEnableObjectLock,
+  }),
+  defineCommand("setObjectLock", {
+    since: "first",
+    onFullDisk: "allow",
+    identify: ({ bucket, key, versionId, lock }) => [bucket, key, versionId, JSON.stringify(lock)],
+    access: (object) => ({
+      writer: ownAccount,
+      bucket: bucketNamed("share", object.bucket),
+      found: objectNamed("edit", object),
+    }),
+    decide: decideSetObjectLock,
+  }),
+  // Without it a bucket could not be listed, and so not be emptied.
+  defineCommand("indexKeys", {
+    since: "first",
+    onFullDisk: "allow",
+    identify: ({ entryId }) => [entryId],
+    access: ({ entryId }) => ({ account: ownAccount, folder: aliveEntry("read", entryId) }),
+    decide: (tables, _index, { folder }) => decideIndexKeys(tables, folder),
+  }),
+
+  defineEvent("folderMarked", {
+    ...unannounced,
+    since: "first",
+    evolve: evolveFolderMarked,
+    journal: journalObject,
+    describe: ({ entryId, isImplied }, tables) =>
+      `${entryName(tables, entryId)} is ${isImplied ? "an implied" : "a kept"} folder`,
+    addsMetadata: true,
+  }),
+  defineEvent("objectMetadataSet", {
+    ...unannounced,
+    since: "first",
+    evolve: evolveObjectMetadataSet,
+    journal: journalObject,
+    describe: ({ entryId }, tables) => `Tags of ${entryName(tables, entryId)} changed`,
+    addsMetadata: true,
+  }),
+  defineEvent("bucketSettingsSet", {
+    ...unannounced,
+    since: "first",
+    evolve: evolveBucketSettingsSet,
+    describe: ({ entryId }, tables) => `Bucket settings of ${entryName(tables, entryId)} changed`,
+    addsMetadata: true,
+  }),
+  defineEvent("keysIndexed", {
+    ...unannounced,
+    since: "first",
+    evolve: evolveKeysIndexed,
+    describe: ({ entryId }, tables) => `Entries of ${entryName(tables, entryId)} indexed for S3`,
+  }),
+
+  defineQuery("listBuckets", {
+    access: () => ({ top: topFolder, view: ownView }),
+    *answer(tables, _request, { top, view }) {
+      return messageOf(ListBucketsResponseSchema, { buckets: yield* listBuckets(tables, top, view) });
+    },
+    files: "none",
+  }),
+  defineQuery("getBucket", {
+    access: ({ bucket }) => ({ bucket: bucketNamed("read", bucket) }),
+    answer: (tables, _request, { bucket }) =>
+      messageOf(GetBucketResponseSchema, {
+        bucket: bucketOf(bucket),
+        settings: settingsOf(tables, bucket),
+        versioning: versioningIn(tables, bucket.entryId),
+      }),
+    files: "none",
+  }),
+  defineQuery("getObject", {
+    access: (object) => ({ named: itemNamed("read", object), view: ownView }),
+    answer: getObject,
+    files: "none",
+  }),
+  defineQuery("listObjectVersions", {
+    access: ({ bucket }) => ({ bucket: bucketNamed("read", bucket), view: ownView }),
+    answer: listObjectVersions,
+    files: "none",
+  }),
+  defineQuery("listObjects", {
+    access: ({ bucket }) => ({ bucket: bucketNamed("read", bucket) }),
+    answer: listObjects,
+    files: "none",
+  }),
+];

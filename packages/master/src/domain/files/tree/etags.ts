@@ -1,0 +1,85 @@
+import type { EvolveContext } from "../../kernel/evolve-context.ts";
+import { featureLevels, hasLevel } from "../../kernel/feature-level.ts";
+import { clusterTable, idFloorCounter, nextIds, noteId, readCounter } from "../../kernel/state.ts";
+import type { TableReader, Tables } from "../../store/tables.ts";
+import { entryKind, entryTable } from "./entries.ts";
+import type { EntryRecord } from "./entry-record.ts";
+
+/**
+ * Returns an entry's ETag without its quotes; see `holdfast.model.v1.Entry.tag`. `markAbove` is the highest restore mark of
+ * the folders above it.
+ */
+export function etagOf(tables: TableReader, entryId: number, entry: EntryRecord, markAbove = 0): string {
+  if (entry.kind === entryKind.folder)
+    return `f${entryId}-${entry.treeRevision ?? 0}${folderEtagSuffix(tables)}${markSuffix(entry, markAbove)}`;
+  return `v${etagVersionOf(entry)}${clusterEtagSuffix(tables)}${markSuffix(entry, markAbove)}`;
+}
+
+/** Returns the id of the version that a file's ETag names. */
+export function etagVersionOf({ versionId, etagVersionId }: EntryRecord): number {
+  return etagVersionId ?? versionId;
+}
+
+/** Returns the part of every ETag that identifies the cluster. It is empty in clusters from before feature level 10. */
+export function clusterEtagSuffix(tables: TableReader): string {
+  return tables.get(clusterTable, [])?.etagSuffix ?? "";
+}
+
+/**
+ * Returns the part of a folder's ETag that identifies the cluster and its epoch. Sync clients notice that the server has
+ * gone back in time only in the folders that they list, so every folder needs a new ETag after a recovery.
+ */
+export function folderEtagSuffix(tables: TableReader): string {
+  const idFloor = readCounter(tables, idFloorCounter);
+  return clusterEtagSuffix(tables) + (idFloor === 0 ? "" : `-e${idFloor.toString(36)}`);
+}
+
+/** A mark does not affect versions that were stored after it, so the ETag of a new upload never depends on its path. */
+function markSuffix(entry: EntryRecord, markAbove: number): string {
+  const mark = Math.max(entry.restoreMark ?? 0, markAbove);
+  return mark > etagVersionOf(entry) ? `-t${mark}` : "";
+}
+
+/**
+ * Returns whether a request's ETag names this state of the entry. Parts that depend on the path or the caller are ignored,
+ * and a file's version alone, such as "v12", matches too.
+ */
+export function isEtagOf(tables: TableReader, entryId: number, entry: EntryRecord, etag: string): boolean {
+  if (entry.kind === entryKind.file && etag === `v${entry.versionId}`) return true;
+  const own = etagOf(tables, entryId, { ...entry, restoreMark: undefined });
+  return own !== "" && (etag === own || etag.startsWith(entry.kind === entryKind.folder ? `${own}-` : `${own}-t`));
+}
+
+/**
+ * Returns the restore mark for an entry that returns to a folder. If that folder or one above it has ever moved, the mark
+ * is a new version id, which changes the ETags of the entry and of everything below it.
+ *
+ * When nextcloudcmd sees a renamed folder and a deletion inside it in one run, it keeps its record of the deleted file. If
+ * the file returns with the same ETag, the client concludes that its user deleted it, and deletes it on the server.
+ */
+export function restoreMarkFor(tables: Tables, entry: EntryRecord, folderId: number): number | undefined {
+  if (!hasLevel(tables, featureLevels.isolation) || !hasMoved(tables, folderId)) return entry.restoreMark;
+  const [mark = 0] = nextIds(tables, "version");
+  noteId(tables, "version", mark);
+  return mark;
+}
+
+/** Root folders count too, because a team folder can be renamed. */
+function hasMoved(tables: TableReader, folderId: number): boolean {
+  for (let id = folderId; id !== 0;) {
+    const folder = tables.get(entryTable, [id]);
+    if (folder !== undefined && folder.changedAtMs !== folder.createdAtMs) return true;
+    id = folder?.parentId ?? 0;
+  }
+  return false;
+}
+
+/** Changes the ETags of a folder and of all above it. Each is written once a batch, however many files it gets. */
+export function touchFolders(tables: Tables, folderId: number, { index }: EvolveContext): void {
+  for (let id = folderId; id !== 0;) {
+    const folder = tables.get(entryTable, [id]);
+    if (folder === undefined || folder.treeRevision === index) return;
+    tables.set(entryTable, [id], { ...folder, treeRevision: index });
+    id = folder.parentId;
+  }
+}

@@ -1,0 +1,113 @@
+import { ByteWriter } from "@holdfast/base";
+import type { Decision } from "../../kernel/decision.ts";
+import type { EventOf } from "../../kernel/events.ts";
+import {
+  orderedFamily,
+  orderedHas,
+  orderedInsert,
+  orderedPageAfter,
+  orderedRemove,
+  type OrderedSet,
+} from "../../store/ordered-index.ts";
+import type { TableReader, Tables } from "../../store/tables.ts";
+import { idAtEnd } from "../../store/time-key.ts";
+import { entryTable } from "./entries.ts";
+import type { EntryRecord } from "./entry-record.ts";
+import { isDispensable, rankOf, versionRank, type DatedVersion, type VersionRank } from "./version-retention.ts";
+import { versionsOf, type Version } from "./versions.ts";
+
+/**
+ * An older version with the one that follows it, which decides its rank. Those that are not pinned
+ * are indexed by rank and age, so that a full quota finds them without reading the account's files.
+ */
+export interface OlderVersion {
+  /** `ownerId` of the file's entry. */
+  readonly ownerId: number;
+  readonly version: DatedVersion & Pick<Version, "versionId">;
+  readonly next: DatedVersion;
+}
+
+const pageKeys = 64;
+
+/** The older versions of the files with this `ownerId`, also in the trash; keys by `evictionKey`. */
+export function evictableSet(ownerId: number): OrderedSet {
+  return { family: orderedFamily.evictable, group: ownerId };
+}
+
+/** Those of them that a restricted app password may remove: it wrote them, and they are not the last of an hour. */
+export function evictableByAppSet(appPasswordId: number): OrderedSet {
+  return { family: orderedFamily.evictableByApp, group: appPasswordId };
+}
+
+/** Adds a version to the index, unless it is pinned. */
+export function indexVersion(tables: Tables, older: OlderVersion): void {
+  for (const { set, key } of placesOf(older)) orderedInsert(tables, set, key);
+}
+
+/** Removes a version from the index. Call it with the info from before a change. */
+export function unindexVersion(tables: Tables, older: OlderVersion): void {
+  for (const { set, key } of placesOf(older)) orderedRemove(tables, set, key);
+}
+
+/** All older versions of a file, oldest first. */
+export function olderVersionsOf(tables: TableReader, entry: EntryRecord): readonly OlderVersion[] {
+  if (entry.versionCount < 2) return [];
+  const versions = [...versionsOf(tables, entry)];
+  return versions.flatMap((version, position) => {
+    const next = versions[position + 1];
+    return next === undefined ? [] : [{ ownerId: entry.ownerId, version, next }];
+  });
+}
+
+/** The ids of a set's versions of one rank that were replaced before a time, oldest first. */
+export function* indexedVersionIds(
+  tables: TableReader,
+  set: OrderedSet,
+  { rank, replacedBeforeMs }: { readonly rank: VersionRank; readonly replacedBeforeMs: number },
+): Generator<number, void, undefined> {
+  for (let after = evictionKey(rank, 0, 0); ;) {
+    const keys = orderedPageAfter(tables, set, { key: after, limit: pageKeys });
+    for (const key of keys) {
+      if (key[0] !== rank || idAtEnd(key.subarray(1, 9)) >= replacedBeforeMs) return;
+      yield idAtEnd(key);
+      after = key;
+    }
+    if (keys.length < pageKeys) return;
+  }
+}
+
+/** Indexes versions that a build from before version 0.1.0 stored. The decision has no events if none is missing. */
+export function decideIndexVersions(tables: TableReader, entryId: number): Decision {
+  const entry = tables.get(entryTable, [entryId]);
+  const places = entry === undefined ? [] : olderVersionsOf(tables, entry).flatMap((older) => placesOf(older));
+  const isComplete = places.every(({ set, key }) => orderedHas(tables, set, key));
+  return { events: isComplete ? [] : [{ kind: "versionsIndexed", entryId }], outcome: {} };
+}
+
+/** Adds all older versions of a file to the index. */
+export function evolveVersionsIndexed(tables: Tables, { entryId }: EventOf<"versionsIndexed">): void {
+  const entry = tables.get(entryTable, [entryId]);
+  if (entry !== undefined) for (const older of olderVersionsOf(tables, entry)) indexVersion(tables, older);
+}
+
+function placesOf({
+  ownerId,
+  version,
+  next,
+}: OlderVersion): readonly { readonly set: OrderedSet; readonly key: Uint8Array }[] {
+  if (!isDispensable(version)) return [];
+  const rank = rankOf(version, next);
+  const key = evictionKey(rank, next.createdAtMs, version.versionId);
+  const places = [{ set: evictableSet(ownerId), key }];
+  if (version.appPasswordId !== undefined && rank === versionRank.withinHour)
+    places.push({ set: evictableByAppSet(version.appPasswordId), key });
+  return places;
+}
+
+function evictionKey(rank: VersionRank, replacedAtMs: number, versionId: number): Uint8Array {
+  const writer = new ByteWriter(17);
+  writer.byte(rank);
+  writer.bigEndian(replacedAtMs, 8);
+  writer.bigEndian(versionId, 8);
+  return writer.take();
+}

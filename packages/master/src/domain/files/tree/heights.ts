@@ -1,0 +1,119 @@
+/**
+ * The height of a folder is the number of folder levels in it, including its own. It lets a move check the depth limit
+ * without reading the moved tree. Each folder counts its subfolders by height, so the height also falls when the deepest
+ * one leaves (ADR 75).
+ */
+import type { EventOf } from "../../kernel/events.ts";
+import { featureLevels, hasLevel, lastEntryIdBeforeIsolation } from "../../kernel/feature-level.ts";
+import { counterTable, readCounter } from "../../kernel/state.ts";
+import { idPart } from "../../store/key-codec.ts";
+import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
+import { flag, listOf, nested, record, uint } from "../../store/value-codec.ts";
+import { entryKind, entryTable } from "./entries.ts";
+
+/** Greater heights, which only earlier releases could create, are stored as this. That bounds the size of a row. */
+const storedHeightMax = 300;
+
+interface Subfolders {
+  readonly height: number;
+  readonly count: number;
+}
+
+interface HeightRecord {
+  /** Whether the row of the folder's parent includes it. */
+  readonly isCounted: boolean;
+  /** The highest come first. */
+  readonly subfolders: readonly Subfolders[];
+}
+
+const emptyRecord: HeightRecord = { isCounted: false, subfolders: [] };
+
+/** The subfolders of each folder by height, from feature level 10; key: folder id. */
+export const heightTable = defineTable({
+  name: "folderHeight",
+  tag: 0x80,
+  keyParts: [idPart],
+  value: record<HeightRecord>({
+    isCounted: flag,
+    subfolders: listOf(nested<Subfolders>({ height: uint, count: uint })),
+  }),
+});
+
+const measuredCounter = "heights:measuredThroughId";
+
+/** The height of a folder. Returns undefined until the folders of earlier releases have been measured. */
+export function heightOf(tables: TableReader, folderId: number): number | undefined {
+  if (!hasLevel(tables, featureLevels.isolation) || unmeasuredIds(tables) !== undefined) return undefined;
+  return heightIn(readRecord(tables, folderId));
+}
+
+/** The range of entry ids in which folders of earlier releases still have to be measured, if there is one. */
+export function unmeasuredIds(tables: TableReader): { readonly firstId: number; readonly lastId: number } | undefined {
+  const firstId = readCounter(tables, measuredCounter) + 1;
+  const lastId = lastEntryIdBeforeIsolation(tables);
+  return firstId <= lastId ? { firstId, lastId } : undefined;
+}
+
+/** Includes a stored folder in the heights of the folders above it, unless they include it already. */
+export function countFolder(tables: Tables, folderId: number): void {
+  const { kind, parentId = 0 } = tables.get(entryTable, [folderId]) ?? {};
+  if (kind !== entryKind.folder || parentId === 0 || !hasLevel(tables, featureLevels.isolation)) return;
+  const row = readRecord(tables, folderId);
+  if (row.isCounted) return;
+  tables.set(heightTable, [folderId], { ...row, isCounted: true });
+  replaceSubfolder(tables, parentId, { after: heightIn(row) });
+}
+
+/** Removes a folder from the heights of its former parent and of the folders above that. */
+export function uncountFolder(tables: Tables, folderId: number, parentId: number): void {
+  const row = readRecord(tables, folderId);
+  if (!row.isCounted) return;
+  tables.set(heightTable, [folderId], { ...row, isCounted: false });
+  replaceSubfolder(tables, parentId, { before: heightIn(row) });
+}
+
+/** Deletes the row of a folder that no longer exists. */
+export function forgetHeight(tables: Tables, folderId: number): void {
+  if (tables.get(heightTable, [folderId]) !== undefined) tables.delete(heightTable, [folderId]);
+}
+
+/** Counts folders of earlier releases. Some of them may have been counted or deleted since they were listed. */
+export function evolveFoldersMeasured(tables: Tables, { folderIds, throughId }: EventOf<"foldersMeasured">): void {
+  // Subfolders are usually newer than their parents, so this order visits each parent only once.
+  for (const folderId of folderIds.toReversed()) countFolder(tables, folderId);
+  tables.set(counterTable, [measuredCounter], { value: Math.max(throughId, readCounter(tables, measuredCounter)) });
+}
+
+/** The height of one subfolder before and after a change. It is absent while the subfolder is not counted. */
+interface HeightChange {
+  readonly before?: number | undefined;
+  readonly after?: number | undefined;
+}
+
+/** Goes up until a height stays the same. Folders on the way that were not counted yet are counted too. */
+function replaceSubfolder(tables: Tables, folderId: number, firstChange: HeightChange): void {
+  for (let id = folderId, change = firstChange; id !== 0 && change.before !== change.after;) {
+    const parentId = tables.get(entryTable, [id])?.parentId ?? 0;
+    const row = readRecord(tables, id);
+    const subfolders = withCount(withCount(row.subfolders, change.before, -1), change.after, 1);
+    const changed = { isCounted: parentId !== 0, subfolders };
+    tables.set(heightTable, [id], changed);
+    change = { before: row.isCounted ? heightIn(row) : undefined, after: heightIn(changed) };
+    id = parentId;
+  }
+}
+
+function withCount(all: readonly Subfolders[], height: number | undefined, amount: 1 | -1): readonly Subfolders[] {
+  if (height === undefined) return all;
+  const count = (all.find((one) => one.height === height)?.count ?? 0) + amount;
+  const others = all.filter((one) => one.height !== height);
+  return count > 0 ? [...others, { height, count }].sort((one, other) => other.height - one.height) : others;
+}
+
+function heightIn({ subfolders }: HeightRecord): number {
+  return Math.min(1 + (subfolders[0]?.height ?? 0), storedHeightMax);
+}
+
+function readRecord(tables: TableReader, folderId: number): HeightRecord {
+  return tables.get(heightTable, [folderId]) ?? emptyRecord;
+}

@@ -1,0 +1,192 @@
+/**
+ * The names in "Shared with me". They follow the entries' own names, and differ from each other even on a disk that
+ * ignores case. The entry that had a name first keeps it, also after its share has ended or it was renamed: sync clients
+ * upload by path, so another entry with that name would receive their unsent files. A later entry gets a number.
+ * After a restore, it gets its id instead; see `lost-shares.ts`.
+ */
+import { nameCollisionKey } from "@holdfast/base";
+import type { Slices } from "../../kernel/feature.ts";
+import { idsIn, peopleOf } from "../../kernel/groups.ts";
+import { orderedCount } from "../../store/ordered-index.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { entryTable } from "./entries.ts";
+import { entryKind, type EntryRecord } from "./entry-record.ts";
+import { holderOf, type Holder } from "./held-shares.ts";
+import { keepBothName, labelledName } from "./keep-both.ts";
+import { mayBeLostName } from "./lost-shares.ts";
+import {
+  formerlyNamedSet,
+  formerlyReceivedSet,
+  formerMembershipsOf,
+  nameFamilyOf,
+  shareHistoryTable,
+  type Period,
+} from "./share-history.ts";
+import { nameFamilyTable, receivedSet, shareTable, type NamedShare } from "./shares.ts";
+
+/** In a larger family it is less work to read all of a person's share ids than to ask for each member. */
+const lookupsMax = 100;
+/** Entries whose names are worked out before other work gets a turn. */
+const sliceEntries = 50;
+
+/** The periods in which a person was each grantee: themselves, and their present and former groups. */
+type GranteePeriods = ReadonlyMap<number, readonly Period[]>;
+
+/** A period in which an entry reached a person under one name of its own. */
+interface Claim extends Period, Pick<EntryRecord, "name" | "kind"> {
+  readonly entryId: number;
+  /** The share's alias, or else `name`. */
+  readonly wanted: string;
+}
+
+/** A claim with the name that it was given in "Shared with me". */
+type NamedClaim = Claim & { readonly given: string };
+
+/** The entries with shares in the family of a name. */
+export function familyOf(tables: TableReader, name: string): readonly NamedShare[] {
+  return tables.get(nameFamilyTable, [nameFamilyOf(name)])?.entries ?? [];
+}
+
+/** A person's names for the entries that they receive in the family of a name, by entry id. */
+export function receivedNames(tables: TableReader, holder: Holder, name: string): ReadonlyMap<number, string> {
+  const present = namedClaims(tables, holder, name).filter(({ untilMs }) => untilMs === Infinity);
+  return new Map(present.map(({ entryId, given }) => [entryId, given]));
+}
+
+/** The alias of a new share: empty, unless one of the people whom it reaches has or had the name for another entry. */
+export function aliasFor(tables: TableReader, granteeId: number, entryId: number, entry: EntryRecord): string {
+  const relatedIds = [...familyOf(tables, entry.name).map((one) => one.entryId), ...formerIds(tables, entry.name)];
+  if (relatedIds.every((id) => id === entryId)) return "";
+  const taken = new Set<string>();
+  // A group has names of its own, also while it has no members.
+  for (const id of new Set([granteeId, ...peopleOf(tables, granteeId)]))
+    for (const claim of namedClaims(tables, holderOf(tables, id), entry.name)) {
+      if (claim.entryId !== entryId) taken.add(nameCollisionKey(claim.given));
+      else if (id === granteeId && claim.name === entry.name) return claim.given === entry.name ? "" : claim.given;
+    }
+  const isTaken = (name: string) => taken.has(nameCollisionKey(name));
+  return isTaken(entry.name) ? numbered(entry, isTaken) : "";
+}
+
+/**
+ * Returns the names that a person has had for folders which are not among `listedIds`: because the share has ended, is
+ * hidden, or its folder is in the trash.
+ */
+export function* absentFolderNames(
+  tables: TableReader,
+  holder: Holder,
+  listedIds: ReadonlySet<number>,
+): Slices<string[]> {
+  const families = new Set<string>();
+  const names = new Set<string>();
+  for (const [position, entryId] of [...heldIds(tables, granteePeriodsOf(tables, holder))].entries()) {
+    if (position % sliceEntries === sliceEntries - 1) yield;
+    if (listedIds.has(entryId)) continue;
+    const formerNames = tables.get(shareHistoryTable, [entryId])?.names ?? [];
+    for (const named of [...formerNames, tables.get(entryTable, [entryId])]) {
+      if (named === undefined || families.has(nameFamilyOf(named.name))) continue;
+      families.add(nameFamilyOf(named.name));
+      for (const claim of namedClaims(tables, holder, named.name))
+        if (claim.kind === entryKind.folder && !listedIds.has(claim.entryId)) names.add(claim.given);
+    }
+  }
+  return [...names];
+}
+
+/** Whether anything is shared with a person or their groups, or was as far back as the history goes. */
+export function hasEverReceived(tables: TableReader, holder: Holder): boolean {
+  return [...granteePeriodsOf(tables, holder).keys()]
+    .flatMap(setsOfGrantee)
+    .some((set) => orderedCount(tables, set) > 0);
+}
+
+/** Gives out the names of a family in the order in which they were claimed, so a new claim changes no earlier name. */
+function namedClaims(tables: TableReader, holder: Holder, name: string): readonly NamedClaim[] {
+  const claims = claimsIn(tables, granteePeriodsOf(tables, holder), name);
+  claims.sort((one, other) => one.sinceMs - other.sinceMs || one.entryId - other.entryId);
+  const entryIdsByName = new Map<string, number>();
+  const givenBefore = new Map<string, string>();
+  return claims.map((claim) => {
+    const { entryId } = claim;
+    const key = `${entryId}/${claim.name}`;
+    const isTaken = (one: string) => (entryIdsByName.get(nameCollisionKey(one)) ?? entryId) !== entryId;
+    const given = givenBefore.get(key) ?? newName(tables, claim, isTaken);
+    givenBefore.set(key, given);
+    entryIdsByName.set(nameCollisionKey(given), entryId);
+    return { ...claim, given };
+  });
+}
+
+function newName(tables: TableReader, claim: Claim, isTaken: (name: string) => boolean): string {
+  const { entryId, kind, wanted } = claim;
+  if (!mayBeLostName(tables, claim.sinceMs)) return isTaken(wanted) ? numbered(claim, isTaken) : wanted;
+  const name = labelledName(claim.name, `id ${entryId.toString(36)}`, { isFolder: kind === entryKind.folder });
+  return isTaken(name) ? numbered({ name, kind }, isTaken) : name;
+}
+
+function claimsIn(tables: TableReader, grantees: GranteePeriods, name: string): Claim[] {
+  const namedSinceMs = new Map(familyOf(tables, name).map(({ entryId, sinceMs }) => [entryId, sinceMs]));
+  let entryIds = [...new Set([...namedSinceMs.keys(), ...formerIds(tables, name)])];
+  if (entryIds.length > lookupsMax) {
+    const held = heldIds(tables, grantees);
+    entryIds = entryIds.filter((entryId) => held.has(entryId));
+  }
+  const family = nameFamilyOf(name);
+  return entryIds.flatMap((entryId) => {
+    const history = tables.get(shareHistoryTable, [entryId]);
+    const shares = [...(history?.shares ?? []), ...presentShares(tables, grantees, entryId)].flatMap((share) =>
+      (grantees.get(share.granteeId) ?? []).flatMap((membership) => within(share, membership)),
+    );
+    if (shares.length === 0) return [];
+    const sinceMs = namedSinceMs.get(entryId);
+    const entry = sinceMs === undefined ? undefined : tables.get(entryTable, [entryId]);
+    const names = (history?.names ?? []).filter((former) => nameFamilyOf(former.name) === family);
+    if (entry !== undefined) names.push({ name: entry.name, sinceMs: sinceMs ?? 0, untilMs: Infinity });
+    const kind = entry?.kind ?? history?.kind ?? entryKind.folder;
+    return names.flatMap((named) =>
+      shares.flatMap((share) => {
+        const wanted = share.aliasOf === named.name ? share.alias : named.name;
+        return within({ ...named, entryId, kind, wanted }, share);
+      }),
+    );
+  });
+}
+
+function presentShares(tables: TableReader, grantees: GranteePeriods, entryId: number) {
+  return [...grantees.keys()].flatMap((granteeId) => {
+    const share = tables.get(shareTable, [entryId, granteeId]);
+    return share === undefined ? [] : { ...share, granteeId, sinceMs: share.atMs, untilMs: Infinity };
+  });
+}
+
+/** Shortens a period to its overlap with another. The result is empty if they do not overlap. */
+function within<P extends Period>(period: P, other: Period): P[] {
+  const [sinceMs, untilMs] = [Math.max(period.sinceMs, other.sinceMs), Math.min(period.untilMs, other.untilMs)];
+  return sinceMs <= untilMs ? [{ ...period, sinceMs, untilMs }] : [];
+}
+
+function granteePeriodsOf(tables: TableReader, { userId, grantees }: Holder): GranteePeriods {
+  const former = formerMembershipsOf(tables, userId).map(({ groupId, ...period }) => ({
+    granteeId: groupId,
+    ...period,
+  }));
+  const present = grantees.map((grantee) => ({ ...grantee, untilMs: Infinity }));
+  return Map.groupBy([...former, ...present], ({ granteeId }) => granteeId);
+}
+
+/** The entries that are or were shared with one of the grantees. */
+function heldIds(tables: TableReader, grantees: GranteePeriods): ReadonlySet<number> {
+  return new Set([...grantees.keys()].flatMap(setsOfGrantee).flatMap((set) => idsIn(tables, set)));
+}
+
+function setsOfGrantee(granteeId: number) {
+  return [receivedSet(granteeId), formerlyReceivedSet(granteeId)];
+}
+
+function formerIds(tables: TableReader, name: string): readonly number[] {
+  return idsIn(tables, formerlyNamedSet(name));
+}
+
+function numbered({ name, kind }: Pick<EntryRecord, "name" | "kind">, isTaken: (name: string) => boolean): string {
+  return keepBothName(name, { isFolder: kind === entryKind.folder, isTaken }) ?? name;
+}

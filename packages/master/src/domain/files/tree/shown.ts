@@ -1,0 +1,185 @@
+/**
+ * Entries as a principal is shown them. Paths and ancestors end at the top of what they reach: an app password's folder,
+ * a link's entry, or the topmost share, which is then an entry of "Shared with me".
+ */
+import { create } from "@bufbuild/protobuf";
+import { must, roleOf, sharedWithMeId, sharedWithMeName, type Principal } from "@holdfast/base";
+import { FoundEntrySchema, type FoundEntry } from "@holdfast/proto/master/v1/master";
+import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
+import { absent } from "../../kernel/refusals.ts";
+import { usersTable } from "../../kernel/users.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { topIdOf, type View } from "./access.ts";
+import { entryTable } from "./entries.ts";
+import { entryToWire, readWireEntry } from "./entry-message.ts";
+import { hiddenFor, holderOf, shareOf, topOf, type Holder } from "./held-shares.ts";
+import type { LocatedEntry } from "./locate.ts";
+import { inheritedLockMessages } from "./locks.ts";
+import { formerPath, wayBack } from "./lookup.ts";
+import { bareSharedFolder, groupsEtag, type Received } from "./received-shares.ts";
+import { receivedNames } from "./share-names.ts";
+
+/** An entry that was asked for, and who sees it. */
+export interface SeenEntry {
+  readonly found: LocatedEntry;
+  readonly view: View;
+}
+
+/** Where a principal's way to an entry begins. */
+interface Top {
+  /** 0 = at a root folder, or at what was put into the trash. */
+  readonly entryId: number;
+  /** Set if it is an entry of this person's "Shared with me". */
+  readonly receiverId?: number;
+}
+
+const noIds: ReadonlySet<number> = new Set();
+
+function topFor(tables: TableReader, principal: Principal, { shares, isInTrash }: LocatedEntry): Top {
+  const entryId = topIdOf(principal);
+  if (entryId !== 0 || principal.kind !== "account" || shares === undefined || isInTrash) return { entryId };
+  return { entryId: topOf(shares, hiddenFor(tables, principal.userId)) ?? 0, receiverId: principal.userId };
+}
+
+function nameOfTop(tables: TableReader, { entryId, receiverId }: Top, name: string): string {
+  if (receiverId === undefined) return name;
+  return receivedNames(tables, holderOf(tables, receiverId), name).get(entryId) ?? name;
+}
+
+/** How the message of `found`, or of a folder above it, is shown. */
+interface Presented extends SeenEntry {
+  readonly top: Top;
+  /** The entries on the way from that folder down to `found`. Their shares do not apply to it. */
+  readonly belowIds: ReadonlySet<number>;
+}
+
+/** Changes the message of an entry, which is `found` or a folder above it, to what the principal is shown. */
+function present(tables: TableReader, { found, view, top, belowIds }: Presented, message: Entry): Entry {
+  const { principal } = view;
+  const entryId = Number(message.entryId);
+  if (principal.kind === "link") hideSharing(message);
+  if (principal.kind === "account" && found.shares !== undefined) {
+    const shares = found.shares.filter((share) => !belowIds.has(share.entryId));
+    showRole(message, roleOf(principal.userId, { ownerId: found.ownerId, shares }), () =>
+      holderOf(tables, principal.userId),
+    );
+  }
+  if (entryId !== top.entryId) return message;
+  message.parentId = top.receiverId === undefined ? 0n : BigInt(sharedWithMeId);
+  message.name = nameOfTop(tables, top, message.name);
+  const aboveIds = found.ancestorIds.slice(found.ancestorIds.indexOf(entryId) + 1);
+  if (principal.kind !== "link") message.locks.push(...inheritedLockMessages(tables, entryId, aboveIds));
+  return message;
+}
+
+/**
+ * Sync clients read permissions only in folders with a new ETag. So that of somebody else's folder has the role in it, and
+ * the person's groups, which may give them another role anywhere below.
+ */
+function showRole(message: Entry, role: ReturnType<typeof roleOf>, holder: () => Holder): void {
+  message.role = role;
+  if (message.kind === EntryKind.FOLDER) message.tag += `-r${role}${groupsEtag(holder())}`;
+}
+
+function hideSharing(message: Entry): void {
+  message.isShared = undefined;
+  message.hasLink = undefined;
+  message.locks = [];
+}
+
+/** The message of an entry that the view has. */
+export function shownEntry(tables: TableReader, view: View, found: LocatedEntry): Entry {
+  const message = entryToWire(tables, found.entryId, found.entry, found.restoreMark);
+  return present(tables, { found, view, top: topFor(tables, view.principal, found), belowIds: noIds }, message);
+}
+
+/** Changes the messages of a folder's children to what the principal is shown. For one's own folder that is no work. */
+export function showChildren(tables: TableReader, { found, view }: SeenEntry, children: readonly Entry[]): void {
+  const { principal } = view;
+  if (principal.kind === "link") for (const child of children) hideSharing(child);
+  if (principal.kind !== "account" || found.shares === undefined) return;
+  const holder = holderOf(tables, principal.userId);
+  const inherited = roleOf(principal.userId, found);
+  for (const child of children) {
+    const own =
+      child.isShared === true && !found.isInTrash ? shareOf(tables, holder, Number(child.entryId)) : undefined;
+    const shares = own && [...found.shares, { entryId: Number(child.entryId), role: own.role }];
+    const role = shares === undefined ? inherited : roleOf(principal.userId, { ownerId: found.ownerId, shares });
+    showRole(child, role, () => holder);
+  }
+}
+
+/** The message of an entry of a person's "Shared with me". */
+export function receivedEntry(tables: TableReader, userId: number, { found, name }: Received): Entry {
+  const message = entryToWire(tables, found.entryId, found.entry, found.restoreMark);
+  message.locks.push(...inheritedLockMessages(tables, found.entryId, found.ancestorIds));
+  showRole(message, roleOf(userId, found), () => holderOf(tables, userId));
+  return Object.assign(message, { parentId: BigInt(sharedWithMeId), name });
+}
+
+/** An entry and the folders above it, the top first. For an entry in the trash they begin at the trashed folder. */
+export function entryWithAncestors(tables: TableReader, seen: SeenEntry): { entry: Entry; ancestors: Entry[] } {
+  const top = topFor(tables, seen.view.principal, seen.found);
+  const ids = [seen.found.entryId, ...seen.found.ancestorIds];
+  const presented = { ...seen, top, belowIds: new Set<number>() };
+  const [entry, ...above] = (top.entryId === 0 ? ids : ids.slice(0, ids.indexOf(top.entryId) + 1)).map((entryId) => {
+    const message = readWireEntry(tables, entryId, entryId === seen.found.entryId ? seen.found.restoreMark : 0);
+    // A purged folder hides the entries that are still below it.
+    if (message === undefined) throw absent("The file or folder");
+    present(tables, presented, message);
+    presented.belowIds.add(entryId);
+    return message;
+  });
+  const { receiverId } = top;
+  if (receiverId !== undefined) above.push(bareSharedFolder(tables, receiverId), rootOf(tables, receiverId));
+  return { entry: must(entry, "the entry itself comes first"), ancestors: above.reverse() };
+}
+
+/** The message of an account's root folder. Errors: `notFound`. */
+export function rootOf(tables: TableReader, userId: number): Entry {
+  const root = readWireEntry(tables, tables.get(usersTable, [userId])?.rootEntryId ?? 0);
+  if (root === undefined) throw absent("The account");
+  return root;
+}
+
+/**
+ * An entry with the path of its folder. Undefined unless the view has it below an app password's or a link's top. Calls for
+ * one view of unchanged tables may share `knownPaths`, so that the path of siblings is worked out once.
+ */
+export function entryWithFolderPath(
+  tables: TableReader,
+  view: View,
+  entryId: number,
+  knownPaths = new Map<bigint, string>(),
+): FoundEntry | undefined {
+  const found = entryId === topIdOf(view.principal) ? undefined : view.find(entryId);
+  if (found === undefined) return undefined;
+  const entry = shownEntry(tables, view, found);
+  const folderPath = knownPaths.get(entry.parentId) ?? `/${namesDownTo(tables, view, found).slice(0, -1).join("/")}`;
+  knownPaths.set(entry.parentId, folderPath);
+  return create(FoundEntrySchema, { entry, folderPath });
+}
+
+/** A folder's path, also through folders in the trash. Empty if the way to it is gone or out of the view. */
+export function shownFormerPath(tables: TableReader, view: View, folderId: number): string {
+  const { principal } = view;
+  const folder = tables.get(entryTable, [folderId]);
+  if (folder === undefined) return "";
+  const way = wayBack(tables, { originParentId: 0, parentId: folderId });
+  const found = view.find(way.folderId);
+  if (found === undefined) {
+    const isOwn = principal.kind === "account" && principal.folderId === 0 && principal.userId === folder.ownerId;
+    return isOwn && way.folderId === 0 ? formerPath(tables, folderId) : "";
+  }
+  return `/${[...namesDownTo(tables, view, found), ...way.trashed.map(({ name }) => name)].join("/")}`;
+}
+
+/** The names of the path of an entry outside the trash. */
+function namesDownTo(tables: TableReader, { principal }: View, found: LocatedEntry): readonly string[] {
+  const top = topFor(tables, principal, found);
+  const ids = [found.entryId, ...found.ancestorIds];
+  const nameOf = (entryId: number) => must(tables.get(entryTable, [entryId]), "a located entry has its folders").name;
+  const names = ids.slice(0, top.entryId === 0 ? -1 : ids.indexOf(top.entryId)).map(nameOf);
+  if (top.receiverId !== undefined) names.push(nameOfTop(tables, top, nameOf(top.entryId)), sharedWithMeName);
+  return names.reverse();
+}
