@@ -85,7 +85,16 @@ describe("tidy: each rule bites", () => {
     expect(imports("server.ts", "./services/a.ts")).toEqual([]);
     expect(imports("domain/files/zip/a.ts", "../../accounts/users/b.ts")[0]).toContain("files may not import accounts");
     expect(imports("domain/kernel/a.ts", "../features.ts")[0]).toContain("kernel may not import .,");
-    expect(imports("domain/files/zip/a.ts", "../entries/b.ts")).toEqual([]);
+  });
+  it("refuses imports that run up or would close a circle in domain/files", () => {
+    const imports = (folder: string, target: string): readonly string[] =>
+      messages(`packages/master/src/domain/files/${folder}/a.ts`, `import type { A } from "../${target}/b.ts";`);
+    expect(imports("changes", "tree")).toEqual([]);
+    expect(imports("tree", "changes")[0]).toContain("tree may not import changes");
+    expect(imports("changes", "entries")[0]).toContain("changes may not import entries");
+    expect(imports("s3", "uploads")).toEqual([]);
+    expect(imports("uploads", "s3")[0]).toContain("uploads may not import s3");
+    expect(imports("undo", "tree")[0]).toContain("undo has no place in the layers of master/domain/files");
   });
   it("refuses imports that run up or would close a circle in the gateway", () => {
     const imports = (file: string, target: string): readonly string[] =>
