@@ -103,6 +103,7 @@ describe("tidy: each rule bites", () => {
     expect(imports("gateway.ts", "./api/a.ts")[0]).toContain("gateway.ts may not import api");
     expect(imports("webdav/a.ts", "../server.ts")[0]).toContain("webdav may not import .,");
     expect(imports("fs/a.ts", "../gateway.ts")[0]).toContain("fs may not import gateway.ts");
+    expect(imports("fs/write/a.ts", "../uploads/b.ts")[0]).toContain("write may not import uploads");
     expect(imports("http/a.ts", "../auth/b.ts")[0]).toContain("http may not import auth");
     expect(imports("node/a.ts", "../config.ts")[0]).toContain("node may not import .,");
   });

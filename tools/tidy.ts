@@ -109,6 +109,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
     "api",
     ".",
   ],
+  "gateway/fs": [".", "write", "uploads", "watch", "archive", "bucket.ts", "file-system.ts", "file-hasher.ts"],
   "gateway/auth": [".", "single-sign-on", "node"],
   "gateway/search": ["core", ".", "node"],
   supervisor: ["backups", "machine"],

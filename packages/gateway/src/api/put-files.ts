@@ -1,8 +1,8 @@
 import { HoldfastError, isHoldfastError } from "@holdfast/base";
 import type { PutFilesRequest, SmallFile } from "@holdfast/proto/drive/v1/drive";
-import type { FileBody } from "../fs/file-commit.ts";
 import { once } from "../fs/incoming-bytes.ts";
 import { parseRequestId } from "../fs/request-id.ts";
+import type { FileBody } from "../fs/write/file-commit.ts";
 import type { Call } from "./call.ts";
 import { errorDetailOf } from "./connect-errors.ts";
 

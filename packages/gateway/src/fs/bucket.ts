@@ -36,12 +36,12 @@ import {
 import { unpackObjects, type ListedObject } from "@holdfast/proto/packed-objects";
 import { messageOf, plainOf, type PlainOf } from "@holdfast/proto/plain";
 import type { FileSystemDeps } from "./deps.ts";
-import type { FileBody, StoredFile } from "./file-commit.ts";
-import { MultipartUpload } from "./multipart-upload.ts";
 import { openLayout, type OpenFile } from "./read-file.ts";
 import type { Requester } from "./requester.ts";
-import { saveContent } from "./save-content.ts";
-import { writeFile } from "./write-file.ts";
+import { MultipartUpload } from "./uploads/multipart-upload.ts";
+import type { FileBody, StoredFile } from "./write/file-commit.ts";
+import { saveContent } from "./write/save-content.ts";
+import { writeFile } from "./write/write-file.ts";
 
 export type BucketInfo = PlainOf<WireBucket>;
 /** ETags have no quotes. See `holdfast.model.v1.ObjectConditions`. */

@@ -11,15 +11,13 @@ import type {
 } from "@holdfast/proto/master/v1/master";
 import type { Entry, FileReplicas } from "@holdfast/proto/model/v1/model";
 import { Bucket, listBuckets, type BucketInfo } from "./bucket.ts";
+import type { Caller } from "./caller.ts";
 import type { FileSystemDeps } from "./deps.ts";
 import { entryAfter } from "./entry-after.ts";
 import { EntryLists } from "./entry-lists.ts";
-import type { FileBody, StoredFile } from "./file-commit.ts";
 import { listFolder, type ListingPage, type ListOptions } from "./listing.ts";
 import { Locks } from "./locks.ts";
-import { NamedUpload } from "./named-upload.ts";
 import { readOwnUsage, type OwnUsage } from "./own-usage.ts";
-import type { Caller } from "./caller.ts";
 import type { RequestScope } from "./ports.ts";
 import { openFile, type OpenFile } from "./read-file.ts";
 import {
@@ -37,10 +35,12 @@ import {
   type WriteRules,
 } from "./refs.ts";
 import { onBehalfOf, Requester } from "./requester.ts";
-import { saveContent } from "./save-content.ts";
-import { Uploads } from "./uploads.ts";
-import { watchChanges } from "./watch.ts";
-import { writeFile } from "./write-file.ts";
+import { NamedUpload } from "./uploads/named-upload.ts";
+import { Uploads } from "./uploads/uploads.ts";
+import { watchChanges } from "./watch/watch.ts";
+import type { FileBody, StoredFile } from "./write/file-commit.ts";
+import { saveContent } from "./write/save-content.ts";
+import { writeFile } from "./write/write-file.ts";
 
 /** An entry with the folders above it, the caller's top folder first. */
 export interface EntryInPlace {

@@ -4,10 +4,10 @@ import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { GetClusterStatusRequestSchema } from "@holdfast/proto/master/v1/master";
 import { expect, test } from "vitest";
 import { pathOf } from "../../../../tests/simulation/src/checkers/chunk-files.ts";
-import { startSimulatedGateway } from "../testing/simulated-gateway.ts";
-import type { StoredFile } from "./file-commit.ts";
-import { once } from "./incoming-bytes.ts";
 import { storeFile } from "../testing/calls.ts";
+import { startSimulatedGateway } from "../testing/simulated-gateway.ts";
+import { once } from "./incoming-bytes.ts";
+import type { StoredFile } from "./write/file-commit.ts";
 
 const sizeBytes = 5000;
 const contentOf = (name: string) => Uint8Array.from({ length: sizeBytes }, (_, at) => at * name.charCodeAt(0));

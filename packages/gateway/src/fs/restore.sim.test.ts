@@ -3,11 +3,11 @@ import { must } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { GetClusterStatusRequestSchema } from "@holdfast/proto/master/v1/master";
 import { expect, test } from "vitest";
+import { storeFile } from "../testing/calls.ts";
 import { startSimulatedGateway } from "../testing/simulated-gateway.ts";
 import { backUp } from "../testing/simulated-restore.ts";
-import type { StoredFile } from "./file-commit.ts";
 import { once } from "./incoming-bytes.ts";
-import { storeFile } from "../testing/calls.ts";
+import type { StoredFile } from "./write/file-commit.ts";
 
 const sizeBytes = 5000;
 const contentOf = (name: string) => Uint8Array.from({ length: sizeBytes }, (_, at) => at * name.charCodeAt(0));

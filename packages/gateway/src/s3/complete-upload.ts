@@ -1,7 +1,7 @@
 /** CompleteMultipartUpload: which parts make the object, and its ETag and checksum. */
 import { hash } from "node:crypto";
 import type { UploadedPart } from "@holdfast/proto/model/v1/multipart";
-import { partsMax, type JoinedParts, type UploadedParts } from "../fs/multipart-upload.ts";
+import { partsMax, type JoinedParts, type UploadedParts } from "../fs/uploads/multipart-upload.ts";
 import type { XmlElement } from "../http/xml-parser.ts";
 import { statedChecksumOf } from "./body.ts";
 import { combineCrcs, compositeChecksum, isCrc, parseAlgorithm, type ChecksumAlgorithm } from "./checksums.ts";

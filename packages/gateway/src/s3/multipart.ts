@@ -1,5 +1,5 @@
 /** Creating, listing and aborting multipart uploads (ADR 67). */
-import { partsMax } from "../fs/multipart-upload.ts";
+import { partsMax } from "../fs/uploads/multipart-upload.ts";
 import { parseAlgorithm } from "./checksums.ts";
 import { checksumTypeOf } from "./complete-upload.ts";
 import { S3Error } from "./errors.ts";

@@ -1,5 +1,5 @@
 /** The id that clients get ends with the upload's checksum algorithm, so a part can be hashed without asking the masters. */
-import type { MultipartUpload } from "../fs/multipart-upload.ts";
+import type { MultipartUpload } from "../fs/uploads/multipart-upload.ts";
 import { parseAlgorithm, type ChecksumAlgorithm } from "./checksums.ts";
 import type { S3Request } from "./request.ts";
 

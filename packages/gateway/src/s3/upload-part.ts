@@ -1,6 +1,6 @@
 /** UploadPart and UploadPartCopy. */
-import { partsMax, type PartDigests } from "../fs/multipart-upload.ts";
 import type { ByteRange } from "../fs/ports.ts";
+import { partsMax, type PartDigests } from "../fs/uploads/multipart-upload.ts";
 import { openBody, statedChecksumOf, verifiedFile, type VerifiedBody } from "./body.ts";
 import { checksumHeaderOf, checksumOfStream } from "./checksums.ts";
 import { isNotModified } from "./conditions.ts";

@@ -1,6 +1,6 @@
 /** Versioning: a bucket's setting, the list of versions, and how answers name versions and delete markers. */
 import type { ObjectInfo } from "../fs/bucket.ts";
-import type { StoredFile } from "../fs/file-commit.ts";
+import type { StoredFile } from "../fs/write/file-commit.ts";
 import { httpDateOf } from "../http/date-text.ts";
 import type { ServerResponse } from "../http/exchange.ts";
 import { notImplemented, S3Error } from "./errors.ts";

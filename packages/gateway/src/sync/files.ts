@@ -1,7 +1,7 @@
 /** The caller's files below `/remote.php/dav/files/ID` and `/remote.php/webdav`, and the collections above them. */
 import { createHash } from "node:crypto";
+import { checksumAlgorithms } from "../fs/uploads/client-checksums.ts";
 import type { Gateway } from "../gateway.ts";
-import { checksumAlgorithms } from "../fs/client-checksums.ts";
 import { header, type Exchange } from "../http/exchange.ts";
 import { hrefOf, namesOf, placeOf, sentPathOf } from "../webdav/addresses.ts";
 import type { DavRequest, Dialect, LiveProperty } from "../webdav/dialect.ts";

@@ -2,15 +2,15 @@
 import { checkModifiedAt } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { Entry } from "@holdfast/proto/model/v1/model";
-import { verifiableChecksums, verifying } from "../fs/client-checksums.ts";
-import type { FileBody } from "../fs/file-commit.ts";
 import type { TransferRules, WriteRules } from "../fs/refs.ts";
+import { verifiableChecksums, verifying } from "../fs/uploads/client-checksums.ts";
+import type { FileBody } from "../fs/write/file-commit.ts";
 import { httpDateOf } from "../http/date-text.ts";
 import { header, type IncomingMessage, type ServerResponse } from "../http/exchange.ts";
 import type { Answered, DavRequest, Write } from "../webdav/dialect.ts";
 import { DavError } from "../webdav/errors.ts";
-import { expectsFreeName, modifiedAtMsFor } from "./clients.ts";
 import { checksumsOf } from "./checksums.ts";
+import { expectsFreeName, modifiedAtMsFor } from "./clients.ts";
 import { globalIdOf } from "./properties.ts";
 
 /** What a request says about the file that it stores. Errors: 400. */

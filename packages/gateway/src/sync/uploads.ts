@@ -6,7 +6,7 @@ import { HoldfastError, isHoldfastError } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { StoredPiece } from "@holdfast/proto/master/v1/master";
 import type { Entry } from "@holdfast/proto/model/v1/model";
-import type { NamedUpload } from "../fs/named-upload.ts";
+import type { NamedUpload } from "../fs/uploads/named-upload.ts";
 import { header, refuseMethod } from "../http/exchange.ts";
 import { destinationOf, hrefOf, namesOf } from "../webdav/addresses.ts";
 import { checkConditions, entryAt, rulesAsSeen } from "../webdav/conditions.ts";

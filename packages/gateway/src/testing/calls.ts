@@ -6,11 +6,11 @@ import { ShareService } from "@holdfast/proto/sharing/v1/sharing";
 import { Call } from "../api/call.ts";
 import { servedMethods } from "../api/connect-routes.ts";
 import { checkPermission } from "../auth/policy.ts";
-import type { Gateway } from "../gateway.ts";
-import type { FileBody, StoredFile } from "../fs/file-commit.ts";
-import type { FileSystem } from "../fs/file-system.ts";
 import type { Caller } from "../fs/caller.ts";
+import type { FileSystem } from "../fs/file-system.ts";
 import type { RequestScope } from "../fs/ports.ts";
+import type { FileBody, StoredFile } from "../fs/write/file-commit.ts";
+import type { Gateway } from "../gateway.ts";
 
 type ClientOf<S extends DescService> = {
   readonly [Name in keyof S["method"]]: (

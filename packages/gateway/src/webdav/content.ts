@@ -1,9 +1,9 @@
 /** GET, HEAD and PUT. */
 import { HoldfastError, isHoldfastError } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
-import type { FileBody } from "../fs/file-commit.ts";
 import type { OpenFile } from "../fs/read-file.ts";
 import type { WriteRules } from "../fs/refs.ts";
+import type { FileBody } from "../fs/write/file-commit.ts";
 import { answerContent } from "../http/answer-content.ts";
 import { versionEtag } from "../http/conditional.ts";
 import { contentTypeOf } from "../http/content-type.ts";

@@ -1,5 +1,5 @@
 import { linkAbort } from "@holdfast/runtime";
-import type { RequestScope } from "./ports.ts";
+import type { RequestScope } from "../ports.ts";
 import type { UploadMemory } from "./upload-memory.ts";
 
 export interface GuardedWrite<T> {

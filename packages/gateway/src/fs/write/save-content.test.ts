@@ -1,10 +1,10 @@
 import { crc32 } from "node:zlib";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { beforeEach, expect, test } from "vitest";
-import { startSimulatedGateway, type SimulatedGateway } from "../testing/simulated-gateway.ts";
-import { once } from "./incoming-bytes.ts";
-import type { Caller } from "./caller.ts";
-import { apiOf, storeFile } from "../testing/calls.ts";
+import { apiOf, storeFile } from "../../testing/calls.ts";
+import { startSimulatedGateway, type SimulatedGateway } from "../../testing/simulated-gateway.ts";
+import type { Caller } from "../caller.ts";
+import { once } from "../incoming-bytes.ts";
 import { create } from "@bufbuild/protobuf";
 import { GetClusterStatusRequestSchema } from "@holdfast/proto/master/v1/master";
 

@@ -8,16 +8,16 @@ import type {
   ListUploadsResponse,
 } from "@holdfast/proto/master/v1/master";
 import { EntryKind, EntrySchema, type Entry } from "@holdfast/proto/model/v1/model";
-import type { FileSystemDeps } from "./deps.ts";
-import { entryAfter } from "./entry-after.ts";
-import { commitPart } from "./file-commit.ts";
-import { writeGuarded } from "./guarded-write.ts";
-import { atMost, requireCaller, requireSha256 } from "./incoming-bytes.ts";
-import type { RequestScope, WrittenBytes } from "./ports.ts";
-import { clientIdOf, writeFields, type SavingRules, type Target, type WriteRules } from "./refs.ts";
-import type { Requester } from "./requester.ts";
-import { saveContent } from "./save-content.ts";
-import { UploadMemory } from "./upload-memory.ts";
+import type { FileSystemDeps } from "../deps.ts";
+import { entryAfter } from "../entry-after.ts";
+import { atMost, requireCaller, requireSha256 } from "../incoming-bytes.ts";
+import type { RequestScope, WrittenBytes } from "../ports.ts";
+import { clientIdOf, writeFields, type SavingRules, type Target, type WriteRules } from "../refs.ts";
+import type { Requester } from "../requester.ts";
+import { commitPart } from "../write/file-commit.ts";
+import { writeGuarded } from "../write/guarded-write.ts";
+import { saveContent } from "../write/save-content.ts";
+import { UploadMemory } from "../write/upload-memory.ts";
 import { verifyUpload, type WholeUpload } from "./verify-upload.ts";
 
 export interface IncomingPart {

@@ -1,11 +1,11 @@
 import { formatBytes, HoldfastError, isHoldfastError, toHex } from "@holdfast/base";
 import type { CommitFile } from "@holdfast/proto/master/v1/master";
-import type { FileSystemDeps } from "./deps.ts";
+import type { FileSystemDeps } from "../deps.ts";
+import { requireCaller, requireSha256 } from "../incoming-bytes.ts";
+import type { RequestScope, WrittenBytes } from "../ports.ts";
+import { ownRequestId, type Requester } from "../requester.ts";
 import { commitPart, placing, storedFileOf, type FileBody, type StoredFile } from "./file-commit.ts";
 import { writeGuarded } from "./guarded-write.ts";
-import { requireCaller, requireSha256 } from "./incoming-bytes.ts";
-import type { RequestScope, WrittenBytes } from "./ports.ts";
-import { ownRequestId, type Requester } from "./requester.ts";
 import { saveContent } from "./save-content.ts";
 import { SegmentedSource } from "./segmented-source.ts";
 import { UploadMemory } from "./upload-memory.ts";

@@ -2,9 +2,9 @@ import { create } from "@bufbuild/protobuf";
 import type { WatchResponse } from "@holdfast/proto/drive/v1/drive";
 import { FleetCommandSchema } from "@holdfast/proto/fleet/v1/fleet";
 import { describe, expect, test } from "vitest";
-import { apiOf } from "../testing/calls.ts";
-import { startSimulatedGateway, type SimulatedGateway } from "../testing/simulated-gateway.ts";
-import type { Caller } from "./caller.ts";
+import { apiOf } from "../../testing/calls.ts";
+import { startSimulatedGateway, type SimulatedGateway } from "../../testing/simulated-gateway.ts";
+import type { Caller } from "../caller.ts";
 
 const limits = { replayMessagesMax: 4, behindMessagesMax: 3, watchersMax: 2, silenceMsMax: 15_000 };
 

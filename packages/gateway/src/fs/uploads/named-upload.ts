@@ -2,18 +2,18 @@ import { create } from "@bufbuild/protobuf";
 import { ignoringKinds } from "@holdfast/base";
 import { CommitFileSchema, type GetUploadResponse, type StoredPiece } from "@holdfast/proto/master/v1/master";
 import type { Entry } from "@holdfast/proto/model/v1/model";
+import { clientOf } from "../caller.ts";
+import type { FileSystemDeps } from "../deps.ts";
+import { entryAfter } from "../entry-after.ts";
+import { boundedRead } from "../read-file.ts";
+import { validName, writeFields, type Target, type WriteRules } from "../refs.ts";
+import type { Requester } from "../requester.ts";
+import type { FileBody } from "../write/file-commit.ts";
+import { saveContent } from "../write/save-content.ts";
+import { writePiece } from "../write/write-piece.ts";
 import { verifying } from "./client-checksums.ts";
-import { clientOf } from "./caller.ts";
-import type { FileSystemDeps } from "./deps.ts";
-import { entryAfter } from "./entry-after.ts";
-import type { FileBody } from "./file-commit.ts";
-import { boundedRead } from "./read-file.ts";
-import { validName, writeFields, type Target, type WriteRules } from "./refs.ts";
-import type { Requester } from "./requester.ts";
-import { saveContent } from "./save-content.ts";
 import { asCommitted } from "./uploads.ts";
 import { verifiedBytesMax } from "./verify-upload.ts";
-import { writePiece } from "./write-piece.ts";
 
 /** What a client sends under one number. */
 export interface IncomingPiece extends Pick<FileBody, "source" | "lengthBytes"> {

@@ -3,12 +3,12 @@ import { concatBytes } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import fc from "fast-check";
 import { beforeAll, describe, expect, test } from "vitest";
-import { startSimulatedGateway, type SimulatedGateway } from "../testing/simulated-gateway.ts";
+import { storeFile } from "../../testing/calls.ts";
+import { startSimulatedGateway, type SimulatedGateway } from "../../testing/simulated-gateway.ts";
+import type { Caller } from "../caller.ts";
+import type { RequestScope } from "../ports.ts";
 import type { StoredFile } from "./file-commit.ts";
-import type { Caller } from "./caller.ts";
-import type { RequestScope } from "./ports.ts";
 import { SegmentedSource } from "./segmented-source.ts";
-import { storeFile } from "../testing/calls.ts";
 
 /** Whole chunks. */
 const segmentBytes = 3 * 65_536;

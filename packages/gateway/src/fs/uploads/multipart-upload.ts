@@ -19,14 +19,14 @@ import {
   type ObjectMetadata,
 } from "@holdfast/proto/model/v1/objects";
 import { messageOf, type PlainOf } from "@holdfast/proto/plain";
-import type { FileSystemDeps } from "./deps.ts";
-import type { FileBody } from "./file-commit.ts";
-import { peekBytes, requireSha256, sha256Of } from "./incoming-bytes.ts";
-import type { ByteRange } from "./ports.ts";
-import type { OpenFile } from "./read-file.ts";
-import type { CommandFields, Requester } from "./requester.ts";
-import { saveContent } from "./save-content.ts";
-import { newWriteId, writePiece } from "./write-piece.ts";
+import type { FileSystemDeps } from "../deps.ts";
+import { peekBytes, requireSha256, sha256Of } from "../incoming-bytes.ts";
+import type { ByteRange } from "../ports.ts";
+import type { OpenFile } from "../read-file.ts";
+import type { CommandFields, Requester } from "../requester.ts";
+import type { FileBody } from "../write/file-commit.ts";
+import { saveContent } from "../write/save-content.ts";
+import { newWriteId, writePiece } from "../write/write-piece.ts";
 
 /** Parts of one upload, and their highest number. */
 export const partsMax = 10_000;

@@ -5,11 +5,11 @@ import {
   type WatchResponse as DriveWatchResponse,
 } from "@holdfast/proto/drive/v1/drive";
 import { WatchResponseSchema, type Change, type WatchResponse } from "@holdfast/proto/master/v1/master";
+import { clientOf, type Caller } from "../caller.ts";
+import type { FileSystemDeps } from "../deps.ts";
+import type { Requester } from "../requester.ts";
 import { ChangesWithin, type FeedMessage } from "./changes-within.ts";
-import { clientOf, type Caller } from "./caller.ts";
-import type { FileSystemDeps } from "./deps.ts";
 import { ReceivedChanges } from "./received-changes.ts";
-import type { Requester } from "./requester.ts";
 
 /** Interval of heartbeats on an idle watch. */
 export const heartbeatIntervalMs = 5000;

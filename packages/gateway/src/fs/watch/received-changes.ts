@@ -2,7 +2,7 @@ import { create } from "@bufbuild/protobuf";
 import { roleOf, sharedWithMeId } from "@holdfast/base";
 import { ChangeSchema, type Change, type HeldShare, type WatchResponse } from "@holdfast/proto/master/v1/master";
 import type { Entry } from "@holdfast/proto/model/v1/model";
-import type { Requester } from "./requester.ts";
+import type { Requester } from "../requester.ts";
 
 /**
  * The changes of other people's entries that an account may see, by the shares that it held at one log index. The masters

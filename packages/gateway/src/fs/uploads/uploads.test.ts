@@ -1,10 +1,10 @@
 import { concatBytes, toHex } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { beforeAll, expect, test } from "vitest";
-import { storeFile } from "../testing/calls.ts";
-import { startSimulatedGateway, type SimulatedGateway } from "../testing/simulated-gateway.ts";
-import { sha256Of } from "./incoming-bytes.ts";
-import type { Caller } from "./caller.ts";
+import { storeFile } from "../../testing/calls.ts";
+import { startSimulatedGateway, type SimulatedGateway } from "../../testing/simulated-gateway.ts";
+import type { Caller } from "../caller.ts";
+import { sha256Of } from "../incoming-bytes.ts";
 import type { UploadStart } from "./uploads.ts";
 
 async function* once(bytes: Uint8Array): AsyncGenerator<Uint8Array> {

@@ -1,5 +1,5 @@
 import { linkAbort } from "@holdfast/runtime";
-import type { FileBytes, RequestScope, WrittenBytes } from "./ports.ts";
+import type { FileBytes, RequestScope, WrittenBytes } from "../ports.ts";
 import type { Segment, SegmentedSource } from "./segmented-source.ts";
 import type { UploadMemory } from "./upload-memory.ts";
 

@@ -1,9 +1,9 @@
 import { HoldfastError } from "@holdfast/base";
-import { clientOf } from "./caller.ts";
-import type { FileSystemDeps } from "./deps.ts";
-import type { Lease, Reclaimable } from "./fair-budget.ts";
+import { clientOf } from "../caller.ts";
+import type { FileSystemDeps } from "../deps.ts";
+import type { Lease, Reclaimable } from "../fair-budget.ts";
+import type { Requester } from "../requester.ts";
 import type { FileBody } from "./file-commit.ts";
-import type { Requester } from "./requester.ts";
 
 /** An upload counts as stalled for as long as the gateway has to wait for this many bytes. */
 const progressBytesMin = 16 * 1024;

@@ -2,12 +2,12 @@ import { hash } from "node:crypto";
 import { concatBytes } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { beforeAll, expect, test } from "vitest";
-import { apiOf } from "../testing/calls.ts";
-import { startSimulatedGateway, type SimulatedGateway } from "../testing/simulated-gateway.ts";
-import { once } from "./incoming-bytes.ts";
+import { apiOf } from "../../testing/calls.ts";
+import { startSimulatedGateway, type SimulatedGateway } from "../../testing/simulated-gateway.ts";
+import type { Caller } from "../caller.ts";
+import { once } from "../incoming-bytes.ts";
+import type { WriteRules } from "../refs.ts";
 import type { JoinedFile } from "./named-upload.ts";
-import type { Caller } from "./caller.ts";
-import type { WriteRules } from "./refs.ts";
 
 const segmentBytes = 65_536;
 

@@ -1,10 +1,10 @@
 import { createHash } from "node:crypto";
 import { equalBytes, HoldfastError, ignoringKinds } from "@holdfast/base";
 import type { CommitUpload, GetUploadResponse } from "@holdfast/proto/master/v1/master";
-import { clientOf } from "./caller.ts";
-import type { FileSystemDeps } from "./deps.ts";
-import { boundedRead } from "./read-file.ts";
-import type { Requester } from "./requester.ts";
+import { clientOf } from "../caller.ts";
+import type { FileSystemDeps } from "../deps.ts";
+import { boundedRead } from "../read-file.ts";
+import type { Requester } from "../requester.ts";
 
 /** Reading more would take longer than clients and proxies wait for the answer to a commit. */
 export const verifiedBytesMax = 2n ** 30n;

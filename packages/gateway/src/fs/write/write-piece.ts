@@ -1,10 +1,10 @@
 import { toHex } from "@holdfast/base";
-import type { FileSystemDeps } from "./deps.ts";
+import type { FileSystemDeps } from "../deps.ts";
+import { requireCaller, requireSha256 } from "../incoming-bytes.ts";
+import type { RequestScope, WrittenBytes } from "../ports.ts";
+import type { Requester } from "../requester.ts";
 import { placing, type FileBody } from "./file-commit.ts";
 import { writeGuarded } from "./guarded-write.ts";
-import { requireCaller, requireSha256 } from "./incoming-bytes.ts";
-import type { RequestScope, WrittenBytes } from "./ports.ts";
-import type { Requester } from "./requester.ts";
 import { SegmentedSource } from "./segmented-source.ts";
 import { UploadMemory } from "./upload-memory.ts";
 import { writeSegments, type OnSegment } from "./write-segments.ts";

@@ -1,7 +1,7 @@
 import { HoldfastError, isFailedPrecondition, must } from "@holdfast/base";
 import type { CommitFile, ExecuteResponse } from "@holdfast/proto/master/v1/master";
-import type { WrittenBytes } from "./ports.ts";
-import type { Requester } from "./requester.ts";
+import type { WrittenBytes } from "../ports.ts";
+import type { Requester } from "../requester.ts";
 
 /** The content of a whole file, and what the client says about it. */
 export interface FileBody {

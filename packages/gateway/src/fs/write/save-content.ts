@@ -8,10 +8,10 @@ import {
   type HashedPiece,
 } from "@holdfast/proto/master/v1/master";
 import { linkAbort } from "@holdfast/runtime";
-import type { FileSystemDeps } from "./deps.ts";
-import type { CommandOptions } from "./ports.ts";
-import { openFile } from "./read-file.ts";
-import { onBehalfOf, type CommandFields, type CommandKind, type Requester } from "./requester.ts";
+import type { FileSystemDeps } from "../deps.ts";
+import type { CommandOptions } from "../ports.ts";
+import { openFile } from "../read-file.ts";
+import { onBehalfOf, type CommandFields, type CommandKind, type Requester } from "../requester.ts";
 
 /** The page waits 15 s for a copy or a restore. After this time the content counts as different, and becomes a version. */
 const comparisonMsMax = 12_000;

@@ -1,9 +1,9 @@
 import { isDeepKey } from "@holdfast/base";
-import type { FileSystemDeps } from "./deps.ts";
+import type { FileSystemDeps } from "../deps.ts";
+import { peekBytes, requireSha256, sha256Of } from "../incoming-bytes.ts";
+import type { CommandOptions } from "../ports.ts";
+import type { CommandFields, Requester } from "../requester.ts";
 import { placing, storedFileOf, type FileBody, type StoredFile } from "./file-commit.ts";
-import { peekBytes, requireSha256, sha256Of } from "./incoming-bytes.ts";
-import type { CommandOptions } from "./ports.ts";
-import type { CommandFields, Requester } from "./requester.ts";
 import { answerComparisons } from "./save-content.ts";
 import { UploadMemory } from "./upload-memory.ts";
 import { earlyCheckBytesMin, requireAcceptable, writeChunked } from "./write-chunked.ts";

@@ -2,7 +2,7 @@ import { create } from "@bufbuild/protobuf";
 import { ignoringKinds, must } from "@holdfast/base";
 import { ChangeSchema, type Change, type WatchResponse } from "@holdfast/proto/master/v1/master";
 import { EntryKind } from "@holdfast/proto/model/v1/model";
-import type { Requester } from "./requester.ts";
+import type { Requester } from "../requester.ts";
 
 const knownMax = 10_000;
 
