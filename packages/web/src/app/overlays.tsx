@@ -6,10 +6,10 @@ import {
   RefusalsDialog,
   RenameDialog,
   ShortcutsDialog,
-} from "../features/files/drive-overlays.tsx";
+} from "../features/files/dialogs/drive-overlays.tsx";
 import { draftOf } from "../features/files/editor/draft.ts";
 import { NewFileDialog } from "../features/files/editor/new-file-dialog.tsx";
-import { MoveDialog } from "../features/files/move-dialog.tsx";
+import { MoveDialog } from "../features/files/dialogs/move-dialog.tsx";
 import { VersionNameDialog } from "../features/files/versions/version-name-dialog.tsx";
 import { PasswordDialog } from "../features/security/password-dialog.tsx";
 import { MenuHost } from "../ui/menu-host.tsx";

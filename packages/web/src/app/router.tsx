@@ -49,7 +49,7 @@ const LinksPage = lazyRouteComponent(() => import("../features/admin/links/links
 const SetUpPage = lazyRouteComponent(() => import("../features/auth/set-up-page.tsx"), "SetUpPage");
 const ForgottenPage = lazyRouteComponent(() => import("../features/auth/forgotten-page.tsx"), "ForgottenPage");
 const ApprovePage = lazyRouteComponent(() => import("../features/devices/approve-page.tsx"), "ApprovePage");
-const TrashPage = lazyRouteComponent(() => import("../features/files/trash-page.tsx"), "TrashPage");
+const TrashPage = lazyRouteComponent(() => import("../features/files/trash/trash-page.tsx"), "TrashPage");
 const AccountLinkPage = lazyRouteComponent(() => import("../features/auth/account-link-page.tsx"), "AccountLinkPage");
 
 const root = createRootRoute({ component: () => <Outlet /> });

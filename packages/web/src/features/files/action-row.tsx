@@ -6,7 +6,7 @@ import { IconButton } from "../../ui/button.tsx";
 import { openMenu } from "../../ui/overlay-store.ts";
 import styles from "./action-row.module.css";
 import { clearClipboard, paste, useClipboard } from "./clipboard.ts";
-import { orderWord } from "./column-headers.tsx";
+import { orderWord } from "./grid/column-headers.tsx";
 import { useDrive } from "./drive-store.ts";
 import { orderAfterClick } from "./model/entry-order.ts";
 import { idsInRange } from "./model/rows.ts";

@@ -34,7 +34,7 @@ import { clear } from "./model/selection.ts";
 import { may } from "./permissions.ts";
 import type { EntryAction } from "./row-source.ts";
 import { changeSelection, showVersions, toggleDetails, useSelection } from "./selection-store.ts";
-import { comeFrom } from "./use-list-place.ts";
+import { comeFrom } from "./grid/use-list-place.ts";
 
 const parentOf = (id: number): number => useDrive.getState().entries.get(id)?.parentId ?? 0;
 

@@ -5,7 +5,7 @@ import { IconButton } from "../../ui/button.tsx";
 import { Switch } from "../../ui/switch.tsx";
 import { ActionRow } from "./action-row.tsx";
 import { useDrive } from "./drive-store.ts";
-import { FileGrid } from "./file-grid.tsx";
+import { FileGrid } from "./grid/file-grid.tsx";
 import styles from "./file-list.module.css";
 import { ListFailure, ListSkeleton } from "./list-states.tsx";
 import type { List, RowSource } from "./row-source.ts";
@@ -13,7 +13,9 @@ import { resetSelection, startRename, toggleDetails, useSelection } from "./sele
 import { usePreviewAddress } from "./use-preview-address.ts";
 import { changeView, useView } from "./view-store.ts";
 
-const DetailsPanel = lazy(() => import("./details-panel.tsx").then((module) => ({ default: module.DetailsPanel })));
+const DetailsPanel = lazy(() =>
+  import("./details/details-panel.tsx").then((module) => ({ default: module.DetailsPanel })),
+);
 const Preview = lazy(() => import("./preview/preview.tsx").then((module) => ({ default: module.Preview })));
 
 /**

@@ -4,7 +4,7 @@ import { basePath, isLinkPage } from "../../lib/base-path.ts";
 import type { Failure } from "../../lib/failure.ts";
 import { after } from "../../lib/time.ts";
 import { Button } from "../../ui/button.tsx";
-import gridStyles from "./file-grid.module.css";
+import gridStyles from "./grid/file-grid.module.css";
 import { accessLost } from "./load-folder.ts";
 import styles from "./state-note.module.css";
 

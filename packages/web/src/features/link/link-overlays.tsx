@@ -3,7 +3,7 @@ import { MenuHost } from "../../ui/menu-host.tsx";
 import { useOverlays } from "../../ui/overlay-store.ts";
 import { Toasts } from "../../ui/toasts.tsx";
 import { TooltipHost } from "../../ui/tooltip-host.tsx";
-import { ShortcutsDialog } from "../files/drive-overlays.tsx";
+import { ShortcutsDialog } from "../files/dialogs/drive-overlays.tsx";
 
 /** The menus, tooltips, messages and the one dialog of the public page. */
 export function LinkOverlays(): ReactNode {

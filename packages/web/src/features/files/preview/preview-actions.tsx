@@ -11,7 +11,7 @@ import { useDrive } from "../drive-store.ts";
 import type { EntryAction, List } from "../row-source.ts";
 import { actionsFor } from "../selected-entries.ts";
 import { toggleDetails, useSelection } from "../selection-store.ts";
-import { shortcutOf } from "../use-grid-keyboard.ts";
+import { shortcutOf } from "../grid/use-grid-keyboard.ts";
 import type { Neighbours } from "./neighbours.ts";
 import styles from "./preview.module.css";
 

@@ -15,7 +15,7 @@ import { formatPlayingTime } from "../model/playing-time.ts";
 import { isSelected } from "../model/selection.ts";
 import type { List } from "../row-source.ts";
 import { revealEntry, useSelection } from "../selection-store.ts";
-import { focusTarget } from "../use-list-focus.ts";
+import { focusTarget } from "../grid/use-list-focus.ts";
 import { SmallThumbnail } from "../../../ui/thumbnail.tsx";
 import { AudioView } from "./audio-view.tsx";
 import { useNeighbours, useSuccessor, type Neighbours } from "./neighbours.ts";
@@ -38,7 +38,9 @@ const VideoView = lazy(() => import("./video-view.tsx").then((module) => ({ defa
 const FilmOrCode = lazy(() => import("./film-or-code.tsx").then((module) => ({ default: module.FilmOrCode })));
 const FontView = lazy(() => import("./font-view.tsx").then((module) => ({ default: module.FontView })));
 
-const DetailsPanel = lazy(() => import("../details-panel.tsx").then((module) => ({ default: module.DetailsPanel })));
+const DetailsPanel = lazy(() =>
+  import("../details/details-panel.tsx").then((module) => ({ default: module.DetailsPanel })),
+);
 
 interface PreviewProps {
   readonly list: List;

@@ -7,7 +7,7 @@ import { openDialog, useOverlays } from "../../../ui/overlay-store.ts";
 import { fields, isWithin, useWindowEvent } from "../../../ui/use-window-event.ts";
 import type { DriveEntry } from "../model/entry.ts";
 import { useMay } from "../permissions.ts";
-import { shortcutOf } from "../use-grid-keyboard.ts";
+import { shortcutOf } from "../grid/use-grid-keyboard.ts";
 import { NotShown } from "./not-shown.tsx";
 import styles from "./text-frame.module.css";
 import type { LoadedText } from "./use-text.ts";

@@ -4,7 +4,7 @@ import { drive } from "../../../lib/rpc.ts";
 import { Button } from "../../../ui/button.tsx";
 import { Modal } from "../../../ui/modal.tsx";
 import { closeDialog, type OpenDialog } from "../../../ui/overlay-store.ts";
-import styles from "../drive-overlays.module.css";
+import styles from "../dialogs/drive-overlays.module.css";
 import { versionRequest } from "./file-versions.ts";
 
 /** Pins a version under a name. */

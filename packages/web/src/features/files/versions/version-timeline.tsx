@@ -12,7 +12,7 @@ import { openDialog, openMenu, type MenuItem } from "../../../ui/overlay-store.t
 import { SmallThumbnail } from "../../../ui/thumbnail.tsx";
 import { UnreadableBadge } from "../../../ui/unreadable-badge.tsx";
 import { useNow } from "../../../ui/use-now.ts";
-import panelStyles from "../details-panel.module.css";
+import panelStyles from "../details/details-panel.module.css";
 import { save } from "../download.ts";
 import type { DriveEntry } from "../model/entry.ts";
 import { may } from "../permissions.ts";

@@ -1,22 +1,22 @@
 import { Check } from "lucide-react";
 import { memo, useState, type ReactNode } from "react";
-import { formatItems, formatWhen } from "../../lib/format.ts";
-import { useMedia } from "../../ui/use-media.ts";
-import { useNow } from "../../ui/use-now.ts";
-import { useIsCut } from "./clipboard.ts";
-import { useDropTarget } from "./drag.ts";
-import { useDrive } from "./drive-store.ts";
-import { EntryLink } from "./entry-link.tsx";
+import { formatItems, formatWhen } from "../../../lib/format.ts";
+import { useMedia } from "../../../ui/use-media.ts";
+import { useNow } from "../../../ui/use-now.ts";
+import { useIsCut } from "../clipboard.ts";
+import { useDropTarget } from "../drag.ts";
+import { useDrive } from "../drive-store.ts";
+import { EntryLink } from "../entry-link.tsx";
 import styles from "./file-cell.module.css";
 import { MoreButton, sizeText, type GridItem } from "./file-row.tsx";
-import { FolderPicture } from "./folder-picture.tsx";
-import type { DriveEntry } from "./model/entry.ts";
+import { FolderPicture } from "../folder-picture.tsx";
+import type { DriveEntry } from "../model/entry.ts";
 import { RenameField } from "./rename-field.tsx";
-import { useSelection } from "./selection-store.ts";
+import { useSelection } from "../selection-store.ts";
 import { EntryMarks } from "./entry-marks.tsx";
-import { useMay } from "./permissions.ts";
-import { Picture } from "./picture.tsx";
-import { UnreadableBadge } from "../../ui/unreadable-badge.tsx";
+import { useMay } from "../permissions.ts";
+import { Picture } from "../picture.tsx";
+import { UnreadableBadge } from "../../../ui/unreadable-badge.tsx";
 
 /** An entry in the grid view. */
 export const FileCell = memo(function FileCell({

@@ -2,12 +2,12 @@ import type { TeamFolder } from "@holdfast/proto/master/v1/master";
 import { Link, useNavigate } from "@tanstack/react-router";
 import { ArrowLeft, ChevronDown, ChevronRight } from "lucide-react";
 import type { ReactNode } from "react";
-import { Button } from "../../ui/button.tsx";
-import { openMenu } from "../../ui/overlay-store.ts";
-import { useMedia } from "../../ui/use-media.ts";
-import teamStyles from "../sharing/teams.module.css";
-import crumbStyles from "./breadcrumbs.module.css";
-import type { DriveEntry } from "./model/entry.ts";
+import { Button } from "../../../ui/button.tsx";
+import { openMenu } from "../../../ui/overlay-store.ts";
+import { useMedia } from "../../../ui/use-media.ts";
+import teamStyles from "../../sharing/teams.module.css";
+import crumbStyles from "../breadcrumbs.module.css";
+import type { DriveEntry } from "../model/entry.ts";
 
 /** Switches between the user's own trash and those of the team folders that they manage. */
 export function TrashChoice({

@@ -1,22 +1,22 @@
 import { formatBytes, kindOf } from "@holdfast/base";
 import { Check, Ellipsis } from "lucide-react";
 import { memo, type ReactNode } from "react";
-import { formatMoment, formatWhen } from "../../lib/format.ts";
-import { kindColour } from "../../ui/type-tile.tsx";
-import { useNow } from "../../ui/use-now.ts";
-import { useIsCut } from "./clipboard.ts";
-import { useDropTarget } from "./drag.ts";
-import { useDrive } from "./drive-store.ts";
-import { EntryLink } from "./entry-link.tsx";
+import { formatMoment, formatWhen } from "../../../lib/format.ts";
+import { kindColour } from "../../../ui/type-tile.tsx";
+import { useNow } from "../../../ui/use-now.ts";
+import { useIsCut } from "../clipboard.ts";
+import { useDropTarget } from "../drag.ts";
+import { useDrive } from "../drive-store.ts";
+import { EntryLink } from "../entry-link.tsx";
 import styles from "./file-grid.module.css";
-import { formatSize, type DriveEntry } from "./model/entry.ts";
+import { formatSize, type DriveEntry } from "../model/entry.ts";
 import { RenameField } from "./rename-field.tsx";
-import type { EntryAction, RowInfo } from "./row-source.ts";
-import { useSelection } from "./selection-store.ts";
+import type { EntryAction, RowInfo } from "../row-source.ts";
+import { useSelection } from "../selection-store.ts";
 import { EntryMarks } from "./entry-marks.tsx";
-import { may, useMay } from "./permissions.ts";
-import { SmallThumbnail } from "../../ui/thumbnail.tsx";
-import { UnreadableBadge } from "../../ui/unreadable-badge.tsx";
+import { may, useMay } from "../permissions.ts";
+import { SmallThumbnail } from "../../../ui/thumbnail.tsx";
+import { UnreadableBadge } from "../../../ui/unreadable-badge.tsx";
 
 /** An entry in the list or the grid view. The grid handles its events by means of `data-row` and `data-part`. */
 export interface GridItem {

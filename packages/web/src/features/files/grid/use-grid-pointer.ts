@@ -1,10 +1,10 @@
 import type { DragEvent, HTMLAttributes, MouseEvent } from "react";
-import { fields, isWithin, popups, useWindowEvent } from "../../ui/use-window-event.ts";
-import { startDrag } from "./drag.ts";
-import { entriesOf } from "./drive-store.ts";
-import { entryAddress } from "./entry-link.tsx";
-import { openFolderMenu } from "./folder-menu.ts";
-import type { GridLayout } from "./model/grid-layout.ts";
+import { fields, isWithin, popups, useWindowEvent } from "../../../ui/use-window-event.ts";
+import { startDrag } from "../drag.ts";
+import { entriesOf } from "../drive-store.ts";
+import { entryAddress } from "../entry-link.tsx";
+import { openFolderMenu } from "../folder-menu.ts";
+import type { GridLayout } from "../model/grid-layout.ts";
 import {
   clear,
   emptySelection,
@@ -13,10 +13,10 @@ import {
   selectForMenu,
   selectOnly,
   toggle,
-} from "./model/selection.ts";
-import type { List } from "./row-source.ts";
-import { openSelectionMenu } from "./selected-entries.ts";
-import { changeSelection, useSelection } from "./selection-store.ts";
+} from "../model/selection.ts";
+import type { List } from "../row-source.ts";
+import { openSelectionMenu } from "../selected-entries.ts";
+import { changeSelection, useSelection } from "../selection-store.ts";
 import { extendTo } from "./use-grid-keyboard.ts";
 import { focusTarget } from "./use-list-focus.ts";
 import { useSelectionBand } from "./use-selection-band.ts";

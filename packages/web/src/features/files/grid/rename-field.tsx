@@ -1,10 +1,10 @@
 import { useEffect, useRef, useState, type KeyboardEvent, type ReactNode } from "react";
-import { stemLength } from "../../lib/format.ts";
-import { isComposing } from "../../ui/use-window-event.ts";
-import { nameProblem } from "./model/entry-name.ts";
-import type { DriveEntry } from "./model/entry.ts";
+import { stemLength } from "../../../lib/format.ts";
+import { isComposing } from "../../../ui/use-window-event.ts";
+import { nameProblem } from "../model/entry-name.ts";
+import type { DriveEntry } from "../model/entry.ts";
 import styles from "./rename-field.module.css";
-import { startRename } from "./selection-store.ts";
+import { startRename } from "../selection-store.ts";
 
 /** Edits an entry's name in place. Enter or leaving the field saves it, Esc cancels. */
 export function RenameField({ entry }: { readonly entry: DriveEntry }): ReactNode {
@@ -24,7 +24,7 @@ export function RenameField({ entry }: { readonly entry: DriveEntry }): ReactNod
     if (found !== "") return;
     isClosed.current = true;
     const row = input.current?.closest<HTMLElement>("[data-row]");
-    if (isKept) void import("./operations.ts").then(({ renameEntry }) => renameEntry(entry, name));
+    if (isKept) void import("../operations.ts").then(({ renameEntry }) => renameEntry(entry, name));
     startRename(undefined);
     row?.focus({ preventScroll: true });
   };

@@ -1,8 +1,8 @@
 import { Link2, Lock, Star, Users } from "lucide-react";
 import type { ReactNode } from "react";
-import { useDrive } from "./drive-store.ts";
+import { useDrive } from "../drive-store.ts";
 import styles from "./entry-marks.module.css";
-import type { DriveEntry } from "./model/entry.ts";
+import type { DriveEntry } from "../model/entry.ts";
 
 /** The symbols beside the name of an entry that is starred, is shared, has a link, or is locked. */
 export function EntryMarks({ entry }: { readonly entry: DriveEntry }): ReactNode {

@@ -1,8 +1,8 @@
 import { ArrowDown, ArrowUp } from "lucide-react";
 import type { ReactNode } from "react";
 import styles from "./file-grid.module.css";
-import { orderAfterClick, type EntryOrder } from "./model/entry-order.ts";
-import type { RowSource } from "./row-source.ts";
+import { orderAfterClick, type EntryOrder } from "../model/entry-order.ts";
+import type { RowSource } from "../row-source.ts";
 
 const columns = ["name", "modified", "size"] as const;
 

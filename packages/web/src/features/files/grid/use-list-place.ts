@@ -1,9 +1,9 @@
 import { useRouter } from "@tanstack/react-router";
 import { useEffect, useEffectEvent, useLayoutEffect, useState, type RefObject } from "react";
-import { entriesOf, useDrive } from "./drive-store.ts";
-import type { Selection } from "./model/selection.ts";
-import type { RowSource } from "./row-source.ts";
-import { changeSelection, revealEntry, useSelection } from "./selection-store.ts";
+import { entriesOf, useDrive } from "../drive-store.ts";
+import type { Selection } from "../model/selection.ts";
+import type { RowSource } from "../row-source.ts";
+import { changeSelection, revealEntry, useSelection } from "../selection-store.ts";
 
 /** How a list was left. */
 interface Place extends Pick<RowSource, "viewKey" | "order"> {

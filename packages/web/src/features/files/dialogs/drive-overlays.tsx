@@ -1,19 +1,19 @@
 import { useRef, useState, type FormEvent, type ReactNode } from "react";
-import { isLinkPage } from "../../lib/base-path.ts";
-import { explainFailure } from "../../lib/failure.ts";
-import { stemLength } from "../../lib/format.ts";
-import { useMutation } from "../../lib/query.ts";
-import { Button } from "../../ui/button.tsx";
-import { useChrome } from "../../ui/chrome-store.ts";
-import { Modal } from "../../ui/modal.tsx";
-import { closeDialog, type OpenDialog } from "../../ui/overlay-store.ts";
+import { isLinkPage } from "../../../lib/base-path.ts";
+import { explainFailure } from "../../../lib/failure.ts";
+import { stemLength } from "../../../lib/format.ts";
+import { useMutation } from "../../../lib/query.ts";
+import { Button } from "../../../ui/button.tsx";
+import { useChrome } from "../../../ui/chrome-store.ts";
+import { Modal } from "../../../ui/modal.tsx";
+import { closeDialog, type OpenDialog } from "../../../ui/overlay-store.ts";
 import styles from "./drive-overlays.module.css";
-import { folderName } from "./drag.ts";
-import { entriesOf } from "./drive-store.ts";
-import { nameProblem } from "./model/entry-name.ts";
-import type { DriveEntry } from "./model/entry.ts";
-import { createFolder, renameEntry } from "./operations.ts";
-import { revealEntry } from "./selection-store.ts";
+import { folderName } from "../drag.ts";
+import { entriesOf } from "../drive-store.ts";
+import { nameProblem } from "../model/entry-name.ts";
+import type { DriveEntry } from "../model/entry.ts";
+import { createFolder, renameEntry } from "../operations.ts";
+import { revealEntry } from "../selection-store.ts";
 
 export function NewFolderDialog({ parentId }: { readonly parentId: number }): ReactNode {
   return (

@@ -2,14 +2,14 @@ import { describeCheck, describeReplicas, must, type ReplicaState } from "@holdf
 import type { FileReplicas } from "@holdfast/proto/model/v1/model";
 import { ChevronDown, ShieldAlert, ShieldCheck, ShieldQuestionMark, ShieldX, type LucideIcon } from "lucide-react";
 import type { ReactNode } from "react";
-import { formatCount, formatItems } from "../../lib/format.ts";
-import { useQuery } from "../../lib/query.ts";
-import { drive } from "../../lib/rpc.ts";
-import { delay } from "../../lib/time.ts";
-import { unreadableTexts } from "../../ui/unreadable-badge.tsx";
-import { useNow } from "../../ui/use-now.ts";
+import { formatCount, formatItems } from "../../../lib/format.ts";
+import { useQuery } from "../../../lib/query.ts";
+import { drive } from "../../../lib/rpc.ts";
+import { delay } from "../../../lib/time.ts";
+import { unreadableTexts } from "../../../ui/unreadable-badge.tsx";
+import { useNow } from "../../../ui/use-now.ts";
 import styles from "./details-panel.module.css";
-import type { DriveEntry } from "./model/entry.ts";
+import type { DriveEntry } from "../model/entry.ts";
 
 const icons: Readonly<Record<ReplicaState, LucideIcon>> = {
   inline: ShieldCheck,

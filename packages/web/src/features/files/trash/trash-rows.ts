@@ -1,11 +1,11 @@
 import { safeInteger } from "@holdfast/base";
 import type { ListTrashResponse } from "@holdfast/proto/drive/v1/drive";
 import type { TrashOrigin } from "@holdfast/proto/master/v1/master";
-import { formatFolderPath, formatItems } from "../../lib/format.ts";
-import { nameFor, nameOf } from "../../lib/profile-words.ts";
-import { nowMs } from "../../lib/time.ts";
-import { useChrome } from "../../ui/chrome-store.ts";
-import type { ListingPage } from "./listing.tsx";
+import { formatFolderPath, formatItems } from "../../../lib/format.ts";
+import { nameFor, nameOf } from "../../../lib/profile-words.ts";
+import { nowMs } from "../../../lib/time.ts";
+import { useChrome } from "../../../ui/chrome-store.ts";
+import type { ListingPage } from "../listing.tsx";
 
 const dayMs = 24 * 3_600_000;
 

@@ -1,9 +1,9 @@
 import { useEffect, useRef, type MouseEvent } from "react";
 import styles from "./file-grid.module.css";
-import { rowsInBox, type Box, type GridLayout } from "./model/grid-layout.ts";
-import { emptySelection, selectMore } from "./model/selection.ts";
-import type { RowSource } from "./row-source.ts";
-import { changeSelection, useSelection } from "./selection-store.ts";
+import { rowsInBox, type Box, type GridLayout } from "../model/grid-layout.ts";
+import { emptySelection, selectMore } from "../model/selection.ts";
+import type { RowSource } from "../row-source.ts";
+import { changeSelection, useSelection } from "../selection-store.ts";
 import { scrollingArea } from "./use-list-place.ts";
 
 /** A shorter way is a click. */
