@@ -33,9 +33,9 @@ import {
 } from "../../../packages/trust/src/index.ts";
 
 const routes: Readonly<Record<string, Route>> = {
-  lean: { connection: "lean", isMultiplexed: false },
+  http2: { connection: "http2", isMultiplexed: false },
   "grpc-js": { connection: "grpcJs", isMultiplexed: false },
-  "lean, shared": { connection: "lean", isMultiplexed: true },
+  "http2, shared": { connection: "http2", isMultiplexed: true },
   "grpc-js, shared": { connection: "grpcJs", isMultiplexed: true },
 };
 const clusterId = "c1".repeat(16);

@@ -9,9 +9,9 @@ import type { Route } from "./routes.ts";
 
 // The server of grpc-js needs certificates, so its turn is in packages/trust.
 describe.each<readonly [string, Route]>([
-  ["a stream for each call", { connection: "lean", isMultiplexed: false }],
-  ["the shared stream", { connection: "lean", isMultiplexed: true }],
-  ["grpc-js to the lean server", { connection: "grpcJs", isMultiplexed: false }],
+  ["a stream for each call", { connection: "http2", isMultiplexed: false }],
+  ["the shared stream", { connection: "http2", isMultiplexed: true }],
+  ["grpc-js to the HTTP/2 server", { connection: "grpcJs", isMultiplexed: false }],
 ])("%s", (name, route) => {
   networkContract(name, async () => {
     const [server, client] = [createTestNetwork(), createTestNetwork({ route })];
@@ -56,5 +56,5 @@ test("questions and small chunks share a stream, large chunks have their own, an
   await collect(data.readChunk(read(1), { dataBytes: 1024 * 1024 }));
   await collect(data.readChunk(read(1)));
   await network.client(FleetQueryService, listener.address).getFleet(create(GetFleetRequestSchema));
-  expect(["multiplexed", "leanBulk", "grpcJs"].map(callCount)).toEqual([2, 2, 1]);
+  expect(["multiplexed", "http2Bulk", "grpcJs"].map(callCount)).toEqual([2, 2, 1]);
 });

@@ -11,7 +11,7 @@ import { DirectClient } from "./direct/direct-client.ts";
 import { LocalListener } from "./direct/local-listener.ts";
 import { Dispatcher, type DispatcherOptions } from "./dispatcher.ts";
 import { GrpcJsConnection } from "./grpc-js/grpc-js-client.ts";
-import { LeanConnection } from "./lean/lean-client.ts";
+import { Http2Connection } from "./http2/http2-client.ts";
 import { MultiplexClient } from "./multiplex/multiplex-client.ts";
 import { listenRemotely } from "./remote-listener.ts";
 import { routingOf, type Route } from "./routes.ts";
@@ -44,9 +44,9 @@ class Connections {
 
   constructor(server: RemoteServer, options: GrpcNetworkOptions) {
     const { clock, timers } = options;
-    const lean = new LeanConnection(server, timers);
-    const grpcJs = new GrpcJsConnection(server, { clock, timers, reach: () => lean.reach() });
-    this.#byName = { lean, leanBulk: new LeanConnection(server, timers), grpcJs };
+    const http2 = new Http2Connection(server, timers);
+    const grpcJs = new GrpcJsConnection(server, { clock, timers, reach: () => http2.reach() });
+    this.#byName = { http2, http2Bulk: new Http2Connection(server, timers), grpcJs };
     this.#options = options;
   }
 

@@ -5,7 +5,7 @@ import type { Listener } from "../network.ts";
 import type { Dispatcher, DispatcherOptions } from "./dispatcher.ts";
 import { grpcJsServerName } from "./grpc-js/grpc-js-options.ts";
 import { GrpcJsServer } from "./grpc-js/grpc-js-server.ts";
-import { LeanServer } from "./lean/lean-server.ts";
+import { Http2Server } from "./http2/http2-server.ts";
 import type { NetworkSecurity } from "./network-security.ts";
 
 /** How long `close` waits for the last responses to be sent before it destroys the sockets. */
@@ -13,7 +13,7 @@ const lastAnswersMs = 200;
 
 /**
  * Serves other processes on one port. A connection goes to grpc-js if the client asks for it by the server name of
- * TLS and has a certificate of the cluster. All others go to the lean server, which can say why it refuses a call.
+ * TLS and has a certificate of the cluster. All others go to the HTTP/2 server, which can say why it refuses a call.
  * Errors: `precondition` if the address cannot be used.
  */
 export async function listenRemotely(
@@ -21,7 +21,7 @@ export async function listenRemotely(
   dispatcher: Dispatcher,
   ports: DispatcherOptions,
 ): Promise<Listener> {
-  const lean = new LeanServer(dispatcher, ports);
+  const http2 = new Http2Server(dispatcher, ports);
   let grpcJs: GrpcJsServer | undefined;
   let closing: Promise<void> | undefined;
   const sockets = new Set<Socket>();
@@ -32,19 +32,21 @@ export async function listenRemotely(
   const acceptSecure = (socket: TLSSocket): void => {
     track(socket);
     if (closing !== undefined) socket.destroy();
-    else if (socket.servername !== grpcJsServerName || !socket.authorized) lean.accept(socket);
+    else if (socket.servername !== grpcJsServerName || !socket.authorized) http2.accept(socket);
     else (grpcJs ??= new GrpcJsServer(dispatcher, ports)).accept(socket);
   };
   const { security } = dispatcher;
   const server =
-    security === undefined ? createServer((socket) => lean.accept(socket)) : createSecureServer(security, acceptSecure);
+    security === undefined
+      ? createServer((socket) => http2.accept(socket))
+      : createSecureServer(security, acceptSecure);
   server.on("connection", track);
 
   /** Stops accepting connections. Calls in progress have `graceMs` to finish, and then fail with `unavailable`. */
   const close = async (graceMs: number): Promise<void> => {
     const closed = new Promise<void>((resolve) => server.close(() => resolve()));
     dispatcher.drain();
-    lean.drain();
+    http2.drain();
     grpcJs?.drain();
     const ending = ports.timers.after(graceMs, () => dispatcher.abortCalls());
     const destroying = ports.timers.after(graceMs + lastAnswersMs, () => {

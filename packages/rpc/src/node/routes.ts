@@ -3,14 +3,14 @@ import type { DescMethod } from "@bufbuild/protobuf";
 /** How a call travels to another process (docs/internals/adr/0051-hot-calls-share-a-stream.md). */
 export interface Route {
   /** Our own gRPC on `node:http2`, the same on a connection for file data, or `@grpc/grpc-js`. */
-  readonly connection: "lean" | "leanBulk" | "grpcJs";
+  readonly connection: "http2" | "http2Bulk" | "grpcJs";
   /** Whether the call is multiplexed onto the connection's shared stream, instead of opening its own stream. */
   readonly isMultiplexed: boolean;
 }
 
-const hot: Route = { connection: "lean", isMultiplexed: true };
-const steady: Route = { connection: "lean", isMultiplexed: false };
-const bulk: Route = { connection: "leanBulk", isMultiplexed: false };
+const hot: Route = { connection: "http2", isMultiplexed: true };
+const steady: Route = { connection: "http2", isMultiplexed: false };
+const bulk: Route = { connection: "http2Bulk", isMultiplexed: false };
 const rare: Route = { connection: "grpcJs", isMultiplexed: false };
 
 /** The route of each method or service. Anything that is not listed takes the route `rare`. */

@@ -111,7 +111,7 @@ const poll = (party: Party, address: string): Promise<unknown> =>
   party.network.client(FleetService, address).pollDrills(create(PollDrillsRequestSchema), { timeoutMs: 10_000 });
 
 describe.each([
-  { way: "on streams of their own", route: { connection: "lean", isMultiplexed: false } },
+  { way: "on streams of their own", route: { connection: "http2", isMultiplexed: false } },
   { way: "by grpc-js", route: { connection: "grpcJs", isMultiplexed: false } },
   { way: "within a process", route: undefined },
 ] as const)("calls $way", ({ route }) => {
@@ -209,7 +209,7 @@ describe.each([
 });
 
 test("each call on a shared stream is checked: its role, and whether its node has been removed since", async () => {
-  routing = { hasDirectCalls: false, route: { connection: "lean", isMultiplexed: true } };
+  routing = { hasDirectCalls: false, route: { connection: "http2", isMultiplexed: true } };
   const world = await World.create();
   const master = await world.party("master", "1");
   const node = await world.party("node", nodeUuid);
@@ -250,12 +250,12 @@ test("one port serves by grpc-js those who name it and have a certificate, with 
     return undefined;
   };
   // The two servers differ in this setting.
-  const [lean, grpcJs] = [256 * 1024, 1024 * 1024];
+  const [http2, grpcJs] = [256 * 1024, 1024 * 1024];
   const certified = { cert: own.certificate, key: own.privateKey };
   const named = { servername: "grpc-js.holdfast.invalid" };
   expect(await frameBytesOf({ ...certified, ...named })).toBe(grpcJs);
-  expect(await frameBytesOf(certified)).toBe(lean);
-  expect(await frameBytesOf(named)).toBe(lean);
+  expect(await frameBytesOf(certified)).toBe(http2);
+  expect(await frameBytesOf(named)).toBe(http2);
 });
 
 describe("without encryption", () => {

@@ -15,7 +15,7 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import { createTestNetwork, untilMultiplexed } from "../../../test/test-network.ts";
 import { dataFrame, failure, served, stat, type DataHandlers } from "../../contract/network-harness.ts";
 import { fromWireError } from "../../errors/wire-error.ts";
-import { frameMessage } from "../lean/message-frames.ts";
+import { frameMessage } from "../http2/message-frames.ts";
 
 const statPath = "/holdfast.chunk.v1.ChunkControlService/StatChunk";
 const writePath = "/holdfast.chunk.v1.ChunkDataService/WriteChunk";
@@ -31,7 +31,7 @@ describe("the server of a shared stream", () => {
       signal.addEventListener("abort", () => answers.end());
       return answers;
     };
-    const { network } = createTestNetwork({ route: { connection: "lean", isMultiplexed: false } });
+    const { network } = createTestNetwork({ route: { connection: "http2", isMultiplexed: false } });
     const listener = await network.listen("127.0.0.1:0", served({ writeChunk }));
     onTestFinished(() => network.close().then(() => listener.close()));
     const requests = new AsyncQueue<MultiplexRequest>();

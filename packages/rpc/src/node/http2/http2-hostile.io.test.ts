@@ -26,12 +26,12 @@ beforeEach(() => {
     metrics: createMetrics(),
     isTrustedNetwork: true,
     hasDirectCalls: false,
-    route: { connection: "lean", isMultiplexed: false },
+    route: { connection: "http2", isMultiplexed: false },
   });
 });
 afterEach(() => network.close());
 
-describe("a lean server", () => {
+describe("an HTTP/2 server", () => {
   let listener: Listener;
   let session: ClientHttp2Session;
   let answered = 0;
@@ -116,7 +116,7 @@ describe("a lean server", () => {
   });
 });
 
-describe("a lean client", () => {
+describe("an HTTP/2 client", () => {
   /** Starts a server that answers with `respond`, and returns the client's error. */
   const against = async (respond: (stream: ServerHttp2Stream) => void): Promise<HoldfastError | undefined> => {
     const server = createServer();

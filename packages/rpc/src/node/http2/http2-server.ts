@@ -22,7 +22,7 @@ import { parseTimeout } from "./timeout-header.ts";
 const discardRequestsMs = 1_000;
 
 /** Serves gRPC directly on `node:http2`. It does not listen itself: the caller passes it accepted connections. */
-export class LeanServer {
+export class Http2Server {
   readonly #server = createServer({ settings: http2Settings, maxSessionMemory: sessionMemoryMb });
   readonly #sessions = new Set<ServerHttp2Session>();
 
@@ -38,7 +38,7 @@ export class LeanServer {
         if (!dispatcher.paths.has(path)) return refuseUnknown(stream);
         const given = headers[requestIdHeader];
         const requestId = typeof given === "string" && given !== "" ? given : toHex(random.bytes(8));
-        dispatcher.accept(path, new LeanServerCall(stream, headers, { ...client, requestId, timers }), peer);
+        dispatcher.accept(path, new Http2ServerCall(stream, headers, { ...client, requestId, timers }), peer);
       });
       configureSession(session, timers);
     });
@@ -69,7 +69,7 @@ interface CallInfo {
   readonly caller: PeerIdentity | undefined;
 }
 
-class LeanServerCall implements RemoteCall {
+class Http2ServerCall implements RemoteCall {
   readonly requestId: string;
   readonly peer: string;
   readonly caller: PeerIdentity | undefined;

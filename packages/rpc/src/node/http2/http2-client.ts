@@ -20,11 +20,11 @@ import { http2Settings, sessionMemoryMb, configureSession } from "./session-sett
 import { formatTimeout } from "./timeout-header.ts";
 
 /** A gRPC client directly on `node:http2`. It connects at the first call, and again after a failure. */
-export class LeanConnection implements WireTransport {
+export class Http2Connection implements WireTransport {
   readonly codec = wireCodec;
   readonly #server: RemoteServer;
   readonly #timers: Timers;
-  readonly #calls = new Set<LeanClientCall>();
+  readonly #calls = new Set<Http2ClientCall>();
   #session: ClientHttp2Session | undefined;
 
   constructor(server: RemoteServer, timers: Timers) {
@@ -56,7 +56,7 @@ export class LeanConnection implements WireTransport {
       [requestIdHeader]: open.requestId,
       ...(open.timeoutMs === undefined ? {} : { "grpc-timeout": formatTimeout(open.timeoutMs) }),
     });
-    const call = new LeanClientCall(stream, open, this.#timers);
+    const call = new Http2ClientCall(stream, open, this.#timers);
     this.#calls.add(call);
     stream.on("close", () => this.#calls.delete(call));
     return call;
@@ -96,7 +96,7 @@ export class LeanConnection implements WireTransport {
   }
 }
 
-class LeanClientCall implements ClientCall {
+class Http2ClientCall implements ClientCall {
   readonly #stream: ClientHttp2Stream;
   readonly #channel: MessageChannel;
   #unwatch: (() => void) | undefined;
