@@ -320,6 +320,9 @@ importers:
       '@holdfast/observability':
         specifier: workspace:*
         version: link:../packages/observability
+      '@holdfast/previews':
+        specifier: workspace:*
+        version: link:../packages/previews
       '@holdfast/proto':
         specifier: workspace:*
         version: link:../packages/proto
@@ -332,9 +335,6 @@ importers:
       '@holdfast/tests-conformance':
         specifier: workspace:*
         version: link:../tests/conformance
-      '@holdfast/thumbnails':
-        specifier: workspace:*
-        version: link:../packages/thumbnails
       sharp:
         specifier: 'catalog:'
         version: 0.35.6(@types/node@26.6.6)
@@ -439,6 +439,9 @@ importers:
       '@holdfast/observability':
         specifier: workspace:*
         version: link:../observability
+      '@holdfast/previews':
+        specifier: workspace:*
+        version: link:../previews
       '@holdfast/proto':
         specifier: workspace:*
         version: link:../proto
@@ -448,9 +451,6 @@ importers:
       '@holdfast/runtime':
         specifier: workspace:*
         version: link:../runtime
-      '@holdfast/thumbnails':
-        specifier: workspace:*
-        version: link:../thumbnails
       '@holdfast/trust':
         specifier: workspace:*
         version: link:../trust
@@ -540,6 +540,63 @@ importers:
       '@holdfast/runtime':
         specifier: workspace:*
         version: link:../runtime
+
+  packages/previews:
+    dependencies:
+      '@e965/xlsx':
+        specifier: 'catalog:'
+        version: 0.20.3
+      '@firecrawl/anydoc-wasm':
+        specifier: 'catalog:'
+        version: 0.2.4
+      '@holdfast/base':
+        specifier: workspace:*
+        version: link:../base
+      '@holdfast/observability':
+        specifier: workspace:*
+        version: link:../observability
+      '@holdfast/runtime':
+        specifier: workspace:*
+        version: link:../runtime
+      '@holdfast/text':
+        specifier: workspace:*
+        version: link:../text
+      '@hyzyla/pdfium':
+        specifier: 'catalog:'
+        version: 2.1.13
+      '@imagemagick/magick-wasm':
+        specifier: 'catalog:'
+        version: 0.0.43
+      '@jsquash/jxl':
+        specifier: 'catalog:'
+        version: 1.3.0
+      '@napi-rs/canvas':
+        specifier: 'catalog:'
+        version: 1.2.1
+      '@silurus/ooxml':
+        specifier: 'catalog:'
+        version: 0.90.2
+      htmlparser2:
+        specifier: 'catalog:'
+        version: 12.0.0
+      libheif-js:
+        specifier: 'catalog:'
+        version: 1.23.2
+      mediabunny:
+        specifier: 'catalog:'
+        version: 1.64.0
+      music-metadata:
+        specifier: 'catalog:'
+        version: 12.1.0
+      postal-mime:
+        specifier: 'catalog:'
+        version: 4.2.1
+      sharp:
+        specifier: 'catalog:'
+        version: 0.35.6(@types/node@26.6.6)
+      word-extractor:
+        specifier: 'catalog:'
+        version: 1.0.4
 
   packages/proto:
     dependencies:
@@ -659,63 +716,6 @@ importers:
       jschardet:
         specifier: 'catalog:'
         version: 4.1.0
-
-  packages/thumbnails:
-    dependencies:
-      '@e965/xlsx':
-        specifier: 'catalog:'
-        version: 0.20.3
-      '@firecrawl/anydoc-wasm':
-        specifier: 'catalog:'
-        version: 0.2.4
-      '@holdfast/base':
-        specifier: workspace:*
-        version: link:../base
-      '@holdfast/observability':
-        specifier: workspace:*
-        version: link:../observability
-      '@holdfast/runtime':
-        specifier: workspace:*
-        version: link:../runtime
-      '@holdfast/text':
-        specifier: workspace:*
-        version: link:../text
-      '@hyzyla/pdfium':
-        specifier: 'catalog:'
-        version: 2.1.13
-      '@imagemagick/magick-wasm':
-        specifier: 'catalog:'
-        version: 0.0.43
-      '@jsquash/jxl':
-        specifier: 'catalog:'
-        version: 1.3.0
-      '@napi-rs/canvas':
-        specifier: 'catalog:'
-        version: 1.2.1
-      '@silurus/ooxml':
-        specifier: 'catalog:'
-        version: 0.90.2
-      htmlparser2:
-        specifier: 'catalog:'
-        version: 12.0.0
-      libheif-js:
-        specifier: 'catalog:'
-        version: 1.23.2
-      mediabunny:
-        specifier: 'catalog:'
-        version: 1.64.0
-      music-metadata:
-        specifier: 'catalog:'
-        version: 12.1.0
-      postal-mime:
-        specifier: 'catalog:'
-        version: 4.2.1
-      sharp:
-        specifier: 'catalog:'
-        version: 0.35.6(@types/node@26.6.6)
-      word-extractor:
-        specifier: 'catalog:'
-        version: 1.0.4
 
   packages/trust:
     dependencies:

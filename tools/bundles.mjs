@@ -19,9 +19,9 @@ const sourceOf = (name) =>
  * run in its own process: they are in its bundle, so that no module is loaded twice. With `leavesLibraries` those of its
  * own package stay where they are, beside their native code and WebAssembly.
  */
-export const programs = [...roles, "cli", "supervisor", "recovery", "thumbnails"].map((name) => ({
+export const programs = [...roles, "cli", "supervisor", "recovery", "previews"].map((name) => ({
   source: sourceOf(name),
-  leavesLibraries: name === "thumbnails",
+  leavesLibraries: name === "previews",
   embedded: name === "supervisor" ? roles.map(sourceOf) : [],
   folder: path.join(root, "node_modules/.cache/bundles", name),
 }));

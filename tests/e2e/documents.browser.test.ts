@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import { signIn as signInToEdge } from "@holdfast/tests-conformance";
 import type { Browser } from "playwright-core";
 import { afterAll, beforeAll, beforeEach, describe, expect, inject, test } from "vitest";
-import { openThumbnailsForTest } from "../../packages/thumbnails/src/testing/thumbnails-for-test.ts";
+import { openThumbnailsForTest } from "../../packages/previews/src/testing/thumbnails-for-test.ts";
 import { guest, startPageCluster } from "../../packages/web/dev/cluster.ts";
 import { axeFindings } from "./src/accessibility.ts";
 import { goWithin, launchBrowser, mustSkipBrowser, openVisitor, rowOf, signIn, type Visitor } from "./src/browser.ts";

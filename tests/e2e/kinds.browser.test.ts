@@ -3,11 +3,11 @@ import path from "node:path";
 import { type EdgeClient, signIn } from "@holdfast/tests-conformance";
 import type { Browser, Locator, Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, describe, expect, inject, test } from "vitest";
-import { threePages } from "../../packages/thumbnails/src/testing/files-of-each-kind.ts";
+import { threePages } from "../../packages/previews/src/testing/files-of-each-kind.ts";
 import {
   openThumbnailsForTest,
   type ThumbnailsForTest,
-} from "../../packages/thumbnails/src/testing/thumbnails-for-test.ts";
+} from "../../packages/previews/src/testing/thumbnails-for-test.ts";
 import { guest, startPageCluster } from "../../packages/web/dev/cluster.ts";
 import { axeFindings } from "./src/accessibility.ts";
 import { goWithin, launchBrowser, mustSkipBrowser, openVisitor, signInByCookie } from "./src/browser.ts";
@@ -75,7 +75,7 @@ describe.skipIf(mustSkipBrowser("kinds"))("each kind of file is shown", () => {
       const address = await page.evaluate(paint, { quarters, type: `image/${path.extname(name).slice(1)}` });
       return Buffer.from(address.slice(address.indexOf(",") + 1), "base64");
     }
-    const folders = ["media", "../../packages/thumbnails/testdata"];
+    const folders = ["media", "../../packages/previews/testdata"];
     return Promise.any(folders.map((folder) => readFile(path.join(import.meta.dirname, folder, name))));
   }
 

@@ -8,8 +8,8 @@ import { silentLogger } from "@holdfast/observability";
 import { accountClient } from "@holdfast/base";
 import { createMetrics } from "@holdfast/observability/node";
 import { createNodeClock, createNodeTimers } from "@holdfast/runtime/node";
-import type { Thumbnails, ThumbnailSource } from "@holdfast/thumbnails";
-import { openThumbnails } from "@holdfast/thumbnails/node";
+import type { Thumbnails, ThumbnailSource } from "@holdfast/previews";
+import { openThumbnails } from "@holdfast/previews/node";
 import sharp from "sharp";
 import type { Measurement } from "../measurement.ts";
 

@@ -5,7 +5,7 @@ import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { promisify } from "node:util";
 import { type EdgeClient, signInAsNewUser } from "@holdfast/tests-conformance";
-import { docxOf, run } from "../../../packages/thumbnails/src/testing/documents.ts";
+import { docxOf, run } from "../../../packages/previews/src/testing/documents.ts";
 import type { Lan } from "../../../tests/chaos/src/cluster/lan.ts";
 import { cpuMsOf, memoryOf } from "../process-tree.ts";
 import { describeMachine, describeSteal } from "../report.ts";

@@ -1,4 +1,4 @@
-import { noThumbnails } from "@holdfast/thumbnails";
+import { noThumbnails } from "@holdfast/previews";
 import { beforeAll, beforeEach, expect, test } from "vitest";
 import { once } from "./fs/incoming-bytes.ts";
 import type { Caller } from "./fs/caller.ts";

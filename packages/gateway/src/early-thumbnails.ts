@@ -3,7 +3,7 @@ import { create } from "@bufbuild/protobuf";
 import type { Logger } from "@holdfast/observability";
 import { GetEntryRequestSchema } from "@holdfast/proto/master/v1/master";
 import type { Random, Timers } from "@holdfast/runtime";
-import type { Thumbnails } from "@holdfast/thumbnails";
+import type { Thumbnails } from "@holdfast/previews";
 import { clientOf, type Caller } from "./fs/caller.ts";
 import type { StoredNote } from "./fs/deps.ts";
 import type { FileSystem } from "./fs/file-system.ts";

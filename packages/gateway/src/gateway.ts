@@ -1,5 +1,5 @@
 import type { Clock, Random } from "@holdfast/runtime";
-import type { Thumbnails } from "@holdfast/thumbnails";
+import type { Thumbnails } from "@holdfast/previews";
 import type { ClusterMetrics } from "./admin/cluster-metrics.ts";
 import type { Fleet } from "./admin/fleet.ts";
 import type { LocalNodes } from "./admin/local-nodes.ts";

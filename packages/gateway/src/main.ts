@@ -15,7 +15,7 @@ import {
   runMain,
   shownHost,
 } from "@holdfast/runtime/node";
-import { openThumbnails } from "@holdfast/thumbnails/node";
+import { openThumbnails } from "@holdfast/previews/node";
 import type { Supervisor } from "./admin/local-nodes.ts";
 import { createOutboxFile } from "./admin/node/outbox-file.ts";
 import { createArgon2PasswordHasher } from "./auth/node/argon2-password-hasher.ts";

@@ -3,7 +3,7 @@ import { createFileBytes, createMasterClient, type OwnMachine } from "@holdfast/
 import type { Logger, Metrics } from "@holdfast/observability";
 import type { Network } from "@holdfast/rpc";
 import type { Clock, Random, Timers } from "@holdfast/runtime";
-import { noThumbnails, type Thumbnails } from "@holdfast/thumbnails";
+import { noThumbnails, type Thumbnails } from "@holdfast/previews";
 import { createClusterMetrics } from "./admin/cluster-metrics.ts";
 import { createFleet } from "./admin/fleet.ts";
 import { createLocalNodes, type LocalNodes, type Supervisor } from "./admin/local-nodes.ts";

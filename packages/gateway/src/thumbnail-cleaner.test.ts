@@ -1,6 +1,6 @@
 import { must } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
-import { noThumbnails, type CachedOrigins, type Origin } from "@holdfast/thumbnails";
+import { noThumbnails, type CachedOrigins, type Origin } from "@holdfast/previews";
 import { expect, test } from "vitest";
 import { once } from "./fs/incoming-bytes.ts";
 import { thumbnailSourceOf } from "./http/answer-thumbnail.ts";

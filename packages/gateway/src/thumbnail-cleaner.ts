@@ -2,7 +2,7 @@ import { create } from "@bufbuild/protobuf";
 import { isHoldfastError } from "@holdfast/base";
 import { ListFileVersionsRequestSchema, type WatchResponse } from "@holdfast/proto/master/v1/master";
 import { OnDemandWork, untilWoken } from "@holdfast/runtime";
-import type { CachedOrigins, Origin } from "@holdfast/thumbnails";
+import type { CachedOrigins, Origin } from "@holdfast/previews";
 import type { FileSystemDeps } from "./fs/deps.ts";
 import { whoMayHaveLostFiles } from "./fs/lost-files.ts";
 

@@ -6,7 +6,7 @@ import { type EdgeClient, signIn } from "./edge-client.ts";
 import { type LocalCluster, separateProcesses, smallestCluster, startLocalCluster } from "./local-cluster.ts";
 import { waitFor } from "./wait-for.ts";
 
-const testdata = path.resolve(import.meta.dirname, "../../../packages/thumbnails/testdata");
+const testdata = path.resolve(import.meta.dirname, "../../../packages/previews/testdata");
 
 let cluster: LocalCluster;
 let ada: EdgeClient;

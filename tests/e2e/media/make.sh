@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Makes the files of this folder that tests don't write themselves: the test picture of packages/thumbnails (red, green, blue
+# Makes the files of this folder that tests don't write themselves: the test picture of packages/previews (red, green, blue
 # and yellow quarters) and a font of one letter. Needs ffmpeg, ImageMagick and Python's fonttools; run it when a file has to
 # change. All of it is ours.
 set -euo pipefail
@@ -8,8 +8,8 @@ made=$(mktemp -d)
 trap 'rm -rf "$made"' EXIT
 node --input-type=module -e '
   import { writeFile } from "node:fs/promises";
-  import { filesOfEachKind } from "../../../packages/thumbnails/src/testing/files-of-each-kind.ts";
-  import { quadrants } from "../../../packages/thumbnails/src/testing/quadrants.ts";
+  import { filesOfEachKind } from "../../../packages/previews/src/testing/files-of-each-kind.ts";
+  import { quadrants } from "../../../packages/previews/src/testing/quadrants.ts";
   const [, folder] = process.argv;
   await quadrants(320, 240).png().toFile(`${folder}/small.png`);
   await writeFile("photo.dng", await filesOfEachKind.find(({ name }) => name === "photo.dng").make());

@@ -9,7 +9,7 @@ import { DriveService } from "@holdfast/proto/drive/v1/drive";
 import { GetSealingKeysRequestSchema, GetSealingKeysResponseSchema } from "@holdfast/proto/master/v1/master";
 import { LinkState, type Link } from "@holdfast/proto/model/v1/link";
 import { LinkAdminService, LinkService, type CreateLinkRequestSchema } from "@holdfast/proto/sharing/v1/links";
-import { noThumbnails } from "@holdfast/thumbnails";
+import { noThumbnails } from "@holdfast/previews";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { createEncryptor } from "../auth/encryptor.ts";
 import { LinkSecrets } from "../auth/link-secrets.ts";

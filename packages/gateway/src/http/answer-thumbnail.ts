@@ -1,5 +1,5 @@
 import { kindOf } from "@holdfast/base";
-import type { Outcome, Thumbnails, ThumbnailSource, Wanted } from "@holdfast/thumbnails";
+import type { Outcome, Thumbnails, ThumbnailSource, Wanted } from "@holdfast/previews";
 import type { OpenFile } from "../fs/read-file.ts";
 import { clusterPartOf, evaluateConditions } from "./conditional.ts";
 import { inlinePolicyOf } from "./content-type.ts";

@@ -1,6 +1,6 @@
 import { isHoldfastError, systemClient, toHex, type HoldfastError } from "@holdfast/base";
 import { linkAbort, type Timer } from "@holdfast/runtime";
-import { parseDocumentText, searchableText, type Outcome, type Priority } from "@holdfast/thumbnails";
+import { parseDocumentText, searchableText, type Outcome, type Priority } from "@holdfast/previews";
 import type { Caller } from "../fs/caller.ts";
 import { openFile } from "../fs/read-file.ts";
 import { Requester } from "../fs/requester.ts";

@@ -1,4 +1,4 @@
-import type { Thumbnails } from "@holdfast/thumbnails";
+import type { Thumbnails } from "@holdfast/previews";
 
 /** Gives every file a thumbnail, which is its name. It reads no bytes, as if all thumbnails were cached. */
 export const namesAsThumbnails: Thumbnails = {

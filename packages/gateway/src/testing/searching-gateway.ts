@@ -7,7 +7,7 @@ import { createMetrics, silentLogger } from "@holdfast/observability";
 import { IndexState, type SearchRequestSchema, type SearchResponse } from "@holdfast/proto/drive/v1/drive";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { createNodeTimers } from "@holdfast/runtime/node";
-import type { DocumentText, Thumbnails } from "@holdfast/thumbnails";
+import type { DocumentText, Thumbnails } from "@holdfast/previews";
 import { once } from "../fs/incoming-bytes.ts";
 import type { Caller } from "../fs/caller.ts";
 import { openSearchIndex } from "../search/node/index-folder.ts";

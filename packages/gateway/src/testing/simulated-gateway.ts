@@ -5,7 +5,7 @@ import { createMetrics, silentLogger, type Logger, type Metrics } from "@holdfas
 import { GetClusterStatusRequestSchema } from "@holdfast/proto/master/v1/master";
 import { Liveness } from "@holdfast/proto/model/v1/model";
 import { createSimWorld, followRealTime, type RealTime, type SimProcess, type SimWorld } from "@holdfast/runtime/sim";
-import type { Thumbnails } from "@holdfast/thumbnails";
+import type { Thumbnails } from "@holdfast/previews";
 import { SimulatedCluster } from "../../../../tests/simulation/src/world/simulated-cluster.ts";
 import { createLocalNodes, type LocalNodes } from "../admin/local-nodes.ts";
 import type { OutboxFile } from "../admin/outbox.ts";

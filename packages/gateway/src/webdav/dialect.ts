@@ -3,7 +3,7 @@ import type { HoldfastError } from "@holdfast/base";
 import type { DeadProperty } from "@holdfast/proto/master/v1/master";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import type { Clock } from "@holdfast/runtime";
-import type { Thumbnails } from "@holdfast/thumbnails";
+import type { Thumbnails } from "@holdfast/previews";
 import type { Caller } from "../fs/caller.ts";
 import type { FileHasher } from "../fs/file-hasher.ts";
 import type { Attributes, FileSystem } from "../fs/file-system.ts";

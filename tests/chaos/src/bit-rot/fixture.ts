@@ -29,7 +29,7 @@ export interface Fixture {
   readonly thumbnail: { readonly entryId: bigint; readonly sha256: string };
 }
 
-const picturePath = path.resolve(import.meta.dirname, "../../../../packages/thumbnails/testdata/photo.avif");
+const picturePath = path.resolve(import.meta.dirname, "../../../../packages/previews/testdata/photo.avif");
 const everySecond = ["--backup-interval-seconds", "1"];
 const timeoutMs = 120_000;
 

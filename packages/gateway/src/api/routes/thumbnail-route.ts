@@ -1,5 +1,5 @@
 import { HoldfastError } from "@holdfast/base";
-import type { FailureReason, Wanted } from "@holdfast/thumbnails";
+import type { FailureReason, Wanted } from "@holdfast/previews";
 import type { Gateway } from "../../gateway.ts";
 import { answerThumbnail } from "../../http/answer-thumbnail.ts";
 import { sendJson } from "../../http/error-response.ts";

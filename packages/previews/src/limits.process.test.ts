@@ -63,7 +63,7 @@ async function workerPids(): Promise<readonly number[]> {
   const children = await readFile(`/proc/self/task/${process.pid}/children`, "utf8");
   const pids = children.trim().split(" ").map(Number);
   const commands = await Promise.all(pids.map((pid) => readFile(`/proc/${pid}/cmdline`, "utf8").catch(() => "")));
-  return pids.filter((_, index) => commands[index]?.includes("thumbnails/src/main.ts"));
+  return pids.filter((_, index) => commands[index]?.includes("previews/src/main.ts"));
 }
 
 test("no process gets files of two owners", async () => {
