@@ -4,4 +4,5 @@ modules:
 lint:
   use: [STANDARD]
 breaking:
-  use: [FILE]
+  # Like FILE, except that a message may move to another file of its package, which changes nothing on the wire.
+  use: [PACKAGE]

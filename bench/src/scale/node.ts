@@ -17,7 +17,7 @@ import {
   HeartbeatRequestSchema,
   type HeartbeatRequest,
   type HeartbeatResponse,
-} from "@holdfast/proto/master/v1/master";
+} from "@holdfast/proto/master/v1/nodes";
 import type { Network } from "@holdfast/rpc";
 
 const bucketCount = 256;

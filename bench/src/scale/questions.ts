@@ -15,13 +15,9 @@ import {
   OverviewService,
   type GetOverviewResponse,
 } from "@holdfast/proto/machines/v1/machines";
-import {
-  FleetService,
-  GetClusterStatusRequestSchema,
-  PollDrillsRequestSchema,
-  QueryService,
-  type GetClusterStatusResponse,
-} from "@holdfast/proto/master/v1/master";
+import { FleetService, PollDrillsRequestSchema } from "@holdfast/proto/master/v1/nodes";
+import { QueryService } from "@holdfast/proto/master/v1/queries";
+import { GetClusterStatusRequestSchema, type GetClusterStatusResponse } from "@holdfast/proto/master/v1/status";
 import { scaleNodeUuid } from "@holdfast/master/testing/scale";
 import { createGrpcNetwork } from "@holdfast/rpc/node";
 import { createNodeClock, createNodeRandom, createNodeTimers } from "@holdfast/runtime/node";

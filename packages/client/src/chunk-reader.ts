@@ -9,8 +9,8 @@ import {
   ReadChunkRequestSchema,
   ReadExtentRequestSchema,
 } from "@holdfast/proto/chunk/v1/chunk";
-import { ReportBadReplicaSchema } from "@holdfast/proto/master/v1/master";
-import type { ChunkLayout, ChunkPlace } from "@holdfast/proto/master/v1/master";
+import { ReportBadReplicaSchema } from "@holdfast/proto/master/v1/content";
+import type { ChunkLayout, ChunkPlace } from "@holdfast/proto/master/v1/content";
 import type { CallOptions, Network } from "@holdfast/rpc";
 import type { Random, Timer, Timers } from "@holdfast/runtime";
 import { crc32 } from "@node-rs/crc32";

@@ -2,7 +2,7 @@ import { create } from "@bufbuild/protobuf";
 import { HoldfastError } from "@holdfast/base";
 import { ChunkDataService, WriteChunkRequestSchema, WriteHeaderSchema } from "@holdfast/proto/chunk/v1/chunk";
 import type { WriteChunkRequest, WriteChunkResponse } from "@holdfast/proto/chunk/v1/chunk";
-import type { ChunkPlace } from "@holdfast/proto/master/v1/master";
+import type { ChunkPlace } from "@holdfast/proto/master/v1/content";
 import { errorKindFromWire } from "@holdfast/rpc";
 import type { Network } from "@holdfast/rpc";
 import type { Timer, Timers } from "@holdfast/runtime";

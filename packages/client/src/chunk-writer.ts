@@ -10,8 +10,8 @@ import {
 } from "@holdfast/base";
 import type { ErrorKind } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
-import { WrittenChunkSchema } from "@holdfast/proto/master/v1/master";
-import type { ChunkPlace, WrittenChunk } from "@holdfast/proto/master/v1/master";
+import { WrittenChunkSchema } from "@holdfast/proto/master/v1/content";
+import type { ChunkPlace, WrittenChunk } from "@holdfast/proto/master/v1/content";
 import type { Random } from "@holdfast/runtime";
 import { isWorthFanningOut, lengthOf, sendChunk } from "./chunk-sender.ts";
 import type { ChunkSenderOptions, Destination, SendOutcome } from "./chunk-sender.ts";

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { GetClusterStatusRequestSchema } from "@holdfast/proto/master/v1/master";
+import { GetClusterStatusRequestSchema } from "@holdfast/proto/master/v1/status";
 import type { MasterClient } from "./master-client.ts";
 
 /** Settings of the cluster that never change while it runs. */

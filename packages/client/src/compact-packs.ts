@@ -8,7 +8,7 @@ import {
   ListSparsePacksRequestSchema,
   type ChunkLayout,
   type FindDamagedPackResponse,
-} from "@holdfast/proto/master/v1/master";
+} from "@holdfast/proto/master/v1/content";
 import type { Random } from "@holdfast/runtime";
 import type { ChunkReader, WantedChunk } from "./chunk-reader.ts";
 import { chunkContentOf, type ChunkWriter } from "./chunk-writer.ts";

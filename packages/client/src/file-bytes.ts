@@ -1,5 +1,5 @@
 import type { Logger } from "@holdfast/observability";
-import type { GetFileReplicasResponse, WrittenChunk } from "@holdfast/proto/master/v1/master";
+import type { GetFileReplicasResponse, WrittenChunk } from "@holdfast/proto/master/v1/content";
 import type { FileReplicas } from "@holdfast/proto/model/v1/model";
 import type { Network } from "@holdfast/rpc";
 import type { Clock, Random, Timers } from "@holdfast/runtime";

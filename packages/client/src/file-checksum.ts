@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { combineCrc32, equalBytes, isHoldfastError, must, type ChecksummedLength } from "@holdfast/base";
 import { ChunkControlService, StatChunkRequestSchema } from "@holdfast/proto/chunk/v1/chunk";
-import type { ChunkLayout } from "@holdfast/proto/master/v1/master";
+import type { ChunkLayout } from "@holdfast/proto/master/v1/content";
 import type { Network } from "@holdfast/rpc";
 import { crc32 } from "@node-rs/crc32";
 import { readBytes, type FileReaderOptions, type LocatedFile } from "./file-reader.ts";

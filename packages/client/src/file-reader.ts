@@ -8,8 +8,9 @@ import {
   unreadableReason,
   unreadableWords,
 } from "@holdfast/base";
-import { GetFileLayoutRequestSchema } from "@holdfast/proto/master/v1/master";
-import type { ChunkLayout, GetFileLayoutResponse, Principal } from "@holdfast/proto/master/v1/master";
+import { GetFileLayoutRequestSchema } from "@holdfast/proto/master/v1/content";
+import type { ChunkLayout, GetFileLayoutResponse } from "@holdfast/proto/master/v1/content";
+import type { Principal } from "@holdfast/proto/master/v1/principal";
 import { linkAbort, type Timers } from "@holdfast/runtime";
 import { planChunkReads } from "./chunk-plan.ts";
 import type { ByteRange, ChunkRead } from "./chunk-plan.ts";

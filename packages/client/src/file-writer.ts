@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import type { Hash } from "node:crypto";
-import type { WrittenChunk } from "@holdfast/proto/master/v1/master";
+import type { WrittenChunk } from "@holdfast/proto/master/v1/content";
 import { linkAbort } from "@holdfast/runtime";
 import type { BufferPool } from "./buffer-pool.ts";
 import { lengthOf } from "./chunk-sender.ts";

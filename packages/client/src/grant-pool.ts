@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { ignoreHoldfastError, isHoldfastError, must, toHex } from "@holdfast/base";
-import { GrantChunksSchema, ReleaseChunksSchema } from "@holdfast/proto/master/v1/master";
-import type { ChunkPlace, GrantChunks } from "@holdfast/proto/master/v1/master";
+import { GrantChunksSchema, ReleaseChunksSchema } from "@holdfast/proto/master/v1/content";
+import type { ChunkPlace, GrantChunks } from "@holdfast/proto/master/v1/content";
 import type { Clock, Random } from "@holdfast/runtime";
 import type { CommandOptions, MasterClient } from "./master-client.ts";
 import { cancelledError } from "./request-scope.ts";

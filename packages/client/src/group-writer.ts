@@ -7,7 +7,8 @@ import {
   must,
   stagedContentBytesMax,
 } from "@holdfast/base";
-import { PackedExtentSchema, type ExecuteResponse, type WrittenChunk } from "@holdfast/proto/master/v1/master";
+import type { ExecuteResponse } from "@holdfast/proto/master/v1/commands";
+import { PackedExtentSchema, type WrittenChunk } from "@holdfast/proto/master/v1/content";
 import { crc32 } from "@node-rs/crc32";
 import { chunkContentOf } from "./chunk-writer.ts";
 import type { FileWriterOptions } from "./file-writer.ts";

@@ -5,27 +5,21 @@ import { FleetControlService, FleetQueryService } from "@holdfast/proto/fleet/v1
 import { FsckService } from "@holdfast/proto/fsck/v1/fsck";
 import { HistoryService } from "@holdfast/proto/history/v1/history";
 import { OverviewService } from "@holdfast/proto/machines/v1/machines";
-import {
-  BackupRequestSchema,
-  BackupService,
-  CommandService,
-  ExecuteGroupRequestSchema,
-  ExecuteRequestSchema,
-  GetMasterStatusRequestSchema,
-  QueryService,
-  WatchRequestSchema,
-  WatchService,
-} from "@holdfast/proto/master/v1/master";
+import { BackupRequestSchema, BackupService } from "@holdfast/proto/master/v1/backup";
+import { CommandService, ExecuteGroupRequestSchema, ExecuteRequestSchema } from "@holdfast/proto/master/v1/commands";
+import { QueryService } from "@holdfast/proto/master/v1/queries";
+import { GetMasterStatusRequestSchema } from "@holdfast/proto/master/v1/status";
+import { WatchRequestSchema, WatchService } from "@holdfast/proto/master/v1/watch";
 import type {
   Command,
   ContentComparison,
   ExecuteRequest,
   ExecuteResponse,
   GroupedAnswer,
-  Principal,
-  WatchResponse,
-  WrittenChunk,
-} from "@holdfast/proto/master/v1/master";
+} from "@holdfast/proto/master/v1/commands";
+import type { WrittenChunk } from "@holdfast/proto/master/v1/content";
+import type { Principal } from "@holdfast/proto/master/v1/principal";
+import type { WatchResponse } from "@holdfast/proto/master/v1/watch";
 import { createLeaderCaller, errorKindFromWire } from "@holdfast/rpc";
 import type { CallOptions, LeaderCaller, LeaderCallerOptions, Network, ServiceClient } from "@holdfast/rpc";
 import { linkAbort } from "@holdfast/runtime";

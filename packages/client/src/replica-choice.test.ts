@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { ChunkPlaceSchema } from "@holdfast/proto/master/v1/master";
+import { ChunkPlaceSchema } from "@holdfast/proto/master/v1/content";
 import { expect, test } from "vitest";
 import { ReplicaChoice } from "./replica-choice.ts";
 

@@ -1,4 +1,4 @@
-import type { ChunkLayout, ChunkPlace } from "@holdfast/proto/master/v1/master";
+import type { ChunkLayout, ChunkPlace } from "@holdfast/proto/master/v1/content";
 import type { Clock } from "@holdfast/runtime";
 
 /** How long a node is asked last after a failed or unanswered read. */

@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { isHoldfastError, must } from "@holdfast/base";
 import { ChunkScrubService, GetVerificationRequestSchema } from "@holdfast/proto/chunk/v1/chunk";
-import type { GetFileReplicasResponse, NodeChunks } from "@holdfast/proto/master/v1/master";
+import type { GetFileReplicasResponse, NodeChunks } from "@holdfast/proto/master/v1/content";
 import type { FileReplicas } from "@holdfast/proto/model/v1/model";
 import type { Network } from "@holdfast/rpc";
 import type { Clock } from "@holdfast/runtime";

@@ -1,7 +1,7 @@
 import { FairQueue, isHoldfastError, kindOf, must, toHex } from "@holdfast/base";
 import { create } from "@bufbuild/protobuf";
 import type { Logger } from "@holdfast/observability";
-import { GetEntryRequestSchema } from "@holdfast/proto/master/v1/master";
+import { GetEntryRequestSchema } from "@holdfast/proto/master/v1/entries";
 import type { Random, Timers } from "@holdfast/runtime";
 import type { Thumbnails } from "@holdfast/previews";
 import { clientOf, type Caller } from "./fs/caller.ts";

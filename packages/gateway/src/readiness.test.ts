@@ -1,6 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { HoldfastError } from "@holdfast/base";
-import { GetClusterStatusResponseSchema } from "@holdfast/proto/master/v1/master";
+import { GetClusterStatusResponseSchema } from "@holdfast/proto/master/v1/status";
 import { Intent, Liveness } from "@holdfast/proto/model/v1/model";
 import type { Clock, Timers } from "@holdfast/runtime";
 import { expect, it } from "vitest";

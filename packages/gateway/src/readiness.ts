@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { HoldfastError } from "@holdfast/base";
 import { Intent, Liveness } from "@holdfast/proto/model/v1/model";
-import { GetClusterStatusRequestSchema, type GetClusterStatusResponse } from "@holdfast/proto/master/v1/master";
+import { GetClusterStatusRequestSchema, type GetClusterStatusResponse } from "@holdfast/proto/master/v1/status";
 import type { Clock, Timers } from "@holdfast/runtime";
 import type { Masters } from "./fs/ports.ts";
 

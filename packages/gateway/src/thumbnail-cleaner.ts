@@ -1,6 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { isHoldfastError } from "@holdfast/base";
-import { ListFileVersionsRequestSchema, type WatchResponse } from "@holdfast/proto/master/v1/master";
+import { ListFileVersionsRequestSchema } from "@holdfast/proto/master/v1/search";
+import type { WatchResponse } from "@holdfast/proto/master/v1/watch";
 import { OnDemandWork, untilWoken } from "@holdfast/runtime";
 import type { CachedOrigins, Origin } from "@holdfast/previews";
 import type { FileSystemDeps } from "./fs/deps.ts";

@@ -1,7 +1,8 @@
 import { create } from "@bufbuild/protobuf";
 import { must } from "@holdfast/base";
 import { GetOverviewRequestSchema, OverviewService } from "@holdfast/proto/machines/v1/machines";
-import { CreateFolderSchema, GetEntryRequestSchema, QueryService } from "@holdfast/proto/master/v1/master";
+import { CreateFolderSchema, GetEntryRequestSchema } from "@holdfast/proto/master/v1/entries";
+import { QueryService } from "@holdfast/proto/master/v1/queries";
 import type { RaftNode } from "@holdfast/raft";
 import type { MemoryStoreData } from "@holdfast/runtime/sim";
 import { withPlanted } from "@holdfast/tests-defects";

@@ -19,12 +19,9 @@ import {
   type PredictResponse,
 } from "@holdfast/proto/fleet/v1/fleet";
 import { HistoryService, ReportFailedRequestsRequestSchema } from "@holdfast/proto/history/v1/history";
-import {
-  GetUsageRequestSchema,
-  ListEventsRequestSchema,
-  QueryService,
-  type GetUsageResponse,
-} from "@holdfast/proto/master/v1/master";
+import { QueryService } from "@holdfast/proto/master/v1/queries";
+import { ListEventsRequestSchema } from "@holdfast/proto/master/v1/status";
+import { GetUsageRequestSchema, type GetUsageResponse } from "@holdfast/proto/master/v1/usage";
 import { expect, test } from "vitest";
 import { SimFleet, simChunkBytes } from "../test/sim-fleet.ts";
 import { principalOfUser } from "./testing/wire-principal.ts";

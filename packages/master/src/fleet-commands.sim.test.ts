@@ -12,13 +12,9 @@ import {
   StopDrillSchema,
   type FleetCommand,
 } from "@holdfast/proto/fleet/v1/fleet";
-import {
-  FleetService,
-  ListEventsRequestSchema,
-  type LoggedEvent,
-  PollDrillsRequestSchema,
-  QueryService,
-} from "@holdfast/proto/master/v1/master";
+import { FleetService, PollDrillsRequestSchema } from "@holdfast/proto/master/v1/nodes";
+import { QueryService } from "@holdfast/proto/master/v1/queries";
+import { ListEventsRequestSchema, type LoggedEvent } from "@holdfast/proto/master/v1/status";
 import { Intent, Liveness, type Node } from "@holdfast/proto/model/v1/model";
 import { describe, expect, test } from "vitest";
 import { FakeNode } from "../test/fake-node.ts";

@@ -2,14 +2,14 @@ import { create } from "@bufbuild/protobuf";
 import { isHoldfastError, must } from "@holdfast/base";
 import {
   CommitFileSchema,
-  CreateUserSchema,
   GetFileLayoutRequestSchema,
   GrantChunksSchema,
-  PurgeEntrySchema,
-  QueryService,
   WrittenChunkSchema,
   type GetFileLayoutResponse,
-} from "@holdfast/proto/master/v1/master";
+} from "@holdfast/proto/master/v1/content";
+import { PurgeEntrySchema } from "@holdfast/proto/master/v1/entries";
+import { QueryService } from "@holdfast/proto/master/v1/queries";
+import { CreateUserSchema } from "@holdfast/proto/master/v1/users";
 import { expect, inject, test } from "vitest";
 import { FakeNode } from "../test/fake-node.ts";
 import { SimMasters } from "../test/sim-masters.ts";

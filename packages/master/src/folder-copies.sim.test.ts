@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { CopyEntrySchema, CreateFolderSchema } from "@holdfast/proto/master/v1/master";
+import { CopyEntrySchema, CreateFolderSchema } from "@holdfast/proto/master/v1/entries";
 import { expect, test } from "vitest";
 import { clusterOf, userOf, writeFile } from "../test/sim-files.ts";
 

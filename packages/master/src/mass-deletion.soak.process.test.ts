@@ -4,10 +4,10 @@ import {
   CommandService,
   type CommandSchema,
   ExecuteRequestSchema,
-  GetClusterStatusRequestSchema,
-  QueryService,
   type ExecuteResponse,
-} from "@holdfast/proto/master/v1/master";
+} from "@holdfast/proto/master/v1/commands";
+import { QueryService } from "@holdfast/proto/master/v1/queries";
+import { GetClusterStatusRequestSchema } from "@holdfast/proto/master/v1/status";
 import { afterEach, expect, test } from "vitest";
 import { waitFor } from "../../../tests/conformance/src/wait-for.ts";
 import { ProcessMasters } from "../test/process-masters.ts";

@@ -5,12 +5,9 @@ import { create, toBinary } from "@bufbuild/protobuf";
 import { must } from "@holdfast/base";
 import { createMetrics, silentLogger } from "@holdfast/observability";
 import { EventBatchSchema, EventSchema } from "@holdfast/proto/events/v1/events";
-import {
-  CommandService,
-  ExecuteRequestSchema,
-  GetUserRequestSchema,
-  QueryService,
-} from "@holdfast/proto/master/v1/master";
+import { CommandService, ExecuteRequestSchema } from "@holdfast/proto/master/v1/commands";
+import { QueryService } from "@holdfast/proto/master/v1/queries";
+import { GetUserRequestSchema } from "@holdfast/proto/master/v1/users";
 import { openRaftNode, type LogIndex, type PeerId, type StateMachine } from "@holdfast/raft";
 import { withNewerRecord } from "@holdfast/raft/testing";
 import { createNodeClock, createNodeDisk, createNodeRandom, createNodeTimers } from "@holdfast/runtime/node";

@@ -2,7 +2,7 @@ import { create } from "@bufbuild/protobuf";
 import { must } from "@holdfast/base";
 import { RollbackEvidence } from "@holdfast/proto/events/v1/events";
 import { GetOverviewRequestSchema, OverviewService } from "@holdfast/proto/machines/v1/machines";
-import { CreateFolderSchema } from "@holdfast/proto/master/v1/master";
+import { CreateFolderSchema } from "@holdfast/proto/master/v1/entries";
 import { replaceFile, type Disk } from "@holdfast/runtime";
 import { expect, test } from "vitest";
 import { FakeNode } from "../test/fake-node.ts";

@@ -5,11 +5,11 @@ import {
   CommandService,
   type CommandSchema,
   ExecuteRequestSchema,
-  GetClusterStatusRequestSchema,
-  ListFolderRequestSchema,
-  QueryService,
   type ExecuteResponse,
-} from "@holdfast/proto/master/v1/master";
+} from "@holdfast/proto/master/v1/commands";
+import { ListFolderRequestSchema } from "@holdfast/proto/master/v1/entries";
+import { QueryService } from "@holdfast/proto/master/v1/queries";
+import { GetClusterStatusRequestSchema } from "@holdfast/proto/master/v1/status";
 import { afterEach, expect, inject, test } from "vitest";
 import { waitFor } from "../../../tests/conformance/src/wait-for.ts";
 import { ProcessMasters } from "../test/process-masters.ts";

@@ -1,14 +1,9 @@
 import { create } from "@bufbuild/protobuf";
 import { must } from "@holdfast/base";
-import {
-  CreateFolderSchema,
-  GetUserRequestSchema,
-  PurgeEntrySchema,
-  QueryService,
-  WatchRequestSchema,
-  WatchService,
-  type WatchResponse,
-} from "@holdfast/proto/master/v1/master";
+import { CreateFolderSchema, PurgeEntrySchema } from "@holdfast/proto/master/v1/entries";
+import { QueryService } from "@holdfast/proto/master/v1/queries";
+import { GetUserRequestSchema } from "@holdfast/proto/master/v1/users";
+import { WatchRequestSchema, WatchService, type WatchResponse } from "@holdfast/proto/master/v1/watch";
 import { Liveness } from "@holdfast/proto/model/v1/model";
 import { describe, expect, test } from "vitest";
 import { FakeNode } from "../test/fake-node.ts";

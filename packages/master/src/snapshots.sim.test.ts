@@ -1,5 +1,6 @@
 import { create } from "@bufbuild/protobuf";
-import { QueryService, SearchRequestSchema } from "@holdfast/proto/master/v1/master";
+import { QueryService } from "@holdfast/proto/master/v1/queries";
+import { SearchRequestSchema } from "@holdfast/proto/master/v1/search";
 import { describe, expect, test } from "vitest";
 import { userOf } from "../test/sim-files.ts";
 import { addressOf, SimMasters } from "../test/sim-masters.ts";

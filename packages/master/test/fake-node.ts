@@ -7,7 +7,7 @@ import {
   type HeartbeatRequest,
   type HeartbeatResponse,
   type ReplicateChunk,
-} from "@holdfast/proto/master/v1/master";
+} from "@holdfast/proto/master/v1/nodes";
 import type { SimProcess } from "@holdfast/runtime/sim";
 import type { HeldReplica } from "../src/domain/cluster/chunks/decide-replicas.ts";
 import { addDigests, bucketOf, replicaDigest } from "../src/domain/cluster/chunks/inventory-digest.ts";

@@ -7,11 +7,8 @@ import { setTimeout as delay } from "node:timers/promises";
 import { create } from "@bufbuild/protobuf";
 import { isHoldfastError, must } from "@holdfast/base";
 import { createMetrics, silentLogger } from "@holdfast/observability";
-import {
-  GetMasterStatusRequestSchema,
-  QueryService,
-  type GetMasterStatusResponse,
-} from "@holdfast/proto/master/v1/master";
+import { QueryService } from "@holdfast/proto/master/v1/queries";
+import { GetMasterStatusRequestSchema, type GetMasterStatusResponse } from "@holdfast/proto/master/v1/status";
 import { createLeaderCaller, type LeaderCaller, type Network } from "@holdfast/rpc";
 import { createGrpcNetwork } from "@holdfast/rpc/node";
 import { createNodeClock, createNodeRandom, createNodeTimers } from "@holdfast/runtime/node";

@@ -1,13 +1,8 @@
 import { create } from "@bufbuild/protobuf";
 import { must } from "@holdfast/base";
-import {
-  CommitFileSchema,
-  CreateUserSchema,
-  GrantChunksSchema,
-  WrittenChunkSchema,
-  type Command,
-  type Grant,
-} from "@holdfast/proto/master/v1/master";
+import type { Command } from "@holdfast/proto/master/v1/commands";
+import { CommitFileSchema, GrantChunksSchema, WrittenChunkSchema, type Grant } from "@holdfast/proto/master/v1/content";
+import { CreateUserSchema } from "@holdfast/proto/master/v1/users";
 import { FakeNode } from "./fake-node.ts";
 import { SimMasters } from "./sim-masters.ts";
 

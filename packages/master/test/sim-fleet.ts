@@ -7,7 +7,7 @@ import {
   type FleetCommand,
   type GetFleetResponse,
 } from "@holdfast/proto/fleet/v1/fleet";
-import { CommitFileSchema, WrittenChunkSchema } from "@holdfast/proto/master/v1/master";
+import { CommitFileSchema, WrittenChunkSchema } from "@holdfast/proto/master/v1/content";
 import { FakeNode } from "./fake-node.ts";
 import { grant, userOf } from "./sim-files.ts";
 import { SimMasters } from "./sim-masters.ts";

@@ -3,12 +3,11 @@ import { must } from "@holdfast/base";
 import {
   CommandService,
   ExecuteRequestSchema,
-  GetClusterStatusRequestSchema,
-  QueryService,
   type Command,
   type ExecuteResponse,
-  type GetClusterStatusResponse,
-} from "@holdfast/proto/master/v1/master";
+} from "@holdfast/proto/master/v1/commands";
+import { QueryService } from "@holdfast/proto/master/v1/queries";
+import { GetClusterStatusRequestSchema, type GetClusterStatusResponse } from "@holdfast/proto/master/v1/status";
 import { createMetrics, createRecordingLogger, type Logger } from "@holdfast/observability";
 import { createLeaderCaller, type LeaderCaller, type Network } from "@holdfast/rpc";
 import { createSimNetwork, type SimNetwork } from "@holdfast/rpc/sim";

@@ -1,13 +1,11 @@
 import { ChunkControlService, ChunkDataService, ChunkScrubService } from "@holdfast/proto/chunk/v1/chunk";
 import { FleetQueryService } from "@holdfast/proto/fleet/v1/fleet";
-import {
-  BackupService,
-  CommandService,
-  FleetService,
-  JoinService,
-  QueryService,
-  WatchService,
-} from "@holdfast/proto/master/v1/master";
+import { BackupService } from "@holdfast/proto/master/v1/backup";
+import { CommandService } from "@holdfast/proto/master/v1/commands";
+import { JoinService } from "@holdfast/proto/master/v1/join";
+import { FleetService } from "@holdfast/proto/master/v1/nodes";
+import { QueryService } from "@holdfast/proto/master/v1/queries";
+import { WatchService } from "@holdfast/proto/master/v1/watch";
 import { RaftService } from "@holdfast/proto/raft/v1/raft";
 import { LocalNodesService } from "@holdfast/proto/supervisor/v1/supervisor";
 import { describe, expect, test } from "vitest";

@@ -3,7 +3,7 @@
 import { readFileSync } from "node:fs";
 import { create, fromBinary, toBinary, toJsonString } from "@bufbuild/protobuf";
 import { Client, credentials } from "@grpc/grpc-js";
-import { GetClusterStatusRequestSchema, GetClusterStatusResponseSchema } from "@holdfast/proto/master/v1/master";
+import { GetClusterStatusRequestSchema, GetClusterStatusResponseSchema } from "@holdfast/proto/master/v1/status";
 
 const [address = "", certificateFile = ""] = process.argv.slice(2);
 const pem = readFileSync(certificateFile);

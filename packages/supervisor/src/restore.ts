@@ -11,7 +11,7 @@ import {
   splitAddress,
   type SuspensionReason,
 } from "@holdfast/base";
-import type { BackupHeader } from "@holdfast/proto/master/v1/master";
+import type { BackupHeader } from "@holdfast/proto/master/v1/backup";
 import { sparePathOf } from "@holdfast/runtime";
 import { askScript, syncFolder, writeFileDurably } from "@holdfast/runtime/node";
 import type { ClusterIdentity } from "./data-directory.ts";

@@ -1,4 +1,4 @@
-import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/master";
+import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/status";
 import type { EdgeSession } from "./workload/edge-session.ts";
 
 /** Requests the cluster's status. */

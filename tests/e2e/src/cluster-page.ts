@@ -1,7 +1,7 @@
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import { isHoldfastError, must } from "@holdfast/base";
 import { FleetCommandSchema, GetFleetRequestSchema, type GetFleetResponse } from "@holdfast/proto/fleet/v1/fleet";
-import { GetClusterStatusRequestSchema } from "@holdfast/proto/master/v1/master";
+import { GetClusterStatusRequestSchema } from "@holdfast/proto/master/v1/status";
 import { Liveness, type Entry, type Node } from "@holdfast/proto/model/v1/model";
 import { waitFor } from "@holdfast/tests-conformance";
 import type { Browser, Page } from "playwright-core";

@@ -1,6 +1,6 @@
 import { hourMs, minuteMs, safeInteger } from "@holdfast/base";
 import { DrillKind } from "@holdfast/proto/fleet/v1/fleet";
-import type { DrillOrder as WireDrillCommand } from "@holdfast/proto/master/v1/master";
+import type { DrillOrder as WireDrillCommand } from "@holdfast/proto/master/v1/nodes";
 import { chunkKeyFromWire } from "../wire/chunk-requests-from-wire.ts";
 import type { HeldChunk } from "../store/chunk-store.ts";
 

@@ -8,7 +8,7 @@ import {
   ReadExtentRequestSchema,
 } from "@holdfast/proto/chunk/v1/chunk";
 import { DrillKind } from "@holdfast/proto/fleet/v1/fleet";
-import { RunDrillsSchema } from "@holdfast/proto/master/v1/master";
+import { RunDrillsSchema } from "@holdfast/proto/master/v1/nodes";
 import { describe, expect, it } from "vitest";
 import { chunkserverDefaults } from "../config.ts";
 import { sampleBytes } from "../store/chunk-store.contract.ts";

@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { safeInteger } from "@holdfast/base";
 import type { Logger, Metrics } from "@holdfast/observability";
-import { FleetService, PollDrillsRequestSchema } from "@holdfast/proto/master/v1/master";
+import { FleetService, PollDrillsRequestSchema } from "@holdfast/proto/master/v1/nodes";
 import type { Network } from "@holdfast/rpc";
 import type { Disk, Random, Timer, Timers } from "@holdfast/runtime";
 import { MasterSelector } from "../master-selector.ts";

@@ -1,6 +1,6 @@
 import { errorMessageOf, safeInteger } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
-import type { ReplicateChunk, RunDrills, TrimChunk, Welcome } from "@holdfast/proto/master/v1/master";
+import type { ReplicateChunk, RunDrills, TrimChunk, Welcome } from "@holdfast/proto/master/v1/nodes";
 import { Semaphore } from "@holdfast/runtime";
 import { drillCommandFromWire } from "../drills/drill-command.ts";
 import type { Drills } from "../drills/drills.ts";

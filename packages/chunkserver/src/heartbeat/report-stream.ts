@@ -1,5 +1,5 @@
 import { AsyncQueue } from "@holdfast/base";
-import type { HeartbeatRequest } from "@holdfast/proto/master/v1/master";
+import type { HeartbeatRequest } from "@holdfast/proto/master/v1/nodes";
 import { alignedInterval, type Clock, type Timer, type Timers } from "@holdfast/runtime";
 import type { Drills } from "../drills/drills.ts";
 import type { HighestTerm } from "../identity/highest-term.ts";

@@ -6,7 +6,7 @@ import {
   ListedBucketSchema,
   type HeartbeatRequest,
   type LatencyReport,
-} from "@holdfast/proto/master/v1/master";
+} from "@holdfast/proto/master/v1/nodes";
 import { DiskSchema, type Disk } from "@holdfast/proto/model/v1/model";
 import type { NodeInfo } from "../identity/node-identity.ts";
 import type { LatencySummary } from "../measure/latency-meter.ts";

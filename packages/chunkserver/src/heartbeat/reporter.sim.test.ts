@@ -1,5 +1,5 @@
 import { decodeBucketDigests } from "@holdfast/base";
-import { ListBucketsSchema } from "@holdfast/proto/master/v1/master";
+import { ListBucketsSchema } from "@holdfast/proto/master/v1/nodes";
 import { create } from "@bufbuild/protobuf";
 import { describe, expect, it } from "vitest";
 import { sampleBytes } from "../store/chunk-store.contract.ts";

@@ -1,7 +1,7 @@
 import { backOffMs, exhaustive, HoldfastError, ignoringKinds, isHoldfastError, type BackOff } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
-import { FleetService } from "@holdfast/proto/master/v1/master";
-import type { HeartbeatResponse, Refused, Welcome } from "@holdfast/proto/master/v1/master";
+import { FleetService } from "@holdfast/proto/master/v1/nodes";
+import type { HeartbeatResponse, Refused, Welcome } from "@holdfast/proto/master/v1/nodes";
 import { errorKindFromWire } from "@holdfast/rpc";
 import type { Network } from "@holdfast/rpc";
 import type { Random } from "@holdfast/runtime";

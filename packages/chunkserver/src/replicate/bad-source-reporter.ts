@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { toHex } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
-import { CommandService, ExecuteRequestSchema } from "@holdfast/proto/master/v1/master";
+import { CommandService, ExecuteRequestSchema } from "@holdfast/proto/master/v1/commands";
 import type { Network } from "@holdfast/rpc";
 import type { Random } from "@holdfast/runtime";
 

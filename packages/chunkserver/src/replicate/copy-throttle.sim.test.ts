@@ -1,6 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { ChunkDataService, ReadChunkRequestSchema } from "@holdfast/proto/chunk/v1/chunk";
-import { ReplicateChunkSchema } from "@holdfast/proto/master/v1/master";
+import { ReplicateChunkSchema } from "@holdfast/proto/master/v1/nodes";
 import { expect, test } from "vitest";
 import { chunkserverDefaults } from "../config.ts";
 import { sampleBytes, sha256Of } from "../store/chunk-store.contract.ts";

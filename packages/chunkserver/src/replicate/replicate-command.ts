@@ -1,5 +1,5 @@
 import { safeInteger } from "@holdfast/base";
-import type { ReplicateChunk } from "@holdfast/proto/master/v1/master";
+import type { ReplicateChunk } from "@holdfast/proto/master/v1/nodes";
 import { sha256Bytes } from "../store/chunk-store.ts";
 import { chunkKeyFromWire, invalid } from "../wire/chunk-requests-from-wire.ts";
 import { checkNewChunk } from "../store/chunk-requests.ts";

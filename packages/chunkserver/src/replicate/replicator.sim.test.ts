@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { ReplicateChunkSchema } from "@holdfast/proto/master/v1/master";
+import { ReplicateChunkSchema } from "@holdfast/proto/master/v1/nodes";
 import { describe, expect, test } from "vitest";
 import { sha256Of } from "../store/chunk-store.contract.ts";
 import { inFleet, sendChunk, type FleetInWorld, type NodeInWorld } from "../testing/fleet-in-world.ts";

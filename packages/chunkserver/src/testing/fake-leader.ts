@@ -1,22 +1,16 @@
 import { create } from "@bufbuild/protobuf";
 import { AsyncQueue } from "@holdfast/base";
+import { CommandService, ExecuteGroupResponseSchema, ExecuteResponseSchema } from "@holdfast/proto/master/v1/commands";
 import {
-  CommandService,
-  ExecuteGroupResponseSchema,
-  ExecuteResponseSchema,
   FleetService,
   HeartbeatResponseSchema,
   PollDrillsResponseSchema,
   TrimChunkSchema,
   WelcomeSchema,
-} from "@holdfast/proto/master/v1/master";
-import type {
-  ExecuteRequest,
-  ExecuteResponse,
-  HeartbeatRequest,
-  HeartbeatResponse,
-  ReportBadReplica,
-} from "@holdfast/proto/master/v1/master";
+} from "@holdfast/proto/master/v1/nodes";
+import type { ExecuteRequest, ExecuteResponse } from "@holdfast/proto/master/v1/commands";
+import type { ReportBadReplica } from "@holdfast/proto/master/v1/content";
+import type { HeartbeatRequest, HeartbeatResponse } from "@holdfast/proto/master/v1/nodes";
 import { serve } from "@holdfast/rpc";
 import type { Listener, Network } from "@holdfast/rpc";
 

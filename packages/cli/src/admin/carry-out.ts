@@ -3,7 +3,7 @@ import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import { HoldfastError } from "@holdfast/base";
 import type { ChangeFleetResponse } from "@holdfast/proto/drive/v1/drive";
 import { FleetCommandSchema, type PredictRequestSchema, type PredictResponse } from "@holdfast/proto/fleet/v1/fleet";
-import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/master";
+import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/status";
 import type { CommandContext } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
 import type { Session } from "../session.ts";

@@ -1,6 +1,6 @@
 import { HoldfastError } from "@holdfast/base";
 import type { LocalNode } from "@holdfast/proto/drive/v1/drive";
-import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/master";
+import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/status";
 
 /**
  * Finds the local process for a name that the user typed. The cluster's name of a node comes first, because a

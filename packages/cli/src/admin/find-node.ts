@@ -1,5 +1,5 @@
 import { HoldfastError } from "@holdfast/base";
-import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/master";
+import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/status";
 import type { Node } from "@holdfast/proto/model/v1/model";
 
 /** Finds a node by name or id. Errors: `notFound`, with all existing names. */

@@ -1,6 +1,6 @@
 import { spanText } from "@holdfast/base";
 import type { GetFleetResponse } from "@holdfast/proto/fleet/v1/fleet";
-import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/master";
+import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/status";
 import { formatTime } from "../output.ts";
 import { nodeName } from "./find-node.ts";
 import { taskDocument, taskSentence } from "./task-view.ts";

@@ -1,6 +1,6 @@
 import { formatBytes } from "@holdfast/base";
 import type { PredictResponse } from "@holdfast/proto/fleet/v1/fleet";
-import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/master";
+import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/status";
 import { formatDuration } from "../output.ts";
 import { nodeName } from "./find-node.ts";
 

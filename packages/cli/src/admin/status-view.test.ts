@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { GetClusterStatusResponseSchema } from "@holdfast/proto/master/v1/master";
+import { GetClusterStatusResponseSchema } from "@holdfast/proto/master/v1/status";
 import { expect, it } from "vitest";
 import { mastersTable } from "./status-view.ts";
 

@@ -1,5 +1,5 @@
 import { formatBytes, HoldfastError, measureDisks, spanText, sumDisks } from "@holdfast/base";
-import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/master";
+import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/status";
 import type { Master, Node } from "@holdfast/proto/model/v1/model";
 import { formatTable, formatTime } from "../output.ts";
 import type { Session } from "../session.ts";

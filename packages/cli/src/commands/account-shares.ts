@@ -1,6 +1,7 @@
 /** What `user disable` and `user remove` do about the shares and links of the account. */
 import { listWords } from "@holdfast/base";
-import type { AccountShares, User } from "@holdfast/proto/master/v1/master";
+import type { AccountShares } from "@holdfast/proto/master/v1/shares";
+import type { User } from "@holdfast/proto/master/v1/users";
 import type { CommandContext } from "../command.ts";
 import { toHoldfastError } from "../exit-code.ts";
 import type { Session } from "../session.ts";

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from "node:timers/promises";
-import type { LoggedEvent } from "@holdfast/proto/master/v1/master";
+import type { LoggedEvent } from "@holdfast/proto/master/v1/status";
 import { defineCommand } from "../command.ts";
 import { formatTime, stdoutUntilClosed } from "../output.ts";
 import { withRetries } from "../transfer/retry.ts";

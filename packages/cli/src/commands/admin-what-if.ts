@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { listWords } from "@holdfast/base";
 import type { WeakPoint } from "@holdfast/proto/fleet/v1/fleet";
-import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/master";
+import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/status";
 import type { AdminCommand } from "../admin/carry-out.ts";
 import { findNode, nodeName } from "../admin/find-node.ts";
 import { predictionDocument, predictionText } from "../admin/prediction.ts";

@@ -1,5 +1,5 @@
 import { listWords } from "@holdfast/base";
-import type { Group } from "@holdfast/proto/master/v1/master";
+import type { Group } from "@holdfast/proto/master/v1/teams";
 import { defineCommand, type Command } from "../command.ts";
 import { formatTable } from "../output.ts";
 import { openSession, type Session } from "../session.ts";

@@ -1,5 +1,5 @@
 import { ignoringKinds, roleName, roles } from "@holdfast/base";
-import type { Share } from "@holdfast/proto/master/v1/master";
+import type { Share } from "@holdfast/proto/master/v1/shares";
 import type { ReviewAccessResponse } from "@holdfast/proto/sharing/v1/links";
 import { defineCommand } from "../command.ts";
 import { formatTable, type Output } from "../output.ts";

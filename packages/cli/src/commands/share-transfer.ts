@@ -1,5 +1,5 @@
 import { formatBytes, HoldfastError, roleName, roles } from "@holdfast/base";
-import type { TransferOffer } from "@holdfast/proto/master/v1/master";
+import type { TransferOffer } from "@holdfast/proto/master/v1/teams";
 import { Role } from "@holdfast/proto/model/v1/model";
 import { defineCommand } from "../command.ts";
 import { formatTable, formatTime } from "../output.ts";

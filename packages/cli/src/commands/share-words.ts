@@ -1,5 +1,5 @@
 import { didYouMean, HoldfastError, normaliseGranteeName, roleName } from "@holdfast/base";
-import type { Share } from "@holdfast/proto/master/v1/master";
+import type { Share } from "@holdfast/proto/master/v1/shares";
 import { ProfileKind, type Profile } from "@holdfast/proto/model/v1/model";
 
 /** A person, a group or a team folder for `--json`; `null` for an account that was removed. */

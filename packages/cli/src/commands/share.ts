@@ -1,5 +1,5 @@
 import { HoldfastError, ignoringKinds, listWords, must, roleName, roles, sharedWithMeName } from "@holdfast/base";
-import type { ReceivedShare, SharedEntry } from "@holdfast/proto/master/v1/master";
+import type { ReceivedShare, SharedEntry } from "@holdfast/proto/master/v1/shares";
 import { ProfileKind, type Entry } from "@holdfast/proto/model/v1/model";
 import { defineCommand, type Command } from "../command.ts";
 import { formatTable, type Output } from "../output.ts";

@@ -1,4 +1,4 @@
-import type { SuspendedCredential } from "@holdfast/proto/master/v1/master";
+import type { SuspendedCredential } from "@holdfast/proto/master/v1/app_passwords";
 import { defineCommand } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
 import { formatTable, formatTime } from "../output.ts";

@@ -1,5 +1,5 @@
 import { formatBytes, roleName } from "@holdfast/base";
-import type { TeamFolder } from "@holdfast/proto/master/v1/master";
+import type { TeamFolder } from "@holdfast/proto/master/v1/teams";
 import { Role } from "@holdfast/proto/model/v1/model";
 import { defineCommand } from "../command.ts";
 import { UsageError } from "../exit-code.ts";

@@ -1,5 +1,5 @@
 import { formatBytes, HoldfastError } from "@holdfast/base";
-import type { UnfinishedUpload } from "@holdfast/proto/master/v1/master";
+import type { UnfinishedUpload } from "@holdfast/proto/master/v1/uploads";
 import { defineCommand } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
 import { formatTable, formatTime } from "../output.ts";

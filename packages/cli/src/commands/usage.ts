@@ -1,5 +1,5 @@
 import { formatBytes } from "@holdfast/base";
-import type { AccountLimits } from "@holdfast/proto/master/v1/master";
+import type { AccountLimits } from "@holdfast/proto/master/v1/usage";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { defineCommand } from "../command.ts";
 import { formatTable } from "../output.ts";

@@ -1,5 +1,5 @@
 import { formatBytes, HoldfastError, must } from "@holdfast/base";
-import type { User } from "@holdfast/proto/master/v1/master";
+import type { User } from "@holdfast/proto/master/v1/users";
 import { defineCommand, type CommandContext } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
 import { formatTable, formatTime } from "../output.ts";

@@ -1,21 +1,21 @@
 import { create } from "@bufbuild/protobuf";
 import { HoldfastError } from "@holdfast/base";
+import { ExecuteResponseSchema } from "@holdfast/proto/master/v1/commands";
 import {
   ChunkLayoutSchema,
   ChunkPlaceSchema,
-  ExecuteResponseSchema,
-  GetClusterStatusResponseSchema,
   GetFileLayoutResponseSchema,
   ListSparsePacksResponseSchema,
-} from "@holdfast/proto/master/v1/master";
+} from "@holdfast/proto/master/v1/content";
+import { GetClusterStatusResponseSchema } from "@holdfast/proto/master/v1/status";
+import type { ExecuteResponse } from "@holdfast/proto/master/v1/commands";
 import type {
-  ExecuteResponse,
   GetFileLayoutRequest,
   GetFileLayoutResponse,
   GrantChunks,
   ReportBadReplica,
   WrittenChunk,
-} from "@holdfast/proto/master/v1/master";
+} from "@holdfast/proto/master/v1/content";
 import type { CommandCase, MasterClient } from "../master-client.ts";
 import type { MemoryNodes } from "./memory-nodes.ts";
 

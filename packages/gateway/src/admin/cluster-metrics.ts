@@ -3,7 +3,7 @@ import { create } from "@bufbuild/protobuf";
 import { HoldfastError, must, toHex } from "@holdfast/base";
 import { createMetrics } from "@holdfast/observability";
 import { GetOverviewRequestSchema, type GetOverviewResponse } from "@holdfast/proto/machines/v1/machines";
-import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/master";
+import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/status";
 import { Liveness } from "@holdfast/proto/model/v1/model";
 import type { Encryptor } from "../auth/encryptor.ts";
 import { tokenSha256 } from "../auth/token.ts";

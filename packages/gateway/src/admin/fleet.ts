@@ -7,7 +7,7 @@ import {
   type FleetCommand,
   type FleetOutcome,
 } from "@holdfast/proto/fleet/v1/fleet";
-import { GetClusterStatusRequestSchema } from "@holdfast/proto/master/v1/master";
+import { GetClusterStatusRequestSchema } from "@holdfast/proto/master/v1/status";
 import type { Clock, Random } from "@holdfast/runtime";
 import { tokenSha256 } from "../auth/token.ts";
 import type { Caller } from "../fs/caller.ts";

@@ -2,7 +2,7 @@ import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
 import { errorMessageOf, isFailedPrecondition, toHex } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { KeptMessageSchema, type KeptMessage } from "@holdfast/proto/drive/v1/drive";
-import { KeepMessageSchema, ListKeptMessagesRequestSchema } from "@holdfast/proto/master/v1/master";
+import { KeepMessageSchema, ListKeptMessagesRequestSchema } from "@holdfast/proto/master/v1/users";
 import { Semaphore, type Clock, type Random, type Timer, type Timers } from "@holdfast/runtime";
 import { findUser } from "../auth/account-lookup.ts";
 import type { Encryptor } from "../auth/encryptor.ts";

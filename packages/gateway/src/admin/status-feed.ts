@@ -1,10 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { HoldfastError } from "@holdfast/base";
-import {
-  GetClusterStatusRequestSchema,
-  type GetClusterStatusResponse,
-  type WatchResponse,
-} from "@holdfast/proto/master/v1/master";
+import { GetClusterStatusRequestSchema, type GetClusterStatusResponse } from "@holdfast/proto/master/v1/status";
+import type { WatchResponse } from "@holdfast/proto/master/v1/watch";
 import type { Timer, Timers } from "@holdfast/runtime";
 import { Mailbox } from "../fs/mailbox.ts";
 import type { Masters } from "../fs/ports.ts";

@@ -1,7 +1,7 @@
 /** Nobody learns from a search what is in a file that they may not read: no byte of their answers changes with it. */
 import { toJsonString } from "@bufbuild/protobuf";
 import { IndexState, SearchResponseSchema } from "@holdfast/proto/drive/v1/drive";
-import { SortKey } from "@holdfast/proto/master/v1/master";
+import { SortKey } from "@holdfast/proto/master/v1/entries";
 import { Role } from "@holdfast/proto/model/v1/model";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { Caller } from "../fs/caller.ts";

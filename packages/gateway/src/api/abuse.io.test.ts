@@ -1,6 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { must, toHex } from "@holdfast/base";
-import { StartSessionSchema } from "@holdfast/proto/master/v1/master";
+import { StartSessionSchema } from "@holdfast/proto/master/v1/sign_in";
 import { Role } from "@holdfast/proto/model/v1/model";
 import { LinkService } from "@holdfast/proto/sharing/v1/links";
 import { afterAll, beforeAll, expect, inject, test } from "vitest";

@@ -2,11 +2,8 @@ import { create } from "@bufbuild/protobuf";
 import { HoldfastError, safeInteger } from "@holdfast/base";
 import type { AdminService, SendTestMessageRequest } from "@holdfast/proto/drive/v1/drive";
 import { FleetCommandSchema, type FleetCommand } from "@holdfast/proto/fleet/v1/fleet";
-import {
-  GetClusterStatusRequestSchema,
-  ListEventsRequestSchema,
-  ListUsersRequestSchema,
-} from "@holdfast/proto/master/v1/master";
+import { GetClusterStatusRequestSchema, ListEventsRequestSchema } from "@holdfast/proto/master/v1/status";
+import { ListUsersRequestSchema } from "@holdfast/proto/master/v1/users";
 import type { Permission } from "../auth/policy.ts";
 import { channelOf } from "../messages/policy.ts";
 import { createPasswordLink, createUser, inviteUser } from "./admin-accounts.ts";

@@ -6,7 +6,7 @@ import type { Client } from "@connectrpc/connect";
 import { linkGoneMessage, must } from "@holdfast/base";
 import { silentLogger } from "@holdfast/observability";
 import { DriveService } from "@holdfast/proto/drive/v1/drive";
-import { GetSealingKeysRequestSchema, GetSealingKeysResponseSchema } from "@holdfast/proto/master/v1/master";
+import { GetSealingKeysRequestSchema, GetSealingKeysResponseSchema } from "@holdfast/proto/master/v1/sign_in";
 import { LinkState, type Link } from "@holdfast/proto/model/v1/link";
 import { LinkAdminService, LinkService, type CreateLinkRequestSchema } from "@holdfast/proto/sharing/v1/links";
 import { noThumbnails } from "@holdfast/previews";

@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { accountClient, anonymousClient, HoldfastError, toHex, type ClientId } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
-import { IssuePasswordLinkSchema, SetPasswordByLinkSchema, type User } from "@holdfast/proto/master/v1/master";
+import { IssuePasswordLinkSchema, SetPasswordByLinkSchema, type User } from "@holdfast/proto/master/v1/users";
 import type { Clock, Random } from "@holdfast/runtime";
 import type { Masters, RequestScope } from "../fs/ports.ts";
 import type { Messages } from "../messages/messages.ts";

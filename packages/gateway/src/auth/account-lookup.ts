@@ -1,6 +1,6 @@
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import { ignoringKinds } from "@holdfast/base";
-import { GetUserRequestSchema, type User } from "@holdfast/proto/master/v1/master";
+import { GetUserRequestSchema, type User } from "@holdfast/proto/master/v1/users";
 import type { Masters, RequestScope } from "../fs/ports.ts";
 
 /** Returns the account with its password hash; undefined if it does not exist. */

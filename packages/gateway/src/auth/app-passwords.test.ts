@@ -1,11 +1,7 @@
 import { create } from "@bufbuild/protobuf";
-import {
-  ChangePasswordSchema,
-  ConfirmSessionSchema,
-  CreateUserSchema,
-  DisableUserSchema,
-  EndAppPasswordSchema,
-} from "@holdfast/proto/master/v1/master";
+import { EndAppPasswordSchema } from "@holdfast/proto/master/v1/app_passwords";
+import { ConfirmSessionSchema } from "@holdfast/proto/master/v1/sign_in";
+import { ChangePasswordSchema, CreateUserSchema, DisableUserSchema } from "@holdfast/proto/master/v1/users";
 import { expect, test } from "vitest";
 import type { CommandCase } from "../fs/ports.ts";
 import { ada, startSimulatedGateway, type SimulatedGateway } from "../testing/simulated-gateway.ts";

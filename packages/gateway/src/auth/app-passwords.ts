@@ -5,7 +5,7 @@ import {
   EndAppPasswordSchema,
   ListAppPasswordsRequestSchema,
   type AppPassword,
-} from "@holdfast/proto/master/v1/master";
+} from "@holdfast/proto/master/v1/app_passwords";
 import type { Random } from "@holdfast/runtime";
 import { actorOf, onBehalfOf } from "../fs/requester.ts";
 import type { Caller } from "../fs/caller.ts";

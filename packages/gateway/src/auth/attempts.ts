@@ -1,6 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { anonymousClient, FairQueue, HoldfastError, networkOf, toHex } from "@holdfast/base";
-import { AttemptKeySchema, CountAttemptsSchema, type AttemptKey } from "@holdfast/proto/master/v1/master";
+import { AttemptKeySchema, CountAttemptsSchema, type AttemptKey } from "@holdfast/proto/master/v1/sign_in";
 import { linkAbort, type LinkedAbort, type Random, type Timers } from "@holdfast/runtime";
 import type { Masters, RequestScope } from "../fs/ports.ts";
 import { ownsDevice } from "./device-token.ts";

@@ -1,6 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { HoldfastError, isHoldfastError, toHex } from "@holdfast/base";
-import { GetAppPasswordRequestSchema, GetSessionRequestSchema } from "@holdfast/proto/master/v1/master";
+import { GetAppPasswordRequestSchema } from "@holdfast/proto/master/v1/app_passwords";
+import { GetSessionRequestSchema } from "@holdfast/proto/master/v1/sign_in";
 import type { Caller } from "../fs/caller.ts";
 import type { RequestScope } from "../fs/ports.ts";
 import { sessionIdleMs } from "./policy.ts";

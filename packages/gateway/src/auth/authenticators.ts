@@ -4,7 +4,7 @@ import {
   GetAuthenticatorRequestSchema,
   RemoveAuthenticatorSchema,
   SetAuthenticatorSchema,
-} from "@holdfast/proto/master/v1/master";
+} from "@holdfast/proto/master/v1/sign_in";
 import type { Caller } from "../fs/caller.ts";
 import type { RequestScope } from "../fs/ports.ts";
 import { onBehalfOf } from "../fs/requester.ts";

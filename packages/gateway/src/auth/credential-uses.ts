@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { toHex } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
-import { RecordUseSchema } from "@holdfast/proto/master/v1/master";
+import { RecordUseSchema } from "@holdfast/proto/master/v1/app_passwords";
 import type { Clock, Random } from "@holdfast/runtime";
 import { actorOf } from "../fs/requester.ts";
 import type { Caller } from "../fs/caller.ts";

@@ -1,7 +1,7 @@
 import { createCipheriv, createDecipheriv, createHash, createHmac } from "node:crypto";
 import { create } from "@bufbuild/protobuf";
 import { concatBytes, encodeUtf8, equalBytes, HoldfastError, plainBytes } from "@holdfast/base";
-import { GetSealingKeysRequestSchema } from "@holdfast/proto/master/v1/master";
+import { GetSealingKeysRequestSchema } from "@holdfast/proto/master/v1/sign_in";
 import type { Random } from "@holdfast/runtime";
 import type { Masters } from "../fs/ports.ts";
 

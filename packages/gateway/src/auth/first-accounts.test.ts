@@ -1,6 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { systemClient } from "@holdfast/base";
-import { CreateUserSchema, ListUsersRequestSchema, type User } from "@holdfast/proto/master/v1/master";
+import { CreateUserSchema, ListUsersRequestSchema, type User } from "@holdfast/proto/master/v1/users";
 import { silentLogger } from "@holdfast/observability";
 import { describe, expect, test } from "vitest";
 import {

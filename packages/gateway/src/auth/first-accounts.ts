@@ -15,7 +15,7 @@ import {
   IssueSetupTokenSchema,
   ListUsersRequestSchema,
   type CreateUser,
-} from "@holdfast/proto/master/v1/master";
+} from "@holdfast/proto/master/v1/users";
 import { linkAbort, type Random, type Timers } from "@holdfast/runtime";
 import type { ChangeFeed } from "../fs/change-feed.ts";
 import type { Masters } from "../fs/ports.ts";

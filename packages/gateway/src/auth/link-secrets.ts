@@ -1,6 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { encodeUtf8, HoldfastError, ignoringPrecondition, toHex, type ClientId } from "@holdfast/base";
-import { ListAllLinksRequestSchema, ResealLinkSchema, type SealedLink } from "@holdfast/proto/master/v1/master";
+import { ListAllLinksRequestSchema, ResealLinkSchema, type SealedLink } from "@holdfast/proto/master/v1/links";
 import type { SessionsDeps } from "./session-deps.ts";
 import { newLinkToken, tokenSha256 } from "./token.ts";
 

@@ -10,11 +10,8 @@ import {
   parseObject,
   toHex,
 } from "@holdfast/base";
-import {
-  ForgetAttemptsSchema,
-  ResolveLinkRequestSchema,
-  type ResolveLinkResponse,
-} from "@holdfast/proto/master/v1/master";
+import { ResolveLinkRequestSchema, type ResolveLinkResponse } from "@holdfast/proto/master/v1/links";
+import { ForgetAttemptsSchema } from "@holdfast/proto/master/v1/sign_in";
 import type { Caller } from "../fs/caller.ts";
 import type { RequestScope } from "../fs/ports.ts";
 import { Requester } from "../fs/requester.ts";

@@ -9,7 +9,7 @@ import {
   must,
   toHex,
 } from "@holdfast/base";
-import { GetAppPasswordRequestSchema, RecordUseSchema } from "@holdfast/proto/master/v1/master";
+import { GetAppPasswordRequestSchema, RecordUseSchema } from "@holdfast/proto/master/v1/app_passwords";
 import type { Caller } from "../fs/caller.ts";
 import type { RequestScope } from "../fs/ports.ts";
 import { actorOf } from "../fs/requester.ts";

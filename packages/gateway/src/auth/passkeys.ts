@@ -5,7 +5,7 @@ import {
   ListPasskeysRequestSchema,
   RemovePasskeySchema,
   type Passkey,
-} from "@holdfast/proto/master/v1/master";
+} from "@holdfast/proto/master/v1/sign_in";
 import {
   generateAuthenticationOptions,
   generateRegistrationOptions,

@@ -1,6 +1,7 @@
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import { HoldfastError, ignoringKinds } from "@holdfast/base";
-import { GetAuthenticatorRequestSchema, type ContinueSignInSchema, type User } from "@holdfast/proto/master/v1/master";
+import { GetAuthenticatorRequestSchema, type ContinueSignInSchema } from "@holdfast/proto/master/v1/sign_in";
+import type { User } from "@holdfast/proto/master/v1/users";
 import type { RequestScope } from "../fs/ports.ts";
 import type { Attempt } from "./attempts.ts";
 import { stepOfCode } from "./authenticator-code.ts";

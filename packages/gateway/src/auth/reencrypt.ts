@@ -1,11 +1,8 @@
 import { create } from "@bufbuild/protobuf";
 import { isFailedPrecondition, isHoldfastError, toHex } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
-import {
-  GetAuthenticatorRequestSchema,
-  ListUsersRequestSchema,
-  ResealAuthenticatorSchema,
-} from "@holdfast/proto/master/v1/master";
+import { GetAuthenticatorRequestSchema, ResealAuthenticatorSchema } from "@holdfast/proto/master/v1/sign_in";
+import { ListUsersRequestSchema } from "@holdfast/proto/master/v1/users";
 import { seedPurpose } from "./authenticators.ts";
 import type { SessionsDeps } from "./session-deps.ts";
 

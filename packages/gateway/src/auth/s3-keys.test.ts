@@ -1,14 +1,9 @@
 import { create } from "@bufbuild/protobuf";
 import { must } from "@holdfast/base";
 import { silentLogger } from "@holdfast/observability";
-import {
-  CreateUserSchema,
-  DisableUserSchema,
-  EndAppPasswordSchema,
-  GetSealingKeysRequestSchema,
-  GetSealingKeysResponseSchema,
-  ListAllS3KeysRequestSchema,
-} from "@holdfast/proto/master/v1/master";
+import { EndAppPasswordSchema, ListAllS3KeysRequestSchema } from "@holdfast/proto/master/v1/app_passwords";
+import { GetSealingKeysRequestSchema, GetSealingKeysResponseSchema } from "@holdfast/proto/master/v1/sign_in";
+import { CreateUserSchema, DisableUserSchema } from "@holdfast/proto/master/v1/users";
 import { expect, test } from "vitest";
 import type { CommandCase } from "../fs/ports.ts";
 import { startSimulatedGateway } from "../testing/simulated-gateway.ts";

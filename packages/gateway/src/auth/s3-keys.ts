@@ -5,7 +5,7 @@ import {
   GetAppPasswordRequestSchema,
   ListAllS3KeysRequestSchema,
   ResealS3KeySchema,
-} from "@holdfast/proto/master/v1/master";
+} from "@holdfast/proto/master/v1/app_passwords";
 import { FairSemaphore } from "@holdfast/runtime";
 import type { Caller } from "../fs/caller.ts";
 import type { RequestScope } from "../fs/ports.ts";

@@ -1,5 +1,5 @@
 import { toHex } from "@holdfast/base";
-import type { WatchResponse } from "@holdfast/proto/master/v1/master";
+import type { WatchResponse } from "@holdfast/proto/master/v1/watch";
 import type { Clock } from "@holdfast/runtime";
 import type { Caller } from "../fs/caller.ts";
 

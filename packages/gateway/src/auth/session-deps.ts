@@ -1,5 +1,6 @@
 import type { Clock, Random } from "@holdfast/runtime";
-import type { AppPassword, User } from "@holdfast/proto/master/v1/master";
+import type { AppPassword } from "@holdfast/proto/master/v1/app_passwords";
+import type { User } from "@holdfast/proto/master/v1/users";
 import type { Access, Caller } from "../fs/caller.ts";
 import type { Masters } from "../fs/ports.ts";
 import type { CredentialUses } from "./credential-uses.ts";

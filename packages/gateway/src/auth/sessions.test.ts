@@ -1,10 +1,6 @@
 import { create } from "@bufbuild/protobuf";
-import {
-  ChangePasswordSchema,
-  CreateUserSchema,
-  DisableUserSchema,
-  EndSessionSchema,
-} from "@holdfast/proto/master/v1/master";
+import { EndSessionSchema } from "@holdfast/proto/master/v1/sign_in";
+import { ChangePasswordSchema, CreateUserSchema, DisableUserSchema } from "@holdfast/proto/master/v1/users";
 import { describe, expect, test } from "vitest";
 import { ada, startSimulatedGateway, type SimulatedGateway } from "../testing/simulated-gateway.ts";
 import { tokenSha256 } from "./token.ts";

@@ -1,16 +1,18 @@
 import { create } from "@bufbuild/protobuf";
 import { accountClient, equalBytes, HoldfastError, toHex } from "@holdfast/base";
 import {
-  ChangePasswordSchema,
-  ChangeUserSchema,
   ConfirmSessionSchema,
   EndSessionSchema,
-  ListAccountHistoryRequestSchema,
   ListSessionsRequestSchema,
-  type AccountIncident,
   type AttemptKey,
   type Session,
-} from "@holdfast/proto/master/v1/master";
+} from "@holdfast/proto/master/v1/sign_in";
+import {
+  ChangePasswordSchema,
+  ChangeUserSchema,
+  ListAccountHistoryRequestSchema,
+  type AccountIncident,
+} from "@holdfast/proto/master/v1/users";
 import type { Caller } from "../fs/caller.ts";
 import type { RequestScope } from "../fs/ports.ts";
 import { onBehalfOf } from "../fs/requester.ts";

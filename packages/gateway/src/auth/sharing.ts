@@ -1,5 +1,6 @@
 import { must, shareNumberOf, type ClientId } from "@holdfast/base";
-import type { ReceivedShare, SealedLink, Share } from "@holdfast/proto/master/v1/master";
+import type { SealedLink } from "@holdfast/proto/master/v1/links";
+import type { ReceivedShare, Share } from "@holdfast/proto/master/v1/shares";
 import type { Link, LinkPolicy } from "@holdfast/proto/model/v1/link";
 import type { Profile, Role } from "@holdfast/proto/model/v1/model";
 import type { ListedEntry } from "../fs/entry-lists.ts";

@@ -1,11 +1,7 @@
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import { accountClient, anonymousClient, HoldfastError, must, toHex } from "@holdfast/base";
-import {
-  CreateUserSchema,
-  StartSessionSchema,
-  type PasskeyProofSchema,
-  type User,
-} from "@holdfast/proto/master/v1/master";
+import { StartSessionSchema, type PasskeyProofSchema } from "@holdfast/proto/master/v1/sign_in";
+import { CreateUserSchema, type User } from "@holdfast/proto/master/v1/users";
 import type { RequestScope } from "../fs/ports.ts";
 import { findUser } from "./account-lookup.ts";
 import { addressAttempts, attemptsOf, keysOf, type Attempt } from "./attempts.ts";

@@ -6,8 +6,8 @@ import {
   GetSignInRequestSchema,
   IssueCodeSchema,
   type GetSignInResponse,
-  type User,
-} from "@holdfast/proto/master/v1/master";
+} from "@holdfast/proto/master/v1/sign_in";
+import type { User } from "@holdfast/proto/master/v1/users";
 import type { RequestScope } from "../fs/ports.ts";
 import { attemptsOf, codeAttemptOf, keysOf, withAuthenticatorAttempt } from "./attempts.ts";
 import { factorsOf, type Factor } from "./factors.ts";

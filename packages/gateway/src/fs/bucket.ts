@@ -11,7 +11,7 @@ import {
   toHex,
 } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
-import type { ListMultipartUploadsResponse, ListObjectVersionsResponse } from "@holdfast/proto/master/v1/master";
+import type { ListMultipartUploadsResponse, ListObjectVersionsResponse } from "@holdfast/proto/master/v1/s3";
 import {
   BucketSchema,
   BucketSettingsSchema,

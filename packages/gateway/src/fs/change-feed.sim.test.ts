@@ -1,5 +1,6 @@
 import { create } from "@bufbuild/protobuf";
-import { GetClusterStatusResponseSchema, type WatchResponse } from "@holdfast/proto/master/v1/master";
+import { GetClusterStatusResponseSchema } from "@holdfast/proto/master/v1/status";
+import type { WatchResponse } from "@holdfast/proto/master/v1/watch";
 import { createMetrics, silentLogger } from "@holdfast/observability";
 import { createSimWorld } from "@holdfast/runtime/sim";
 import { expect, test } from "vitest";

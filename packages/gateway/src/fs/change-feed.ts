@@ -1,11 +1,8 @@
 import { create } from "@bufbuild/protobuf";
 import { assert, backOffMs, errorMessageOf, FairQueue, HoldfastError, type ClientId } from "@holdfast/base";
 import type { Logger, Metrics } from "@holdfast/observability";
-import {
-  GetClusterStatusRequestSchema,
-  WatchResponseSchema,
-  type WatchResponse,
-} from "@holdfast/proto/master/v1/master";
+import { GetClusterStatusRequestSchema } from "@holdfast/proto/master/v1/status";
+import { WatchResponseSchema, type WatchResponse } from "@holdfast/proto/master/v1/watch";
 import { linkAbort, type LinkedAbort, type Random, type Timers } from "@holdfast/runtime";
 import { limitCounters, type LimitCounters } from "./limit-metrics.ts";
 import { Mailbox } from "./mailbox.ts";

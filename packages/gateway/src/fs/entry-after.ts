@@ -1,6 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { must } from "@holdfast/base";
-import type { ExecuteResponse } from "@holdfast/proto/master/v1/master";
+import type { ExecuteResponse } from "@holdfast/proto/master/v1/commands";
 import { type Entry, EntrySchema } from "@holdfast/proto/model/v1/model";
 
 /**

@@ -1,6 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { HoldfastError, must, type FileKind } from "@holdfast/base";
-import { NewestPageSchema, SearchFilterSchema, type FoundEntry } from "@holdfast/proto/master/v1/master";
+import type { FoundEntry } from "@holdfast/proto/master/v1/entries";
+import { NewestPageSchema, SearchFilterSchema } from "@holdfast/proto/master/v1/search";
 import type { Entry, Version } from "@holdfast/proto/model/v1/model";
 import { entryAfter } from "./entry-after.ts";
 import type { Requester } from "./requester.ts";

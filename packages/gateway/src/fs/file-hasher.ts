@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { create } from "@bufbuild/protobuf";
 import { isHoldfastError, toHex } from "@holdfast/base";
-import { SaveVersionHashSchema } from "@holdfast/proto/master/v1/master";
+import { SaveVersionHashSchema } from "@holdfast/proto/master/v1/content";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { Semaphore } from "@holdfast/runtime";
 import type { FileSystemDeps } from "./deps.ts";

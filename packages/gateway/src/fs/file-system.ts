@@ -3,12 +3,8 @@ import { create } from "@bufbuild/protobuf";
 import { backOffMs, HoldfastError, must } from "@holdfast/base";
 import type { WatchResponse } from "@holdfast/proto/drive/v1/drive";
 import { PropertyChangeSchema } from "@holdfast/proto/events/v1/events";
-import type {
-  DeadProperty,
-  ExecuteResponse,
-  ListFolderRequest,
-  ListFolderResponse,
-} from "@holdfast/proto/master/v1/master";
+import type { ExecuteResponse } from "@holdfast/proto/master/v1/commands";
+import type { DeadProperty, ListFolderRequest, ListFolderResponse } from "@holdfast/proto/master/v1/entries";
 import type { Entry, FileReplicas } from "@holdfast/proto/model/v1/model";
 import { Bucket, listBuckets, type BucketInfo } from "./bucket.ts";
 import type { Caller } from "./caller.ts";

@@ -1,5 +1,5 @@
 import { HoldfastError, isHoldfastError, must } from "@holdfast/base";
-import type { DeadProperty, ListFolderResponse } from "@holdfast/proto/master/v1/master";
+import type { DeadProperty, ListFolderResponse } from "@holdfast/proto/master/v1/entries";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { unpackEntries } from "@holdfast/proto/packed-entries";
 import { clientOf } from "./caller.ts";

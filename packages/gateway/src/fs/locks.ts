@@ -1,7 +1,7 @@
 import { hash } from "node:crypto";
 import { create } from "@bufbuild/protobuf";
 import { activeLocks, HoldfastError, ignoringKinds, must } from "@holdfast/base";
-import type { ListLockedResponse } from "@holdfast/proto/master/v1/master";
+import type { ListLockedResponse } from "@holdfast/proto/master/v1/locks";
 import { LockSchema, type Entry, type Lock } from "@holdfast/proto/model/v1/model";
 import type { FileSystemDeps } from "./deps.ts";
 import { entryAfter } from "./entry-after.ts";

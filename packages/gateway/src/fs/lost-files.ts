@@ -1,4 +1,4 @@
-import type { Change } from "@holdfast/proto/master/v1/master";
+import type { Change } from "@holdfast/proto/master/v1/watch";
 
 /**
  * The id of the owner who may have lost files by a change; undefined if nobody has. The feed does not name the files in a

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { UsageSchema, type GetUsageResponse } from "@holdfast/proto/master/v1/master";
+import { UsageSchema, type GetUsageResponse } from "@holdfast/proto/master/v1/usage";
 import type { Requester } from "./requester.ts";
 
 /** See `holdfast.drive.v1.GetUsageResponse`. */

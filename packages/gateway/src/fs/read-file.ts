@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { assert, equalBytes, HoldfastError, must, systemClient, type ClientId } from "@holdfast/base";
 import { smallExtentBytesMax } from "@holdfast/client";
-import type { GetFileLayoutResponse } from "@holdfast/proto/master/v1/master";
+import type { GetFileLayoutResponse } from "@holdfast/proto/master/v1/content";
 import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
 import { clientOf } from "./caller.ts";
 import type { FileSystemDeps } from "./deps.ts";

@@ -1,13 +1,9 @@
 import { hash } from "node:crypto";
 import { create, type DescMessage, type Message } from "@bufbuild/protobuf";
 import { must } from "@holdfast/base";
-import {
-  CommandSchema,
-  PrincipalSchema,
-  QueryService,
-  type ExecuteResponse,
-  type Principal,
-} from "@holdfast/proto/master/v1/master";
+import { CommandSchema, type ExecuteResponse } from "@holdfast/proto/master/v1/commands";
+import { PrincipalSchema, type Principal } from "@holdfast/proto/master/v1/principal";
+import { QueryService } from "@holdfast/proto/master/v1/queries";
 import { messageOf } from "@holdfast/proto/plain";
 import type { Caller } from "./caller.ts";
 import type { CommandCase, CommandOptions, LocatedFile, Masters, RequestScope } from "./ports.ts";

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { GetFileLayoutResponseSchema } from "@holdfast/proto/master/v1/master";
+import { GetFileLayoutResponseSchema } from "@holdfast/proto/master/v1/content";
 import { expect, test } from "vitest";
 import { SharedLayouts } from "./shared-layouts.ts";
 

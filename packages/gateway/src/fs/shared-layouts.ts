@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import type { ChunkLayout, GetFileLayoutResponse } from "@holdfast/proto/master/v1/master";
+import type { ChunkLayout, GetFileLayoutResponse } from "@holdfast/proto/master/v1/content";
 
 /** A shorter list takes less memory than the buffers of a connection. */
 const sharedChunksMin = 64;

@@ -5,7 +5,7 @@ import { once } from "./incoming-bytes.ts";
 import type { Caller } from "./caller.ts";
 import { apiOf, storeFile, type TestFile } from "../testing/calls.ts";
 import { create } from "@bufbuild/protobuf";
-import { GetClusterStatusRequestSchema } from "@holdfast/proto/master/v1/master";
+import { GetClusterStatusRequestSchema } from "@holdfast/proto/master/v1/status";
 
 // No quota counts the chunks of a refused or repeated write, so they must not wait for the end of their grant.
 

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { NotificationSchema } from "@holdfast/proto/master/v1/master";
+import { NotificationSchema } from "@holdfast/proto/master/v1/activity";
 import { expect, it } from "vitest";
 import { notificationMessage } from "./notification-emails.ts";
 

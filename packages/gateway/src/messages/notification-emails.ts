@@ -1,12 +1,8 @@
 import { create } from "@bufbuild/protobuf";
 import { ignoringKinds, isHoldfastError, must, systemClient, toHex } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
-import {
-  ClaimEmailsSchema,
-  ListDueEmailsRequestSchema,
-  type Notification,
-  type WatchResponse,
-} from "@holdfast/proto/master/v1/master";
+import { ClaimEmailsSchema, ListDueEmailsRequestSchema, type Notification } from "@holdfast/proto/master/v1/activity";
+import type { WatchResponse } from "@holdfast/proto/master/v1/watch";
 import type { Clock, Random, Timers } from "@holdfast/runtime";
 import type { Masters } from "../fs/ports.ts";
 import type { Message, Messages } from "./messages.ts";

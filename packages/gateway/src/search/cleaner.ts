@@ -1,6 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { systemClient } from "@holdfast/base";
-import { ListFileVersionsRequestSchema } from "@holdfast/proto/master/v1/master";
+import { ListFileVersionsRequestSchema } from "@holdfast/proto/master/v1/search";
 import { untilWoken, type OnDemandWork } from "@holdfast/runtime";
 import { backgroundWork, type WorkDeps } from "./background-work.ts";
 import { firstStepOf } from "./core/first-step.ts";

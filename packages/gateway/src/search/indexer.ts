@@ -1,11 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { extensionOf, type ClientId } from "@holdfast/base";
-import {
-  ListFileVersionsRequestSchema,
-  type EntryChanged,
-  type FileVersion,
-  type WatchResponse,
-} from "@holdfast/proto/master/v1/master";
+import { ListFileVersionsRequestSchema, type FileVersion } from "@holdfast/proto/master/v1/search";
+import type { EntryChanged, WatchResponse } from "@holdfast/proto/master/v1/watch";
 import { EntryKind } from "@holdfast/proto/model/v1/model";
 import { untilWoken, type OnDemandWork } from "@holdfast/runtime";
 import { whoMayHaveLostFiles } from "../fs/lost-files.ts";

@@ -5,12 +5,8 @@
 import { create } from "@bufbuild/protobuf";
 import { compareBytes, isHoldfastError, must } from "@holdfast/base";
 import { IndexState, type SearchRequest } from "@holdfast/proto/drive/v1/drive";
-import {
-  ExcerptPartSchema,
-  type FoundEntry,
-  type JudgeHitsRequest,
-  type SearchResponse,
-} from "@holdfast/proto/master/v1/master";
+import { ExcerptPartSchema, type FoundEntry } from "@holdfast/proto/master/v1/entries";
+import type { JudgeHitsRequest, SearchResponse } from "@holdfast/proto/master/v1/search";
 import { clientOf } from "../fs/caller.ts";
 import type { Requester } from "../fs/requester.ts";
 import { parseTextQuery, type TextQuery } from "./core/query.ts";

@@ -1,7 +1,7 @@
 import { rm, writeFile } from "node:fs/promises";
 import { must, systemClient } from "@holdfast/base";
 import { IndexState, type SearchResponse } from "@holdfast/proto/drive/v1/drive";
-import { SortKey } from "@holdfast/proto/master/v1/master";
+import { SortKey } from "@holdfast/proto/master/v1/entries";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import type { Caller } from "../fs/caller.ts";
 import { Requester } from "../fs/requester.ts";

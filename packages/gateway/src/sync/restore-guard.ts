@@ -6,7 +6,7 @@
 import { create } from "@bufbuild/protobuf";
 import { HoldfastError, isHoldfastError, toHex } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
-import { RecordFirstSyncSchema } from "@holdfast/proto/master/v1/master";
+import { RecordFirstSyncSchema } from "@holdfast/proto/master/v1/app_passwords";
 import type { Random } from "@holdfast/runtime";
 import type { Caller } from "../fs/caller.ts";
 import type { Masters } from "../fs/ports.ts";

@@ -1,6 +1,6 @@
 /** Shares and links as the apps know them. Source: Nextcloud's developer manual, "OCS Share API". */
 import { HoldfastError, must, roles, shareNumberOf, sharedWithMeName } from "@holdfast/base";
-import type { Share } from "@holdfast/proto/master/v1/master";
+import type { Share } from "@holdfast/proto/master/v1/shares";
 import { LinkState, type Link } from "@holdfast/proto/model/v1/link";
 import { ProfileKind, type Entry, type Profile } from "@holdfast/proto/model/v1/model";
 import { Sharing, type Numbered } from "../auth/sharing.ts";

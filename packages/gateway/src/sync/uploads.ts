@@ -4,7 +4,7 @@
  */
 import { HoldfastError, isHoldfastError } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
-import type { StoredPiece } from "@holdfast/proto/master/v1/master";
+import type { StoredPiece } from "@holdfast/proto/master/v1/uploads";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import type { NamedUpload } from "../fs/uploads/named-upload.ts";
 import { header, refuseMethod } from "../http/exchange.ts";

@@ -3,7 +3,7 @@ import { create } from "@bufbuild/protobuf";
 import { assert, must } from "@holdfast/base";
 import { silentLogger, type Logger, type Metrics } from "@holdfast/observability";
 import { createMetrics } from "@holdfast/observability/node";
-import { GetFileLayoutRequestSchema } from "@holdfast/proto/master/v1/master";
+import { GetFileLayoutRequestSchema } from "@holdfast/proto/master/v1/content";
 import { pathOf } from "../../../../tests/simulation/src/checkers/chunk-files.ts";
 import type { Caller } from "../fs/caller.ts";
 import type { GatewayConfig } from "../gateway-config.ts";

@@ -2,7 +2,7 @@ import { create } from "@bufbuild/protobuf";
 import { assert, concatBytes } from "@holdfast/base";
 import { createFileBytes, createMasterClient, type OwnMachine } from "@holdfast/client";
 import { createMetrics, silentLogger, type Logger, type Metrics } from "@holdfast/observability";
-import { GetClusterStatusRequestSchema } from "@holdfast/proto/master/v1/master";
+import { GetClusterStatusRequestSchema } from "@holdfast/proto/master/v1/status";
 import { Liveness } from "@holdfast/proto/model/v1/model";
 import { createSimWorld, followRealTime, type RealTime, type SimProcess, type SimWorld } from "@holdfast/runtime/sim";
 import type { Thumbnails } from "@holdfast/previews";

@@ -1,6 +1,6 @@
 /** What another protocol on top of WebDAV adds to it. `serve.ts` serves the methods for any dialect (ADR 59). */
 import type { HoldfastError } from "@holdfast/base";
-import type { DeadProperty } from "@holdfast/proto/master/v1/master";
+import type { DeadProperty } from "@holdfast/proto/master/v1/entries";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import type { Clock } from "@holdfast/runtime";
 import type { Thumbnails } from "@holdfast/previews";

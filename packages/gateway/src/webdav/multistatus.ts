@@ -1,6 +1,6 @@
 /** Writes `207 Multi-Status` for any kind of subject: files, uploads, the trash. Source: RFC 4918 sections 9.1 and 13. */
 import { HoldfastError } from "@holdfast/base";
-import type { DeadProperty } from "@holdfast/proto/master/v1/master";
+import type { DeadProperty } from "@holdfast/proto/master/v1/entries";
 import { header, statusLineOf } from "../http/exchange.ts";
 import type { Reservation } from "../http/request-usage.ts";
 import { endBody, writeText } from "../http/send-body.ts";

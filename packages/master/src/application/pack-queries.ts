@@ -7,7 +7,7 @@ import {
   type FindDamagedPackResponse,
   type ListSparsePacksRequest,
   type ListSparsePacksResponse,
-} from "@holdfast/proto/master/v1/master";
+} from "@holdfast/proto/master/v1/content";
 import type { KeyValueStore } from "@holdfast/runtime";
 import { chunkTable, corruptTable } from "../domain/cluster/chunks/tables.ts";
 import { heldExtentsOf, isDamagedPack, planCompaction, type HeldExtent } from "../domain/files/content/compaction.ts";

@@ -1,6 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { FleetCommandSchema } from "@holdfast/proto/fleet/v1/fleet";
-import { CommandSchema } from "@holdfast/proto/master/v1/master";
+import { CommandSchema } from "@holdfast/proto/master/v1/commands";
 import { expect, test } from "vitest";
 import { commandFromWire } from "../wire/command.ts";
 import { fingerprintOf, isSameRequest } from "./request-fingerprint.ts";

@@ -1,6 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { must } from "@holdfast/base";
-import { CreateFolderSchema } from "@holdfast/proto/master/v1/master";
+import { CreateFolderSchema } from "@holdfast/proto/master/v1/entries";
 import { describe, expect, test } from "vitest";
 import { falsify } from "../../test/falsify.ts";
 import { clusterOf, userOf } from "../../test/sim-files.ts";

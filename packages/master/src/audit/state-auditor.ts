@@ -1,12 +1,12 @@
 import { create } from "@bufbuild/protobuf";
 import { isHoldfastError } from "@holdfast/base";
 import type { Gauge, Logger, Metrics } from "@holdfast/observability";
+import { QueryService } from "@holdfast/proto/master/v1/queries";
 import {
   GetStateHashesRequestSchema,
-  QueryService,
   type GetStateHashesResponse,
   type StateHash,
-} from "@holdfast/proto/master/v1/master";
+} from "@holdfast/proto/master/v1/status";
 import type { RaftNode } from "@holdfast/raft";
 import type { Network } from "@holdfast/rpc";
 import { OnDemandWork, untilWoken, type Clock, type Timers } from "@holdfast/runtime";

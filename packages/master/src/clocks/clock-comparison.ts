@@ -1,7 +1,8 @@
 import { create } from "@bufbuild/protobuf";
 import { isHoldfastError } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
-import { GetMasterStatusRequestSchema, QueryService } from "@holdfast/proto/master/v1/master";
+import { QueryService } from "@holdfast/proto/master/v1/queries";
+import { GetMasterStatusRequestSchema } from "@holdfast/proto/master/v1/status";
 import type { Master } from "@holdfast/proto/model/v1/model";
 import type { Network } from "@holdfast/rpc";
 import { alignedInterval, OnDemandWork, type Clock, type Timer, type Timers } from "@holdfast/runtime";

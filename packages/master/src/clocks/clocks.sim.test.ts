@@ -1,12 +1,8 @@
 import { create } from "@bufbuild/protobuf";
-import {
-  CreateFolderSchema,
-  GetEntryRequestSchema,
-  GetSessionRequestSchema,
-  ListEventsRequestSchema,
-  QueryService,
-  StartSessionSchema,
-} from "@holdfast/proto/master/v1/master";
+import { CreateFolderSchema, GetEntryRequestSchema } from "@holdfast/proto/master/v1/entries";
+import { QueryService } from "@holdfast/proto/master/v1/queries";
+import { GetSessionRequestSchema, StartSessionSchema } from "@holdfast/proto/master/v1/sign_in";
+import { ListEventsRequestSchema } from "@holdfast/proto/master/v1/status";
 import { expect, test } from "vitest";
 import { clusterOf, userOf } from "../../test/sim-files.ts";
 import type { SimMasters } from "../../test/sim-masters.ts";

@@ -6,11 +6,11 @@ import {
   CommandService,
   type CommandSchema,
   ExecuteRequestSchema,
-  GetClusterStatusRequestSchema,
-  GetEntryRequestSchema,
-  QueryService,
   type CommandOutcome,
-} from "@holdfast/proto/master/v1/master";
+} from "@holdfast/proto/master/v1/commands";
+import { GetEntryRequestSchema } from "@holdfast/proto/master/v1/entries";
+import { QueryService } from "@holdfast/proto/master/v1/queries";
+import { GetClusterStatusRequestSchema } from "@holdfast/proto/master/v1/status";
 import type { MessageInitShape } from "@bufbuild/protobuf";
 import { afterEach, expect, test } from "vitest";
 import { waitFor } from "../../../../tests/conformance/src/wait-for.ts";

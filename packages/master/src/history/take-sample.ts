@@ -8,7 +8,7 @@ import {
   type NodeSample,
   type Spread,
 } from "@holdfast/proto/fleet/v1/fleet";
-import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/master";
+import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/status";
 import { Liveness, type Node } from "@holdfast/proto/model/v1/model";
 import type { FleetObserver } from "../observed/fleet-observer.ts";
 import { isTroubled } from "./merge-samples.ts";

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { ChunkHealthSchema, type ChunkHealth } from "@holdfast/proto/master/v1/master";
+import { ChunkHealthSchema, type ChunkHealth } from "@holdfast/proto/master/v1/status";
 import type { CopySetSource } from "../application/copy-set-index.ts";
 import { countHealth } from "../domain/cluster/chunks/health.ts";
 import { corruptCounter } from "../domain/cluster/chunks/tables.ts";

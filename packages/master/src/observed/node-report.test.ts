@@ -1,6 +1,6 @@
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import { encodeBucketDigests, isHoldfastError } from "@holdfast/base";
-import { HeartbeatRequestSchema } from "@holdfast/proto/master/v1/master";
+import { HeartbeatRequestSchema } from "@holdfast/proto/master/v1/nodes";
 import { describe, expect, it } from "vitest";
 import { reportFromWire, type NodeReport } from "./node-report.ts";
 

@@ -1,5 +1,5 @@
 import { decodeBucketDigests, HoldfastError } from "@holdfast/base";
-import type { HeartbeatRequest, HeldChunk, LatencyReport } from "@holdfast/proto/master/v1/master";
+import type { HeartbeatRequest, HeldChunk, LatencyReport } from "@holdfast/proto/master/v1/nodes";
 import type { Disk, ScrubStatus } from "@holdfast/proto/model/v1/model";
 import type { HeldReplica } from "../domain/cluster/chunks/decide-replicas.ts";
 import { inventoryBucketCount } from "../domain/cluster/chunks/tables.ts";

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { ChangeSchema, type Change } from "@holdfast/proto/master/v1/master";
+import { ChangeSchema, type Change } from "@holdfast/proto/master/v1/watch";
 import type { Entry, Node } from "@holdfast/proto/model/v1/model";
 import { messageOf } from "@holdfast/proto/plain";
 import { changesOfEvent } from "../domain/features.ts";

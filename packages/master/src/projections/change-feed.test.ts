@@ -1,6 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
-import { ChangeSchema, type Change } from "@holdfast/proto/master/v1/master";
+import { ChangeSchema, type Change } from "@holdfast/proto/master/v1/watch";
 import { describe, expect, test } from "vitest";
 import type { DomainCommand } from "../domain/kernel/commands.ts";
 import { commitFile, DomainWorld } from "../testing/domain-world.ts";

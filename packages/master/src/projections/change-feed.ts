@@ -1,5 +1,5 @@
 import { assert, must } from "@holdfast/base";
-import type { Change } from "@holdfast/proto/master/v1/master";
+import type { Change } from "@holdfast/proto/master/v1/watch";
 
 export interface FeedItem {
   readonly index: number;

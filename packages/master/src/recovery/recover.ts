@@ -1,7 +1,7 @@
 import { sizeDelimitedDecodeStream } from "@bufbuild/protobuf/wire";
 import { HoldfastError, isHoldfastError, must, type SuspensionReason } from "@holdfast/base";
 import type { Label } from "@holdfast/proto/machines/v1/machines";
-import { BackupRecordSchema, type BackupHeader } from "@holdfast/proto/master/v1/master";
+import { BackupRecordSchema, type BackupHeader } from "@holdfast/proto/master/v1/backup";
 import {
   findIdentity,
   openSurvivor,

@@ -6,7 +6,7 @@ import {
   BackupResponseSchema,
   BackupService,
   type BackupHeader,
-} from "@holdfast/proto/master/v1/master";
+} from "@holdfast/proto/master/v1/backup";
 import type { SnapshotSupport, StateSnapshot } from "@holdfast/raft";
 import { serve, type ServedService } from "@holdfast/rpc";
 import type { Clock } from "@holdfast/runtime";

@@ -7,7 +7,7 @@ import {
   topLevelOf,
   type ClientId,
 } from "@holdfast/base";
-import type { Principal } from "@holdfast/proto/master/v1/master";
+import type { Principal } from "@holdfast/proto/master/v1/principal";
 import type { Clock, Timer, Timers } from "@holdfast/runtime";
 
 /**

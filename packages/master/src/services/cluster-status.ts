@@ -6,7 +6,7 @@ import {
   RepairStatusSchema,
   type GetClusterStatusResponse,
   type RepairStatus,
-} from "@holdfast/proto/master/v1/master";
+} from "@holdfast/proto/master/v1/status";
 import type { Clock, KeyValueStore } from "@holdfast/runtime";
 import type { CopySetSource } from "../application/copy-set-index.ts";
 import { readProgress } from "../application/fold-entry.ts";

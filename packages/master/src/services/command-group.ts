@@ -7,7 +7,7 @@ import {
   type ExecuteGroupResponse,
   type ExecuteRequest,
   type ExecuteResponse,
-} from "@holdfast/proto/master/v1/master";
+} from "@holdfast/proto/master/v1/commands";
 import { errorKindToWire, retryClassOf } from "@holdfast/rpc";
 
 /** With at most about six rows for each file, a group stays below a thousand. */

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { ExecuteRequestSchema } from "@holdfast/proto/master/v1/master";
+import { ExecuteRequestSchema } from "@holdfast/proto/master/v1/commands";
 import type { ServedService } from "@holdfast/rpc";
 import { beforeEach, describe, expect, it } from "vitest";
 import { callService } from "../testing/call-service.ts";

@@ -14,7 +14,7 @@ import {
   ExecuteResponseSchema,
   type ExecuteRequest,
   type ExecuteResponse,
-} from "@holdfast/proto/master/v1/master";
+} from "@holdfast/proto/master/v1/commands";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { plainOf } from "@holdfast/proto/plain";
 import { serve, type CallContext, type ServedService } from "@holdfast/rpc";

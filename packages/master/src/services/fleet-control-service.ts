@@ -6,7 +6,7 @@ import {
   TransferLeadershipResponseSchema,
   type StartScrubResponse,
 } from "@holdfast/proto/fleet/v1/fleet";
-import { HeartbeatResponseSchema, type HeartbeatResponse } from "@holdfast/proto/master/v1/master";
+import { HeartbeatResponseSchema, type HeartbeatResponse } from "@holdfast/proto/master/v1/nodes";
 import type { PeerId, RaftNode } from "@holdfast/raft";
 import { serve, type ServedService } from "@holdfast/rpc";
 import type { KeyValueStore } from "@holdfast/runtime";

@@ -8,7 +8,7 @@ import {
   type HeartbeatResponse,
   type PollDrillsRequest,
   type PollDrillsResponse,
-} from "@holdfast/proto/master/v1/master";
+} from "@holdfast/proto/master/v1/nodes";
 import { serve, type CallContext, type ServedService } from "@holdfast/rpc";
 import { Semaphore } from "@holdfast/runtime";
 import type { AppliedBatch } from "../application/submission.ts";

@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { HoldfastError } from "@holdfast/base";
 import { limitWarnings, type Logger } from "@holdfast/observability";
-import { IssueCertificateResponseSchema, JoinService } from "@holdfast/proto/master/v1/master";
+import { IssueCertificateResponseSchema, JoinService } from "@holdfast/proto/master/v1/join";
 import { serve, type PeerIdentity, type ServedService } from "@holdfast/rpc";
 import type { Clock, KeyValueStore } from "@holdfast/runtime";
 import { decideCertificate } from "../domain/cluster/nodes/decide-certificate.ts";

@@ -1,5 +1,5 @@
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
-import { ListEventsRequestSchema } from "@holdfast/proto/master/v1/master";
+import { ListEventsRequestSchema } from "@holdfast/proto/master/v1/status";
 import { expect, test } from "vitest";
 import { WriteBuffer } from "../application/write-buffer.ts";
 import { whole } from "../controllers/testing/whole.ts";

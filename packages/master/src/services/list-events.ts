@@ -3,7 +3,7 @@ import {
   ListEventsResponseSchema,
   type ListEventsRequest,
   type ListEventsResponse,
-} from "@holdfast/proto/master/v1/master";
+} from "@holdfast/proto/master/v1/status";
 import { messageOf } from "@holdfast/proto/plain";
 import { listMachines, machineOfNode } from "../domain/cluster/machines/state.ts";
 import { listAllNodes, nodeByNameTable } from "../domain/cluster/nodes/tables.ts";

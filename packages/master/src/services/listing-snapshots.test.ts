@@ -1,6 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { accountClient } from "@holdfast/base";
-import { ListFolderResponseSchema } from "@holdfast/proto/master/v1/master";
+import { ListFolderResponseSchema } from "@holdfast/proto/master/v1/entries";
 import type { KeyValueSnapshot } from "@holdfast/runtime";
 import { createMemoryStore, createSimWorld } from "@holdfast/runtime/sim";
 import { expect, it } from "vitest";

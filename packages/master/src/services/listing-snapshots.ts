@@ -1,5 +1,5 @@
 import { ClientTree, ignoreHoldfastError, type ClientId } from "@holdfast/base";
-import type { ListFolderResponse } from "@holdfast/proto/master/v1/master";
+import type { ListFolderResponse } from "@holdfast/proto/master/v1/entries";
 import type { Clock, KeyValueSnapshot, KeyValueStore, Timer, Timers } from "@holdfast/runtime";
 
 /** An open snapshot costs memory for every row that is written meanwhile, so they are few and end soon. */

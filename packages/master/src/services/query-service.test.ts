@@ -1,22 +1,21 @@
-import {
-  QueryService,
-  type GetEntryResponse,
-  type GetFileLayoutResponse,
-  type GetMasterStatusResponse,
-  type GetStateHashesResponse,
-  type GetSessionResponse,
-  type GetTreeResponse,
-  type GetUploadResponse,
-  type GetUsageResponse,
-  type GetUserResponse,
-  type ListEventsResponse,
-  type ListFolderResponse,
-  type ListLargestResponse,
-  type ListSessionsResponse,
-  type ListTrashResponse,
-  type ListUsersResponse,
-  type ResolvePathResponse,
-} from "@holdfast/proto/master/v1/master";
+import type { GetTreeResponse } from "@holdfast/proto/master/v1/archives";
+import type { GetFileLayoutResponse } from "@holdfast/proto/master/v1/content";
+import type {
+  GetEntryResponse,
+  ListFolderResponse,
+  ListTrashResponse,
+  ResolvePathResponse,
+} from "@holdfast/proto/master/v1/entries";
+import type { QueryService } from "@holdfast/proto/master/v1/queries";
+import type { GetSessionResponse, ListSessionsResponse } from "@holdfast/proto/master/v1/sign_in";
+import type {
+  GetMasterStatusResponse,
+  GetStateHashesResponse,
+  ListEventsResponse,
+} from "@holdfast/proto/master/v1/status";
+import type { GetUploadResponse } from "@holdfast/proto/master/v1/uploads";
+import type { GetUsageResponse, ListLargestResponse } from "@holdfast/proto/master/v1/usage";
+import type { GetUserResponse, ListUsersResponse } from "@holdfast/proto/master/v1/users";
 import { EntryKind } from "@holdfast/proto/model/v1/model";
 import type { ServedService } from "@holdfast/rpc";
 import { beforeEach, describe, expect, it } from "vitest";

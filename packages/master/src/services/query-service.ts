@@ -1,17 +1,16 @@
 import { create } from "@bufbuild/protobuf";
 import { HoldfastError, must, type Principal } from "@holdfast/base";
+import type { FoundEntry, ListFolderResponse } from "@holdfast/proto/master/v1/entries";
+import type { Principal as WirePrincipal } from "@holdfast/proto/master/v1/principal";
+import { QueryService } from "@holdfast/proto/master/v1/queries";
+import { GetSealingKeysResponseSchema } from "@holdfast/proto/master/v1/sign_in";
 import {
   GetMasterStatusResponseSchema,
-  GetSealingKeysResponseSchema,
   GetStateHashesResponseSchema,
-  ListAccountHistoryResponseSchema,
-  QueryService,
-  type FoundEntry,
   type GetClusterStatusResponse,
   type GetMasterStatusResponse,
-  type ListFolderResponse,
-  type Principal as WirePrincipal,
-} from "@holdfast/proto/master/v1/master";
+} from "@holdfast/proto/master/v1/status";
+import { ListAccountHistoryResponseSchema } from "@holdfast/proto/master/v1/users";
 import type { Master } from "@holdfast/proto/model/v1/model";
 import { messageOf } from "@holdfast/proto/plain";
 import type { RaftNode } from "@holdfast/raft";

@@ -5,7 +5,7 @@ import {
   WatchService,
   type WatchRequest,
   type WatchResponse,
-} from "@holdfast/proto/master/v1/master";
+} from "@holdfast/proto/master/v1/watch";
 import { serve, type CallContext, type ServedService } from "@holdfast/rpc";
 import type { ChangeFeed, FeedMessage } from "../projections/change-feed.ts";
 

@@ -1,6 +1,6 @@
 import { create, type MessageInitShape, type MessageShape } from "@bufbuild/protobuf";
 import { must, type Principal } from "@holdfast/base";
-import { QueryService } from "@holdfast/proto/master/v1/master";
+import { QueryService } from "@holdfast/proto/master/v1/queries";
 import { WriteBuffer } from "../application/write-buffer.ts";
 import { answerQuery, decide, evolveBatch, type DeclaredQuery } from "../domain/features.ts";
 import type { Writer } from "../domain/files/tree/usage.ts";

@@ -1,6 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { silentLogger } from "@holdfast/observability";
-import { GetClusterStatusResponseSchema } from "@holdfast/proto/master/v1/master";
+import { GetClusterStatusResponseSchema } from "@holdfast/proto/master/v1/status";
 import { MasterSchema } from "@holdfast/proto/model/v1/model";
 import type { ServedService } from "@holdfast/rpc";
 import { ReadGate } from "../application/read-gate.ts";

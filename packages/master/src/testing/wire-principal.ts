@@ -1,5 +1,6 @@
 import { create, type Message } from "@bufbuild/protobuf";
-import { PrincipalSchema, QueryService, type Principal } from "@holdfast/proto/master/v1/master";
+import { PrincipalSchema, type Principal } from "@holdfast/proto/master/v1/principal";
+import { QueryService } from "@holdfast/proto/master/v1/queries";
 
 /** Returns the principal that a gateway sends for the account in `fields.userId`; undefined if there is no such field. */
 export function principalOfUser(fields: object | undefined): Principal | undefined {

@@ -6,7 +6,7 @@ import {
   CommandSchema,
   type Command,
   type CommandOutcome as WireOutcome,
-} from "@holdfast/proto/master/v1/master";
+} from "@holdfast/proto/master/v1/commands";
 import type { CommandOutcome, DomainCommand, FleetCommand } from "../domain/kernel/commands.ts";
 import { caseToPlain, messageOf, plainOf } from "@holdfast/proto/plain";
 

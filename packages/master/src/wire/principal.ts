@@ -1,5 +1,5 @@
 import { HoldfastError, type Principal } from "@holdfast/base";
-import { PrincipalSchema, type Principal as WirePrincipal } from "@holdfast/proto/master/v1/master";
+import { PrincipalSchema, type Principal as WirePrincipal } from "@holdfast/proto/master/v1/principal";
 import { plainOf } from "@holdfast/proto/plain";
 import type { Resources } from "../domain/kernel/feature.ts";
 import { isPermittedByGateway } from "../domain/kernel/resources.ts";

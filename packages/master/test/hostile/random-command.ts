@@ -4,7 +4,7 @@
  */
 import { create, ScalarType, type DescField, type DescMessage } from "@bufbuild/protobuf";
 import { encodeUtf8, must } from "@holdfast/base";
-import { CommandSchema } from "@holdfast/proto/master/v1/master";
+import { CommandSchema } from "@holdfast/proto/master/v1/commands";
 import { plainOf } from "@holdfast/proto/plain";
 import type { SeededRandom } from "@holdfast/runtime/sim";
 import type { DomainCommand } from "../../src/domain/kernel/commands.ts";

@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { isHoldfastError } from "@holdfast/base";
 import type { Logger, Metrics } from "@holdfast/observability";
-import { IssueCertificateRequestSchema, JoinService } from "@holdfast/proto/master/v1/master";
+import { IssueCertificateRequestSchema, JoinService } from "@holdfast/proto/master/v1/join";
 import { createLeaderCaller, type LeaderCallerOptions, type PeerIdentity } from "@holdfast/rpc";
 import { createGrpcNetwork, type TlsCredentials } from "@holdfast/rpc/node";
 import type { Clock, Random, Timers } from "@holdfast/runtime";

@@ -12,12 +12,9 @@ import {
   ExecuteGroupResponseSchema,
   ExecuteRequestSchema,
   ExecuteResponseSchema,
-  FleetService,
-  PollDrillsRequestSchema,
-  PollDrillsResponseSchema,
-  WatchRequestSchema,
-  WatchService,
-} from "@holdfast/proto/master/v1/master";
+} from "@holdfast/proto/master/v1/commands";
+import { FleetService, PollDrillsRequestSchema, PollDrillsResponseSchema } from "@holdfast/proto/master/v1/nodes";
+import { WatchRequestSchema, WatchService } from "@holdfast/proto/master/v1/watch";
 import { serve, type Network, type PeerIdentity, type PeerRole } from "@holdfast/rpc";
 import { networkContract } from "@holdfast/rpc/contract";
 import { createGrpcNetwork, type GrpcNetworkOptions, type TlsCredentials } from "@holdfast/rpc/node";

@@ -1,4 +1,4 @@
-import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/master";
+import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/status";
 import type { SimWorld } from "@holdfast/runtime/sim";
 import { type Awaited, awaitStatus } from "../run/cluster-watcher.ts";
 import type { ReplicaChecker } from "./replica-checker.ts";

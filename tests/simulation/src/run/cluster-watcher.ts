@@ -1,5 +1,5 @@
 import type { Caller } from "@holdfast/gateway";
-import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/master";
+import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/status";
 import type { SimWorld } from "@holdfast/runtime/sim";
 import type { Gateways } from "../workload/patient-caller.ts";
 import { must } from "@holdfast/base";

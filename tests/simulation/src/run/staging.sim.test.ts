@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { must } from "@holdfast/base";
 import type { Gateway, RequestScope } from "@holdfast/gateway";
-import { GetClusterStatusRequestSchema } from "@holdfast/proto/master/v1/master";
+import { GetClusterStatusRequestSchema } from "@holdfast/proto/master/v1/status";
 import { createSimWorld } from "@holdfast/runtime/sim";
 import { expect, test } from "vitest";
 import { ReplicaChecker } from "../checkers/replica-checker.ts";

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import type { Gateway } from "../../gateway.ts";
 import type { Exchange } from "../../http/exchange.ts";
 import { create } from "@bufbuild/protobuf";
-import { GetClusterStatusRequestSchema } from "@holdfast/proto/master/v1/master";
+import { GetClusterStatusRequestSchema } from "@holdfast/proto/master/v1/status";
 
 /** Serves `POST /api/v1/backups?recipient=age1...`. An error after the first bytes breaks the connection. */
 export async function postBackup({ masters }: Gateway, exchange: Exchange): Promise<void> {

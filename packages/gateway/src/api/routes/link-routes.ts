@@ -1,7 +1,7 @@
 /** The routes that only links have. docs/reference/http-api.md describes them. */
 import { create, fromJsonString, toJson } from "@bufbuild/protobuf";
 import { formatBytes, HoldfastError, ignoringKinds, isHoldfastError, must } from "@holdfast/base";
-import type { ResolveLinkResponse } from "@holdfast/proto/master/v1/master";
+import type { ResolveLinkResponse } from "@holdfast/proto/master/v1/links";
 import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
 import { VisitRequestSchema, VisitResponseSchema, type VisitRequest } from "@holdfast/proto/sharing/v1/links";
 import type { Visit, VisitorRequest } from "../../auth/link-visits.ts";

@@ -1,4 +1,4 @@
-import type { User } from "@holdfast/proto/master/v1/master";
+import type { User } from "@holdfast/proto/master/v1/users";
 import type { ProviderIdentity } from "./provider-identity.ts";
 
 /** Who may come in by the provider. */

@@ -12,17 +12,19 @@ import {
   toHex,
 } from "@holdfast/base";
 import {
-  ChangeUserSchema,
   ConnectIdentitySchema,
-  CreateUserSchema,
   DisconnectIdentitySchema,
   EndProviderSessionsSchema,
   GetSessionRequestSchema,
+} from "@holdfast/proto/master/v1/sign_in";
+import { SetProviderGroupsSchema } from "@holdfast/proto/master/v1/teams";
+import {
+  ChangeUserSchema,
+  CreateUserSchema,
   GetUserRequestSchema,
-  SetProviderGroupsSchema,
   type Identity,
   type User,
-} from "@holdfast/proto/master/v1/master";
+} from "@holdfast/proto/master/v1/users";
 import type { Caller } from "../../fs/caller.ts";
 import type { CommandCase, RequestScope } from "../../fs/ports.ts";
 import { findUser } from "../account-lookup.ts";

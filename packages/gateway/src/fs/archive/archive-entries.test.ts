@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { TreeEntrySchema, type TreeEntry } from "@holdfast/proto/master/v1/master";
+import { TreeEntrySchema, type TreeEntry } from "@holdfast/proto/master/v1/archives";
 import { EntryKind } from "@holdfast/proto/model/v1/model";
 import { expect, it } from "vitest";
 import { archiveEntries } from "./archive-entries.ts";

@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { HoldfastError, must, nameCollisionKey, portableName, utf8Length } from "@holdfast/base";
 import { ArchiveEntrySchema, type ArchiveEntry } from "@holdfast/proto/drive/v1/drive";
-import type { TreeEntry } from "@holdfast/proto/master/v1/master";
+import type { TreeEntry } from "@holdfast/proto/master/v1/archives";
 import { EntryKind } from "@holdfast/proto/model/v1/model";
 
 const nameBytesMax = 255;

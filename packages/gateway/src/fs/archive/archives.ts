@@ -11,7 +11,7 @@ import {
   type UnreadableReason,
 } from "@holdfast/base";
 import { ArchiveManifestSchema, type ArchiveManifest } from "@holdfast/proto/drive/v1/drive";
-import type { TreeEntry } from "@holdfast/proto/master/v1/master";
+import type { TreeEntry } from "@holdfast/proto/master/v1/archives";
 import type { FileSystemDeps } from "../deps.ts";
 import type { Caller } from "../caller.ts";
 import type { ByteRange, RequestScope } from "../ports.ts";

@@ -1,5 +1,5 @@
 import { toHex } from "@holdfast/base";
-import type { TreeEntry, VersionChecksum } from "@holdfast/proto/master/v1/master";
+import type { TreeEntry, VersionChecksum } from "@holdfast/proto/master/v1/archives";
 import { EntryKind } from "@holdfast/proto/model/v1/model";
 import type { FileSystemDeps } from "../deps.ts";
 import type { Requester } from "../requester.ts";

@@ -1,6 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { concatBytes, isHoldfastError, must } from "@holdfast/base";
-import { GetClusterStatusRequestSchema } from "@holdfast/proto/master/v1/master";
+import { GetClusterStatusRequestSchema } from "@holdfast/proto/master/v1/status";
 import { beforeEach, expect, inject, test } from "vitest";
 import { apiOf } from "../../testing/calls.ts";
 import { startSimulatedGateway, type SimulatedGateway } from "../../testing/simulated-gateway.ts";

@@ -1,7 +1,7 @@
 import { createHash, hash } from "node:crypto";
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
 import { HoldfastError, isFailedPrecondition, must, toHex } from "@holdfast/base";
-import { StoredPieceSchema } from "@holdfast/proto/master/v1/master";
+import { StoredPieceSchema } from "@holdfast/proto/master/v1/uploads";
 import {
   MultipartUploadNameSchema,
   SharedChunksSchema,

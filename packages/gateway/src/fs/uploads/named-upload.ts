@@ -1,6 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { ignoringKinds } from "@holdfast/base";
-import { CommitFileSchema, type GetUploadResponse, type StoredPiece } from "@holdfast/proto/master/v1/master";
+import { CommitFileSchema } from "@holdfast/proto/master/v1/content";
+import type { GetUploadResponse, StoredPiece } from "@holdfast/proto/master/v1/uploads";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { clientOf } from "../caller.ts";
 import type { FileSystemDeps } from "../deps.ts";

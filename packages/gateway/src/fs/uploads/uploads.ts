@@ -1,12 +1,8 @@
 import { createHash } from "node:crypto";
 import { create } from "@bufbuild/protobuf";
 import { HoldfastError, must } from "@holdfast/base";
-import type {
-  ExecuteResponse,
-  GetUploadResponse,
-  ListUploadsRequest,
-  ListUploadsResponse,
-} from "@holdfast/proto/master/v1/master";
+import type { ExecuteResponse } from "@holdfast/proto/master/v1/commands";
+import type { GetUploadResponse, ListUploadsRequest, ListUploadsResponse } from "@holdfast/proto/master/v1/uploads";
 import { EntryKind, EntrySchema, type Entry } from "@holdfast/proto/model/v1/model";
 import type { FileSystemDeps } from "../deps.ts";
 import { entryAfter } from "../entry-after.ts";

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { equalBytes, HoldfastError, ignoringKinds } from "@holdfast/base";
-import type { CommitUpload, GetUploadResponse } from "@holdfast/proto/master/v1/master";
+import type { CommitUpload, GetUploadResponse } from "@holdfast/proto/master/v1/uploads";
 import { clientOf } from "../caller.ts";
 import type { FileSystemDeps } from "../deps.ts";
 import { boundedRead } from "../read-file.ts";

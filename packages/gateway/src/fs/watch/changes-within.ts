@@ -1,6 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { ignoringKinds, must } from "@holdfast/base";
-import { ChangeSchema, type Change, type WatchResponse } from "@holdfast/proto/master/v1/master";
+import { ChangeSchema, type Change, type WatchResponse } from "@holdfast/proto/master/v1/watch";
 import { EntryKind } from "@holdfast/proto/model/v1/model";
 import type { Requester } from "../requester.ts";
 

@@ -1,6 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { roleOf, sharedWithMeId } from "@holdfast/base";
-import { ChangeSchema, type Change, type HeldShare, type WatchResponse } from "@holdfast/proto/master/v1/master";
+import type { HeldShare } from "@holdfast/proto/master/v1/shares";
+import { ChangeSchema, type Change, type WatchResponse } from "@holdfast/proto/master/v1/watch";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import type { Requester } from "../requester.ts";
 

@@ -4,7 +4,7 @@ import {
   WatchResponseSchema as DriveWatchResponseSchema,
   type WatchResponse as DriveWatchResponse,
 } from "@holdfast/proto/drive/v1/drive";
-import { WatchResponseSchema, type Change, type WatchResponse } from "@holdfast/proto/master/v1/master";
+import { WatchResponseSchema, type Change, type WatchResponse } from "@holdfast/proto/master/v1/watch";
 import { clientOf, type Caller } from "../caller.ts";
 import type { FileSystemDeps } from "../deps.ts";
 import type { Requester } from "../requester.ts";

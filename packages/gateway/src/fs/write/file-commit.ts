@@ -1,5 +1,6 @@
 import { HoldfastError, isFailedPrecondition, must } from "@holdfast/base";
-import type { CommitFile, ExecuteResponse } from "@holdfast/proto/master/v1/master";
+import type { ExecuteResponse } from "@holdfast/proto/master/v1/commands";
+import type { CommitFile } from "@holdfast/proto/master/v1/content";
 import type { WrittenBytes } from "../ports.ts";
 import type { Requester } from "../requester.ts";
 

@@ -6,7 +6,7 @@ import { startSimulatedGateway, type SimulatedGateway } from "../../testing/simu
 import type { Caller } from "../caller.ts";
 import { once } from "../incoming-bytes.ts";
 import { create } from "@bufbuild/protobuf";
-import { GetClusterStatusRequestSchema } from "@holdfast/proto/master/v1/master";
+import { GetClusterStatusRequestSchema } from "@holdfast/proto/master/v1/status";
 
 const conflict = ConflictPolicy.REPLACE;
 let simulated: SimulatedGateway;

@@ -6,7 +6,7 @@ import {
   type ContentComparison,
   type ExecuteResponse,
   type HashedPiece,
-} from "@holdfast/proto/master/v1/master";
+} from "@holdfast/proto/master/v1/commands";
 import { linkAbort } from "@holdfast/runtime";
 import type { FileSystemDeps } from "../deps.ts";
 import type { CommandOptions } from "../ports.ts";

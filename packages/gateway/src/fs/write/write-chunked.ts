@@ -1,5 +1,5 @@
 import { formatBytes, HoldfastError, isHoldfastError, toHex } from "@holdfast/base";
-import type { CommitFile } from "@holdfast/proto/master/v1/master";
+import type { CommitFile } from "@holdfast/proto/master/v1/content";
 import type { FileSystemDeps } from "../deps.ts";
 import { requireCaller, requireSha256 } from "../incoming-bytes.ts";
 import type { RequestScope, WrittenBytes } from "../ports.ts";

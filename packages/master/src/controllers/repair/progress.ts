@@ -1,6 +1,6 @@
 import type { CopyRate } from "../replication/memory.ts";
 
-/** See `RepairStatus` in master.proto. */
+/** See `RepairStatus` in status.proto. */
 export interface RepairNumbers {
   readonly waitingChunks: number;
   readonly activeChunks: number;

@@ -1,6 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { ok } from "@holdfast/base";
-import { HeartbeatResponseSchema, type HeartbeatResponse } from "@holdfast/proto/master/v1/master";
+import { HeartbeatResponseSchema, type HeartbeatResponse } from "@holdfast/proto/master/v1/nodes";
 import type { Clock } from "@holdfast/runtime";
 import type { Submitter } from "../../application/submission.ts";
 import { decideBeginMoves } from "../../domain/cluster/chunks/decide-moves.ts";

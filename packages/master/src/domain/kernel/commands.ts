@@ -1,4 +1,4 @@
-import type { Command, CommandOutcome as WireOutcome } from "@holdfast/proto/master/v1/master";
+import type { Command, CommandOutcome as WireOutcome } from "@holdfast/proto/master/v1/commands";
 import type { CasesOf, PlainOf } from "@holdfast/proto/plain";
 import type { FleetCommand as WireCommand } from "@holdfast/proto/fleet/v1/fleet";
 

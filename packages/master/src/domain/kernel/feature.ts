@@ -1,6 +1,7 @@
 import type { MessageShape } from "@bufbuild/protobuf";
 import type { featureLevels, Principal, Result } from "@holdfast/base";
-import type { ChunkPlace, QueryService } from "@holdfast/proto/master/v1/master";
+import type { ChunkPlace } from "@holdfast/proto/master/v1/content";
+import type { QueryService } from "@holdfast/proto/master/v1/queries";
 import type { Unreadable } from "@holdfast/proto/model/v1/model";
 import type { PlainOf } from "@holdfast/proto/plain";
 import type { TableReader, Tables } from "../store/tables.ts";

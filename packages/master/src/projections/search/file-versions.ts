@@ -1,5 +1,5 @@
 import { HoldfastError } from "@holdfast/base";
-import type { FileVersion, ListFileVersionsRequest, ListFileVersionsResponse } from "@holdfast/proto/master/v1/master";
+import type { FileVersion, ListFileVersionsRequest, ListFileVersionsResponse } from "@holdfast/proto/master/v1/search";
 import type { KeyValueStore } from "@holdfast/runtime";
 import { tableRange } from "../../application/table-range.ts";
 import { entryTable } from "../../domain/files/tree/entries.ts";

@@ -5,7 +5,7 @@ import {
   SearchRequestSchema,
   type JudgeHitsRequest,
   type JudgeHitsResponse,
-} from "@holdfast/proto/master/v1/master";
+} from "@holdfast/proto/master/v1/search";
 import { sortedPage, type SortedRow } from "../../domain/files/entries/sorted-page.ts";
 import { entryTable } from "../../domain/files/tree/entries.ts";
 import { entryWithFolderPath } from "../../domain/files/tree/shown.ts";

@@ -1,7 +1,8 @@
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import { asAccount, assert, parseSearch } from "@holdfast/base";
 import { silentLogger } from "@holdfast/observability";
-import { SearchRequestSchema, SortKey } from "@holdfast/proto/master/v1/master";
+import { SortKey } from "@holdfast/proto/master/v1/entries";
+import { SearchRequestSchema } from "@holdfast/proto/master/v1/search";
 import { createMemoryStore } from "@holdfast/runtime/sim";
 import { expect, test } from "vitest";
 import { CachedStore } from "../../application/cached-store.ts";

@@ -1,14 +1,14 @@
 import { create } from "@bufbuild/protobuf";
 import { fileKinds, HoldfastError, parseSearch } from "@holdfast/base";
+import { SortKey } from "@holdfast/proto/master/v1/entries";
 import {
   SearchFilterSchema,
   SearchResponseSchema,
-  SortKey,
   type NewestPage,
   type SearchFilter,
   type SearchRequest,
   type SearchResponse,
-} from "@holdfast/proto/master/v1/master";
+} from "@holdfast/proto/master/v1/search";
 import { sortedPage, type SortedPage, type SortedRow } from "../../domain/files/entries/sorted-page.ts";
 import { ownView } from "../../domain/files/tree/access.ts";
 import { readWireEntry } from "../../domain/files/tree/entry-message.ts";

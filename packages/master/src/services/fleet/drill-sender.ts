@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { HeartbeatResponseSchema, type HeartbeatResponse } from "@holdfast/proto/master/v1/master";
+import { HeartbeatResponseSchema, type HeartbeatResponse } from "@holdfast/proto/master/v1/nodes";
 import type { Clock, KeyValueStore } from "@holdfast/runtime";
 import { readProgress } from "../../application/fold-entry.ts";
 import { chunkTable } from "../../domain/cluster/chunks/tables.ts";

@@ -1,6 +1,6 @@
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import { silentLogger } from "@holdfast/observability";
-import { HeartbeatRequestSchema, type HeartbeatRequest } from "@holdfast/proto/master/v1/master";
+import { HeartbeatRequestSchema, type HeartbeatRequest } from "@holdfast/proto/master/v1/nodes";
 import type { PeerIdentity } from "@holdfast/rpc";
 import { Semaphore } from "@holdfast/runtime";
 import { createSimWorld } from "@holdfast/runtime/sim";

@@ -5,7 +5,7 @@ import {
   HeartbeatResponseSchema,
   type HeartbeatRequest,
   type HeartbeatResponse,
-} from "@holdfast/proto/master/v1/master";
+} from "@holdfast/proto/master/v1/nodes";
 import { describeIdentity, errorKindToWire, type PeerIdentity } from "@holdfast/rpc";
 import type { Clock, KeyValueStore, Semaphore, Timers } from "@holdfast/runtime";
 import type { NodeDigests } from "../../application/node-digests.ts";

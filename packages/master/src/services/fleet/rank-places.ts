@@ -1,4 +1,4 @@
-import type { ChunkPlace } from "@holdfast/proto/master/v1/master";
+import type { ChunkPlace } from "@holdfast/proto/master/v1/content";
 import { replicasCount } from "../../domain/cluster/nodes/standing.ts";
 import { nodeTable, type NodeRow } from "../../domain/cluster/nodes/tables.ts";
 import type { ObservedNode } from "../../domain/kernel/decision.ts";

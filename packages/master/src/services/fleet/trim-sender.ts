@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { HeartbeatResponseSchema, type HeartbeatResponse } from "@holdfast/proto/master/v1/master";
+import { HeartbeatResponseSchema, type HeartbeatResponse } from "@holdfast/proto/master/v1/nodes";
 import { OnDemandWork, untilWoken, type Clock, type KeyValueStore, type Timers } from "@holdfast/runtime";
 import { trimTable } from "../../domain/cluster/chunks/tables.ts";
 import { tableRange } from "../../application/table-range.ts";

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { GetClusterStatusResponseSchema } from "@holdfast/proto/master/v1/master";
+import { GetClusterStatusResponseSchema } from "@holdfast/proto/master/v1/status";
 import { Intent, Liveness } from "@holdfast/proto/model/v1/model";
 import { expect, it } from "vitest";
 import type { TableReader } from "../../domain/store/tables.ts";

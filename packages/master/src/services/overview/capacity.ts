@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { measureDisks, sumDisks } from "@holdfast/base";
 import { CapacitySchema, type Capacity } from "@holdfast/proto/machines/v1/machines";
-import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/master";
+import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/status";
 import { Intent, Liveness, type Node } from "@holdfast/proto/model/v1/model";
 import type { CountedSet } from "../../domain/cluster/chunks/counted-set.ts";
 import { roomForFiles, roomForUploads } from "../../domain/cluster/nodes/room.ts";

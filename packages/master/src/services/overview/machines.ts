@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { splitAddress } from "@holdfast/base";
 import { MachineSchema, type Machine } from "@holdfast/proto/machines/v1/machines";
-import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/master";
+import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/status";
 import { Liveness, type Master, type Node } from "@holdfast/proto/model/v1/model";
 import type { CountedSet } from "../../domain/cluster/chunks/counted-set.ts";
 import { machineOfNode, type MachineRow } from "../../domain/cluster/machines/state.ts";

@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { must } from "@holdfast/base";
 import { MachineSchema } from "@holdfast/proto/machines/v1/machines";
-import { ChunkHealthSchema, GetClusterStatusResponseSchema } from "@holdfast/proto/master/v1/master";
+import { ChunkHealthSchema, GetClusterStatusResponseSchema } from "@holdfast/proto/master/v1/status";
 import { Intent, Liveness } from "@holdfast/proto/model/v1/model";
 import { expect, it } from "vitest";
 import { groupByMachine } from "./machines.ts";

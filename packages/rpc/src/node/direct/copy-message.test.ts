@@ -2,13 +2,11 @@ import { create, ScalarType, type DescField, type DescMessage, type Message } fr
 import { concatBytes, isHoldfastError } from "@holdfast/base";
 import { ReadChunkResponseSchema } from "@holdfast/proto/chunk/v1/chunk";
 import { OverviewService } from "@holdfast/proto/machines/v1/machines";
-import {
-  BackupService,
-  CommandService,
-  FleetService,
-  ListFolderResponseSchema,
-  QueryService,
-} from "@holdfast/proto/master/v1/master";
+import { BackupService } from "@holdfast/proto/master/v1/backup";
+import { CommandService } from "@holdfast/proto/master/v1/commands";
+import { ListFolderResponseSchema } from "@holdfast/proto/master/v1/entries";
+import { FleetService } from "@holdfast/proto/master/v1/nodes";
+import { QueryService } from "@holdfast/proto/master/v1/queries";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { decodeMessage, encodeMessage } from "../../binding/message-codec.ts";

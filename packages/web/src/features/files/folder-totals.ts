@@ -1,5 +1,5 @@
 import { isHoldfastError } from "@holdfast/base";
-import type { Change } from "@holdfast/proto/master/v1/master";
+import type { Change } from "@holdfast/proto/master/v1/watch";
 import { drive } from "../../lib/rpc.ts";
 import { delay } from "../../lib/time.ts";
 import { storeTotals, useDrive } from "./drive-store.ts";

@@ -1,5 +1,5 @@
 import { must } from "@holdfast/base";
-import { SortKey, type ListOrder } from "@holdfast/proto/master/v1/master";
+import { SortKey, type ListOrder } from "@holdfast/proto/master/v1/entries";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { useCallback, useMemo, useState, type ReactNode } from "react";
 import { isRetryable } from "../../lib/failure.ts";

@@ -1,5 +1,5 @@
 import { backOffMs, ignoringInstancesOf, safeInteger } from "@holdfast/base";
-import type { Change } from "@holdfast/proto/master/v1/master";
+import type { Change } from "@holdfast/proto/master/v1/watch";
 import { isRetryable } from "../../lib/failure.ts";
 import { drive, fromConnect, reportSignedOut } from "../../lib/rpc.ts";
 import { randomFraction } from "../../lib/random.ts";

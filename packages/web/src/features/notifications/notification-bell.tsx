@@ -1,5 +1,5 @@
 import { safeInteger } from "@holdfast/base";
-import type { Notification } from "@holdfast/proto/master/v1/master";
+import type { Notification } from "@holdfast/proto/master/v1/activity";
 import { ProfileKind } from "@holdfast/proto/model/v1/model";
 import type { ListNotificationsResponse } from "@holdfast/proto/sharing/v1/activity";
 import { Link, linkOptions } from "@tanstack/react-router";

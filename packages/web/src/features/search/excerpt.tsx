@@ -1,4 +1,4 @@
-import type { FoundEntry } from "@holdfast/proto/master/v1/master";
+import type { FoundEntry } from "@holdfast/proto/master/v1/entries";
 import type { ReactNode } from "react";
 import { formatFolderPath } from "../../lib/format.ts";
 import type { RowInfo } from "../files/row-source.ts";

@@ -1,5 +1,5 @@
 import { must, parseSearch, searchForm } from "@holdfast/base";
-import type { FoundEntry } from "@holdfast/proto/master/v1/master";
+import type { FoundEntry } from "@holdfast/proto/master/v1/entries";
 import { Link, useNavigate } from "@tanstack/react-router";
 import type { ReactNode } from "react";
 import { formatFolderPath } from "../../lib/format.ts";

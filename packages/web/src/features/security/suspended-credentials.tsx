@@ -1,4 +1,4 @@
-import type { SuspendedCredential } from "@holdfast/proto/master/v1/master";
+import type { SuspendedCredential } from "@holdfast/proto/master/v1/app_passwords";
 import { KeyRound, Link2, User, Users, type LucideIcon } from "lucide-react";
 import type { MouseEvent, ReactNode } from "react";
 import { formatExactDate } from "../../lib/format.ts";

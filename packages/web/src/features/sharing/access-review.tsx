@@ -1,4 +1,4 @@
-import type { Share } from "@holdfast/proto/master/v1/master";
+import type { Share } from "@holdfast/proto/master/v1/shares";
 import type { Link } from "@holdfast/proto/model/v1/link";
 import type { Profile } from "@holdfast/proto/model/v1/model";
 import type { ReactNode } from "react";

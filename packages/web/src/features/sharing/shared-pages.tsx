@@ -1,5 +1,5 @@
 import { listWords, sharedWithMeName } from "@holdfast/base";
-import type { ReceivedShare, SharedEntry } from "@holdfast/proto/master/v1/master";
+import type { ReceivedShare, SharedEntry } from "@holdfast/proto/master/v1/shares";
 import { ProfileKind } from "@holdfast/proto/model/v1/model";
 import { Eye } from "lucide-react";
 import { useState, type ReactNode } from "react";

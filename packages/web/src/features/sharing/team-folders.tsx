@@ -1,6 +1,6 @@
 /** Team folders as their members see them: on the Storage page, and in the share dialog. */
 import { formatBytes, roles } from "@holdfast/base";
-import type { TeamFolder } from "@holdfast/proto/master/v1/master";
+import type { TeamFolder } from "@holdfast/proto/master/v1/teams";
 import { Link } from "@tanstack/react-router";
 import type { ReactNode } from "react";
 import { formatExactDate } from "../../lib/format.ts";

@@ -1,5 +1,5 @@
 import { formatBytes, isHoldfastError, listWords, roles } from "@holdfast/base";
-import type { TransferOffer } from "@holdfast/proto/master/v1/master";
+import type { TransferOffer } from "@holdfast/proto/master/v1/teams";
 import type { Role } from "@holdfast/proto/model/v1/model";
 import { useId, useRef, useState, type ReactNode } from "react";
 import { formText, submitHandler } from "../../lib/form-text.ts";

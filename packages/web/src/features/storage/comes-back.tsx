@@ -1,5 +1,5 @@
 import { formatBytes, safeInteger } from "@holdfast/base";
-import type { OlderVersions } from "@holdfast/proto/master/v1/master";
+import type { OlderVersions } from "@holdfast/proto/master/v1/usage";
 import { Link } from "@tanstack/react-router";
 import { History, Trash2 } from "lucide-react";
 import { useEffect, useRef, useState, type ReactNode } from "react";

@@ -1,5 +1,5 @@
 import { formatBytes, safeInteger } from "@holdfast/base";
-import type { MetadataUse as Use } from "@holdfast/proto/master/v1/master";
+import type { MetadataUse as Use } from "@holdfast/proto/master/v1/usage";
 import type { ReactNode } from "react";
 import { problemOf, useMutation, useQuery } from "../../lib/query.ts";
 import { randomHex } from "../../lib/random.ts";

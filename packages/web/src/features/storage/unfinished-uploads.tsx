@@ -1,5 +1,5 @@
 import { formatBytes, safeInteger } from "@holdfast/base";
-import type { UnfinishedUpload } from "@holdfast/proto/master/v1/master";
+import type { UnfinishedUpload } from "@holdfast/proto/master/v1/uploads";
 import type { ReactNode } from "react";
 import { formatExactDate, formatFolderPath, formatItems } from "../../lib/format.ts";
 import { problemOf, useMutation, useQuery } from "../../lib/query.ts";

@@ -1,5 +1,5 @@
 import { kindOf, safeInteger, sumOf, type FileKind } from "@holdfast/base";
-import type { ExtensionUsage } from "@holdfast/proto/master/v1/master";
+import type { ExtensionUsage } from "@holdfast/proto/master/v1/usage";
 
 /** One part of the bar. */
 export interface UsagePart {

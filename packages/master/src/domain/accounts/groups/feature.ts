@@ -1,5 +1,5 @@
 import { must } from "@holdfast/base";
-import { ListGroupMembersResponseSchema, ListGroupsResponseSchema } from "@holdfast/proto/master/v1/master";
+import { ListGroupMembersResponseSchema, ListGroupsResponseSchema } from "@holdfast/proto/master/v1/teams";
 import { messageOf } from "@holdfast/proto/plain";
 import { sortedByText } from "../../files/tree/collation.ts";
 import { forgetRecipient } from "../../files/tree/notifications.ts";

@@ -4,7 +4,7 @@ import {
   KeptMessageSchema,
   ListKeptMessagesResponseSchema,
   type ListKeptMessagesResponse,
-} from "@holdfast/proto/master/v1/master";
+} from "@holdfast/proto/master/v1/users";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult } from "../../kernel/decision.ts";
 import type { EventOf } from "../../kernel/events.ts";

@@ -4,7 +4,7 @@ import {
   ListSuspendedResponseSchema,
   type ListSuspendedResponse,
   type SuspendedCredential,
-} from "@holdfast/proto/master/v1/master";
+} from "@holdfast/proto/master/v1/app_passwords";
 import { LinkState } from "@holdfast/proto/model/v1/link";
 import { messageOf, type PlainOf } from "@holdfast/proto/plain";
 import { managedLink, stateOf } from "../../files/changes/link-access.ts";

@@ -1,5 +1,5 @@
 import { must, roleOf } from "@holdfast/base";
-import { ListTeamFoldersResponseSchema, type TeamFolder } from "@holdfast/proto/master/v1/master";
+import { ListTeamFoldersResponseSchema, type TeamFolder } from "@holdfast/proto/master/v1/teams";
 import { messageOf, type PlainOf } from "@holdfast/proto/plain";
 import { managersOf } from "../../files/changes/managers.ts";
 import { usedBytes } from "../../files/changes/quota.ts";

@@ -4,7 +4,7 @@ import {
   GetAccountSharesResponseSchema,
   type GetAccountSharesRequest,
   type GetAccountSharesResponse,
-} from "@holdfast/proto/master/v1/master";
+} from "@holdfast/proto/master/v1/shares";
 import { messageOf } from "@holdfast/proto/plain";
 import { managersOf } from "../../files/changes/managers.ts";
 import { linkEnding } from "../../files/links/decide.ts";

@@ -1,48 +1,52 @@
 import { create } from "@bufbuild/protobuf";
 import { asAccount, HoldfastError } from "@holdfast/base";
 import {
-  AccountLimitsSchema,
   AppPasswordSchema,
   GetAppPasswordResponseSchema,
-  GetAuthenticatorResponseSchema,
-  GetSessionResponseSchema,
-  GetSignInResponseSchema,
-  GetUserResponseSchema,
-  IdentitySchema,
   ListAllS3KeysResponseSchema,
   ListAppPasswordsResponseSchema,
-  ListPasskeysResponseSchema,
-  ListSessionsResponseSchema,
-  ListUsersResponseSchema,
-  PasskeySchema,
-  SessionSchema,
-  UserActivitySchema,
-  UserSchema,
   type AppPassword,
   type GetAppPasswordRequest,
   type GetAppPasswordResponse,
+  type ListAllS3KeysRequest,
+  type ListAllS3KeysResponse,
+  type ListAppPasswordsRequest,
+  type ListAppPasswordsResponse,
+} from "@holdfast/proto/master/v1/app_passwords";
+import {
+  GetAuthenticatorResponseSchema,
+  GetSessionResponseSchema,
+  GetSignInResponseSchema,
+  ListPasskeysResponseSchema,
+  ListSessionsResponseSchema,
+  PasskeySchema,
+  SessionSchema,
   type GetAuthenticatorRequest,
   type GetAuthenticatorResponse,
   type GetSessionRequest,
   type GetSessionResponse,
   type GetSignInRequest,
   type GetSignInResponse,
-  type GetUserRequest,
-  type GetUserResponse,
-  type ListAllS3KeysRequest,
-  type ListAllS3KeysResponse,
-  type ListAppPasswordsRequest,
-  type ListAppPasswordsResponse,
   type ListPasskeysRequest,
   type ListPasskeysResponse,
   type ListSessionsRequest,
   type ListSessionsResponse,
+  type Session,
+} from "@holdfast/proto/master/v1/sign_in";
+import { AccountLimitsSchema } from "@holdfast/proto/master/v1/usage";
+import {
+  GetUserResponseSchema,
+  IdentitySchema,
+  ListUsersResponseSchema,
+  UserActivitySchema,
+  UserSchema,
+  type GetUserRequest,
+  type GetUserResponse,
   type ListUsersRequest,
   type ListUsersResponse,
-  type Session,
   type User,
   type UserActivity,
-} from "@holdfast/proto/master/v1/master";
+} from "@holdfast/proto/master/v1/users";
 import { messageOf } from "@holdfast/proto/plain";
 import { usedBytes } from "../../files/changes/quota.ts";
 import { viewOf } from "../../files/tree/access.ts";

@@ -1,6 +1,6 @@
 /** Selects the activity that a reader may see. `sentences.ts` puts it into words. */
 import { must, roleOf, roles, type AccountPrincipal } from "@holdfast/base";
-import { ListActivityResponseSchema, type ListActivityResponse } from "@holdfast/proto/master/v1/master";
+import { ListActivityResponseSchema, type ListActivityResponse } from "@holdfast/proto/master/v1/activity";
 import { messageOf } from "@holdfast/proto/plain";
 import type { ActivityKind, ActivityKinds } from "../../kernel/activity.ts";
 import type { Slices } from "../../kernel/feature.ts";

@@ -1,6 +1,6 @@
 /** Turns activity into lines of text. `list.ts` has already removed what the reader may not know. */
 import { counted, listWords, must } from "@holdfast/base";
-import type { ActivityLine } from "@holdfast/proto/master/v1/master";
+import type { ActivityLine } from "@holdfast/proto/master/v1/activity";
 import { ProfileKind } from "@holdfast/proto/model/v1/model";
 import type { PlainOf } from "@holdfast/proto/plain";
 import type { ActivityKind, ActivityPhrases } from "../../kernel/activity.ts";

@@ -1,5 +1,5 @@
 import { equalBytes } from "@holdfast/base";
-import type { ContentComparison as WireComparison } from "@holdfast/proto/master/v1/master";
+import type { ContentComparison as WireComparison } from "@holdfast/proto/master/v1/commands";
 import type { PlainOf } from "@holdfast/proto/plain";
 import { chunkTable } from "../../cluster/chunks/tables.ts";
 import { standingsIn } from "../../cluster/nodes/standing.ts";

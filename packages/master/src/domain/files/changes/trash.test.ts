@@ -1,5 +1,5 @@
 import { asAccount } from "@holdfast/base";
-import { SortKey } from "@holdfast/proto/master/v1/master";
+import { SortKey } from "@holdfast/proto/master/v1/entries";
 import { expect, test } from "vitest";
 import { checkAgreement } from "../../../testing/check-agreement.ts";
 import { DomainWorld, startUpload } from "../../../testing/domain-world.ts";

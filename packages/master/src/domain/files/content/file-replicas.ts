@@ -1,5 +1,5 @@
 import { HoldfastError, must } from "@holdfast/base";
-import { GetFileReplicasResponseSchema, type GetFileReplicasResponse } from "@holdfast/proto/master/v1/master";
+import { GetFileReplicasResponseSchema, type GetFileReplicasResponse } from "@holdfast/proto/master/v1/content";
 import { messageOf } from "@holdfast/proto/plain";
 import { chunkAvailability, type Availability } from "../../cluster/chunks/availability.ts";
 import { chunkTable } from "../../cluster/chunks/tables.ts";

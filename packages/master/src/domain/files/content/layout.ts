@@ -1,5 +1,5 @@
 import { HoldfastError, ok } from "@holdfast/base";
-import type { ChunkLayout, GetFileLayoutRequest, GetFileLayoutResponse } from "@holdfast/proto/master/v1/master";
+import type { ChunkLayout, GetFileLayoutRequest, GetFileLayoutResponse } from "@holdfast/proto/master/v1/content";
 import { chunkAvailability } from "../../cluster/chunks/availability.ts";
 import { type Slices, type QueryContext, type RankPlaces, type Resource } from "../../kernel/feature.ts";
 import { absent, notFound } from "../../kernel/refusals.ts";

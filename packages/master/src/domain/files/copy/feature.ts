@@ -1,5 +1,5 @@
 import { HoldfastError } from "@holdfast/base";
-import { GetCopyResponseSchema, type GetCopyResponse } from "@holdfast/proto/master/v1/master";
+import { GetCopyResponseSchema, type GetCopyResponse } from "@holdfast/proto/master/v1/entries";
 import { messageOf } from "@holdfast/proto/plain";
 import type { Action } from "../../kernel/activity.ts";
 import type { DomainEvent } from "../../kernel/events.ts";

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { GetEntryResponseSchema, ResolvePathResponseSchema } from "@holdfast/proto/master/v1/master";
+import { GetEntryResponseSchema, ResolvePathResponseSchema } from "@holdfast/proto/master/v1/entries";
 import {
   aboutFiles,
   batchCostMax,

@@ -8,7 +8,7 @@ import {
   type ListTrashRequest,
   type ListTrashResponse,
   type TrashOrigin,
-} from "@holdfast/proto/master/v1/master";
+} from "@holdfast/proto/master/v1/entries";
 import { messageOf } from "@holdfast/proto/plain";
 import { readTrashRetention } from "../../cluster/setup/trash-retention.ts";
 import type { QueryContext, Slices } from "../../kernel/feature.ts";

@@ -4,7 +4,7 @@ import {
   ListFolderResponseSchema,
   type ListFolderRequest,
   type ListFolderResponse,
-} from "@holdfast/proto/master/v1/master";
+} from "@holdfast/proto/master/v1/entries";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import type { QueryContext, Slices } from "../../kernel/feature.ts";
 import { absent } from "../../kernel/refusals.ts";

@@ -1,5 +1,5 @@
 import { compareBytes, concatBytes, encodeUtf8, type FileKind } from "@holdfast/base";
-import { SortKey, type ListOrder } from "@holdfast/proto/master/v1/master";
+import { SortKey, type ListOrder } from "@holdfast/proto/master/v1/entries";
 import type { Slices } from "../../kernel/feature.ts";
 import { oldestFirstKey } from "../../store/time-key.ts";
 import { childSortKey } from "../tree/collation.ts";

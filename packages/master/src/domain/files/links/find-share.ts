@@ -1,6 +1,6 @@
 /** Sync apps identify shares and links by a number. This file finds the share or link that a number stands for. */
 import { HoldfastError, roleOf, roles, shareNumberOf, toHex, type AccountPrincipal } from "@holdfast/base";
-import { FindShareResponseSchema, type FindShareResponse } from "@holdfast/proto/master/v1/master";
+import { FindShareResponseSchema, type FindShareResponse } from "@holdfast/proto/master/v1/links";
 import { messageOf } from "@holdfast/proto/plain";
 import type { Slices } from "../../kernel/feature.ts";
 import { idsIn } from "../../kernel/groups.ts";

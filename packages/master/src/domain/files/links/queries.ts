@@ -11,7 +11,7 @@ import {
   type ListLinksResponse,
   type ResolveLinkRequest,
   type ResolveLinkResponse,
-} from "@holdfast/proto/master/v1/master";
+} from "@holdfast/proto/master/v1/links";
 import { LinkState } from "@holdfast/proto/model/v1/link";
 import { EntryKind, EntrySchema, type Entry } from "@holdfast/proto/model/v1/model";
 import { messageOf } from "@holdfast/proto/plain";

@@ -4,7 +4,7 @@ import {
   ReviewAccessResponseSchema,
   type ReviewAccessRequest,
   type ReviewAccessResponse,
-} from "@holdfast/proto/master/v1/master";
+} from "@holdfast/proto/master/v1/links";
 import { messageOf } from "@holdfast/proto/plain";
 import type { QueryContext, Slices } from "../../kernel/feature.ts";
 import { idsIn, peopleOf } from "../../kernel/groups.ts";

@@ -1,6 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { ok } from "@holdfast/base";
-import { ListLockedResponseSchema } from "@holdfast/proto/master/v1/master";
+import { ListLockedResponseSchema } from "@holdfast/proto/master/v1/locks";
 import {
   aboutEntry,
   defineCommand,

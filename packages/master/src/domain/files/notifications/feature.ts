@@ -1,5 +1,5 @@
 import { counted } from "@holdfast/base";
-import { ListNotificationsResponseSchema } from "@holdfast/proto/master/v1/master";
+import { ListNotificationsResponseSchema } from "@holdfast/proto/master/v1/activity";
 import { messageOf } from "@holdfast/proto/plain";
 import { defineCommand, defineController, defineEvent, defineQuery, unannounced } from "../../kernel/feature.ts";
 import { profileName } from "../../kernel/groups.ts";

@@ -1,6 +1,6 @@
 /** Reads a person's notifications, and puts them into words. */
 import { asAccount, must, roleOf } from "@holdfast/base";
-import type { Notification } from "@holdfast/proto/master/v1/master";
+import type { Notification } from "@holdfast/proto/master/v1/activity";
 import { EntryKind } from "@holdfast/proto/model/v1/model";
 import type { PlainOf } from "@holdfast/proto/plain";
 import { profileOf } from "../../kernel/groups.ts";

@@ -1,6 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { ByteReader, ByteWriter, must, type AccountPrincipal } from "@holdfast/base";
-import { ListRecentResponseSchema, type ListRecentResponse } from "@holdfast/proto/master/v1/master";
+import { ListRecentResponseSchema, type ListRecentResponse } from "@holdfast/proto/master/v1/personal_lists";
 import type { DecideResult } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";

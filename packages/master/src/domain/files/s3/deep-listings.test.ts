@@ -1,6 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { asAccount } from "@holdfast/base";
-import { QueryService } from "@holdfast/proto/master/v1/master";
+import { QueryService } from "@holdfast/proto/master/v1/queries";
 import { expect, test } from "vitest";
 import { commitFile, DomainWorld } from "../../../testing/domain-world.ts";
 import { answerQuery } from "../../features.ts";

@@ -4,7 +4,7 @@ import {
   ListObjectsResponseSchema,
   type ListObjectsRequest,
   type ListObjectsResponse,
-} from "@holdfast/proto/master/v1/master";
+} from "@holdfast/proto/master/v1/s3";
 import { packObject } from "@holdfast/proto/packed-objects";
 import type { Slices } from "../../kernel/feature.ts";
 import type { TableReader } from "../../store/tables.ts";

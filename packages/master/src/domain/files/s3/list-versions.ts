@@ -3,7 +3,7 @@ import {
   ListObjectVersionsResponseSchema,
   type ListObjectVersionsRequest,
   type ListObjectVersionsResponse,
-} from "@holdfast/proto/master/v1/master";
+} from "@holdfast/proto/master/v1/s3";
 import { messageOf, type PlainOf } from "@holdfast/proto/plain";
 import type { Slices } from "../../kernel/feature.ts";
 import { takeFirst } from "../../kernel/sequences.ts";

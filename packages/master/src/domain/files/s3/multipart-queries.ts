@@ -7,7 +7,7 @@ import {
   type GetMultipartUploadResponse,
   type ListMultipartUploadsRequest,
   type ListMultipartUploadsResponse,
-} from "@holdfast/proto/master/v1/master";
+} from "@holdfast/proto/master/v1/s3";
 import { MultipartUploadSchema, UploadedPartSchema } from "@holdfast/proto/model/v1/multipart";
 import { ObjectWriteSchema, type ObjectWrite } from "@holdfast/proto/model/v1/objects";
 import { messageOf } from "@holdfast/proto/plain";

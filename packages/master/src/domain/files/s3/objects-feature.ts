@@ -4,7 +4,7 @@ import {
   ListBucketsResponseSchema,
   type GetObjectRequest,
   type GetObjectResponse,
-} from "@holdfast/proto/master/v1/master";
+} from "@holdfast/proto/master/v1/s3";
 import { ObjectLockSchema } from "@holdfast/proto/model/v1/objects";
 import { messageOf } from "@holdfast/proto/plain";
 import type { EventOf } from "../../kernel/events.ts";

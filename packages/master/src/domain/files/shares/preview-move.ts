@@ -1,6 +1,6 @@
 /** Predicts who gains or loses access by a move, so that the web app can warn before it happens. */
 import type { AccountPrincipal } from "@holdfast/base";
-import { PreviewMoveResponseSchema, type PreviewMoveResponse } from "@holdfast/proto/master/v1/master";
+import { PreviewMoveResponseSchema, type PreviewMoveResponse } from "@holdfast/proto/master/v1/shares";
 import { ProfileKind } from "@holdfast/proto/model/v1/model";
 import { messageOf } from "@holdfast/proto/plain";
 import { idsIn, membershipsOf, profileOf } from "../../kernel/groups.ts";

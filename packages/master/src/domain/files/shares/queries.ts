@@ -16,7 +16,7 @@ import {
   type ListSharedWithMeResponse,
   type ListSharesResponse,
   type Share,
-} from "@holdfast/proto/master/v1/master";
+} from "@holdfast/proto/master/v1/shares";
 import { messageOf, type PlainOf } from "@holdfast/proto/plain";
 import type { Slices } from "../../kernel/feature.ts";
 import { groupsSet, idsIn, profileOf } from "../../kernel/groups.ts";

@@ -1,6 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { ok, type AccountPrincipal } from "@holdfast/base";
-import { ListStarredResponseSchema, type ListStarredResponse } from "@holdfast/proto/master/v1/master";
+import { ListStarredResponseSchema, type ListStarredResponse } from "@holdfast/proto/master/v1/personal_lists";
 import type { DecideResult } from "../../kernel/decision.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { aboutFiles, defineCommand, defineEvent, defineQuery, type Slices } from "../../kernel/feature.ts";

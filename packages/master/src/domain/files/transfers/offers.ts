@@ -1,6 +1,6 @@
 /** Nobody pays for files unasked: a transfer waits as an offer until its receiver accepts it. */
 import { must, ok, roles, type AccountPrincipal, type Result } from "@holdfast/base";
-import { ListTransferOffersResponseSchema, type ListTransferOffersResponse } from "@holdfast/proto/master/v1/master";
+import { ListTransferOffersResponseSchema, type ListTransferOffersResponse } from "@holdfast/proto/master/v1/teams";
 import { messageOf } from "@holdfast/proto/plain";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Decision, Refusal } from "../../kernel/decision.ts";

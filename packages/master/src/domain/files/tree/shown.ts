@@ -4,7 +4,7 @@
  */
 import { create } from "@bufbuild/protobuf";
 import { must, roleOf, sharedWithMeId, sharedWithMeName, type Principal } from "@holdfast/base";
-import { FoundEntrySchema, type FoundEntry } from "@holdfast/proto/master/v1/master";
+import { FoundEntrySchema, type FoundEntry } from "@holdfast/proto/master/v1/entries";
 import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
 import { absent } from "../../kernel/refusals.ts";
 import { usersTable } from "../../kernel/users.ts";

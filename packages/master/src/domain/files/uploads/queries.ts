@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { compareBytes, sharedWithMeId, sharedWithMeName, toHex, type AccountPrincipal } from "@holdfast/base";
+import { GetFileLayoutResponseSchema } from "@holdfast/proto/master/v1/content";
 import {
-  GetFileLayoutResponseSchema,
   GetUploadResponseSchema,
   ListUploadsResponseSchema,
   StoredPartSchema,
@@ -11,7 +11,7 @@ import {
   type ListUploadsRequest,
   type ListUploadsResponse,
   type StoredPart,
-} from "@holdfast/proto/master/v1/master";
+} from "@holdfast/proto/master/v1/uploads";
 import { messageOf } from "@holdfast/proto/plain";
 import type { QueryContext } from "../../kernel/feature.ts";
 import { idsIn } from "../../kernel/groups.ts";

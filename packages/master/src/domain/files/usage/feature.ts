@@ -1,8 +1,8 @@
 import { create } from "@bufbuild/protobuf";
 import { compareBytes, type AccountPrincipal } from "@holdfast/base";
+import { CommitFileSchema } from "@holdfast/proto/master/v1/content";
 import {
   AccountLimitsSchema,
-  CommitFileSchema,
   GetUsageBreakdownResponseSchema,
   GetUsageResponseSchema,
   LargeEntrySchema,
@@ -12,7 +12,7 @@ import {
   type LargeEntry,
   type ListLargestRequest,
   type ListLargestResponse,
-} from "@holdfast/proto/master/v1/master";
+} from "@holdfast/proto/master/v1/usage";
 import { EntryKind } from "@holdfast/proto/model/v1/model";
 import { messageOf, plainOf } from "@holdfast/proto/plain";
 import { findOutcome } from "../../kernel/dedup.ts";

@@ -6,7 +6,7 @@ import {
   MetadataUseSchema,
   type ListMetadataRequest,
   type ListMetadataResponse,
-} from "@holdfast/proto/master/v1/master";
+} from "@holdfast/proto/master/v1/usage";
 import type { Slices } from "../../kernel/feature.ts";
 import { pageLimit } from "../../kernel/request.ts";
 import { orderedPageAfter } from "../../store/ordered-index.ts";

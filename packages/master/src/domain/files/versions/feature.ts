@@ -1,6 +1,6 @@
 import { formatBytes, HoldfastError, ok, refused, type AccountPrincipal } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
-import { ListVersionsResponseSchema, type ListVersionsResponse } from "@holdfast/proto/master/v1/master";
+import { ListVersionsResponseSchema, type ListVersionsResponse } from "@holdfast/proto/master/v1/versions";
 import { messageOf } from "@holdfast/proto/plain";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";

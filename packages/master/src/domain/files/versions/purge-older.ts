@@ -1,5 +1,5 @@
 import { must, ok, type AccountPrincipal } from "@holdfast/base";
-import type { OlderVersions } from "@holdfast/proto/master/v1/master";
+import type { OlderVersions } from "@holdfast/proto/master/v1/usage";
 import type { PlainOf } from "@holdfast/proto/plain";
 import type { DecideResult } from "../../kernel/decision.ts";
 import type { Slices } from "../../kernel/feature.ts";

@@ -1,5 +1,5 @@
 import { mayUseOwn, ok, toHex, type AccountPrincipal } from "@holdfast/base";
-import { GetArchiveResponseSchema } from "@holdfast/proto/master/v1/master";
+import { GetArchiveResponseSchema } from "@holdfast/proto/master/v1/archives";
 import { messageOf } from "@holdfast/proto/plain";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult, Decision } from "../../kernel/decision.ts";

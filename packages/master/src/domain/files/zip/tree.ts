@@ -6,7 +6,7 @@ import {
   type GetTreeRequest,
   type GetTreeResponse,
   type TreeEntry,
-} from "@holdfast/proto/master/v1/master";
+} from "@holdfast/proto/master/v1/archives";
 import { EntryKind } from "@holdfast/proto/model/v1/model";
 import type { QueryContext, Slices } from "../../kernel/feature.ts";
 import { absent } from "../../kernel/refusals.ts";

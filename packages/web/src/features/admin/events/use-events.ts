@@ -1,5 +1,5 @@
 import { keepPreviousData } from "@tanstack/react-query";
-import { LoggedEventSchema, type LoggedEvent } from "@holdfast/proto/master/v1/master";
+import { LoggedEventSchema, type LoggedEvent } from "@holdfast/proto/master/v1/status";
 import { plainOf, type PlainOf } from "@holdfast/proto/plain";
 import { problemOf, useInfiniteQuery, useRefetchOnChange } from "../../../lib/query.ts";
 import { admin } from "../admin-client.ts";

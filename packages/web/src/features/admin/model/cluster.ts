@@ -8,7 +8,7 @@ import {
   type FileCounts,
   type GetClusterStatusResponse,
   type RepairStatus,
-} from "@holdfast/proto/master/v1/master";
+} from "@holdfast/proto/master/v1/status";
 import { Intent, Liveness, type Node } from "@holdfast/proto/model/v1/model";
 import { plainOf, type PlainOf } from "@holdfast/proto/plain";
 

@@ -1,6 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { GetOverviewResponseSchema } from "@holdfast/proto/machines/v1/machines";
-import { GetClusterStatusResponseSchema } from "@holdfast/proto/master/v1/master";
+import { GetClusterStatusResponseSchema } from "@holdfast/proto/master/v1/status";
 import { Liveness } from "@holdfast/proto/model/v1/model";
 import { expect, test } from "vitest";
 import { headlineOf } from "./headline.ts";

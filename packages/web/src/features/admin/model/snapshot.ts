@@ -1,6 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import type { GetOverviewResponse, Machine } from "@holdfast/proto/machines/v1/machines";
-import { GetClusterStatusResponseSchema, type GetClusterStatusResponse } from "@holdfast/proto/master/v1/master";
+import { GetClusterStatusResponseSchema, type GetClusterStatusResponse } from "@holdfast/proto/master/v1/status";
 import { clusterFromWire, type Cluster, type ClusterNode } from "./cluster.ts";
 
 /** The cluster at one moment. Every figure on the Admin pages comes from one of these, so they can't disagree. */

@@ -1,6 +1,6 @@
 import { safeInteger } from "@holdfast/base";
 import type { ListUsersResponse } from "@holdfast/proto/drive/v1/drive";
-import type { AccountLimits } from "@holdfast/proto/master/v1/master";
+import type { AccountLimits } from "@holdfast/proto/master/v1/usage";
 
 /** An account as administrators see it. */
 export interface Person {

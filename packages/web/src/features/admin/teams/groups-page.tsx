@@ -1,4 +1,4 @@
-import type { Group } from "@holdfast/proto/master/v1/master";
+import type { Group } from "@holdfast/proto/master/v1/teams";
 import { Plus } from "lucide-react";
 import { useState, type ReactNode } from "react";
 import { formatCount, formatItems } from "../../../lib/format.ts";

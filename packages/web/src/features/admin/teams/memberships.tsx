@@ -1,5 +1,5 @@
 /** Who is in which group, from the side of a group and from that of a person. */
-import type { Group } from "@holdfast/proto/master/v1/master";
+import type { Group } from "@holdfast/proto/master/v1/teams";
 import { useState, type ReactNode } from "react";
 import { formatCount } from "../../../lib/format.ts";
 import { problemOf, useQuery } from "../../../lib/query.ts";

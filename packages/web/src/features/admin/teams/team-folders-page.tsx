@@ -1,5 +1,5 @@
 import { formatBytes, HoldfastError, listWords } from "@holdfast/base";
-import type { TeamFolder } from "@holdfast/proto/master/v1/master";
+import type { TeamFolder } from "@holdfast/proto/master/v1/teams";
 import { Plus } from "lucide-react";
 import { useState, type ReactNode } from "react";
 import { formatCount, formatItems } from "../../../lib/format.ts";

@@ -1,5 +1,5 @@
 import { safeInteger } from "@holdfast/base";
-import type { ActivityLine } from "@holdfast/proto/master/v1/master";
+import type { ActivityLine } from "@holdfast/proto/master/v1/activity";
 import { useRef, type ReactNode } from "react";
 import { activityClient } from "../../../lib/activity-client.ts";
 import { formatMoment } from "../../../lib/format.ts";

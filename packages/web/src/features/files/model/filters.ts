@@ -1,5 +1,5 @@
 import { kindOf, type FileKind } from "@holdfast/base";
-import type { SearchFilter } from "@holdfast/proto/master/v1/master";
+import type { SearchFilter } from "@holdfast/proto/master/v1/search";
 import type { DriveEntry } from "./entry.ts";
 
 export type Conditions = Partial<Omit<SearchFilter, "$typeName" | "$unknown">>;

@@ -1,5 +1,5 @@
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
-import { MoveEffectSchema } from "@holdfast/proto/master/v1/master";
+import { MoveEffectSchema } from "@holdfast/proto/master/v1/shares";
 import { ProfileKind } from "@holdfast/proto/model/v1/model";
 import { expect, test } from "vitest";
 import { describeMove } from "./move-effect.ts";

@@ -1,5 +1,5 @@
 import { listWords } from "@holdfast/base";
-import type { MoveEffect } from "@holdfast/proto/master/v1/master";
+import type { MoveEffect } from "@holdfast/proto/master/v1/shares";
 import { ProfileKind, type Profile } from "@holdfast/proto/model/v1/model";
 import { formatCount } from "../../../lib/format.ts";
 import { nameFor } from "../../../lib/profile-words.ts";

@@ -1,4 +1,4 @@
-import type { TeamFolder } from "@holdfast/proto/master/v1/master";
+import type { TeamFolder } from "@holdfast/proto/master/v1/teams";
 import { Link, useNavigate } from "@tanstack/react-router";
 import { ArrowLeft, ChevronDown, ChevronRight } from "lucide-react";
 import type { ReactNode } from "react";

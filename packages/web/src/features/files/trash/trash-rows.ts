@@ -1,6 +1,6 @@
 import { safeInteger } from "@holdfast/base";
 import type { ListTrashResponse } from "@holdfast/proto/drive/v1/drive";
-import type { TrashOrigin } from "@holdfast/proto/master/v1/master";
+import type { TrashOrigin } from "@holdfast/proto/master/v1/entries";
 import { formatFolderPath, formatItems } from "../../../lib/format.ts";
 import { nameFor, nameOf } from "../../../lib/profile-words.ts";
 import { nowMs } from "../../../lib/time.ts";

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { ShareSchema } from "@holdfast/proto/master/v1/master";
+import { ShareSchema } from "@holdfast/proto/master/v1/shares";
 import { Role } from "@holdfast/proto/model/v1/model";
 import { expect, test } from "vitest";
 import { accessOf, addressesIn, explainAccess } from "./access.ts";

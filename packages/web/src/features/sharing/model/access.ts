@@ -1,4 +1,4 @@
-import type { Share } from "@holdfast/proto/master/v1/master";
+import type { Share } from "@holdfast/proto/master/v1/shares";
 import { ProfileKind, type Profile, type Role } from "@holdfast/proto/model/v1/model";
 import { capitalized, formatItems } from "../../../lib/format.ts";
 import { formatRole, nameOf } from "../../../lib/profile-words.ts";

@@ -4,8 +4,8 @@
 
 import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
-import type { FoundEntry } from "../../master/v1/master_pb.ts";
-import { file_holdfast_master_v1_master } from "../../master/v1/master_pb.ts";
+import type { FoundEntry } from "../../master/v1/entries_pb.ts";
+import { file_holdfast_master_v1_entries } from "../../master/v1/entries_pb.ts";
 import type { Entry, Lock } from "../../model/v1/model_pb.ts";
 import { file_holdfast_model_v1_model } from "../../model/v1/model_pb.ts";
 import type { Message } from "@bufbuild/protobuf";
@@ -14,7 +14,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file holdfast/sharing/v1/locks.proto.
  */
 export const file_holdfast_sharing_v1_locks: GenFile = /*@__PURE__*/
-  fileDesc("Ch9ob2xkZmFzdC9zaGFyaW5nL3YxL2xvY2tzLnByb3RvEhNob2xkZmFzdC5zaGFyaW5nLnYxIiQKEExpc3RMb2Nrc1JlcXVlc3QSEAoIZW50cnlfaWQYASABKAQifwoRTGlzdExvY2tzUmVzcG9uc2USJgoFbG9ja3MYASADKAsyFy5ob2xkZmFzdC5tb2RlbC52MS5Mb2NrEi0KBWJlbG93GAIgAygLMh4uaG9sZGZhc3QubWFzdGVyLnYxLkZvdW5kRW50cnkSEwoLYmVsb3dfY291bnQYAyABKA0iOQoRQnJlYWtMb2Nrc1JlcXVlc3QSEgoKcmVxdWVzdF9pZBgBIAEoCRIQCghlbnRyeV9pZBgCIAEoBCI9ChJCcmVha0xvY2tzUmVzcG9uc2USJwoFZW50cnkYASABKAsyGC5ob2xkZmFzdC5tb2RlbC52MS5FbnRyeTLIAQoLTG9ja1NlcnZpY2USWgoJTGlzdExvY2tzEiUuaG9sZGZhc3Quc2hhcmluZy52MS5MaXN0TG9ja3NSZXF1ZXN0GiYuaG9sZGZhc3Quc2hhcmluZy52MS5MaXN0TG9ja3NSZXNwb25zZRJdCgpCcmVha0xvY2tzEiYuaG9sZGZhc3Quc2hhcmluZy52MS5CcmVha0xvY2tzUmVxdWVzdBonLmhvbGRmYXN0LnNoYXJpbmcudjEuQnJlYWtMb2Nrc1Jlc3BvbnNlYgZwcm90bzM", [file_holdfast_master_v1_master, file_holdfast_model_v1_model]);
+  fileDesc("Ch9ob2xkZmFzdC9zaGFyaW5nL3YxL2xvY2tzLnByb3RvEhNob2xkZmFzdC5zaGFyaW5nLnYxIiQKEExpc3RMb2Nrc1JlcXVlc3QSEAoIZW50cnlfaWQYASABKAQifwoRTGlzdExvY2tzUmVzcG9uc2USJgoFbG9ja3MYASADKAsyFy5ob2xkZmFzdC5tb2RlbC52MS5Mb2NrEi0KBWJlbG93GAIgAygLMh4uaG9sZGZhc3QubWFzdGVyLnYxLkZvdW5kRW50cnkSEwoLYmVsb3dfY291bnQYAyABKA0iOQoRQnJlYWtMb2Nrc1JlcXVlc3QSEgoKcmVxdWVzdF9pZBgBIAEoCRIQCghlbnRyeV9pZBgCIAEoBCI9ChJCcmVha0xvY2tzUmVzcG9uc2USJwoFZW50cnkYASABKAsyGC5ob2xkZmFzdC5tb2RlbC52MS5FbnRyeTLIAQoLTG9ja1NlcnZpY2USWgoJTGlzdExvY2tzEiUuaG9sZGZhc3Quc2hhcmluZy52MS5MaXN0TG9ja3NSZXF1ZXN0GiYuaG9sZGZhc3Quc2hhcmluZy52MS5MaXN0TG9ja3NSZXNwb25zZRJdCgpCcmVha0xvY2tzEiYuaG9sZGZhc3Quc2hhcmluZy52MS5CcmVha0xvY2tzUmVxdWVzdBonLmhvbGRmYXN0LnNoYXJpbmcudjEuQnJlYWtMb2Nrc1Jlc3BvbnNlYgZwcm90bzM", [file_holdfast_master_v1_entries, file_holdfast_model_v1_model]);
 
 /**
  * @generated from message holdfast.sharing.v1.ListLocksRequest
