@@ -1,6 +1,6 @@
 import path from "node:path";
 import { describe, expect, it } from "vitest";
-import { checkDocument, checkProject, checkSource } from "./tidy.ts";
+import { checkDecisionRecord, checkDocument, checkProject, checkSource } from "./tidy.ts";
 
 const root = path.resolve(import.meta.dirname, "..");
 const messages = (file: string, text: string): readonly string[] =>
@@ -113,6 +113,15 @@ describe("tidy: each rule bites", () => {
     expect(messages("packages/rpc/src/a.ts", "export function a(): void {}")).toEqual([
       "a is exported and has no docstring",
     ]);
+  });
+  it("refuses a decision record that has no status, or that the index omits or lists with another status", () => {
+    const index = "| 1 | [A](0001-a.md) | accepted |";
+    const check = (name: string, text: string): readonly string[] =>
+      checkDecisionRecord(`docs/internals/adr/${name}`, text, index).map((finding) => finding.message);
+    expect(check("0001-a.md", "Status: accepted.")).toEqual([]);
+    expect(check("0001-a.md", "# 1. A")[0]).toContain('add a line "Status: ..."');
+    expect(check("0001-a.md", "Status: withdrawn.")[0]).toContain("list it as withdrawn");
+    expect(check("0002-b.md", "Status: accepted.")[0]).toContain("list it as accepted");
   });
   it("refuses links and paths that lead nowhere", () => {
     expect(

@@ -8,7 +8,7 @@ export interface Finding {
   readonly message: string;
 }
 
-/** Who may import whom among `packages/` (ARCHITECTURE.md, "Arrows"). */
+/** Who may import whom among `packages/`. */
 const arrows: Readonly<Record<string, readonly string[]>> = {
   base: [],
   proto: ["base"],
@@ -356,6 +356,18 @@ export function checkDocument(root: string, file: string, text: string): readonl
   return findings;
 }
 
+const recordsFolder = "docs/internals/adr";
+const recordStatuses = ["accepted", "amended", "proposed", "withdrawn"];
+
+/** Checks that a decision record has a status, and that the text of the index lists it with that status. */
+export function checkDecisionRecord(file: string, text: string, index: string): readonly Finding[] {
+  const status = /^Status: (\w+)/m.exec(text)?.[1];
+  if (status === undefined || !recordStatuses.includes(status))
+    return [{ file, line: 1, message: `add a line "Status: ..." with one of ${recordStatuses.join(", ")}` }];
+  if (index.includes(`](${path.posix.basename(file)}) | ${status} |`)) return [];
+  return [{ file, line: 1, message: `list it as ${status} in ${recordsFolder}/README.md` }];
+}
+
 /** Packages that do not say what they are. */
 export function checkPackages(root: string): readonly Finding[] {
   const findings: Finding[] = [];
@@ -374,9 +386,13 @@ export function checkPackages(root: string): readonly Finding[] {
 /** Everything, over the whole project. */
 export function checkProject(root: string): readonly Finding[] {
   const findings: Finding[] = [...checkPackages(root)];
+  const indexFile = `${recordsFolder}/README.md`;
+  const index = readFileSync(path.join(root, indexFile), "utf8");
   for (const file of projectFiles(root)) {
     const text = readFileSync(path.join(root, file), "utf8");
     findings.push(...(file.endsWith(".md") ? checkDocument(root, file, text) : checkSource(file, text)));
+    if (file.startsWith(`${recordsFolder}/`) && file !== indexFile)
+      findings.push(...checkDecisionRecord(file, text, index));
   }
   return findings;
 }
