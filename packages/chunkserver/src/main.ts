@@ -25,8 +25,7 @@ import {
 } from "@holdfast/runtime/node";
 import { maintainBallast } from "@holdfast/runtime";
 import type { SettingsOf } from "@holdfast/runtime/node";
-import { chunkserverDefaults, keptFilesMaxFor, scrubPolicyFor } from "./config.ts";
-import type { ChunkserverConfig } from "./config.ts";
+import { chunkserverDefaults, keptFilesMaxFor, scrubPolicyFor, type ChunkserverConfig } from "./config.ts";
 import { hostIdentityFrom } from "./host-identity.ts";
 import { openEnrolment } from "./node/enrolment.ts";
 import { buildChunkserver } from "./server.ts";

@@ -7,18 +7,15 @@ import {
   ChunkRecoveryService,
   ChunkScrubService,
 } from "@holdfast/proto/chunk/v1/chunk";
-import { serve } from "@holdfast/rpc";
-import type { Listener } from "@holdfast/rpc";
+import { serve, type Listener } from "@holdfast/rpc";
 import type { ChunkserverConfig } from "./config.ts";
 import { Drills } from "./drills/drills.ts";
 import { DeltaLog } from "./heartbeat/delta-log.ts";
 import type { ReportSender } from "./heartbeat/report.ts";
 import { Reporter } from "./heartbeat/reporter.ts";
 import { DataDirectories } from "./identity/data-directories.ts";
-import { openHighestTerm } from "./identity/highest-term.ts";
-import type { HighestTerm } from "./identity/highest-term.ts";
-import { openNodeIdentity, repairNodeIdentity } from "./identity/node-identity.ts";
-import type { NodeInfo, NodeIdentity } from "./identity/node-identity.ts";
+import { openHighestTerm, type HighestTerm } from "./identity/highest-term.ts";
+import { openNodeIdentity, repairNodeIdentity, type NodeInfo, type NodeIdentity } from "./identity/node-identity.ts";
 import { LatencyMeter } from "./measure/latency-meter.ts";
 import { MeasuredStore } from "./measure/measured-store.ts";
 import type { ChunkserverPorts } from "./ports.ts";

@@ -10,7 +10,7 @@ import {
   type Advice,
 } from "@holdfast/base";
 import { closeToOthers } from "@holdfast/runtime/node";
-import { claimDataDirectory, type DataDirectory, hasIdentity, isOurProcess, refuseRunning } from "./data-directory.ts";
+import { claimDataDirectory, type DataDirectory, hasIdentity } from "./data-directory.ts";
 import { makeRoomToStart } from "./full-disk.ts";
 import { findOpenKeyFiles } from "./key-files.ts";
 import { requestRestarts } from "./launcher.ts";
@@ -25,6 +25,7 @@ import { chooseS3Port, requireOwnAddress, requirePort } from "./ports.ts";
 import { probeGateway } from "./probe-gateway.ts";
 import { repairFiles } from "./protected-files.ts";
 import { markRolledBack, refuseLostMasters, restoreBackup } from "./restore.ts";
+import { isOurProcess, pidName, refuseRunning } from "./run-lock.ts";
 import type { ClusterSettings } from "./settings.ts";
 
 export interface LocalCluster {
@@ -126,7 +127,7 @@ async function openData(
 
 /** Ends processes of a previous supervisor that was killed. They would still use the ports and the data. */
 async function killLeftovers(data: DataDirectory, report: (line: string) => void): Promise<void> {
-  const names = (await readdir(data.runPath)).filter((name) => name.endsWith(".pid") && name !== "supervisor.pid");
+  const names = (await readdir(data.runPath)).filter((name) => name.endsWith(".pid") && name !== pidName);
   for (const name of names) {
     const pid = Number(((await readText(path.join(data.runPath, name))) ?? "").trim());
     if (await isOurProcess(pid, data.path)) {

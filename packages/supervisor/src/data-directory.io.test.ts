@@ -4,7 +4,8 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { crc32 } from "node:zlib";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
-import { claimDataDirectory, refuseRunning } from "./data-directory.ts";
+import { claimDataDirectory } from "./data-directory.ts";
+import { refuseRunning } from "./run-lock.ts";
 
 const wanted = { masters: 3, chunkSizeBytes: 4_194_304 };
 let folder: string;

@@ -13,7 +13,7 @@ import {
 } from "@holdfast/base";
 import type { BackupHeader } from "@holdfast/proto/master/v1/backup";
 import { sparePathOf } from "@holdfast/runtime";
-import { askScript, syncFolder, writeFileDurably } from "@holdfast/runtime/node";
+import { askScript, syncFolder, writeFileDurably, type ClusterAddresses } from "@holdfast/runtime/node";
 import type { ClusterIdentity } from "./data-directory.ts";
 import { readNodeId } from "./join-files.ts";
 import { addressesFileOf, readKnownAddresses, readMachineState, writeMachineState } from "./machine/machine-file.ts";
@@ -47,15 +47,9 @@ export interface RestoreOptions {
  * master's folder is renamed into place last, so the restore can be repeated after a crash. Errors: `precondition`,
  * `denied` (wrong key), `dataLoss`.
  */
-export async function restoreBackup(
-  dataPath: string,
-  { backupPath, keyFile: givenKeyFile, masters, host, report }: RestoreOptions,
-): Promise<void> {
-  const isFile = statSync(backupPath, { throwIfNoEntry: false })?.isFile() === true;
-  const keysOfNode = [path.join(backupPath, "labels", "keys.age")].find(existsSync);
-  const file = isFile ? backupPath : (keysOfNode ?? path.join(backupPath, "metadata.age"));
-  const beside = path.join(path.dirname(file), "backup.key");
-  const keyFile = givenKeyFile || ([beside, path.join(dataPath, "backup.key")].find(existsSync) ?? beside);
+export async function restoreBackup(dataPath: string, options: RestoreOptions): Promise<void> {
+  const { backupPath, masters, host, report } = options;
+  const { file, keyFile, isNodeFolder } = locateBackup(dataPath, options);
   const [master] = await mastersIn(dataPath);
   if (master !== undefined)
     refuse(
@@ -70,20 +64,14 @@ export async function restoreBackup(
   const unfinished = path.join(dataPath, "run", "restore");
   await rm(unfinished, { recursive: true, force: true });
   try {
-    const records = await recoveryFilesIn(dataPath, keysOfNode === undefined ? undefined : backupPath);
+    const records = await recoveryFilesIn(dataPath, isNodeFolder ? backupPath : undefined);
     const parameters = ["restore", unfinished, file, keyFile, String(masters), ...records.slice(0, 1)];
     const header = (await askScript(script, parameters)) as Restored;
     const addresses = Object.values(header.masterAddresses);
     await requireSameCluster(dataPath, header.clusterId);
     const state = await readMachineState(dataPath);
     const own = (await readKnownAddresses(dataPath, [])).masters.filter(({ id }) => state?.masterIds.includes(id));
-    // Other machines look for the masters at their old addresses, so prefer the ports that this machine used.
-    const known = [
-      ...own.map(({ address }) => address),
-      ...addresses.filter((address) => splitAddress(address).host === host),
-      ...addresses,
-    ];
-    const oldPorts = [...new Set(known.map((address) => splitAddress(address).port))];
+    const oldPorts = preferredPorts(own, addresses, host);
     // The keys on this machine may be newer than the backup's. They come first, because the first key is the active
     // one.
     const sealingKeys = [...new Set(`${presentKeys}\n${header.sealingKeys}`.match(/[0-9a-f]{64}/g))].join("\n");
@@ -140,6 +128,24 @@ export async function refuseLostMasters(dataPath: string): Promise<void> {
   refuse(
     `The nodes in ${dataPath} are there, but none of their masters. Bring their folders back, or start with --restore BACKUP; without one, --restore ${path.join(dataPath, "node-1")} (docs/operations/losses.md).`,
   );
+}
+
+/** Returns the encrypted file and the key file that the options refer to. Neither is checked for existence. */
+function locateBackup(dataPath: string, { backupPath, keyFile }: RestoreOptions) {
+  const isFile = statSync(backupPath, { throwIfNoEntry: false })?.isFile() === true;
+  const keysOfNode = path.join(backupPath, "labels", "keys.age");
+  const isNodeFolder = existsSync(keysOfNode);
+  const file = isFile ? backupPath : isNodeFolder ? keysOfNode : path.join(backupPath, "metadata.age");
+  const beside = path.join(path.dirname(file), "backup.key");
+  const defaultKeyFile = [beside, path.join(dataPath, "backup.key")].find(existsSync) ?? beside;
+  return { file, keyFile: keyFile || defaultKeyFile, isNodeFolder };
+}
+
+/** Other machines look for the masters at their old addresses, so the ports that this machine used come first. */
+function preferredPorts(own: ClusterAddresses["masters"], backedUp: readonly string[], host: string): number[] {
+  const onThisHost = backedUp.filter((address) => splitAddress(address).host === host);
+  const addresses = [...own.map(({ address }) => address), ...onThisHost, ...backedUp];
+  return [...new Set(addresses.map((address) => splitAddress(address).port))];
 }
 
 function describeFiles(restored: Restored): string {

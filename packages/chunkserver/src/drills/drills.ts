@@ -10,8 +10,7 @@ import { corruptReplica } from "./corrupt-replica.ts";
 import { createDrillDisk } from "./drill-disk.ts";
 import { DrillGate } from "./drill-gate.ts";
 import { DrillNetwork } from "./drill-network.ts";
-import { drillKinds } from "./drill-command.ts";
-import type { DrillCommand } from "./drill-command.ts";
+import { drillKinds, type DrillCommand } from "./drill-command.ts";
 
 /** `disk` and `network` must be the real ones, not the wrappers that inject failures. */
 export interface DrillsOptions {

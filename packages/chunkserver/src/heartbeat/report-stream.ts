@@ -10,8 +10,7 @@ import type { Scrubber } from "../scrub/scrubber.ts";
 import { bucketCount } from "../store/chunk-index.ts";
 import type { ChunkStore } from "../store/chunk-store.ts";
 import type { DeltaLog } from "./delta-log.ts";
-import { reportToWire } from "./report.ts";
-import type { ReportSender } from "./report.ts";
+import { reportToWire, type ReportSender } from "./report.ts";
 
 /** The first report of a stream and every tenth one carry digests. */
 const digestEveryReports = 10;

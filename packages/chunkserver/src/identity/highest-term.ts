@@ -6,7 +6,7 @@ import { refuseNewer } from "./refuse-newer.ts";
 
 const fileName = "term.json";
 
-/** Fixed length, so that a full disk can overwrite the file in place. */
+/** The file has a fixed length, so that it can be overwritten in place on a full disk. */
 const fileBytes = 64;
 
 /**

@@ -1,8 +1,7 @@
 import { OnDemandWork, untilWoken, type Clock, type Timers } from "@holdfast/runtime";
 import type { LatencyMeter } from "../measure/latency-meter.ts";
 import type { ChunkStore } from "../store/chunk-store.ts";
-import { nextQuietMs, nextShare } from "./policy.ts";
-import type { ThrottlePolicy } from "./policy.ts";
+import { nextQuietMs, nextShare, type ThrottlePolicy } from "./policy.ts";
 
 export interface CopyThrottleOptions {
   readonly timers: Timers;

@@ -10,9 +10,8 @@ import type {
   WriteChunkResponse,
 } from "@holdfast/proto/chunk/v1/chunk";
 import type { CallContext, ServiceHandlers } from "@holdfast/rpc";
-import { ChunkReceiver } from "./chunk-receiver.ts";
+import { ChunkReceiver, type ChunkReceiverOptions } from "./chunk-receiver.ts";
 import type { BackgroundReads } from "../replicate/background-reads.ts";
-import type { ChunkReceiverOptions } from "./chunk-receiver.ts";
 import { checkCluster, chunkRangeFromWire } from "../wire/chunk-requests-from-wire.ts";
 
 export interface ChunkDataServiceOptions extends ChunkReceiverOptions {

@@ -2,8 +2,7 @@ import { create } from "@bufbuild/protobuf";
 import { AsyncQueue, HoldfastError, must } from "@holdfast/base";
 import { ChunkDataService, WriteChunkRequestSchema, WriteChunkResponseSchema } from "@holdfast/proto/chunk/v1/chunk";
 import type { ForwardTarget, WriteChunkRequest, WriteChunkResponse, WriteHeader } from "@holdfast/proto/chunk/v1/chunk";
-import { errorKindToWire } from "@holdfast/rpc";
-import type { Network } from "@holdfast/rpc";
+import { errorKindToWire, type Network } from "@holdfast/rpc";
 import type { Timer, Timers } from "@holdfast/runtime";
 import { toHoldfastError } from "../wire/to-holdfast-error.ts";
 

@@ -1,18 +1,14 @@
 import { create } from "@bufbuild/protobuf";
-import { HoldfastError, stackOf } from "@holdfast/base";
-import type { AsyncQueue } from "@holdfast/base";
+import { HoldfastError, stackOf, type AsyncQueue } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { WriteChunkResponseSchema } from "@holdfast/proto/chunk/v1/chunk";
 import type { WriteChunkRequest, WriteChunkResponse, WriteHeader } from "@holdfast/proto/chunk/v1/chunk";
-import { errorKindToWire } from "@holdfast/rpc";
-import type { CallContext, Network } from "@holdfast/rpc";
+import { errorKindToWire, type CallContext, type Network } from "@holdfast/rpc";
 import type { Timer, Timers } from "@holdfast/runtime";
 import type { NodeInfo } from "../identity/node-identity.ts";
-import { sha256Bytes } from "../store/chunk-store.ts";
-import type { ChunkStore, ChunkWrite, NewChunk } from "../store/chunk-store.ts";
+import { sha256Bytes, type ChunkStore, type ChunkWrite, type NewChunk } from "../store/chunk-store.ts";
 import { toHoldfastError } from "../wire/to-holdfast-error.ts";
-import { ChunkForwarder } from "./chunk-forwarder.ts";
-import type { ForwardLimits } from "./chunk-forwarder.ts";
+import { ChunkForwarder, type ForwardLimits } from "./chunk-forwarder.ts";
 import {
   checkCluster,
   frameBytesMax,

@@ -1,9 +1,7 @@
 import { crc32 } from "node:zlib";
-import { assert, equalBytes, ok, refused } from "@holdfast/base";
-import type { Result } from "@holdfast/base";
+import { assert, equalBytes, ok, refused, type Result } from "@holdfast/base";
 import { blockSizeBytes, checksumBytes } from "./block-checksums.ts";
-import { chunkLengthBytesMax, sha256Bytes } from "./chunk-store.ts";
-import type { ChunkInfo, ChunkKey } from "./chunk-store.ts";
+import { chunkLengthBytesMax, sha256Bytes, type ChunkInfo, type ChunkKey } from "./chunk-store.ts";
 
 /** The byte format of chunk files is specified in docs/reference/formats/chunk-file.md. */
 export const footerSizeBytes = 128;

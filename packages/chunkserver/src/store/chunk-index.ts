@@ -1,7 +1,6 @@
 import { hash } from "node:crypto";
 import { assert } from "@holdfast/base";
-import { generationMax } from "./chunk-store.ts";
-import type { ChunkKey, HeldChunk } from "./chunk-store.ts";
+import { generationMax, type ChunkKey, type HeldChunk } from "./chunk-store.ts";
 
 /** Inventories are compared bucket by bucket. */
 export const bucketCount = 256;

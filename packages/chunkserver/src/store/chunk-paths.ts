@@ -1,5 +1,4 @@
-import { generationMax } from "./chunk-store.ts";
-import type { ChunkKey } from "./chunk-store.ts";
+import { generationMax, type ChunkKey } from "./chunk-store.ts";
 
 /** Folders and file names below a data directory (docs/reference/formats/chunk-file.md). */
 export class ChunkPaths {

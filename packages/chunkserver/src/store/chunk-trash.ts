@@ -1,4 +1,4 @@
-import { isHoldfastError } from "@holdfast/base";
+import { isHoldfastError, minuteMs, secondMs } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { Semaphore, type Clock, type Disk, type Timer, type Timers } from "@holdfast/runtime";
 import { chunkLengthFromFileSize } from "./chunk-file.ts";
@@ -11,23 +11,23 @@ export interface ChunkTrashOptions {
   readonly timers: Timers;
   readonly logger: Logger;
   readonly folder: string;
-  /** Time from the trim to the deletion, unless the disk needs the space earlier. Continues over restarts, and may change. */
+  /** How long a trimmed replica is kept, across restarts, unless the disk needs the space. The value may change. */
   readonly retentionMs: () => number;
 }
 
 interface TrashedReplica {
   readonly name: string;
-  /** 0 once it was restored. */
+  /** The size of the file, or 0 once it was restored or deleted. */
   sizeBytes: number;
-  /** Undefined if name or size are not those of a chunk. */
+  /** Undefined if the file's name or size cannot be that of a replica. */
   readonly chunk: HeldChunk | undefined;
-  /** Monotonic ms. */
+  /** The time of the trim on the monotonic clock. */
   readonly trashedAtMs: number;
 }
 
-/** Files whose sizes are read at the same time during start. */
+/** The number of files whose sizes are read concurrently at startup. */
 const statsMax = 64;
-const sweepIntervalMsMax = 60_000;
+const sweepsPerRetention = 10;
 
 /**
  * Replicas that a master told the node to delete. They are kept for a while in case the command was a mistake. When the disk
@@ -56,15 +56,13 @@ export class ChunkTrash {
     const { disk, folder, timers, retentionMs } = this.#options;
     const names = await disk.list(folder);
     for (let at = 0; at < names.length; at += statsMax) {
-      const some = names.slice(at, at + statsMax);
-      const stats = await Promise.all(some.map((name) => disk.stat(`${folder}/${name}`)));
-      for (const [position, name] of some.entries()) this.add(name, stats[position]?.sizeBytes ?? 0);
+      const batch = names.slice(at, at + statsMax);
+      const stats = await Promise.all(batch.map((name) => disk.stat(`${folder}/${name}`)));
+      for (const [position, name] of batch.entries()) this.add(name, stats[position]?.sizeBytes ?? 0);
     }
     this.#replicas.sort((left, right) => left.trashedAtMs - right.trashedAtMs);
-    this.#timer = timers.every(
-      Math.min(sweepIntervalMsMax, Math.max(1000, retentionMs() / 10)),
-      () => void this.sweep(),
-    );
+    const intervalMs = Math.min(minuteMs, Math.max(secondMs, retentionMs() / sweepsPerRetention));
+    this.#timer = timers.every(intervalMs, () => void this.sweep());
   }
 
   stop(): void {
@@ -91,15 +89,14 @@ export class ChunkTrash {
   }
 
   /**
-   * Lets `moveOut` take the file of a replica away; it returns whether it did. Nothing is deleted meanwhile. Errors: those of
-   * `moveOut`.
+   * Offers a replica's file to `moveOut`, which returns whether it moved the file out of the trash. Nothing is deleted
+   * meanwhile. Errors: those of `moveOut`.
    */
   restore(key: ChunkKey, moveOut: (path: string, chunk: HeldChunk) => Promise<boolean>): Promise<void> {
     return this.#lock.run(async () => {
       const replica = this.#restorable.get(chunkFileName(key));
-      if (replica?.chunk === undefined || !(await moveOut(`${this.#options.folder}/${replica.name}`, replica.chunk)))
-        return;
-      this.#forget(replica);
+      if (replica?.chunk === undefined) return;
+      if (await moveOut(`${this.#options.folder}/${replica.name}`, replica.chunk)) this.#forget(replica);
     });
   }
 
@@ -121,14 +118,14 @@ export class ChunkTrash {
 
   /** Deletes the oldest replicas until `bytes` are free. Returns the size of the deleted files. Never rejects. */
   async freeSpace(bytes: number): Promise<number> {
-    let givenBytes = 0;
+    let freedBytes = 0;
     await this.#unlinkWhile(({ sizeBytes }) => {
-      if (givenBytes >= bytes) return false;
-      givenBytes += sizeBytes;
+      if (freedBytes >= bytes) return false;
+      freedBytes += sizeBytes;
       return true;
     });
-    if (givenBytes > 0) this.#options.logger.info("chunkserver.trash_given_back", { bytes: givenBytes });
-    return givenBytes;
+    if (freedBytes > 0) this.#options.logger.info("chunkserver.trash_given_back", { bytes: freedBytes });
+    return freedBytes;
   }
 
   #unlinkWhile(isWanted: (oldest: TrashedReplica) => boolean): Promise<void> {

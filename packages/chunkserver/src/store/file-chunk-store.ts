@@ -3,7 +3,7 @@ import { crc32OfTable } from "./block-checksums.ts";
 import { HoldfastError, isHoldfastError, toHex } from "@holdfast/base";
 import { ChunkFolders } from "./chunk-folders.ts";
 import { ChunkIndex } from "./chunk-index.ts";
-import { chunkFileName, ChunkPaths, trashName } from "./chunk-paths.ts";
+import { chunkFileName, ChunkPaths } from "./chunk-paths.ts";
 import { checkNewChunk } from "./chunk-requests.ts";
 import type {
   CheckedInfo,
@@ -27,12 +27,15 @@ import { loadInventory } from "./load-inventory.ts";
 import { PreparedFiles } from "./prepared-files.ts";
 import { Publisher } from "./publisher.ts";
 import { Quarantine } from "./quarantine.ts";
-import { removalUncertain, noSuchReplica, tooBusy } from "./store-errors.ts";
+import { noSuchReplica, tooBusy } from "./store-errors.ts";
 import { StoredReplicas } from "./stored-replicas.ts";
+import { Trimmer } from "./trimmer.ts";
 import { WritingReplicas } from "./writing-replicas.ts";
 
 /**
- * Stores each chunk in a file of its own (docs/reference/formats/chunk-file.md). Create it with `openFileChunkStore`.
+ * The `ChunkStore` of one disk, with one file per replica (docs/reference/formats/chunk-file.md). It admits writes and
+ * owns the state that its parts share: `Publisher` adds replicas, `StoredReplicas` reads them, and `Trimmer` removes
+ * them. Create it with `openFileChunkStore`.
  */
 export class FileChunkStore implements ChunkStore {
   readonly #options: FileChunkStoreOptions;
@@ -47,6 +50,7 @@ export class FileChunkStore implements ChunkStore {
   readonly #folders: ChunkFolders;
   readonly #prepared: PreparedFiles;
   readonly #publisher: Publisher;
+  readonly #trimmer: Trimmer;
   /**
    * The file names of replicas that are not in the inventory but may still be on disk, after a failed or unfinished
    * write, trim or move to quarantine. A restart could find them, so their trim is not reported until they are gone.
@@ -79,14 +83,15 @@ export class FileChunkStore implements ChunkStore {
     const onLeftover = (key: ChunkKey): void => void this.#leftoverFiles.add(chunkFileName(key));
     this.#replicas = new StoredReplicas({ ...shared, quarantine: this.#quarantine, onLeftover });
     this.#prepared = new PreparedFiles({ ...shared, folders: this.#folders, health: this.#health });
-    this.#publisher = new Publisher({
+    const changing = {
       ...shared,
-      folders: this.#folders,
       prepared: this.#prepared,
       writing: this.#writing,
       leftoverFiles: this.#leftoverFiles,
-      info: (key) => this.info(key),
-    });
+    };
+    this.#publisher = new Publisher({ ...changing, folders: this.#folders, info: (key) => this.info(key) });
+    const parts = { health: this.#health, trash: this.#trash, quarantine: this.#quarantine, replicas: this.#replicas };
+    this.#trimmer = new Trimmer({ ...changing, ...parts });
   }
 
   /** Creates the folders, deletes temporary files and reads the inventory. Only `openFileChunkStore` calls this. */
@@ -186,72 +191,13 @@ export class FileChunkStore implements ChunkStore {
     }
   }
 
-  async trim(key: ChunkKey, term: number): Promise<void> {
-    const { listener, logger } = this.#options;
-    await this.#serial.run(chunkFileName(key), async () => {
-      this.#writing.noteTrimmed(chunkFileName(key));
-      await this.removeDamaged(key);
-      const lengthBytes = this.#index.lengthOf(key);
-      if (lengthBytes === undefined && !this.mayReturn(key)) {
-        await this.#prepared.forget(key);
-        return listener.trimmed({ ...key, lengthBytes: 0 });
-      }
-      await this.#moveToTrash(key, term);
-      await this.#finishRemoval(key);
-      this.#health.noteTrashed();
-      logger.info("chunkserver.copy_trimmed", { chunkId: key.chunkId, generation: key.generation, term });
-      listener.trimmed({ ...key, lengthBytes: lengthBytes ?? 0 });
-    });
+  trim(key: ChunkKey, term: number): Promise<void> {
+    return this.#trimmer.trim(key, term);
   }
 
   /** Deletes damaged replicas of a trimmed chunk from quarantine. Never rejects. */
   removeDamaged(key: ChunkKey): Promise<void> {
     return this.#quarantine.remove(key);
-  }
-
-  /**
-   * Moves a replica's file to the trash, without syncing the folders. Errors: those of the disk; diskFailed if the disk
-   * has failed and the replica is not in the inventory, because its file may then still exist.
-   */
-  async #moveToTrash(key: ChunkKey, term: number): Promise<void> {
-    if (!this.has(key) && this.#health.state === "failed") throw removalUncertain(key);
-    const { disk, clock } = this.#options;
-    const path = this.#paths.file(key);
-    const name = trashName(key, { term, trashedAtMs: Math.floor(clock.wallMs()) });
-    try {
-      const sizeBytes = (await disk.stat(path))?.sizeBytes ?? 0;
-      if (await this.#renameToTrash(path, name)) this.#trash.add(name, sizeBytes);
-    } catch (error) {
-      // An earlier command has moved the file, or the write never finished.
-      if (this.has(key) || !isHoldfastError(error, "notFound")) throw error;
-    }
-    this.#replicas.forget(key);
-    // After a power cut the old name may come back until the folder is synced.
-    this.#leftoverFiles.add(chunkFileName(key));
-  }
-
-  /**
-   * Returns false if the disk was too full for a rename, so that the file was deleted instead. Errors: notFound,
-   * diskFailed.
-   */
-  async #renameToTrash(path: string, name: string): Promise<boolean> {
-    const { disk } = this.#options;
-    try {
-      await disk.rename(path, `${this.#paths.trash}/${name}`);
-      return true;
-    } catch (error) {
-      if (!isHoldfastError(error, "noSpace")) throw error;
-      await disk.remove(path);
-      return false;
-    }
-  }
-
-  /** Syncs the folders after a removal. Errors: diskFailed, noSpace; the removal can then be requested again. */
-  async #finishRemoval(key: ChunkKey): Promise<void> {
-    if (this.#health.state === "failed") throw removalUncertain(key);
-    await Promise.all([this.#syncFolder(this.#paths.folder(key.chunkId)), this.#syncFolder(this.#paths.trash)]);
-    await this.#prepared.forget(key);
-    this.#leftoverFiles.delete(chunkFileName(key));
   }
 
   listTrash(): readonly HeldChunk[] {

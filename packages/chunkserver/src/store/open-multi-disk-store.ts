@@ -1,8 +1,7 @@
 import { isHoldfastError } from "@holdfast/base";
 import { openFileChunkStore } from "./file-chunk-store.ts";
 import type { FileChunkStoreOptions } from "./file-chunk-store-options.ts";
-import { MultiDiskStore } from "./multi-disk-store.ts";
-import type { StoreDisk } from "./multi-disk-store.ts";
+import { MultiDiskStore, type StoreDisk } from "./multi-disk-store.ts";
 
 export interface OpenMultiDiskStoreOptions extends Omit<FileChunkStoreOptions, "dataDirectory"> {
   readonly dataDirectories: readonly string[];

@@ -1,9 +1,7 @@
-import { handledElsewhere, ok, refused } from "@holdfast/base";
-import type { Result } from "@holdfast/base";
+import { handledElsewhere, ok, refused, type Result } from "@holdfast/base";
 import type { DiskFile } from "@holdfast/runtime";
 import { blockSizeBytes, findDamagedBlock } from "./block-checksums.ts";
-import { decodeTail, tailSizeBytes } from "./chunk-file.ts";
-import type { ChunkTail, TailExpectation } from "./chunk-file.ts";
+import { decodeTail, tailSizeBytes, type ChunkTail, type TailExpectation } from "./chunk-file.ts";
 
 /** Data is read and returned in pieces of this size, a multiple of the block size. */
 export const pieceBytesMax = 8 * blockSizeBytes;

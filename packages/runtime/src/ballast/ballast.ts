@@ -1,4 +1,4 @@
-import { isHoldfastError } from "@holdfast/base";
+import { ignoreHoldfastError } from "@holdfast/base";
 import type { Disk } from "../ports/disk.ts";
 import type { Random } from "../ports/random.ts";
 import { Semaphore } from "../semaphore.ts";
@@ -55,13 +55,13 @@ export class Ballast {
       const { disk, folder } = this.#options;
       this.#heldBytes = (await disk.stat(this.#path))?.sizeBytes ?? 0;
       const { freeBytes } = await disk.space(folder);
-      if (freeBytes < (await this.sizeBytes())) await this.#give();
+      if (freeBytes < (await this.sizeBytes())) await this.#delete();
     });
   }
 
   /** Deletes the ballast. Never rejects. */
   give(): Promise<void> {
-    return this.#attempt(() => this.#give());
+    return this.#attempt(() => this.#delete());
   }
 
   /** Creates the ballast if there is enough space. Call it from time to time. Never rejects. */
@@ -77,14 +77,14 @@ export class Ballast {
       try {
         await this.#write(sizeBytes);
       } catch (error) {
-        await this.#give();
+        await this.#delete();
         throw error;
       }
       onChanged("held");
     });
   }
 
-  async #give(): Promise<void> {
+  async #delete(): Promise<void> {
     if (this.#heldBytes === 0) return;
     this.#heldBytes = 0;
     await this.#options.disk.remove(this.#path);
@@ -113,8 +113,6 @@ export class Ballast {
 
   /** Runs one change of the file at a time, and ignores errors of the disk. */
   #attempt(work: () => Promise<void>): Promise<void> {
-    return this.#lock.run(work).catch((error: unknown) => {
-      if (!isHoldfastError(error)) throw error;
-    });
+    return this.#lock.run(work).catch(ignoreHoldfastError);
   }
 }

@@ -12,9 +12,7 @@ let commonPasswords: ReadonlySet<string> | undefined;
  * digits or symbols, as well as short repeated patterns. See NIST SP 800-63B, section 3.1.1.2.
  */
 export function checkCommonPassword(password: string, email: string): string | undefined {
-  commonPasswords ??= new Set(
-    (require("@zxcvbn-ts/language-common") as typeof commonLanguage).dictionary["passwords-common"],
-  );
+  commonPasswords ??= loadCommonPasswords();
   const plain = password.normalize("NFKC").toLowerCase();
   const address = email.trim().toLowerCase();
   const guessableWords = ["holdfast", address, address.split("@")[0]];
@@ -23,4 +21,9 @@ export function checkCommonPassword(password: string, email: string): string | u
   const isCommon =
     /^(.{1,4})\1+$/u.test(plain) || stems.some((stem) => commonPasswords?.has(stem) || guessableWords.includes(stem));
   return isCommon ? "This password is too common or too easy to guess. Try a few unrelated words." : undefined;
+}
+
+function loadCommonPasswords(): ReadonlySet<string> {
+  const { dictionary } = require("@zxcvbn-ts/language-common") as typeof commonLanguage;
+  return new Set(dictionary["passwords-common"]);
 }

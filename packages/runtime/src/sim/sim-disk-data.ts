@@ -143,7 +143,7 @@ export class SimDiskData {
   powerCut(random: SeededRandom): void {
     const loss = random.pick(["all", "none", "newest"] as const);
     const { length } = this.#unsynced;
-    const keptCount = loss === "newest" ? random.integer(length + 1) : { all: 0, none: length }[loss];
+    const keptCount = loss === "all" ? 0 : loss === "none" ? length : random.integer(length + 1);
     for (const [index, change] of this.#unsynced.entries()) {
       if (index < keptCount) for (const part of change.parts) this.#keep(part);
       else if (change.isRename) this.#completeHalfSyncedRename(change);

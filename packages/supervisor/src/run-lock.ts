@@ -1,0 +1,74 @@
+import { existsSync } from "node:fs";
+import { readFile } from "node:fs/promises";
+import path from "node:path";
+import { HoldfastError, ignoreSystemError, isHoldfastError } from "@holdfast/base";
+import type { DirectoryLock } from "@holdfast/runtime";
+import { lockNodeDirectory } from "@holdfast/runtime/node";
+
+/** The file in `<data>/run` that holds the process id of the supervisor. */
+export const pidName = "supervisor.pid";
+
+/**
+ * Takes an operating system lock. A pid file would not be enough: a pid means nothing in another container, and is
+ * reused after a reboot. Errors: `precondition` if another supervisor holds the lock, those of the disk.
+ */
+export async function lockRunFolder(dataPath: string): Promise<DirectoryLock> {
+  // The process's own umask is not restricted until the web app has been built, so restrict it temporarily.
+  const mask = process.umask(0o077);
+  try {
+    return await lockNodeDirectory(path.join(dataPath, "run"));
+  } catch (error) {
+    if (!isHoldfastError(error) || error.reason !== "FolderInUse") throw error;
+    throw alreadyRunning(dataPath, await readOwnerPid(dataPath));
+  } finally {
+    process.umask(mask);
+  }
+}
+
+/** Throws `precondition` if another supervisor is running on this data directory. */
+export async function refuseRunning(dataPath: string): Promise<void> {
+  if (!existsSync(path.join(dataPath, "run", "lock"))) {
+    // Earlier versions have only their pid file.
+    const owner = await readOwnerPid(dataPath);
+    if (await isOurProcess(owner, "supervisor/src/main.ts")) throw alreadyRunning(dataPath, owner);
+    return;
+  }
+  try {
+    await (await lockRunFolder(dataPath)).release();
+  } catch (error) {
+    // Ignore other errors here. Space is freed on a full disk next, and claiming the directory reports whatever
+    // remains.
+    if (isHoldfastError(error, "precondition")) throw error;
+  }
+}
+
+/** The process id in the pid file; 0 if that is missing or unreadable. */
+async function readOwnerPid(dataPath: string): Promise<number> {
+  return Number(await readFile(path.join(dataPath, "run", pidName), "utf8").catch(ignoreSystemError)) || 0;
+}
+
+function alreadyRunning(dataPath: string, owner: number): HoldfastError {
+  return new HoldfastError(
+    "precondition",
+    `Holdfast is already running on ${dataPath}${owner === 0 ? "" : ` (process ${owner})`}. Its data is safe. Stop that one first, or choose another directory with --data.`,
+  );
+}
+
+/** Whether the process runs and its command line contains `word`; otherwise its pid was reused by another program. */
+export async function isOurProcess(pid: number, word: string): Promise<boolean> {
+  if (!Number.isSafeInteger(pid) || pid <= 1 || pid === process.pid) return false;
+  try {
+    process.kill(pid, 0);
+  } catch {
+    // There is no such process, or it belongs to another user.
+    return false;
+  }
+  try {
+    // In a restarted container an old pid often names a thread of this very process.
+    if (existsSync(`/proc/self/task/${pid}`)) return false;
+    return (await readFile(`/proc/${pid}/cmdline`, "utf8")).includes(word);
+  } catch {
+    // Without /proc only the pid can be checked.
+    return true;
+  }
+}
