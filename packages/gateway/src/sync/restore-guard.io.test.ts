@@ -1,7 +1,9 @@
+import { FirstSyncState } from "@holdfast/proto/events/v1/events";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { startHttpGateway, type HttpGateway } from "../testing/http-gateway.ts";
 import { SyncAccount } from "../testing/sync-account.ts";
 
+const { BRIEF, UNFINISHED, SUCCEEDED, FAILED } = FirstSyncState;
 const desktop = { "User-Agent": "Mozilla/5.0 (Linux) mirall/3.7.3", Depth: "1" };
 
 let edge: HttpGateway;
@@ -11,23 +13,26 @@ beforeAll(async () => {
 afterAll(() => edge.stop());
 
 /** Sends the requests, such as "PUT /file", as a desktop client. Returns the outcomes that the gateway has reported. */
-async function outcomesOf(requests: readonly string[]): Promise<boolean[]> {
+async function outcomesOf(requests: readonly string[]): Promise<FirstSyncState[]> {
   const account = await SyncAccount.create(edge);
   await account.store("/folder/file", "a");
   using execute = vi.spyOn(edge.gateway.masters, "execute");
   for (const [method = "", path = ""] of requests.map((request) => request.split(" ")))
     await account.status(method, account.root + path, { headers: desktop });
   await expect.poll(() => edge.requests.size).toBe(0);
-  return execute.mock.calls.flatMap(([command]) =>
-    command.case === "recordFirstSync" ? command.value.isSuccessful : [],
-  );
+  return execute.mock.calls.flatMap(([command]) => (command.case === "recordFirstSync" ? command.value.state : []));
 }
 
 test.each([
-  ["a run with nothing to do", ["PROPFIND /", "PROPFIND /", "PROPFIND /"], [true]],
-  ["runs that still transfer files", ["PROPFIND /", "PUT /a", "PROPFIND /", "PUT /b", "PROPFIND /"], []],
-  ["runs that list a folder again", ["PROPFIND /", "PROPFIND /folder", "PROPFIND /", "PROPFIND /folder"], []],
-  ["a refused upload that later runs skip", ["PROPFIND /", "PUT /missing/a", "PROPFIND /", "PROPFIND /"], [false]],
+  ["a run with nothing to do", ["PROPFIND /", "PROPFIND /", "PROPFIND /"], [BRIEF, SUCCEEDED]],
+  ["runs that still transfer files", ["PROPFIND /", "PUT /a", "PROPFIND /", "PUT /b", "PROPFIND /"], [BRIEF]],
+  ["runs that list a folder again", ["PROPFIND /", "PROPFIND /folder", "PROPFIND /", "PROPFIND /folder"], [BRIEF]],
+  ["a long first run", Array.from({ length: 51 }, (_, number) => `MKCOL /${number}`), [BRIEF, UNFINISHED]],
+  [
+    "a refused upload that later runs skip",
+    ["PROPFIND /", "PUT /missing/a", "PROPFIND /", "PROPFIND /"],
+    [BRIEF, FAILED],
+  ],
 ])("the outcome of the first sync is reported correctly after %s", async (_what, requests, outcomes) => {
   expect(await outcomesOf(requests)).toEqual(outcomes);
 });

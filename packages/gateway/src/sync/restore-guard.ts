@@ -6,6 +6,7 @@
 import { create } from "@bufbuild/protobuf";
 import { HoldfastError, isHoldfastError, toHex } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
+import { FirstSyncState } from "@holdfast/proto/events/v1/events";
 import { RecordFirstSyncSchema } from "@holdfast/proto/master/v1/app_passwords";
 import type { Random } from "@holdfast/runtime";
 import type { Caller } from "../fs/caller.ts";
@@ -20,16 +21,19 @@ export interface RestoreGuardDeps {
   readonly logger: Logger;
 }
 
-/** What this gateway has seen of a client whose first sync is not recorded yet. */
+/** What this gateway has seen of a client whose first sync has no final state yet. */
 interface Observation {
   /** The folder that the last request listed; undefined if that request did anything else. */
   listedPath: string | undefined;
-  hasFailed: boolean;
-  /** Whether the masters have the outcome, or it is on its way to them. */
-  isReported: boolean;
+  requestCount: number;
+  state: FirstSyncState;
+  /** The state that the masters have, or that is on its way to them. */
+  reportedState: FirstSyncState;
 }
 
 const observationsMax = 10_000;
+/** A first sync with more requests may be far from finished, so the client has to show that it has succeeded. */
+const briefRequestsMax = 50;
 const multiStatus = 207;
 /** After these statuses a client skips the file for a while, and all its runs count as failed in the meantime. */
 const lastingErrorStatuses: ReadonlySet<number> = new Set([400, 403, 409, 413, 415, 507]);
@@ -63,19 +67,15 @@ export class RestoreGuard {
     response.once("close", () => this.#observe(exchange, caller));
   }
 
-  /**
-   * Every run begins by listing the top folder, and a client lists a folder again as long as something in it fails. So if
-   * the same listing comes twice in a row, the first one was a whole run in which nothing was left to do.
-   */
-  #observe({ request, response, sentPath }: Exchange, caller: Caller): void {
+  #observe(exchange: Exchange, caller: Caller): void {
     const observation = this.#observationOf(caller);
-    const isListing = request.method === "PROPFIND";
-    const listedPath =
-      isListing && response.statusCode === multiStatus && response.writableFinished ? sentPath : undefined;
-    const hasSucceeded = listedPath !== undefined && listedPath === observation.listedPath;
-    observation.listedPath = listedPath;
-    observation.hasFailed ||= !isListing && lastingErrorStatuses.has(response.statusCode);
-    if (!observation.isReported && (observation.hasFailed || hasSucceeded)) void this.#report(caller, observation);
+    if (observation.state < FirstSyncState.SUCCEEDED) {
+      const state = stateShownBy(exchange, observation);
+      if (state > observation.state) observation.state = state;
+      observation.listedPath = listedPathOf(exchange);
+      observation.requestCount++;
+    }
+    if (observation.state !== observation.reportedState) void this.#report(caller, observation);
   }
 
   #observationOf({ tokenSha256 }: Caller): Observation {
@@ -83,28 +83,43 @@ export class RestoreGuard {
     const known = this.#observations.get(key);
     if (known !== undefined) return known;
     if (this.#observations.size >= observationsMax) this.#observations.clear();
-    const observation = { listedPath: undefined, hasFailed: false, isReported: false };
+    const unseen = FirstSyncState.UNSPECIFIED;
+    const observation = { listedPath: undefined, requestCount: 0, state: unseen, reportedState: unseen };
     this.#observations.set(key, observation);
     return observation;
   }
 
-  /** Never rejects. If the masters do not record the outcome, a later request reports it again. */
+  /** Never rejects. If the masters do not record the state, a later request reports it again. */
   async #report(caller: Caller, observation: Observation): Promise<void> {
     const { masters, random, logger } = this.#deps;
-    const value = create(RecordFirstSyncSchema, {
-      tokenSha256: caller.tokenSha256,
-      isSuccessful: !observation.hasFailed,
-    });
+    const value = create(RecordFirstSyncSchema, { tokenSha256: caller.tokenSha256, state: observation.state });
     // The request has ended already. The masters' client has its own deadline.
     const scope = { requestId: toHex(random.bytes(16)), signal: new AbortController().signal };
-    observation.isReported = true;
+    observation.reportedState = observation.state;
     try {
       await masters.execute({ case: "recordFirstSync", value }, { ...scope, actor: actorOf(caller) });
     } catch (thrown) {
-      observation.isReported = false;
+      observation.reportedState = FirstSyncState.UNSPECIFIED;
       // The masters refuse the command until the whole cluster has been upgraded.
       if (!isHoldfastError(thrown, "precondition"))
         logger.warn("gateway.first_sync_not_recorded", { reason: String(thrown) });
     }
   }
+}
+
+/** Returns what a request that has just ended shows about its client, given the requests before it. */
+function stateShownBy(exchange: Exchange, { listedPath, requestCount }: Observation): FirstSyncState {
+  const { request, response } = exchange;
+  if (request.method !== "PROPFIND" && lastingErrorStatuses.has(response.statusCode)) return FirstSyncState.FAILED;
+  // Every run begins by listing the top folder, and a client lists a folder again as long as something in it fails. So if
+  // the same listing comes twice in a row, the first one was a whole run in which nothing was left to do.
+  if (listedPath !== undefined && listedPath === listedPathOf(exchange)) return FirstSyncState.SUCCEEDED;
+  const wasInterrupted = !response.writableFinished || response.statusCode >= 500;
+  return wasInterrupted || requestCount >= briefRequestsMax ? FirstSyncState.UNFINISHED : FirstSyncState.BRIEF;
+}
+
+/** Returns the folder that a request has listed completely, or undefined if it did anything else. */
+function listedPathOf({ request, response, sentPath }: Exchange): string | undefined {
+  const isListed = request.method === "PROPFIND" && response.statusCode === multiStatus && response.writableFinished;
+  return isListed ? sentPath : undefined;
 }

@@ -1,3 +1,4 @@
+import { FirstSyncState } from "@holdfast/proto/events/v1/events";
 import type { DomainEvent } from "../domain/kernel/events.ts";
 
 const tokenSha256 = new Uint8Array(32).fill(77);
@@ -13,7 +14,7 @@ export const syncSampleEvents: readonly DomainEvent[] = [
     folderId: 0,
     expiresAtMs: 0,
   },
-  { kind: "firstSyncRecorded", tokenSha256, isSuccessful: true },
+  { kind: "firstSyncRecorded", tokenSha256, state: FirstSyncState.BRIEF },
   {
     kind: "versionHashed",
     versionId: 1,

@@ -99,7 +99,7 @@ class Scenario {
         );
       }
     for (const { api } of [places.ann, places.bob]) await api.put(unchangingName, Buffer.from("stays"));
-    // The server needs three runs to see that a client syncs without errors. Otherwise a rewind would pause it.
+    // The server needs three runs to see that a long first sync had no errors. Otherwise a rewind would pause it.
     for (let count = 0; count < 3; count++) await scenario.#syncEverywhere();
     await scenario.#changeShare();
     await scenario.#workEverywhere();

@@ -1,22 +1,8 @@
 import { blobPart } from "../store/key-codec.ts";
-import {
-  blob,
-  flag,
-  later,
-  optionalFlag,
-  optionalText,
-  optionalUint,
-  record,
-  text,
-  uint,
-  type Field,
-} from "../store/value-codec.ts";
+import { blob, flag, later, optionalFlag, optionalUint, record, text, uint } from "../store/value-codec.ts";
 import { orderedFamily, type OrderedSet } from "../store/ordered-index.ts";
 import { defineTable, type TableReader } from "../store/tables.ts";
 import { accessEpochField, type Credential } from "./suspension.ts";
-
-/** See `holdfast.events.v1.FirstSyncRecorded`. */
-type FirstSync = "succeeded" | "failed";
 
 /** A password for a program. See `holdfast.master.v1.AppPassword`. */
 export interface AppPasswordRecord extends Credential {
@@ -34,8 +20,8 @@ export interface AppPasswordRecord extends Credential {
   readonly mayLockObjects: boolean;
   /** The id floor of the epoch in which it was created. Undefined before the first recovery at feature level 10. */
   readonly idFloor?: number | undefined;
-  /** Undefined until a gateway has seen how the first runs of a desktop sync client went. */
-  readonly firstSync?: FirstSync | undefined;
+  /** A `holdfast.events.v1.FirstSyncState`. Undefined until a gateway has seen a desktop sync client use it. */
+  readonly firstSync?: number | undefined;
 }
 
 /** App passwords, also expired ones; key: SHA-256 of the password, or see `s3KeyTable`. */
@@ -57,7 +43,7 @@ export const appPasswordTable = defineTable({
     mayLockObjects: later(flag),
     accessEpoch: accessEpochField,
     idFloor: later(optionalUint),
-    firstSync: later(optionalText as Field<FirstSync | undefined>),
+    firstSync: later(optionalUint),
   }),
 });
 

@@ -67,7 +67,7 @@ export const appPasswordsFeature = [
     ...unannounced,
     since: "isolation",
     evolve: evolveFirstSyncRecorded,
-    describe: ({ isSuccessful }) => `The first sync of a desktop client ${isSuccessful ? "succeeded" : "had errors"}`,
+    describe: () => "The progress of a desktop client's first sync was recorded",
   }),
   defineEvent("appPasswordEnded", {
     ...unannounced,

@@ -1,15 +1,18 @@
+import { FirstSyncState } from "@holdfast/proto/events/v1/events";
 import { expect, test } from "vitest";
 import { DomainWorld } from "../../../testing/domain-world.ts";
 
-test("a restore pauses the sync clients of all earlier app passwords, unless their first sync succeeded", () => {
+const { BRIEF, UNFINISHED, SUCCEEDED, FAILED } = FirstSyncState;
+
+test("a restore pauses the sync clients of all earlier app passwords, unless their first sync succeeded or was brief", () => {
   const world = new DomainWorld();
   const { userId } = world.user();
-  const record = (tokenSha256: Uint8Array, isSuccessful: boolean) =>
-    world.must({ kind: "recordFirstSync", tokenSha256, isSuccessful });
-  const create = (name: string, outcomes: readonly boolean[] = []) => {
+  const record = (tokenSha256: Uint8Array, state: FirstSyncState) =>
+    world.must({ kind: "recordFirstSync", tokenSha256, state });
+  const create = (name: string, outcomes: readonly FirstSyncState[] = []) => {
     const tokenSha256 = world.token();
     world.must({ kind: "createAppPassword", tokenSha256, userId, name, isReadOnly: false, folderId: 0, lifetimeMs: 0 });
-    for (const isSuccessful of outcomes) record(tokenSha256, isSuccessful);
+    for (const state of outcomes) record(tokenSha256, state);
     return tokenSha256;
   };
   const restore = (idFloor: number) =>
@@ -24,13 +27,15 @@ test("a restore pauses the sync clients of all earlier app passwords, unless the
       .toSorted();
 
   const unknown = create("unknown");
-  create("failed", [false, true]);
-  create("succeeded", [true, false]);
+  create("failed", [FAILED, SUCCEEDED]);
+  create("succeeded", [UNFINISHED, SUCCEEDED, FAILED]);
+  create("brief", [BRIEF]);
+  create("unfinished", [BRIEF, UNFINISHED, BRIEF]);
   expect(pausedNames()).toEqual([]);
   restore(1000);
-  record(unknown, true);
+  record(unknown, SUCCEEDED);
   create("reconnected");
-  expect(pausedNames()).toEqual(["failed", "unknown"]);
+  expect(pausedNames()).toEqual(["failed", "unfinished", "unknown"]);
   restore(2000);
-  expect(pausedNames()).toEqual(["failed", "reconnected", "unknown"]);
+  expect(pausedNames()).toEqual(["failed", "reconnected", "unfinished", "unknown"]);
 });

@@ -64,7 +64,7 @@ import { orderedCount, orderedPage, orderedPageAfter } from "../../store/ordered
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd, restOfTimeKey } from "../../store/time-key.ts";
 import { appPasswordsOf } from "../app-passwords/decide.ts";
-import { isSyncPaused } from "../app-passwords/first-sync.ts";
+import { isFirstSyncFinal, isSyncPaused } from "../app-passwords/first-sync.ts";
 import { authenticatorTable } from "../sign-in/authenticator.ts";
 import { passkeyOf, passkeysOf } from "../sign-in/passkeys.ts";
 import { signInTable } from "../sign-in/state.ts";
@@ -322,7 +322,7 @@ function appPasswordToWire(tables: TableReader, tokenSha256: Uint8Array, appPass
     ...appPassword,
     tokenSha256,
     accessKeyId,
-    isFirstSyncRecorded: appPassword.firstSync !== undefined,
+    isFirstSyncRecorded: isFirstSyncFinal(appPassword),
     isSyncPaused: isSyncPaused(tables, appPassword),
   });
 }
