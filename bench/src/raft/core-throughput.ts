@@ -1,5 +1,6 @@
 import { createRaft } from "../../../packages/raft/src/core/create-raft.ts";
-import { defaultConfig, type DurableState } from "../../../packages/raft/src/core/config.ts";
+import type { DurableState } from "../../../packages/raft/src/core/config.ts";
+import { defaultConfig } from "../../../packages/raft/src/testing/default-config.ts";
 import type { Message } from "../../../packages/raft/src/core/messages.ts";
 import type { RaftCore } from "../../../packages/raft/src/core/raft-core.ts";
 import type { LogIndex, PeerId, Term } from "../../../packages/raft/src/core/types.ts";

@@ -1,6 +1,7 @@
 import type { Logger, Metrics } from "@holdfast/observability";
 import type { Network, ServedService } from "@holdfast/rpc";
 import type { Clock, Disk, Random, Timers } from "@holdfast/runtime";
+import type { PeerView } from "./core/raft-core.ts";
 import type { LogIndex, PeerId, Term } from "./core/types.ts";
 import type { RaftSettings } from "./node/settings.ts";
 
@@ -184,7 +185,7 @@ export interface RaftStatus {
   readonly missingEntries: number;
   /** Entries up to here were deleted from the log, and are contained in the state machine; 0 = none were deleted. */
   readonly snapshotIndex: LogIndex;
-  /** It leads and has applied the first entry of its term, so it may accept commands. */
+  /** Whether the node leads and has applied the first entry of its term, so that it may accept commands. */
   readonly isReadyLeader: boolean;
   readonly joinState: JoinState;
   /** Id of this node's log folder, 32 hex digits. */
@@ -193,12 +194,7 @@ export interface RaftStatus {
   readonly voters: readonly PeerId[];
   readonly learners: readonly PeerId[];
   /** What the leader knows about the other members; empty on followers. */
-  readonly peers: readonly {
-    readonly id: PeerId;
-    readonly matchIndex: LogIndex;
-    readonly isActive: boolean;
-    readonly state: string;
-  }[];
+  readonly peers: readonly Pick<PeerView, "id" | "matchIndex" | "isActive" | "state">[];
   /** Snapshots that this node is sending. */
   readonly transfers: readonly SnapshotTransfer[];
   /** The snapshot that this node is receiving, if any. */

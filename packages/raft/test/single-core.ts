@@ -1,4 +1,5 @@
-import { defaultConfig, type Config } from "../src/core/config.ts";
+import type { Config } from "../src/core/config.ts";
+import { defaultConfig } from "../src/testing/default-config.ts";
 import { createRaft } from "../src/core/create-raft.ts";
 import type { Entry, Membership, Payload } from "../src/core/entries.ts";
 import type { Message } from "../src/core/messages.ts";

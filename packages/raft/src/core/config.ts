@@ -114,28 +114,6 @@ export const productSwitches: Switches = {
   deliverOwnMessages: false,
 };
 
-/**
- * The product's parameters for a tick of 50 ms: heartbeats every 100 ms, elections after 500 to 1000 ms, a hanging disk
- * after 2 s.
- */
-export function defaultConfig(id: PeerId): Config {
-  return {
-    id,
-    electionTicks: 10,
-    heartbeatTicks: 2,
-    appendBytesMax: 1024 * 1024,
-    inflightAppendsMax: 256,
-    inflightBytesMax: 16 * 1024 * 1024,
-    uncommittedBytesMax: 64 * 1024 * 1024,
-    applyBytesMax: 8 * 1024 * 1024,
-    windowBytesMax: 64 * 1024 * 1024,
-    waitingReadsMax: 65_536,
-    persistStallTicks: 40,
-    resolveTicks: 20,
-    switches: productSwitches,
-  };
-}
-
 /** Checks the parameters; invalid ones are a bug of the caller. */
 export function assertConfig(config: Config): void {
   assert(Number.isSafeInteger(config.id) && config.id > 0, "a peer id is a positive integer");

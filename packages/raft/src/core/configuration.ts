@@ -1,7 +1,7 @@
 import { broadcastAppend, sendAppendWithEntries } from "./append-sender.ts";
 import { advanceCommit } from "./commit.ts";
 import type { ConfigurationChange, Entry, Payload } from "./entries.ts";
-import { changeMembership, isJoint, leavesJoint } from "./membership.ts";
+import { changeMembership, isJoint } from "./membership.ts";
 import { appendOwn } from "./own-log.ts";
 import { isVoter } from "./quorum.ts";
 import { becomeFollower } from "./role-change.ts";
@@ -21,7 +21,7 @@ export function refuseChange(state: RaftState, change: ConfigurationChange): str
   if (state.pendingConfigurationIndex > state.log.applied) {
     return `possible unapplied configuration change at index ${state.pendingConfigurationIndex}`;
   }
-  const isLeaving = leavesJoint(change) || (change.version === 2 && change.steps.length === 0);
+  const isLeaving = change.version === 2 && change.steps.length === 0;
   if (isJoint(state.membership) && !isLeaving) return "must transition out of joint config first";
   if (!isJoint(state.membership) && isLeaving) return "not in joint state; refusing empty conf change";
   const outcome = changeMembership(state.membership, change);

@@ -38,7 +38,7 @@ export class EntryWindow {
     return this.#bytes;
   }
 
-  /** Undefined if the entry is not in the window. */
+  /** Returns an entry, or undefined if it is not in the window. */
   at(index: LogIndex): Entry | undefined {
     if (index < this.firstIndex) return undefined;
     return this.#slots[this.#head + index - this.firstIndex];

@@ -186,11 +186,6 @@ export class LogView {
     return this.#window.firstIndex;
   }
 
-  /** Size of the entries in memory. */
-  get windowBytes(): number {
-    return this.#window.bytes;
-  }
-
   /** Configuration entries with `after < index <= through`. */
   configurationEntries(after: LogIndex, through: LogIndex): readonly Entry[] {
     return this.#configurationEntries.filter((entry) => entry.index > after && entry.index <= through);

@@ -26,7 +26,7 @@ interface Draft {
 }
 
 /** Whether the change leaves the joint configuration. */
-export function leavesJoint(change: ConfigurationChange): boolean {
+function leavesJoint(change: ConfigurationChange): boolean {
   return change.version === 2 && change.transition === "auto" && change.steps.length === 0;
 }
 

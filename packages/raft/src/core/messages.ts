@@ -2,7 +2,7 @@ import type { Entry, EntryId, SnapshotMeta } from "./entries.ts";
 import type { LogIndex, PeerId, Term } from "./types.ts";
 
 /** Common fields. The caller must check that the message came from the peer `from`. */
-interface Header {
+export interface Header {
   readonly from: PeerId;
   readonly to: PeerId;
   /**
@@ -55,7 +55,7 @@ export interface AppendRequest extends Header {
 export interface AppendResponse extends Header {
   readonly kind: "appendResponse";
   readonly index: LogIndex;
-  /** Only if rejected. */
+  /** An entry at which the logs may agree. It is present exactly if the append was rejected. */
   readonly hint?: EntryId;
   /**
    * The follower's disk has lost entries after `hint`. The leader must send them again and ignore earlier

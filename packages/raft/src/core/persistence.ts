@@ -50,16 +50,15 @@ export function takePersist(state: RaftState): TakenPersist | undefined {
   if (repair.length > 0) log.repairs = log.repairs.map((one) => ({ ...one, token: one.token ?? token }));
   if (snapshot !== undefined) log.pendingSnapshot = { meta: snapshot, isPersisting: true };
   if (isHardStateNew) state.persistedHardState = hardState;
+  const isAcknowledged = last !== undefined || snapshot !== undefined;
   const persist: PersistRequest = {
     token,
     append,
     mustSync: isLogNew || isVoteNew,
     ...(repair.length === 0 ? {} : { repair }),
-    ...(snapshot === undefined ? {} : { snapshot }),
-    ...(isHardStateNew ? { hardState } : {}),
-    ...(last === undefined && snapshot === undefined
-      ? {}
-      : { acknowledges: { term: state.term, ...(last === undefined ? {} : { last }) } }),
+    ...(snapshot && { snapshot }),
+    ...(isHardStateNew && { hardState }),
+    ...(isAcknowledged && { acknowledges: { term: state.term, ...(last && { last }) } }),
   };
   return { persist, sendAfter: waiting.filter((message) => !isOwn(message)).map((message) => ({ token, message })) };
 }

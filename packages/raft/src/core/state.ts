@@ -2,7 +2,7 @@ import { assertConfig, type Config, type DurableState } from "./config.ts";
 import type { Entry, EntryId, HardState, Membership } from "./entries.ts";
 import { LogView } from "./log-view.ts";
 import { membershipHistoryOf, membersOf, type MembershipAt } from "./membership.ts";
-import type { Message } from "./messages.ts";
+import type { Header, Message } from "./messages.ts";
 import type { CoreEvent, FetchRequest, Output, Reply } from "./output.ts";
 import { Progress } from "./progress.ts";
 import type { Role } from "./role.ts";
@@ -249,7 +249,7 @@ export function sendAfterPersist(state: RaftState, message: Message): void {
 }
 
 /** The common fields of a message. */
-export function header(state: RaftState, to: PeerId): { from: PeerId; to: PeerId; term: Term } {
+export function header(state: RaftState, to: PeerId): Header {
   return { from: state.config.id, to, term: state.term };
 }
 

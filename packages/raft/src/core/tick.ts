@@ -18,7 +18,7 @@ export function onTick(state: RaftState, { isBound = false, extensionTicks = 0 }
   else tickFollower(state, { isStalled, isBound });
 }
 
-/** See `RaftCore.ticksToTimeout`. */
+/** Returns the ticks until the next heartbeat, quorum check or election, assuming that no message arrives. */
 export function ticksToTimeout(state: RaftState): number {
   const { config, electionElapsed, heartbeatElapsed } = state;
   if (state.role === "leader")

@@ -16,22 +16,19 @@ export interface LogRun {
 export class LogMap {
   #runs: LogRun[] = [];
 
-  /** Undefined when the log is empty. */
+  /** The index of the last entry, or undefined if the log is empty. */
   get lastIndex(): number | undefined {
     return this.#runs.at(-1)?.lastIndex;
   }
 
-  /** Undefined when the log is empty. */
+  /** The index of the first entry, or undefined if the log is empty. */
   get firstIndex(): number | undefined {
     return this.#runs[0]?.firstIndex;
   }
 
   /** The oldest segment that contains a valid entry. Repaired entries are in a later segment than their neighbours. */
   get firstSegment(): number | undefined {
-    return this.#runs.reduce<number | undefined>(
-      (least, { segment }) => Math.min(least ?? segment, segment),
-      undefined,
-    );
+    return this.#runs.length === 0 ? undefined : this.#runs.reduce((min, run) => Math.min(min, run.segment), Infinity);
   }
 
   /** Adds a record's entries and removes all earlier ones from the first index on. */

@@ -28,7 +28,7 @@ export async function setLogAside(disk: Disk, directory: string, logger: Logger)
   if (current.includes("identity"))
     for (const name of names) if (name.endsWith(setAsideSuffix)) await disk.remove(`${directory}/${name}`);
   // The identity is renamed last. As long as it exists, renamed files belong to an earlier renewal.
-  const ordered = current.toSorted((left, right) => Number(left === "identity") - Number(right === "identity"));
+  const ordered = [...current.filter((name) => name !== "identity"), ...current.filter((name) => name === "identity")];
   for (const name of ordered) await disk.rename(`${directory}/${name}`, `${directory}/${name}${setAsideSuffix}`);
   await disk.syncDirectory(directory);
   logger.error("raft.log_set_aside", { directory, files: ordered.length });

@@ -42,7 +42,7 @@ export class AppliedIndex {
     });
   }
 
-  /** Call it when everything up to `index` is applied. */
+  /** Records that everything up to `index` is applied, and resolves the callers that waited for it. */
   advance(index: LogIndex): void {
     this.#value = index;
     for (const waiter of this.#waiters) if (waiter.index <= index) waiter.settle();

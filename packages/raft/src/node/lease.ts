@@ -139,7 +139,9 @@ export class Lease {
     this.#isEndOutdated = true;
   }
 
-  /** Only voters of the present membership count. This node's own vote is safe for as long as it leads. */
+  /**
+   * Returns the time until which a majority of the current voters is bound. This node is bound for as long as it leads.
+   */
   #endOfMajority({ membership }: RaftView, clock: keyof Moment): number {
     const { self } = this.#options;
     return quorumReached(membership, (id) => (id === self ? Infinity : (this.#ends.get(id) ?? never)[clock]));

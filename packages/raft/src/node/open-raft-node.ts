@@ -1,4 +1,4 @@
-import { assert, HoldfastError, toHex } from "@holdfast/base";
+import { HoldfastError, toHex } from "@holdfast/base";
 import type { RaftConfig, RaftNode, RaftPorts, StateMachine } from "../api.ts";
 import { createRaft } from "../core/create-raft.ts";
 import { productSwitches, type Config } from "../core/config.ts";
@@ -136,7 +136,6 @@ function refuseNewer(directory: string, boot: LogBoot, promises: Uint8Array | un
 }
 
 function coreConfig(id: PeerId, settings: RaftSettings): Config {
-  assert(settings.electionTicksMin > settings.heartbeatTicks, "an election timeout outlasts a heartbeat");
   return {
     id,
     electionTicks: settings.electionTicksMin,

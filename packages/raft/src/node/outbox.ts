@@ -4,7 +4,7 @@ import type { Output } from "../core/output.ts";
 /** Sends the core's messages: some at once, others when the write that they depend on is durable. */
 export class Outbox {
   readonly #send: (message: Message) => void;
-  /** With ascending tokens. */
+  /** The messages that wait for a write, in ascending order of their tokens. */
   readonly #held: Output["sendAfter"][number][] = [];
   #durableToken = 0;
 
@@ -19,7 +19,7 @@ export class Outbox {
     this.persisted(this.#durableToken);
   }
 
-  /** Call it when the write with this token and all earlier ones are durable. */
+  /** Sends the messages that waited for the write with this token or an earlier one, which are now durable. */
   persisted(durableToken: number): void {
     this.#durableToken = durableToken;
     if (this.#held.length === 0) return;

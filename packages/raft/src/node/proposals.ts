@@ -48,7 +48,7 @@ export class Proposals {
     return true;
   }
 
-  /** Call it when everything up to `index` is applied here. */
+  /** Resolves the committed proposals up to `index`, which this node has now applied. */
   advance(index: LogIndex): void {
     let count = 0;
     for (const { id, settle } of this.#committed) {

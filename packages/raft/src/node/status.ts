@@ -1,5 +1,5 @@
 import type { RaftStatus } from "../api.ts";
-import type { PeerView, RaftView } from "../core/raft-core.ts";
+import type { RaftView } from "../core/raft-core.ts";
 import type { LogIndex } from "../core/types.ts";
 
 /** The part of the status that the core does not know. */
@@ -8,7 +8,7 @@ type NodeStatus = Pick<
   "appliedIndex" | "logBytes" | "joinState" | "incarnation" | "transfers" | "incoming" | "election"
 >;
 
-/** The status of a node. */
+/** Combines the core's view with what the node knows, as the status for callers. */
 export function statusOf(view: RaftView, node: NodeStatus): RaftStatus {
   return {
     ...node,
@@ -24,10 +24,6 @@ export function statusOf(view: RaftView, node: NodeStatus): RaftStatus {
     isReadyLeader: view.isReadyLeader,
     voters: view.membership.voters,
     learners: view.membership.learners,
-    peers: view.peers.map(statusOfPeer),
+    peers: view.peers.map(({ id, matchIndex, isActive, state }) => ({ id, matchIndex, isActive, state })),
   };
-}
-
-function statusOfPeer({ id, matchIndex, isActive, state }: PeerView): RaftStatus["peers"][number] {
-  return { id, matchIndex, isActive, state };
 }

@@ -23,7 +23,7 @@ export class TimeoutExtension {
   #ticks = 0;
   /** When each member last sent a heartbeat or answered one. */
   readonly #lastHeartbeats = new Map<PeerId, { readonly term: Term; readonly atMs: number }>();
-  /** Undefined at the start, and after the connection to the leader broke. */
+  /** The last known leader. It is undefined at the start, and after the connection to the leader broke. */
   #leader: PeerId | undefined;
   #leaderlessSinceMs: number;
   /** The last election in which this node asked for votes. */

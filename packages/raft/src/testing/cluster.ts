@@ -1,5 +1,6 @@
 import { assert } from "@holdfast/base";
-import { defaultConfig, type Config } from "../core/config.ts";
+import type { Config } from "../core/config.ts";
+import { defaultConfig } from "./default-config.ts";
 import type { Entry } from "../core/entries.ts";
 import type { Input } from "../core/input.ts";
 import { without } from "../core/index-ranges.ts";

@@ -1,7 +1,7 @@
 import { assert, type Result, exhaustive, ok, refused, ByteReader, ByteWriter, sumOf } from "@holdfast/base";
 import { entryBytes, type Entry, type EntryId } from "../core/entries.ts";
-import type { Message } from "../core/messages.ts";
-import type { LogIndex, PeerId, Term } from "../core/types.ts";
+import type { Header, Message } from "../core/messages.ts";
+import type { LogIndex, Term } from "../core/types.ts";
 import {
   entryBytesMin,
   readEntry,
@@ -35,12 +35,6 @@ const kindByNumber = new Map(Object.entries(kindNumbers).map(([kind, number]) =>
 
 /** Why bytes are not a valid message. */
 export type MessageProblem = "tooLarge" | "unknownVersion" | "unknownKind" | "malformed";
-
-interface Header {
-  readonly from: PeerId;
-  readonly to: PeerId;
-  readonly term: Term;
-}
 
 /** Encodes a message: version, kind, from, to and term, then the fields of the kind; numbers as varints. */
 export function encodeMessage(message: Message): Uint8Array {

@@ -12,7 +12,7 @@ import type { LogIndex, PeerId, Term } from "../core/types.ts";
 import { decodeMessage } from "./codec.ts";
 import { bytesOfHex, cofoundersToWire, peerStatusToWire } from "./hello-codec.ts";
 import { PeerSender, type SenderOptions } from "./peer-sender.ts";
-import { isOfLeader, type PeerHello, type PeerStatus, type Transport, type TransportListener } from "./transport.ts";
+import { isOfLeader, type PeerHello, type PeerStatus, type TransportListener } from "./transport.ts";
 
 export interface NetworkTransportOptions extends SenderOptions {
   readonly peers: readonly { readonly id: PeerId; readonly address: string }[];
@@ -28,8 +28,12 @@ export interface NetworkTransportOptions extends SenderOptions {
  */
 const unlistedLeadersMax = 4;
 
-/** A `Transport` over the cluster's network, with one permanent stream for each direction between two peers. */
-export class NetworkTransport implements Transport {
+/**
+ * Sends messages between members, over one permanent stream for each direction between two peers. Messages to one peer
+ * arrive in the order of `send`, but any of them may be lost, which Raft tolerates.
+ */
+export class NetworkTransport {
+  /** The services that other members call; pass them to `network.listen`. */
   readonly services: readonly ServedService[];
   readonly #options: NetworkTransportOptions;
   readonly #senders = new Map<PeerId, PeerSender>();
@@ -50,11 +54,13 @@ export class NetworkTransport implements Transport {
     this.setPeers(options.peers);
   }
 
+  /** Starts to send and receive. Messages that arrive before this call are refused. */
   start(listener: TransportListener): void {
     this.#listener = listener;
     for (const sender of this.#senders.values()) sender.start();
   }
 
+  /** Opens streams to these members and closes all others, except those to unlisted leaders. Idempotent. */
   setPeers(peers: NetworkTransportOptions["peers"]): void {
     this.#listedPeers = peers;
     for (const { id } of peers) this.#unlistedLeaders.delete(id);
@@ -83,14 +89,17 @@ export class NetworkTransport implements Transport {
     }
   }
 
+  /** Sends this node's hello to all members, which answer it. */
   hello(): void {
     for (const sender of this.#senders.values()) sender.hello();
   }
 
+  /** Queues a message without waiting or failing. A message to an unknown receiver is dropped. */
   send(message: Message): void {
     this.#senders.get(message.to)?.send(message);
   }
 
+  /** Closes all streams. Nothing is delivered afterwards. Idempotent. */
   async stop(): Promise<void> {
     this.#listener = undefined;
     for (const sender of this.#senders.values()) await sender.stop();

@@ -68,7 +68,7 @@ export class PeerQueue {
     return taken;
   }
 
-  /** Call it when the connection broke. Drops all waiting messages. */
+  /** Drops all waiting messages, because the connection broke. */
   disconnect(): void {
     this.#isConnected = false;
     this.#messages = [];
@@ -76,7 +76,7 @@ export class PeerQueue {
     this.#bytes = 0;
   }
 
-  /** Call it when the connection is open or being opened. */
+  /** Resumes normal queueing, because a connection is being opened. */
   connect(): void {
     this.#isConnected = true;
   }

@@ -1,4 +1,3 @@
-import type { ServedService } from "@holdfast/rpc";
 import type { EntryId } from "../core/entries.ts";
 import type { Message } from "../core/messages.ts";
 import type { LogIndex, PeerId, Term } from "../core/types.ts";
@@ -30,7 +29,7 @@ export type PeerStatus = "member" | "stranger" | "rolledBack";
 /** A peer's answer to a hello. */
 export interface PeerAnswer {
   readonly incarnation: string;
-  /** Undefined when an older or newer version answered. */
+  /** How the peer treats this node. Undefined if the answer has no status, or one that this version does not know. */
   readonly peerStatus: PeerStatus | undefined;
   /** True if the peer has ever taken part in a term. */
   readonly hasHistory: boolean;
@@ -69,25 +68,6 @@ export interface TransportListener {
   cofounders(): ReadonlyMap<PeerId, string>;
   /** A member answered a hello. */
   onAnswer(peer: PeerId, answer: PeerAnswer): void;
-}
-
-/**
- * Sends messages between members. Messages to one peer arrive in the order of `send`, but any of them may be lost; Raft
- * tolerates this. `send` never waits and never fails.
- */
-export interface Transport {
-  /** The services that other members call; pass them to `network.listen`. */
-  readonly services: readonly ServedService[];
-  /** Starts to send and receive. Incoming messages before this are refused. */
-  start(listener: TransportListener): void;
-  /** Opens streams to these members and closes all others. Idempotent. */
-  setPeers(peers: readonly { readonly id: PeerId; readonly address: string }[]): void;
-  /** Sends this node's hello to all members, which answer it. */
-  hello(): void;
-  /** Queues a message. Messages to unknown receivers are dropped. */
-  send(message: Message): void;
-  /** Closes all streams. Afterwards nothing is delivered. Idempotent. */
-  stop(): Promise<void>;
 }
 
 /** Whether only leaders send messages of this kind. */

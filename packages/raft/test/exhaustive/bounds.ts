@@ -1,4 +1,5 @@
-import { defaultConfig, productSwitches, type Config } from "../../src/core/config.ts";
+import { productSwitches, type Config } from "../../src/core/config.ts";
+import { defaultConfig } from "../../src/testing/default-config.ts";
 import type { PeerId } from "../../src/core/types.ts";
 
 /** Maximum number of each action in a run, at most 15 each. Other actions are unlimited. */

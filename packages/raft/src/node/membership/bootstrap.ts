@@ -91,7 +91,7 @@ export class Bootstrap {
     return this.#admission.round > round;
   }
 
-  /** Call it when there is a leader. */
+  /** Records that a message from a leader has arrived. */
   heardLeader(): void {
     this.#hasHeardLeader = true;
   }
@@ -108,7 +108,7 @@ export class Bootstrap {
     return { joinState: isFounding ? "member" : "joining", start: isFounding ? founding : joiningStart, cofounders };
   }
 
-  /** Call it when the log has begun or a snapshot was installed. Returns whether the joinState changed. */
+  /** Sets the join state after the log has begun or a snapshot was installed. Returns whether it has changed. */
   become(joinState: JoinState): boolean {
     const isNew = this.#joinState !== joinState;
     this.#joinState = joinState;

@@ -16,7 +16,7 @@ export class CatchUp {
     this.#startedMs = begin.nowMs;
   }
 
-  /** Call it with the current positions. Returns true when the learner may get a vote. */
+  /** Compares the learner's position with the current round's target. Returns true when the learner may get a vote. */
   observe(now: { readonly matchIndex: LogIndex; readonly lastIndex: LogIndex; readonly nowMs: number }): boolean {
     if (now.matchIndex < this.#targetIndex) return false;
     if (now.nowMs - this.#startedMs <= this.#electionMs) return true;

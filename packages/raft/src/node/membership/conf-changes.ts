@@ -65,7 +65,7 @@ export class ConfChanges {
     return this.#catchUps.size > 0;
   }
 
-  /** Call it when the change has succeeded or failed. */
+  /** Allows the next change, after the previous one has succeeded or failed. */
   settled(): void {
     this.#isUnderWay = false;
   }

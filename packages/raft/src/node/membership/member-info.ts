@@ -104,7 +104,7 @@ export class MemberInfoHistory {
     for (const entry of entries) this.take(entry);
   }
 
-  /** Call it when a snapshot replaced the log. */
+  /** Starts the history again at a snapshot that has replaced the log. */
   restart(start: SnapshotMeta): void {
     this.#current = memberInfoOf(start);
     this.#history = [{ index: start.index, memberInfo: this.#current }];
@@ -114,7 +114,7 @@ export class MemberInfoHistory {
   compact(start: SnapshotMeta): SnapshotMeta {
     const memberInfo = this.at(start.index);
     this.#history = [{ index: start.index, memberInfo }, ...this.#history.filter(({ index }) => index > start.index)];
-    return { ...start, context: encodeMemberInfo(memberInfo.values()) };
+    return this.describe(start);
   }
 
   /** Adds the info at its index to a position. */

@@ -79,12 +79,12 @@ export class Members {
     if (this.peerStatusOf(message.from, incarnation) === "member") this.promises.note(message, incarnation);
   }
 
-  /** Call it when these entries are passed to the state machine. */
+  /** Remembers the configuration changes among the entries that are being passed to the state machine. */
   applying(entries: readonly Entry[]): void {
     for (const entry of entries) if (entry.payload.kind === "configuration") this.#applying.push(entry);
   }
 
-  /** Call it when everything up to `index` is applied. Returns whether the info changed. */
+  /** Updates the member info with the changes up to `index`, which are now applied. Returns whether there were any. */
   applied(index: LogIndex): boolean {
     let isChanged = false;
     for (let first = this.#applying[0]; first !== undefined && first.index <= index; first = this.#applying[0]) {
@@ -94,7 +94,7 @@ export class Members {
     return isChanged;
   }
 
-  /** Call it when a snapshot replaced the log. */
+  /** Takes the member info from a snapshot that has replaced the log. */
   restart(meta: SnapshotMeta): void {
     this.#applying = [];
     this.infoHistory.restart(meta);

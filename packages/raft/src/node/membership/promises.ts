@@ -13,7 +13,7 @@ interface Promises {
   ackIndex: number;
   /** The highest term in which it voted for this node. */
   voteTerm: number;
-  /** Its folder was new when this node founded the group. */
+  /** Whether the member's folder was new when this node founded the group. */
   isCofounder: boolean;
 }
 

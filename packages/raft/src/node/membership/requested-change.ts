@@ -17,13 +17,9 @@ export function changeOfRequests(
   const { membership, memberInfo } = present;
   if (requests.length === 0) throw refusal("nothing was asked for");
   if (isJoint(membership)) throw refusal("another change is under way");
-  const steps: MemberStep[] = [];
-  const infos: MemberInfo[] = [];
-  for (const request of requests) {
-    const { step, info } = stepOf(request, membership, memberInfo);
-    steps.push(step);
-    if (info !== undefined) infos.push(info);
-  }
+  const requested = requests.map((request) => stepOf(request, membership, memberInfo));
+  const steps = requested.map(({ step }) => step);
+  const infos = requested.flatMap(({ info }) => info ?? []);
   const change = changeOf(steps, infos);
   const outcome = changeMembership(membership, change);
   if (!outcome.ok) throw refusal(outcome.error);

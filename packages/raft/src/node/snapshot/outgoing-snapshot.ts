@@ -20,20 +20,24 @@ import { chainOf } from "./snapshot-chain.ts";
 /** Time limit for the answer to an offer. */
 const offerTimeoutMs = 5000;
 
-export interface OutgoingSnapshotOptions {
+/** The options that all of a node's outgoing snapshots share. */
+export interface SnapshotStreamOptions {
   readonly network: Network;
   readonly timers: Timers;
   readonly clusterId: string;
   readonly self: PeerId;
+  readonly incarnation: string;
+  /** A stream that makes no progress for this long is cancelled, and a later one continues the transfer. */
+  readonly stallMs: number;
+}
+
+export interface OutgoingSnapshotOptions extends SnapshotStreamOptions {
   readonly to: PeerId;
   readonly address: string;
-  readonly incarnation: string;
   /** 16 random bytes. */
   readonly id: Uint8Array;
   readonly meta: SnapshotMeta;
   readonly snapshot: StateSnapshot;
-  /** A stream without progress for this time is cancelled; a later one continues. */
-  readonly stallMs: number;
 }
 
 /** Estimates the progress of an unfinished transfer, from 0 to 99. It is 0 if the size is unknown. */

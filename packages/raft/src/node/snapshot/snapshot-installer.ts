@@ -9,6 +9,7 @@ import type { ReceivedSnapshot } from "./received-snapshot.ts";
 interface Staged {
   readonly snapshot: ReceivedSnapshot;
   readonly resolve: (isInstalled: boolean) => void;
+  /** Whether the core has decided to install the snapshot. */
   isTaken: boolean;
 }
 
@@ -81,7 +82,7 @@ export class SnapshotInstaller {
     }
   }
 
-  /** Call it when the node stops. */
+  /** Discards a snapshot that still waits for the core's decision. Call this when the node stops. */
   async stop(): Promise<void> {
     const staged = this.#staged;
     if (staged === undefined || staged.isTaken) return;

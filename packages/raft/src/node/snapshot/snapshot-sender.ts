@@ -1,23 +1,17 @@
-import { HoldfastError, isHoldfastError } from "@holdfast/base";
+import { errorMessageOf, HoldfastError, isHoldfastError } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
-import type { Network } from "@holdfast/rpc";
-import type { Clock, Random, Timers } from "@holdfast/runtime";
+import type { Clock, Random } from "@holdfast/runtime";
 import type { SnapshotTransfer, StateMachine, StateSnapshot } from "../../api.ts";
 import type { SnapshotMeta } from "../../core/entries.ts";
 import type { LogIndex, PeerId, Term } from "../../core/types.ts";
 import type { Post } from "../node-input.ts";
-import { OutgoingSnapshot } from "./outgoing-snapshot.ts";
+import { OutgoingSnapshot, type SnapshotStreamOptions } from "./outgoing-snapshot.ts";
 
-export interface SnapshotSenderOptions {
-  readonly network: Network;
-  readonly timers: Timers;
+export interface SnapshotSenderOptions extends SnapshotStreamOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
   readonly stateMachine: StateMachine;
-  readonly clusterId: string;
-  readonly self: PeerId;
-  readonly incarnation: string;
   /**
    * Term and membership at an index, as soon as it is applied here. Undefined when the log does not contain it any
    * more.
@@ -25,7 +19,6 @@ export interface SnapshotSenderOptions {
   readonly describe: (index: LogIndex) => Promise<SnapshotMeta | undefined>;
   /** Delay after a failed transfer to a member. */
   readonly retryMs: number;
-  readonly stallMs: number;
   /** Unused views of the state are released after this time. */
   readonly keptMs: number;
   /** Receives `snapshotSent` after each request, and events for subscribers. */
@@ -187,7 +180,7 @@ export class SnapshotSender {
     this.#transfers.delete(peer);
     if (transfer === undefined) return;
     const closed = transfer.outgoing.close().catch((error: unknown) => {
-      this.#options.logger.warn("raft.snapshot_close_failed", { peer, message: String(error) });
+      this.#options.logger.warn("raft.snapshot_close_failed", { peer, message: errorMessageOf(error) });
     });
     this.#track(closed);
   }

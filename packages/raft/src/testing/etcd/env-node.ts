@@ -1,4 +1,5 @@
-import { defaultConfig, productSwitches, type Config, type DurableState } from "../../core/config.ts";
+import { productSwitches, type Config, type DurableState } from "../../core/config.ts";
+import { defaultConfig } from "../default-config.ts";
 import { createRaft } from "../../core/create-raft.ts";
 import { emptyMembership, type Entry, type HardState, type Membership, type SnapshotMeta } from "../../core/entries.ts";
 import type { Message } from "../../core/messages.ts";
