@@ -47,7 +47,7 @@ import { createWatchService } from "./services/watch-service.ts";
 
 /** Creates the components and connects them. Starts nothing. */
 export function assemble(core: Core): MasterDeps {
-  const { config, ports, store, copySets, digests, stateMachine, raft } = core;
+  const { config, ports, store, digests, stateMachine, raft } = core;
   const { timers, logger, metrics } = ports;
   const common = createCommon(core);
   const { clusterClock, clock, leadership, observer, submitter, gate } = common;
@@ -59,25 +59,17 @@ export function assemble(core: Core): MasterDeps {
   const feed = new ChangeFeed(stateMachine.appliedIndex());
   const refuseNodes = (reasons: ReadonlyMap<string, string>): void => ports.certificates?.refuseNodes(reasons);
   feedApplied({ stateMachine, store, metrics, feed, fleet, observer, leadership, refuseNodes });
-  const [progress, fleetProgress] = [new RepairProgress(), new FleetProgress()];
+  const progress = new RepairProgress();
+  const fleetProgress = new FleetProgress();
   const clocks = compareClocks(core, clusterClock);
-  const guard = guardDisk(core);
+  const reserveBytes = config.diskReserveBytes ?? masterReserveBytesDefault;
+  const guard = new DiskGuard({ ...ports, path: config.data, reserveBytes });
   const { auditor, upkeep } = checkTables(core, guard, common);
   const views = viewMasters(core, { clock, clocks, guard, auditor });
-  const controllers = createControllers({
-    ...ports,
-    ...common,
-    ...views,
-    raft,
-    config,
-    store,
-    copySets,
-    progress,
-    fleetProgress,
-    isDiskLow: () => guard.isLow(),
-    sendCommand,
-  });
-  const search = new ReplicaSearch({ ...ports, ...common, store, copySets });
+  const isDiskLow = (): boolean => guard.isLow();
+  const shared = { ...ports, ...core, ...common, ...views, progress, fleetProgress };
+  const controllers = createControllers({ ...shared, isDiskLow, sendCommand });
+  const search = new ReplicaSearch(shared);
   const { history, service: historyService } = recordHistory(core, { ...common, ...views, progress, guard });
   const freedSpace = new FreedSpace(ports.clock);
   stateMachine.onApplied(({ events }) => freedSpace.note(events));
@@ -89,7 +81,7 @@ export function assemble(core: Core): MasterDeps {
     ...createQueryServices(core, { ...common, ...views, clocks, progress, fleetProgress, history, guard, listings }),
     createWatchService(feed),
     createFleetControlService({ ...views, raft, store, leadership, sendCommand }),
-    createFsckService({ ...ports, ...common, store, copySets, search }),
+    createFsckService({ ...shared, search }),
     createBackupService(backups),
     createMachineService({ ...ports, ...common, ...backups, store, joinGate }),
     historyService,
@@ -117,11 +109,6 @@ export function assemble(core: Core): MasterDeps {
   };
 }
 
-function guardDisk({ config, ports }: Core): DiskGuard {
-  const reserveBytes = config.diskReserveBytes ?? masterReserveBytesDefault;
-  return new DiskGuard({ ...ports, path: config.data, reserveBytes });
-}
-
 function createCommon({ config, ports, store, packs, stateMachine, raft }: Core): Common {
   const tables = readerOf(store);
   const clusterClock = new ClusterClock(ports.clock);
@@ -133,6 +120,7 @@ function createCommon({ config, ports, store, packs, stateMachine, raft }: Core)
   const observer = new FleetObserver(clock, preset(), dateMs);
   const writeCopiesMin = config.writeCopiesMin ?? 2;
   const commitTimes = new CommitTimes();
+  // The guard and the command handler need each other, so the guard reaches the handler through this function.
   const submit: Submitter["submit"] = (submission) => submitter.submit(submission);
   const rollbackGuard = new RollbackGuard({ ...ports, raft, store, stateMachine, submit });
   const isHolding = (): boolean => rollbackGuard.isHolding;
@@ -174,17 +162,13 @@ function createCommon({ config, ports, store, packs, stateMachine, raft }: Core)
   };
 }
 
-/** Connects the controllers to all that wakes them, but for changes of Raft's members. */
+/** Creates the runner and connects it to everything that wakes controllers. `server.ts` adds membership changes. */
 function createRunner(
   { ports, stateMachine }: Core,
-  {
-    clusterClock,
-    observer,
-    progress,
-    guard,
-  }: Common & { readonly progress: RepairProgress; readonly guard: DiskGuard },
+  sources: Common & { readonly progress: RepairProgress; readonly guard: DiskGuard },
   controllers: readonly Controller[],
 ): ControllerRunner {
+  const { clusterClock, observer, progress, guard } = sources;
   const runner = new ControllerRunner({ ...ports, controllers });
   stateMachine.onWritten(() => runner.wakeAll());
   clusterClock.onJump(() => runner.wakeAll());
@@ -194,12 +178,9 @@ function createRunner(
   return runner;
 }
 
-function checkTables(
-  { config, ports, tables, hashes, stateMachine, raft }: Core,
-  guard: DiskGuard,
-  { rollbackGuard }: Common,
-) {
-  const raftSettings = resolveSettings(config.raft);
+/** Creates the components that check the tables against the other masters' and against their own checksums. */
+function checkTables(core: Core, guard: DiskGuard, { rollbackGuard }: Common) {
+  const { config, ports, hashes, stateMachine, raft } = core;
   const place = { ...ports, data: config.data };
   const auditor = new StateAuditor({
     ...ports,
@@ -209,23 +190,20 @@ function checkTables(
     noteRepair: (reason) => noteRepair(place, reason),
   });
   stateMachine.onWritten(() => auditor.wake());
-  return {
-    auditor,
-    upkeep: new TableUpkeep({
-      ...ports,
-      tables,
-      stateMachine,
-      raft,
-      raftSettings,
-      scrubIntervalMsMin: config.tableScrubIntervalMsMin,
-      isDiskLow: () => guard.isLow(),
-    }),
-  };
+  const upkeep = new TableUpkeep({
+    ...ports,
+    ...core,
+    raftSettings: resolveSettings(config.raft),
+    scrubIntervalMsMin: config.tableScrubIntervalMsMin,
+    isDiskLow: () => guard.isLow(),
+  });
+  return { auditor, upkeep };
 }
 
 function compareClocks({ config, ports, raft }: Core, clusterClock: ClusterClock): ClockComparison {
   const { self, peers: others } = masterNames(config, raft);
   // A master that leads alone must not depend on its standby to know the time.
-  const peers = () => (raft.status().voters.join() === String(self.id) ? [] : others());
+  const isOnlyVoter = (): boolean => raft.status().voters.join() === String(self.id);
+  const peers = () => (isOnlyVoter() ? [] : others());
   return new ClockComparison({ ...ports, self: self.id, peers, machine: ports.clock, clusterClock });
 }

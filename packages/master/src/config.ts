@@ -145,13 +145,13 @@ export interface MasterConfig extends PresetConfig {
   readonly clusterId: string;
   readonly replication: number;
   readonly chunkSizeBytes: number;
-  /** Default 2; never more than `replication`. */
+  /** The number of replicas that a write needs. The default is 2, and it is capped at `replication`. */
   readonly writeCopiesMin?: number;
-  /** When less is free, callers' changes are refused. Default 256 MiB. */
+  /** Clients' changes are refused while less disk space than this is free. The default is 256 MiB. */
   readonly diskReserveBytes?: number;
   /**
-   * Lets any node join that knows it; at least 32 characters. Empty = nodes need a join token. Undefined = every node
-   * may join: only for tests and the simulator, never in a real process.
+   * The secret that lets any node join, with at least 32 characters. If it is empty, nodes need a join token. If it is
+   * undefined, every node may join, which only tests and the simulator use.
    */
   readonly joinSecret?: string;
   /** The shortest time between two scrubs of the tables. Default one minute. */
@@ -179,7 +179,7 @@ export function configFromSettings(
   if (!isAddress(values.listen)) problems.push("--listen is host:port");
   if (joinSecret !== "" && joinSecret.length < joinSecretLengthMin)
     problems.push(`the join secret has at least ${joinSecretLengthMin} characters`);
-  // The presets that "auto" chooses from agree in all that is checked against each other.
+  // Checking `demo` is enough for "auto", because both of its presets agree in the values that are compared.
   problems.push(...checkPreset(changePreset(presets[values.preset === "auto" ? "demo" : values.preset], values)));
   if (problems.length > 0) throw new HoldfastError("invalidArgument", `Settings are wrong: ${problems.join("; ")}.`);
   const { id, name, listen, clusterId, replication, chunkSizeBytes, writeCopiesMin, preset, diskReserveBytes } = values;
@@ -203,13 +203,13 @@ export function configFromSettings(
 }
 
 function parsePeer(text: string, problems: string[]): MasterPeer | undefined {
-  const [, id = "", address = ""] = /^(\d{1,5})=(.+)$/.exec(text) ?? [];
-  if (id !== "" && Number(id) >= 1 && isAddress(address)) return { id: Number(id), address };
+  const [, id, address] = /^(\d{1,5})=(.+)$/.exec(text) ?? [];
+  if (address !== undefined && Number(id) >= 1 && isAddress(address)) return { id: Number(id), address };
   problems.push(`--peers: "${text}" is not id=host:port`);
   return undefined;
 }
 
 function isAddress(text: string): boolean {
-  const port = Number(/^.+:(\d{1,5})$/.exec(text)?.[1] ?? Number.NaN);
-  return port >= 0 && port <= 65_535;
+  const port = /^.+:(\d{1,5})$/.exec(text)?.[1];
+  return port !== undefined && Number(port) <= 65_535;
 }

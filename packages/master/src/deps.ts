@@ -26,7 +26,7 @@ import type { InPlacePlan } from "./domain/files/content/in-place.ts";
 import type { TableReader } from "./domain/store/tables.ts";
 import type { History } from "./history/history.ts";
 import type { FleetObserver } from "./observed/fleet-observer.ts";
-import type { leadershipOf } from "./observed/leadership.ts";
+import type { Leadership } from "./observed/leadership.ts";
 import type { MachineObserver } from "./observed/machine-observer.ts";
 import type { ChangeFeed } from "./projections/change-feed.ts";
 import type { ClientScheduler } from "./services/client-scheduler.ts";
@@ -72,9 +72,9 @@ export interface Core {
 export interface Common {
   readonly clusterClock: ClusterClock;
   readonly clock: LogClock;
-  /** By the applied tables, or by those given. */
+  /** Returns the preset in force according to the given tables, or to the applied ones by default. */
   readonly preset: (tables?: TableReader) => PresetInForce;
-  readonly leadership: ReturnType<typeof leadershipOf>;
+  readonly leadership: Leadership;
   readonly observer: FleetObserver;
   readonly machines: MachineObserver;
   readonly writeCopiesMin: number;
@@ -85,7 +85,7 @@ export interface Common {
   readonly scheduler: ClientScheduler;
   readonly rollbackGuard: RollbackGuard;
   readonly staging: StagingController;
-  /** What compaction can do now for nodes that are low on space, without the packs to skip. */
+  /** Plans the compaction for nodes that are low on space, leaving out the given packs. */
   readonly planInPlace: (skippedPackIds?: readonly number[]) => InPlacePlan;
 }
 
@@ -105,7 +105,7 @@ export interface MasterDeps {
   readonly rollbackGuard: RollbackGuard;
   readonly upkeep: TableUpkeep;
   readonly clocks: ClockComparison;
-  /** See `Master.failed`. */
+  /** Holds the message of the error with which `Master.failed` has resolved. */
   readonly health: { failure?: string };
   readonly logger: Logger;
 }

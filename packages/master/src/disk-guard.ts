@@ -4,7 +4,7 @@ import { alignedInterval, type Clock, type Disk, type Timer, type Timers } from 
 import type { Submission, Submitter, SubmitResult } from "./application/submission.ts";
 import type { Refusal } from "./domain/kernel/decision.ts";
 
-/** Other programs fill the disk too, and the system tells nobody. */
+/** The disk is polled, because other programs can fill it without any notification. */
 const checkIntervalMs = 5000;
 
 const nearlyFull: Refusal = {
@@ -18,7 +18,7 @@ export interface DiskGuardOptions {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly path: string;
-  /** When less is free, callers' changes are refused. */
+  /** Clients' changes are refused while less space than this is free. */
   readonly reserveBytes: number;
 }
 
@@ -32,7 +32,7 @@ export class DiskGuard {
   #timer: Timer | undefined;
   #isLow = false;
   #fileSystemId = "";
-  #isLooking = false;
+  #isChecking = false;
   #onLow: () => void = () => undefined;
 
   constructor(options: DiskGuardOptions) {
@@ -41,8 +41,8 @@ export class DiskGuard {
 
   /** Checks now and then regularly. Resolves after the first check. */
   async start(): Promise<void> {
-    await this.#look();
-    this.#timer = alignedInterval(this.#options, checkIntervalMs, () => void this.#look());
+    await this.#check();
+    this.#timer = alignedInterval(this.#options, checkIntervalMs, () => void this.#check());
   }
 
   stop(): void {
@@ -54,7 +54,7 @@ export class DiskGuard {
     return this.#isLow;
   }
 
-  /** Calls back when the disk has become nearly full. */
+  /** Sets the one listener that is called when the disk becomes nearly full. */
   onLow(listener: () => void): void {
     this.#onLow = listener;
   }
@@ -81,11 +81,11 @@ export class DiskGuard {
     };
   }
 
-  /** If the check itself fails, the last result remains. Whoever writes to the disk reports the error. */
-  async #look(): Promise<void> {
+  /** Measures the free space. If that fails, the last result remains, and the next write reports the disk's error. */
+  async #check(): Promise<void> {
     const { disk, logger, path, reserveBytes } = this.#options;
-    if (this.#isLooking) return;
-    this.#isLooking = true;
+    if (this.#isChecking) return;
+    this.#isChecking = true;
     try {
       const { freeBytes, totalBytes, fileSystemId } = await disk.space(path);
       this.#fileSystemId = fileSystemId;
@@ -98,7 +98,7 @@ export class DiskGuard {
       if (!isHoldfastError(error)) throw error;
       logger.warn("master.disk_space_unknown", { kind: error.kind });
     } finally {
-      this.#isLooking = false;
+      this.#isChecking = false;
     }
   }
 }

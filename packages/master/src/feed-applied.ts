@@ -21,7 +21,7 @@ export interface FeedAppliedOptions {
   readonly fleet: Fleet;
   readonly observer: FleetObserver;
   readonly leadership: Leadership;
-  /** Receives the removed nodes with the reasons, by uuid: at the start and after every change. */
+  /** Receives the reason for each removed node, by its uuid. It is called at the start and after every change. */
   readonly refuseNodes: (reasons: ReadonlyMap<string, string>) => void;
 }
 

@@ -26,38 +26,28 @@ import { openCertificates } from "./node/certificates.ts";
 import { StartRecord } from "./node/start-record.ts";
 import type { FolderRollback } from "./recovery/rollback-guard.ts";
 import { buildMaster } from "./server.ts";
-import type { BackupPorts } from "./services/backup-service.ts";
 
 const clock = createNodeClock();
 
-/** Reads the join secret. Empty = nodes need a join token. Errors: `precondition` (the file can't be read). */
+/** Reads the join secret, which is empty if nodes need a join token. Errors: `precondition` (unreadable file). */
 async function readJoinSecret(values: SettingsOf<typeof masterSettings>): Promise<string> {
   if (values.joinSecret !== "") return values.joinSecret;
-  if (values.joinSecretFile !== "") {
-    try {
-      return (await readFile(values.joinSecretFile, "utf8")).trim();
-    } catch (cause) {
-      const message = `The join secret ${values.joinSecretFile} can't be read. Nothing was changed.`;
-      throw new HoldfastError("precondition", message, { cause });
-    }
+  if (values.joinSecretFile === "") return "";
+  try {
+    return (await readFile(values.joinSecretFile, "utf8")).trim();
+  } catch (cause) {
+    const message = `The join secret ${values.joinSecretFile} can't be read. Nothing was changed.`;
+    throw new HoldfastError("precondition", message, { cause });
   }
-  return "";
 }
 
-/** Errors: `invalidArgument` (the file can't be read, or is damaged). */
+/** Reads the file of added encryption keys, if one is set. Errors: `invalidArgument` (it is unreadable or damaged). */
 async function readAddedEncryptionKeys(file: string): Promise<string> {
   if (file === "") return "";
   const text = (await readFile(file, "utf8").catch(ignoreSystemError)) ?? "";
   if (/^([0-9a-f]{64}\s+)+$/.test(`${text}\n`)) return text;
   const message = `The encryption keys in ${file} can't be read. Nothing was changed. Restore the file from a backup.`;
   throw new HoldfastError("invalidArgument", message);
-}
-
-function backupPortsOf(
-  { clusterId, chunkSizeBytes }: MasterConfig,
-  secrets: Pick<BackupPorts["cluster"], "authority" | "joinSecret" | "sealingKeys">,
-): BackupPorts {
-  return { cluster: { clusterId, chunkSizeBytes, ...secrets }, encrypt: encryptBackup };
 }
 
 /**
@@ -69,7 +59,10 @@ async function openStoreWithin(ballast: MaintainedBallast, path: string): Promis
   return openLevelStore(path, writeBufferSizeBytes === 0 ? {} : { writeBufferSizeBytes });
 }
 
-/** Records this start and the following stop. If the folder may have been rolled back, that waits until it is dealt with. */
+/**
+ * Checks whether the data folder was rolled back. `renew` records a start or a stop, but does nothing until a detected
+ * rollback has been cleared, so that the evidence survives a crash.
+ */
 async function checkFolder(
   { data, clusterId }: MasterConfig,
   { stateHome, logger }: { readonly stateHome: string; readonly logger: Logger },
@@ -122,6 +115,8 @@ export const program = defineProgram({
     });
     cleanup.defer(() => network.close());
     const authority = certificates?.authority ?? "";
+    const { clusterId, chunkSizeBytes } = config;
+    const cluster = { clusterId, chunkSizeBytes, authority, joinSecret, sealingKeys: added };
     const ports = {
       clock,
       timers,
@@ -133,9 +128,10 @@ export const program = defineProgram({
       openStore: (path: string) => openStoreWithin(ballast, path),
       removeStore: removeLevelStore,
       encryptionKeys: deriveEncryptionKeys({ added, authority, joinSecret }),
-      backup: backupPortsOf(config, { authority, joinSecret, sealingKeys: added }),
+      backup: { cluster, encrypt: encryptBackup },
       ...(certificates === undefined ? {} : { certificates }),
     };
+    // A new data folder is tested first, to find out whether LevelDB works on its file system.
     if ((await ports.disk.stat(`${config.data}/raft`)) === undefined) await probeLevelStore(`${config.data}/probe`);
     const { rollback, renew } = await checkFolder(config, { stateHome: process.env["XDG_STATE_HOME"] ?? "", logger });
     const master = await buildMaster(config, { ...ports, rollback });

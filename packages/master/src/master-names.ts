@@ -2,7 +2,7 @@ import type { RaftNode } from "@holdfast/raft";
 import type { MasterConfig, MasterPeer } from "./config.ts";
 import type { PeerMaster } from "./services/master-list.ts";
 
-/** The present members by id, with and without a vote. A master that has not joined yet knows only its configuration. */
+/** Returns the voters and learners, ordered by id. A master that has not joined yet returns its configured peers. */
 export function listMembers(config: MasterConfig, raft: RaftNode): readonly MasterPeer[] {
   const { voters, learners } = raft.status();
   if (voters.length === 0) return config.peers;

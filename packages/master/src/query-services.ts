@@ -1,4 +1,5 @@
 import { HoldfastError } from "@holdfast/base";
+import type { ServedService } from "@holdfast/rpc";
 import { readProgress } from "./application/fold-entry.ts";
 import type { ClockComparison } from "./clocks/clock-comparison.ts";
 import type { FleetProgress } from "./controllers/fleet-progress.ts";
@@ -10,7 +11,7 @@ import { placementNodes } from "./domain/cluster/nodes/placement-nodes.ts";
 import { roomForUploads } from "./domain/cluster/nodes/room.ts";
 import { freeBytesAmong } from "./domain/cluster/nodes/shared-disks.ts";
 import { clusterTable } from "./domain/kernel/state.ts";
-import { readerOf } from "./domain/store/tables.ts";
+import { readerOf, type TableReader } from "./domain/store/tables.ts";
 import type { History } from "./history/history.ts";
 import { masterNames } from "./master-names.ts";
 import { cached } from "./services/cached.ts";
@@ -60,74 +61,36 @@ export function viewMasters(
   return { self, masters: createMasterList({ clock, self, peers, clocks, raft }) };
 }
 
-function queryService(
-  core: Core,
-  deps: QueryDeps & MasterViews,
-  clusterStatus: ClusterStatus,
-): ReturnType<typeof createQueryService> {
-  const { config, ports, store, hashes, raft } = core;
-  const { gate, clock, self, observer, writeCopiesMin } = deps;
+function queryService(core: Core, deps: QueryDeps & MasterViews, clusterStatus: ClusterStatus): ServedService {
+  const { config, ports, store } = core;
   return createQueryService({
-    scheduler: deps.scheduler,
+    ...core,
+    ...deps,
     snapshots: deps.listings,
-    raft,
-    gate,
-    store,
-    clock,
-    hashes,
-    names: core.names,
     machine: ports.clock,
-    self,
-    planInPlace: deps.planInPlace,
-    rankPlaces: createPlaceRanker(() => observer.observedNodes()),
+    rankPlaces: createPlaceRanker(() => deps.observer.observedNodes()),
     hasUnreadableChunks: cached(
       ports.clock,
       async () => unreadableSets(readerOf(store), await core.copySets.sets()).length > 0,
     ),
-    freeBytes: (tables) => {
-      const nodes = placementNodes(tables, { nodes: observer.observedNodes() });
-      // A new leader knows of no free space until the nodes report, or are declared down. Callers try again meanwhile.
-      if (nodes.some((node) => node.isActive && node.liveness === "unknown"))
-        throw new HoldfastError(
-          "unavailable",
-          "Not all nodes have reported their free space yet. Try again in a moment.",
-        );
-      const usable = nodes.filter((node) => node.isActive && node.isWritable && node.liveness !== "dead");
-      const replication = tables.get(clusterTable, [])?.replication ?? config.replication;
-      return roomForUploads(
-        freeBytesAmong(
-          usable.map(({ nodeId, freeBytes }) => ({
-            freeBytes,
-            disks: observer.lastReport(nodeId)?.details?.disks ?? [],
-          })),
-        ),
-        { replication, writeCopiesMin },
-      );
-    },
+    freeBytes: (tables) => uploadRoomBytes(tables, config.replication, deps),
     pause: () => ports.timers.sleep(0),
     encryptionKeys: ports.encryptionKeys,
     clusterStatus,
   });
 }
 
-function fleetQueryService(core: Core, deps: QueryDeps & MasterViews): ReturnType<typeof createFleetQueryService> {
-  const { ports, store, copySets } = core;
-  const { gate, clock, leadership, observer, preset, progress, fleetProgress, history, writeCopiesMin } = deps;
-  return createFleetQueryService({
-    store,
-    copySets,
-    gate,
-    leadership,
-    observer,
-    clock,
-    writeCopiesMin,
-    preset,
-    progress: fleetProgress,
-    copyBytesPerSecond: () => progress.copyRate().expectedBytesPerSecond,
-    pause: () => ports.timers.sleep(0),
-    history,
-    masters: deps.masters,
-  });
+/** Returns how many bytes can still be uploaded. Errors: `unavailable` while a new leader waits for the nodes' reports. */
+function uploadRoomBytes(tables: TableReader, configuredReplication: number, deps: QueryDeps): number {
+  const { observer, writeCopiesMin } = deps;
+  const nodes = placementNodes(tables, { nodes: observer.observedNodes() }).filter((node) => node.isActive);
+  if (nodes.some((node) => node.liveness === "unknown"))
+    throw new HoldfastError("unavailable", "Not all nodes have reported their free space yet. Try again in a moment.");
+  const usable = nodes
+    .filter((node) => node.isWritable && node.liveness !== "dead")
+    .map(({ nodeId, freeBytes }) => ({ freeBytes, disks: observer.lastReport(nodeId)?.details?.disks ?? [] }));
+  const replication = tables.get(clusterTable, [])?.replication ?? configuredReplication;
+  return roomForUploads(freeBytesAmong(usable), { replication, writeCopiesMin });
 }
 
 /** Creates the query services: for files and accounts, for nodes, and for machines. */
@@ -135,7 +98,13 @@ export function createQueryServices(core: Core, deps: QueryDeps & MasterViews): 
   const clusterStatus = createClusterStatus({ ...core, ...deps, repair: () => deps.progress.get() });
   return [
     queryService(core, deps, clusterStatus),
-    fleetQueryService(core, deps),
+    createFleetQueryService({
+      ...core,
+      ...deps,
+      progress: deps.fleetProgress,
+      copyBytesPerSecond: () => deps.progress.copyRate().expectedBytesPerSecond,
+      pause: () => core.ports.timers.sleep(0),
+    }),
     createOverviewService({ ...core, ...deps, clusterStatus }),
   ];
 }

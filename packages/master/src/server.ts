@@ -1,5 +1,5 @@
-import { HoldfastError, isHoldfastError } from "@holdfast/base";
-import { openRaftNode, type RaftNode } from "@holdfast/raft";
+import { HoldfastError, ignoreHoldfastError, isHoldfastError } from "@holdfast/base";
+import { openRaftNode, type RaftConfig, type RaftNode } from "@holdfast/raft";
 import type { Listener } from "@holdfast/rpc";
 import type { KeyValueStore } from "@holdfast/runtime";
 import { ApplyError } from "./application/apply-error.ts";
@@ -33,15 +33,15 @@ export interface Master {
   /** Ready when there is a leader, nearly all committed entries are applied, and the cluster was initialised. */
   readiness(): MasterReadiness;
   /**
-   * Resolves with the reason when this master can't go on, because its disk failed or its tables are wrong. It must be
-   * stopped then; what it knew is recovered at its next start.
+   * Resolves with the reason when this master cannot continue, because its disk has failed or its tables are wrong. The
+   * caller must then stop it. Its state is recovered at the next start.
    */
   readonly failed: Promise<HoldfastError>;
   /** The Raft node, for checks and metrics only. */
   readonly raft: Pick<RaftNode, "status" | "subscribe">;
   /** The state hash and its index, for comparing masters. */
   foldedState(): { readonly index: number; readonly stateHash: Uint8Array };
-  /** Calls back for every applied batch, for checks. Returns a function that ends this. */
+  /** Calls the listener for every applied batch, for checks. Returns a function that unsubscribes it. */
   onApplied(listener: AppliedListener): () => void;
   /** Replaces the addresses of `MasterConfig.peers`. */
   setAddresses(peers: MasterConfig["peers"]): void;
@@ -115,7 +115,8 @@ async function openMaster(config: MasterConfig, ports: MasterPorts): Promise<Mas
     return await startMaster(config, ports, { tables, store, copySets, digests, packs, hashes, names, stateMachine });
   } catch (error) {
     await names.stop();
-    await store.close();
+    // A failing disk may fail again here, but the first error says more.
+    await store.close().catch(ignoreHoldfastError);
     throw error;
   }
 }
@@ -136,7 +137,7 @@ async function startMaster(
   const deps = assemble({ config, ports, ...state, raft });
   let listener: Listener;
   try {
-    // The log fits the tables, or the other masters have a leader: damaged rows are of no further use.
+    // The log matches the tables or the other masters have a leader, so the damaged tables are no longer needed.
     await tables.projections.removeInactive();
     listener = await ports.network.listen(config.listen, [...raft.services, ...deps.services]);
   } catch (error) {
@@ -228,11 +229,10 @@ function untilFailed(raft: RaftNode, tables: Core["tables"], { health, logger }:
 /** When the master stops, running calls may take this long. */
 const stopGraceMs = 500;
 
-function raftConfigOf(config: MasterConfig): Parameters<typeof openRaftNode>[0] {
-  type RaftConfig = Parameters<typeof openRaftNode>[0];
+function raftConfigOf(config: MasterConfig): RaftConfig {
   return {
     clusterId: config.clusterId,
-    // Raft has its own type for ids; the settings were checked.
+    // Raft has a branded type for ids. `configFromSettings` has checked their range.
     id: config.id as RaftConfig["id"],
     peers: config.peers as RaftConfig["peers"],
     isFounded: config.isFounded ?? false,
@@ -266,7 +266,7 @@ function followLeadership(raft: RaftNode, { controllers, fleet, observer, machin
   });
 }
 
-/** A master with more committed entries to apply is not ready. */
+/** A master is not ready while it has more than this many committed entries to apply. */
 const applyLagMax = 10_000;
 
 /** Whether a master can work, and if not, why. */

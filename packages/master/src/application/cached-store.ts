@@ -2,15 +2,15 @@ import { handledElsewhere } from "@holdfast/base";
 import type { KeyValueChange, KeyValueRange, KeyValueSnapshot, KeyValueStore, Timer, Timers } from "@holdfast/runtime";
 import { keyText, layeredRead, type LayeredView, type RowChange } from "./write-buffer.ts";
 
-/** Default size of one generation in bytes. The cache holds up to twice as much. */
+/** The default size of one generation. The cache holds up to twice as much. */
 const defaultHalfBytes = 16 * 2 ** 20;
 /** Estimated memory of a cached row besides key and value. */
 const rowOverheadBytes = 128;
 /** Larger values are not cached. */
 const valueBytesMax = 64 * 1024;
 /**
- * Delay of writes that need not be durable. Counters and folders are rewritten by every batch, so merging saves writes.
- * Most staged files have moved on to the nodes by then, so their bytes never reach the store.
+ * How long writes that need not be durable are delayed. Every batch rewrites counters and folders, so merging saves
+ * writes. Most staged files have also moved to the nodes by then, so their bytes never reach the store.
  */
 const gatherMs = 1000;
 /** Writers wait for the store when more than this is delayed. */
@@ -19,7 +19,7 @@ const gatheredBytesMax = 8 * 2 ** 20;
 
 export interface CachedStoreOptions {
   readonly halfBytes?: number;
-  /** With timers, writes that need not be durable are delayed and merged. Without, each goes to the store at once. */
+  /** With timers, writes that need not be durable are delayed and merged. Otherwise each is written immediately. */
   readonly timers?: Timers;
   /** Called with every batch before readers can see it. */
   readonly onWrite?: (batch: readonly KeyValueChange[]) => void;
@@ -44,8 +44,8 @@ export class CachedStore implements KeyValueStore, LayeredView {
   private gathered = new Map<string, KeyValueChange>();
   private gatheredBytes = 0;
   private timer: Timer | undefined;
-  /** Batches that the store has not confirmed yet. */
-  private passing = 0;
+  /** The number of batches that the store has not confirmed yet. */
+  private unconfirmedCount = 0;
   private failure: { readonly thrown: unknown } | undefined;
 
   constructor(store: KeyValueStore, options: CachedStoreOptions = {}) {
@@ -80,8 +80,8 @@ export class CachedStore implements KeyValueStore, LayeredView {
     }
     const isDurable = options?.isDurable === true;
     const isFull = this.gathered.size > gatheredRowsMax || this.gatheredBytes > gatheredBytesMax;
-    if (isDurable || isFull || this.timers === undefined) return this.pass(isDurable);
-    this.timer ??= this.timers.after(gatherMs, () => this.passLater());
+    if (isDurable || isFull || this.timers === undefined) return this.flush(isDurable);
+    this.timer ??= this.timers.after(gatherMs, () => this.flushWhenIdle());
   }
 
   range(range: KeyValueRange): AsyncIterable<readonly [key: Uint8Array, value: Uint8Array]> {
@@ -91,17 +91,17 @@ export class CachedStore implements KeyValueStore, LayeredView {
 
   /** Hands the delayed writes to the store now. An error is thrown by the next write. */
   passDelayed(): void {
-    if (this.gathered.size > 0) this.pass(false).catch(handledElsewhere);
+    if (this.gathered.size > 0) this.flush(false).catch(handledElsewhere);
   }
 
   async snapshot(): Promise<KeyValueSnapshot> {
-    if (this.gathered.size > 0) await this.pass(false);
+    if (this.gathered.size > 0) await this.flush(false);
     return this.store.snapshot();
   }
 
   async close(): Promise<void> {
     try {
-      if (this.gathered.size > 0 && this.failure === undefined) await this.pass(false);
+      if (this.gathered.size > 0 && this.failure === undefined) await this.flush(false);
     } finally {
       this.timer?.cancel();
       this.young.clear();
@@ -132,18 +132,19 @@ export class CachedStore implements KeyValueStore, LayeredView {
   }
 
   /** Delays again while the store is busy, so a slow store gets few large batches. The next write throws any error. */
-  private passLater(): void {
+  private flushWhenIdle(): void {
     this.timer = undefined;
-    if (this.passing > 0 && this.timers !== undefined) this.timer = this.timers.after(gatherMs, () => this.passLater());
-    else this.pass(false).catch(handledElsewhere);
+    if (this.unconfirmedCount > 0 && this.timers !== undefined)
+      this.timer = this.timers.after(gatherMs, () => this.flushWhenIdle());
+    else this.flush(false).catch(handledElsewhere);
   }
 
   /** Writes the delayed rows to the store as one batch. The store returns them to readers from then on. */
-  private async pass(isDurable: boolean): Promise<void> {
+  private async flush(isDurable: boolean): Promise<void> {
     this.timer?.cancel();
     this.timer = undefined;
     const changes = [...this.gathered.values()];
-    this.passing += 1;
+    this.unconfirmedCount += 1;
     try {
       const written = isDurable ? this.store.write(changes, { isDurable }) : this.store.write(changes);
       this.gathered = new Map();
@@ -153,11 +154,11 @@ export class CachedStore implements KeyValueStore, LayeredView {
       this.failure ??= { thrown };
       throw thrown;
     } finally {
-      this.passing -= 1;
+      this.unconfirmedCount -= 1;
     }
   }
 
-  /** A new row is not cached before it is read. Most are never read again, and keeping them slows V8's collector. */
+  /** Updates a cached row. New rows are not cached until they are read, because most never are and they slow the GC. */
   private refresh(text: string, value: Uint8Array | undefined): void {
     if (this.young.get(text) !== undefined) return this.remember(text, value);
     this.young.delete(text);

@@ -8,28 +8,28 @@ type Row = readonly [key: Uint8Array, value: Uint8Array];
 
 export interface CheckedStoreOptions {
   readonly random: Random;
-  /** False for a new store, which has no digest yet. The rows that it has are then taken as they are. */
+  /** It is false for a new store, which has no digest yet. Any rows that it has are then trusted. */
   readonly isDigestRequired: boolean;
   /** Called for damage that is found after opening. */
   readonly onDamage: (reason: string) => void;
-  /** Opening waits until so many rows were read; the rest is read in the background. Default 500,000. */
+  /** Opening waits for this many rows, and reads the rest in the background. The default is 500,000. */
   readonly awaitedRowsMax?: number;
 }
 
 /**
- * A store that never returns a row other than it was written, and never denies one that exists (ADR 32). It knows the
- * checksum of every row, and writes the digest of all rows with every batch. Damage is reported, and the read fails
- * with `unavailable`, so that callers ask another master.
+ * A store that detects damaged and missing rows (ADR 32). It keeps the checksum of every row in memory, and writes the
+ * digest of all rows with every batch. Damage is reported, and the read fails with `unavailable`, so that callers ask
+ * another master. Single rows are verified only once all checksums have been loaded.
  */
 export class CheckedStore implements KeyValueStore {
   readonly #store: KeyValueStore;
   readonly #checksums: RowChecksums;
   #onDamage: CheckedStoreOptions["onDamage"] | undefined;
   #digest = new TableDigest();
-  /** While the checksums are loaded: the keys that were written meanwhile. */
+  /** The keys that were written while the checksums were loading. It is undefined once loading has finished. */
   #writtenWhileLoading: Set<string> | undefined = new Set();
   #loading: Promise<void> = Promise.resolve();
-  /** For each open range and snapshot: the checksums that rows have had since it was opened. */
+  /** For each open range and snapshot, the earlier checksums of rows that were written since it was opened. */
   readonly #views = new Set<Set<number>>();
   /** After a failed write the rows differ from their checksums, although nothing is damaged. */
   #writeFailure: { readonly thrown: unknown } | undefined;
@@ -40,7 +40,9 @@ export class CheckedStore implements KeyValueStore {
     this.#checksums = new RowChecksums(random);
   }
 
-  /** Reads the rows and compares them with their digest. Errors: `dataLoss`, those of the store. It stays open then. */
+  /**
+   * Reads the rows and compares them with their digest. Errors: `dataLoss` and those of the store, which is left open.
+   */
   static async open(store: KeyValueStore, options: CheckedStoreOptions): Promise<CheckedStore> {
     const checked = new CheckedStore(store, options.random);
     const stored = store.get(digestKey);
@@ -108,6 +110,7 @@ export class CheckedStore implements KeyValueStore {
     await (await this.release()).close();
   }
 
+  /** Trusts the rows that the store has, and writes their digest. */
   async #adopt(stored: Uint8Array | undefined): Promise<void> {
     for await (const [key, value] of this.#store.range({})) {
       if (isDigestKey(key)) continue;
@@ -130,7 +133,9 @@ export class CheckedStore implements KeyValueStore {
       let rowCount = 0;
       for await (const [key, value] of this.#rows(view, {}, undefined)) {
         if (this.#isClosed) return;
-        if (++rowCount === awaitedRowsMax) {
+        rowCount += 1;
+        if (rowCount === awaitedRowsMax) {
+          // The store counts as open from here on, so later damage must be reported through the callback.
           this.#onDamage = onDamage;
           resolve();
         }
@@ -140,7 +145,7 @@ export class CheckedStore implements KeyValueStore {
       }
       this.#writtenWhileLoading = undefined;
     };
-    // If this fails after the opening, `onDamage` has been told or the next read fails in the same way.
+    // A failure after the opening is not lost: `onDamage` has been called, or the next read fails in the same way.
     this.#loading = load()
       .finally(() => view.close())
       .then(resolve, reject);

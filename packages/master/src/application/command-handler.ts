@@ -44,7 +44,7 @@ export interface CommandHandlerOptions {
   readonly inFlightBatchesMax?: number;
 }
 
-/** A batch in flight. */
+/** A batch that was proposed and is not settled yet. */
 interface InFlight {
   readonly sequence: number;
   /** Resolves when applied. Rejects if the batch failed or its fate is unknown. */
@@ -67,10 +67,10 @@ interface Group {
 }
 
 /**
- * Executes commands at the leader, one synchronous decision after another: it looks for the outcome of an earlier
- * attempt, decides against the applied state plus the batches in flight, adds the events to these, and proposes them to
- * Raft. If a batch fails, all later batches in flight are void on every master (`foldEntry`); new commands are refused
- * until all of them are settled.
+ * Executes commands at the leader, one synchronous decision after another. For each command it looks for the outcome of
+ * an earlier attempt, decides against the applied state plus the batches in flight, and proposes the events to Raft. If
+ * a batch fails, all later batches in flight are void on every master (`foldEntry`), and new commands are refused until
+ * all of them are settled.
  */
 export class CommandHandler implements Submitter {
   private readonly options: CommandHandlerOptions;
@@ -97,12 +97,11 @@ export class CommandHandler implements Submitter {
     const { requestId } = submission;
     if (this.options.isHolding?.() === true && submission.bypassesHold !== true) throw notLeader(this.options.raft);
     if (requestId === undefined) return this.decideAndPropose(submission);
-    if (!/^[0-9A-Za-z_-]{1,64}$/.test(requestId)) {
+    if (!/^[0-9A-Za-z_-]{1,64}$/.test(requestId))
       throw new HoldfastError(
         "invalidArgument",
         "A request id is 1 to 64 letters, digits, - or _. Nothing was changed.",
       );
-    }
     const running = this.requests.get(requestId);
     if (running !== undefined) {
       requireSameRequest(submission, running.fingerprint);
@@ -206,10 +205,8 @@ export class CommandHandler implements Submitter {
     const batchesMax = this.options.inFlightBatchesMax ?? defaultInFlightBatchesMax;
     if (!this.isDraining && this.inFlight < batchesMax && this.inFlightBytes < inFlightBytesMax) return;
     this.counts.refusedBusy.add();
-    throw new HoldfastError(
-      "tooBusy",
-      "The leader has too many changes in progress. Nothing was changed; retry in a moment.",
-    );
+    const message = "The leader has too many changes in progress. Nothing was changed; retry in a moment.";
+    throw new HoldfastError("tooBusy", message);
   }
 
   private contextFor(submission: Submission): DecideContext {
@@ -219,7 +216,8 @@ export class CommandHandler implements Submitter {
   }
 
   /**
-   * After most clocks were ahead, leader time may stay ahead for days. The dates that people see must be right at once.
+   * Adds the correct date to a batch while leader time is ahead of it, which can last for days after clocks were set
+   * back.
    */
   private dateBehind(atMs: number): Pick<EventBatch, "datedAtMs"> {
     // A group becomes one batch, with the date of its first member.
@@ -230,8 +228,8 @@ export class CommandHandler implements Submitter {
   }
 
   /**
-   * Refusals and commands without effect need a check, too: they may depend on batches in flight, and a master that is
-   * no longer leader must not answer. So wait for the last batch in flight, or confirm leadership with Raft.
+   * Answers a refusal or a command without events. Such a decision may depend on batches in flight, and a deposed
+   * leader must not answer. So it waits for the last batch in flight, or confirms its leadership with Raft.
    */
   private async settleWithoutEvents(decided: Result<Decision, Refusal>): Promise<SubmitResult> {
     const { tail } = this;
@@ -263,7 +261,9 @@ export class CommandHandler implements Submitter {
     return this.send(batch, data, buffer);
   }
 
-  /** A batch that throws here is never proposed, so it cannot stop the other masters. Leaves out the outcome. */
+  /**
+   * Applies a batch's events, but not its outcome, before it is proposed. If that throws, it cannot stop other masters.
+   */
   private evolveAhead(tables: Tables, batch: EventBatch): void {
     const { atMs, actor } = batch;
     const index = this.options.raft.status().lastIndex + 1;
@@ -370,9 +370,10 @@ function requireSameRequest({ fingerprint = [] }: Submission, first: RequestFing
 function notLeader(raft: RaftNode): HoldfastError {
   const { leader, id } = raft.status();
   const leaderAddress = leader === undefined || leader === id ? undefined : raft.addressOf(leader);
+  const detail = leaderAddress === undefined ? {} : { leaderAddress };
   return new HoldfastError(
     "notLeader",
     "This master does not lead (yet). Nothing was changed; ask the leader.",
-    leaderAddress === undefined ? {} : { leaderAddress },
+    detail,
   );
 }

@@ -1,12 +1,12 @@
 const keptCount = 100;
 
-/** How long the last 100 log entries that this master proposed took, until a majority had them and they were applied. */
+/** Records how long the last 100 log entries that this master proposed took to be committed and applied. */
 export class CommitTimes {
   #term = 0;
   #durationsMs: number[] = [];
   #notedCount = 0;
 
-  /** `term`: in which the entry was proposed. Earlier terms are forgotten. */
+  /** Records the duration of an entry that was proposed in `term`. A new term discards the earlier durations. */
   note(term: number, durationMs: number): void {
     if (term < this.#term) return;
     if (term > this.#term) {
@@ -14,10 +14,11 @@ export class CommitTimes {
       this.#durationsMs = [];
       this.#notedCount = 0;
     }
-    this.#durationsMs[this.#notedCount++ % keptCount] = durationMs;
+    this.#durationsMs[this.#notedCount % keptCount] = durationMs;
+    this.#notedCount += 1;
   }
 
-  /** Undefined until an entry of this term is committed. */
+  /** Returns the median and the maximum, or undefined until an entry of this term has been committed. */
   summary(term: number): { readonly medianMs: number; readonly worstMs: number } | undefined {
     const sorted = term === this.#term ? this.#durationsMs.toSorted((left, right) => left - right) : [];
     const medianMs = sorted[Math.floor((sorted.length - 1) / 2)];

@@ -1,6 +1,6 @@
 import { createMemoryStore } from "@holdfast/runtime/sim";
 import type { KeyValueChange } from "@holdfast/runtime";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { copySetTable } from "../domain/cluster/chunks/tables.ts";
 import { tableKey } from "../domain/store/tables.ts";
 import { CopySetIndex } from "./copy-set-index.ts";
@@ -64,4 +64,16 @@ test("a replaced state is read again, also during the first read", async () => {
   index.forget();
   await write(change("9", 8));
   expect(await counts(index)).toEqual([["9", [9], 8]]);
+});
+
+test("a failed read is repeated by the next call", async () => {
+  const store = createMemoryStore();
+  await store.write([change("1", 1)]);
+  const index = new CopySetIndex();
+  index.readFrom(store);
+  vi.spyOn(store, "range").mockImplementationOnce(() => {
+    throw new Error("read failed");
+  });
+  await expect(index.sets()).rejects.toThrow("read failed");
+  expect(await counts(index)).toEqual([["1", [1], 1]]);
 });

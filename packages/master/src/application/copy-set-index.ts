@@ -1,3 +1,4 @@
+import { must } from "@holdfast/base";
 import type { KeyValueChange, KeyValueStore } from "@holdfast/runtime";
 import type { CountedSet } from "../domain/cluster/chunks/counted-set.ts";
 import { copySetTable, parseCopySetKey } from "../domain/cluster/chunks/tables.ts";
@@ -5,7 +6,7 @@ import { parseTableKey } from "../domain/store/tables.ts";
 import { tableRange } from "./table-range.ts";
 
 export interface CopySetSource {
-  /** Unordered. Returns the same array until something changes. Errors: those of the store. */
+  /** Returns the sets in no particular order, as the same array until something changes. Errors: those of the store. */
   sets(): Promise<readonly CountedSet[]>;
 }
 
@@ -50,7 +51,8 @@ export class CopySetIndex implements CopySetSource {
   async sets(): Promise<readonly CountedSet[]> {
     while (this.#rows === undefined) {
       const epoch = this.#epoch;
-      const rows = await (this.#loading ??= this.#load());
+      this.#loading ??= this.#load();
+      const rows = await this.#loading;
       if (epoch !== this.#epoch || this.#rows !== undefined) continue;
       for (const change of this.#late) this.#apply(rows, change);
       this.#late = [];
@@ -62,9 +64,16 @@ export class CopySetIndex implements CopySetSource {
 
   async #load(): Promise<Map<string, CountedSet>> {
     const rows = new Map<string, CountedSet>();
-    if (this.#store === undefined) return rows;
-    for await (const [[key], { heldCount, heldBytes }] of tableRange(this.#store, copySetTable))
-      rows.set(key, { key, nodeIds: parseCopySetKey(key), heldCount, heldBytes });
+    const store = must(this.#store, "readFrom was called");
+    const epoch = this.#epoch;
+    try {
+      for await (const [[key], { heldCount, heldBytes }] of tableRange(store, copySetTable))
+        rows.set(key, { key, nodeIds: parseCopySetKey(key), heldCount, heldBytes });
+    } catch (error) {
+      // The next call reads again, instead of repeating this error forever.
+      if (epoch === this.#epoch) this.forget();
+      throw error;
+    }
     return rows;
   }
 

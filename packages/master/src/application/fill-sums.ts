@@ -41,20 +41,20 @@ export async function fillSums(store: KeyValueStore): Promise<void> {
     const sums = sumsOf(reader, entryId, entry);
     if (entry.parentId !== 0) add(direct, entry.parentId, sums);
     else if (!isGone(reader, entry)) add(trashes, entry.ownerId, sums);
-    await output.passOn();
+    await output.writeIfFull();
   }
   for (const [folderId, sums] of sumsWithAllBelow(folders, direct)) {
     const folder = folders.get(folderId);
     if (folder === undefined || folder.isPurged) continue;
     setSums(output.tables, folderSumsTable, folderId, sums);
     if (folder.trashedAtMs > 0 && !isGone(reader, folder)) add(trashes, folder.ownerId, sums);
-    await output.passOn();
+    await output.writeIfFull();
   }
   for (const [ownerId, sums] of trashes) setSums(output.tables, trashSumsTable, ownerId, sums);
   await clearUploadTotals(store, output);
   for await (const [[uploadId], upload] of tableRange(store, uploadTable)) {
     updateUploadTotals(output.tables, uploadId, undefined, upload);
-    await output.passOn();
+    await output.writeIfFull();
   }
   output.tables.set(sumsFilledTable, [], { hasCounts: true, hasMetadata: true });
   await output.finish();
@@ -74,6 +74,7 @@ function add(sums: Map<number, SumsRecord>, id: number, change: Partial<SumsReco
   sums.set(id, addSums(sums.get(id) ?? noSums, change));
 }
 
+/** Adds the sums of each folder's direct children to that folder and to all its ancestors. */
 function sumsWithAllBelow(
   folders: ReadonlyMap<number, EntryRecord>,
   direct: ReadonlyMap<number, SumsRecord>,
@@ -84,6 +85,7 @@ function sumsWithAllBelow(
   return all;
 }
 
+/** Collects changed rows, and writes them to the store in bounded batches. */
 class BatchedOutput {
   readonly #store: KeyValueStore;
   #buffer: WriteBuffer;
@@ -97,8 +99,7 @@ class BatchedOutput {
     return tablesOf(this.#buffer);
   }
 
-  /** Writes the collected rows if there are enough. */
-  async passOn(): Promise<void> {
+  async writeIfFull(): Promise<void> {
     if (this.#buffer.rowCount() >= batchRowsMax) await this.finish();
   }
 

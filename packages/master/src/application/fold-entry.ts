@@ -1,4 +1,5 @@
 import type { CommittedEntry } from "@holdfast/raft";
+import type { Clock } from "@holdfast/runtime";
 import { evolveBatch } from "../domain/features.ts";
 import type { EventBatch } from "../domain/kernel/events.ts";
 import { progressTable, type ProgressRecord } from "../domain/kernel/state.ts";
@@ -20,6 +21,11 @@ const noProgress: ProgressRecord = {
 /** Returns the index and the state hash of the last entry that was applied to the tables. */
 export function readProgress(tables: TableReader): ProgressRecord {
   return tables.get(progressTable, []) ?? noProgress;
+}
+
+/** Returns the current leader time, which is never before that of the last batch in the tables. */
+export function leaderTimeMs(clock: Clock, tables: TableReader): number {
+  return Math.max(Math.floor(clock.wallMs()), readProgress(tables).atMs);
 }
 
 export interface FoldedEntry {

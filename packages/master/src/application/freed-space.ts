@@ -2,8 +2,7 @@ import type { Clock } from "@holdfast/runtime";
 import type { DomainEvent } from "../domain/kernel/events.ts";
 
 /**
- * Time from a deletion until nodes report the freed space: a step of the garbage controller, the trims, a heartbeat,
- * and a reserve.
+ * How long nodes may take to report freed space: a step of the garbage controller, the trims, a heartbeat and a margin.
  */
 const arrivalMs = 5000;
 

@@ -1,6 +1,6 @@
 import type { Clock } from "@holdfast/runtime";
 
-/** Speed while the log's time is ahead of the clock. */
+/** The speed of leader time while the log's time is ahead of the clock. */
 const slewPace = 0.5;
 
 /** The correct time, as far as it is known. */
@@ -22,7 +22,7 @@ export class LogClock implements Clock {
   /** The last returned or noted time, and the monotonic time of that moment. */
   #reading: { readonly wallMs: number; readonly monotonicMs: number };
 
-  /** `stampMs`: timestamp of the newest applied batch; 0 before the first. */
+  /** `stampMs` is the timestamp of the newest applied batch, which is stored as 0 before the first one. */
   constructor(machine: TimeSource, stampMs: number) {
     this.#machine = machine;
     this.#reading = { wallMs: stampMs, monotonicMs: machine.monotonicMs() };
@@ -30,20 +30,21 @@ export class LogClock implements Clock {
 
   /** Never goes back, not even after a change of leader. */
   wallMs(): number {
-    const isBelieved = this.#machine.isCompared !== false || this.#reading.wallMs === 0;
-    return Math.floor(isBelieved ? this.#goOn(this.#machine.wallMs()) : this.#goOn(0, 1));
+    const isClockTrusted = this.#machine.isCompared !== false || this.#reading.wallMs === 0;
+    return Math.floor(isClockTrusted ? this.#advance(this.#machine.wallMs()) : this.#advance(0, 1));
   }
 
   /** Call it with the timestamp of every applied batch or snapshot, on followers too. */
   note(stampMs: number): void {
-    this.#goOn(stampMs);
+    this.#advance(stampMs);
   }
 
   monotonicMs(): number {
     return this.#machine.monotonicMs();
   }
 
-  #goOn(atLeastMs: number, pace = slewPace): number {
+  /** Advances the time at the given pace, but at least to `atLeastMs`, and returns it. */
+  #advance(atLeastMs: number, pace = slewPace): number {
     const monotonicMs = this.#machine.monotonicMs();
     const slewedMs = this.#reading.wallMs + (monotonicMs - this.#reading.monotonicMs) * pace;
     const wallMs = Math.max(atLeastMs, slewedMs);

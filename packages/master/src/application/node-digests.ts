@@ -47,8 +47,7 @@ export class NodeDigests {
 
   /** Returns the expected digest of a node's bucket, or 0 if no replica is expected. Errors: those of the store. */
   digestOf(nodeId: number, bucket: number): number {
-    let digests = this.#byNode.get(nodeId);
-    if (digests === undefined) this.#byNode.set(nodeId, (digests = this.#read(nodeId)));
+    const digests = this.#byNode.get(nodeId) ?? this.#readNow(nodeId);
     return digests[bucket] ?? 0;
   }
 
@@ -72,11 +71,11 @@ export class NodeDigests {
     this.#loading.clear();
   }
 
-  #read(nodeId: number): Float64Array {
+  #readNow(nodeId: number): Float64Array {
     const tables = readerOf(this.#store);
-    return Float64Array.from(
-      { length: inventoryBucketCount },
-      (_, bucket) => tables.get(nodeBucketTable, [nodeId, bucket])?.digest ?? 0,
-    );
+    const digestAt = (bucket: number): number => tables.get(nodeBucketTable, [nodeId, bucket])?.digest ?? 0;
+    const digests = Float64Array.from({ length: inventoryBucketCount }, (_, bucket) => digestAt(bucket));
+    this.#byNode.set(nodeId, digests);
+    return digests;
   }
 }

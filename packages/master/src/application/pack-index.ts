@@ -5,18 +5,20 @@ import type { PackWithDeadBytes } from "../domain/files/content/in-place.ts";
 import { parseTableKey } from "../domain/store/tables.ts";
 import { tableRange } from "./table-range.ts";
 
-/** One reading of the chunk table, kept up to date by later changes. */
+/** The result of one scan of the chunk table, kept up to date by later changes. */
 interface Scan {
   readonly packs: Map<number, PackWithDeadBytes>;
-  /** Over all replicas. */
+  /** The dead bytes of all packs, counted for every replica. */
   deadBytes: number;
-  /** While the table is being read: chunks that changed meanwhile, whose rows in the reading are outdated. */
+  /**
+   * The chunks that changed during the scan, whose scanned rows are outdated. It is undefined once the scan has ended.
+   */
   changedIds: Set<number> | undefined;
 }
 
 /**
- * The packs that contain bytes of deleted files, in memory. The first question starts a reading of the chunk table in
- * the background, so only masters that have led pay for it. Until it ends, the answers are undefined.
+ * An in-memory index of the packs that contain bytes of deleted files. The first query starts a scan of the chunk table
+ * in the background, so only masters that have led pay for it. Until the scan ends, queries return undefined.
  */
 export class PackIndex {
   readonly #store: KeyValueStore;
@@ -26,14 +28,14 @@ export class PackIndex {
     this.#store = store;
   }
 
-  /** Unordered. Do not await while iterating. */
+  /** Returns the packs in no particular order. Do not await while iterating. */
   packs(): Iterable<PackWithDeadBytes> | undefined {
-    return this.#finishedScan()?.packs.values();
+    return this.#startOrGetScan()?.packs.values();
   }
 
   /** Dead bytes of all packs, over all replicas. */
   deadBytes(): number | undefined {
-    return this.#finishedScan()?.deadBytes;
+    return this.#startOrGetScan()?.deadBytes;
   }
 
   /** Call it with every batch of changes, in order, before or while the store takes it. */
@@ -48,12 +50,12 @@ export class PackIndex {
     }
   }
 
-  /** Drops everything and ends a reading. Call it when the state is replaced or the store closes. */
+  /** Drops the index and cancels a scan. Call it when the state is replaced or the store closes. */
   forget(): void {
     this.#scan = undefined;
   }
 
-  #finishedScan(): Scan | undefined {
+  #startOrGetScan(): Scan | undefined {
     if (this.#scan === undefined) {
       this.#scan = { packs: new Map(), deadBytes: 0, changedIds: new Set() };
       void this.#read(this.#scan);
@@ -61,7 +63,7 @@ export class PackIndex {
     return this.#scan.changedIds === undefined ? this.#scan : undefined;
   }
 
-  /** After an error of the store, the next question starts again. */
+  /** Scans the table. After an error of the store, which reports damage itself, the next query starts a new scan. */
   async #read(scan: Scan): Promise<void> {
     try {
       for await (const [[chunkId], row] of tableRange(this.#store, chunkTable)) {

@@ -18,14 +18,16 @@ import { requestInteger } from "../domain/kernel/request.ts";
 import { readerOf, type TableReader } from "../domain/store/tables.ts";
 import { tableRange } from "./table-range.ts";
 
-/** The extents that the next compaction should copy. */
+interface CompactionSources {
+  readonly rankPlaces: RankPlaces;
+  readonly planInPlace: (skippedPackIds: readonly number[]) => InPlacePlan;
+}
+
+/** Returns the extents that the next compaction should copy. */
 export function listSparsePacks(
   tables: TableReader,
   request: ListSparsePacksRequest,
-  {
-    rankPlaces,
-    planInPlace,
-  }: { readonly rankPlaces: RankPlaces; readonly planInPlace: (skippedPackIds: readonly number[]) => InPlacePlan },
+  { rankPlaces, planInPlace }: CompactionSources,
 ): ListSparsePacksResponse {
   const { packId, isLowOnSpace } = planInPlace(request.skippedPackIds.map(Number));
   const isInPlace = request.canUseReserve && packId !== undefined;
@@ -39,10 +41,10 @@ export function listSparsePacks(
   });
 }
 
-/** One call looks at so many damaged chunks. */
+/** The maximum number of damaged chunks that one call examines. */
 const damagedChunksMax = 500;
 
-/** The extents of the next pack that has only damaged replicas, with the nodes of these as their places. */
+/** Returns the extents of the next pack that has only damaged replicas, with the nodes of those replicas as places. */
 export async function findDamagedPack(
   store: KeyValueStore,
   request: FindDamagedPackRequest,

@@ -1,5 +1,5 @@
 import { crc32 } from "node:zlib";
-import { HoldfastError, isHoldfastError, must } from "@holdfast/base";
+import { HoldfastError, ignoreHoldfastError, ignoringKinds, isHoldfastError, must } from "@holdfast/base";
 import {
   replaceFile,
   Semaphore,
@@ -109,7 +109,7 @@ export class ProjectionsStore implements KeyValueStore {
       if (formatOf(store) !== pointer.format) await writeFormat(store, pointer.format);
       return new ProjectionsStore(place, pointer, store, onDamage);
     } catch (error) {
-      await store.close();
+      await store.close().catch(ignoreHoldfastError);
       throw error;
     }
   }
@@ -221,10 +221,8 @@ export class ProjectionsStore implements KeyValueStore {
 
   async #discard(id: symbol, other: KeyValueStore): Promise<void> {
     if (this.#replacementId !== id) return;
-    await this.#useInactive(id, () => clear(other)).catch((error: unknown) => {
-      // A newer replacement began, which deletes these rows itself.
-      if (!isHoldfastError(error, "precondition")) throw error;
-    });
+    // A `precondition` means that a newer replacement has begun, which deletes these rows itself.
+    await this.#useInactive(id, () => clear(other)).catch(ignoringKinds("precondition"));
   }
 
   /** Runs `work` with exclusive access to the inactive folder. Errors: `precondition` if the replacement was cancelled. */
@@ -255,7 +253,8 @@ async function openChecked(
     if (!isDigestRequired) requireSupportedLevel(readerOf(store), place.data);
     return await CheckedStore.open(store, { random: place.random, isDigestRequired, onDamage });
   } catch (error) {
-    await store.close();
+    // The first error decides whether the tables are rebuilt, so a failure to close must not replace it.
+    await store.close().catch(ignoreHoldfastError);
     throw error;
   }
 }
@@ -325,7 +324,7 @@ interface Pointer {
   readonly format: number;
 }
 
-/** Undefined if the file is missing or damaged. */
+/** Returns undefined if the pointer file is missing or damaged. Errors: `invalidArgument` for an unsupported format. */
 async function readPointer(place: ProjectionsPlace): Promise<Pointer | undefined> {
   const path = `${place.data}/${pointerName}`;
   if ((await place.disk.stat(path)) === undefined) return undefined;
@@ -352,6 +351,6 @@ function writePointer({ disk, data }: ProjectionsPlace, pointer: Pointer): Promi
 
 /** Data format 1 had no format in this file. Its form is still recognised, so that it is refused as too old. */
 function pointerText({ slot, format }: Pointer): string {
-  const said = format === 1 ? slot : `${slot} format ${format}`;
-  return `${said} ${crc32(said).toString(16).padStart(8, "0")}\n`;
+  const content = format === 1 ? slot : `${slot} format ${format}`;
+  return `${content} ${crc32(content).toString(16).padStart(8, "0")}\n`;
 }

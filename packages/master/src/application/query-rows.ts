@@ -2,7 +2,7 @@ import { progressTable } from "../domain/kernel/state.ts";
 import { decodingOnce } from "../domain/store/decoded-rows.ts";
 import { readerOf, tableKey, type ByteView, type TableReader } from "../domain/store/tables.ts";
 
-/** Counted as stored. Decoded, the rows take about five times as much. */
+/** The limit applies to the stored size. Decoded rows take about five times as much. */
 const keptBytesMax = 1024 * 1024;
 const rowOverheadBytes = 32;
 
@@ -16,7 +16,7 @@ export class QueryRows {
   #kept: { readonly progress: Uint8Array | undefined; readonly tables: TableReader } | undefined;
   #keptBytes = 0;
 
-  /** Rows are kept only for as long as the store returns the very same array for the row of its progress. */
+  /** The store must cache its rows: decoded rows are kept only while it returns the same array for the progress row. */
   constructor(store: ByteView) {
     this.#store = store;
   }

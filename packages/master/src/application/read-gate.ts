@@ -1,8 +1,10 @@
 import { HoldfastError } from "@holdfast/base";
-import type { RaftNode } from "@holdfast/raft";
+import type { LogIndex, RaftNode } from "@holdfast/raft";
+
+const holdingMessage = "This master is checking whether its data was rolled back. Try again shortly.";
 
 export interface ReadRequest {
-  /** 0 = linearizable. Otherwise this master may answer as soon as it has applied that index. */
+  /** The master may answer as soon as it has applied this index. As in requests, 0 asks for a linearizable read. */
   readonly atLeastIndex: number;
   readonly signal: AbortSignal;
 }
@@ -27,14 +29,10 @@ export class ReadGate {
   /** Resolves when the applied state is new enough. Errors: `notLeader`, `unavailable`, `deadline`, `cancelled`. */
   async pass(request: ReadRequest): Promise<void> {
     if (request.signal.aborted) throw givenUp();
-    if (this.isHolding())
-      throw new HoldfastError(
-        "notLeader",
-        "This master is checking whether its data was rolled back. Try again shortly.",
-      );
+    if (this.isHolding()) throw new HoldfastError("notLeader", holdingMessage);
     if (request.atLeastIndex > 0) {
       if (this.raft.status().appliedIndex >= request.atLeastIndex) return;
-      await this.raft.waitApplied(request.atLeastIndex as Parameters<RaftNode["waitApplied"]>[0], request.signal);
+      await this.raft.waitApplied(request.atLeastIndex as LogIndex, request.signal);
       return;
     }
     if (!this.raft.canReadLocally()) await untilAborted(this.round(), request.signal);
@@ -66,7 +64,7 @@ export class ReadGate {
   }
 }
 
-/** Other callers keep waiting for the round. */
+/** Waits for a round until the signal aborts. The round itself continues for the other callers. */
 function untilAborted(round: Promise<number>, signal: AbortSignal): Promise<number> {
   return new Promise((resolve, reject) => {
     const onAbort = (): void => reject(givenUp());

@@ -11,7 +11,7 @@ import type { DomainCommand } from "../domain/kernel/commands.ts";
  */
 export type RequestFingerprint = readonly number[];
 
-/** The fingerprint of what a command's `identify` says. */
+/** Computes the fingerprint from the values that the command's `identify` rule returns. */
 export function fingerprintOf(command: DomainCommand): RequestFingerprint {
   const identity = rulesOfCommand(command).identify(command);
   // The kind stands in for the content, so that no other command passes as the commit of a file.
@@ -27,12 +27,17 @@ export function isSameRequest(one: RequestFingerprint, other: RequestFingerprint
   });
 }
 
-/** Defaults at the end are left out, so that a value which a later release adds does not change the checksum. */
+/**
+ * Returns a checksum that is never 0. Trailing defaults are left out, so that a value added by a later release keeps
+ * it.
+ */
 function checksum(values: readonly unknown[]): number {
   return crc32(values.map(textOf).join("\0").replace(/\0+$/, "")) || 1;
 }
 
-/** Empty for a default value. Of an object, only the fields count that have another. */
+/**
+ * Returns a canonical text, which is empty for a default value. An object's fields with default values are left out.
+ */
 function textOf(value: unknown): string {
   if (value instanceof Uint8Array) return toHex(value);
   if (!value) return "";

@@ -6,8 +6,8 @@ import type { Random } from "@holdfast/runtime";
 const smallValueBytesMax = 64;
 
 /**
- * The checksum of a row, or with an undefined value that of its absence: 32 bits, never 0, the same on every master.
- * It is signed, like all numbers in this file, because V8 allocates for an integer of 2^31 or more.
+ * Returns the checksum of a row, or of its absence if the value is undefined. It has 32 bits, is never 0, and is the
+ * same on every master. Like all numbers in this file it is signed, because V8 allocates for integers from 2^31 on.
  * CRCs are linear, so they are mixed; otherwise equal damage to two rows could cancel out in a sum.
  */
 export function checksumOfRow(key: Uint8Array, value: Uint8Array | undefined): number {
@@ -23,11 +23,13 @@ function mix(input: number): number {
   return second ^ (second >>> 16);
 }
 
-/** Shards grow one by one, so that no step of growth holds up the event loop. A power of two. */
+/**
+ * The number of shards, which must be a power of two. They grow one at a time, so that growth never blocks for long.
+ */
 const shardCount = 1024;
-/** A slot: the two halves of the key's hash, and the row's checksum, which is 0 in a free slot. */
+/** A slot holds the two halves of the key's hash and the row's checksum, which is 0 in a free slot. */
 const slotWords = 3;
-/** Shared by all empty shards: it grows before anything is written to it. */
+/** All empty shards share this array. A shard grows before anything is written to it. */
 const noSlots = new Int32Array(slotWords);
 const loadMax = 0.85;
 const growth = 1.25;
@@ -41,7 +43,7 @@ const firstSlotCount = 32;
  */
 export class RowChecksums {
   readonly #seed: DataView;
-  /** Two for each byte of the longest key so far. */
+  /** The random factors of the hash, two for each byte of the longest key so far. */
   #factors = new Int32Array();
   readonly #shards = Array.from({ length: shardCount }, (): Int32Array => noSlots);
   readonly #counts = new Int32Array(shardCount);
@@ -53,7 +55,7 @@ export class RowChecksums {
     this.#seed = new DataView(random.bytes(8).slice().buffer);
   }
 
-  /** Undefined if there is no such row. */
+  /** Returns a row's checksum, or undefined if there is no such row. */
   get(key: Uint8Array): number | undefined {
     const slots = this.#hash(key);
     return slots[find(slots, this.#high, this.#low) + 2] || undefined;
@@ -64,7 +66,10 @@ export class RowChecksums {
     let slots = this.#hash(key);
     const shard = shardOf(this.#high);
     const count = this.#counts[shard] ?? 0;
-    if ((count + 1) * slotWords > loadMax * slots.length) slots = this.#shards[shard] = grown(slots);
+    if ((count + 1) * slotWords > loadMax * slots.length) {
+      slots = grown(slots);
+      this.#shards[shard] = slots;
+    }
     const at = find(slots, this.#high, this.#low);
     const before = slots[at + 2] || undefined;
     if (checksum !== undefined) {
@@ -76,7 +81,7 @@ export class RowChecksums {
     return before;
   }
 
-  /** Returns the key's shard. */
+  /** Stores the key's hash in `#high` and `#low`, which avoids an allocation, and returns the slots of its shard. */
   #hash(key: Uint8Array): Int32Array {
     if (this.#factors.length < 2 * key.length) {
       const seed = this.#seed;
@@ -102,6 +107,7 @@ function shardOf(high: number): number {
   return high & (shardCount - 1);
 }
 
+/** Returns the position at which the search for a hash begins. */
 function homeOf(slots: Int32Array, low: number): number {
   return ((low >>> 1) % (slots.length / slotWords)) * slotWords;
 }

@@ -1,10 +1,10 @@
 import { gunzipSync, gzipSync } from "node:zlib";
-import { HoldfastError, isHoldfastError } from "@holdfast/base";
+import { HoldfastError, ignoreHoldfastError, isHoldfastError } from "@holdfast/base";
 import type { StateSnapshot } from "@holdfast/raft";
 import type { Disk, DiskFile } from "@holdfast/runtime";
 
 const lengthBytes = 4;
-/** More than any piece takes; a larger length is damage. */
+/** No piece is this large, so a larger length means damage. */
 const recordBytesMax = 64 << 20;
 
 /**
@@ -37,7 +37,7 @@ export class SnapshotFile {
     return file;
   }
 
-  /** The last log entry that it contains; 0 = there is no file. */
+  /** The index of the last log entry that the file contains. Without a file it is 0, the index of the empty state. */
   get index(): number {
     return this.#index;
   }
@@ -63,7 +63,8 @@ export class SnapshotFile {
       await writeRecords(file, snapshot, pause).finally(() => file.close());
       await pause();
     } catch (error) {
-      await this.#disk.remove(unfinished);
+      // If the file can't be removed, the next write reuses it. The first error is the one to report.
+      await this.#disk.remove(unfinished).catch(ignoreHoldfastError);
       throw error;
     }
     await this.#disk.rename(unfinished, this.#path);
@@ -98,7 +99,7 @@ export class SnapshotFile {
   }
 }
 
-/** gzip ends with a CRC-32 and the length of its content, and compares both. */
+/** Decompresses a record. This also detects damage, because gzip verifies a CRC-32 and the length of its content. */
 function inflate(bytes: Uint8Array, damaged: (cause: unknown) => Error): Uint8Array {
   try {
     return new Uint8Array(gunzipSync(bytes));

@@ -1,7 +1,7 @@
 import { HoldfastError } from "@holdfast/base";
 import type { KeyValueChange } from "@holdfast/runtime";
 
-/** Key and value length. See docs/reference/formats/raft-snapshot.md. */
+/** A row's header holds the lengths of its key and value. See docs/reference/formats/raft-snapshot.md. */
 const rowHeaderBytes = 8;
 
 /** Serialises rows of a store in key order. */

@@ -25,6 +25,7 @@ export function nextStateHash(before: Uint8Array, index: number, changes: readon
   return new Uint8Array(hash("sha256", bytes, "buffer"));
 }
 
+/** Writes two numbers of 8 bytes each, and returns the position after them. */
 function writePair(bytes: Buffer, at: number, [first, second]: readonly [number, number]): number {
   bytes.writeUIntBE(0, at, 2);
   bytes.writeUIntBE(first, at + 2, 6);

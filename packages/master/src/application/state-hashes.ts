@@ -1,7 +1,7 @@
 /** Masters compare their state hashes at multiples of this index. */
 const comparedIndexes = 64;
 const hashesMax = 64;
-/** And the digests of their stored rows at multiples of this one, for which delayed writes are handed to the store. */
+/** Masters compare the digests of their stored rows at multiples of this index, which flushes delayed writes. */
 const comparedDigestIndexes = 1024;
 const digestsMax = 8;
 
@@ -12,8 +12,8 @@ export interface StateHashAt {
 }
 
 /**
- * State hashes, and digests of the stored rows, at the newest indexes that all masters compare. Kept in memory only; after a restart the list starts
- * empty.
+ * Keeps the state hashes and the digests of the stored rows at the newest indexes that all masters compare. They are
+ * kept in memory only, so the lists are empty after a restart.
  */
 export class StateHashes {
   #hashes: StateHashAt[] = [];
@@ -36,7 +36,7 @@ export class StateHashes {
     if (this.#hashes.length > hashesMax) this.#hashes.shift();
   }
 
-  /** In ascending order. */
+  /** Returns the state hashes in ascending order. */
   list(): readonly StateHashAt[] {
     return this.#hashes;
   }
@@ -52,7 +52,7 @@ export class StateHashes {
     this.#digests = [...this.#digests, { ...this.#readDigest(), index }].slice(-digestsMax);
   }
 
-  /** In ascending order. The last one is that of now, which is what masters at rest have in common. */
+  /** Returns the digests in ascending order. The last one is the current digest, which idle masters have in common. */
   listDigests(): readonly StateHashAt[] {
     return [...this.#digests, this.#readDigest()];
   }

@@ -13,7 +13,7 @@ export interface StateSnapshotsOptions {
   readonly store: KeyValueStore;
   /** Begins a new state beside the current one. */
   readonly replace: () => Promise<Replacement>;
-  /** Called in the moment in which readers see the new state. */
+  /** It is called at the moment when the new state becomes visible to readers. */
   readonly onSwap: (index: LogIndex) => void;
 }
 
@@ -37,7 +37,7 @@ async function openSnapshot(view: KeyValueSnapshot): Promise<StateSnapshot> {
 async function* piecesOf(view: KeyValueSnapshot, afterKey: Uint8Array): AsyncGenerator<SnapshotPiece> {
   const writer = new RowWriter();
   let lastKey: Uint8Array = afterKey;
-  for await (const [key, value] of view.range(afterKey.length === 0 ? {} : { start: behind(afterKey) })) {
+  for await (const [key, value] of view.range(afterKey.length === 0 ? {} : { start: keyAfter(afterKey) })) {
     writer.add(key, value);
     lastKey = key;
     if (writer.bytes >= pieceBytes) yield { data: writer.take(), lastKey };
@@ -46,7 +46,7 @@ async function* piecesOf(view: KeyValueSnapshot, afterKey: Uint8Array): AsyncGen
 }
 
 /** The smallest key after this one. */
-function behind(key: Uint8Array): Uint8Array {
+function keyAfter(key: Uint8Array): Uint8Array {
   const next = new Uint8Array(key.length + 1);
   next.set(key);
   return next;
@@ -68,10 +68,8 @@ class RowInstallation implements StateInstallation {
   async install(index: LogIndex): Promise<void> {
     const found = readProgress(readerOf(this.#replacement)).appliedIndex;
     if (found !== index) {
-      throw new HoldfastError(
-        "dataLoss",
-        `The snapshot of entry ${index} holds the state of entry ${found}. Nothing was changed.`,
-      );
+      const message = `The snapshot of entry ${index} holds the state of entry ${found}. Nothing was changed.`;
+      throw new HoldfastError("dataLoss", message);
     }
     await this.#replacement.activate(() => this.#onSwap(index));
   }

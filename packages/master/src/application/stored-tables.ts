@@ -10,7 +10,7 @@ export type StoredTablesOptions = ProjectionsPlace & { readonly clock: Clock; re
 
 /** Damage that a master found in its own folder. */
 export interface Damage {
-  /** Since 1970. */
+  /** The wall-clock time at which it was found. */
   readonly atMs: number;
   readonly reason: string;
 }
@@ -19,7 +19,7 @@ export interface Damage {
 export interface StoredTables {
   readonly projections: ProjectionsStore;
   readonly snapshotFile: SnapshotFile;
-  /** The last damage that was repaired, also by an earlier process. */
+  /** The last damage that was repaired, whether by this process or by an earlier one. */
   readonly repaired: Damage | undefined;
   /** Resolves when damage was found in the open tables. The master must stop then; its next start rebuilds them. */
   readonly damaged: Promise<Damage>;
@@ -47,7 +47,7 @@ export async function openStoredTables(options: StoredTablesOptions): Promise<St
   let damage = await readDamage(options, damagedName);
   if (damage === undefined) {
     try {
-      projections = await openSound(options, snapshotFile, onDamage);
+      projections = await openIntact(options, snapshotFile, onDamage);
     } catch (error) {
       if (!isHoldfastError(error, "dataLoss")) throw error;
       damage = await requestRebuild(options, error.message);
@@ -59,7 +59,9 @@ export async function openStoredTables(options: StoredTablesOptions): Promise<St
   return { projections, snapshotFile, repaired, damaged, settled: async () => noting };
 }
 
-/** Notes damage that is repaired in another way than by rebuilding, so that health tells of it. Errors: the disk's. */
+/**
+ * Records damage that was repaired without a rebuild, so that the health check reports it. Errors: those of the disk.
+ */
 export function noteRepair(
   options: Pick<StoredTablesOptions, "disk" | "data" | "clock">,
   reason: string,
@@ -67,7 +69,7 @@ export function noteRepair(
   return writeDamage(options, repairedName, { atMs: options.clock.wallMs(), reason });
 }
 
-async function openSound(
+async function openIntact(
   options: StoredTablesOptions,
   snapshotFile: SnapshotFile,
   onDamage: (reason: string) => void,
@@ -80,7 +82,10 @@ async function openSound(
   throw new HoldfastError("dataLoss", `the tables end at entry ${appliedIndex}, and had reached ${snapshotFile.index}`);
 }
 
-/** Never rejects. If the request can't be written, the next start has to find the damage again. */
+/**
+ * Records that the next start must rebuild the tables. It never rejects; if it fails, that start must find the damage
+ * again.
+ */
 async function requestRebuild(options: StoredTablesOptions, reason: string): Promise<Damage> {
   const damage = { atMs: options.clock.wallMs(), reason };
   options.logger.error("master.tables_damaged", { reason });

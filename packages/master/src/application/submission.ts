@@ -6,7 +6,10 @@ import type { RequestFingerprint } from "./request-fingerprint.ts";
 
 /** A request to change something, from a caller's command or a controller. */
 export interface Submission {
-  /** 1 to 64 of [0-9A-Za-z_-]; the same for every retry. Controllers have none, because they don't retry. */
+  /**
+   * It has 1 to 64 characters of [0-9A-Za-z_-], and is the same for every retry. Controllers do not retry and have
+   * none.
+   */
   readonly requestId?: string | undefined;
   /** Stored with the outcome. The same request id with another fingerprint is refused. */
   readonly fingerprint?: RequestFingerprint;

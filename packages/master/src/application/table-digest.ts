@@ -33,7 +33,7 @@ export class TableDigest {
     return digest;
   }
 
-  /** Notes that a row's checksum changed; undefined = there is no such row. */
+  /** Records that a row's checksum has changed. A checksum is undefined if the row does not exist. */
   change(key: Uint8Array, before: number | undefined, after: number | undefined): void {
     this.rowCount += Number(after !== undefined) - Number(before !== undefined);
     const difference = ((after ?? 0) >>> 0) - ((before ?? 0) >>> 0);
@@ -43,7 +43,9 @@ export class TableDigest {
     else this.#otherSum = wrap(this.#otherSum + difference);
   }
 
-  /** The sum for the rows that the state hash covers, which is equal on all masters at one log index; 6 bytes. */
+  /**
+   * Returns 6 bytes with the sum for the rows that the state hash covers. It is equal on all masters at one log index.
+   */
   sharedBytes(): Uint8Array {
     const bytes = Buffer.alloc(6);
     bytes.writeUIntBE(this.#sharedSum, 0, bytes.length);

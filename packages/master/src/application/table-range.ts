@@ -2,9 +2,9 @@ import type { KeyValueStore } from "@holdfast/runtime";
 import { parseTableKey, tableKey, type Table } from "../domain/store/tables.ts";
 
 export interface TableRange<K extends readonly unknown[]> {
-  /** The first parts of the key, which all returned rows share. Absent = the whole table. */
+  /** The first parts of the first key to return. By default, the whole table is returned. */
   readonly prefix?: Partial<K>;
-  /** The prefix of the last rows to return. Absent = same as `prefix`. */
+  /** The prefix of the last rows to return. It defaults to `prefix`, so that all rows share that prefix. */
   readonly through?: Partial<K>;
   readonly limit?: number;
 }
@@ -17,13 +17,9 @@ export async function* tableRange<K extends readonly unknown[], V>(
 ): AsyncGenerator<readonly [key: K, value: V], undefined, undefined> {
   const start = tableKey(table, range.prefix ?? ([] as unknown as Partial<K>));
   const { limit } = range;
-  for await (const [key, value] of store.range({
-    start,
-    end: afterPrefix(range.through === undefined ? start : tableKey(table, range.through)),
-    ...(limit === undefined ? {} : { limit }),
-  })) {
+  const end = afterPrefix(range.through === undefined ? start : tableKey(table, range.through));
+  for await (const [key, value] of store.range(limit === undefined ? { start, end } : { start, end, limit }))
     yield [parseTableKey(table, key), table.value.decode(value)];
-  }
 }
 
 /** The encoded rows whose keys begin with a prefix, in key order. */

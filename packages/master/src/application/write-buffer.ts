@@ -1,6 +1,7 @@
 import type { KeyValueChange } from "@holdfast/runtime";
 import type { ByteView, MutableByteView } from "../domain/store/tables.ts";
 
+/** One reusable array for each key length, so that `keyText` allocates only its result. */
 const codesByLength: number[][] = [];
 
 /** A key as a string for use in maps, with one character per byte. */
@@ -11,7 +12,9 @@ export function keyText(key: Uint8Array): string {
   return String.fromCharCode(...codes);
 }
 
-/** A change that may bring the `keyText` of its key. V8 finds a text that it has seen in a map much faster than an equal one. */
+/**
+ * A change that may carry the `keyText` of its key. V8 finds the same string in a map much faster than an equal one.
+ */
 export type RowChange = KeyValueChange & { readonly text?: string };
 
 /** A view on top of another one that looks rows up by text. The text of a key is computed once for all layers. */
@@ -48,7 +51,7 @@ export class WriteBuffer implements MutableByteView, LayeredView {
 
   set(key: Uint8Array, value: Uint8Array | undefined): void {
     const text = keyText(key);
-    this.put(text, { key, value, text });
+    this.rows.set(text, { key, value, text });
   }
 
   delete(key: Uint8Array): void {
@@ -60,7 +63,7 @@ export class WriteBuffer implements MutableByteView, LayeredView {
     return [...this.rows.values()];
   }
 
-  /** The same, with the keys as text. */
+  /** The same changes as `changes`, each with its key as text. */
   entries(): Iterable<readonly [text: string, change: KeyValueChange]> {
     return this.rows;
   }
@@ -73,13 +76,9 @@ export class WriteBuffer implements MutableByteView, LayeredView {
   /** Applies these changes to another view. */
   copyTo(target: MutableByteView): void {
     for (const [text, change] of this.rows) {
-      if (target instanceof WriteBuffer) target.put(text, change);
+      if (target instanceof WriteBuffer) target.rows.set(text, change);
       else if (change.value === undefined) target.delete(change.key);
       else target.set(change.key, change.value);
     }
-  }
-
-  private put(text: string, change: RowChange): void {
-    this.rows.set(text, change);
   }
 }

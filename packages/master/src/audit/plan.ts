@@ -1,4 +1,4 @@
-import { equalBytes } from "@holdfast/base";
+import { dayMs, equalBytes, minuteMs } from "@holdfast/base";
 import type { StateHashAt } from "../application/state-hashes.ts";
 
 /** Result of a comparison with the other masters. */
@@ -23,41 +23,37 @@ export function judge(
   mastersCount: number,
 ): Verdict {
   const majority = Math.floor(mastersCount / 2) + 1;
-  let [agreedIndex, disputedIndex] = [0, 0];
+  let agreedIndex = 0;
+  let disputedIndex = 0;
   for (const { index, stateHash } of own.toReversed()) {
-    const said = others.flatMap((hashes) => hashes.find((hash) => hash.index === index)?.stateHash ?? []);
-    const differing = said.filter((hash) => !equalBytes(hash, stateHash));
+    const reported = others.flatMap((hashes) => hashes.find((hash) => hash.index === index)?.stateHash ?? []);
+    const differing = reported.filter((hash) => !equalBytes(hash, stateHash));
     const isOutvoted = differing.some((one) => differing.filter((other) => equalBytes(one, other)).length >= majority);
     if (isOutvoted) return { kind: "diverged", index };
     if (differing.length > 0) disputedIndex = Math.max(disputedIndex, index);
-    if (1 + said.length - differing.length >= majority) agreedIndex = Math.max(agreedIndex, index);
+    if (1 + reported.length - differing.length >= majority) agreedIndex = Math.max(agreedIndex, index);
   }
   return disputedIndex > 0 ? { kind: "disputed", index: disputedIndex } : { kind: "equal", index: agreedIndex };
 }
 
 /** The input of `isSnapshotDue`. */
 export interface SnapshotSituation {
-  /** Of the snapshot file; 0 = there is none, which stands for the empty state. */
+  /** The log index of the snapshot file. Without a file it is 0, the index of the empty state. */
   readonly fileIndex: number;
   /** Entries up to here are no longer in the log. */
   readonly logStartIndex: number;
   readonly appliedIndex: number;
   readonly rowCount: number;
-  /** Raft's settings: the least and the most entries that its log keeps. */
+  /** The minimum and maximum number of entries that Raft keeps in its log. */
   readonly settings: { readonly retainedEntriesMin: number; readonly laggingEntriesMax: number };
 }
 
-/** Larger tables are written less often, so that a log entry pays for about this many rows. */
+/** Larger tables are written less often, so that snapshots cost about this many rows for each log entry. */
 const snapshotRowsPerEntry = 16;
 
-/** Whether to write the snapshot file: when the log does not reach back to it, or has grown long since. */
-export function isSnapshotDue({
-  fileIndex,
-  logStartIndex,
-  appliedIndex,
-  rowCount,
-  settings,
-}: SnapshotSituation): boolean {
+/** Whether to write the snapshot file, because the log no longer reaches back to it or has grown long since. */
+export function isSnapshotDue(situation: SnapshotSituation): boolean {
+  const { fileIndex, logStartIndex, appliedIndex, rowCount, settings } = situation;
   if (appliedIndex < logStartIndex) return false;
   const entriesMax = Math.max(
     settings.retainedEntriesMin,
@@ -66,7 +62,10 @@ export function isSnapshotDue({
   return fileIndex < logStartIndex || appliedIndex - fileIndex >= entriesMax;
 }
 
-/** The time between two scrubs: 5 ms a row, a thousand times what reading it takes; at most a day. */
-export function scrubIntervalMs(rowCount: number, intervalMsMin = 60_000): number {
-  return Math.min(Math.max(5 * rowCount, intervalMsMin), 86_400_000);
+/**
+ * Returns the time between two scrubs: 5 ms for each row, which is a thousand times as long as reading it takes, but at
+ * most a day.
+ */
+export function scrubIntervalMs(rowCount: number, intervalMsMin = minuteMs): number {
+  return Math.min(Math.max(5 * rowCount, intervalMsMin), dayMs);
 }

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { isHoldfastError } from "@holdfast/base";
+import { ignoreHoldfastError, isHoldfastError, minuteMs } from "@holdfast/base";
 import type { Gauge, Logger, Metrics } from "@holdfast/observability";
 import { QueryService } from "@holdfast/proto/master/v1/queries";
 import {
@@ -16,8 +16,8 @@ import type { StateHashAt, StateHashes } from "../application/state-hashes.ts";
 const auditIntervalMs = 5000;
 /** A master that takes longer is skipped until the next comparison. */
 const answerTimeoutMs = 2000;
-/** Minimum time between two log lines about the same dispute. */
-const disputeLoggedMs = 60_000;
+/** The minimum time between two log lines about a dispute. */
+const disputeLoggedMs = minuteMs;
 
 export interface StateAuditorOptions {
   readonly hashes: StateHashes;
@@ -34,9 +34,10 @@ export interface StateAuditorOptions {
 }
 
 /**
- * Compares this master's tables with those of the other masters after they have changed. Raft keeps the logs equal, but a bug,
- * a memory error or damage from before the tables had a digest could make the tables differ. A master that a majority contradicts hands leadership over and exits;
- * after the restart it gets a snapshot from the others. Without a majority the difference is only reported.
+ * Compares this master's tables with those of the other masters after they have changed. Raft keeps the logs equal, but
+ * a bug, a memory error or damage from before the tables had a digest could make the tables differ. A master that a
+ * majority contradicts hands over its leadership and exits; after the restart it gets a snapshot from the others.
+ * Without a majority, the difference is only reported.
  */
 export class StateAuditor {
   readonly #options: StateAuditorOptions;
@@ -73,7 +74,10 @@ export class StateAuditor {
     return this.#comparisons.stop();
   }
 
-  /** It is repeated until a majority has agreed on the tables as they are now. Returns when the next one is due. */
+  /**
+   * Compares once, and returns when the next comparison is due. It repeats until a majority agrees on the current
+   * tables.
+   */
   async #compare(): Promise<number> {
     const { raft, hashes } = this.#options;
     const { id, voters } = raft.status();
@@ -84,19 +88,12 @@ export class StateAuditor {
     }
     const addresses = voters.filter((voter) => voter !== id).map((voter) => raft.addressOf(voter));
     const others = await Promise.all(addresses.map((address) => this.#ask(address)));
-    const indexes = others.flatMap((answer) => fromWire(answer?.digests).at(-1)?.index ?? []);
-    this.#options.onMasterIndex?.(Math.max(0, ...indexes));
-    const ofChanges = judge(
-      hashes.list(),
-      others.map((answer) => fromWire(answer?.hashes)),
-      voters.length,
-    );
+    const otherHashes = others.map((answer) => fromWire(answer?.hashes));
+    const otherDigests = others.map((answer) => fromWire(answer?.digests));
+    this.#options.onMasterIndex?.(Math.max(0, ...otherDigests.map((list) => list.at(-1)?.index ?? 0)));
     const digests = hashes.listDigests();
-    const ofRows = judge(
-      digests,
-      others.map((answer) => fromWire(answer?.digests)),
-      voters.length,
-    );
+    const ofChanges = judge(hashes.list(), otherHashes, voters.length);
+    const ofRows = judge(digests, otherDigests, voters.length);
     await this.#act(ofChanges.kind === "diverged" || ofRows.kind === "equal" ? ofChanges : ofRows);
     const isAgreed = ofChanges.kind === "equal" && ofRows.kind === "equal" && ofRows.index === digests.at(-1)?.index;
     return isAgreed ? untilWoken : 0;
@@ -109,8 +106,7 @@ export class StateAuditor {
       return await client.getStateHashes(create(GetStateHashesRequestSchema), { timeoutMs: answerTimeoutMs });
     } catch (error) {
       // The master is down, or its version does not know this request. It is asked again later.
-      if (isHoldfastError(error)) return undefined;
-      throw error;
+      return ignoreHoldfastError(error);
     }
   }
 
@@ -138,14 +134,14 @@ export class StateAuditor {
       await this.#options.noteRepair(reason);
       if (raft.status().role === "leader") await raft.transferLeadership();
     } catch (error) {
-      // This master leaves all the same, and the others elect a leader then.
+      // This master must leave even if the handover fails. The others then elect a leader.
       if (!isHoldfastError(error)) throw error;
     }
     await raft.setAside(reason);
   }
 }
 
-/** An index that is out of range equals none of ours. */
+/** An index beyond the safe integers needs no check, because it cannot equal an index of this master. */
 function fromWire(hashes: readonly StateHash[] = []): readonly StateHashAt[] {
   return hashes.map(({ index, stateHash }) => ({ index: Number(index), stateHash }));
 }

@@ -1,4 +1,4 @@
-import { HoldfastError, isHoldfastError } from "@holdfast/base";
+import { HoldfastError, isHoldfastError, minuteMs } from "@holdfast/base";
 import type { Counter, Logger, Metrics } from "@holdfast/observability";
 import type { RaftNode, RaftSettings } from "@holdfast/raft";
 import { OnDemandWork, untilWoken, type Clock, type Timers } from "@holdfast/runtime";
@@ -6,10 +6,10 @@ import type { ProjectionsStateMachine } from "../application/state-machine.ts";
 import type { StoredTables } from "../application/stored-tables.ts";
 import { isSnapshotDue, scrubIntervalMs } from "./plan.ts";
 
-/** The pause after each step of some milliseconds, which leaves most of the time to requests. */
+/** The pause after each step of a few milliseconds, which leaves most of the time for requests. */
 const pauseMs = 20;
 const scrubStepRows = 2048;
-const snapshotRetryMs = 60_000;
+const snapshotRetryMs = minuteMs;
 
 export interface TableUpkeepOptions {
   readonly tables: StoredTables;
@@ -35,7 +35,7 @@ export class TableUpkeep {
   readonly #scrubs: Counter;
   #scrubbedAtMs: number;
   #snapshotFailedAtMs = Number.NEGATIVE_INFINITY;
-  /** The file is damaged, or of a state that another master's has replaced. */
+  /** The snapshot file is damaged, or holds a state that a snapshot from another master has replaced. */
   #isSnapshotUseless = false;
   #isStopped = false;
 
@@ -82,8 +82,12 @@ export class TableUpkeep {
   async #scrub(): Promise<void> {
     const { tables, clock, logger } = this.#options;
     this.#scrubbedAtMs = clock.monotonicMs();
+    // Reading a row or a piece verifies its checksum.
     let rowCount = 0;
-    for await (const _row of tables.projections.range({})) if (++rowCount % scrubStepRows === 0) await this.#pause();
+    for await (const _row of tables.projections.range({})) {
+      rowCount += 1;
+      if (rowCount % scrubStepRows === 0) await this.#pause();
+    }
     this.#scrubs.add();
     try {
       for await (const _piece of tables.snapshotFile.pieces()) await this.#pause();
@@ -94,7 +98,7 @@ export class TableUpkeep {
     }
   }
 
-  /** Returns when to look again if the tables stay as they are, in ms. */
+  /** Writes the snapshot file if it is due. Returns when to check again if the tables do not change, in ms. */
   async #renewSnapshot(): Promise<number> {
     const { tables, stateMachine, raft, raftSettings, clock, isDiskLow } = this.#options;
     const { snapshotFile, projections } = tables;
@@ -118,7 +122,7 @@ export class TableUpkeep {
       await this.#writeSnapshot();
       return untilWoken;
     } catch (error) {
-      // A log that can't be shortened would fill the disk. The other masters and the backups are still there.
+      // The log is released, because it would otherwise fill the disk. The other masters and the backups remain.
       stateMachine.keepLogAfter(undefined);
       this.#snapshotFailedAtMs = clock.monotonicMs();
       throw error;

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { isHoldfastError } from "@holdfast/base";
+import { ignoreHoldfastError } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { QueryService } from "@holdfast/proto/master/v1/queries";
 import { GetMasterStatusRequestSchema } from "@holdfast/proto/master/v1/status";
@@ -27,23 +27,23 @@ export interface ClockComparisonOptions {
   readonly logger: Logger;
 }
 
-/** What another master said of itself. */
+/** The status and the clock reading that another master reported. */
 interface Answer {
   readonly id: number;
   readonly master: Master | undefined;
   /**
-   * How far its clock is ahead of the monotonic one here, because this machine's may be set while others still answer.
-   * Undefined if its version is too old to tell.
+   * How far its clock is ahead of this machine's monotonic clock. The wall clock is no suitable reference, because it
+   * may be set while answers are outstanding. Undefined if the master is too old to report its time.
    */
   readonly baseMs: number | undefined;
 }
 
-/** While a majority agrees with this clock. Clocks drift slowly, and a master whose clock is set compares at once. */
+/** The interval while a majority agrees with this clock. Clocks drift slowly, and a jump triggers a comparison. */
 const agreedIntervalMs = 30_000;
-const doubtIntervalMs = 1000;
-/** Short until most masters have answered once, so that a new leader knows the time when it is elected. */
+const disagreedIntervalMs = 1000;
+/** The interval until a majority has answered once. It is short so that the first leader knows the time. */
 const firstIntervalMs = 100;
-/** The system tells nobody when its clock is set. */
+/** The operating system does not announce that its clock was set, so the clock is polled. */
 const jumpCheckMs = 1000;
 const answerTimeoutMs = 1000;
 
@@ -55,19 +55,19 @@ export class ClockComparison {
   readonly #options: ClockComparisonOptions;
   readonly #comparisons: OnDemandWork;
   #jumpCheck: Timer | undefined;
-  /** By master id: how far its clock is ahead of the correct time. */
+  /** How far each master's clock is ahead of the correct time, by master id. */
   #aheadMs: ReadonlyMap<number, number> = new Map();
   /** Whether the last comparison found a majority, and this clock in it. */
   #isAgreed = false;
   #comparedAtMs = Number.NEGATIVE_INFINITY;
-  #warning = "";
+  #warning: string | undefined;
 
   constructor(options: ClockComparisonOptions) {
     this.#options = options;
     const { timers, machine, clusterClock, peers } = options;
     const dueInMs = (): number => {
       if (!clusterClock.isCompared) return 0;
-      return this.#comparedAtMs + (this.#isAgreed ? agreedIntervalMs : doubtIntervalMs) - machine.monotonicMs();
+      return this.#comparedAtMs + (this.#isAgreed ? agreedIntervalMs : disagreedIntervalMs) - machine.monotonicMs();
     };
     this.#comparisons = new OnDemandWork({ timers, clock: machine, intervalMs: firstIntervalMs }, async () => {
       if (dueInMs() <= 0) await this.askMasters(peers(), answerTimeoutMs);
@@ -85,16 +85,13 @@ export class ClockComparison {
     });
   }
 
-  /** Resolves when no comparison of its own is running. */
+  /** Stops the periodic comparisons, and resolves when the current one has finished. */
   stop(): Promise<void> {
     this.#jumpCheck?.cancel();
     return this.#comparisons.stop();
   }
 
-  /**
-   * How far a master's clock was ahead of the correct time at the last comparison. 0 if the difference is small or
-   * unknown.
-   */
+  /** Returns how far a master's clock was ahead of the correct time at the last comparison, or 0 if that is unknown. */
   aheadMs(masterId: number): number {
     return this.#aheadMs.get(masterId) ?? 0;
   }
@@ -104,41 +101,41 @@ export class ClockComparison {
     const askedAtMs = this.#options.machine.monotonicMs();
     const answers = (await Promise.all(asked.map((peer) => this.#ask(peer, timeoutMs)))).flatMap((one) => one ?? []);
     this.#comparedAtMs = askedAtMs;
-    this.#isAgreed = this.#compare(answers) === 0;
+    this.#isAgreed = this.#applyAnswers(answers) === 0;
     if (!this.#isAgreed) this.#comparisons.wake();
     return new Map(answers.map(({ id, master }) => [id, master]));
   }
 
-  /** Returns how far the correct time is ahead of this clock; undefined without a majority. */
-  #compare(answers: readonly Answer[]): number | undefined {
+  /** Corrects the cluster clock. Returns how far the correct time is ahead of this machine's, if a majority agrees. */
+  #applyAnswers(answers: readonly Answer[]): number | undefined {
     const { self, machine, clusterClock } = this.#options;
     const peers = this.#options.peers();
     const ownBaseMs = machine.wallMs() - machine.monotonicMs();
     const known = answers
       .filter(({ id }) => peers.some((peer) => peer.id === id))
       .map(({ id, baseMs = ownBaseMs }) => ({ id, offsetMs: baseMs - ownBaseMs }));
-    const rightMs = agreedOffsetMs(
+    const correctionMs = agreedOffsetMs(
       known.map(({ offsetMs }) => offsetMs),
       peers.length + 1,
     );
-    if (rightMs === undefined) {
-      if (known.length > 0) this.#tell("the masters' clocks differ, and no majority says which is right");
+    if (correctionMs === undefined) {
+      if (known.length > 0) this.#logIfChanged("the masters' clocks differ, and no majority says which is right");
       return undefined;
     }
-    clusterClock.set(rightMs);
+    clusterClock.set(correctionMs);
     const all = [{ id: self, offsetMs: 0 }, ...known];
-    this.#aheadMs = new Map(all.map(({ id, offsetMs }) => [id, Math.round(offsetMs - rightMs)]));
-    this.#tell(clockWarning(-rightMs));
-    return rightMs;
+    this.#aheadMs = new Map(all.map(({ id, offsetMs }) => [id, Math.round(offsetMs - correctionMs)]));
+    this.#logIfChanged(clockWarning(-correctionMs));
+    return correctionMs;
   }
 
-  #tell(warning: string): void {
-    if (warning !== "" && warning !== this.#warning)
+  #logIfChanged(warning: string | undefined): void {
+    if (warning !== undefined && warning !== this.#warning)
       this.#options.logger.error("master.clock_wrong", { message: `Set this machine's clock right: ${warning}.` });
     this.#warning = warning;
   }
 
-  /** Undefined if it does not answer. */
+  /** Returns undefined if the master does not answer. */
   async #ask({ id, address }: Peer, timeoutMs: number): Promise<Answer | undefined> {
     const { network, machine } = this.#options;
     const askedMs = machine.monotonicMs();
@@ -149,8 +146,7 @@ export class ClockComparison {
       const baseMs = Number(clockMs) - (askedMs + machine.monotonicMs()) / 2;
       return { id, master, baseMs: clockMs === 0n ? undefined : baseMs };
     } catch (error) {
-      if (isHoldfastError(error)) return undefined;
-      throw error;
+      return ignoreHoldfastError(error);
     }
   }
 }

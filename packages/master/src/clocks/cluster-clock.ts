@@ -1,6 +1,6 @@
 import type { Clock } from "@holdfast/runtime";
 
-/** A clock that is off by this much against the monotonic one was set. */
+/** A wall clock that has moved this far relative to the monotonic clock is considered to have been set. */
 export const jumpMsMin = 250;
 
 /**
@@ -34,12 +34,12 @@ export class ClusterClock implements Clock {
     return this.#machine.monotonicMs();
   }
 
-  /** Calls back after the first comparison and whenever this clock has jumped: timers for its times are wrong then. */
+  /** Calls the listener after the first comparison and after every jump, which invalidates timers set by this clock. */
   onJump(listener: () => void): void {
     this.#listeners.push(listener);
   }
 
-  /** `offsetMs`: how far the correct time is ahead of this machine's clock. */
+  /** Corrects this clock. `offsetMs` is how far the correct time is ahead of this machine's clock. */
   set(offsetMs: number): void {
     const wallMs = this.#machine.wallMs() + offsetMs;
     this.#correctedMs += wallMs - this.wallMs();

@@ -15,6 +15,10 @@ describe("agreedOffsetMs", () => {
     expect(agreedOffsetMs([5000, 5100, 5200, -dayMs], 5)).toBe(5100);
   });
 
+  it("takes the median of a majority that includes this machine's clock at its edge", () => {
+    expect(agreedOffsetMs([-3400, -1500], 5)).toBe(-1500);
+  });
+
   it("is unknown without a majority", () => {
     expect(agreedOffsetMs([], 3)).toBeUndefined();
     expect(agreedOffsetMs([dayMs], 3)).toBeUndefined();
@@ -22,7 +26,7 @@ describe("agreedOffsetMs", () => {
   });
 
   it("a warning appears only when a clock is off by more than a few seconds", () => {
-    expect([0, 4999, -4000].map(clockWarning)).toEqual(["", "", ""]);
+    expect([0, 4999, -4000].map(clockWarning)).toEqual([undefined, undefined, undefined]);
     expect([5000, -61_000, 3_500_000, dayMs - 300, -2.2 * dayMs].map(clockWarning)).toEqual([
       "its clock is 5 seconds ahead",
       "its clock is 1 minute behind",

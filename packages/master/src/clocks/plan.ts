@@ -3,25 +3,27 @@ import { spanText } from "@holdfast/base";
 /** Clocks that differ by less count as equal, because the duration of the call makes the comparison inexact. */
 export const clockToleranceMs = 2000;
 
-/** From this difference on the status shows a warning. */
-const tellingMs = 5000;
+/** The status shows a warning for a clock that is off by at least this much. */
+const warningThresholdMs = 5000;
 
 /**
- * How far the correct time is ahead of this machine's clock, according to a majority of the masters' clocks. 0 if this
- * clock belongs to the majority. Undefined if there is no majority.
+ * Returns how far the correct time is ahead of this machine's clock, according to a majority of the masters' clocks.
+ * `othersMs` are the offsets of the other clocks from this one. The result is 0 if a majority is close to this clock,
+ * the median of the majority otherwise, and undefined if there is no majority.
  */
 export function agreedOffsetMs(othersMs: readonly number[], mastersCount: number): number | undefined {
+  // This machine's clock comes first, so that it is preferred as the center of the majority.
   const all = [0, ...othersMs.toSorted((left, right) => left - right)];
   const near = (center: number): readonly number[] => all.filter((ms) => Math.abs(ms - center) <= clockToleranceMs);
   const center = all.find((ms) => 2 * near(ms).length > mastersCount);
   if (center === undefined || center === 0) return center;
-  const agreeing = near(center);
+  const agreeing = near(center).toSorted((left, right) => left - right);
   return agreeing[Math.floor(agreeing.length / 2)];
 }
 
-/** A warning about a clock that is this far ahead of the correct time; empty for small differences. */
-export function clockWarning(aheadMs: number): string {
+/** Describes a clock that is `aheadMs` ahead of the correct time. Returns undefined if the difference is small. */
+export function clockWarning(aheadMs: number): string | undefined {
   const offMs = Math.abs(aheadMs);
-  if (offMs < tellingMs) return "";
+  if (offMs < warningThresholdMs) return undefined;
   return `its clock is ${spanText(offMs)} ${aheadMs > 0 ? "ahead" : "behind"}`;
 }

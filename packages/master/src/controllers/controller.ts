@@ -1,16 +1,20 @@
-import { isHoldfastError } from "@holdfast/base";
+import { isHoldfastError, minuteMs, ok } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { OnDemandWork, type Clock, type Timers } from "@holdfast/runtime";
+import type { SubmitResult, Submitter } from "../application/submission.ts";
+import type { DecideContext } from "../domain/kernel/decision.ts";
+import type { DomainEvent } from "../domain/kernel/events.ts";
+import type { TableReader } from "../domain/store/tables.ts";
 
 /**
- * A background task of the leader. Each step looks at the state, plans, and submits changes. A step runs when the tables
- * have changed, when leader time has jumped, or when the step before said so (ADR 56).
+ * A background task of the leader. Each step reads the state, plans, and submits changes. A step runs when the tables
+ * have changed, when leader time has jumped, or at the time that the previous step asked for (ADR 56).
  */
 export interface Controller {
   readonly name: string;
-  /** The least pause between two steps, and the longest time until a change is noticed. */
+  /** The minimum pause between two steps, which is also the longest time until a change is noticed. */
   readonly intervalMs: number;
-  /** Whether it also depends on what the leader knows besides the tables: nodes' reports, the progress of repair. */
+  /** Whether a step also depends on state outside the tables, such as node reports or the progress of repair. */
   readonly usesObservations?: boolean;
   /**
    * Runs one step. The submitted changes are checked again when they are decided, so a step may use outdated state.
@@ -20,11 +24,23 @@ export interface Controller {
   readonly step: (isLeading: () => boolean) => Promise<number>;
 }
 
+/** Submits the events that `decide` computes, in the name of a controller. Errors: see `Submitter.submit`. */
+export function submitEvents(
+  submitter: Submitter,
+  controllerName: string,
+  decide: (tables: TableReader, context: DecideContext) => readonly DomainEvent[],
+): Promise<SubmitResult> {
+  return submitter.submit({
+    actor: `controller:${controllerName}`,
+    decide: (tables, context) => ok({ events: decide(tables, context), outcome: {} }),
+  });
+}
+
 /** A bug in a step that keeps no state of its own, so that the master can continue without it. */
 export class StatelessStepError extends Error {}
 
 /** How long a controller waits after a `StatelessStepError`, unless the tables change. */
-const afterBugMs = 60_000;
+const afterBugMs = minuteMs;
 
 export interface ControllerRunnerOptions {
   readonly controllers: readonly Controller[];
@@ -86,8 +102,9 @@ export class ControllerRunner {
   }
 
   /**
-   * After a refusal (not leader any more, too busy) the step is repeated. Other errors are bugs and end the process, unless
-   * they follow from the tables alone: those would end every leader in turn.
+   * Repeats a step that was refused, for example because the master is too busy. Any other error is a bug and ends the
+   * process. `StatelessStepError` is the exception: it follows from the tables alone, so it would end every leader in
+   * turn.
    */
   async #step(controller: Controller, isLeading: () => boolean): Promise<number> {
     try {

@@ -39,13 +39,13 @@ export interface ControllersOptions
   readonly timers: Timers;
   readonly logger: Logger;
   readonly metrics: Metrics;
-  /** Where draining and balancing leave their numbers. */
+  /** Receives the progress of draining and balancing. */
   readonly fleetProgress: FleetProgress;
 }
 
-/** Everything that the leader does on its own. */
+/** Creates the leader's background tasks. */
 export function createControllers(options: ControllersOptions): readonly Controller[] {
-  // The pauses of the step controllers stay as they are at the start; they only say how soon work is noticed.
+  // The step controllers keep the intervals of the initial preset, which only determine how soon work is noticed.
   const preset = options.preset();
   const { store, copySets, submitter, observer, clock, timers, logger, metrics } = options;
   const steps = { store, submitter: createRestingSubmitter({ submitter, clock, timers }), clock };
@@ -76,7 +76,7 @@ export function createControllers(options: ControllersOptions): readonly Control
   ];
 }
 
-/** The first event of the log, by whoever leads first; afterwards it does nothing. */
+/** Writes the first event of the log, which initialises the cluster. It does nothing once that event exists. */
 function createInitialiser({ config, store, submitter, logger }: ControllersOptions): Controller {
   return {
     name: "setup",

@@ -2,16 +2,16 @@ import type { BalanceStatus } from "@holdfast/proto/fleet/v1/fleet";
 
 /** Progress of one node's drain. */
 export interface DrainNumbers {
-  /** An estimate; 0 = unknown or done. */
+  /** The estimated remaining time. As in the status message, 0 means that it is unknown or that the drain is done. */
   readonly remainingMs: number;
-  /** Messages for people; empty when nothing is blocked. */
+  /** Explanations for administrators of why replicas cannot leave the node. */
   readonly blockedReasons: readonly string[];
 }
 
 /** Progress of balancing. Whether it is paused is stored in the tables. */
 export type BalanceNumbers = Omit<BalanceStatus, "$typeName" | "$unknown" | "isPaused">;
 
-const nothing: BalanceNumbers = {
+const noBalancing: BalanceNumbers = {
   plannedMoves: 0n,
   activeMoves: 0n,
   doneMoves: 0n,
@@ -23,7 +23,7 @@ const nothing: BalanceNumbers = {
 
 /** The latest progress of draining and balancing, for the status. Only the leader's is up to date. */
 export class FleetProgress {
-  #balance = nothing;
+  #balance = noBalancing;
   #drains: ReadonlyMap<number, DrainNumbers> = new Map();
 
   drain(nodeId: number): DrainNumbers | undefined {
@@ -44,7 +44,7 @@ export class FleetProgress {
 
   /** Call it when leadership begins. */
   reset(): void {
-    this.#balance = nothing;
+    this.#balance = noBalancing;
     this.#drains = new Map();
   }
 }

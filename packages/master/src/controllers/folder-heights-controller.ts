@@ -1,10 +1,9 @@
-import { ok } from "@holdfast/base";
 import { untilWoken } from "@holdfast/runtime";
 import { tableRange } from "../application/table-range.ts";
 import { entryKind, entryTable } from "../domain/files/tree/entries.ts";
 import { unmeasuredIds } from "../domain/files/tree/heights.ts";
 import { readerOf } from "../domain/store/tables.ts";
-import type { Controller } from "./controller.ts";
+import { submitEvents, type Controller } from "./controller.ts";
 import type { StepControllerOptions } from "./step-controller.ts";
 
 /** One batch covers at most this many entries, and this many folders among them. */
@@ -25,16 +24,14 @@ export function createFolderHeightsController({
         const ids = unmeasuredIds(readerOf(store));
         if (ids === undefined) return untilWoken;
         const event = { kind: "foldersMeasured", ...(await nextFolders(store, ids)) } as const;
-        await submitter.submit({
-          actor: "controller:folder-heights",
-          decide: () => ok({ events: [event], outcome: {} }),
-        });
+        await submitEvents(submitter, "folder-heights", () => [event]);
       }
       return 0;
     },
   };
 }
 
+/** Returns the folders of the next batch, and the last entry id that the batch covers. */
 async function nextFolders(
   store: StepControllerOptions["store"],
   { firstId, lastId }: { readonly firstId: number; readonly lastId: number },
@@ -44,7 +41,8 @@ async function nextFolders(
   let entryCount = 0;
   for await (const [[entryId], { kind }] of tableRange(store, entryTable, range)) {
     if (kind === entryKind.folder) folderIds.push(entryId);
-    if (++entryCount === batchEntriesMax || folderIds.length === batchFoldersMax)
+    entryCount += 1;
+    if (entryCount === batchEntriesMax || folderIds.length === batchFoldersMax)
       return { folderIds, throughId: entryId };
   }
   return { folderIds, throughId: lastId };

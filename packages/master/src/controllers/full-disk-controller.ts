@@ -6,14 +6,14 @@ import type { Controller } from "./controller.ts";
 
 export interface FullDiskControllerOptions {
   readonly raft: Pick<RaftNode, "status" | "transferLeadership">;
-  /** Asks all masters. */
+  /** Asks all masters for their status. */
   readonly masters: () => Promise<readonly Master[]>;
   /** Whether this master's disk is nearly full. */
   readonly isDiskLow: () => boolean;
   readonly logger: Logger;
 }
 
-/** A leader whose disk is nearly full refuses uploads for the whole cluster. So it hands over to a voter that has room. */
+/** Transfers leadership to a voter with free space, because a leader with a nearly full disk refuses all uploads. */
 export function createFullDiskController({ raft, masters, isDiskLow, logger }: FullDiskControllerOptions): Controller {
   return {
     name: "full disk",
@@ -22,15 +22,12 @@ export function createFullDiskController({ raft, masters, isDiskLow, logger }: F
       if (!isDiskLow()) return untilWoken;
       const all = await masters();
       const { id, voters } = raft.status();
-      const ownDisk = all.find(({ masterId }) => masterId === id)?.fileSystemId ?? "";
-      // A master on the same disk may not have noticed yet.
-      const successor = all.find(
-        ({ masterId, hasDiskRoom, fileSystemId }) =>
-          hasDiskRoom &&
-          masterId !== id &&
-          voters.includes(masterId as PeerId) &&
-          (ownDisk === "" || fileSystemId !== ownDisk),
-      );
+      const ownDisk = all.find(({ masterId }) => masterId === id)?.fileSystemId;
+      // A master on the same disk may not have noticed yet that it is full. An unknown disk has an empty id.
+      const sharesDisk = ({ fileSystemId }: Master): boolean => fileSystemId !== "" && fileSystemId === ownDisk;
+      const successor = all
+        .filter(({ masterId }) => masterId !== id && voters.includes(masterId as PeerId))
+        .find((master) => master.hasDiskRoom && !sharesDisk(master));
       if (successor === undefined) return 0;
       logger.warn("master.handing_over", { reason: "disk nearly full", to: successor.masterId });
       await raft.transferLeadership(successor.masterId as PeerId);

@@ -17,24 +17,11 @@ export interface GaugesOptions {
 
 /** Updates the gauges of nodes and chunks at the leader. Other masters keep their last values. */
 export function createGauges({ store, copySets, observer, metrics }: GaugesOptions): Controller {
-  const nodes = (liveness: string) =>
-    metrics.gauge({
-      name: "holdfast_master_nodes",
-      help: "Nodes by liveness, at the leader",
-      labels: { liveness },
-    });
-  const chunks = (state: string) =>
-    metrics.gauge({
-      name: "holdfast_master_chunks",
-      help: "Held chunks by state, at the leader",
-      labels: { state },
-    });
-  const drills = (kind: string) =>
-    metrics.gauge({
-      name: "holdfast_master_drills",
-      help: "Failure drills that run, by kind, at the leader",
-      labels: { kind },
-    });
+  const gaugeBy = (label: string, name: string, help: string) => (value: string) =>
+    metrics.gauge({ name, help, labels: { [label]: value } });
+  const nodes = gaugeBy("liveness", "holdfast_master_nodes", "Nodes by liveness, at the leader");
+  const chunks = gaugeBy("state", "holdfast_master_chunks", "Held chunks by state, at the leader");
+  const drills = gaugeBy("kind", "holdfast_master_drills", "Failure drills that run, by kind, at the leader");
   const withWarning = metrics.gauge({
     name: "holdfast_master_nodes_cautioned",
     help: "Slow or flapping nodes that get new replicas last, at the leader",
@@ -50,7 +37,7 @@ export function createGauges({ store, copySets, observer, metrics }: GaugesOptio
       for (const [liveness, count] of Object.entries(counts)) nodes(liveness).set(count);
       for (const [kind, count] of drillCounts(tables)) drills(kind).set(count);
       withWarning.set(listNodes(tables).filter((row) => observer.warningOf(row.nodeId) !== undefined).length);
-      const { $typeName: _, ...health } = await countChunks(copySets, tables);
+      const health = await countChunks(copySets, tables);
       for (const [state, count] of Object.entries(health))
         if (typeof count === "bigint") chunks(state).set(Number(count));
       return untilWoken;
@@ -58,6 +45,7 @@ export function createGauges({ store, copySets, observer, metrics }: GaugesOptio
   };
 }
 
+/** Counts the running drills by kind. Every kind is included, so that its gauge returns to 0. */
 function drillCounts(tables: TableReader): ReadonlyMap<string, number> {
   const counts = new Map(["stop", "partition", "slow", "corrupt"].map((kind) => [kind, 0]));
   for (const { drillKind } of listDrills(tables)) counts.set(drillKind, (counts.get(drillKind) ?? 0) + 1);

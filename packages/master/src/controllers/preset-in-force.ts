@@ -1,4 +1,4 @@
-import { splitAddress, trashRetentionMsByPreset, type PresetChoice, type PresetName } from "@holdfast/base";
+import { secondMs, splitAddress, trashRetentionMsByPreset, type PresetChoice, type PresetName } from "@holdfast/base";
 import { listNodes } from "../domain/cluster/nodes/tables.ts";
 import { readTuning, type Tuning } from "../domain/cluster/nodes/tuning.ts";
 import { listMachines, machineOfNode } from "../domain/cluster/machines/state.ts";
@@ -7,7 +7,7 @@ import type { TableReader } from "../domain/store/tables.ts";
 import { changePreset, type PresetValues } from "./preset-settings.ts";
 import { presets, type Preset } from "./presets.ts";
 
-/** What a master's settings say about times and rates. */
+/** The settings of a master that select and adjust its preset. */
 export interface PresetConfig {
   readonly preset: PresetChoice;
   /** The settings that override single numbers of whichever preset is in force. */
@@ -16,19 +16,20 @@ export interface PresetConfig {
   readonly presetChanges?: Partial<Preset>;
 }
 
-/** The times and rates that count now. */
+/** The times and rates that currently apply. */
 export interface PresetInForce extends Preset {
   readonly name: PresetName;
-  /** Otherwise it follows from the number of machines. */
+  /** Whether an administrator chose the preset. If not, it follows from the number of machines. */
   readonly isChosen: boolean;
   readonly trashRetentionMs: number;
-  /** What would hold if administrators had set nothing. */
+  /** The values that would apply without the tuning that administrators have stored in the log. */
   readonly untuned: Tuning;
 }
 
 /**
- * The preset that an administrator chose. Without one, the quick times of `demo` last only while the cluster is one
- * machine: with several, every reboot would start copying. What administrators have set in the log comes first.
+ * Returns the preset that an administrator chose. Without a choice, the short times of `demo` apply only while the
+ * cluster is one machine, because with several machines every reboot would start a repair. Tuning that is stored in the
+ * log overrides the preset; a stored 0 means that the value is not set.
  */
 export function presetInForce(config: PresetConfig, tables: TableReader): PresetInForce {
   const { preset: choice, presetValues, presetChanges } = config;
@@ -60,14 +61,15 @@ export function presetInForce(config: PresetConfig, tables: TableReader): Preset
 }
 
 /**
- * How long a copy can wait at its target because administrators have lowered a rate; 0 if they have not. A node has one
- * queue for repair and balance, and copying may be giving way to readers.
+ * Returns how long a copy can be queued at its target because administrators have lowered a rate, or 0 if they have
+ * not. It assumes the worst case: the node's single queue for repair and balancing is full, and copying is throttled in
+ * favour of readers.
  */
 function slowQueueMs({ repair, balance, yield: { shareMin } }: Preset, tuning: Tuning, tables: TableReader): number {
   const queueMs = (chunkCount: number, tunedRate: number, presetRate: number): number => {
     if (tunedRate === 0 || tunedRate >= presetRate) return 0;
     const bytes = chunkCount * (tables.get(clusterTable, [])?.chunkSizeBytes ?? 0);
-    return Math.ceil((1000 * bytes) / (tunedRate * shareMin));
+    return Math.ceil((secondMs * bytes) / (tunedRate * shareMin));
   };
   return (
     queueMs(repair.inPerTargetMax * repair.commandsPerPullMax, tuning.repairBytesPerSecond, repair.bytesPerSecondMax) +
@@ -75,7 +77,7 @@ function slowQueueMs({ repair, balance, yield: { shareMin } }: Preset, tuning: T
   );
 }
 
-/** The host of a node that was started by hand counts as a machine. */
+/** Chooses the preset by the number of machines. The host of a manually started node counts as a machine. */
 function presetForMachines(tables: TableReader): PresetName {
   const machines = listMachines(tables);
   const owners = listNodes(tables).map((node) => machineOfNode(machines, node) ?? splitAddress(node.address).host);

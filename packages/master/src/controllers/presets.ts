@@ -18,19 +18,19 @@ export interface Preset {
   readonly yield: YieldLimits;
 }
 
-/** How often repair checks, and what one node's fetching may take. */
+/** How often repair checks the replicas, and how fast it may copy. */
 export interface RepairPace {
   readonly intervalMs: number;
-  /** Bytes a second that a node fetches at most. */
+  /** The maximum rate at which one node fetches replicas. */
   readonly bytesPerSecondMax: number;
 }
 
 const mebibyte = 1024 * 1024;
 
-/** Limits that are the same everywhere. */
+/** The repair limits that all presets share. */
 const repairThrottle = { inPerTargetMax: 2, outPerSourceMax: 4, commandsPerPullMax: 8, vanishedShareMax: 0.3 } as const;
 
-/** Only what people notice counts as slow, and only when it lasts. */
+/** A node counts as slow only if users would notice, and only if it stays slow. */
 const warningLimits = {
   slowFactor: 3,
   fineFactor: 2,
@@ -73,14 +73,15 @@ const demo = {
   yield: { slowdownMax: 2, bearableTenthMs: 100, shareMin: 0.4, shareStep: 0.1 },
 } as const satisfies Preset;
 
-/** `demo` shows things happen; `production` prefers quiet; `test` does not wait before it repairs or trims. */
+/**
+ * `demo` reacts within seconds, so that repair can be watched. `production` waits, to avoid needless copying. `test`
+ * repairs and trims without any delay.
+ */
 export const presets = {
   demo,
   test: { ...demo, repair: { ...demo.repair, delayMs: 0, extraGraceMs: 0 } },
   production: {
-    liveness: { suspectAfterMs: 3000, deadAfterMs: 10_000 },
-    warning: warningLimits,
-    garbageIntervalMs: 1000,
+    ...demo,
     expiryIntervalMs: 30_000,
     purgeIntervalMs: 1000,
     repair: {

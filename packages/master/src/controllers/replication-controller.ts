@@ -2,7 +2,7 @@ import type { Logger } from "@holdfast/observability";
 import { untilWoken } from "@holdfast/runtime";
 import { PartnerOrder } from "../domain/cluster/chunks/placement/partner-order.ts";
 import { chunkTable, isHeld } from "../domain/cluster/chunks/tables.ts";
-import { clusterTable, readHousekeeping } from "../domain/kernel/state.ts";
+import { clusterTable } from "../domain/kernel/state.ts";
 import { readerOf, type TableReader } from "../domain/store/tables.ts";
 import type { Leadership } from "../observed/leadership.ts";
 import { Balancer } from "./balance/balancer.ts";
@@ -17,9 +17,10 @@ import type { PresetInForce } from "./preset-in-force.ts";
 import type { Preset } from "./presets.ts";
 import type { RepairProgress } from "./repair/progress.ts";
 import { Repairer } from "./repair/repairer.ts";
+import { liveNodeIds } from "./replication/replica-node.ts";
 import { Trimmer } from "./trim/trimmer.ts";
 
-/** The least time between two steps when the last one found nothing to do. */
+/** The minimum time between two steps after a step that found nothing to do. */
 const idleCheckMs = 1000;
 
 export interface ReplicationControllerOptions
@@ -31,7 +32,7 @@ export interface ReplicationControllerOptions
   readonly fleetProgress: FleetProgress;
 }
 
-/** Gives every chunk its replicas, on nodes that stay and evenly spread, and takes away what is too many. */
+/** Keeps the wanted number of replicas of every chunk, spread evenly over the nodes that stay in the cluster. */
 export function createReplicationController(options: ReplicationControllerOptions): Controller {
   let preset = options.preset();
   let replication = new Replication({ ...options, preset });
@@ -42,9 +43,9 @@ export function createReplicationController(options: ReplicationControllerOption
       return preset.repair.intervalMs;
     },
     step: (isLeading) => {
-      // With another preset it begins as a new leader does: from the tables.
+      // When the preset changes, the controller starts again from the tables, as a new leader does.
       const now = options.preset();
-      if (changeableOf(now) !== changeableOf(preset)) {
+      if (presetKey(now) !== presetKey(preset)) {
         preset = now;
         replication = new Replication({ ...options, preset });
       }
@@ -53,14 +54,17 @@ export function createReplicationController(options: ReplicationControllerOption
   };
 }
 
-/** What can change while a master runs. */
-function changeableOf({ name, repair, balance }: PresetInForce): string {
+/** Returns a key of the preset values that can change while a master runs. */
+function presetKey({ name, repair, balance }: PresetInForce): string {
   return [name, repair.delayMs, repair.bytesPerSecondMax, balance.bytesPerSecondMax].join();
 }
 
 type ReplicationOptions = Omit<ReplicationControllerOptions, "preset"> & { readonly preset: Preset };
 
-/** One cluster view, then each planner in turn: what they request loads the same disks and lines. */
+/**
+ * Runs repair, balancing, draining and trimming in turn on one view of the cluster. They form one controller because
+ * their copies compete for the same disks and network links.
+ */
 class Replication {
   readonly #options: ReplicationOptions;
   readonly #tables: TableReader;
@@ -70,7 +74,7 @@ class Replication {
   readonly #drainer: Drainer;
   readonly #trimmer: Trimmer;
   #memory = this.#newMemory();
-  /** Kept while no node comes, goes or moves to another zone. */
+  /** The order is cached until a node joins, leaves or moves to another zone. */
   #order = PartnerOrder.among([]);
   #pace: ReaderPace;
   #term = 0;
@@ -81,30 +85,32 @@ class Replication {
     this.#tables = readerOf(options.store);
     this.#pace = new ReaderPace(options.preset.yield);
     const shared = { ...options, tables: this.#tables };
-    const { resendAfterMs, giveUpAfterMs, extraGraceMs } = options.preset.repair;
+    const { resendAfterMs, extraGraceMs } = options.preset.repair;
     this.#sender = new CommandSender(shared);
     this.#repairer = new Repairer({ ...shared, limits: options.preset.repair });
-    this.#balancer = new Balancer({ ...shared, resendAfterMs, giveUpAfterMs, limits: options.preset.balance });
+    this.#balancer = new Balancer({ ...shared, resendAfterMs, limits: options.preset.balance });
     this.#drainer = new Drainer(shared);
     this.#trimmer = new Trimmer({ ...shared, extraGraceMs });
   }
 
   async step(isLeading: () => boolean): Promise<number> {
     const { clock, preset } = this.#options;
-    this.#noteTerm();
+    this.#resetOnNewTerm();
     const cluster = this.#tables.get(clusterTable, []);
     if (cluster === undefined) return untilWoken;
     if (clock.monotonicMs() < this.#idleUntilMs) return this.#idleUntilMs - clock.monotonicMs();
     const sources = { ...this.#options, tables: this.#tables };
     const clusterView = await readClusterView(sources, { cluster, memory: this.#memory, order: this.#order });
     this.#order = clusterView.order;
-    const givenUp = this.#review(clusterView);
+    const givenUp = this.#reviewCopies(clusterView);
     const repairs = this.#repairer.plan(clusterView);
     const moves = await this.#balancer.plan(clusterView, repairs);
     if (!isLeading()) return 0;
     const copies = [...repairs.copies, ...moves];
     const sentCount = await this.#send(clusterView, { copies, isLeading });
-    this.#showProgress(clusterView, repairs.stoppedReason);
+    this.#repairer.showProgress(clusterView, this.#pace);
+    this.#balancer.showProgress(clusterView);
+    this.#drainer.showProgress(clusterView, repairs);
     const trimCount = isLeading() ? await this.#trimmer.trim(clusterView, repairs) : 0;
     if (isLeading()) {
       await this.#balancer.cancelLost(clusterView, givenUp);
@@ -117,16 +123,16 @@ class Replication {
     return isBusy || copies.length > 0 || this.#balancer.hasWork ? 0 : this.#dueInMs(clusterView);
   }
 
-  /** When time alone changes what the planners do or show. */
+  /** Returns how soon the passing of time alone changes the plans or the status. */
   #dueInMs({ wanting, over, memory, ageMs }: ClusterView): number {
     const { delayMs, extraGraceMs } = this.#options.preset.repair;
-    // The status counts the wait for a repair down, and its rates fade.
+    // The status shows a countdown until repair begins, and rates that decay over time.
     if (!memory.isEmpty || wanting.some((chunk) => ageMs(chunk) < delayMs)) return 0;
     return Math.min(...over.map((chunk) => extraGraceMs - ageMs(chunk)).filter((leftMs) => leftMs > 0));
   }
 
-  /** A new leadership remembers nothing: streams, commands and what it saw belonged to the one before. */
-  #noteTerm(): void {
+  /** Resets all state when a new term begins, because streams, commands and observations belong to one term. */
+  #resetOnNewTerm(): void {
     const term = this.#options.leadership.term();
     if (term === this.#term) return;
     this.#term = term;
@@ -145,10 +151,10 @@ class Replication {
     );
   }
 
-  /** Which commands are over, and gives those that took too long. */
-  #review({ nodes, nowMs }: ClusterView): readonly SentCopy[] {
-    const live = new Set(nodes.filter((node) => node.liveness === "live").map((node) => node.nodeId));
-    const judge = ({ chunkId, targetId }: { chunkId: number; targetId: number }): CopyEnd | undefined => {
+  /** Forgets the copy commands that have ended, and returns those that were given up because they took too long. */
+  #reviewCopies({ nodes, nowMs }: ClusterView): readonly SentCopy[] {
+    const live = liveNodeIds(nodes);
+    const judge = ({ chunkId, targetId }: SentCopy): CopyEnd | undefined => {
       const row = this.#tables.get(chunkTable, [chunkId]);
       if (row?.confirmedNodeIds.includes(targetId) === true) return "confirmed";
       if (row === undefined || !isHeld(row)) return "obsolete";
@@ -161,7 +167,7 @@ class Replication {
     return givenUp;
   }
 
-  /** Sends the commands, each with the rate that the readers of both ends can bear. */
+  /** Sends the copy commands, throttled so that reads on the source and the target stay fast. Returns their number. */
   #send({ nodes, nowMs }: ClusterView, commands: Pick<CommandRound, "copies" | "isLeading">): Promise<number> {
     const { preset, observer } = this.#options;
     const busy = new Set(this.#memory.active(nowMs).flatMap(({ sourceId, targetId }) => [sourceId, targetId]));
@@ -170,19 +176,11 @@ class Replication {
       readP95TenthMs: observer.lastReport(nodeId)?.details?.latency.readP95TenthMs ?? 0,
       isCopying: busy.has(nodeId),
     }));
-    this.#pace.look(samples, nowMs);
+    this.#pace.update(samples, nowMs);
     const rateOf: CommandRound["rateOf"] = (targetId, sourceIds, purpose) => {
       const { bytesPerSecondMax } = purpose === "balance" ? preset.balance : preset.repair;
       return Math.max(1, Math.floor(bytesPerSecondMax * this.#pace.shareOf([targetId, ...sourceIds.slice(0, 1)])));
     };
     return this.#sender.send({ ...commands, nodes, term: this.#term, memory: this.#memory, rateOf });
-  }
-
-  #showProgress(clusterView: ClusterView, repairStoppedReason: string): void {
-    this.#repairer.showProgress(clusterView, this.#pace);
-    this.#balancer.showProgress(clusterView);
-    // Draining goes on while an administrator keeps repair at rest.
-    const stoppedReason = readHousekeeping(this.#tables).isRepairPaused ? "" : repairStoppedReason;
-    this.#drainer.showProgress(clusterView, stoppedReason);
   }
 }

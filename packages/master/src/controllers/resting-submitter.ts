@@ -10,8 +10,8 @@ export interface RestingSubmitterOptions {
 }
 
 /**
- * For long background work such as freeing a hundred thousand files: after each submission it pauses for as long as the
- * submission took. So at least half of the masters' time is left for other commands.
+ * Creates a submitter for long background work, such as freeing a hundred thousand files. After each submission it
+ * pauses for as long as the submission took, up to a second, which leaves time for other commands.
  */
 export function createRestingSubmitter({ submitter, clock, timers }: RestingSubmitterOptions): Submitter {
   return {

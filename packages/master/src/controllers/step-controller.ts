@@ -11,9 +11,9 @@ export interface StepControllerOptions {
   readonly store: KeyValueStore;
   readonly submitter: Submitter;
   readonly clock: Clock;
-  /** The next limited batch of work at this time; without events when nothing is left. Pure. */
+  /** Decides the next bounded batch of work, or returns no events if nothing is left. It must be pure. */
   readonly decide: (tables: TableReader, atMs: number) => Decision;
-  /** The leader time at which `decide` finds work although the tables stay as they are. Absent: never. */
+  /** Returns the leader time at which `decide` will find work even if the tables do not change. Default: never. */
   readonly dueAtMs?: (tables: TableReader) => number;
 }
 

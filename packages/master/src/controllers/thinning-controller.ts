@@ -1,3 +1,4 @@
+import { hourMs } from "@holdfast/base";
 import { tableRange } from "../application/table-range.ts";
 import { entryTable } from "../domain/files/tree/entries.ts";
 import { decideIndexVersions } from "../domain/files/tree/eviction-index.ts";
@@ -7,14 +8,14 @@ import type { TableReader } from "../domain/store/tables.ts";
 import type { Controller } from "./controller.ts";
 import { createStepController, type StepControllerOptions } from "./step-controller.ts";
 
-/** Entries and versions that one step reads. */
+/** The number of entries and versions that one step reads. */
 const stepRowsMax = 500;
-/** Pause between two passes over all entries. */
-const restMs = 3_600_000;
+/** The pause between two passes over all entries. */
+const restMs = hourMs;
 
 /**
- * Thins out old versions, and indexes those of earlier releases for a full quota. It reads all entries slowly, so it needs
- * no index itself.
+ * Deletes old versions according to their age. It also adds versions from earlier releases to the eviction index, which
+ * is used when a quota is full. It scans all entries slowly, so it needs no index of its own.
  */
 export function createThinningController(
   options: Omit<StepControllerOptions, "name" | "decide" | "dueAtMs">,
@@ -36,7 +37,10 @@ export function createThinningController(
         rowCount += Math.max(1, versionCount);
         if (rowCount >= stepRowsMax) break;
       }
-      if (rowCount < stepRowsMax) [afterId, restsUntilMs] = [0, clock.monotonicMs() + restMs];
+      if (rowCount < stepRowsMax) {
+        afterId = 0;
+        restsUntilMs = clock.monotonicMs() + restMs;
+      }
       for (const entryId of entryIds) {
         const decide = (tables: TableReader, atMs: number): Decision => {
           const indexed = decideIndexVersions(tables, entryId);

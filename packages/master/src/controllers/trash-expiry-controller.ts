@@ -1,3 +1,4 @@
+import { minuteMs } from "@holdfast/base";
 import { untilWoken, type Timers } from "@holdfast/runtime";
 import { tableRange } from "../application/table-range.ts";
 import {
@@ -12,9 +13,11 @@ import type { Controller } from "./controller.ts";
 import { createStepController, type StepControllerOptions } from "./step-controller.ts";
 
 const name = "trash-expiry";
-const intervalMs = 60_000;
+const intervalMs = minuteMs;
 
-/** Deletes what has been in a trash for the cluster's retention time. A step looks at the oldest end of each trash. */
+/**
+ * Deletes items that have been in a trash for the cluster's retention time. A step checks each trash's oldest items.
+ */
 export function createTrashExpiryController(
   options: Pick<StepControllerOptions, "store" | "submitter" | "clock"> & { readonly timers: Pick<Timers, "sleep"> },
 ): Controller {
@@ -25,7 +28,7 @@ export function createTrashExpiryController(
     step: async (isLeading) => {
       const submit = (decide: StepControllerOptions["decide"]) =>
         createStepController({ ...options, name, intervalMs, decide }).step(isLeading);
-      // Only a trash that holds something has totals.
+      // Only a trash that is not empty has a row of totals.
       const ownerIds: number[] = [];
       for await (const [[ownerId]] of tableRange(store, trashSumsTable)) ownerIds.push(ownerId);
       let dueAtMs = untilWoken;

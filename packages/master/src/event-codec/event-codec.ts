@@ -4,7 +4,7 @@ import { EventBatchSchema, EventSchema, type Event } from "@holdfast/proto/event
 import type { DomainEvent, EventBatch } from "../domain/kernel/events.ts";
 import { caseToMessage, caseToPlain } from "@holdfast/proto/plain";
 
-/** One log entry's bytes. Deterministic for equal batches. */
+/** Encodes a batch as one log entry. Equal batches give equal bytes. */
 export function encodeBatch(batch: EventBatch): Uint8Array {
   const message = create(EventBatchSchema, {
     requestId: batch.requestId,
@@ -20,8 +20,9 @@ export function encodeBatch(batch: EventBatch): Uint8Array {
 }
 
 /**
- * The batch of a log entry. Errors: `invalidArgument` for an event or a field that only a newer version knows, `internal`
- * for bytes that are no batch. Going on without it would make this master differ from the others, so the caller halts.
+ * Decodes the batch of a log entry. Errors: `invalidArgument` for an event or a field that only a newer version knows,
+ * `internal` for bytes that are not a batch. The caller must halt, because skipping the entry would make this master
+ * differ from the others.
  */
 export function decodeBatch(bytes: Uint8Array): EventBatch {
   const message = parse(bytes);
@@ -41,14 +42,9 @@ export function decodeBatch(bytes: Uint8Array): EventBatch {
 function parse(bytes: Uint8Array) {
   try {
     return fromBinary(EventBatchSchema, bytes);
-  } catch (error) {
-    throw new HoldfastError(
-      "internal",
-      "A log entry can't be read as an event batch. This master stops; its data is kept.",
-      {
-        cause: error,
-      },
-    );
+  } catch (cause) {
+    const message = "A log entry can't be read as an event batch. This master stops; its data is kept.";
+    throw new HoldfastError("internal", message, { cause });
   }
 }
 

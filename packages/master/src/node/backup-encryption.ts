@@ -2,7 +2,7 @@ import { open, readFile } from "node:fs/promises";
 import { ReadableStream as NodeStream } from "node:stream/web";
 import { HoldfastError } from "@holdfast/base";
 
-/** Loaded at the first use, so that masters start faster. */
+/** The library is loaded on first use, so that masters start faster. */
 const age = () => import("age-encryption");
 
 const otherBackups = "another backup: every machine keeps several in the folder backups of its data.";
@@ -23,7 +23,7 @@ export async function* encryptBackup(
   yield* await encrypter.encrypt(streamOf(content));
 }
 
-/** Reads a backup. Errors: `denied` (not its key), `dataLoss` (changed or cut short), those of the file system. */
+/** Decrypts a backup. Errors: `denied` (wrong key), `dataLoss` (modified or truncated), those of the file system. */
 export async function* decryptBackup(file: string, keyFile: string): AsyncGenerator<Uint8Array> {
   const decrypter = new (await age()).Decrypter();
   const [key = ""] = /^AGE-SECRET-KEY-\S+/m.exec(await readFile(keyFile, "utf8")) ?? [];

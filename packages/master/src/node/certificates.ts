@@ -15,9 +15,11 @@ import {
 export interface Certificates {
   readonly trust: ClusterTrust;
   readonly issuer: CertificateAuthority;
-  /** Content of the authority's file, with its private key. */
+  /** The content of the authority's file, including its private key. */
   readonly authority: string;
+  /** Replaces the list of nodes whose requests are refused. The map gives the reason for each node's uuid. */
   readonly refuseNodes: (reasons: ReadonlyMap<string, string>) => void;
+  /** Stops renewing this master's certificate. */
   readonly stop: () => void;
 }
 

@@ -21,7 +21,7 @@ export interface StartRecordOptions {
   /** The absolute path of the master's folder. */
   readonly data: string;
   readonly clusterId: string;
-  /** The user's folder for the state of programs. Empty = `~/.local/state`. */
+  /** The user's folder for program state (`XDG_STATE_HOME`). If it is empty, `~/.local/state` is used. */
   readonly stateHome: string;
   readonly logger: Logger;
 }
@@ -51,6 +51,7 @@ export class StartRecord {
     const inside = await readRecord(this.#insidePath);
     if (inside === undefined) return undefined;
     if (inside.count < outsideCount) return RollbackEvidence.LATER_START;
+    // The stored identity is empty on file systems where it is not stable.
     const isSameFile = inside.identity === "" || inside.identity === (await identityOf(this.#insidePath));
     return isSameFile ? undefined : RollbackEvidence.COPIED_FOLDER;
   }
@@ -76,7 +77,7 @@ export class StartRecord {
     return (await readRecord(this.#outsidePath).catch(ignoringCodes("EACCES", "ENOTDIR")))?.count ?? 0;
   }
 
-  /** The file is always a new one, and contains its own identity. */
+  /** Writes a new file that contains its own identity, so that a copy of it can be recognised. */
   async #writeInside(count: number): Promise<void> {
     const temporary = `${this.#insidePath}.new`;
     await rm(temporary, { force: true });

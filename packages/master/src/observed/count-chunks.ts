@@ -7,7 +7,7 @@ import { readStandings } from "../domain/cluster/nodes/standing.ts";
 import { clusterTable, readCounter } from "../domain/kernel/state.ts";
 import type { TableReader } from "../domain/store/tables.ts";
 
-/** Number of chunks by state, computed from the copy sets. */
+/** Counts the chunks in each state of health, using the copy sets. */
 export async function countChunks(copySets: CopySetSource, tables: TableReader): Promise<ChunkHealth> {
   const sets = await copySets.sets();
   const replication = tables.get(clusterTable, [])?.replication ?? 1;

@@ -1,4 +1,4 @@
-import { must, ok, refused, type Result } from "@holdfast/base";
+import { minuteMs, must, ok, refused, type Result } from "@holdfast/base";
 import type { Clock } from "@holdfast/runtime";
 import {
   livenessLastsMs,
@@ -26,7 +26,7 @@ export interface StreamClaim {
   readonly committedAddress: string;
 }
 
-/** Result of a report: accepted, older than an accepted one, or from a stream that was replaced. */
+/** Whether a report was accepted, was older than an accepted one, or came from a stream that has been replaced. */
 export type AcceptOutcome = "accepted" | "stale" | "superseded";
 
 interface Observed {
@@ -54,7 +54,7 @@ export interface LastReport {
 }
 
 /** Broken streams are remembered for this time. */
-const breakWindowMs = 5 * 60_000;
+const breakWindowMs = 5 * minuteMs;
 const breaksMax = 32;
 
 /** Results of `observedNodes` are cached for this time. */
@@ -72,17 +72,17 @@ export class FleetObserver {
   readonly #observed = new Map<number, Observed>();
   readonly #comparedNodeIds = new Set<number>();
   readonly #listeners: (() => void)[] = [];
-  /** The liveness and the warning of every node at the last `judge`. */
+  /** A key of every node's liveness and warning at the last call of `judge`, used to detect changes. */
   #judged = "";
   #watchingSinceMs: number;
   #streamCount = 0;
   #slowness: ReadonlyMap<number, Slowness> = new Map();
   #warnings: ReadonlyMap<number, NodeWarning> = new Map();
-  /** By node id: when its streams broke recently, oldest first. */
+  /** The times at which each node's streams broke recently, oldest first. */
   readonly #breaksMs = new Map<number, number[]>();
   #cache: { readonly atMs: number; readonly nodes: ReadonlyMap<number, ObservedNode>; isOutdated: boolean } | undefined;
 
-  /** `dateMs`: the correct time, because `clock` may be ahead of it. */
+  /** `dateMs` returns the correct time, which `clock` may be ahead of. */
   constructor(
     clock: Clock,
     limits: { readonly liveness: LivenessLimits; readonly warning: WarningLimits },
@@ -95,7 +95,7 @@ export class FleetObserver {
     this.#watchingSinceMs = clock.monotonicMs();
   }
 
-  /** Calls back when this view has changed. A heartbeat that says what the last one said is no change. */
+  /** Calls the listener when this view has changed. A heartbeat with the same load as the previous one is no change. */
   onChange(listener: () => void): void {
     this.#listeners.push(listener);
   }
@@ -124,10 +124,10 @@ export class FleetObserver {
   }
 
   /**
-   * Why a stream may not be opened; undefined if it may. While a process is live, a second one with the same identity
-   * is refused, because it must be using a copy of the data folder. The same address proves that the older process is
-   * gone. A new leader has heard from no node yet, so a process with another address than in the log must wait until
-   * the node had time to reconnect.
+   * Returns why a stream may not be opened, or undefined if it may. While a process is live, a second one with the same
+   * identity is refused, because it must be using a copy of the data folder. The same address proves that the older
+   * process is gone. A new leader has heard from no node yet, so a process whose address differs from the one in the
+   * log must wait until the node has had time to reconnect.
    */
   doubtOf(claim: StreamClaim): Refusal | undefined {
     const present = this.#observed.get(claim.nodeId);
@@ -189,6 +189,7 @@ export class FleetObserver {
     observed.lastHeartbeatMs = nowMs;
     observed.load = report.load;
     observed.details = report.details;
+    // Older nodes do not report their clock, which arrives as 0.
     const clockMs = report.details?.clockMs ?? 0;
     observed.clockAheadMs = clockMs === 0 ? 0 : Math.round(clockMs - this.#dateMs());
     return "accepted";
@@ -206,8 +207,8 @@ export class FleetObserver {
   }
 
   /**
-   * Updates which nodes have a warning, and notices what time alone has changed. Called in every step of the liveness
-   * controller. `atMs`: leader time. Returns for how many ms the result holds if nothing changes.
+   * Updates the warnings, and detects changes of liveness that are due to time alone. The liveness controller calls it
+   * in every step, with the leader time. Returns for how many milliseconds the result stays valid if nothing changes.
    */
   judge(tables: TableReader, rows: readonly NodeRow[], atMs: number): number {
     const limits = this.#warningLimits;
@@ -226,7 +227,7 @@ export class FleetObserver {
     return isTurningSlow || this.#warnings.size > 0 ? 0 : livenessLastsMs(this.view(rows));
   }
 
-  /** Why a node is used only when no other one can be; undefined for most nodes. */
+  /** Returns why a node is used only when no other one can be, if that is the case. */
   warningOf(nodeId: number): NodeWarning | undefined {
     return this.#warnings.get(nodeId);
   }
@@ -250,7 +251,7 @@ export class FleetObserver {
   observedNodes(): ReadonlyMap<number, ObservedNode> {
     const nowMs = this.#clock.monotonicMs();
     if (this.#cache !== undefined && nowMs - this.#cache.atMs < cacheMs) {
-      // The caller may be a controller that was woken for the very change which it does not see.
+      // The caller may be a controller that was woken for a change which the cache lacks, so it is woken again.
       if (this.#cache.isOutdated) this.#noteChange();
       return this.#cache.nodes;
     }
@@ -280,7 +281,7 @@ export class FleetObserver {
     return nodes;
   }
 
-  /** See `ObservedNode.isCompared`. */
+  /** Records that the node's inventory was compared with the log; see `ObservedNode.isCompared`. */
   noteCompared(nodeId: number): void {
     if (!this.#comparedNodeIds.has(nodeId)) this.#noteChange();
     this.#comparedNodeIds.add(nodeId);

@@ -6,7 +6,7 @@ export interface Leadership {
   /** It leads, and has applied the first entry of its term. */
   isReady(): boolean;
   term(): number;
-  /** host:port of the current leader. Empty when unknown, or when this master leads. */
+  /** The host:port of the current leader. As in messages, it is empty if the leader is unknown or is this master. */
   leaderAddress(): string;
 }
 
@@ -22,9 +22,10 @@ export function leadershipOf(raft: RaftNode, isHolding: () => boolean = () => fa
   };
 }
 
-/** The error of requests that only the leader can answer. */
-export function notLeader(leadership: Leadership): HoldfastError {
+/** Refuses a request that only the leader can answer, unless this master is ready to lead. Errors: `notLeader`. */
+export function requireLeader(leadership: Leadership): void {
+  if (leadership.isReady()) return;
   const leaderAddress = leadership.leaderAddress();
   const detail = leaderAddress === "" ? {} : { leaderAddress };
-  return new HoldfastError("notLeader", "This master does not lead. Nothing was changed; ask the leader.", detail);
+  throw new HoldfastError("notLeader", "This master does not lead. Nothing was changed; ask the leader.", detail);
 }

@@ -1,8 +1,10 @@
 import type { MachineCondition } from "@holdfast/proto/machines/v1/machines";
 import type { Clock } from "@holdfast/runtime";
 
-/** Supervisors report every second. */
+/** A machine counts as offline after this much silence. Supervisors report every second. */
 const awayAfterMs = 10_000;
+
+export type MachineLiveness = "live" | "away" | "unknown";
 
 /** The last report of each machine to this leader. */
 export class MachineObserver {
@@ -20,6 +22,7 @@ export class MachineObserver {
     this.#sinceMs = this.#clock.monotonicMs();
   }
 
+  /** Records a report that has just arrived. */
   note(machineId: number, condition: MachineCondition | undefined): void {
     this.#reports.set(machineId, { atMs: this.#clock.monotonicMs(), condition });
   }
@@ -28,7 +31,8 @@ export class MachineObserver {
     return this.#reports.get(machineId)?.condition;
   }
 
-  livenessOf(machineId: number): "live" | "away" | "unknown" {
+  /** A machine is "unknown" while a new leader is still waiting for its first report. */
+  livenessOf(machineId: number): MachineLiveness {
     const report = this.#reports.get(machineId);
     if (this.#clock.monotonicMs() - (report?.atMs ?? this.#sinceMs) > awayAfterMs) return "away";
     return report === undefined ? "unknown" : "live";

@@ -1,4 +1,4 @@
-import { decodeBucketDigests, HoldfastError } from "@holdfast/base";
+import { decodeBucketDigests, HoldfastError, sumOf } from "@holdfast/base";
 import type { HeartbeatRequest, HeldChunk, LatencyReport } from "@holdfast/proto/master/v1/nodes";
 import type { Disk, ScrubStatus } from "@holdfast/proto/model/v1/model";
 import type { HeldReplica } from "../domain/cluster/chunks/decide-replicas.ts";
@@ -21,7 +21,7 @@ export interface NodeReport {
   /** Digests of all buckets in order; empty in most reports. */
   readonly digests: readonly number[];
   readonly added: readonly HeldReplica[];
-  /** Already reported as added on an earlier stream, and not verified since. */
+  /** Replicas that were reported as added on an earlier stream, and have not been verified since. */
   readonly stillHeld: readonly HeldReplica[];
   readonly trimmed: readonly HeldReplica[];
   readonly corrupt: readonly HeldReplica[];
@@ -49,11 +49,11 @@ export interface NodeDetails {
   readonly latency: NodeLatency;
   /** Number of chunks that the node is fetching. */
   readonly activeFetchCount: number;
-  /** How far these are. */
+  /** The progress of those fetches. */
   readonly fetches: readonly { readonly chunkId: number; readonly fetchedBytes: number }[];
-  /** The time of the node's clock; 0 = not reported. */
+  /** The time of the node's clock. Older nodes send 0. */
   readonly clockMs: number;
-  /** Only passed on to the status. */
+  /** The scrub status is only passed on to the cluster status. */
   readonly scrub?: ScrubStatus | undefined;
 }
 
@@ -62,9 +62,10 @@ interface Measured {
   readonly details?: NodeDetails | undefined;
 }
 
-/** Whether two reports say the same in all that decisions use. The node's clock and its scrub are only shown. */
+/** Whether two reports agree in everything that decisions use. The node's clock and scrub status are only displayed. */
 export function isSameLoad(before: Measured, now: Measured): boolean {
-  const [disks = [], disksBefore = []] = [now.details?.disks, before.details?.disks];
+  const disks = now.details?.disks ?? [];
+  const disksBefore = before.details?.disks ?? [];
   return (
     haveSameValues(before.load, now.load) &&
     haveSameValues(before.details?.latency, now.details?.latency) &&
@@ -93,7 +94,7 @@ export interface NodeDisk {
   readonly freeBytes: number;
 }
 
-/** Latencies of the last ten seconds; 0 = no requests. */
+/** The latencies of the last ten seconds. A node reports 0 if there were no requests. */
 export interface NodeLatency {
   readonly writeP50TenthMs: number;
   readonly writeP95TenthMs: number;
@@ -103,11 +104,11 @@ export interface NodeLatency {
   readonly readBytesPerSecond: number;
   /** Undefined if the node's version does not report it. */
   readonly busyPermille?: number;
-  /** Of reads and writes together. Undefined if the node's version does not report it. */
+  /** The 99th percentile of reads and writes together. Undefined if the node's version does not report it. */
   readonly p99TenthMs?: number | undefined;
 }
 
-/** More disks of a node are ignored. */
+/** A report is truncated to these limits. */
 const disksMax = 64;
 const diskPathLengthMax = 256;
 const fetchesMax = 64;
@@ -127,7 +128,7 @@ export function reportFromWire(request: HeartbeatRequest): NodeReport {
       usedBytes: numberOf(request.usedBytes, "used bytes"),
       freeBytes: numberOf(request.freeBytes, "free bytes"),
       capacityBytes,
-      waitingBytes: disks.reduce((sum, { waitingBytes }) => sum + waitingBytes, 0),
+      waitingBytes: sumOf(disks, ({ waitingBytes }) => waitingBytes),
       chunkCount: numberOf(request.chunkCount, "chunk count"),
       diskState: diskStateOf(request.diskState),
       isLowOnSpace: request.isLowOnSpace,
@@ -190,7 +191,7 @@ function latencyOf(latency: LatencyReport | undefined): NodeLatency {
   };
 }
 
-/** Longer ones are not hashed, because they can't be valid. */
+/** A longer credential cannot be valid, so it is refused before it is hashed. */
 const credentialLengthMax = 4096;
 
 function credentialOf(credential: string): string {

@@ -23,14 +23,14 @@ export function nodeToWire(row: NodeRow, tables: TableReader, observer: FleetObs
   const last = observer?.lastReport(row.nodeId);
   const load = last?.load;
   const warning = observer?.warningOf(row.nodeId);
-  const heard = observer === undefined ? (row.isDown ? "dead" : "unknown") : observer.livenessOf(row);
+  const heard = observer?.livenessOf(row) ?? (row.isDown ? "dead" : "unknown");
   // Its replicas count until NodeDown is committed, and "dead" would contradict the numbers of chunks.
   const liveness = heard === "dead" && !row.isDown ? "suspect" : heard;
   const isSilent = load === undefined || liveness === "dead";
   const observed = observer?.observedNodes().get(row.nodeId);
   const room = isSilent ? undefined : observed;
   const latency = isSilent ? undefined : last?.details?.latency;
-  // Not by `create`: V8 turns an object that gets this many fields one by one into a slow dictionary.
+  // `create` is avoided, because V8 turns an object that gets this many fields one by one into a slow dictionary.
   return {
     $typeName: NodeSchema.typeName,
     nodeId: row.nodeId,
@@ -66,7 +66,7 @@ export function nodeToWire(row: NodeRow, tables: TableReader, observer: FleetObs
       }),
     ),
     isGray: warning?.isGray ?? false,
-    caution: [warning?.reason ?? "", clockWarning(last?.clockAheadMs ?? 0)].filter((part) => part !== "").join("; "),
+    caution: [warning?.reason, clockWarning(last?.clockAheadMs ?? 0)].filter((part) => part !== undefined).join("; "),
     clockAheadMs: BigInt(last?.clockAheadMs ?? 0),
     writeP95TenthMs: latency?.writeP95TenthMs ?? 0,
     readP95TenthMs: latency?.readP95TenthMs ?? 0,

@@ -8,7 +8,7 @@ import { idPart } from "../domain/store/key-codec.ts";
 import { defineTable, tablesOf, type TableReader, type Tables } from "../domain/store/tables.ts";
 import { listOf, nested, record, text, uint } from "../domain/store/value-codec.ts";
 
-/** Incidents that are kept of each account. */
+/** The number of incidents that are kept for each account. */
 export const incidentsMax = 50;
 
 /** Something that the owner of an account should be able to see. See `holdfast.master.v1.AccountIncident`. */
@@ -20,7 +20,7 @@ export interface IncidentRecord {
   readonly subject: string;
 }
 
-/** What happened to each account lately, newest first; key: user id. */
+/** The recent incidents of each account, newest first. The key is the user id. */
 export const accountHistoryTable = defineTable({
   name: "accountHistory",
   tag: 0x67,
@@ -30,7 +30,7 @@ export const accountHistoryTable = defineTable({
   }),
 });
 
-/** Keeps what happened to each account lately. */
+/** Records the incidents that events declare in the history of their account. */
 export const accountHistoryProjection: Projection = (view, { batch }) => {
   const tables = tablesOf(view);
   const atMs = dateOf(batch);
@@ -45,7 +45,10 @@ export const accountHistoryProjection: Projection = (view, { batch }) => {
   }
 };
 
-/** The same again from the same place is only counted. */
+/**
+ * Adds an incident. If it repeats the latest one, with the same address and subject, it only increases that one's
+ * count.
+ */
 function keep(tables: Tables, userId: number, incident: IncidentRecord): void {
   const before = tables.get(accountHistoryTable, [userId])?.incidents ?? [];
   const [latest, ...earlier] = before;
@@ -57,7 +60,7 @@ function keep(tables: Tables, userId: number, incident: IncidentRecord): void {
   tables.set(accountHistoryTable, [userId], { incidents: incidents.slice(0, incidentsMax) });
 }
 
-/** What happened to an account lately, newest first, with wrong passwords that no sign-in has followed yet. */
+/** Returns an account's recent incidents, newest first, including failed attempts since its last sign-in. */
 export function incidentsOf(tables: TableReader, userId: number, nowMs: number): readonly IncidentRecord[] {
   const incidents = tables.get(accountHistoryTable, [userId])?.incidents ?? [];
   const email = tables.get(usersTable, [userId])?.email ?? "";

@@ -4,7 +4,7 @@ import { chunkLedgerProjection } from "./chunk-ledger.ts";
 import { eventLogProjection } from "./event-log.ts";
 import { timelineProjection } from "./timeline.ts";
 
-/** Whoever applies entries to a master's tables keeps these up to date. */
+/** The projections that must be updated wherever log entries are applied to a master's tables. */
 export const allProjections: readonly Projection[] = [
   eventLogProjection,
   timelineProjection,

@@ -18,9 +18,12 @@ export interface ChangedBatch {
   readonly tables: TableReader;
 }
 
-/** The changes that watchers get for a batch, as its events declare them: at most one for each entry, node and account. */
+/** Returns the changes that a batch's events declare for watchers, at most one for each entry, node and account. */
 export function changesOf(batch: ChangedBatch, nodeOf: (nodeId: number) => Node | undefined): readonly Change[] {
-  /** By entry id: the folder before the batch; 0 = the entry is new, undefined = it did not move. */
+  /**
+   * The parent of each changed entry before the batch. It is 0 for a new entry, and undefined if the entry did not
+   * move.
+   */
   const entries = new Map<number, number | undefined>();
   const others = new Map<string, Exclude<FeedChange, { kind: "entry" }> & { readonly parentId?: number }>();
   for (const event of batch.events)
@@ -39,9 +42,10 @@ export function changesOf(batch: ChangedBatch, nodeOf: (nodeId: number) => Node 
     if (entry !== undefined) changes.push(entryChange(entry, BigInt(sourceParentId ?? entry.parentId), sharedIdsOf));
   }
   for (const change of others.values()) {
-    const node = change.kind === "node" ? nodeOf(change.nodeId) : undefined;
-    if (node !== undefined) changes.push(create(ChangeSchema, { change: { case: "node", value: { node } } }));
-    else if (change.kind !== "node") {
+    if (change.kind === "node") {
+      const node = nodeOf(change.nodeId);
+      if (node !== undefined) changes.push(create(ChangeSchema, { change: { case: "node", value: { node } } }));
+    } else {
       const sourceSharedIds = sharedIdsOf(BigInt(change.parentId ?? 0)).map(Number);
       changes.push(messageOf(ChangeSchema, { change: { case: change.kind, value: { ...change, sourceSharedIds } } }));
     }
@@ -51,27 +55,29 @@ export function changesOf(batch: ChangedBatch, nodeOf: (nodeId: number) => Node 
 
 type SharedIdsOf = (folderId: bigint) => bigint[];
 
-/** Finds the entries with shares among a folder and those above it; none in the trash, where shares sleep. */
+/** Returns a cached lookup of the shared folders among a folder and its ancestors. Shares in the trash do not count. */
 function sharedIdsIn(tables: TableReader): SharedIdsOf {
   const known = new Map<bigint, bigint[]>();
   let hasShares: boolean | undefined;
   const find = (folderId: number): bigint[] => {
     const row = tables.get(entryTable, [folderId]);
-    // The new folders of a path follow each other, so each takes the result of its parent.
+    // The new folders of a path are looked up in order, so an unshared one can reuse its parent's result.
     const inherited = row === undefined || row.shareCount !== undefined ? undefined : known.get(BigInt(row.parentId));
     if (inherited !== undefined) return inherited;
     const folder = locate(tables, folderId);
     return folder?.isInTrash === false ? folder.sharedIds.map(BigInt) : [];
   };
   return (folderId) => {
-    if (folderId === 0n || !(hasShares ??= readCounter(tables, shareCounter) > 0)) return [];
+    if (folderId === 0n) return [];
+    hasShares ??= readCounter(tables, shareCounter) > 0;
+    if (!hasShares) return [];
     const sharedIds = known.get(folderId) ?? find(Number(folderId));
     known.set(folderId, sharedIds);
     return sharedIds;
   };
 }
 
-/** Not by `create`, which takes several times as long. */
+/** Builds the message as a literal, because `create` takes several times as long. */
 function entryChange(entry: Entry, sourceParentId: bigint, sharedIdsOf: SharedIdsOf): Change {
   const above = sharedIdsOf(entry.parentId);
   const sharedIds = entry.isShared === true && entry.trashedAtMs === 0n ? [entry.entryId, ...above] : above;

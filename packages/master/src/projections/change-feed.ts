@@ -1,6 +1,7 @@
 import { assert, must } from "@holdfast/base";
 import type { Change } from "@holdfast/proto/master/v1/watch";
 
+/** The changes of one log entry. */
 export interface FeedItem {
   readonly index: number;
   readonly atMs: number;
@@ -21,7 +22,7 @@ export interface ChangeFeedLimits {
   readonly changesMax: number;
 }
 
-/** Enough for several seconds of full load. Slower watchers get a reset. */
+/** These limits cover several seconds of full load. Slower watchers get a reset. */
 export const changeFeedLimits: ChangeFeedLimits = { itemsMax: 4096, changesMax: 32_768 };
 
 /**
@@ -58,7 +59,7 @@ export class ChangeFeed {
     this.#wakeAll();
   }
 
-  /** Items after the index (0 = from now on), until the signal aborts or the feed closes. */
+  /** Yields the items after `fromIndex`, or from now on if it is 0, until the signal aborts or the feed closes. */
   async *watch(fromIndex: number, signal: AbortSignal): AsyncGenerator<FeedMessage, void, undefined> {
     const startIndex = fromIndex === 0 ? this.#latest.index : fromIndex;
     let cursor = this.#firstSequence;
@@ -90,7 +91,7 @@ export class ChangeFeed {
 
   /** Call it when the state was replaced. The changes are unknown, so every watcher gets a reset. */
   reset(at: { readonly index: number; readonly atMs: number }): void {
-    // The extra number makes the positions of all watchers too old.
+    // Skipping one sequence number puts the position of every watcher before the first item.
     this.#firstSequence = this.#end() + 1;
     this.#items = [];
     this.#head = 0;
@@ -119,7 +120,6 @@ export class ChangeFeed {
       this.#items[this.#head] = undefined;
       this.#head += 1;
       this.#firstSequence += 1;
-      if (this.#head === this.#items.length) break;
     }
     // Copies the array only rarely, so that deleting an item has constant cost on average.
     if (this.#head <= itemsMax) return;

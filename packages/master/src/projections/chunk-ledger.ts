@@ -1,6 +1,6 @@
-import { dateOf } from "../domain/kernel/evolve-context.ts";
-import { assert } from "@holdfast/base";
+import { assert, sumOf } from "@holdfast/base";
 import type { Projection } from "../application/state-machine.ts";
+import { dateOf } from "../domain/kernel/evolve-context.ts";
 import { idPart } from "../domain/store/key-codec.ts";
 import { listOf, nested, record, text, uint } from "../domain/store/value-codec.ts";
 import type { DomainEvent } from "../domain/kernel/events.ts";
@@ -14,14 +14,14 @@ export const ledgerKinds = ["placed", "confirmed", "lost", "trimOrdered", "trimm
 
 /** Something that happened to replicas of some chunks on some nodes. */
 export interface LedgerRecord {
-  /** Position in `ledgerKinds`. */
+  /** The position of the kind in `ledgerKinds`. */
   readonly kind: number;
   readonly chunkIds: readonly number[];
   readonly nodeIds: readonly number[];
   readonly reason: string;
-  /** For trim commands: nodes with a confirmed replica at that time. */
+  /** The nodes that had a confirmed replica when a trim was ordered. It is empty for other kinds. */
   readonly evidenceNodeIds: readonly number[];
-  /** For trim commands. */
+  /** The term in which a trim was ordered. It is 0 for other kinds. */
   readonly term: number;
 }
 
@@ -66,9 +66,9 @@ function defineRing(name: string, tag: number): LedgerRing {
   };
 }
 
-/** How replicas were added. Separate from removals, which are far fewer and can therefore be kept much longer. */
+/** Records how replicas were added. Removals are far fewer, so a ring of their own keeps them much longer. */
 export const arrivalsRing = defineRing("ledgerArrivals", 0x62);
-/** How replicas were removed. */
+/** Records how replicas were removed. */
 export const removalsRing = defineRing("ledgerRemovals", 0x64);
 
 /** Stores why replicas were added and removed, one row per batch. A query for a chunk reads the whole rings. */
@@ -77,7 +77,7 @@ export const chunkLedgerProjection: Projection = (view, { index, batch }) => {
   if (records.length === 0) return;
   const tables = tablesOf(view);
   const at = { index, atMs: dateOf(batch), actor: batch.actor };
-  const isArrival = (item: LedgerRecord): boolean => item.kind <= 1;
+  const isArrival = (item: LedgerRecord): boolean => item.kind <= ledgerKinds.indexOf("confirmed");
   append(tables, arrivalsRing, { ...at, records: records.filter(isArrival) });
   append(tables, removalsRing, { ...at, records: records.filter((item) => !isArrival(item)) });
 };
@@ -100,7 +100,7 @@ function append(tables: Tables, { rows, cursor }: LedgerRing, row: LedgerRow): v
 }
 
 function countRecords({ records }: LedgerRow): number {
-  return records.reduce((sum, item) => sum + item.chunkIds.length, 0);
+  return sumOf(records, (item) => item.chunkIds.length);
 }
 
 function recordsOf(event: DomainEvent): readonly LedgerRecord[] {

@@ -1,4 +1,4 @@
-import { assert } from "@holdfast/base";
+import { must } from "@holdfast/base";
 import type { Projection } from "../application/state-machine.ts";
 import { rulesOfEvent } from "../domain/features.ts";
 import type { DomainEvent } from "../domain/kernel/events.ts";
@@ -9,7 +9,7 @@ import { listOf, nested, record, text, uint } from "../domain/store/value-codec.
 
 /** Maximum number of batches in the event log. Older ones are in the archive of the log. */
 export const listedBatchesMax = 10_000;
-/** More events of one batch are only counted. */
+/** The number of events that are listed for one batch. Any further ones are only counted. */
 const itemsMax = 64;
 
 /** A batch in the event log that people read. */
@@ -18,9 +18,12 @@ export interface ListedBatch {
   readonly atMs: number;
   readonly actor: string;
   readonly items: readonly ListedEvent[];
-  /** For each item the drill that it is about, or that caused it; 0 = none. Empty if there are only zeros. */
+  /**
+   * The drill that each item is about or was caused by, stored as 0 if there is none. It is empty if no item has one.
+   */
   readonly drillIds: readonly number[];
 }
+
 /** An event in words, without secrets. */
 export interface ListedEvent {
   /** Such as "NodeDown" or "FileCreated". */
@@ -28,7 +31,7 @@ export interface ListedEvent {
   readonly summary: string;
 }
 
-/** Key: a running number, so that the oldest row can be deleted without a range read. */
+/** The latest batches. The key is a running number, so that the oldest row can be deleted without a range read. */
 export const eventLogTable = defineTable({
   name: "eventLog",
   tag: 0x60,
@@ -42,7 +45,7 @@ export const eventLogTable = defineTable({
   }),
 });
 
-/** The next running number; one row. */
+/** The single row of this table holds the next running number. */
 export const eventLogCursorTable = defineTable({
   name: "eventLogCursor",
   tag: 0x61,
@@ -67,8 +70,8 @@ export const eventLogProjection: Projection = (view, { index, batch, tables: aft
 };
 
 /**
- * Batches before an index (0 = all), newest first, until there are at least `eventsMin` events. Batches are never
- * split.
+ * Returns the batches before `beforeIndex`, or the latest ones if it is 0, newest first. It stops once there are
+ * `eventsMin` events, and never splits a batch.
  */
 export function listBatches(
   tables: TableReader,
@@ -76,37 +79,40 @@ export function listBatches(
 ): readonly ListedBatch[] {
   const end = tables.get(eventLogCursorTable, [])?.next ?? 0;
   const start = Math.max(0, end - listedBatchesMax);
-  let number = page.beforeIndex === 0 ? end : firstNotBelow(tables, { start, end, index: page.beforeIndex });
+  const batchAt = (number: number) =>
+    must(tables.get(eventLogTable, [number]), "every number of the ring has its batch");
+  let number = page.beforeIndex === 0 ? end : firstRowFrom(page.beforeIndex, { start, end }, batchAt);
   const batches: ListedBatch[] = [];
   let events = 0;
   while (number > start && events < page.eventsMin) {
     number -= 1;
-    const batch = tables.get(eventLogTable, [number]);
-    assert(batch !== undefined, "every number of the ring has its batch");
+    const batch = batchAt(number);
     batches.push(batch);
     events += batch.items.length;
   }
   return batches;
 }
 
-function firstNotBelow(tables: TableReader, search: { start: number; end: number; index: number }): number {
-  let low = search.start;
-  let high = search.end;
+/** Finds the number of the first row of a ring whose log index is at least `index`, or `end` if there is none. */
+export function firstRowFrom(
+  index: number,
+  { start: low, end: high }: { readonly start: number; readonly end: number },
+  rowAt: (number: number) => { readonly index: number } | undefined,
+): number {
   while (low < high) {
     const middle = Math.floor((low + high) / 2);
-    const batch = tables.get(eventLogTable, [middle]);
-    if (batch !== undefined && batch.index < search.index) low = middle + 1;
+    if ((rowAt(middle)?.index ?? 0) < index) low = middle + 1;
     else high = middle;
   }
   return low;
 }
 
-/** The drill that an event is about, or that caused it; 0 = none. */
+/** Returns the drill that an event is about or was caused by. As in events and rows, 0 means that there is none. */
 export function drillOf(event: DomainEvent): number {
   return "drillId" in event ? event.drillId : 0;
 }
 
-/** "NodeDown" for "nodeDown". */
+/** Returns the displayed type of an event, such as "NodeDown" for the kind "nodeDown". */
 export function typeName(kind: string): string {
   return kind.slice(0, 1).toUpperCase() + kind.slice(1);
 }

@@ -1,3 +1,4 @@
+import { minuteMs } from "@holdfast/base";
 import type { Projection } from "../application/state-machine.ts";
 import { rulesOfEvent } from "../domain/features.ts";
 import { dateOf } from "../domain/kernel/evolve-context.ts";
@@ -6,22 +7,22 @@ import { usersTable } from "../domain/kernel/users.ts";
 import { idPart, uint8Part } from "../domain/store/key-codec.ts";
 import { defineTable, tablesOf, type TableReader, type Tables } from "../domain/store/tables.ts";
 import { record, text, uint } from "../domain/store/value-codec.ts";
-import { drillOf, typeName } from "./event-log.ts";
+import { drillOf, firstRowFrom, typeName } from "./event-log.ts";
 
 /** Number of events that each ring keeps. */
 export const timelineEventsMax = 10_000;
 /** Sign-ins have a ring of their own, so that they don't push failures out. */
 const rings = { cluster: 0, accounts: 1 } as const;
-/** Events that come in floods are only counted for this time after the first. */
-const repeatWindowMs = 60_000;
-/** Floods from several nodes interleave, so so many rows are searched for the first event. */
+/** For this time after a repetitive event, its repetitions are only counted. */
+const repeatWindowMs = minuteMs;
+/** Repetitions from several nodes interleave, so this many recent rows are searched for the first occurrence. */
 const repeatRowsMax = 8;
 const rowsPerSlice = 500;
 
 /** An event about the cluster or an account, in words. See `holdfast.master.v1.LoggedEvent`. */
 export interface TimelineEvent {
   readonly index: number;
-  /** In its batch. */
+  /** The position of the event in its batch. */
   readonly position: number;
   readonly atMs: number;
   readonly actor: string;
@@ -30,15 +31,15 @@ export interface TimelineEvent {
   readonly severity: string;
   readonly summary: string;
   readonly detail: string;
-  /** What it is about; 0 = none. */
+  /** The node, machine and drill that the event is about. Each is stored as 0 if there is none. */
   readonly nodeId: number;
   readonly machineId: number;
   readonly drillId: number;
-  /** Further events that were only counted. */
+  /** The number of repetitions that were only counted. */
   readonly repeatCount: number;
 }
 
-/** Key: the ring, and a running number. */
+/** The events of the timeline. The key is the ring and a running number. */
 export const timelineTable = defineTable({
   name: "timeline",
   tag: 0x74,
@@ -109,7 +110,7 @@ function keep(tables: Tables, row: TimelineEvent, { kind, isRepetitive = false }
   if (next >= timelineEventsMax) tables.delete(timelineTable, [ring, next - timelineEventsMax]);
 }
 
-/** "by Mia (mia@example.org)"; empty if no person acted, or if the summary names them already. */
+/** Returns a text such as "by Mia (mia@example.org)". It is empty if no person acted, or if the summary names them. */
 export function byPerson(tables: TableReader, actor: string, summary: string): string {
   const userId = /^user:(\d{1,15})$/.exec(actor)?.[1];
   const user = userId === undefined ? undefined : tables.get(usersTable, [Number(userId)]);
@@ -118,24 +119,26 @@ export function byPerson(tables: TableReader, actor: string, summary: string): s
   return `by ${user.name && !user.name.includes("@") ? `${user.name} (${user.email})` : user.email}`;
 }
 
-/** The parts that are not empty, as one line. */
+/** Joins the parts that are not empty into one line. */
 export function joinDetails(...parts: readonly string[]): string {
   return parts.filter((part) => part !== "").join("; ");
 }
 
 export interface TimelinePage {
-  /** Both are exclusive; 0 = no limit. */
+  /** The exclusive bounds of the log index. As in the request, 0 means no bound. */
   readonly beforeIndex: number;
   readonly afterIndex: number;
-  /** The events of one batch are never split, so there may be more. */
+  /** The number of events to return. There may be more, because a batch is never split. */
   readonly eventsMin: number;
   readonly matches: (event: TimelineEvent) => boolean;
 }
 
-/** The matching events, newest first. Cost: proportional to the events that are passed over. */
+/** Returns the matching events, newest first. The cost is proportional to the number of events that are examined. */
 export function* findTimelineEvents(tables: TableReader, page: TimelinePage): Slices<readonly TimelineEvent[]> {
   const heads = Object.values(rings).map((ring) => {
-    const number = firstNotBelow(tables, ring, page.beforeIndex || Infinity) - 1;
+    const end = tables.get(timelineCursorTable, [ring])?.next ?? 0;
+    const numbers = { start: Math.max(0, end - timelineEventsMax), end };
+    const number = firstRowFrom(page.beforeIndex || Infinity, numbers, (at) => rowAt(tables, ring, at)) - 1;
     return { ring, number, event: rowAt(tables, ring, number) };
   });
   const found: TimelineEvent[] = [];
@@ -145,7 +148,8 @@ export function* findTimelineEvents(tables: TableReader, page: TimelinePage): Sl
     if (event === undefined || event.index <= page.afterIndex) return found;
     if (found.length >= page.eventsMin && event.index !== found.at(-1)?.index) return found;
     if (page.matches(event)) found.push(event);
-    head.event = rowAt(tables, head.ring, --head.number);
+    head.number -= 1;
+    head.event = rowAt(tables, head.ring, head.number);
     if (count % rowsPerSlice === 0) yield;
   }
 }
@@ -157,15 +161,4 @@ function isNewer(left: TimelineEvent | undefined, right: TimelineEvent | undefin
 
 function rowAt(tables: TableReader, ring: number, number: number): TimelineEvent | undefined {
   return number < 0 ? undefined : tables.get(timelineTable, [ring, number]);
-}
-
-function firstNotBelow(tables: TableReader, ring: number, index: number): number {
-  let high = tables.get(timelineCursorTable, [ring])?.next ?? 0;
-  let low = Math.max(0, high - timelineEventsMax);
-  while (low < high) {
-    const middle = Math.floor((low + high) / 2);
-    if ((rowAt(tables, ring, middle)?.index ?? 0) < index) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }

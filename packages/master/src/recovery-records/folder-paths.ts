@@ -4,10 +4,10 @@ import type { EntryRecord } from "../domain/files/tree/entry-record.ts";
 import { isGone } from "../domain/files/tree/lookup.ts";
 import type { TableReader } from "../domain/store/tables.ts";
 
-/** About 10 MB. Beyond this number, the cache starts again. */
+/** The cache is cleared beyond this number of folders, which take about 10 MB. */
 const knownFoldersMax = 50_000;
 
-/** What the folders above an entry say about it. Subfolders share the path of their parent, so each takes constant space. */
+/** The path and state of a folder. A subfolder shares the path of its parent, so each takes constant space. */
 export interface FolderPath {
   readonly isDeleted: boolean;
   readonly isInTrash: boolean;
@@ -29,7 +29,7 @@ export class FolderPaths {
     this.#tables = tables;
   }
 
-  /** The path of a folder; an empty one for the id 0. */
+  /** Returns the path of a folder. The id 0, which rows use for "no parent", has the empty path. */
   of(folderId: number): FolderPath {
     const unknown: (readonly [number, EntryRecord])[] = [];
     let path = emptyPath;

@@ -30,10 +30,10 @@ import { FolderPaths, namesOf } from "./folder-paths.ts";
 
 /** After this many rows, the leader's other work gets a turn. */
 const stepRowsMax = 200;
-/** The same after this many bytes of large rows, such as the metadata of objects. */
+/** Other work also gets a turn after this many bytes of large rows, such as the metadata of objects. */
 const stepBytesMax = 1 << 20;
 
-/** Up to where a machine's recovery records are current. Version 0 without a change number stands for no recovery records at all. */
+/** How far a machine's recovery records are current. Version 0 without a change number means that it has none. */
 export interface RecoveryPosition {
   readonly versionId: number;
   /** The last row of the change journal that they cover; undefined if they don't follow it. */
@@ -42,10 +42,10 @@ export interface RecoveryPosition {
 
 type Snapshot = Pick<KeyValueSnapshot, "get" | "range">;
 
-/** Records are copies of this one. It is a copy itself: what `create` returns is a hash table to V8, and slow to copy. */
+/** The template for records. It is copied once, because V8 stores the result of `create` as a slow dictionary. */
 const emptyRecord = { ...create(LabelSchema) };
 
-/** Where `listRecoveryRecords` leads from a position, and whether that position is too old to follow the journal. */
+/** Returns the position after `listRecoveryRecords`, and whether `from` is too old to follow the journal. */
 export function positionAfter(
   tables: TableReader,
   from: RecoveryPosition,
@@ -64,8 +64,8 @@ function isEmpty({ versionId, changeNumber }: RecoveryPosition): boolean {
 }
 
 /**
- * Yields, in groups, the recovery records that bring a position up to the state of a snapshot; nothing if it is there already. Unless
- * the position is empty, the cost follows the number of changes and not the number of files.
+ * Yields, in groups, the recovery records that bring a position up to the state of a snapshot. Unless the position is
+ * empty, the cost depends on the number of changes and not on the number of files.
  */
 export async function* listRecoveryRecords(
   snapshot: Snapshot,
@@ -73,20 +73,23 @@ export async function* listRecoveryRecords(
   pause: () => Promise<void>,
 ): AsyncGenerator<Label[]> {
   const group: Label[] = [];
-  let [rowCount, sizeBytes] = [0, 0];
+  let rowCount = 0;
+  let sizeBytes = 0;
   for await (const records of recordsAfter(snapshot, from))
     for (const record of records) {
       if (record !== undefined) group.push(record);
       sizeBytes += (record?.row?.value ?? record?.objectMetadata ?? record?.versionRow)?.length ?? 0;
-      if (++rowCount < stepRowsMax && sizeBytes < stepBytesMax) continue;
-      [rowCount, sizeBytes] = [0, 0];
+      rowCount += 1;
+      if (rowCount < stepRowsMax && sizeBytes < stepBytesMax) continue;
+      rowCount = 0;
+      sizeBytes = 0;
       if (group.length > 0) yield group.splice(0);
       await pause();
     }
   if (group.length > 0) yield group;
 }
 
-/** What one row leads to. Undefined stands for a row that was read and gives no recovery record, and counts as work. */
+/** The records for one row. Undefined stands for a row that was read without giving a record, which counts as work. */
 type RecordsOfRow = Iterable<Label | undefined>;
 
 const noRecord: RecordsOfRow = [undefined];
@@ -144,7 +147,10 @@ async function* newVersions(
   }
 }
 
-/** Deletions come last: if the stream breaks, a deleted folder must not take along what was moved out of it before. */
+/**
+ * Yields the records for the change journal. Deletions come last, so that if the stream breaks, a deleted folder does
+ * not take with it what was moved out of it before.
+ */
 async function* changesAfter(
   snapshot: Snapshot,
   builder: RecoveryRecordBuilder,
@@ -163,6 +169,7 @@ async function* changesAfter(
         ? builder.changedVersion(parseTableKey(versionTable, rowKey)[0], knownVersionId)
         : [builder.row(rowKey, snapshot.get(rowKey))];
     }
+    // A journal row stores 0 for the ids that do not apply to it.
     if (emptiedOwnerId !== 0)
       deletions.push({
         ...emptyRecord,
@@ -173,14 +180,16 @@ async function* changesAfter(
     const isNew = entryId !== 0 && !seenIds.has(entryId);
     seenIds.add(entryId);
     const entry = isNew ? tables.get(entryTable, [entryId]) : undefined;
-    const isThere = entry !== undefined && !builder.isDeleted(entry);
-    if (isNew && !isThere) deletions.push({ ...emptyRecord, isDeleted: true, entryId: BigInt(entryId), revision });
-    yield isThere ? builder.record(entryId, entry) : noRecord;
+    const exists = entry !== undefined && !builder.isDeleted(entry);
+    if (isNew && !exists) deletions.push({ ...emptyRecord, isDeleted: true, entryId: BigInt(entryId), revision });
+    yield exists ? builder.record(entryId, entry) : noRecord;
   }
   yield deletions;
 }
 
-/** Older versions are included, because a backup has them in a pack that is gone. */
+/**
+ * Yields the records of a compaction. Older versions are included, because a backup has them in a pack that is gone.
+ */
 function* movesInto(tables: TableReader, chunkId: number, compactionId: number): Generator<Label> {
   const chunks = [recordedChunk(tables, chunkId)];
   for (const versionId of holdersOf(tables, chunkId))
@@ -198,7 +207,10 @@ function recordedChunk(tables: TableReader, chunkId: number): LabelledChunk {
   return create(LabelledChunkSchema, { chunkId: BigInt(chunkId), generation, lengthBytes, sha256 });
 }
 
-/** Makes the recovery records of entries. Remembers the latest folders, owner and pack, because neighbouring entries tend to share them. */
+/**
+ * Builds the recovery records of entries. It caches folders, the last owner and the last pack, which neighbours often
+ * share.
+ */
 class RecoveryRecordBuilder {
   /** The number of records that `row` has made. */
   rowCount = 0;
@@ -217,7 +229,7 @@ class RecoveryRecordBuilder {
     return isGone(this.#tables, entry) || (entry.parentId !== 0 && this.#paths.of(entry.parentId).isDeleted);
   }
 
-  /** The record of a recorded row; without a value, of its deletion. */
+  /** Returns the record of a recorded row, or of its deletion if there is no value, and counts it. */
   row(key: Uint8Array, value: Uint8Array | undefined): Label {
     this.rowCount++;
     return { ...emptyRecord, row: create(LabelledRowSchema, { key, value }) };

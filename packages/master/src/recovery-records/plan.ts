@@ -11,6 +11,7 @@ import { entryKind, entryTable } from "../domain/files/tree/entries.ts";
 import { keepBothName } from "../domain/files/tree/keep-both.ts";
 import { ownerOf, resolveOwnerId } from "../domain/files/tree/new-owners.ts";
 import { readVersion } from "../domain/files/tree/versions.ts";
+import type { Decision } from "../domain/kernel/decision.ts";
 import type { DomainEvent } from "../domain/kernel/events.ts";
 import { teamIdNamed } from "../domain/kernel/groups.ts";
 import { nextIds } from "../domain/kernel/state.ts";
@@ -25,13 +26,18 @@ export interface RecordedOwner extends Pick<Label, "ownerEmail" | "isOwnerAdmin"
 /** A batch of events, with the date that people are shown if that is not the time of the restore. */
 export type Step = readonly DomainEvent[] | { readonly events: readonly DomainEvent[]; readonly datedAtMs: number };
 
-/** Each step must be applied to the tables before the next is asked for. */
+/** A sequence of steps. Each step must be applied to the tables before the next one is requested. */
 export type Steps<T> = Generator<Step, T>;
 
-/** The same for steps that need to read ranges of rows. */
+/** `Steps` that need to read ranges of rows. */
 export type AsyncSteps = AsyncGenerator<Step, void>;
 
-/** The id of a recorded owner, or of their heir. Undefined if the tables have neither. */
+/** Yields the batches that a step of background work decides, until it has nothing left to do. */
+export function* untilDone(decide: () => Pick<Decision, "events">): Steps<void> {
+  for (let step = decide(); step.events.length > 0; step = decide()) yield step.events;
+}
+
+/** Returns the id of a recorded owner or of their heir, or undefined if the tables have neither. */
 export function findOwnerId(tables: TableReader, owner: RecordedOwner): number | undefined {
   const { ownerId } = resolveOwnerId(tables, owner.ownerId);
   if (tables.get(usersTable, [ownerId]) !== undefined) return ownerId;
@@ -49,8 +55,8 @@ export function* planOwner(
 }
 
 /**
- * Only records without rows need this. They hold no passwords and no shares, so an account gets no password, and a team
- * folder has no members until an administrator appoints a manager.
+ * Creates an owner for records that lack the rows of accounts. Such records hold no passwords and no shares, so an
+ * account gets no password, and a team folder has no members until an administrator appoints a manager.
  */
 function* createOwner(tables: TableReader, owner: RecordedOwner): Steps<number> {
   const { ownerEmail: email, isOwnerAdmin: isAdmin, teamName } = owner;
@@ -68,8 +74,8 @@ function* createOwner(tables: TableReader, owner: RecordedOwner): Steps<number> 
 }
 
 /**
- * Runs steps that need a name only briefly, and leave nothing behind in the folder that they are given. That is the wanted
- * folder, or a temporary one in it if the name is taken there.
+ * Runs steps that need a name only briefly, and leave nothing behind in the folder that they are given. They get the
+ * wanted folder, or a temporary subfolder if the name is taken there.
  */
 export function* withFreeName(
   tables: TableReader,
@@ -105,7 +111,7 @@ export function* planRecoveredFolder(
   return parentId;
 }
 
-/** The wanted name, with a number if it is taken. */
+/** Returns the wanted name, with a number added if it is taken. If no number is free, the entry's id is the name. */
 export function freeName(
   tables: TableReader,
   wanted: { readonly parentId: number; readonly entryId: number; readonly name: string; readonly isFolder: boolean },
@@ -114,7 +120,7 @@ export function freeName(
   return name.ok ? name.value : String(wanted.entryId);
 }
 
-/** False if one of the chunks is being deleted, or has other bytes. */
+/** Whether a record's chunks can be used: none of them is being deleted or has different bytes. */
 export function areChunksUsable(tables: TableReader, { chunks }: Label): boolean {
   return chunks.every(({ chunkId, sha256 }) => {
     const known = tables.get(chunkTable, [Number(chunkId)]);
@@ -131,7 +137,9 @@ export function contentEvents(
   const chunkIds = record.chunks.map(({ chunkId }) => Number(chunkId));
   // A chunk that an upload only shares with a version does not show that the upload was finished.
   const rows = chunkIds.map((chunkId) => tables.get(chunkTable, [chunkId]));
-  const uploadIds = new Set(rows.flatMap((row) => (row?.holderVersionId === 0 && row.holderUploadId) || []));
+  const uploadIds = new Set(
+    rows.flatMap((row) => (row?.holderVersionId === 0 && row.holderUploadId !== "" ? row.holderUploadId : [])),
+  );
   const { versionRow: recordedRow } = record;
   const recorded =
     recordedRow.length === 0 ? undefined : { ...recordedFields(recordedRow), recordedRow, skipsRecent: true };
@@ -166,15 +174,8 @@ export function planMoved(tables: TableReader, moves: readonly Label[]): readonl
   return [placedEvent(pack), { kind: "extentsMoved", chunkId: Number(pack.chunkId), extents, compactionId }];
 }
 
-/** The nodes say which of them has a replica when they report. */
+/** Places a chunk on no node. The nodes say which of them has a replica when they report. */
 function placedEvent({ chunkId, generation, lengthBytes, sha256 }: LabelledChunk): DomainEvent {
-  return {
-    kind: "chunkPlaced",
-    chunkId: Number(chunkId),
-    generation,
-    lengthBytes,
-    sha256,
-    nodeIds: [],
-    confirmedNodeIds: [],
-  };
+  const content = { generation, lengthBytes, sha256 };
+  return { kind: "chunkPlaced", chunkId: Number(chunkId), ...content, nodeIds: [], confirmedNodeIds: [] };
 }

@@ -1,14 +1,15 @@
+import { sumOf } from "@holdfast/base";
 import { Semaphore } from "@holdfast/runtime";
 import type { RecoveryPosition } from "./list-records.ts";
 
-/** A listing of more ids and changes is not held in memory. */
+/** A listing that covers more ids and changes than this is not cached. */
 const listingRowsMax = 4000;
 const kept = { bytesMax: 4 * 1024 * 1024, countMax: 256 };
 
 /** The encrypted recovery records that lead from one position to the state of a snapshot. */
 export interface Listing {
   readonly to: RecoveryPosition & { readonly needsFullListing: boolean };
-  /** Can be read once. */
+  /** They can be read only once. */
   readonly records: AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 }
 
@@ -19,17 +20,23 @@ interface KeptListing {
 }
 
 /**
- * Every machine fetches the recovery records of the same changes. So a machine first gets the listings that were made for
- * others, as if it had asked when they did, and only what has happened since is read from the tables.
+ * Caches recent listings, because every machine fetches the recovery records of the same changes. A machine first gets
+ * the listings that were made for others, and only the changes since then are read from the tables.
  */
 export class RecentListings {
-  /** By the position that they begin at, oldest first. */
+  /** The cached listings by their starting position, oldest first. */
   readonly #listings = new Map<string, KeptListing>();
-  /** Two listings from one position would leave their machines at different ones, with nothing to share. */
+  /**
+   * Listings are made one at a time. Two from the same position would end at different ones, and share nothing
+   * afterwards.
+   */
   readonly #lock = new Semaphore(1);
   #sizeBytes = 0;
 
-  /** Leads from a position to now. `list` does that from the tables, and is called once. Errors: its own. */
+  /**
+   * Returns the listing from a position to now. `list` is called once for the uncached part, and its errors are passed
+   * on.
+   */
   after(position: RecoveryPosition, list: (from: RecoveryPosition) => Promise<Listing>): Promise<Listing> {
     return this.#lock.run(async () => {
       const known: Uint8Array[] = [];
@@ -47,7 +54,7 @@ export class RecentListings {
   async #keep(from: RecoveryPosition, { to, records: coming }: Listing): Promise<readonly Uint8Array[]> {
     const records: Uint8Array[] = [];
     for await (const record of coming) records.push(record);
-    const sizeBytes = records.reduce((sum, { length }) => sum + length, 0);
+    const sizeBytes = sumOf(records, ({ length }) => length);
     this.#listings.set(keyOf(from), { to, records, sizeBytes });
     this.#sizeBytes += sizeBytes;
     for (const [key, oldest] of this.#listings) {
@@ -59,7 +66,7 @@ export class RecentListings {
   }
 }
 
-/** Only steps forward count, so that kept listings never form a circle. */
+/** Whether a listing is small enough to cache. It must also advance, so that cached listings never form a cycle. */
 function isShortStep(from: RecoveryPosition, to: RecoveryPosition): boolean {
   if (from.changeNumber === undefined || to.changeNumber === undefined) return false;
   const rowCount = to.versionId - from.versionId + to.changeNumber - from.changeNumber;

@@ -43,13 +43,11 @@ export async function* decryptRecoveryRecords(
 
 function openRecord(ciphertext: Uint8Array, key: Uint8Array): readonly Label[] | undefined {
   try {
-    const decipher = createDecipheriv("aes-256-gcm", key, ciphertext.subarray(0, nonceBytes), {
-      authTagLength: tagBytes,
-    }).setAuthTag(ciphertext.subarray(-tagBytes));
-    return fromBinary(
-      LabelsSchema,
-      concatBytes([decipher.update(ciphertext.subarray(nonceBytes, -tagBytes)), decipher.final()]),
-    ).labels;
+    const nonce = ciphertext.subarray(0, nonceBytes);
+    const decipher = createDecipheriv("aes-256-gcm", key, nonce, { authTagLength: tagBytes });
+    decipher.setAuthTag(ciphertext.subarray(-tagBytes));
+    const plaintext = concatBytes([decipher.update(ciphertext.subarray(nonceBytes, -tagBytes)), decipher.final()]);
+    return fromBinary(LabelsSchema, plaintext).labels;
   } catch {
     // The record is damaged, or was encrypted with another key. The caller counts it as damaged.
     return undefined;

@@ -12,7 +12,7 @@ export interface StoredRow {
   readonly value: Uint8Array;
 }
 
-/** How far tables have come. */
+/** Returns the position of the last change in the tables. */
 export function positionOf(tables: TableReader): LogPosition {
   return { idFloor: readCounter(tables, idFloorCounter), changeNumber: lastChangeNumber(tables) };
 }
@@ -22,9 +22,9 @@ export function positionOf(tables: TableReader): LogPosition {
  * row is missing. Give it all recovery records in order with `add`.
  */
 export class RecordedState {
-  /** Reads only recorded rows. */
+  /** A reader that sees only the recorded rows. */
   readonly tables: TableReader = readerOf({ get: (key) => this.#rows.get(toHex(key))?.value });
-  /** That moment; undefined if the records have no complete set of rows. */
+  /** The position that the rows reflect. It is undefined if the records contain no complete set of rows. */
   position: (LogPosition & { readonly atMs: number }) | undefined;
 
   readonly #rows = new Map<string, StoredRow>();

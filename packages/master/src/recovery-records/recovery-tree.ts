@@ -13,11 +13,11 @@ import { RecordedState } from "./recorded-state.ts";
 /** Where an entry was according to its last recovery record. */
 export interface Place
   extends RecordedOwner, Pick<Label, "isFolder" | "spelling" | "isFromS3" | "isImplied" | "objectMetadata"> {
-  /** With `isTrashed`, the former folder. 0 for a root folder. */
+  /** The entry's folder, or its former folder if it is trashed. As in rows, it is 0 for a root folder. */
   readonly parentId: number;
   readonly name: string;
   readonly isTrashed: boolean;
-  /** With `isTrashed`: it is below a delete marker. */
+  /** The entry is below a delete marker. Such an entry also counts as trashed. */
   readonly isHidden: boolean;
   readonly revision: number;
   readonly modifiedAtMs: number;
@@ -26,21 +26,23 @@ export interface Place
 /** Where an entry was at the time of the last recovery record. */
 export interface Location {
   readonly state: "alive" | "trashed" | "deleted";
-  /** The folders below the owner's root. Only if it is alive. */
+  /** The names of the folders below the owner's root. They are only meaningful if the entry is alive. */
   readonly folders: readonly string[];
   readonly owner: RecordedOwner;
 }
 
 /**
- * What a file of recovery records says about the time after a backup. Give it all recovery records with `read` before anything is asked
- * or the tables change. It holds all folders and the files that changed, but of other files only one bit.
+ * What a file of recovery records says about the time after a backup. Call `read` before any other method and before
+ * the tables change. It keeps all folders and changed files in memory, but only one bit for any other file.
  */
 export class RecoveryTree {
-  /** Records of the file that could not be read. */
+  /** The number of records that could not be read. */
   damagedCount = 0;
   /** By version, the last compaction since the backup. */
   readonly compactions = new Map<bigint, Label>();
-  /** For files that differ from the backup: the position of the last recovery record of the file or its versions, from 0. */
+  /**
+   * For each file that differs from the backup, the zero-based position of the last record of the file or its versions.
+   */
   readonly lastRecordPositions = new Map<bigint, number>();
   /** The recorded rows; undefined unless they are at least as new as the backup's. */
   rows: RecordedState | undefined;
@@ -107,8 +109,8 @@ export class RecoveryTree {
 
   #add(record: Label | undefined): void {
     const position = this.#recordCount++;
-    if (record === undefined) return void this.damagedCount++;
-    if (record.row !== undefined) return;
+    if (record === undefined) this.damagedCount += 1;
+    if (record === undefined || record.row !== undefined) return;
     const isNewer = record.revision > this.#backupIndex;
     if (record.listingEnd !== undefined) {
       const { idFloor, completeThroughEntryId, throughVersionId } = record.listingEnd;
@@ -134,8 +136,8 @@ export class RecoveryTree {
     const known = record.versionRow.length === 0 ? undefined : readVersion(this.#backup, Number(record.versionId));
     if (known === undefined) return false;
     const last = recordedFields(record.versionRow);
-    const [knownMetadata = noBytes, lastMetadata = noBytes] = [known.objectMetadata, last.objectMetadata];
-    return !hasSameLock(known, last) || !equalBytes(knownMetadata, lastMetadata);
+    const hasSameMetadata = equalBytes(known.objectMetadata ?? noBytes, last.objectMetadata ?? noBytes);
+    return !hasSameLock(known, last) || !hasSameMetadata;
   }
 
   #addEntry(record: Label, isNewer: boolean): void {
@@ -154,25 +156,31 @@ export class RecoveryTree {
   }
 
   /**
-   * Versions of the backup that their files had lost. Recovery records from another log prove nothing by what they lack: that log may
-   * have begun with an older backup.
+   * Returns the backup's older versions that were deleted since. Records from another log prove nothing by what they
+   * lack, because that log may have begun with an older backup.
    */
   deletedVersionIds(): Iterable<number> {
     return this.#isSameLog ? this.#deletedVersionIds : [];
   }
 
-  /** The same for versions that were deleted while they were current, so that an older one became current again. */
+  /**
+   * Returns the backup's versions that were deleted while they were current, so that an older one became current again.
+   */
   revertedVersionIds(): Iterable<number> {
     return this.#isSameLog && this.isComplete() ? this.#revertedVersionIds : [];
   }
 
-  /** Whether an entry of the backup is lacking in a full listing that is known to be whole, and so was deleted before it. */
+  /**
+   * Whether an entry of the backup is missing from an undamaged full listing, which means that it was deleted before.
+   */
   isAbsent(entryId: number): boolean {
     if (!this.#isSameLog || this.damagedCount > 0) return false;
     return entryId <= this.#completeThroughEntryId && !this.#recordedIds.has(entryId);
   }
 
-  /** Up to which version the backup and the recovery records lack nothing. Another machine's recovery records that go further know more. */
+  /**
+   * Returns the version up to which nothing is missing. Another machine's records know more only if they go further.
+   */
   knownVersionId(): number {
     const isWhole = this.damagedCount === 0 && this.#completeThroughEntryId > 0;
     return Math.max(this.#backupVersionId, isWhole ? this.#throughVersionId : 0);
@@ -183,7 +191,7 @@ export class RecoveryTree {
     return this.#places.get(entryId);
   }
 
-  /** Follows the folders' own recovery records upwards. Undefined if one of them is lacking. */
+  /** Locates an entry by following the records of its folders upwards. Returns undefined if one of them is missing. */
   locate(entryId: number, place: Place): Location | undefined {
     const folders: string[] = [];
     const passedIds = new Set<number>();
@@ -205,11 +213,12 @@ export class RecoveryTree {
     return undefined;
   }
 
-  /** Where a file was. If the recovery record of a folder is lacking, the path in the file's own recovery record counts, which may be older. */
+  /** Locates a file. If a folder's record is missing, it uses the possibly older path in the file's own record. */
   locateFile(record: Label): Location {
     const located = record.revision === 0n ? undefined : this.locate(Number(record.entryId), placeOf(record));
     if (located !== undefined) return located;
-    const state = this.deletedIds.has(Number(record.entryId)) ? "deleted" : record.isInTrash ? "trashed" : "alive";
+    const recordedState = record.isInTrash ? "trashed" : "alive";
+    const state = this.deletedIds.has(Number(record.entryId)) ? "deleted" : recordedState;
     return { state, folders: record.folders, owner: placeOf(record) };
   }
 }

@@ -16,12 +16,12 @@ import { groupTable, profileOf } from "../domain/kernel/groups.ts";
 import { personOf, userByEmailTable, usersTable, type UserRecord } from "../domain/kernel/users.ts";
 import { copiedPrefixes } from "../domain/recorded-rows.ts";
 import { readerOf, type Table, type TableReader } from "../domain/store/tables.ts";
-import { freeName, type AsyncSteps } from "./plan.ts";
+import { freeName, untilDone, type AsyncSteps } from "./plan.ts";
 import type { RecordedState, StoredRow } from "./recorded-state.ts";
 
 /**
- * Creates and removes accounts and team folders, and copies the rows of credentials and groups. It comes before the files.
- * An account that left no files to an heir is removed by `replaySharing`, when the deletion of its files has been repeated.
+ * Creates and removes accounts and team folders, and copies the rows of credentials and groups. Call it before the
+ * files are replayed. An account without an heir is removed later by `replaySharing`, once its files have been deleted.
  */
 export async function* replayAccounts(store: KeyValueStore, recorded: RecordedState): AsyncSteps {
   const tables = readerOf(store);
@@ -30,21 +30,23 @@ export async function* replayAccounts(store: KeyValueStore, recorded: RecordedSt
     if (present === undefined) yield [creationOf(userId, user)];
     else if (user.isTeam === true && user.name !== present.name)
       yield [{ ...user, kind: "teamFolderChanged", teamId: userId }];
-    yield copying(store, row);
+    yield restoreRow(store, row);
   }
   for await (const [[userId], user] of unrecorded(store, recorded, usersTable)) {
     const heirId = resolveOwnerId(recorded.tables, userId).ownerId;
     if (heirId !== userId && personOf(recorded.tables, heirId) !== undefined)
       yield [removalOf(tables, userId, user, heirId)];
   }
-  for (let step; (step = decideAdoptTrash(tables, batchCostMax)).events.length > 0;) yield step.events;
+  yield* untilDone(() => decideAdoptTrash(tables, batchCostMax));
   for await (const [[groupId], { name }] of unrecorded(store, recorded, groupTable))
     yield [{ kind: "groupRemoved", groupId, name }];
   for (const prefix of copiedPrefixes) yield* copyRows(store, recorded, prefix);
   yield* copyAddresses(store, recorded);
 }
 
-/** Removes, changes and creates shares and links, and withdraws transfer offers. It comes after the files. */
+/**
+ * Removes, changes and creates shares and links, and withdraws transfer offers. Call it after the files are replayed.
+ */
 export async function* replaySharing(store: KeyValueStore, recorded: RecordedState): AsyncSteps {
   const tables = readerOf(store);
   for await (const [[userId], user] of unrecorded(store, recorded, usersTable))
@@ -69,7 +71,7 @@ export async function* replaySharing(store: KeyValueStore, recorded: RecordedSta
       if (lineageOf(tables, link.entryId).length === 0) continue;
       yield [{ ...link, kind: "linkCreated", linkId }];
     }
-    yield copying(store, row);
+    yield restoreRow(store, row);
   }
 
   for await (const [[entryId], offer] of tableRange(store, offerTable))
@@ -84,7 +86,10 @@ function creationOf(userId: number, user: UserRecord): DomainEvent {
     : { ...user, kind: "userCreated", userId };
 }
 
-/** The heir's folder gets its recorded name and place when the moves are repeated. */
+/**
+ * Returns the event that removes an account; a `heirId` of 0 means no heir, as in the event. The heir's folder gets its
+ * recorded name and place later, when the moves are replayed.
+ */
 function removalOf(tables: TableReader, userId: number, user: UserRecord, heirId: number): DomainEvent {
   const { rootEntryId } = user;
   const parentId = personOf(tables, heirId)?.rootEntryId;
@@ -95,11 +100,14 @@ function removalOf(tables: TableReader, userId: number, user: UserRecord, heirId
     : { kind: "userRemoved", userId, heirId, rootEntryId, folderName };
 }
 
-/** Removing an account frees its e-mail address, even if a newer account has it. */
+/**
+ * Restores the index of e-mail addresses, because removing an account frees its address even if a newer account has it.
+ */
 async function* copyAddresses(store: KeyValueStore, recorded: RecordedState): AsyncSteps {
-  for (const [, , row] of recorded.rowsOf(userByEmailTable)) yield copying(store, row);
+  for (const [, , row] of recorded.rowsOf(userByEmailTable)) yield restoreRow(store, row);
 }
 
+/** Makes the store's rows with a prefix equal to the recorded ones, writing and deleting in bounded batches. */
 async function* copyRows(store: KeyValueStore, recorded: RecordedState, prefix: Uint8Array): AsyncSteps {
   const wanted = [...recorded.withPrefix(prefix)];
   const wantedKeys = new Set(wanted.map(({ key }) => toHex(key)));
@@ -111,8 +119,8 @@ async function* copyRows(store: KeyValueStore, recorded: RecordedState, prefix: 
     yield [{ kind: "rowsRestored", rows: rows.slice(at, at + batchCostMax) }];
 }
 
-/** The event that writes a recorded row; none if the store has it already. */
-export function copying(store: KeyValueStore, row: StoredRow): readonly DomainEvent[] {
+/** Returns the event that writes a recorded row, or none if the store already has that row. */
+export function restoreRow(store: KeyValueStore, row: StoredRow): readonly DomainEvent[] {
   return isStored(store, row) ? [] : [{ kind: "rowsRestored", rows: [row] }];
 }
 

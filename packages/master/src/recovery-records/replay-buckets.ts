@@ -17,25 +17,27 @@ import { readerOf, type TableReader } from "../domain/store/tables.ts";
 import { withFreeName, type AsyncSteps, type Steps } from "./plan.ts";
 import type { RecordedState } from "./recorded-state.ts";
 import type { RecoveryTree } from "./recovery-tree.ts";
-import { copying, unrecorded } from "./replay-access.ts";
+import { restoreRow, unrecorded } from "./replay-access.ts";
 
 const noBytes = new Uint8Array(0);
 
-/** Versioning, Object Lock settings, tags and CORS rules. It comes after the folders. */
+/** Replays versioning, Object Lock settings, tags and CORS rules. Call it after the folders are replayed. */
 export async function* replayBucketSettings(store: KeyValueStore, recorded: RecordedState): AsyncSteps {
   const tables = readerOf(store);
   for (const [[entryId], versioning, row] of recorded.rowsOf(versioningTable)) {
-    const copy = lineageOf(tables, entryId).length === 0 ? [] : copying(store, row);
+    const copy = lineageOf(tables, entryId).length === 0 ? [] : restoreRow(store, row);
     if (copy.length > 0) yield [{ ...versioning, kind: "versioningSet", entryId }, ...copy];
   }
   for await (const [[entryId]] of unrecorded(store, recorded, bucketSettingsTable))
     yield [{ kind: "bucketSettingsSet", entryId, settings: noBytes }];
   for (const [[entryId], { settings }, row] of recorded.rowsOf(bucketSettingsTable))
-    if (lineageOf(tables, entryId).length > 0 && copying(store, row).length > 0)
+    if (lineageOf(tables, entryId).length > 0 && restoreRow(store, row).length > 0)
       yield [{ kind: "bucketSettingsSet", entryId, settings }];
 }
 
-/** It comes after the files. Those that belong below a delete marker wait in the trash until then. */
+/**
+ * Replays delete markers and folder markers. Call it after the files, which wait in the trash if they are to be hidden.
+ */
 export function* replayMarkers(tables: TableReader, tree: RecoveryTree, recorded: RecordedState): Steps<void> {
   for (const bucketId of tree.folderIds()) {
     const wanted = [...hiddenAfter(recorded.tables, bucketId, noBytes)];
@@ -45,6 +47,7 @@ export function* replayMarkers(tables: TableReader, tree: RecoveryTree, recorded
       if (kind !== hiddenKind.file) yield [{ kind: "deleteMarkerRemoved", bucketId, key, markerId }];
     for (const hidden of lackingIn(present, wanted)) {
       const { key, markerId, kind, value } = hidden;
+      // The `value` of a hidden item is the entry id of a file, or the time of a marker.
       if (kind === hiddenKind.file) yield* hide(tables, tree, bucketId, hidden);
       else {
         const isNull = kind === hiddenKind.nullMarker;
@@ -60,9 +63,11 @@ function lackingIn(known: readonly Hidden[], candidates: readonly Hidden[]): rea
   return candidates.filter((one) => !knownKeys.has(toHex(hiddenKeyOf(one))));
 }
 
+/** Moves a file from the trash to its place below a delete marker. */
 function* hide(tables: TableReader, tree: RecoveryTree, bucketId: number, hidden: Hidden): Steps<void> {
   const { key, markerId, value: entryId } = hidden;
-  const [[file], [bucket]] = [lineageOf(tables, entryId), lineageOf(tables, bucketId)];
+  const [file] = lineageOf(tables, entryId);
+  const [bucket] = lineageOf(tables, bucketId);
   const place = tree.placeOf(entryId);
   if (file === undefined || bucket === undefined || file.trashedAtMs === 0 || place?.isHidden !== true) return;
   const ownerId = ownerOf(tables, bucket);
@@ -78,7 +83,7 @@ function* hide(tables: TableReader, tree: RecoveryTree, bucketId: number, hidden
   });
 }
 
-/** Whether a folder is an object of its own, and with what metadata. Only a folder with children can be implied. */
+/** Restores whether a folder is an object of its own, and its metadata. Only a folder with children can be implied. */
 function* markFolder(tables: TableReader, tree: RecoveryTree, entryId: number): Steps<void> {
   const folder = tables.get(entryTable, [entryId]);
   const { isImplied: wasImplied = false, objectMetadata = noBytes } = tree.placeOf(entryId) ?? {};

@@ -11,7 +11,7 @@ import { usersTable } from "../domain/kernel/users.ts";
 import { orderedPage } from "../domain/store/ordered-index.ts";
 import type { TableReader } from "../domain/store/tables.ts";
 import { idAtEnd } from "../domain/store/time-key.ts";
-import { findOwnerId, freeName, planOwner, planRecoveredFolder, type Steps } from "./plan.ts";
+import { findOwnerId, freeName, planOwner, planRecoveredFolder, untilDone, type Steps } from "./plan.ts";
 import type { Place, RecoveryTree } from "./recovery-tree.ts";
 
 /** What the steps of a restore work with. */
@@ -21,18 +21,18 @@ export interface Replay {
   readonly deletedIds: ReadonlySet<number>;
 }
 
-/** An entry of the backup that was somewhere else in the end. */
+/** An entry and its last recorded place. */
 interface Move {
   readonly entryId: number;
   readonly place: Place;
 }
 
 /**
- * Yields the events that repeat, in the tables of a backup, the moves since it was made. What was deleted goes to the trash
- * for now. Returns the number of moved entries.
+ * Yields the events that replay the moves since the backup. Deleted entries go to the trash for now. Returns the number
+ * of moved entries.
  *
- * Recovery records know where entries ended up, not in which order they got there. So all that moved is first taken out of the tree,
- * by way of the trash; then no name is in the way, and a deleted folder has only what was deleted with it.
+ * Recovery records say where entries ended up, but not in which order they got there. So every moved entry is first put
+ * into the trash. After that no name is in the way, and a deleted folder contains only what was deleted with it.
  */
 export function* replayMoves(
   tables: TableReader,
@@ -63,14 +63,14 @@ export function* replayMoves(
   for (const move of moves.toSorted((one, other) => Number(other.place.isTrashed) - Number(one.place.isTrashed)))
     yield* putBack({ tables, tree, deletedIds }, move);
   // Following a transfer removes the default retention of buckets, so it must end before their settings are restored.
-  for (let step; (step = decideFollowTransfers(tables)).events.length > 0;) yield step.events;
+  yield* untilDone(() => decideFollowTransfers(tables));
   return moves.length;
 }
 
 /**
- * The entries of a backup that were deleted permanently since, given those for which `RecoveryTree.isAbsent` holds. What
- * Object Lock protects stays with the folders above it, unless the records are complete: its lock may have been lifted, or
- * a delete marker may have removed the folders, and only complete records show that.
+ * Returns the backup's entries that were permanently deleted since; `absentIds` are those for which
+ * `RecoveryTree.isAbsent` holds. Unless the records are complete, entries under Object Lock and the folders above them
+ * are kept. Only complete records can show that a lock was lifted, or that a delete marker removed the folders.
  */
 export function findDeleted(
   tables: TableReader,
@@ -101,7 +101,7 @@ export function* replayDeletions(
   deletedIds: ReadonlySet<number>,
 ): Steps<number> {
   let deletedCount = 0;
-  // They stay in the trash if a damaged record may have said that something was taken out of them first.
+  // With damaged records the entries stay in the trash, because a lost record may have moved something out of them.
   for (const entryId of tree.damagedCount > 0 ? [] : deletedIds) {
     const [entry] = lineageOf(tables, entryId);
     if (entry === undefined || entry.trashedAtMs === 0) continue;
@@ -115,8 +115,9 @@ export function* replayDeletions(
   }
   for (const versionId of tree.revertedVersionIds()) {
     const version = readVersion(tables, versionId);
-    const [entry] = lineageOf(tables, version?.entryId ?? 0);
-    if (version !== undefined && (entry?.versionCount ?? 0) > 1) yield [versionPurged({ ...version, versionId })];
+    if (version === undefined) continue;
+    const [entry] = lineageOf(tables, version.entryId);
+    if (entry !== undefined && entry.versionCount > 1) yield [versionPurged({ ...version, versionId })];
   }
   return deletedCount;
 }
@@ -133,7 +134,7 @@ export function* replayNewFolders(replay: Replay): Steps<void> {
   }
 }
 
-/** What the backup has in a trash that was emptied later, and that was not taken out before. */
+/** Returns the backup's entries that stayed in a trash until it was emptied. */
 function emptiedIds(tables: TableReader, tree: RecoveryTree): readonly number[] {
   return [...tree.emptiedAt.keys()]
     .flatMap((ownerId) => orderedPage(tables, trashSet(ownerId), { offset: 0, limit: trashCount(tables, ownerId) }))
@@ -150,7 +151,8 @@ function isRoot({ parentId, trashedAtMs }: NumberedEntry): boolean {
 }
 
 function isAt(entry: NumberedEntry, { parentId, name, isTrashed }: Place): boolean {
-  if (entry.name !== name || entry.trashedAtMs > 0 !== isTrashed) return false;
+  const isInTrash = entry.trashedAtMs > 0;
+  if (entry.name !== name || isInTrash !== isTrashed) return false;
   return parentId === (isTrashed ? entry.originParentId : entry.parentId);
 }
 
@@ -189,10 +191,13 @@ function* transfer(tables: TableReader, tree: RecoveryTree, { entryId, place }: 
   ];
 }
 
-/** Takes an entry out of the trash to its place. If its folder can't be had, it goes to "Recovered", or stays in the trash. */
+/**
+ * Restores an entry from the trash to its place. If its folder is unavailable, it goes to "Recovered" or stays in the
+ * trash.
+ */
 function* putBack(replay: Replay, { entryId, place }: Move): Steps<void> {
   const { tables, tree } = replay;
-  // `replayMarkers` takes it from here.
+  // `replayMarkers` takes hidden files out of the trash.
   if (place.isHidden && tree.rows !== undefined) return;
   const entry = must(tables.get(entryTable, [entryId]), "a moved entry waits in the trash");
   const ownerId = ownerOf(tables, entry);
@@ -204,12 +209,8 @@ function* putBack(replay: Replay, { entryId, place }: Move): Steps<void> {
     const folders = (entry.kind === entryKind.file ? tree.locate(entryId, place)?.folders : undefined) ?? [];
     parentId = yield* planRecoveredFolder(tables, { ownerId, rootEntryId, folders });
   }
-  const targetName = freeName(tables, {
-    parentId,
-    entryId,
-    name: place.name,
-    isFolder: entry.kind === entryKind.folder,
-  });
+  const isFolder = entry.kind === entryKind.folder;
+  const targetName = freeName(tables, { parentId, entryId, name: place.name, isFolder });
   const restored: DomainEvent = { kind: "entryRestored", entryId, targetParentId: parentId, targetName };
   yield place.isTrashed ? [restored, { kind: "entryTrashed", entryId, sourceParentId: parentId }] : [restored];
 }
@@ -251,15 +252,16 @@ function findMissingFolders(
   const missing = new Map<number, Move>();
   const ending = (aboveId?: number) => ({ missing: [...missing.values()], aboveId });
   let id = folderId;
-  // One look at the location covers the folders up to the next one in the trash.
-  for (let needsLook = true; tables.get(entryTable, [id]) === undefined;) {
+  // One call of `locate` covers the folders up to the next one in the trash.
+  for (let needsLocation = true; tables.get(entryTable, [id]) === undefined;) {
     const place = tree.placeOf(id);
     if (place === undefined || missing.has(id)) return ending();
-    const location = needsLook ? tree.locate(id, place) : undefined;
+    const location = needsLocation ? tree.locate(id, place) : undefined;
     if (location?.state === "deleted" || (location && findOwnerId(tables, location.owner) !== ownerId)) return ending();
     if (place.parentId === 0 && !place.isTrashed) return ending(tables.get(usersTable, [ownerId])?.rootEntryId);
     missing.set(id, { entryId: id, place });
-    [id, needsLook] = [place.parentId, place.isTrashed];
+    id = place.parentId;
+    needsLocation = place.isTrashed;
   }
   const lineage = lineageOf(tables, id);
   const top = lineage.at(-1);

@@ -9,7 +9,7 @@ import type { TableReader } from "../domain/store/tables.ts";
 import type { Steps } from "./plan.ts";
 import type { RecordedState } from "./recorded-state.ts";
 
-/** Each step must be applied to `tables` before the next one is requested. */
+/** Replays the machines, the removed nodes, the trash retention and the replication factor. */
 export function* replayCluster(tables: TableReader, recorded: RecordedState): Steps<void> {
   yield* replayMachines(tables, recorded);
   for (const [, node] of recorded.rowsOf(nodeTable))
@@ -25,7 +25,9 @@ export function* replayCluster(tables: TableReader, recorded: RecordedState): St
     yield [{ kind: "replicationChanged", replication }];
 }
 
-/** A machine that was removed, or lost a role, must not get backups and keys again. */
+/**
+ * Replays removals and roles, so that a machine that was removed or lost a role does not get backups and keys again.
+ */
 function* replayMachines(tables: TableReader, recorded: RecordedState): Steps<void> {
   const knownRows = new Map(listAllMachines(tables).map((row) => [toHex(row.secretSha256), row]));
   for (const last of listAllMachines(recorded.tables)) {

@@ -26,13 +26,13 @@ import { provideFolder, type Replay } from "./replay-changes.ts";
 /** The last recovery records of one file. */
 export interface RecordedFile {
   file?: Label;
-  /** By version id. The file may have lost some of them since. */
+  /** The records of older versions, by version id. Some of these versions may have been deleted since. */
   readonly olderVersions: Map<bigint, Label>;
 }
 
 const noBytes = new Uint8Array(0);
 
-/** Yields the events for one file, whatever the quota. Returns whether a file of the backup got new content. */
+/** Yields the events for one file, ignoring the quota. Returns whether a file of the backup got new content. */
 export function* replayFile(replay: Replay, { file, olderVersions }: RecordedFile): Steps<boolean> {
   const { tables, tree } = replay;
   if (file === undefined || tree.locateFile(file).state === "deleted") return false;
@@ -40,17 +40,18 @@ export function* replayFile(replay: Replay, { file, olderVersions }: RecordedFil
   const versions = [...file.olderVersionIds.flatMap((versionId) => olderVersions.get(versionId) ?? []), file];
   const isNew = (record: Label): boolean => tree.isNewVersion(record) && areChunksUsable(tables, record);
   if (lineageOf(tables, entryId).length === 0) {
-    if (file.revision === 0n && file.isInTrash) return false;
+    if (isLegacy(file) && file.isInTrash) return false;
     const usable = versions.filter(isNew);
     if (usable.length > 0) yield* createFile(replay, file, usable);
     return false;
   }
   let isReplaced = false;
   for (const record of versions) {
-    const present = file.revision === 0n ? undefined : readVersion(tables, Number(record.versionId));
+    const present = isLegacy(file) ? undefined : readVersion(tables, Number(record.versionId));
     if (present?.entryId === entryId) yield* updateVersion(tree, record, present);
     else if (isNew(record)) {
-      yield committing(tables, record, { entryId, versionId: versionIdFor(tables, file, record) });
+      const [versionId = 0] = isLegacy(file) ? nextIds(tables, "version") : [Number(record.versionId)];
+      yield commitStep(tables, record, { entryId, versionId });
       isReplaced = true;
     }
   }
@@ -58,8 +59,8 @@ export function* replayFile(replay: Replay, { file, olderVersions }: RecordedFil
 }
 
 /** Records of the first releases have no revision and name no folder by id. Their files get new ids. */
-function versionIdFor(tables: TableReader, file: Label, record: Label): number {
-  return file.revision === 0n ? (nextIds(tables, "version")[0] ?? 0) : Number(record.versionId);
+function isLegacy(file: Label): boolean {
+  return file.revision === 0n;
 }
 
 /** Creates a file in its own folder, or in "Recovered" if the record of a folder is missing. */
@@ -71,15 +72,15 @@ function* createFile(replay: Replay, file: Label, versions: readonly Label[]): S
   const isTrashed = file.isTrashed || (ownFolderId === undefined && state === "trashed");
   const folderId =
     ownFolderId ?? (isTrashed ? rootEntryId : yield* planRecoveredFolder(tables, { ownerId, rootEntryId, folders }));
-  const keepsId = file.revision > 0n && tables.get(entryTable, [Number(file.entryId)]) === undefined;
+  const keepsId = !isLegacy(file) && tables.get(entryTable, [Number(file.entryId)]) === undefined;
   const { entryId } = keepsId ? { entryId: Number(file.entryId) } : nextFileIds(tables);
   const create = function* (parentId: number): Steps<void> {
     const name = freeName(tables, { parentId, entryId, name: file.name, isFolder: false });
     const spelling = name === file.name ? file.spelling : undefined;
     let opening: readonly DomainEvent[] = [{ kind: "fileCreated", entryId, parentId, name, ownerId, spelling }];
     for (const record of versions) {
-      const versionId = file.revision === 0n ? entryId : Number(record.versionId);
-      yield committing(tables, record, { entryId, versionId }, opening);
+      const versionId = isLegacy(file) ? entryId : Number(record.versionId);
+      yield commitStep(tables, record, { entryId, versionId }, opening);
       opening = [];
     }
     if (isTrashed) yield [{ kind: "entryTrashed", entryId, sourceParentId: parentId }];
@@ -89,8 +90,8 @@ function* createFile(replay: Replay, file: Label, versions: readonly Label[]): S
     : create(folderId);
 }
 
-/** The version keeps the time at which it was stored. */
-function committing(
+/** Returns the step that commits a recorded version, dated at the time when it was originally stored. */
+function commitStep(
   tables: TableReader,
   record: Label,
   ids: { readonly entryId: number; readonly versionId: number },
@@ -100,7 +101,7 @@ function committing(
   return record.versionRow.length === 0 ? events : { events, datedAtMs: recordedFields(record.versionRow).createdAtMs };
 }
 
-/** Records that may be out of date can extend a lock, but they never weaken one or change metadata. */
+/** Replays changes to a version's lock and metadata. Incomplete records may only make a lock stricter. */
 function* updateVersion(tree: RecoveryTree, record: Label, present: VersionRecord): Steps<void> {
   if (record.versionRow.length === 0) return;
   const wanted = recordedFields(record.versionRow);
@@ -115,11 +116,8 @@ function* updateVersion(tree: RecoveryTree, record: Label, present: VersionRecor
   if (!hasSameLock(wanted, present) && mayBeListed && (tree.isComplete() || isStricter))
     yield [{ kind: "versionLockSet", ...ids, retentionMode, retainUntilMs, hasLegalHold }];
   if (!tree.isComplete()) return;
-  if (
-    isCurrent &&
-    storedAtMs !== undefined &&
-    (storedAtMs !== present.storedAtMs || objectEtag !== present.objectEtag)
-  ) {
+  const wasSavedAgain = storedAtMs !== present.storedAtMs || objectEtag !== present.objectEtag;
+  if (isCurrent && storedAtMs !== undefined && wasSavedAgain) {
     const { modifiedAtMs, clientChecksums } = wanted;
     const resaved = { entryId: ids.entryId, modifiedAtMs, clientChecksums, objectEtag, objectMetadata, isFromS3: true };
     yield { events: [{ kind: "versionResaved", ...resaved }], datedAtMs: storedAtMs };

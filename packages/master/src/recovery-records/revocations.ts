@@ -1,4 +1,5 @@
 /** Holds back the answer to a revocation until it is in the recovery records, so that no restore can undo it (ADR 80). */
+import { minuteMs } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import type { Clock, KeyValueStore, Timers } from "@holdfast/runtime";
 import { listMachines } from "../domain/cluster/machines/state.ts";
@@ -9,12 +10,15 @@ import type { DomainEvent } from "../domain/kernel/events.ts";
 import { featureLevels, hasLevel } from "../domain/kernel/feature-level.ts";
 import { readerOf, type TableReader } from "../domain/store/tables.ts";
 
-/** A revocation is already in force, so it must not fail because a machine cannot record it. Gateways wait for 5 s. */
+/**
+ * How long an answer waits for the machines. The revocation is already in force, so it must not fail with the gateway's
+ * timeout of 5 s just because a machine cannot record it.
+ */
 const recordingMsMax = 3000;
 /** How long a machine's request for the next revocation stays open. */
-const idleMsMax = 60_000;
+const idleMsMax = minuteMs;
 
-/** These are named by command and not by event, because a retried command reports no events. */
+/** The commands that can revoke access. Events are not enough to tell, because a retried command reports none. */
 const revokingCommands: ReadonlySet<DomainCommand["kind"]> = new Set([
   "changeGroupMembers",
   "changePassword",
@@ -95,7 +99,10 @@ export class RevocationTracker {
     await this.#until(() => signal.aborted || this.#lastRevocation > recorded, idleMsMax, signal);
   }
 
-  /** A machine counts once for each of its masters, as in `compareRecords`. Without supervisors there is nothing to wait for. */
+  /**
+   * Returns the change number that the machines of most masters have recorded. A machine counts once for each of its
+   * masters, as in `compareRecords`. Without machines there is nothing to wait for.
+   */
   #recordedByMajority(): number {
     const positions = listMachines(this.#tables)
       .flatMap(({ machineId, masters }) => masters.map(() => this.#recordedByMachine.get(machineId) ?? 0))

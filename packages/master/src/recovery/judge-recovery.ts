@@ -17,8 +17,9 @@ export interface AccessVerdict {
 }
 
 /**
- * The only machine of a cluster has followed every change. One of several may have been offline, so credentials are
- * suspended until the others have compared their records (`compareRecords`).
+ * Returns the verdict for a restore. The only machine of a cluster has followed every change, but one of several may
+ * have been offline. In that case, credentials are suspended until the others have compared their records
+ * (`compareRecords`).
  */
 export function judgeRestored(tables: TableReader, { position, flaw, machines }: RecoveredAccess): AccessVerdict {
   const suspension = flaw ?? (machines.length > 1 ? "unverified" : undefined);
@@ -39,7 +40,7 @@ export function judgeSurvivor(tables: TableReader, recorded: LogPosition | undef
   return judgeRestored(tables, { position, flaw, machines: listMachines(tables) });
 }
 
-/** The same for the only master of a cluster, which has lost nothing. */
+/** Returns the verdict for the only master of a cluster when it has lost nothing. */
 export function judgeLossless(tables: TableReader): AccessVerdict {
   const noted = { kind: "recoveryNoted", ...positionOf(tables), witnesses: [] } as const;
   return { suspension: undefined, events: hasLevel(tables, featureLevels.isolation) ? [noted] : [] };
@@ -59,7 +60,7 @@ export function judgeRollback(
   return isCertain(evidence) ? [...events, ...suspendAccess(tables, "rolledBack")] : events;
 }
 
-/** A machine counts once for each of its masters. */
+/** Lists the machines that can confirm a position. A machine appears once for each of its masters. */
 function witnessesAmong(machines: RecoveredAccess["machines"]): readonly Uint8Array[] {
   return machines.flatMap(({ masters, secretSha256 }) => masters.map(() => secretSha256));
 }

@@ -16,8 +16,8 @@ import { decryptBackup } from "../node/backup-encryption.ts";
 import { resetStartRecord } from "../node/start-record.ts";
 import { recoverMaster, restoreMaster } from "./recover.ts";
 
-// The command line and the supervisor run this with `askScript`: inspect or recover DATA [DISCARD_FROM], or restore
-// DATA FILE KEY_FILE MASTERS [RECORDS].
+// The command line and the supervisor run this script with `askScript`. Its arguments are
+// `inspect DATA [DISCARD_FROM]`, `recover DATA [DISCARD_FROM]` or `restore DATA FILE KEY_FILE MASTERS [RECORDS]`.
 const [action, data = "", file = "", keyFile = "", masterCount, recordsFile] = process.argv.slice(2);
 const discardFrom = Number(process.argv[4] ?? Infinity);
 const options = {
@@ -34,7 +34,7 @@ async function* records(): AsyncGenerator<Uint8Array> {
   if (recordsFile !== undefined) yield* createReadStream(recordsFile, { highWaterMark: 4 << 20 });
 }
 
-/** The `position.json` in a folder of recovery records; empty if it is missing or damaged. */
+/** Reads the `position.json` in a folder of recovery records. The result is empty if the file is missing or damaged. */
 async function readPosition(
   folder: string,
 ): Promise<Partial<Record<"sizeBytes" | "idFloor" | "changeNumber", number>>> {
@@ -43,14 +43,11 @@ async function readPosition(
 }
 
 async function restore(): Promise<object> {
-  // A cut between two records shows in no other way.
+  // Only the recorded size reveals a file that was truncated exactly between two records.
   const { sizeBytes = 0 } = recordsFile === undefined ? {} : await readPosition(path.dirname(recordsFile));
   const areRecordsCut = recordsFile !== undefined && statSync(recordsFile).size < sizeBytes;
-  return restoreMaster(options, decryptBackup(file, keyFile), {
-    masterCount: Number(masterCount),
-    records,
-    areRecordsCut,
-  });
+  const sources = { masterCount: Number(masterCount), records, areRecordsCut };
+  return restoreMaster(options, decryptBackup(file, keyFile), sources);
 }
 
 async function recover(): Promise<object> {

@@ -31,12 +31,12 @@ interface State {
 
 /** What the recovery records added to a backup. A folder that was moved or deleted may count as one. */
 export interface RecoveredFiles {
-  /** Files that the backup lacked. */
+  /** The number of files that the backup lacked. */
   readonly fileCount: number;
   readonly replacedCount: number;
   readonly movedCount: number;
   readonly deletedCount: number;
-  /** Recovery records that could not be read. */
+  /** The number of recovery records that could not be read. */
   readonly damagedCount: number;
   /** See `RecoveryTree.knownVersionId`. */
   readonly knownVersionId: number;
@@ -44,7 +44,9 @@ export interface RecoveredFiles {
 
 /** What a restore knows about access. */
 export interface RecoveredAccess {
-  /** Up to where changes of access are known. With `atMs`, from the recovery records; otherwise from the backup. */
+  /**
+   * How far changes of access are known. It has `atMs` if it comes from the recovery records rather than the backup.
+   */
   readonly position: LogPosition & { readonly atMs?: number };
   /** Why revocations may be missing; undefined if the records show no reason. */
   readonly flaw: SuspensionReason | undefined;
@@ -73,8 +75,8 @@ export function applyWithoutLog(
 }
 
 /**
- * Repeats in the restored state what the recovery records know of the time after it: changes of access, compactions, moves,
- * new files and versions, locks, delete markers and deletions. The recovery records are read twice.
+ * Replays in the restored state what the recovery records know about the time after the backup: changes of access,
+ * compactions, moves, new files and versions, locks, delete markers and deletions. The records are read twice.
  */
 export async function recoverFiles(
   state: State,
@@ -118,18 +120,11 @@ export async function recoverFiles(
     await applyAll(replaySharing(store, rows));
   }
   const { damagedCount } = tree;
-  return {
-    fileCount,
-    replacedCount,
-    movedCount,
-    deletedCount,
-    damagedCount,
-    knownVersionId: tree.knownVersionId(),
-    access,
-  };
+  const knownVersionId = tree.knownVersionId();
+  return { fileCount, replacedCount, movedCount, deletedCount, damagedCount, knownVersionId, access };
 }
 
-/** Applies steps. Before the first, `open` raises the feature level and makes ids skip ahead. */
+/** Returns the functions that apply steps. `open` raises the feature level and makes ids skip ahead; it runs once. */
 function stepRunner(state: State, nowMs: number) {
   const idFloor = recoveryPosition({ term: 0, index: state.machine.appliedIndex() }, nowMs).index;
   // The backup may be from before an upgrade, and the recovery records from after it.
@@ -139,7 +134,7 @@ function stepRunner(state: State, nowMs: number) {
   ];
   const open = async (): Promise<void> => {
     if (opening.length === 0) return;
-    // Tags and revisions are log indexes, and clients still have those that the lost masters gave after the backup.
+    // ETags and revisions are log indexes, and clients still hold those that the lost masters issued after the backup.
     await state.machine.apply([], idFloor as LogIndex);
     await applyWithoutLog(state, opening.splice(0), nowMs);
   };
@@ -160,7 +155,7 @@ function* replayCompactions(tables: TableReader, tree: RecoveryTree): Steps<void
     yield planMoved(tables, moves);
 }
 
-/** The last recovery records of each file that differs from the backup, with the place where compaction left the content. */
+/** Yields the last recovery records of each file that differs from the backup, updated for later compactions. */
 async function* changedFiles(
   records: AsyncIterable<Label | undefined>,
   tree: RecoveryTree,

@@ -1,5 +1,5 @@
 import { sizeDelimitedDecodeStream } from "@bufbuild/protobuf/wire";
-import { HoldfastError, isHoldfastError, must, type SuspensionReason } from "@holdfast/base";
+import { HoldfastError, hourMs, isHoldfastError, must, type SuspensionReason } from "@holdfast/base";
 import type { Label } from "@holdfast/proto/machines/v1/machines";
 import { BackupRecordSchema, type BackupHeader } from "@holdfast/proto/master/v1/backup";
 import {
@@ -34,7 +34,7 @@ import { judgeLossless, judgeRestored, judgeSurvivor, type AccessVerdict } from 
 import { applyWithoutLog, recoverFiles, type RecoveredFiles } from "./recover-files.ts";
 import { recoveryEvents } from "./recovery-events.ts";
 
-/** `data` is the folder of a master that does not run. */
+/** The ports and the data folder of a master that is not running. */
 export type RecoveryOptions = ProjectionsPlace & Pick<RaftPorts, "clock" | "random" | "logger">;
 
 /** How much a master knows. */
@@ -42,14 +42,14 @@ export interface MasterKnowledge {
   readonly id: number;
   readonly otherIds: readonly number[];
   readonly fileCount: number;
-  /** Of the last applied entry, since 1970. */
+  /** The wall-clock time of the last applied entry. */
   readonly lastChangeAtMs: number;
-  /** Of the last entry in its log. The log with the higher term is the newer one; with equal terms, the longer. */
+  /** The term and index of its last log entry. The log with the higher term is newer, or else the longer one. */
   readonly lastTerm: number;
   readonly lastIndex: number;
   /** Entries in its log that `fileCount` and `lastChangeAtMs` don't count yet. */
   readonly unappliedCount: number;
-  /** What is damaged in its log, if entries that were acknowledged may be lost with it; otherwise empty. */
+  /** Describes damage to its log that may have lost acknowledged entries. It is empty if there is none. */
   readonly logDamage: string;
   /** Why the recovery has suspended all credentials; undefined if it has not, and in a dry run. */
   readonly suspension: SuspensionReason | undefined;
@@ -59,7 +59,7 @@ interface RestoreSources {
   readonly masterCount: number;
   /** The file of recovery records. */
   readonly records: () => AsyncIterable<Uint8Array>;
-  /** That file is shorter than it once was. */
+  /** The file of recovery records is shorter than its recorded size. */
   readonly areRecordsCut?: boolean;
 }
 
@@ -75,22 +75,24 @@ interface State {
   readonly machine: ProjectionsStateMachine;
 }
 
-/** A clock may be this far behind the last change; an hour is much more than masters tolerate of each other. */
-const clockBehindMsMax = 3_600_000;
+/** How far the clock may be behind the last change. An hour is much more than masters tolerate of each other. */
+const clockBehindMsMax = hourMs;
+
+interface RecoveryRequest {
+  /** Only reports what the master knows. */
+  readonly isDryRun: boolean;
+  /** The log entries from this index on are not applied. */
+  readonly discardFrom?: number;
+  /** Where the recovery records on the master's machine end. */
+  readonly recorded?: LogPosition | undefined;
+}
 
 /**
- * Lets a master lead alone, or with `isDryRun` only says what it knows. The log entries from `discardFrom` on are not
- * applied. `recorded` is where the recovery records on its machine end. Errors: `notFound` (no master's folder),
- * `precondition` (it runs, knows nothing, has applied `discardFrom`, or the clock is wrong), `dataLoss`.
+ * Makes a surviving master able to lead alone. Errors: `notFound` (not a master's folder), `precondition` (it is
+ * running, knows nothing, has applied `discardFrom`, or the clock is wrong), `dataLoss`.
  */
-export async function recoverMaster(
-  options: RecoveryOptions,
-  {
-    isDryRun,
-    discardFrom = Infinity,
-    recorded,
-  }: { readonly isDryRun: boolean; readonly discardFrom?: number; readonly recorded?: LogPosition | undefined },
-): Promise<MasterKnowledge> {
+export async function recoverMaster(options: RecoveryOptions, request: RecoveryRequest): Promise<MasterKnowledge> {
+  const { isDryRun, discardFrom = Infinity, recorded } = request;
   const directory = `${options.data}/raft`;
   await restoreIdentity(options.disk, directory);
   const identity = await findIdentity(options.disk, directory);
@@ -189,8 +191,8 @@ function describeLoss({ machine }: State, { damage, lastIndex }: Survivor): stri
 }
 
 /**
- * Makes master 1 in a new folder from the decrypted content of a backup and a file of recovery records, able to lead
- * alone. After an error the folder must be removed. Errors: `invalidArgument` (too new or too old), `dataLoss`,
+ * Creates master 1 in a new folder, able to lead alone, from the decrypted content of a backup and a file of recovery
+ * records. After an error the folder must be removed. Errors: `invalidArgument` (too new or too old), `dataLoss`,
  * `precondition`, those of `content`.
  */
 export async function restoreMaster(
@@ -231,6 +233,7 @@ export async function restoreMaster(
   }
   const decrypted = async function* (): AsyncGenerator<Label | undefined> {
     yield* decryptRecoveryRecords(records(), joinSecret);
+    // The missing end of a truncated file counts as one damaged record.
     if (areRecordsCut) yield undefined;
   };
   const { access, ...recovered } = await recoverFiles(state, decrypted, nowMs);
@@ -266,14 +269,17 @@ function lastChangeAtMs({ store }: State): number {
   return listBatches(readerOf(store), { beforeIndex: 0, eventsMin: 1 })[0]?.atMs ?? 0;
 }
 
-/** Returns the time, from which new ids follow. */
+/** Returns the current time, from which new ids are derived. Errors: `precondition` if the clock is far behind. */
 function requireClock({ clock }: RecoveryOptions, changedAtMs: number): number {
   const nowMs = Math.floor(clock.wallMs());
   if (nowMs >= changedAtMs - clockBehindMsMax) return nowMs;
   throw new HoldfastError("precondition", "The clock of this machine is behind the last change. Set it first.");
 }
 
-/** Returns why it has suspended all credentials; undefined if it has not. */
+/**
+ * Applies the survivor's log and begins a new epoch with it as the only voter. Returns why credentials were suspended,
+ * if so.
+ */
 async function leadAlone(
   options: RecoveryOptions,
   state: State,
@@ -281,9 +287,9 @@ async function leadAlone(
   start: {
     readonly members: readonly PeerId[];
     readonly events?: readonly DomainEvent[];
-    /** Gets the tables after the whole log was applied. */
+    /** Judges the tables after the whole log has been applied. */
     readonly judge: (tables: TableReader) => AccessVerdict;
-    /** Default: the newest version in the tables. */
+    /** The version up to which nothing is missing. The default is the newest version in the tables. */
     readonly knownVersionId?: number;
   },
 ): Promise<SuspensionReason | undefined> {

@@ -15,11 +15,11 @@ export async function recoveryEvents(
   knownVersionId = readCounter(readerOf(store), "id:version"),
 ): Promise<readonly DomainEvent[]> {
   const grantedChunkIds: number[] = [];
-  for await (const [[chunkId]] of tableRange(store, grantedTable, {})) grantedChunkIds.push(chunkId);
+  for await (const [[chunkId]] of tableRange(store, grantedTable)) grantedChunkIds.push(chunkId);
   const events: DomainEvent[] = [{ kind: "clusterRecovered", idFloor, grantedChunkIds, knownVersionId }];
-  // A replica that was one too many then may be the last one now. Its order ends unsent; if it is there, its node
-  // reports it.
-  for await (const [[nodeId, chunkId]] of tableRange(store, trimTable, {})) {
+  // A replica that was extra at the time may now be the last one, so its pending trim is closed without being sent. If
+  // the replica still exists, its node reports it again.
+  for await (const [[nodeId, chunkId]] of tableRange(store, trimTable)) {
     const row = readerOf(store).get(chunkTable, [chunkId]);
     if (row !== undefined && isHeld(row)) events.push({ kind: "replicaTrimmed", chunkId, nodeId });
   }

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { HoldfastError, isHoldfastError, ok } from "@holdfast/base";
+import { dayMs, HoldfastError, isHoldfastError, ok } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { RollbackEvidence } from "@holdfast/proto/events/v1/events";
 import {
@@ -28,7 +28,8 @@ const reportTimeoutMs = 10_000;
 const termGapMax = 5000;
 /** Other nodes may remember slightly later terms than the first one that reports. */
 const termMargin = 100;
-const sameIncidentMs = 30 * 86_400_000;
+/** For this long after a certain rollback, a master that is ahead is not taken as evidence of another one. */
+const sameIncidentMs = 30 * dayMs;
 
 /** What a master found out about its own folder before it started. */
 export interface FolderRollback {
@@ -62,11 +63,14 @@ export class RollbackGuard {
   readonly #lock = new Semaphore(1);
   /** The end of the log at the start. Epochs up to here belong to the state that was rolled back. */
   readonly #startIndex: number;
+  /** The evidence about this master's own folder, until it has been handled completely. */
   #own: FolderRollback | undefined;
   #isUnchecked: boolean;
   #isBeginningEpoch = false;
   #epochIndex = 0;
-  /** Evidence from another process, which only holds if this master can still commit in the term in which it came. */
+  /**
+   * Evidence from another process. It is valid only if this master can still commit in the term in which it arrived.
+   */
   #observed: { readonly evidence: RollbackEvidence; readonly term: number; readonly nodeTerm?: number } | undefined;
   #hasSkippedTerms = false;
 
@@ -154,7 +158,7 @@ export class RollbackGuard {
     raft.skipToTerm((observed.nodeTerm + termMargin) as Term);
   }
 
-  /** Errors: notLeader, unavailable. */
+  /** Returns whether the leader has handled the evidence completely. Errors: `notLeader`, `unavailable`. */
   async #reportToLeader(evidence: RollbackEvidence): Promise<boolean> {
     const { raft, network } = this.#options;
     const { leader, id } = raft.status();
@@ -171,15 +175,16 @@ export class RollbackGuard {
     return answer.isComplete;
   }
 
-  /** Errors: notLeader, unavailable. */
+  /** Answers a follower whose folder may have been rolled back. Errors: `notLeader`, `unavailable`. */
   async #answerReport(evidence: RollbackEvidence, lastIndex: number) {
     const { raft } = this.#options;
     if (this.#isUnchecked) throw new HoldfastError("unavailable", "The leader is still checking its own data folder.");
     await raft.readIndex();
     // Any other evidence concerns only the follower, and the leader's state replaces what the follower has lost.
     const isComplete = evidence !== RollbackEvidence.FLAG || (await this.#handle(evidence, lastIndex));
-    const [index, idFloor] = [raft.status().appliedIndex, readCounter(this.#tables, idFloorCounter)];
-    return create(ReportRollbackResponseSchema, { isComplete, index: BigInt(index), idFloor: BigInt(idFloor) });
+    const index = BigInt(raft.status().appliedIndex);
+    const idFloor = BigInt(readCounter(this.#tables, idFloorCounter));
+    return create(ReportRollbackResponseSchema, { isComplete, index, idFloor });
   }
 
   /**

@@ -14,12 +14,12 @@ import type { ReadGate } from "../application/read-gate.ts";
 import { dataFormat } from "../data-format/data-format.ts";
 
 export interface BackupPorts {
-  /** What is not in the tables. */
+  /** The settings and keys that a backup needs besides the tables. */
   readonly cluster: Omit<
     BackupHeader,
     "$typeName" | "$unknown" | "format" | "index" | "madeAtMs" | "masterAddresses" | "replication" | "backupRecipient"
   >;
-  /** Errors: `invalidArgument` (the recipient is no public key). */
+  /** Encrypts a backup for its recipient. Errors: `invalidArgument` (the recipient is not a public key). */
   readonly encrypt: (recipient: string, content: AsyncIterable<Uint8Array>) => AsyncIterable<Uint8Array>;
 }
 
@@ -41,8 +41,9 @@ export function createBackupService(sources: BackupSources): ServedService {
 }
 
 /**
- * Streams a backup. It is encrypted here, so that the cluster's keys pass neither a gateway nor plain HTTP in the clear.
- * Errors: `precondition`, those of `ReadGate.pass` and `BackupPorts.encrypt`.
+ * Streams a backup. It is encrypted here, so that the cluster's keys never pass through a gateway or plain HTTP
+ * unencrypted. With `withoutRows`, the backup has only a header, which includes these fields. Errors: `precondition`,
+ * those of `ReadGate.pass` and `BackupPorts.encrypt`.
  */
 export async function* streamBackup(
   { backup, snapshots, gate, members, clock }: BackupSources,
@@ -56,10 +57,8 @@ export async function* streamBackup(
   const snapshot = withoutRows === undefined ? await snapshots.open() : undefined;
   try {
     const masterAddresses = Object.fromEntries(members().map(({ id, address }) => [id, address]));
-    yield* backup.encrypt(
-      recipient,
-      contentOf(snapshot, { ...backup.cluster, masterAddresses, ...withoutRows }, clock.wallMs()),
-    );
+    const cluster = { ...backup.cluster, masterAddresses, ...withoutRows };
+    yield* backup.encrypt(recipient, contentOf(snapshot, cluster, clock.wallMs()));
   } finally {
     await snapshot?.close();
   }

@@ -22,7 +22,9 @@ const limitsByKind = {
    * miss its heartbeats and lose the lead, and the retries would then depose each next leader in the same way.
    */
   command: { runningMax: 32, aloneMax: 32, contendedMax: 8, perClientMax: 1024, totalMax: 2048 },
-  /** A query that needs several slices, and holds a snapshot or partial results. More at once would be no faster. */
+  /**
+   * A query that needs several slices, and holds a snapshot or partial results. More concurrency would not be faster.
+   */
   longQuery: { runningMax: 64, aloneMax: 8, contendedMax: 8, perClientMax: 256, totalMax: 512 },
 } as const;
 type Kind = keyof typeof limitsByKind;
@@ -59,7 +61,7 @@ export interface ScheduledCall {
 
 interface Waiter {
   readonly share: Share;
-  /** Never throws. */
+  /** Starts the call. It never throws. */
   readonly start: () => void;
   readonly refuse: () => void;
 }
@@ -165,7 +167,9 @@ export class ClientScheduler {
     }
   }
 
-  /** Undefined if the client may start now. Infinity if it has to wait until running work ends. */
+  /**
+   * Returns how long the client must wait: undefined if it may start now, and Infinity if running work must end first.
+   */
   #waitMsOf(kind: Kind, share: Share, nowMs: number): number | undefined {
     const { runningMax, aloneMax, contendedMax } = limitsByKind[kind];
     if (this.#running[kind] >= runningMax) return Infinity;

@@ -22,7 +22,7 @@ import { clusterTable, readCounter, readHousekeeping, usageTable } from "../doma
 import { readerOf } from "../domain/store/tables.ts";
 import { countChunks } from "../observed/count-chunks.ts";
 import type { FleetObserver } from "../observed/fleet-observer.ts";
-import { notLeader, type Leadership } from "../observed/leadership.ts";
+import { requireLeader, type Leadership } from "../observed/leadership.ts";
 import { nodeToWire } from "../observed/node-to-wire.ts";
 import { cached } from "./cached.ts";
 import { warningsOf } from "./cluster-warnings.ts";
@@ -53,15 +53,16 @@ export function createClusterStatus(options: ClusterStatusOptions): ClusterStatu
   const tables = readerOf(store);
   const chunks = cached(clock, () => countChunks(options.copySets, tables));
   return async (signal) => {
-    if (!options.leadership.isReady()) throw notLeader(options.leadership);
+    requireLeader(options.leadership);
     await options.gate.pass({ atLeastIndex: 0, signal });
     const stagedFileCount = await options.staging.untilMoved();
     const masters = await options.masters();
     const cluster = tables.get(clusterTable, []);
     const rows = listNodes(tables);
     const lastNodeId = readCounter(tables, "id:node");
-    // Counts from before a node died would contradict its state.
-    const health = await chunks(`${cluster?.replication} ${rows.map((row) => Number(replicasCount(row))).join("")}`);
+    // The cached counts are dropped when a node dies or returns, because they would contradict its state.
+    const cacheKey = `${cluster?.replication} ${rows.map((row) => Number(replicasCount(row))).join("")}`;
+    const health = await chunks(cacheKey);
     const usage = tables.get(usageTable, [0]);
     const nodes = rows
       .map((row) => ({ row, sortKey: nameSortKey(row.name) }))
@@ -89,7 +90,7 @@ export function createClusterStatus(options: ClusterStatusOptions): ClusterStatu
 
 function repairToWire(numbers: RepairNumbers, isPaused: boolean): RepairStatus {
   // `numbers` are from the last step of repair. It may have been resumed since.
-  const isOver = numbers.stoppedReason === pausedReason && !isPaused;
+  const isResumed = numbers.stoppedReason === pausedReason && !isPaused;
   return create(RepairStatusSchema, {
     waitingChunks: BigInt(numbers.waitingChunks),
     activeChunks: BigInt(numbers.activeChunks),
@@ -98,6 +99,6 @@ function repairToWire(numbers: RepairNumbers, isPaused: boolean): RepairStatus {
     leftBytes: BigInt(numbers.leftBytes),
     doneBytes: BigInt(numbers.doneBytes),
     limit: numbers.limit,
-    stoppedReason: isOver ? "" : numbers.stoppedReason,
+    stoppedReason: isResumed ? "" : numbers.stoppedReason,
   });
 }

@@ -22,6 +22,7 @@ export function warningsOf(masters: readonly Master[], nodes: readonly Node[]): 
   }
   const holders = nodes.filter(({ chunkCount }) => chunkCount > 0n);
   const groups = new Set(holders.map(({ diskGroup }) => diskGroup));
+  // The disk group 0 belongs to nodes that have not reported, and so proves nothing.
   if (diskOfMasters(masters) !== undefined)
     warnings.push("All masters are on one disk: losing it loses every file, wherever the replicas are.");
   else if (holders.length > 1 && groups.size === 1 && !groups.has(0)) warnings.push("All replicas are on one disk.");

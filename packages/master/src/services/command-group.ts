@@ -10,10 +10,10 @@ import {
 } from "@holdfast/proto/master/v1/commands";
 import { errorKindToWire, retryClassOf } from "@holdfast/rpc";
 
-/** With at most about six rows for each file, a group stays below a thousand. */
+/** A file changes at most about six rows, so a group of this size stays below a thousand rows. */
 const requestsMax = 128;
 
-/** Checks a group, and gives its pack to the files that lie in it. Errors: invalidArgument. */
+/** Validates a group, and sets its pack as the chunk of each file that is stored in it. Errors: `invalidArgument`. */
 export function requestsOfGroup({ requests, pack }: ExecuteGroupRequest): readonly ExecuteRequest[] {
   if (requests.length > requestsMax || !requests.every((one) => one.actor === requests[0]?.actor && fitsInGroup(one)))
     throw new HoldfastError(
@@ -51,11 +51,8 @@ export function answerOfGroup(results: readonly PromiseSettledResult<ExecuteResp
     if (result.status === "fulfilled") return { answer: { case: "done", value: result.value } } as const;
     const error: unknown = result.reason;
     if (!isHoldfastError(error) || error.kind === "internal" || retryClassOf(error.kind) !== "never") throw error;
-    const value = {
-      kind: errorKindToWire(error.kind) as WireErrorKind,
-      message: error.message,
-      reason: error.reason ?? "",
-    };
+    const kind = errorKindToWire(error.kind) as WireErrorKind;
+    const value = { kind, message: error.message, reason: error.reason ?? "" };
     return { answer: { case: "refusal", value } } as const;
   });
   return create(ExecuteGroupResponseSchema, { answers });

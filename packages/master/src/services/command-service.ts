@@ -43,25 +43,23 @@ import { prepareFleetCommand } from "./prepare-fleet-command.ts";
 const actorLengthMax = 128;
 
 /** Nodes may only report damaged replicas, and only under their own name. */
-function requireOwnReport({ actor, command }: ExecuteRequest, nodeId: number | undefined): void {
+function requireOwnReport({ actor, command }: ExecuteRequest, tables: TableReader, nodeUuid: string): void {
+  const nodeId = tables.get(nodeByUuidTable, [nodeUuid])?.nodeId;
   if (command?.command.case === "reportBadReplica" && nodeId !== undefined && actor === `node:${nodeId}`) return;
-  throw new HoldfastError(
-    "denied",
-    "A node may only report damaged replicas, and only as itself. Nothing was changed.",
-  );
+  const message = "A node may only report damaged replicas, and only as itself. Nothing was changed.";
+  throw new HoldfastError("denied", message);
 }
 
-function ownNodeId(tables: TableReader, nodeUuid: string): number | undefined {
-  return tables.get(nodeByUuidTable, [nodeUuid])?.nodeId;
-}
-
-/** A retry may come after the entry has left the caller's reach, so the rule for access is asked again. */
+/** Returns the changed entry if the caller may still read it. A retry may arrive after the caller has lost access. */
 function changedEntry(tables: TableReader, principal: Principal, entryId: number): Entry | undefined {
   const found = anyEntry("read", entryId)(tables, principal);
   return found.ok ? shownEntry(tables, viewOf(tables, principal), found.value) : undefined;
 }
 
-/** Storing the same content again keeps the version, so its ETag can have a restore mark. That of a new file has none. */
+/**
+ * Returns the ETag of the version that a command stored, or the empty ETag if it stored none. Storing the same content
+ * again keeps the version, whose ETag can have a restore mark. That of a new file has none.
+ */
 function storedEtag(tables: TableReader, { entryId = 0, versionId = 0, isReplaced }: CommandOutcome): string {
   if (versionId === 0) return "";
   const file = isReplaced === true ? locate(tables, entryId) : undefined;
@@ -81,7 +79,7 @@ export interface CommandServiceOptions {
   readonly revocations: Pick<RevocationTracker, "untilRecorded">;
 }
 
-/** Asks the caller to retry while deleted files are about to make room, and says when they can't. */
+/** Turns a `noSpace` into `tooBusy` while deleted files are about to free space, and explains it if they cannot. */
 function explainNoSpace(refusal: HoldfastError, { freedSpace, planInPlace }: CommandServiceOptions): HoldfastError {
   const { packId, blockedBytes } = planInPlace();
   if (packId !== undefined || freedSpace.isComing()) return new HoldfastError("tooBusy", makingRoomMessage);
@@ -114,9 +112,8 @@ export function createCommandService(options: CommandServiceOptions): ServedServ
     const { requestId, actor } = request;
     if (requestId === "")
       throw new HoldfastError("invalidArgument", "A command needs a request id. Nothing was changed.");
-    if (!/^[\x21-\x7e]+$/.test(actor) || actor.length > actorLengthMax) {
+    if (!/^[\x21-\x7e]+$/.test(actor) || actor.length > actorLengthMax)
       throw new HoldfastError("invalidArgument", 'A command needs an actor such as "user:7". Nothing was changed.');
-    }
     const comparison = request.comparison && plainOf(ContentComparisonSchema, request.comparison);
     const plain = commandFromWire(request.command);
     const command = plain.kind === "fleet" ? await prepareFleetCommand(store, plain) : plain;
@@ -134,11 +131,11 @@ export function createCommandService(options: CommandServiceOptions): ServedServ
       },
     });
     if (mayRevoke(readerOf(store), command, result.events)) await options.revocations.untilRecorded();
-    // Whoever stores a file knows enough of it, and there are many.
-    const hasEntry =
-      principal.kind !== "cluster" && command.kind !== "commitFile" && (result.outcome.entryId ?? 0) !== 0;
+    const { entryId = 0 } = result.outcome;
+    // Uploads are frequent and their callers know enough about the file, so their answer has no entry.
+    const hasEntry = principal.kind !== "cluster" && command.kind !== "commitFile" && entryId !== 0;
     return create(ExecuteResponseSchema, {
-      entry: hasEntry ? changedEntry(readerOf(store), principal, result.outcome.entryId ?? 0) : undefined,
+      entry: hasEntry ? changedEntry(readerOf(store), principal, entryId) : undefined,
       // Gateways of version 0.1.0 send no groups until they see this.
       takesGroups: true,
       takesStaged: mayStage,
@@ -150,7 +147,7 @@ export function createCommandService(options: CommandServiceOptions): ServedServ
   return serve(CommandService, {
     async execute(request, context: Pick<CallContext, "caller" | "signal">) {
       const { caller } = context;
-      if (caller?.role === "node") requireOwnReport(request, ownNodeId(readerOf(store), caller.id));
+      if (caller?.role === "node") requireOwnReport(request, readerOf(store), caller.id);
       // As a group of one, it is folded once instead of twice.
       return scheduler.run("command", { client: clientOfCommand(request), context }, () =>
         isOneSmallChange(request) ? submitter.inOneEntry(() => execute(request)) : execute(request),
@@ -161,9 +158,8 @@ export function createCommandService(options: CommandServiceOptions): ServedServ
         throw new HoldfastError("denied", "A node may not store files. Nothing was changed.");
       const requests = requestsOfGroup(group);
       const executeAll = () => Promise.allSettled(submitter.inOneEntry(() => requests.map(execute)));
-      return answerOfGroup(
-        await scheduler.run("command", { client: clientOfCommand(requests[0]), context }, executeAll),
-      );
+      const call = { client: clientOfCommand(requests[0]), context };
+      return answerOfGroup(await scheduler.run("command", call, executeAll));
     },
   });
 }

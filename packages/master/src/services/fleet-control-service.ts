@@ -12,7 +12,7 @@ import { serve, type ServedService } from "@holdfast/rpc";
 import type { KeyValueStore } from "@holdfast/runtime";
 import { listNodes } from "../domain/cluster/nodes/tables.ts";
 import { readerOf } from "../domain/store/tables.ts";
-import { notLeader, type Leadership } from "../observed/leadership.ts";
+import { requireLeader, type Leadership } from "../observed/leadership.ts";
 import type { MasterList } from "./master-list.ts";
 
 export interface FleetControlOptions {
@@ -20,29 +20,26 @@ export interface FleetControlOptions {
   readonly store: KeyValueStore;
   readonly leadership: Leadership;
   readonly masters: MasterList;
-  /** False if the node has no open heartbeat stream. */
+  /** Sends a command to a node. Returns false if the node has no open heartbeat stream. */
   readonly sendCommand: (nodeId: number, command: HeartbeatResponse) => boolean;
 }
 
 /** Carries out the requests of administrators that change nothing in the log. */
 export function createFleetControlService(options: FleetControlOptions): ServedService {
-  const requireLeader = (): void => {
-    if (!options.leadership.isReady()) throw notLeader(options.leadership);
-  };
   return serve(FleetControlService, {
     async transferLeadership({ masterId }) {
-      requireLeader();
+      requireLeader(options.leadership);
       await transferLeadership(options, masterId);
       return create(TransferLeadershipResponseSchema);
     },
     async startScrub({ nodeIds }) {
-      requireLeader();
+      requireLeader(options.leadership);
       return startScrub(options, nodeIds);
     },
   });
 }
 
-/** Writes wait during a transfer, so one that can't succeed is not begun. */
+/** Checks the target first, because writes are blocked during a transfer even if it cannot succeed. */
 async function transferLeadership({ raft, masters }: FleetControlOptions, masterId: number): Promise<void> {
   const target = (await masters()).find((master) => master.masterId === masterId);
   if (target === undefined) throw new HoldfastError("notFound", `There is no master ${masterId}.`);

@@ -1,6 +1,6 @@
 import { FleetQueryService } from "@holdfast/proto/fleet/v1/fleet";
 import { serve, type CallContext, type ServedService } from "@holdfast/rpc";
-import { readProgress } from "../application/fold-entry.ts";
+import { leaderTimeMs, readProgress } from "../application/fold-entry.ts";
 import type { ReadGate } from "../application/read-gate.ts";
 import { readerOf } from "../domain/store/tables.ts";
 import type { FleetQueryOptions, FleetRead } from "./fleet-query/fleet-read.ts";
@@ -11,7 +11,7 @@ import { getHistory } from "./fleet-query/get-history.ts";
 import { getWeakest } from "./fleet-query/get-weakest.ts";
 import { listFilesAtRisk } from "./fleet-query/list-files-at-risk.ts";
 import { predict } from "./fleet-query/predict.ts";
-import { notLeader, type Leadership } from "../observed/leadership.ts";
+import { requireLeader, type Leadership } from "../observed/leadership.ts";
 
 export interface FleetQueryServiceOptions extends FleetQueryOptions {
   readonly gate: ReadGate;
@@ -24,10 +24,10 @@ export function createFleetQueryService(options: FleetQueryServiceOptions): Serv
   const { gate, leadership, progress, ...fleet } = options;
   const tables = readerOf(options.store);
   const read = async ({ signal }: CallContext): Promise<FleetRead> => {
-    if (!leadership.isReady()) throw notLeader(leadership);
+    requireLeader(leadership);
     await gate.pass({ atLeastIndex: 0, signal });
-    const { appliedIndex: index, atMs } = readProgress(tables);
-    const nowMs = Math.max(Math.floor(options.clock.wallMs()), atMs);
+    const index = readProgress(tables).appliedIndex;
+    const nowMs = leaderTimeMs(options.clock, tables);
     return { ...fleet, tables, index, nowMs, term: leadership.term(), signal };
   };
   return serve(FleetQueryService, {

@@ -15,9 +15,9 @@ import type { AppliedBatch } from "../application/submission.ts";
 import type { DomainEvent } from "../domain/kernel/events.ts";
 import { drillsOf, drillTable } from "../domain/cluster/nodes/drills.ts";
 import { nodeByUuidTable } from "../domain/cluster/nodes/tables.ts";
-import { readerOf } from "../domain/store/tables.ts";
+import { readerOf, type TableReader } from "../domain/store/tables.ts";
 import { HeartbeatSession, type SessionOptions } from "./fleet/heartbeat-session.ts";
-import { notLeader } from "../observed/leadership.ts";
+import { requireLeader } from "../observed/leadership.ts";
 
 /** The heartbeat streams of this master. */
 export interface Fleet {
@@ -37,12 +37,10 @@ export interface Fleet {
 export function createFleet(given: Omit<SessionOptions, "listingLock">): Fleet {
   const options: SessionOptions = { ...given, listingLock: new Semaphore(1) };
   const sessions = new Sessions();
-  const byNode = (nodeId: number): readonly HeartbeatSession[] => sessions.ofNode(nodeId);
   let toldAddresses = options.masterAddresses().join();
   return {
     service: serve(FleetService, {
-      heartbeat: (requests: AsyncIterable<HeartbeatRequest>, context: CallContext) =>
-        heartbeat({ options, sessions, requests, context }),
+      heartbeat: (requests, context) => heartbeat(options, sessions, requests, context),
       pollDrills: async (request: PollDrillsRequest, { caller }: CallContext) => {
         if (caller !== undefined && caller.id !== request.nodeUuid)
           throw new HoldfastError("denied", "A node asks only for its own drills. Nothing was done.");
@@ -51,23 +49,12 @@ export function createFleet(given: Omit<SessionOptions, "listingLock">): Fleet {
     }),
     onApplied: (batch) => {
       if (sessions.size === 0) return;
-      for (const event of batch.events) {
-        if (event.kind === "chunkPlaced") {
-          const unheard = event.nodeIds.filter((nodeId) => !event.confirmedNodeIds.includes(nodeId));
-          for (const session of unheard.flatMap(byNode)) session.onPlaced(event.chunkId);
-        }
-        if (event.kind === "trimOrdered")
-          for (const session of byNode(event.nodeId)) session.onTrimOrdered(event.chunkId, event.generation);
-        if (event.kind === "replicaLost" && event.reason === "missing")
-          for (const session of byNode(event.nodeId)) session.onMissing(event.chunkIds);
-        onFleetEvent(event, batch, byNode);
-        if (event.kind === "nodeRemoved") for (const session of sessions.all()) session.onNodesRefused(batch.tables);
-      }
+      for (const event of batch.events) notifySessions(sessions, event, batch.tables);
       if (!batch.events.some(mayChangePreset)) return;
       const { trashRetentionMs } = options.preset(batch.tables);
       for (const session of sessions.all()) session.onTrashRetention(trashRetentionMs);
     },
-    sendCommand: (nodeId, command) => byNode(nodeId).some((session) => session.sendCommand(command)),
+    sendCommand: (nodeId, command) => sessions.ofNode(nodeId).some((session) => session.sendCommand(command)),
     onMastersChanged: () => {
       const addresses = [...options.masterAddresses()];
       if (addresses.join() === toldAddresses) return;
@@ -118,9 +105,9 @@ class Sessions {
   }
 }
 
-/** Running drills of a node that can't receive commands. Errors: `notLeader`, `notFound`. */
+/** Returns the running drills of a node that a drill has cut off from its stream. Errors: `notLeader`, `notFound`. */
 function pollDrills({ leadership, store }: SessionOptions, { nodeUuid }: PollDrillsRequest): PollDrillsResponse {
-  if (!leadership.isReady()) throw notLeader(leadership);
+  requireLeader(leadership);
   const tables = readerOf(store);
   const known = tables.get(nodeByUuidTable, [nodeUuid]);
   if (known === undefined) throw new HoldfastError("notFound", "This cluster does not know the node.");
@@ -133,30 +120,30 @@ function mayChangePreset({ kind }: DomainEvent): boolean {
   return kind === "machineChanged" || kind === "nodeJoined" || kind === "nodeRemoved";
 }
 
-function onFleetEvent(
-  event: DomainEvent,
-  { tables }: AppliedBatch,
-  byNode: (nodeId: number) => readonly HeartbeatSession[],
-): void {
-  if (event.kind === "nodeRemoved") for (const session of byNode(event.nodeId)) session.onRemoved(tables);
-  if (event.kind !== "drillStarted" && event.kind !== "drillEnded") return;
-  const nodeId = event.kind === "drillStarted" ? event.nodeId : tables.get(drillTable, [event.drillId])?.nodeId;
-  if (nodeId !== undefined) for (const session of byNode(nodeId)) session.onDrillChanged(tables);
+/** Tells the sessions of the nodes that an applied event concerns. */
+function notifySessions(sessions: Sessions, event: DomainEvent, tables: TableReader): void {
+  if (event.kind === "chunkPlaced") {
+    for (const nodeId of event.nodeIds.filter((placedId) => !event.confirmedNodeIds.includes(placedId)))
+      for (const session of sessions.ofNode(nodeId)) session.onPlaced(event.chunkId);
+  } else if (event.kind === "trimOrdered") {
+    for (const session of sessions.ofNode(event.nodeId)) session.onTrimOrdered(event.chunkId, event.generation);
+  } else if (event.kind === "replicaLost" && event.reason === "missing") {
+    for (const session of sessions.ofNode(event.nodeId)) session.onMissing(event.chunkIds);
+  } else if (event.kind === "nodeRemoved") {
+    for (const session of sessions.ofNode(event.nodeId)) session.onRemoved(tables);
+    for (const session of sessions.all()) session.onNodesRefused(tables);
+  } else if (event.kind === "drillStarted" || event.kind === "drillEnded") {
+    const nodeId = event.kind === "drillStarted" ? event.nodeId : tables.get(drillTable, [event.drillId])?.nodeId;
+    if (nodeId !== undefined) for (const session of sessions.ofNode(nodeId)) session.onDrillChanged(tables);
+  }
 }
 
-interface Call {
-  readonly options: SessionOptions;
-  readonly sessions: Sessions;
-  readonly requests: AsyncIterable<HeartbeatRequest>;
-  readonly context: CallContext;
-}
-
-async function* heartbeat({
-  options,
-  sessions,
-  requests,
-  context,
-}: Call): AsyncGenerator<HeartbeatResponse, void, undefined> {
+async function* heartbeat(
+  options: SessionOptions,
+  sessions: Sessions,
+  requests: AsyncIterable<HeartbeatRequest>,
+  context: CallContext,
+): AsyncGenerator<HeartbeatResponse, void, undefined> {
   const { leadership, logger } = options;
   if (!leadership.isReady()) {
     const value = { leaderAddress: leadership.leaderAddress() };

@@ -37,7 +37,7 @@ import { applyEventRules } from "../domain/features.ts";
 import { decideGiveUp } from "../domain/files/versions/give-up.ts";
 import { readCounter } from "../domain/kernel/state.ts";
 import { readerOf } from "../domain/store/tables.ts";
-import { notLeader, type Leadership } from "../observed/leadership.ts";
+import { requireLeader, type Leadership } from "../observed/leadership.ts";
 import type { MachineObserver } from "../observed/machine-observer.ts";
 import { listUnreadable } from "./fsck/list-unreadable.ts";
 import { stillChecking, whyOrphansAreKept } from "./fsck/orphans-kept.ts";
@@ -53,17 +53,19 @@ export interface FsckServiceOptions {
   readonly timers: Timers;
 }
 
-/** A page of orphans ends after the bucket with which it has this many buckets or replicas. */
+/** A page of orphans ends at the first bucket boundary at which it has reached one of these limits. */
 const pageBucketsMax = 32;
 const pageReplicasMax = 10_000;
+/** Nodes accept no higher generation of a chunk. */
+const generationMax = 2 ** 26 - 1;
 
-/** Serves `holdfast admin fsck`. It keeps nothing between calls, so any leader can go on with a list. */
+/** Serves `holdfast admin fsck`. It keeps no state between calls, so any leader can continue a listing. */
 export function createFsckService(options: FsckServiceOptions): ServedService {
   const { leadership, gate, store, timers } = options;
   const asLeader =
     <Request, Response>(answer: (request: Request, signal: AbortSignal) => Promise<Response>) =>
     async (request: Request, { signal }: CallContext): Promise<Response> => {
-      if (!leadership.isReady()) throw notLeader(leadership);
+      requireLeader(leadership);
       await gate.pass({ atLeastIndex: 0, signal });
       return answer(request, signal);
     };
@@ -119,7 +121,7 @@ async function listOrphans(
   const tables = readerOf(store);
   const node = requireNode(store, nodeId);
   const page = create(ListOrphansResponseSchema);
-  // It has died since the caller chose it, and would never answer. The status names it as away.
+  // A node that has died since the caller chose it would never answer. The status lists it as offline.
   if (!replicasCount(node)) return page;
   let replicaCount = 0;
   for (let bucket = firstBucket; bucket < inventoryBucketCount; bucket++) {
@@ -160,7 +162,7 @@ async function freeOrphans(options: FsckServiceOptions, request: FreeOrphansRequ
   const wanted = plainOf(FreeOrphansRequestSchema, request);
   requireAtMost(wanted.orphans.length, freedAtOnceMax);
   requireNode(options.store, wanted.nodeId);
-  if (wanted.orphans.some(({ chunkId, generation }) => chunkId === 0 || generation === 0 || generation >= 2 ** 26))
+  if (wanted.orphans.some(({ chunkId, generation }) => chunkId === 0 || generation === 0 || generation > generationMax))
     throw new HoldfastError("invalidArgument", "Name orphans as ListOrphans does. Nothing was changed.");
   const { orphansKeptReason } = await getStatus(options, wanted.includeAway);
   if (orphansKeptReason !== "") throw new HoldfastError("precondition", `${orphansKeptReason} Nothing was changed.`);

@@ -7,7 +7,7 @@ import {
 import { serve, type ServedService } from "@holdfast/rpc";
 import type { FailedRequests } from "../history/failed-requests.ts";
 import type { SampleStore } from "../history/sample-store.ts";
-import { notLeader, type Leadership } from "../observed/leadership.ts";
+import { requireLeader, type Leadership } from "../observed/leadership.ts";
 
 const reportIdLengthMax = 64;
 
@@ -22,7 +22,7 @@ export function createHistoryService(options: {
     getSamples: async ({ intervalMs }) =>
       create(GetSamplesResponseSchema, { samples: [...samples.samples(intervalMs)] }),
     async reportFailedRequests({ reportId, count }) {
-      if (!leadership.isReady()) throw notLeader(leadership);
+      requireLeader(leadership);
       failedRequests.note(reportId.slice(0, reportIdLengthMax), count);
       return create(ReportFailedRequestsResponseSchema);
     },

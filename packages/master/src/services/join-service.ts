@@ -7,10 +7,11 @@ import type { Clock, KeyValueStore } from "@holdfast/runtime";
 import { decideCertificate } from "../domain/cluster/nodes/decide-certificate.ts";
 import { readerOf } from "../domain/store/tables.ts";
 import type { JoinGate } from "./fleet/join-gate.ts";
-import { notLeader, type Leadership } from "../observed/leadership.ts";
+import { requireLeader, type Leadership } from "../observed/leadership.ts";
 
 /** Texts from unknown callers are shortened to this length in the log. */
 const shownMax = 64;
+const noIssuerMessage = "This cluster has no certificates: it is on loopback, or a trusted network.";
 
 export interface CertificateIssuer {
   /** Returns a certificate as PEM. Errors: `invalidArgument` (invalid key or proof). */
@@ -38,12 +39,8 @@ export function createJoinService(options: JoinServiceOptions): ServedService {
   const warn = limitWarnings(logger, clock);
   return serve(JoinService, {
     issueCertificate: async ({ role, id, publicKey, proof, credential }, { caller }) => {
-      if (issuer === undefined)
-        throw new HoldfastError(
-          "precondition",
-          "This cluster has no certificates: it is on loopback, or a trusted network.",
-        );
-      if (!leadership.isReady()) throw notLeader(leadership);
+      if (issuer === undefined) throw new HoldfastError("precondition", noIssuerMessage);
+      requireLeader(leadership);
       const atMs = Math.floor(clock.wallMs());
       const decided = decideCertificate(readerOf(store), { role, id, caller }, { proof: joinGate(credential), atMs });
       if (!decided.ok) {
@@ -51,7 +48,7 @@ export function createJoinService(options: JoinServiceOptions): ServedService {
         warn("fleet.certificate_refused", { ...asked, reason: decided.error.message });
         throw new HoldfastError(decided.error.kind, decided.error.message);
       }
-      // Other roles were refused by the decision.
+      // The decision has refused all roles except these two.
       const identity: PeerIdentity = { clusterId, role: role === "node" ? "node" : "gateway", id };
       const certificate = issuer.issue({ publicKey, proof }, identity, atMs);
       logger.info("fleet.certificate_issued", { role, id });

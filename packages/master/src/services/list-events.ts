@@ -38,7 +38,9 @@ export function* listEvents(tables: TableReader, request: ListEventsRequest): Sl
   return messageOf(ListEventsResponseSchema, { events: events.map(withRepeats) });
 }
 
-/** Events of every kind, from the event log. Those that the timeline has too are taken from there, with their details. */
+/**
+ * Lists events of every kind from the event log. Events that the timeline also has are taken from there, with details.
+ */
 function* listAll(tables: TableReader, page: Page): Slices<readonly Partial<TimelineEvent>[]> {
   const batches = listBatches(tables, page);
   const afterIndex = (batches.at(-1)?.index ?? Infinity) - 1;
@@ -89,7 +91,7 @@ function isAboutNode(tables: TableReader, name: string): Filter {
   return ({ nodeId }) => nodeId === wantedId;
 }
 
-/** A host whose processes were started one by one has its address as its name. */
+/** Matches the events of a machine and its nodes. A host without a supervisor is named by its address. */
 function isAboutMachine(tables: TableReader, name: string): Filter {
   const machines = listMachines(tables);
   const wantedId = machines.find((row) => row.name === name)?.machineId;

@@ -2,7 +2,7 @@ import { ClientTree, ignoreHoldfastError, type ClientId } from "@holdfast/base";
 import type { ListFolderResponse } from "@holdfast/proto/master/v1/entries";
 import type { Clock, KeyValueSnapshot, KeyValueStore, Timer, Timers } from "@holdfast/runtime";
 
-/** An open snapshot costs memory for every row that is written meanwhile, so they are few and end soon. */
+/** An open snapshot costs memory for every row that is written meanwhile, so their number and lifetime are limited. */
 const snapshotsMax = 32;
 const idleMsMax = 20_000;
 const lifetimeMsMax = 120_000;
@@ -25,14 +25,14 @@ export interface ListingSnapshotsOptions {
  */
 export class ListingSnapshots {
   readonly #options: ListingSnapshotsOptions;
-  /** A snapshot is not here while a page is read from it. */
+  /** The snapshots that wait for a request, by id. A snapshot is removed while a page is read from it. */
   readonly #waiting = new Map<bigint, Open & { readonly timer: Timer }>();
   readonly #idsByClient = new ClientTree<bigint>();
   #lastId: bigint;
 
   constructor(options: ListingSnapshotsOptions) {
     this.#options = options;
-    // So that the ids of another master, or of an earlier start, hardly ever name a snapshot here.
+    // Ids start from the time, so that those of another master or of an earlier start are unlikely to match one here.
     this.#lastId = BigInt(Math.floor(options.clock.wallMs())) * 1000n;
   }
 
@@ -65,7 +65,8 @@ export class ListingSnapshots {
   #keep(client: ClientId, open: Open): bigint {
     const { clock, timers } = this.#options;
     if (this.#waiting.size === snapshotsMax) this.#drop(this.#idsByClient.itemsOfLargest().values().next().value);
-    const id = ++this.#lastId;
+    this.#lastId += 1n;
+    const id = this.#lastId;
     const leftMs = Math.max(0, Math.min(idleMsMax, open.endsAtMs - clock.monotonicMs()));
     this.#waiting.set(id, { ...open, timer: timers.after(leftMs, () => this.#drop(id)) });
     this.#idsByClient.set(id, client);
@@ -80,7 +81,7 @@ export class ListingSnapshots {
     return open;
   }
 
-  /** Closing fails only if the store is closed, and the snapshot with it. */
+  /** Closes a snapshot. That fails only if the store has been closed, which also closes its snapshots. */
   #drop(id: bigint | undefined): void {
     this.#take(id)?.snapshot.close().catch(ignoreHoldfastError);
   }

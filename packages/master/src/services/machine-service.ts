@@ -29,7 +29,7 @@ import { featureLevels, hasLevel } from "../domain/kernel/feature-level.ts";
 import { requestInteger } from "../domain/kernel/request.ts";
 import { clusterTable, idFloorCounter, readCounter } from "../domain/kernel/state.ts";
 import { readerOf, type TableReader } from "../domain/store/tables.ts";
-import { notLeader, type Leadership } from "../observed/leadership.ts";
+import { requireLeader, type Leadership } from "../observed/leadership.ts";
 import type { MachineObserver } from "../observed/machine-observer.ts";
 import { listRecoveryRecords, positionAfter } from "../recovery-records/list-records.ts";
 import { RecentListings } from "../recovery-records/recent-listings.ts";
@@ -52,7 +52,7 @@ export interface MachineServiceOptions extends BackupSources {
 }
 
 const pieceBytes = 256 << 10;
-/** A supervisor needs four; the others are for streams that broke unnoticed. */
+/** A supervisor needs four streams. The rest is a margin for streams that broke unnoticed. */
 const streamsPerMachineMax = 6;
 const reportBytesMax = 64 << 10;
 
@@ -64,7 +64,7 @@ export function createMachineService(options: MachineServiceOptions): ServedServ
   const listings = new RecentListings();
   return serve(MachineService, {
     async report(report, { signal }) {
-      if (!leadership.isReady()) throw notLeader(leadership);
+      requireLeader(leadership);
       if (toBinary(ReportRequestSchema, report).length > reportBytesMax)
         throw new HoldfastError("tooLarge", "The report is too long.");
       const secretSha256 = hashSecret(report.secret);
@@ -72,7 +72,7 @@ export function createMachineService(options: MachineServiceOptions): ServedServ
       const isAway = (machineId: number): boolean => machines.livenessOf(machineId) === "away";
       const decide = (state: TableReader, { atMs }: { readonly atMs: number }) =>
         decideReport(state, report, { secretSha256, proof, atMs, isAway, memberIds: members().map(({ id }) => id) });
-      // Strangers are refused before they cost a round of Raft.
+      // Unknown machines are refused before they cost a round of Raft.
       const decided = decide(tables, { atMs: clock.wallMs() });
       if (!decided.ok) throw new HoldfastError(decided.error.kind, decided.error.message);
       if (decided.value.events.length > 0) await submitter.submit({ actor: "supervisor", decide });
@@ -91,7 +91,7 @@ export function createMachineService(options: MachineServiceOptions): ServedServ
     },
 
     async awaitRevocation({ secret, recorded }, { signal }) {
-      if (!leadership.isReady()) throw notLeader(leadership);
+      requireLeader(leadership);
       using stream = openStream(tables, secret, streamCounts);
       if (recorded?.idFloor !== BigInt(readCounter(tables, idFloorCounter)))
         throw new HoldfastError("unavailable", "The machine's recovery records are from before the last recovery.");
@@ -138,7 +138,7 @@ async function* streamRecoveryRecords(
       afterChangeNumber === undefined ? undefined : requestInteger(afterChangeNumber, "after_change_number"),
   };
   await gate.pass({ atLeastIndex: 0, signal });
-  // The record of a file that is still staged has its bytes.
+  // This keeps the records small, because the record of a file that is still staged contains its bytes.
   await staging.untilMoved();
   const hasRows = hasLevel(readerOf(store), featureLevels.isolation);
   await using cleanup = new AsyncDisposableStack();
@@ -162,6 +162,7 @@ async function* streamRecoveryRecords(
       yield { ...reached, data: record.subarray(at, at + pieceBytes) };
 }
 
+/** Builds the answer to a machine's report. It includes only the keys that the machine's roles need. */
 function answerTo(
   row: MachineRow,
   needsKeys: boolean,
@@ -220,7 +221,7 @@ function openStream(
   return { machineId: row.machineId, [Symbol.dispose]: () => void counts.set(row.machineId, count() - 1) };
 }
 
-/** Errors: `unauthenticated`. */
+/** Returns the hash under which a machine's secret is stored. Errors: `unauthenticated` if it is malformed. */
 function hashSecret(secret: string): Uint8Array {
   if (!/^[0-9a-f]{64}$/.test(secret))
     throw new HoldfastError("unauthenticated", "A machine shows a secret of 64 hex digits.");

@@ -43,12 +43,12 @@ export function createMasterList({ clock, self, peers, clocks, raft }: MasterLis
       .toSorted((left, right) => left.masterId - right.masterId)
       .map((master) => {
         const aheadMs = clocks.aheadMs(master.masterId);
-        const clocked = { caution: clockWarning(aheadMs), clockAheadMs: BigInt(aheadMs) };
+        const clocked = { caution: clockWarning(aheadMs) ?? "", clockAheadMs: BigInt(aheadMs) };
         return create(MasterSchema, { ...master, ...clocked, ...seenByRaft(master, raft.status()) });
       });
 }
 
-/** The others' own answers are up to a second old, so under load they would always seem to lag. */
+/** Takes a master's lag from Raft. Its own answer is up to a second old, so under load it would always seem to lag. */
 function seenByRaft({ masterId, role }: Master, status: RaftStatus): Partial<Pick<Master, "isLearner" | "lagEntries">> {
   if (role === "unreachable") return { isLearner: status.learners.some((id) => id === masterId) };
   if (role === "leader") return { lagEntries: 0n };

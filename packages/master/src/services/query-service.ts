@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { HoldfastError, must, type Principal } from "@holdfast/base";
+import { HoldfastError, must } from "@holdfast/base";
 import type { FoundEntry, ListFolderResponse } from "@holdfast/proto/master/v1/entries";
 import type { Principal as WirePrincipal } from "@holdfast/proto/master/v1/principal";
 import { QueryService } from "@holdfast/proto/master/v1/queries";
@@ -20,7 +20,7 @@ import { readProgress } from "../application/fold-entry.ts";
 import { findDamagedPack, listSparsePacks } from "../application/pack-queries.ts";
 import { QueryRows } from "../application/query-rows.ts";
 import type { ReadGate } from "../application/read-gate.ts";
-import type { StateHashes } from "../application/state-hashes.ts";
+import type { StateHashAt, StateHashes } from "../application/state-hashes.ts";
 import { answerQuery, queryRules, type DeclaredQuery } from "../domain/features.ts";
 import type { InPlacePlan } from "../domain/files/content/in-place.ts";
 import { markUnreadable } from "../domain/files/content/mark-unreadable.ts";
@@ -56,7 +56,7 @@ export interface QueryServiceOptions {
   readonly self: () => Master;
   readonly rankPlaces: RankPlaces;
   readonly planInPlace: (skippedPackIds: readonly number[]) => InPlacePlan;
-  /** May be a second old. */
+  /** Whether any chunk is unreadable. The answer may be a second old. */
   readonly hasUnreadableChunks: () => Promise<boolean>;
   /** Bytes of files that the cluster can still store. */
   readonly freeBytes: (tables: TableReader) => number;
@@ -86,8 +86,7 @@ export function createQueryService(options: QueryServiceOptions): ServedService 
         await untilFresh(options, request, context.signal);
         const call = { client: clientOfPrincipal(request.principal), context };
         if (request.isListing === true) return answerListing(options, request, call);
-        const slicesOn = (on: TableReader) =>
-          answerQuery(on, { method, request }, principalOf(request, method), contextOf(options, on));
+        const slicesOn = (on: TableReader) => slicesOf(options, on, { method, request });
         const answer =
           (await options.scheduler.run("step", call, () => slicesOn(rows.current()).next().value)) ??
           (await answerOnSnapshot(options, slicesOn, call));
@@ -133,8 +132,8 @@ export function createQueryService(options: QueryServiceOptions): ServedService 
     getMasterStatus: async () => masterStatus(options, tables),
     getStateHashes: async () =>
       create(GetStateHashesResponseSchema, {
-        hashes: options.hashes.list().map(({ index, stateHash }) => ({ index: BigInt(index), stateHash })),
-        digests: options.hashes.listDigests().map(({ index, stateHash }) => ({ index: BigInt(index), stateHash })),
+        hashes: options.hashes.list().map(hashToWire),
+        digests: options.hashes.listDigests().map(hashToWire),
       }),
   });
 }
@@ -175,7 +174,7 @@ async function inTurns<T>(
   }
 }
 
-/** An answer that does not fit into one slice is begun again on a snapshot, so that it shows one moment. */
+/** Restarts a query that did not fit into one slice on a snapshot, so that its answer shows one consistent state. */
 async function answerOnSnapshot(
   options: QueryServiceOptions,
   slicesOn: (tables: TableReader) => ReturnType<typeof answerQuery>,
@@ -192,12 +191,7 @@ async function answerOnSnapshot(
 async function answerListing(options: QueryServiceOptions, request: Read, call: ScheduledCall): Promise<object> {
   const { store, snapshots, scheduler } = options;
   const slicesOn = (tables: TableReader) =>
-    answerQuery(
-      tables,
-      { method: "listFolder", request },
-      principalOf(request, "listFolder"),
-      contextOf(options, tables),
-    ) as Slices<ListFolderResponse>;
+    slicesOf(options, tables, { method: "listFolder", request }) as Slices<ListFolderResponse>;
   if (request.snapshotId === undefined) {
     const { value } = await scheduler.run("step", call, () => slicesOn(readerOf(store)).next());
     if (value?.cursor.length === 0) return value;
@@ -224,9 +218,15 @@ function contextOf({ clock, rankPlaces, freeBytes }: QueryServiceOptions, tables
   return { index: BigInt(appliedIndex), nowMs: Math.max(clock.wallMs(), atMs), rankPlaces, freeBytes };
 }
 
-function principalOf(request: Read, method: string): Principal {
+/** Begins to answer a declared query for the principal of its request. */
+function slicesOf(
+  options: QueryServiceOptions,
+  tables: TableReader,
+  query: { readonly method: string; readonly request: Read },
+): ReturnType<typeof answerQuery> {
+  const { method, request } = query;
   const access = () => must(queryRules.get(method), "the query is declared").access(request);
-  return principalFromWire(request.principal, request, access);
+  return answerQuery(tables, query, principalFromWire(request.principal, request, access), contextOf(options, tables));
 }
 
 /** Marks the files that can't be read. That costs nothing while the cluster has none. */
@@ -238,6 +238,10 @@ async function markFiles(
   if (!(await options.hasUnreadableChunks())) return;
   const slices = markUnreadable(readerOf(options.store), files);
   await inTurns(options, call, () => slices.next());
+}
+
+function hashToWire({ index, stateHash }: StateHashAt) {
+  return { index: BigInt(index), stateHash };
 }
 
 function noEncryptionKeys(): HoldfastError {

@@ -9,19 +9,16 @@ import {
 import { serve, type CallContext, type ServedService } from "@holdfast/rpc";
 import type { ChangeFeed, FeedMessage } from "../projections/change-feed.ts";
 
-/** Streams changes; every master does. Errors: `invalidArgument`, `tooBusy` (too many watchers). */
+/** Streams changes to watchers, on every master. Errors: `invalidArgument`, `tooBusy` (too many watchers). */
 export function createWatchService(feed: ChangeFeed, watchersMax = 1024): ServedService {
   let watcherCount = 0;
   return serve(WatchService, {
     async *watch(request: WatchRequest, context: CallContext): AsyncGenerator<WatchResponse, void, undefined> {
-      if (request.fromIndex > BigInt(Number.MAX_SAFE_INTEGER)) {
+      if (request.fromIndex > BigInt(Number.MAX_SAFE_INTEGER))
         throw new HoldfastError("invalidArgument", "The index to watch from is not one of this log.");
-      }
       if (watcherCount >= watchersMax) {
-        throw new HoldfastError(
-          "tooBusy",
-          `This master has ${watchersMax} watchers already. Watch at another master, or later.`,
-        );
+        const message = `This master has ${watchersMax} watchers already. Watch at another master, or later.`;
+        throw new HoldfastError("tooBusy", message);
       }
       watcherCount += 1;
       try {
@@ -34,9 +31,8 @@ export function createWatchService(feed: ChangeFeed, watchersMax = 1024): Served
 }
 
 function toWire(message: FeedMessage): WatchResponse {
-  if (message.kind === "reset") {
+  if (message.kind === "reset")
     return create(WatchResponseSchema, { index: BigInt(message.index), isReset: true, atMs: BigInt(message.atMs) });
-  }
   const { index, atMs, changes } = message.item;
   return create(WatchResponseSchema, { index: BigInt(index), atMs: BigInt(atMs), changes: [...changes] });
 }

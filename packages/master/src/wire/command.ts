@@ -13,23 +13,20 @@ import { caseToPlain, messageOf, plainOf } from "@holdfast/proto/plain";
 /** The plain form of a command. Errors: `invalidArgument` when it is empty, unknown or has numbers out of range. */
 export function commandFromWire(wire: Command | undefined): DomainCommand {
   const command = wire?.command;
-  if (command?.case === undefined)
-    throw new HoldfastError(
-      "invalidArgument",
-      "The request holds no command that this master knows. Nothing was changed.",
-    );
+  if (command?.case === undefined) throw unknownCommand();
   return command.case === "fleet" ? fleetFromWire(command.value) : caseToPlain(CommandSchema, command);
 }
 
 /** The plain form of a fleet command. Errors: see `commandFromWire`. */
 export function fleetFromWire(wire: WireFleetCommand): FleetCommand {
   const { command: request } = plainOf(FleetCommandSchema, wire);
-  if (request.case === undefined)
-    throw new HoldfastError(
-      "invalidArgument",
-      "The request holds no command that this master knows. Nothing was changed.",
-    );
+  if (request.case === undefined) throw unknownCommand();
   return { kind: "fleet", request, candidateChunkIds: [] };
+}
+
+function unknownCommand(): HoldfastError {
+  const message = "The request holds no command that this master knows. Nothing was changed.";
+  return new HoldfastError("invalidArgument", message);
 }
 
 /** The wire form of an outcome. */
@@ -37,7 +34,7 @@ export function outcomeToWire(outcome: CommandOutcome): WireOutcome {
   return messageOf(CommandOutcomeSchema, outcome);
 }
 
-/** As it is kept for retries. */
+/** Encodes an outcome for the dedup window, which answers retries. */
 export function encodeOutcome(outcome: CommandOutcome): Uint8Array {
   return toBinary(CommandOutcomeSchema, outcomeToWire(outcome));
 }

@@ -16,7 +16,7 @@ export interface MasterInfo {
   readonly isStateDisputed?: boolean;
 }
 
-/** How a master describes itself. */
+/** Returns the status that a master reports about itself. */
 export function masterToWire(status: RaftStatus, self: MasterInfo): Master {
   const isLearner = status.learners.includes(status.id) || status.joinState !== "member";
   const election = status.role === "leader" ? status.election : undefined;

@@ -14,7 +14,7 @@ import { countChunks } from "../../observed/count-chunks.ts";
 import type { Controller } from "../controller.ts";
 import type { RepairProgress } from "../repair/progress.ts";
 
-/** If an election can't be recorded within this time, as before an upgrade, its event would have a misleading time. */
+/** An election that cannot be recorded within this time is skipped, because its event would have a misleading time. */
 const electionDelayMsMax = 60_000;
 
 interface AnnounceControllerOptions {
@@ -31,8 +31,8 @@ interface AnnounceControllerOptions {
 export function createAnnounceController(options: AnnounceControllerOptions): Controller {
   const { raft, copySets, submitter, progress, clock } = options;
   const applied = readerOf(options.store);
-  let lead = { term: 0, sinceMs: 0 };
-  /** As of the step before, because a small repair begins and ends between two steps. */
+  let leadership = { term: 0, sinceMs: 0 };
+  /** The number of under-replicated chunks in the previous step. A small repair can end before the next one. */
   let lastShortCount = 0;
 
   const announce = async (decide: (tables: TableReader, atMs: number) => DecideResult): Promise<void> => {
@@ -48,8 +48,8 @@ export function createAnnounceController(options: AnnounceControllerOptions): Co
     step: async () => {
       if (options.isDiskLow()) return 0;
       const { id: masterId, term, election } = raft.status();
-      if (term !== lead.term) lead = { term, sinceMs: clock.monotonicMs() };
-      if (election?.term === term && clock.monotonicMs() - lead.sinceMs < electionDelayMsMax) {
+      if (term !== leadership.term) leadership = { term, sinceMs: clock.monotonicMs() };
+      if (election?.term === term && clock.monotonicMs() - leadership.sinceMs < electionDelayMsMax) {
         const { cause, previousLeader: previousLeaderId = 0 } = election;
         await announce((tables) => decideLeaderElected(tables, { masterId, term, cause, previousLeaderId }));
       }
@@ -57,16 +57,16 @@ export function createAnnounceController(options: AnnounceControllerOptions): Co
       const { waitingChunks, activeChunks, bytesPerSecond } = progress.get();
       const shortCount = Math.max(lastShortCount, waitingChunks + activeChunks);
       lastShortCount = waitingChunks + activeChunks;
+      const isCopying = activeChunks > 0 || bytesPerSecond > 0;
       if (!isRepairAnnounced(applied)) {
-        if (shortCount > 0 && (activeChunks > 0 || bytesPerSecond > 0))
-          await announce((tables, atMs) => decideRepairBegan(tables, shortCount, atMs));
+        if (shortCount > 0 && isCopying) await announce((tables, atMs) => decideRepairBegan(tables, shortCount, atMs));
       } else if (lastShortCount === 0) {
         // The progress of a new leader is empty at first, so the chunks are counted.
         const { under, missing } = await countChunks(copySets, applied);
         if (under === 0n) await announce((tables, atMs) => decideRepairEnded(tables, Number(missing), atMs));
       }
       // A repair that began too soon after the last one is recorded later.
-      return shortCount > 0 && (activeChunks > 0 || bytesPerSecond > 0 || lastShortCount === 0) ? 0 : untilWoken;
+      return shortCount > 0 && (isCopying || lastShortCount === 0) ? 0 : untilWoken;
     },
   };
 }

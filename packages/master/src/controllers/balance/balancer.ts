@@ -1,10 +1,10 @@
-import { ok } from "@holdfast/base";
 import type { Clock, KeyValueStore } from "@holdfast/runtime";
 import type { Submitter } from "../../application/submission.ts";
 import { decideCancelMoves } from "../../domain/cluster/chunks/decide-moves.ts";
 import { readHousekeeping } from "../../domain/kernel/state.ts";
 import type { TableReader } from "../../domain/store/tables.ts";
-import type { ReplicaNode } from "../replication/replica-node.ts";
+import { submitEvents } from "../controller.ts";
+import { fillOf, liveNodeIds, type ReplicaNode } from "../replication/replica-node.ts";
 import type { ClusterView } from "../replication/cluster-view.ts";
 import { remainingMsAt, type SentCopy } from "../replication/memory.ts";
 import { listChunksOf } from "../replication/read-replicas.ts";
@@ -14,7 +14,7 @@ import type { RepairPlan } from "../repair/plan.ts";
 import { planBalance, type ActiveMove, type BalanceLimits, type BalancePlan } from "./plan.ts";
 import { planSpread } from "./spread.ts";
 
-/** How often the levels are looked at, besides the limits. */
+/** How often the balancer compares the fill levels of the nodes. */
 export interface BalancePace {
   readonly intervalMs: number;
 }
@@ -22,7 +22,6 @@ export interface BalancePace {
 export interface BalancerOptions {
   readonly limits: BalanceLimits & BalancePace;
   readonly resendAfterMs: number;
-  readonly giveUpAfterMs: number;
   readonly store: KeyValueStore;
   readonly tables: TableReader;
   readonly submitter: Submitter;
@@ -30,16 +29,13 @@ export interface BalancerOptions {
   readonly fleetProgress: FleetProgress;
 }
 
-/** A replica that is requested for balance. */
-export type PlannedMove = PlannedCopy & { readonly leavesId: number };
-
-/** The leader's side of moves: what `planBalance` wants, chunk by chunk, and the moves that are under way. */
+/** Turns the plans of `planBalance` into copy commands for individual chunks, and tracks the moves in progress. */
 export class Balancer {
   readonly #options: BalancerOptions;
   #nextCheckMs = 0;
   #plan: BalancePlan = { moves: [], plannedMoves: 0, plannedBytes: 0, spreadPerMille: 0, isStuck: false };
-  /** Why nothing may be begun now, or empty. */
-  #restReason = "";
+  /** Why no new move may start, or undefined if moves may start. */
+  #restReason: string | undefined;
   #isPlanOutdated = false;
 
   constructor(options: BalancerOptions) {
@@ -48,19 +44,19 @@ export class Balancer {
 
   /** Whether it has to plan again even if nothing changes. */
   get hasWork(): boolean {
-    return this.#isPlanOutdated || (this.#plan.moves.length > 0 && this.#restReason === "");
+    return this.#isPlanOutdated || (this.#plan.moves.length > 0 && this.#restReason === undefined);
   }
 
-  /** Commands that go out now: moves that nobody answered for, those that an earlier leader began, and new ones. */
-  async plan(clusterView: ClusterView, repairs: RepairPlan): Promise<readonly PlannedMove[]> {
+  /** Returns the commands to send now: unanswered moves, moves that an earlier leader began, and new moves. */
+  async plan(clusterView: ClusterView, repairs: RepairPlan): Promise<readonly PlannedCopy[]> {
     const { clock, limits } = this.#options;
     this.#restReason = this.#reasonToRest(clusterView, repairs);
     const nowMs = clock.monotonicMs();
-    const again = this.#again(clusterView, nowMs);
-    // A new leader has not heard all nodes yet: with half of them the fair shares would be others.
+    const resent = this.#movesToResend(clusterView, nowMs);
+    // The fair shares would be wrong until a new leader has heard from all nodes.
     const isUnsure = clusterView.nodes.some((node) => node.liveness === "unknown");
     this.#isPlanOutdated = nowMs < this.#nextCheckMs || isUnsure;
-    if (this.#isPlanOutdated) return again;
+    if (this.#isPlanOutdated) return resent;
     this.#nextCheckMs = nowMs + limits.intervalMs;
     const active = this.#activeMoves(clusterView, nowMs);
     const { nodes, sets, order, cluster } = clusterView;
@@ -68,10 +64,10 @@ export class Balancer {
     const view = { nodes, sets, order, active, replication, chunkSizeBytes, limits };
     const spread = planSpread(view);
     this.#plan = { ...planBalance(view), ...(spread === undefined ? {} : { ...spread, isStuck: false }) };
-    return this.#restReason === "" ? [...again, ...(await this.#choose(clusterView))] : again;
+    return this.#restReason === undefined ? [...resent, ...(await this.#chooseChunks(clusterView))] : resent;
   }
 
-  /** Issues trim commands for the places of moves that came to nothing. */
+  /** Cancels the moves whose target has failed or become unusable, by trimming the replica that was placed there. */
   async cancelLost({ nodes, moves, memory }: ClusterView, givenUp: readonly SentCopy[]): Promise<void> {
     const givenUpChunkIds = givenUp.filter(({ purpose }) => purpose === "balance").map(({ chunkId }) => chunkId);
     const usable = new Set(
@@ -86,18 +82,17 @@ export class Balancer {
     );
     if (lost.length === 0) return;
     const chunkIds = lost.map(({ chunkId }) => chunkId);
-    await this.#options.submitter.submit({
-      actor: "controller:balance",
-      decide: (tables, context) => ok({ events: decideCancelMoves(tables, chunkIds, context), outcome: {} }),
-    });
+    await submitEvents(this.#options.submitter, "balance", (tables, context) =>
+      decideCancelMoves(tables, chunkIds, context),
+    );
   }
 
   showProgress({ moves, memory }: ClusterView): void {
-    const restReason = this.#restReason;
     const { fleetProgress, clock } = this.#options;
     const rate = memory.rate(clock.monotonicMs(), ["balance"]);
     const { plannedMoves, plannedBytes, spreadPerMille, isStuck } = this.#plan;
     const stuck = "Nodes are unequally full, but no move keeps zones and racks apart and finds room.";
+    const stoppedReason = this.#restReason ?? (isStuck ? stuck : "");
     const hasWork = plannedMoves > 0 || isStuck;
     fleetProgress.setBalance({
       plannedMoves: BigInt(plannedMoves),
@@ -106,20 +101,20 @@ export class Balancer {
       bytesPerSecond: BigInt(rate.bytesPerSecond),
       remainingMs: BigInt(remainingMsAt(rate, plannedBytes)),
       spreadPerMille,
-      stoppedReason: hasWork ? (isStuck && restReason === "" ? stuck : restReason) : "",
+      stoppedReason: hasWork ? stoppedReason : "",
     });
   }
 
-  #reasonToRest({ nodes, memory, nowMs }: ClusterView, repairs: RepairPlan): string {
+  #reasonToRest({ nodes, memory, nowMs }: ClusterView, repairs: RepairPlan): string | undefined {
     if (readHousekeeping(this.#options.tables).isBalancePaused) return "An administrator paused balancing.";
     if (repairs.stoppedReason !== "") return repairs.stoppedReason;
     const isRepairing = repairs.copies.length > 0 || memory.active(nowMs).some(({ purpose }) => purpose !== "balance");
     return isRepairing ? "Balancing waits until repair and draining are done." : replacingReason(nodes);
   }
 
-  #again({ nodes, moves, memory }: ClusterView, nowMs: number): readonly PlannedMove[] {
+  #movesToResend({ nodes, moves, memory }: ClusterView, nowMs: number): readonly PlannedCopy[] {
     const sent = new Map(memory.active(nowMs).map((replica) => [`${replica.chunkId}/${replica.targetId}`, replica]));
-    const live = liveNodes(nodes);
+    const live = liveNodeIds(nodes);
     return moves.flatMap(({ chunkId, row, move }) => {
       const targetId = move.targetNodeId;
       if (row.confirmedNodeIds.includes(targetId) || !live.has(targetId)) return [];
@@ -129,35 +124,36 @@ export class Balancer {
         return [];
       const sourceIds = row.confirmedNodeIds.filter((nodeId) => live.has(nodeId));
       if (sourceIds.length === 0) return [];
-      const leavesId = known?.leavesId ?? 0;
-      return [{ chunkId, targetId, sourceIds, isNewPlace: false, purpose: "balance" as const, leavesId }];
+      const leavingId = known?.leavingId;
+      return [{ chunkId, targetId, sourceIds, isNewPlace: false, purpose: "balance" as const, leavingId }];
     });
   }
 
-  /** A move lasts until its source gave its replica up. Which one that will be, a new leader guesses: the fullest. */
+  /**
+   * A move lasts until its source has given up its replica. A new leader assumes that the fullest holder is the source.
+   */
   #activeMoves({ nodes, moves, memory }: ClusterView, nowMs: number): readonly ActiveMove[] {
-    const leaves = new Map(memory.active(nowMs).map((replica) => [replica.chunkId, replica.leavesId]));
-    const fill = new Map(nodes.map((node) => [node.nodeId, node.heldBytes / Math.max(1, node.capacityBytes)]));
+    const leaves = new Map(memory.active(nowMs).map((replica) => [replica.chunkId, replica.leavingId]));
+    const fill = new Map(nodes.map((node) => [node.nodeId, fillOf(node)]));
     return moves.map(({ chunkId, row, move }) => {
       const { targetNodeId: targetId } = move;
       const [fullest = 0] = row.confirmedNodeIds
         .filter((nodeId) => nodeId !== targetId)
         .toSorted((left, right) => (fill.get(right) ?? 0) - (fill.get(left) ?? 0));
-      const sourceId = leaves.get(chunkId) || fullest;
-      // Once it is confirmed, its bytes are in the sets.
-      const isThere = row.confirmedNodeIds.includes(targetId);
-      return { chunkId, lengthBytes: row.lengthBytes, sourceId, targetId, isThere };
+      const sourceId = leaves.get(chunkId) ?? fullest;
+      const isConfirmed = row.confirmedNodeIds.includes(targetId);
+      return { chunkId, lengthBytes: row.lengthBytes, sourceId, targetId, isConfirmed };
     });
   }
 
-  async #choose({ nodes, moves, memory }: ClusterView): Promise<readonly PlannedMove[]> {
+  async #chooseChunks({ nodes, moves, memory }: ClusterView): Promise<readonly PlannedCopy[]> {
     const { store, tables, clock } = this.#options;
-    const live = liveNodes(nodes);
+    const live = liveNodeIds(nodes);
     const busy = new Set([
       ...moves.map(({ chunkId }) => chunkId),
       ...memory.active(clock.monotonicMs()).map(({ chunkId }) => chunkId),
     ]);
-    const chosen: PlannedMove[] = [];
+    const chosen: PlannedCopy[] = [];
     for (const { key, sourceId, targetId, count } of this.#plan.moves) {
       const chunks = await listChunksOf(store, tables, { key, limit: count + busy.size });
       const free = chunks.filter(
@@ -166,27 +162,25 @@ export class Balancer {
       );
       for (const { chunkId, row } of free.slice(0, count)) {
         busy.add(chunkId);
-        // The node that gives its replica up has it read for the last time: the others are spared.
+        // The node that gives up its replica is the preferred source, which spares the other holders.
         const sourceIds = row.confirmedNodeIds
           .filter((nodeId) => live.has(nodeId))
           .toSorted((left, right) => Number(right === sourceId) - Number(left === sourceId));
-        chosen.push({ chunkId, targetId, sourceIds, isNewPlace: true, purpose: "balance", leavesId: sourceId });
+        chosen.push({ chunkId, targetId, sourceIds, isNewPlace: true, purpose: "balance", leavingId: sourceId });
       }
     }
     return chosen.filter((replica) => replica.sourceIds.length > 0);
   }
 }
 
-/** A newcomer gets what the node before it held, not a part of what everybody else holds. */
-function replacingReason(nodes: readonly ReplicaNode[]): string {
+/**
+ * Balancing waits for a replacement, so that the new node receives the old node's replicas rather than a mix of all.
+ */
+function replacingReason(nodes: readonly ReplicaNode[]): string | undefined {
   const replaced = nodes.find(
     ({ successorId }) =>
       successorId !== undefined &&
       nodes.some((node) => node.nodeId === successorId && node.isActive && node.liveness !== "dead"),
   );
-  return replaced === undefined ? "" : `Balancing waits until ${replaced.name} has been replaced.`;
-}
-
-function liveNodes(nodes: readonly ReplicaNode[]): ReadonlySet<number> {
-  return new Set(nodes.filter((node) => node.liveness === "live").map((node) => node.nodeId));
+  return replaced === undefined ? undefined : `Balancing waits until ${replaced.name} has been replaced.`;
 }

@@ -2,7 +2,7 @@ import type { CountedSet } from "../../domain/cluster/chunks/counted-set.ts";
 import { NodeSums } from "../../domain/cluster/chunks/node-sums.ts";
 import { PartnerOrder } from "../../domain/cluster/chunks/placement/partner-order.ts";
 import { scatterWidthNodesMax } from "../../domain/cluster/chunks/placement/plan.ts";
-import type { ReplicaNode } from "../replication/replica-node.ts";
+import { isReliable, type ReplicaNode } from "../replication/replica-node.ts";
 
 export interface EnterableView {
   readonly nodes: readonly ReplicaNode[];
@@ -34,23 +34,19 @@ export class EnterableSets {
   readonly #firstsOf = new Map<number, number[]>();
 
   constructor({ nodes, sets, replication, order = PartnerOrder.among(nodes) }: EnterableView) {
-    const byId = new Map(nodes.map((node) => [node.nodeId, node]));
     const staying = new NodeSums(nodes);
     for (const { nodeId, stays } of nodes) staying.add(nodeId, Number(stays));
     for (const [position, set] of sets.entries()) {
       if (set.heldCount === 0 || set.nodeIds.length !== replication) continue;
       if (!set.nodeIds.every((nodeId) => staying.of(nodeId) === 1)) continue;
-      if (set.nodeIds.length === 1) this.#singleNodeSets.push({ set, position });
       const entry = { set, position };
+      if (set.nodeIds.length === 1) this.#singleNodeSets.push(entry);
       for (let at = 0; at < 2 && at < replication; at++) append(this.#setsOf, set.nodeIds[at] ?? 0, entry);
     }
-    const takes = (nodeId: number): boolean => {
-      const node = byId.get(nodeId);
-      return node?.isActive === true && node.liveness === "live";
-    };
+    const reliableIds = new Set(nodes.filter(isReliable).map((node) => node.nodeId));
     for (const first of nodes) {
       if (!this.#setsOf.has(first.nodeId)) continue;
-      const partners = new Set(order.partnersOf(first, takes, scatterWidthNodesMax));
+      const partners = new Set(order.partnersOf(first, (nodeId) => reliableIds.has(nodeId), scatterWidthNodesMax));
       this.#partners.set(first.nodeId, partners);
       for (const nodeId of partners) append(this.#firstsOf, nodeId, first.nodeId);
     }

@@ -84,10 +84,10 @@ describe("planBalance", () => {
     expect(planBalance(view({ nodes, sets: near }))).toMatchObject({ moves: [], plannedMoves: 0, isStuck: false });
     const sets = [set([1, 2, 3], 100)];
     const active = Array.from({ length: 8 }, (_, index) => {
-      return { chunkId: index + 1, lengthBytes: 10, sourceId: 1 + (index % 3), targetId: 4, isThere: false };
+      return { chunkId: index + 1, lengthBytes: 10, sourceId: 1 + (index % 3), targetId: 4, isConfirmed: false };
     });
     expect(planBalance(view({ nodes, sets, active })).moves).toEqual([]);
-    const there = active.map((move) => ({ ...move, isThere: true }));
+    const there = active.map((move) => ({ ...move, isConfirmed: true }));
     expect(planBalance(view({ nodes, sets, active: there })).plannedMoves).toBeLessThan(100);
   });
 

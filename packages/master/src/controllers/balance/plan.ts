@@ -1,43 +1,47 @@
+import { sumOf } from "@holdfast/base";
 import type { PartnerOrder } from "../../domain/cluster/chunks/placement/partner-order.ts";
 import { placementObstacle } from "../../domain/cluster/chunks/placement/plan.ts";
 import { NodeSums } from "../../domain/cluster/chunks/node-sums.ts";
 import type { CountedSet } from "../../domain/cluster/chunks/counted-set.ts";
-import type { ReplicaNode } from "../replication/replica-node.ts";
+import { compareSpread, isReliable, type ReplicaNode } from "../replication/replica-node.ts";
 import { EnterableSets } from "./enterable-sets.ts";
 
 /** When replicas are moved for balance, and how fast. */
 export interface BalanceLimits {
-  /** A node is out of balance beyond this share of its capacity ... */
+  /**
+   * A node is out of balance if it differs from its fair share by more than this fraction of its capacity, by more than
+   * `toleranceOfFairShare`, and by more than two chunks.
+   */
   readonly toleranceOfCapacity: number;
-  /** ... or of what it should hold, whichever is more; and never for fewer than two chunks. */
+  /** The tolerance as a fraction of the node's fair share. */
   readonly toleranceOfFairShare: number;
-  /** Moves under way at once, in all, to one node, from one node. */
+  /** The maximum number of moves in progress: in total, to one node, and from one node. */
   readonly movesMax: number;
   readonly inPerTargetMax: number;
   readonly outPerSourceMax: number;
-  /** Bytes a second that a node fetches for balance. */
+  /** The maximum rate at which one node fetches replicas for balancing. */
   readonly bytesPerSecondMax: number;
 }
 
-/** A move that was begun: its target has no confirmed replica yet, or its source still has one. */
+/** A move in progress: its target has no confirmed replica yet, or its source still has one. */
 export interface ActiveMove {
   readonly chunkId: number;
   readonly lengthBytes: number;
-  /** Gives its replica up. */
+  /** The node that gives up its replica. */
   readonly sourceId: number;
   readonly targetId: number;
-  /** The target's replica is confirmed; the source's was not marked for removal yet. */
-  readonly isThere: boolean;
+  /** The target's replica is confirmed, so the copy sets already include its bytes. */
+  readonly isConfirmed: boolean;
 }
 
-/** One look at how full the nodes are. */
+/** The state of the cluster on which a plan is based. */
 export interface BalanceView {
   readonly nodes: readonly ReplicaNode[];
   readonly sets: readonly CountedSet[];
   readonly active: readonly ActiveMove[];
   readonly replication: number;
   readonly chunkSizeBytes: number;
-  /** Of these nodes, kept from look to look; absent = made here. */
+  /** The cached partner order of `nodes`. It is computed if it is missing. */
   readonly order?: PartnerOrder | undefined;
   readonly limits: BalanceLimits;
 }
@@ -53,7 +57,7 @@ export interface SetMove {
 /** What to move now, and how much is still to do. */
 export interface BalancePlan {
   readonly moves: readonly SetMove[];
-  /** Moves that remain, those under way left out; an estimate. */
+  /** The estimated number of remaining moves, excluding those in progress. */
   readonly plannedMoves: number;
   readonly plannedBytes: number;
   /** Difference between the fullest and the emptiest node, in thousandths of capacity. */
@@ -62,9 +66,10 @@ export interface BalancePlan {
   readonly isStuck: boolean;
 }
 
+/** How full a node is compared with its fair share. Planning updates it with every move that it adds. */
 interface Level {
   readonly node: ReplicaNode;
-  /** Bytes there once the moves under way are over. */
+  /** The bytes on the node after the moves in progress have finished. */
   bytes: number;
   readonly fairBytes: number;
   readonly toleranceBytes: number;
@@ -73,37 +78,38 @@ interface Level {
 }
 
 /**
- * Moves replicas from nodes that hold more than their fair share (by capacity) to those that hold less, until all are within
- * the tolerance. A function of where the replicas are: a leader that takes over plans the same. Each move brings the cluster
- * nearer to its fair shares, so it comes to an end; none gives up a zone, a rack or a disk; only chunks with all their replicas on
- * nodes that stay are moved.
+ * Plans moves from nodes that hold more than their fair share to nodes that hold less, until all are within the
+ * tolerance. The plan depends only on the view, so a new leader arrives at the same one.
+ *
+ * Every move brings the cluster closer to the fair shares, so balancing terminates. No move spreads a chunk worse, as
+ * `compareSpread` judges it. Only chunks that have all their replicas on nodes that stay are moved.
  */
 export function planBalance(view: BalanceView): BalancePlan {
   const levels = levelsOf(view);
   const spreadPerMille = spreadOf(levels);
-  const isOut = levels.some((level) => Math.abs(level.bytes - level.fairBytes) > level.toleranceBytes);
-  if (!isOut || levels.length < 2)
+  const isUnbalanced = levels.some((level) => Math.abs(level.bytes - level.fairBytes) > level.toleranceBytes);
+  if (!isUnbalanced || levels.length < 2)
     return { moves: [], plannedMoves: 0, plannedBytes: 0, spreadPerMille, isStuck: false };
-  const surplus = levels.reduce((sum, level) => sum + Math.max(0, level.bytes - level.fairBytes), 0);
+  const surplus = sumOf(levels, (level) => Math.max(0, level.bytes - level.fairBytes));
   const moves = new Planning(view, levels).plan();
   const isStuck = moves.length === 0 && view.active.length === 0;
-  const averageBytes = averageChunkBytes(view);
-  const plannedMoves = isStuck ? 0 : Math.ceil(surplus / averageBytes);
-  return { moves, plannedMoves, plannedBytes: isStuck ? 0 : surplus, spreadPerMille, isStuck };
+  const plannedBytes = isStuck ? 0 : surplus;
+  const plannedMoves = Math.ceil(plannedBytes / averageChunkBytes(view));
+  return { moves, plannedMoves, plannedBytes, spreadPerMille, isStuck };
 }
 
-/** Fair shares of the nodes that take part: active, live, and with a known capacity. */
+/** Returns the levels of the nodes that take part in balancing: those that are reliable and have a known capacity. */
 function levelsOf({ nodes, sets, active, chunkSizeBytes, limits }: BalanceView): readonly Level[] {
-  const taking = nodes.filter((node) => node.isActive && node.liveness === "live" && node.capacityBytes > 0);
-  const bytes = new NodeSums(taking);
+  const participants = nodes.filter((node) => isReliable(node) && node.capacityBytes > 0);
+  const bytes = new NodeSums(participants);
   for (const set of sets) for (const nodeId of set.nodeIds) bytes.add(nodeId, set.heldBytes);
-  for (const { sourceId, targetId, lengthBytes, isThere } of active) {
-    if (!isThere) bytes.add(targetId, lengthBytes);
+  for (const { sourceId, targetId, lengthBytes, isConfirmed } of active) {
+    if (!isConfirmed) bytes.add(targetId, lengthBytes);
     bytes.add(sourceId, -lengthBytes);
   }
-  const total = taking.reduce((sum, node) => sum + bytes.of(node.nodeId), 0);
-  const capacity = taking.reduce((sum, node) => sum + node.capacityBytes, 0);
-  return taking.map((node) => {
+  const total = sumOf(participants, (node) => bytes.of(node.nodeId));
+  const capacity = sumOf(participants, (node) => node.capacityBytes);
+  return participants.map((node) => {
     const fairBytes = (total * node.capacityBytes) / capacity;
     const { toleranceOfCapacity, toleranceOfFairShare } = limits;
     const toleranceBytes = Math.max(
@@ -119,20 +125,21 @@ function levelsOf({ nodes, sets, active, chunkSizeBytes, limits }: BalanceView):
 
 function spreadOf(levels: readonly Level[]): number {
   const fills = levels.map((level) => level.bytes / level.node.capacityBytes);
-  return fills.length === 0 ? 0 : Math.round(1000 * Math.max(0, Math.max(...fills) - Math.min(...fills)));
+  return fills.length === 0 ? 0 : Math.round(1000 * (Math.max(...fills) - Math.min(...fills)));
 }
 
 function averageChunkBytes({ sets, chunkSizeBytes }: BalanceView): number {
-  const count = sets.reduce((sum, set) => sum + set.heldCount, 0);
-  const bytes = sets.reduce((sum, set) => sum + set.heldBytes, 0);
+  const count = sumOf(sets, (set) => set.heldCount);
+  const bytes = sumOf(sets, (set) => set.heldBytes);
   return count === 0 || bytes === 0 ? chunkSizeBytes : bytes / count;
 }
 
-interface Option {
+/** A possible move of one chunk of `set` from `source` to a given target. */
+interface Candidate {
   readonly set: CountedSet;
   readonly source: Level;
   readonly chunkBytes: number;
-  readonly gain: number;
+  readonly score: number;
 }
 
 class Planning {
@@ -141,9 +148,9 @@ class Planning {
   readonly #byId: ReadonlyMap<number, Level>;
   readonly #nodes: ReadonlyMap<number, ReplicaNode>;
   readonly #enterable: EnterableSets;
-  /** A node is so full that it gives to any that holds less than its share. */
-  readonly #isSourceOut: boolean;
-  /** Chunks of a set that are spoken for in this round. */
+  /** Whether some node is above its tolerance. Every node below its fair share is then a target. */
+  readonly #hasOverfullNode: boolean;
+  /** The number of chunks that this plan already moves, by the key of their set. */
   readonly #taken = new Map<string, number>();
 
   constructor(view: BalanceView, levels: readonly Level[]) {
@@ -151,11 +158,11 @@ class Planning {
     this.#levels = levels;
     this.#byId = new Map(levels.map((level) => [level.node.nodeId, level]));
     this.#nodes = new Map(view.nodes.map((node) => [node.nodeId, node]));
-    this.#isSourceOut = levels.some((level) => level.bytes - level.fairBytes > level.toleranceBytes);
+    this.#hasOverfullNode = levels.some((level) => level.bytes - level.fairBytes > level.toleranceBytes);
     this.#enterable = new EnterableSets(view);
   }
 
-  /** The emptiest node first; a node that finds nothing is left out. */
+  /** Fills the targets one after another, beginning with the emptiest. */
   plan(): readonly SetMove[] {
     const { active, limits, chunkSizeBytes } = this.#view;
     const moves = new Map<string, SetMove>();
@@ -163,23 +170,23 @@ class Planning {
     const targets = this.#levels
       .filter((level) => level.bytes < level.fairBytes && placementObstacle(level.node, chunkSizeBytes) === undefined)
       .filter((level) => !level.node.hasWarning)
-      .filter((level) => this.#isSourceOut || level.fairBytes - level.bytes > level.toleranceBytes)
+      .filter((level) => this.#hasOverfullNode || level.fairBytes - level.bytes > level.toleranceBytes)
       .toSorted(
         (left, right) =>
           left.bytes / left.fairBytes - right.bytes / right.fairBytes || left.node.nodeId - right.node.nodeId,
       );
     for (const target of targets) {
       while (open > 0 && target.incoming < limits.inPerTargetMax) {
-        const option = this.#bestOption(target);
-        if (option === undefined) break;
-        this.#take(moves, option, target);
+        const candidate = this.#bestCandidate(target);
+        if (candidate === undefined) break;
+        this.#take(moves, candidate, target);
         open -= 1;
       }
     }
     return [...moves.values()];
   }
 
-  #take(moves: Map<string, SetMove>, { set, source, chunkBytes }: Option, target: Level): void {
+  #take(moves: Map<string, SetMove>, { set, source, chunkBytes }: Candidate, target: Level): void {
     const move = { key: set.key, sourceId: source.node.nodeId, targetId: target.node.nodeId };
     const name = `${move.key}:${move.sourceId}>${move.targetId}`;
     moves.set(name, { ...move, count: (moves.get(name)?.count ?? 0) + 1 });
@@ -190,57 +197,56 @@ class Planning {
     target.incoming += 1;
   }
 
-  /** The set whose fullest possible source gains most by giving a chunk to the target. */
-  #bestOption(target: Level): Option | undefined {
-    let best: Option | undefined;
+  /** Returns the move to the target with the highest score. */
+  #bestCandidate(target: Level): Candidate | undefined {
+    let best: Candidate | undefined;
     let bestPosition = Number.POSITIVE_INFINITY;
     for (const { set, position } of this.#enterable.of(target.node.nodeId)) {
       if (set.heldCount <= (this.#taken.get(set.key) ?? 0)) continue;
       if (set.nodeIds.includes(target.node.nodeId)) continue;
-      const option = this.#optionOf(set, target);
-      if (option === undefined || (best !== undefined && option.gain < best.gain)) continue;
-      // Of equally good ones the first, as by a pass over all sets.
-      if (option.gain === best?.gain && position >= bestPosition) continue;
-      best = option;
+      const candidate = this.#candidateOf(set, target);
+      if (candidate === undefined || (best !== undefined && candidate.score < best.score)) continue;
+      // Among equal scores, the set that comes first in the view wins.
+      if (candidate.score === best?.score && position >= bestPosition) continue;
+      best = candidate;
       bestPosition = position;
     }
     return best;
   }
 
-  #optionOf(set: CountedSet, target: Level): Option | undefined {
+  #candidateOf(set: CountedSet, target: Level): Candidate | undefined {
     const chunkBytes = set.heldBytes / set.heldCount;
-    let best: Option | undefined;
+    let best: Candidate | undefined;
     for (const nodeId of set.nodeIds) {
       const source = this.#byId.get(nodeId);
       if (source === undefined || source.outgoing >= this.#view.limits.outPerSourceMax) continue;
-      const gain = gainOf(source, target, chunkBytes);
-      if (gain <= 0 || (best !== undefined && gain <= best.gain)) continue;
+      const score = scoreOf(source, target, chunkBytes);
+      if (score <= 0 || (best !== undefined && score <= best.score)) continue;
       const ends = { sourceId: source.node.nodeId, targetId: target.node.nodeId };
-      if (this.#enterable.mayEnter(set, ends) && this.#keepsDomains(set, source.node, target.node))
-        best = { set, source, chunkBytes, gain };
+      if (this.#enterable.mayEnter(set, ends) && this.#keepsSpread(set, source.node, target.node))
+        best = { set, source, chunkBytes, score };
     }
     return best;
   }
 
-  #keepsDomains(set: CountedSet, source: ReplicaNode, target: ReplicaNode): boolean {
+  #keepsSpread(set: CountedSet, source: ReplicaNode, target: ReplicaNode): boolean {
     const before = set.nodeIds.map((nodeId) => this.#nodes.get(nodeId)).filter((node) => node !== undefined);
     const after = [...before.filter((node) => node !== source), target];
-    const zones = (nodes: readonly ReplicaNode[]): number => new Set(nodes.map((node) => node.zone)).size;
-    const racks = (nodes: readonly ReplicaNode[]): number =>
-      new Set(nodes.map((node) => `${node.zone}\0${node.rack}`)).size;
-    const disks = (nodes: readonly ReplicaNode[]): number => new Set(nodes.map((node) => node.diskGroup)).size;
-    const gain = zones(after) - zones(before) || racks(after) - racks(before) || disks(after) - disks(before);
-    return gain >= 0;
+    return compareSpread(after, before) >= 0;
   }
 }
 
-/** By how many bytes both together come nearer to their fair shares; 0 when neither is out of its tolerance. */
-function gainOf(source: Level, target: Level, chunkBytes: number): number {
+/**
+ * Scores a move by the number of bytes by which it brings both nodes closer to their fair shares. A bonus of at most
+ * one byte breaks ties in favour of the source that is most overfull for its capacity. The score is 0 if the move does
+ * not help, or if both nodes are within their tolerance.
+ */
+function scoreOf(source: Level, target: Level, chunkBytes: number): number {
   const over = source.bytes - source.fairBytes;
   const under = target.fairBytes - target.bytes;
   if (over <= source.toleranceBytes && under <= target.toleranceBytes) return 0;
   if (over <= 0 || under <= 0) return 0;
-  const gain = over + under - Math.abs(over - chunkBytes) - Math.abs(under - chunkBytes);
-  // Among moves that help equally, from the node that is fullest by its own measure.
-  return gain <= 0 ? 0 : gain + Math.min(1, over / Math.max(1, source.node.capacityBytes));
+  const gainBytes = over + under - Math.abs(over - chunkBytes) - Math.abs(under - chunkBytes);
+  const tieBreaker = Math.min(1, over / Math.max(1, source.node.capacityBytes));
+  return gainBytes <= 0 ? 0 : gainBytes + tieBreaker;
 }

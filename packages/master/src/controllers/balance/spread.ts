@@ -1,27 +1,25 @@
 import { placementObstacle } from "../../domain/cluster/chunks/placement/plan.ts";
-import type { ReplicaNode } from "../replication/replica-node.ts";
+import { isReliable, type ReplicaNode } from "../replication/replica-node.ts";
 import type { BalancePlan, BalanceView, SetMove } from "./plan.ts";
 
 /**
- * Moves replicas that share a machine to machines that have none, however full the nodes are compared with each other: files
- * from the time of one machine would otherwise be lost with it. Each move gains a rack, so balancing never undoes it.
- * Undefined if there is nothing to spread.
+ * Plans moves of replicas that share a machine to a rack without a replica, regardless of how full the nodes are.
+ * Otherwise, files that were stored while the cluster had only one machine would be lost with that machine. Each move
+ * gains a rack, so balancing never undoes it. Returns undefined if there is nothing to spread.
  */
 export function planSpread(
   view: BalanceView,
 ): Pick<BalancePlan, "moves" | "plannedMoves" | "plannedBytes"> | undefined {
   const { nodes, sets, active, limits, replication, chunkSizeBytes } = view;
   if (new Set(nodes.map(({ machineId }) => machineId)).size < 2) return undefined;
-  const solid = new Map(
-    nodes.filter((node) => node.isActive && node.liveness === "live").map((node) => [node.nodeId, node]),
-  );
+  const reliable = new Map(nodes.filter(isReliable).map((node) => [node.nodeId, node]));
   const targets = nodes
     .filter((node) => placementObstacle(node, chunkSizeBytes) === undefined)
     .toSorted((left, right) => right.freeBytes - left.freeBytes);
   const begun = active.map(({ sourceId, targetId }) => ({ sourceId, targetId }));
   const plan = { moves: [] as SetMove[], plannedMoves: 0, plannedBytes: 0 };
   for (const { key, nodeIds, heldCount, heldBytes } of sets) {
-    const holders = nodeIds.flatMap((nodeId) => solid.get(nodeId) ?? []);
+    const holders = nodeIds.flatMap((nodeId) => reliable.get(nodeId) ?? []);
     if (heldCount === 0 || nodeIds.length !== replication || holders.length !== replication) continue;
     const source = holders.find(
       (node) =>

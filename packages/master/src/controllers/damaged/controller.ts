@@ -1,12 +1,11 @@
-import { ok } from "@holdfast/base";
 import { untilWoken, type KeyValueStore } from "@holdfast/runtime";
 import type { Submitter } from "../../application/submission.ts";
 import { decideDropDamaged } from "../../domain/cluster/chunks/decide-damaged.ts";
 import { corruptTable } from "../../domain/cluster/chunks/tables.ts";
 import { tableRange } from "../../application/table-range.ts";
-import type { Controller } from "../controller.ts";
+import { submitEvents, type Controller } from "../controller.ts";
 
-/** Damaged chunks per step. The next step continues after them. */
+/** The number of damaged chunks that one step checks. The next step continues after them. */
 const chunksPerCheckMax = 512;
 
 export interface DamagedControllerOptions {
@@ -33,10 +32,7 @@ export function createDamagedController({ intervalMs, store, submitter }: Damage
       for await (const [[chunkId]] of tableRange(store, corruptTable, range)) chunkIds.push(chunkId);
       fromChunkId = chunkIds.length < chunksPerCheckMax ? 0 : (chunkIds.at(-1) ?? 0) + 1;
       if (chunkIds.length === 0 || !isLeading()) return isFirstPage ? untilWoken : 0;
-      await submitter.submit({
-        actor: "controller:damaged",
-        decide: (tables, context) => ok({ events: decideDropDamaged(tables, chunkIds, context), outcome: {} }),
-      });
+      await submitEvents(submitter, "damaged", (tables, context) => decideDropDamaged(tables, chunkIds, context));
       return isFirstPage && fromChunkId === 0 ? untilWoken : 0;
     },
   };

@@ -1,8 +1,9 @@
-import { ok } from "@holdfast/base";
 import type { Submitter } from "../../application/submission.ts";
 import { countHeldReplicas } from "../../domain/cluster/chunks/node-copy-sets.ts";
 import { nodeIntent, nodeTable } from "../../domain/cluster/nodes/tables.ts";
 import type { TableReader } from "../../domain/store/tables.ts";
+import { submitEvents } from "../controller.ts";
+import type { RepairPlan } from "../repair/plan.ts";
 import type { ReplicaNode } from "../replication/replica-node.ts";
 import type { ClusterView } from "../replication/cluster-view.ts";
 import { remainingMsAt } from "../replication/memory.ts";
@@ -15,7 +16,7 @@ export interface DrainerOptions {
   readonly fleetProgress: FleetProgress;
 }
 
-/** The end of a drain, and its progress for people; the replicas themselves are planned with repair's. */
+/** Finishes drains and reports their progress. The copies for a drain are planned by `planRepair`. */
 export class Drainer {
   readonly #options: DrainerOptions;
 
@@ -23,26 +24,22 @@ export class Drainer {
     this.#options = options;
   }
 
-  /** Commits NodeDrained for nodes that hold nothing any more that is needed, and that nobody writes to at present. */
+  /** Commits NodeDrained for draining nodes that hold no needed replica and have no write in progress. */
   async finish(nodes: readonly ReplicaNode[]): Promise<void> {
     const { tables, submitter } = this.#options;
     const isDone = (reader: TableReader, nodeId: number): boolean =>
       reader.get(nodeTable, [nodeId])?.intent === nodeIntent.draining && countHeldReplicas(reader, nodeId) === 0;
     const done = nodes.filter((node) => node.isLeaving && node.activeWriteCount === 0 && isDone(tables, node.nodeId));
     if (done.length === 0) return;
-    await submitter.submit({
-      actor: "controller:drain",
-      decide: (now) => {
-        const events = done
-          .filter(({ nodeId }) => isDone(now, nodeId))
-          .map(({ nodeId }) => ({ kind: "nodeDrained", nodeId }) as const);
-        return ok({ events, outcome: {} });
-      },
-    });
+    await submitEvents(submitter, "drain", (current) =>
+      done.filter(({ nodeId }) => isDone(current, nodeId)).map(({ nodeId }) => ({ kind: "nodeDrained", nodeId })),
+    );
   }
 
-  /** `stoppedReason`: why nothing is copied at all, or empty. */
-  showProgress({ nodes, sets, cluster, memory, nowMs }: ClusterView, stoppedReason: string): void {
+  /** Publishes the progress of each drain for the status. */
+  showProgress({ nodes, sets, cluster, memory, nowMs }: ClusterView, repairs: RepairPlan): void {
+    // A mass loss stops draining too, but pausing repair does not.
+    const stoppedReason = repairs.isMassLoss ? repairs.stoppedReason : "";
     const nodeIds = nodes.filter((node) => node.isLeaving).map((node) => node.nodeId);
     const { replication, chunkSizeBytes } = cluster;
     const rate = memory.rate(nowMs, ["drain"]);

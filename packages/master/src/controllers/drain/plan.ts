@@ -1,37 +1,37 @@
-import { listWords } from "@holdfast/base";
+import { listWords, sumOf } from "@holdfast/base";
 import { livenessWords, placementObstacle } from "../../domain/cluster/chunks/placement/plan.ts";
 import type { CountedSet } from "../../domain/cluster/chunks/counted-set.ts";
-import { ReplicaCounter, type ReplicaNode } from "../replication/replica-node.ts";
+import { isReliable, ReplicaCounter, type ReplicaNode } from "../replication/replica-node.ts";
 import { DrainZones } from "./zones.ts";
 
-/** One look at the nodes that give their replicas away. */
+/** The state of the cluster on which the progress of drains is based. */
 export interface DrainView {
   readonly nodes: readonly ReplicaNode[];
   readonly sets: readonly CountedSet[];
   readonly replication: number;
   readonly chunkSizeBytes: number;
-  /** Why nothing is copied at all, or empty. */
+  /** Why all copying has stopped. As in the status message, it is empty while copying continues. */
   readonly stoppedReason: string;
 }
 
-/** How far a node is with giving its replicas away. */
+/** The progress of one node's drain. */
 export interface DrainProgress {
   readonly nodeId: number;
-  /** Replicas of needed chunks that are still there. */
+  /** The number of needed replicas that are still on the node. */
   readonly copiesLeft: number;
   readonly bytesLeft: number;
-  /** In words; empty while everything can go on. */
+  /** Explanations for administrators of why replicas cannot leave the node. */
   readonly blockedReasons: readonly string[];
 }
 
-/** Obstacles that one reason names. */
+/** The maximum number of nodes that one reason names. */
 const namedNodesMax = 5;
-/** Reasons told of one node. */
+/** The maximum number of reasons that are reported for one node. */
 const reasonsMax = 8;
 
-/** Progress of each of these nodes, and why some replicas can't leave at present. Cost: the number of copy sets. */
+/** Returns the progress of each of these nodes. The cost is proportional to the number of copy sets. */
 export function planDrains(view: DrainView, nodeIds: readonly number[]): readonly DrainProgress[] {
-  const explaining = new Explaining(view);
+  const explainer = new BlockageExplainer(view);
   const setsOf = new Map<number, CountedSet[]>(nodeIds.map((nodeId) => [nodeId, []]));
   if (nodeIds.length > 0)
     for (const set of view.sets) if (set.heldCount > 0) for (const nodeId of set.nodeIds) setsOf.get(nodeId)?.push(set);
@@ -39,82 +39,76 @@ export function planDrains(view: DrainView, nodeIds: readonly number[]): readonl
     const own = setsOf.get(nodeId) ?? [];
     const counts = new Map<string, number>();
     for (const set of own) {
-      const reason = explaining.reasonOf(set, nodeId);
-      if (reason !== "") counts.set(reason, (counts.get(reason) ?? 0) + set.heldCount);
+      const reason = explainer.reasonOf(set, nodeId);
+      if (reason !== undefined) counts.set(reason, (counts.get(reason) ?? 0) + set.heldCount);
     }
     const blocked = [...counts].slice(0, reasonsMax).map(([reason, count]) => sentenceOf(reason, count));
     return {
       nodeId,
-      copiesLeft: own.reduce((sum, set) => sum + set.heldCount, 0),
-      bytesLeft: own.reduce((sum, set) => sum + set.heldBytes, 0),
+      copiesLeft: sumOf(own, (set) => set.heldCount),
+      bytesLeft: sumOf(own, (set) => set.heldBytes),
       blockedReasons: view.stoppedReason !== "" && own.length > 0 ? [view.stoppedReason, ...blocked] : blocked,
     };
   });
 }
 
-class Explaining {
+class BlockageExplainer {
   readonly #view: DrainView;
   readonly #nodes: ReadonlyMap<number, ReplicaNode>;
-  readonly #scales: ReplicaCounter;
+  readonly #counter: ReplicaCounter;
   readonly #drainZones: DrainZones;
-  /** Nodes that take replicas now. */
+  /** The nodes that can accept replicas now. */
   readonly #usable: readonly ReplicaNode[];
 
   constructor(view: DrainView) {
     this.#view = view;
     this.#nodes = new Map(view.nodes.map((node) => [node.nodeId, node]));
-    this.#scales = new ReplicaCounter(view.nodes, view.replication);
+    this.#counter = new ReplicaCounter(view.nodes, view.replication);
     this.#drainZones = new DrainZones(view.nodes);
     this.#usable = view.nodes.filter((node) => placementObstacle(node, view.chunkSizeBytes) === undefined);
   }
 
-  /** Why the chunks of a set can't leave the node, to follow "3 chunks"; empty when they can. */
-  reasonOf(set: CountedSet, leavingId: number): string {
+  /** Returns why a set's chunks cannot leave the node, worded to follow "3 chunks", or undefined if they can. */
+  reasonOf(set: CountedSet, leavingId: number): string | undefined {
     const { replication } = this.#view;
     const holders = set.nodeIds.map((nodeId) => this.#nodes.get(nodeId)).filter((node) => node !== undefined);
-    const { towards } = this.#scales.weigh(set.nodeIds);
-    if (towards >= replication) return this.#reasonNotTrimmed(holders, leavingId);
-    if (!holders.some((node) => node.liveness === "live")) {
-      return `can't be copied: ${listed(holders.map((node) => `${node.name} ${livenessWords(node)}`))}`;
-    }
-    return this.#reasonNoTarget(holders, towards);
+    const { retained } = this.#counter.count(set.nodeIds);
+    if (retained >= replication) return this.#reasonNotTrimmed(holders, leavingId);
+    if (!holders.some((node) => node.liveness === "live")) return `can't be copied: ${listed(holders.map(doubtOf))}`;
+    return this.#reasonNoTarget(holders, retained);
   }
 
-  /** Enough replicas are elsewhere, but not all of them are proof enough to remove one. */
-  #reasonNotTrimmed(holders: readonly ReplicaNode[], leavingId: number): string {
+  /** Handles chunks that have enough other replicas. These must also be reliable before the leaving one is trimmed. */
+  #reasonNotTrimmed(holders: readonly ReplicaNode[], leavingId: number): string | undefined {
     const others = holders.filter((node) => node.nodeId !== leavingId);
-    const solid = others.filter((node) => node.isActive && node.liveness === "live");
-    if (solid.length >= this.#view.replication) return "";
-    const unsure = others.filter((node) => !solid.includes(node));
+    const reliable = others.filter(isReliable);
+    if (reliable.length >= this.#view.replication) return undefined;
+    const unsure = others.filter((node) => !reliable.includes(node));
     return `wait for other replicas to be sure: ${listed(unsure.map(doubtOf))}`;
   }
 
-  #reasonNoTarget(holders: readonly ReplicaNode[], towards: number): string {
+  #reasonNoTarget(holders: readonly ReplicaNode[], retained: number): string | undefined {
     const { nodes, chunkSizeBytes } = this.#view;
     const staying = holders.filter((node) => node.stays).map((node) => node.nodeId);
-    const isZoneAllowed = this.#drainZones.allowed(
-      staying,
-      holders.map((node) => node.nodeId),
-    );
+    const holderIds = holders.map((node) => node.nodeId);
+    const isZoneAllowed = this.#drainZones.allowed(staying, holderIds);
     const isCandidate = (node: ReplicaNode): boolean => !holders.includes(node) && isZoneAllowed?.(node.zone) !== false;
-    if (this.#usable.some(isCandidate)) return "";
-    const candidates = nodes
-      .filter(isCandidate)
-      .map((node) => ({ node, obstacle: placementObstacle(node, chunkSizeBytes) }));
+    if (this.#usable.some(isCandidate)) return undefined;
     const zones = new Set(staying.map((nodeId) => this.#nodes.get(nodeId)?.zone ?? ""));
     const where = isZoneAllowed === undefined || zones.size === 0 ? "" : ` outside ${zoneWords([...zones])}`;
-    const words = candidates.map(({ node, obstacle }) => `${node.name} ${obstacle}`);
+    const words = nodes.filter(isCandidate).map((node) => `${node.name} ${placementObstacle(node, chunkSizeBytes)}`);
     const who = words.length === 0 ? "there is no other node" : listed(words);
-    return `need a ${ordinal(towards + 1)} node${where}; ${who}`;
+    return `need a ${ordinal(retained + 1)} node${where}; ${who}`;
   }
 }
 
+/** Says why the replica on this node is not reliable. */
 function doubtOf(node: ReplicaNode): string {
   if (node.liveness !== "live") return `${node.name} ${livenessWords(node)}`;
   return node.stays ? `${node.name} is in maintenance` : `${node.name} gives its replicas away, too`;
 }
 
-/** Reasons are written for many: "need ..." or "wait ..." becomes "1 chunk needs ...". */
+/** Puts the number of chunks before a reason. Reasons are written in the plural, so the verb changes for one chunk. */
 function sentenceOf(reason: string, count: number): string {
   if (count !== 1) return `${count} chunks ${reason}`;
   return `1 chunk ${reason.replace(/^(need|wait)\b/, "$1s")}`;
@@ -131,8 +125,6 @@ function listed(words: readonly string[]): string {
 }
 
 function ordinal(number: number): string {
-  return (
-    ["zeroth", "first", "second", "third", "fourth", "fifth", "sixth", "seventh", "eighth", "ninth"][number] ??
-    "further"
-  );
+  const words = ["zeroth", "first", "second", "third", "fourth", "fifth", "sixth", "seventh", "eighth", "ninth"];
+  return words[number] ?? "further";
 }

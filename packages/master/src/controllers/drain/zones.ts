@@ -1,9 +1,9 @@
 import type { ReplicaNode } from "../replication/replica-node.ts";
 
-/** Which zones replicas that leave nodes on request may go to; one look at the nodes for many chunks. */
+/** Decides which zones the replicas of a draining node may move to. One instance serves all chunks of a step. */
 export class DrainZones {
   readonly #zones: ReadonlyMap<number, string>;
-  /** Zones with a node that is to stay, full, slow or silent as it may be now. */
+  /** The zones with an active node that is not dead, even if that node is currently full, slow or suspect. */
   readonly #lasting: ReadonlySet<string>;
 
   constructor(nodes: readonly ReplicaNode[]) {
@@ -12,9 +12,9 @@ export class DrainZones {
   }
 
   /**
-   * Which zones a replica may go to, or undefined for any: when some node that is to stay stands in a zone without a replica, the
-   * replica waits for such a node rather than to give up a zone. Nothing is at risk meanwhile: the leaving replica counts until
-   * it is replaced.
+   * Returns a test for the zones that a new replica may go to, or undefined if any zone will do. If a zone without a
+   * replica has an active node, the drain waits for that node rather than reducing the number of zones. Waiting is
+   * safe, because the leaving replica counts until it is replaced.
    */
   allowed(
     stayingNodeIds: readonly number[],
@@ -23,7 +23,7 @@ export class DrainZones {
     const zoneOf = (nodeId: number): string | undefined => this.#zones.get(nodeId);
     const taken = new Set(stayingNodeIds.map(zoneOf));
     const before = new Set(holderNodeIds.map(zoneOf)).size;
-    // Nothing is given up by staying in the zones that are left.
+    // The replicas that stay already cover as many zones as before.
     if (taken.size >= before) return undefined;
     const isFree = (zone: string): boolean => !taken.has(zone);
     return [...this.#lasting].some(isFree) ? isFree : undefined;

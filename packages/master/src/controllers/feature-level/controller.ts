@@ -1,10 +1,9 @@
-import { ok } from "@holdfast/base";
 import { untilWoken, type KeyValueStore } from "@holdfast/runtime";
 import type { Submitter } from "../../application/submission.ts";
 import { eventsToReach, hasLevel, newestFeatureLevel } from "../../domain/kernel/feature-level.ts";
 import { clusterTable } from "../../domain/kernel/state.ts";
 import { readerOf, type TableReader } from "../../domain/store/tables.ts";
-import type { Controller } from "../controller.ts";
+import { submitEvents, type Controller } from "../controller.ts";
 import { planFeatureLevel, type LevelReports } from "./plan.ts";
 
 export interface FeatureLevelControllerOptions {
@@ -12,7 +11,7 @@ export interface FeatureLevelControllerOptions {
   readonly store: KeyValueStore;
   readonly submitter: Submitter;
   readonly machines: LevelReports["machines"];
-  /** Asks all masters. */
+  /** Asks all masters for their status. */
   readonly masters: () => Promise<LevelReports["masters"]>;
 }
 
@@ -29,10 +28,7 @@ export function createFeatureLevelController(options: FeatureLevelControllerOpti
       const eventsFor = (tables: TableReader) =>
         eventsToReach(tables, planFeatureLevel(tables, { members: raft.status(), masters, machines }).commonLevel);
       if (!isLeading() || eventsFor(applied).length === 0) return 0;
-      await submitter.submit({
-        actor: "controller:feature-level",
-        decide: (tables) => ok({ events: eventsFor(tables), outcome: {} }),
-      });
+      await submitEvents(submitter, "feature-level", eventsFor);
       return 0;
     },
   };

@@ -2,6 +2,7 @@ import { newestFeatureLevel } from "../../domain/kernel/feature-level.ts";
 import { listMachines } from "../../domain/cluster/machines/state.ts";
 import type { TableReader } from "../../domain/store/tables.ts";
 
+/** The feature levels that the masters and machines have reported. */
 export interface LevelReports {
   /** Raft's members, with and without a vote. */
   readonly members: { readonly voters: readonly number[]; readonly learners: readonly number[] };
@@ -10,8 +11,8 @@ export interface LevelReports {
 }
 
 /**
- * The highest level that all masters and all machines with a gateway know, and who keeps it below the newest. Whoever
- * is silent counts as 0: it may come back with any version.
+ * Returns the highest level that all masters and gateways support, and the names of those that do not support the
+ * newest one. A process that has not reported counts as level 0, because it may come back with any version.
  */
 export function planFeatureLevel(
   tables: TableReader,

@@ -1,13 +1,12 @@
-import { ok } from "@holdfast/base";
 import { untilWoken, type Clock, type KeyValueStore } from "@holdfast/runtime";
 import type { Submitter } from "../../application/submission.ts";
 import { decideTrimGarbage } from "../../domain/cluster/chunks/decide-replicas.ts";
 import { garbageTable, grantExpiryTable } from "../../domain/cluster/chunks/tables.ts";
 import { tableRange } from "../../application/table-range.ts";
-import type { Controller } from "../controller.ts";
-import { planGarbage } from "./plan.ts";
+import { submitEvents, type Controller } from "../controller.ts";
+import { planGarbage, type GarbageView } from "./plan.ts";
 
-/** Chunks per batch. Each replica needs a trim command, and a command changes four rows. */
+/** The number of chunks in one batch. Each replica needs a trim command, and a command changes four rows. */
 export const chunksPerBatchMax = 64;
 
 export interface GarbageControllerOptions {
@@ -32,10 +31,9 @@ export function createGarbageController(options: GarbageControllerOptions): Cont
         const nowMs = clock.wallMs();
         const chunkIds = planGarbage({ ...seen, nowMs, chunksMax: chunksPerBatchMax });
         if (chunkIds.length === 0) return (seen.granted[0]?.expiresAtMs ?? untilWoken) - nowMs;
-        const result = await submitter.submit({
-          actor: "controller:garbage",
-          decide: (tables, context) => ok({ events: decideTrimGarbage(tables, chunkIds, context), outcome: {} }),
-        });
+        const result = await submitEvents(submitter, "garbage", (tables, context) =>
+          decideTrimGarbage(tables, chunkIds, context),
+        );
         if (result.events.length === 0) break;
       }
       return 0;
@@ -43,9 +41,7 @@ export function createGarbageController(options: GarbageControllerOptions): Cont
   };
 }
 
-async function observe(
-  store: KeyValueStore,
-): Promise<{ garbageChunkIds: number[]; granted: { chunkId: number; expiresAtMs: number }[] }> {
+async function observe(store: KeyValueStore): Promise<Pick<GarbageView, "garbageChunkIds" | "granted">> {
   const garbageChunkIds: number[] = [];
   for await (const [[chunkId]] of tableRange(store, garbageTable, { limit: chunksPerBatchMax }))
     garbageChunkIds.push(chunkId);

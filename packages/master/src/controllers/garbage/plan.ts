@@ -7,7 +7,7 @@ export interface GarbageView {
   readonly chunksMax: number;
 }
 
-/** The next chunks to delete: released ones first, then granted ones that expired. */
+/** Returns the next chunks to delete: released chunks first, then those whose grant has expired. */
 export function planGarbage(view: GarbageView): readonly number[] {
   const expired = view.granted.filter((chunk) => chunk.expiresAtMs <= view.nowMs).map((chunk) => chunk.chunkId);
   return [...new Set([...view.garbageChunkIds, ...expired])].slice(0, view.chunksMax);

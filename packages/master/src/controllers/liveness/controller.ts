@@ -1,13 +1,12 @@
-import { ok } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import type { Clock, KeyValueStore } from "@holdfast/runtime";
-import { readProgress } from "../../application/fold-entry.ts";
+import { leaderTimeMs } from "../../application/fold-entry.ts";
 import type { Submitter } from "../../application/submission.ts";
 import { decideNodesDown, decideNodesUp } from "../../domain/cluster/nodes/decide.ts";
 import { listNodes, type NodeRow } from "../../domain/cluster/nodes/tables.ts";
 import { readerOf } from "../../domain/store/tables.ts";
 import type { FleetObserver } from "../../observed/fleet-observer.ts";
-import type { Controller } from "../controller.ts";
+import { submitEvents, type Controller } from "../controller.ts";
 import { planLiveness } from "../../observed/liveness/plan.ts";
 
 const checkIntervalMs = 500;
@@ -30,7 +29,7 @@ export function createLivenessController(options: LivenessControllerOptions): Co
   const { store, submitter, observer, clock, logger } = options;
   let nextCheck: { readonly atMs: number; readonly isStillLeading: () => boolean } | undefined;
   let warned: ReadonlySet<number> = new Set();
-  const noteWarnings = (rows: readonly NodeRow[]): void => {
+  const logWarningChanges = (rows: readonly NodeRow[]): void => {
     const now = new Set<number>();
     for (const { nodeId, name } of rows) {
       const warning = observer.warningOf(nodeId);
@@ -53,18 +52,17 @@ export function createLivenessController(options: LivenessControllerOptions): Co
       }
       const tables = readerOf(store);
       const rows = listNodes(tables);
-      const dueInMs = observer.judge(tables, rows, Math.max(Math.floor(clock.wallMs()), readProgress(tables).atMs));
+      const dueInMs = observer.judge(tables, rows, leaderTimeMs(clock, tables));
       nextCheck = { atMs: nowMs + Math.max(checkIntervalMs, dueInMs), isStillLeading: isLeading };
-      noteWarnings(rows);
+      logWarningChanges(rows);
       const plan = planLiveness(observer.view(rows));
       if (plan.down.length === 0 && plan.up.length === 0) return dueInMs;
       for (const { nodeId, reason } of plan.down) logger.warn("liveness.node_down", { nodeId, reason });
       for (const nodeId of plan.up) logger.info("liveness.node_up", { nodeId });
-      await submitter.submit({
-        actor: "controller:liveness",
-        decide: (tables, { atMs }) =>
-          ok({ events: [...decideNodesDown(tables, plan.down, atMs), ...decideNodesUp(tables, plan.up)], outcome: {} }),
-      });
+      await submitEvents(submitter, "liveness", (current, { atMs }) => [
+        ...decideNodesDown(current, plan.down, atMs),
+        ...decideNodesUp(current, plan.up),
+      ]);
       return 0;
     },
   };

@@ -19,14 +19,14 @@ export interface MastersControllerOptions {
   readonly logger: Logger;
 }
 
-/** Raft forgets at each check of its quorum who answered, so a member counts as answering for this long. */
+/** Raft resets its record of who answered at each quorum check, so a member counts as answering for this long. */
 const answerLastsMs = 1000;
 
-/** Changes Raft's members until they are the masters that machines should run. Meanwhile it keeps watching who answers. */
+/** Changes Raft's membership, one step at a time, until it matches the masters that the machines should run. */
 export function createMastersController(options: MastersControllerOptions): Controller {
   const { raft, store, machines, clock, logger } = options;
   const answeredAtMs = new Map<number, number>();
-  /** The step before, unless the controller has slept since. */
+  /** The state at the previous step. Undefined while the membership needs no change. */
   let before: { readonly term: number; readonly commitIndex: number; readonly watchingSinceMs: number } | undefined;
   return {
     name: "masters",
@@ -42,7 +42,7 @@ export function createMastersController(options: MastersControllerOptions): Cont
       const readyIds = answering.filter(({ matchIndex }) => matchIndex >= (last?.commitIndex ?? 0)).map(({ id }) => id);
       const memberIds = [...voters, ...learners];
       const level = readLevel(readerOf(store));
-      // Such a master stops at the next new event, so no majority may depend on it.
+      // A master below the cluster's feature level stops at the next new event, so no majority may depend on it.
       const outdatedIds = rows
         .filter(({ machineId }) => (machines.conditionOf(machineId)?.featureLevel ?? level) < level)
         .flatMap(({ masters }) => masters.map(({ id }) => id));
@@ -59,6 +59,7 @@ export function createMastersController(options: MastersControllerOptions): Cont
         ? undefined
         : { term, commitIndex, watchingSinceMs: last?.watchingSinceMs ?? nowMs };
       if (before === undefined) return untilWoken;
+      // A silent member is only treated as not ready once it has had time to answer.
       const isWatchedLongEnough = answering.length === peers.length || nowMs - before.watchingSinceMs >= answerLastsMs;
       const step = last !== undefined && isWatchedLongEnough ? planMasters(view) : undefined;
       if (step === undefined) return 0;

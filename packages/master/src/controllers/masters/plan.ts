@@ -5,14 +5,14 @@ import type { MachineRow } from "../../domain/cluster/machines/state.ts";
 export interface Member {
   readonly id: number;
   readonly isVoter: boolean;
-  /** It answers, and has what was committed a moment ago. */
+  /** It answers the leader, and its log contains what was committed a moment ago. */
   readonly isReady: boolean;
 }
 
 export interface MastersView {
   readonly leaderId: number;
   readonly members: readonly Member[];
-  /** Removed ones too. */
+  /** All machines, including removed ones. */
   readonly machines: readonly (Pick<MachineRow, "machineId" | "wantsMaster" | "masters"> & {
     readonly isAway: boolean;
   })[];
@@ -25,8 +25,9 @@ export type MastersStep =
   | { readonly kind: "transfer"; readonly id: number };
 
 /**
- * The next step towards one master on each machine that has the role; undefined = none for now. It follows from the log alone,
- * so a new leader goes on where the last one stopped. After every step most voters are ready.
+ * Returns the next step towards one master on each machine that has the role, or undefined if there is none for now. It
+ * depends on no earlier step, so a new leader continues where the previous one stopped. After every step, a majority of
+ * the voters is ready.
  */
 export function planMasters(view: MastersView): MastersStep | undefined {
   const leavingIds = view.machines.flatMap(({ masters }) =>
@@ -34,7 +35,10 @@ export function planMasters(view: MastersView): MastersStep | undefined {
   );
   const staying = view.members.filter(({ id }) => !leavingIds.includes(id));
   return (
-    startOrStop(view) ?? promote(staying) ?? remove(view, staying) ?? (leavingIds.length > 0 ? undefined : reduce(view))
+    startOrStop(view) ??
+    promote(staying) ??
+    remove(view, staying) ??
+    (leavingIds.length > 0 ? undefined : retireSurplus(view))
   );
 }
 
@@ -49,11 +53,13 @@ export function areMastersSettled({ leaderId, members, machines }: MastersView):
   return planMasters(atBest) === undefined;
 }
 
+/** Assigns a master to a machine that needs one, adds a started master as a learner, or releases one that has left. */
 function startOrStop({ machines, members }: MastersView): MastersStep | undefined {
   for (const { machineId, wantsMaster, masters, isAway } of machines) {
     for (const { id, address, isLeaving } of masters) {
       if (members.some((member) => member.id === id)) continue;
       if (isLeaving) return { kind: "release", machineId, masterId: id };
+      // The stored address is empty until the master has started.
       if (address !== "") return { kind: "addLearner", id, address };
     }
     if (wantsMaster && !isAway && masters.every(({ isLeaving }) => isLeaving)) return { kind: "assign", machineId };
@@ -61,7 +67,10 @@ function startOrStop({ machines, members }: MastersView): MastersStep | undefine
   return undefined;
 }
 
-/** Two voters stop when either fails, so a second master is a standby until there is a third. */
+/**
+ * Promotes the ready learners. Two voters stop when either fails, so a second master is a standby until there is a
+ * third.
+ */
 function promote(staying: readonly Member[]): MastersStep | undefined {
   const voterCount = staying.filter(({ isVoter }) => isVoter).length;
   const ids = staying.filter(({ isVoter, isReady }) => !isVoter && isReady).map(({ id }) => id);
@@ -70,35 +79,46 @@ function promote(staying: readonly Member[]): MastersStep | undefined {
   return voterCount === 0 ? { kind: "promote", ids: ids.slice(0, 1) } : undefined;
 }
 
+/**
+ * Removes one leaving member. A learner is removed immediately. A voter is removed only if a majority of the other
+ * voters is ready and one of those stays. A working voter also waits for a master that is about to join. The leader
+ * first transfers its leadership.
+ */
 function remove({ members, machines, leaderId }: MastersView, staying: readonly Member[]): MastersStep | undefined {
-  const isSettled = (id: number): boolean =>
+  const hasJoined = (id: number): boolean =>
     staying.some((member) => member.id === id && (member.isVoter || member.isReady));
-  const isOneComing = machines.some(
-    ({ wantsMaster, isAway, masters }) => wantsMaster && !isAway && !masters.some(({ id }) => isSettled(id)),
+  const isMasterJoining = machines.some(
+    ({ wantsMaster, isAway, masters }) => wantsMaster && !isAway && !masters.some(({ id }) => hasJoined(id)),
   );
   const successor = staying.find(({ isVoter, isReady }) => isVoter && isReady);
   for (const { id, isVoter, isReady } of members.filter((member) => !staying.some((other) => other.id === member.id))) {
     if (!isVoter) return { kind: "remove", ids: [id] };
-    const rest = members.filter((member) => member.isVoter && member.id !== id);
-    const hasMajority = 2 * rest.filter((member) => member.isReady).length > rest.length;
-    if (!hasMajority || successor === undefined || (isReady && isOneComing)) continue;
+    const otherVoters = members.filter((member) => member.isVoter && member.id !== id);
+    const hasMajority = 2 * otherVoters.filter((member) => member.isReady).length > otherVoters.length;
+    if (!hasMajority || successor === undefined) continue;
+    if (isReady && isMasterJoining) continue;
     return id === leaderId ? { kind: "transfer", id: successor.id } : { kind: "remove", ids: [id] };
   }
   return undefined;
 }
 
-/** The first machine begins with several masters, and gives them up as others take over. */
-function reduce({ members, machines, leaderId }: MastersView): MastersStep | undefined {
+/**
+ * The first machine starts with several masters, and retires them as other machines take over. If only two voters
+ * remain, one of them becomes a standby.
+ */
+function retireSurplus({ members, machines, leaderId }: MastersView): MastersStep | undefined {
   const readyIds = members.filter(({ isVoter, isReady }) => isVoter && isReady).map(({ id }) => id);
   const machineCount = machines.filter(({ masters }) => masters.some(({ id }) => readyIds.includes(id))).length;
   const crowded = machines.find(({ masters }) => masters.length > 1);
-  const isTooMany = machineCount >= 3 || (machineCount === 2 && readyIds.length > 3) || members.length === 2;
-  if (crowded !== undefined && isTooMany) {
+  // Three machines need one master each. Two machines keep three voters, which tolerate the failure of one master.
+  const hasSpareVoter = machineCount >= 3 || (machineCount === 2 && readyIds.length > 3);
+  // Two members tolerate no failure, so the second one is useless on the same machine.
+  const isPair = members.length === 2;
+  if (crowded !== undefined && (hasSpareVoter || isPair)) {
     const ids = crowded.masters.map(({ id }) => id);
     const masterId = ids.findLast((id) => !readyIds.includes(id)) ?? Math.max(...ids);
     return { kind: "retire", machineId: crowded.machineId, masterId };
   }
-  if (members.length === 2 && readyIds.length === 2)
-    return { kind: "demote", ids: readyIds.filter((id) => id !== leaderId) };
+  if (isPair && readyIds.length === 2) return { kind: "demote", ids: readyIds.filter((id) => id !== leaderId) };
   return undefined;
 }

@@ -1,4 +1,3 @@
-import { ok } from "@holdfast/base";
 import { untilWoken, type KeyValueStore } from "@holdfast/runtime";
 import type { Submitter } from "../../application/submission.ts";
 import { decideForgetReplicas } from "../../domain/cluster/chunks/decide-forget.ts";
@@ -7,7 +6,7 @@ import { copySetChunkTable, trimTable } from "../../domain/cluster/chunks/tables
 import { listAllNodes, nodeIntent } from "../../domain/cluster/nodes/tables.ts";
 import { readerOf, type TableReader } from "../../domain/store/tables.ts";
 import { tableRange } from "../../application/table-range.ts";
-import type { Controller } from "../controller.ts";
+import { submitEvents, type Controller } from "../controller.ts";
 
 const replicasPerBatchMax = 256;
 
@@ -32,10 +31,7 @@ export function createRemovedController({ intervalMs, store, submitter }: Remove
         while (isLeading()) {
           const found = await observe(store, tables, nodeId);
           if (found.trimChunkIds.length === 0 && found.confirmedChunkIds.length === 0) break;
-          await submitter.submit({
-            actor: "controller:removed",
-            decide: (now) => ok({ events: decideForgetReplicas(now, { nodeId, ...found }), outcome: {} }),
-          });
+          await submitEvents(submitter, "removed", (current) => decideForgetReplicas(current, { nodeId, ...found }));
         }
       }
       return untilWoken;
@@ -43,6 +39,7 @@ export function createRemovedController({ intervalMs, store, submitter }: Remove
   };
 }
 
+/** Returns the next batch of the node's pending trim commands and confirmed replicas. */
 async function observe(
   store: KeyValueStore,
   tables: TableReader,

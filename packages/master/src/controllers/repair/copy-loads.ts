@@ -1,22 +1,22 @@
 import type { ActiveCopy } from "../replication/copy-command.ts";
 
-/** When and how fast replicas are made and removed. */
+/** When and how fast replicas are created and removed. */
 export interface RepairLimits {
-  /** A chunk with two or more replicas left is short for so long before it is copied: a restart causes no copying. */
+  /** How long repair waits if a chunk still has two or more replicas, so that a restart causes no copying. */
   readonly delayMs: number;
-  /** A chunk has too many replicas for so long before one is marked for removal. */
+  /** How long a chunk must have had too many replicas before one is trimmed. */
   readonly extraGraceMs: number;
-  /** Replicas that one node fetches at once. */
+  /** The number of replicas that one node fetches concurrently. */
   readonly inPerTargetMax: number;
-  /** Replicas that one node gives at once. */
+  /** The number of replicas that one node serves concurrently. */
   readonly outPerSourceMax: number;
-  /** Commands that are out for each of those, so that a node is never idle between two checks. */
+  /** The number of commands queued for each concurrent transfer, so that a node is not idle between two checks. */
   readonly commandsPerPullMax: number;
-  /** A command that was not answered is sent again. */
+  /** The time after which an unanswered command is sent again. */
   readonly resendAfterMs: number;
-  /** A replica that was not confirmed goes to another node. */
+  /** The time after which an unconfirmed replica is requested from another node. */
   readonly giveUpAfterMs: number;
-  /** This share of the nodes gone together is a fault of something else: nothing is copied. */
+  /** If this fraction of the nodes goes down together, a common cause is assumed and nothing is copied. */
   readonly vanishedShareMax: number;
   /** Nodes that go down within this time count as having vanished together. */
   readonly vanishedWindowMs: number;
@@ -33,7 +33,7 @@ export class CopyLoads {
     for (const { sourceId, targetId } of active) this.note(sourceId, targetId);
   }
 
-  /** Commands that name the node as their first source. */
+  /** Returns the number of commands that have the node as their preferred source. */
   givenBy(nodeId: number): number {
     return this.#given.get(nodeId) ?? 0;
   }

@@ -1,22 +1,22 @@
 import { formatBytes, spanText } from "@holdfast/base";
 
-/** Repair at one moment, while chunks are short and nothing stops it. */
+/** The state of repair while chunks lack replicas and repair is not stopped. */
 export interface RepairMoment {
-  /** Name of the target of each copy in progress. */
+  /** The name of the target of each copy in progress. */
   readonly targets: readonly string[];
-  /** Time until the first chunk is due; 0 = one is. */
+  /** The time until the first chunk is due for repair, or 0 if one is due already. */
   readonly dueInMs: number;
   readonly bytesPerSecond: number;
-  /** For one target. */
+  /** The rate limit of one target. */
   readonly bytesPerSecondMax: number;
-  /** A node where copying is slowed down for readers; undefined = none. */
+  /** The name of a node on which copying is throttled in favour of reads, if there is one. */
   readonly yielding: string | undefined;
 }
 
-/** A rate within this share of the limit counts as held back by it. */
+/** A rate of at least this fraction of the limit counts as restricted by the limit. */
 const atLimitShare = 0.8;
 
-/** Says in a sentence what repair waits for, or what keeps it from being faster. */
+/** Explains what repair waits for or what limits its speed. The text is empty until a rate has been measured. */
 export function explainLimit({ targets, dueInMs, bytesPerSecond, bytesPerSecondMax, yielding }: RepairMoment): string {
   if (targets.length === 0 && dueInMs > 0) return `It begins in ${spanText(dueInMs)}, unless the replicas come back.`;
   if (targets.length === 0) return "It waits for a node that can take the replicas.";

@@ -1,12 +1,14 @@
+import { secondMs } from "@holdfast/base";
 import type { ReplicaNode } from "../replication/replica-node.ts";
 import type { RepairLimits } from "./copy-loads.ts";
 
 /**
- * Why automatic repair must not go on, or empty: two or more nodes, and at least the limiting share of all, went down
- * within one window and are still away. That is a switch, a power line or a partition, not so many deaths: copying
- * everything would make it worse. Nodes that are away by an administrator's command do not count.
+ * Detects a mass loss and returns the message for it, or undefined if there is none. A mass loss is when at least two
+ * nodes, and at least `vanishedShareMax` of all nodes, went down within one window and are still offline. The likely
+ * cause is a switch, a power failure or a partition, which copying everything would only make worse. Nodes that are
+ * offline by an administrator's command do not count.
  */
-export function explainMassLoss(nodes: readonly ReplicaNode[], limits: RepairLimits): string {
+export function explainMassLoss(nodes: readonly ReplicaNode[], limits: RepairLimits): string | undefined {
   const downAtMs = nodes.map((node) => node.downAtMs).filter((atMs) => atMs !== undefined);
   downAtMs.sort((left, right) => left - right);
   let together = 0;
@@ -15,7 +17,7 @@ export function explainMassLoss(nodes: readonly ReplicaNode[], limits: RepairLim
     while (atMs - (downAtMs[start] ?? atMs) > limits.vanishedWindowMs) start++;
     together = Math.max(together, position - start + 1);
   }
-  if (together < 2 || together < limits.vanishedShareMax * nodes.length) return "";
-  const seconds = Math.round(limits.vanishedWindowMs / 1000);
+  if (together < 2 || together < limits.vanishedShareMax * nodes.length) return undefined;
+  const seconds = Math.round(limits.vanishedWindowMs / secondMs);
   return `${together} of ${nodes.length} nodes vanished within ${seconds} s: automatic repair waits until enough of them are back. Nothing is lost by waiting; look at their network and power. An administrator can accept the loss, and repair goes on.`;
 }

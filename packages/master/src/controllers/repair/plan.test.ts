@@ -140,6 +140,7 @@ describe("planRepair", () => {
     const together = planRepair(view({ nodes: gone(1000, 31_000), chunks }));
     expect(together.copies).toEqual([]);
     expect(together.stoppedReason).toContain("2 of 6 nodes vanished within 30 s");
+    expect(planRepair(view({ nodes: gone(1000, 31_000), chunks, isPaused: true })).isMassLoss).toBe(true);
     const apart = planRepair(view({ nodes: gone(1000, 31_001), chunks }));
     expect(apart.stoppedReason).toBe("");
     expect(apart.copies).toHaveLength(2);

@@ -6,41 +6,41 @@ import { DrainZones } from "../drain/zones.ts";
 import { CopyLoads, type RepairLimits } from "./copy-loads.ts";
 import { explainMassLoss } from "./mass-loss.ts";
 
-/** A chunk that somebody needs and that has too few replicas, or too few on nodes that stay. */
+/** A needed chunk that has too few replicas, or too few on nodes that stay. */
 export interface ShortChunk {
   readonly chunkId: number;
   readonly lengthBytes: number;
-  /** Where replicas should be. */
+  /** The nodes that should have a replica, according to the log. */
   readonly placedNodeIds: readonly number[];
   readonly confirmedNodeIds: readonly number[];
-  /** Placed, not confirmed, and not being marked for removal: these may be asked without another event. */
+  /** The placed nodes whose replica is neither confirmed nor being trimmed. They can be targets without a new event. */
   readonly openNodeIds: readonly number[];
   readonly shortForMs: number;
 }
 
-/** One look at the work. */
+/** The state of the cluster on which a plan is based. */
 export interface RepairView {
   readonly nodes: readonly ReplicaNode[];
-  /** Most urgent first. */
+  /** The chunks to repair, with the most urgent first. */
   readonly chunks: readonly ShortChunk[];
   readonly active: readonly ActiveCopy[];
-  /** Replicas that were given up not long ago. */
+  /** Whether the node has recently failed to fetch the chunk. */
   readonly isAvoided: (chunkId: number, nodeId: number) => boolean;
   readonly replication: number;
   readonly chunkSizeBytes: number;
-  /** Of these nodes, kept from look to look; absent = made here. */
+  /** The cached partner order of `nodes`. It is computed if it is missing. */
   readonly order?: PartnerOrder | undefined;
   readonly limits: RepairLimits;
-  /** An administrator has paused repair. Draining goes on. */
+  /** An administrator has paused repair. Draining continues. */
   readonly isPaused: boolean;
   /** An administrator wants repair although many nodes vanished together. */
   readonly isMassLossAccepted: boolean;
 }
 
-/** One replica more of a chunk. */
+/** The request for one additional replica of a chunk. */
 interface ReplicaRequest {
   readonly purpose: CopyPurpose;
-  /** Targets of the replicas that are on their way. */
+  /** The targets of the chunk's copies in progress. */
   readonly takenIds: readonly number[];
   /** At most one replica is left. */
   readonly isUrgent: boolean;
@@ -48,20 +48,22 @@ interface ReplicaRequest {
 
 export interface RepairPlan {
   readonly copies: readonly PlannedCopy[];
-  /** Why nothing is copied; empty when it goes on. */
+  /** Why repair has stopped. As in the status message, it is empty while repair continues. */
   readonly stoppedReason: string;
+  /** Many nodes went down together. Unlike a pause, this also stops draining and trimming. */
+  readonly isMassLoss: boolean;
 }
 
-/** In the status while an administrator keeps repair at rest. */
+/** The status text while an administrator has paused repair. */
 export const pausedReason = "An administrator paused repair. Chunks with too few replicas stay so until it is resumed.";
 
-/** Commands that go out now: those that were not answered, and new ones within the limits, most urgent chunk first. */
+/** Returns the commands to send now, most urgent chunk first: unanswered ones, and new ones within the limits. */
 export function planRepair(view: RepairView): RepairPlan {
-  const vanished = view.isMassLossAccepted ? "" : explainMassLoss(view.nodes, view.limits);
-  if (vanished !== "") return { copies: [], stoppedReason: vanished };
+  const massLoss = view.isMassLossAccepted ? undefined : explainMassLoss(view.nodes, view.limits);
+  if (massLoss !== undefined) return { copies: [], stoppedReason: massLoss, isMassLoss: true };
   const planning = new Planning(view);
   const copies = view.chunks.flatMap((chunk) => planning.planChunk(chunk));
-  return { copies, stoppedReason: view.isPaused ? pausedReason : "" };
+  return { copies, stoppedReason: view.isPaused ? pausedReason : "", isMassLoss: false };
 }
 
 class Planning {
@@ -69,14 +71,14 @@ class Planning {
   readonly #nodes: ReadonlyMap<number, ReplicaNode>;
   readonly #loads: CopyLoads;
   readonly #active: ReadonlyMap<number, readonly ActiveCopy[]>;
-  readonly #scales: ReplicaCounter;
+  readonly #counter: ReplicaCounter;
   readonly #places: OneMorePlan;
   readonly #zones: DrainZones;
 
   constructor(view: RepairView) {
     this.#view = view;
     this.#nodes = new Map(view.nodes.map((node) => [node.nodeId, node]));
-    this.#scales = new ReplicaCounter(view.nodes, view.replication);
+    this.#counter = new ReplicaCounter(view.nodes, view.replication);
     this.#places = new OneMorePlan(view);
     this.#zones = new DrainZones(view.nodes);
     this.#loads = new CopyLoads(view.active, view.limits);
@@ -85,7 +87,7 @@ class Planning {
 
   planChunk(chunk: ShortChunk): readonly PlannedCopy[] {
     const { limits, replication, isPaused } = this.#view;
-    const { counted, towards } = this.#scales.weigh(chunk.confirmedNodeIds);
+    const { counted, retained } = this.#counter.count(chunk.confirmedNodeIds);
     const purpose = this.#purposeOf(chunk, counted);
     const sourceIds = this.#sourcesOf(chunk);
     if (sourceIds.length === 0 || (isPaused && purpose !== "drain")) return [];
@@ -93,10 +95,12 @@ class Planning {
     const copies: PlannedCopy[] = active
       .filter((replica) => replica.sentAgoMs >= limits.resendAfterMs)
       .map(({ chunkId, targetId }) => ({ chunkId, targetId, sourceIds, isNewPlace: false, purpose }));
-    const isDue = counted <= 1 || purpose !== "repair" || chunk.shortForMs >= limits.delayMs || this.#isIntended(chunk);
+    const isUrgent = counted <= 1;
+    const isDelayOver = chunk.shortForMs >= limits.delayMs;
+    const isDue = isUrgent || purpose !== "repair" || isDelayOver || this.#hasAbandonedHolder(chunk);
     const takenIds = active.map((replica) => replica.targetId);
-    for (let open = replication - towards - active.length; isDue && open > 0; open--) {
-      const replica = this.#planCopy(chunk, { purpose, takenIds, isUrgent: counted <= 1 });
+    for (let open = replication - retained - active.length; isDue && open > 0; open--) {
+      const replica = this.#planCopy(chunk, { purpose, takenIds, isUrgent });
       if (replica === undefined) break;
       takenIds.push(replica.targetId);
       copies.push(replica);
@@ -104,38 +108,37 @@ class Planning {
     return copies;
   }
 
-  /** Enough replicas count: some of them leave. Fewer places than wanted are known: more are wanted than before. */
+  /** If enough replicas count, some must be on a draining node. If too few are placed, the wanted number was raised. */
   #purposeOf(chunk: ShortChunk, counted: number): CopyPurpose {
     if (counted >= this.#view.replication) return "drain";
     return chunk.placedNodeIds.length < this.#view.replication ? "replication" : "repair";
   }
 
-  /** A node with a replica was declared dead or replaced: nobody waits for it. */
-  #isIntended(chunk: ShortChunk): boolean {
+  /** Whether a node with a replica was declared failed or replaced, so that waiting for its return is pointless. */
+  #hasAbandonedHolder(chunk: ShortChunk): boolean {
     return chunk.confirmedNodeIds
       .map((nodeId) => this.#nodes.get(nodeId))
       .some((node) => node !== undefined && (node.isFailed || node.successorId !== undefined));
   }
 
-  #planCopy(chunk: ShortChunk, { purpose, takenIds, isUrgent }: ReplicaRequest): PlannedCopy | undefined {
+  #planCopy(chunk: ShortChunk, request: ReplicaRequest): PlannedCopy | undefined {
     const { chunkId } = chunk;
+    const { purpose, takenIds } = request;
     const sourceIds = this.#sourcesOf(chunk);
     const [sourceId] = sourceIds;
     if (sourceId === undefined || !this.#loads.mayGive(sourceId)) return undefined;
     const known = chunk.openNodeIds.filter((nodeId) => !takenIds.includes(nodeId) && this.#isUsable(chunk, nodeId));
-    // A node that the log names already comes first, also when it has to be waited for.
+    // A node on which the replica is already placed is preferred, even if it is busy and repair has to wait.
     const targetId =
-      known.length > 0
-        ? known.find((nodeId) => this.#loads.mayTake(nodeId))
-        : this.#chooseTarget(chunk, { purpose, takenIds, isUrgent });
+      known.length > 0 ? known.find((nodeId) => this.#loads.mayTake(nodeId)) : this.#chooseTarget(chunk, request);
     if (targetId === undefined) return undefined;
     this.#loads.note(sourceId, targetId);
     return { chunkId, targetId, sourceIds, isNewPlace: !chunk.placedNodeIds.includes(targetId), purpose };
   }
 
   /**
-   * Who took the place of a node with a replica comes before any draw, so that the others' shares stay as they are. It is waited
-   * for while it is busy or silent for a moment, unless one replica is all that is left.
+   * Prefers the successor of a replaced holder, so that the shares of the other nodes stay the same. Repair waits for a
+   * successor that is busy or briefly silent, unless only one replica is left.
    */
   #chooseTarget(chunk: ShortChunk, request: ReplicaRequest): number | undefined {
     const successors = this.#successorsOf(chunk, request.takenIds);
@@ -149,11 +152,11 @@ class Planning {
   #successorsOf({ chunkId, placedNodeIds, confirmedNodeIds }: ShortChunk, takenIds: readonly number[]): ReplicaNode[] {
     const holderIds = new Set([...confirmedNodeIds, ...placedNodeIds]);
     return [...holderIds]
-      .map((nodeId) => this.#nodes.get(nodeId)?.successorId)
-      .filter((nodeId) => nodeId !== undefined && !holderIds.has(nodeId) && !takenIds.includes(nodeId))
-      .filter((nodeId) => nodeId !== undefined && !this.#view.isAvoided(chunkId, nodeId))
-      .map((nodeId) => this.#nodes.get(nodeId ?? 0))
-      .filter((node) => node !== undefined);
+      .flatMap((nodeId) => this.#nodes.get(nodeId)?.successorId ?? [])
+      .filter(
+        (nodeId) => !holderIds.has(nodeId) && !takenIds.includes(nodeId) && !this.#view.isAvoided(chunkId, nodeId),
+      )
+      .flatMap((nodeId) => this.#nodes.get(nodeId) ?? []);
   }
 
   #drawTarget(chunk: ShortChunk, { purpose, takenIds }: ReplicaRequest): number | undefined {
@@ -170,7 +173,7 @@ class Planning {
     return this.#places.draw({ chunkId, holderNodeIds, isExcluded, isZoneAllowed });
   }
 
-  /** Live nodes with a replica, the least burdened first; one that was declared dead or is slow only after all others. */
+  /** Returns the live holders, least loaded first. Slow nodes come after the others, and failed nodes last. */
   #sourcesOf(chunk: ShortChunk): readonly number[] {
     const live = chunk.confirmedNodeIds
       .map((nodeId) => this.#nodes.get(nodeId))

@@ -5,7 +5,7 @@ export interface RepairNumbers {
   readonly waitingChunks: number;
   readonly activeChunks: number;
   readonly bytesPerSecond: number;
-  /** 0 = nothing to do, or unknown. */
+  /** The estimated remaining time, or 0 if it is unknown or there is nothing to do. */
   readonly remainingMs: number;
   readonly leftBytes: number;
   readonly doneBytes: number;
@@ -14,7 +14,7 @@ export interface RepairNumbers {
   readonly stoppedReason: string;
 }
 
-const nothing: RepairNumbers = {
+const noRepair: RepairNumbers = {
   waitingChunks: 0,
   activeChunks: 0,
   bytesPerSecond: 0,
@@ -30,7 +30,7 @@ const noCopying: CopyRate = { bytesPerSecond: 0, expectedBytesPerSecond: 0 };
 /** The latest progress of repair, for the status. Only the leader's is up to date. */
 export class RepairProgress {
   readonly #listeners: (() => void)[] = [];
-  #repair = nothing;
+  #repair = noRepair;
   #copyRate = noCopying;
 
   /** Calls back when the numbers of chunks or the rate have changed. */
@@ -49,7 +49,7 @@ export class RepairProgress {
     if (keys.some((key) => numbers[key] !== before[key])) for (const listener of this.#listeners) listener();
   }
 
-  /** Total copy rate, including draining and balancing. */
+  /** Returns the total copy rate, including draining and balancing. */
   copyRate(): CopyRate {
     return this.#copyRate;
   }
@@ -60,7 +60,7 @@ export class RepairProgress {
 
   /** Call it when leadership begins. */
   reset(): void {
-    this.#repair = nothing;
+    this.#repair = noRepair;
     this.#copyRate = noCopying;
   }
 }

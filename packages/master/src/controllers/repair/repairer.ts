@@ -1,10 +1,10 @@
+import { sumOf } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import type { Clock } from "@holdfast/runtime";
 import type { Submitter } from "../../application/submission.ts";
 import { decideHousekeeping } from "../../domain/cluster/nodes/decide-settings.ts";
 import { readHousekeeping } from "../../domain/kernel/state.ts";
 import type { TableReader } from "../../domain/store/tables.ts";
-import { countHeld } from "../replication/classify-sets.ts";
 import { ReplicaCounter, type ReplicaNode } from "../replication/replica-node.ts";
 import type { ClusterView } from "../replication/cluster-view.ts";
 import { openPlaces, type SeenChunk } from "../replication/read-replicas.ts";
@@ -25,7 +25,7 @@ export interface RepairerOptions {
   readonly progress: RepairProgress;
 }
 
-/** Replicas for chunks that have too few, or too few on nodes that stay. */
+/** Plans new replicas for chunks that have too few, or too few on nodes that stay, and reports the progress. */
 export class Repairer {
   readonly #options: RepairerOptions;
   #stoppedReason = "";
@@ -58,7 +58,7 @@ export class Repairer {
     return plan;
   }
 
-  /** An administrator's acceptance of a mass loss ends when nothing is short any more. */
+  /** Withdraws an administrator's acceptance of a mass loss once no chunk lacks replicas. */
   async endAcceptance({ classes }: ClusterView): Promise<void> {
     const { tables, submitter } = this.#options;
     if (classes.short.length > 0 || !readHousekeeping(tables).isMassLossAccepted) return;
@@ -71,28 +71,29 @@ export class Repairer {
   showProgress({ classes, nodes, cluster, memory, nowMs }: ClusterView, pace: ReaderPace): void {
     const { progress, limits } = this.#options;
     const active = memory.active(nowMs).filter(({ purpose }) => repairPurposes.includes(purpose));
-    const shortCount = countHeld(classes.short);
-    // Copies go on when a dead node comes back, but are no repair then.
+    const shortCount = sumOf(classes.short, (set) => set.heldCount);
+    // Copies continue when a dead node comes back, but they no longer count as repair.
     const activeChunks = Math.min(shortCount, new Set(active.map(({ chunkId }) => chunkId)).size);
     const rate = memory.rate(nowMs, repairPurposes);
     const counter = new ReplicaCounter(nodes, cluster.replication);
-    const missingBytes = classes.short.reduce(
-      (sum, { nodeIds, heldBytes }) => sum + heldBytes * (cluster.replication - counter.weigh(nodeIds).towards),
-      0,
+    const missingBytes = sumOf(
+      classes.short,
+      (set) => set.heldBytes * (cluster.replication - counter.count(set.nodeIds).retained),
     );
-    const fetchedBytes = active.reduce((sum, copy) => sum + copy.fetchedBytes, 0);
-    // Something is left until the last replica is confirmed.
+    const fetchedBytes = sumOf(active, (copy) => copy.fetchedBytes);
+    // At least one byte is shown as left until the last replica is confirmed.
     const leftBytes = Math.max(Math.min(1, missingBytes), missingBytes - fetchedBytes);
     const doneBytes = Math.max(0, progress.get().doneBytes + memory.takeRepairedBytes());
     const limitNow = (): string => {
       const names = new Map(nodes.map(({ nodeId, name }) => [nodeId, name]));
       const busyIds = active.flatMap(({ sourceId, targetId }) => [sourceId, targetId]);
+      const throttledId = busyIds.find((nodeId) => pace.shareOf([nodeId]) < 1);
       return explainLimit({
         targets: active.map(({ targetId }) => names.get(targetId) ?? ""),
         dueInMs: Math.max(0, limits.delayMs - this.#shortForMs),
         bytesPerSecond: Math.max(rate.bytesPerSecond, rate.expectedBytesPerSecond),
         bytesPerSecondMax: limits.bytesPerSecondMax,
-        yielding: names.get(busyIds.find((nodeId) => pace.shareOf([nodeId]) < 1) ?? 0),
+        yielding: throttledId === undefined ? undefined : names.get(throttledId),
       });
     };
     progress.set({
@@ -114,7 +115,7 @@ export class Repairer {
   ): ShortChunk {
     const { placedNodeIds, confirmedNodeIds, lengthBytes } = chunk.row;
     const wallMs = this.#options.clock.wallMs();
-    // The delay runs from NodeDown, so that a new leader does not restart it; without one, from when the lack was seen.
+    // The delay runs from NodeDown if there is one, so that a new leader does not restart it.
     const downForMs = confirmedNodeIds.map((nodeId) => wallMs - (down.get(nodeId)?.downAtMs ?? wallMs));
     const openNodeIds = openPlaces(this.#options.tables, chunk);
     const shortForMs = Math.max(ageMs, ...downForMs);

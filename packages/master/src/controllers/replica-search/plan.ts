@@ -33,8 +33,8 @@ export function isWantedBack(tables: TableReader, nodeId: number, replica: HeldR
 }
 
 /**
- * The events that repeat a compaction which the log missed: versions whose pack can't be read move into the found one, if
- * that has their very bytes. No events if there is no such version.
+ * Returns the events that repeat a compaction which the log has lost. Versions whose pack cannot be read move into the
+ * found pack if it contains exactly their bytes. There are no events if no version qualifies.
  */
 export function planAdoptPack(tables: TableReader, pack: FoundPack): readonly DomainEvent[] {
   const { nodeId, chunkId, generation, lengthBytes, sha256 } = pack;
@@ -42,11 +42,11 @@ export function planAdoptPack(tables: TableReader, pack: FoundPack): readonly Do
   const offsetByVersion = new Map<number, number>();
   for (const extent of pack.extents) {
     const version = readVersion(tables, extent.versionId);
-    const [formerId = 0] = version?.chunkIds ?? [];
+    const formerId = version?.chunkIds[0];
+    if (version?.offsetBytes === undefined || formerId === undefined) continue;
     const former = tables.get(chunkTable, [formerId]);
-    if (version?.offsetBytes === undefined || former === undefined) continue;
     if (version.sizeBytes !== extent.lengthBytes || !equalBytes(version.sha256, extent.sha256)) continue;
-    if (chunkAvailability(tables, formerId, former) === "readable") continue;
+    if (former === undefined || chunkAvailability(tables, formerId, former) === "readable") continue;
     // Copies of the file share its bytes.
     for (const holderId of holdersOf(tables, formerId))
       if (readVersion(tables, holderId)?.offsetBytes === version.offsetBytes)

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { isHoldfastError, ok } from "@holdfast/base";
+import { isHoldfastError } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import {
   ChunkRecoveryService,
@@ -12,18 +12,17 @@ import {
 import type { Network } from "@holdfast/rpc";
 import { untilWoken, type KeyValueStore, type Timers } from "@holdfast/runtime";
 import type { CopySetSource } from "../../application/copy-set-index.ts";
-import type { Submission, Submitter } from "../../application/submission.ts";
+import type { Submitter } from "../../application/submission.ts";
 import { isAway, isSearchPending, unreadableSets } from "../../domain/cluster/chunks/availability.ts";
 import { decideReplicaReport, type HeldReplica } from "../../domain/cluster/chunks/decide-replicas.ts";
 import { isOrphan } from "../../domain/cluster/chunks/orphans.ts";
 import { inventoryBucketCount } from "../../domain/cluster/chunks/tables.ts";
-import type { DomainEvent } from "../../domain/kernel/events.ts";
 import { replicasCount } from "../../domain/cluster/nodes/standing.ts";
 import { listNodes, type NodeRow } from "../../domain/cluster/nodes/tables.ts";
 import { clusterTable, idFloorCounter, readCounter } from "../../domain/kernel/state.ts";
 import { readerOf, type TableReader } from "../../domain/store/tables.ts";
 import type { FleetObserver } from "../../observed/fleet-observer.ts";
-import type { Controller } from "../controller.ts";
+import { submitEvents, type Controller } from "../controller.ts";
 import { isWantedBack, planAdoptPack } from "./plan.ts";
 
 export interface ReplicaSearchOptions {
@@ -36,11 +35,11 @@ export interface ReplicaSearchOptions {
   readonly logger: Logger;
 }
 
-/** What a search depends on. */
+/** The state that determines the result of a search. The search is repeated when it gets worse or gains a node. */
 interface Situation {
   /** The nodes whose replicas count. */
   readonly nodes: readonly NodeRow[];
-  /** Of these, the ones whose inventory this leader has not compared yet: more chunks may turn out to be missing. */
+  /** The nodes whose inventory this leader has not compared yet, so that more chunks may turn out to be missing. */
   readonly uncheckedNodes: readonly NodeRow[];
   /** Number of unreadable chunks by copy set. */
   readonly unreadableCounts: ReadonlyMap<string, number>;
@@ -52,8 +51,9 @@ const trashTimeoutMs = 600_000;
 const sliceReplicasMax = 500;
 
 /**
- * Looks on the nodes for chunks that files need and no node is known to have (ADR 34): in their trash, and after a recovery
- * in the packs that the lost masters made by compaction. It searches again when more is missing or a node has come.
+ * Searches the nodes for chunks that files need but that no node is known to have (ADR 34). It looks in the nodes'
+ * trash and, after a recovery, in packs that the lost masters created by compaction. It searches again when more chunks
+ * are missing or another node is available.
  */
 export class ReplicaSearch implements Controller {
   readonly name = "replica-search";
@@ -78,21 +78,21 @@ export class ReplicaSearch implements Controller {
       this.#searched = situation;
     }
     if (!isSearchPending(tables)) return untilWoken;
-    // Without any node the restored masters know nothing yet.
+    // Restored masters cannot know what is missing until nodes have joined and have been compared.
     if (situation.nodes.length === 0 || situation.uncheckedNodes.length > 0 || listNodes(tables).some(isAway))
       return untilWoken;
     await this.#submit((now) => [{ kind: "replicaSearchEnded", idFloor: readCounter(now, idFloorCounter) }]);
     return untilWoken;
   }
 
-  /** The names of the running nodes on which a missing chunk may still be found, or a chunk be found missing. */
+  /** Returns the names of the running nodes that have yet to be searched or compared. */
   async pendingNodeNames(): Promise<readonly string[]> {
     const situation = await this.#observe();
     const isSearched = situation.unreadableCounts.size === 0 || this.#covers(situation);
     return (isSearched ? situation.uncheckedNodes : situation.nodes).map(({ name }) => name);
   }
 
-  /** The replicas in a bucket of a node. Other work gets turns in between. Errors: those of the call. */
+  /** Lists the replicas in one inventory bucket of a node, pausing for other work. Errors of the call are passed on. */
   async *listReplicas(node: NodeRow, bucket: number): AsyncGenerator<HeldReplica> {
     const request = create(ListReplicasRequestSchema, { clusterId: this.#clusterId(), bucket });
     const { replicas } = await this.#client(node).listReplicas(request, { timeoutMs: callTimeoutMs });
@@ -113,6 +113,7 @@ export class ReplicaSearch implements Controller {
     };
   }
 
+  /** Whether the last complete search makes another one unnecessary in this situation. */
   #covers({ nodes, uncheckedNodes, unreadableCounts }: Situation): boolean {
     const searched = this.#searched;
     if (searched === undefined || (searched.uncheckedNodes.length > 0 && uncheckedNodes.length === 0)) return false;
@@ -121,11 +122,12 @@ export class ReplicaSearch implements Controller {
     return [...unreadableCounts].every(([key, count]) => count <= (searched.unreadableCounts.get(key) ?? 0));
   }
 
-  /** Returns whether every node was searched. One that fails does not keep the others from it. */
+  /** Returns whether every node was searched. If one node fails, the search continues with the others. */
   async #search({ nodes, uncheckedNodes }: Situation, isLeading: () => boolean): Promise<boolean> {
     const observed = this.#options.observer.observedNodes();
     const liveNodes = nodes.filter(({ nodeId }) => observed.get(nodeId)?.liveness === "live");
-    // A pack is adopted for all its files at once, because compaction would drop the rest. So all that is missing must be known.
+    // A pack is adopted for all its files together, because compaction would drop the rest. Packs are therefore
+    // searched only once every missing chunk is known.
     const searchesPacks = readCounter(this.#tables, idFloorCounter) > 0 && uncheckedNodes.length === 0;
     const adoptedIds = new Set<number>();
     let isComplete = liveNodes.length === nodes.length;
@@ -144,7 +146,8 @@ export class ReplicaSearch implements Controller {
   }
 
   async #searchTrash(node: NodeRow, isLeading: () => boolean): Promise<void> {
-    const [client, clusterId] = [this.#client(node), this.#clusterId()];
+    const client = this.#client(node);
+    const clusterId = this.#clusterId();
     const listing = client.listTrash(create(ListTrashRequestSchema, { clusterId }), { timeoutMs: trashTimeoutMs });
     for await (const { replicas } of listing) {
       const restored: HeldReplica[] = [];
@@ -158,10 +161,8 @@ export class ReplicaSearch implements Controller {
       }
       if (restored.length === 0) await this.#options.timers.sleep(0);
       else {
-        this.#options.logger.info("replica_search.restored_from_trash", {
-          nodeId: node.nodeId,
-          count: restored.length,
-        });
+        const { nodeId } = node;
+        this.#options.logger.info("replica_search.restored_from_trash", { nodeId, count: restored.length });
         await this.#confirm(node, restored);
       }
     }
@@ -195,11 +196,8 @@ export class ReplicaSearch implements Controller {
     return this.#submit((tables, context) => decideReplicaReport(tables, report, context));
   }
 
-  async #submit(decide: (...parameters: Parameters<Submission["decide"]>) => readonly DomainEvent[]): Promise<void> {
-    await this.#options.submitter.submit({
-      actor: `controller:${this.name}`,
-      decide: (tables, context) => ok({ events: decide(tables, context), outcome: {} }),
-    });
+  async #submit(decide: Parameters<typeof submitEvents>[2]): Promise<void> {
+    await submitEvents(this.#options.submitter, this.name, decide);
   }
 
   #client({ address }: NodeRow) {

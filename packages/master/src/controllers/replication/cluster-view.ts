@@ -10,7 +10,7 @@ import type { ReplicaNode } from "./replica-node.ts";
 import type { CopyMemory } from "./memory.ts";
 import { listChunks, readReplicaNodes, readMoves, type SeenChunk, type SeenMove } from "./read-replicas.ts";
 
-/** Nodes whose partners are worked out ahead per view: a few milliseconds of a thousand nodes' hundred. */
+/** The number of nodes whose partners each view computes ahead. All of a thousand nodes would take about 100 ms. */
 const warmedPerView = 64;
 
 /** The state of the cluster that repair, drain, balance and trim share during one step. */
@@ -18,19 +18,19 @@ export interface ClusterView {
   readonly nowMs: number;
   readonly cluster: ClusterRecord;
   readonly nodes: readonly ReplicaNode[];
-  /** Of these nodes. */
+  /** The partner order of `nodes`. */
   readonly order: PartnerOrder;
   readonly sets: readonly CountedSet[];
   readonly classes: ClassifiedSets;
-  /** Chunks that are short of replicas, then those whose replicas leave. */
+  /** Chunks that need a new replica: those with too few, followed by those on draining nodes. */
   readonly wanting: readonly SeenChunk[];
-  /** Chunks with more replicas than wanted. */
+  /** Chunks that are being moved or have more replicas than wanted. */
   readonly over: readonly SeenChunk[];
-  /** For balance, begun and not over. */
+  /** The unfinished balancing moves. */
   readonly moves: readonly SeenMove[];
-  /** Commands that are out. */
+  /** The copy commands in progress. */
   readonly memory: CopyMemory;
-  /** For how long this leader has seen the chunk wanting or over. */
+  /** Returns how long this leader has seen the chunk in `wanting` or `over`. */
   readonly ageMs: (chunk: SeenChunk) => number;
 }
 
@@ -42,7 +42,9 @@ export interface ClusterViewSources {
   readonly clock: Clock;
 }
 
-/** Looks at nodes, copy sets and some chunks of each kind. `order` is that of the last view, kept while it holds. */
+/**
+ * Reads the nodes, the copy sets and some chunks of each class. The previous view's `order` is reused if still valid.
+ */
 export async function readClusterView(
   { store, tables, copySets, observer, clock }: ClusterViewSources,
   { cluster, memory, order }: Pick<ClusterView, "cluster" | "memory" | "order">,
@@ -58,7 +60,7 @@ export async function readClusterView(
   const moves = await readMoves(store, tables);
   const over = [...moves, ...(await listChunks(store, tables, classes.over))];
   const wanting = [...short, ...departing];
-  const sinceMs = memory.sinceMs(
+  const sinceMs = memory.trackSeen(
     [...wanting, ...over].map(({ chunkId }) => chunkId),
     nowMs,
   );

@@ -1,5 +1,4 @@
 import { create } from "@bufbuild/protobuf";
-import { ok } from "@holdfast/base";
 import { HeartbeatResponseSchema, type HeartbeatResponse } from "@holdfast/proto/master/v1/nodes";
 import type { Clock } from "@holdfast/runtime";
 import type { Submitter } from "../../application/submission.ts";
@@ -7,30 +6,31 @@ import { decideBeginMoves } from "../../domain/cluster/chunks/decide-moves.ts";
 import { decidePlaceReplicas } from "../../domain/cluster/chunks/decide-placed.ts";
 import { chunkTable, isHeld } from "../../domain/cluster/chunks/tables.ts";
 import type { TableReader } from "../../domain/store/tables.ts";
+import { submitEvents } from "../controller.ts";
 import type { ReplicaNode } from "./replica-node.ts";
 import type { CopyMemory } from "./memory.ts";
 import type { CopyPurpose, PlannedCopy } from "./copy-command.ts";
 
-/** New places of one batch: a thousand in one would keep everybody waiting while they are decided and folded. */
+/** The number of replicas that one batch places. A much larger batch would delay all other commands. */
 const placesPerBatchMax = 128;
 
 export interface CommandSenderOptions {
   readonly tables: TableReader;
   readonly submitter: Submitter;
   readonly clock: Clock;
-  /** Sends a command down a node's heartbeat stream; false when there is none or it takes no more for now. */
+  /** Sends a command on a node's heartbeat stream. Returns false if there is no stream or if it is congested. */
   readonly sendCommand: (nodeId: number, command: HeartbeatResponse) => boolean;
 }
 
 /** One round of commands. */
 export interface CommandRound {
-  readonly copies: readonly (PlannedCopy & { readonly leavesId?: number })[];
+  readonly copies: readonly PlannedCopy[];
   readonly nodes: readonly ReplicaNode[];
   readonly term: number;
   readonly memory: CopyMemory;
-  /** Asked between batches. */
+  /** It is checked between batches. */
   readonly isLeading: () => boolean;
-  /** Bytes a second that a node may fetch for this purpose now. */
+  /** Returns the rate in bytes per second at which the target may fetch. */
   readonly rateOf: (targetId: number, sourceIds: readonly number[], purpose: CopyPurpose) => number;
 }
 
@@ -42,7 +42,7 @@ export class CommandSender {
     this.#options = options;
   }
 
-  /** Gives the number of commands sent. */
+  /** Returns the number of commands that were sent. */
   async send(round: CommandRound): Promise<number> {
     const fresh = round.copies.filter((replica) => replica.isNewPlace);
     for (let at = 0; at < fresh.length; at += placesPerBatchMax) {
@@ -60,26 +60,19 @@ export class CommandSender {
       copies
         .filter((replica) => replica.purpose === purpose)
         .map(({ chunkId, targetId }) => ({ chunkId, nodeId: targetId }));
-    await this.#options.submitter.submit({
-      actor: "controller:repair",
-      decide: (tables) => {
-        const places = (["repair", "replication", "drain"] as const).flatMap((purpose) =>
-          decidePlaceReplicas(tables, wantedFor(purpose), purpose),
-        );
-        return ok({ events: [...places, ...decideBeginMoves(tables, wantedFor("balance"))], outcome: {} });
-      },
+    await submitEvents(this.#options.submitter, "repair", (tables) => {
+      const places = (["repair", "replication", "drain"] as const).flatMap((purpose) =>
+        decidePlaceReplicas(tables, wantedFor(purpose), purpose),
+      );
+      return [...places, ...decideBeginMoves(tables, wantedFor("balance"))];
     });
   }
 
-  #sendOne(
-    replica: CommandRound["copies"][number],
-    addresses: ReadonlyMap<number, string>,
-    round: CommandRound,
-  ): boolean {
-    const { chunkId, targetId, sourceIds, purpose, leavesId = 0 } = replica;
+  #sendOne(replica: PlannedCopy, addresses: ReadonlyMap<number, string>, round: CommandRound): boolean {
+    const { chunkId, targetId, sourceIds, purpose, leavingId } = replica;
     const { tables, sendCommand, clock } = this.#options;
     const row = tables.get(chunkTable, [chunkId]);
-    // Between the check and now: purged, confirmed, or refused a place.
+    // Since the plan was made, the chunk may have been deleted, or the replica refused or confirmed.
     if (row === undefined || !isHeld(row) || !row.placedNodeIds.includes(targetId)) return false;
     if (row.confirmedNodeIds.includes(targetId)) return false;
     const value = {
@@ -95,7 +88,7 @@ export class CommandSender {
     if (!sendCommand(targetId, create(HeartbeatResponseSchema, { order: { case: "replicate", value } }))) return false;
     const [sourceId = 0] = sourceIds;
     const { lengthBytes } = row;
-    round.memory.noteSent({ chunkId, targetId, sourceId, lengthBytes, purpose, leavesId }, clock.monotonicMs());
+    round.memory.noteSent({ chunkId, targetId, sourceId, lengthBytes, purpose, leavingId }, clock.monotonicMs());
     return true;
   }
 }

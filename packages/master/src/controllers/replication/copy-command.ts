@@ -1,23 +1,25 @@
-/** What a replica is made for; the reason in the log. */
+/** Why a replica is created. The log records it as the reason. */
 export type CopyPurpose = "repair" | "replication" | "drain" | "balance";
 
-/** A command to one node. */
+/** A command that tells the target node to fetch a replica. */
 export interface PlannedCopy {
   readonly chunkId: number;
   readonly targetId: number;
-  /** Best first. */
+  /** The nodes to fetch from, with the preferred one first. */
   readonly sourceIds: readonly number[];
-  /** The log does not name the target yet. */
+  /** The replica is not placed on the target in the log yet. */
   readonly isNewPlace: boolean;
   readonly purpose: CopyPurpose;
+  /** For a balancing move, the node that will give up its replica, if this leader knows it. */
+  readonly leavingId?: number | undefined;
 }
 
 /** A replica that was requested and not confirmed yet. */
 export interface ActiveCopy {
   readonly chunkId: number;
   readonly targetId: number;
-  /** The first source named. */
+  /** The preferred source. */
   readonly sourceId: number;
-  /** Since the last command. */
+  /** The time since the command was last sent. */
   readonly sentAgoMs: number;
 }

@@ -7,7 +7,7 @@ function copying(purposes: readonly CopyPurpose[] = ["repair"], fetchedBefore = 
   const state = { nowMs: 0, fetchedBytes: fetchedBefore };
   const memory = new CopyMemory(() => state.fetchedBytes);
   for (const [chunkId, purpose] of purposes.entries())
-    memory.noteSent({ chunkId, targetId: 1, sourceId: 2, lengthBytes: 4000, purpose, leavesId: 0 }, 0);
+    memory.noteSent({ chunkId, targetId: 1, sourceId: 2, lengthBytes: 4000, purpose }, 0);
   const pass = (seconds: number, end?: CopyEnd) => {
     for (let second = 1; second <= seconds; second++) {
       state.nowMs += 1000;

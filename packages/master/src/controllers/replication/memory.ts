@@ -1,34 +1,30 @@
-import type { ActiveCopy, CopyPurpose } from "./copy-command.ts";
+import { secondMs, sumOf } from "@holdfast/base";
+import type { ActiveCopy, CopyPurpose, PlannedCopy } from "./copy-command.ts";
 
-/** Over which the rate of copying is told. Nodes measure their traffic over the same time. */
+/** The window of the reported copy rate. Nodes measure their traffic over the same window. */
 const rateWindowMs = 10_000;
-/** Estimates use so much of the time in which copies ran, so that single chunks don't make them jump. */
+/** Estimates average over this much copying time, so that single chunks do not make them jump. */
 const estimateWindowMs = 30_000;
-/** What was copied longer ago says nothing about the next copies. */
+/** Older measurements are dropped, because they say nothing about the next copies. */
 const periodsKeptMs = 60_000;
-/** A node that failed to fetch a chunk is not asked for it again for so many times the time it had. */
+/** After a node has failed to fetch a chunk, it is avoided for that chunk for this multiple of the timeout. */
 const avoidFactor = 4;
 
-/** Copies that make a missing replica. */
+/** The purposes of copies that create a missing replica. */
 export const repairPurposes: readonly CopyPurpose[] = ["repair", "replication"];
 
-/** A command that goes out. */
-export interface SentCopy {
-  readonly chunkId: number;
-  readonly targetId: number;
-  /** The first source named. */
+/** A copy command that was sent. */
+export interface SentCopy extends Pick<PlannedCopy, "chunkId" | "targetId" | "purpose" | "leavingId"> {
+  /** The preferred source. */
   readonly sourceId: number;
   readonly lengthBytes: number;
-  readonly purpose: CopyPurpose;
-  /** Of a move for balance: the node that gives its replica up; else 0. */
-  readonly leavesId: number;
 }
 
 interface Sent extends Omit<SentCopy, "sourceId"> {
   readonly firstSentMs: number;
   sourceId: number;
   lastSentMs: number;
-  /** The most that the target has reported to have of the chunk. */
+  /** The highest progress that the target has reported. */
   fetchedBytes: number;
 }
 
@@ -41,20 +37,20 @@ interface Period {
 
 type FetchedBytesOf = (copy: Pick<SentCopy, "chunkId" | "targetId">) => number;
 
-/** A rate of copying. It includes copies that are under way, because a large chunk on a slow line takes minutes. */
+/** A copy rate. It includes unfinished copies, because a large chunk can take minutes on a slow network. */
 export interface CopyRate {
   /** The mean of the last ten seconds. */
   readonly bytesPerSecond: number;
-  /** The mean of the last thirty seconds in which copies ran. For estimates. */
+  /** The mean of the last thirty seconds in which copies ran, which is used for estimates. */
   readonly expectedBytesPerSecond: number;
 }
 
-/** Why a command is out no longer. */
+/** How a copy command ended. */
 export type CopyEnd = "confirmed" | "obsolete" | "failed";
 
 /**
- * What the leader remembers of its commands: convenience, not truth. What counts is in the log (placed and not confirmed);
- * a new leader starts with nothing and requests the same replicas again, which nodes that are at it already ignore.
+ * The leader's record of its copy commands. Losing it is harmless, because the log says which replicas are placed and
+ * not confirmed. A new leader requests those again, and nodes that are already fetching them ignore the request.
  */
 export class CopyMemory {
   readonly #active = new Map<string, Sent>();
@@ -65,46 +61,49 @@ export class CopyMemory {
   #doneMoves = 0;
   #repairedBytes = 0;
 
-  /** `fetchedBytesOf`: how much of a chunk its target reports to have fetched so far; 0 if it does not say. */
+  /** `fetchedBytesOf` returns the progress that a copy's target has reported, or 0 if there is no report. */
   constructor(fetchedBytesOf: FetchedBytesOf) {
     this.#fetchedBytesOf = fetchedBytesOf;
   }
 
-  /** Commands that are out. */
-  active(nowMs: number): readonly (ActiveCopy & Pick<Sent, "lengthBytes" | "fetchedBytes" | "purpose" | "leavesId">)[] {
+  /** Returns the commands in progress. */
+  active(nowMs: number): readonly (ActiveCopy & Readonly<Sent>)[] {
     return [...this.#active.values()].map((sent) => ({ ...sent, sentAgoMs: nowMs - sent.lastSentMs }));
   }
 
-  /** Whether it holds nothing that time would change: no command, no node to avoid, no rate. */
+  /** Whether nothing is stored that changes with time: no command, no avoided node and no measurement. */
   get isEmpty(): boolean {
     return this.#active.size === 0 && this.#avoidedUntilMs.size === 0 && this.#periods.length === 0;
   }
 
-  /** Moves for balance that ended well since this leader began. */
+  /** The number of balancing moves that have succeeded under this leader. */
   get doneMoves(): number {
     return this.#doneMoves;
   }
 
-  /** Bytes of missing replicas that were fetched since the last call, less those of copies that then failed. */
+  /** Returns and resets the bytes that repair has fetched, minus the bytes of copies that later failed. */
   takeRepairedBytes(): number {
     const bytes = this.#repairedBytes;
     this.#repairedBytes = 0;
     return bytes;
   }
 
-  /** A command went out, the first time or again. */
+  /** Records that a command was sent or sent again. */
   noteSent(replica: SentCopy, nowMs: number): void {
     const key = keyOf(replica.chunkId, replica.targetId);
     const sent = this.#active.get(key);
-    // The target may be at it already, for an earlier leader.
+    // The target may already be fetching the chunk for an earlier leader.
     const fetchedBytes = Math.min(replica.lengthBytes, this.#fetchedBytesOf(replica));
     if (sent === undefined) this.#active.set(key, { ...replica, firstSentMs: nowMs, lastSentMs: nowMs, fetchedBytes });
     else Object.assign(sent, { sourceId: replica.sourceId, lastSentMs: nowMs });
   }
 
-  /** Looks at every command that is out: `judge` says how it ended, undefined while it goes on. Gives those that took too long. */
+  /**
+   * Updates the progress of all commands and forgets those that have ended. `judge` says how a command ended, or
+   * returns undefined while it continues. Returns the commands that failed or timed out.
+   */
   review(
-    judge: (replica: { readonly chunkId: number; readonly targetId: number }) => CopyEnd | undefined,
+    judge: (copy: SentCopy) => CopyEnd | undefined,
     { nowMs, giveUpAfterMs }: { readonly nowMs: number; readonly giveUpAfterMs: number },
   ): readonly SentCopy[] {
     const givenUp: SentCopy[] = [];
@@ -132,21 +131,21 @@ export class CopyMemory {
     return this.#avoidedUntilMs.size > 0 && this.#avoidedUntilMs.has(keyOf(chunkId, nodeId));
   }
 
-  /** Since when each of these chunks is seen without a break; the others are forgotten. */
-  sinceMs(chunkIds: Iterable<number>, nowMs: number): ReadonlyMap<number, number> {
+  /** Returns since when each of these chunks has been passed in every call, and forgets all other chunks. */
+  trackSeen(chunkIds: Iterable<number>, nowMs: number): ReadonlyMap<number, number> {
     const next = new Map<number, number>();
     for (const chunkId of chunkIds) next.set(chunkId, this.#sinceMs.get(chunkId) ?? nowMs);
     this.#sinceMs = next;
     return next;
   }
 
-  /** How fast replicas are copied for these purposes. Cost: proportional to the reviews of the last minute. */
+  /** Returns the copy rate for these purposes. The cost is proportional to the number of reviews in the last minute. */
   rate(nowMs: number, purposes: readonly CopyPurpose[]): CopyRate {
     let recentBytes = 0;
     const busy = { bytes: 0, durationMs: 0 };
     for (const { fromMs, toMs, bytesByPurpose } of this.#periods.toReversed()) {
       if (!purposes.some((purpose) => bytesByPurpose.has(purpose))) continue;
-      const bytes = purposes.reduce((sum, purpose) => sum + (bytesByPurpose.get(purpose) ?? 0), 0);
+      const bytes = sumOf(purposes, (purpose) => bytesByPurpose.get(purpose) ?? 0);
       const recentMs = toMs - Math.max(fromMs, nowMs - rateWindowMs);
       if (recentMs >= 0) recentBytes += toMs === fromMs ? bytes : (bytes * recentMs) / (toMs - fromMs);
       if (busy.durationMs >= estimateWindowMs) break;
@@ -154,15 +153,17 @@ export class CopyMemory {
       busy.durationMs += toMs - fromMs;
     }
     return {
-      bytesPerSecond: Math.ceil((recentBytes * 1000) / rateWindowMs),
-      expectedBytesPerSecond: Math.ceil((busy.bytes * 1000) / Math.max(1000, busy.durationMs)),
+      bytesPerSecond: Math.ceil((recentBytes * secondMs) / rateWindowMs),
+      expectedBytesPerSecond: Math.ceil((busy.bytes * secondMs) / Math.max(secondMs, busy.durationMs)),
     };
   }
 
-  /** Returns the bytes that are new since the last review. Of a copy that ends badly, nothing stays repaired. */
+  /**
+   * Records a copy's progress and returns the bytes since the last review. A failed copy counts as nothing repaired.
+   */
   #advance(sent: Sent, end: CopyEnd | undefined): number {
     const fetchedBytes = end === "confirmed" ? sent.lengthBytes : this.#fetchedBytesOf(sent);
-    // A node begins anew with another source, and reports nothing between its last byte and the confirmation.
+    // Reported progress can fall: a node restarts with another source, and reports nothing after its last byte.
     const newBytes = Math.max(0, Math.min(sent.lengthBytes, fetchedBytes) - sent.fetchedBytes);
     sent.fetchedBytes += newBytes;
     const lostBytes = end === "obsolete" || end === "failed" ? sent.fetchedBytes : 0;
@@ -171,9 +172,9 @@ export class CopyMemory {
   }
 }
 
-/** The time that copying so many bytes will take; 0 = unknown. */
+/** Estimates how long copying `leftBytes` will take. As in the status message, 0 means that the time is unknown. */
 export function remainingMsAt({ expectedBytesPerSecond }: CopyRate, leftBytes: number): number {
-  return expectedBytesPerSecond === 0 ? 0 : Math.round((leftBytes * 1000) / expectedBytesPerSecond);
+  return expectedBytesPerSecond === 0 ? 0 : Math.round((leftBytes * secondMs) / expectedBytesPerSecond);
 }
 
 function keyOf(chunkId: number, nodeId: number): string {

@@ -1,4 +1,5 @@
 import type { KeyValueStore } from "@holdfast/runtime";
+import { NodeSums } from "../../domain/cluster/chunks/node-sums.ts";
 import {
   chunkTable,
   copySetChunkTable,
@@ -16,37 +17,37 @@ import { nodeIntent, nodeTable } from "../../domain/cluster/nodes/tables.ts";
 import type { TableReader } from "../../domain/store/tables.ts";
 import { tableRange } from "../../application/table-range.ts";
 import type { CountedSet } from "../../domain/cluster/chunks/counted-set.ts";
-import { heldBytesByNode } from "./classify-sets.ts";
 import type { ReplicaNode } from "./replica-node.ts";
 
 /**
- * Chunks looked at in one step, and of one copy set: so that a set that can't be helped does not hide the others, and that
- * many sets, which is many sources and targets, are at work together.
+ * The number of chunks that one step reads, in total and from one copy set. The limit per set keeps a set that cannot
+ * be repaired from hiding the others, and spreads the work over many sources and targets.
  */
 const chunksMax = 1024;
 const chunksPerSetMin = 32;
 const chunksPerSetMax = 256;
-/** Moves looked at in one step; there are never so many. */
+/** The number of moves that one step reads. The balancer never starts more than this. */
 const movesMax = 1024;
 
-/** A chunk that somebody needs, with its row. */
+/** A chunk that is still needed, with its row. */
 export interface SeenChunk {
   readonly chunkId: number;
   readonly row: ChunkRow;
 }
 
-/** A move that was begun, with its chunk. */
+/** An unfinished balancing move, with its chunk. */
 export interface SeenMove extends SeenChunk {
   readonly move: MoveRow;
 }
 
-/** All nodes that were not removed: what the log tells them to do, and what the leader sees of them. */
+/** Returns all nodes that were not removed, combining their committed intent with the leader's observations. */
 export function readReplicaNodes(
   tables: TableReader,
   context: Pick<DecideContext, "nodes"> & { readonly sets: readonly CountedSet[] },
 ): readonly ReplicaNode[] {
   const nodes = placementNodes(tables, context);
-  const heldBytesOf = heldBytesByNode(context.sets, nodes);
+  const heldBytes = new NodeSums(nodes);
+  for (const set of context.sets) for (const nodeId of set.nodeIds) heldBytes.add(nodeId, set.heldBytes);
   return nodes.flatMap((node) => {
     const row = tables.get(nodeTable, [node.nodeId]);
     if (row === undefined) return [];
@@ -64,12 +65,12 @@ export function readReplicaNodes(
       isExcused: isExcused(row),
       isFailed: intent === nodeIntent.failed,
       successorId,
-      heldBytes: heldBytesOf(node.nodeId),
+      heldBytes: heldBytes.of(node.nodeId),
     };
   });
 }
 
-/** Some chunks of these sets, in the order of the sets. Its cost follows the limits, not the number of all chunks. */
+/** Returns a bounded number of chunks from these sets, in the order of the sets. */
 export async function listChunks(
   store: KeyValueStore,
   tables: TableReader,
@@ -81,12 +82,12 @@ export async function listChunks(
   for (const { key } of sets) {
     const limit = Math.min(perSet, chunksMax - seen.length);
     if (limit <= 0) break;
-    for (const chunk of await listChunksOf(store, tables, { key, limit })) seen.push(chunk);
+    seen.push(...(await listChunksOf(store, tables, { key, limit })));
   }
   return seen;
 }
 
-/** The first chunks of a set that somebody needs. */
+/** Returns the needed chunks among the first `limit` chunks of a set. */
 export async function listChunksOf(
   store: KeyValueStore,
   tables: TableReader,
@@ -100,7 +101,7 @@ export async function listChunksOf(
   return seen;
 }
 
-/** Moves for balance that were begun and are not over; those of chunks that nobody needs any more are left out. */
+/** Returns the unfinished balancing moves of chunks that are still needed. */
 export async function readMoves(store: KeyValueStore, tables: TableReader): Promise<readonly SeenMove[]> {
   const moves: SeenMove[] = [];
   for await (const [[chunkId], move] of tableRange(store, moveTable, { limit: movesMax })) {
@@ -110,7 +111,7 @@ export async function readMoves(store: KeyValueStore, tables: TableReader): Prom
   return moves;
 }
 
-/** Where a replica is expected, not confirmed, and not being marked for removal. */
+/** Returns the nodes on which a replica of the chunk is placed, but neither confirmed nor being trimmed. */
 export function openPlaces(tables: TableReader, { chunkId, row }: SeenChunk): readonly number[] {
   return row.placedNodeIds.filter(
     (nodeId) => !row.confirmedNodeIds.includes(nodeId) && tables.get(trimTable, [nodeId, chunkId]) === undefined,

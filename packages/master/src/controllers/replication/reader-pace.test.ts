@@ -36,7 +36,7 @@ test("whatever readers say, the part stays between its bounds", () => {
 
 test("the worse one of both ends decides; looks closer than a second are one", () => {
   const pace = new ReaderPace(limits);
-  pace.look([sample(1000), { ...sample(0), nodeId: 2 }], 0);
-  pace.look([sample(0)], 999);
+  pace.update([sample(1000), { ...sample(0), nodeId: 2 }], 0);
+  pace.update([sample(0)], 999);
   expect([pace.shareOf([1, 2]), pace.shareOf([2]), pace.shareOf([3])]).toEqual([0.5, 1, 1]);
 });

@@ -1,41 +1,43 @@
+import { secondMs } from "@holdfast/base";
+
 /** The read latency that a node has reported for the last seconds. */
 export interface ReaderSample {
   readonly nodeId: number;
-  /** 95th percentile until a read's first byte, in 0.1 ms; 0 = nobody read. */
+  /** The 95th percentile of the time to a read's first byte, in 0.1 ms. The node reports 0 if there were no reads. */
   readonly readP95TenthMs: number;
-  /** Replicas are fetched from it or by it at present. */
+  /** The node is currently the source or the target of a copy. */
   readonly isCopying: boolean;
 }
 
-/** What is remembered of a node between two checks. */
+/** The throttling state of one node. */
 export interface ReaderState {
-  /** Part of the allowed rate that copying may use there. */
+  /** The fraction of the allowed rate that copying may use on this node. */
   readonly share: number;
-  /** Read latency while nothing was copied; 0 = not known. */
+  /** The read latency while nothing was copied, or 0 until there has been such a read. */
   readonly restP95TenthMs: number;
 }
 
-/** How copying gives way. */
+/** The limits for throttling copies in favour of reads. */
 export interface YieldLimits {
-  /** Readers may wait so many times as long as at rest before copying slows down. */
+  /** Copying is throttled when the read latency exceeds this multiple of the latency at rest. */
   readonly slowdownMax: number;
-  /** Waits below this are never too long, in 0.1 ms: tiny ones double by chance. */
+  /** Latencies below this value, in 0.1 ms, never cause throttling, because very short ones double by chance. */
   readonly bearableTenthMs: number;
-  /** Copying never gets less than this part: a chunk with too few replicas is at risk as long as it lasts. */
+  /** The minimum share for copying, because a chunk is at risk for as long as it has too few replicas. */
   readonly shareMin: number;
-  /** The part comes back so fast, per check. */
+  /** How much the share grows with each update in which reads are fast enough. */
   readonly shareStep: number;
 }
 
-/** Nobody waited for anybody yet. */
+/** The state of a node without any samples. */
 export const restedReader: ReaderState = { share: 1, restP95TenthMs: 0 };
 
-/** How much of a new wait at rest replaces the remembered one. */
+/** The weight of a new sample in the moving average of the latency at rest. */
 const restWeight = 0.2;
 
 /**
- * The next state of a node: while copying goes on, its part is halved when readers wait too long, and grows back in steps
- * when they do not; while nothing is copied, what readers wait is learned. To be asked about once a report.
+ * Returns the next state of a node, and should be called about once per report. While the node copies, its share is
+ * halved if reads are too slow, and grows in steps otherwise. While it does not copy, its latency at rest is learned.
  */
 export function nextReaderState(state: ReaderState, sample: ReaderSample, limits: YieldLimits): ReaderState {
   const { readP95TenthMs, isCopying } = sample;
@@ -53,20 +55,20 @@ export function nextReaderState(state: ReaderState, sample: ReaderSample, limits
   return { share, restP95TenthMs };
 }
 
-/** The states of all nodes, for the leader; begins anew with every leadership. */
+/** Throttles copying on each node by the latency of its reads. Every term of leadership starts with a new instance. */
 export class ReaderPace {
   readonly #limits: YieldLimits;
   #states: ReadonlyMap<number, ReaderState> = new Map();
-  #lookedAtMs = Number.NEGATIVE_INFINITY;
+  #updatedAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(limits: YieldLimits) {
     this.#limits = limits;
   }
 
-  /** Takes the samples of this moment; more often than once a second changes nothing. */
-  look(samples: readonly ReaderSample[], nowMs: number): void {
-    if (nowMs - this.#lookedAtMs < 1000) return;
-    this.#lookedAtMs = nowMs;
+  /** Applies the current samples. Calls within a second of the last update are ignored. */
+  update(samples: readonly ReaderSample[], nowMs: number): void {
+    if (nowMs - this.#updatedAtMs < secondMs) return;
+    this.#updatedAtMs = nowMs;
     this.#states = new Map(
       samples.map((sample) => [
         sample.nodeId,
@@ -75,7 +77,7 @@ export class ReaderPace {
     );
   }
 
-  /** The part of the rate that a replica between these nodes may use: what the worse one of both can bear. */
+  /** Returns the fraction of the allowed rate for a copy between these nodes, which is the lowest of their shares. */
   shareOf(nodeIds: readonly number[]): number {
     return Math.min(1, ...nodeIds.map((nodeId) => this.#states.get(nodeId)?.share ?? 1));
   }

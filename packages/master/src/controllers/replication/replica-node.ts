@@ -1,39 +1,65 @@
 import type { PlacementNode } from "../../domain/cluster/nodes/placement-nodes.ts";
 
-/** A node as the plans of replicas see it: where it stands, how it is, and what its replicas are worth. */
+/** A node as the replica planners see it: its location, its condition, and how its replicas are counted. */
 export interface ReplicaNode extends PlacementNode {
-  /**
-   * Leader time of its NodeDown when it vanished by itself; undefined while it is up or away by an administrator's
-   * command.
-   */
+  /** The leader time at which it went down. Undefined if it is up, or offline by an administrator's command. */
   readonly downAtMs: number | undefined;
-  /** Replicas there count. */
+  /** Its replicas count: it is not down, declared failed or removed. */
   readonly counts: boolean;
-  /** Replicas there count towards the number wanted: the node is not giving them away. */
+  /** Its replicas count towards the wanted number, because it is not being drained either. */
   readonly stays: boolean;
-  /** It gives its replicas away or has done so. */
+  /** It is draining or drained. */
   readonly isLeaving: boolean;
-  /** Away with leave: its replicas are waited for. */
+  /** It is offline for maintenance, so its replicas are not replaced while enough others are left. */
   readonly isExcused: boolean;
-  /** Declared dead by an administrator: nothing of it is waited for. */
+  /** An administrator has declared it failed, so its replicas are replaced without delay. */
   readonly isFailed: boolean;
-  /** The node that replaces this one and gets its replicas; undefined if there is none any more. */
+  /** The node that replaces this one and receives its replicas, if there is one. */
   readonly successorId: number | undefined;
-  /** Bytes of needed replicas there, by the log. */
+  /** The total size of its needed replicas, according to the log. */
   readonly heldBytes: number;
 }
 
-/** What a chunk's replicas are worth now. */
+/** Returns the ids of the nodes whose heartbeats are arriving. */
+export function liveNodeIds(nodes: readonly ReplicaNode[]): ReadonlySet<number> {
+  return new Set(nodes.filter((node) => node.liveness === "live").map((node) => node.nodeId));
+}
+
+/** Whether the node is active and live, so that its replicas justify the removal of another one. */
+export function isReliable(node: ReplicaNode): boolean {
+  return node.isActive && node.liveness === "live";
+}
+
+/** Returns the filled part of a node. It uses the log rather than the disk, so that committed trims show immediately. */
+export function fillOf(node: ReplicaNode): number {
+  return node.heldBytes / Math.max(1, node.capacityBytes);
+}
+
+/**
+ * Compares how well two groups of replicas are spread: by the number of zones, then of racks, then of disks. The result
+ * is positive if the first group is spread better.
+ */
+export function compareSpread(one: readonly ReplicaNode[], other: readonly ReplicaNode[]): number {
+  const difference = (domainOf: (node: ReplicaNode) => string | number): number =>
+    new Set(one.map(domainOf)).size - new Set(other.map(domainOf)).size;
+  return (
+    difference((node) => node.zone) ||
+    difference((node) => `${node.zone}\0${node.rack}`) ||
+    difference((node) => node.diskGroup)
+  );
+}
+
+/** The replicas of a chunk, counted by the state of their nodes. */
 export interface ReplicaCounts {
   /** Replicas that count. */
   readonly counted: number;
-  /** Replicas that count towards the number wanted, those that are waited for included. */
-  readonly towards: number;
-  /** Replicas on nodes that give theirs away. */
+  /** Replicas that count towards the wanted number, including those on excused nodes. */
+  readonly retained: number;
+  /** Replicas on nodes that are draining or drained. */
   readonly leaving: number;
 }
 
-/** Other replicas that must be left while one is waited for. */
+/** The number of other replicas that must count for a replica on an excused node not to be replaced. */
 const othersMin = 2;
 
 const countsFlag = 1;
@@ -42,16 +68,16 @@ const excusedFlag = 4;
 const leavingFlag = 8;
 
 /**
- * Weighs sets of replicas, tens of thousands against one look at the nodes. Replicas on a node in maintenance that is away are
- * waited for, as long as two others (one, when only one is wanted) count.
+ * Counts the replicas of tens of thousands of copy sets against one snapshot of the nodes. A replica on an excused node
+ * is retained as long as two others count, or one other if only one replica is wanted.
  */
 export class ReplicaCounter {
-  /** What replicas on a node are worth, by its id. */
+  /** The flags of each node, indexed by its id. */
   readonly #flags: Uint8Array;
-  readonly #bearableMin: number;
+  readonly #othersMin: number;
 
   constructor(nodes: readonly ReplicaNode[], replication: number) {
-    this.#bearableMin = Math.min(othersMin, replication);
+    this.#othersMin = Math.min(othersMin, replication);
     this.#flags = new Uint8Array(nodes.reduce((idMax, { nodeId }) => Math.max(idMax, nodeId), 0) + 1);
     for (const { nodeId, counts, stays, isExcused, isLeaving } of nodes) {
       this.#flags[nodeId] =
@@ -62,7 +88,7 @@ export class ReplicaCounter {
     }
   }
 
-  weigh(nodeIds: readonly number[]): ReplicaCounts {
+  count(nodeIds: readonly number[]): ReplicaCounts {
     let counted = 0;
     let staying = 0;
     let excused = 0;
@@ -74,6 +100,6 @@ export class ReplicaCounter {
       if ((flags & excusedFlag) !== 0) excused += 1;
       if ((flags & leavingFlag) !== 0) leaving += 1;
     }
-    return { counted, towards: counted >= this.#bearableMin ? staying + excused : staying, leaving };
+    return { counted, retained: counted >= this.#othersMin ? staying + excused : staying, leaving };
   }
 }

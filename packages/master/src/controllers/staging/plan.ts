@@ -4,7 +4,7 @@ import type { DecideContext } from "../../domain/kernel/decision.ts";
 import { clusterTable } from "../../domain/kernel/state.ts";
 import type { TableReader } from "../../domain/store/tables.ts";
 
-/** Staged bytes stay in the log until it is compacted, which goes by the number of entries. */
+/** Staging stops above this log size. Staged bytes stay in the log until compaction, which only counts entries. */
 const logBytesMax = 256 * 2 ** 20;
 
 export interface StagingView extends Pick<DecideContext, "nodes" | "writeCopiesMin"> {
@@ -13,8 +13,8 @@ export interface StagingView extends Pick<DecideContext, "nodes" | "writeCopiesM
 }
 
 /**
- * Whether the cluster is fit for staging: a commit is on as many masters as a write needs nodes, and on at least two; and
- * the bytes can go on to their full number of nodes.
+ * Whether files may be staged. A commit must reach at least two masters, and at least as many as a write needs nodes.
+ * There must also be enough usable nodes for all replicas of the pack.
  */
 export function allowsStaging(tables: TableReader, view: StagingView): boolean {
   const cluster = tables.get(clusterTable, []);

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { backOffMs, concatBytes, must, plainBytes, toHex } from "@holdfast/base";
+import { backOffMs, concatBytes, ignoreHoldfastError, must, plainBytes, toHex } from "@holdfast/base";
 import { isWorthFanningOut, sendChunk } from "@holdfast/client";
 import type { RaftNode } from "@holdfast/raft";
 import type { Network } from "@holdfast/rpc";
@@ -111,7 +111,7 @@ export class StagingController implements Controller {
         this.#wakeWaiters();
       }
     }
-    // The files may have been deleted instead.
+    // The files of a failed move may have been deleted since, in which case nothing is stuck any more.
     this.#failureCount = 0;
     this.#wakeWaiters();
     return untilWoken;
@@ -150,7 +150,10 @@ export class StagingController implements Controller {
       });
     } catch (error) {
       const release = { kind: "releaseChunks", chunkIds: grant.chunks.map(({ chunkId }) => chunkId) } as const;
-      await submitter.submit({ actor, decide: (tables, context) => decideReleaseChunks(tables, release, context) });
+      // If the release fails too, the grant expires by itself, and the first error is the one to report.
+      await submitter
+        .submit({ actor, decide: (tables, context) => decideReleaseChunks(tables, release, context) })
+        .catch(ignoreHoldfastError);
       throw error;
     }
   }

@@ -1,28 +1,28 @@
-import type { ReplicaNode } from "../replication/replica-node.ts";
+import { compareSpread, fillOf, isReliable, type ReplicaNode } from "../replication/replica-node.ts";
 
-/** A chunk that somebody needs and that has more replicas than it should, or replicas on nodes that give theirs away. */
+/** A needed chunk that has more replicas than wanted, or a replica on a draining node. */
 export interface OverChunk {
   readonly chunkId: number;
   readonly confirmedNodeIds: readonly number[];
-  /** Since it was first seen so. */
+  /** How long the leader has seen the chunk in this state. */
   readonly overForMs: number;
-  /** The node that got a replica for balance, if one did: another one gives its replica up for it. */
+  /** The target of the chunk's balancing move, if it has one. Another node gives up its replica in exchange. */
   readonly moveTargetId: number | undefined;
 }
 
-/** One look at the extra replicas. */
+/** The state of the cluster on which a plan is based. */
 export interface TrimView {
   readonly nodes: readonly ReplicaNode[];
   readonly chunks: readonly OverChunk[];
   readonly replication: number;
-  /** Fewer replicas are wanted than before: what is too many goes for that reason. */
+  /** The wanted number of replicas was lowered, which is then recorded as the reason for trims. */
   readonly isReplicationLowered: boolean;
   readonly extraGraceMs: number;
-  /** Orders of one round. */
+  /** The maximum number of trims in one plan. */
   readonly trimsMax: number;
 }
 
-/** Why a replica goes, as the log says it. */
+/** Why a replica is trimmed, as the log records it. */
 export type TrimReason = "extra" | "drained" | "balanced" | "replication";
 
 /** A replica to mark for removal. */
@@ -33,10 +33,10 @@ export interface PlannedTrim {
 }
 
 /**
- * At most one replica a chunk to mark for removal. What remains must be as many replicas as wanted on active nodes that
- * talk at this moment; the decision itself is made anew against the tables. A replica on a node that gives its replicas
- * away goes at once, and so does the one that a move made superfluous; any other extra one after the grace, because a
- * node that came back may go again.
+ * Chooses at most one replica of each chunk to trim. The wanted number of replicas must remain on reliable nodes, which
+ * is checked again when the trim is decided. A replica on a draining node, or one that a move has replaced, is trimmed
+ * immediately. Any other extra replica is trimmed after the grace period, because a node that has just come back may
+ * fail again.
  */
 export function planTrims(view: TrimView): readonly PlannedTrim[] {
   const nodes = new Map(view.nodes.map((node) => [node.nodeId, node]));
@@ -52,40 +52,29 @@ export function planTrims(view: TrimView): readonly PlannedTrim[] {
 
 function planTrim(chunk: OverChunk, holders: readonly ReplicaNode[], view: TrimView): PlannedTrim | undefined {
   const { chunkId, moveTargetId } = chunk;
-  const solid = holders.filter((node) => node.isActive && node.liveness === "live");
-  if (solid.length < view.replication) return undefined;
+  const reliable = holders.filter(isReliable);
+  if (reliable.length < view.replication) return undefined;
   const leaving = holders.find((node) => node.isLeaving);
   if (leaving !== undefined) return { chunkId, nodeId: leaving.nodeId, reason: "drained" };
-  if (solid.length <= view.replication) return undefined;
-  const isMoved = solid.some((node) => node.nodeId === moveTargetId);
+  if (reliable.length <= view.replication) return undefined;
+  const isMoved = reliable.some((node) => node.nodeId === moveTargetId);
   if (!isMoved && chunk.overForMs < view.extraGraceMs) return undefined;
-  const victim = chooseVictim(solid, isMoved ? moveTargetId : undefined);
+  const victim = chooseVictim(reliable, isMoved ? moveTargetId : undefined);
   if (victim === undefined) return undefined;
   const reason = isMoved ? "balanced" : view.isReplicationLowered ? "replication" : "extra";
   return { chunkId, nodeId: victim.nodeId, reason };
 }
 
-/** The one without which most zones, then most racks, then most disks are left; then the fullest. */
+/**
+ * Chooses the replica whose removal leaves the others spread best. Among equals, it takes the one on the fullest node.
+ */
 function chooseVictim(holders: readonly ReplicaNode[], keptId: number | undefined): ReplicaNode | undefined {
-  const zone = (node: ReplicaNode): string => node.zone;
-  const rack = (node: ReplicaNode): string => `${node.zone}\0${node.rack}`;
-  const disk = (node: ReplicaNode): number => node.diskGroup;
-  const left = (victim: ReplicaNode, domain: (node: ReplicaNode) => string | number): number =>
-    new Set(holders.filter((node) => node !== victim).map(domain)).size;
+  const without = (victim: ReplicaNode) => holders.filter((node) => node !== victim);
   const [victim] = holders
     .filter((node) => node.nodeId !== keptId)
     .toSorted(
       (one, other) =>
-        left(other, zone) - left(one, zone) ||
-        left(other, rack) - left(one, rack) ||
-        left(other, disk) - left(one, disk) ||
-        fill(other) - fill(one) ||
-        one.nodeId - other.nodeId,
+        compareSpread(without(other), without(one)) || fillOf(other) - fillOf(one) || one.nodeId - other.nodeId,
     );
   return victim;
-}
-
-/** By the log and not by the node's disk, so that every choice is seen in the next one. */
-function fill(node: ReplicaNode): number {
-  return node.heldBytes / Math.max(1, node.capacityBytes);
 }

@@ -1,17 +1,16 @@
+import { sumOf } from "@holdfast/base";
+import { DrillKind } from "@holdfast/proto/fleet/v1/fleet";
 import type { AdminCommand } from "../../domain/kernel/commands.ts";
 import type { ReplicaNode } from "../replication/replica-node.ts";
 import type { Scenario } from "./forecast.ts";
 
-/** Some nodes are gone from one moment to the next. */
+const offline = { counts: false, stays: false, isActive: false, liveness: "dead", isExcused: false } as const;
+const draining = { stays: false, isActive: false, isLeaving: true } as const;
+const active = { isActive: true, isLeaving: false, isExcused: false, isFailed: false } as const;
+
+/** Returns the scenario after the sudden loss of these nodes. */
 export function withoutNodes(scenario: Scenario, nodeIds: readonly number[]): Scenario {
-  const gone: Partial<ReplicaNode> = {
-    counts: false,
-    stays: false,
-    isActive: false,
-    liveness: "dead",
-    isExcused: false,
-  };
-  return { ...scenario, nodes: inheritRoom(changed(scenario.nodes, nodeIds, gone), nodeIds) };
+  return { ...scenario, nodes: inheritRoom(changed(scenario.nodes, nodeIds, offline), nodeIds) };
 }
 
 /** Gives a lost node's share of a disk to the other nodes on that disk. */
@@ -26,51 +25,34 @@ function inheritRoom(nodes: readonly ReplicaNode[], lostIds: readonly number[]):
     const successorCount = successors.get(node.diskGroup)?.length ?? 0;
     if (successorCount === 0 || !isSuccessor(node)) return node;
     const left = lost.get(node.diskGroup) ?? [];
-    const partBytes = Math.floor(left.reduce((sum, { freeBytes }) => sum + freeBytes, 0) / successorCount);
+    const partBytes = Math.floor(sumOf(left, ({ freeBytes }) => freeBytes) / successorCount);
     return { ...node, freeBytes: node.freeBytes + partBytes, capacityBytes: node.capacityBytes + partBytes };
   });
 }
 
-/** The cluster as a command would leave it. Commands that say nothing about replicas change nothing. */
+/** Returns the scenario after a command. Commands that do not affect replicas change nothing. */
 export function withCommand(scenario: Scenario, request: AdminCommand): Scenario {
   const { nodes } = scenario;
   switch (request.case) {
-    case "drainNode": {
-      const leaving: Partial<ReplicaNode> = { stays: false, isActive: false, isLeaving: true };
-      return { ...scenario, nodes: changed(nodes, [request.value.nodeId], leaving) };
-    }
-    case "startMaintenance": {
-      const away: Partial<ReplicaNode> = {
-        counts: false,
-        stays: false,
-        isActive: false,
-        liveness: "dead",
-        isExcused: true,
-      };
-      return { ...scenario, nodes: changed(nodes, [request.value.nodeId], away) };
-    }
+    case "drainNode":
+      return { ...scenario, nodes: changed(nodes, [request.value.nodeId], draining) };
+    case "startMaintenance":
+      return { ...scenario, nodes: changed(nodes, [request.value.nodeId], { ...offline, isExcused: true }) };
     case "failNode":
     case "removeNode":
       return withoutNodes(scenario, [request.value.nodeId]);
     case "activateNode": {
       const { nodeId } = request.value;
       const isUp = nodes.some((node) => node.nodeId === nodeId && node.liveness !== "dead");
-      const back: Partial<ReplicaNode> = {
-        counts: isUp,
-        stays: isUp,
-        isActive: true,
-        isLeaving: false,
-        isExcused: false,
-      };
-      return { ...scenario, nodes: changed(nodes, [nodeId], { ...back, isFailed: false }) };
+      return { ...scenario, nodes: changed(nodes, [nodeId], { ...active, counts: isUp, stays: isUp }) };
     }
     case "issueJoinToken":
       return request.value.replacesNodeId === 0 ? scenario : withReplacement(scenario, request.value.replacesNodeId);
     case "setReplication":
       return { ...scenario, replication: request.value.replication };
     case "startDrill":
-      // Stop and partition: as if the node were gone. The others take nothing away.
-      return request.value.kind === 1 || request.value.kind === 2
+      // The other kinds of drill leave the node available.
+      return request.value.kind === DrillKind.STOP || request.value.kind === DrillKind.PARTITION
         ? withoutNodes(scenario, [request.value.nodeId])
         : scenario;
     default:
@@ -78,27 +60,24 @@ export function withCommand(scenario: Scenario, request: AdminCommand): Scenario
   }
 }
 
-/** Its id in a scenario, where the newcomer goes by the id that people know the place by; no node has it. */
+/**
+ * The id of a replaced node in a scenario, in which its replacement takes over its real id. No real node has this id.
+ */
 const retiredNodeId = 0;
 
-/** An empty node of the same size stands in a node's place, and gets what that one holds. */
+/** Returns the scenario in which an empty node of the same size replaces a node and receives its replicas. */
 function withReplacement(scenario: Scenario, nodeId: number): Scenario {
   const old = scenario.nodes.find((node) => node.nodeId === nodeId);
   if (old === undefined) return scenario;
-  const fresh = { counts: true, stays: true, isLeaving: false, isExcused: false, isFailed: false, downAtMs: undefined };
-  const ready = { isActive: true, liveness: "live", isWritable: true, hasWarning: false } as const;
-  const newcomer: ReplicaNode = { ...old, ...fresh, ...ready, freeBytes: old.capacityBytes, heldBytes: 0 };
-  const retired: Partial<ReplicaNode> = { stays: false, isActive: false, isLeaving: true, isExcused: false };
+  const healthy = { counts: true, stays: true, liveness: "live", isWritable: true, hasWarning: false } as const;
+  const empty = { freeBytes: old.capacityBytes, heldBytes: 0 };
+  const newcomer: ReplicaNode = { ...old, ...active, ...healthy, ...empty, downAtMs: undefined };
+  const retired: ReplicaNode = { ...old, ...draining, isExcused: false, nodeId: retiredNodeId };
   const nodes = scenario.nodes.map((node) => (node === old ? newcomer : node));
   const sets = scenario.sets.map((set) => {
     return { ...set, nodeIds: set.nodeIds.map((holder) => (holder === nodeId ? retiredNodeId : holder)) };
   });
-  return {
-    ...scenario,
-    nodes: [...nodes, { ...old, ...retired, nodeId: retiredNodeId }],
-    sets,
-    targetNodeIds: [nodeId],
-  };
+  return { ...scenario, nodes: [...nodes, retired], sets, targetNodeIds: [nodeId] };
 }
 
 function changed(

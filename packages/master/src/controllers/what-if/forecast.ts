@@ -1,58 +1,60 @@
+import { secondMs, sumOf } from "@holdfast/base";
 import { placementFillMax } from "../../domain/cluster/chunks/placement/plan.ts";
 import type { CountedSet } from "../../domain/cluster/chunks/counted-set.ts";
-import { ReplicaCounter, type ReplicaNode } from "../replication/replica-node.ts";
+import { isReliable, ReplicaCounter, type ReplicaNode } from "../replication/replica-node.ts";
 
-/** A cluster as it would be: the nodes as they would stand, and where the replicas are. */
+/** A hypothetical state of the cluster. */
 export interface Scenario {
   readonly nodes: readonly ReplicaNode[];
   readonly sets: readonly CountedSet[];
   readonly replication: number;
   /** Replicas that must be durable before a write counts. */
   readonly writeCopiesMin: number;
-  /** Only these get what is copied; absent = whoever can take replicas. */
+  /** The only nodes that receive new replicas. By default, all writable nodes do. */
   readonly targetNodeIds?: readonly number[];
-  /** Copied bytes a second as last measured; 0 = nothing was copied lately. */
+  /** The last measured copy rate, or 0 if nothing was copied recently. */
   readonly measuredBytesPerSecond: number;
-  /** Bytes a second that one node fetches at most. */
+  /** The maximum rate at which one node fetches replicas. */
   readonly bytesPerSecondMax: number;
 }
 
 export interface Forecast {
-  /** Chunks by replicas that count: element n has n. */
+  /** The number of chunks, indexed by how many of their replicas count. */
   readonly chunksByCopiesLeft: readonly number[];
-  /** Without any replica that counts. */
+  /** The copy sets without any replica that counts. */
   readonly lostSets: readonly CountedSet[];
   readonly chunksLost: number;
   readonly chunksAtOne: number;
   readonly bytesToCopy: number;
-  /** 0 = nothing to copy, or nobody to copy to. */
+  /** The estimated duration of the repair, or 0 if there is nothing to copy or no node to copy to. */
   readonly repairMs: number;
-  /** Nodes that keep replicas, afterwards. */
+  /** How full the nodes that stay would be after the repair. */
   readonly fills: readonly { readonly nodeId: number; readonly usedBytes: number; readonly capacityBytes: number }[];
   readonly isRepairable: boolean;
   readonly isWritable: boolean;
 }
 
-/** Predicts the effect of a scenario. Cost: the number of copy sets and nodes, whatever the number of chunks. */
+/** Predicts the effect of a scenario. The cost depends on the number of copy sets and nodes, not of chunks. */
 export function forecast(scenario: Scenario): Forecast {
   const { nodes, sets, replication, writeCopiesMin } = scenario;
-  const scales = new ReplicaCounter(nodes, replication);
+  const counter = new ReplicaCounter(nodes, replication);
   const chunksByCopiesLeft = Array.from({ length: replication + 1 }, () => 0);
   const lostSets: CountedSet[] = [];
   let bytesToCopy = 0;
   for (const set of sets) {
     if (set.heldCount === 0) continue;
-    const { counted, towards } = scales.weigh(set.nodeIds);
+    const { counted, retained } = counter.count(set.nodeIds);
     chunksByCopiesLeft[counted] = (chunksByCopiesLeft[counted] ?? 0) + set.heldCount;
     if (counted === 0) lostSets.push(set);
-    else bytesToCopy += Math.max(0, replication - towards) * set.heldBytes;
+    else bytesToCopy += Math.max(0, replication - retained) * set.heldBytes;
   }
-  const writable = nodes.filter((node) => node.isActive && node.liveness === "live" && node.isWritable);
+  const writable = nodes.filter((node) => isReliable(node) && node.isWritable);
   const targets = writable.filter((node) => scenario.targetNodeIds?.includes(node.nodeId) !== false);
-  const room = targets.map(roomOf).reduce((sum, some) => sum + some, 0);
+  const room = sumOf(targets, roomOf);
   const filled = filledBy(targets, bytesToCopy);
   const keeping = nodes.filter((node) => node.stays);
   return {
+    // Chunks with extra replicas can leave holes in the array.
     chunksByCopiesLeft: Array.from(chunksByCopiesLeft, (count) => count ?? 0),
     lostSets,
     chunksLost: chunksByCopiesLeft[0] ?? 0,
@@ -67,19 +69,19 @@ export function forecast(scenario: Scenario): Forecast {
   };
 }
 
-/** Bytes that a node takes before it counts as full. */
+/** Returns how many more bytes a node accepts before it counts as full. */
 function roomOf(node: ReplicaNode): number {
   const reserve = node.capacityBytes * (1 - placementFillMax);
   return Math.max(0, node.freeBytes - reserve);
 }
 
-/** New replicas spread as placement spreads them: by free bytes, no node beyond its room. */
+/** Distributes bytes over the targets as placement would: in proportion to their free space, until a node is full. */
 function filledBy(targets: readonly ReplicaNode[], bytes: number): ReadonlyMap<number, number> {
   const filled = new Map<number, number>();
   let left = bytes;
   let open = targets.filter((node) => roomOf(node) > 0);
   while (left > 1 && open.length > 0) {
-    const weight = open.reduce((sum, node) => sum + node.freeBytes, 0);
+    const weight = sumOf(open, (node) => node.freeBytes);
     const spread = left;
     for (const node of open) {
       const before = filled.get(node.nodeId) ?? 0;
@@ -97,5 +99,5 @@ function repairTime(
   { bytesToCopy, targetCount }: { readonly bytesToCopy: number; readonly targetCount: number },
 ): number {
   const bytesPerSecond = measuredBytesPerSecond > 0 ? measuredBytesPerSecond : targetCount * bytesPerSecondMax;
-  return bytesToCopy === 0 || bytesPerSecond === 0 ? 0 : Math.ceil((bytesToCopy * 1000) / bytesPerSecond);
+  return bytesToCopy === 0 || bytesPerSecond === 0 ? 0 : Math.ceil((bytesToCopy * secondMs) / bytesPerSecond);
 }

@@ -3,21 +3,21 @@ import type { ReplicaNode } from "../replication/replica-node.ts";
 import type { Forecast } from "./forecast.ts";
 
 export interface SummaryInfo {
-  /** "Without node-1 and node-2", "Draining node-1": the beginning of a sentence that ends with a colon. */
+  /** The start of the first sentence, such as "Without node-1 and node-2" or "Draining node-1". */
   readonly subject: string;
   readonly forecast: Forecast;
-  /** Distinct, counted up to the limit of the count. */
+  /** The number of distinct files that would be lost, up to the limit at which counting stops. */
   readonly filesLost: number;
   readonly nodes: readonly ReplicaNode[];
-  /** Why a command would be refused; empty when it would be carried out. */
+  /** Why the command would be refused. As in the response message, it is empty if the command would succeed. */
   readonly refusal: string;
 }
 
-/** The forecast in a paragraph for people. */
+/** Describes a forecast in one paragraph for administrators. */
 export function summarise({ subject, forecast, filesLost, nodes, refusal }: SummaryInfo): string {
   const sentences = [`${subject}: ${lossWords(forecast, filesLost)}.`, copyWords(forecast)];
   const fullest = fullestWords(forecast, nodes);
-  if (fullest !== "") sentences.push(fullest);
+  if (fullest !== undefined) sentences.push(fullest);
   if (!forecast.isRepairable) sentences.push(repairWords(forecast));
   sentences.push(forecast.isWritable ? "Writes go on." : "Writes would stop: too few nodes could take a replica.");
   if (refusal !== "") sentences.push(`The command would be refused: ${refusal}`);
@@ -36,12 +36,12 @@ function copyWords({ bytesToCopy, repairMs }: Forecast): string {
   return `${formatBytes(bytesToCopy)} would be copied${time}.`;
 }
 
-function fullestWords({ fills }: Forecast, nodes: readonly ReplicaNode[]): string {
+function fullestWords({ fills }: Forecast, nodes: readonly ReplicaNode[]): string | undefined {
   const known = fills.filter((fill) => fill.capacityBytes > 0);
   const [fullest] = known.toSorted(
     (left, right) => right.usedBytes / right.capacityBytes - left.usedBytes / left.capacityBytes,
   );
-  if (fullest === undefined) return "";
+  if (fullest === undefined) return undefined;
   const name = nodes.find((node) => node.nodeId === fullest.nodeId)?.name ?? `node ${fullest.nodeId}`;
   return `Afterwards the fullest node would be ${name} with ${percent(fullest.usedBytes / fullest.capacityBytes)}.`;
 }

@@ -2,36 +2,38 @@ import { must } from "@holdfast/base";
 import type { CountedSet } from "../../domain/cluster/chunks/counted-set.ts";
 import type { ReplicaNode } from "../replication/replica-node.ts";
 
-/** Nodes whose loss together would hurt, and how much. */
+/** A group of nodes, and the damage that losing all of them would cause. */
 export interface WeakSpot {
   readonly nodeIds: readonly number[];
-  /** The zone that they make up; undefined when they are just nodes. */
+  /** The name of the zone, if the group is a zone. */
   readonly zone: string | undefined;
-  /** Chunks that would have no replica that counts. */
+  /** The number of chunks that would have no replica left. */
   readonly chunksLost: number;
-  /** Chunks that would have one. */
+  /** The number of chunks that would have exactly one replica left. */
   readonly chunksAtOne: number;
 }
 
-/** The worst of each kind; undefined when there is none (one zone only, fewer than two nodes). */
+/** The weakest point of each kind. A kind is undefined if it does not apply, such as `zone` with only one zone. */
 export interface WeakSpots {
   readonly node: WeakSpot | undefined;
   readonly pair: WeakSpot | undefined;
   readonly zone: WeakSpot | undefined;
-  /** The one with all masters; else of those that several nodes share. */
+  /** The disk that holds all masters, if there is one. Otherwise it is the weakest disk that several nodes share. */
   readonly disk: WeakSpot | undefined;
 }
 
-/** Copy sets as the replicas that count now, with their chunks. */
+/** A copy set, reduced to the replicas that count. */
 interface LiveSet {
+  /** In ascending order, as in the key of a copy set. The keys of pairs rely on this. */
+
   readonly nodeIds: readonly number[];
   readonly heldCount: number;
 }
 
 /**
- * Where the cluster would lose most: by chunks lost, then by chunks left with one replica. All nodes, pairs and zones count;
- * the cost follows the number of copy sets, and is paid in steps, because a large cluster has tens of thousands.
- * `mastersGroup`: the disk group with all masters, if there is one; nothing outlasts it.
+ * Finds the node, pair of nodes, zone and disk whose loss would be worst: by the chunks lost, then by the chunks left
+ * with one replica. It yields between its passes over the copy sets, because a large cluster has tens of thousands.
+ * `mastersGroup` is the disk group that holds all masters, if there is one. Losing it would lose all metadata.
  */
 export function* findWeakest(
   nodes: readonly ReplicaNode[],
@@ -45,9 +47,9 @@ export function* findWeakest(
     .map(({ nodeIds, heldCount }) => ({ nodeIds: nodeIds.filter((nodeId) => ids.has(nodeId)), heldCount }))
     .filter((set) => set.nodeIds.length > 0);
   yield;
-  const node = weakestNode(counting, live);
-  yield;
   const counts = countByPairs(counting, live);
+  yield;
+  const node = worst(counting.map(({ nodeId }) => ({ nodeIds: [nodeId], zone: undefined, ...counts.lossOf(nodeId) })));
   yield;
   const pair = weakestPair(counting, counts);
   yield;
@@ -56,29 +58,12 @@ export function* findWeakest(
   return { node, pair, zone, disk: weakestDisk(counting, live, mastersGroup) };
 }
 
-function weakestNode(nodes: readonly ReplicaNode[], live: readonly LiveSet[]): WeakSpot | undefined {
-  const alone = new Map<number, number>();
-  const inPairs = new Map<number, number>();
-  let singles = 0;
-  for (const { nodeIds, heldCount } of live) {
-    if (nodeIds.length === 1) singles += heldCount;
-    const counts = nodeIds.length === 1 ? alone : nodeIds.length === 2 ? inPairs : undefined;
-    if (counts !== undefined) for (const nodeId of nodeIds) counts.set(nodeId, (counts.get(nodeId) ?? 0) + heldCount);
-  }
-  const spots = nodes.map(({ nodeId }) => {
-    const chunksLost = alone.get(nodeId) ?? 0;
-    const chunksAtOne = singles - chunksLost + (inPairs.get(nodeId) ?? 0);
-    return { nodeIds: [nodeId], zone: undefined, chunksLost, chunksAtOne };
-  });
-  return worst(spots);
-}
-
 function weakestZone(nodes: readonly ReplicaNode[], live: readonly LiveSet[]): WeakSpot | undefined {
   const spots = spotsOf(nodes, live, ({ zone }) => zone);
   return spots.length < 2 ? undefined : worst(spots.map((spot) => ({ ...spot, zone: spot.domain })));
 }
 
-/** Without masters, only disks that several nodes share: the others are as weak as their nodes. */
+/** Disks with a single node are skipped unless they hold all masters, because they are as weak as that node. */
 function weakestDisk(
   nodes: readonly ReplicaNode[],
   live: readonly LiveSet[],
@@ -90,7 +75,7 @@ function weakestDisk(
   );
 }
 
-/** What each domain loses alone, and what it leaves with one replica because one is outside of it. */
+/** Returns the damage of losing each failure domain, such as a zone or a disk. */
 function spotsOf<D extends string | number>(
   nodes: readonly ReplicaNode[],
   live: readonly LiveSet[],
@@ -107,7 +92,7 @@ function spotsOf<D extends string | number>(
     if (others.length === 0) {
       singles += heldCount;
       add(lost, only, heldCount);
-      // It is not left with one replica where it is lost.
+      // `singles` is added to every domain below, but this domain would lose the chunks instead.
       add(atOne, only, -heldCount);
       continue;
     }
@@ -124,10 +109,8 @@ function spotsOf<D extends string | number>(
 }
 
 /**
- * For a pair only sets of at most three replicas matter. With single[n] = chunks whose one replica is on n, double[n, m] those
- * with exactly these two, and so on, losing n and m loses single[n] + single[m] + double[n, m] and leaves with one replica:
- * all other singles, the doubles with exactly one of both, and the triples with both. Of the pairs that share no set the
- * worst is that of the two nodes that are worst alone, so the others need not be looked at.
+ * Finds the weakest pair without trying all pairs. Only pairs that share a copy set need to be examined, plus the two
+ * nodes that are weakest on their own, which form the worst pair among the rest.
  */
 function weakestPair(nodes: readonly ReplicaNode[], counts: PairCounts): WeakSpot | undefined {
   if (nodes.length < 2) return undefined;
@@ -138,7 +121,7 @@ function weakestPair(nodes: readonly ReplicaNode[], counts: PairCounts): WeakSpo
   if (first !== undefined && second !== undefined) pairs.push([Math.min(first, second), Math.max(first, second)]);
   let best: WeakSpot | undefined;
   for (const nodeIds of pairs) {
-    const spot = counts.spotOf(...nodeIds);
+    const spot = counts.lossOfPair(...nodeIds);
     const isFirst =
       best === undefined || isWorse(spot, best) || (!isWorse(best, spot) && isBefore(nodeIds, best.nodeIds));
     if (isFirst) best = { nodeIds, zone: undefined, ...spot };
@@ -146,7 +129,7 @@ function weakestPair(nodes: readonly ReplicaNode[], counts: PairCounts): WeakSpo
   return best;
 }
 
-/** Of equally weak pairs the one with the lower ids is named. */
+/** Orders pairs by their ids, which decides between equally weak pairs. */
 function isBefore(left: readonly number[], right: readonly number[]): boolean {
   const [first = 0, second = 0] = left;
   const [otherFirst = 0, otherSecond = 0] = right;
@@ -157,16 +140,25 @@ function add<K>(counts: Map<K, number>, key: K, count: number): void {
   counts.set(key, (counts.get(key) ?? 0) + count);
 }
 
+type Damage = Pick<WeakSpot, "chunksLost" | "chunksAtOne">;
+
 interface PairCounts {
-  readonly spotOf: (first: number, second: number) => Pick<WeakSpot, "chunksLost" | "chunksAtOne">;
-  /** Negative when the left node is worse in a pair with one that it shares no set with. */
+  readonly lossOf: (nodeId: number) => Damage;
+  /** The first id must be the lower one. */
+  readonly lossOfPair: (first: number, second: number) => Damage;
+  /** Orders nodes by the damage of losing them on their own, with the weakest first. */
   readonly compareAlone: (left: number, right: number) => number;
-  /** Pairs that share a set that matters, each in the order of ids. */
+  /** Returns the pairs that share a set of at most three replicas, each with the lower id first. */
   readonly sharing: () => [number, number][];
 }
 
+/**
+ * Counts the chunks with one, two and three replicas by node and by pair; larger sets survive any pair with two
+ * replicas. Losing a pair loses the chunks that only its nodes have. It leaves one replica of all other single chunks,
+ * of the doubles that include exactly one of its nodes, and of the triples that include both.
+ */
 function countByPairs(nodes: readonly ReplicaNode[], live: readonly LiveSet[]): PairCounts {
-  // A pair's key is a small integer in all but the largest clusters: maps are fastest with those.
+  // A pair's key is a small integer in all but the largest clusters, which keeps the maps fast.
   const pairFactor = nodes.reduce((idMax, { nodeId }) => Math.max(idMax, nodeId), 0) + 1;
   const single = new Map<number, number>();
   const inDoubles = new Map<number, number>();
@@ -187,8 +179,12 @@ function countByPairs(nodes: readonly ReplicaNode[], live: readonly LiveSet[]): 
   const pairOf = (key: number): [number, number] => [Math.floor(key / pairFactor), key % pairFactor];
   return {
     compareAlone: (left, right) => at(single, right) - at(single, left) || at(inDoubles, right) - at(inDoubles, left),
+    lossOf: (nodeId) => {
+      const chunksLost = at(single, nodeId);
+      return { chunksLost, chunksAtOne: singles - chunksLost + at(inDoubles, nodeId) };
+    },
     sharing: () => [...new Set([...double.keys(), ...triple.keys()])].map(pairOf),
-    spotOf: (first, second) => {
+    lossOfPair: (first, second) => {
       const pair = first * pairFactor + second;
       const own = at(single, first) + at(single, second);
       const both = at(double, pair);
@@ -204,10 +200,7 @@ function worst(spots: readonly WeakSpot[]): WeakSpot | undefined {
   return found;
 }
 
-function isWorse(
-  left: Pick<WeakSpot, "chunksLost" | "chunksAtOne">,
-  right: Pick<WeakSpot, "chunksLost" | "chunksAtOne">,
-): boolean {
+function isWorse(left: Damage, right: Damage): boolean {
   return left.chunksLost === right.chunksLost
     ? left.chunksAtOne > right.chunksAtOne
     : left.chunksLost > right.chunksLost;

@@ -1,4 +1,4 @@
-/** Computed from heartbeats. `unknown`: a new leader has not heard from the node yet and is still waiting. */
+/** A node's liveness according to its heartbeats. It is `unknown` while a new leader waits for the first one. */
 export type ObservedLiveness = "unknown" | "live" | "suspect" | "dead";
 
 export interface LivenessInfo {
@@ -6,12 +6,12 @@ export interface LivenessInfo {
   readonly name: string;
   /** The last committed event was NodeDown, not NodeUp. */
   readonly isDown: boolean;
-  /** Monotonic time of the last accepted report to this leader; undefined = none. */
+  /** The monotonic time of the last report that this leader accepted, if any. */
   readonly lastHeartbeatMs: number | undefined;
   readonly isStreamOpen: boolean;
 }
 
-/** After which silence a node counts as suspect or dead. */
+/** How long a node must be silent to count as suspect or dead. */
 export interface LivenessLimits {
   readonly suspectAfterMs: number;
   readonly deadAfterMs: number;
@@ -25,7 +25,7 @@ export interface LivenessView {
   readonly nodes: readonly LivenessInfo[];
 }
 
-/** Events to commit. */
+/** The nodes for which NodeDown and NodeUp must be committed. */
 export interface LivenessPlan {
   readonly down: readonly { readonly nodeId: number; readonly reason: string }[];
   readonly up: readonly number[];
@@ -60,8 +60,8 @@ export function planLiveness(view: LivenessView): LivenessPlan {
 }
 
 /**
- * For how many ms nothing has to be looked at if no report comes: until the first live node is suspect. 0 while a node
- * is neither live nor down.
+ * Returns how long the plan stays valid without further reports, which is until the first live node becomes suspect.
+ * The result is 0 while any node's observed liveness differs from its committed state.
  */
 export function livenessLastsMs(view: LivenessView): number {
   let lastsMs = Number.POSITIVE_INFINITY;
@@ -74,9 +74,10 @@ export function livenessLastsMs(view: LivenessView): number {
 }
 
 function reasonOf(node: LivenessInfo, view: LivenessView): string {
-  const limitSeconds = Math.round(view.limits.deadAfterMs / 100) / 10;
+  const roundedSeconds = (ms: number): number => Math.round(ms / 100) / 10;
+  const limitSeconds = roundedSeconds(view.limits.deadAfterMs);
   if (node.lastHeartbeatMs === undefined) return `not heard since this leader began to listen, limit ${limitSeconds} s`;
-  const ageSeconds = Math.round((view.nowMs - node.lastHeartbeatMs) / 100) / 10;
+  const ageSeconds = roundedSeconds(view.nowMs - node.lastHeartbeatMs);
   const stream = node.isStreamOpen ? "its stream is silent" : "its stream broke";
   return `no heartbeat for ${ageSeconds} s, limit ${limitSeconds} s; ${stream}`;
 }

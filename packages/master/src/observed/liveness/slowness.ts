@@ -1,4 +1,4 @@
-/** Latencies of a node during the last ten seconds, in 0.1 ms; 0 = no requests. */
+/** The latencies of a node during the last ten seconds, in 0.1 ms. A node reports 0 if there were no requests. */
 export interface LatencySample {
   readonly nodeId: number;
   /** 95th percentile of durable writes. */
@@ -23,14 +23,14 @@ export interface SlownessLimits {
   readonly fineForMs: number;
 }
 
-/** State kept per node. */
+/** Whether a node is slow, and how close it is to changing that state. */
 export interface Slowness {
   readonly isGray: boolean;
   /** Since when the samples contradict `isGray`; undefined while they agree. */
   readonly otherwiseSinceMs: number | undefined;
   /** Since when the node has had no requests. */
   readonly idleSinceMs: number | undefined;
-  /** Empty unless the node is gray. */
+  /** Which latencies are too high. It is empty unless the node is gray. */
   readonly reason: string;
 }
 
@@ -41,10 +41,10 @@ export interface SlownessView {
   readonly limits: SlownessLimits;
 }
 
-/** Minimum number of other nodes: a median of fewer means nothing. */
+/** The minimum number of other nodes to compare with, because the median of fewer means nothing. */
 const othersMin = 2;
 
-/** The next state of all nodes. Nodes without a sample are removed. */
+/** Returns the next state of all nodes. Nodes without a sample are dropped. */
 export function planSlowness(memory: ReadonlyMap<number, Slowness>, view: SlownessView): ReadonlyMap<number, Slowness> {
   const { nowMs, samples, limits } = view;
   const check: Check = {
@@ -56,7 +56,7 @@ export function planSlowness(memory: ReadonlyMap<number, Slowness>, view: Slowne
   return new Map(samples.map((sample) => [sample.nodeId, judge(memory.get(sample.nodeId), sample, check)]));
 }
 
-/** The same, with the latencies of all nodes in ascending order. */
+/** What each node is compared with: the latencies of all nodes, in ascending order. */
 interface Check extends Pick<SlownessView, "nowMs" | "limits"> {
   readonly writes: readonly number[];
   readonly reads: readonly number[];
@@ -69,12 +69,12 @@ function judge(before: Slowness = fine, sample: LatencySample, check: Check): Sl
   const isIdle = sample.writeP95TenthMs === 0 && sample.readP95TenthMs === 0;
   if (isIdle) {
     const idleSinceMs = before.idleSinceMs ?? nowMs;
-    const isTriedAgain = nowMs - idleSinceMs >= 3 * limits.fineForMs;
-    return isTriedAgain ? { ...fine, idleSinceMs } : { ...before, idleSinceMs };
+    const isRecovered = nowMs - idleSinceMs >= 3 * limits.fineForMs;
+    return isRecovered ? { ...fine, idleSinceMs } : { ...before, idleSinceMs };
   }
   const reasons = slowReasons(sample, check, before.isGray ? "fine" : "slow");
-  const isOtherwise = before.isGray ? reasons.length === 0 : reasons.length > 0;
-  if (!isOtherwise) {
+  const isContradicted = before.isGray ? reasons.length === 0 : reasons.length > 0;
+  if (!isContradicted) {
     const reason = before.isGray ? reasons.join("; ") : "";
     return { isGray: before.isGray, otherwiseSinceMs: undefined, idleSinceMs: undefined, reason };
   }
@@ -84,9 +84,7 @@ function judge(before: Slowness = fine, sample: LatencySample, check: Check): Sl
   return before.isGray ? fine : { ...fine, isGray: true, reason: reasons.join("; ") };
 }
 
-/**
- * Descriptions of what is too slow, measured against the limit for becoming gray (`slow`) or for staying gray (`fine`).
- */
+/** Describes the latencies that exceed the threshold for becoming gray (`slow`) or for staying gray (`fine`). */
 function slowReasons(sample: LatencySample, check: Check, bar: "slow" | "fine"): readonly string[] {
   const { limits, writes, reads } = check;
   const factor = bar === "slow" ? limits.slowFactor : limits.fineFactor;

@@ -8,7 +8,7 @@ import type { Slowness, SlownessLimits } from "./slowness.ts";
 export interface NodeWarning {
   /** The node is slow. */
   readonly isGray: boolean;
-  /** A message for people. */
+  /** The explanation for administrators. */
   readonly reason: string;
 }
 
@@ -20,9 +20,9 @@ export interface StreamBreaks {
 
 /** When a node gets a warning. */
 export interface WarningLimits extends SlownessLimits, FlapLimits {
-  /** Number of broken streams within five minutes. */
+  /** The number of broken streams within five minutes that causes a warning. */
   readonly breaksMin: number;
-  /** Duration after the last broken stream. */
+  /** How long that warning lasts after the last broken stream. */
   readonly breakHoldMs: number;
 }
 
@@ -42,9 +42,7 @@ export function planWarnings(
     const slowness = seen.slowness.get(row.nodeId);
     const isGray = slowness?.isGray === true;
     const reasons = [
-      isGray
-        ? `${slowness.reason || "was slow lately, and is not tried again yet"}${injected(tables, row.nodeId)}`
-        : "",
+      isGray ? explainSlowness(tables, row.nodeId, slowness) : "",
       explainFlapping(tables, row, seen),
       explainBreaks(seen.breaksOf(row.nodeId), seen.limits),
     ].filter((reason) => reason !== "");
@@ -53,10 +51,11 @@ export function planWarnings(
   return warnings;
 }
 
-/** Names the drill that made a node slow. */
-function injected(tables: TableReader, nodeId: number): string {
+/** Says what is slow about a gray node, and names the drill that caused it, if there is one. */
+function explainSlowness(tables: TableReader, nodeId: number, { reason }: Slowness): string {
   const drill = drillsOf(tables, nodeId).find(({ drillKind }) => drillKind === "slow");
-  return drill === undefined ? "" : ` (drill ${drill.drillId})`;
+  const cause = drill === undefined ? "" : ` (drill ${drill.drillId})`;
+  return `${reason || "was slow lately, and is not tried again yet"}${cause}`;
 }
 
 function explainBreaks({ count, lastAgoMs }: StreamBreaks, limits: WarningLimits): string {

@@ -10,7 +10,10 @@ import { readerOf } from "../../domain/store/tables.ts";
 
 const pageEntries = 1000;
 
-/** Files of all owners by id, without those that were deleted permanently. Errors: `invalidArgument`. */
+/**
+ * Returns the current versions of the requested files, or of one page of all files if no ids are given. Permanently
+ * deleted files are left out. Errors: `invalidArgument`.
+ */
 export async function listFileVersions(
   store: KeyValueStore,
   request: ListFileVersionsRequest,
@@ -33,6 +36,7 @@ export async function listFileVersions(
   };
   const files = entryIds.flatMap((entryId): FileVersion | [] => {
     const entry = tables.get(entryTable, [entryId]);
+    // Folders are stored with the version id 0.
     if (entry === undefined || entry.versionId === 0) return [];
     const ownerId = ownerOf(entryId, entry.parentId);
     if (ownerId === undefined) return [];
@@ -49,6 +53,7 @@ export async function listFileVersions(
   return {
     $typeName: "holdfast.master.v1.ListFileVersionsResponse",
     files,
+    // Only a full page has a cursor; 0 tells the caller that there are no more pages.
     afterEntryId: BigInt(isPage ? (entryIds[pageEntries - 1] ?? 0) : 0),
     clusterId: tables.get(clusterTable, [])?.clusterId ?? "",
   };

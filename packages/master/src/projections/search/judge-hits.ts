@@ -19,8 +19,9 @@ import { describePage, matches, type Asker } from "./search.ts";
 const hitsMax = 20_000;
 
 /**
- * A page of those hits of a gateway's search index that the asker may read, that are outside the trash, pass the filter and
- * are current. Hits in folders that the asker does not see cost no reads. Errors: `invalidArgument`.
+ * Filters the hits of a gateway's search index, and returns one page of them. A hit remains if the asker may read it,
+ * it is outside the trash, it passes the filter, and its version is current. Hits in folders that the asker cannot see
+ * cost no reads. Errors: `invalidArgument`.
  */
 export function* judgeHits(
   tables: TableReader,
@@ -39,10 +40,8 @@ export function* judgeHits(
     tables.get(entryTable, [entryId])?.versionId === Number(versionIds[positionOf(entryId)]);
   const rows = visibleHits(tables, { names, positions }, request, asker);
   if (order !== undefined) {
-    const page = yield* sortedPage(
-      kept(rows, ({ entryId }) => isCurrent(entryId)),
-      { order, cursor, limit },
-    );
+    const current = kept(rows, ({ entryId }) => isCurrent(entryId));
+    const page = yield* sortedPage(current, { order, cursor, limit });
     return { ...answer, ...describePage(tables, asker, page) };
   }
   const visibleIds: number[] = [];
@@ -53,22 +52,24 @@ export function* judgeHits(
   const knownPaths = new Map<bigint, string>();
   for (const entryId of visibleIds.sort((one, other) => positionOf(one) - positionOf(other))) {
     const found = isCurrent(entryId) ? entryWithFolderPath(tables, asker.view, entryId, knownPaths) : undefined;
-    if (found !== undefined && answer.entries.push(found) === limit) break;
+    if (found !== undefined) answer.entries.push(found);
+    if (answer.entries.length === limit) break;
   }
   return answer;
 }
 
+/** Matching rows. An undefined item means that other work should get a turn. */
 type Rows = Iterable<SortedRow | undefined>;
 
-/** A search by name among the hits. */
+/** Runs a search by name over the hits, and leaves out those that `exceptText` already finds by their name. */
 function visibleHits(
   tables: TableReader,
   { names, positions }: { readonly names: NameIndex; readonly positions: ReadonlyMap<number, number> },
   { nameText: text, exceptText, filter, order }: JudgeHitsRequest,
   asker: Asker,
 ): Rows {
-  const fallingIds = [...positions.keys()].sort((one, other) => other - one);
-  const idsByFirstId = Map.groupBy(fallingIds, (entryId) => entryId - (entryId % blockEntries));
+  const descendingIds = [...positions.keys()].sort((one, other) => other - one);
+  const idsByFirstId = Map.groupBy(descendingIds, (entryId) => entryId - (entryId % blockEntries));
   const blocks = names.blocks().filter(([firstId]) => idsByFirstId.has(firstId));
   const idsByBlock = new Map(blocks.map(([firstId, block]) => [block, idsByFirstId.get(firstId)]));
   const slotsIn = (block: NameBlock) =>

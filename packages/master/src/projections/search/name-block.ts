@@ -1,10 +1,10 @@
-/** Consecutive entry ids that share a block. A new name copies the block's text, so it is small. */
+/** The number of consecutive entry ids in a block. It is small, because every new name copies the block's text. */
 export const blockEntries = 128;
 
 const filterBitsLog2 = 13;
 const gramLengthMax = 4;
 
-/** The bits of a block's filter that stand for all runs of one to four characters in a text. */
+/** Returns the bits of a block's Bloom filter for all substrings of one to four characters in a text. */
 export function filterBitsOf(text: string): number[] {
   const bits: number[] = [];
   for (let start = 0; start < text.length; start++) {
@@ -17,17 +17,22 @@ export function filterBitsOf(text: string): number[] {
   return bits;
 }
 
-/** The names of consecutive entries as one text, with a Bloom filter that spares most searches from reading it. */
+/**
+ * Stores the names of consecutive entries as one text, with a Bloom filter that lets most searches skip the block. An
+ * entry's slot is its id modulo `blockEntries`.
+ */
 export class NameBlock {
-  /** Like the filter, it also has what is no longer in the block. That costs time, but finds nothing wrong. */
+  /**
+   * The owners of the entries. Like the filter, the list never shrinks, which costs time but causes no wrong results.
+   */
   readonly ownerIds: number[] = [];
-  /** By slot. */
+  /** The parent folder of each slot. */
   readonly parentIds = Array.from({ length: blockEntries }, () => 0);
-  /** By slot: the position in `fileKinds`. */
+  /** The kind of each slot, as a position in `fileKinds`. */
   readonly kinds = new Uint8Array(blockEntries);
-  /** By slot: the time of modification; 0 = only the tables know. */
+  /** The modification time of each slot, or 0 if it must be read from the tables. */
   readonly datesMs = new Float64Array(blockEntries);
-  /** By slot; 0 for a folder. */
+  /** The size of each slot, which is 0 for a folder. */
   readonly sizesBytes = new Float64Array(blockEntries);
   readonly #filter = new Uint8Array(2 ** filterBitsLog2 / 8);
   /** Where the name of each slot begins, and where the last one ends. */
@@ -58,7 +63,7 @@ export class NameBlock {
     return bits.every((bit) => ((this.#filter[bit >> 3] ?? 0) & (1 << (bit & 7))) !== 0);
   }
 
-  /** The slots whose names contain all words, the last first. */
+  /** Returns the slots whose names contain all words, in descending order. */
   find(words: readonly string[]): number[] {
     const [first = ""] = words;
     const slots: number[] = [];
@@ -69,13 +74,15 @@ export class NameBlock {
       const name = this.#text.slice(this.#startOf(slot), end);
       const missing = words.find((word) => !name.includes(word));
       if (missing === undefined) slots.push(slot);
-      // Going on with the missing word lets the rarest word decide how many names are looked at.
+      // Searching for the missing word next means that the rarest word determines how many names are examined.
       at = this.#text.indexOf(missing ?? first, end);
     }
     return slots.reverse();
   }
 
-  /** The latest date before a time, of a slot in use or not; Infinity if a name has a date that only the tables know. */
+  /**
+   * Returns an upper bound of the block's dates before a time. It is Infinity if a date must be read from the tables.
+   */
   latestDateBefore(beforeMs: number): number {
     let latestMs = -Infinity;
     for (let slot = 0; slot < blockEntries; slot++) {
@@ -86,7 +93,7 @@ export class NameBlock {
     return latestMs;
   }
 
-  /** The slots in use that pass a test, the last first. It reads no name. */
+  /** Returns the used slots that pass a test, in descending order, without reading any name. */
   slotsWhere(test: (slot: number) => boolean): number[] {
     const slots: number[] = [];
     for (let slot = blockEntries - 1; slot >= 0; slot--) if (test(slot) && this.hasName(slot)) slots.push(slot);

@@ -8,7 +8,7 @@ import { entryCodec, entryKind, type EntryRecord } from "../../domain/files/tree
 import { parseTableKey } from "../../domain/store/tables.ts";
 import { blockEntries, NameBlock } from "./name-block.ts";
 
-/** Entries that are read before other work gets a turn. */
+/** The number of entries that are read before other work gets a turn. */
 const stepEntries = 1024;
 
 export interface NameIndexOptions {
@@ -18,10 +18,13 @@ export interface NameIndexOptions {
   readonly pause: () => Promise<void>;
 }
 
-/** The names, kinds, dates and sizes of all entries, in memory. It follows the store's writes, and reads older entries in steps (ADR 27). */
+/**
+ * An in-memory index of the names, kinds, dates and sizes of all entries (ADR 27). It follows the store's writes, and
+ * reads the existing entries in the background.
+ */
 export class NameIndex {
   readonly #options: NameIndexOptions;
-  /** By the first entry id of each. */
+  /** The blocks, by their first entry id. */
   readonly #blocks = new Map<number, NameBlock>();
   #ordered: readonly (readonly [firstId: number, block: NameBlock])[] | undefined;
   /** Entries that were written since the running fill began; the rows that it reads of them may be outdated. */
@@ -37,7 +40,7 @@ export class NameIndex {
     return this.#isComplete;
   }
 
-  /** Begins anew, in the background. Call it at the start, and when a snapshot has replaced the tables. */
+  /** Rebuilds the index in the background. Call it at the start, and when a snapshot has replaced the tables. */
   refill(): void {
     const writtenIds = new Set<number>();
     this.#writtenIds = writtenIds;
@@ -61,7 +64,7 @@ export class NameIndex {
     }
   }
 
-  /** The highest ids first. */
+  /** Returns the blocks in descending order of their ids. */
   blocks(): readonly (readonly [firstId: number, block: NameBlock])[] {
     return (this.#ordered ??= [...this.#blocks].sort((left, right) => right[0] - left[0]));
   }
@@ -80,7 +83,8 @@ export class NameIndex {
       for await (const [[entryId], entry] of tableRange(store, entryTable)) {
         if (!isWanted()) return;
         if (!writtenIds.has(entryId)) this.#set(entryId, entry);
-        if (++count % stepEntries === 0) await pause();
+        count += 1;
+        if (count % stepEntries === 0) await pause();
       }
       if (isWanted()) this.#isComplete = true;
     } catch (error) {
@@ -94,14 +98,7 @@ export class NameIndex {
     const slot = entryId % blockEntries;
     const firstId = entryId - slot;
     const known = this.#blocks.get(firstId);
-    // The only root folders with names are team folders.
-    if (
-      entry === undefined ||
-      entry.name === "" ||
-      entry.trashedAtMs > 0 ||
-      entry.isPurged ||
-      entry.hiddenKey !== undefined
-    ) {
+    if (entry === undefined || !isSearchable(entry)) {
       known?.setName(slot, "");
       if (known?.isEmpty === true && this.#blocks.delete(firstId)) this.#ordered = undefined;
       return;
@@ -118,4 +115,9 @@ export class NameIndex {
     this.#blocks.set(firstId, block);
     this.#ordered = undefined;
   }
+}
+
+/** An account's root folder has no name, so the only root folders that can be found are team folders. */
+function isSearchable({ name, trashedAtMs, isPurged, hiddenKey }: EntryRecord): boolean {
+  return name !== "" && trashedAtMs === 0 && !isPurged && hiddenKey === undefined;
 }

@@ -24,14 +24,14 @@ import { filterBitsOf, type NameBlock } from "./name-block.ts";
 import type { NameIndex } from "./name-index.ts";
 
 const textLengthMax = 255;
-/** Blocks that are read, rows that are looked up and matches before other work gets a turn: a few milliseconds. */
+/** The number of blocks, row lookups and matches after which other work gets a turn. They take a few milliseconds. */
 const sliceReadsMax = 1024;
 
 /** What a search needs access to. */
 export const searchAccess = { account: ownAccount, view: ownView };
 export type Asker = Granted<typeof searchAccess>;
 
-/** A page of the entries that match. The index only suggests them; the tables say who may see them. */
+/** Returns a page of the matching entries. The index only suggests them; the tables decide who may see them. */
 export function* search(
   tables: TableReader,
   names: NameIndex,
@@ -63,7 +63,7 @@ export function* search(
   return answer;
 }
 
-/** The entries of a sorted page that the asker still sees. */
+/** Describes the entries of a sorted page, leaving out those that the asker can no longer see. */
 export function describePage(
   tables: TableReader,
   { view }: Asker,
@@ -76,8 +76,8 @@ export function describePage(
 }
 
 /**
- * The ids of a `NewestPage`. The blocks with the latest dates come first. Once the page is full, a slot that is older than
- * its last entry costs one comparison.
+ * Returns the ids of a `NewestPage`. It searches the blocks with the latest dates first. Once the page is full, a slot
+ * that is older than the page's last entry costs only one comparison.
  */
 function* newestMatches(
   tables: TableReader,
@@ -101,16 +101,22 @@ function* newestMatches(
   };
   const slotsIn = (block: NameBlock) => block.slotsWhere((slot) => isCandidate(block, slot));
   const dated = [];
-  for (const one of names.blocks())
-    if (dated.push({ one, latestMs: one[1].latestDateBefore(beforeMs) }) % sliceReadsMax === 0) yield;
-  const blocks = dated.sort((left, right) => right.latestMs - left.latestMs || 0).map(({ one }) => one);
+  for (const placed of names.blocks()) {
+    dated.push({ placed, latestMs: placed[1].latestDateBefore(beforeMs) });
+    if (dated.length % sliceReadsMax === 0) yield;
+  }
+  // The difference of two infinite dates is NaN.
+  const blocks = dated.sort((left, right) => right.latestMs - left.latestMs || 0).map(({ placed }) => placed);
+  const newestOf = (rows: SortedRow[]): SortedRow[] => rows.sort(newestFirst).slice(0, limit);
   let best: SortedRow[] = [];
-  const cut = () => (best = best.sort(newestFirst).slice(0, limit));
   for (const row of matches(tables, { blocks, slotsIn, belowId }, { ...request, filter }, asker)) {
     if (row === undefined) yield;
-    else if (newestFirst(last, row) < 0 && best.push(row) >= 2 * limit) fromMs = cut().at(-1)?.dateMs ?? fromMs;
+    else if (newestFirst(last, row) < 0) best.push(row);
+    if (best.length < 2 * limit) continue;
+    best = newestOf(best);
+    fromMs = best.at(-1)?.dateMs ?? fromMs;
   }
-  return cut().map(({ entryId }) => entryId);
+  return newestOf(best).map(({ entryId }) => entryId);
 }
 
 type Dated = Pick<SortedRow, "dateMs" | "entryId">;
@@ -122,13 +128,16 @@ function newestFirst(left: Dated, right: Dated): number {
 /** Where a search looks. */
 interface Candidates {
   readonly blocks: ReturnType<NameIndex["blocks"]>;
-  /** Only these slots, which are in use, the last first. The names of the others are not read. */
+  /** Restricts the search to these used slots, in descending order. The names of the others are not read. */
   readonly slotsIn?: (block: NameBlock) => readonly number[];
-  /** Only below this folder; 0 = no limit. */
+  /** Restricts the search to the descendants of this folder. As in the request, 0 means no restriction. */
   readonly belowId?: number;
 }
 
-/** The matches in folders that the asker sees, block by block, the highest id first. Undefined: other work should get a turn. */
+/**
+ * Yields the matches in folders that the asker can see, block by block, with the highest id of each block first. It
+ * yields undefined when other work should get a turn.
+ */
 export function* matches(
   tables: TableReader,
   { blocks, slotsIn, belowId = 0 }: Candidates,
@@ -137,6 +146,7 @@ export function* matches(
 ): Generator<SortedRow | undefined, void, undefined> {
   const { text, filter } = request;
   const query = parseSearch(text, request);
+  // With only a filter, the empty word matches every name.
   const words = query.words.length === 0 && filter !== undefined ? [""] : query.words;
   const bits = words.flatMap((word) => filterBitsOf(word)).reverse();
   const halvesBits = query.halves.map((halves) => halves.map((half) => filterBitsOf(half)));
@@ -151,7 +161,7 @@ export function* matches(
   const shared = (yield* allReceived(tables, holderOf(tables, account.userId))).map(({ found }) => found);
   const sharedIds = new Set(shared.filter(({ isInTrash }) => !isInTrash).map(({ entryId }) => entryId));
   const ownerIds = new Set([account.userId, ...shared.map(({ ownerId }) => ownerId)]);
-  // It only spares the lookups of other accounts' names; `view` judges.
+  // This is only a shortcut that skips the blocks of other accounts. `view` makes the access decision.
   const seesOwner = memoised((storedId) => {
     const { ownerId, isTransferring } = resolveOwnerId(tables, storedId);
     return isTransferring || ownerIds.has(ownerId);
@@ -192,7 +202,7 @@ export function* matches(
   }
 }
 
-/** Errors: `invalidArgument` for an unknown kind. */
+/** Returns the test for a search filter. Errors: `invalidArgument` for an unknown kind. */
 function filterTest(filter: SearchFilter): (row: SortedRow) => boolean {
   const known = new Set<string>(fileKinds);
   if (!filter.kinds.every((kind) => known.has(kind)))

@@ -10,7 +10,7 @@ import type { TableReader } from "../../domain/store/tables.ts";
 
 /** Counting stops at this number of files. */
 const filesMax = 10_000;
-/** Chunks read for counting, because a few large files may have many. */
+/** Counting also stops after this many chunks, because a few large files may have many. */
 const chunksMax = 50_000;
 /** Number of example files. */
 export const examplesMax = 20;

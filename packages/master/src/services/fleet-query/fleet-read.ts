@@ -14,7 +14,7 @@ export interface FleetQueryOptions {
   readonly preset: () => PresetInForce;
   /** See `DecideContext`. */
   readonly writeCopiesMin: number;
-  /** Total copy rate; 0 = nothing was copied lately. */
+  /** Returns the total copy rate, or 0 if nothing was copied recently. */
   readonly copyBytesPerSecond: () => number;
   /** Gives other work a turn. */
   readonly pause: () => Promise<void>;

@@ -31,9 +31,8 @@ export async function getChunkLedger(request: GetChunkLedgerRequest, read: Fleet
     ...(await readRing(removalsRing, chunkId, read)),
   ].toSorted((left, right) => Number(left.index - right.index));
   const row = read.tables.get(chunkTable, [chunkId]);
-  if (found.length === 0 && row === undefined) {
+  if (found.length === 0 && row === undefined)
     throw new HoldfastError("notFound", `Nothing is known of a chunk ${chunkId}, or it is too long ago.`);
-  }
   return create(GetChunkLedgerResponseSchema, {
     entries: found.slice(-entriesMax),
     placedNodeIds: [...(row?.placedNodeIds ?? [])],

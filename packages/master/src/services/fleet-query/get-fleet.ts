@@ -1,4 +1,5 @@
 import { create } from "@bufbuild/protobuf";
+import { dayMs } from "@holdfast/base";
 import {
   BalanceStatusSchema,
   DrillSchema,
@@ -23,9 +24,7 @@ import type { TableReader } from "../../domain/store/tables.ts";
 import type { FleetRead } from "./fleet-read.ts";
 import { nodeTasks } from "./node-tasks.ts";
 
-const dayMs = 24 * 3_600_000;
-
-/** Tasks of nodes, balancing, drills and join tokens. */
+/** Returns the nodes' tasks, the state of balancing, the drills, the join tokens and the cluster's settings. */
 export function getFleet({ tables, index, nowMs, preset }: FleetRead, progress: FleetProgress): GetFleetResponse {
   const { isBalancePaused, isRepairPaused } = readHousekeeping(tables);
   const isShown = (token: JoinTokenRow): boolean =>
@@ -36,7 +35,7 @@ export function getFleet({ tables, index, nowMs, preset }: FleetRead, progress: 
     balance: create(BalanceStatusSchema, { ...progress.balance(), isPaused: isBalancePaused }),
     drills: listDrills(tables).map((drill) => drillToWire(drill)),
     joinTokens: listJoinTokens(tables)
-      .filter((token) => isShown(token))
+      .filter(isShown)
       .map((token) => tokenToWire(token, tables)),
     isRepairPaused,
     preset: name,

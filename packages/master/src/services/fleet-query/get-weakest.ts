@@ -21,12 +21,12 @@ export async function getWeakest(read: FleetRead): Promise<GetWeakestResponse> {
   const mastersGroup = await findMastersGroup(read, now);
   const { node, pair, zone, disk } = await inSlices(findWeakest(now.nodes, now.sets, mastersGroup), read);
   await read.pause();
-  const known: Known = { now, mastersGroup, lostKeys: new Set(forecast(now).lostSets.map((set) => set.key)) };
+  const baseline: Baseline = { now, mastersGroup, lostKeys: new Set(forecast(now).lostSets.map((set) => set.key)) };
   return create(GetWeakestResponseSchema, {
-    ...(node === undefined ? {} : { node: await toWire(node, known, read) }),
-    ...(pair === undefined ? {} : { pair: await toWire(pair, known, read) }),
-    ...(zone === undefined ? {} : { zone: await toWire(zone, known, read) }),
-    ...(disk === undefined ? {} : { disk: await diskToWire(disk, known, read) }),
+    node: node && (await toWire(node, baseline, read)),
+    pair: pair && (await toWire(pair, baseline, read)),
+    zone: zone && (await toWire(zone, baseline, read)),
+    disk: disk && (await diskToWire(disk, baseline, read)),
     index: BigInt(read.index),
   });
 }
@@ -36,12 +36,12 @@ export async function getWeakest(read: FleetRead): Promise<GetWeakestResponse> {
  */
 async function findMastersGroup({ masters, observer }: FleetRead, { nodes }: Scenario): Promise<number | undefined> {
   const fileSystemId = diskOfMasters(await masters());
-  const isThere = (nodeId: number): boolean =>
+  const usesDisk = (nodeId: number): boolean =>
     observer.lastReport(nodeId)?.details?.disks.some((disk) => disk.fileSystemId === fileSystemId) === true;
-  return fileSystemId === undefined ? undefined : nodes.find(({ nodeId }) => isThere(nodeId))?.diskGroup;
+  return fileSystemId === undefined ? undefined : nodes.find(({ nodeId }) => usesDisk(nodeId))?.diskGroup;
 }
 
-interface Known {
+interface Baseline {
   readonly now: Scenario;
   readonly mastersGroup: number | undefined;
   /** Copy sets that are already lost. */
@@ -49,16 +49,16 @@ interface Known {
 }
 
 /** Losing all masters means losing all files, because only the masters know which chunks belong to a file. */
-async function diskToWire(disk: WeakSpot, known: Known, read: FleetRead): Promise<WeakPoint> {
-  const point = await toWire(disk, known, read);
-  const isMasters = known.now.nodes.some(
-    ({ nodeId, diskGroup }) => diskGroup === known.mastersGroup && disk.nodeIds.includes(nodeId),
+async function diskToWire(disk: WeakSpot, baseline: Baseline, read: FleetRead): Promise<WeakPoint> {
+  const point = await toWire(disk, baseline, read);
+  const isMasters = baseline.now.nodes.some(
+    ({ nodeId, diskGroup }) => diskGroup === baseline.mastersGroup && disk.nodeIds.includes(nodeId),
   );
   if (isMasters) point.filesLost = BigInt(read.tables.get(usageTable, [0])?.fileCount ?? 0);
   return point;
 }
 
-async function toWire(spot: WeakSpot, { now, lostKeys }: Known, read: FleetRead): Promise<WeakPoint> {
+async function toWire(spot: WeakSpot, { now, lostKeys }: Baseline, read: FleetRead): Promise<WeakPoint> {
   const { store, tables, signal, pause } = read;
   await pause();
   const sets = forecast(withoutNodes(now, spot.nodeIds)).lostSets.filter((set) => !lostKeys.has(set.key));

@@ -22,7 +22,7 @@ const filesMax = 100;
 /** Limits the cost, because a few large files may have many chunks. */
 const chunksMax = 2000;
 
-/** The files with the fewest replicas, if they have too few. It reads no row of a chunk in a healthy cluster. */
+/** Lists the files that have too few replicas, those with the fewest first. In a healthy cluster it reads no chunk. */
 export async function listFilesAtRisk(read: FleetRead): Promise<ListFilesAtRiskResponse> {
   const { tables, store, copySets, signal } = read;
   const wanted = tables.get(clusterTable, [])?.replication ?? 1;
@@ -37,7 +37,8 @@ export async function listFilesAtRisk(read: FleetRead): Promise<ListFilesAtRiskR
   for (const { key, replicaCount } of sets)
     for await (const [[, , chunkId]] of tableRange(store, copySetChunkTable, { prefix: [key], limit: chunksMax + 1 })) {
       signal.throwIfAborted();
-      if (++chunkCount > chunksMax) return create(ListFilesAtRiskResponseSchema, { files, hasMore: true });
+      chunkCount += 1;
+      if (chunkCount > chunksMax) return create(ListFilesAtRiskResponseSchema, { files, hasMore: true });
       for (const versionId of holdersOf(tables, chunkId, filesMax + 1)) {
         if (seenVersionIds.has(versionId)) continue;
         if (seenVersionIds.size === filesMax) return create(ListFilesAtRiskResponseSchema, { files, hasMore: true });
@@ -48,7 +49,7 @@ export async function listFilesAtRisk(read: FleetRead): Promise<ListFilesAtRiskR
   return create(ListFilesAtRiskResponseSchema, { files });
 }
 
-/** Nothing if the file was deleted. */
+/** Describes a version, or returns nothing if its file was deleted. */
 function describe(
   tables: TableReader,
   { versionId, chunkId, replicaCount }: { versionId: number; chunkId: number; replicaCount: number },

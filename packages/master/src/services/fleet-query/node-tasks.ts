@@ -1,4 +1,5 @@
 import { create } from "@bufbuild/protobuf";
+import { sumOf } from "@holdfast/base";
 import { NodeTaskSchema, type NodeTask } from "@holdfast/proto/fleet/v1/fleet";
 import type { DrainNumbers, FleetProgress } from "../../controllers/fleet-progress.ts";
 import { copySetsOfNode } from "../../domain/cluster/chunks/node-copy-sets.ts";
@@ -10,7 +11,15 @@ import { listNodes, nodeIntent, intentDetailsTable, type NodeRow } from "../../d
 import { clusterTable } from "../../domain/kernel/state.ts";
 import type { TableReader } from "../../domain/store/tables.ts";
 
-const kinds = new Map<number, string>([
+type TaskKind = "drain" | "maintenance" | "failed";
+
+interface TaskState {
+  readonly kind: TaskKind;
+  readonly standings: Standings;
+  readonly drain: DrainNumbers | undefined;
+}
+
+const kinds = new Map<number, TaskKind>([
   [nodeIntent.draining, "drain"],
   [nodeIntent.drained, "drain"],
   [nodeIntent.maintenance, "maintenance"],
@@ -26,15 +35,7 @@ export function nodeTasks(tables: TableReader, progress: FleetProgress): readonl
   });
 }
 
-function taskOf(
-  tables: TableReader,
-  { nodeId }: NodeRow,
-  {
-    kind,
-    standings,
-    drain,
-  }: { readonly kind: string; readonly standings: Standings; readonly drain: DrainNumbers | undefined },
-): NodeTask {
+function taskOf(tables: TableReader, { nodeId }: NodeRow, { kind, standings, drain }: TaskState): NodeTask {
   const details = tables.get(intentDetailsTable, [nodeId]);
   const wanted = tables.get(clusterTable, [])?.replication ?? 1;
   const losses = countLosses(tables, nodeId, { isLeft: standings.stays, wanted });
@@ -60,8 +61,5 @@ function taskOf(
 }
 
 function heldBytes(tables: TableReader, nodeId: number): number {
-  return copySetsOfNode(tables, nodeId).reduce(
-    (sum, { key }) => sum + (tables.get(copySetTable, [key])?.heldBytes ?? 0),
-    0,
-  );
+  return sumOf(copySetsOfNode(tables, nodeId), ({ key }) => tables.get(copySetTable, [key])?.heldBytes ?? 0);
 }

@@ -20,17 +20,18 @@ import { countFiles, examplesMax, pathOf } from "./files-at-risk.ts";
 import type { FleetRead } from "./fleet-read.ts";
 import { readScenario } from "./read-scenario.ts";
 
-/** A question in plain words and as the cluster that it describes. */
+/** A question, as the start of a sentence and as the scenario that it describes. */
 interface Question {
   readonly subject: string;
   readonly scenario: Scenario;
-  readonly refusal: string;
+  /** Why the command would be refused, if the question is about such a command. */
+  readonly refusal?: string | undefined;
 }
 
 /** Predicts the effect of a loss or a command. Errors: `notFound` (node or zone), `invalidArgument`. */
 export async function predict(request: PredictRequest, read: FleetRead): Promise<PredictResponse> {
   const now = await readScenario(read);
-  const { subject, scenario, refusal } = await ask(request.question, now, read);
+  const { subject, scenario, refusal = "" } = await ask(request.question, now, read);
   const result = forecast(scenario);
   const { store, tables, signal, index } = read;
   const files = await countFiles(store, tables, { sets: result.lostSets, signal });
@@ -64,16 +65,12 @@ async function ask(question: PredictRequest["question"], now: Scenario, read: Fl
       const ids = [...new Set(question.value.nodeIds)];
       if (ids.length === 0) throw new HoldfastError("invalidArgument", "Name at least one node.");
       const names = ids.map((nodeId) => nodeOf(now.nodes, nodeId).name);
-      return { subject: `Without ${listWords(names)}`, scenario: withoutNodes(now, ids), refusal: "" };
+      return { subject: `Without ${listWords(names)}`, scenario: withoutNodes(now, ids) };
     }
     case "lostZone": {
       const members = now.nodes.filter((node) => node.zone === question.value).map((node) => node.nodeId);
       if (members.length === 0) throw new HoldfastError("notFound", `No node is in zone "${question.value}".`);
-      return {
-        subject: `Without zone ${question.value || "(unnamed)"}`,
-        scenario: withoutNodes(now, members),
-        refusal: "",
-      };
+      return { subject: `Without zone ${question.value || "(unnamed)"}`, scenario: withoutNodes(now, members) };
     }
     case "command":
       return askCommand(question.value, now, read);
@@ -82,26 +79,15 @@ async function ask(question: PredictRequest["question"], now: Scenario, read: Fl
   }
 }
 
-/** The refusal comes from the decision that the command itself would meet. */
+/** Runs the command's own decision without committing it, to find out whether it would be refused. */
 async function askCommand(wire: FleetCommand, now: Scenario, read: FleetRead): Promise<Question> {
   const command = fleetFromWire(wire);
   const { tables, store, nowMs, term, writeCopiesMin, observer } = read;
-  const nodes = observer.observedNodes();
-  const decided = decide(
-    tables,
-    await prepareFleetCommand(store, command),
-    { kind: "cluster" },
-    {
-      atMs: nowMs,
-      term,
-      writeCopiesMin,
-      nodes,
-      actor: "prediction",
-    },
-  );
+  const context = { atMs: nowMs, term, writeCopiesMin, nodes: observer.observedNodes(), actor: "prediction" };
+  const decided = decide(tables, await prepareFleetCommand(store, command), { kind: "cluster" }, context);
   if (!decided.ok && (decided.error.kind === "notFound" || decided.error.kind === "invalidArgument"))
     throw new HoldfastError(decided.error.kind, decided.error.message);
-  const refusal = decided.ok ? "" : decided.error.message;
+  const refusal = decided.ok ? undefined : decided.error.message;
   const { request } = command;
   const machine =
     request.case === "removeMachine"

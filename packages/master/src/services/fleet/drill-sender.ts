@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { HeartbeatResponseSchema, type HeartbeatResponse } from "@holdfast/proto/master/v1/nodes";
 import type { Clock, KeyValueStore } from "@holdfast/runtime";
-import { readProgress } from "../../application/fold-entry.ts";
+import { leaderTimeMs } from "../../application/fold-entry.ts";
 import { chunkTable } from "../../domain/cluster/chunks/tables.ts";
 import { drillsOf, type DrillRow } from "../../domain/cluster/nodes/drills.ts";
 import { readerOf, type TableReader } from "../../domain/store/tables.ts";
@@ -37,33 +37,25 @@ export class DrillSender {
   }
 
   #running(tables: TableReader): readonly DrillRow[] {
-    const nowMs = this.#nowMs(tables);
+    const nowMs = leaderTimeMs(this.#options.clock, tables);
     return drillsOf(tables, this.#options.nodeId).filter((drill) => drill.endsAtMs > nowMs);
   }
 
   #send(tables: TableReader, running: readonly DrillRow[]): void {
     const { nodeId, term, send } = this.#options;
-    const nowMs = this.#nowMs(tables);
+    const nowMs = leaderTimeMs(this.#options.clock, tables);
     const drills = running.map((drill) => {
       const row = tables.get(chunkTable, [drill.chunkId]);
-      const chunk =
-        row === undefined
-          ? {}
-          : { chunk: { chunkId: BigInt(drill.chunkId), generation: row.generation, lengthBytes: row.lengthBytes } };
+      const chunk = row && { chunkId: BigInt(drill.chunkId), generation: row.generation, lengthBytes: row.lengthBytes };
       return {
         drillId: BigInt(drill.drillId),
         kind: drillKindToWire(drill.drillKind),
         remainingMs: BigInt(drill.endsAtMs - nowMs),
         delayMs: drill.delayMs,
-        ...chunk,
+        chunk,
       };
     });
     const value = { drills, nodeId, term: BigInt(term) };
     send(create(HeartbeatResponseSchema, { order: { case: "drills", value } }));
-  }
-
-  /** Leader time, which between two batches is only known approximately. */
-  #nowMs(tables: TableReader): number {
-    return Math.max(Math.floor(this.#options.clock.wallMs()), readProgress(tables).atMs);
   }
 }

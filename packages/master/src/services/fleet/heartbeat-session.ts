@@ -1,5 +1,5 @@
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
-import { AsyncQueue, HoldfastError, must } from "@holdfast/base";
+import { AsyncQueue, isHoldfastError, must, type ErrorKind } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import {
   HeartbeatResponseSchema,
@@ -50,6 +50,13 @@ export interface SessionOptions {
   readonly logger: Logger;
 }
 
+interface SessionStart {
+  /** The node's identity according to its certificate. It is undefined without TLS. */
+  readonly caller: PeerIdentity | undefined;
+  /** It is called once, when the node has been accepted. */
+  readonly onJoined: (session: HeartbeatSession, nodeId: number) => void;
+}
+
 /** The state of a session whose node was accepted. */
 interface Joined {
   readonly nodeId: number;
@@ -68,7 +75,7 @@ interface Joined {
 export class HeartbeatSession {
   readonly commands = new AsyncQueue<HeartbeatResponse>();
   readonly #options: SessionOptions;
-  readonly #onJoined: (session: HeartbeatSession, nodeId: number) => void;
+  readonly #onJoined: SessionStart["onJoined"];
   readonly #term: number;
   readonly #caller: PeerIdentity | undefined;
   #joined: Joined | undefined;
@@ -76,20 +83,7 @@ export class HeartbeatSession {
   /** Replicas that were reported before their chunk was committed, in order of arrival. */
   readonly #early = new Map<number, HeldReplica>();
 
-  /**
-   * `caller`: the node's identity according to its certificate; undefined without TLS. `onJoined` is called once, when
-   * the node was accepted.
-   */
-  constructor(
-    options: SessionOptions,
-    {
-      caller,
-      onJoined,
-    }: {
-      readonly caller: PeerIdentity | undefined;
-      readonly onJoined: (session: HeartbeatSession, nodeId: number) => void;
-    },
-  ) {
+  constructor(options: SessionOptions, { caller, onJoined }: SessionStart) {
     this.#options = options;
     this.#caller = caller;
     this.#onJoined = onJoined;
@@ -105,12 +99,12 @@ export class HeartbeatSession {
   async read(requests: AsyncIterable<HeartbeatRequest>): Promise<void> {
     for await (const request of requests) {
       const report = reportFromWire(request);
-      if (!this.#leads(report)) return;
+      if (!this.#checkLeadership(report)) return;
       if (this.#joined === undefined) {
-        this.#joined = await this.#letIn(report);
+        this.#joined = await this.#admit(report);
         if (this.#joined !== undefined) this.#onJoined(this, this.#joined.nodeId);
       }
-      if (this.#joined === undefined || !(await this.#take(this.#joined, report))) return;
+      if (this.#joined === undefined || !(await this.#process(this.#joined, report))) return;
     }
   }
 
@@ -173,8 +167,11 @@ export class HeartbeatSession {
     return this.commands.length < waitingCommandsMax && this.commands.push(command);
   }
 
-  /** Whether this master may process the report. A node that has seen a higher term knows a newer leader. */
-  #leads(report: NodeReport): boolean {
+  /**
+   * Returns whether this master may process the report, and otherwise redirects the node. A node that has seen a higher
+   * term knows a newer leader, or shows that the masters were rolled back.
+   */
+  #checkLeadership(report: NodeReport): boolean {
     const { leadership, store, rollbackGuard } = this.#options;
     if (leadership.isReady() && leadership.term() === this.#term && report.term <= this.#term) return true;
     const { nodeUuid } = report.introduction;
@@ -184,7 +181,8 @@ export class HeartbeatSession {
     return false;
   }
 
-  async #letIn(report: NodeReport): Promise<Joined | undefined> {
+  /** Admits the node that sent the first report and welcomes it. Returns undefined if it was refused or redirected. */
+  async #admit(report: NodeReport): Promise<Joined | undefined> {
     const { store, observer, logger } = this.#options;
     const { introduction, incarnation } = report;
     const { name, address, nodeUuid } = introduction;
@@ -200,16 +198,14 @@ export class HeartbeatSession {
     const doubt = known === undefined ? undefined : observer.doubtOf(claimOf(known.nodeId));
     if (doubt !== undefined) return this.#refuse(doubt.kind, doubt.message);
     if (!(await this.#introduce(report))) return undefined;
-    const { nodeId } = must(tables.get(nodeByUuidTable, [nodeUuid]), "a node that was let in is in the tables");
+    const { nodeId } = must(tables.get(nodeByUuidTable, [nodeUuid]), "a node that was admitted is in the tables");
     const opened = observer.openStream(claimOf(nodeId));
     if (!opened.ok) return this.#refuse(opened.error.kind, opened.error.message);
     const { clusterId } = must(tables.get(clusterTable, []), "nodes join after the cluster exists");
-    const called = tables.get(nodeTable, [nodeId])?.name ?? name;
+    const committedName = tables.get(nodeTable, [nodeId])?.name ?? name;
     const masterAddresses = [...this.#options.masterAddresses()];
-    this.#push({
-      case: "welcome",
-      value: { nodeId, clusterId, term: BigInt(this.#term), name: called, masterAddresses },
-    });
+    const welcome = { nodeId, clusterId, term: BigInt(this.#term), name: committedName, masterAddresses };
+    this.#push({ case: "welcome", value: welcome });
     this.onNodesRefused(tables);
     this.onTrashRetention(this.#options.preset(tables).trashRetentionMs);
     logger.info("fleet.node_connected", { nodeId, name, address, term: this.#term });
@@ -235,8 +231,7 @@ export class HeartbeatSession {
         replicas.whenCommitted(whenCommitted);
       },
     });
-    const send = (command: HeartbeatResponse): boolean =>
-      this.commands.length < waitingCommandsMax && this.commands.push(command);
+    const send = (command: HeartbeatResponse): boolean => this.sendCommand(command);
     const onFailed = (error: unknown): void => this.commands.fail(error);
     const trims = new TrimSender({ nodeId, term: this.#term, store, timers, clock, send, onFailed });
     trims.start();
@@ -245,7 +240,7 @@ export class HeartbeatSession {
   }
 
   /** Processes a report. Returns false when the stream has ended. */
-  async #take(joined: Joined, report: NodeReport): Promise<boolean> {
+  async #process(joined: Joined, report: NodeReport): Promise<boolean> {
     const { observer, logger } = this.#options;
     if (report.introduction.nodeUuid !== joined.nodeUuid) {
       const whose = `This stream is that of node ${joined.nodeUuid}, and the report is of node ${report.introduction.nodeUuid}.`;
@@ -303,6 +298,7 @@ export class HeartbeatSession {
   async #introduce({ introduction, joinCredential }: NodeReport): Promise<boolean> {
     const { store, submitter, joinGate } = this.#options;
     const proof = { ...joinGate(joinCredential), hasCertificate: this.#caller !== undefined };
+    // Most reports change nothing, which a trial on the applied tables shows without a round of Raft.
     const known = decideIntroduction(readerOf(store), introduction, { proof, atMs: 0 });
     if (known.ok && known.value.events.length === 0) return true;
     const actor = `node:${readerOf(store).get(nodeByUuidTable, [introduction.nodeUuid])?.nodeId ?? 0}`;
@@ -313,14 +309,14 @@ export class HeartbeatSession {
       });
       return true;
     } catch (error) {
-      if (!(error instanceof HoldfastError)) throw error;
-      if (error.kind === "notLeader" || error.kind === "unavailable" || error.kind === "tooBusy") this.end("redirect");
+      if (!isHoldfastError(error)) throw error;
+      if (["notLeader", "unavailable", "tooBusy"].includes(error.kind)) this.end("redirect");
       else this.#refuse(error.kind, error.message);
       return false;
     }
   }
 
-  #refuse(kind: HoldfastError["kind"], reason: string): undefined {
+  #refuse(kind: ErrorKind, reason: string): undefined {
     this.#options.logger.warn("fleet.node_refused", { kind, reason });
     this.#push({ case: "refused", value: { reason, errorKind: errorKindToWire(kind) } });
     this.end("closed");

@@ -8,9 +8,9 @@ import type { TableReader } from "../../domain/store/tables.ts";
 export type PlaceRanker = (tables: TableReader, nodeIds: readonly number[]) => readonly ChunkPlace[];
 
 /**
- * Sorts the nodes whose replicas count: live ones first, of these slow ones last, otherwise by load. Equally good nodes
- * take turns, because loads are reported only once a second. If all are down, they are returned anyway, because a node
- * may be wrongly considered dead.
+ * Creates a ranker that sorts the nodes whose replicas count by liveness, then puts slow nodes last, then sorts by
+ * load. Equally good nodes take turns, because loads are reported only once a second. If all nodes are down, they are
+ * returned anyway, because a node may be wrongly considered dead.
  */
 export function createPlaceRanker(observedNodes: () => ReadonlyMap<number, ObservedNode>): PlaceRanker {
   let turn = 0;
@@ -35,12 +35,14 @@ export function createPlaceRanker(observedNodes: () => ReadonlyMap<number, Obser
 
 /** Smaller differences in the number of streams are ignored. */
 const loadStep = 4;
+/** Each criterion outweighs all later ones: liveness, then slowness, then load. A lower rank is better. */
+const livenessRanks = { live: 0, unknown: 10_000, suspect: 20_000, dead: 30_000 } as const;
+const grayRank = 5000;
 
 function rankOf(row: NodeRow, observed: ReadonlyMap<number, ObservedNode>): number {
   const node = observed.get(row.nodeId);
-  if (node === undefined) return 10_000;
-  const byLiveness = { live: 0, unknown: 10_000, suspect: 20_000, dead: 30_000 }[node.liveness];
-  const byWarning = node.warning?.isGray === true ? 5000 : 0;
-  const bySteps = Math.floor((node.activeReadCount + node.activeWriteCount) / loadStep);
-  return byLiveness + byWarning + Math.min(bySteps, 4999);
+  if (node === undefined) return livenessRanks.unknown;
+  const bySlowness = node.warning?.isGray === true ? grayRank : 0;
+  const byLoad = Math.floor((node.activeReadCount + node.activeWriteCount) / loadStep);
+  return livenessRanks[node.liveness] + bySlowness + Math.min(byLoad, grayRank - 1);
 }

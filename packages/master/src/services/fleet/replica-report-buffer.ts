@@ -24,7 +24,10 @@ export interface ReplicaReportBufferOptions {
   readonly logger: Logger;
 }
 
-/** `held`: reported as added while no damage was known. If damage is reported before the commit, the damage wins. */
+/**
+ * What was reported about a replica. `held` is `added` while no damage was known; unlike `added`, it never clears
+ * damage that is reported before the commit.
+ */
 type Kind = "added" | "held" | "corrupt" | "trimmed" | "listed" | "missing";
 
 /**
@@ -83,7 +86,7 @@ export class ReplicaReportBuffer {
     });
   }
 
-  /** Never rejects. */
+  /** Commits the next batch of reports, and retries it later if it is refused. It rejects only because of a bug. */
   async #flush(): Promise<void> {
     const taken = [...this.#waiting].slice(0, flushReplicasMax);
     for (const [chunkId] of taken) this.#waiting.delete(chunkId);

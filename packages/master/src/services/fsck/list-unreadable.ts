@@ -25,11 +25,13 @@ import { requestInteger } from "../../domain/kernel/request.ts";
 import { userName } from "../../domain/kernel/users.ts";
 import { readerOf, type TableReader } from "../../domain/store/tables.ts";
 
-/** A page ends after the item with which it has read this many rows, or holds this many items. */
+/** A page ends at the first item boundary at which it has read this many rows, or holds this many items. */
 const pageRowsMax = 5000;
 const pageItemsMax = 500;
 /** After this many rows, the leader's other work gets a turn. */
 const sliceRowsMax = 200;
+/** Stands for the holder of a chunk that no version holds. No version has this id. */
+const noVersionId = 0;
 
 export interface UnreadableSource {
   readonly store: KeyValueStore;
@@ -50,19 +52,20 @@ export async function listUnreadable(
   for await (const { copySet, chunkId, holderOffset, versionId } of holdersAfter(source, cursor)) {
     if (rowCount >= pageRowsMax || page.versions.length + page.uploads.length >= pageItemsMax)
       return { ...page, next: create(UnreadableCursorSchema, { copySet, chunkId: BigInt(chunkId), holderOffset }) };
-    if (versionId === 0) page.uploads.push(...describeUpload(tables, chunkId));
+    if (versionId === noVersionId) page.uploads.push(...describeUpload(tables, chunkId));
     const steps = describeVersion(tables, { versionId, chunkId }, firstUnreadable);
     for (let isDone = false; !isDone;) {
       const step = steps.next();
       if (step.done === true) page.versions.push(...step.value);
       isDone = step.done === true;
-      if (++rowCount % sliceRowsMax === 0) await source.pause();
+      rowCount += 1;
+      if (rowCount % sliceRowsMax === 0) await source.pause();
     }
   }
   return page;
 }
 
-/** Yields each holder of each chunk in the sets, from the cursor on; the version 0 for a chunk that no version holds. */
+/** Yields each holder of each chunk in the sets, from the cursor on. */
 async function* holdersAfter({ store, setKeys }: UnreadableSource, cursor: UnreadableCursor | undefined) {
   const firstChunkId = requestInteger(cursor?.chunkId ?? 0n, "chunk_id");
   for (const copySet of setKeys.filter((key) => key >= (cursor?.copySet ?? "")).toSorted()) {
@@ -70,9 +73,9 @@ async function* holdersAfter({ store, setKeys }: UnreadableSource, cursor: Unrea
     const range = { prefix: [copySet, bucketOf(startId), startId], through: [copySet] } as const;
     for await (const [[, , chunkId]] of tableRange(store, copySetChunkTable, range)) {
       const offset = chunkId === startId ? (cursor?.holderOffset ?? 0) : 0;
-      // More than a page can take, so that the page ends before they do.
+      // The limit is more than a page can take, so that a page never ends because of it.
       const versionIds = holdersFrom(readerOf(store), chunkId, { offset, limit: pageRowsMax + 1 });
-      for (const [position, versionId] of (versionIds.length > 0 ? versionIds : [0]).entries())
+      for (const [position, versionId] of (versionIds.length > 0 ? versionIds : [noVersionId]).entries())
         yield { copySet, chunkId, holderOffset: offset + position, versionId };
     }
   }
@@ -112,7 +115,7 @@ function* describeVersion(
   ];
 }
 
-/** Nothing if no upload holds the chunk, or the upload was cancelled. */
+/** Describes the upload that holds a chunk, or returns nothing if there is none or it was cancelled. */
 function describeUpload(tables: TableReader, chunkId: number): readonly UnreadableUpload[] {
   const row = tables.get(chunkTable, [chunkId]);
   const upload = row?.holderUploadId ? tables.get(uploadTable, [row.holderUploadId]) : undefined;

@@ -15,7 +15,10 @@ export interface OrphansView {
   readonly knownVersionId: number;
 }
 
-/** Why orphans must not be freed now, and what to do; empty if they may. `includeAway` takes what is away for lost. */
+/**
+ * Returns why orphans must not be freed now and what to do about it. As in the status message, the text is empty if
+ * they may be freed. With `includeAway`, offline machines and nodes are treated as lost.
+ */
 export function whyOrphansAreKept(view: OrphansView, includeAway: boolean): string {
   if (view.checkingNodeNames.length > 0) return stillChecking(view.checkingNodeNames);
   if (view.hasUnreadableChunks)

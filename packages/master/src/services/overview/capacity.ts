@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { measureDisks, sumDisks } from "@holdfast/base";
+import { measureDisks, sumDisks, sumOf } from "@holdfast/base";
 import { CapacitySchema, type Capacity } from "@holdfast/proto/machines/v1/machines";
 import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/status";
 import { Intent, Liveness, type Node } from "@holdfast/proto/model/v1/model";
@@ -28,7 +28,7 @@ export interface CapacityInput {
   readonly stored: StoredBytes;
 }
 
-/** Cost: three rows for each account and team folder. */
+/** Adds up what all accounts and team folders store. It reads three rows for each of them. */
 export function readStoredBytes(tables: TableReader): StoredBytes {
   let fileBytes = 0;
   let uploadBytes = 0;
@@ -48,6 +48,8 @@ export function describeCapacity(input: CapacityInput): Capacity {
   const disks = measureDisks(nodes);
   const { sizeBytes, usedBytes, waitingBytes, otherBytes, freeBytes } = sumDisks(disks);
   const { files, replicas, trash, uploads } = splitUsed(input, usedBytes);
+  // The free space is unknown while a node that is not dead has yet to report.
+  const isReportPending = nodes.some(({ isSilent, liveness }) => isSilent && liveness !== Liveness.DEAD);
   return create(CapacitySchema, {
     diskCount: disks.length,
     sizeBytes: BigInt(sizeBytes),
@@ -59,13 +61,13 @@ export function describeCapacity(input: CapacityInput): Capacity {
     otherBytes: BigInt(otherBytes),
     freeBytes: BigInt(freeBytes),
     silentBytes: BigInt(silentBytesOf(nodes)),
-    ...(nodes.some(({ isSilent, liveness }) => isSilent && liveness !== Liveness.DEAD) ? {} : roomOf(input)),
+    ...(isReportPending ? {} : roomOf(input)),
   });
 }
 
 /**
- * Divides the bytes of replicas by what needs them. Files and older versions can share chunks, so these two divide what
- * is left by their sizes.
+ * Divides the bytes of replicas by what needs them. Files and older versions can share chunks, so the bytes that
+ * uploads do not account for are divided between these two in proportion to their sizes.
  */
 function splitUsed({ status, sets, stored }: CapacityInput, usedBytes: number) {
   const reporting = new Set(status.nodes.filter(({ isSilent }) => !isSilent).map(({ nodeId }) => nodeId));
@@ -87,8 +89,9 @@ function splitUsed({ status, sets, stored }: CapacityInput, usedBytes: number) {
 }
 
 /**
- * The log does not say which nodes share a disk, so a host counts once, and not at all if one of its nodes reports. Nor
- * does one whose last known disks are reported by others, as with containers.
+ * Estimates the capacity of the nodes that do not report. The log does not say which nodes share a disk, so a host
+ * counts once. It does not count if one of its nodes reports, or if other nodes report its last known disks, as with
+ * containers.
  */
 function silentBytesOf(nodes: readonly Node[]): number {
   const reported = new Set(
@@ -96,15 +99,14 @@ function silentBytesOf(nodes: readonly Node[]): number {
   );
   const isCounted = ({ disks }: Node) =>
     disks.length > 0 && disks.every(({ fileSystemId }) => fileSystemId !== "" && reported.has(fileSystemId));
-  return [...Map.groupBy(nodes, ({ ip, mac }) => `${ip} ${mac}`).values()]
-    .filter((same) => same.every((node) => node.isSilent && !isCounted(node)))
-    .reduce((sum, same) => sum + Math.max(...same.map(({ capacityBytes }) => Number(capacityBytes))), 0);
+  const hosts = [...Map.groupBy(nodes, ({ ip, mac }) => `${ip} ${mac}`).values()];
+  const silentHosts = hosts.filter((host) => host.every((node) => node.isSilent && !isCounted(node)));
+  return sumOf(silentHosts, (host) => Math.max(...host.map(({ capacityBytes }) => Number(capacityBytes))));
 }
 
-function roomOf({
-  status,
-  sets,
-}: CapacityInput): Partial<Pick<Capacity, "roomBytes" | "zoneRoomBytes" | "firstFullZone">> {
+/** Returns how many bytes of files still fit after repair, in total and with every replica in a different zone. */
+function roomOf(input: CapacityInput): Partial<Pick<Capacity, "roomBytes" | "zoneRoomBytes" | "firstFullZone">> {
+  const { status } = input;
   const { replication, writeCopiesMin, repair } = status;
   const usable = status.nodes.filter(
     ({ isSilent, intent, diskState }) => !isSilent && intent === Intent.ACTIVE && diskState !== "failed",
@@ -117,14 +119,12 @@ function roomOf({
   const freeByZone = new Map<string, number>();
   for (const node of usable) freeByZone.set(node.zone, (freeByZone.get(node.zone) ?? 0) + freeOf(node));
   if (replication < 2 || freeByZone.size < replication) return { roomBytes: BigInt(roomBytes) };
-  const repairBytesIn = planRepairByZone({ status, sets }, new Set(freeByZone.keys()));
+  const repairBytesIn = planRepairByZone(input, new Set(freeByZone.keys()));
   const zones = [...freeByZone]
     .map(([zone, freeBytes]) => ({ zone, freeBytes: Math.max(0, freeBytes - repairBytesIn(zone)) }))
     .sort((left, right) => left.freeBytes - right.freeBytes);
-  const zoneRoomBytes = roomForFiles(
-    zones.map(({ freeBytes }) => freeBytes),
-    replication,
-  );
+  const zoneFreeBytes = zones.map(({ freeBytes }) => freeBytes);
+  const zoneRoomBytes = roomForFiles(zoneFreeBytes, replication);
   return {
     roomBytes: BigInt(roomBytes),
     zoneRoomBytes: BigInt(Math.min(roomBytes, zoneRoomBytes)),
@@ -133,10 +133,7 @@ function roomOf({
 }
 
 /** The bytes that repair will put into a zone: a missing replica goes to one of the zones that have none. */
-function planRepairByZone(
-  { status, sets }: Omit<CapacityInput, "stored">,
-  zones: ReadonlySet<string>,
-): (zone: string) => number {
+function planRepairByZone({ status, sets }: CapacityInput, zones: ReadonlySet<string>): (zone: string) => number {
   const zoneOf = new Map(status.nodes.filter(({ isSilent }) => !isSilent).map(({ nodeId, zone }) => [nodeId, zone]));
   let everyZoneBytes = 0;
   const sparedBytes = new Map<string, number>();

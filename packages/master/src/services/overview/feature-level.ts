@@ -5,7 +5,7 @@ import { planFeatureLevel, type LevelReports } from "../../controllers/feature-l
 import { newestFeatureLevel as newestLevel, readLevel } from "../../domain/kernel/feature-level.ts";
 import type { TableReader } from "../../domain/store/tables.ts";
 
-/** Which level holds, and who is waited for. */
+/** Describes the cluster's feature level, and the masters and gateways that must be upgraded before it can rise. */
 export function describeFeatureLevel(tables: TableReader, reports: LevelReports): FeatureLevel {
   const level = readLevel(tables);
   if (level >= newestLevel)

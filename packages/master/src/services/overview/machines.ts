@@ -6,7 +6,7 @@ import { Liveness, type Master, type Node } from "@holdfast/proto/model/v1/model
 import type { CountedSet } from "../../domain/cluster/chunks/counted-set.ts";
 import { machineOfNode, type MachineRow } from "../../domain/cluster/machines/state.ts";
 import type { Rollback } from "../../domain/cluster/setup/rollback.ts";
-import type { MachineObserver } from "../../observed/machine-observer.ts";
+import type { MachineLiveness, MachineObserver } from "../../observed/machine-observer.ts";
 
 export interface OverviewInput {
   readonly status: GetClusterStatusResponse;
@@ -14,7 +14,7 @@ export interface OverviewInput {
   readonly voterIds: readonly number[];
   readonly sets: readonly Pick<CountedSet, "nodeIds" | "heldCount">[];
   readonly rollback?: Rollback | undefined;
-  /** Since 1970. */
+  /** The current wall-clock time. */
   readonly nowMs: number;
 }
 
@@ -37,11 +37,8 @@ export function groupByMachine(
   return [...new Set([...rows, ...mastersBy.keys(), ...nodesBy.keys()])].map((owner) => {
     const nodes = nodesBy.get(owner) ?? [];
     const masters = mastersBy.get(owner) ?? [];
-    const liveness = livenessOf(
-      typeof owner === "string" ? undefined : observer.livenessOf(owner.machineId),
-      nodes,
-      masters,
-    );
+    const reported = typeof owner === "string" ? undefined : observer.livenessOf(owner.machineId);
+    const liveness = livenessOf(reported, nodes, masters);
     const processes = {
       liveness,
       deadSinceMs: liveness === "away" ? deadSinceMsOf(nodes) : 0n,
@@ -51,12 +48,7 @@ export function groupByMachine(
     };
     if (typeof owner === "string") {
       const masterRole = masterRoleOf(masters, masters.length > 0);
-      return create(MachineSchema, {
-        ...processes,
-        name: owner,
-        host: owner,
-        masterRole,
-      });
+      return create(MachineSchema, { ...processes, name: owner, host: owner, masterRole });
     }
     const { machineId, name, host, wantsMaster, hasGateway, gatewayUrl, joinTokenId } = owner;
     return create(MachineSchema, {
@@ -74,8 +66,12 @@ export function groupByMachine(
   });
 }
 
-/** The supervisor's reports decide. Without any, the processes do: the log knows of dead nodes across an election. */
-function livenessOf(supervisor: string | undefined, nodes: readonly Node[], masters: readonly Master[]): string {
+/** Judges a machine by its supervisor's reports, or else by its processes, whose death is known across an election. */
+function livenessOf(
+  supervisor: MachineLiveness | undefined,
+  nodes: readonly Node[],
+  masters: readonly Master[],
+): MachineLiveness {
   if (supervisor !== undefined && supervisor !== "unknown") return supervisor;
   const isAnswering =
     nodes.some(({ liveness }) => liveness === Liveness.LIVE || liveness === Liveness.SUSPECT) ||
@@ -85,11 +81,13 @@ function livenessOf(supervisor: string | undefined, nodes: readonly Node[], mast
   return areNodesDead && (nodes.length > 0 || supervisor === undefined) ? "away" : "unknown";
 }
 
+/** Returns when the last of the nodes died. As in the message, the result is 0 unless all of them are dead. */
 function deadSinceMsOf(nodes: readonly Node[]): bigint {
   if (nodes.some(({ deadSinceMs }) => deadSinceMs === 0n)) return 0n;
   return nodes.reduce((latest, { deadSinceMs }) => (deadSinceMs > latest ? deadSinceMs : latest), 0n);
 }
 
+/** Returns `Machine.master_role`; see machines.proto for its values. */
 function masterRoleOf(masters: readonly Master[], wantsMaster: boolean): string {
   if (!wantsMaster) return masters.length === 0 ? "" : "leaving";
   const answering = masters.filter(({ role }) => role !== "unreachable");

@@ -1,5 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import {
+  dayMs,
   describeOneDisk,
   describeOpenKeyFiles,
   describeSuspension,
@@ -17,15 +18,18 @@ import { diskOfMasters } from "../cluster-warnings.ts";
 import type { OverviewInput } from "./machines.ts";
 
 const severities = ["critical", "warning", "notice"] as const;
-const repairShownMs = 7 * 86_400_000;
+/** How long a past incident, such as a repair or a rollback, stays in the list. */
+const incidentShownMs = 7 * dayMs;
 const diskShareMax = 0.85;
-const certificateWarningMs = 14 * 86_400_000;
+const certificateWarningMs = 14 * dayMs;
 /** What other masters say of themselves is up to a second old, so a busy leader is always somewhat ahead. */
 const behindEntriesMax = 10_000n;
 
 type Found = Generator<
-  Pick<Problem, "kind" | "subject" | "title" | "cause" | "action"> & {
+  Pick<Problem, "kind" | "title" | "cause" | "action"> & {
     readonly severity: (typeof severities)[number];
+    /** A problem of the whole cluster has no subject. */
+    readonly subject?: string;
     readonly sinceMs?: bigint;
   }
 >;
@@ -53,7 +57,7 @@ export function findProblems(view: OverviewInput, suspension?: Suspension): Prob
       );
     if (liveness === "live" && condition !== undefined) found.push(...ofCondition(view, name, condition));
   }
-  // What is dead comes right after what is critical, and so before its consequences.
+  // Dead nodes and machines rank between critical problems and warnings, so that they precede their consequences.
   const rankOf = ({ kind, severity }: (typeof found)[number]): number =>
     kind === "node_away" || (kind === "machine_away" && severity === "warning") ? 0.5 : severities.indexOf(severity);
   return [...found, ...ofSuspension(view, suspension), ...ofDifferences(view)]
@@ -61,7 +65,9 @@ export function findProblems(view: OverviewInput, suspension?: Suspension): Prob
     .map((problem) => create(ProblemSchema, problem));
 }
 
-/** Without this, the list would look complete after an election. Machines without a supervisor have the id 0. */
+/**
+ * Warns that the list may be incomplete after an election. Machines without a supervisor, whose id is 0, never report.
+ */
 function* ofPendingReports({ machines, status }: OverviewInput): Found {
   const pendingMachines = machines.filter(({ machineId, liveness }) => machineId !== 0 && liveness === "unknown");
   const pendingNodes = status.nodes.filter(
@@ -72,7 +78,7 @@ function* ofPendingReports({ machines, status }: OverviewInput): Found {
   yield {
     kind: "reports_pending",
     severity: "notice",
-    subject: "",
+
     title: `The new leader has no report of ${listFewWords(pending.map(({ name }) => name))} yet`,
     cause: "Problems such as a dead node, a full disk or a failed backup may be missing from this list.",
     action: "Wait a few seconds.",
@@ -93,7 +99,7 @@ function* ofDeadMachine({ name, host, masterIds, hasGateway, deadSinceMs }: Mach
 }
 
 function* ofReplicas({ status: { chunks, repair, nodes, replication, stagedFileCount } }: OverviewInput): Found {
-  const counted = (count: bigint): string => (count === 1n ? "1 chunk has" : `${count} chunks have`);
+  const chunksHave = (count: bigint): string => (count === 1n ? "1 chunk has" : `${count} chunks have`);
   if (chunks === undefined) return;
   const awayNames = nodes
     .filter(
@@ -104,9 +110,9 @@ function* ofReplicas({ status: { chunks, repair, nodes, replication, stagedFileC
     yield {
       kind: "chunks_missing",
       severity: "critical",
-      subject: "",
+
       title: "Some files can't be read",
-      cause: `${counted(chunks.missing)} no replica on a running node.`,
+      cause: `${chunksHave(chunks.missing)} no replica on a running node.`,
       action:
         awayNames.length === 0
           ? "No node is away. `holdfast admin fsck` lists the files with their owners, and can give them up."
@@ -119,16 +125,16 @@ function* ofReplicas({ status: { chunks, repair, nodes, replication, stagedFileC
     yield {
       kind: "copies_short",
       severity: "warning",
-      subject: "",
+
       title: "Some files lack a replica",
-      cause: `${counted(chunks.under)} fewer than ${replication}.`,
+      cause: `${chunksHave(chunks.under)} fewer than ${replication}.`,
       action: usable.length < replication ? moreNodes : repair?.stoppedReason || "Wait for the repair.",
     };
   if (stagedFileCount > 0)
     yield {
       kind: "files_staged",
       severity: "warning",
-      subject: "",
+
       title: "Some new files wait for the nodes",
       cause: `${stagedFileCount === 1 ? "1 small file is" : `${stagedFileCount} small files are`} only on the masters.`,
       action: "If this lasts, check that the nodes run, have room, and can be reached from the leader.",
@@ -180,7 +186,7 @@ function* ofTables({ status, nowMs }: OverviewInput, machine: Machine): Found {
         action: "Start all masters. If this stays, see docs/operations/losses.md.",
       };
     const ageMs = nowMs - Number(repairedAtMs);
-    if (repairedAtMs > 0n && ageMs < repairShownMs)
+    if (repairedAtMs > 0n && ageMs < incidentShownMs)
       yield {
         kind: "master_repaired",
         severity: "notice",
@@ -216,7 +222,7 @@ function* ofNodes(nodes: readonly Node[], machine: Machine): Found {
           cause: `${path} takes no writes.`,
           action: "Replace it (docs/operations/nodes.md).",
         };
-      // The supervisor's figure already stands for this disk.
+      // If the supervisor reports a full disk, that problem already covers this one.
       else if (!isFilled(machine.condition?.diskUsedBytes ?? 0n, machine.condition?.diskFreeBytes ?? 0n))
         yield* ofDisk(subject, (sizeBytes || capacityBytes) - freeBytes, freeBytes);
     }
@@ -242,7 +248,7 @@ function* ofDisk(subject: string, usedBytes: bigint, freeBytes: bigint): Found {
 function* ofClock({ status }: OverviewInput, { name, masterIds }: Machine, nodes: readonly Node[]): Found {
   const warning = [...status.masters.filter(({ masterId }) => masterIds.includes(masterId)), ...nodes]
     .map(({ clockAheadMs }) => clockWarning(Number(clockAheadMs)))
-    .find((text) => text !== "");
+    .find((text) => text !== undefined);
   if (warning === undefined) return;
   yield {
     kind: "clock_off",
@@ -308,35 +314,31 @@ function* ofCondition({ nowMs }: OverviewInput, subject: string, condition: Mach
     };
 }
 
-/** Backups lie beside the masters. A node that has not reported may be on another disk. */
+/**
+ * Reports a cluster that is entirely on one disk, including its backups. A node that has not reported may be elsewhere.
+ */
 function* ofOneDisk({ status: { masters, nodes, replication }, machines }: OverviewInput): Found {
   const disk = diskOfMasters(masters);
   const isOnIt = nodes.every(
     ({ disks }) => disks.length > 0 && disks.every(({ fileSystemId }) => fileSystemId === disk),
   );
   if (disk === undefined || machines.length > 1 || nodes.length === 0 || !isOnIt) return;
-  yield { kind: "one_disk", severity: "notice", subject: "", ...describeOneDisk(Math.min(replication, nodes.length)) };
+  yield { kind: "one_disk", severity: "notice", ...describeOneDisk(Math.min(replication, nodes.length)) };
 }
 
 function* ofSuspension({ nowMs }: OverviewInput, { reason, sinceMs = 0 }: Partial<Suspension> = {}): Found {
-  if (reason === undefined || nowMs - sinceMs >= repairShownMs) return;
-  yield {
-    kind: "access_suspended",
-    severity: "notice",
-    subject: "",
-    sinceMs: BigInt(sinceMs),
-    ...describeSuspension(reason),
-  };
+  if (reason === undefined || nowMs - sinceMs >= incidentShownMs) return;
+  yield { kind: "access_suspended", severity: "notice", sinceMs: BigInt(sinceMs), ...describeSuspension(reason) };
 }
 
 function* ofRollback({ rollback, nowMs }: OverviewInput): Found {
-  if (rollback === undefined || nowMs - rollback.atMs >= repairShownMs) return;
+  if (rollback === undefined || nowMs - rollback.atMs >= incidentShownMs) return;
   const { title, cause } = describeRollback(rollback.evidence);
   const isProven = isCertain(rollback.evidence);
   yield {
     kind: "rolled_back",
-    severity: isProven && nowMs - rollback.atMs < 86_400_000 ? "warning" : "notice",
-    subject: "",
+    severity: isProven && nowMs - rollback.atMs < dayMs ? "warning" : "notice",
+
     sinceMs: BigInt(rollback.atMs),
     title,
     cause: `${cause}. Sync clients keep their newer files and upload them again.`,
@@ -351,7 +353,7 @@ function* ofBackups({ machines }: OverviewInput): Found {
   yield {
     kind: "backup_off",
     severity: "notice",
-    subject: "",
+
     title: "No machine makes backups",
     cause: "Files are of no use without what the masters know.",
     action: "Start one without --backup-interval-seconds 0.",
@@ -367,7 +369,7 @@ function* ofDifferences({ machines }: OverviewInput): Found {
     yield {
       kind: "versions_mixed",
       severity: "warning",
-      subject: "",
+
       title: "The machines run different versions",
       cause: [...versions]
         .map(([version, list]) => `${listFewWords(list.map(({ name }) => name))}: ${version}.`)

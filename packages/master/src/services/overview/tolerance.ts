@@ -7,12 +7,14 @@ import { isReachableUrl } from "../../domain/cluster/machines/state.ts";
 import type { OverviewInput } from "./machines.ts";
 import { isBehind } from "./problems.ts";
 
-/** Why files could not be read or written without a machine; only for those where that is so. */
+/** Returns the machines that are single points of failure, each with the reason why files depend on it. */
 export function findMustStay(view: OverviewInput): ReadonlyMap<Machine, string> {
   return findIndispensable(view, (machine) => machine);
 }
 
-/** The same for groups of machines that would fail together. Cost: proportional to the nodes and copy sets. */
+/**
+ * Like `findMustStay`, for groups of machines that fail together. The cost is proportional to the nodes and copy sets.
+ */
 function findIndispensable<Group>(
   { status, machines, voterIds, sets }: OverviewInput,
   groupOf: (machine: Machine) => Group,
@@ -36,25 +38,28 @@ function findIndispensable<Group>(
     if (holder !== undefined) lastHolders.add(holder);
   }
   const gateways = new Set(servingGateways(machines).map(groupOf));
-  const reasonOf = (group: Group, members: readonly Machine[]): string => {
+  const reasonOf = (group: Group, members: readonly Machine[]): string | undefined => {
     if (lastHolders.has(group)) return "it holds the only replicas of some files";
     const masterIds = members.flatMap((machine) => machine.masterIds);
     const votesLeft = voters.filter(({ masterId }) => !masterIds.includes(masterId)).length;
     if (votesLeft < voters.length && 2 * votesLeft <= voterIds.length) return "the masters would have no majority";
     if (gateways.size === 1 && gateways.has(group)) return "it holds the only gateway";
     const lostCount = members.flatMap(({ nodeIds }) => nodeIds).filter((nodeId) => writableIds.has(nodeId)).length;
-    return writableIds.size - lostCount < Math.min(writableIds.size, status.writeCopiesMin)
-      ? "too few nodes would be left for uploads"
-      : "";
+    const blocksUploads = writableIds.size - lostCount < Math.min(writableIds.size, status.writeCopiesMin);
+    return blocksUploads ? "too few nodes would be left for uploads" : undefined;
   };
-  return new Map(
-    [...Map.groupBy(machines, groupOf)]
-      .map(([group, members]) => [group, reasonOf(group, members)] as const)
-      .filter(([, reason]) => reason !== ""),
-  );
+  const reasons = new Map<Group, string>();
+  for (const [group, members] of Map.groupBy(machines, groupOf)) {
+    const reason = reasonOf(group, members);
+    if (reason !== undefined) reasons.set(group, reason);
+  }
+  return reasons;
 }
 
-/** Undefined if these nodes have no holder, or several. It runs for every copy set, so it allocates nothing. */
+/**
+ * Returns the one group that has all readable replicas, if there is one. It runs for every copy set and allocates
+ * nothing.
+ */
 function onlyHolder<Group>(
   nodeIds: readonly number[],
   holderOf: ReadonlyMap<number, Group | undefined>,
@@ -68,7 +73,9 @@ function onlyHolder<Group>(
   return only;
 }
 
-/** A gateway on loopback is no substitute for one on another host. */
+/**
+ * Returns the running gateways that can stand in for each other. One on loopback cannot replace one on another host.
+ */
 function servingGateways(machines: readonly Machine[]): readonly Machine[] {
   const running = machines.filter(
     ({ liveness, gatewayUrl, condition }) =>
@@ -109,11 +116,12 @@ function namesOf(machines: readonly Machine[]): string {
   return listFewWords(machines.map(({ name }) => name));
 }
 
-/** What is wrong now comes before precautions. */
+/** Returns the most useful next step. Current failures come before precautions. */
 function nextStepOf(
   { machines, status }: OverviewInput,
   present: readonly Machine[],
 ): Partial<Pick<Tolerance, "nextStep" | "action" | "machineId" | "nodeId" | "isUrgent">> {
+  // Machines without a supervisor have the id 0.
   const supervised = present.filter(({ machineId }) => machineId !== 0);
   const forGateway =
     supervised.filter(({ hasGateway }) => hasGateway).length < machinesWanted.gateway
@@ -125,23 +133,15 @@ function nextStepOf(
     const nextStep = `Start ${namesOf(away)} again. What is lost permanently, remove and replace.`;
     if (forGateway === undefined)
       return { nextStep, isUrgent: true, ...(machineId === 0 ? {} : { action: "showMachine", machineId }) };
-    const meanwhile = `Until then, make ${forGateway.name} a gateway.`;
-    return {
-      nextStep: `${nextStep} ${meanwhile}`,
-      isUrgent: true,
-      action: "addGateway",
-      machineId: forGateway.machineId,
-    };
+    const withGateway = `${nextStep} Until then, make ${forGateway.name} a gateway.`;
+    return { nextStep: withGateway, isUrgent: true, action: "addGateway", machineId: forGateway.machineId };
   }
   const active = status.nodes.filter(({ intent }) => intent === Intent.ACTIVE);
   const dead = active.find(({ liveness, drillIds }) => liveness === Liveness.DEAD && drillIds.length === 0);
-  if (dead !== undefined)
-    return {
-      nextStep: `Start ${dead.name} again, or replace it.`,
-      isUrgent: true,
-      action: "showNode",
-      nodeId: dead.nodeId,
-    };
+  if (dead !== undefined) {
+    const nextStep = `Start ${dead.name} again, or replace it.`;
+    return { nextStep, isUrgent: true, action: "showNode", nodeId: dead.nodeId };
+  }
   if (status.nodes.some(({ drillIds }) => drillIds.length > 0))
     return { nextStep: "Wait for the drill to end, or stop it." };
   const lacking =

@@ -18,7 +18,7 @@ export interface BucketComparison {
   readonly expectedDigest: number;
 }
 
-/** A bucket that differs so many times is listed, even if it is still changing. */
+/** A bucket that has differed this many times in a row is listed, even if it is still changing. */
 const unsettledCountMax = 6;
 
 /**
@@ -88,10 +88,7 @@ export function reconcileBucket(
   return { unexpected, missingChunkIds };
 }
 
-/**
- * Buckets this close to each other are read with one range, because each contains few chunks and a range read costs
- * more.
- */
+/** Buckets this close to each other are read with one range, because a range costs more than the few chunks between. */
 const bucketGapMax = 16;
 
 /** Ranges that contain all of these buckets, in ascending order. */
