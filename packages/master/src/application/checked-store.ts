@@ -8,7 +8,7 @@ type Row = readonly [key: Uint8Array, value: Uint8Array];
 
 export interface CheckedStoreOptions {
   readonly random: Random;
-  /** It is false for a new store, which has no digest yet. Any rows that it has are then trusted. */
+  /** Whether a missing digest is damage. A new store has none yet, and its rows are trusted. */
   readonly isDigestRequired: boolean;
   /** Called for damage that is found after opening. */
   readonly onDamage: (reason: string) => void;

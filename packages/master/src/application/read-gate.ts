@@ -10,9 +10,9 @@ export interface ReadRequest {
 }
 
 /**
- * Decides when applied state may be read. Under the leader's lease that is at once. Otherwise linearizable reads share a
- * ReadIndex round. Reads that arrive during a round wait for the next one, because the current round may have read its
- * index before they began.
+ * Decides when the applied state may be read. Under the leader's lease, reads pass immediately. Otherwise linearizable
+ * reads share a ReadIndex round. Reads that arrive during a round wait for the next one, because the current round may
+ * have read its index before they began.
  */
 export class ReadGate {
   private readonly raft: RaftNode;

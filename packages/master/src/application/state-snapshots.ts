@@ -13,7 +13,7 @@ export interface StateSnapshotsOptions {
   readonly store: KeyValueStore;
   /** Begins a new state beside the current one. */
   readonly replace: () => Promise<Replacement>;
-  /** It is called at the moment when the new state becomes visible to readers. */
+  /** Called at the moment when the new state becomes visible to readers. */
   readonly onSwap: (index: LogIndex) => void;
 }
 

@@ -6,14 +6,11 @@ import type { RequestFingerprint } from "./request-fingerprint.ts";
 
 /** A request to change something, from a caller's command or a controller. */
 export interface Submission {
-  /**
-   * It has 1 to 64 characters of [0-9A-Za-z_-], and is the same for every retry. Controllers do not retry and have
-   * none.
-   */
+  /** 1 to 64 characters of [0-9A-Za-z_-] that every retry repeats. Controllers do not retry, and have no request id. */
   readonly requestId?: string | undefined;
   /** Stored with the outcome. The same request id with another fingerprint is refused. */
   readonly fingerprint?: RequestFingerprint;
-  /** It is accepted while the master refuses all other changes; see `RollbackGuard`. */
+  /** The submission is accepted while the master refuses all other changes; see `RollbackGuard`. */
   readonly bypassesHold?: true;
   /** See `EventBatch.actor`. */
   readonly actor: string;

@@ -3,7 +3,7 @@ import type { RaftNode } from "@holdfast/raft";
 
 /** Whether this master is the leader. */
 export interface Leadership {
-  /** It leads, and has applied the first entry of its term. */
+  /** Whether this master leads and has applied the first entry of its term. */
   isReady(): boolean;
   term(): number;
   /** The host:port of the current leader. As in messages, it is empty if the leader is unknown or is this master. */

@@ -26,7 +26,7 @@ export interface ListedBatch {
 
 /** An event in words, without secrets. */
 export interface ListedEvent {
-  /** Such as "NodeDown" or "FileCreated". */
+  /** The type of the event, such as "NodeDown" or "FileCreated". */
   readonly type: string;
   readonly summary: string;
 }

@@ -9,7 +9,7 @@ const kept = { bytesMax: 4 * 1024 * 1024, countMax: 256 };
 /** The encrypted recovery records that lead from one position to the state of a snapshot. */
 export interface Listing {
   readonly to: RecoveryPosition & { readonly needsFullListing: boolean };
-  /** They can be read only once. */
+  /** The records can be read only once. */
   readonly records: AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 }
 

@@ -22,7 +22,7 @@ export function encryptRecoveryRecords(labels: Label[], joinSecret: string, rand
   return record;
 }
 
-/** Reads a file of recovery records. Yields undefined for a record that is damaged or cut short, and goes on after it. */
+/** Reads a file of recovery records. Yields undefined for a record that is damaged or cut short, and continues after it. */
 export async function* decryptRecoveryRecords(
   file: AsyncIterable<Uint8Array>,
   joinSecret: string,

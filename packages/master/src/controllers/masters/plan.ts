@@ -5,7 +5,7 @@ import type { MachineRow } from "../../domain/cluster/machines/state.ts";
 export interface Member {
   readonly id: number;
   readonly isVoter: boolean;
-  /** It answers the leader, and its log contains what was committed a moment ago. */
+  /** The member answers the leader, and its log contains what was committed a moment ago. */
   readonly isReady: boolean;
 }
 

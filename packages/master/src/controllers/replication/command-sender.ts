@@ -28,7 +28,7 @@ export interface CommandRound {
   readonly nodes: readonly ReplicaNode[];
   readonly term: number;
   readonly memory: CopyMemory;
-  /** It is checked between batches. */
+  /** Sending stops between two batches if this returns false. */
   readonly isLeading: () => boolean;
   /** Returns the rate in bytes per second at which the target may fetch. */
   readonly rateOf: (targetId: number, sourceIds: readonly number[], purpose: CopyPurpose) => number;

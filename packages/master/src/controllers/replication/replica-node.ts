@@ -8,9 +8,9 @@ export interface ReplicaNode extends PlacementNode {
   readonly counts: boolean;
   /** Its replicas count towards the wanted number, because it is not being drained either. */
   readonly stays: boolean;
-  /** It is draining or drained. */
+  /** The node is draining or drained. */
   readonly isLeaving: boolean;
-  /** It is offline for maintenance, so its replicas are not replaced while enough others are left. */
+  /** The node is offline for maintenance, so its replicas are not replaced while enough others are left. */
   readonly isExcused: boolean;
   /** An administrator has declared it failed, so its replicas are replaced without delay. */
   readonly isFailed: boolean;

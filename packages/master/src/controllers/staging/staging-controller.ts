@@ -150,7 +150,7 @@ export class StagingController implements Controller {
       });
     } catch (error) {
       const release = { kind: "releaseChunks", chunkIds: grant.chunks.map(({ chunkId }) => chunkId) } as const;
-      // If the release fails too, the grant expires by itself, and the first error is the one to report.
+      // If the release fails too, the grant expires automatically, and the first error is the one to report.
       await submitter
         .submit({ actor, decide: (tables, context) => decideReleaseChunks(tables, release, context) })
         .catch(ignoreHoldfastError);

@@ -53,7 +53,7 @@ export interface SessionOptions {
 interface SessionStart {
   /** The node's identity according to its certificate. It is undefined without TLS. */
   readonly caller: PeerIdentity | undefined;
-  /** It is called once, when the node has been accepted. */
+  /** Called once, when the node has been accepted. */
   readonly onJoined: (session: HeartbeatSession, nodeId: number) => void;
 }
 

@@ -64,7 +64,7 @@ export class ReplicaReportBuffer {
     }
   }
 
-  /** Calls back when everything added before is committed; at once when nothing is waiting. Never after `stop`. */
+  /** Calls back when all earlier reports are committed, immediately if there are none, and never after `stop`. */
   whenCommitted(callback: () => void): void {
     if (this.#waiting.size === 0 && !this.#isCommitting) callback();
     else this.#afterFlush.push(callback);

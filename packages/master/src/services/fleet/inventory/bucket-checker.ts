@@ -18,7 +18,7 @@ export interface BucketCheckerOptions {
   readonly listingLock: Semaphore;
   /** Asks the node to list these buckets. */
   readonly requestListing: (buckets: readonly number[]) => void;
-  /** It is called after each comparison, once every bucket has matched at least once. */
+  /** Called after each comparison, once every bucket has matched at least once. */
   readonly onMatched: () => void;
   /** Receives the differences that a listing showed. Must call back when they are committed. */
   readonly note: (
