@@ -57,6 +57,11 @@ export function explainFailure(thrown: unknown): Failure {
   return { kind: thrown.kind, title, advice: newSentences.join(" "), requestId: thrown.requestId ?? "" };
 }
 
+/** Joins the title and the advice of a failure into one text. */
+export function failureText({ title, advice }: Failure): string {
+  return `${title.replace(/\.$/, "")}. ${advice}`.trim();
+}
+
 /** Whether a retry may succeed without the user. */
 export function isRetryable(thrown: unknown): boolean {
   return isHoldfastError(

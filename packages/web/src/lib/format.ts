@@ -35,7 +35,7 @@ export function formatDuration(durationMs: number): string {
  * Returns a date formatter that is created on first use. Creating one takes milliseconds, and the first one loads the
  * browser's calendar data.
  */
-export function dateFormatOf(options: Intl.DateTimeFormatOptions): (atMs: number) => string {
+function dateFormatOf(options: Intl.DateTimeFormatOptions): (atMs: number) => string {
   let format: Intl.DateTimeFormat | undefined;
   return (atMs) => (format ??= new Intl.DateTimeFormat("en-GB", options)).format(atMs);
 }
@@ -49,7 +49,8 @@ export const formatDay = dateFormatOf({ day: "numeric", month: "short" });
 /** Formats a moment to the second: "14 Aug 2026, 05:52:07". */
 export const formatExactDate = dateFormatOf({ dateStyle: "medium", timeStyle: "medium" });
 
-const yearFormat = dateFormatOf({ day: "numeric", month: "short", year: "numeric" });
+/** Formats a day with its year: "12 Mar 2024". */
+export const formatDayAndYear = dateFormatOf({ day: "numeric", month: "short", year: "numeric" });
 const fullFormat = dateFormatOf({ dateStyle: "full", timeStyle: "medium" });
 
 /** Formats a time for a list: "just now", "4 min ago", "09:12", "yesterday", "12 Mar". An unset time (0) is a dash. */
@@ -62,7 +63,7 @@ export function formatWhen(atMs: number, nowMs: number): string {
   if (dayDistance === 0) return formatTimeOfDay(atMs);
   if (dayDistance === 1) return "yesterday";
   const isSameYear = new Date(atMs).getFullYear() === new Date(nowMs).getFullYear();
-  return (isSameYear ? formatDay : yearFormat)(atMs);
+  return (isSameYear ? formatDay : formatDayAndYear)(atMs);
 }
 
 /** The full date and time, for tooltips and the details panel. */

@@ -4,7 +4,7 @@
  */
 import * as library from "@tanstack/react-query";
 import { useEffect, useRef } from "react";
-import { explainFailure, type Failure } from "./failure.ts";
+import { explainFailure, failureText, type Failure } from "./failure.ts";
 
 // By default, components are notified by a timer, so a button would stay enabled for a moment after it was clicked.
 library.notifyManager.setScheduler(queueMicrotask);
@@ -58,6 +58,5 @@ export function failureOf(error: Error | null): Failure | undefined {
 
 /** Like `failureOf`, but joins the title and the advice. The text is empty if there is no error. */
 export function problemOf(error: Error | null): string {
-  const failure = failureOf(error);
-  return failure === undefined ? "" : `${failure.title.replace(/\.$/, "")}. ${failure.advice}`.trim();
+  return error === null ? "" : failureText(explainFailure(error));
 }

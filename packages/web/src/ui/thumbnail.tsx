@@ -40,14 +40,13 @@ export function useThumbnailState(url: string | undefined): ThumbnailState {
   return known.url === url ? known.state : thumbnailState(url);
 }
 
-/** Shows an entry's thumbnail, or an icon for its type. `className` determines the size. */
-export function SmallThumbnail({
-  entry,
-  className = "",
-}: {
+interface SmallThumbnailProps {
   readonly entry: Pictured;
   readonly className?: string | undefined;
-}): ReactNode {
+}
+
+/** Shows an entry's thumbnail, or an icon for its type. `className` determines the size. */
+export function SmallThumbnail({ entry, className = "" }: SmallThumbnailProps): ReactNode {
   const url = useThumbnail(entry);
   if (url === undefined) return <TypeTile entry={entry} className={className} />;
   return (

@@ -7,7 +7,7 @@ import { setDrawerOpen, useChrome } from "./chrome-store.ts";
 import { openDialog, openMenu, type MenuItem, type OpenMenu } from "./overlay-store.ts";
 import styles from "./top-bar.module.css";
 import { setTheme, useTheme } from "./theme.ts";
-import { useMedia } from "./use-media.ts";
+import { useIsNarrow, useMedia } from "./use-media.ts";
 
 /** A shorter interruption of the connection is not shown. */
 const lostAfterMs = 1500;
@@ -92,7 +92,7 @@ export function ThemeButton({ className = "" }: { readonly className?: string })
 }
 
 function AccountButton({ onAccountMenu }: Pick<TopBarProps, "onAccountMenu">): ReactNode {
-  const isNarrow = useMedia("(max-width: 639px)");
+  const isNarrow = useIsNarrow();
   const email = useChrome((chrome) => chrome.email);
   const name = useChrome((chrome) => chrome.name);
   const label = `Account ${name === "" ? email : `${name}, ${email}`}`;

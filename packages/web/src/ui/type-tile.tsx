@@ -29,14 +29,13 @@ const icons: Readonly<Record<Exclude<FileKind, "folder" | "pdf">, LucideIcon>> =
   other: File,
 };
 
-/** A coloured icon for an entry's type. It is hidden from screen readers. `className` determines the size. */
-export function TypeTile({
-  entry,
-  className = "",
-}: {
+interface TypeTileProps {
   readonly entry: { readonly kind: "folder" | "file"; readonly name: string };
   readonly className?: string | undefined;
-}): ReactNode {
+}
+
+/** A coloured icon for an entry's type. It is hidden from screen readers. `className` determines the size. */
+export function TypeTile({ entry, className = "" }: TypeTileProps): ReactNode {
   const kind = kindOf(entry);
   if (kind === "folder") return <FolderMark className={`${styles["folder"]} ${className}`} />;
   const Icon = kind === "pdf" ? undefined : icons[kind];

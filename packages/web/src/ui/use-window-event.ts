@@ -16,6 +16,11 @@ export function useWindowEvent<Type extends keyof WindowEventMap>(
   }, [type, isCapturing]);
 }
 
+/** Listens for keys before the focused element gets them. Dialogs stop arrow keys, so these never bubble to the window. */
+export function useCapturedKeys(listener: (event: KeyboardEvent) => void): void {
+  useWindowEvent("keydown", listener, true);
+}
+
 /** Whether an event happened in an element that matches the selector. */
 export function isWithin({ target }: { readonly target: EventTarget | null }, selector: string): boolean {
   return target instanceof Element && target.closest(selector) !== null;

@@ -1,4 +1,4 @@
-import { formatBytes } from "@holdfast/base";
+import { formatBytes, sumOf } from "@holdfast/base";
 import { ArrowDownUp, ClipboardPaste, Ellipsis, X } from "lucide-react";
 import type { MouseEvent, ReactNode } from "react";
 import { formatCount, formatItems } from "../../lib/format.ts";
@@ -97,12 +97,12 @@ function SelectionBar({ list, count }: { readonly list: List; readonly count: nu
   const { source } = list;
   const selection = useSelection((state) => state.selection);
   const ids = selection.mode === "some" ? [...selection.ids] : [];
-  // Which actions apply depends on the stars.
+  // Render again when stars change, because they determine which actions apply.
   useDrive((state) => state.starredIds);
   const sizeBytes = useDrive(({ entries }) =>
-    ids.reduce((sum, id) => sum + (source.infoOf?.(id)?.sizeBytes ?? entries.get(id)?.sizeBytes ?? 0), 0),
+    sumOf(ids, (id) => source.infoOf?.(id)?.sizeBytes ?? entries.get(id)?.sizeBytes ?? 0),
   );
-  // The entries of a listing can have different owners and roles.
+  // Entries of a listing can have different owners and roles, so "select all" must check each loaded row.
   const judgedIds =
     selection.mode === "all" && source.folderId === undefined
       ? idsInRange(source.rows, 0, (source.rows.count ?? 0) - 1).filter((id) => isSelected(selection, id))

@@ -30,6 +30,7 @@ import { downloadEntries } from "./download.ts";
 import { folderName } from "./drag.ts";
 import { areStarred, entriesOf, useDrive } from "./drive-store.ts";
 import { entryAddress } from "./entry-link.tsx";
+import { type DriveEntry } from "./model/entry.ts";
 import { clear } from "./model/selection.ts";
 import { may } from "./permissions.ts";
 import type { EntryAction } from "./row-source.ts";
@@ -37,6 +38,9 @@ import { changeSelection, showVersions, toggleDetails, useSelection } from "./se
 import { comeFrom } from "./grid/use-list-place.ts";
 
 const parentOf = (id: number): number => useDrive.getState().entries.get(id)?.parentId ?? 0;
+
+const isOneEntry = (single: DriveEntry | undefined): boolean => single !== undefined;
+const isOneFile = (single: DriveEntry | undefined): boolean => single?.kind === "file";
 
 const open = {
   label: "Open",
@@ -72,9 +76,9 @@ function details(label: string, isOpen: boolean): EntryAction {
   };
 }
 
-/** "Open", for a file and for a folder. */
+/** The "Open" actions for a file and for a folder. */
 export const openActions: readonly EntryAction[] = [
-  { ...open, icon: Eye, appliesTo: (single) => single?.kind === "file" },
+  { ...open, icon: Eye, appliesTo: isOneFile },
   { ...open, icon: FolderOpen, appliesTo: (single) => single?.kind === "folder" },
 ];
 
@@ -86,7 +90,7 @@ export const entryActions: readonly EntryAction[] = [
     icon: ExternalLink,
     isForVisitors: true,
     isListOnly: true,
-    appliesTo: (single) => single !== undefined,
+    appliesTo: isOneEntry,
     run: (ids) => entriesOf(ids).map((entry) => window.open(entryAddress(entry))),
   },
   {
@@ -100,14 +104,7 @@ export const entryActions: readonly EntryAction[] = [
     },
   },
   { label: "Download", icon: Download, barWord: "Download", isForVisitors: true, run: downloadEntries },
-  {
-    ...share,
-    label: "Share…",
-    icon: UserPlus,
-    barWord: "Share",
-    needs: "share",
-    appliesTo: (single) => single !== undefined,
-  },
+  { ...share, label: "Share…", icon: UserPlus, barWord: "Share", needs: "share", appliesTo: isOneEntry },
   {
     ...share,
     label: "Who has access",
@@ -120,7 +117,7 @@ export const entryActions: readonly EntryAction[] = [
     icon: PencilLine,
     shortcut: "F2",
     barWord: "Rename",
-    appliesTo: (single) => single !== undefined,
+    appliesTo: isOneEntry,
     run: ([id], list) => list.rename(id),
   },
   {
@@ -177,17 +174,12 @@ export const entryActions: readonly EntryAction[] = [
   },
   details("Show details", false),
   details("Hide details", true),
-  {
-    label: "Versions",
-    icon: History,
-    appliesTo: (single) => single?.kind === "file",
-    run: showVersions,
-  },
+  { label: "Versions", icon: History, appliesTo: isOneFile, run: showVersions },
   {
     label: "Upload a new version…",
     icon: FileUp,
     needs: "edit",
-    appliesTo: (single) => single?.kind === "file",
+    appliesTo: isOneFile,
     run: (ids) => entriesOf(ids).map((file) => chooseVersion(file, folderName(file.parentId))),
   },
   {

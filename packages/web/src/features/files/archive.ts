@@ -1,4 +1,4 @@
-import { listWords } from "@holdfast/base";
+import { counted, listWords } from "@holdfast/base";
 import { gatewayUrl } from "../../lib/base-path.ts";
 import { postJson } from "../../lib/post-json.ts";
 import { showToast } from "../../ui/toast-store.ts";
@@ -13,7 +13,10 @@ interface Archive {
 
 const namedFilesMax = 5;
 
-/** Several entries are named after their folder, as in "Trips (3 items)". Empty for one: it gives its own name. */
+/**
+ * Names a zip of several entries after their folder, as in "Trips (3 items)". For a single entry other than the root,
+ * the name is empty, and the server uses that entry's name.
+ */
 function archiveName(ids: readonly number[]): string {
   const [parentId = 0, ...others] = new Set(entriesOf(ids).map((entry) => entry.parentId));
   if (ids.length === 1) return parentId === 0 ? folderName(ids[0] ?? 0) : "";
@@ -21,7 +24,10 @@ function archiveName(ids: readonly number[]): string {
   return `${place} (${ids.length} items)`;
 }
 
-/** Creates a zip on the server, tells which files it lacks, and returns its URL. Errors: notFound, unavailable. */
+/**
+ * Prepares a zip on the server, warns about the files that it omits, and returns its URL. Errors: notFound,
+ * unavailable.
+ */
 export async function prepareArchive(ids: readonly number[]): Promise<string> {
   const request = { entryIds: ids.map(String), name: archiveName(ids), skipUnreadable: true };
   const { address, leftOut } = (await postJson("api/v1/archives", request)) as Archive;
@@ -31,7 +37,7 @@ export async function prepareArchive(ids: readonly number[]): Promise<string> {
 
 function warnAboutSkippedFiles(paths: readonly string[]): void {
   const more = paths.length > namedFilesMax ? [`${paths.length - namedFilesMax} more`] : [];
-  showToast(`The zip lacks ${paths.length === 1 ? "1 file" : `${paths.length} files`} that can’t be read`, {
+  showToast(`The zip lacks ${counted(paths.length, "file")} that can’t be read`, {
     detail: listWords([...paths.slice(0, namedFilesMax), ...more]),
     isError: true,
   });

@@ -4,11 +4,14 @@ import { ArrowLeft, ChevronDown, ChevronRight, Ellipsis, Folder } from "lucide-r
 import { useMemo, type MouseEvent, type ReactNode } from "react";
 import { useShallow } from "zustand/react/shallow";
 import { openMenu } from "../../ui/overlay-store.ts";
-import { useMedia } from "../../ui/use-media.ts";
+import { useIsNarrow } from "../../ui/use-media.ts";
 import styles from "./breadcrumbs.module.css";
 import { useDropTarget } from "./drag.ts";
 import { useDrive } from "./drive-store.ts";
 import { openFolderMenu } from "./folder-menu.ts";
+
+/** A longer path shows only its first part and its last two. */
+const shownMax = 4;
 
 interface Crumb {
   readonly id: number;
@@ -20,7 +23,8 @@ interface Crumb {
  * shows only an arrow to the folder above.
  */
 export function Breadcrumbs({ folderId, rootId }: { readonly folderId: number; readonly rootId: number }): ReactNode {
-  const isNarrow = useMedia("(max-width: 639px)");
+  const isNarrow = useIsNarrow();
+  // Each crumb is selected as an "id/name" string, so that the shallow comparison prevents needless renders.
   const names = useDrive(
     useShallow((state) => {
       const ids = [...(state.ancestors.get(folderId) ?? []), folderId];
@@ -28,8 +32,7 @@ export function Breadcrumbs({ folderId, rootId }: { readonly folderId: number; r
     }),
   );
   const crumbs = useMemo(() => names.map((text): Crumb => toCrumb(text, rootId)), [names, rootId]);
-  const shownMax = isNarrow ? 1 : 4;
-  const hidden = crumbs.length > shownMax ? crumbs.slice(isNarrow ? 0 : 1, isNarrow ? -1 : 2 - shownMax) : [];
+  const hidden = isNarrow ? crumbs.slice(0, -1) : crumbs.length > shownMax ? crumbs.slice(1, -2) : [];
   const shown = crumbs.filter((crumb) => !hidden.includes(crumb));
   const above = crumbs.at(-2);
   return (

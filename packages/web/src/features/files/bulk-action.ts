@@ -1,4 +1,4 @@
-import { explainFailure } from "../../lib/failure.ts";
+import { explainFailure, failureText } from "../../lib/failure.ts";
 import { formatCount, formatItems } from "../../lib/format.ts";
 import { every } from "../../lib/time.ts";
 import { openDialog, type Refusal } from "../../ui/overlay-store.ts";
@@ -8,11 +8,11 @@ import { summarizeRefusals } from "./model/refusals.ts";
 
 /** An action for several entries. */
 export interface BulkAction {
-  /** Message after success, such as "Moved 3 items to Photos"; undefined = only failures are shown. */
+  /** Returns the success message, such as "Moved 3 items to Photos". Without it, only failures are shown. */
   readonly done?: (what: string) => string;
-  /** Message while it takes long, such as "Moving 3 items to Photos". */
+  /** Returns the progress message for a slow action, such as "Moving 3 items to Photos". */
   readonly doing?: (what: string) => string;
-  /** For example "could not be moved". */
+  /** Completes the message about failed entries, such as "could not be moved". */
   readonly refused: string;
   /** Executes the action for one entry. Throws if it is refused. */
   readonly act: (entry: DriveEntry) => Promise<unknown>;
@@ -36,8 +36,7 @@ export async function runBulkAction(entries: readonly DriveEntry[], action: Bulk
       await action.act(entry);
       done.push(entry);
     } catch (thrown) {
-      const { title, advice } = explainFailure(thrown);
-      refusals.push({ name: entry.name, reason: `${title.replace(/\.$/, "")}. ${advice}`.trim() });
+      refusals.push({ name: entry.name, reason: failureText(explainFailure(thrown)) });
     }
   });
   // Waits until the action has ended, because the user can press Ctrl+Z earlier.
@@ -45,28 +44,24 @@ export async function runBulkAction(entries: readonly DriveEntry[], action: Bulk
     await work;
     await action.undo?.(done);
   };
-  const toastId =
-    action.done === undefined
-      ? undefined
-      : showToast(action.done(told(entries)), action.undo === undefined ? {} : { undo });
+  const what = describeEntries(entries);
+  // The success message appears immediately, and is corrected or withdrawn when the outcome is known.
+  const toastId = action.done && showToast(action.done(what), action.undo === undefined ? {} : { undo });
   const stopProgress = every(progressEveryMs, () => {
     if (toastId === undefined || action.doing === undefined || entries.length === 1) return;
-    rewordToast(toastId, `${action.doing(told(entries))}: ${formatCount(done.length + refusals.length)} done`);
+    rewordToast(toastId, `${action.doing(what)}: ${formatCount(done.length + refusals.length)} done`);
   });
   await work;
   stopProgress();
-  if (toastId !== undefined && done.length === 0) withdrawToast(toastId);
-  else if (toastId !== undefined && action.done !== undefined)
-    rewordToast(
-      toastId,
-      action.done(
-        refusals.length === 0 ? told(entries) : `${formatCount(done.length)} of ${formatItems(entries.length, "item")}`,
-      ),
-    );
-  tellRefusals(refusals, action.refused);
+  if (toastId !== undefined && action.done !== undefined) {
+    const part = `${formatCount(done.length)} of ${formatItems(entries.length, "item")}`;
+    if (done.length === 0) withdrawToast(toastId);
+    else rewordToast(toastId, action.done(refusals.length === 0 ? what : part));
+  }
+  showRefusals(refusals, action.refused);
 }
 
-function tellRefusals(refusals: readonly Refusal[], refused: string): void {
+function showRefusals(refusals: readonly Refusal[], refused: string): void {
   if (refusals.length === 0) return;
   const { title, detail, isShortened } = summarizeRefusals(refusals, refused);
   const showAll = { label: "Show all", onSelect: () => openDialog({ kind: "refusals", title, refusals }) };
@@ -74,15 +69,16 @@ function tellRefusals(refusals: readonly Refusal[], refused: string): void {
 }
 
 /** The name of a single entry, or the number of several. */
-export function told(entries: readonly DriveEntry[]): string {
+export function describeEntries(entries: readonly DriveEntry[]): string {
   return entries.length === 1 ? (entries[0]?.name ?? "") : formatItems(entries.length, "item");
 }
 
 /** Runs the action for all items, a few at a time. */
 async function eachOf<T>(items: readonly T[], action: (item: T) => Promise<void>): Promise<void> {
-  let next = 0;
-  const lane = async (): Promise<void> => {
-    for (let item = items[next++]; item !== undefined; item = items[next++]) await action(item);
+  // The workers share one iterator, so each item is taken once.
+  const remaining = items.values();
+  const worker = async (): Promise<void> => {
+    for (const item of remaining) await action(item);
   };
-  await Promise.all(Array.from({ length: Math.min(requestsMax, items.length) }, lane));
+  await Promise.all(Array.from({ length: Math.min(requestsMax, items.length) }, worker));
 }

@@ -14,16 +14,13 @@ export const useClipboard = create<Clipboard>(() => ({ ids: new Set(), mode: "co
 
 let hintToastId = 0;
 
+/** Remembers entries for pasting, and shows a hint about the next step. */
 export function putOnClipboard(ids: readonly number[], mode: Clipboard["mode"]): void {
   if (ids.length === 0) return;
   useClipboard.setState({ ids: new Set(ids), mode });
-  // The names replace what the system's clipboard has. A picture in it would otherwise be pasted instead of the entries.
-  void copyText(
-    entriesOf(ids)
-      .map(({ name }) => name)
-      .join("\n"),
-    document.querySelector("main") ?? document.body,
-  );
+  const names = entriesOf(ids).map(({ name }) => name);
+  // Overwrite the system clipboard, because an image in it would otherwise be pasted instead of the entries.
+  void copyText(names.join("\n"), document.querySelector("main") ?? document.body);
   closeToast(hintToastId);
   hintToastId = showToast(`Ready to ${mode === "cut" ? "move" : "copy"} ${formatItems(ids.length, "item")}`, {
     detail: "Open a folder and paste.",
@@ -34,7 +31,7 @@ export function clearClipboard(): void {
   useClipboard.setState({ ids: new Set() });
 }
 
-/** What was copied can be pasted again; what was cut is moved once. */
+/** Pastes the clipboard into a folder. Copied entries can be pasted again, but cut entries are moved only once. */
 export async function paste(folderId: number): Promise<void> {
   const { ids, mode } = useClipboard.getState();
   closeToast(hintToastId);

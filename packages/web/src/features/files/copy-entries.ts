@@ -9,9 +9,10 @@ import { folderName } from "./drag.ts";
 import { entriesOf } from "./drive-store.ts";
 import type { DriveEntry } from "./model/entry.ts";
 import { adopt, trashEntries } from "./operations.ts";
-import { runBulkAction, told } from "./bulk-action.ts";
+import { runBulkAction, describeEntries } from "./bulk-action.ts";
 
-const patienceMs = 300;
+/** A copy that finishes sooner shows no progress message. */
+const progressAfterMs = 300;
 const pollMs = 400;
 
 /** Copies entries into a folder. If a name exists there, the copy gets a number. Stop and undo trash the copies. */
@@ -21,9 +22,9 @@ export async function copyEntries(ids: readonly number[], targetId: number): Pro
   const copied: DriveEntry[] = [];
   const stop = new AbortController();
   let toastId = 0;
-  const cancelToast = after(patienceMs, () => {
+  const cancelToast = after(progressAfterMs, () => {
     const action = { label: "Stop", onSelect: () => stop.abort() };
-    toastId = showToast(`Copying ${told(sources)}`, { isBusy: true, action });
+    toastId = showToast(`Copying ${describeEntries(sources)}`, { isBusy: true, action });
   });
   await runBulkAction(sources, {
     refused: "could not be copied",
@@ -37,9 +38,9 @@ export async function copyEntries(ids: readonly number[], targetId: number): Pro
       });
       const copyId = adopt(entry, 0);
       copyIds.push(copyId);
-      const tell = (count: number) =>
+      const showProgress = (count: number) =>
         rewordToast(toastId, `Copying ${source.name}: ${formatItems(count, "file")} so far`);
-      if (isCopying) await awaitCopy(copyId, tell, stop.signal);
+      if (isCopying) await awaitCopy(copyId, showProgress, stop.signal);
       copied.push(source);
     },
   });
@@ -47,10 +48,13 @@ export async function copyEntries(ids: readonly number[], targetId: number): Pro
   closeToast(toastId);
   const undo = () => trashEntries(copyIds);
   if (stop.signal.aborted) await undo();
-  else if (copied.length > 0) showToast(`Copied ${told(copied)} to ${folderName(targetId)}`, { undo });
+  else if (copied.length > 0) showToast(`Copied ${describeEntries(copied)} to ${folderName(targetId)}`, { undo });
 }
 
-/** Waits until the server has filled a new folder, and tells how many files it has meanwhile. Errors: why it could not. */
+/**
+ * Waits until the server has finished copying into a new folder, or until the signal aborts, and reports the number of
+ * files meanwhile. Throws the error with which the copy failed.
+ */
 export async function awaitCopy(
   folderId: number,
   onProgress: (fileCount: number) => void,

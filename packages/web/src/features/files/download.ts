@@ -21,7 +21,10 @@ export async function downloadEntries(ids: readonly number[]): Promise<void> {
   }
 }
 
-/** A browser would show a failed download without the reason. The mark may be out of date and a link may have ended, so it asks first. */
+/**
+ * Downloads one file. A browser would not say why a download failed, so the server is asked first if the file is marked
+ * as unreadable or is reached through a link, which may have expired.
+ */
 async function downloadFile(file: DriveEntry): Promise<void> {
   const isDoubtful = file.unreadable !== undefined || isLinkPage;
   const fresh = isDoubtful ? await drive.getEntry({ entryId: BigInt(file.id) }) : undefined;
@@ -32,12 +35,12 @@ async function downloadFile(file: DriveEntry): Promise<void> {
   } else showToast(`“${file.name}” can’t be downloaded`, { detail: unreadableTexts[reason].advice, isError: true });
 }
 
-/** Puts a file into Recent. Nothing waits for it, and a failure is not worth a message. */
+/** Adds a file to the Recent list in the background. A failure is ignored, because it affects only that list. */
 export function recordOpening(id: number): void {
   if (!isLinkPage) drive.recordOpening({ entryId: BigInt(id) }).catch(ignoreHoldfastError);
 }
 
-/** The server's response contains the file name. */
+/** Lets the browser download a URL. The response provides the file name. */
 export function save(address: string): void {
   const anchor = document.createElement("a");
   anchor.href = address;

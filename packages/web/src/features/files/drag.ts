@@ -12,7 +12,7 @@ interface Drag {
   readonly ids: readonly number[];
   /** The folder that a drop would go to now. */
   readonly targetId: number | undefined;
-  /** The pointer is on something that stands for this folder, and not just somewhere in the window. */
+  /** Whether the pointer is over an element that represents that folder, rather than elsewhere in the window. */
   readonly isAimed: boolean;
 }
 
@@ -21,6 +21,7 @@ export const noDrag: Drag = { ids: [], targetId: undefined, isAimed: false };
 /** What is being dragged over the window. `WindowDrop` keeps it up to date, and takes the drop. */
 export const useDrag = create<Drag>(() => noDrag);
 
+/** Starts dragging entries, with their name or their number as the drag image. */
 export function startDrag(event: DragEvent, ids: readonly number[]): void {
   useDrag.setState({ ids });
   event.dataTransfer.setData(entriesType, ids.join(","));
@@ -35,7 +36,7 @@ export function startDrag(event: DragEvent, ids: readonly number[]): void {
   requestAnimationFrame(() => pill.remove());
 }
 
-/** The root folder has no name. */
+/** Returns the display name of a folder. The root and folders that are not loaded are called "My files". */
 export function folderName(folderId: number): string {
   const name = useDrive.getState().entries.get(folderId)?.name ?? "";
   return name || (folderId === sharedWithMeId ? sharedWithMeName : "My files");
@@ -43,11 +44,11 @@ export function folderName(folderId: number): string {
 
 interface DropTarget {
   readonly isOver: boolean;
-  /** For the element that stands for the folder. */
+  /** The attributes to put on the element that represents the folder. */
   readonly attributes: { readonly "data-drop-folder": number | undefined };
 }
 
-/** Makes an element the drop target for a folder; with `undefined` it is none. */
+/** Makes an element the drop target for a folder. If `folderId` is undefined, it accepts no drops. */
 export function useDropTarget(folderId: number | undefined): DropTarget {
   const isOver = useDrag(({ targetId, isAimed }) => isAimed && targetId === folderId);
   return { isOver, attributes: { "data-drop-folder": folderId } };

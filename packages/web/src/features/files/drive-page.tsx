@@ -13,18 +13,20 @@ const ShareButton = lazy(() =>
   import("../sharing/access-summary.tsx").then((module) => ({ default: module.ShareButton })),
 );
 
+const firstScreenRows = 60;
+
 interface DrivePageProps {
   readonly folderId: number;
   readonly rootId: number;
 }
 
-/** `/` and `/f/:folderId`. */
+/** The page of a folder, at `/` and `/f/:folderId`. */
 export function DrivePage({ folderId: wantedId, rootId }: DrivePageProps): ReactNode {
   const folderId = useShownFolder(wantedId);
   const name = useDrive(
     (state) => (state.entries.get(folderId)?.name ?? "") || (folderId === rootId ? "My files" : "Folder"),
   );
-  // The folders above one in the trash end at the one that was deleted.
+  // The ancestors of a folder in the trash begin with the folder that was deleted.
   const isInTrash = useDrive(({ ancestors, entries }) => {
     const above = ancestors.get(wantedId);
     return above !== undefined && (entries.get(above[0] ?? wantedId)?.trashedAtMs ?? 0) > 0;
@@ -57,13 +59,13 @@ export function FolderList({ folderId, rootId }: DrivePageProps): ReactNode {
   return <FileList source={{ ...useFolderSource(folderId), onUp }} />;
 }
 
-/** Keeps showing the previous folder until the new one is loaded. */
+/** Returns the folder to show: the previous one until the wanted one has loaded, but for at most `patienceMs`. */
 export function useShownFolder(wantedId: number): number {
   const [shownId, setShownId] = useState(wantedId);
   const isReady = useDrive(
     (state) => state.folders.get(wantedId)?.totalCount !== undefined || state.failures.has(wantedId),
   );
-  useEffect(() => ensureRows(wantedId, 0, 60), [wantedId]);
+  useEffect(() => ensureRows(wantedId, 0, firstScreenRows), [wantedId]);
   useEffect(() => {
     if (shownId === wantedId) return undefined;
     if (isReady) return setShownId(wantedId);

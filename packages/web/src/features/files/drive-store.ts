@@ -7,10 +7,10 @@ import type { Failure } from "../../lib/failure.ts";
 export type Connection = "connecting" | "live" | "lost";
 
 interface DriveState {
-  /** By id. The map is changed in place; components subscribe to `tick` instead. */
+  /** The entries by id. The map is changed in place, and `tick` increases with each change. */
   readonly entries: Map<number, DriveEntry>;
   readonly tick: number;
-  /** By folder id. */
+  /** The loaded rows of each folder, by folder id. */
   readonly folders: ReadonlyMap<number, FolderPages>;
   /** Ids from the root to the folder's parent, by folder id. */
   readonly ancestors: ReadonlyMap<number, readonly number[]>;
@@ -27,9 +27,12 @@ interface DriveState {
   readonly changeCount: number;
   /** Increases with changes that may concern who has access to something. */
   readonly sharingCount: number;
-  /** Likewise, for notifications. */
+  /** Increases with changes that may affect the notifications. */
   readonly notificationChangeCount: number;
 }
+
+/** The `atIndex` of a change that this page shows without knowing its log index. */
+export const unconfirmedIndex = 0;
 
 function initialState(): DriveState {
   return {
@@ -51,11 +54,12 @@ function initialState(): DriveState {
 /** All files and folders that the page has loaded. Components subscribe to a single entry or folder. */
 export const useDrive = create<DriveState>(initialState);
 
+/** Forgets everything that was loaded. Call it when the session ends. */
 export function resetDrive(): void {
   useDrive.setState(initialState());
 }
 
-/** The known ones of these entries. */
+/** Returns the loaded entries with these ids, and skips the others. */
 export function entriesOf(ids: readonly number[]): DriveEntry[] {
   const { entries } = useDrive.getState();
   return ids.flatMap((id) => entries.get(id) ?? []);
@@ -95,14 +99,16 @@ export function storeEntries(entries: readonly DriveEntry[]): void {
   useDrive.setState((state) => ({ tick: state.tick + 1 }));
 }
 
-/** Takes only the totals of these folders. Names and places must wait for the change feed, which also moves the rows. */
+/**
+ * Stores only the totals of these folders. Names and locations come from the change feed, which also moves the rows.
+ */
 export function storeTotals(folders: readonly DriveEntry[]): void {
   storeEntries(folders.flatMap((folder) => entriesOf([folder.id]).map((known) => withNewerTotals(known, folder))));
 }
 
 /**
- * Applies a changed entry to all folders that show it. `atIndex` 0: a change of this page that the server has not
- * confirmed yet. `sourceParentId`: its previous folder; 0 if it is new.
+ * Applies a changed entry to all folders that show it. `atIndex` is the log index of the change, or `unconfirmedIndex`.
+ * `sourceParentId` is the entry's previous folder, or 0 if it is new.
  */
 export function applyEntry(
   entry: DriveEntry,
@@ -159,12 +165,17 @@ export function applyGone(gone: { readonly id: number; readonly parentId: number
   });
 }
 
-/** Has listings and lists of people loaded again. */
+/** Makes all listings and access lists reload. */
 export function noteSharingChange(): void {
   useDrive.setState((state) => ({ changeCount: state.changeCount + 1, sharingCount: state.sharingCount + 1 }));
 }
 
-/** Highlights entries for a moment. */
+/** Makes all listings reload. */
+export function noteChange(): void {
+  useDrive.setState((state) => ({ changeCount: state.changeCount + 1 }));
+}
+
+/** Highlights entries until `unmarkFresh` is called. */
 export function markFresh(ids: readonly number[]): void {
   if (ids.length === 0) return;
   useDrive.setState((state) => ({ fresh: new Set([...state.fresh, ...ids]) }));
@@ -178,7 +189,7 @@ export function unmarkFresh(ids: readonly number[]): void {
   });
 }
 
-/** The change feed does not report the new child count of the parent folder. */
+/** Adjusts a folder's number of children, which the change feed does not report. */
 function countChild(entries: Map<number, DriveEntry>, parentId: number, difference: number): void {
   const parent = entries.get(parentId);
   if (parent !== undefined)

@@ -8,7 +8,7 @@ import { openDialog } from "../../ui/overlay-store.ts";
 import { useMedia } from "../../ui/use-media.ts";
 import { useMay } from "./permissions.ts";
 
-/** For a folder that has entries, but none that pass its filters. */
+/** Shown for a folder that has entries, none of which match the filters. */
 export function NothingMatches({ onClear }: { readonly onClear: () => void }): ReactNode {
   const hint = isLinkPage ? "" : " Search also looks into subfolders.";
   return (
@@ -18,17 +18,17 @@ export function NothingMatches({ onClear }: { readonly onClear: () => void }): R
   );
 }
 
-export function EmptyFolder({
-  folderId,
-  folderName,
-}: {
+interface EmptyFolderProps {
   readonly folderId: number;
   readonly folderName: string;
-}): ReactNode {
-  if (isLinkPage) return <EmptyNote title="This folder is empty" text="What its owner adds later will be here too." />;
-  const target = { parentId: folderId, folderName };
+}
+
+/** Shown for a folder without entries, with buttons that add some if the user may do so. */
+export function EmptyFolder({ folderId, folderName }: EmptyFolderProps): ReactNode {
   const isTouch = useMedia("(pointer: coarse)");
   const mayAdd = useMay("add", folderId);
+  const target = { parentId: folderId, folderName };
+  if (isLinkPage) return <EmptyNote title="This folder is empty" text="What its owner adds later will be here too." />;
   if (!mayAdd)
     return <EmptyNote title="Nothing here yet" text="You can view this folder. Its editors can add to it." />;
   return (

@@ -8,21 +8,20 @@ import type { DriveEntry } from "./model/entry.ts";
 const shortNameMax = 16;
 const extensionMax = 8;
 
-/** The address that shows an entry: a folder's contents, or a file over its list. */
+/** Returns the URL that shows an entry: a folder's contents, or a file's preview on top of its folder. */
 export function entryAddress({ id, kind, parentId, trashedAtMs }: DriveEntry): string {
   const folderId = kind === "folder" ? id : parentId;
   const list = trashedAtMs === 0 ? `f/${folderId}` : folderId === 0 ? "trash" : `trash/${folderId}`;
   return `${basePath}${list}${kind === "folder" ? "" : `?preview=${id}`}`;
 }
 
-/** An entry's name as a link; the list handles plain clicks. A name that is too long keeps its extension. */
-export function EntryLink({
-  entry,
-  className,
-}: {
+interface EntryLinkProps {
   readonly entry: DriveEntry;
   readonly className: string | undefined;
-}): ReactNode {
+}
+
+/** An entry's name as a link; the list handles plain clicks. A name that is too long keeps its extension. */
+export function EntryLink({ entry, className }: EntryLinkProps): ReactNode {
   const { name, kind } = entry;
   const extension = name.slice(stemLength(name));
   const isSplit = kind === "file" && name.length > shortNameMax && extension.length <= extensionMax;

@@ -19,8 +19,8 @@ const DetailsPanel = lazy(() =>
 const Preview = lazy(() => import("./preview/preview.tsx").then((module) => ({ default: module.Preview })));
 
 /**
- * The one list of entries, with selection, sorting, grid, preview, details, menu and keyboard. Another `key` starts it at
- * the top and without a selection.
+ * The list of entries that all pages use, with selection, sorting, grid view, preview, details, menus and keyboard
+ * control. Changing its `key` resets the scroll position and the selection.
  */
 export function FileList({ source }: { readonly source: RowSource }): ReactNode {
   const navigate = useNavigate();

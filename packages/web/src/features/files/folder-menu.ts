@@ -24,7 +24,7 @@ import { clear, selectAll } from "./model/selection.ts";
 import { may } from "./permissions.ts";
 import { changeSelection, toggleDetails, useSelection } from "./selection-store.ts";
 
-/** What can be added to a folder. */
+/** Returns the menu items that add something to a folder. */
 export function newItems(parentId: number): readonly MenuItem[] {
   const target = { parentId, folderName: folderName(parentId) };
   const newFile = (extension: "txt" | "md") => () => openDialog({ kind: "newFile", parentId, extension });
@@ -37,7 +37,7 @@ export function newItems(parentId: number): readonly MenuItem[] {
   ];
 }
 
-/** The menu of the title and of empty space. `folderId`: the open folder; undefined in other lists. */
+/** Opens the menu for the title or for empty space. `folderId` is the open folder, and is undefined in other lists. */
 export function openFolderMenu(folderId: number | undefined, place: Omit<OpenMenu, "label" | "items">): void {
   const all = { label: "Select all", icon: ListChecks, shortcut: "Ctrl+A", onSelect: () => changeSelection(selectAll) };
   if (folderId === undefined || isLinkPage) return openMenu({ label: "This list", items: [all], ...place });
@@ -54,13 +54,13 @@ export function openFolderMenu(folderId: number | undefined, place: Omit<OpenMen
   openMenu({ label: "This folder", items, ...place });
 }
 
-/** The panel shows the open folder while nothing is selected. */
+/** Clears the selection and opens the details panel, which then shows the open folder. */
 function showFolderDetails(): void {
   changeSelection(clear);
   if (!useSelection.getState().isDetailsOpen) toggleDetails();
 }
 
-/** None for the root. */
+/** Returns the menu items that share, change or star a folder. The root has none. */
 function changeItems(entryId: number): readonly MenuItem[] {
   const ids = [entryId];
   const fromId = entriesOf(ids)[0]?.parentId ?? 0;

@@ -41,7 +41,7 @@ export function useFolderSource(folderId: number): RowSource {
   const rows = useMemo(() => arranged ?? rowsOfPages(pages), [arranged, pages]);
   const firstPage = pages.pages.get(0);
   useLayoutEffect(() => firstPage && noteContents(folderId, entriesOf(firstPage.ids)), [folderId, firstPage]);
-  // Asked again when pages have turned stale, or when the connection is back.
+  // The extra dependencies make the list load its rows again when pages become stale or the connection returns.
   const onVisible = useCallback(
     (firstRow: number, lastRow: number) => ensureRows(folderId, firstRow, lastRow),
     [folderId, pages, connection],
@@ -59,7 +59,7 @@ export function useFolderSource(folderId: number): RowSource {
       arranged === undefined ? loadIds(folderId, firstRow, lastRow) : idsInRange(arranged, firstRow, lastRow),
     onVisible,
     order,
-    sortBy: (chosen) => changeView(folderId, { order: chosen }),
+    sortBy: (next) => changeView(folderId, { order: next }),
     actions,
     filters: (total > 0 || conditions !== undefined) && <FilterChips chosen={chosen} onChange={choose} />,
     summary: total === 0 ? "" : part + formatItems(total, "item"),
@@ -75,8 +75,9 @@ export function useFolderSource(folderId: number): RowSource {
 }
 
 /**
- * The server only sorts by name and does not filter, so for anything else the whole folder is loaded and arranged here.
- * Undefined if there is nothing to arrange. Until all rows are loaded, a filter shows what it has found, and an order waits.
+ * Sorts and filters a folder in the browser, because the server only sorts by name. Returns undefined if the server's
+ * rows can be shown as they are. While the whole folder is loading, a filter shows its matches so far, and a sort order
+ * is not applied yet.
  */
 function useArrangedRows(
   folderId: number,

@@ -6,15 +6,15 @@ import { storeTotals, useDrive } from "./drive-store.ts";
 import { entryFromWire } from "./model/entry.ts";
 
 const everyMs = 1000;
-/** With more, listing what is on screen again is cheaper. */
+/** If more folders than this have changed, reloading the visible rows is cheaper than asking for each folder. */
 const askedMax = 8;
 
 const changedIds = new Set<number>();
 let isRunning = false;
 
 /**
- * Brings the sizes of folders up to date in which something has changed, and of all above them. The change feed does not
- * carry them (ADR 43).
+ * Reloads the sizes of the folders that the changes affect, and of their ancestors. The change feed does not carry
+ * sizes (ADR 43).
  */
 export async function refreshTotals(changes: readonly Change[]): Promise<void> {
   for (const id of changes.flatMap(foldersOf)) if (id !== 0) changedIds.add(id);
@@ -30,7 +30,7 @@ export async function refreshTotals(changes: readonly Change[]): Promise<void> {
   isRunning = false;
 }
 
-/** The folders whose contents a change concerns; 0 = none. */
+/** Returns the ids of the folders whose contents a change affects. An id of 0 stands for no folder. */
 function foldersOf({ change }: Change): number[] {
   if (change.case === "entry") return [change.value.sourceParentId, change.value.entry?.parentId ?? 0n].map(Number);
   return change.case === "entryGone" ? [Number(change.value.parentId)] : [];
@@ -41,12 +41,15 @@ async function loadTotals(folderId: number): Promise<void> {
     const { entry, ancestors } = await drive.getEntry({ entryId: BigInt(folderId) });
     storeTotals([...ancestors, entry ?? []].flat().map(entryFromWire));
   } catch (thrown) {
-    // A folder that is gone was a change in its parent.
+    // A deleted folder needs no update, because its deletion is also a change of its parent.
     if (!isHoldfastError(thrown, "notFound")) outdateFolderRows();
   }
 }
 
-/** Folders are listed first, and the first page also brings the totals of the listed folder itself. */
+/**
+ * Marks the pages that show folder sizes as stale: those that begin with a folder, since folders are listed first, and
+ * the first page, which also carries the totals of the listed folder.
+ */
 function outdateFolderRows(): void {
   useDrive.setState(({ entries, folders }) => {
     const outdated = new Map(folders);

@@ -1,7 +1,7 @@
 import { sharedWithMeId } from "@holdfast/base";
 import { useNavigate } from "@tanstack/react-router";
 import { ChevronRight, HardDrive, Users } from "lucide-react";
-import { useEffect, useRef, useState, type KeyboardEvent, type ReactNode } from "react";
+import { useEffect, useState, type KeyboardEvent, type ReactNode } from "react";
 import { useShallow } from "zustand/react/shallow";
 import { after } from "../../lib/time.ts";
 import { folderName, useDropTarget } from "./drag.ts";
@@ -13,22 +13,23 @@ import { useMay } from "./permissions.ts";
 interface FolderTreeProps {
   readonly rootId: number;
   readonly currentId: number | undefined;
-  /** If given, a click calls this instead of opening the folder. Shared folders are offered too then. */
+  /** If this is set, a click calls it instead of opening the folder, and the tree includes shared folders. */
   readonly onChoose?: (id: number) => void;
   /** Folders that cannot be chosen, including their subfolders. */
   readonly disabledIds?: readonly number[];
 }
 
+/** A collapsed folder expands when a drag stays over it for this long. */
 const springMs = 700;
 
 /** The folder tree. Folders load when they are expanded, update live, and are drop targets. */
 export function FolderTree({ rootId, currentId, onChoose, disabledIds = [] }: FolderTreeProps): ReactNode {
   const ancestors = useDrive((state) => (currentId === undefined ? undefined : state.ancestors.get(currentId)));
   const [expanded, setExpanded] = useState<ReadonlySet<number>>(new Set([rootId, sharedWithMeId]));
-  const hasShared =
-    (useChildFolders(sharedWithMeId, onChoose !== undefined)?.length ?? 0) > 0 && onChoose !== undefined;
+  const isChooser = onChoose !== undefined;
+  const sharedIds = useChildFolders(sharedWithMeId, isChooser) ?? [];
+  const hasShared = isChooser && sharedIds.length > 0;
   const isOutside = ancestors?.[1] === sharedWithMeId && !hasShared;
-  const tree = useRef<HTMLUListElement>(null);
   useEffect(() => {
     if (ancestors !== undefined && ancestors.length > 0) setExpanded((known) => new Set([...known, ...ancestors]));
   }, [ancestors]);
@@ -39,22 +40,10 @@ export function FolderTree({ rootId, currentId, onChoose, disabledIds = [] }: Fo
       else next.delete(id);
       return next;
     });
-  const context: TreeContext = {
-    rootId,
-    currentId: isOutside ? undefined : currentId,
-    expanded,
-    setOpen,
-    onChoose,
-    disabledIds,
-  };
+  const shownId = isOutside ? undefined : currentId;
+  const context: TreeContext = { rootId, currentId: shownId, expanded, setOpen, onChoose, disabledIds };
   return (
-    <ul
-      ref={tree}
-      role="tree"
-      aria-label="Folders"
-      className={styles["tree"]}
-      onKeyDown={(event) => onTreeKey(event, context)}
-    >
+    <ul role="tree" aria-label="Folders" className={styles["tree"]} onKeyDown={(event) => onTreeKey(event, context)}>
       <TreeNode id={rootId} parentId={0} level={1} context={context} />
       {hasShared && <TreeNode id={sharedWithMeId} parentId={0} level={1} context={context} />}
     </ul>
@@ -70,17 +59,14 @@ interface TreeContext {
   readonly disabledIds: readonly number[];
 }
 
-function TreeNode({
-  id,
-  parentId,
-  level,
-  context,
-}: {
+interface TreeNodeProps {
   readonly id: number;
   readonly parentId: number;
   readonly level: number;
   readonly context: TreeContext;
-}): ReactNode {
+}
+
+function TreeNode({ id, parentId, level, context }: TreeNodeProps): ReactNode {
   const navigate = useNavigate();
   const name = useDrive(() => folderName(id));
   const mayAdd = useMay("add", id);
@@ -156,7 +142,10 @@ function TreeNode({
   );
 }
 
-/** Folders are listed first, so the first page contains all of them unless there are very many. */
+/**
+ * Returns the ids of a folder's subfolders, or undefined while they are unknown. It loads only the first page, which
+ * contains all of them unless there are very many.
+ */
 function useChildFolders(id: number, isExpanded: boolean): readonly number[] | undefined {
   const page = useDrive((state) => state.folders.get(id)?.pages.get(0));
   const hasNone = useDrive((state) => state.entries.get(id)?.below?.folderCount === 0);

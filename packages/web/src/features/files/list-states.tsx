@@ -11,7 +11,7 @@ import styles from "./state-note.module.css";
 /** What loads faster than this appears without a placeholder. */
 export const patienceMs = 150;
 
-/** The masters answer the same for what is gone and for what is somebody else's, and so does the page. */
+/** The masters do not distinguish deleted entries from those of other users, so one message covers both. */
 const absent: Failure = {
   kind: "notFound",
   title: "It does not exist, or you have no access.",
@@ -21,14 +21,13 @@ const absent: Failure = {
   requestId: "",
 };
 
-/** Explains why a list or a file cannot be shown, with a button to continue. */
-export function ListFailure({
-  failure: given,
-  onRetry,
-}: {
+interface ListFailureProps {
   readonly failure: Failure;
   readonly onRetry: () => Promise<unknown>;
-}): ReactNode {
+}
+
+/** Explains why a list or a file cannot be shown, with a button to continue. */
+export function ListFailure({ failure: given, onRetry }: ListFailureProps): ReactNode {
   const failure = given.kind === "notFound" && given !== accessLost ? absent : given;
   const [isPending, start] = useTransition();
   return (

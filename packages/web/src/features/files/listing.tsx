@@ -16,14 +16,14 @@ import { idsInRange, rowsOfIds, type Rows } from "./model/rows.ts";
 import type { RowInfo, RowSource } from "./row-source.ts";
 import { useSelection } from "./selection-store.ts";
 
-/** One answer of the server. */
+/** One page of a listing, as the server returns it. */
 export interface ListingPage<Cursor> {
   readonly rows: readonly (RowInfo & { readonly entry: Entry | undefined })[];
   /** Undefined on the last page. */
   readonly next?: Cursor | undefined;
-  /** The number of rows on all pages, if the server knows it. With an order it does. */
+  /** The number of rows on all pages. The server may omit it, unless the request has a sort order. */
   readonly totalCount?: number | undefined;
-  /** The server may know more in a moment, so it is asked again. */
+  /** Whether more results may appear soon, in which case the request is repeated. */
   readonly isIncomplete?: boolean;
 }
 
@@ -31,17 +31,20 @@ export type WireOrder = Pick<ListOrder, "by" | "isDescending">;
 
 interface ListingOptions<Cursor>
   extends Pick<RowSource, "viewKey" | "label" | "empty">, Partial<Pick<RowSource, "actions" | "order" | "dateTitle">> {
-  /** Whatever `load` depends on. When it changes, the old rows stay until the new ones are there. */
+  /** A key for everything that `load` depends on. When it changes, the old rows stay until the new ones have loaded. */
   readonly input?: string;
-  /** `cursor`: undefined for the first page. */
+  /** Loads a page. The cursor of the first page is undefined. */
   readonly load: (cursor: Cursor | undefined, signal: AbortSignal, order?: WireOrder) => Promise<ListingPage<Cursor>>;
-  /** `load` gets the order that the user chose. A list with more than one page needs this. */
+  /**
+   * Whether `load` receives the user's sort order. Otherwise the browser sorts, which is only correct for a single
+   * page.
+   */
   readonly isSortedByServer?: boolean;
-  /** As if the user had chosen it. */
+  /** The initial sort order, which is treated as the user's choice. */
   readonly firstOrder?: EntryOrder | undefined;
-  /** It lists entries that are in the trash. */
+  /** Whether the listed entries are in the trash. */
   readonly isTrash?: boolean;
-  /** Changes are loaded only when this has ended. */
+  /** While this is true, reloading after changes is postponed. */
   readonly isPaused?: boolean;
   /** What the summary counts; default: "item". */
   readonly noun?: string;
@@ -58,47 +61,50 @@ const askAgainMs = 2000;
 const sortKeys = { name: SortKey.NAME, modified: SortKey.DATE, size: SortKey.SIZE, kind: SortKey.KIND };
 const unknownRows: Rows = { ...rowsOfIds([]), count: undefined };
 
-/**
- * The source for entries from anywhere in the Drive, such as results of a search. It loads more while the user scrolls,
- * and again after changes of files. `order` describes the order in which the server sends them.
- */
-export function useListing<Cursor>(options: ListingOptions<Cursor>): Listing {
-  const { input = "", load, isTrash = false, isPaused = false, noun = "item", isSortedByServer, ...given } = options;
-  const [chosenOrder, sortBy] = useState(options.firstOrder);
-  const order = isSortedByServer === true ? chosenOrder && { ...chosenOrder, by: sortKeys[chosenOrder.by] } : undefined;
+/** Loads the pages of a listing, retries after temporary errors, and reloads them after files have changed. */
+function usePages<Cursor>(options: ListingOptions<Cursor>, order: WireOrder | undefined) {
+  const { viewKey, input = "", load, isPaused = false } = options;
   const query = useInfiniteQuery({
-    queryKey: ["listing", given.viewKey, input, order],
+    queryKey: ["listing", viewKey, input, order],
     initialPageParam: undefined as Cursor | undefined,
-    queryFn: async ({ pageParam, signal }) => stored(await load(pageParam as Cursor | undefined, signal, order)),
+    queryFn: async ({ pageParam, signal }) => storePage(await load(pageParam as Cursor | undefined, signal, order)),
     getNextPageParam: ({ next }) => next,
     placeholderData: (previous) => previous,
     retry: (_count, thrown) => isRetryable(thrown),
     retryDelay: askAgainMs,
     refetchInterval: ({ state }) => state.data?.pages.some(({ isIncomplete }) => isIncomplete) === true && askAgainMs,
   });
-  useRefetchOnChange(
-    { isFetching: query.isFetching || isPaused, refetch: query.refetch },
-    useThrottled(
-      useDrive((state) => state.changeCount),
-      reloadEveryMs,
-    ),
-  );
+  const changeCount = useDrive((state) => state.changeCount);
+  const isFetching = query.isFetching || isPaused;
+  useRefetchOnChange({ isFetching, refetch: query.refetch }, useThrottled(changeCount, reloadEveryMs));
   const failure = failureOf(query.error ?? query.failureReason);
-  const isVoid = failure !== undefined && (query.isPlaceholderData || failure.kind === "notFound");
-  const pages = isVoid ? undefined : query.data?.pages;
+  // Loaded rows stay after a failure, unless they belong to an earlier input or the list no longer exists.
+  const areRowsInvalid = failure !== undefined && (query.isPlaceholderData || failure.kind === "notFound");
+  return { query, failure, pages: areRowsInvalid ? undefined : query.data?.pages };
+}
+
+/**
+ * Returns the row source for entries from different folders, such as search results. It loads more pages while the user
+ * scrolls. `options.order` describes the order in which the server sends the rows by default.
+ */
+export function useListing<Cursor>(options: ListingOptions<Cursor>): Listing {
+  const { input = "", load, isTrash = false, noun = "item", isSortedByServer, ...given } = options;
+  const [chosenOrder, sortBy] = useState(options.firstOrder);
+  const order = isSortedByServer === true ? chosenOrder && { ...chosenOrder, by: sortKeys[chosenOrder.by] } : undefined;
+  const { query, failure, pages } = usePages(options, order);
   const infos = useMemo(
     () => pages && new Map(pages.flatMap(({ rows }) => rows.map(({ entry, info }) => [entry.id, info]))),
     [pages],
   );
   const tick = useDrive((state) => state.tick);
   const rows = useMemo(
-    () => (infos === undefined ? unknownRows : rowsNow(infos, isTrash, order ? undefined : chosenOrder)),
+    () => (infos === undefined ? unknownRows : currentRows(infos, isTrash, order ? undefined : chosenOrder)),
     [infos, isTrash, chosenOrder, tick],
   );
   const count = rows.count ?? 0;
   const { hasNextPage: hasMore, fetchNextPage } = query;
   const canLoadMore = hasMore && !query.isFetching && failure === undefined;
-  const whole = useWhole(load, hasMore ? pages?.[0] : undefined, [given.viewKey, input, query.dataUpdatedAt]);
+  const whole = useAllPages(load, hasMore ? pages?.[0] : undefined, [given.viewKey, input, query.dataUpdatedAt]);
   const onVisible = useCallback(
     (_firstRow: number, lastRow: number) => {
       if (canLoadMore && lastRow >= count) void fetchNextPage();
@@ -129,7 +135,7 @@ export function useListing<Cursor>(options: ListingOptions<Cursor>): Listing {
 }
 
 /** Puts the entries of a page into the drive store. */
-function stored<Cursor>(page: ListingPage<Cursor>) {
+function storePage<Cursor>(page: ListingPage<Cursor>) {
   const rows = page.rows.map(({ entry, ...info }) => ({
     entry: entryFromWire(must(entry, "a row has its entry")),
     info,
@@ -138,13 +144,17 @@ function stored<Cursor>(page: ListingPage<Cursor>) {
   return { ...page, rows };
 }
 
-/** For "select all" in a list that has more pages, given its first. They are loaded only for an action. */
-function useWhole<Cursor>(
+/**
+ * Supports "select all" in a listing with unloaded pages. It counts the entries if the first page has no total, and
+ * loads their ids only when an action runs. If counting fails, the summary keeps saying "More than".
+ */
+function useAllPages<Cursor>(
   load: ListingOptions<Cursor>["load"],
   first: Pick<ListingPage<Cursor>, "totalCount"> | undefined,
   key: readonly unknown[],
 ): RowSource["whole"] {
   const isAllSelected = useSelection(({ selection }) => selection.mode === "all");
+  // Any sort order makes the server count the rows.
   const counted = useQuery({
     queryKey: ["count", ...key],
     queryFn: ({ signal }) => load(undefined, signal, { by: SortKey.DATE, isDescending: false }),
@@ -154,7 +164,7 @@ function useWhole<Cursor>(
     const ids: number[] = [];
     let cursor: Cursor | undefined;
     do {
-      const { rows, next } = stored(await load(cursor, new AbortController().signal));
+      const { rows, next } = storePage(await load(cursor, new AbortController().signal));
       ids.push(...rows.map(({ entry }) => entry.id));
       cursor = next;
     } while (cursor !== undefined);
@@ -163,12 +173,14 @@ function useWhole<Cursor>(
   return first && { count: first.totalCount ?? counted.data?.totalCount, loadIds };
 }
 
-/** Leaves out what was deleted or restored since the answer. */
-function rowsNow(infos: ReadonlyMap<number, RowInfo>, isTrash: boolean, order: EntryOrder | undefined): Rows {
+/** Returns the sorted rows, without the entries that were deleted or restored since they were loaded. */
+function currentRows(infos: ReadonlyMap<number, RowInfo>, isTrash: boolean, order: EntryOrder | undefined): Rows {
   const { entries } = useDrive.getState();
   const shown = [...infos].flatMap(([id, { atMs, sizeBytes }]) => {
     const entry = entries.get(id);
-    if (entry === undefined || entry.trashedAtMs > 0 !== isTrash) return [];
+    if (entry === undefined) return [];
+    const isInTrash = entry.trashedAtMs > 0;
+    if (isInTrash !== isTrash) return [];
     return { ...entry, modifiedAtMs: atMs ?? entry.modifiedAtMs, sizeBytes: sizeBytes ?? entry.sizeBytes };
   });
   if (order !== undefined) shown.sort(comparisonOf(order));
@@ -178,7 +190,7 @@ function rowsNow(infos: ReadonlyMap<number, RowInfo>, isTrash: boolean, order: E
 interface ListingSheetProps {
   readonly title: string;
   readonly source: RowSource;
-  /** See `FileList`. */
+  /** Changing this resets the scroll position and the selection. */
   readonly listKey?: string;
   /** Shown instead of the title. */
   readonly lead?: ReactNode;

@@ -1,5 +1,5 @@
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
-import { WatchResponseSchema, type WatchResponse } from "@holdfast/proto/drive/v1/drive";
+import { WatchResponseSchema } from "@holdfast/proto/drive/v1/drive";
 import { inOneTab } from "../../lib/tab-lock.ts";
 import { every } from "../../lib/time.ts";
 import { useDrive, type Connection } from "./drive-store.ts";
@@ -23,32 +23,32 @@ export function followChanges(account: string): () => void {
   const { signal } = stopped;
   const name = `holdfast.feed.${account}`;
   const channel = new BroadcastChannel(name);
-  const tell = (message: TabMessage) => {
+  const broadcast = (message: TabMessage) => {
     if (!signal.aborted) channel.postMessage(message);
   };
   let isLeader = false;
-  let hasHeard = false;
-  const tellState = () =>
-    tell({ kind: "state", connection: useDrive.getState().connection, index: useDrive.getState().liveIndex });
+  let hasReceived = false;
+  const broadcastState = () =>
+    broadcast({ kind: "state", connection: useDrive.getState().connection, index: useDrive.getState().liveIndex });
   channel.onmessage = (event: MessageEvent<TabMessage>) => {
-    if (event.data.kind === "hello" && isLeader) tellState();
+    if (event.data.kind === "hello" && isLeader) broadcastState();
     else if (!isLeader && event.data.kind !== "hello") {
-      hear(event.data, !hasHeard);
-      hasHeard = true;
+      receive(event.data, !hasReceived);
+      hasReceived = true;
     }
   };
-  tell({ kind: "hello" });
+  broadcast({ kind: "hello" });
   const lead = async (leading: AbortSignal) => {
     isLeader = true;
-    const stopTelling = every(stateEveryMs, tellState);
+    const stopBroadcasting = every(stateEveryMs, broadcastState);
     const stopConnection = useDrive.subscribe((state, before) => {
-      if (state.connection !== before.connection) tellState();
+      if (state.connection !== before.connection) broadcastState();
     });
     await followFeed(leading, (message) => {
       takeMessage(message);
-      tell({ kind: "feed", bytes: toBytes(message), isStart: message.isStart });
+      broadcast({ kind: "feed", bytes: toBytes(message), isStart: message.isStart });
     });
-    stopTelling();
+    stopBroadcasting();
     stopConnection();
     isLeader = false;
   };
@@ -58,7 +58,7 @@ export function followChanges(account: string): () => void {
 }
 
 /** Handles a message from the tab that reads the feed. Data loaded before the first message may be outdated. */
-function hear(message: Exclude<TabMessage, { kind: "hello" }>, isFirst: boolean): void {
+function receive(message: Exclude<TabMessage, { kind: "hello" }>, isFirst: boolean): void {
   if (message.kind === "feed") {
     const { index, isReset, changes } = fromBinary(WatchResponseSchema, message.bytes);
     takeMessage({ index: Number(index), isReset, changes, isStart: message.isStart || isFirst });
@@ -68,11 +68,7 @@ function hear(message: Exclude<TabMessage, { kind: "hello" }>, isFirst: boolean)
   }
 }
 
-function toBytes(message: FeedMessage): Uint8Array {
-  const wire: WatchResponse = create(WatchResponseSchema, {
-    index: BigInt(message.index),
-    isReset: message.isReset,
-    changes: [...message.changes],
-  });
+function toBytes({ index, isReset, changes }: FeedMessage): Uint8Array {
+  const wire = create(WatchResponseSchema, { index: BigInt(index), isReset, changes: [...changes] });
   return toBinary(WatchResponseSchema, wire);
 }

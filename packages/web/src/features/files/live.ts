@@ -10,6 +10,7 @@ import {
   applyGone,
   entriesOf,
   markFresh,
+  noteChange,
   noteSharingChange,
   setFolderPages,
   unmarkFresh,
@@ -22,8 +23,10 @@ import { withAllStale, withFeedFrom } from "./model/folder-pages.ts";
 
 const silenceMaxMs = 15_000;
 const reconnecting = { minMs: 400, maxMs: 8000 };
-const tintMs = 1200;
-const starsAgainMs = 2000;
+const highlightMs = 1200;
+/** Larger batches of changes are not highlighted. */
+const highlightedMax = 100;
+const starsRetryMs = 2000;
 
 /** A message of the change feed, as tabs pass it on. */
 export interface FeedMessage {
@@ -60,10 +63,8 @@ async function readFeed(outer: AbortSignal, onMessage: (message: FeedMessage) =>
   try {
     const fromIndex = useDrive.getState().liveIndex;
     let isFirst = true;
-    for await (const message of drive.watch(
-      { fromIndex: BigInt(fromIndex) },
-      { signal: attempt.signal, timeoutMs: 0 },
-    )) {
+    const messages = drive.watch({ fromIndex: BigInt(fromIndex) }, { signal: attempt.signal, timeoutMs: 0 });
+    for await (const message of messages) {
       cancelSilence();
       cancelSilence = after(silenceMaxMs, abort);
       const index = safeInteger(message.index);
@@ -79,28 +80,19 @@ async function readFeed(outer: AbortSignal, onMessage: (message: FeedMessage) =>
 
 /** Applies a message of the feed to the store. */
 export function takeMessage(message: FeedMessage): void {
-  if (message.isReset || message.isStart || message.changes.some(isAboutStars)) void reloadStars();
-  // A share with the person, or its end, comes as a reset.
-  if (message.isReset || message.isStart || message.changes.some(isAboutNotifications))
+  const mayHaveMissedChanges = message.isReset || message.isStart;
+  const affects = (list: "starred" | "notifications" | "appPasswords") =>
+    mayHaveMissedChanges ||
+    message.changes.some(({ change }) => change.case === "personalList" && change.value.list === list);
+  if (affects("starred")) void reloadStars();
+  // Granting or revoking a share arrives as a reset, which also covers the notification about it.
+  if (affects("notifications"))
     useDrive.setState((state) => ({ notificationChangeCount: state.notificationChangeCount + 1 }));
-  if (message.isReset || message.isStart || message.changes.some(isAboutAppPasswords))
-    useAppPasswordUses.setState(({ count }) => ({ count: count + 1 }));
-  if (message.isReset || message.isStart) {
-    useDrive.setState((state) => {
-      const folders = new Map(state.folders);
-      for (const [id, folder] of folders)
-        folders.set(
-          id,
-          message.isReset
-            ? withAllStale({ ...folder, changedAtIndex: message.index })
-            : withFeedFrom(folder, message.index),
-        );
-      return { folders, changeCount: state.changeCount + 1 };
-    });
-  }
+  if (affects("appPasswords")) useAppPasswordUses.setState(({ count }) => ({ count: count + 1 }));
+  if (mayHaveMissedChanges) outdateFolders(message);
   if (message.isReset) {
     noteSharingChange();
-    // A folder may be shared again.
+    // Retry the folders that failed to load, because the user may have regained access.
     for (const folderId of useDrive.getState().failures.keys()) void loadPage(folderId, 0);
   }
   applyChanges(message.changes, message.index);
@@ -110,16 +102,14 @@ export function takeMessage(message: FeedMessage): void {
   }));
 }
 
-function isAboutStars({ change }: Change): boolean {
-  return change.case === "personalList" && change.value.list === "starred";
-}
-
-function isAboutNotifications({ change }: Change): boolean {
-  return change.case === "personalList" && change.value.list === "notifications";
-}
-
-function isAboutAppPasswords({ change }: Change): boolean {
-  return change.case === "personalList" && change.value.list === "appPasswords";
+/** Marks the loaded pages that may lack a change as stale: all after a reset, or else those read before the feed began. */
+function outdateFolders({ isReset, index }: FeedMessage): void {
+  useDrive.setState((state) => {
+    const folders = new Map(state.folders);
+    for (const [id, folder] of folders)
+      folders.set(id, isReset ? withAllStale({ ...folder, changedAtIndex: index }) : withFeedFrom(folder, index));
+    return { folders, changeCount: state.changeCount + 1 };
+  });
 }
 
 const stars = { isLoading: false, isOutdated: false };
@@ -137,7 +127,7 @@ async function reloadStars(): Promise<void> {
       if (!stars.isOutdated) useDrive.setState({ starredIds: new Set(ids.map((id) => safeInteger(id))) });
     } catch (thrown) {
       stars.isOutdated ||= isRetryable(thrown);
-      await delay(starsAgainMs);
+      await delay(starsRetryMs);
     }
   }
   stars.isLoading = false;
@@ -159,14 +149,16 @@ function applyChanges(changes: readonly Change[], atIndex: number): void {
       applyGone({ id: safeInteger(change.value.entryId), parentId: safeInteger(change.value.parentId), atIndex });
     }
   }
-  if (changes.length > 0) useDrive.setState((state) => ({ changeCount: state.changeCount + 1 }));
+  if (changes.length > 0) noteChange();
   const fresh = touched.filter((id) => !takeOwnChange(id));
-  if (fresh.length === 0 || fresh.length > 100) return;
+  if (fresh.length === 0 || fresh.length > highlightedMax) return;
   markFresh(fresh);
-  after(tintMs, () => unmarkFresh(fresh));
+  after(highlightMs, () => unmarkFresh(fresh));
 }
 
-/** When somebody else's folder is gone, so is the access to what is in it. Loading an open folder again finds that out. */
+/**
+ * When a shared folder disappears, the user also loses access to its contents. Reloading those folders detects that.
+ */
 function outdateSharedBelow(goneId: number): void {
   const { entries, folders, ancestors } = useDrive.getState();
   if (entries.get(goneId)?.role === undefined) return;

@@ -14,7 +14,9 @@ export const accessLost: Failure = {
   requestId: "",
 };
 
+/** The number of parallel requests for visible rows, and for a range or a whole folder. */
 const requestsMax = 3;
+const bulkRequestsMax = 4;
 let wanted: { readonly folderId: number; readonly page: number }[] = [];
 const inFlight = new Map<string, Promise<void>>();
 
@@ -24,7 +26,7 @@ const inFlight = new Map<string, Promise<void>>();
  */
 export function ensureRows(folderId: number, startRow: number, endRow: number): void {
   wanted = pagesToFetch(folderPages(folderId), startRow, endRow).map((page) => ({ folderId, page }));
-  pump();
+  loadWanted();
 }
 
 /** Loads a page and waits for it. Errors are put into the store, where the folder shows them. */
@@ -34,7 +36,7 @@ export function loadPage(folderId: number, page: number): Promise<void> {
   if (running !== undefined) return running;
   const request = fetchPage(folderId, page).finally(() => {
     inFlight.delete(key);
-    pump();
+    loadWanted();
   });
   inFlight.set(key, request);
   return request;
@@ -43,13 +45,12 @@ export function loadPage(folderId: number, page: number): Promise<void> {
 /** Returns the ids of all rows in a range; loads missing pages. */
 export async function loadIds(folderId: number, firstRow: number, lastRow: number): Promise<number[]> {
   const missing = pagesToFetch(folderPages(folderId), firstRow, lastRow);
-  for (let start = 0; start < missing.length; start += 4) {
-    await Promise.all(missing.slice(start, start + 4).map((page) => loadPage(folderId, page)));
+  for (let start = 0; start < missing.length; start += bulkRequestsMax) {
+    await Promise.all(missing.slice(start, start + bulkRequestsMax).map((page) => loadPage(folderId, page)));
   }
   return idsInRange(rowsOfPages(folderPages(folderId)), firstRow, lastRow);
 }
 
-const lanesMax = 4;
 const loadingAll = new Map<number, Promise<unknown>>();
 
 /**
@@ -59,13 +60,13 @@ const loadingAll = new Map<number, Promise<unknown>>();
 export async function loadAllRows(folderId: number): Promise<void> {
   const running = loadingAll.get(folderId);
   if (running !== undefined) return void (await running);
-  const lane = async (): Promise<void> => {
+  const worker = async (): Promise<void> => {
     for (let page = nextMissing(folderId); page !== undefined; page = nextMissing(folderId)) {
       await loadPage(folderId, page);
       if (useDrive.getState().failures.has(folderId)) return;
     }
   };
-  const run = Promise.all(Array.from({ length: lanesMax }, lane));
+  const run = Promise.all(Array.from({ length: bulkRequestsMax }, worker));
   loadingAll.set(folderId, run);
   await run;
   loadingAll.delete(folderId);
@@ -78,7 +79,7 @@ function nextMissing(folderId: number): number | undefined {
   return missing.find((page) => !inFlight.has(`${folderId}/${page}`));
 }
 
-function pump(): void {
+function loadWanted(): void {
   while (inFlight.size < requestsMax) {
     const next = wanted.shift();
     if (next === undefined) return;
@@ -89,34 +90,20 @@ function pump(): void {
 
 async function fetchPage(folderId: number, page: number): Promise<void> {
   try {
-    const answer = await drive.listFolder({
-      folderId: BigInt(folderId),
-      offset: page * pageRowsMax,
-      limit: pageRowsMax,
-    });
+    const offset = page * pageRowsMax;
+    const answer = await drive.listFolder({ folderId: BigInt(folderId), offset, limit: pageRowsMax });
     const entries = answer.entries.map(entryFromWire);
     const ancestors = answer.ancestors.map(entryFromWire);
     const folder = answer.folder === undefined ? [] : [entryFromWire(answer.folder)];
     storeEntries([...ancestors, ...folder, ...entries]);
     const ids = entries.map((entry) => entry.id);
-    setFolderPages(
-      folderId,
-      withPage(folderPages(folderId), page, {
-        ids,
-        totalCount: answer.totalCount,
-        readAtIndex: safeInteger(answer.index),
-      }),
-    );
+    const loaded = { ids, totalCount: answer.totalCount, readAtIndex: safeInteger(answer.index) };
+    setFolderPages(folderId, withPage(folderPages(folderId), page, loaded));
+    const ancestorIds = ancestors.map((entry) => entry.id);
     useDrive.setState((state) => {
       const failures = new Map(state.failures);
       failures.delete(folderId);
-      return {
-        failures,
-        ancestors: new Map(state.ancestors).set(
-          folderId,
-          ancestors.map((entry) => entry.id),
-        ),
-      };
+      return { failures, ancestors: new Map(state.ancestors).set(folderId, ancestorIds) };
     });
   } catch (thrown) {
     const failure = explainFailure(thrown);

@@ -1,15 +1,15 @@
 import { HoldfastError, must } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
-import { problemOf } from "../../lib/query.ts";
+import { explainFailure, failureText } from "../../lib/failure.ts";
 import { randomHex } from "../../lib/random.ts";
 import { drive } from "../../lib/rpc.ts";
 import { useChrome } from "../../ui/chrome-store.ts";
 import { openDialog } from "../../ui/overlay-store.ts";
 import { closeToast, showToast } from "../../ui/toast-store.ts";
-import { runBulkAction, told } from "./bulk-action.ts";
+import { runBulkAction, describeEntries } from "./bulk-action.ts";
 import { awaitCopy } from "./copy-entries.ts";
 import { folderName } from "./drag.ts";
-import { applyGone, entriesOf } from "./drive-store.ts";
+import { applyGone, entriesOf, unconfirmedIndex } from "./drive-store.ts";
 import type { DriveEntry } from "./model/entry.ts";
 import { describeMove } from "./model/move-effect.ts";
 import { adopt, move, putBack } from "./operations.ts";
@@ -25,7 +25,7 @@ export async function moveEntries(ids: readonly number[], targetId: number): Pro
   if (warnings.length === 0) return carryOut(moving, targetId);
   openDialog({
     kind: "confirm",
-    title: `Move ${moving.length === 1 ? `“${told(moving)}”` : told(moving)} to ${folderName(targetId)}?`,
+    title: `Move ${moving.length === 1 ? `“${describeEntries(moving)}”` : describeEntries(moving)} to ${folderName(targetId)}?`,
     text: warnings.join("\n\n"),
     verb: "Move",
     look: "primary",
@@ -34,10 +34,10 @@ export async function moveEntries(ids: readonly number[], targetId: number): Pro
 }
 
 async function warningsOf(moving: readonly DriveEntry[], targetId: number): Promise<readonly string[]> {
-  // The entries of one folder that have no shares or links of their own all have the same effect.
-  const samples = new Map(
-    moving.map((one) => [one.isShared === true || one.hasLink === true ? one.id : -one.parentId, one]),
-  );
+  // Entries of one folder without their own shares or links have the same effect, so one of them represents all.
+  const groupOf = ({ id, parentId, isShared, hasLink }: DriveEntry) =>
+    isShared === true || hasLink === true ? `entry ${id}` : `folder ${parentId}`;
+  const samples = new Map(moving.map((entry) => [groupOf(entry), entry]));
   const asked = [...samples.values()].filter(({ parentId }) => !isPrivate(parentId) || !isPrivate(targetId));
   if (asked.length === 0) return [];
   try {
@@ -46,7 +46,7 @@ async function warningsOf(moving: readonly DriveEntry[], targetId: number): Prom
     const { effect } = await shares.previewMove(request);
     return describeMove(must(effect, "the answer has the effect"), useChrome.getState().email);
   } catch (thrown) {
-    return [`It is unknown whether this changes who has access. ${problemOf(thrown as Error)}`];
+    return [`It is unknown whether this changes who has access. ${failureText(explainFailure(thrown))}`];
   }
 }
 
@@ -68,7 +68,10 @@ async function carryOut(moving: readonly DriveEntry[], targetId: number): Promis
   });
 }
 
-/** The answer is the entry itself, or else its copy. A copied folder goes to the trash only when the copy is complete. */
+/**
+ * Moves an entry into a folder of another owner. The server either transfers the entry or copies it. The original of a
+ * copied folder goes to the trash only when the copy is complete.
+ */
 async function moveToOwner(entry: DriveEntry, targetId: number): Promise<void> {
   const answer = await drive.moveEntry({
     requestId: randomHex(),
@@ -79,11 +82,13 @@ async function moveToOwner(entry: DriveEntry, targetId: number): Promise<void> {
   if (answer.entry?.entryId === BigInt(entry.id)) return void adopt(answer.entry, entry.parentId);
   const copyId = adopt(answer.entry, 0);
   let toastId: number | undefined;
-  const tell = () => void (toastId ??= showToast(`Still filling ${entry.name}`, { isBusy: true }));
+  const showProgress = () => {
+    toastId ??= showToast(`Still filling ${entry.name}`, { isBusy: true });
+  };
   try {
-    if (entry.kind === "folder") await awaitCopy(copyId, tell);
-    applyGone({ id: entry.id, parentId: entry.parentId, atIndex: 0 });
+    if (entry.kind === "folder") await awaitCopy(copyId, showProgress);
+    applyGone({ id: entry.id, parentId: entry.parentId, atIndex: unconfirmedIndex });
   } finally {
-    closeToast(toastId ?? 0);
+    if (toastId !== undefined) closeToast(toastId);
   }
 }

@@ -2,15 +2,24 @@ import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { extensionOf, handledElsewhere } from "@holdfast/base";
 import { randomHex } from "../../lib/random.ts";
 import { drive } from "../../lib/rpc.ts";
-import { applyEntry, applyGone, entriesOf, folderPages, setFolderPages, useDrive } from "./drive-store.ts";
+import {
+  applyEntry,
+  applyGone,
+  entriesOf,
+  folderPages,
+  noteChange,
+  setFolderPages,
+  unconfirmedIndex,
+  useDrive,
+} from "./drive-store.ts";
 import { showToast } from "../../ui/toast-store.ts";
 import { expectOwnChange } from "./own-changes.ts";
 import { entryFromWire, type DriveEntry } from "./model/entry.ts";
 import { withAllStale } from "./model/folder-pages.ts";
-import { runBulkAction, told } from "./bulk-action.ts";
+import { runBulkAction, describeEntries } from "./bulk-action.ts";
 import { revealEntry, useSelection } from "./selection-store.ts";
 
-/** Returns the id of the new folder. Errors: nameTaken, invalidArgument. */
+/** Creates a folder and returns its id. Errors: nameTaken, invalidArgument. */
 export async function createFolder(parentId: number, name: string): Promise<number> {
   const answer = await drive.createFolder({ requestId: randomHex(), parentId: BigInt(parentId), name });
   return adopt(answer.entry, 0);
@@ -41,29 +50,30 @@ export async function trashEntries(ids: readonly number[]): Promise<void> {
 
 async function trash(entry: DriveEntry): Promise<void> {
   const focusedAt = useSelection.getState().selection.focusId === entry.id ? location.href : undefined;
-  applyGone({ id: entry.id, parentId: entry.parentId, atIndex: 0 });
+  applyGone({ id: entry.id, parentId: entry.parentId, atIndex: unconfirmedIndex });
   try {
     await drive.trashEntry({ requestId: randomHex(), entryId: BigInt(entry.id) });
   } catch (thrown) {
     refresh(entry.parentId);
-    // The focus went on to the next row. Whoever pressed Del again would delete that one.
+    // Move the focus back from the next row. Otherwise pressing Del again would delete that entry.
     if (focusedAt === location.href && useSelection.getState().selection.ids.size === 0) revealEntry(entry.id, false);
     throw thrown;
   }
 }
 
-/** Restores entries from the trash to their old paths. The user is told of those that got another place or name. */
+/** Restores entries from the trash to their old paths, and reports those that got another location or name. */
 export async function restoreEntries(entries: readonly DriveEntry[], isQuiet = false): Promise<void> {
-  const strays: DriveEntry[] = [];
+  const relocated: DriveEntry[] = [];
   const renamed: DriveEntry[] = [];
   const restore = async (entry: DriveEntry) => {
     const answer = await drive.restoreEntry({ requestId: randomHex(), entryId: BigInt(entry.id) });
     const [restored = entry] = entriesOf([adopt(answer.entry, 0)]);
     const isInRoot = entriesOf([restored.parentId])[0]?.name === "";
-    if (isInRoot && restored.parentId !== (entry.originParentId || entry.parentId)) strays.push(restored);
+    if (isInRoot && restored.parentId !== (entry.originParentId || entry.parentId)) relocated.push(restored);
     if (restored.name !== entry.name) renamed.push(restored);
   };
-  // An entry that came back before its folder would make that anew. So folders go first, in turn, the last deleted first.
+  // Restoring an entry before its folder would create a second folder. So folders are restored first, one at a time,
+  // beginning with the most recently deleted.
   const rank = ({ kind, trashedAtMs }: DriveEntry) => (kind === "folder" ? trashedAtMs : -1);
   let folders: Promise<unknown> = Promise.resolve();
   await runBulkAction(
@@ -79,11 +89,12 @@ export async function restoreEntries(entries: readonly DriveEntry[], isQuiet = f
       },
     },
   );
-  if (strays.length > 0) showToast(`In My files now, because the old folder is gone: ${told(strays)}`);
-  if (renamed.length > 0) showToast(`With a number now, because the name was taken: ${told(renamed)}`);
-  useDrive.setState((state) => ({ changeCount: state.changeCount + 1 }));
+  if (relocated.length > 0) showToast(`In My files now, because the old folder is gone: ${describeEntries(relocated)}`);
+  if (renamed.length > 0) showToast(`With a number now, because the name was taken: ${describeEntries(renamed)}`);
+  noteChange();
 }
 
+/** Permanently deletes entries that are in the trash, and reports the outcome. */
 export async function purgeEntries(entries: readonly DriveEntry[]): Promise<void> {
   await runBulkAction(entries, {
     done: (what) => `Deleted ${what} permanently`,
@@ -91,16 +102,16 @@ export async function purgeEntries(entries: readonly DriveEntry[]): Promise<void
     refused: "could not be deleted",
     act: (entry) => drive.purgeEntry({ requestId: randomHex(), entryId: BigInt(entry.id), onlyIfTrashed: true }),
   });
-  useDrive.setState((state) => ({ changeCount: state.changeCount + 1 }));
+  noteChange();
 }
 
-/** Errors: unavailable. */
+/** Empties the user's trash, or that of a team folder. Errors: unavailable. */
 export async function emptyTrash(teamFolderId?: bigint): Promise<void> {
   await drive.emptyTrash({ requestId: randomHex(), ...(teamFolderId === undefined ? {} : { teamFolderId }) });
-  useDrive.setState((state) => ({ changeCount: state.changeCount + 1 }));
+  noteChange();
 }
 
-/** Gives entries the folders and names that they had. */
+/** Undoes a move or a rename. `changed` holds the entries as they were before. */
 export async function putBack(changed: readonly DriveEntry[]): Promise<void> {
   await runBulkAction(changed, {
     refused: "could not be put back",
@@ -114,7 +125,8 @@ export async function move(
   target: { readonly parentId: number; readonly name: string },
 ): Promise<void> {
   const isRename = target.parentId === entry.parentId;
-  if (isRename) applyEntry({ ...entry, name: target.name }, { sourceParentId: entry.parentId, atIndex: 0 });
+  if (isRename)
+    applyEntry({ ...entry, name: target.name }, { sourceParentId: entry.parentId, atIndex: unconfirmedIndex });
   try {
     const answer = await drive.moveEntry({
       requestId: randomHex(),
@@ -125,13 +137,15 @@ export async function move(
     });
     adopt(answer.entry, entry.parentId);
   } catch (thrown) {
-    if (isRename) applyEntry(entry, { sourceParentId: entry.parentId, atIndex: 0 });
+    if (isRename) applyEntry(entry, { sourceParentId: entry.parentId, atIndex: unconfirmedIndex });
     refresh(entry.parentId);
     throw thrown;
   }
 }
 
-/** Shows an entry that this tab has changed. Returns its id. */
+/**
+ * Stores the result of a change that this tab has made, without highlighting it. Returns its id, or 0 if there is none.
+ */
 export function adopt(wire: Parameters<typeof entryFromWire>[0] | undefined, sourceParentId: number): number {
   if (wire === undefined) return 0;
   const entry = entryFromWire(wire);

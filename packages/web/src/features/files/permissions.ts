@@ -1,4 +1,6 @@
-/** What the page offers. The masters decide by the same rule; what is not known here is left to them. */
+/**
+ * Decides which actions the web app offers, by the same rule as the masters. When in doubt it allows, and they decide.
+ */
 import { asAccount, judgeAccess, roles, sharedWithMeId, type Action } from "@holdfast/base";
 import { useDrive } from "./drive-store.ts";
 
@@ -14,12 +16,13 @@ export function may(action: Action, entryId: number): boolean {
     { entryId, role },
     { entryId: parentId, role: parentRole },
   ];
-  return (
-    judgeAccess(asAccount(1), action, { entryId, ancestorIds: [], ownerId: 0, isInTrash: false, shares }) === "allowed"
-  );
+  // The ids only need to differ, so that the user is not the owner and the shares alone decide.
+  const [userId, ownerId] = [1, 0];
+  const target = { entryId, ancestorIds: [], ownerId, isInTrash: false, shares };
+  return judgeAccess(asAccount(userId), action, target) === "allowed";
 }
 
-/** The same for a component. */
+/** Like `may`, for a component. It returns false if there is no entry. */
 export function useMay(action: Action, entryId: number | undefined): boolean {
   return useDrive(() => entryId !== undefined && may(action, entryId));
 }
@@ -27,7 +30,7 @@ export function useMay(action: Action, entryId: number | undefined): boolean {
 /** Whether it is known that an entry is the user's own, and that neither it nor a folder above it has shares or links. */
 export function isPrivate(entryId: number): boolean {
   const { entries } = useDrive.getState();
-  // Folders that were loaded at different times can form a circle.
+  // The depth is limited, because folders that were loaded at different times can form a cycle.
   for (let entry = entries.get(entryId), depth = 0; entry !== undefined && depth < entries.size; depth++) {
     if (entry.role !== undefined || entry.isShared === true || entry.hasLink === true) return false;
     if (entry.parentId === 0) return true;

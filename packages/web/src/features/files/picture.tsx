@@ -15,9 +15,9 @@ import { TypeTile } from "../../ui/type-tile.tsx";
 export function Picture({ entry }: { readonly entry: DriveEntry }): ReactNode {
   const url = useThumbnail(entry);
   const kind = kindOf(entry);
-  // Code has no thumbnail, so this ".ts" is a film.
-  const isFilm = kind === "video" || kind === "code";
-  if (url === undefined && isShortText(entry, kind))
+  // Source code has no thumbnail, so a ".ts" file that has one is a video.
+  const isVideo = kind === "video" || kind === "code";
+  if (url === undefined && hasTextThumbnail(entry, kind))
     return (
       <>
         <TextPage entry={entry} />
@@ -30,11 +30,11 @@ export function Picture({ entry }: { readonly entry: DriveEntry }): ReactNode {
         <TypeTile entry={entry} className={styles["large"]} />
       </div>
     );
-  if (kind === "picture" || isFilm)
+  if (kind === "picture" || isVideo)
     return (
       <>
         <img src={url} alt="" draggable={false} className={styles["photo"]} />
-        {isFilm && <PlayingTime entry={entry} />}
+        {isVideo && <PlayingTime entry={entry} />}
       </>
     );
   return (
@@ -58,6 +58,6 @@ function PlayingTime({ entry }: { readonly entry: DriveEntry }): ReactNode {
   );
 }
 
-function isShortText(entry: DriveEntry, kind: FileKind): boolean {
+function hasTextThumbnail(entry: DriveEntry, kind: FileKind): boolean {
   return entry.sizeBytes > 0 && (kind === "text" || kind === "code" || /\.[ct]sv$/i.test(entry.name));
 }

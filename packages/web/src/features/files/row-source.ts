@@ -7,8 +7,8 @@ import type { DriveEntry } from "./model/entry.ts";
 import type { Rows } from "./model/rows.ts";
 
 /**
- * What `FileList` shows. `useFolderSource` makes one of a folder, `useListing` of any other request. Rows are ids; their
- * entries are in the drive store.
+ * The data that `FileList` shows. `useFolderSource` provides it for a folder, and `useListing` for other requests. Rows
+ * are ids, and their entries are in the drive store.
  */
 export interface RowSource {
   /** The choice between list and grid is stored under it. */
@@ -20,14 +20,14 @@ export interface RowSource {
   readonly has: (id: number) => boolean;
   /** Returns the ids of a range of rows, inclusive; loads missing ones. Rows that can't be loaded are left out. */
   readonly loadIds: (firstRow: number, lastRow: number) => Promise<readonly number[]>;
-  /** Set if there are more entries than rows. `count` is undefined while it is unknown. */
+  /** Describes the whole list if some pages are not loaded as rows yet. `count` is undefined while it is unknown. */
   readonly whole?: { readonly count: number | undefined; readonly loadIds: () => Promise<number[]> } | undefined;
-  /** Told which rows are on screen or near it, and again whenever this function changes. */
+  /** Called with the rows on or near the screen, whenever they or this function change. */
   readonly onVisible: (firstRow: number, lastRow: number) => void;
   /** Undefined if no column describes the order. */
   readonly order: EntryOrder | undefined;
   readonly sortBy: (order: EntryOrder) => void;
-  /** Given if no column describes the order in which the rows come: its name, and how to return to it. */
+  /** The name of the source's default order and a function that returns to it, if no column describes that order. */
   readonly ownOrder?: { readonly title: string; readonly restore: () => void };
   readonly actions: readonly EntryAction[];
   /** The line above the rows while none is selected. */
@@ -43,15 +43,15 @@ export interface RowSource {
   readonly folderId?: number;
   /** If given, rows have a second line. */
   readonly infoOf?: (id: number) => RowInfo | undefined;
-  /** Default: "Modified". */
+  /** The title of the date column. The default is "Modified". */
   readonly dateTitle?: string;
-  /** The rows answer an earlier request. */
+  /** Whether the rows still belong to an earlier request. */
   readonly isOutdated?: boolean;
   /** The list is one part of a page, so the details panel lies over that page. */
   readonly isEmbedded?: boolean;
-  /** Alt+↑. */
+  /** Called for Alt+↑, which goes to the parent folder. */
   readonly onUp?: () => void;
-  /** Esc, and ↑ in the first line. */
+  /** Called for Esc, and for ↑ in the first line. */
   readonly onLeave?: () => void;
 }
 
@@ -67,7 +67,7 @@ export interface RowInfo {
   readonly atMs?: number;
   /** Shown and sorted by instead of the entry's own size. */
   readonly sizeBytes?: number;
-  /** 0 to 1: the length of a bar below the size. */
+  /** The length of a bar below the size, from 0 to 1. */
   readonly share?: number;
 }
 
@@ -91,7 +91,7 @@ export interface EntryAction {
   readonly isDangerous?: boolean;
   /** If given, the bar of a selection has a button with this word. */
   readonly barWord?: string;
-  /** Actions with the same value take turns in one button of the bar, which so keeps the focus. */
+  /** Actions with the same value share one button in the bar, so that it keeps the focus when they alternate. */
   readonly toggle?: string;
   /** The public page of a link offers it too. */
   readonly isForVisitors?: boolean;
@@ -101,8 +101,11 @@ export interface EntryAction {
   readonly rowLabel?: (name: string) => string;
   /** It is offered only if the user's role allows this on all selected entries. */
   readonly needs?: Action;
-  /** `single`: the entry, if exactly one is selected. `ids` can be empty if all rows are. Default: always. */
+  /**
+   * Whether to offer the action; by default it always is. `single` is the entry if exactly one is selected. `ids` can
+   * be empty if all rows are selected.
+   */
   readonly appliesTo?: (single: DriveEntry | undefined, source: RowSource, ids: readonly number[]) => boolean;
-  /** `ids` is not empty. */
+  /** Runs the action. It may return a promise. */
   readonly run: (ids: readonly [number, ...number[]], list: List, by: "key" | "pointer") => unknown;
 }

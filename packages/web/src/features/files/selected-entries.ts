@@ -2,22 +2,24 @@ import { HoldfastError } from "@holdfast/base";
 import { explainFailure } from "../../lib/failure.ts";
 import { openMenu, type OpenMenu } from "../../ui/overlay-store.ts";
 import { showToast } from "../../ui/toast-store.ts";
-import { useDrive } from "./drive-store.ts";
+import { entriesOf } from "./drive-store.ts";
+import { idsInRange } from "./model/rows.ts";
 import { may } from "./permissions.ts";
 import type { EntryAction, List, RowSource } from "./row-source.ts";
 import { useSelection } from "./selection-store.ts";
 
 /** The actions of a source that apply to these entries. */
 export function actionsFor(source: RowSource, ids: readonly number[]): readonly EntryAction[] {
-  const single = ids.length === 1 ? useDrive.getState().entries.get(ids[0] ?? 0) : undefined;
-  // With all rows selected, the first stands for them.
-  const judged = ids.length > 0 ? ids : [source.rows.idAt(0) ?? 0];
+  const single = ids.length === 1 ? entriesOf(ids)[0] : undefined;
+  // Without ids, all rows are selected, and the first one represents them.
+  const judged = ids.length > 0 ? ids : idsInRange(source.rows, 0, 0);
   return source.actions.filter(
     ({ needs, appliesTo }) =>
       (needs === undefined || judged.every((id) => may(needs, id))) && (appliesTo?.(single, source, ids) ?? true),
   );
 }
 
+/** Opens the menu of actions for the selected entries. */
 export function openSelectionMenu(list: List, place: Omit<OpenMenu, "label" | "items">): void {
   void withSelected(list.source, (ids) => {
     const items = actionsFor(list.source, ids).map((action) => ({
@@ -29,23 +31,24 @@ export function openSelectionMenu(list: List, place: Omit<OpenMenu, "label" | "i
 }
 
 /**
- * Calls `use` with all selected ids, or else the focused one; not at all if there is none. In mode `all` all rows are
- * loaded first; if that fails, nothing is done and the user is told.
+ * Calls `use` with the selected ids, or else with the focused one, if there is any. After "select all", it loads all
+ * rows first, and only shows an error if that fails. Errors of `use` are passed on.
  */
 export async function withSelected(
   source: RowSource,
   use: (ids: readonly [number, ...number[]]) => unknown,
 ): Promise<void> {
+  let ids: readonly number[];
   try {
-    const [first, ...others] = await selectedIds(source);
-    if (first !== undefined) use([first, ...others]);
+    ids = await selectedIds(source);
   } catch (thrown) {
     const { title, advice } = explainFailure(thrown);
-    showToast("Nothing was done: not everything that is selected could be read", {
-      detail: `${title}. ${advice}`,
-      isError: true,
-    });
+    const detail = `${title}. ${advice}`;
+    showToast("Nothing was done: not everything that is selected could be read", { detail, isError: true });
+    return;
   }
+  const [first, ...others] = ids;
+  if (first !== undefined) await use([first, ...others]);
 }
 
 async function selectedIds(source: RowSource): Promise<readonly number[]> {

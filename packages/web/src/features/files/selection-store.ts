@@ -8,13 +8,15 @@ interface SelectionState {
   readonly renamingId: number | undefined;
   /** The entry that the list is about to scroll to. */
   readonly revealedId: number | undefined;
-  /** Stored in the browser. In a narrow window, where the details cover the list, they start closed. */
+  /** Whether the details panel is open. It is stored in the browser, but starts closed in a narrow window. */
   readonly isDetailsOpen: boolean;
   /** The details are about to scroll to the versions. */
   readonly areVersionsWanted: boolean;
 }
 
 const key = "holdfast.details";
+/** In a narrower window, the details panel covers the list. */
+const besideListWidthMinPx = 900;
 
 export const useSelection = create<SelectionState>(() => ({
   selection: emptySelection,
@@ -40,6 +42,7 @@ export function revealEntry(id: number, isSelected: boolean): void {
   }));
 }
 
+/** Shows the rename field in an entry's row, or hides it if `id` is undefined. */
 export function startRename(id: number | undefined): void {
   useSelection.setState({ renamingId: id });
 }
@@ -56,5 +59,5 @@ export function showVersions(): void {
 }
 
 function readDetails(): boolean {
-  return tryStorage(() => localStorage.getItem(key)) === "true" && innerWidth >= 900;
+  return tryStorage(() => localStorage.getItem(key)) === "true" && innerWidth >= besideListWidthMinPx;
 }

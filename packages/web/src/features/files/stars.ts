@@ -2,14 +2,13 @@ import { drive } from "../../lib/rpc.ts";
 import { runBulkAction, type BulkAction } from "./bulk-action.ts";
 import { entriesOf, useDrive } from "./drive-store.ts";
 
-/** What removes an entry from Starred can be undone, because it may be hard to find again. */
+/** Removing a star offers an undo, because the entry may be hard to find again. */
 const removal = {
   done: (what) => `Removed ${what} from Starred`,
-  undo: (entries) =>
-    setStars(
-      entries.map(({ id }) => id),
-      true,
-    ),
+  undo: (entries) => {
+    const ids = entries.map(({ id }) => id);
+    return setStars(ids, true);
+  },
 } satisfies Partial<BulkAction>;
 
 /** Stars entries, or removes their stars. Each is shown as soon as the server has confirmed it. */

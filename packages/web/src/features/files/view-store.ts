@@ -15,23 +15,23 @@ interface View {
 
 const key = "holdfast.views";
 const rememberedMax = 300;
-/** Under this key is the layout that was last chosen for any folder. */
+/** The key for the layout that the user last chose in any folder. */
 const anyFolder = "folders";
-/** A folder starts as a grid if it has so many files, and this share of them are pictures or films. */
+/** A folder opens as a grid if it has at least `filesMin` files, and this share of them are images or videos. */
 const album = { filesMin: 6, share: 0.8 };
 
 interface Views {
   /** What the user chose, newest last; stored in the browser. */
   readonly views: ReadonlyMap<ViewKey, Partial<View>>;
-  /** By folder: whether it was full of pictures when it was first opened. */
+  /** Whether each folder consisted mostly of images and videos when it was first opened. */
   readonly albums: ReadonlyMap<ViewKey, boolean>;
 }
 
 const useViews = create<Views>(() => ({ views: storedViews(), albums: new Map() }));
 
 /**
- * By default a list sorted by name. A folder without a choice of its own is a grid if it is full of pictures, and else
- * looks as the user last chose for a folder.
+ * Returns the layout and the order of a list. If the user has not chosen a layout for a folder, it is a grid for mostly
+ * images and videos, and otherwise the layout last chosen for any folder. The default is a list sorted by name.
  */
 export function useView(viewKey: ViewKey): View {
   return useViews(
@@ -46,7 +46,10 @@ export function useView(viewKey: ViewKey): View {
   );
 }
 
-/** Tells what a folder begins with. Only the first call counts, so that the view does not change during an upload. */
+/**
+ * Reports the first entries of a folder. Only the first call counts, so that the layout does not change during an
+ * upload.
+ */
 export function noteContents(folderId: number, entries: readonly DriveEntry[]): void {
   const { albums } = useViews.getState();
   if (albums.has(folderId)) return;
@@ -56,6 +59,7 @@ export function noteContents(folderId: number, entries: readonly DriveEntry[]): 
   useViews.setState({ albums: new Map(albums).set(folderId, isAlbum) });
 }
 
+/** Stores the user's choice. A folder's layout also becomes the default for other folders. */
 export function changeView(viewKey: ViewKey, change: Partial<View>): void {
   const views = new Map(useViews.getState().views);
   for (const changed of typeof viewKey === "number" && "layout" in change ? [viewKey, anyFolder] : [viewKey]) {

@@ -41,7 +41,7 @@ export function WindowDrop({ folderId, rootId }: WindowDropProps): ReactNode {
     useDrag.setState(noDrag);
     if (targetId === undefined || event.dataTransfer === null || event.defaultPrevented) return;
     event.preventDefault();
-    if (isRefused(targetId)) return;
+    if (!may("add", targetId)) return showRefusal(targetId);
     if (ids.length > 0) void import("./move-entries.ts").then(({ moveEntries }) => moveEntries(ids, targetId));
     else offerUpload({ parentId: targetId, folderName: folderName(targetId), ...contentsOfDrop(event.dataTransfer) });
   });
@@ -57,11 +57,8 @@ export function WindowDrop({ folderId, rootId }: WindowDropProps): ReactNode {
   );
 }
 
-/** Tells the user if their role does not let them add to a folder. */
-function isRefused(folderId: number): boolean {
-  const mayAdd = may("add", folderId);
-  if (!mayAdd) showToast(`You can’t add to ${folderName(folderId)}`, { detail: "Only its editors can." });
-  return !mayAdd;
+function showRefusal(folderId: number): void {
+  showToast(`You can’t add to ${folderName(folderId)}`, { detail: "Only its editors can." });
 }
 
 function targetOf({ target, dataTransfer }: DragEvent, openId: number): typeof noDrag {
@@ -76,7 +73,7 @@ function targetOf({ target, dataTransfer }: DragEvent, openId: number): typeof n
 
 /** Uploads pasted files and pictures. Without any, pastes the entries that were copied or cut. */
 function usePaste(folderId: number | undefined, parentId: number): void {
-  // On Linux a middle click pastes too, and a key that is held pastes again and again.
+  // Accidental pastes are ignored: on Linux a middle click pastes, and a held key pastes repeatedly.
   const isAccident = useRef(false);
   useWindowEvent("keydown", ({ repeat }) => void (isAccident.current = repeat), true);
   useWindowEvent("mousedown", ({ button }) => void (isAccident.current = button === 1), true);
@@ -84,7 +81,7 @@ function usePaste(folderId: number | undefined, parentId: number): void {
     const { clipboardData } = event;
     if (clipboardData === null || isAccident.current || isWithin(event, `${fields}, ${popups}`)) return;
     event.preventDefault();
-    if (isRefused(parentId)) return;
+    if (!may("add", parentId)) return showRefusal(parentId);
     if (clipboardData.files.length === 0) return void (folderId !== undefined && paste(folderId));
     const contents = contentsOfDrop(clipboardData);
     const files = contents.files?.map((file) => new File([file], pastedName(file.name, nowMs()), file));

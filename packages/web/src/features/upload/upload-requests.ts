@@ -1,7 +1,7 @@
 import { fromHex, HoldfastError, isHoldfastError, keptModifiedAtMs, must, toHex } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { gatewayUrl } from "../../lib/base-path.ts";
-import { explainFailure, isRetryable } from "../../lib/failure.ts";
+import { explainFailure, failureText, isRetryable } from "../../lib/failure.ts";
 import { drive } from "../../lib/rpc.ts";
 import { findExisting, type ExistingFile } from "./existing-files.ts";
 import type { UploadEffect, UploadFailure, UploadItem } from "./model/upload-item.ts";
@@ -108,11 +108,11 @@ async function commit(item: UploadItem, context: RequestContext): Promise<void> 
 
 /** Decides how the queue treats a failed request. */
 export function classifyFailure(effect: ItemEffect, error: HoldfastError): UploadFailure {
-  const { title, advice } = explainFailure(error);
-  const message = `${title.replace(/\.$/, "")}. ${advice}`;
+  const failure = explainFailure(error);
+  const message = failureText(failure);
   if (error.kind === "nameTaken") return { kind: "nameTaken", message };
   // The panel adds a link to the storage page.
-  if (error.kind === "quotaExceeded") return { kind: "outOfRoom", message: title };
+  if (error.kind === "quotaExceeded") return { kind: "outOfRoom", message: failure.title };
   if (error.kind === "noSpace") return { kind: "outOfRoom", message };
   if (effect.kind === "commit" && error.kind === "checksumMismatch")
     return { kind: "changed", message: "The file keeps changing, so it was not stored. Try again when it is closed." };

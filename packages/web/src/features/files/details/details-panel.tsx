@@ -1,4 +1,4 @@
-import { formatBytes, sharedWithMeId } from "@holdfast/base";
+import { formatBytes, sharedWithMeId, sumOf } from "@holdfast/base";
 import { Check, ChevronDown, Copy, Download, X } from "lucide-react";
 import { useState, type MouseEvent, type ReactNode } from "react";
 import { isLinkPage } from "../../../lib/base-path.ts";
@@ -28,7 +28,10 @@ import { VersionTimeline } from "../versions/version-timeline.tsx";
 
 interface DetailsPanelProps {
   readonly source: RowSource;
-  /** It lies over the page instead of beside the list, and only while something is selected. */
+  /**
+   * Whether the panel floats over the page instead of beside the list. It then appears only while something is
+   * selected.
+   */
   readonly isFloating?: boolean;
 }
 
@@ -63,9 +66,7 @@ export function DetailsPanel({ source, isFloating = false }: DetailsPanelProps):
 function ManySelected({ count }: { readonly count: number }): ReactNode {
   const selection = useSelection((state) => state.selection);
   const sizeBytes = useDrive(({ entries }) =>
-    selection.mode === "all"
-      ? undefined
-      : [...selection.ids].reduce((sum, id) => sum + (entries.get(id)?.sizeBytes ?? 0), 0),
+    selection.mode === "all" ? undefined : sumOf(selection.ids, (id) => entries.get(id)?.sizeBytes ?? 0),
   );
   if (count === 0) return <p className={`${styles["body"]} ${styles["muted"]}`}>Select an item to see its details.</p>;
   return (
@@ -78,7 +79,7 @@ function ManySelected({ count }: { readonly count: number }): ReactNode {
 
 interface EntryDetailsProps {
   readonly entry: DriveEntry;
-  /** Where it is, in the words of a listing. */
+  /** The entry's location as the listing describes it. */
   readonly place: string | undefined;
 }
 

@@ -19,7 +19,7 @@ const icons: Readonly<Record<ReplicaState, LucideIcon>> = {
   lost: ShieldX,
 };
 
-/** Files that the arrow keys only pass are not asked about. */
+/** The request waits this long, so that none is sent for files that the arrow keys only pass. */
 const stillMs = 100;
 
 /** One line that says how safe a file is. Unfolded, it names the nodes that hold its chunks. */

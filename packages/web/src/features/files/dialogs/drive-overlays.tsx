@@ -1,11 +1,12 @@
-import { useRef, useState, type FormEvent, type ReactNode } from "react";
+import { useRef, useState, type ReactNode } from "react";
 import { isLinkPage } from "../../../lib/base-path.ts";
 import { explainFailure } from "../../../lib/failure.ts";
+import { submitHandler } from "../../../lib/form-text.ts";
 import { stemLength } from "../../../lib/format.ts";
 import { useMutation } from "../../../lib/query.ts";
 import { Button } from "../../../ui/button.tsx";
 import { useChrome } from "../../../ui/chrome-store.ts";
-import { Modal } from "../../../ui/modal.tsx";
+import { FormButtons, Modal } from "../../../ui/modal.tsx";
 import { closeDialog, type OpenDialog } from "../../../ui/overlay-store.ts";
 import styles from "./drive-overlays.module.css";
 import { folderName } from "../drag.ts";
@@ -15,6 +16,7 @@ import type { DriveEntry } from "../model/entry.ts";
 import { createFolder, renameEntry } from "../operations.ts";
 import { revealEntry } from "../selection-store.ts";
 
+/** Asks for a name, creates the folder and selects it. */
 export function NewFolderDialog({ parentId }: { readonly parentId: number }): ReactNode {
   return (
     <NameDialog
@@ -31,7 +33,7 @@ export function NewFolderDialog({ parentId }: { readonly parentId: number }): Re
   );
 }
 
-/** Renames what has no row on screen: the open folder, or the file in the viewer. */
+/** Renames an entry that has no row on screen: the open folder, or the file in the viewer. */
 export function RenameDialog({ entryId }: { readonly entryId: number }): ReactNode {
   const [entry] = useState(() => entriesOf([entryId])[0]);
   if (entry === undefined) return null;
@@ -48,7 +50,7 @@ interface NameDialogProps {
   readonly verb: string;
   /** Its name is offered, and selected up to the extension. */
   readonly entry: Pick<DriveEntry, "name" | "kind">;
-  /** What it throws is shown below the field. */
+  /** Saves the name. An error is shown below the field. */
   readonly save: (name: string) => Promise<void>;
 }
 
@@ -63,26 +65,18 @@ export function NameDialog({ title, text, verb, entry, save }: NameDialogProps):
       input.current?.select();
     },
   });
-  const submit = (event: FormEvent) => {
-    event.preventDefault();
+  const submit = submitHandler(() => {
     const name = (input.current?.value ?? "").trim().normalize("NFC");
     setProblem(nameProblem(name));
     if (nameProblem(name) === "") mutate(name);
-  };
+  });
   return (
     <Modal
       title={title}
       text={text}
       onClose={closeDialog}
       initialFocus={input}
-      footer={
-        <>
-          <Button onClick={closeDialog}>Cancel</Button>
-          <Button look="primary" type="submit" form="name-form" disabled={isPending}>
-            {verb}
-          </Button>
-        </>
-      }
+      footer={<FormButtons formId="name-form" verb={verb} isDisabled={isPending} onCancel={closeDialog} />}
     >
       <form id="name-form" onSubmit={submit}>
         <input
@@ -174,6 +168,7 @@ const shortcuts: readonly (readonly [keys: string, meaning: string, needs?: "acc
   ["Space, F", "In the viewer: play or pause, full screen"],
 ];
 
+/** Lists the keyboard shortcuts. A link's public page omits those that need an account. */
 export function ShortcutsDialog(): ReactNode {
   const version = useChrome((chrome) => chrome.version);
   const shown = shortcuts.filter(([, , needs]) => needs === undefined || !isLinkPage);

@@ -1,5 +1,6 @@
 import { FolderPlus } from "lucide-react";
-import { useRef, useState, type FormEvent, type KeyboardEvent, type ReactNode } from "react";
+import { useRef, useState, type KeyboardEvent, type ReactNode } from "react";
+import { submitHandler } from "../../../lib/form-text.ts";
 import { formatFolderPath, formatItems } from "../../../lib/format.ts";
 import { problemOf, useMutation, useQuery } from "../../../lib/query.ts";
 import { drive } from "../../../lib/rpc.ts";
@@ -24,7 +25,9 @@ const typingMs = 100;
 
 interface MoveDialogProps {
   readonly ids: readonly number[];
-  /** The folder that they are moved from; 0 if they are in several. Without it they are copied. */
+  /**
+   * The folder that the entries are moved from, or 0 if they are in several. If it is absent, they are copied instead.
+   */
   readonly fromId?: number;
   readonly rootId: number;
 }
@@ -42,10 +45,10 @@ export function MoveDialog({ ids, fromId, rootId }: MoveDialogProps): ReactNode 
     closeDialog();
     void (fromId === undefined ? copyEntries : moveEntries)(ids, targetId);
   };
-  /** After this, Enter moves. */
+  /** Chooses a folder, and focuses the main button so that Enter confirms. */
   const settleOn = (id: number) => {
     setTargetId(id);
-    // The tree opens at a folder whose ancestors are known.
+    // Loading the folder also loads its ancestors, which the tree needs to expand to it.
     void loadPage(id, 0);
     requestAnimationFrame(() => moveButton.current?.focus());
   };
@@ -144,14 +147,13 @@ function FoundFolders({ typed, targetId, movedIds, onChoose }: FoundFoldersProps
   );
 }
 
-/** A button that turns into the field for a new folder's name. */
-function AddFolder({
-  parentId,
-  onMade,
-}: {
+interface AddFolderProps {
   readonly parentId: number;
   readonly onMade: (id: number) => void;
-}): ReactNode {
+}
+
+/** A button that turns into the field for a new folder's name. */
+function AddFolder({ parentId, onMade }: AddFolderProps): ReactNode {
   const [name, setName] = useState<string>();
   const [problem, setProblem] = useState("");
   const { mutate, isPending } = useMutation({
@@ -171,11 +173,10 @@ function AddFolder({
         </Button>
       </div>
     );
-  const submit = (event: FormEvent) => {
-    event.preventDefault();
+  const submit = submitHandler(() => {
     setProblem(nameProblem(name));
     if (nameProblem(name) === "") mutate(name.trim().normalize("NFC"));
-  };
+  });
   const label = `New folder in ${folderName(parentId)}`;
   return (
     <form onSubmit={submit}>

@@ -18,7 +18,7 @@ interface ComparisonProps {
   readonly draft: Draft;
   readonly theirs: DriveEntry;
   readonly onClose: () => void;
-  /** Further buttons. */
+  /** Additional buttons for the footer. */
   readonly children: ReactNode;
 }
 
@@ -61,7 +61,7 @@ function Line({ line }: { readonly line: string }): ReactNode {
   return line.startsWith(" ") && <span>{line.slice(1)}</span>;
 }
 
-/** Null if their version is too large, no text, or too different. */
+/** Returns the hunks of the diff, or null if their version is too large, is not text, or differs too much. */
 async function compare(draft: Draft, theirs: DriveEntry) {
   const lengthBytes = theirs.sizeBytes;
   if (lengthBytes > editedBytesMax) return null;

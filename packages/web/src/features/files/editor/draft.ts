@@ -7,7 +7,7 @@ import { tryStorage } from "../../../lib/browser-storage.ts";
 import { after } from "../../../lib/time.ts";
 import type { TextFormat } from "./text-format.ts";
 
-/** A text with all that is needed to save it, also after its file is gone. */
+/** A text with everything that is needed to save it, even after its file was deleted. */
 export interface Draft {
   readonly entryId: number;
   readonly parentId: number;
@@ -16,7 +16,7 @@ export interface Draft {
   readonly versionId: number;
   readonly format: TextFormat;
   readonly text: string;
-  /** Hex. Of a save whose answer did not come; a version with this content is not somebody else's. */
+  /** The SHA-256 in hex of a save whose response was lost. A version with this content is not a conflict. */
   readonly sentSha256?: string | undefined;
 }
 
@@ -28,13 +28,13 @@ interface Kept {
 const storageKey = "holdfast.draft";
 
 /** Writing a longer draft at every key would slow the typing. */
-const promptCharactersMax = 100_000;
+const immediateCharactersMax = 100_000;
 const pauseMs = 1000;
 
 let kept = readStorage();
 let cancelWrite: (() => void) | undefined;
 
-// Also on the sign-in page after the session has ended, where the editor is not shown.
+// This listener is global, so that it also protects the draft on the sign-in page after the session has expired.
 addEventListener("beforeunload", (event) => {
   if (kept === undefined) return;
   writeStorage();
@@ -45,7 +45,7 @@ addEventListener("beforeunload", (event) => {
 export function keepDraft(account: string, draft: Draft | undefined): void {
   kept = draft && { account, draft };
   cancelWrite?.();
-  if (draft !== undefined && draft.text.length > promptCharactersMax) cancelWrite = after(pauseMs, writeStorage);
+  if (draft !== undefined && draft.text.length > immediateCharactersMax) cancelWrite = after(pauseMs, writeStorage);
   else writeStorage();
 }
 
@@ -57,7 +57,7 @@ function writeStorage(): void {
   });
 }
 
-/** The tab's draft. That of another account is erased instead. */
+/** Returns the tab's draft. If it belongs to another account, it is erased instead. */
 export function draftOf(account: string): Draft | undefined {
   if (kept !== undefined && kept.account !== account) keepDraft(account, undefined);
   return kept?.draft;

@@ -10,7 +10,7 @@ import { Modal } from "../../../ui/modal.tsx";
 import { closeDialog } from "../../../ui/overlay-store.ts";
 import { Switch } from "../../../ui/switch.tsx";
 import { useMedia } from "../../../ui/use-media.ts";
-import { useWindowEvent } from "../../../ui/use-window-event.ts";
+import { useCapturedKeys } from "../../../ui/use-window-event.ts";
 import articleStyles from "../preview/markdown-view.module.css";
 import frameStyles from "../preview/preview.module.css";
 import { viewerOf } from "../preview/viewer.ts";
@@ -32,7 +32,10 @@ interface EditorProps {
   readonly encoding: Encoding;
 }
 
-/** Edits a text file over the page. It needs neither the list nor the file to stay. A kept draft goes before the file. */
+/**
+ * Edits a text file on top of the page, even if the list or the file disappears. A saved draft takes precedence over
+ * the file's content.
+ */
 export function Editor({ account, entryId, encoding }: EditorProps): ReactNode {
   const [resumed] = useState(() => draftOf(account));
   const { data: opened = resumed, error } = useQuery({
@@ -55,7 +58,7 @@ const layouts = [
   { value: "preview", label: "Preview" },
 ] as const;
 
-/** A longer text gets a field that stays quick, and no preview unless the user asks for it. */
+/** A longer text is edited in `LongField`, and has no preview unless the user asks for it. */
 const shortCharactersMax = 100_000;
 
 function OpenEditor(props: { readonly account: string; readonly opened: Draft; readonly isResumed: boolean }) {
@@ -69,15 +72,11 @@ function OpenEditor(props: { readonly account: string; readonly opened: Draft; r
   const [chosen, setLayout] = useState<Layout>(opened.text.length > shortCharactersMax ? "write" : "both");
   const layout = !isMarkdown || (chosen === "both" && !isWide) ? "write" : chosen;
   const save = () => isChanged && editing.save();
-  useWindowEvent(
-    "keydown",
-    (event) => {
-      if (shortcutOf(event) !== "Ctrl+S") return;
-      event.preventDefault();
-      if (!leaving.isAsked) save();
-    },
-    true,
-  );
+  useCapturedKeys((event) => {
+    if (shortcutOf(event) !== "Ctrl+S") return;
+    event.preventDefault();
+    if (!leaving.isAsked) save();
+  });
   return (
     <Dialog.Root
       open
@@ -128,7 +127,7 @@ function OpenEditor(props: { readonly account: string; readonly opened: Draft; r
 }
 
 interface FieldProps {
-  /** Only the first text; the field keeps the later ones, with the browser's own undo. */
+  /** The initial text. The field is uncontrolled, so that the browser's undo works. */
   readonly text: string;
   readonly isProse: boolean;
   readonly onChange: (text: string) => void;
@@ -169,7 +168,10 @@ function Rendered({ draft }: { readonly draft: Draft }): ReactNode {
   );
 }
 
-/** Closes the editor when asked, also by the browser's Back; with changes, only after a question. */
+/**
+ * Handles requests to close the editor, including the browser's Back button. If there are changes, the user is asked
+ * first.
+ */
 function useLeaving({ isChanged, discard }: Editing) {
   const [isAsked, setAsked] = useState(false);
   const ask = () => (isChanged ? setAsked(true) : discard());

@@ -14,17 +14,16 @@ const theme = EditorView.theme({
   ".cm-textfield, .cm-button": { background: "var(--surface)", color: "var(--text)", fontSize: "13px" },
 });
 
-/**
- * The field for a long text. A `<textarea>` lays out all its lines, which takes seconds; this one only those in view. So
- * the browser can't search it, and it has a search of its own.
- */
-export function LongField({
-  text,
-  onChange,
-}: {
+interface LongFieldProps {
   readonly text: string;
   readonly onChange: (text: string) => void;
-}): ReactNode {
+}
+
+/**
+ * The field for a long text. A `<textarea>` lays out all its lines, which takes seconds, whereas CodeMirror lays out
+ * only the visible ones. The browser cannot search those, so the field has its own search.
+ */
+export function LongField({ text, onChange }: LongFieldProps): ReactNode {
   const place = useRef<HTMLDivElement>(null);
   useEffect(() => {
     if (place.current === null) return undefined;

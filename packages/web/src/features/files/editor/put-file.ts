@@ -8,7 +8,7 @@ interface Destination {
   /** 0 for the user's top folder. */
   readonly parentId: number;
   readonly name: string;
-  /** If the name is taken: refuse, take another name, or replace the file if it has this version. */
+  /** What to do if the name is taken: fail, choose another name, or replace the file if it still has this version. */
   readonly ifTaken: "fail" | "keepBoth" | { readonly versionId: number };
 }
 

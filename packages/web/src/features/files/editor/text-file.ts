@@ -9,7 +9,10 @@ import type { Draft } from "./draft.ts";
 import { putFile } from "./put-file.ts";
 import { formatText, parseText } from "./text-format.ts";
 
-/** The browser's storage must hold the draft; it takes about five million characters. */
+/**
+ * The largest file that can be edited. The draft must fit into session storage, which holds about five million
+ * characters.
+ */
 export const editedBytesMax = 2_000_000;
 
 /** Why a draft was not saved, apart from errors. */
@@ -61,7 +64,10 @@ export async function saveDraft(draft: Draft, onSending: (draft: Draft) => void)
   }
 }
 
-/** Saves a draft as a new file in its folder, or in the user's top folder if that takes none. Errors: those of `putFile`. */
+/**
+ * Saves a draft as a new file in its folder, or in the user's root if that folder refuses it. Errors: those of
+ * `putFile`.
+ */
 export async function saveCopy(draft: Draft): Promise<SaveOutcome> {
   const bytes = formatText(draft.text, draft.format);
   if (bytes === undefined) return { kind: "encoding" };
@@ -77,7 +83,7 @@ function saved({ text, format }: Draft, stored: Awaited<ReturnType<typeof putFil
   return { kind: "saved", draft: { ...stored, text, format: { ...format, hasMixedLineEnds: false } } };
 }
 
-/** Undefined if the file is in the trash, deleted, or no longer shared. */
+/** Loads a file's entry. Returns undefined if the file is in the trash, deleted, or no longer shared. */
 async function currentEntry(entryId: number): Promise<DriveEntry | undefined> {
   try {
     const { entry, ancestors } = await drive.getEntry({ entryId: BigInt(entryId) });

@@ -4,17 +4,19 @@ import { createDecoder, encodeText, type Encoding } from "@holdfast/text";
 export const lineEndNames = { "\n": "LF", "\r\n": "CRLF", "\r": "CR" } as const;
 type LineEnd = keyof typeof lineEndNames;
 
-/** What a text field does not keep of a file, and a save must put back. */
+/** The properties of a file that a text field loses, and that saving must restore. */
 export interface TextFormat {
   readonly encoding: Encoding;
   readonly hasBom: boolean;
-  /** The most frequent one. */
+  /** The most frequent line ending in the file. */
   readonly lineEnd: LineEnd;
   /** The file has other line ends too, which a save would change. */
   readonly hasMixedLineEnds: boolean;
 }
 
-/** A file's text with "\n" for all line ends, and its format. Undefined if some bytes are no characters in this encoding. */
+/**
+ * Decodes a file, and converts all line endings to "\n". Returns undefined if the bytes are not valid in the encoding.
+ */
 export function parseText(
   bytes: Uint8Array,
   encoding: Encoding,
@@ -25,14 +27,15 @@ export function parseText(
     return undefined;
   const hasBom = decoded.startsWith("\ufeff");
   const lineEnds = Map.groupBy(decoded.match(/\r\n?|\n/g) ?? [], (end) => end as LineEnd);
-  const [[lineEnd] = ["\n" as const]] = [...lineEnds].sort(([, left], [, right]) => right.length - left.length);
+  const mostFrequentFirst = [...lineEnds].sort(([, left], [, right]) => right.length - left.length);
+  const lineEnd = mostFrequentFirst[0]?.[0] ?? "\n";
   return {
     text: decoded.slice(hasBom ? 1 : 0).replaceAll(/\r\n?/g, "\n"),
     format: { encoding, hasBom, lineEnd, hasMixedLineEnds: lineEnds.size > 1 },
   };
 }
 
-/** The bytes of a text in a format. Undefined if the encoding lacks one of its characters. */
+/** Encodes a text in a format. Returns undefined if the encoding cannot represent one of its characters. */
 export function formatText(text: string, format: TextFormat): Uint8Array<ArrayBuffer> | undefined {
   const lines = text.toWellFormed().replaceAll("\n", format.lineEnd);
   return encodeText(format.hasBom ? `\ufeff${lines}` : lines, format.encoding);

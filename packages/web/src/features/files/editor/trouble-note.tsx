@@ -9,7 +9,7 @@ import type { Editing, Trouble } from "./use-editing.ts";
 
 const Comparison = lazy(() => import("./comparison.tsx").then((module) => ({ default: module.Comparison })));
 
-/** Says why the text was not saved and offers the ways on, or says what one should know before saving. */
+/** Explains why the text was not saved and offers alternatives. Without a problem, it shows notes about the draft. */
 export function TroubleNote(props: { readonly editing: Editing; readonly isResumed: boolean }): ReactNode {
   const { draft, trouble, isChanged, save } = props.editing;
   const [isComparing, setComparing] = useState(false);
@@ -24,7 +24,7 @@ export function TroubleNote(props: { readonly editing: Editing; readonly isResum
   const choose = (options: Parameters<typeof save>[0]) => () => {
     setComparing(false);
     save(options);
-    // The button goes away with this note.
+    // The clicked button disappears with this note, so the focus returns to the text.
     document.querySelector<HTMLElement>("[role=dialog] [aria-label=Text]")?.focus();
   };
   const copy = <Button onClick={choose({ isCopy: true })}>Save as a copy</Button>;
@@ -66,7 +66,7 @@ function wordsOf(trouble: Trouble, { format }: Draft): string {
   }
 }
 
-/** Needs no server. */
+/** Saves the draft to the user's device, which works without the server. */
 function download({ name, text, format }: Draft): void {
   const href = URL.createObjectURL(new Blob([formatText(text, format) ?? text]));
   Object.assign(document.createElement("a"), { href, download: name }).click();

@@ -24,13 +24,15 @@ export interface Editing {
   /** Why the last save did not happen. */
   readonly trouble: Trouble | undefined;
   readonly setText: (text: string) => void;
-  /** Does nothing while a save is running. One may type on meanwhile. */
+  /** Saves the text, unless a save is already running. The user can keep typing meanwhile. */
   readonly save: (options?: SaveOptions) => void;
   /** Closes the editor and erases the draft. */
   readonly discard: () => void;
 }
 
-/** `isResumed`: `opened` is a kept draft, not the file's content. */
+/**
+ * Holds the state of the editor. `isResumed` means that `opened` is an unsaved draft rather than the file's content.
+ */
 export function useEditing(account: string, opened: Draft, isResumed: boolean): Editing {
   const [draft, setDraft] = useState(opened);
   const [savedText, setSavedText] = useState(isResumed ? undefined : opened.text);

@@ -6,7 +6,7 @@ import type { RowSource } from "../row-source.ts";
 
 const columns = ["name", "modified", "size"] as const;
 
-/** What a list calls an order and its column. */
+/** Returns the title of a sort order and of its column. */
 export function orderWord({ dateTitle = "Modified" }: RowSource, by: EntryOrder["by"]): string {
   return { name: "Name", modified: dateTitle, size: "Size", kind: "Kind" }[by];
 }

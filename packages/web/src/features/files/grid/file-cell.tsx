@@ -3,39 +3,27 @@ import { memo, useState, type ReactNode } from "react";
 import { formatItems, formatWhen } from "../../../lib/format.ts";
 import { useMedia } from "../../../ui/use-media.ts";
 import { useNow } from "../../../ui/use-now.ts";
-import { useIsCut } from "../clipboard.ts";
-import { useDropTarget } from "../drag.ts";
-import { useDrive } from "../drive-store.ts";
 import { EntryLink } from "../entry-link.tsx";
 import styles from "./file-cell.module.css";
-import { MoreButton, sizeText, type GridItem } from "./file-row.tsx";
+import { MoreButton, sizeText, useItemState, type GridItem } from "./file-row.tsx";
 import { FolderPicture } from "../folder-picture.tsx";
 import type { DriveEntry } from "../model/entry.ts";
 import { RenameField } from "./rename-field.tsx";
-import { useSelection } from "../selection-store.ts";
 import { EntryMarks } from "./entry-marks.tsx";
-import { useMay } from "../permissions.ts";
 import { Picture } from "../picture.tsx";
 import { UnreadableBadge } from "../../../ui/unreadable-badge.tsx";
 
+interface FileCellProps extends GridItem {
+  readonly column: number;
+}
+
 /** An entry in the grid view. */
-export const FileCell = memo(function FileCell({
-  id,
-  row,
-  info,
-  column,
-  isSelected,
-  isTabStop,
-}: GridItem & { readonly column: number }): ReactNode {
-  const entry = useDrive((state) => (id === undefined ? undefined : state.entries.get(id)));
-  const isFresh = useDrive((state) => id !== undefined && state.fresh.has(id));
-  const isCut = useIsCut(id);
-  const mayMove = useMay("change", id);
-  const isRenaming = useSelection((state) => id !== undefined && state.renamingId === id);
-  // Ten cells may come and go with each frame of a fast scroll: what only a pointer or the keyboard shows is made for them.
+export const FileCell = memo(function FileCell({ id, row, info, column, isSelected, isTabStop }: FileCellProps) {
+  const { entry, isFresh, isCut, isRenaming, isDraggable, drop } = useItemState(id);
+  // Fast scrolling mounts many cells per frame, so controls are rendered only once the pointer or the focus reaches a
+  // cell.
   const [isReached, setReached] = useState(false);
   const hasMenu = useMedia("(hover: none), (max-width: 639px)") || isReached;
-  const drop = useDropTarget(entry?.kind === "folder" && entry.trashedAtMs === 0 ? id : undefined);
   const reach = () => setReached(true);
   const classes = [
     styles["cell"],
@@ -63,7 +51,7 @@ export const FileCell = memo(function FileCell({
       aria-selected={isSelected}
       data-name={entry.name}
       title={info?.note}
-      draggable={!isRenaming && entry.trashedAtMs === 0 && mayMove}
+      draggable={isDraggable}
       {...drop.attributes}
       onPointerEnter={reach}
       onFocus={reach}

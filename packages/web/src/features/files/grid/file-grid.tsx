@@ -1,6 +1,6 @@
 import { lazy, Suspense, useEffect, useRef, type ReactNode } from "react";
 import { isLinkPage } from "../../../lib/base-path.ts";
-import { useMedia } from "../../../ui/use-media.ts";
+import { useIsNarrow } from "../../../ui/use-media.ts";
 import { useVisibleLines } from "../../../ui/use-visible-lines.ts";
 import { ColumnHeaders } from "./column-headers.tsx";
 import { useDrive } from "../drive-store.ts";
@@ -19,8 +19,10 @@ import { useView } from "../view-store.ts";
 
 const FileCell = lazy(() => import("./file-cell.tsx").then((module) => ({ default: module.FileCell })));
 
-/** The server can't tell the row of an entry, so this many are loaded to find it. */
+/** The server cannot look up the row of an entry, so up to this many rows are loaded to find it. */
 const searchedRowsMax = 2000;
+/** This many rows are loaded before and after the visible ones. */
+const nearRows = 20;
 
 /**
  * The rows of a list, as lines or as pictures. It is a virtual ARIA grid that only draws and asks for the visible rows, so
@@ -32,7 +34,7 @@ export function FileGrid({ list, isViewing }: { readonly list: List; readonly is
   const { layout } = useView(source.viewKey);
   const hasNotes = source.infoOf !== undefined;
   const selection = useSelection((state) => state.selection);
-  const isNarrow = useMedia("(max-width: 639px)");
+  const isNarrow = useIsNarrow();
   const grid = useRef<HTMLDivElement>(null);
   const scroller = useRef<HTMLDivElement>(null);
   const width = useElementWidth(scroller);
@@ -51,7 +53,10 @@ export function FileGrid({ list, isViewing }: { readonly list: List; readonly is
     spare: layout === "list" ? 8 : 2,
     pinned: tabLine,
   });
-  useEffect(() => onVisible(first * columns - 20, (last + 1) * columns + 20), [onVisible, first, last, columns]);
+  useEffect(
+    () => onVisible(first * columns - nearRows, (last + 1) * columns + nearRows),
+    [onVisible, first, last, columns],
+  );
   useVanishedRows(source, focusRow);
   const takeFocus = useListFocus(grid);
   const goToRow = (row: number) => {
@@ -174,7 +179,7 @@ function useRevealedRow(source: RowSource, goToRow: (row: number) => void): void
   useEffect(() => {
     if (id === undefined) return;
     if (row === undefined) return void source.loadIds(0, Math.min(source.rows.count ?? 0, searchedRowsMax) - 1);
-    // While the row was missing, the focus has gone to another.
+    // The focus has moved to another row while this one was not loaded.
     changeSelection((known) => focusOn(known, id));
     goToRow(row);
     useSelection.setState({ revealedId: undefined });

@@ -28,22 +28,27 @@ export interface GridItem {
   readonly isTabStop: boolean;
 }
 
-/** An entry in the list view. */
-export const FileRow = memo(function FileRow({
-  id,
-  row,
-  info,
-  top,
-  actions,
-  isSelected,
-  isTabStop,
-}: GridItem & { readonly top: number; readonly actions: readonly EntryAction[] }): ReactNode {
+/** Subscribes a row or a cell to its entry, and to the states that affect how it is drawn. */
+export function useItemState(id: number | undefined) {
   const entry = useDrive((state) => (id === undefined ? undefined : state.entries.get(id)));
   const isFresh = useDrive((state) => id !== undefined && state.fresh.has(id));
   const isCut = useIsCut(id);
   const mayMove = useMay("change", id);
   const isRenaming = useSelection((state) => id !== undefined && state.renamingId === id);
   const drop = useDropTarget(entry?.kind === "folder" && entry.trashedAtMs === 0 ? id : undefined);
+  const isDraggable = !isRenaming && entry?.trashedAtMs === 0 && mayMove;
+  return { entry, isFresh, isCut, isRenaming, isDraggable, drop };
+}
+
+interface FileRowProps extends GridItem {
+  /** The distance from the top of the list in pixels. */
+  readonly top: number;
+  readonly actions: readonly EntryAction[];
+}
+
+/** An entry in the list view. */
+export const FileRow = memo(function FileRow({ id, row, info, top, actions, isSelected, isTabStop }: FileRowProps) {
+  const { entry, isFresh, isCut, isRenaming, isDraggable, drop } = useItemState(id);
   const classes = [
     styles["row"],
     isSelected ? styles["selected"] : "",
@@ -63,7 +68,7 @@ export const FileRow = memo(function FileRow({
       style={style}
       data-row={row}
       data-name={entry.name}
-      draggable={!isRenaming && entry.trashedAtMs === 0 && mayMove}
+      draggable={isDraggable}
       {...drop.attributes}
     >
       <div role="rowheader" className={styles["name"]}>
@@ -124,7 +129,7 @@ function RowButtons({ name, actions }: { readonly name: string; readonly actions
   return buttons.length > 0 ? buttons : <MoreButton name={name} />;
 }
 
-/** The grid handles the click. */
+/** The button that opens an entry's menu. It has no handler, because the grid handles the clicks of all rows. */
 export function MoreButton({ name }: { readonly name: string }): ReactNode {
   return (
     <button
@@ -140,15 +145,13 @@ export function MoreButton({ name }: { readonly name: string }): ReactNode {
   );
 }
 
-function PlaceholderRow({
-  row,
-  style,
-  isTabStop,
-}: {
+interface PlaceholderRowProps {
   readonly row: number;
   readonly style: { readonly transform: string };
   readonly isTabStop: boolean;
-}): ReactNode {
+}
+
+function PlaceholderRow({ row, style, isTabStop }: PlaceholderRowProps): ReactNode {
   return (
     <div
       role="row"

@@ -38,23 +38,21 @@ export function useGridKeyboard(grid: GridKeyboard): void {
     if (grid.isViewing || isListCovered()) return;
     // The first row has the browser's focus before any entry is chosen.
     const firstId = grid.list.source.rows.idAt(0);
-    if (
-      grid.focusRow < 0 &&
-      firstId !== undefined &&
-      ["Enter", " ", "F2"].includes(event.key) &&
-      isWithin(event, "[data-row]")
-    )
+    const isEntryKey = ["Enter", " ", "F2"].includes(event.key) && isWithin(event, "[data-row]");
+    if (grid.focusRow < 0 && firstId !== undefined && isEntryKey)
       changeSelection((selection) => focusOn(selection, selection.focusId ?? firstId));
     // Panels scroll with the arrow keys, and Del in one does not mean the selected entries.
     const isInPanel = isWithin(event, "aside, section:not(main section)");
     const isHandled =
-      listKey(grid, event) ||
-      (!isInPanel && (moveKey(grid, event) || actionKey(grid, event) || letterKey(grid, event, typed)));
+      handleListKey(grid, event) ||
+      (!isInPanel &&
+        (handleMoveKey(grid, event) || handleActionKey(grid, event) || handleLetterKey(grid, event, typed)));
     if (isHandled) event.preventDefault();
   });
 }
 
-function moveKey(grid: GridKeyboard, event: KeyboardEvent): boolean {
+/** Moves the focus for arrow and paging keys. Like the other handlers, it returns whether it has used the key. */
+function handleMoveKey(grid: GridKeyboard, event: KeyboardEvent): boolean {
   if (event.altKey || grid.count === 0) return false;
   const last = grid.count - 1;
   const from = Math.max(0, grid.focusRow);
@@ -96,7 +94,7 @@ export async function extendTo(source: RowSource, row: number, id: number): Prom
   changeSelection((selection) => selectRange(selection, ids, id));
 }
 
-function listKey(grid: GridKeyboard, event: KeyboardEvent): boolean {
+function handleListKey(grid: GridKeyboard, event: KeyboardEvent): boolean {
   const { selection } = useSelection.getState();
   const { focusId } = selection;
   const { source, open } = grid.list;
@@ -117,11 +115,11 @@ function listKey(grid: GridKeyboard, event: KeyboardEvent): boolean {
 }
 
 /** Runs the action that has this key as its shortcut. Of several entries, F2 renames the focused one. */
-function actionKey({ list, count }: GridKeyboard, event: KeyboardEvent): boolean {
+function handleActionKey({ list, count }: GridKeyboard, event: KeyboardEvent): boolean {
   const { source } = list;
   const pressed = shortcutOf(event);
   const hasKey = ({ shortcut }: EntryAction) => shortcut === pressed;
-  // Away from the list, the focused entry is not marked, and Ctrl+C may be meant for marked text.
+  // Outside the list, the focused entry is not highlighted, and Ctrl+C may be meant for selected text.
   const isMeant =
     isWithin(event, "[role=grid]") ||
     (selectedCount(useSelection.getState().selection, count) > 0 && getSelection()?.type !== "Range");
@@ -135,7 +133,9 @@ function actionKey({ list, count }: GridKeyboard, event: KeyboardEvent): boolean
   return true;
 }
 
-/** A key as actions name it, such as "Del" or "Ctrl+X"; empty for combinations that none has. */
+/**
+ * Names a key as `EntryAction.shortcut` does, such as "Del" or "Ctrl+X". It is empty for modifiers that no action uses.
+ */
 export function shortcutOf(event: KeyboardEvent): string {
   const isCommand = event.ctrlKey || event.metaKey;
   if (event.altKey || (isCommand && event.shiftKey)) return "";
@@ -144,12 +144,15 @@ export function shortcutOf(event: KeyboardEvent): string {
   return isCommand ? `Ctrl+${latinKeyOf(event)}` : event.key;
 }
 
-/** In upper case. Keyboards for other scripts, such as Russian or Greek, have their shortcuts where an American one has. */
+/**
+ * Returns a key in upper case. For non-Latin layouts such as Russian, it is the letter at that position on a US
+ * keyboard.
+ */
 function latinKeyOf({ key, code }: KeyboardEvent): string {
   return /^[^\p{ASCII}\p{Script=Latin}]/u.test(key) ? code.replace("Key", "") : key.toUpperCase();
 }
 
-/** The menu of the selected entries, or of the folder if there are none. */
+/** Opens the menu of the selected entries, or that of the folder if nothing is selected. */
 function openMenuByKey({ list, count }: GridKeyboard): void {
   const returnTo = focusTarget();
   const { left = 0, top = 0, bottom = 0 } = returnTo?.getBoundingClientRect() ?? {};
@@ -158,7 +161,7 @@ function openMenuByKey({ list, count }: GridKeyboard): void {
   else openFolderMenu(list.source.folderId, place);
 }
 
-function letterKey(grid: GridKeyboard, event: KeyboardEvent, typed: { current: typeof emptyTypeAhead }): boolean {
+function handleLetterKey(grid: GridKeyboard, event: KeyboardEvent, typed: { current: typeof emptyTypeAhead }): boolean {
   if (event.key.length !== 1 || event.key === " " || event.ctrlKey || event.metaKey || event.altKey) return false;
   if (isWithin(event, "button, a, summary, [role=tree]")) return false;
   if (event.key === "?") {

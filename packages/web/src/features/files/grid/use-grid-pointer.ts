@@ -25,7 +25,10 @@ interface Hit {
   readonly row: number;
   readonly id: number;
   readonly element: HTMLElement;
-  /** "name", "picture", "check", "more", "input", the label of an action, or empty. */
+  /**
+   * The `data-part` under the pointer: "name", "picture", "check", "more", "input", an action's label, or empty for
+   * none.
+   */
   readonly part: string;
 }
 
@@ -38,8 +41,9 @@ export function useGridPointer(list: List, layout: GridLayout): HTMLAttributes<H
     // The menu key sends this event when our menu is open already.
     if (isWithin(event, "[role=menu]")) return event.preventDefault();
     const hit = hitOf(list, event);
-    const isBrowsers = isWithin(event, `${fields}, ${popups}, aside`) || (hit === undefined && isWithin(event, "a"));
-    if (isBrowsers || !isWithin(event, list.source.isEmbedded === true ? "[role=grid]" : "main")) return;
+    const needsBrowserMenu =
+      isWithin(event, `${fields}, ${popups}, aside`) || (hit === undefined && isWithin(event, "a"));
+    if (needsBrowserMenu || !isWithin(event, list.source.isEmbedded === true ? "[role=grid]" : "main")) return;
     event.preventDefault();
     if (hit === undefined)
       openFolderMenu(list.source.folderId, { anchor: { x: event.clientX, y: event.clientY }, returnTo: focusTarget() });
@@ -59,7 +63,7 @@ export function useGridPointer(list: List, layout: GridLayout): HTMLAttributes<H
     onClick: (event) => click(list, event),
     onAuxClick: (event) => {
       const [entry] = entriesOf([hitOf(list, event)?.id ?? 0]);
-      if (event.button === 1 && entry !== undefined && !isWithin(event, "a, input")) open(entryAddress(entry));
+      if (event.button === 1 && entry !== undefined && !isWithin(event, "a, input")) window.open(entryAddress(entry));
     },
     onDoubleClick: (event) => {
       const hit = hitOf(list, event);
@@ -107,7 +111,9 @@ function click(list: List, event: MouseEvent): void {
   hit.element.focus({ preventScroll: true });
 }
 
-/** While an entry is selected, a tap selects instead of opening. Only the details still need the menu's entry. */
+/**
+ * Clears the selection after a menu closes, because taps would otherwise select instead of open. Open details keep it.
+ */
 function endMenuSelection(): void {
   if (!useSelection.getState().isDetailsOpen) changeSelection(clear);
 }

@@ -19,8 +19,8 @@ export function isListCovered(): boolean {
 
 /**
  * Keeps the browser's focus on the list's current row: when the list appears, while the focus is among its rows, and
- * whenever the focused element is gone, such as a button after it has done its work. A list without rows has the focus
- * itself. It is never taken from a text field. Returns a function that fetches it from anywhere else.
+ * whenever the focused element disappears. An empty list gets the focus itself. The focus is never taken from a text
+ * field. Returns a function that moves the focus to the list from anywhere else.
  */
 export function useListFocus(grid: RefObject<HTMLElement | null>): () => void {
   const isWanted = useRef(true);
@@ -38,7 +38,7 @@ export function useListFocus(grid: RefObject<HTMLElement | null>): () => void {
     if (target !== active) target?.focus({ preventScroll: true, ...ring });
   };
   useEffect(follow);
-  // No event tells that the focused element was removed. The frame in between lets a dialog return the focus first.
+  // No event reports that the focused element was removed. Waiting a frame lets a dialog return the focus first.
   useEffect(() => {
     const observer = new MutationObserver(() => {
       if (document.activeElement === document.body || document.activeElement === grid.current)

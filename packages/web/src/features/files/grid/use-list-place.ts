@@ -5,18 +5,18 @@ import type { Selection } from "../model/selection.ts";
 import type { RowSource } from "../row-source.ts";
 import { changeSelection, revealEntry, useSelection } from "../selection-store.ts";
 
-/** How a list was left. */
+/** The state of a list when the user left it. */
 interface Place extends Pick<RowSource, "viewKey" | "order"> {
   readonly scrollTopPx: number;
   readonly selection: Selection;
 }
 
 const placesMax = 100;
-/** By the key of the entry in the browser's history; the oldest first. */
+/** The places by the key of their entry in the browser's history, oldest first. */
 const places = new Map<string | undefined, Place>();
 let cameFromId: number | undefined;
 
-/** Lets the next folder show this entry, or the subfolder that leads to it. */
+/** Makes the next folder that opens scroll to this entry, or to the subfolder that contains it. */
 export function comeFrom(entryId: number | undefined): void {
   cameFromId = entryId;
 }
@@ -29,8 +29,8 @@ export function scrollingArea(scroller: HTMLElement): HTMLElement {
 }
 
 /**
- * Starts a list where the user expects it: after Back or Forward as it was left, and after going up at the folder that
- * was left. `heightPx`: of all rows; undefined until the layout is known.
+ * Sets the initial position of a list. Back and Forward restore its scroll position and selection, and going up reveals
+ * the folder that the user came from. `heightPx` is the height of all rows, and is undefined until the layout is known.
  */
 export function useListPlace(
   source: RowSource,
@@ -44,7 +44,7 @@ export function useListPlace(
     const place = places.get(history.location.state.__TSR_key);
     return { place: place?.viewKey === viewKey ? place : undefined, fromId: cameFromId };
   });
-  // Another order or filter is read from its beginning.
+  // Scroll to the top when the order or a filter changes.
   useLayoutEffect(() => void (isOutdated && scroller.current?.scrollTo(0, 0)), [isOutdated]);
   useLayoutEffect(() => {
     if (arrival === undefined || isOutdated || heightPx === undefined || scroller.current === null) return;
@@ -54,7 +54,7 @@ export function useListPlace(
       const left = path.find(({ parentId }) => parentId === folderId);
       if (left !== undefined) revealEntry(left.id, left.kind === "file");
     } else {
-      // Only folders store their order.
+      // Folders remember their own order. For other lists, it is restored here first.
       if (folderId === undefined && place.order !== undefined && JSON.stringify(place.order) !== JSON.stringify(order))
         return source.sortBy(place.order);
       const area = scrollingArea(scroller.current);

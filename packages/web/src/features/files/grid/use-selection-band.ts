@@ -6,7 +6,7 @@ import type { RowSource } from "../row-source.ts";
 import { changeSelection, useSelection } from "../selection-store.ts";
 import { scrollingArea } from "./use-list-place.ts";
 
-/** A shorter way is a click. */
+/** A shorter movement counts as a click. */
 const startPx = 5;
 /** The list scrolls while the pointer is this near its upper or lower edge, or beyond it. */
 const edgePx = 24;
@@ -17,8 +17,8 @@ interface Grid {
 }
 
 /**
- * Selection by dragging a band over the rows. Returns the function that starts it, for a press of the mouse in the
- * scroller. With Ctrl or Shift the band adds to the selection.
+ * Lets the user select rows by dragging a rectangle, the band, over them. Returns the `mousedown` handler that starts
+ * it. With Ctrl or Shift, the band adds to the selection.
  */
 export function useSelectionBand(grid: Grid): (event: MouseEvent<HTMLElement>) => void {
   const latest = useRef(grid);
@@ -94,23 +94,20 @@ function dragBand(press: MouseEvent<HTMLElement>, grid: { readonly current: Grid
   addEventListener("dragstart", (event) => event.preventDefault(), { signal, capture: true });
 }
 
-/** The click that follows the end of a drag would replace the selection. Not every end is followed by one. */
+/** Swallows the click after a drag, which would replace the selection. If none follows, the next input cancels this. */
 function ignoreClick(): void {
   const ignoring = new AbortController();
   const options = { signal: ignoring.signal, capture: true };
-  addEventListener(
-    "click",
-    (event) => {
-      event.stopPropagation();
-      event.preventDefault();
-      ignoring.abort();
-    },
-    options,
-  );
+  const swallow = (event: Event) => {
+    event.stopPropagation();
+    event.preventDefault();
+    ignoring.abort();
+  };
+  addEventListener("click", swallow, options);
   for (const type of ["pointerdown", "keydown"]) addEventListener(type, () => ignoring.abort(), options);
 }
 
-/** A fast band passes rows before they are loaded. */
+/** Adds the rows that a fast drag covered before they were loaded, unless the selection changes in the meantime. */
 async function selectUnloaded(source: RowSource, rows: readonly number[]): Promise<void> {
   const [first = 0, last = 0] = [rows[0], rows.at(-1)];
   if (rows.every((row) => source.rows.idAt(row) !== undefined)) return;

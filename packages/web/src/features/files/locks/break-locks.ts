@@ -14,7 +14,7 @@ import { lockClient } from "./lock-client.ts";
 export function locksOf(entryId: number): readonly Lock[] {
   const { entries } = useDrive.getState();
   const locks: Lock[] = [];
-  // Folders that were loaded at different times can form a circle.
+  // The depth is limited, because folders that were loaded at different times can form a cycle.
   for (let id = entryId, depth = 0; id !== 0 && id !== sharedWithMeId && depth < entries.size; depth++) {
     const entry = entries.get(id);
     locks.push(...(entry?.locks ?? []).filter(({ isDeep }) => isDeep || depth === 0));

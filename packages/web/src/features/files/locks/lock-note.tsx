@@ -11,7 +11,7 @@ import { formatDayAndTime } from "../model/short-date.ts";
 import { askToBreakLocks, holderOf, locksOf, mayBreak } from "./break-locks.ts";
 import styles from "./lock-note.module.css";
 
-/** The section of the details that says who has locked an entry. Nothing if nobody has. */
+/** The section of the details panel that says who has locked an entry. It is hidden if there is no lock. */
 export function LockNote({ entryId }: { readonly entryId: number }): ReactNode {
   const locks = useDrive(useShallow(() => locksOf(entryId)));
   if (locks.length === 0) return null;

@@ -9,9 +9,9 @@ export interface DriveEntry {
   /** Empty for the root. */
   readonly name: string;
   readonly kind: "folder" | "file";
-  /** Of a folder: the current versions of all files below it. */
+  /** For a folder, this is the total of the current versions of all files below it. */
   readonly sizeBytes: number;
-  /** Undefined for a file, and if the server does not tell; a folder's size is unknown then. */
+  /** The totals of a folder. If the server omits them, the folder's size is unknown. */
   readonly below?: FolderTotals | undefined;
   readonly createdAtMs: number;
   /** Modification time on the owner's disk. */
@@ -27,11 +27,11 @@ export interface DriveEntry {
   readonly originParentId: number;
   /** 0 for a folder. */
   readonly versionId: number;
-  /** Hex; empty if unknown. */
+  /** The SHA-256 of the content in hex, or empty if it is unknown. */
   readonly sha256: string;
   /** Set if the content can't be read. */
   readonly unreadable?: UnreadableReason | undefined;
-  /** A person or a team folder. */
+  /** The id of the person or team folder that owns it. */
   readonly ownerId?: number;
   /** One of `roles`; undefined for the user's own entries. */
   readonly role?: number | undefined;
@@ -85,7 +85,7 @@ export function entryFromWire(wire: Entry): DriveEntry {
   };
 }
 
-/** An entry with the totals of another answer about it, if these are newer. */
+/** Returns `entry` with the totals of `other`, another copy of the same entry, if those are newer. */
 export function withNewerTotals(entry: DriveEntry, other: DriveEntry | undefined): DriveEntry {
   const isNewer = other?.below !== undefined && other.below.revision > (entry.below?.revision ?? -1);
   return isNewer ? { ...entry, sizeBytes: other.sizeBytes, below: other.below } : entry;

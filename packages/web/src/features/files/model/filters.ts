@@ -5,22 +5,22 @@ import type { DriveEntry } from "./entry.ts";
 export type Conditions = Partial<Omit<SearchFilter, "$typeName" | "$unknown">>;
 
 interface Choice {
-  /** Its word in the address. */
+  /** Its value in the URL. */
   readonly value: string;
   readonly label: string;
   readonly conditions: (now: Date) => Conditions;
 }
 
 export interface Filter {
-  /** Its parameter in the address. */
+  /** The name of its URL parameter. */
   readonly key: "type" | "modified" | "size";
   readonly label: string;
-  /** The choice that removes it. */
+  /** The label of the menu item that clears the filter. */
   readonly anyLabel: string;
   readonly choices: readonly Choice[];
 }
 
-/** The filters in an address. Words that this page does not know are ignored. */
+/** The filters in a URL. Unknown values are ignored. */
 export type ChosenFilters = { readonly [Key in Filter["key"]]?: string | undefined };
 
 function type(value: FileKind, label: string): Choice {
@@ -112,7 +112,7 @@ export function choiceOf({ key, choices }: Filter, chosen: ChosenFilters): Choic
   return choices.find(({ value }) => value === chosen[key]);
 }
 
-/** What the server is asked; undefined if no filter is chosen. */
+/** Converts the chosen filters to search conditions. Returns undefined if no filter is chosen. */
 export function conditionsOf(chosen: ChosenFilters, nowMs: number): Conditions | undefined {
   const all = filters.flatMap((filter) => choiceOf(filter, chosen)?.conditions(new Date(nowMs)) ?? []);
   return all.length === 0 ? undefined : (Object.assign({}, ...all) as Conditions);
@@ -124,6 +124,7 @@ export function fits(
   conditions: Conditions = {},
 ): boolean {
   const { kinds, modifiedFromMs = 0, modifiedBeforeMs = Infinity, sizeFromBytes, sizeBelowBytes } = conditions;
+  // Folders match no size condition, because every comparison with NaN is false.
   const sizeBytes = entry.kind === "file" ? entry.sizeBytes : NaN;
   return (
     (kinds === undefined || kinds.includes(kindOf(entry))) &&

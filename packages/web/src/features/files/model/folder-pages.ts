@@ -1,4 +1,4 @@
-/** Also the server's default. */
+/** The number of rows in a page, which is also the server's default. */
 export const pageRowsMax = 200;
 
 /** A loaded page. A stale one is still shown, but loaded again when it becomes visible. */
@@ -23,12 +23,12 @@ export interface FolderPages {
 
 export const emptyFolderPages: FolderPages = { totalCount: undefined, changedAtIndex: 0, pages: new Map() };
 
-/** Undefined if the row's page is not loaded. */
+/** Returns the id in a row, or undefined if its page is not loaded. */
 export function idAtRow(folder: FolderPages, rowIndex: number): number | undefined {
   return folder.pages.get(Math.floor(rowIndex / pageRowsMax))?.ids[rowIndex % pageRowsMax];
 }
 
-/** Undefined if the id is not in a loaded page. */
+/** Returns the row of an id, or undefined if it is not in a loaded page. */
 export function rowOfId(folder: FolderPages, id: number): number | undefined {
   for (const [pageNumber, page] of folder.pages) {
     const offset = page.ids.indexOf(id);
@@ -40,12 +40,9 @@ export function rowOfId(folder: FolderPages, id: number): number | undefined {
 /** Returns the missing and stale pages for the rows `startRow` to `endRow` (inclusive). */
 export function pagesToFetch(folder: FolderPages, startRow: number, endRow: number): number[] {
   const lastRow = Math.min(endRow, (folder.totalCount ?? pageRowsMax) - 1);
+  const pageOf = (row: number) => Math.floor(Math.max(0, row) / pageRowsMax);
   const needed: number[] = [];
-  for (
-    let page = Math.floor(Math.max(0, startRow) / pageRowsMax);
-    page <= Math.floor(Math.max(0, lastRow) / pageRowsMax);
-    page++
-  ) {
+  for (let page = pageOf(startRow); page <= pageOf(lastRow); page++) {
     if (folder.pages.get(page)?.isStale !== false) needed.push(page);
   }
   return needed;
@@ -86,6 +83,7 @@ export function withFeedFrom(folder: FolderPages, index: number): FolderPages {
   return { ...folder, changedAtIndex: Math.max(index, folder.changedAtIndex), pages };
 }
 
+/** Notes that the change at a log index was applied, so that older responses are recognised as stale. */
 export function withChangeAt(folder: FolderPages, index: number): FolderPages {
   return index <= folder.changedAtIndex ? folder : { ...folder, changedAtIndex: index };
 }
@@ -129,6 +127,7 @@ export function idsOf(folder: FolderPages): number[] {
     .flatMap((page) => folder.pages.get(page)?.ids ?? []);
 }
 
+/** Returns the row at which an entry belongs, or undefined if that may be in a page that is not loaded. */
 function findInsertionRow(folder: FolderPages, isBefore: (knownId: number) => boolean): number | undefined {
   const numbers = [...folder.pages.keys()].sort((left, right) => left - right);
   let previous = -1;
@@ -143,6 +142,10 @@ function findInsertionRow(folder: FolderPages, isBefore: (knownId: number) => bo
   return knownCount === folder.totalCount ? knownCount : undefined;
 }
 
+/**
+ * Removes or inserts ids at a row. The consecutive loaded pages from that row on are refilled. Pages after a gap keep
+ * their ids and become stale, because their rows have shifted.
+ */
 function splice(
   folder: FolderPages,
   change: { readonly row: number; readonly removedCount: number; readonly inserted: readonly number[] },

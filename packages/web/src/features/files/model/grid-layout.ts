@@ -12,12 +12,12 @@ const sizes = {
   phone: { cellWidthMinPx: 178, paddingPx: 12, belowPx: 62, edgePx: 16 },
 } as const;
 
-/** One entry per line. `hasNotes`: a second line of text is below each name. */
+/** Returns the layout with one entry per line. `hasNotes` adds room for a second line of text below each name. */
 export function listLayout(isNarrow: boolean, hasNotes = false): GridLayout {
   return { columns: 1, lineHeightPx: isNarrow ? 60 : hasNotes ? 52 : 40 };
 }
 
-/** Pictures with a ratio of 4:3, at least two per line. `widthPx`: width of the scrolling area. */
+/** Returns the layout for 4:3 thumbnails, at least two per line, in a scrolling area that is `widthPx` wide. */
 export function cellLayout(widthPx: number, size: keyof typeof sizes): GridLayout {
   const { cellWidthMinPx, paddingPx, belowPx, edgePx } = sizes[size];
   const innerPx = Math.max(0, widthPx - edgePx);
@@ -26,7 +26,7 @@ export function cellLayout(widthPx: number, size: keyof typeof sizes): GridLayou
   return { columns, lineHeightPx: Math.round(((cellPx - paddingPx) * 3) / 4) + belowPx };
 }
 
-/** In px from the top left corner of the first row. */
+/** A rectangle in pixels, relative to the top left corner of the first row. */
 export interface Box {
   readonly left: number;
   readonly top: number;

@@ -6,7 +6,10 @@ import { nameFor } from "../../../lib/profile-words.ts";
 
 const namedMax = 8;
 
-/** What the person with `ownEmail` has to know before a move, in sentences; none if it changes nothing for anybody. */
+/**
+ * Describes how a move changes ownership and access, for the user with `ownEmail`. The list is empty if nothing
+ * changes.
+ */
 export function describeMove(effect: MoveEffect, ownEmail: string): string[] {
   const name = (profile: Profile | undefined) =>
     profile?.kind === ProfileKind.GROUP ? `the group ${profile.name}` : nameFor(profile, ownEmail);

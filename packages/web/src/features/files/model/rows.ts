@@ -11,21 +11,13 @@ export interface Rows {
 
 /** Rows in the server's order; only some pages are loaded. */
 export function rowsOfPages(folder: FolderPages): Rows {
-  return {
-    count: folder.totalCount,
-    idAt: (row) => idAtRow(folder, row),
-    rowOf: (id) => rowOfId(folder, id),
-  };
+  return { count: folder.totalCount, idAt: (row) => idAtRow(folder, row), rowOf: (id) => rowOfId(folder, id) };
 }
 
 /** Rows that are all loaded. */
 export function rowsOfIds(ids: readonly number[]): Rows {
   const rows = new Map(ids.map((id, row) => [id, row]));
-  return {
-    count: ids.length,
-    idAt: (row) => ids[row],
-    rowOf: (id) => rows.get(id),
-  };
+  return { count: ids.length, idAt: (row) => ids[row], rowOf: (id) => rows.get(id) };
 }
 
 /** The ids of the loaded rows in a range, inclusive. */

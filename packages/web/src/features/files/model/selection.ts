@@ -35,7 +35,7 @@ export function selectOnly(id: number): Selection {
   return { mode: "some", ids: new Set([id]), anchorId: id, focusId: id, rangeIds: [] };
 }
 
-/** Ctrl+click, checkbox or Space. */
+/** Selects or unselects one row, as Ctrl+click, the checkbox and Space do. */
 export function toggle(selection: Selection, id: number): Selection {
   const ids = new Set(selection.ids);
   if (!ids.delete(id)) ids.add(id);
@@ -43,8 +43,8 @@ export function toggle(selection: Selection, id: number): Selection {
 }
 
 /**
- * Shift+click or Shift+arrow. `rangeIds`: all rows from the anchor to the target. It replaces the previous range and
- * keeps individually selected rows. In mode `all` it selects exceptions again.
+ * Selects `rangeIds`, the rows from the anchor to the target, as Shift+click and Shift+arrow do. The range replaces the
+ * previous one, and individually selected rows are kept. In mode `all`, it selects excepted rows again.
  */
 export function selectRange(selection: Selection, rangeIds: readonly number[], targetId: number): Selection {
   const ids = new Set(selection.ids);
@@ -57,7 +57,7 @@ export function selectRange(selection: Selection, rangeIds: readonly number[], t
   return { ...selection, ids, anchorId: selection.anchorId ?? rangeIds[0], focusId: targetId, rangeIds };
 }
 
-/** Adds the rows under a band. The last of them gets the focus. */
+/** Adds the rows that a drag selection covers. The last of them gets the focus. */
 export function selectMore(selection: Selection, moreIds: readonly number[]): Selection {
   const ranged = selectRange({ ...selection, rangeIds: [] }, moreIds, 0);
   return { ...ranged, focusId: moreIds.at(-1) ?? selection.focusId, rangeIds: [] };

@@ -1,4 +1,7 @@
-/** Recently typed letters; those within 600 ms of each other are combined. */
+/** A longer pause between two letters starts a new text. */
+const pauseMaxMs = 600;
+
+/** The letters that the user has just typed to jump to a name. */
 export interface TypeAhead {
   readonly text: string;
   readonly atMs: number;
@@ -7,7 +10,7 @@ export interface TypeAhead {
 export const emptyTypeAhead: TypeAhead = { text: "", atMs: 0 };
 
 export function withLetter(typed: TypeAhead, letter: string, atMs: number): TypeAhead {
-  const isContinued = atMs - typed.atMs <= 600;
+  const isContinued = atMs - typed.atMs <= pauseMaxMs;
   return { text: (isContinued ? typed.text : "") + letter.toLocaleLowerCase(), atMs };
 }
 

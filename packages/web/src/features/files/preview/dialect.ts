@@ -1,17 +1,21 @@
 import Papa from "papaparse";
 
-/** Of two that fit equally, the earlier wins: commas are also in numbers such as "3,50". */
+/** If two separators fit equally well, the earlier one wins. The comma is last, because it also occurs in "3,50". */
 const separators = ["\t", ";", "|", ","];
 const sampledRows = 50;
+const sampledCharacters = 100_000;
 
 /** Excel's way to name the separator, in a line of its own. */
 const separatorLine = /^"?sep=(.)"?[,;\t]*\n/i;
 
-/** The rows of a CSV or TSV file whose lines end with "\n". The separator is the one that it names, or that fits best. */
+/**
+ * Parses a CSV or TSV file whose lines end with "\n". It uses the separator that the file declares, or else detects
+ * one.
+ */
 export function parseTable(text: string): string[][] {
   const [line = "", named] = separatorLine.exec(text) ?? [];
   const body = text.slice(line.length);
-  return parse(body, named ?? bestSeparator(body.slice(0, 100_000)));
+  return parse(body, named ?? bestSeparator(body.slice(0, sampledCharacters)));
 }
 
 function parse(text: string, delimiter: string, preview = 0): string[][] {
@@ -22,7 +26,9 @@ function parse(text: string, delimiter: string, preview = 0): string[][] {
   return isUnquoted ? Papa.parse<string[]>(text, { ...options, fastMode: true }).data : data;
 }
 
-/** The one that gives the most rows with the same number of columns, at least two. */
+/**
+ * Returns the separator that yields the most rows with the same number of columns, ignoring rows with a single column.
+ */
 function bestSeparator(text: string): string {
   const fits = separators.map((separator) => {
     const widths = parse(text, separator, sampledRows).map((row) => row.length);

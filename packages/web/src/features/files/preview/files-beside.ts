@@ -1,4 +1,7 @@
-/** Finds the files that a file refers to. The masters judge each step, so a visitor of a link finds only what it shares. */
+/**
+ * Finds the files that a file refers to. The masters check each lookup, so a link's visitor finds only what the link
+ * shares.
+ */
 import { isHoldfastError } from "@holdfast/base";
 import { drive } from "../../../lib/rpc.ts";
 import { compareEntries, entryFromWire, type DriveEntry } from "../model/entry.ts";
@@ -7,7 +10,7 @@ import { resolvePath } from "./relative-path.ts";
 /** Gives the entry at a path that is relative to a file; undefined if there is none. Errors: unavailable. */
 export type FindFile = (path: string) => Promise<DriveEntry | undefined>;
 
-/** Each path is looked up once, unless that fails. */
+/** Returns a finder for paths relative to a file. It caches what it finds, but not failed lookups. */
 export function createFileFinder(fileId: number): FindFile {
   const found = new Map<string, ReturnType<FindFile>>();
   let ancestors: readonly { readonly name: string }[] | undefined;
@@ -43,6 +46,7 @@ export async function entriesAround(file: DriveEntry, signal: AbortSignal): Prom
   };
   const first = await list(0, pageRows);
   if (first.totalCount <= pageRows) return first.entries;
+  // The server cannot list from a name, so a binary search finds the file's approximate offset.
   let [low, high] = [0, first.totalCount];
   while (high - low > pageRows / 2) {
     const middle = Math.floor((low + high) / 2);

@@ -5,15 +5,20 @@ import { readBytes } from "./read-bytes.ts";
 import { TextView } from "./text-view.tsx";
 import { VideoView } from "./video-view.tsx";
 
+/** Each packet of a transport stream begins with the sync byte. Cameras put a timecode before each packet. */
+const packetBytes = 188;
+const syncByte = 0x47;
+const timecodeBytes = 4;
+
 /** Shows a ".ts" or ".mts" file, which is TypeScript or an MPEG transport stream. */
 export function FilmOrCode({ entry }: { readonly entry: DriveEntry }): ReactNode {
   const { data: isFilm, isPending } = useQuery({
     queryKey: ["isFilm", entry.id, entry.versionId],
     queryFn: async ({ signal }) => {
       const start = await readBytes(entry, { lengthBytes: 4096 }, signal);
-      // Packets of 188 bytes begin with 0x47. Cameras put four bytes before each.
-      const hasPackets = (lead: number) => [0, 1, 2].every((packet) => start[lead + packet * (188 + lead)] === 0x47);
-      return hasPackets(0) || hasPackets(4);
+      const hasPackets = (lead: number) =>
+        [0, 1, 2].every((packet) => start[lead + packet * (packetBytes + lead)] === syncByte);
+      return hasPackets(0) || hasPackets(timecodeBytes);
     },
     staleTime: Infinity,
   });

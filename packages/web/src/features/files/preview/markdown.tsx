@@ -16,11 +16,13 @@ import { viewerOf } from "./viewer.ts";
 /** YAML at the beginning of a file, which static site generators read. */
 const frontMatter = /^---\n([\s\S]*?)\n---\n/;
 
-/** So many pictures of a document are looked up, so many at a time. */
+/** The number of images that are looked up per document, and at a time. */
 const picturesMax = 500;
-const lanes = 3;
+const lookupsAtOnce = 3;
 
-/** Renders Markdown. Its pictures and links lead to the files beside the file `fileId`; other hosts are never asked. */
+/**
+ * Renders Markdown. Images and links are resolved relative to the file `fileId`. Nothing is loaded from other hosts.
+ */
 export function Markdown({ source, fileId }: { readonly source: string; readonly fileId: number }): ReactNode {
   const place = useRef<HTMLDivElement>(null);
   const findFile = useMemo(() => createFileFinder(fileId), [fileId]);
@@ -50,7 +52,8 @@ function useFollowLink(findFile: FindFile): FollowLink {
   const follow = async (path: string, hash: string, isNewTab: boolean) => {
     const entry = await findFile(path);
     if (entry === undefined) showToast(`“${path}” does not exist, or you have no access`);
-    // The editor and the viewer of versions lie over the page, and stay.
+    // Navigating would happen behind the editor or the version viewer, so a new tab is opened while one of them is
+    // shown.
     else if (isNewTab || useOverlays.getState().dialog !== undefined) window.open(entryAddress(entry));
     else if (entry.kind === "folder") await navigate({ to: "/f/$folderId", params: { folderId: String(entry.id) } });
     else await navigate({ to: ".", search: (before) => ({ ...before, preview: entry.id }), hash });
@@ -65,7 +68,7 @@ function nameHeadings(article: HTMLElement): void {
   for (const [position, heading] of headings.entries()) heading.id ||= `${anchorPrefix}${anchors[position]}`;
 }
 
-/** Links to other hosts stay as they are, and open a new tab. */
+/** Makes a link to an anchor or a file work inside the web app. Links to other hosts are left to open a new tab. */
 function connectLink(link: HTMLAnchorElement, article: HTMLElement, follow: FollowLink): void {
   const address = link.getAttribute("href");
   const target = address === null ? undefined : targetOf(address);
@@ -83,7 +86,9 @@ function connectLink(link: HTMLAnchorElement, article: HTMLElement, follow: Foll
   link.addEventListener("auxclick", onClick);
 }
 
-/** The focus goes along, for keyboards and screen readers. As in HTML, "" and "top" are the beginning. */
+/**
+ * Scrolls to an anchor and focuses it, for keyboards and screen readers. As in HTML, "" and "top" mean the beginning.
+ */
 function goToAnchor(article: HTMLElement, anchor: string): void {
   const name = CSS.escape(anchorPrefix + anchor);
   const top = anchor === "" || anchor === "top" ? article : null;
@@ -102,7 +107,7 @@ function showPictures(article: HTMLElement, findFile: FindFile, signal: AbortSig
     else if (target.kind === "file" && waiting.length < picturesMax) waiting.push([picture, target.path]);
     else replacePicture(picture, "Picture not shown");
   }
-  const lane = async () => {
+  const worker = async () => {
     for (let next = waiting.shift(); next !== undefined && !signal.aborted; next = waiting.shift()) {
       const [picture, path] = next;
       picture.alt ||= path;
@@ -117,10 +122,13 @@ function showPictures(article: HTMLElement, findFile: FindFile, signal: AbortSig
       }
     }
   };
-  for (let count = 0; count < lanes; count++) void lane();
+  for (let count = 0; count < lookupsAtOnce; count++) void worker();
 }
 
-/** Puts words in the place of a picture. With an `address` they are a link, unless the picture is within one. */
+/**
+ * Replaces an image with a text. The text links to `address` if that is a web URL, unless the image is already in a
+ * link.
+ */
 function replacePicture(picture: HTMLImageElement, why: string, address = ""): void {
   const isLink = /^(https?:)?\/\//i.test(address) && picture.closest("a") === null;
   const words = isLink

@@ -35,7 +35,7 @@ export function useNeighbours({ rows }: RowSource, openId: number): Neighbours {
   return { ids: [...before.toReversed(), openId, ...after], previousId, nextId };
 }
 
-/** The nearest first. Folders are skipped; a row that is not loaded ends the search. */
+/** Returns the files on one side of a row, nearest first. It skips folders, and stops at a row that is not loaded. */
 function filesBeside(rows: Rows, row: number, step: 1 | -1): readonly number[] {
   const { entries } = useDrive.getState();
   const ids: number[] = [];

@@ -4,17 +4,16 @@ import { useQuery } from "../../../lib/query.ts";
 import type { DriveEntry } from "../model/entry.ts";
 import { NotShown } from "./not-shown.tsx";
 
-/**
- * For a file that the browser can't decode. Browsers don't tell a damaged file from a format that they don't know, so
- * the gateway is asked. `otherwise` is shown if it finds no fault with the file.
- */
-export function NotDecoded({
-  entry,
-  otherwise,
-}: {
+interface NotDecodedProps {
   readonly entry: DriveEntry;
   readonly otherwise: string;
-}): ReactNode {
+}
+
+/**
+ * Explains why the browser cannot decode a file. Browsers do not distinguish damage from an unknown format, so the
+ * gateway is asked. If it reports no damage, `otherwise` is shown.
+ */
+export function NotDecoded({ entry, otherwise }: NotDecodedProps): ReactNode {
   const url = thumbnailUrl(entry);
   const { data = "" } = useQuery({
     queryKey: ["thumbnail failure", url],

@@ -8,44 +8,36 @@ import { TypeTile } from "../../../ui/type-tile.tsx";
 import { NotDecoded } from "./not-decoded.tsx";
 import styles from "./picture-view.module.css";
 import { useTags } from "./use-tags.ts";
-import { useZoom } from "./use-zoom.ts";
+import { useZoom, zoomStep } from "./use-zoom.ts";
 
-/**
- * Shows a picture that can be enlarged; its thumbnail until it is loaded. For formats that the browser does not
- * support, the server's large thumbnail is used.
- */
-export function PictureView({
-  entry,
-  isConverted,
-}: {
+interface PictureViewProps {
   readonly entry: DriveEntry;
   readonly isConverted: boolean;
-}): ReactNode {
-  const [isUnknownHere, setUnknownHere] = useState(isConverted);
+}
+
+/**
+ * Shows a zoomable image, with its thumbnail as a placeholder while it loads. For formats that the browser does not
+ * support, it shows the server's large thumbnail.
+ */
+export function PictureView({ entry, isConverted }: PictureViewProps): ReactNode {
+  const [usesThumbnail, setUsesThumbnail] = useState(isConverted);
   const large = thumbnailUrl(entry, "large");
-  const largeState = useThumbnailState(isUnknownHere ? large : undefined);
+  const largeState = useThumbnailState(usesThumbnail ? large : undefined);
   const [isReady, setReady] = useState(false);
   const { stage, picture, zoom, realScale, zoomBy, toggle, handlers } = useZoom();
   const standIn = useThumbnail(entry);
-  if (isUnknownHere && largeState === "none")
+  if (usesThumbnail && largeState === "none")
     return <NotDecoded entry={entry} otherwise="The picture is in a format that can’t be read here." />;
-  const source = !isUnknownHere ? contentUrl(entry, true) : largeState === "ready" ? large : undefined;
+  const source = !usesThumbnail ? contentUrl(entry, true) : largeState === "ready" ? large : undefined;
+  const transform = `translate(${zoom.x}px, ${zoom.y}px) scale(${zoom.scale})`;
   const onUndrawable = () => {
     setReady(false);
-    setUnknownHere(true);
+    setUsesThumbnail(true);
   };
   return (
     <div className={styles["view"]}>
       <div ref={stage} className={`${styles["stage"]} ${zoom.scale > 1 ? styles["large"] : ""}`} {...handlers}>
-        <div
-          className={styles["picture"]}
-          style={
-            {
-              transform: `translate(${zoom.x}px, ${zoom.y}px) scale(${zoom.scale})`,
-              "--scale": zoom.scale,
-            } as CSSProperties
-          }
-        >
+        <div className={styles["picture"]} style={{ transform, "--scale": zoom.scale } as CSSProperties}>
           {!isReady &&
             (standIn === undefined ? (
               <TypeTile entry={entry} className={styles["waiting"]} />
@@ -67,15 +59,15 @@ export function PictureView({
           )}
         </div>
       </div>
-      {isUnknownHere && <Shortfall entry={entry} />}
+      {usesThumbnail && <Shortfall entry={entry} />}
       <div className={styles["zoom"]} role="group" aria-label="Zoom">
-        <IconButton label="Smaller" shortcut="-" onClick={() => zoomBy(1 / 1.5)}>
+        <IconButton label="Smaller" shortcut="-" onClick={() => zoomBy(1 / zoomStep)}>
           <Minus size={18} />
         </IconButton>
         <button type="button" onClick={() => toggle()} title={zoom.scale === 1 ? "Real size" : "Fit the picture"}>
           {zoom.scale === 1 ? "Fits" : `${Math.round((100 * zoom.scale) / realScale)} %`}
         </button>
-        <IconButton label="Larger" shortcut="+" onClick={() => zoomBy(1.5)}>
+        <IconButton label="Larger" shortcut="+" onClick={() => zoomBy(zoomStep)}>
           <Plus size={18} />
         </IconButton>
       </div>
@@ -86,7 +78,7 @@ export function PictureView({
 /** The longer side of the server's large thumbnail. */
 const convertedPxMax = 2048;
 
-/** Says what a converted picture lacks of its file. */
+/** Warns if the thumbnail shows only the first page of the file, or has a lower resolution. */
 function Shortfall({ entry }: { readonly entry: DriveEntry }): ReactNode {
   const { pageCount = 1, widthPx = 0, heightPx = 0 } = useTags(entry);
   const isReduced = Math.max(widthPx, heightPx) > convertedPxMax;

@@ -4,8 +4,8 @@ import { useEffect, useSyncExternalStore, type ReactNode } from "react";
 import { Button, IconButton } from "../../../ui/button.tsx";
 import { openDialog, openMenu, useOverlays } from "../../../ui/overlay-store.ts";
 import { undo } from "../../../ui/toast-store.ts";
-import { useMedia } from "../../../ui/use-media.ts";
-import { fields, isWithin, useWindowEvent } from "../../../ui/use-window-event.ts";
+import { useIsNarrow } from "../../../ui/use-media.ts";
+import { fields, isWithin, useCapturedKeys } from "../../../ui/use-window-event.ts";
 import { downloadEntries } from "../download.ts";
 import { useDrive } from "../drive-store.ts";
 import type { EntryAction, List } from "../row-source.ts";
@@ -30,18 +30,18 @@ function actionsOf({ list, id }: OpenFile): readonly (EntryAction & { readonly o
     .map((action) => ({ ...action, onSelect: () => void action.run([id], { ...list, rename }, "pointer") }));
 }
 
-/** The buttons in the viewer's head. What has no room there is in a menu. */
+/** The buttons in the viewer's header. Actions that do not fit are in a menu. */
 export function PreviewActions({ file }: { readonly file: OpenFile }): ReactNode {
-  const isNarrow = useMedia("(max-width: 639px)");
+  const isNarrow = useIsNarrow();
   const isDetailsOpen = useSelection((state) => state.isDetailsOpen);
-  // Which actions apply depends on the stars.
+  // Render again when stars change, because they determine which actions apply.
   useDrive((state) => state.starredIds);
   const actions = actionsOf(file);
   const buttons = actions.filter(({ barWord, shortcut }) => (isNarrow ? shortcut === "Del" : barWord !== undefined));
   const details = { label: isDetailsOpen ? "Hide details" : "Show details", icon: Info, onSelect: toggleDetails };
   const fullScreen = { label: "Full screen", icon: Maximize, onSelect: toggleFullScreen };
-  const canFill = file.isPicture && document.fullscreenEnabled;
-  const views = canFill ? [fullScreen, details] : [details];
+  const canUseFullScreen = file.isPicture && document.fullscreenEnabled;
+  const views = canUseFullScreen ? [fullScreen, details] : [details];
   const items = [...actions.filter((action) => !buttons.includes(action)), ...(isNarrow ? views : [])];
   return (
     <>
@@ -55,7 +55,7 @@ export function PreviewActions({ file }: { readonly file: OpenFile }): ReactNode
           <Icon size={18} />
         </IconButton>
       ))}
-      {canFill && !isNarrow && (
+      {canUseFullScreen && !isNarrow && (
         <IconButton label={fullScreen.label} shortcut="F" onClick={toggleFullScreen}>
           <Maximize size={18} />
         </IconButton>
@@ -110,7 +110,7 @@ interface Steps extends Neighbours {
   readonly onClose: () => void;
 }
 
-/** The viewer's keys. They rest while a menu or a dialog lies over it. */
+/** Handles the viewer's keyboard shortcuts, except while a menu or a dialog is open. */
 export function usePreviewKeys(file: OpenFile, { previousId, nextId, onOpen, onClose }: Steps): void {
   const commandOf = (event: KeyboardEvent): (() => unknown) | undefined => {
     const pressed = shortcutOf(event);
@@ -130,16 +130,11 @@ export function usePreviewKeys(file: OpenFile, { previousId, nextId, onOpen, onC
       ? undefined
       : actionsOf(file).find(({ shortcut }) => shortcut === pressed)?.onSelect;
   };
-  // Before the elements, because the dialog stops arrow keys.
-  useWindowEvent(
-    "keydown",
-    (event) => {
-      const { menu, dialog } = useOverlays.getState();
-      const command = menu === undefined && dialog === undefined ? commandOf(event) : undefined;
-      if (command === undefined) return;
-      event.preventDefault();
-      if (!event.repeat || event.key.startsWith("Arrow")) command();
-    },
-    true,
-  );
+  useCapturedKeys((event) => {
+    const { menu, dialog } = useOverlays.getState();
+    const command = menu === undefined && dialog === undefined ? commandOf(event) : undefined;
+    if (command === undefined) return;
+    event.preventDefault();
+    if (!event.repeat || event.key.startsWith("Arrow")) command();
+  });
 }

@@ -65,7 +65,8 @@ function OpenPreview({ list, openId, onOpen, onClose }: PreviewProps): ReactNode
   const isDetailsOpen = useSelection((state) => state.isDetailsOpen);
   const isFullScreen = useFullScreen();
   const isListed = source.has(openId);
-  // The selection follows the viewer if it began with a selected file, which a tap does not. The details need it too.
+  // The selection follows the viewer if the first file was selected, which a tap does not do, or if the details are
+  // open.
   const [wasSelected] = useState(() => isSelected(useSelection.getState().selection, openId));
   const isSelecting = wasSelected || isDetailsOpen;
   useEffect(() => void (isListed && revealEntry(openId, isSelecting)), [openId, isListed, isSelecting]);
@@ -79,14 +80,12 @@ function OpenPreview({ list, openId, onOpen, onClose }: PreviewProps): ReactNode
   usePreviewKeys(file, { ...neighbours, onOpen, onClose });
   // A button that was clicked must not keep the focus: Space would press it again instead of pausing.
   const onClick = ({ detail }: MouseEvent) => {
-    if (
-      detail > 0 &&
-      document.activeElement?.matches("button") === true &&
-      popup.current?.contains(document.activeElement) === true
-    )
-      popup.current.focus();
+    const active = document.activeElement;
+    const isButtonInside = active?.matches("button") === true && popup.current?.contains(active) === true;
+    const isByPointer = detail > 0;
+    if (isByPointer && isButtonInside) popup.current?.focus();
   };
-  // The dialog is not asked when to close, because it takes menus and messages over it for the outside.
+  // The dialog has no `onOpenChange`, because it would treat clicks on menus and toasts as clicks outside it.
   return (
     <Dialog.Root open disablePointerDismissal>
       <Dialog.Portal>
@@ -171,15 +170,13 @@ export function Content({ entry }: { readonly entry: DriveEntry }): ReactNode {
   }
 }
 
-function SideButton({
-  label,
-  id,
-  onOpen,
-}: {
+interface SideButtonProps {
   readonly label: "Previous" | "Next";
   readonly id: number | undefined;
   readonly onOpen: (id: number) => void;
-}): ReactNode {
+}
+
+function SideButton({ label, id, onOpen }: SideButtonProps): ReactNode {
   if (id === undefined) return null;
   const Icon = label === "Previous" ? ChevronLeft : ChevronRight;
   return (
@@ -194,16 +191,14 @@ function SideButton({
   );
 }
 
-/** Thumbnails of the neighbouring files. */
-function Strip({
-  ids,
-  openId,
-  onOpen,
-}: {
+interface StripProps {
   readonly ids: readonly number[];
   readonly openId: number;
   readonly onOpen: (id: number) => void;
-}): ReactNode {
+}
+
+/** Thumbnails of the neighbouring files. */
+function Strip({ ids, openId, onOpen }: StripProps): ReactNode {
   const { entries } = useDrive.getState();
   const strip = useRef<HTMLElement>(null);
   useEffect(() => {
@@ -233,8 +228,8 @@ function Strip({
 /** Returns the entry and loads it if necessary, for example after a URL was opened directly. */
 export function useEntry(id: number) {
   const entry = useDrive((state) => state.entries.get(id));
-  // An entry that was here and is gone has been deleted.
-  const knownId = useRef(0);
+  // If the entry was in the store and has disappeared, it was deleted, so it is not loaded again.
+  const knownId = useRef<number>(undefined);
   if (entry !== undefined) knownId.current = id;
   const { error, refetch } = useQuery({
     queryKey: ["entry", id],

@@ -16,12 +16,12 @@ function decoded(text: string): string {
   try {
     return decodeURIComponent(text).normalize("NFC");
   } catch {
-    // As in "100%.png".
+    // A name such as "100%.png" is not percent-encoded, and is used as it is.
     return text;
   }
 }
 
-/** The absolute path of `path`, seen from the folder with these names from the top. Undefined above the top. */
+/** Resolves `path` against a folder, given by its names from the root. Returns undefined if it leads above the root. */
 export function resolvePath(folderNames: readonly string[], path: string): string | undefined {
   const names = path.startsWith("/") ? [] : [...folderNames];
   for (const name of path.split("/")) {
@@ -31,7 +31,10 @@ export function resolvePath(folderNames: readonly string[], path: string): strin
   return `/${names.join("/")}`;
 }
 
-/** The anchors of a document's headings, as GitHub makes them: "What's new?" is "whats-new", and again "whats-new-1". */
+/**
+ * Returns the anchors of headings as GitHub creates them: "What's new?" becomes "whats-new", and a repetition
+ * "whats-new-1".
+ */
 export function headingAnchors(headings: readonly string[]): string[] {
   const counts = new Map<string, number>();
   return headings.map((heading) => {

@@ -20,7 +20,8 @@ purifier.addHook("afterSanitizeAttributes", (node) => {
     node.target = "_blank";
     node.rel = "noopener noreferrer";
   }
-  // No picture loads by itself, because its server would learn who reads the file. Its address stays in `data-source`.
+  // No image may load automatically, because its server would learn who reads the file. Its URL is kept in
+  // `data-source`.
   if (node instanceof HTMLImageElement) {
     const source = node.getAttribute("src") ?? "";
     if (!source.startsWith("data:image/")) {

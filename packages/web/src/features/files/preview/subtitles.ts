@@ -46,18 +46,20 @@ function languageOf(word: string): { readonly tag: string; readonly name: string
 }
 
 const time = String.raw`(?:(\d+):)?(\d{1,2}):(\d{1,2})(?:[,.:](\d{1,3}))?`;
+/** Matches a SubRip timing line, with the optional cue number before it. Each of the two times has four groups. */
 const timing = new RegExp(String.raw`^[ \t]*(?:\d+[ \t]*\n[ \t]*)?${time}[ \t]*-->[ \t]*${time}.*$`, "gm");
 
-/** WebVTT, the only format that browsers read, from the text of a WebVTT or SubRip file. */
+/** Converts a SubRip file to WebVTT, the only format that browsers read. A WebVTT file is passed through. */
 export function toWebVtt(source: string): string {
   const text = source.replaceAll(/\r\n?/g, "\n").trimStart();
   if (text.startsWith("WEBVTT")) return text;
   const cues = text
-    // An empty line would end the cue, so line breaks in a row count as one, and as none at either end of a line.
+    // An empty line would end the cue, so consecutive <br> tags become one line break, or none at the start or end of a
+    // line.
     .replaceAll(/(?:<br ?\/?>[ \t]*)+/gi, (breaks, at: number, all: string) =>
       all[at - 1] === "\n" || all[at + breaks.length] === "\n" ? "" : "\n",
     )
-    // Positions such as {\an8}, and a "<" that begins no tag.
+    // Remove positioning codes such as {\an8}, and escape any "<" that does not begin a supported tag.
     .replaceAll(/\{\\[^{}\n]*\}/g, "")
     .replaceAll(/<(?!\/?(?:[biu]|font)\b)/gi, "&lt;")
     .replaceAll(timing, (_line, ...parts: (string | undefined)[]) => `\n${stamp(parts)} --> ${stamp(parts.slice(4))}`);

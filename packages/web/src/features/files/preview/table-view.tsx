@@ -18,7 +18,7 @@ export function TableView({ entry }: { readonly entry: DriveEntry }): ReactNode 
   const rows = useMemo(() => parseTable(pieces.join("")), [pieces]);
   const columns = useMemo(() => columnsOf(rows), [rows]);
   const scroller = useRef<HTMLDivElement>(null);
-  const [head = [], ...body] = useMemo(() => rows, [rows]);
+  const [head = [], ...body] = rows;
   const { drawn } = useVisibleLines(scroller, { count: body.length, lineHeightPx, spare: 10 });
   const template = { gridTemplateColumns: columns.map(({ widthCh }) => `${widthCh}ch`).join(" ") };
   const cells = (row: readonly string[], role: "columnheader" | "cell") =>

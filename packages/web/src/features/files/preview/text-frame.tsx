@@ -20,7 +20,7 @@ interface TextFrameProps {
   readonly children: ReactNode;
 }
 
-/** What text, Markdown and tables have in common: a bar with the encoding and Edit, or the reason why there is no text. */
+/** The frame around text, Markdown and tables, with the encoding and the Edit button. Without text, it explains why. */
 export function TextFrame({ entry, text, widthPx, children }: TextFrameProps): ReactNode {
   const { encoding, chooseEncoding, failure, isLoading, pieces } = text;
   if (failure !== undefined && pieces.length === 0) return <NotShown entry={entry} reason={failure.title} />;

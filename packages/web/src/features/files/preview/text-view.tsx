@@ -41,7 +41,10 @@ function CodePiece({ text, extension }: { readonly text: string; readonly extens
   );
 }
 
-/** Highlights the syntax of a text. Undefined while it is working, and for unknown languages. */
+/**
+ * Returns a text as HTML with syntax highlighting. It is undefined while loading, and for long texts and unknown
+ * languages.
+ */
 export function useHighlighted(text: string, language: string): string | undefined {
   const [html, setHtml] = useState<string | undefined>(undefined);
   useEffect(() => {

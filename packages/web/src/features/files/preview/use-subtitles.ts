@@ -16,7 +16,10 @@ export interface Track {
   readonly language: string;
 }
 
-/** Loads the subtitles beside a film. Empty until they are there, and where the folder can't be read. */
+/**
+ * Loads the subtitle files next to a video. Subtitles are optional, so files or a folder that cannot be read are
+ * skipped.
+ */
 export function useSubtitles(film: DriveEntry): readonly Track[] {
   const [tracks, setTracks] = useState<readonly Track[]>([]);
   const [opened] = useState(film);

@@ -20,7 +20,9 @@ export interface Tags {
   readonly audioCodec?: string;
 }
 
-/** Loads the tags of a file; empty until loaded, and if there are none. */
+/**
+ * Loads the tags of a file. They are optional details, so the result is empty while loading and if the request fails.
+ */
 export function useTags(entry: DriveEntry): Tags {
   const url = tagsUrl(entry);
   const { data = {} } = useQuery<Tags>({

@@ -10,9 +10,9 @@ const pieceBytes = 1024 * 1024;
 
 /** As much of a text file as is loaded. */
 export interface LoadedText {
-  /** In order; each ends with a line break. */
+  /** The decoded pieces in order. They are cut at line breaks where possible. */
   readonly pieces: readonly string[];
-  /** Recognised or chosen. Undefined until the first piece is there, and if the file is no text. */
+  /** The detected or chosen encoding. It is undefined until the first piece has loaded, and if the file is not text. */
   readonly encoding: Encoding | undefined;
   readonly chooseEncoding: (encoding: Encoding) => void;
   readonly isLoading: boolean;
@@ -24,7 +24,7 @@ export interface LoadedText {
 interface Piece {
   readonly bytes: Uint8Array;
   readonly encoding: Encoding | undefined;
-  /** It would read the same in most encodings, so a later piece decides. */
+  /** Whether the piece contains only ASCII characters. */
   readonly isAscii: boolean;
 }
 
@@ -44,6 +44,7 @@ export function useText(entry: DriveEntry): LoadedText {
     staleTime: Infinity,
   });
   const pages = data?.pages;
+  // ASCII reads the same in most encodings, so the first piece with other characters decides, unless the user has chosen.
   const encoding = chosen ?? pages?.find(({ isAscii }) => !isAscii)?.encoding ?? pages?.[0]?.encoding;
   const pieces = useMemo(() => {
     const loaded = pages?.map(({ bytes }) => bytes) ?? [];

@@ -49,8 +49,8 @@ interface PlayerInternals {
 }
 
 /**
- * Camcorders record AC-3, which most browsers lack. The library then gives up the picture too, and its `hasAudio: false`
- * only works for FLV.
+ * Drops the audio track if the browser cannot decode it. Camcorders record AC-3, which most browsers lack. The library
+ * would then give up on the video too, and its `hasAudio: false` option only works for FLV.
  */
 function leaveOutUnknownSound({ _player_engine: { _mse_controller: buffers } }: PlayerInternals): void {
   const [appendInit, appendMedia] = [buffers.appendInitSegment.bind(buffers), buffers.appendMediaSegment.bind(buffers)];

@@ -1,7 +1,10 @@
 import { useRef, useState, type MouseEvent, type PointerEvent, type TouchEvent, type WheelEvent } from "react";
-import { fields, isWithin, useWindowEvent } from "../../../ui/use-window-event.ts";
+import { fields, isWithin, useCapturedKeys } from "../../../ui/use-window-event.ts";
 import { fitted, movedBy, zoomedBy, type Fit, type Zoom } from "./zoom.ts";
 
+/** The factor by which a button or a key zooms. */
+export const zoomStep = 1.5;
+const wheelStep = 1.2;
 const arrowStepPx = 120;
 
 /** Zooms and moves the picture in `stage` by wheel, keys, double click, dragging and pinching. `handlers` go on the stage. */
@@ -19,7 +22,9 @@ export function useZoom() {
     return { x: clientX - left - width / 2, y: clientY - top - height / 2 };
   };
   const zoomBy = (factor: number) => change((known, fit) => zoomedBy(known, factor, fit));
-  /** A picture that fits at about its real size is enlarged beyond it. */
+  /**
+   * Switches between fitted and real size. An image that already fits at about its real size is enlarged beyond that.
+   */
   const toggle = (at?: { readonly x: number; readonly y: number }) =>
     change((known, fit) => {
       const top = { x: 0, y: -fit.picture.y / 2 };
@@ -27,19 +32,15 @@ export function useZoom() {
       const factor = fit.realScale > 1.1 ? fit.realScale : 2.5;
       return known.scale > 1 ? fitted : zoomedBy(known, factor, fit, at ?? (isLong ? top : fitted));
     });
-  useWindowEvent(
-    "keydown",
-    (event) => {
-      if (isWithin(event, `${fields}, aside, [role=menu]`) || event.ctrlKey || event.metaKey) return;
-      if (event.key === "+" || event.key === "=") zoomBy(1.5);
-      if (event.key === "-") zoomBy(1 / 1.5);
-      if (event.key === "0") setZoom(fitted);
-      if (event.key === "1") toggle();
-      const y = { ArrowUp: arrowStepPx, ArrowDown: -arrowStepPx }[event.key];
-      if (y !== undefined) change((known, fit) => movedBy(known, { x: 0, y }, fit));
-    },
-    true,
-  );
+  useCapturedKeys((event) => {
+    if (isWithin(event, `${fields}, aside, [role=menu]`) || event.ctrlKey || event.metaKey) return;
+    if (event.key === "+" || event.key === "=") zoomBy(zoomStep);
+    if (event.key === "-") zoomBy(1 / zoomStep);
+    if (event.key === "0") setZoom(fitted);
+    if (event.key === "1") toggle();
+    const y = { ArrowUp: arrowStepPx, ArrowDown: -arrowStepPx }[event.key];
+    if (y !== undefined) change((known, fit) => movedBy(known, { x: 0, y }, fit));
+  });
   const onPointerMove = (event: PointerEvent) => {
     const [from, to] = [pointers.current.get(event.pointerId), fromCentre(event)];
     if (from === undefined) return;
@@ -52,7 +53,7 @@ export function useZoom() {
   const release = (event: PointerEvent) => void pointers.current.delete(event.pointerId);
   const handlers = {
     onWheel: (event: WheelEvent) =>
-      change((known, fit) => zoomedBy(known, event.deltaY < 0 ? 1.2 : 1 / 1.2, fit, fromCentre(event))),
+      change((known, fit) => zoomedBy(known, event.deltaY < 0 ? wheelStep : 1 / wheelStep, fit, fromCentre(event))),
     onDoubleClick: (event: MouseEvent) => toggle(fromCentre(event)),
     onPointerDown: (event: PointerEvent) => {
       if (event.button !== 0) return;
@@ -62,7 +63,7 @@ export function useZoom() {
     onPointerMove,
     onPointerUp: release,
     onPointerCancel: release,
-    // Dragging an enlarged picture is no swipe to the next file.
+    // Dragging an enlarged image must not count as a swipe to the next file.
     onTouchEnd: (event: TouchEvent) => void (zoom.scale > 1 && event.stopPropagation()),
   };
   const realScale = fitOf(picture.current)?.realScale ?? 1;

@@ -10,7 +10,10 @@ import { useSubtitles, type Track } from "./use-subtitles.ts";
 import { useTags } from "./use-tags.ts";
 import { useTransportStream } from "./use-transport-stream.ts";
 
-/** By the names in a file's tags. With `type`, a browser can be asked whether it plays the sound. */
+/**
+ * The codecs by their names in a file's tags. `type` is the string for asking the browser whether it plays an audio
+ * codec.
+ */
 const codecs: Readonly<Record<string, { readonly name: string; readonly type?: string } | undefined>> = {
   avc: { name: "H.264" },
   hevc: { name: "HEVC, H.265" },
@@ -24,7 +27,10 @@ const codecs: Readonly<Record<string, { readonly name: string; readonly type?: s
   alac: { name: "Apple Lossless", type: "alac" },
 };
 
-/** Plays a film with the browser's own controls and the subtitles beside it, and says what the browser leaves out. */
+/**
+ * Plays a video with the browser's controls and the subtitle files next to it, and warns about tracks that it cannot
+ * play.
+ */
 export function VideoView({ entry }: { readonly entry: DriveEntry }): ReactNode {
   const video = useRef<HTMLVideoElement>(null);
   const [isRefused, setRefused] = useState(false);
@@ -35,11 +41,11 @@ export function VideoView({ entry }: { readonly entry: DriveEntry }): ReactNode 
   const { videoCodec, audioCodec, durationMs } = useTags(entry);
   const url = contentUrl(entry, true);
   const isStream = /\.(m|m2)?ts$/i.test(entry.name);
-  // With another picture, such as MPEG-2, the player of streams would wait forever.
+  // The transport stream player would wait forever for any other video codec, such as MPEG-2.
   const isUnplayable = isRefused || (isStream && !["avc", "hevc", undefined].includes(videoCodec));
   useSource(video, isStream ? undefined : url);
   useTransportStream(video, isStream && !isUnplayable ? url : undefined, () => setRefused(true));
-  const format = named(videoCodec, audioCodec);
+  const format = codecSuffix(videoCodec, audioCodec);
   if (isUnplayable)
     return (
       <NotDecoded
@@ -49,8 +55,8 @@ export function VideoView({ entry }: { readonly entry: DriveEntry }): ReactNode 
     );
   const isOnlySound = durationMs !== undefined && videoCodec === undefined && poster === undefined;
   const lacking = [
-    !hasPicture && !isOnlySound && `the picture${named(videoCodec)}`,
-    audioCodec !== undefined && (isSilent || !mayPlay(audioCodec)) && `the sound${named(audioCodec)}`,
+    !hasPicture && !isOnlySound && `the picture${codecSuffix(videoCodec)}`,
+    audioCodec !== undefined && (isSilent || !mayPlay(audioCodec)) && `the sound${codecSuffix(audioCodec)}`,
   ].filter(Boolean);
   return (
     <div className={styles["stage"]}>
@@ -81,8 +87,8 @@ export function VideoView({ entry }: { readonly entry: DriveEntry }): ReactNode 
   );
 }
 
-/** The known ones in brackets, after a blank. */
-function named(...wanted: readonly (string | undefined)[]): string {
+/** Names the known codecs in parentheses with a leading space, such as " (H.264 with AAC)". */
+function codecSuffix(...wanted: readonly (string | undefined)[]): string {
   const names = wanted.flatMap((codec) => (codec === undefined ? [] : (codecs[codec]?.name ?? codec.toUpperCase())));
   return names.length === 0 ? "" : ` (${names.join(" with ")})`;
 }
@@ -92,7 +98,10 @@ function mayPlay(audioCodec: string): boolean {
   return type === undefined || new Audio().canPlayType(`audio/mp4; codecs="${type}"`) !== "";
 }
 
-/** No standard tells; Chromium and Firefox each have a way. */
+/**
+ * Whether a video has played for a second without audio. This has no standard API, but Chromium and Firefox each have
+ * one.
+ */
 function hasPlayedNoSound(video: HTMLVideoElement & { webkitAudioDecodedByteCount?: number; mozHasAudio?: boolean }) {
   return video.currentTime > 1 && (video.webkitAudioDecodedByteCount === 0 || video.mozHasAudio === false);
 }
@@ -102,7 +111,10 @@ interface SubtitleChoiceProps {
   readonly tracks: readonly Track[];
 }
 
-/** Browsers hide their own choice in a menu; this one follows it. Subtitles that name no language are shown at once. */
+/**
+ * A subtitle selector that stays in sync with the one in the browser's menu. Subtitles without a language are on by
+ * default.
+ */
 function SubtitleChoice({ video, tracks }: SubtitleChoiceProps): ReactNode {
   const [shown, setShown] = useState(() => tracks.findIndex(({ language }) => language === ""));
   useEffect(() => {

@@ -17,9 +17,10 @@ export type Viewer =
   | "none";
 
 const shownByBrowsers = new Set("jpg jpeg png apng gif webp avif svg bmp ico jxl".split(" "));
-/** The gateway reads these, too. */
+/** Additional document formats that the gateway can read. */
 const otherDocuments = new Set("eml msg mht mhtml odg ott ots otp fodt fods fodp pps xlt xlsb".split(" "));
 
+/** Chooses the viewer for a file by its name. */
 export function viewerOf(entry: { readonly kind: "folder" | "file"; readonly name: string }): Viewer {
   const extension = extensionOf(entry.name);
   switch (kindOf(entry)) {
@@ -45,12 +46,12 @@ export function viewerOf(entry: { readonly kind: "folder" | "file"; readonly nam
     case "archive":
       return extension === "zip" || extension === "jar" ? "zip" : "none";
     default:
-      // Of a file such as "LICENSE", the bytes tell whether it is a text.
+      // The text viewer decides from the content whether a file such as "LICENSE" is text.
       return drawnFormatOf(entry.name) !== undefined || otherDocuments.has(extension) ? "document" : "text";
   }
 }
 
-/** How the browser itself can draw a document, templates and those with macros too. */
+/** Returns the format in which the browser can draw a document, including templates and files with macros. */
 export function drawnFormatOf(name: string): Format | undefined {
   const extension = extensionOf(name);
   if (/^do[ct][xm]$/.test(extension)) return "docx";

@@ -14,7 +14,7 @@ interface Point {
 
 /** Sizes in CSS pixels. */
 export interface Fit {
-  /** Of the picture at scale 1. */
+  /** The size of the image at scale 1. */
   readonly picture: Point;
   readonly container: Point;
   /** The scale at which the picture has its real size. */
@@ -25,7 +25,9 @@ export const fitted: Zoom = { scale: 1, x: 0, y: 0 };
 
 /** Changes the scale so that the point `at`, relative to the centre, does not move. The scale never gets below 1. */
 export function zoomedBy(zoom: Zoom, factor: number, fit: Fit, at: Point = fitted): Zoom {
-  const scale = Math.min(Math.max(16, 4 * fit.realScale), zoom.scale * factor);
+  const scaleMax = Math.max(16, 4 * fit.realScale);
+  const scale = Math.min(scaleMax, zoom.scale * factor);
+  // Rounding errors must not leave the image slightly enlarged.
   if (scale <= 1.01) return fitted;
   const ratio = scale / zoom.scale;
   return movedBy({ scale, x: at.x - (at.x - zoom.x) * ratio, y: at.y - (at.y - zoom.y) * ratio }, fitted, fit);

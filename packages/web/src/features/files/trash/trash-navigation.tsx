@@ -4,19 +4,18 @@ import { ArrowLeft, ChevronDown, ChevronRight } from "lucide-react";
 import type { ReactNode } from "react";
 import { Button } from "../../../ui/button.tsx";
 import { openMenu } from "../../../ui/overlay-store.ts";
-import { useMedia } from "../../../ui/use-media.ts";
+import { useIsNarrow } from "../../../ui/use-media.ts";
 import teamStyles from "../../sharing/teams.module.css";
 import crumbStyles from "../breadcrumbs.module.css";
 import type { DriveEntry } from "../model/entry.ts";
 
-/** Switches between the user's own trash and those of the team folders that they manage. */
-export function TrashChoice({
-  managed,
-  team,
-}: {
+interface TrashChoiceProps {
   readonly managed: readonly TeamFolder[];
   readonly team: TeamFolder | undefined;
-}): ReactNode {
+}
+
+/** Switches between the user's own trash and those of the team folders that they manage. */
+export function TrashChoice({ managed, team }: TrashChoiceProps): ReactNode {
   const navigate = useNavigate();
   const choose = (anchor: Element) =>
     openMenu({
@@ -45,17 +44,15 @@ export function addressOf(folder: DriveEntry | undefined, team: TeamFolder | und
     : ({ to: "/trash/$folderId", params: { folderId: String(folder.id) } } as const);
 }
 
-/** Breadcrumbs for a deleted folder: the trash, its two nearest ancestors and its name. A phone shows a back arrow instead. */
-export function TrashPath({
-  above,
-  name,
-  team,
-}: {
+interface TrashPathProps {
   readonly above: readonly DriveEntry[];
   readonly name: string;
   readonly team: TeamFolder | undefined;
-}): ReactNode {
-  const isNarrow = useMedia("(max-width: 639px)");
+}
+
+/** Breadcrumbs for a deleted folder: the trash, its two nearest ancestors and its name. A phone shows a back arrow instead. */
+export function TrashPath({ above, name, team }: TrashPathProps): ReactNode {
+  const isNarrow = useIsNarrow();
   const parent = above.at(-1);
   return (
     <nav aria-label="Breadcrumb" className={crumbStyles["nav"]}>

@@ -10,7 +10,7 @@ import { Button } from "../../../ui/button.tsx";
 import { EmptyNote } from "../../../ui/empty-note.tsx";
 import { openDialog } from "../../../ui/overlay-store.ts";
 import { showToast } from "../../../ui/toast-store.ts";
-import { useMedia } from "../../../ui/use-media.ts";
+import { useIsNarrow } from "../../../ui/use-media.ts";
 import { useTeamFolders } from "../../sharing/team-client.ts";
 import { openActions } from "../actions.ts";
 import { entriesOf, forgetFolder } from "../drive-store.ts";
@@ -68,14 +68,14 @@ function idOf(text: string | undefined): number {
 /** Shows a deleted folder, or the trash itself if `folderId` is 0. A `teamFolderId` of 0 selects the user's own trash. */
 function Trash({ folderId, teamFolderId }: { readonly folderId: number; readonly teamFolderId: bigint }): ReactNode {
   const navigate = useNavigate();
-  const isNarrow = useMedia("(max-width: 639px)");
+  const isNarrow = useIsNarrow();
   const [answer, setAnswer] = useState<ListTrashResponse>();
   const days = answer?.retentionDays ?? 0;
   const folders = answer?.folders.map(entryFromWire) ?? [];
   const folder = folders.at(-1);
   const managed = (useTeamFolders().data ?? []).filter(({ role }: { role: number }) => role === roles.owner);
   const team = managed.find(({ entryId, teamId }) => entryId === teamFolderId || Number(teamId) === folder?.ownerId);
-  const waits = days === 0 ? "until you delete it permanently" : `for ${formatItems(days, "day")}`;
+  const retentionText = days === 0 ? "until you delete it permanently" : `for ${formatItems(days, "day")}`;
   const trash = useListing<Uint8Array>({
     viewKey: "trash",
     label: "Deleted items",
@@ -96,7 +96,7 @@ function Trash({ folderId, teamFolderId }: { readonly folderId: number; readonly
       folderId === 0 ? (
         <EmptyNote
           title="The trash is empty"
-          text={`What ${teamFolderId === 0n ? "you" : "its members"} delete waits here ${waits}.`}
+          text={`What ${teamFolderId === 0n ? "you" : "its members"} delete waits here ${retentionText}.`}
         />
       ) : (
         <EmptyNote title="This folder is empty" text="It is in the trash." />
@@ -106,8 +106,9 @@ function Trash({ folderId, teamFolderId }: { readonly folderId: number; readonly
   // Emptying the trash keeps items from other people's folders. Their number is known once all rows are loaded.
   const ownCount =
     count - idsInRange(trash.rows, 0, (trash.rows.count ?? 0) - 1).filter((id) => !may("purge", id)).length;
-  const doomed = ownCount === count ? formatItems(count, "item") : "your own items";
-  const askToEmpty = () => askToDelete(doomed, () => void emptyTrash(teamFolderId || undefined).catch(showFailure));
+  const deletedText = ownCount === count ? formatItems(count, "item") : "your own items";
+  const askToEmpty = () =>
+    askToDelete(deletedText, () => void emptyTrash(teamFolderId || undefined).catch(showFailure));
   const restore = async (entry: DriveEntry) => {
     await restoreEntries([entry]);
     const isRestored = entriesOf([entry.id])[0]?.trashedAtMs === 0;

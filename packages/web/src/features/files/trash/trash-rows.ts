@@ -1,4 +1,4 @@
-import { safeInteger } from "@holdfast/base";
+import { dayMs, safeInteger } from "@holdfast/base";
 import type { ListTrashResponse } from "@holdfast/proto/drive/v1/drive";
 import type { TrashOrigin } from "@holdfast/proto/master/v1/entries";
 import { formatFolderPath, formatItems } from "../../../lib/format.ts";
@@ -6,8 +6,6 @@ import { nameFor, nameOf } from "../../../lib/profile-words.ts";
 import { nowMs } from "../../../lib/time.ts";
 import { useChrome } from "../../../ui/chrome-store.ts";
 import type { ListingPage } from "../listing.tsx";
-
-const dayMs = 24 * 3_600_000;
 
 /**
  * Turns a page of the trash into rows, each with a note on who deleted the item, when it expires and where it came from.
@@ -17,12 +15,12 @@ export function pageOf(page: ListTrashResponse, isOfTeam: boolean): ListingPage<
   const people = page.origins.map((origin) => peopleText(isOfTeam ? { ...origin, owner: undefined } : origin));
   const isExpiring = (page.retentionDays ?? 0) > 0;
   return {
-    rows: page.entries.map((entry, row) => ({
-      entry,
-      note: `${people[row] ?? ""}${isExpiring ? `${expiryText(safeInteger(page.expiresAtMs[row] ?? 0n))} · ` : ""}${originText(page.origins[row])}`,
-      place: (people[row] ?? "") + originText(page.origins[row]),
-      atMs: safeInteger(entry.trashedAtMs),
-    })),
+    rows: page.entries.map((entry, row) => {
+      const origin = originText(page.origins[row]);
+      const expiry = isExpiring ? `${expiryText(safeInteger(page.expiresAtMs[row] ?? 0n))} · ` : "";
+      const who = people[row] ?? "";
+      return { entry, note: who + expiry + origin, place: who + origin, atMs: safeInteger(entry.trashedAtMs) };
+    }),
     next: page.cursor.length > 0 ? page.cursor : undefined,
     totalCount: page.totalCount,
   };

@@ -32,14 +32,16 @@ export function asOfVersion(entry: DriveEntry, version: Version): DriveEntry {
   };
 }
 
-/** When it was stored: "Today, 09:12". With seconds if another of `all` is from the same minute. */
+/**
+ * Names a version by when it was stored: "Today, 09:12". Seconds are added if another version is from the same minute.
+ */
 export function versionTitle(version: Version, all: readonly Version[], atMs = nowMs()): string {
   const minute = version.arrivedAtMs / 60_000n;
   const withSeconds = all.some((other) => other !== version && other.arrivedAtMs / 60_000n === minute);
   return formatDayAndTime(safeInteger(version.arrivedAtMs), atMs, withSeconds);
 }
 
-/** "You · 2.4 MB". */
+/** Describes who stored a version and its size: "You · 2.4 MB". */
 export function authorAndSize({ authorEmail, isFromLink, sizeBytes }: Version): string {
   const nameless = isFromLink === true ? "Through a link" : "A removed account";
   const author = authorEmail === useChrome.getState().email ? "You" : authorEmail || nameless;

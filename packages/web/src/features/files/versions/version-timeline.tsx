@@ -1,4 +1,4 @@
-import { formatBytes, safeInteger, unreadableReason, roles } from "@holdfast/base";
+import { formatBytes, roles, safeInteger, sumOf, unreadableReason } from "@holdfast/base";
 import type { Version } from "@holdfast/proto/model/v1/model";
 import { ChevronDown, Download, Ellipsis, Eye, Lock, PencilLine, Pin, PinOff, RotateCcw, Trash2 } from "lucide-react";
 import { useEffect, useRef, useState, type ReactNode } from "react";
@@ -28,7 +28,7 @@ import {
 } from "./file-versions.ts";
 import styles from "./versions.module.css";
 
-/** A file that is saved every hour has hundreds of versions. So many are shown at a time, besides the pinned ones. */
+/** The number of versions shown at a time, besides the pinned ones. A file that is saved hourly has hundreds. */
 const pageVersions = 20;
 
 /** The versions of a file in its details, newest first. A click shows one; its menu has the rest. */
@@ -126,7 +126,7 @@ function VersionItem({ entry, version, all }: VersionItemProps): ReactNode {
   );
 }
 
-/** What Object Lock does to a version; empty if nothing. */
+/** Describes a version's Object Lock. The text is empty if it has none. */
 function lockText({ hasLegalHold, retainUntilMs }: Version): string {
   if (hasLegalHold === true) return "Legal hold";
   return retainUntilMs === undefined ? "" : `Locked until ${formatExactDate(safeInteger(retainUntilMs))}`;
@@ -183,11 +183,11 @@ function menuOf(entry: DriveEntry, version: Version, title: string): MenuItem[] 
   return items.filter((item) => item !== false);
 }
 
-/** What the older versions take of the quota, and the rules by which they go. */
+/** Shows how much quota the older versions use, and when they are deleted automatically. */
 function Cost({ versions }: { readonly versions: readonly Version[] }): ReactNode {
   const older = versions.filter(({ isCurrent }) => !isCurrent);
   if (older.length === 0) return <p>No older versions. They appear here when this file is replaced.</p>;
-  const bytes = older.reduce((sum, { sizeBytes, isShared }) => sum + (isShared ? 0 : Number(sizeBytes)), 0);
+  const bytes = sumOf(older, ({ sizeBytes, isShared }) => (isShared ? 0 : Number(sizeBytes)));
   return (
     <details>
       <summary className={panelStyles["summary"]}>

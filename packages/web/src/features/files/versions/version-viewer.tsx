@@ -7,7 +7,7 @@ import { versionUrl } from "../../../lib/addresses.ts";
 import { Button, IconButton } from "../../../ui/button.tsx";
 import { closeDialog, useOverlays } from "../../../ui/overlay-store.ts";
 import { SmallThumbnail } from "../../../ui/thumbnail.tsx";
-import { isWithin, useWindowEvent } from "../../../ui/use-window-event.ts";
+import { isWithin, useCapturedKeys } from "../../../ui/use-window-event.ts";
 import { save } from "../download.ts";
 import { useDrive } from "../drive-store.ts";
 import type { DriveEntry } from "../model/entry.ts";
@@ -26,14 +26,13 @@ import {
 /** Versions in the strip on each side of the one that is shown. */
 const stripReach = 4;
 
-/** Shows one version of a file over the page. The strip and the arrow keys go through the others, newest first. */
-export function VersionViewer({
-  entryId,
-  versionId,
-}: {
+interface VersionViewerProps {
   readonly entryId: number;
   readonly versionId: bigint;
-}): ReactNode {
+}
+
+/** Shows one version of a file over the page. The strip and the arrow keys go through the others, newest first. */
+export function VersionViewer({ entryId, versionId }: VersionViewerProps): ReactNode {
   const entry = useDrive((state) => state.entries.get(entryId));
   useEffect(() => void (entry === undefined && closeDialog()), [entry]);
   useOwnHistoryEntry();
@@ -66,20 +65,15 @@ function Versions({ entry, firstId }: { readonly entry: DriveEntry; readonly fir
   const popup = useRef<HTMLDivElement>(null);
   const position = versions.findIndex(({ versionId }) => versionId === shownId);
   const version = versions[position];
-  // It was deleted elsewhere.
+  // The viewer closes if its version is deleted elsewhere.
   const isGone = versions.length > 0 && version === undefined;
   useEffect(() => void (isGone && closeDialog()), [isGone]);
-  // Before the elements, because the dialog stops arrow keys.
-  useWindowEvent(
-    "keydown",
-    (event) => {
-      const step = { ArrowLeft: -1, ArrowRight: 1 }[event.key];
-      if (step === undefined || event.altKey || isWithin(event, "video, audio, input, [role=table]")) return;
-      event.preventDefault();
-      setShownId(versions[position + step]?.versionId ?? shownId);
-    },
-    true,
-  );
+  useCapturedKeys((event) => {
+    const step = { ArrowLeft: -1, ArrowRight: 1 }[event.key];
+    if (step === undefined || event.altKey || isWithin(event, "video, audio, input, [role=table]")) return;
+    event.preventDefault();
+    setShownId(versions[position + step]?.versionId ?? shownId);
+  });
   return (
     <Dialog.Root open disablePointerDismissal onOpenChange={(isOpen) => !isOpen && closeDialog()}>
       <Dialog.Portal>

@@ -1,7 +1,7 @@
-/** What the page shows over a document. None of it is in the frame, so a document can't change it. */
+/** The controls on top of a document. They are outside the frame, so that a document cannot tamper with them. */
 import { ChevronDown, ChevronUp, Minus, Plus, TextAlignStart, X } from "lucide-react";
-import { useState, type FormEvent, type ReactNode } from "react";
-import { formText } from "../../../../lib/form-text.ts";
+import { useState, type ReactNode } from "react";
+import { formText, submitHandler } from "../../../../lib/form-text.ts";
 import { Button, IconButton } from "../../../../ui/button.tsx";
 import { TypeTile } from "../../../../ui/type-tile.tsx";
 import type { DriveEntry } from "../../model/entry.ts";
@@ -15,17 +15,16 @@ interface ControlsProps {
   readonly onText: (() => void) | undefined;
 }
 
-/** Page number and zoom. */
+/** The toolbar with the page number and the zoom. */
 export function Controls({ position, format, send, onText }: ControlsProps): ReactNode {
   const { page, pageCount, scale } = position;
   const [typed, setTyped] = useState<string>();
   const noun = format === "pptx" ? "Slide" : "Page";
   const goTo = (to: number) => send({ kind: "goTo", page: Math.max(1, Math.min(pageCount, to)) });
-  const onSubmit = (event: FormEvent) => {
-    event.preventDefault();
+  const onSubmit = submitHandler(() => {
     if (/^\d+$/.test(typed ?? "")) goTo(Number(typed));
     setTyped(undefined);
-  };
+  });
   return (
     <div className={styles["controls"]} role="group" aria-label="Pages and zoom">
       {pageCount > 1 && (
@@ -67,12 +66,12 @@ export function Controls({ position, format, send, onText }: ControlsProps): Rea
 
 interface OpeningProps {
   readonly entry: DriveEntry;
-  /** How much is downloaded; undefined while that says nothing about the wait. */
+  /** The downloaded fraction. It is undefined if the remaining wait is not for a download. */
   readonly fraction?: number | undefined;
   readonly onText?: (() => void) | undefined;
 }
 
-/** Stands for a document until it is there. If that takes a while, it offers the text. */
+/** The placeholder while a document loads. If that takes a while, it offers to show only the text. */
 export function Opening({ entry, fraction, onText }: OpeningProps): ReactNode {
   return (
     <div className={styles["cover"]}>
@@ -93,12 +92,11 @@ interface PasswordProps {
   readonly onSubmit: (password: string) => void;
 }
 
-/** The field does not take the focus at first, so that the arrow keys go on to the next file. */
+/**
+ * Asks for a file's password. The field is not focused at first, so that the arrow keys still move to the next file.
+ */
 export function PasswordForm({ entry, wasWrong, onSubmit }: PasswordProps): ReactNode {
-  const submit = (event: FormEvent<HTMLFormElement>) => {
-    event.preventDefault();
-    onSubmit(formText(new FormData(event.currentTarget), "filePassword"));
-  };
+  const submit = submitHandler((form) => onSubmit(formText(form, "filePassword")));
   return (
     <form className={styles["cover"]} onSubmit={submit}>
       <TypeTile entry={entry} className={styles["tile"]} />
@@ -125,7 +123,7 @@ export function PasswordForm({ entry, wasWrong, onSubmit }: PasswordProps): Reac
 
 /** Shows where a link in a document leads, before anything is opened. */
 export function LinkQuestion({ url, onClose }: { readonly url: string; readonly onClose: () => void }): ReactNode {
-  // What stands before an "@" can look like another site.
+  // Credentials are removed from the URL, because the part before an "@" can imitate another site.
   const { href } = Object.assign(new URL(url), { username: "", password: "" });
   return (
     <div className={styles["link"]} role="alert">

@@ -1,3 +1,4 @@
+import { sumOf } from "@holdfast/base";
 import type { ReactNode } from "react";
 import styles from "./documents.module.css";
 import type { TextSection } from "./use-reading.ts";
@@ -15,7 +16,7 @@ const titlePrefixes: Readonly<Record<string, string>> = {
 interface Props {
   readonly name: string;
   readonly sections: readonly TextSection[];
-  /** Says what is missing. */
+  /** A note about what this view omits. */
   readonly note: string;
   /** Goes back to the drawn document. */
   readonly onBack: (() => void) | undefined;
@@ -23,7 +24,7 @@ interface Props {
 
 /** The text that the gateway has read from a document. */
 export function DocumentText({ name, sections, note, onBack }: Props): ReactNode {
-  const hasTables = sections.reduce((sum, { text }) => sum + text.length, 0) <= tabledLengthMax;
+  const hasTables = sumOf(sections, ({ text }) => text.length) <= tabledLengthMax;
   return (
     <div className={styles["reading"]} tabIndex={0} role="region" aria-label={name}>
       <p className={styles["note"]}>

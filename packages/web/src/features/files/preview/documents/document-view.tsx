@@ -42,7 +42,7 @@ export function DocumentView({ entry }: { readonly entry: DriveEntry }): ReactNo
 
 interface FallbackProps {
   readonly entry: DriveEntry;
-  /** What is said if the gateway has nothing to say. */
+  /** The problem to report if the gateway gives no reason of its own. */
   readonly problem: Problem;
 }
 

@@ -14,7 +14,7 @@ const wholePdfBytesMax = 4_000_000;
 /** How long the frame may work until it shows something. Downloads and waiting for a password don't count. */
 const drawTimeoutMs = 45_000;
 
-/** A file at an address that supports ranges, or one that is here already. */
+/** A file at a URL that supports range requests, or one that is already in memory. */
 export type DocumentSource = { readonly url: string; readonly sizeBytes: number } | Blob;
 
 export type FrameEvent =
@@ -30,7 +30,10 @@ interface Options {
   readonly onEvent: (event: FrameEvent) => void;
 }
 
-/** Has a frame that is about to load `frameUrl` draw a document. Returns the function that sends it a message. */
+/**
+ * Connects to a frame that is about to load `frameUrl`, and lets it draw a document. Returns a function that sends it a
+ * message.
+ */
 export function connectFrame(frame: HTMLIFrameElement, options: Options): (message: PageMessage) => void {
   const { format, signal, onEvent } = options;
   const { port1: port, port2: framePort } = new MessageChannel();
@@ -71,7 +74,7 @@ export function connectFrame(frame: HTMLIFrameElement, options: Options): (messa
     const [script, ready] = await Promise.all([fetchAsset(`${format}.js`, signal), prepare(options), loaded]);
     source = ready;
     port.start();
-    // An opaque origin has no name to address it by.
+    // The target must be "*", because the frame has an opaque origin, which cannot be named.
     frame.contentWindow?.postMessage({ script, sizeBytes } satisfies Start, "*", [framePort]);
     restartTimer();
   };

@@ -2,7 +2,7 @@ import { useEffect, useEffectEvent, useLayoutEffect, useRef, useState, type Reac
 import { explainFailure, type Failure } from "../../../../lib/failure.ts";
 import { useOverlays } from "../../../../ui/overlay-store.ts";
 import { useTheme } from "../../../../ui/theme.ts";
-import { fields, isWithin, useWindowEvent } from "../../../../ui/use-window-event.ts";
+import { fields, isWithin, useCapturedKeys } from "../../../../ui/use-window-event.ts";
 import { ListFailure } from "../../list-states.tsx";
 import type { DriveEntry } from "../../model/entry.ts";
 import { Controls, LinkQuestion, Opening, PasswordForm } from "./document-controls.tsx";
@@ -13,7 +13,7 @@ import { zoomKeys, type Format, type PageMessage, type Position, type Problem } 
 interface Props {
   readonly entry: DriveEntry;
   readonly format: Format;
-  /** Read once. */
+  /** The file to draw. Later changes of this prop are ignored. */
   readonly source: DocumentSource;
   readonly onProblem: (problem: Problem) => void;
   /** Without it, there is no button for the text. */
@@ -47,7 +47,7 @@ function Frame(props: Props & { readonly onFailure: (failure: Failure) => void }
       case "incomplete":
         return setIncomplete(true);
       case "link":
-        // The address must not change under the pointer.
+        // The first link stays, so that a document cannot swap the URL just before the user clicks it.
         return setLink((shown) => shown ?? event.url);
       case "key":
         return pressInPage(frame.current, event.key);
@@ -98,24 +98,19 @@ function useFrame(
   return (message) => send.current?.(message);
 }
 
-/** Scrolls and zooms while the focus is in the page, where the keys for the file's actions work too. */
+/** Forwards the scroll and zoom keys to the frame while the focus is outside it. */
 function useDocumentKeys(send: (message: PageMessage) => void): void {
-  // Before the elements, because the dialog stops arrow keys.
-  useWindowEvent(
-    "keydown",
-    (event) => {
-      const { key, ctrlKey, metaKey, altKey } = event;
-      const { menu, dialog } = useOverlays.getState();
-      const isCovered = menu !== undefined || (dialog !== undefined && dialog.kind !== "version");
-      if (isCovered || ctrlKey || metaKey || altKey || isWithin(event, `${fields}, aside`)) return;
-      const step = zoomKeys[key];
-      if (step !== undefined) send({ kind: "zoom", step });
-      else if (/^((Arrow|Page)(Up|Down)|Home|End)$/.test(key)) send({ kind: "scroll", key });
-      else return;
-      event.preventDefault();
-    },
-    true,
-  );
+  useCapturedKeys((event) => {
+    const { key, ctrlKey, metaKey, altKey } = event;
+    const { menu, dialog } = useOverlays.getState();
+    const isCovered = menu !== undefined || (dialog !== undefined && dialog.kind !== "version");
+    if (isCovered || ctrlKey || metaKey || altKey || isWithin(event, `${fields}, aside`)) return;
+    const step = zoomKeys[key];
+    if (step !== undefined) send({ kind: "zoom", step });
+    else if (/^((Arrow|Page)(Up|Down)|Home|End)$/.test(key)) send({ kind: "scroll", key });
+    else return;
+    event.preventDefault();
+  });
 }
 
 /** Repeats a key of the frame in the page, if the frame has the focus. */

@@ -1,6 +1,9 @@
-/** What the page and the frame that draws a document say to each other. The page trusts nothing that the frame says. */
+/**
+ * The messages between the web app and the frame that draws a document. The web app trusts nothing that the frame
+ * sends.
+ */
 
-/** Each has a script of this name. */
+/** The formats that the frame can draw. Each has a script of the same name. */
 export type Format = "pdf" | "docx" | "xlsx" | "pptx";
 
 const problems = ["locked", "unknown", "tooLarge", "tookTooLong", "damaged"] as const;
@@ -47,10 +50,8 @@ export const zoomKeys: Readonly<Record<string, ZoomStep>> = { "+": "in", "=": "i
 
 /** Whether a message is one that the frame may send. */
 export function isFrameMessage(data: unknown): data is FrameMessage {
-  const { kind, id, startByte, endByte, name, page, pageCount, scale, problem, key, url } = Object(data) as Record<
-    string,
-    unknown
-  >;
+  const fields = Object(data) as Record<string, unknown>;
+  const { kind, id, startByte, endByte, name, page, pageCount, scale, problem, key, url } = fields;
   switch (kind) {
     case "read":
       return isCount(id) && isCount(startByte) && isCount(endByte) && startByte < endByte;

@@ -24,13 +24,15 @@ export interface ZipEntry {
   readonly isLocked: boolean;
 }
 
-/** Without a value, `refusal` is the gateway's reason for the user; it has none if it does not read such files. */
+/**
+ * A reader's result, or the gateway's reason for refusing the file. Both are absent if no reader supports the format.
+ */
 interface Reading<Value> {
   readonly value?: Value;
   readonly refusal?: string;
 }
 
-/** How often a busy gateway is asked. */
+/** The number of requests to a busy gateway before giving up. */
 const attemptsMax = 6;
 
 /** Asks the gateway to read a file. The request ends with the component. */
@@ -40,7 +42,7 @@ export function useReading<Wanted extends keyof Readings>(entry: DriveEntry, wan
     queryKey: ["reading", url],
     staleTime: Infinity,
     queryFn: async ({ signal }) => {
-      const answer = await fetchPatiently(url, signal);
+      const answer = await fetchWithRetries(url, signal);
       if (answer.ok) return { value: (await (wanted === "pages" ? answer.blob() : answer.json())) as Readings[Wanted] };
       if (answer.status === 404) return {};
       if (answer.status === 422) return { refusal: ((await answer.json()) as { message: string }).message };
@@ -49,7 +51,7 @@ export function useReading<Wanted extends keyof Readings>(entry: DriveEntry, wan
   });
 }
 
-async function fetchPatiently(url: string, signal: AbortSignal): Promise<Response> {
+async function fetchWithRetries(url: string, signal: AbortSignal): Promise<Response> {
   for (let attempt = 1; ; attempt++) {
     const answer = await fetch(url, { signal }).catch((cause: unknown) => {
       throw new HoldfastError("unavailable", "The server cannot be reached", { cause });

@@ -13,6 +13,7 @@ export function topFolderOf(entries: readonly ZipEntry[]): ZipFolder {
   const folders = new Map<string, ZipEntry[]>();
   const files: ZipEntry[] = [];
   for (const entry of entries) {
+    // Split the path after its first name. Some programs write backslashes or leading slashes.
     const [, name = "", below = ""] = /^[/\\]*([^/\\]*)[/\\]*([^]*)$/.exec(entry.path) ?? [];
     if (below === "" && !entry.isFolder) files.push({ ...entry, path: name });
     else if (name !== "") {

@@ -1,4 +1,4 @@
-import { formatBytes } from "@holdfast/base";
+import { formatBytes, sumOf } from "@holdfast/base";
 import { ChevronRight, File, Lock } from "lucide-react";
 import { useState, type ReactNode } from "react";
 import { explainFailure } from "../../../../lib/failure.ts";
@@ -37,7 +37,7 @@ export function ZipView({ entry }: { readonly entry: DriveEntry }): ReactNode {
 
 function summaryOf(entries: readonly ZipEntry[]): string {
   const files = entries.filter(({ isFolder }) => !isFolder);
-  return `${formatItems(files.length, "file")}, ${formatBytes(files.reduce((sum, file) => sum + file.sizeBytes, 0))}`;
+  return `${formatItems(files.length, "file")}, ${formatBytes(sumOf(files, ({ sizeBytes }) => sizeBytes))}`;
 }
 
 function FolderList({ entries, isTop }: { readonly entries: readonly ZipEntry[]; readonly isTop?: true }): ReactNode {

@@ -19,7 +19,8 @@ onStart(async (page, container) => {
       onError: () => page.send({ kind: "incomplete" }),
     });
     await loading.load(file);
-    // It would draw a page that says so.
+    // The library would draw its own error page for a part that failed. Throwing lets the web app use a fallback
+    // instead.
     if (loading.partFailures.length > 0) throw new Error(loading.partFailures[0]?.message);
     return loading;
   });
@@ -29,13 +30,10 @@ onStart(async (page, container) => {
   };
   fit();
   viewer.scrollToPage(0);
-  report = () =>
-    page.send({
-      kind: "shown",
-      page: viewer.topVisiblePage + 1,
-      pageCount: viewer.pageCount,
-      scale: viewer.getScale(),
-    });
+  report = () => {
+    const { topVisiblePage, pageCount } = viewer;
+    page.send({ kind: "shown", page: topVisiblePage + 1, pageCount, scale: viewer.getScale() });
+  };
   report();
   return { scroller: scrollerIn(container), zoom: zoomOf(viewer, fit), goTo: (to) => viewer.scrollToPage(to - 1) };
 }, officeProblemOf);

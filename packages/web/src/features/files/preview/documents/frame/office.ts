@@ -9,7 +9,10 @@ import { withoutTrailingBytes } from "./zip-end.ts";
 
 type LoadOptions = Awaited<ReturnType<typeof loadOptions>> & { readonly password?: string };
 
-/** Reads the whole file and gives it to `load`; again with each password that is typed, if it needs one. */
+/**
+ * Reads the whole file and passes it to `load`. If it is encrypted, this repeats with each password that the user
+ * enters.
+ */
 export async function loadOffice<Loaded>(
   page: Page,
   format: Format,
@@ -20,7 +23,7 @@ export async function loadOffice<Loaded>(
     try {
       return await load(withoutTrailingBytes(await page.read(0, page.sizeBytes)), options);
     } catch (thrown) {
-      // Over plain HTTP, browsers have no ciphers.
+      // Browsers offer no decryption over plain HTTP, so asking for a password would not help.
       if (!["encrypted", "invalid-password"].includes(codeOf(thrown)) || !isSecureContext) throw thrown;
       options = { ...options, password: await page.askPassword() };
     }
@@ -29,7 +32,7 @@ export async function loadOffice<Loaded>(
 
 async function loadOptions(page: Page, format: Format) {
   let mathLoaded: Promise<void> | undefined;
-  // It is 4 MB, so only documents with equations load it.
+  // MathJax is 4 MB, so only documents with equations load it.
   const loadMathJax = () => (mathLoaded ??= scriptUrl(page, "math.js").then(runScript));
   const mathMLToSvg = (mathMl: string) => loadMathJax().then(() => math.mathMLToSvg(mathMl));
   const wasmUrl = await dataUrl(await page.asset(`${format}.wasm`));
@@ -42,7 +45,7 @@ function runScript(src: string): Promise<void> {
   });
 }
 
-/** The library's worker decodes such an address itself, without a request. */
+/** Encodes WebAssembly as a data URL, which the library's worker decodes without a network request. */
 function dataUrl(bytes: ArrayBuffer): Promise<string> {
   return new Promise((resolve) => {
     const reader = new FileReader();
@@ -51,7 +54,10 @@ function dataUrl(bytes: ArrayBuffer): Promise<string> {
   });
 }
 
-/** The library is young, so its failure is no proof of damage. The gateway's reader judges that. */
+/**
+ * Classifies an error of the library. It rejects some valid files, so only the gateway's reader may call a file
+ * damaged.
+ */
 export function officeProblemOf(thrown: unknown): Problem {
   const code = codeOf(thrown);
   if (["encrypted", "unsupported-encryption"].includes(code)) return "locked";
@@ -73,5 +79,5 @@ export function scrollerIn(container: HTMLElement): HTMLElement {
   return inner.find((element) => /auto|scroll/.test(element.style.overflow + element.style.overflowY)) ?? container;
 }
 
-/** How pages and slides lie on their ground. The page's controls are over the lower edge. */
+/** The layout of pages and slides. The bottom padding leaves room for the web app's controls. */
 export const desk = { gap: 12, paddingTop: 4, paddingBottom: 64, pageShadow: "var(--lift)", enableTextSelection: true };

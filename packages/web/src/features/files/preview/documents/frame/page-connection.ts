@@ -12,13 +12,16 @@ import {
 } from "../messages.ts";
 import styles from "./frame.css?raw";
 
-/** What the page does for the frame. If it can't, it removes the frame; so nothing here rejects. */
+/**
+ * The services that the web app provides to the frame. No promise rejects, because the web app removes the frame on
+ * failure.
+ */
 export interface Page {
   readonly sizeBytes: number;
   send(message: FrameMessage): void;
-  /** Bytes of the document, without `endByte`. */
+  /** Reads a range of the document. `endByte` is exclusive. */
   read(startByte: number, endByte: number): Promise<ArrayBuffer>;
-  /** A file of the frame's folder. */
+  /** Loads a file from the frame's asset folder. */
   asset(name: string): Promise<ArrayBuffer>;
   askPassword(): Promise<string>;
 }
@@ -75,7 +78,8 @@ function connect(port: MessagePort, sizeBytes: number, drawn: () => Drawn | unde
   const send = (message: FrameMessage) => port.postMessage(message);
   const ask = (request: (id: number) => FrameMessage) =>
     new Promise<ArrayBuffer>((resolve) => {
-      waiting.set(++lastId, resolve);
+      lastId += 1;
+      waiting.set(lastId, resolve);
       send(request(lastId));
     });
   port.addEventListener("message", ({ data }: MessageEvent<PageMessage>) => {
@@ -109,7 +113,7 @@ function connect(port: MessagePort, sizeBytes: number, drawn: () => Drawn | unde
   };
 }
 
-/** Does for a key in the page what the browser would do for one in the frame. */
+/** Scrolls for a key that was pressed outside the frame, as the browser would for one inside it. */
 function scroll(scroller: HTMLElement | undefined, key: string): void {
   if (scroller === undefined) return;
   const screenPx = scroller.clientHeight - linePx;
@@ -133,7 +137,7 @@ function onKey(event: KeyboardEvent, page: Page, drawn: Drawn | undefined): void
   if (passedKeys.includes(event.key) && !isNeededHere) page.send({ kind: "key", key: event.key });
 }
 
-/** The frame may open nothing. The page shows the address and asks. */
+/** Passes clicked links to the web app, which shows the URL and asks first. The frame itself may not open anything. */
 function passLinks(page: Page): void {
   window.open = (url) => {
     page.send({ kind: "link", url: String(url) });

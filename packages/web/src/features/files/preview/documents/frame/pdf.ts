@@ -13,14 +13,14 @@ import type { ZoomStep } from "../messages.ts";
 import { addStyles, onStart, scriptUrl, type Page } from "./page-connection.ts";
 
 const rangeBytes = 256 * 1024;
-/** 64 MiB for a page. Safari on phones draws nothing on larger canvases. */
+/** This limits a page to 64 MiB. Safari on phones draws nothing on larger canvases. */
 const canvasPixelsMax = 2 ** 24;
 /** pdf.js adds the name of a note's icon to this address, where it becomes the fragment. */
 const noteIcon = `data:image/svg+xml,${encodeURIComponent(
   '<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 20 20"><path d="M2 2h16v12H9l-4 4v-4H2z" fill="#fd5" stroke="#860"/></svg>',
 )}#`;
 
-// Its pictures, a spinner and the icons of editors, could not be loaded.
+// The style sheet's images, a spinner and editor icons, are removed, because the frame cannot load them.
 addStyles(viewerStyles.replaceAll(/url\("?images\/[^)]*\)/g, "none"));
 
 onStart(
@@ -65,7 +65,7 @@ onStart(
   },
 );
 
-/** Only the parts that are looked at are read. */
+/** Opens the PDF so that only the ranges of viewed pages are read. */
 async function openPdf(page: Page): Promise<PDFDocumentProxy> {
   const range = new PDFDataRangeTransport(page.sizeBytes, null);
   range.requestDataRange = (startByte, endByte) =>
@@ -90,7 +90,7 @@ async function openPdf(page: Page): Promise<PDFDocumentProxy> {
   return task.promise;
 }
 
-/** Ctrl and the wheel, which is also what two fingers on a touchpad send. */
+/** Zooms on Ctrl+wheel, which is also how browsers report a pinch on a touchpad. */
 function zoomByWheel(viewer: PDFViewer): void {
   const onWheel = (event: WheelEvent) => {
     if (!event.ctrlKey && !event.metaKey) return;

@@ -23,13 +23,10 @@ onStart(async (page, container) => {
   const fit = () => viewer.fitPage();
   fit();
   viewer.scrollToSlide(0);
-  report = () =>
-    page.send({
-      kind: "shown",
-      page: viewer.topVisibleSlide + 1,
-      pageCount: viewer.slideCount,
-      scale: viewer.getScale(),
-    });
+  report = () => {
+    const { topVisibleSlide, slideCount } = viewer;
+    page.send({ kind: "shown", page: topVisibleSlide + 1, pageCount: slideCount, scale: viewer.getScale() });
+  };
   report();
   return { scroller: scrollerIn(container), zoom: zoomOf(viewer, fit), goTo: (to) => viewer.scrollToSlide(to - 1) };
 }, officeProblemOf);

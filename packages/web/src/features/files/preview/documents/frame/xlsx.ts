@@ -6,8 +6,9 @@ import { onStart } from "./page-connection.ts";
 const spokenCellsMax = 20;
 
 onStart(async (page, container) => {
+  // A workbook has no pages, so the web app shows only the zoom controls.
   const report = (scale: number) => page.send({ kind: "shown", page: 0, pageCount: 0, scale });
-  // The library copies cells with this, which a sandbox does not have.
+  // The library copies cells through `navigator.clipboard`, which a sandboxed frame lacks.
   Object.defineProperty(navigator, "clipboard", { value: { writeText } });
   const onSelectionContextChange = addSpokenCells();
   const viewer = await loadOffice(page, "xlsx", async (file, options) => {
@@ -28,7 +29,10 @@ onStart(async (page, container) => {
   return { scroller: scrollerIn(container), zoom: zoomOf(viewer, () => viewer.setScale(1)) };
 }, officeProblemOf);
 
-/** Cells are drawn on a canvas. Returns the function that tells screen readers the selected ones. */
+/**
+ * Adds a live region, because screen readers cannot read the canvas. Returns a function that announces the selected
+ * cells.
+ */
 function addSpokenCells(): (selected: XlsxSelectionContext | null) => void {
   const status = Object.assign(document.createElement("div"), { className: "spoken", role: "status" });
   document.body.append(status);
@@ -40,12 +44,14 @@ function addSpokenCells(): (selected: XlsxSelectionContext | null) => void {
   };
 }
 
+/** Replaces `Clipboard.writeText` by means of a copy event. Like the original, it rejects if the browser refuses. */
 function writeText(text: string): Promise<void> {
   const onCopy = (event: ClipboardEvent) => {
     event.clipboardData?.setData("text/plain", text);
     event.preventDefault();
   };
-  addEventListener("copy", onCopy, { once: true });
-  document.execCommand("copy");
-  return Promise.resolve();
+  addEventListener("copy", onCopy);
+  const isCopied = document.execCommand("copy");
+  removeEventListener("copy", onCopy);
+  return isCopied ? Promise.resolve() : Promise.reject(new DOMException("Copying was refused.", "NotAllowedError"));
 }
