@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { accountClient, anonymousClient, HoldfastError, toHex, type ClientId } from "@holdfast/base";
+import { accountClient, anonymousClient, HoldfastError, hourMs, toHex, type ClientId } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { IssuePasswordLinkSchema, SetPasswordByLinkSchema, type User } from "@holdfast/proto/master/v1/users";
 import type { Clock, Random } from "@holdfast/runtime";
@@ -13,18 +13,18 @@ import type { PasswordHasher } from "./password-hasher.ts";
 import { normalisedEmail } from "./policy.ts";
 import { isTokenShaped, newToken, tokenSha256 } from "./token.ts";
 
-/** Links with which somebody without a session sets the password of an account: invitations, and forgotten passwords. */
+/** Invitation and password reset links, with which a user who is not signed in sets an account's password. */
 export interface AccountLinks {
   /**
-   * Sends a link for a new password, if there is such an account. Returns before it is looked up, so that nobody learns
-   * whether there is. Errors: invalidArgument, tooBusy, unavailable.
+   * Sends a password reset link if the account exists. Returns before the account is looked up, so that the response
+   * time does not reveal whether it exists. Errors: invalidArgument, tooBusy, unavailable.
    */
   request(asker: { readonly email: string; readonly ip: string | undefined }, scope: RequestScope): Promise<void>;
   /** Returns the account of a link. Errors: denied (the link is wrong, was used or has expired), unavailable. */
   open(token: string, scope: RequestScope): Promise<Pick<User, "email" | "name" | "isInvited">>;
   /**
-   * `name` replaces the account's name. Returns the account's address, for signing in. Errors: denied, invalidArgument,
-   * tooBusy, unavailable.
+   * Sets the password, and the account's name if `name` is given. Returns the e-mail address to sign in with. Errors:
+   * denied, invalidArgument, tooBusy, unavailable.
    */
   setPassword(
     choice: { readonly token: string; readonly password: string; readonly name?: string | undefined },
@@ -43,19 +43,19 @@ export interface AccountLinksDeps {
   readonly random: Random;
   readonly logger: Logger;
   /**
-   * Address of the page, without a slash at the end. Never taken from a request, because whoever asks for somebody else's
-   * link could lead it to their own server.
+   * The URL of the web app, without a trailing slash. It is never taken from a request, because an attacker could then
+   * request another user's link and point it at their own server.
    */
   readonly pageUrl: string;
 }
 
-const passwordLinkLifetimeMs = 3_600_000;
+const passwordLinkLifetimeMs = hourMs;
 
 /** Implements `AccountLinks` with the masters' services. */
 export function createAccountLinks(deps: AccountLinksDeps): AccountLinks {
   const { masters, hasher, random, clock } = deps;
   const sendPasswordLink = async (email: string, client: ClientId): Promise<void> => {
-    // The request has ended already. The masters' client has its own deadline.
+    // The request has already ended, so its signal cannot be used. The masters' client has its own deadline.
     const scope = { signal: new AbortController().signal, requestId: toHex(random.bytes(16)) };
     const user = await findUser(masters, { email }, scope);
     if (user === undefined || user.isDisabled) return;
@@ -70,10 +70,10 @@ export function createAccountLinks(deps: AccountLinksDeps): AccountLinks {
     deps.messages.send({ ...passwordLinkMessage(`${deps.pageUrl}/reset#${token}`), to: email, expiresAtMs }, client);
   };
   const userOf = async (token: string, scope: RequestScope): Promise<User> => {
-    if (!isTokenShaped(token)) throw linkOver();
-    const user = await findUser(masters, { linkTokenSha256: tokenSha256(token) }, scope);
-    if (user === undefined) throw linkOver();
-    return user;
+    const user = isTokenShaped(token) && (await findUser(masters, { linkTokenSha256: tokenSha256(token) }, scope));
+    if (user) return user;
+    const message = "This link is wrong, was used already or has expired. Nothing was changed; ask for a new one.";
+    throw new HoldfastError("denied", message);
   };
   return {
     async request({ email, ip }, scope) {
@@ -88,7 +88,7 @@ export function createAccountLinks(deps: AccountLinksDeps): AccountLinks {
     open: userOf,
 
     async setPassword({ token, password, name }, scope) {
-      // Before the hash, which is expensive.
+      // The link is checked first because hashing is expensive.
       const user = await userOf(token, scope);
       requirePassword(password, user);
       const value = create(SetPasswordByLinkSchema, {
@@ -101,11 +101,4 @@ export function createAccountLinks(deps: AccountLinksDeps): AccountLinks {
       return user;
     },
   };
-}
-
-function linkOver(): HoldfastError {
-  return new HoldfastError(
-    "denied",
-    "This link is wrong, was used already or has expired. Nothing was changed; ask for a new one.",
-  );
 }

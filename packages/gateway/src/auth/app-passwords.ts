@@ -17,17 +17,17 @@ import { appPasswordSha256, newAppPassword } from "./token.ts";
 export interface AppPasswordRequest {
   readonly name: string;
   readonly isReadOnly: boolean;
-  /** Default false. */
+  /** Defaults to false. */
   readonly mayDeletePermanently?: boolean;
-  /** Default false. Needs `mayDeletePermanently`. */
+  /** Deletions skip the trash. Defaults to false, and requires `mayDeletePermanently`. */
   readonly bypassesTrash?: boolean;
-  /** The only folder that it gives access to; 0 = all files. */
+  /** The only folder that the password gives access to, or 0 for all files. */
   readonly folderId: bigint;
-  /** 0 = no limit. */
+  /** The time until the password expires, or 0 if it never does. */
   readonly lifetimeMs: bigint;
 }
 
-/** An app password for all files, without an end. */
+/** An app password that gives access to all files and never expires. */
 interface DevicePassword {
   readonly name: string;
   readonly mayDeletePermanently: boolean;
@@ -40,22 +40,22 @@ export interface OwnAppPassword {
   readonly appPassword: AppPassword;
 }
 
-/** Passwords for programs, which gives each its own access to files: limited, and ended without touching the others. */
+/** Manages app passwords. Each gives one app limited access to files, and can be revoked without affecting others. */
 export interface AppPasswords {
   /**
-   * Returns the password, which is not stored anywhere. Errors: invalidArgument, nameTaken, notFound (folder),
-   * precondition (100 exist).
+   * Creates an app password and returns it. Only its hash is stored. Errors: invalidArgument, nameTaken, notFound (the
+   * folder), precondition (the account already has 100).
    */
   create(caller: Caller, request: AppPasswordRequest, scope: RequestScope): Promise<string>;
-  /** The same for a password that is given. Returns its name, which gets a number if it is taken. */
+  /** Stores the hash of a password that was generated elsewhere. Returns its name, as chosen by `freeName`. */
   addDevice(caller: Caller, device: DevicePassword, scope: RequestScope): Promise<string>;
-  /** The name, with a number if it is taken. */
+  /** Returns `wanted`, with a number appended if the caller already has a password of that name. */
   freeName(caller: Caller, wanted: string, scope: RequestScope): Promise<string>;
-  /** Newest first, with S3 keys and expired ones. */
+  /** Lists the caller's app passwords and S3 keys, newest first, including expired ones. */
   list(caller: Caller, scope: RequestScope): Promise<readonly OwnAppPassword[]>;
-  /** It gives no access any more, at any gateway. Errors: notFound. */
+  /** Revokes an app password or S3 key at all gateways. Errors: notFound. */
   end(caller: Caller, appPasswordId: string, scope: RequestScope): Promise<void>;
-  /** Ends the one with which the caller has signed in, whatever its limits are. Errors: notFound. */
+  /** Revokes the app password with which the caller signed in, whatever its restrictions. Errors: notFound. */
   endOwn(caller: Caller, scope: RequestScope): Promise<void>;
 }
 
@@ -109,7 +109,7 @@ export function createAppPasswords(deps: {
     async endOwn(caller, scope) {
       const { tokenSha256, userId } = caller;
       const value = create(EndAppPasswordSchema, { tokenSha256, userId });
-      // The gateway's own command: an app password for one folder may not change accounts.
+      // The command has no principal, because an app password that is limited to a folder may not change accounts.
       await masters.execute({ case: "endAppPassword", value }, { ...scope, actor: actorOf(caller) });
       cache.drop(tokenSha256);
     },

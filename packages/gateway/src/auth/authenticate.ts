@@ -8,13 +8,13 @@ import { sessionIdleMs } from "./policy.ts";
 import { callerOf, callerOfApp, type SessionsDeps } from "./session-deps.ts";
 import { isTokenShaped, plainAppPassword, tokenSha256, tokenSha256Hex } from "./token.ts";
 
-/** How the owner of a session's token or of an app password is found. */
+/** A session token or an app password, with the way to look up its owner. */
 interface Credential {
-  /** In the form that is hashed. */
+  /** The credential in the form that is hashed. */
   readonly secret: string;
   /** Returns undefined, or throws notFound, if it gives no access. */
   readonly ask: (deps: SessionsDeps, hash: Uint8Array, scope: RequestScope) => Promise<Caller | undefined>;
-  readonly overMessage: string;
+  readonly invalidMessage: string;
 }
 
 /** Implements `Sessions.authenticate`. */
@@ -24,18 +24,18 @@ export async function authenticate(
   scope: RequestScope,
 ): Promise<Caller> {
   if (token === undefined) throw new HoldfastError("unauthenticated", "Nobody is signed in. Sign in first.");
-  const { secret, ask, overMessage } = credentialOf(token);
+  const { secret, ask, invalidMessage } = credentialOf(token);
   const cached = deps.cache.get(tokenSha256Hex(secret));
   if (cached !== undefined) return cached;
   const hash = tokenSha256(secret);
   const caller = await refreshCaller(deps, hash, () => ask(deps, hash, scope));
-  if (caller === undefined) throw new HoldfastError("unauthenticated", overMessage);
+  if (caller === undefined) throw new HoldfastError("unauthenticated", invalidMessage);
   return caller;
 }
 
 /**
- * Asks the masters for a caller that the cache lacks, and caches it. While they can't be reached, an older answer counts.
- * Returns undefined if the credential gives no access. Errors: unavailable.
+ * Asks the masters for a caller that is not cached, and caches it. While the masters are unreachable, a stale cache
+ * entry is used. Returns undefined if the credential gives no access. Errors: unavailable.
  */
 export async function refreshCaller(
   { cache, clock }: Pick<SessionsDeps, "cache" | "clock">,
@@ -65,12 +65,12 @@ function credentialOf(token: string): Credential {
     return {
       secret: appPassword,
       ask: askForApp,
-      overMessage: "This app password is wrong, has expired or was ended. Make a new one on the security page.",
+      invalidMessage: "This app password is wrong, has expired or was ended. Make a new one on the security page.",
     };
   }
-  const overMessage = "Your session has ended. Sign in again.";
-  if (!isTokenShaped(token)) throw new HoldfastError("unauthenticated", overMessage);
-  return { secret: token, ask: askForSession, overMessage };
+  const invalidMessage = "Your session has ended. Sign in again.";
+  if (!isTokenShaped(token)) throw new HoldfastError("unauthenticated", invalidMessage);
+  return { secret: token, ask: askForSession, invalidMessage };
 }
 
 async function askForSession(
@@ -83,7 +83,7 @@ async function askForSession(
   if (session === undefined || user === undefined || user.isDisabled) return undefined;
   const absoluteMs = Number(session.expiresAtMs - session.startedAtMs);
   return callerOf(user, {
-    hash,
+    tokenSha256: hash,
     idleMs: sessionIdleMs({ isAdmin: user.isAdmin, channel: session.channel, absoluteMs }),
     expiresAtMs: Number(session.expiresAtMs),
     confirmedAtMs: clock.wallMs() - Number(session.confirmedAgeMs),

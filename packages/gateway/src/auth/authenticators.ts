@@ -15,17 +15,17 @@ import { typedCode } from "./one-time-code.ts";
 import type { SessionsDeps } from "./session-deps.ts";
 import { newRecoveryCode, plainRecoveryCode, tokenSha256 } from "./token.ts";
 
-/** Authenticator apps of accounts. */
+/** Manages the authenticator apps (TOTP) of accounts. */
 export interface Authenticators {
-  /** Number of recovery codes that are left; undefined if no app is set up. */
+  /** Returns the number of unused recovery codes, or undefined if no app is set up. */
   find(caller: Caller, scope: RequestScope): Promise<number | undefined>;
-  /** Addresses and numbers to which codes are sent after the password. */
+  /** Returns the e-mail addresses and phone numbers to which sign-in codes are sent. */
   codesSentTo(caller: Caller, scope: RequestScope): Promise<string[]>;
   /** Returns a new secret. It is not stored before `set`. */
   prepare(caller: Caller): { readonly secret: string; readonly uri: string };
   /**
-   * Sets up the app that has the secret, and returns ten recovery codes, which are not stored anywhere. Errors:
-   * invalidArgument (the code is not of this secret), precondition.
+   * Enables the app that has the secret, and returns ten recovery codes, of which only hashes are stored. Errors:
+   * invalidArgument (the code does not match the secret), precondition.
    */
   set(
     caller: Caller,
@@ -36,7 +36,7 @@ export interface Authenticators {
 }
 
 const recoveryCodeCount = 10;
-/** What seeds are encrypted for. */
+/** The `Encryptor` purpose of TOTP seeds. */
 export const seedPurpose = "authenticator";
 
 /** Implements `Authenticators` with the masters. */
@@ -61,8 +61,8 @@ export function createAuthenticators(
     async set(caller, { secret, code }, scope) {
       const seed = parseSeed(secret);
       const digits = typedCode(code);
-      const lastStep = seed === undefined || digits === undefined ? 0 : stepOfCode(seed, digits, clock.wallMs());
-      if (seed === undefined || lastStep === 0) {
+      const lastStep = seed && digits !== undefined ? stepOfCode(seed, digits, clock.wallMs()) : undefined;
+      if (seed === undefined || lastStep === undefined) {
         throw new HoldfastError(
           "invalidArgument",
           "This is not the code that the app shows now. Nothing was changed. If it stays so, check the clock of the phone.",

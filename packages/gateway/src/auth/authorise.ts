@@ -5,7 +5,7 @@ import { authenticate } from "./authenticate.ts";
 import { checkPermission, type Permission } from "./policy.ts";
 import type { SessionsDeps } from "./session-deps.ts";
 
-/** A request that somebody wants to make. */
+/** The credential of a request, and the permission that it needs. */
 export interface AccessRequest {
   /** A session's token or an app password. */
   readonly token: string | undefined;
@@ -20,7 +20,7 @@ export async function authorise(deps: SessionsDeps, request: AccessRequest, scop
   const checkCaller = (caller: Caller) => checkPermission(permission, caller, deps.clock.wallMs());
   let caller = await authenticate(deps, token, scope);
   if (checkCaller(caller)?.kind === "passwordNeeded") {
-    // The password may have been given at another gateway.
+    // The user may have confirmed their password at another gateway, so the cached session may be outdated.
     deps.cache.forget(caller.tokenSha256);
     caller = await authenticate(deps, token, scope);
   }

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { toHex } from "@holdfast/base";
+import { hourMs, minuteMs, toHex } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { RecordUseSchema } from "@holdfast/proto/master/v1/app_passwords";
 import type { Clock, Random } from "@holdfast/runtime";
@@ -14,24 +14,24 @@ export interface CredentialUsesDeps {
   readonly logger: Logger;
 }
 
-const sameAddressIntervalMs = 3_600_000;
-const intervalMsMin = 60_000;
+const sameAddressIntervalMs = hourMs;
+const intervalMsMin = minuteMs;
 const notedMax = 10_000;
 
 /**
- * Lets the masters record when and from where sessions and app passwords are used: once an hour, and when the
- * address changes. Requests do not wait for it.
+ * Records at the masters when and from where sessions and app passwords are used: once an hour, or at most once a
+ * minute if the IP address changes. Requests do not wait for it.
  */
 export class CredentialUses {
   readonly #deps: CredentialUsesDeps;
-  /** Monotonic ms of the last record, by hash. */
+  /** The monotonic time at which each credential's use was last recorded, by its hash in hex. */
   readonly #notedAtMs = new Map<string, number>();
 
   constructor(deps: CredentialUsesDeps) {
     this.#deps = deps;
   }
 
-  /** Notes a request. `ip`: address of the client; undefined if a proxy hides it. */
+  /** Notes a request. `ip` is the client's address, or undefined if a proxy hides it. */
   note(caller: Caller, ip: string | undefined): void {
     const { atMs, address } = caller.lastUse;
     if (address === (ip ?? "") && this.#deps.clock.wallMs() - atMs < sameAddressIntervalMs) return;
@@ -48,9 +48,9 @@ export class CredentialUses {
   async #record(caller: Caller, address: string): Promise<void> {
     const { masters, random } = this.#deps;
     const value = create(RecordUseSchema, { tokenSha256: caller.tokenSha256, address });
-    // The request that it belongs to may end first. The masters' client has its own deadline.
+    // The client's request may end first, so its signal is not used. The masters' client has its own deadline.
     const scope = { requestId: toHex(random.bytes(16)), signal: new AbortController().signal };
-    // The gateway's own command: an app password for one folder may not change accounts.
+    // The command has no principal, because an app password that is limited to a folder may not change accounts.
     await masters.execute({ case: "recordUse", value }, { ...scope, actor: actorOf(caller) });
   }
 }

@@ -1,7 +1,8 @@
-/** Room is left for a number within the 100 bytes of an app password's name. */
+/** An app password's name has at most 100 bytes, and a number may be appended to this name. */
 const nameCharactersMax = 60;
+const userAgentCharactersMax = 300;
 
-/** The first match counts. Sources: the user agents in the apps' code. */
+/** The first matching pattern is used. The patterns come from the source code of the apps. */
 const knownApps: readonly (readonly [pattern: RegExp, name: string])[] = [
   [/^(.+) \(Desktop Client - (\w+)\)$/, "$1 (sync app on $2)"],
   [/^Mozilla\/5\.0 \((Android|iOS)\) (Nextcloud|ownCloud)-.*/i, "$2 on $1"],
@@ -10,7 +11,7 @@ const knownApps: readonly (readonly [pattern: RegExp, name: string])[] = [
 
 /** Names a device by the user agent of its app, which anybody can choose: only short, printable ASCII is kept. */
 export function deviceNameOf(userAgent: string): string {
-  const plain = userAgent.slice(0, 300).replaceAll(/[^ -~]|"/g, "");
+  const plain = userAgent.slice(0, userAgentCharactersMax).replaceAll(/[^ -~]|"/g, "");
   const known = knownApps.find(([pattern]) => pattern.test(plain));
   const name = known === undefined ? plain : plain.replace(...known);
   return name.slice(0, nameCharactersMax).trim() || "Unnamed app";

@@ -7,9 +7,9 @@ const purpose = "device";
 const nonceBytes = 16;
 
 /**
- * Returns a token that a browser keeps after signing in. With it the browser's attempts are counted apart from those of
- * others, so guessers elsewhere can't keep the owner out. It says who was signed in there, and opens nothing. Undefined if
- * the cluster has no secret. Source: OWASP, "Slow down online guessing attacks with device cookies".
+ * Returns a token that a browser keeps after signing in. The browser's later attempts are counted separately, so that
+ * attackers elsewhere cannot lock the owner out. The token grants no access. Returns undefined if the cluster has no
+ * secret. Source: OWASP, "Slow down online guessing attacks with device cookies".
  */
 export async function issueDeviceToken(
   { random, encryptor }: { readonly random: Random; readonly encryptor: Encryptor },
@@ -27,7 +27,7 @@ export async function ownsDevice(
   { email, deviceToken }: { readonly email: string; readonly deviceToken: string },
   signal: AbortSignal,
 ): Promise<boolean> {
-  const [, nonce = "", mac = ""] = /^([0-9a-f]{32})\.([0-9a-f]{64})$/.exec(deviceToken) ?? [];
-  if (nonce === "") return false;
+  const [, nonce, mac] = /^([0-9a-f]{32})\.([0-9a-f]{64})$/.exec(deviceToken) ?? [];
+  if (nonce === undefined || mac === undefined) return false;
   return timingSafeEqual(encodeUtf8(toHex(await encryptor.mac(purpose, [email, nonce], signal))), encodeUtf8(mac));
 }

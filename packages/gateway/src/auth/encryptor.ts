@@ -1,6 +1,6 @@
 import { createCipheriv, createDecipheriv, createHash, createHmac } from "node:crypto";
 import { create } from "@bufbuild/protobuf";
-import { concatBytes, encodeUtf8, equalBytes, HoldfastError, plainBytes } from "@holdfast/base";
+import { concatBytes, decodeUtf8, encodeUtf8, equalBytes, HoldfastError, ignoringPrecondition, plainBytes } from "@holdfast/base";
 import { GetSealingKeysRequestSchema } from "@holdfast/proto/master/v1/sign_in";
 import type { Random } from "@holdfast/runtime";
 import type { Masters } from "../fs/ports.ts";
@@ -10,33 +10,33 @@ const nonceBytes = 12;
 const tagBytes = 16;
 
 /**
- * Protects what the log may not hold in clear, with keys of the cluster that are not in the log. `purpose` separates uses:
- * what was made for one is worthless for another. Errors of all methods: unavailable, and precondition if the cluster has
- * no secret. Every precondition error has the reason "NoUsableKey".
+ * Encrypts secrets that must not appear in the log, with cluster keys that are kept outside the log. A ciphertext or
+ * MAC is valid only for the `purpose` for which it was created. Errors of all methods: unavailable, and precondition if
+ * the cluster has no secret. Every precondition error has the reason "NoUsableKey".
  */
 export interface Encryptor {
   /** Encrypts with AES-256-GCM. The result is 32 bytes longer. */
   encrypt(purpose: string, clear: Uint8Array, signal: AbortSignal): Promise<Uint8Array>;
   /**
-   * Decrypts what a client brings back. Only the newest key counts, because an older one may be stolen. Errors: precondition
-   * if it is damaged, or was encrypted with another key or for another purpose.
+   * Decrypts data that a client sends back. Only the newest key is accepted, because an older one may have been stolen.
+   * Errors: precondition if the data is damaged, or was encrypted with another key or for another purpose.
    */
   decrypt(purpose: string, ciphertext: Uint8Array, signal: AbortSignal): Promise<Uint8Array>;
-  /** Decrypts what the masters have stored, with any key. Errors: the same. */
+  /** Decrypts data that the masters have stored, with any key of the cluster. Errors: as for `decrypt`. */
   decryptStored(purpose: string, ciphertext: Uint8Array, signal: AbortSignal): Promise<Uint8Array>;
-  /** Whether it was encrypted with the newest key. */
+  /** Whether a ciphertext was encrypted with the newest key. */
   isCurrent(ciphertext: Uint8Array, signal: AbortSignal): Promise<boolean>;
-  /** Returns 32 bytes, HMAC-SHA-256. For what is too short to be stored as a plain hash, such as six digits. */
+  /** Returns an HMAC-SHA-256. Use it for secrets that are too short to be stored as a plain hash, such as codes. */
   mac(purpose: string, parts: readonly (string | Uint8Array)[], signal: AbortSignal): Promise<Uint8Array>;
 }
 
 interface EncryptionKey {
-  /** The first bytes of its SHA-256, at the beginning of everything that was encrypted with it. */
+  /** The first bytes of the key's SHA-256. Every ciphertext begins with the id of its key. */
   readonly id: Uint8Array;
   readonly key: Uint8Array;
 }
 
-/** Implements `Encryptor` with keys that the masters give to gateways. They are asked once. */
+/** Implements `Encryptor` with keys that are fetched from the masters on first use. */
 export function createEncryptor({ queries }: Pick<Masters, "queries">, random: Random): Encryptor {
   let known: readonly EncryptionKey[] = [];
   const keys = async (signal: AbortSignal): Promise<readonly EncryptionKey[]> => {
@@ -66,7 +66,7 @@ export function createEncryptor({ queries }: Pick<Masters, "queries">, random: R
     async mac(purpose, parts, signal) {
       const { key } = await newest(signal);
       const mac = createHmac("sha256", key);
-      // With their lengths, so that no two lists of parts give the same bytes.
+      // Each part is prefixed with its length, so that different lists of parts never produce the same bytes.
       for (const part of [purpose, ...parts]) {
         const bytes = typeof part === "string" ? encodeUtf8(part) : part;
         mac.update(`${bytes.length}:`).update(bytes);
@@ -74,6 +74,23 @@ export function createEncryptor({ queries }: Pick<Masters, "queries">, random: R
       return plainBytes(mac.digest());
     },
   };
+}
+
+/** Encrypts state that a client keeps and sends back later, so that any gateway can continue with it. */
+export function encryptState(encryptor: Encryptor, purpose: string, state: object, signal: AbortSignal) {
+  return encryptor.encrypt(purpose, encodeUtf8(JSON.stringify(state)), signal);
+}
+
+/** Reverses `encryptState`. Returns undefined if the ciphertext was not created for this purpose with the newest key. */
+export async function decryptState<State>(
+  encryptor: Encryptor,
+  purpose: string,
+  ciphertext: Uint8Array,
+  signal: AbortSignal,
+): Promise<State | undefined> {
+  const clear = await encryptor.decrypt(purpose, ciphertext, signal).catch(ignoringPrecondition("NoUsableKey"));
+  // The encryption is authenticated, so only a gateway can have written this JSON.
+  return clear && (JSON.parse(decodeUtf8(clear)) as State);
 }
 
 function isEncryptedWith({ id }: EncryptionKey, ciphertext: Uint8Array): boolean {

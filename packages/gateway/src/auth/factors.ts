@@ -1,39 +1,30 @@
 import type { ContactChannel } from "@holdfast/base";
+import type { User } from "@holdfast/proto/master/v1/users";
 
-/** How the owner of an account can prove who they are after the password. */
+/** A second factor, with which a user proves their identity after entering the password. */
 export interface Factor {
   /** A code that is sent, the code of an authenticator app, or a recovery code. */
   readonly kind: ContactChannel | "authenticator" | "recovery";
-  /** Where to send it; empty if nothing is sent. */
+  /** The address or number that receives the code. It is empty if the factor sends nothing. */
   readonly to: string;
-  /** The same, so shortened that only its owner recognises it. */
+  /** `to`, masked so that only its owner recognises it. */
   readonly sentTo: string;
 }
 
-/** The factors of an account, the best first; none if its password is enough. */
-export function factorsOf(account: {
-  readonly email: string;
-  readonly phone: string;
-  readonly channels: readonly string[];
-  readonly hasAuthenticator: boolean;
-}): readonly Factor[] {
+type Account = Pick<User, "email" | "phone" | "hasAuthenticator"> & { readonly channels: readonly string[] };
+
+/** Returns the factors of an account, the preferred one first. There are none if its password is enough. */
+export function factorsOf(account: Account): readonly Factor[] {
   const sent = sentFactorsOf(account);
   if (!account.hasAuthenticator) return sent;
   return [{ kind: "authenticator", to: "", sentTo: "" }, ...sent, { kind: "recovery", to: "", sentTo: "" }];
 }
 
-function sentFactorsOf({
-  email,
-  phone,
-  channels,
-}: Omit<Parameters<typeof factorsOf>[0], "hasAuthenticator">): readonly Factor[] {
+function sentFactorsOf({ email, phone, channels }: Account): readonly Factor[] {
   const byEmail: Factor = { kind: "email", to: email, sentTo: shortenedEmail(email) };
   const bySms: Factor = { kind: "sms", to: phone, sentTo: shortenedPhone(phone) };
-  const factors = [
-    ...(channels.includes("email") ? [byEmail] : []),
-    ...(channels.includes("sms") && phone ? [bySms] : []),
-  ];
-  // An account that wants SMS and has no number is still not opened by its password alone.
+  const factors = [byEmail, bySms].filter(({ kind, to }) => channels.includes(kind) && to !== "");
+  // An account that wants SMS but has no number falls back to e-mail, so that its password alone is never enough.
   return factors.length === 0 && channels.length > 0 ? [byEmail] : factors;
 }
 

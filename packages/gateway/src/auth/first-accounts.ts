@@ -2,7 +2,9 @@ import { create } from "@bufbuild/protobuf";
 import {
   AsyncQueue,
   backOffMs,
+  dayMs,
   HoldfastError,
+  hourMs,
   isFailedPrecondition,
   isHoldfastError,
   systemClient,
@@ -18,7 +20,7 @@ import {
 } from "@holdfast/proto/master/v1/users";
 import { linkAbort, type Random, type Timers } from "@holdfast/runtime";
 import type { ChangeFeed } from "../fs/change-feed.ts";
-import type { Masters } from "../fs/ports.ts";
+import type { CommandCase, Masters } from "../fs/ports.ts";
 import { findUser } from "./account-lookup.ts";
 import type { PasswordHasher } from "./password-hasher.ts";
 import { newToken, tokenSha256 } from "./token.ts";
@@ -26,7 +28,7 @@ import type { ImportedAccount } from "./user-store.ts";
 
 /** Port that gives the one-time set-up link to the person who started the cluster. */
 export interface SetupLink {
-  /** Replaces the previous link. The token is a secret. Undefined = this gateway has no way to give it to anybody. */
+  /** Replaces the previous link. The token is a secret. Undefined if this gateway cannot show a link to anybody. */
   readonly publish?: (token: string) => Promise<void>;
   /** Removes the link because an account exists. */
   withdraw(): Promise<void>;
@@ -36,12 +38,12 @@ export interface SetupLink {
 export interface FirstAccounts {
   /** The first administrator, from the settings. */
   readonly defaultUser: { readonly email: string; readonly password: string } | undefined;
-  /** From the accounts file. */
+  /** The accounts that were read from the accounts file. */
   readonly imported: readonly ImportedAccount[];
   readonly recovery?: AccountRecovery;
 }
 
-/** The way back for an administrator who has lost password, phone and recovery codes, and runs the machine. */
+/** Restores access for an administrator who has lost their password and second factors but controls the machine. */
 export interface AccountRecovery {
   readonly email: string;
   /** Gives the link's token to the person who started the gateway. Not called if the account is missing or disabled. */
@@ -58,13 +60,13 @@ export interface FirstAccountsDeps {
   readonly logger: Logger;
 }
 
-const setupTokenLifetimeMs = 24 * 60 * 60 * 1000;
-const recoveryLinkLifetimeMs = 60 * 60 * 1000;
+const setupTokenLifetimeMs = dayMs;
+const recoveryLinkLifetimeMs = hourMs;
 const retrying = { minMs: 100, maxMs: 2000 };
 const attemptTimeoutMs = 10_000;
 
-/** Errors that pass once there is a leader. All others need an administrator. */
-const passingKinds = ["unavailable", "notLeader", "deadline", "tooBusy", "cancelled"] as const;
+/** These errors stop once there is a leader. All others need an administrator. */
+const temporaryKinds = ["unavailable", "notLeader", "deadline", "tooBusy", "cancelled"] as const;
 
 /**
  * Creates the first accounts and retries until there is a leader. Existing accounts are not changed. If there is no
@@ -111,7 +113,7 @@ export async function followSetUp(
   );
   const renewals = deps.timers.every(setupTokenLifetimeMs / 2, () => steps.push("renew"));
   cleanup.defer(() => renewals.cancel());
-  // `persistently` then fails.
+  // On abort, one more step wakes the loop, whose `persistently` then throws `cancelled`.
   signal.addEventListener("abort", () => steps.push("check"), { once: true });
   for await (const step of steps) {
     if (!(await persistently(deps, signal, (inner) => needsSetUp(deps.masters, inner)))) break;
@@ -122,7 +124,7 @@ export async function followSetUp(
 }
 
 async function issueSetupToken(deps: FirstAccountsDeps, signal: AbortSignal): Promise<void> {
-  // A new token ends the link that another gateway has given out.
+  // A new token would invalidate the link that another gateway has published, so do not issue one in vain.
   if (deps.setupLink.publish === undefined) return;
   const token = newToken(deps.random);
   const value = create(IssueSetupTokenSchema, {
@@ -131,19 +133,14 @@ async function issueSetupToken(deps: FirstAccountsDeps, signal: AbortSignal): Pr
   });
   const requestId = toHex(deps.random.bytes(16));
   try {
-    await persistently(deps, signal, async (inner) => {
-      await deps.masters.execute(
-        { case: "issueSetupToken", value },
-        { requestId, signal: inner, actor: actorOf(deps) },
-      );
-    });
+    await persistently(deps, signal, (inner) => execute(deps, { case: "issueSetupToken", value }, inner, requestId));
   } catch (thrown) {
     // Somebody has created the first account in the meantime.
     if (isFailedPrecondition(thrown, "AlreadySetUp")) return;
     throw thrown;
   }
   await deps.setupLink.publish(token);
-  deps.logger.info("gateway.setup_required", { validHours: setupTokenLifetimeMs / 3_600_000 });
+  deps.logger.info("gateway.setup_required", { validHours: setupTokenLifetimeMs / hourMs });
 }
 
 async function createIfAbsent(
@@ -152,8 +149,7 @@ async function createIfAbsent(
   signal: AbortSignal,
 ): Promise<void> {
   const value = create(CreateUserSchema, { ...account, keepExisting: true });
-  const requestId = toHex(deps.random.bytes(16));
-  await deps.masters.execute({ case: "createUser", value }, { requestId, signal, actor: actorOf(deps) });
+  await execute(deps, { case: "createUser", value }, signal);
 }
 
 async function issueRecoveryLink(
@@ -170,8 +166,7 @@ async function issueRecoveryLink(
     lifetimeMs: BigInt(recoveryLinkLifetimeMs),
     isRecovery: true,
   });
-  const requestId = toHex(deps.random.bytes(16));
-  await deps.masters.execute({ case: "issuePasswordLink", value }, { requestId, signal, actor: actorOf(deps) });
+  await execute(deps, { case: "issuePasswordLink", value }, signal);
   await recovery.publish(token);
 }
 
@@ -194,7 +189,7 @@ export async function persistently<T>(
     try {
       return await work(attempt.signal);
     } catch (thrown) {
-      if (!isHoldfastError(thrown, ...passingKinds)) throw thrown;
+      if (!isHoldfastError(thrown, ...temporaryKinds)) throw thrown;
       deps.logger.debug("gateway.waiting_for_leader", { reason: thrown.message });
     } finally {
       limit.cancel();
@@ -204,6 +199,12 @@ export async function persistently<T>(
   }
 }
 
-function actorOf(deps: FirstAccountsDeps): string {
-  return `gateway:${deps.gatewayName}`;
+/** Executes a command in the gateway's own name. */
+function execute(
+  deps: FirstAccountsDeps,
+  command: CommandCase,
+  signal: AbortSignal,
+  id = toHex(deps.random.bytes(16)),
+) {
+  return deps.masters.execute(command, { requestId: id, signal, actor: `gateway:${deps.gatewayName}` });
 }

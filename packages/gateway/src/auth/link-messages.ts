@@ -2,14 +2,14 @@ import type { Message } from "../messages/messages.ts";
 
 type LinkMessage = Pick<Message, "channel" | "subject" | "text">;
 
-/** The token of the link in one of these messages; undefined for any other text. */
+/** Returns the token of the link in one of these messages, or undefined for any other text. */
 export function linkTokenIn(text: string): string | undefined {
   return /\/(?:invite|reset)#([\w-]{43})\n\nThe link works once/.exec(text)?.[1];
 }
 
 /** The e-mail to somebody who was invited. */
 export function invitationMessage(invitation: {
-  /** Can be empty. */
+  /** The invited person's name, which can be empty. */
   readonly name: string;
   readonly invitedBy: string;
   readonly link: string;

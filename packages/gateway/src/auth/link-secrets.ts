@@ -5,25 +5,30 @@ import type { SessionsDeps } from "./session-deps.ts";
 import { newLinkToken, tokenSha256 } from "./token.ts";
 
 const purpose = "link token";
-/** Guesses are slowed, and need the address. */
+/** A short password is acceptable, because guesses are rate-limited and also require the link's secret URL. */
 const passwordCharacters = { min: 4, max: 256 } as const;
 
-/** Tokens and passwords of links, in the forms in which the masters keep them. */
-export class LinkSecrets {
-  readonly #deps: Pick<SessionsDeps, "masters" | "encryptor" | "hasher" | "random">;
+type LinkSecretsDeps = Pick<SessionsDeps, "masters" | "encryptor" | "hasher" | "random">;
 
-  constructor(deps: Pick<SessionsDeps, "masters" | "encryptor" | "hasher" | "random">) {
+/** Converts the tokens and passwords of links to and from the forms in which the masters store them. */
+export class LinkSecrets {
+  readonly #deps: LinkSecretsDeps;
+
+  constructor(deps: LinkSecretsDeps) {
     this.#deps = deps;
   }
 
-  /** The hash by which a new link is found, and its token encrypted. Errors: precondition (the cluster has no secret). */
+  /**
+   * Creates a token, and returns its hash for lookups and its ciphertext. Errors: precondition (the cluster has no
+   * secret).
+   */
   async newToken(signal: AbortSignal): Promise<{ readonly tokenSha256: Uint8Array; readonly sealedToken: Uint8Array }> {
     const token = newLinkToken(this.#deps.random);
     const sealedToken = await this.#deps.encryptor.encrypt(purpose, encodeUtf8(token), signal);
     return { tokenSha256: tokenSha256(token), sealedToken };
   }
 
-  /** Undefined if the key that encrypted it was given up. */
+  /** Decrypts a link's token. Returns undefined if the cluster no longer has the key that encrypted it. */
   async tokenOf({ sealedToken }: SealedLink, signal: AbortSignal): Promise<string | undefined> {
     const clear = await this.#deps.encryptor
       .decryptStored(purpose, sealedToken, signal)
@@ -31,16 +36,16 @@ export class LinkSecrets {
     return clear && Buffer.from(clear).toString("utf8");
   }
 
-  /** Empty for no password. Errors: invalidArgument, tooBusy. */
+  /**
+   * Hashes a link's password. An empty password means none, and has an empty hash. Errors: invalidArgument, tooBusy.
+   */
   async hashPassword(password: string, client: ClientId): Promise<string> {
     if (password === "") return "";
     const { min, max } = passwordCharacters;
     const { length } = Array.from(password);
     if (length >= min && length <= max) return this.#deps.hasher.hash(password, client);
-    throw new HoldfastError(
-      "invalidArgument",
-      `A link's password has ${min} to ${max} characters. Nothing was changed.`,
-    );
+    const message = `A link's password has ${min} to ${max} characters. Nothing was changed.`;
+    throw new HoldfastError("invalidArgument", message);
   }
 
   /** Encrypts all tokens with the newest key, as `reencryptSeeds` does with seeds. Errors: unavailable, cancelled. */
@@ -50,9 +55,8 @@ export class LinkSecrets {
     do {
       const page = await masters.queries.listAllLinks(create(ListAllLinksRequestSchema, { cursor }), { signal });
       for (const one of page.links) {
-        const token = (await encryptor.isCurrent(one.sealedToken, signal))
-          ? undefined
-          : await this.tokenOf(one, signal);
+        if (await encryptor.isCurrent(one.sealedToken, signal)) continue;
+        const token = await this.tokenOf(one, signal);
         if (token === undefined) continue;
         const sealedToken = await encryptor.encrypt(purpose, encodeUtf8(token), signal);
         const value = create(ResealLinkSchema, { linkId: one.link?.linkId ?? 0n, sealedToken });

@@ -1,13 +1,12 @@
 import { create } from "@bufbuild/protobuf";
 import {
   anonymousClient,
-  encodeUtf8,
+  dayMs,
   HoldfastError,
-  ignoringPrecondition,
   linkClient,
   linkGoneMessage,
+  minuteMs,
   must,
-  parseObject,
   toHex,
 } from "@holdfast/base";
 import { ResolveLinkRequestSchema, type ResolveLinkResponse } from "@holdfast/proto/master/v1/links";
@@ -16,28 +15,33 @@ import type { Caller } from "../fs/caller.ts";
 import type { RequestScope } from "../fs/ports.ts";
 import { Requester } from "../fs/requester.ts";
 import { addressAttempts, keysOf, type Attempt } from "./attempts.ts";
+import { decryptState, encryptState } from "./encryptor.ts";
+import { evictOldest } from "./evict-oldest.ts";
 import type { SessionsDeps } from "./session-deps.ts";
 import { isLinkTokenShaped, tokenSha256 } from "./token.ts";
 
-/** How long a cookie stands for the password. */
-const unlockedMs = 24 * 3_600_000;
-/** Programs send the password with every request. A right one is checked again after this time. */
-const rememberedMs = 10 * 60_000;
+/** How long a visitor's cookie replaces the password. */
+const unlockedMs = dayMs;
+/** Apps send the password with every request, so a correct one is hashed again only after this time. */
+const rememberedMs = 10 * minuteMs;
 const rememberedMax = 1000;
 
-/** What a request to a link's address brings. */
+/** The parts of a request to a link's URL that identify the visitor. */
 export interface VisitorRequest {
   readonly token: string;
   /** The value of the visitor's cookie. */
   readonly cookie: string | undefined;
-  /** Empty = none. */
+  /** The password that the request carries, or empty if it has none. */
   readonly password: string;
   /** Replaces the name in the cookie. */
   readonly senderName?: string | undefined;
-  /** Undefined if a proxy hides it. */
+  /** The client's address, or undefined if a proxy hides it. */
   readonly ip: string | undefined;
+  /** The user agent. */
   readonly client: string;
-  /** "begin": they get a cookie. "resume": they ask for a range, which may continue a download. */
+  /**
+   * With "begin", the visitor will get a cookie. With "resume", the request has a range and may continue a download.
+   */
   readonly intent?: "begin" | "resume" | undefined;
 }
 
@@ -45,52 +49,52 @@ export interface VisitorRequest {
 interface Pass {
   readonly visitorId: number;
   readonly senderName: string;
-  /** Of the password that they gave. */
+  /** The revision of the link's password when the visitor entered it. */
   readonly passwordRevision: number;
   readonly unlockedUntilMs: number;
 }
 
-/** One request of a visitor to a link that works for them. */
+/** One request of a visitor to a valid link. */
 export interface Visit {
-  /** Nothing of it may be told while `caller` is undefined. */
+  /** Nothing about the link may be revealed to the visitor while `caller` is undefined. */
   readonly link: ResolveLinkResponse;
-  /** Undefined if they have not given the password. */
+  /** Undefined if the link has a password that the visitor has not entered. */
   readonly caller: Caller | undefined;
-  /** Notes the visit at the masters. With `isTransfer` it takes a place if one is needed. Errors: notFound. */
+  /** Records the visit at the masters. A transfer counts towards the link's visitor limit. Errors: notFound. */
   record(options: { readonly isTransfer: boolean }): Promise<void>;
-  /** The value of the cookie with which they go on. */
+  /** Returns the value of the cookie that identifies the visitor in later requests. */
   cookie(): Promise<string>;
 }
 
 type VisitsDeps = Pick<SessionsDeps, "masters" | "encryptor" | "hasher" | "attempts" | "pace" | "clock" | "random">;
 
-/** Finds out who the visitor of a link is. Nothing about links is cached: the masters judge every request. */
+/** Identifies the visitors of links. Links are never cached, so the masters authorise every request. */
 export class LinkVisits {
   readonly #deps: VisitsDeps;
-  /** Right passwords as hashes, by link and IP address; oldest first. */
+  /** Hashes of passwords that were verified recently, by link and IP address, oldest first. */
   readonly #remembered = new Map<string, { readonly hash: string; readonly untilMs: number }>();
 
   constructor(deps: VisitsDeps) {
     this.#deps = deps;
   }
 
-  /** Errors: notFound, unauthenticated (a wrong password), tooBusy (too many attempts), unavailable. */
+  /** Resolves the link and its visitor. Errors: notFound, unauthenticated (wrong password), tooBusy, unavailable. */
   async open(request: VisitorRequest, scope: RequestScope): Promise<Visit> {
     const { masters, encryptor, clock, random } = this.#deps;
     const { token, ip = "", client } = request;
     if (!isLinkTokenShaped(token)) throw new HoldfastError("notFound", linkGoneMessage);
-    const brought = await this.#readPass(request, scope);
+    const priorPass = await this.#readPass(request, scope);
     const originId = idOf(tokenSha256(`${token} ${ip} ${client}`));
     const knownOriginId = BigInt(request.ip === undefined ? 0 : originId);
-    const { link, visitorId } = await this.#resolve(request, { brought, originId, knownOriginId }, scope);
+    const { link, visitorId } = await this.#resolve(request, { priorPass, originId, knownOriginId }, scope);
     const { passwordRevision } = link;
-    let unlockedUntilMs = brought?.passwordRevision === passwordRevision ? brought.unlockedUntilMs : 0;
+    let unlockedUntilMs = priorPass?.passwordRevision === passwordRevision ? priorPass.unlockedUntilMs : 0;
     const isLocked = () => link.passwordHash !== "" && unlockedUntilMs <= clock.wallMs();
     if (isLocked() && request.password !== "") {
       await this.#requirePassword(link, request, scope);
       unlockedUntilMs = clock.wallMs() + unlockedMs;
     }
-    const senderName = request.senderName ?? brought?.senderName ?? "";
+    const senderName = request.senderName ?? priorPass?.senderName ?? "";
     const pass: Pass = { visitorId, senderName, passwordRevision, unlockedUntilMs };
     const caller = isLocked() ? undefined : callerOf(link, pass, request.ip);
     return {
@@ -103,43 +107,40 @@ export class LinkVisits {
         await execute("recordLinkVisit", { isTransfer, ip, client, originId: knownOriginId });
       },
       async cookie() {
-        const sealed = await encryptor.encrypt(passPurpose(token), encodeUtf8(JSON.stringify(pass)), scope.signal);
+        const sealed = await encryptState(encryptor, passPurpose(token), pass, scope.signal);
         return Buffer.from(sealed).toString("base64url");
       },
     };
   }
 
   /**
-   * Without a cookie, requests from one address and program are one visitor in the list of visits. Where a visitor has rights
-   * of their own, a place or uploads, each request is a new one.
+   * Looks up the link and chooses the visitor's id. Requests without a cookie count as one visitor if they have the
+   * same origin (IP address and user agent). If the link has a visitor limit or takes uploads, a visitor has rights
+   * that neighbours must not share, so each such request is a new visitor.
    */
   async #resolve(
     { token, intent }: VisitorRequest,
-    who: { readonly brought: Pass | undefined; readonly originId: number; readonly knownOriginId: bigint },
+    who: { readonly priorPass: Pass | undefined; readonly originId: number; readonly knownOriginId: bigint },
     scope: RequestScope,
   ): Promise<{ readonly link: ResolveLinkResponse; readonly visitorId: number }> {
     const { masters, random } = this.#deps;
     const newId = () => idOf(random.bytes(6));
     const request = create(ResolveLinkRequestSchema, {
       tokenSha256: tokenSha256(token),
-      visitorId: BigInt(who.brought?.visitorId ?? (intent === "begin" ? newId() : who.originId)),
-      resumingOriginId: who.brought === undefined && intent === "resume" ? who.knownOriginId : 0n,
+      visitorId: BigInt(who.priorPass?.visitorId ?? (intent === "begin" ? newId() : who.originId)),
+      resumingOriginId: who.priorPass === undefined && intent === "resume" ? who.knownOriginId : 0n,
     });
     const link = await masters.queries.resolveLink(request, scope);
-    const isStranger = link.visitorId === BigInt(who.originId) && (link.hasVisitorLimit || link.isUploadOnly);
-    return { link, visitorId: isStranger ? newId() : Number(link.visitorId) };
+    const needsOwnId = link.visitorId === BigInt(who.originId) && (link.hasVisitorLimit || link.isUploadOnly);
+    return { link, visitorId: needsOwnId ? newId() : Number(link.visitorId) };
   }
 
   async #readPass({ token, cookie }: VisitorRequest, { signal }: RequestScope): Promise<Pass | undefined> {
     if (cookie === undefined) return undefined;
-    const clear = await this.#deps.encryptor
-      .decrypt(passPurpose(token), Buffer.from(cookie, "base64url"), signal)
-      .catch(ignoringPrecondition("NoUsableKey"));
-    // Only a gateway can have encrypted it.
-    return clear && (parseObject(Buffer.from(clear).toString("utf8")) as Pass | undefined);
+    return decryptState<Pass>(this.#deps.encryptor, passPurpose(token), Buffer.from(cookie, "base64url"), signal);
   }
 
-  /** Guesses are slowed as at sign-in, for the link and for the address. */
+  /** Verifies the link's password. Guesses are rate-limited as at sign-in, per link and per IP address. */
   async #requirePassword(link: ResolveLinkResponse, request: VisitorRequest, scope: RequestScope): Promise<void> {
     const { masters, hasher, attempts, pace, clock, random } = this.#deps;
     const { password, ip } = request;
@@ -147,7 +148,7 @@ export class LinkVisits {
     const hash = toHex(tokenSha256(`${link.passwordHash} ${password}`));
     const known = this.#remembered.get(key);
     if (known?.hash === hash && known.untilMs > clock.monotonicMs()) return;
-    // Otherwise a neighbour of the visitor could try passwords against it without being slowed.
+    // Forget the password, or others at the same IP address could test guesses against it without a rate limit.
     this.#remembered.delete(key);
     const counted: readonly Attempt[] = [{ kind: "link", value: String(link.linkId) }, ...addressAttempts(ip)];
     await pace.take(ip === undefined ? key : anonymousClient(ip), () => attempts.admit(counted, scope.signal));
@@ -157,8 +158,7 @@ export class LinkVisits {
     const options = { signal: scope.signal, requestId: toHex(random.bytes(16)), actor: "sign-in" };
     await masters.execute({ case: "forgetAttempts", value }, options);
     this.#remembered.set(key, { hash, untilMs: clock.monotonicMs() + rememberedMs });
-    const [oldest = ""] = this.#remembered.keys();
-    if (this.#remembered.size > rememberedMax) this.#remembered.delete(oldest);
+    evictOldest(this.#remembered, rememberedMax);
   }
 }
 
@@ -166,7 +166,7 @@ function passPurpose(token: string): string {
   return `visit ${token}`;
 }
 
-/** A number from 1 to 2^48. */
+/** Derives an id from 1 to 2^48 from the first six bytes. */
 function idOf(bytes: Uint8Array): number {
   return bytes.subarray(0, 6).reduce((id, byte) => id * 0x100 + byte, 0) + 1;
 }

@@ -1,38 +1,31 @@
 import { create } from "@bufbuild/protobuf";
-import {
-  decodeUtf8,
-  encodeUtf8,
-  fromHex,
-  HoldfastError,
-  ignoringKinds,
-  ignoringPrecondition,
-  must,
-  toHex,
-} from "@holdfast/base";
+import { fromHex, HoldfastError, ignoringKinds, minuteMs, must, toHex } from "@holdfast/base";
 import { GetAppPasswordRequestSchema, RecordUseSchema } from "@holdfast/proto/master/v1/app_passwords";
 import type { Caller } from "../fs/caller.ts";
 import type { RequestScope } from "../fs/ports.ts";
 import { actorOf } from "../fs/requester.ts";
 import type { AppPasswords } from "./app-passwords.ts";
 import { deviceNameOf } from "./device-name.ts";
+import { decryptState, encryptState } from "./encryptor.ts";
+import { evictOldest } from "./evict-oldest.ts";
 import { callerOfApp, type SessionsDeps, type SignInOrigin } from "./session-deps.ts";
 import { appPasswordOf, appPasswordSha256, newToken } from "./token.ts";
 
 const requestPurpose = "device request";
 const passwordPurpose = "device password";
-const approvalMsMax = 20 * 60_000;
-/** Longer, because Android only polls when the person is back in the app. */
-const pollMsMax = 30 * 60_000;
+const approvalMsMax = 20 * minuteMs;
+/** Polling may take longer than the approval, because Android polls only when the user returns to the app. */
+const pollMsMax = 30 * minuteMs;
 const requestCharactersMax = 1000;
 const declinedKeptMax = 10_000;
 
 /** An app that waits for approval. It travels encrypted in the address of the approval page. */
 export interface DeviceRequest {
   readonly name: string;
-  /** Empty if a proxy hides it. */
+  /** The app's IP address, or empty if a proxy hides it. */
   readonly ip: string;
   readonly startedAtMs: number;
-  /** Of the app password that it will get, in hex. */
+  /** The hash of the app password that the app will get, in hex. */
   readonly passwordSha256: string;
 }
 
@@ -41,9 +34,9 @@ type LoginFlowDeps = Pick<SessionsDeps, "masters" | "encryptor" | "clock" | "ran
 };
 
 /**
- * An app gets its password after its owner has approved it in a browser (Nextcloud's login flow v2; ADR 61). Nothing is
- * stored before that: the password is a MAC of the app's poll token, so any gateway can work it out. Errors of all
- * methods: unavailable; precondition if the cluster has no secret.
+ * Gives an app its password after the user has approved it in a browser (Nextcloud's login flow v2; ADR 61). Nothing is
+ * stored before the approval: the password is a MAC of the app's poll token, so any gateway can derive it. Errors of
+ * all methods: unavailable, and precondition if the cluster has no secret.
  */
 export class LoginFlow {
   readonly #deps: LoginFlowDeps;
@@ -54,7 +47,7 @@ export class LoginFlow {
     this.#deps = deps;
   }
 
-  /** Returns the app's secret, and the request for the browser, from which neither that nor the password follows. */
+  /** Returns the app's secret poll token, and a request for the browser that reveals neither token nor password. */
   async start(
     { client, ip = "" }: SignInOrigin,
     { signal }: RequestScope,
@@ -64,7 +57,7 @@ export class LoginFlow {
     const pollToken = `${startedAtMs}-${newToken(random)}`;
     const passwordSha256 = toHex(appPasswordSha256(await this.#passwordOf(pollToken, signal)));
     const request: DeviceRequest = { name: deviceNameOf(client), ip, startedAtMs, passwordSha256 };
-    const encrypted = await encryptor.encrypt(requestPurpose, encodeUtf8(JSON.stringify(request)), signal);
+    const encrypted = await encryptState(encryptor, requestPurpose, request, signal);
     return { pollToken, request: Buffer.from(encrypted).toString("base64url") };
   }
 
@@ -72,10 +65,7 @@ export class LoginFlow {
   async open(text: string, scope: RequestScope): Promise<DeviceRequest> {
     const { encryptor, clock } = this.#deps;
     const encrypted = Buffer.from(text.slice(0, requestCharactersMax), "base64url");
-    const clear = await encryptor
-      .decrypt(requestPurpose, encrypted, scope.signal)
-      .catch(ignoringPrecondition("NoUsableKey"));
-    const request = clear && (JSON.parse(decodeUtf8(clear)) as DeviceRequest);
+    const request = await decryptState<DeviceRequest>(encryptor, requestPurpose, encrypted, scope.signal);
     if (request === undefined || clock.wallMs() - request.startedAtMs > approvalMsMax)
       throw new HoldfastError("notFound", "This request has expired, or its address is incomplete.");
     if (this.#declined.has(request.passwordSha256)) throw new HoldfastError("notFound", "This request was declined.");
@@ -95,26 +85,29 @@ export class LoginFlow {
     return this.#deps.appPasswords.addDevice(caller, device, scope);
   }
 
-  /** Ends a request. Other gateways don't learn of it, and a restart forgets it. Errors: those of `open`. */
+  /** Declines a request. Only this gateway remembers that, and only until it restarts. Errors: those of `open`. */
   async decline(request: string, scope: RequestScope): Promise<void> {
     this.#declined.add((await this.open(request, scope)).passwordSha256);
-    const [oldest = ""] = this.#declined;
-    if (this.#declined.size > declinedKeptMax) this.#declined.delete(oldest);
+    evictOldest(this.#declined, declinedKeptMax);
   }
 
-  /** Hands out the password, once. Undefined before the approval, afterwards, and for a wrong or expired token. */
+  /**
+   * Returns the password once after the approval. Returns undefined at other times, or if the token is wrong or
+   * expired.
+   */
   async poll(
     { pollToken, ip = "" }: { readonly pollToken: string; readonly ip: string | undefined },
     scope: RequestScope,
   ): Promise<{ readonly caller: Caller; readonly password: string } | undefined> {
     const { masters, clock } = this.#deps;
-    // A token with another time has another password.
-    const [, startedAtMs = 0] = /^(\d{1,15})-[\w-]{43}$/.exec(pollToken) ?? [];
-    if (clock.wallMs() - Number(startedAtMs) > pollMsMax) return undefined;
+    // The time in the token cannot be forged, because changing it changes the password.
+    const [, startedAtMs] = /^(\d{1,15})-[\w-]{43}$/.exec(pollToken) ?? [];
+    if (startedAtMs === undefined || clock.wallMs() - Number(startedAtMs) > pollMsMax) return undefined;
     const password = await this.#passwordOf(pollToken, scope.signal);
     const tokenSha256 = appPasswordSha256(password);
     const caller = await this.#find(tokenSha256, scope);
-    if (caller?.lastUse.atMs !== 0) return undefined;
+    const isUnused = caller?.lastUse.atMs === 0;
+    if (!isUnused) return undefined;
     const value = create(RecordUseSchema, { tokenSha256, address: ip, mustBeFirst: true });
     const claimed = await masters
       .execute({ case: "recordUse", value }, { ...scope, actor: actorOf(caller) })

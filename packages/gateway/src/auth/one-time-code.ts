@@ -2,25 +2,25 @@ import type { Random } from "@holdfast/runtime";
 import type { Factor } from "./factors.ts";
 
 const codeCount = 1_000_000;
-const fourBytes = 2 ** 32;
+const uint32Count = 2 ** 32;
 
 /** Returns six random digits, all equally likely. */
 export function newCode(random: Random): string {
   for (;;) {
     const bytes = random.bytes(4);
     const value = new DataView(bytes.buffer, bytes.byteOffset).getUint32(0);
-    // The last values would make low codes more likely.
-    if (value < fourBytes - (fourBytes % codeCount)) return String(value % codeCount).padStart(6, "0");
+    // Values in the last, incomplete million are rejected, because they would make low codes more likely.
+    if (value < uint32Count - (uint32Count % codeCount)) return String(value % codeCount).padStart(6, "0");
   }
 }
 
-/** Takes a code as people type it: "123 456", "123-456". Undefined if it has not six digits. */
+/** Returns the digits of a typed code such as "123 456" or "123-456", or undefined if there are not exactly six. */
 export function typedCode(text: string): string | undefined {
   const digits = text.replaceAll(/[\s-]/g, "");
   return /^[0-9]{6}$/.test(digits) ? digits : undefined;
 }
 
-/** The message with a code. */
+/** Returns the message that delivers a code. An e-mail also warns that somebody knows the password. */
 export function codeMessage(factor: Factor["kind"], code: string): { readonly subject: string; readonly text: string } {
   const shown = `${code.slice(0, 3)} ${code.slice(3)}`;
   const text = `${shown} is your code to sign in to Holdfast. It works for 5 minutes.`;

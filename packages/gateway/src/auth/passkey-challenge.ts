@@ -1,5 +1,6 @@
-import { decodeUtf8, encodeUtf8, HoldfastError, isFailedPrecondition } from "@holdfast/base";
+import { HoldfastError, minuteMs } from "@holdfast/base";
 import type { RequestScope } from "../fs/ports.ts";
+import { decryptState, encryptState } from "./encryptor.ts";
 import type { SessionsDeps } from "./session-deps.ts";
 
 /** What a browser needs, and what it has to send back with its answer. */
@@ -12,12 +13,12 @@ export interface PasskeyRequest {
 
 /** Random bytes for an authenticator to sign. The browser keeps them, so that any gateway can check the answer. */
 export interface Challenge {
-  /** As base64url. */
+  /** The bytes in base64url. */
   readonly challenge: string;
   readonly madeAtMs: number;
 }
 
-const challengeMsMax = 5 * 60_000;
+const challengeMsMax = 5 * minuteMs;
 
 /** Separates challenges for signing in from those for new passkeys. */
 export type ChallengePurpose = "passkey sign-in" | "new passkey";
@@ -30,22 +31,17 @@ export async function requestOf(
 ): Promise<PasskeyRequest> {
   const { purpose, options } = asked;
   const challenge: Challenge = { challenge: options.challenge, madeAtMs: Math.floor(clock.wallMs()) };
-  const state = await encryptor.encrypt(purpose, encodeUtf8(JSON.stringify(challenge)), scope.signal);
+  const state = await encryptState(encryptor, purpose, challenge, scope.signal);
   return { options: JSON.stringify(options), state };
 }
 
-/** Decrypts a challenge. Errors: unauthenticated if it is not one of this cluster, or older than five minutes. */
+/** Decrypts a challenge. Errors: unauthenticated if this cluster did not issue it, or it is older than five minutes. */
 export async function challengeOf(
   { encryptor, clock }: SessionsDeps,
   { purpose, state }: { readonly purpose: ChallengePurpose; readonly state: Uint8Array },
   scope: RequestScope,
 ): Promise<Challenge> {
-  const over = new HoldfastError("unauthenticated", "This took too long. Nothing was changed. Try again.");
-  try {
-    const challenge = JSON.parse(decodeUtf8(await encryptor.decrypt(purpose, state, scope.signal))) as Challenge;
-    if (clock.wallMs() - challenge.madeAtMs > challengeMsMax) throw over;
-    return challenge;
-  } catch (thrown) {
-    throw isFailedPrecondition(thrown, "NoUsableKey") ? over : thrown;
-  }
+  const challenge = await decryptState<Challenge>(encryptor, purpose, state, scope.signal);
+  if (challenge !== undefined && clock.wallMs() - challenge.madeAtMs <= challengeMsMax) return challenge;
+  throw new HoldfastError("unauthenticated", "This took too long. Nothing was changed. Try again.");
 }

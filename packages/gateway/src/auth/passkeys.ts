@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { encodeUtf8, HoldfastError, must, plainBytes } from "@holdfast/base";
+import { encodeUtf8, HoldfastError, must, parseObject } from "@holdfast/base";
 import {
   AddPasskeySchema,
   ListPasskeysRequestSchema,
@@ -25,38 +25,40 @@ import { challengeOf, requestOf, type PasskeyRequest } from "./passkey-challenge
 import type { SessionsDeps, SignInOrigin, StartedSession } from "./session-deps.ts";
 import { startSession } from "./sign-in.ts";
 
+/** A browser's answer to a `PasskeyRequest`. */
 export interface PasskeyAnswer {
   readonly state: Uint8Array;
-  /** JSON as the browser gave it. */
+  /** The JSON that the browser's WebAuthn function returned. */
   readonly response: string;
-  /** The Drive's URL for this browser. */
+  /** The URL at which this browser reaches the web app. */
   readonly address: string;
 }
 
 /**
- * Signing in with passkeys (WebAuthn). They belong to the domain at which they were made. Errors of all methods:
- * precondition at an address that browsers don't allow them for.
+ * Manages passkeys (WebAuthn) and signs users in with them. A passkey is bound to the domain at which it was created.
+ * Methods that take an address fail with precondition if browsers do not allow passkeys there.
  */
 export interface Passkeys {
   beginSignIn(address: string, scope: RequestScope): Promise<PasskeyRequest>;
-  /** Errors: unauthenticated, tooBusy. */
+  /** Verifies the answer to `beginSignIn` and starts a session. Errors: unauthenticated, tooBusy. */
   finishSignIn(
     answer: PasskeyAnswer & SignInOrigin & { readonly keepSignedIn: boolean },
     scope: RequestScope,
   ): Promise<StartedSession>;
-  /** Oldest first. */
+  /** Lists the caller's passkeys, oldest first. */
   list(caller: Caller, scope: RequestScope): Promise<readonly Passkey[]>;
+  /** Returns the request with which the browser creates a new passkey. */
   prepare(caller: Caller, address: string, scope: RequestScope): Promise<PasskeyRequest>;
-  /** Errors: invalidArgument (not the browser's answer to `prepare`), precondition (known, or too many). */
+  /** Stores a new passkey. Errors: invalidArgument (not an answer to `prepare`), precondition (duplicate, too many). */
   add(caller: Caller, answer: PasskeyAnswer & { readonly name: string }, scope: RequestScope): Promise<void>;
-  /** Errors: notFound. */
+  /** Removes one of the caller's passkeys. Errors: notFound. */
   remove(caller: Caller, credentialId: Uint8Array, scope: RequestScope): Promise<void>;
 }
 
 type PasskeysDeps = SessionsDeps & { readonly passkeyDomain: string };
 
 const challengeBytes = 32;
-/** Ed25519, ES256 and RS256. Newer ones can't be checked by every Node.js that may run the gateway. */
+/** The COSE ids of Ed25519, ES256 and RS256. Not every supported Node.js version can verify newer algorithms. */
 const algorithms = [-8, -7, -257];
 
 /** Implements `Passkeys` with the masters. */
@@ -127,10 +129,10 @@ async function finishSignIn(
   const attempts = addressAttempts(answer.ip);
   if (attempts.length > 0) await deps.attempts.admit(attempts, scope.signal);
   const { challenge, madeAtMs } = await challengeOf(deps, { purpose: "passkey sign-in", state: answer.state }, scope);
-  const response = parsed<AuthenticationResponseJSON>(answer.response);
+  const response = parseAnswer<AuthenticationResponseJSON>(answer.response);
   const [passkey] = await listPasskeys(deps, { credentialId: copied(Buffer.from(response.id, "base64url")) }, scope);
-  const counter = passkey === undefined ? undefined : await verifiedCounter(passkey, { response, challenge, answer });
-  const user = passkey === undefined ? undefined : await findUser(deps.masters, { userId: passkey.userId }, scope);
+  const counter = passkey && (await verifiedCounter(passkey, response, challenge, answer.address));
+  const user = passkey && (await findUser(deps.masters, { userId: passkey.userId }, scope));
   if (passkey === undefined || counter === undefined || user === undefined || user.isDisabled)
     throw new HoldfastError("unauthenticated", "This passkey opens no account here. Use your password.");
   const { credentialId } = passkey;
@@ -138,7 +140,7 @@ async function finishSignIn(
   return startSession(deps, { ...answer, user, channel: "browser", attempts, passkey: proof }, scope);
 }
 
-/** Checks a new passkey. */
+/** Verifies the registration of a new passkey and returns its credential. */
 async function verifiedCredential(
   deps: PasskeysDeps,
   { state, response, address }: PasskeyAnswer,
@@ -146,7 +148,7 @@ async function verifiedCredential(
 ): Promise<WebAuthnCredential> {
   const { challenge } = await challengeOf(deps, { purpose: "new passkey", state }, scope);
   const { registrationInfo } = await verifyRegistrationResponse({
-    response: parsed<RegistrationResponseJSON>(response),
+    response: parseAnswer<RegistrationResponseJSON>(response),
     expectedChallenge: challenge,
     expectedOrigin: siteOf(address).origin,
     expectedRPID: rpIdOf(deps, address),
@@ -158,17 +160,15 @@ async function verifiedCredential(
 /** Checks the signature. Returns the authenticator's counter; undefined if it is not valid. */
 async function verifiedCounter(
   passkey: Passkey,
-  {
-    response,
-    challenge,
-    answer,
-  }: { readonly response: AuthenticationResponseJSON; readonly challenge: string; readonly answer: PasskeyAnswer },
+  response: AuthenticationResponseJSON,
+  challenge: string,
+  address: string,
 ): Promise<number | undefined> {
   try {
     const { verified, authenticationInfo } = await verifyAuthenticationResponse({
       response,
       expectedChallenge: challenge,
-      expectedOrigin: siteOf(answer.address).origin,
+      expectedOrigin: siteOf(address).origin,
       expectedRPID: passkey.rpId,
       credential: {
         id: response.id,
@@ -179,7 +179,7 @@ async function verifiedCounter(
     });
     return verified ? authenticationInfo.newCounter : undefined;
   } catch {
-    // The package throws for every kind of wrong answer.
+    // The library throws a plain `Error` for every kind of wrong answer.
     return undefined;
   }
 }
@@ -198,14 +198,9 @@ function siteOf(address: string): { readonly hostname: string; readonly origin: 
   throw new HoldfastError("precondition", message);
 }
 
-function parsed<T extends { readonly id: string }>(json: string): T {
-  try {
-    const answer = JSON.parse(json) as T | null;
-    if (typeof answer?.id === "string") return answer;
-  } catch (cause) {
-    return refuseAnswer(cause);
-  }
-  return refuseAnswer(undefined);
+function parseAnswer<T extends { readonly id: string }>(json: string): T {
+  const answer = parseObject(json) as Partial<T> | undefined;
+  return typeof answer?.id === "string" ? (answer as T) : refuseAnswer(undefined);
 }
 
 function refuseAnswer(cause: unknown): never {
@@ -213,7 +208,7 @@ function refuseAnswer(cause: unknown): never {
   throw new HoldfastError("invalidArgument", message, { cause });
 }
 
-/** The package's types want bytes that nobody shares. */
+/** Copies bytes into an `ArrayBuffer` of their own, as the types of the WebAuthn library require. */
 function copied(bytes: Uint8Array): Uint8Array<ArrayBuffer> {
-  return new Uint8Array(plainBytes(bytes));
+  return new Uint8Array(bytes);
 }

@@ -2,7 +2,7 @@ import { HoldfastError, type ClientId } from "@holdfast/base";
 import type { Counter } from "@holdfast/observability";
 import { FairSemaphore } from "@holdfast/runtime";
 
-/** Port for password hashing: argon2id in production, a fast one in tests. Clients take turns. */
+/** Port for password hashing: Argon2id in production, and a fast hash in tests. Clients are served in turn. */
 export interface PasswordHasher {
   /** Returns a PHC string with a new salt. Errors: tooBusy. */
   hash(password: string, client: ClientId): Promise<string>;
@@ -18,8 +18,8 @@ export interface PasswordHasherLimits {
 }
 
 /**
- * Limits how many hashes run and wait, because hashing is expensive and could be used to overload a gateway. Errors:
- * tooBusy if the queue is full and this client has the most in it. `refused` counts these.
+ * Limits how many hashes run and wait, because hashing is expensive and could be used to overload a gateway. If the
+ * queue is full, the client with the most requests in it gets tooBusy, which is counted in `refused`.
  */
 export function boundedPasswordHasher(
   hasher: PasswordHasher,
@@ -37,7 +37,7 @@ export function boundedPasswordHasher(
   };
 }
 
-/** The refusal of a password that was not looked at. */
+/** Returns the error for a password that was not checked because the gateway is overloaded. */
 export function tooManySignIns(): HoldfastError {
   return new HoldfastError(
     "tooBusy",

@@ -18,12 +18,13 @@ const parallelismMax = 16;
 const pattern =
   /^\$argon2id\$v=19\$m=([0-9]{1,7}),t=([0-9]{1,3}),p=([0-9]{1,3})\$([A-Za-z0-9+/]{11,86})\$([A-Za-z0-9+/]{16,86})$/;
 
-/** Undefined if the text is malformed or exceeds the limits. */
+/** Parses a PHC string. Returns undefined if it is malformed or exceeds the limits. */
 export function parseArgon2idHash(text: string): Argon2idHash | undefined {
   const match = pattern.exec(text);
   if (match === null) return undefined;
   const [memoryKiB, passes, parallelism] = [Number(match[1]), Number(match[2]), Number(match[3])];
   if (passes < 1 || passes > passesMax || parallelism < 1 || parallelism > parallelismMax) return undefined;
+  // Argon2 needs at least 8 KiB for each lane.
   if (memoryKiB < 8 * parallelism || memoryKiB > memoryKiBMax) return undefined;
   const [salt, tag] = [fromBase64(match[4] ?? ""), fromBase64(match[5] ?? "")];
   return { memoryKiB, passes, parallelism, salt, tag };

@@ -1,12 +1,10 @@
-const minuteMs = 60_000;
-const hourMs = 60 * minuteMs;
-const dayMs = 24 * hourMs;
+import { dayMs, hourMs, minuteMs } from "@holdfast/base";
 
 /** Limits of a session. */
 export interface SessionLifetime {
-  /** From sign-in. The masters enforce it for all gateways. */
+  /** The time from sign-in until the session expires. The masters enforce it for all gateways. */
   readonly absoluteMs: number;
-  /** Without requests; the browser's cookie expires then. */
+  /** The time without requests after which the browser's cookie expires. */
   readonly idleMs: number;
 }
 
@@ -34,21 +32,24 @@ export function sessionIdleMs(session: {
   readonly channel: string;
   readonly absoluteMs: number;
 }): number {
-  const channel = session.channel === "cli" ? "cli" : "browser";
-  return sessionLifetime({
-    isAdmin: session.isAdmin,
-    channel,
-    keepSignedIn: session.absoluteMs > lifetimes.user.absoluteMs,
-  }).idleMs;
+  const { isAdmin, absoluteMs } = session;
+  const keepSignedIn = absoluteMs > lifetimes.user.absoluteMs;
+  return sessionLifetime({ isAdmin, channel: sessionChannelOf(session.channel), keepSignedIn }).idleMs;
 }
 
+/** The kind of client that a session belongs to. */
 export type SessionChannel = "browser" | "cli";
+
+/** Converts the channel in a request or a stored session. Anything but "cli" means a browser. */
+export function sessionChannelOf(text: string): SessionChannel {
+  return text === "cli" ? "cli" : "browser";
+}
 
 const passwordCharactersMin = 8;
 const passwordCharactersMax = 256;
 
 /**
- * Why a password is not allowed; undefined if it is. There are no rules about characters. Source: OWASP ASVS 6.2.1 to
+ * Returns why a password is not allowed, or undefined if it is. Only its length matters. Source: OWASP ASVS 6.2.1 to
  * 6.2.12.
  */
 export function checkPassword(password: string): string | undefined {
@@ -60,7 +61,7 @@ export function checkPassword(password: string): string | undefined {
 
 const emailCharactersMax = 254;
 
-/** Why a text is no e-mail address; undefined if it can be one. Only obvious mistakes are refused. */
+/** Returns why a text is not an e-mail address, or undefined if it can be one. Only obvious mistakes are refused. */
 export function checkEmail(email: string): string | undefined {
   const trimmed = email.trim();
   if (trimmed.length > emailCharactersMax) return "The e-mail address is too long.";
@@ -78,10 +79,13 @@ function hasControlCharacter(text: string): boolean {
 }
 
 /**
- * What a request needs of whoever sends it. `read` and `write`: files, also for programs with an app password.
- * `purge`: destroying data, for programs only if they were given that permission. `readAll`, `writeAll` and `purgeAll`:
- * the same, but not for programs that are limited to a folder. `person`: no program.
- * `confirmedPerson`: a person who gave the password a short time ago, for changes that a thief would make first.
+ * What a request requires of its sender.
+ * - `nobody`: no sign-in.
+ * - `read`, `write`: access to files, with a session or an app password.
+ * - `purge`: deleting permanently, for which an app password needs its own permission.
+ * - `readAll`, `writeAll`, `purgeAll`: the same, but not with an app password that is limited to a folder.
+ * - `person`, `administrator`: a session, not an app password.
+ * - `confirmedPerson`, `confirmedAdministrator`: a session whose user entered the password recently.
  */
 export type Permission =
   | "nobody"
@@ -111,7 +115,7 @@ export interface Permitted {
 
 const confirmedMsMax = 10 * minuteMs;
 
-/** Why a caller may not do something that requires this permission; undefined if it is allowed. */
+/** Returns why a caller lacks a permission, or undefined if the caller has it. */
 export function checkPermission(
   permission: Permission,
   caller: Permitted,

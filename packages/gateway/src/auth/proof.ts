@@ -10,7 +10,7 @@ import { typedCode } from "./one-time-code.ts";
 import type { SessionsDeps } from "./session-deps.ts";
 import { plainRecoveryCode, tokenSha256 } from "./token.ts";
 
-/** What somebody typed after the password. */
+/** The code that a user typed after the password, with the sign-in that it belongs to. */
 export interface TypedProof {
   readonly code: string;
   /** See `Factor.kind`. */
@@ -23,27 +23,28 @@ export interface TypedProof {
 type Proof = Pick<MessageInitShape<typeof ContinueSignInSchema>, "codeMac" | "authenticatorStep" | "recoverySha256">;
 
 /**
- * Converts what was typed to what the masters compare. Errors: invalidArgument (it can't be such a code; that is not
- * counted), tooBusy.
+ * Converts a typed code to the form that the masters compare. Errors: invalidArgument (the code is malformed, which
+ * does not count as an attempt), tooBusy.
  */
 export async function readProof(deps: SessionsDeps, typed: TypedProof, scope: RequestScope): Promise<Proof> {
   const { code, way, user, ticketSha256, attempts } = typed;
   if (way === "recovery") {
     const plain = plainRecoveryCode(code);
-    if (plain === undefined) throw noCode("A recovery code has 24 letters and digits.");
+    if (plain === undefined) throw malformedCode("A recovery code has 24 letters and digits.");
     return { recoverySha256: tokenSha256(plain) };
   }
   const digits = typedCode(code);
-  if (digits === undefined) throw noCode("A code has six digits.");
+  if (digits === undefined) throw malformedCode("A code has six digits.");
   if (way !== "authenticator") return { codeMac: await codeMacOf(deps, { ticketSha256, code: digits }, scope) };
-  // A sign-in can be begun again and again, so its five tries alone limit nothing.
+  // An attacker can restart a sign-in at will, so its limit of five tries is not enough.
   await deps.attempts.admit(attempts, scope.signal);
   const seed = await findSeed(deps, user, scope);
-  const step = seed === undefined ? 0 : stepOfCode(seed, digits, deps.clock.wallMs());
-  return { authenticatorStep: BigInt(step) };
+  const step = seed && stepOfCode(seed, digits, deps.clock.wallMs());
+  // Step 0 tells the masters that the code was wrong.
+  return { authenticatorStep: BigInt(step ?? 0) };
 }
 
-/** What is stored of a code that is sent. */
+/** Returns the MAC that the masters store in place of a code that is sent by e-mail or SMS. */
 export function codeMacOf(
   { encryptor }: Pick<SessionsDeps, "encryptor">,
   { ticketSha256, code }: { readonly ticketSha256: Uint8Array; readonly code: string },
@@ -62,6 +63,6 @@ async function findSeed(
   return found && encryptor.decryptStored(seedPurpose, found.sealedSeed, scope.signal);
 }
 
-function noCode(sentence: string): HoldfastError {
+function malformedCode(sentence: string): HoldfastError {
   return new HoldfastError("invalidArgument", `${sentence} This was not counted.`);
 }

@@ -26,7 +26,7 @@ export async function reencryptSeeds(deps: ReencryptDeps, signal: AbortSignal): 
   deps.logger[counts.unreadableCount > 0 ? "warn" : "info"]("gateway.seeds_checked", counts);
 }
 
-/** Returns whether it was necessary. */
+/** Re-encrypts one seed. Returns false if it was already encrypted with the newest key. */
 async function reencryptSeed(
   { masters, encryptor, random }: ReencryptDeps,
   userId: bigint,

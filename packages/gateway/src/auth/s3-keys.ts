@@ -12,10 +12,11 @@ import type { RequestScope } from "../fs/ports.ts";
 import { onBehalfOf } from "../fs/requester.ts";
 import type { AppPasswordRequest } from "./app-passwords.ts";
 import { refreshCaller } from "./authenticate.ts";
+import { evictOldest } from "./evict-oldest.ts";
 import { callerOfApp, type SessionsDeps } from "./session-deps.ts";
 import { isAccessKeyIdShaped, newS3Key, s3KeySha256 } from "./token.ts";
 
-/** An S3 key that gives access. Only a request that is signed with its secret is the caller's. */
+/** A valid S3 key. A request belongs to `caller` only if it is signed with the secret. */
 export interface S3Key {
   readonly accessKeyId: string;
   readonly secretAccessKey: string;
@@ -24,32 +25,32 @@ export interface S3Key {
 
 type S3KeysDeps = Pick<SessionsDeps, "masters" | "encryptor" | "cache" | "uses" | "clock" | "random">;
 
-/** For how long an id that gave no access is not asked for again. */
+/** Invalid key ids are remembered for up to this time, so that the masters are not asked about them again. */
 const periodMs = 2000;
 /**
- * Limits the questions about ids that have not given access before. The queue has a place for every connection, so a
- * flood delays a real key from the same address but does not refuse it.
+ * Limits the lookups of key ids that have not been valid before. The queue has room for every connection, so a flood
+ * delays a real key from the same address but does not refuse it.
  */
-const firstQuestions = { runningMax: 2, waiting: { perClientMax: 2000, totalMax: 2000 } } as const;
+const firstLookupLimits = { runningMax: 2, waiting: { perClientMax: 2000, totalMax: 2000 } } as const;
 const knownMax = 10_000;
 
-/** App passwords that sign S3 requests (ADR 65). `AppPasswords` lists and ends them. */
+/** Manages the app passwords that sign S3 requests (ADR 65). `AppPasswords` lists and revokes them. */
 export class S3Keys {
   readonly #deps: S3KeysDeps;
-  /** The hash in hex of each id that has given access. */
+  /** Maps each key id that has been valid to its hash in hex, least recently refreshed first. */
   readonly #known = new Map<string, string>();
   /** A secret stays in memory as long as the session cache has its caller. */
   readonly #keys = new WeakMap<Caller, S3Key>();
-  /** Questions on their way to the masters, by id. */
-  readonly #asking = new Map<string, Promise<S3Key | undefined>>();
-  readonly #firstQuestions = new FairSemaphore(firstQuestions, tooManyUnknown);
+  /** The lookups that are waiting for the masters, by key id. */
+  readonly #lookups = new Map<string, Promise<S3Key | undefined>>();
+  readonly #firstLookups = new FairSemaphore(firstLookupLimits, tooManyUnknown);
   #period = newPeriod(-Infinity);
 
   constructor(deps: S3KeysDeps) {
     this.#deps = deps;
   }
 
-  /** Returns the secret, for the only time. Errors: those of `AppPasswords.create`. */
+  /** Creates a key and returns its secret, which is never shown again. Errors: those of `AppPasswords.create`. */
   async create(
     caller: Caller,
     request: AppPasswordRequest & { readonly mayLockObjects?: boolean },
@@ -65,7 +66,7 @@ export class S3Keys {
     return key;
   }
 
-  /** The key, if it is known without asking the masters. Otherwise call `find`. */
+  /** Returns the key if it is cached. If it is not, call `find`. */
   cached(accessKeyId: string): S3Key | undefined {
     const hashHex = this.#known.get(accessKeyId);
     const caller = hashHex === undefined ? undefined : this.#deps.cache.get(hashHex);
@@ -73,26 +74,26 @@ export class S3Keys {
   }
 
   /**
-   * Undefined if there is no such key, or it gives no access any more. `ip`: address of the client; undefined if a proxy
-   * hides it. Errors: tooBusy (too many unknown ids), unavailable.
+   * Returns the key, or undefined if it does not exist or is no longer valid. `ip` is the client's address, or
+   * undefined if a proxy hides it. Errors: tooBusy (too many unknown ids), unavailable.
    */
   async find(accessKeyId: string, ip: string | undefined, scope: RequestScope): Promise<S3Key | undefined> {
     if (!isAccessKeyIdShaped(accessKeyId)) return undefined;
-    const found = this.cached(accessKeyId) ?? this.#asking.get(accessKeyId);
+    const found = this.cached(accessKeyId) ?? this.#lookups.get(accessKeyId);
     if (found !== undefined) return found;
     const nowMs = this.#deps.clock.monotonicMs();
     if (nowMs - this.#period.beganAtMs >= periodMs) this.#period = newPeriod(nowMs);
     if (this.#period.absentIds.has(accessKeyId)) return undefined;
-    // Other requests wait for the same answer, so it does not end with this one. The masters' client has its own deadline.
+    // Other requests share this lookup, so it must outlive this one. The masters' client has its own deadline.
     const shared = { ...scope, signal: new AbortController().signal };
     const ask = () => this.#refresh(accessKeyId, shared);
-    const answer = this.#known.has(accessKeyId) ? ask() : this.#firstQuestions.run(anonymousClient(ip), ask);
-    const asking = answer.finally(() => this.#asking.delete(accessKeyId));
-    this.#asking.set(accessKeyId, asking);
-    return asking;
+    const answer = this.#known.has(accessKeyId) ? ask() : this.#firstLookups.run(anonymousClient(ip), ask);
+    const lookup = answer.finally(() => this.#lookups.delete(accessKeyId));
+    this.#lookups.set(accessKeyId, lookup);
+    return lookup;
   }
 
-  /** Notes a request for the key's "last used". Call it only after the signature was found right. */
+  /** Updates the key's "last used" time. Call it only after the signature has been verified. */
   noteUse({ caller }: S3Key, ip: string | undefined): void {
     this.#deps.uses.note(caller, ip);
   }
@@ -120,14 +121,13 @@ export class S3Keys {
     const hash = s3KeySha256(accessKeyId);
     const caller = await refreshCaller(this.#deps, hash, () => this.#ask(accessKeyId, hash, scope));
     this.#known.delete(accessKeyId);
-    // It may have been ended while the answer was on its way.
+    // The key may have been revoked while the answer was on its way.
     if (caller === undefined || this.#deps.cache.isGone(hash)) {
       this.#period.absentIds.add(accessKeyId);
       return undefined;
     }
-    const [oldest = ""] = this.#known.keys();
-    if (this.#known.size >= knownMax) this.#known.delete(oldest);
     this.#known.set(accessKeyId, toHex(hash));
+    evictOldest(this.#known, knownMax);
     return this.#keys.get(caller);
   }
 
@@ -141,7 +141,7 @@ export class S3Keys {
     return caller;
   }
 
-  /** Undefined if the key that encrypted it was given up. */
+  /** Decrypts a secret. Returns undefined if the cluster no longer has the key that encrypted it. */
   #decrypt(accessKeyId: string, sealedSecret: Uint8Array, signal: AbortSignal): Promise<Uint8Array | undefined> {
     return this.#deps.encryptor
       .decryptStored(purposeOf(accessKeyId), sealedSecret, signal)
@@ -157,7 +157,7 @@ function tooManyUnknown(): HoldfastError {
   return new HoldfastError("tooBusy", "Too many requests with unknown access keys. Try again in a moment.");
 }
 
-/** With the id, so that an encrypted secret is worthless in the row of another key. */
+/** The purpose includes the key id, so that an encrypted secret is useless in the row of another key. */
 function purposeOf(accessKeyId: string): string {
   return `s3 secret ${accessKeyId}`;
 }

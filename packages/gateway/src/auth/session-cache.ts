@@ -2,6 +2,7 @@ import { toHex } from "@holdfast/base";
 import type { WatchResponse } from "@holdfast/proto/master/v1/watch";
 import type { Clock } from "@holdfast/runtime";
 import type { Caller } from "../fs/caller.ts";
+import { evictOldest } from "./evict-oldest.ts";
 
 export interface SessionCacheLimits {
   /** Older entries are refreshed from the masters. */
@@ -22,16 +23,16 @@ interface Cached {
 const goneKeptMax = 10_000;
 
 /**
- * Caches sessions and app passwords, so that not every request has to ask the masters. The change feed reports ended sessions, which are
- * removed at once; the age limits apply if the feed is interrupted.
+ * Caches sessions and app passwords, so that not every request has to ask the masters. Revoked ones are removed as soon
+ * as the change feed reports them. The age limits cover interruptions of the feed.
  */
 export class SessionCache {
   readonly #clock: Clock;
   readonly #limits: SessionCacheLimits;
   readonly #sessions = new Map<string, Cached>();
-  /** Ended sessions. An older answer of the masters must not add them again. */
+  /** The sessions that have ended, oldest first. A delayed answer of the masters must not add them again. */
   readonly #gone = new Set<string>();
-  /** Monotonic ms of the last change of an account. Older answers of the masters may lack it. */
+  /** The monotonic time at which an account last changed. Answers to earlier questions may be outdated. */
   #accountChangedAtMs = -Infinity;
 
   constructor(clock: Clock, limits: SessionCacheLimits) {
@@ -39,7 +40,7 @@ export class SessionCache {
     this.#limits = limits;
   }
 
-  /** Returns a session that is recent enough. `isOutage`: the masters cannot be reached. */
+  /** Returns a session that is recent enough. Set `isOutage` if the masters are unreachable, to accept older ones. */
   get(tokenSha256Hex: string, options: { readonly isOutage: boolean } = { isOutage: false }): Caller | undefined {
     const cached = this.#sessions.get(tokenSha256Hex);
     if (cached === undefined) return undefined;
@@ -48,13 +49,13 @@ export class SessionCache {
     return ageMs <= (options.isOutage ? this.#limits.staleMsMax : this.#limits.freshMsMax) ? cached.caller : undefined;
   }
 
-  /** Adds a session. `askedAtMs`: monotonic ms at which the masters were asked. */
+  /** Adds a session, unless it may be outdated. `askedAtMs` is the monotonic time at which the masters were asked. */
   put(caller: Caller, askedAtMs: number): void {
     const key = toHex(caller.tokenSha256);
     if (this.#gone.has(key) || askedAtMs <= this.#accountChangedAtMs) return;
     this.#sessions.delete(key);
     this.#sessions.set(key, { caller, storedAtMs: askedAtMs });
-    if (this.#sessions.size > this.#limits.sessionsMax) this.#forgetOldest();
+    evictOldest(this.#sessions, this.#limits.sessionsMax);
   }
 
   /** Forgets a session, so that the masters are asked about it again. */
@@ -67,9 +68,7 @@ export class SessionCache {
     const key = toHex(tokenSha256);
     this.#sessions.delete(key);
     this.#gone.add(key);
-    if (this.#gone.size <= goneKeptMax) return;
-    const [oldest] = this.#gone;
-    if (oldest !== undefined) this.#gone.delete(oldest);
+    evictOldest(this.#gone, goneKeptMax);
   }
 
   /** Whether the session is known to have ended. */
@@ -94,10 +93,5 @@ export class SessionCache {
   #forgetAccount(userId: bigint): void {
     this.#accountChangedAtMs = this.#clock.monotonicMs();
     for (const [key, { caller }] of this.#sessions) if (caller.userId === userId) this.#sessions.delete(key);
-  }
-
-  #forgetOldest(): void {
-    const [oldest] = this.#sessions.keys();
-    if (oldest !== undefined) this.#sessions.delete(oldest);
   }
 }

@@ -11,8 +11,9 @@ import type { PasswordHasher } from "./password-hasher.ts";
 import type { SessionCache } from "./session-cache.ts";
 import type { Encryptor } from "./encryptor.ts";
 import type { SignInPace } from "./sign-in-pace.ts";
-import type { SessionChannel } from "./policy.ts";
+import type { SessionChannel, SessionLifetime } from "./policy.ts";
 
+/** The collaborators that sign-in and session handling share. */
 export interface SessionsDeps {
   readonly masters: Masters;
   readonly hasher: PasswordHasher;
@@ -27,6 +28,7 @@ export interface SessionsDeps {
   readonly random: Random;
 }
 
+/** Where a sign-in comes from. */
 export interface SignInOrigin {
   /** The client's address, for counting attempts; undefined if a proxy hides it. */
   readonly ip: string | undefined;
@@ -39,40 +41,32 @@ export interface StartedSession {
   readonly caller: Caller;
   readonly channel: SessionChannel;
   readonly token: string;
-  /** For the next sign-in of the same browser; undefined if the cluster has no secret to make one. */
+  /** Identifies the browser at its next sign-in. Undefined if the cluster has no secret to create one. */
   readonly deviceToken: string | undefined;
 }
 
 const fullAccess: Access = { isApp: false, isReadOnly: false, mayDeletePermanently: true, folderId: 0n };
 
-/** Combines an account and a session to a `Caller`. */
+/** Returns the `Caller` for a session of an account. */
 export function callerOf(
-  user: User,
-  session: {
-    readonly hash: Uint8Array;
-    readonly expiresAtMs: number;
-    readonly idleMs: number;
-    readonly confirmedAtMs: number;
-    readonly lastUse: Caller["lastUse"];
-  },
+  { userId, email, name, isAdmin, rootEntryId }: User,
+  session: Pick<Caller, "tokenSha256" | "expiresAtMs" | "idleMs" | "confirmedAtMs" | "lastUse">,
 ): Caller {
-  const { userId, email, name, isAdmin, rootEntryId } = user;
-  return {
-    userId,
-    email,
-    name,
-    isAdmin,
-    rootEntryId,
-    access: fullAccess,
-    confirmedAtMs: session.confirmedAtMs,
-    lastUse: session.lastUse,
-    tokenSha256: session.hash,
-    expiresAtMs: session.expiresAtMs,
-    idleMs: session.idleMs,
-  };
+  return { userId, email, name, isAdmin, rootEntryId, access: fullAccess, ...session };
 }
 
-/** Combines an account and an app password to a `Caller`, who is never an administrator. */
+/** Returns the `Caller` for a session that starts at `nowMs`, from the client's IP `address`. */
+export function callerOfNewSession(
+  user: User,
+  { tokenSha256, address }: { readonly tokenSha256: Uint8Array; readonly address: string },
+  { absoluteMs, idleMs }: SessionLifetime,
+  nowMs: number,
+): Caller {
+  const lastUse = { atMs: nowMs, address };
+  return callerOf(user, { tokenSha256, expiresAtMs: nowMs + absoluteMs, idleMs, confirmedAtMs: nowMs, lastUse });
+}
+
+/** Returns the `Caller` for an app password, which never has administrator rights. */
 export function callerOfApp(user: User, appPassword: AppPassword): Caller {
   const { tokenSha256, isReadOnly, mayDeletePermanently, bypassesTrash, mayLockObjects, folderId, expiresAtMs } =
     appPassword;

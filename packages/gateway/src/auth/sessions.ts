@@ -26,13 +26,14 @@ import { needsSetUp } from "./first-accounts.ts";
 import type { SessionsDeps, StartedSession } from "./session-deps.ts";
 import { setUp, signIn, type SetUpRequest, type SignInAttempt } from "./sign-in.ts";
 
-/** A session in the list that users see of their own ones. */
+/** A session as its owner sees it in their list. */
 export interface OwnSession {
   readonly sessionId: string;
   readonly session: Session;
   readonly isCurrent: boolean;
 }
 
+/** Signs users in and out, authenticates requests, and manages the caller's own sessions and password. */
 export interface Sessions {
   /**
    * Starts a session, or two-factor authentication if the account has it. Errors: unauthenticated (same message and duration for
@@ -45,13 +46,13 @@ export interface Sessions {
    */
   sendCode(request: CodeRequest, scope: RequestScope): Promise<number>;
   /**
-   * Ends two-factor authentication with a code. Errors: unauthenticated (wrong), precondition (another code is needed), notFound
-   * (begin again), invalidArgument, tooBusy, unavailable.
+   * Completes two-factor authentication with a code. Errors: unauthenticated (wrong code), precondition (a new code is
+   * needed), notFound (the sign-in has expired), invalidArgument, tooBusy, unavailable.
    */
   continueSignIn(proof: CodeProof, scope: RequestScope): Promise<StartedSession>;
   /** Returns the owner of a token or an app password. Errors: unauthenticated, unavailable. */
   authenticate(token: string | undefined, scope: RequestScope): Promise<Caller>;
-  /** The same, if they may make the request. Errors: also denied, passwordNeeded. */
+  /** Like `authenticate`, but also checks the request's permission. Errors: also denied, passwordNeeded. */
   authorise(request: AccessRequest, scope: RequestScope): Promise<Caller>;
   /** Ends the caller's current session. */
   signOut(caller: Caller, scope: RequestScope): Promise<void>;
@@ -59,24 +60,24 @@ export interface Sessions {
   setUp(request: SetUpRequest, scope: RequestScope): Promise<StartedSession>;
   /** Whether there is no account yet. Errors: unavailable. */
   needsSetUp(scope: RequestScope): Promise<boolean>;
-  /** Gives the caller's account another name; empty = none. Errors: invalidArgument. */
+  /** Changes the caller's display name. An empty name removes it. Errors: invalidArgument. */
   changeName(caller: Caller, name: string, scope: RequestScope): Promise<void>;
-  /** Newest first. */
+  /** Lists the caller's sessions, newest first. */
   list(caller: Caller, scope: RequestScope): Promise<readonly OwnSession[]>;
-  /** Errors: notFound. */
+  /** Ends one of the caller's sessions. Errors: notFound. */
   revoke(caller: Caller, sessionId: string, scope: RequestScope): Promise<void>;
   /** Ends all sessions of the account except the caller's. Returns how many. */
   revokeOthers(caller: Caller, scope: RequestScope): Promise<number>;
   /**
-   * The user gives the password again, which allows dangerous changes for some minutes. Errors: denied (wrong password),
-   * tooBusy.
+   * Verifies the caller's password again, which allows sensitive changes for some minutes. Errors: denied (wrong
+   * password), tooBusy.
    */
   confirm(caller: Caller, password: string, scope: RequestScope): Promise<void>;
-  /** What happened to the account lately, newest first. */
+  /** Lists the account's recent security events, newest first. */
   listHistory(caller: Caller, scope: RequestScope): Promise<readonly AccountIncident[]>;
   /**
-   * Also ends all other sessions of the account, but not its app passwords. Errors: denied (wrong old password),
-   * invalidArgument, tooBusy.
+   * Changes the password and ends all other sessions of the account. App passwords stay valid. Errors: denied (wrong
+   * old password), invalidArgument, tooBusy.
    */
   changePassword(
     caller: Caller,
@@ -90,13 +91,11 @@ const sessionIdBytes = 8;
 /** Implements `Sessions` with the masters' services. */
 export function createSessions(deps: SessionsDeps): Sessions {
   const { masters, cache } = deps;
-  /** The last administrator can't be removed, so the masters are not asked again. */
+  /** Once true, this stays true, because the last administrator cannot be removed. */
   let hasAccounts = false;
   const list = async (caller: Caller, scope: RequestScope): Promise<readonly OwnSession[]> => {
-    const answer = await masters.queries.listSessions(
-      create(ListSessionsRequestSchema, { userId: caller.userId }),
-      scope,
-    );
+    const request = create(ListSessionsRequestSchema, { userId: caller.userId });
+    const answer = await masters.queries.listSessions(request, scope);
     return answer.sessions.map((session) => ({
       sessionId: toHex(session.tokenSha256.subarray(0, sessionIdBytes)),
       session,
@@ -122,7 +121,7 @@ export function createSessions(deps: SessionsDeps): Sessions {
     async needsSetUp({ signal }) {
       hasAccounts ||= !(await needsSetUp(masters, signal));
       if (hasAccounts) return false;
-      // The default user may be on its way. Waiting first would delay the page while no master answers.
+      // The default user may still be being created. Waiting before the first query would delay the page in an outage.
       await deps.readiness.untilAccountsSeeded();
       hasAccounts ||= !(await needsSetUp(masters, signal));
       return !hasAccounts;
@@ -192,7 +191,7 @@ async function requireOwnPassword(
   { caller, password }: { readonly caller: Caller; readonly password: string },
   scope: RequestScope,
 ): Promise<readonly AttemptKey[]> {
-  // Counted for this session, so that somebody who found it open can't keep the owner from signing in.
+  // Attempts are counted per session, so that somebody who finds it open cannot lock the owner out.
   const attempts = [{ kind: "device", value: toHex(caller.tokenSha256) }] as const;
   await deps.attempts.admit(attempts, scope.signal);
   const user = await findUser(deps.masters, { userId: caller.userId }, scope);

@@ -9,14 +9,15 @@ import type { Masters, RequestScope } from "../fs/ports.ts";
 import { Requester, type CommandFields } from "../fs/requester.ts";
 import type { LinkSecrets } from "./link-secrets.ts";
 
-/** `shareNumber`: see `shareNumberOf`. */
+/** A share or link with the number by which sync apps refer to it; see `shareNumberOf`. */
 export type Numbered<T> = T & { readonly shareNumber: number };
 
 type Secret = "tokenSha256" | "sealedToken" | "passwordHash";
 
 /**
- * A caller's shares and links, for one request and one change. It keeps tokens and passwords of links from the masters,
- * who judge everything else. The mount checks the permission `writeAll` first. Errors: those of the masters' commands.
+ * Manages a caller's shares and links for one request, which may make at most one change. This class encrypts tokens
+ * and hashes passwords, and the masters authorise everything else. The mount must check the permission `writeAll`
+ * first. Errors: those of the masters' commands.
  */
 export class Sharing {
   readonly #requester: Requester;
@@ -24,7 +25,7 @@ export class Sharing {
   readonly #address: string;
   readonly #client: ClientId;
 
-  /** `address`: the Drive's, with a slash at the end. */
+  /** `address` is the URL of the web app, with a trailing slash. */
   constructor(
     { masters, linkSecrets }: { readonly masters: Masters; readonly linkSecrets: LinkSecrets },
     { caller, scope, address }: { readonly caller: Caller; readonly scope: RequestScope; readonly address: string },
@@ -35,7 +36,7 @@ export class Sharing {
     this.#client = clientOf(caller);
   }
 
-  /** `password`: empty = none. */
+  /** Creates a link. An empty `password` means that it has none. */
   async createLink(
     settings: Omit<CommandFields<"createLink">, Secret> & { readonly password: string },
   ): Promise<Numbered<Link>> {
@@ -50,7 +51,7 @@ export class Sharing {
     return this.link(outcome?.linkId ?? 0n);
   }
 
-  /** What is left out stays. */
+  /** Changes a link. Settings that are omitted keep their values. */
   async updateLink(
     changes: Omit<CommandFields<"updateLink">, Secret> & {
       readonly linkId: bigint;
@@ -78,7 +79,7 @@ export class Sharing {
     return this.#withAddress(must(link, "a found link is in the answer"));
   }
 
-  /** An entry's own links, and those of the folders above it. */
+  /** Returns the links of an entry and those of its ancestors. */
   async links(entryId: bigint): Promise<{
     readonly links: Numbered<Link>[];
     readonly inheritedLinks: Link[];
@@ -95,7 +96,7 @@ export class Sharing {
     return (await query("listLinks", { entryId: caller.rootEntryId })).policy;
   }
 
-  /** An entry's own shares with people and groups, and its owner. */
+  /** Returns an entry's owner and its shares with people and groups, without inherited ones. */
   async shares(entryId: bigint): Promise<{ readonly owner: Profile | undefined; readonly shares: Numbered<Share>[] }> {
     const { owner, shares } = await this.#requester.query("listShares", { entryId });
     const numbered = (share: Share) => ({ ...share, shareNumber: shareNumberOf(entryId, share.grantee?.id ?? 0n) });
@@ -111,12 +112,12 @@ export class Sharing {
     await this.#requester.execute("removeShare", { entryId, granteeId });
   }
 
-  /** The share or the link with a number. One of `granteeId` and `linkId` is 0. */
+  /** Finds a share or link by its number. `linkId` is 0 for a share, and `granteeId` is 0 for a link. */
   find(shareNumber: number): Promise<Readonly<Record<"entryId" | "granteeId" | "linkId", bigint>>> {
     return this.#requester.query("findShare", { shareNumber });
   }
 
-  /** The person with exactly this e-mail address, or the group with this name. Programs can't browse the accounts. */
+  /** Finds the person with this e-mail address or the group with this name. Apps may not browse the accounts. */
   async granteeNamed(text: string): Promise<Profile | undefined> {
     const wanted = text.trim().toLowerCase();
     const { grantees } = await this.#requester.query("findGrantees", { text });
@@ -138,7 +139,7 @@ export class Sharing {
     return (await this.#requester.query("listSharedWithMe", {})).shares.filter(({ isHidden }) => !isHidden);
   }
 
-  /** A link depends on the app password with which it is created. */
+  /** A link that is created with an app password stops working when that password is revoked. */
   #credential(): { readonly appPasswordSha256: Uint8Array | undefined } {
     const { access, tokenSha256 } = this.#requester.caller;
     return { appPasswordSha256: access.isApp ? tokenSha256 : undefined };

@@ -10,7 +10,7 @@ import { requireEmail, requirePassword } from "./credentials.ts";
 import { issueDeviceToken } from "./device-token.ts";
 import { normalisedEmail, sessionLifetime, type SessionChannel } from "./policy.ts";
 import { beginTwoFactor, type TwoFactorChallenge } from "./two-factor.ts";
-import { callerOf, type SessionsDeps, type SignInOrigin, type StartedSession } from "./session-deps.ts";
+import { callerOfNewSession, type SessionsDeps, type SignInOrigin, type StartedSession } from "./session-deps.ts";
 import { isTokenShaped, newToken, tokenSha256 } from "./token.ts";
 
 const clientCharactersMax = 200;
@@ -47,14 +47,18 @@ export async function signIn(
   const areAccountsSeeded = await deps.readiness.untilAccountsSeeded();
   const user = await findUser(deps.masters, { email }, scope);
   // A browser that has signed in before does not queue with strangers, who may share its address.
-  const turn = isKnownBrowser && user !== undefined ? accountClient(user.userId) : anonymousClient(attempt.ip);
-  const isRight = await deps.hasher.verify(attempt.password, user?.passwordHash ?? deps.hasher.dummyHash, turn);
-  if (!isRight || user === undefined || user.isDisabled) throw signInRefusal(areAccountsSeeded);
+  const hashingClient = isKnownBrowser && user !== undefined ? accountClient(user.userId) : anonymousClient(attempt.ip);
+  const isCorrect = await deps.hasher.verify(
+    attempt.password,
+    user?.passwordHash ?? deps.hasher.dummyHash,
+    hashingClient,
+  );
+  if (!isCorrect || user === undefined || user.isDisabled) throw signInRefusal(areAccountsSeeded);
   if (factorsOf(user).length > 0) return beginTwoFactor(deps, { ...attempt, user }, scope);
   return startSession(deps, { ...attempt, user, attempts }, scope);
 }
 
-/** The same for an unknown address and a wrong password, so that nobody learns which accounts exist. */
+/** Unknown addresses and wrong passwords get the same error, so that it does not reveal which accounts exist. */
 function signInRefusal(areAccountsSeeded: boolean): HoldfastError {
   return areAccountsSeeded
     ? new HoldfastError("unauthenticated", "The e-mail address or the password is wrong. Try again.")
@@ -118,20 +122,17 @@ export async function startSession(
     successfulAttempts: keysOf(start.attempts),
     address: start.ip ?? "",
     passwordHash: user.passwordHash,
-    ...(start.providerSession === undefined ? {} : { providerSession: start.providerSession }),
-    ...(start.passkey === undefined ? {} : { passkey: start.passkey }),
+    providerSession: start.providerSession,
+    passkey: start.passkey,
   });
-  // Before the session, so that none is left over if this fails.
+  // The device token is issued first, so that a failure leaves no session behind.
   const deviceToken = await issueDeviceToken(deps, user.email, scope.signal);
-  // The scope's request id was already used to create the account.
+  // The scope's request id may already have been used, for example to create the account.
   const requestId = toHex(deps.random.bytes(16));
   await deps.masters.execute(
     { case: "startSession", value },
     { signal: scope.signal, requestId, actor: `user:${user.userId}` },
   );
-  const confirmedAtMs = deps.clock.wallMs();
-  const expiresAtMs = confirmedAtMs + lifetime.absoluteMs;
-  const lastUse = { atMs: confirmedAtMs, address: value.address };
-  const caller = callerOf(user, { hash, expiresAtMs, idleMs: lifetime.idleMs, confirmedAtMs, lastUse });
+  const caller = callerOfNewSession(user, value, lifetime, deps.clock.wallMs());
   return { caller, channel, token, deviceToken };
 }

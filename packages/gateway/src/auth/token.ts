@@ -2,7 +2,6 @@ import { hash } from "node:crypto";
 import type { Random } from "@holdfast/runtime";
 
 const tokenBytes = 32;
-const base64UrlDigits = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
 const appPasswordBytes = 20;
 const recoveryCodeBytes = 15;
 const linkTokenBytes = 16;
@@ -12,12 +11,12 @@ const base32Digits = "abcdefghijklmnopqrstuvwxyz234567";
 
 /** Creates a random token of 256 bits: 43 characters that need no escaping in cookies, headers and links. */
 export function newToken(random: Random): string {
-  return encodeBits(random.bytes(tokenBytes), base64UrlDigits);
+  return Buffer.from(random.bytes(tokenBytes)).toString("base64url");
 }
 
 /**
- * Creates a random app password of 160 bits, such as "hf-4kqz-...": easy to copy by hand, and for programs that search
- * for leaked passwords easy to recognise.
+ * Creates a random app password of 160 bits, such as "hf-4kqz-...". It is easy to copy by hand, and its prefix lets
+ * secret scanners recognise it.
  */
 export function newAppPassword(random: Random): string {
   return appPasswordOf(random.bytes(appPasswordBytes));
@@ -25,7 +24,7 @@ export function newAppPassword(random: Random): string {
 
 /** Writes the first 160 of these secret bits as an app password. */
 export function appPasswordOf(secret: Uint8Array): string {
-  return `hf-${(encodeBits(secret.subarray(0, appPasswordBytes), base32Digits).match(/.{4}/g) ?? []).join("-")}`;
+  return `hf-${inGroupsOfFour(toBase32(secret.subarray(0, appPasswordBytes)))}`;
 }
 
 /** The hash by which the masters know an app password. */
@@ -36,8 +35,8 @@ export function appPasswordSha256(password: string): Uint8Array {
 /** Creates the two parts of an S3 key, as long as Amazon's: an id of 88 random bits after "HF", and a secret of 200. */
 export function newS3Key(random: Random): { readonly accessKeyId: string; readonly secretAccessKey: string } {
   return {
-    accessKeyId: `HF${encodeBits(random.bytes(accessKeyIdBytes), base32Digits).toUpperCase()}`,
-    secretAccessKey: encodeBits(random.bytes(secretAccessKeyBytes), base32Digits),
+    accessKeyId: `HF${toBase32(random.bytes(accessKeyIdBytes)).toUpperCase()}`,
+    secretAccessKey: toBase32(random.bytes(secretAccessKeyBytes)),
   };
 }
 
@@ -53,7 +52,7 @@ export function s3KeySha256(accessKeyId: string): Uint8Array {
 
 /** Creates the token of a link: 128 random bits as 26 letters and digits, which no chat program cuts short. */
 export function newLinkToken(random: Random): string {
-  return encodeBits(random.bytes(linkTokenBytes), base32Digits);
+  return toBase32(random.bytes(linkTokenBytes));
 }
 
 /** Whether a text has the form of a link's token. */
@@ -63,18 +62,22 @@ export function isLinkTokenShaped(text: string): boolean {
 
 /** Creates a recovery code of 120 random bits, such as "4kqz-...". */
 export function newRecoveryCode(random: Random): string {
-  return (encodeBits(random.bytes(recoveryCodeBytes), base32Digits).match(/.{4}/g) ?? []).join("-");
+  return inGroupsOfFour(toBase32(random.bytes(recoveryCodeBytes)));
 }
 
-/** The form of a recovery code that is hashed, however it was typed; undefined if the text has not the form of one. */
+/** Normalises a typed recovery code for hashing. Returns undefined if the text is malformed. */
 export function plainRecoveryCode(text: string): string | undefined {
   const plain = text.replaceAll(/[\s-]/g, "").toLowerCase();
   return /^[a-z2-7]{24}$/.test(plain) ? plain : undefined;
 }
 
-/** Writes bytes with 32 or 64 digits. */
-function encodeBits(bytes: Uint8Array, digits: string): string {
-  const digitBits = Math.log2(digits.length);
+function inGroupsOfFour(digits: string): string {
+  return (digits.match(/.{4}/g) ?? []).join("-");
+}
+
+/** Encodes bytes in lower-case base32 without padding (RFC 4648). */
+function toBase32(bytes: Uint8Array): string {
+  const digitBits = 5;
   let text = "";
   let held = 0;
   let heldBits = 0;
@@ -83,10 +86,10 @@ function encodeBits(bytes: Uint8Array, digits: string): string {
     heldBits += 8;
     while (heldBits >= digitBits) {
       heldBits -= digitBits;
-      text += digits.charAt((held >> heldBits) & (digits.length - 1));
+      text += base32Digits.charAt((held >> heldBits) & 0b11111);
     }
   }
-  return heldBits === 0 ? text : text + digits.charAt((held << (digitBits - heldBits)) & (digits.length - 1));
+  return heldBits === 0 ? text : text + base32Digits.charAt((held << (digitBits - heldBits)) & 0b11111);
 }
 
 /** Whether a text has the form of a token. Others are refused without asking the masters. */
@@ -94,18 +97,18 @@ export function isTokenShaped(text: string): boolean {
   return /^[A-Za-z0-9_-]{43}$/.test(text);
 }
 
-/** The form of an app password that is hashed, however it was typed; undefined if the text has not the form of one. */
+/** Normalises a typed app password for hashing. Returns undefined if the text is malformed. */
 export function plainAppPassword(text: string): string | undefined {
   const plain = text.replaceAll(/[\s-]/g, "").toLowerCase();
   return /^hf[a-z2-7]{32}$/.test(plain) ? plain : undefined;
 }
 
-/** Tokens are only stored and sent to masters as this hash. */
+/** Returns the hash of a token. Tokens are stored and sent to the masters only in this form. */
 export function tokenSha256(token: string): Uint8Array {
   return new Uint8Array(hash("sha256", token, "buffer"));
 }
 
-/** The same in hex, which needs no buffer. */
+/** Returns `tokenSha256` in hex, without allocating a buffer. */
 export function tokenSha256Hex(token: string): string {
   return hash("sha256", token);
 }

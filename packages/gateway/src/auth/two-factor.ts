@@ -1,5 +1,13 @@
 import { create } from "@bufbuild/protobuf";
-import { accountClient, HoldfastError, isHoldfastError, must, toHex, type ContactChannel } from "@holdfast/base";
+import {
+  accountClient,
+  HoldfastError,
+  ignoringKinds,
+  minuteMs,
+  must,
+  toHex,
+  type ContactChannel,
+} from "@holdfast/base";
 import {
   BeginSignInSchema,
   ContinueSignInSchema,
@@ -8,23 +16,23 @@ import {
   type GetSignInResponse,
 } from "@holdfast/proto/master/v1/sign_in";
 import type { User } from "@holdfast/proto/master/v1/users";
-import type { RequestScope } from "../fs/ports.ts";
+import type { CommandOptions, RequestScope } from "../fs/ports.ts";
 import { attemptsOf, codeAttemptOf, keysOf, withAuthenticatorAttempt } from "./attempts.ts";
 import { factorsOf, type Factor } from "./factors.ts";
 import { issueDeviceToken } from "./device-token.ts";
 import { codeMessage, newCode } from "./one-time-code.ts";
-import { sessionIdleMs, sessionLifetime, type SessionChannel } from "./policy.ts";
+import { sessionChannelOf, sessionIdleMs, sessionLifetime, type SessionChannel } from "./policy.ts";
 import { codeMacOf, readProof } from "./proof.ts";
-import { callerOf, type SessionsDeps, type SignInOrigin, type StartedSession } from "./session-deps.ts";
+import { callerOfNewSession, type SessionsDeps, type SignInOrigin, type StartedSession } from "./session-deps.ts";
 import { isTokenShaped, newToken, tokenSha256 } from "./token.ts";
 
-/** The password was right, and a code is needed. */
+/** The answer to a correct password if the account also requires a code. */
 export interface TwoFactorChallenge {
-  /** A secret for the next steps. */
+  /** A secret that identifies this sign-in in its later requests. */
   readonly ticket: string;
-  /** The best first. */
+  /** The account's factors, the preferred one first. */
   readonly ways: readonly Factor[];
-  /** How the code was sent; empty = none was sent, because the best factor needs none. */
+  /** How the first code was sent. Empty if none was sent, because the preferred factor is an authenticator app. */
   readonly sentBy: ContactChannel | "";
   /** Time until another code can be sent by the same factor. */
   readonly nextCodeInMs: number;
@@ -42,7 +50,7 @@ export interface CodeRequest {
 export interface CodeProof extends Omit<SignInOrigin, "client"> {
   readonly ticket: string;
   readonly code: string;
-  /** See `Factor.kind`; empty = a code that was sent. */
+  /** A `Factor.kind`. Empty stands for a code that was sent by e-mail or SMS. */
   readonly way: string;
   readonly deviceToken?: string | undefined;
 }
@@ -53,7 +61,7 @@ function isSent(factor: Factor): factor is SentFactor {
   return factor.kind === "email" || factor.kind === "sms";
 }
 
-const codeLifetimeMs = 5 * 60_000;
+const codeLifetimeMs = 5 * minuteMs;
 
 /** Begins two-factor authentication, and sends the first code. */
 export async function beginTwoFactor(
@@ -114,15 +122,9 @@ async function issueCode(
   const codeMac = await codeMacOf(deps, { ticketSha256, code }, scope);
   const value = create(IssueCodeSchema, { ticketSha256, way: factor.kind, codeMac });
   const { outcome } = await deps.masters.execute({ case: "issueCode", value }, optionsFor(deps, user, scope));
-  deps.messages.send(
-    {
-      channel: factor.kind,
-      to: factor.to,
-      ...codeMessage(factor.kind, code),
-      expiresAtMs: deps.clock.wallMs() + codeLifetimeMs,
-    },
-    accountClient(user.userId),
-  );
+  const expiresAtMs = deps.clock.wallMs() + codeLifetimeMs;
+  const message = { channel: factor.kind, to: factor.to, ...codeMessage(factor.kind, code), expiresAtMs };
+  deps.messages.send(message, accountClient(user.userId));
   return Number(outcome?.waitMs ?? 0n);
 }
 
@@ -137,24 +139,23 @@ export async function continueSignIn(
   const client = { ...request, email: user.email };
   const attempts = withAuthenticatorAttempt(await attemptsOf(deps, client, scope), user.passwordHash);
   const token = newToken(deps.random);
-  const [ticketSha256, hash] = [tokenSha256(request.ticket), tokenSha256(token)];
+  const ticketSha256 = tokenSha256(request.ticket);
   const value = create(ContinueSignInSchema, {
     ...(await readProof(deps, { ...request, user, ticketSha256, attempts }, scope)),
     ticketSha256,
-    tokenSha256: hash,
+    tokenSha256: tokenSha256(token),
     successfulAttempts: keysOf([...attempts, await codeAttemptOf(deps, client, scope)]),
     address: request.ip ?? "",
   });
-  // Before the session, so that none is left over if this fails.
+  // The device token is issued first, so that a failure leaves no session behind.
   const deviceToken = await issueDeviceToken(deps, user.email, scope.signal);
   const { outcome } = await deps.masters.execute({ case: "continueSignIn", value }, optionsFor(deps, user, scope));
+  // The command also succeeds for a wrong code, so that the try is counted. Its outcome then names no user.
   if ((outcome?.userId ?? 0n) === 0n) throw wrongCode(request.way, outcome?.triesLeft ?? 0);
   const absoluteMs = Number(lifetimeMs);
-  const channel = foundChannel === "cli" ? "cli" : "browser";
+  const channel = sessionChannelOf(foundChannel);
   const idleMs = sessionIdleMs({ isAdmin: user.isAdmin, channel, absoluteMs });
-  const confirmedAtMs = deps.clock.wallMs();
-  const lastUse = { atMs: confirmedAtMs, address: value.address };
-  const caller = callerOf(user, { hash, expiresAtMs: confirmedAtMs + absoluteMs, idleMs, confirmedAtMs, lastUse });
+  const caller = callerOfNewSession(user, value, { absoluteMs, idleMs }, deps.clock.wallMs());
   return { caller, channel, token, deviceToken };
 }
 
@@ -170,22 +171,15 @@ function wrongCode(factor: string, triesLeft: number): HoldfastError {
   return new HoldfastError("unauthenticated", `This code is wrong. You have ${tries}.`);
 }
 
-async function findSignIn(deps: SessionsDeps, ticket: string, scope: RequestScope): Promise<GetSignInResponse> {
-  const over = new HoldfastError("notFound", "This took too long. Begin again with your password.");
-  if (!isTokenShaped(ticket)) throw over;
-  try {
-    const request = create(GetSignInRequestSchema, { ticketSha256: tokenSha256(ticket) });
-    return await deps.masters.queries.getSignIn(request, scope);
-  } catch (thrown) {
-    throw isHoldfastError(thrown, "notFound") ? over : thrown;
-  }
+async function findSignIn({ masters }: SessionsDeps, ticket: string, scope: RequestScope): Promise<GetSignInResponse> {
+  const request = create(GetSignInRequestSchema, { ticketSha256: tokenSha256(ticket) });
+  const found =
+    isTokenShaped(ticket) && (await masters.queries.getSignIn(request, scope).catch(ignoringKinds("notFound")));
+  if (found) return found;
+  throw new HoldfastError("notFound", "This took too long. Begin again with your password.");
 }
 
 /** Each command has its own request id, because one request of a client leads to several. */
-function optionsFor(
-  { random }: SessionsDeps,
-  { userId }: User,
-  { signal }: RequestScope,
-): { readonly requestId: string; readonly signal: AbortSignal; readonly actor: string } {
+function optionsFor({ random }: SessionsDeps, { userId }: User, { signal }: RequestScope): CommandOptions {
   return { requestId: toHex(random.bytes(16)), signal, actor: `user:${userId}` };
 }

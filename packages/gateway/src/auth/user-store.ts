@@ -1,7 +1,8 @@
-import { isContactChannel, isPhoneNumber, ok, refused, type Result } from "@holdfast/base";
+import { errorMessageOf, isContactChannel, isPhoneNumber, ok, refused, type Result } from "@holdfast/base";
 import { parseArgon2idHash } from "./phc.ts";
 import { checkEmail, normalisedEmail } from "./policy.ts";
 
+/** An account in the accounts file. */
 export interface ImportedAccount {
   readonly email: string;
   /** PHC string of argon2id. */
@@ -20,7 +21,7 @@ export function parseUserStore(text: string): Result<readonly ImportedAccount[],
   try {
     file = JSON.parse(text);
   } catch (thrown) {
-    return refused([`it is not JSON (${thrown instanceof Error ? thrown.message : "unreadable"})`]);
+    return refused([`it is not JSON (${errorMessageOf(thrown)})`]);
   }
   if (!isRecord(file)) return refused(["it must be an object"]);
   if (file["version"] !== 1) return refused(["version must be 1"]);
@@ -37,6 +38,7 @@ export function parseUserStore(text: string): Result<readonly ImportedAccount[],
   return problems.length > 0 ? refused(problems) : ok(accounts);
 }
 
+/** Reads one account, and appends its mistakes to `problems`. The result is valid only if there were none. */
 function accountOf(user: unknown, place: string, problems: string[]): ImportedAccount {
   if (!isRecord(user)) {
     problems.push(`${place} must be an object`);

@@ -12,18 +12,15 @@ const saltBytes = 16;
 const tagBytes = 32;
 const limits = { runningMax: 2, waitingMax: 64 } as const;
 
-/** Argon2id by Node's OpenSSL: 19 MiB, two passes, at most two at a time. */
+/** Creates a hasher that uses Node's Argon2id, and computes at most two hashes at a time. */
 export function createArgon2PasswordHasher(random: Random, metrics?: Metrics): PasswordHasher {
   const dummy = { ...cost, salt: random.bytes(saltBytes), tag: random.bytes(tagBytes) };
   return boundedPasswordHasher(
     {
       async hash(password) {
         const salt = random.bytes(saltBytes);
-        return formatArgon2idHash({
-          ...cost,
-          salt,
-          tag: await deriveTag(password, { ...cost, salt, tag: new Uint8Array(tagBytes) }),
-        });
+        const tag = await deriveTag(password, { ...dummy, salt });
+        return formatArgon2idHash({ ...cost, salt, tag });
       },
       async verify(password, phc) {
         const stored = parseArgon2idHash(phc);
@@ -40,7 +37,7 @@ export function createArgon2PasswordHasher(random: Random, metrics?: Metrics): P
 
 const threads = new Argon2Threads();
 
-/** Computes the tag of a password with the parameters and the salt of a hash. */
+/** Computes the tag of a password with the parameters, the salt and the tag length of `hash`. */
 export function deriveTag(password: string, hash: Argon2idHash): Promise<Uint8Array> {
   return threads.derive({
     message: password.normalize("NFC"),

@@ -4,15 +4,14 @@ import { setPriority } from "node:os";
 import { parentPort } from "node:worker_threads";
 
 /**
- * Runs on a thread of its own: computes one Argon2id tag for each message. To start quickly it imports nothing of ours, and
- * is plain JavaScript: Node would first load its TypeScript parser.
+ * This worker thread computes one Argon2id tag for each message. To start quickly, it imports no project code and is
+ * plain JavaScript, for which Node need not load its TypeScript parser.
  */
 const port = parentPort;
 if (port === null) throw new Error("This module is started as a worker thread.");
 
 /**
- * Linux schedules threads, not processes. With this niceness the thread gets a tenth of a core that somebody else wants,
- * and all of one that nobody wants.
+ * Linux sets priorities per thread. With this niceness, the thread gets a tenth of a busy core and all of an idle one.
  */
 const niceness = 10;
 
@@ -20,7 +19,7 @@ function yieldToTransfers() {
   try {
     setPriority(Number(readlinkSync("/proc/thread-self").split("/").at(-1)), niceness);
   } catch {
-    // Elsewhere, hashing competes with the rest of the gateway.
+    // Other systems have no such priority, so there hashing competes with the rest of the gateway.
   }
 }
 

@@ -4,25 +4,25 @@ import { Worker } from "node:worker_threads";
 
 export type Argon2Parameters = Parameters<typeof argon2Sync>[1];
 
-/** A thread holds 10 MiB, and a new one delays a sign-in by 30 ms. */
+/** How long an idle thread is kept. It holds 10 MiB, but starting a new one delays a sign-in by 30 ms. */
 const idleMsMax = 5_000;
 
 /**
- * Computes Argon2id tags on threads of low priority, so that many sign-ins at once slow no transfer down. There are as many
- * threads as tags were lately computed at the same time; the caller limits that.
+ * Computes Argon2id tags on low-priority threads, so that a burst of sign-ins does not slow transfers down. A thread is
+ * started whenever none is idle, so the caller must limit concurrency.
  */
 export class Argon2Threads {
-  /** With the timers that end them. */
+  /** The idle threads, each with the timer that terminates it. */
   readonly #idle = new Map<Worker, NodeJS.Timeout>();
 
-  /** Errors: those of the thread, for example invalid parameters. */
+  /** Computes one tag. Rejects with the thread's error, for example if the parameters are invalid. */
   async derive(parameters: Argon2Parameters): Promise<Uint8Array> {
     const thread = [...this.#idle.keys()].at(-1) ?? startThread();
     clearTimeout(this.#idle.get(thread));
     this.#idle.delete(thread);
     thread.ref();
     thread.postMessage(parameters);
-    // Rejects on "error"; such a thread has ended and is not used again.
+    // `once` rejects if the thread emits "error". Such a thread has exited, and is not reused.
     const [tag] = (await once(thread, "message")) as [Uint8Array];
     thread.unref();
     const end = (): void => {

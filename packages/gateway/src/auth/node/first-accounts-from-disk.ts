@@ -1,16 +1,17 @@
 import { readFile } from "node:fs/promises";
-import { HoldfastError } from "@holdfast/base";
+import { errorCodeOf, HoldfastError } from "@holdfast/base";
 import type { FirstAccounts } from "../first-accounts.ts";
 import { checkEmail, normalisedEmail, checkPassword } from "../policy.ts";
 import { parseUserStore, type ImportedAccount } from "../user-store.ts";
 
+/** The settings from which the first accounts are read. An empty string means that a setting is not set. */
 export interface FirstAccountsSource {
-  /** Path of the accounts file; can be empty. */
+  /** The path of the accounts file. */
   readonly userStore: string;
-  /** Needs a password or a password file; can be empty. */
+  /** Requires a password or a password file. */
   readonly defaultUserEmail: string;
   readonly defaultUserPassword: string;
-  /** Path of a file that contains only the password; can be empty. */
+  /** The path of a file that contains only the password. */
   readonly defaultUserPasswordFile: string;
 }
 
@@ -57,12 +58,9 @@ async function readUserStore(path: string): Promise<readonly ImportedAccount[]> 
   try {
     text = await readFile(path, "utf8");
   } catch (cause) {
-    if ((cause as NodeJS.ErrnoException).code === "ENOENT") return [];
-    throw new HoldfastError(
-      "invalidArgument",
-      `The accounts file ${path} cannot be read. Nothing was started; check DFS_USER_STORE.`,
-      { cause },
-    );
+    if (errorCodeOf(cause) === "ENOENT") return [];
+    const message = `The accounts file ${path} cannot be read. Nothing was started; check DFS_USER_STORE.`;
+    throw new HoldfastError("invalidArgument", message, { cause });
   }
   const parsed = parseUserStore(text);
   if (parsed.ok) return parsed.value;

@@ -1,4 +1,4 @@
-import { HoldfastError } from "@holdfast/base";
+import { errorMessageOf, HoldfastError, secondMs } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { createRemoteJWKSet, jwtVerify, type JWTVerifyGetKey } from "jose";
 import {
@@ -17,15 +17,15 @@ import { identityOf, type ProviderIdentity } from "./provider-identity.ts";
 
 /** Settings of the provider that people sign in with. */
 export interface ProviderConfig {
-  /** Exactly as the provider states it, for example https://id.example.org/realms/home. */
+  /** The issuer URL exactly as the provider states it, for example https://id.example.org/realms/home. */
   readonly issuer: string;
   readonly clientId: string;
   readonly clientSecret: string;
   /** How the secret is sent: most providers expect "basic". */
   readonly clientAuthentication: "basic" | "post";
-  /** With blanks between them; "openid" is needed. Some providers refuse scopes that they don't know. */
+  /** The scopes, separated by spaces. "openid" is required. Some providers refuse scopes that they do not know. */
   readonly scopes: string;
-  /** Claim with the names of a person's groups; empty = none is read. */
+  /** The claim that lists a person's groups, or empty if groups are not read. */
   readonly groupsClaim: string;
 }
 
@@ -46,7 +46,7 @@ export interface OpenidProvider {
   finish(callbackUrl: URL, roundTrip: RoundTrip): Promise<ProviderIdentity>;
   /** The address at which the browser also signs out from the provider; undefined if it has none. */
   signOutUrl(): Promise<string | undefined>;
-  /** Reads a message that a person's sessions have ended. Errors: denied (not from this provider, or not valid). */
+  /** Verifies a back-channel logout token and returns whose sessions it ends. Errors: denied (the token is invalid). */
   readLogoutToken(token: string): Promise<Pick<ProviderIdentity, "issuer" | "subject" | "providerSession">>;
 }
 
@@ -77,7 +77,7 @@ export function createOpenidProvider(config: ProviderConfig, logger: Logger): Op
       return await work(await discover());
     } catch (cause) {
       known = undefined;
-      throw explained(cause, config, logger);
+      throw reportFailure(cause, config, logger);
     }
   };
 
@@ -103,7 +103,7 @@ export function createOpenidProvider(config: ProviderConfig, logger: Logger): Op
         const tokens = await authorizationCodeGrant(provider, callbackUrl, { ...checks, idTokenExpected: true });
         const claims = tokens.claims();
         if (claims === undefined) throw new Error("the provider sent no ID token");
-        // Many providers tell e-mail address and groups only here.
+        // Many providers return the e-mail address and the groups only from the UserInfo endpoint.
         const userInfo =
           provider.serverMetadata().userinfo_endpoint === undefined
             ? {}
@@ -119,14 +119,14 @@ export function createOpenidProvider(config: ProviderConfig, logger: Logger): Op
     readLogoutToken: async (token) => {
       const { issuer, jwks_uri: jwksUri } = await ask((provider) => provider.serverMetadata());
       if (jwksUri === undefined) throw new HoldfastError("precondition", "The provider publishes no keys.");
-      keys ??= createRemoteJWKSet(new URL(jwksUri), { timeoutDuration: timeoutSeconds * 1000 });
+      keys ??= createRemoteJWKSet(new URL(jwksUri), { timeoutDuration: timeoutSeconds * secondMs });
       // Tokens name the issuer as the provider writes it; the setting may differ by a slash at the end.
-      return { ...(await verified(token, keys, { ...config, issuer })), issuer: config.issuer };
+      return { ...(await verifyLogoutToken(token, keys, { ...config, issuer })), issuer: config.issuer };
     },
   };
 }
 
-async function verified(
+async function verifyLogoutToken(
   token: string,
   keys: JWTVerifyGetKey,
   { issuer, clientId }: ProviderConfig,
@@ -156,7 +156,8 @@ const adviceByError: Readonly<Record<string, string>> = {
   OAUTH_JWT_TIMESTAMP_CHECK_FAILED: "The clock of this machine or that of the provider is wrong.",
 };
 
-function explained(cause: unknown, { issuer }: ProviderConfig, logger: Logger): HoldfastError {
+/** Converts an error of `openid-client` for the user. Unless the user was merely refused, it also logs advice. */
+function reportFailure(cause: unknown, { issuer }: ProviderConfig, logger: Logger): HoldfastError {
   if (cause instanceof HoldfastError) return cause;
   const { error = "", code = "" } = cause as { readonly error?: string; readonly code?: string };
   if (refusedCodes.has(error)) {
@@ -174,8 +175,8 @@ function explained(cause: unknown, { issuer }: ProviderConfig, logger: Logger): 
   return new HoldfastError("precondition", message, { cause });
 }
 
-/** `fetch` tells why it failed only in the cause. */
+/** Describes an error together with its cause, which is the only place where `fetch` says why it failed. */
 function reasonOf(thrown: unknown): string {
-  if (!(thrown instanceof Error)) return String(thrown);
-  return thrown.cause instanceof Error ? `${thrown.message}: ${thrown.cause.message}` : thrown.message;
+  const hasCause = thrown instanceof Error && thrown.cause instanceof Error;
+  return hasCause ? `${thrown.message}: ${errorMessageOf(thrown.cause)}` : errorMessageOf(thrown);
 }

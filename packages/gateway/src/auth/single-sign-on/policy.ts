@@ -1,16 +1,20 @@
 import type { User } from "@holdfast/proto/master/v1/users";
 import type { ProviderIdentity } from "./provider-identity.ts";
 
-/** Who may come in by the provider. */
+/** The rules for who may sign in with the provider. */
 export interface AdmissionRules {
-  /** A first sign-in makes the account. */
+  /** Whether a person's first sign-in creates their account. */
   readonly makesAccounts: boolean;
-  /** Members of this group are administrators, and nobody else of the provider's people; empty = roles are given here. */
+  /**
+   * The provider's group whose members, and no other users of the provider, are administrators. If it is empty, roles
+   * are managed in Holdfast.
+   */
   readonly adminGroup: string;
 }
 
 type Account = Pick<User, "userId" | "email" | "isAdmin" | "isDisabled">;
 
+/** A person whom the provider has authenticated, with the accounts that could be theirs. */
 export interface Newcomer {
   readonly identity: ProviderIdentity;
   /** The account to which this identity was connected before. */
@@ -19,17 +23,18 @@ export interface Newcomer {
   readonly sameEmail: Account | undefined;
 }
 
+/** What happens to a `Newcomer`. */
 export type Admission =
   | { readonly kind: "signIn"; readonly account: Account; readonly isConnected: boolean; readonly isAdmin: boolean }
   | { readonly kind: "create"; readonly isAdmin: boolean }
   | { readonly kind: "refuse"; readonly reason: RefusalReason };
 
-/** The page has a sentence for each. */
+/** Why a person is refused. The web app has a message for each reason. */
 export type RefusalReason = "disabled" | "last-administrator" | "no-email" | "no-account" | "unverified-email";
 
 /**
- * The provider's groups that a person is to be in here. A pattern is a name in any case, or its beginning and "*".
- * Undefined: their groups stay as they are.
+ * Returns those of a person's groups that match a pattern. A pattern is a name, or a prefix followed by "*", and
+ * ignores case. Returns undefined if the person's memberships should stay as they are.
  */
 export function chooseGroups(
   patterns: readonly string[],
@@ -51,7 +56,7 @@ export function admit(rules: AdmissionRules, { identity, connected, sameEmail }:
     return { kind: "create", isAdmin: rules.adminGroup !== "" && isInAdminGroup };
   }
   if (account.isDisabled) return { kind: "refuse", reason: "disabled" };
-  // Without the provider's word for it, anybody could take over an account by giving its e-mail address there.
+  // If the address is unverified, anybody could take over an account by entering its address at the provider.
   if (connected === undefined && !identity.isEmailVerified) return { kind: "refuse", reason: "unverified-email" };
   return {
     kind: "signIn",

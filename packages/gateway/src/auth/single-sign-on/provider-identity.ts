@@ -3,17 +3,17 @@ export interface ProviderIdentity {
   readonly issuer: string;
   /** The person's constant id at this provider. */
   readonly subject: string;
-  /** Empty if it is not told. */
+  /** Empty if the provider does not send it. */
   readonly email: string;
   readonly isEmailVerified: boolean;
   readonly name: string;
-  /** Without leading slashes. Undefined if the claim is missing, which does not say that the person has no groups. */
+  /** The group names, without leading slashes. Undefined if the claim is missing, which does not mean "no groups". */
   readonly groups: readonly string[] | undefined;
-  /** Id of the session at the provider; empty if it is not told. */
+  /** The id of the session at the provider, or empty if the provider does not send it. */
   readonly providerSession: string;
 }
 
-/** Reads a person's claims. Providers name groups as a text or a list, some with a leading slash. */
+/** Reads a person's claims. Providers send groups as one string or as a list, some with a leading slash. */
 export function identityOf(
   claims: Readonly<Record<string, unknown>>,
   { issuer, groupsClaim }: { readonly issuer: string; readonly groupsClaim: string },

@@ -1,12 +1,10 @@
 import { create } from "@bufbuild/protobuf";
 import {
-  decodeUtf8,
-  encodeUtf8,
   fromHex,
   HoldfastError,
   ignoringKinds,
-  isFailedPrecondition,
-  isHoldfastError,
+  ignoringPrecondition,
+  minuteMs,
   must,
   systemClient,
   toHex,
@@ -28,6 +26,7 @@ import {
 import type { Caller } from "../../fs/caller.ts";
 import type { CommandCase, RequestScope } from "../../fs/ports.ts";
 import { findUser } from "../account-lookup.ts";
+import { decryptState, encryptState } from "../encryptor.ts";
 import type { SessionsDeps, SignInOrigin, StartedSession } from "../session-deps.ts";
 import { startSession } from "../sign-in.ts";
 import { newToken } from "../token.ts";
@@ -35,30 +34,31 @@ import type { OpenidProvider, RoundTrip } from "./openid-provider.ts";
 import { admit, chooseGroups, type AdmissionRules, type RefusalReason } from "./policy.ts";
 import type { ProviderIdentity } from "./provider-identity.ts";
 
-/** What the browser keeps, encrypted, while the person is at the provider. */
+/** The state of one sign-in, which the browser keeps in an encrypted cookie while the person is at the provider. */
 interface Journey extends RoundTrip {
   readonly startedAtMs: number;
   /** The page to open afterwards. */
   readonly next: string;
-  /** Token hash of the session whose account is to be connected with the identity; empty = somebody signs in. */
+  /** The token hash, in hex, of the session whose account is being connected. Empty for an ordinary sign-in. */
   readonly connectingSession: string;
 }
 
-const journeyMsMax = 10 * 60_000;
+const journeyMsMax = 10 * minuteMs;
 const purpose = "single sign-on";
 const actor = "sign-in";
 
-/** Begins at the provider, and comes back from it. */
+/** A request to send the browser to the provider. */
 export interface JourneyStart {
   readonly next: string;
-  /** Our address to which the provider sends the browser back; the provider knows it. */
+  /** The URL to which the provider sends the browser back. It must be registered at the provider. */
   readonly redirectUri: string;
-  /** Whoever connects their account with the identity; undefined = somebody signs in. */
+  /** The session whose account is to be connected to the identity, or undefined for an ordinary sign-in. */
   readonly connecting: Pick<Caller, "tokenSha256"> | undefined;
 }
 
+/** The request with which the browser returns from the provider. */
 export interface JourneyEnd extends SignInOrigin {
-  /** Our address with the provider's answer. */
+  /** The redirect URI, with the provider's answer in its query. */
   readonly callbackUrl: URL;
   /** What `begin` returned. */
   readonly journey: string;
@@ -75,24 +75,27 @@ export interface SingleSignOn {
   readonly providerName: string;
   /** Returns the provider's address for the browser, and what the browser has to bring back. */
   begin(start: JourneyStart, scope: RequestScope): Promise<{ readonly location: string; readonly journey: string }>;
-  /** Errors: unauthenticated (refused by the provider, or it took too long), unavailable, precondition. */
+  /**
+   * Signs the person in, or connects their account. Errors: unauthenticated (refused, expired), unavailable,
+   * precondition.
+   */
   finish(end: JourneyEnd, scope: RequestScope): Promise<SignOnResult>;
   /** Whether an account can be used with the provider. */
   isConnected(userId: bigint, scope: RequestScope): Promise<boolean>;
   /** Ends the connections of an account with the provider, and the other sessions that were started with it. */
   disconnect(caller: Pick<Caller, "userId" | "tokenSha256">, scope: RequestScope): Promise<void>;
-  /** Where the browser signs out from the provider too; empty if the session was not started with it. */
+  /** Returns the provider's sign-out URL. It is empty if there is none, or the provider did not start the session. */
   signOutAddress(caller: Pick<Caller, "tokenSha256">, scope: RequestScope): Promise<string>;
   /** Ends the sessions that the provider has ended. Errors: denied (not the provider's message). */
   endSessions(logoutToken: string, scope: RequestScope): Promise<void>;
 }
 
-/** The provider, and who may come in by it. */
+/** A provider, with the rules for who may sign in with it. */
 export interface SignInProvider extends AdmissionRules {
   readonly provider: OpenidProvider;
   /** Shown to people. */
   readonly providerName: string;
-  /** Which of its groups become groups here: see `chooseGroups`. */
+  /** Selects the provider's groups that are mirrored in Holdfast; see `chooseGroups`. */
   readonly groupPatterns?: readonly string[];
 }
 
@@ -118,7 +121,7 @@ export function createSingleSignOn(
         next,
         connectingSession: connecting === undefined ? "" : toHex(connecting.tokenSha256),
       };
-      const ciphertext = await encryptor.encrypt(purpose, encodeUtf8(JSON.stringify(journey)), scope.signal);
+      const ciphertext = await encryptState(encryptor, purpose, journey, scope.signal);
       return { location: await provider.authorizationUrl(journey, redirectUri), journey: toHex(ciphertext) };
     },
 
@@ -129,7 +132,7 @@ export function createSingleSignOn(
         await connect(deps, { userId: await connectingUser(deps, journey, scope), identity }, scope);
         return { kind: "connected", next: journey.next };
       }
-      const user = await admitted(deps, { identity, rules }, scope);
+      const user = await admitUser(deps, { identity, rules }, scope);
       if (typeof user === "string") return { kind: "refused", reason: user };
       await setGroups(deps, { userId: user.userId, names: chooseGroups(groupPatterns, identity) }, scope);
       const { issuer, providerSession: sessionId } = identity;
@@ -139,7 +142,7 @@ export function createSingleSignOn(
           ...end,
           user,
           channel: "browser",
-          // So the provider is asked again at least once a day whether the person may still come in.
+          // A short session makes the provider confirm at least once a day that the person may still sign in.
           keepSignedIn: false,
           attempts: [],
           providerSession: { issuer, sessionId },
@@ -159,10 +162,8 @@ export function createSingleSignOn(
     },
 
     async signOutAddress({ tokenSha256 }, scope) {
-      const { session } = await deps.masters.queries.getSession(
-        create(GetSessionRequestSchema, { tokenSha256 }),
-        scope,
-      );
+      const request = create(GetSessionRequestSchema, { tokenSha256 });
+      const { session } = await deps.masters.queries.getSession(request, scope);
       return session?.issuer === provider.issuer ? ((await provider.signOutUrl()) ?? "") : "";
     },
 
@@ -175,37 +176,30 @@ export function createSingleSignOn(
 }
 
 async function openJourney({ encryptor, clock }: SessionsDeps, text: string, scope: RequestScope): Promise<Journey> {
-  const over = new HoldfastError("unauthenticated", "Signing in took too long, or cookies are off. Begin again.");
   const ciphertext = fromHex(text);
-  if (ciphertext === undefined) throw over;
-  try {
-    const clear = await encryptor.decrypt(purpose, ciphertext, scope.signal);
-    const journey = JSON.parse(decodeUtf8(clear)) as Journey;
-    if (clock.wallMs() - journey.startedAtMs > journeyMsMax) throw over;
-    return journey;
-  } catch (thrown) {
-    throw isFailedPrecondition(thrown, "NoUsableKey") ? over : thrown;
-  }
+  const journey = ciphertext && (await decryptState<Journey>(encryptor, purpose, ciphertext, scope.signal));
+  if (journey !== undefined && clock.wallMs() - journey.startedAtMs <= journeyMsMax) return journey;
+  throw new HoldfastError("unauthenticated", "Signing in took too long, or cookies are off. Begin again.");
 }
 
-/** Errors: unauthenticated if the session has ended meanwhile, so that no thief who was signed out finishes this. */
+/**
+ * Returns the account to connect. Fails with unauthenticated if its session has ended, so that a thief who was signed
+ * out cannot finish.
+ */
 async function connectingUser(
   { masters }: SessionsDeps,
   { connectingSession }: Journey,
   scope: RequestScope,
 ): Promise<bigint> {
   const tokenSha256 = must(fromHex(connectingSession), "a journey holds a hash in hex");
-  try {
-    const { user } = await masters.queries.getSession(create(GetSessionRequestSchema, { tokenSha256 }), scope);
-    return must(user, "a session has an account").userId;
-  } catch (thrown) {
-    if (!isHoldfastError(thrown, "notFound")) throw thrown;
-    throw new HoldfastError("unauthenticated", "Your session has ended. Nothing was connected. Sign in again.");
-  }
+  const request = create(GetSessionRequestSchema, { tokenSha256 });
+  const found = await masters.queries.getSession(request, scope).catch(ignoringKinds("notFound"));
+  if (found !== undefined) return must(found.user, "a session has an account").userId;
+  throw new HoldfastError("unauthenticated", "Your session has ended. Nothing was connected. Sign in again.");
 }
 
 /** Finds, connects or creates the person's account, and gives it the role that the provider says. */
-async function admitted(
+async function admitUser(
   deps: SessionsDeps,
   { identity, rules }: { readonly identity: ProviderIdentity; readonly rules: AdmissionRules },
   scope: RequestScope,
@@ -218,7 +212,7 @@ async function admitted(
   if (admission.kind === "refuse") return admission.reason;
   const { isAdmin } = admission;
   if (admission.kind === "create") {
-    // Nobody knows this password. The person can choose one by a link for forgotten ones.
+    // Nobody knows this password. The person can choose one with a password reset link.
     const passwordHash = await deps.hasher.hash(newToken(deps.random), systemClient);
     const value = create(CreateUserSchema, { email, passwordHash, isAdmin });
     const { outcome } = await execute(deps, { case: "createUser", value }, scope);
@@ -228,18 +222,12 @@ async function admitted(
   }
   const { userId } = admission.account;
   if (!admission.isConnected) await connect(deps, { userId, identity }, scope);
-  const hasOtherRole = isAdmin !== admission.account.isAdmin;
-  if (hasOtherRole) {
-    const value = create(ChangeUserSchema, { userId, isAdmin });
-    try {
-      await execute(deps, { case: "changeUser", value }, scope);
-    } catch (thrown) {
-      if (isFailedPrecondition(thrown, "LastAdministrator")) return "last-administrator";
-      throw thrown;
-    }
-  }
-  const account = must(connected ?? sameEmail, "who signs in has an account");
-  return hasOtherRole ? userById(deps, userId, scope) : account;
+  if (isAdmin === admission.account.isAdmin) return must(connected ?? sameEmail, "who signs in has an account");
+  const value = create(ChangeUserSchema, { userId, isAdmin });
+  const done = await execute(deps, { case: "changeUser", value }, scope).catch(
+    ignoringPrecondition("LastAdministrator"),
+  );
+  return done === undefined ? "last-administrator" : userById(deps, userId, scope);
 }
 
 async function connect(
@@ -252,7 +240,7 @@ async function connect(
   await execute(deps, { case: "connectIdentity", value }, scope);
 }
 
-/** Group names that the masters refuse don't prevent the sign-in. */
+/** Sets the person's provider groups. If the masters refuse the names, the sign-in still succeeds. */
 async function setGroups(
   deps: SessionsDeps,
   { userId, names }: { readonly userId: bigint; readonly names: readonly string[] | undefined },

@@ -3,7 +3,7 @@ import { readSettingsFile, wrongSetting } from "../../../node/settings-files.ts"
 import { createOpenidProvider } from "../openid-provider.ts";
 import type { SignInProvider } from "../single-sign-on.ts";
 
-/** Settings for signing in with an OpenID Connect provider; all texts can be empty. */
+/** The settings for signing in with an OpenID Connect provider. An empty string means that a setting is not set. */
 export interface SignInProviderSettings {
   readonly oidcIssuer: string;
   readonly oidcName: string;
@@ -18,8 +18,8 @@ export interface SignInProviderSettings {
 }
 
 /**
- * Opens the provider; undefined if none is set. It is first asked when somebody signs in. Errors: invalidArgument, so that
- * the gateway does not start with wrong settings.
+ * Returns the configured provider, or undefined if there is none. It is not contacted before the first sign-in. Errors:
+ * invalidArgument, so that the gateway does not start with wrong settings.
  */
 export async function openSignInProvider(
   settings: SignInProviderSettings,
