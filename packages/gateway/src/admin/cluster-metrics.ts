@@ -11,11 +11,14 @@ import type { Caller } from "../fs/caller.ts";
 import type { Masters, RequestScope } from "../fs/ports.ts";
 import { requireAdmin } from "./require-admin.ts";
 
-/** The state of the whole cluster for Prometheus. It names machines, so it needs a token, which is good for nothing else. */
+/**
+ * Reports the state of the whole cluster to Prometheus. The metrics name machines, so reading them requires a token,
+ * which grants no other access.
+ */
 export interface ClusterMetrics {
-  /** The same at every gateway, until the encryption key is changed. Errors: denied, unavailable. */
+  /** Returns the token. It is valid at every gateway until the encryption key changes. Errors: denied, unavailable. */
   token(caller: Caller, scope: RequestScope): Promise<string>;
-  /** Prometheus text. Errors: unauthenticated, unavailable. */
+  /** Returns the metrics in the Prometheus text format. Errors: unauthenticated, unavailable. */
   render(token: string | undefined, scope: RequestScope): Promise<string>;
 }
 
@@ -31,10 +34,8 @@ export function createClusterMetrics(masters: Masters, encryptor: Encryptor): Cl
     async render(token, scope) {
       if (!timingSafeEqual(tokenSha256(token ?? ""), tokenSha256(await tokenOf(scope))))
         throw new HoldfastError("unauthenticated", "These metrics need the token of `holdfast admin metrics-token`.");
-      const overview = await masters.overview.getOverview(
-        create(GetOverviewRequestSchema, { withStatus: true }),
-        scope,
-      );
+      const request = create(GetOverviewRequestSchema, { withStatus: true });
+      const overview = await masters.overview.getOverview(request, scope);
       const status = must(overview.status, "the status was requested");
       return textOf(status, overview);
     },
@@ -43,58 +44,50 @@ export function createClusterMetrics(masters: Masters, encryptor: Encryptor): Cl
 
 const capacityParts = ["file", "replica", "trash", "upload", "deleted", "other", "free"] as const;
 
-/** What is not known has no sample. */
+/** Renders the metrics. Nodes and machines that are not reporting have no samples for their current usage. */
 function textOf(
   { files, chunks, nodes, repair }: GetClusterStatusResponse,
   { machines, tolerance, problems, capacity }: GetOverviewResponse,
 ): string {
   const metrics = createMetrics();
-  const show = (
+  const gauge = (
     name: string,
     help: string,
     value: number | bigint | boolean = 0,
     labels: Record<string, string> = {},
   ): void => metrics.gauge({ name: `holdfast_${name}`, help, labels }).set(Number(value));
-  show("cluster_can_lose_any_machine", "1 if any one machine can fail now.", tolerance?.canLoseAny);
-  show("cluster_files", "Files.", files?.total);
-  show("cluster_file_bytes", "Size of all files, counted once.", files?.bytes);
+  gauge("cluster_can_lose_any_machine", "1 if any one machine can fail now.", tolerance?.canLoseAny);
+  gauge("cluster_files", "Files.", files?.total);
+  gauge("cluster_file_bytes", "Size of all files, counted once.", files?.bytes);
   for (const state of ["healthy", "under", "over", "missing"] as const)
-    show("cluster_chunks", "Chunks by their replicas.", chunks?.[state], { state });
+    gauge("cluster_chunks", "Chunks by their replicas.", chunks?.[state], { state });
   for (const { kind, severity, subject } of problems)
-    show("cluster_problem", "1 for each thing that needs somebody.", 1, { kind, severity, subject });
+    gauge("cluster_problem", "1 for each thing that needs somebody.", 1, { kind, severity, subject });
   if (capacity !== undefined)
     for (const part of capacityParts)
-      show("cluster_disk_bytes", "What fills the disks of the nodes that report.", capacity[`${part}Bytes`], { part });
-  if (capacity?.roomBytes !== undefined) show("cluster_room_bytes", "How many more files fit.", capacity.roomBytes);
-  show("cluster_repair_left_bytes", "Size of the replicas that are missing.", repair?.leftBytes);
-  for (const {
-    name: node,
-    liveness,
-    isSilent,
-    chunkCount,
-    usedBytes,
-    readBytesPerSecond,
-    writeBytesPerSecond,
-  } of nodes) {
+      gauge("cluster_disk_bytes", "What fills the disks of the nodes that report.", capacity[`${part}Bytes`], { part });
+  if (capacity?.roomBytes !== undefined) gauge("cluster_room_bytes", "How many more files fit.", capacity.roomBytes);
+  gauge("cluster_repair_left_bytes", "Size of the replicas that are missing.", repair?.leftBytes);
+  for (const { name: node, liveness, isSilent, ...usage } of nodes) {
     if (liveness !== Liveness.UNSPECIFIED)
-      show("node_up", "0 while a node is dead.", liveness !== Liveness.DEAD, { node });
+      gauge("node_up", "0 while a node is dead.", liveness !== Liveness.DEAD, { node });
     if (isSilent) continue;
-    show("node_chunks", "Replicas on a node.", chunkCount, { node });
-    show("node_used_bytes", "Size of the replicas on a node.", usedBytes, { node });
-    show("node_read_bytes_per_second", "What a node reads.", readBytesPerSecond, { node });
-    show("node_written_bytes_per_second", "What a node writes.", writeBytesPerSecond, { node });
+    gauge("node_chunks", "Replicas on a node.", usage.chunkCount, { node });
+    gauge("node_used_bytes", "Size of the replicas on a node.", usage.usedBytes, { node });
+    gauge("node_read_bytes_per_second", "What a node reads.", usage.readBytesPerSecond, { node });
+    gauge("node_written_bytes_per_second", "What a node writes.", usage.writeBytesPerSecond, { node });
   }
   for (const { name: machine, liveness, condition } of machines) {
-    if (liveness !== "unknown") show("machine_up", "0 while a machine is away.", liveness !== "away", { machine });
+    if (liveness !== "unknown") gauge("machine_up", "0 while a machine is away.", liveness !== "away", { machine });
     if (condition === undefined) continue;
     const { version, diskUsedBytes, diskFreeBytes, backupAtMs } = condition;
-    show("machine_info", "The version that a machine runs.", 1, { machine, version });
+    gauge("machine_info", "The version that a machine runs.", 1, { machine, version });
     if (liveness === "live") {
-      show("machine_disk_used_bytes", "Used on the disk of its data folder.", diskUsedBytes, { machine });
-      show("machine_disk_free_bytes", "Free on the disk of its data folder.", diskFreeBytes, { machine });
+      gauge("machine_disk_used_bytes", "Used on the disk of its data folder.", diskUsedBytes, { machine });
+      gauge("machine_disk_free_bytes", "Free on the disk of its data folder.", diskFreeBytes, { machine });
     }
     if (backupAtMs > 0n)
-      show("machine_backup_timestamp_seconds", "Time of its newest backup.", backupAtMs / 1000n, { machine });
+      gauge("machine_backup_timestamp_seconds", "Time of its newest backup.", backupAtMs / 1000n, { machine });
   }
   return metrics.render();
 }

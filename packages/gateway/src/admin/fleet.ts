@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { encodeJoinToken, HoldfastError, must, toHex } from "@holdfast/base";
+import { encodeJoinToken, HoldfastError, hourMs, must, toHex } from "@holdfast/base";
 import {
   FleetCommandSchema,
   FleetOutcomeSchema,
@@ -22,11 +22,11 @@ export interface IssuedJoinToken {
   readonly joinToken: string;
   /** The command for the new machine. */
   readonly command: string;
-  /** By this gateway's clock. */
+  /** The expiry time, by this gateway's clock. */
   readonly expiresAtMs: number;
 }
 
-/** Management of nodes by administrators. Other users get `denied`. */
+/** Lets administrators manage nodes. Other users get `denied`. */
 export interface Fleet {
   /** Executes a command once per request id. Errors: denied, those of the command. */
   change(
@@ -35,16 +35,18 @@ export interface Fleet {
     scope: RequestScope,
   ): Promise<{ readonly index: bigint; readonly outcome: FleetOutcome }>;
   /**
-   * Creates a join token. With `replacesNodeId` the new node takes the place of that one; 0 = of none. Errors: denied,
-   * invalidArgument (lifetime not within 1 min to 7 days), tooBusy (100 unused tokens), notFound and precondition (of
-   * the node to be replaced).
+   * Creates a join token. Errors: denied, invalidArgument (the lifetime is not between 1 minute and 7 days), tooBusy
+   * (100 tokens are unused), notFound and precondition (about the node to be replaced).
    */
   createJoinToken(
     caller: Caller,
     options: {
+      /** 0 selects the default of one hour. */
       readonly lifetimeMs: number;
       readonly label: string;
+      /** The node that the new one replaces, or 0 for none. */
       readonly replacesNodeId: number;
+      /** Whether the new machine also receives the cluster's keys, so that it can run a master or a gateway. */
       readonly givesKeys?: boolean;
     },
     scope: RequestScope,
@@ -60,7 +62,9 @@ export interface FleetDeps {
   readonly clock: Clock;
 }
 
-const joinTokenLifetimeMs = 3_600_000;
+const defaultLifetimeMs = hourMs;
+/** A join token has room for this many addresses. */
+const masterAddressesMax = 9;
 const joinSecretBytes = 16;
 
 /** Implements `Fleet` with the masters' services. */
@@ -78,7 +82,7 @@ export function createFleet({ masters, masterAddresses, authorityFingerprint, ra
     async createJoinToken(caller, options, scope) {
       requireAdmin(caller);
       const secret = toHex(random.bytes(joinSecretBytes));
-      const lifetimeMs = options.lifetimeMs === 0 ? joinTokenLifetimeMs : options.lifetimeMs;
+      const lifetimeMs = options.lifetimeMs === 0 ? defaultLifetimeMs : options.lifetimeMs;
       const { clusterId, nodes } = await masters.queries.getClusterStatus(create(GetClusterStatusRequestSchema), scope);
       const replaced = nodes.find(({ nodeId }) => nodeId === options.replacesNodeId);
       const value = create(IssueJoinTokenSchema, {
@@ -92,7 +96,7 @@ export function createFleet({ masters, masterAddresses, authorityFingerprint, ra
       const command = create(FleetCommandSchema, { command: { case: "issueJoinToken", value } });
       const { outcome } = await change(caller, command, scope);
       const joinToken = encodeJoinToken({
-        masterAddresses: masterAddresses().slice(0, 9),
+        masterAddresses: masterAddresses().slice(0, masterAddressesMax),
         clusterId,
         secret,
         authorityFingerprint,

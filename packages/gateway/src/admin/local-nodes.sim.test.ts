@@ -84,7 +84,7 @@ test("nodes are started and stopped through the supervisor, with its current sec
 });
 
 /** Records join tokens and their secrets. `refusal`: the error when a node is started. */
-function replacementWorld(refusal?: HoldfastError) {
+function replacementWorld(refusal?: HoldfastError, revocationError?: HoldfastError) {
   const secret = "5".repeat(64);
   const token = { masterAddresses: ["m1:7000"], clusterId: "c1".repeat(16), secret, authorityFingerprint: undefined };
   const [outIds, secrets, requestIds]: [Set<number>, string[], Set<string>] = [new Set(), [], new Set()];
@@ -97,6 +97,7 @@ function replacementWorld(refusal?: HoldfastError) {
     },
     change: async (_caller, { command }, { requestId }) => {
       requestIds.add(requestId);
+      if (revocationError !== undefined) throw revocationError;
       if (command.case === "revokeJoinToken") outIds.delete(command.value.joinTokenId);
       return { index: 1n, outcome: create(FleetOutcomeSchema) };
     },
@@ -128,6 +129,12 @@ test.each([
   const { start, outIds, requestIds } = replacementWorld(new HoldfastError(kind, "64 nodes run already."));
   await expect(start({ caller: admin, replacesNodeId: 2 }, scope)).rejects.toMatchObject({ kind });
   expect([[...outIds], requestIds.size]).toEqual([out, requests]);
+});
+
+test("a failure to revoke the token does not hide why the node was not started", async () => {
+  const refusal = new HoldfastError("tooBusy", "64 nodes run already.");
+  const { start } = replacementWorld(refusal, new HoldfastError("unavailable", "There is no leader."));
+  await expect(start({ caller: admin, replacesNodeId: 2 }, scope)).rejects.toBe(refusal);
 });
 
 test("if no node can be started, no token is created", async () => {

@@ -16,24 +16,24 @@ export interface LocalNode {
   readonly name: string;
   /** "running", "stopped" or "restarting". */
   readonly state: string;
-  /** Id in the cluster, where the node can have another name; 0 if it has not joined. */
+  /** The node's id in the cluster, where it may have another name. It is 0 if the node has not joined. */
   readonly nodeId: number;
 }
 
 export interface LocalNodeStart {
-  /** Name of a stopped node; empty = a new node. */
+  /** The name of a stopped node, or empty to start a new one. */
   readonly name: string;
-  /** Only for a new node: the secret of its join token. Empty = it uses this machine's join secret. */
+  /** The secret of a new node's join token. If it is empty, the node uses this machine's join secret. */
   readonly joinSecret: string;
 }
 
-/** Starts and stops chunkservers on the machine of `npm start`. Other users than administrators get `denied`. */
+/** Lets administrators start and stop chunkservers on the machine of `npm start`. Other users get `denied`. */
 export interface LocalNodes {
-  /** Undefined if the cluster was not started by `npm start`. Errors: denied, unavailable. */
+  /** Lists the nodes. Returns undefined if the cluster was not started by `npm start`. Errors: denied, unavailable. */
   list(caller: Caller, scope: RequestScope): Promise<readonly LocalNode[] | undefined>;
   /** Starts a stopped or a new node and returns its name. Errors: denied, precondition, notFound, tooBusy. */
   start(caller: Caller, node: LocalNodeStart, scope: RequestScope): Promise<string>;
-  /** The node stays stopped until it is started again. Errors: denied, precondition, notFound. */
+  /** Stops a node until it is started again. Errors: denied, precondition, notFound. */
   stop(caller: Caller, name: string, scope: RequestScope): Promise<void>;
 }
 

@@ -1,5 +1,5 @@
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
-import { errorMessageOf, isFailedPrecondition, toHex } from "@holdfast/base";
+import { errorMessageOf, ignoringPrecondition, secondMs, toHex } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { KeptMessageSchema, type KeptMessage } from "@holdfast/proto/drive/v1/drive";
 import { KeepMessageSchema, ListKeptMessagesRequestSchema } from "@holdfast/proto/master/v1/users";
@@ -11,15 +11,17 @@ import { tokenSha256 } from "../auth/token.ts";
 import type { Masters } from "../fs/ports.ts";
 import type { MessageTransport } from "../messages/messages.ts";
 
-/** Port that shows the outbox to whoever runs this machine, because administrators may wait for a code themselves. */
+/**
+ * Port that shows the outbox to the machine's operator, because an administrator may need a code from it to sign in.
+ */
 export interface OutboxFile {
-  /** Replaces the content. Newest first; empty = nothing is waiting. */
+  /** Replaces the content with these messages, which are sorted newest first. */
   write(messages: readonly KeptMessage[]): Promise<void>;
 }
 
-/** Keeps messages that can't leave the cluster, encrypted in the log, for administrators. */
+/** Keeps messages that cannot be sent, so that administrators can read them. They are stored encrypted in the log. */
 export interface Outbox extends MessageTransport {
-  /** Newest first, without those that have expired, or whose link was used or replaced. */
+  /** Lists the messages, newest first. It omits those that have expired, or whose link was used or replaced. */
   list(signal: AbortSignal): Promise<readonly KeptMessage[]>;
   /** Writes the outbox's file again, in the background. */
   refreshFile(): void;
@@ -47,13 +49,9 @@ export function createOutbox({ masters, encryptor, file, clock, timers, random, 
     const { messages } = await masters.queries.listKeptMessages(create(ListKeptMessagesRequestSchema), { signal });
     const readable: KeptMessage[] = [];
     for (const { sealed, keptAtMs, expiresAtMs } of messages) {
-      try {
-        const message = fromBinary(KeptMessageSchema, await encryptor.decryptStored(purpose, sealed, signal));
-        readable.push({ ...message, atMs: keptAtMs, expiresAtMs });
-      } catch (thrown) {
-        // A message whose key is gone must not hide the newer ones.
-        if (!isFailedPrecondition(thrown, "NoUsableKey")) throw thrown;
-      }
+      const clear = await encryptor.decryptStored(purpose, sealed, signal).catch(ignoringPrecondition("NoUsableKey"));
+      // A message whose key is gone must not hide the newer ones.
+      if (clear !== undefined) readable.push({ ...fromBinary(KeptMessageSchema, clear), atMs: keptAtMs, expiresAtMs });
     }
     const areUsable = await Promise.all(readable.map(({ text }) => isUsable(masters, text, signal)));
     return readable.filter((_message, position) => areUsable[position]);
@@ -67,7 +65,7 @@ export function createOutbox({ masters, encryptor, file, clock, timers, random, 
     nextExpiry?.cancel();
     if (messages.length === 0) return;
     const expiresAtMs = Math.min(...messages.map((message) => Number(message.expiresAtMs)));
-    nextExpiry = timers.after(Math.max(1000, expiresAtMs - clock.wallMs()), () => void refresh());
+    nextExpiry = timers.after(Math.max(secondMs, expiresAtMs - clock.wallMs()), () => void refresh());
   };
   const refresh = (): Promise<void> =>
     fileLock.run(writeFile).catch((thrown: unknown) => {

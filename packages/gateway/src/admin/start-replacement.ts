@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { decodeJoinToken, HoldfastError, isHoldfastError, toHex } from "@holdfast/base";
+import { decodeJoinToken, HoldfastError, hourMs, ignoreHoldfastError, isHoldfastError, toHex } from "@holdfast/base";
 import { FleetCommandSchema } from "@holdfast/proto/fleet/v1/fleet";
 import type { Random } from "@holdfast/runtime";
 import type { Caller } from "../fs/caller.ts";
@@ -8,7 +8,7 @@ import type { Fleet } from "./fleet.ts";
 import { noLocalNodes, type LocalNodes } from "./local-nodes.ts";
 
 export interface StartedReplacement {
-  /** Local name. In the cluster the node gets the name of the one it replaces. */
+  /** The node's name on this machine. In the cluster, it gets the name of the node that it replaces. */
   readonly name: string;
   /** Id of the token that the new node joins with. */
   readonly joinTokenId: number;
@@ -16,8 +16,8 @@ export interface StartedReplacement {
 
 /**
  * Starts a node on this machine that replaces another one. It creates a join token and passes it to the new node. The
- * old node is retired once the new one has joined. Errors: those of `Fleet.createJoinToken` and `LocalNodes.start`;
- * then no node was started and the token is revoked.
+ * old node is retired once the new one has joined. If the supervisor refuses to start the node, the token is revoked if
+ * possible. Otherwise it stays valid until it expires. Errors: those of `Fleet.createJoinToken` and `LocalNodes.start`.
  */
 export type StartReplacement = (
   request: { readonly caller: Caller; readonly replacesNodeId: number },
@@ -35,11 +35,12 @@ export function createReplacementStart({ fleet, localNodes, random }: Replacemen
   return async ({ caller, replacesNodeId }, scope) => {
     // Check this first, because creating a token revokes an existing one for the same node.
     if ((await localNodes.list(caller, scope)) === undefined) throw noLocalNodes();
-    const options = { lifetimeMs: 0, label: "", replacesNodeId };
+    const options = { lifetimeMs: hourMs, label: "", replacesNodeId };
     const { joinToken, joinTokenId } = await fleet.createJoinToken(caller, options, scope);
     const token = decodeJoinToken(joinToken);
     if (!token.ok) throw new HoldfastError("internal", token.error);
     try {
+      // An empty name asks for a new node.
       const name = await localNodes.start(caller, { name: "", joinSecret: token.value.secret }, scope);
       return { name, joinTokenId };
     } catch (error) {
@@ -47,7 +48,9 @@ export function createReplacementStart({ fleet, localNodes, random }: Replacemen
       if (isHoldfastError(error, "unavailable", "deadline", "cancelled", "internal")) throw error;
       const command = { case: "revokeJoinToken", value: { joinTokenId, isAll: false } } as const;
       const requestId = toHex(random.bytes(16));
-      await fleet.change(caller, create(FleetCommandSchema, { command }), { ...scope, requestId });
+      const revocation = create(FleetCommandSchema, { command });
+      // The administrator needs the original error. A token that nobody knows is harmless until it expires.
+      await fleet.change(caller, revocation, { ...scope, requestId }).catch(ignoreHoldfastError);
       throw error;
     }
   };

@@ -8,6 +8,7 @@ import type { Masters } from "../fs/ports.ts";
 
 const intervalMs = 1000;
 const timeoutMs = 3000;
+/** Watchers get the error only after this many failures in a row, so that they outlast an election. */
 const failuresMax = 5;
 const watchersMax = 200;
 
@@ -22,7 +23,7 @@ export class StatusFeed {
   readonly #stop = new AbortController();
   #timer: Timer | undefined;
   #isAsking = false;
-  #isWanted = false;
+  #isRefreshDue = false;
   #failureCount = 0;
 
   constructor(masters: Masters, timers: Timers) {
@@ -69,15 +70,15 @@ export class StatusFeed {
 
   #ask(): void {
     if (this.#watchers.size === 0 || this.#stop.signal.aborted) return;
-    this.#isWanted = true;
+    this.#isRefreshDue = true;
     if (this.#isAsking) return;
     this.#isAsking = true;
-    void this.#askWhileWanted().finally(() => (this.#isAsking = false));
+    void this.#askWhileDue().finally(() => (this.#isAsking = false));
   }
 
-  async #askWhileWanted(): Promise<void> {
-    while (this.#isWanted && !this.#stop.signal.aborted) {
-      this.#isWanted = false;
+  async #askWhileDue(): Promise<void> {
+    while (this.#isRefreshDue && !this.#stop.signal.aborted) {
+      this.#isRefreshDue = false;
       try {
         const options = { signal: this.#stop.signal, timeoutMs };
         const status = await this.#masters.queries.getClusterStatus(create(GetClusterStatusRequestSchema), options);

@@ -1,7 +1,7 @@
 import type { ActivityService } from "@holdfast/proto/sharing/v1/activity";
 import type { Handlers } from "./call.ts";
 
-/** Activity and notifications. The masters judge every line. */
+/** Handles activity and notifications. The masters decide which records the caller may see. */
 export const activityHandlers: Handlers<typeof ActivityService> = {
   listActivity: { requires: "read", handle: (request, { query }) => query("listActivity", request) },
   listNotifications: {

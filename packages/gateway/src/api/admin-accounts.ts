@@ -1,4 +1,4 @@
-import { accountClient, HoldfastError, isContactChannel, isPhoneNumber, must } from "@holdfast/base";
+import { accountClient, dayMs, HoldfastError, isContactChannel, isPhoneNumber, must } from "@holdfast/base";
 import type { CreatePasswordLinkRequest, CreateUserRequest, InviteUserRequest } from "@holdfast/proto/drive/v1/drive";
 import { requireEmail, requirePassword } from "../auth/credentials.ts";
 import { invitationMessage } from "../auth/link-messages.ts";
@@ -6,12 +6,9 @@ import { normalisedEmail } from "../auth/policy.ts";
 import { newToken, tokenSha256 } from "../auth/token.ts";
 import type { Call } from "./call.ts";
 
-// A link with which somebody chooses a password is shown once, because only its hash is stored.
-
-const hourMs = 3_600_000;
-const invitationLifetimeMs = 7 * 24 * hourMs;
-/** A link that an administrator hands over by hand takes longer than one that is sent. */
-const handedLinkLifetimeMs = 24 * hourMs;
+const invitationLifetimeMs = 7 * dayMs;
+/** This is longer than for a reset link that is sent by e-mail, because an administrator has to pass it on. */
+const handedLinkLifetimeMs = dayMs;
 
 /** Handles `CreateUser`. */
 export async function createUser(request: CreateUserRequest, { gateway, caller, execute }: Call) {
@@ -23,7 +20,7 @@ export async function createUser(request: CreateUserRequest, { gateway, caller, 
   if (!channels.every(isContactChannel))
     throw new HoldfastError("invalidArgument", "A channel is 'email' or 'sms'. Nothing was changed.");
   const email = normalisedEmail(request.email);
-  // So that nobody loses the role by resetting the own password.
+  // An administrator must not lose the role by resetting their own password.
   if (isForced && !isAdmin && email === caller.email) {
     throw new HoldfastError(
       "precondition",
@@ -35,7 +32,9 @@ export async function createUser(request: CreateUserRequest, { gateway, caller, 
   return { userId: must(done.outcome, "a created account has an outcome").userId };
 }
 
-/** Handles `InviteUser`. The link is also sent by e-mail; `isSent` is false if that waits in the outbox. */
+/**
+ * Handles `InviteUser`. The link is also sent by e-mail. `isSent` is false if the e-mail goes to the outbox instead.
+ */
 export async function inviteUser(request: InviteUserRequest, { gateway, caller, execute }: Call) {
   const { name, isAdmin, quotaBytes } = request;
   requireEmail(request.email);
@@ -52,7 +51,7 @@ export async function inviteUser(request: InviteUserRequest, { gateway, caller, 
   return { userId, link, expiresAtMs: BigInt(expiresAtMs), isSent: gateway.messages.isSet("email") };
 }
 
-/** Handles `CreatePasswordLink`. */
+/** Handles `CreatePasswordLink`. The link can be shown only once, because only its hash is stored. */
 export async function createPasswordLink({ userId, pageUrl }: CreatePasswordLinkRequest, { gateway, execute }: Call) {
   const page = requirePageUrl(pageUrl);
   const token = newToken(gateway.random);
@@ -62,9 +61,9 @@ export async function createPasswordLink({ userId, pageUrl }: CreatePasswordLink
   return { link: `${page}/reset#${token}`, expiresAtMs };
 }
 
-/** Without a slash at the end. */
+/** Validates the URL of the web app, and returns it without a trailing slash. Errors: invalidArgument. */
 function requirePageUrl(text: string): string {
-  const url = URL.canParse(text) ? new URL(text) : undefined;
-  if (url !== undefined && /^https?:$/.test(url.protocol)) return `${url.origin}${url.pathname.replace(/\/+$/, "")}`;
+  const url = URL.parse(text);
+  if (url !== null && /^https?:$/.test(url.protocol)) return `${url.origin}${url.pathname.replace(/\/+$/, "")}`;
   throw new HoldfastError("invalidArgument", "The address of the page is missing. Nothing was changed.");
 }

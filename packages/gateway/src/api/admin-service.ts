@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { HoldfastError, safeInteger } from "@holdfast/base";
+import { HoldfastError, minuteMs, safeInteger } from "@holdfast/base";
 import type { AdminService, SendTestMessageRequest } from "@holdfast/proto/drive/v1/drive";
 import { FleetCommandSchema, type FleetCommand } from "@holdfast/proto/fleet/v1/fleet";
 import { GetClusterStatusRequestSchema, ListEventsRequestSchema } from "@holdfast/proto/master/v1/status";
@@ -10,9 +10,9 @@ import { createPasswordLink, createUser, inviteUser } from "./admin-accounts.ts"
 import { executeInBatches } from "./batches.ts";
 import type { Call, Handlers } from "./call.ts";
 
-const testMessageLifetimeMs = 10 * 60 * 1000;
+const testMessageLifetimeMs = 10 * minuteMs;
 
-/** What administrators do to accounts and nodes. */
+/** Handles the administration of accounts and nodes. */
 export const adminHandlers: Handlers<typeof AdminService> = {
   getStatus: {
     requires: "administrator",
@@ -37,7 +37,7 @@ export const adminHandlers: Handlers<typeof AdminService> = {
     handle: (_request, { gateway, scope }) =>
       gateway.masters.queries.listUsers(create(ListUsersRequestSchema, { withActivity: true }), scope),
   },
-  // A thief would make an administrator, or take over somebody else's account.
+  // With a stolen session, an attacker would first create an administrator or take over another account.
   createUser: { requires: ({ isAdmin, isForced }) => confirmedIf(isAdmin || isForced), handle: createUser },
   inviteUser: { requires: ({ isAdmin }) => confirmedIf(isAdmin), handle: inviteUser },
   changeUser: {
@@ -62,7 +62,7 @@ export const adminHandlers: Handlers<typeof AdminService> = {
 
   sendTestMessage: { requires: "administrator", handle: sendTestMessage },
   listOutbox: {
-    // With a link from there anybody's password can be changed.
+    // The texts contain reset links, with which anybody's password can be changed.
     requires: ({ withTexts }) => confirmedIf(withTexts),
     async handle({ withTexts }, { gateway, scope }) {
       const messages = await gateway.outbox.list(scope.signal);
@@ -106,6 +106,7 @@ export const adminHandlers: Handlers<typeof AdminService> = {
   },
 };
 
+/** Dangerous requests require that the administrator has entered their password recently. */
 function confirmedIf(isDangerous: boolean): Permission {
   return isDangerous ? "confirmedAdministrator" : "administrator";
 }
@@ -123,7 +124,7 @@ function givesKeys(fleet: FleetCommand | undefined): boolean {
   return command?.case === "issueJoinToken" && command.value.givesKeys;
 }
 
-/** Waits until the message was taken. `isKept`: no transport is set for it, so it is in the outbox. */
+/** Sends a message and waits for the result. `isKept` means that it went to the outbox for lack of a transport. */
 async function sendTestMessage({ address }: SendTestMessageRequest, { gateway, caller }: Call) {
   const to = address.trim();
   const channel = channelOf(to);

@@ -13,7 +13,7 @@ import type { RequestInfo } from "../http/request-info.ts";
 export type Handlers<S extends DescService> = { readonly [Name in keyof S["method"]]: Handler<S["method"][Name]> };
 
 interface Handler<M extends DescMethod> {
-  /** Checked before `handle` is called. For a stream it can't depend on the request. */
+  /** The permission that is checked before `handle` is called. For a stream, it cannot depend on the request. */
   readonly requires: Permission | ((request: MessageShape<M["input"]>) => Permission);
   readonly handle: (
     request: MessageShape<M["input"]>,
@@ -21,14 +21,14 @@ interface Handler<M extends DescMethod> {
   ) => M extends { methodKind: "server_streaming" } ? AsyncIterable<Answer<M>> : Answer<M> | Promise<Answer<M>>;
 }
 
-/** Only the response's own fields are sent, so an answer of the masters with the same names will do. */
+/** A handler's result. Unknown fields are dropped, so a masters' response with the same field names can be returned. */
 type Answer<M extends DescMethod> = keyof ResponseFields<M> extends never ? object | void : ResponseFields<M>;
 type ResponseFields<M extends DescMethod> = Omit<MessageInitShape<M["output"]>, "$typeName" | "$unknown">;
 
-/** What a handler works with. Each part is made when the handler takes it. */
+/** The context of one call. Its parts are created lazily, when a handler reads them. */
 export class Call {
   readonly gateway: Gateway;
-  /** Its id is the request's `request_id` if the client has sent one. */
+  /** The scope's request id is the message's `request_id`, if the client has sent one. */
   readonly scope: RequestScope;
   readonly #caller: Caller | undefined;
   readonly #exchange: Exchange | undefined;
@@ -41,7 +41,7 @@ export class Call {
     this.#exchange = exchange;
   }
 
-  /** Not for methods that require nobody. */
+  /** The authenticated caller. A method with the permission "nobody" has none, and must not read this. */
   get caller(): Caller {
     return must(this.#caller, "a method with a caller requires somebody");
   }
@@ -66,7 +66,7 @@ export class Call {
     return this.#http.info;
   }
 
-  /** Replaces the cookies of the response; the check of the caller may have renewed one. */
+  /** Replaces the cookies of the response, including a session cookie that authentication has just renewed. */
   setCookies(cookies: readonly string[]): void {
     this.#http.response.setHeader("Set-Cookie", [...cookies]);
   }

@@ -5,7 +5,7 @@ import type { Masters, RequestScope } from "../fs/ports.ts";
 import { actorOf } from "../fs/requester.ts";
 import type { Call, Handlers } from "./call.ts";
 
-/** A handler that passes an administrator's request on to the leader, whose own these services are. */
+/** Returns a handler that forwards an administrator's request to the leader, which implements these services. */
 function forAdministrators<Request, Response>(
   methodOf: (masters: Masters) => (request: Request, scope: RequestScope) => Promise<Response>,
 ) {
@@ -13,7 +13,7 @@ function forAdministrators<Request, Response>(
   return { requires: "administrator", handle } as const;
 }
 
-/** Questions about nodes. */
+/** Handles queries about nodes. */
 export const fleetQueryHandlers: Handlers<typeof FleetQueryService> = {
   getFleet: forAdministrators(({ fleet }) => fleet.getFleet),
   predict: forAdministrators(({ fleet }) => fleet.predict),
@@ -23,13 +23,13 @@ export const fleetQueryHandlers: Handlers<typeof FleetQueryService> = {
   listFilesAtRisk: forAdministrators(({ fleet }) => fleet.listFilesAtRisk),
 };
 
-/** Who leads, and scrubs on request. */
+/** Handles leadership transfers and manual scrubs. */
 export const fleetControlHandlers: Handlers<typeof FleetControlService> = {
   transferLeadership: forAdministrators(({ control }) => control.transferLeadership),
   startScrub: forAdministrators(({ control }) => control.startScrub),
 };
 
-/** Files that can't be read, and chunks that belong to none. */
+/** Handles unreadable files, and chunks that belong to no file. */
 export const fsckHandlers: Handlers<typeof FsckService> = {
   getFsckStatus: forAdministrators(({ fsck }) => fsck.getFsckStatus),
   listUnreadable: forAdministrators(({ fsck }) => fsck.listUnreadable),
@@ -46,7 +46,7 @@ export const fsckHandlers: Handlers<typeof FsckService> = {
   },
 };
 
-/** Machines and their problems. */
+/** Handles the overview of machines and their problems. */
 export const overviewHandlers: Handlers<typeof OverviewService> = {
   getOverview: forAdministrators(({ overview }) => overview.getOverview),
 };

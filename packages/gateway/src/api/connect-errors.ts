@@ -44,12 +44,6 @@ export function errorDetailOf(
 export function toConnectError(thrown: unknown, requestId: string): ConnectError {
   if (thrown instanceof ConnectError) return thrown;
   const error = outsideError(thrown);
-  const value = errorDetailOf(error, requestId);
-  return new ConnectError(
-    error.message,
-    connectCodeByKind[error.kind],
-    undefined,
-    [{ desc: ErrorDetailSchema, value }],
-    thrown,
-  );
+  const details = [{ desc: ErrorDetailSchema, value: errorDetailOf(error, requestId) }];
+  return new ConnectError(error.message, connectCodeByKind[error.kind], undefined, details, thrown);
 }

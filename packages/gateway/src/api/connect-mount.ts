@@ -7,7 +7,7 @@ import {
   type ServiceImpl,
 } from "@connectrpc/connect";
 import { connectNodeAdapter } from "@connectrpc/connect-node";
-import { HoldfastError, isHoldfastError, must } from "@holdfast/base";
+import { HoldfastError, ignoreHoldfastError, must } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import type { Gateway } from "../gateway.ts";
 import { clientOf, type Caller } from "../fs/caller.ts";
@@ -29,13 +29,15 @@ interface IncomingCall {
   readonly signal: AbortSignal;
 }
 
-/** Returns who makes a call, or undefined if it is open to everybody. Throws if they may not. */
+/** Returns the caller, or undefined if the method needs no sign-in. Throws if the call is not allowed. */
 export type Admit = (call: IncomingCall) => Promise<Caller | undefined>;
 
 interface ConnectDeps {
   readonly gateway: Gateway;
   readonly logger: Logger;
-  /** Charges a request to its caller while its message is still arriving. `admit` reports its refusals later. */
+  /**
+   * Charges a request to its caller while its message is still arriving. A refusal is ignored, as `admit` repeats it.
+   */
   readonly identify: (exchange: Exchange) => Promise<unknown>;
   readonly admit: Admit;
 }
@@ -57,7 +59,7 @@ export function createConnectMount(gateway: Gateway, config: HttpConfig, logger:
   };
 }
 
-/** Lets only those calls through whose caller has the method's permission. */
+/** Authenticates the caller and checks the method's permission. */
 async function admitAccount(gateway: Gateway, call: IncomingCall): Promise<Caller | undefined> {
   const { exchange, served, request, signal } = call;
   const permission = permissionOfMethod(served.path, served.method.methodKind === "unary" ? request : undefined);
@@ -70,7 +72,7 @@ async function admitAccount(gateway: Gateway, call: IncomingCall): Promise<Calle
   exchange.usage.chargeTo(clientOf(caller));
   info.onSignedIn(caller);
   const { gateways } = gateway.addresses();
-  // Clients move on to one of these when this gateway is away.
+  // Clients fail over to one of these gateways when this one is offline.
   if (gateways.length > 0 && !response.headersSent) response.setHeader("Holdfast-Gateways", gateways.join(" "));
   return caller;
 }
@@ -105,9 +107,7 @@ export function connectServer(config: HttpConfig, deps: ConnectDeps): Mount["ser
     });
   };
   const identifyAndServe: Mount["serve"] = async (exchange) => {
-    await deps.identify(exchange).catch((thrown: unknown) => {
-      if (!isHoldfastError(thrown)) throw thrown;
-    });
+    await deps.identify(exchange).catch(ignoreHoldfastError);
     // The library would wait forever for a connection that was closed meanwhile.
     if (!exchange.response.destroyed) await serve(exchange);
   };
@@ -132,13 +132,13 @@ async function answer(deps: ConnectDeps, call: IncomingCall): Promise<Message> {
     const fields = await handle(deps, call, await deps.admit(call));
     return create(call.served.method.output, fields as Record<string, unknown> | undefined);
   } catch (thrown) {
-    throw failure(deps, call, thrown);
+    throw reportFailure(deps, call, thrown);
   }
 }
 
 /**
- * A stream ends when its caller may no longer have it. That is checked again before every message, mostly in the cache, and
- * heartbeats guarantee a regular check.
+ * Yields the messages of a streaming call. The caller's permission is checked again before every message, usually in
+ * the cache. Heartbeat messages ensure that a revoked session also ends an idle stream.
  */
 async function* answerAsStream(deps: ConnectDeps, call: IncomingCall): AsyncGenerator<unknown> {
   try {
@@ -147,7 +147,7 @@ async function* answerAsStream(deps: ConnectDeps, call: IncomingCall): AsyncGene
       yield message;
     }
   } catch (thrown) {
-    throw failure(deps, call, thrown);
+    throw reportFailure(deps, call, thrown);
   }
 }
 
@@ -158,7 +158,7 @@ function handle({ gateway }: ConnectDeps, call: IncomingCall, caller: Caller | u
   return served.handle(request, new Call(gateway, caller, scope, exchange));
 }
 
-function failure({ logger }: ConnectDeps, { exchange }: IncomingCall, thrown: unknown): Error {
+function reportFailure({ logger }: ConnectDeps, { exchange }: IncomingCall, thrown: unknown): Error {
   logUnexpected(logger, thrown, exchange.info.requestId);
   return toConnectError(thrown, exchange.info.requestId);
 }

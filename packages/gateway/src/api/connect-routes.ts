@@ -66,13 +66,13 @@ export const servedMethods: readonly ServedMethod[] = [
   ...methodsOf(OverviewService, overviewHandlers),
 ];
 
-/** The same by their paths. */
+/** The served methods by their URL paths. */
 export const methodByPath: ReadonlyMap<string, ServedMethod> = new Map(servedMethods.map((one) => [one.path, one]));
 
-/** How the paths begin, such as "/holdfast.drive.v1.". */
+/** The prefixes of those paths, such as "/holdfast.drive.v1.". */
 export const connectPrefixes = [...new Set(servedMethods.map(({ path }) => path.slice(0, path.lastIndexOf(".") + 1)))];
 
-/** What a Connect method requires; undefined = nobody may call it. `request`: undefined for a stream. */
+/** Returns the permission that a method requires, or undefined if nobody may call it. Streams pass no `request`. */
 export function permissionOfMethod(path: string, request: Message | undefined): Permission | undefined {
   const requires = methodByPath.get(path)?.requires;
   if (typeof requires !== "function") return requires;

@@ -4,7 +4,7 @@ import { s3EndpointOf } from "../http/s3-endpoint.ts";
 import { appUserIdOf } from "../sync/user-id.ts";
 import type { Handlers } from "./call.ts";
 
-/** "Connect a device", and the approval of an app. Each way to a password needs what `CreateAppPassword` needs. */
+/** Handles "Connect a device" and the approval of apps. Creating any credential requires a confirmed password. */
 export const deviceHandlers: Handlers<typeof DeviceService> = {
   getDeviceSettings: {
     requires: "person",
@@ -53,9 +53,6 @@ export const deviceHandlers: Handlers<typeof DeviceService> = {
   },
   declineDevice: {
     requires: "person",
-    async handle({ request }, { gateway, scope }) {
-      await gateway.loginFlow.decline(request, scope);
-      return {};
-    },
+    handle: ({ request }, { gateway, scope }) => gateway.loginFlow.decline(request, scope),
   },
 };

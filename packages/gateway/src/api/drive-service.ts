@@ -9,7 +9,9 @@ import { putFiles } from "./put-files.ts";
 
 const pageRowsMax = 1000;
 
-/** Files and folders. What other protocols do as well goes through `files`; the rest goes straight to the leader. */
+/**
+ * Handles files and folders. Operations that other protocols share use `files`, and the rest go straight to the leader.
+ */
 export const driveHandlers: Handlers<typeof DriveService> = {
   getEntry: {
     requires: "read",
@@ -98,7 +100,7 @@ export const driveHandlers: Handlers<typeof DriveService> = {
     handle: async ({ entryId, versionId }, { files }) => ({ entry: await files.restoreVersion(entryId, versionId) }),
   },
   keepVersion: {
-    // A version that is not pinned can be pushed out.
+    // Unpinning allows a version to be deleted automatically, so it counts as deleting permanently.
     requires: ({ isKept }) => (isKept ? "write" : "purge"),
     handle: (request, { execute }) => execute("keepVersion", request),
   },
@@ -136,7 +138,7 @@ export const driveHandlers: Handlers<typeof DriveService> = {
   abortUpload: { requires: "write", handle: ({ uploadId }, { files }) => files.uploads.abort(uploadId) },
 };
 
-/** In a request, 0 is the same folder and "" the same name. */
+/** Converts the target of a move or copy. In the request, 0 means the same folder and "" means the same name. */
 function targetOf(request: Pick<CopyEntryRequest, "targetParentId" | "targetName">): Partial<Target> {
   const { targetParentId: id, targetName: name } = request;
   return { ...(id === 0n ? {} : { parent: { id } }), ...(name === "" ? {} : { name }) };

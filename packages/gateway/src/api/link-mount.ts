@@ -1,4 +1,4 @@
-/** Everything below a link's address, `/s/TOKEN`. Sessions and app passwords count for nothing here (ADR 47). */
+/** Serves everything below a link's URL, `/s/TOKEN`. Sessions and app passwords are ignored here (ADR 47). */
 import { HoldfastError, must } from "@holdfast/base";
 import { DriveService } from "@holdfast/proto/drive/v1/drive";
 import type { Visit } from "../auth/link-visits.ts";
@@ -20,11 +20,11 @@ import {
 } from "./routes/link-routes.ts";
 import { apiRoutes } from "./routes/mount.ts";
 
-/** `transfer`: it counts as a download or an upload. */
+/** A "transfer" is recorded as a download or an upload and counts towards the visitor limit. A "look" is not. */
 type Use = "look" | "transfer";
 type Allowed = Readonly<Record<"viewer" | "uploader", Readonly<Record<string, Use | undefined>>>>;
 
-/** The methods of `DriveService` and the routes of the API that visitors have. There are no others. */
+/** The only `DriveService` methods and HTTP routes that visitors may use, by the kind of link. */
 const allowed: Allowed = {
   viewer: {
     GetEntry: "look",
@@ -57,14 +57,14 @@ const reads = ["GET", "HEAD"];
 interface LinkRoute {
   readonly name: string;
   readonly methods: readonly string[];
-  /** Of the path after the token. */
+  /** Matches the part of the path after the token. */
   readonly pattern: RegExp;
   readonly serve: (exchange: Exchange, at: { readonly token: string; readonly rest: string }) => Promise<void>;
 }
 
 /** Serves links to their visitors. */
 export function createLinkMount(gateway: Gateway, config: HttpConfig, deps: HttpDeps): Mount {
-  // A visitor without a cookie must stay the same one during a request. The masters judge each step of it anew.
+  // A visit is resolved once per request, because a visitor without a cookie could otherwise get several ids.
   const visits = new WeakMap<Exchange["request"], Promise<Visit>>();
   const visitOf = (exchange: Exchange): Promise<Visit> => {
     const visit = visits.get(exchange.request) ?? openVisit(gateway, exchange);
@@ -74,9 +74,9 @@ export function createLinkMount(gateway: Gateway, config: HttpConfig, deps: Http
   const routes = [...ownRoutes(gateway, config, deps, visitOf), ...sharedRoutes(gateway, config, deps, visitOf)];
   const routeAt = (path: string) => routes.find(({ pattern }) => pattern.test(splitPath(path).rest));
   return {
-    // Never the token.
+    // The name is logged, so it must not contain the token.
     nameOf: (path) => `Link.${routeAt(path)?.name ?? "unknown"}`,
-    // Each route asks for its visitor, because they refuse in different forms.
+    // Each route authenticates its own visitor, because the routes refuse in different ways.
     authenticate: async () => undefined,
 
     async serve(exchange) {
@@ -94,16 +94,15 @@ export function createLinkMount(gateway: Gateway, config: HttpConfig, deps: Http
 }
 
 async function openVisit({ linkVisits }: Gateway, exchange: Exchange): Promise<Visit> {
-  const visit = await linkVisits.open(
-    visitorRequestOf(exchange, splitPath(exchange.url.pathname).token),
-    exchange.scope,
-  );
+  const { token } = splitPath(exchange.url.pathname);
+  const visit = await linkVisits.open(visitorRequestOf(exchange, token), exchange.scope);
   if (visit.caller !== undefined) exchange.usage.chargeTo(clientOf(visit.caller));
   return visit;
 }
 
 type VisitOf = (exchange: Exchange) => Promise<Visit>;
 
+/** Returns the routes that exist only for links. */
 function ownRoutes(gateway: Gateway, config: HttpConfig, { clock }: HttpDeps, visitOf: VisitOf): LinkRoute[] {
   const page = new StaticRoute(config.webDirectory, clock);
   return [
@@ -134,7 +133,7 @@ function ownRoutes(gateway: Gateway, config: HttpConfig, { clock }: HttpDeps, vi
   ];
 }
 
-/** The handlers of the Drive, with the visitor as their caller. */
+/** Returns the allowed routes of the regular API, with the visitor as their caller. */
 function sharedRoutes(gateway: Gateway, config: HttpConfig, { logger }: HttpDeps, visitOf: VisitOf): LinkRoute[] {
   const admit = async (exchange: Exchange, name: string): Promise<Caller> => {
     const visit = await visitOf(exchange);

@@ -4,7 +4,10 @@ import { Sharing } from "../auth/sharing.ts";
 import { isLinkTokenShaped, tokenSha256 } from "../auth/token.ts";
 import type { Call, Handlers } from "./call.ts";
 
-/** Links, for those who manage their entries. An address outlasts a credential, so one that only reads is not told it. */
+/**
+ * Handles links for the users who manage their entries. Even listing requires write permission, because a link's URL
+ * gives access that outlasts the credential.
+ */
 export const linkHandlers: Handlers<typeof LinkService> = {
   createLink: {
     requires: "writeAll",
@@ -24,7 +27,7 @@ export const linkHandlers: Handlers<typeof LinkService> = {
   listLinkVisits: { requires: "writeAll", handle: (request, { query }) => query("getLink", request) },
 };
 
-/** All links, without their addresses. */
+/** Lets administrators manage all links, without revealing their URLs. */
 export const linkAdminHandlers: Handlers<typeof LinkAdminService> = {
   listAllLinks: {
     requires: "administrator",

@@ -1,7 +1,7 @@
 import type { LockService } from "@holdfast/proto/sharing/v1/locks";
 import type { Handlers } from "./call.ts";
 
-/** Seeing and breaking locks. They are taken through WebDAV. */
+/** Handles listing and breaking locks. Locks are acquired only through WebDAV. */
 export const lockHandlers: Handlers<typeof LockService> = {
   listLocks: {
     requires: "read",

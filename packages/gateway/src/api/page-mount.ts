@@ -10,7 +10,9 @@ import { serveHealth } from "./routes/health-routes.ts";
 
 const healthPaths: readonly string[] = ["/healthz", "/readyz", "/metrics"];
 
-/** Serves what everybody may read: the page's own files, health, and documents that follow from the settings. */
+/**
+ * Serves everything that needs no sign-in: the web app's files, health checks, and documents derived from the settings.
+ */
 export function createPageMount(gateway: Gateway, config: HttpConfig, { clock, metrics }: HttpDeps): Mount {
   const { publicAddress, tls } = config;
   const page = new StaticRoute(config.webDirectory, clock);

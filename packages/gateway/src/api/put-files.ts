@@ -1,4 +1,4 @@
-import { HoldfastError, isHoldfastError } from "@holdfast/base";
+import { HoldfastError, isHoldfastError, must } from "@holdfast/base";
 import type { PutFilesRequest, SmallFile } from "@holdfast/proto/drive/v1/drive";
 import { once } from "../fs/incoming-bytes.ts";
 import { parseRequestId } from "../fs/request-id.ts";
@@ -10,15 +10,17 @@ const itemsMax = 256;
 
 /** Handles `PutFiles`. Files and folders are written at the same time, so that they share chunks and log entries. */
 export async function putFiles({ files, folders }: PutFilesRequest, { gateway, caller, scope }: Call) {
-  const ids = [...files, ...folders].map(
+  const requestIds = [...files, ...folders].map(
     ({ requestId }, position) => parseRequestId(requestId) ?? `${scope.requestId}-${position}`,
   );
-  if (ids.length > itemsMax || new Set(ids).size < ids.length)
+  if (requestIds.length > itemsMax || new Set(requestIds).size < requestIds.length)
     throw new HoldfastError(
       "invalidArgument",
       `A request has at most ${itemsMax} files and folders, each with its own request id. Nothing was stored.`,
     );
-  const filesAt = (position: number) => gateway.files(caller, { ...scope, requestId: ids[position] ?? "" });
+  const filesAt = (position: number) =>
+    gateway.files(caller, { ...scope, requestId: must(requestIds[position], "each item has a request id") });
+  // One refused item does not fail the others: its error becomes its result.
   const refusalOf = (error: unknown) => {
     if (!isHoldfastError(error)) throw error;
     return { error: errorDetailOf(error, scope.requestId) };

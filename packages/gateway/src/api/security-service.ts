@@ -3,10 +3,10 @@ import type { SecurityService } from "@holdfast/proto/drive/v1/drive";
 import type { Handlers } from "./call.ts";
 import { callbackAddress, singleSignOnOf } from "./sign-in-provider.ts";
 
-/** See `holdfast.master.v1.ConfirmSuspended`. */
+/** The most credentials that one `holdfast.master.v1.ConfirmSuspended` command takes. */
 const confirmedAtOnceMax = 200;
 
-/** How people protect their own account. */
+/** Handles the security settings of the caller's own account. */
 export const securityHandlers: Handlers<typeof SecurityService> = {
   confirmPassword: {
     requires: "person",
@@ -95,14 +95,10 @@ export const securityHandlers: Handlers<typeof SecurityService> = {
     requires: "person",
     async handle(_request, { gateway, caller, scope }) {
       const own = await gateway.passkeys.list(caller, scope);
-      return {
-        passkeys: own.map(({ credentialId, name, createdAtMs, lastUsedAtMs }) => ({
-          credentialId,
-          name,
-          createdAtMs,
-          lastUsedAtMs,
-        })),
-      };
+      const passkeys = own.map(({ credentialId, name, createdAtMs, lastUsedAtMs }) => {
+        return { credentialId, name, createdAtMs, lastUsedAtMs };
+      });
+      return { passkeys };
     },
   },
   preparePasskey: {

@@ -1,11 +1,12 @@
 import { ignoreHoldfastError } from "@holdfast/base";
 import type { SessionService } from "@holdfast/proto/drive/v1/drive";
+import { sessionChannelOf } from "../auth/policy.ts";
 import type { StartedSession } from "../auth/session-deps.ts";
 import type { OwnSession } from "../auth/sessions.ts";
 import type { Caller } from "../fs/caller.ts";
 import type { Call, Handlers } from "./call.ts";
 
-/** Signing in and out. */
+/** Handles signing in and out, and the caller's sessions. */
 export const sessionHandlers: Handlers<typeof SessionService> = {
   getSignInOptions: {
     requires: "nobody",
@@ -19,7 +20,7 @@ export const sessionHandlers: Handlers<typeof SessionService> = {
     requires: "nobody",
     async handle({ email, password, keepSignedIn, ...request }, call) {
       const { ip, client, deviceToken } = call.info;
-      const channel = request.channel === "cli" ? "cli" : "browser";
+      const channel = sessionChannelOf(request.channel);
       const attempt = { email, password, keepSignedIn, channel, ip, client, deviceToken } as const;
       const answer = await call.gateway.sessions.signIn(attempt, call.scope);
       if (!("ticket" in answer)) return signedIn(call, answer);
@@ -114,7 +115,7 @@ export const sessionHandlers: Handlers<typeof SessionService> = {
   },
 };
 
-/** A command line gets the token, a browser a cookie. */
+/** Returns the response to a successful sign-in. The command line gets the token in it, and a browser gets a cookie. */
 function signedIn(call: Call, started: StartedSession) {
   const account = accountOf(started.caller);
   if (started.channel === "cli") return { account, token: started.token };

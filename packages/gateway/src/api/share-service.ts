@@ -1,7 +1,7 @@
 import type { ShareService } from "@holdfast/proto/sharing/v1/sharing";
 import type { Handlers } from "./call.ts";
 
-/** Sharing with people and groups. The masters judge roles; app passwords for one folder have no part in it. */
+/** Handles shares with people and groups. The masters check roles. App passwords for one folder may not use it. */
 export const shareHandlers: Handlers<typeof ShareService> = {
   setShares: { requires: "writeAll", handle: (request, { execute }) => execute("setShares", request) },
   removeShare: { requires: "writeAll", handle: (request, { execute }) => execute("removeShare", request) },

@@ -2,12 +2,12 @@ import { HoldfastError } from "@holdfast/base";
 import type { SingleSignOn } from "../auth/single-sign-on/single-sign-on.ts";
 import type { Gateway } from "../gateway.ts";
 
-/** The address to which the provider sends browsers back. `address`: the Drive's own, with a slash at the end. */
+/** Returns the redirect URI for the provider. `address` is the URL of the web app, with a trailing slash. */
 export function callbackAddress(address: string): string {
   return `${address}api/v1/sign-in/callback`;
 }
 
-/** Errors: precondition if people only sign in here. */
+/** Returns the gateway's single sign-on. Errors: precondition, if no provider is configured. */
 export function singleSignOnOf({ singleSignOn }: Pick<Gateway, "singleSignOn">): SingleSignOn {
   if (singleSignOn !== undefined) return singleSignOn;
   throw new HoldfastError("precondition", "No sign-in provider is set up here. Sign in with your password.");

@@ -2,7 +2,7 @@ import type { TeamAdminService, TeamService } from "@holdfast/proto/sharing/v1/t
 import { executeInBatches } from "./batches.ts";
 import type { Handlers } from "./call.ts";
 
-/** Team folders as their members see them, and transfers of ownership. */
+/** Handles team folders for their members, and transfers of ownership. */
 export const teamHandlers: Handlers<typeof TeamService> = {
   listTeamFolders: { requires: "readAll", handle: (_request, { query }) => query("listTeamFolders", {}) },
   offerTransfer: {
@@ -17,7 +17,10 @@ export const teamHandlers: Handlers<typeof TeamService> = {
   listTransferOffers: { requires: "person", handle: (_request, { query }) => query("listTransferOffers", {}) },
 };
 
-/** What gives access to files, or takes it away for good, needs the password again. */
+/**
+ * Handles the administration of groups and team folders. Granting access, or removing it permanently, requires a
+ * confirmed password.
+ */
 export const teamAdminHandlers: Handlers<typeof TeamAdminService> = {
   listGroups: {
     requires: "administrator",

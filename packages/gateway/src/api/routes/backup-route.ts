@@ -1,13 +1,13 @@
 import { once } from "node:events";
-import type { Gateway } from "../../gateway.ts";
-import type { Exchange } from "../../http/exchange.ts";
 import { create } from "@bufbuild/protobuf";
 import { GetClusterStatusRequestSchema } from "@holdfast/proto/master/v1/status";
+import type { Gateway } from "../../gateway.ts";
+import type { Exchange } from "../../http/exchange.ts";
 
 /** Serves `POST /api/v1/backups?recipient=age1...`. An error after the first bytes breaks the connection. */
 export async function postBackup({ masters }: Gateway, exchange: Exchange): Promise<void> {
   const { response, url, scope } = exchange;
-  // A stream is not redirected to the leader, so an ordinary question finds it first.
+  // A streaming call is not redirected to the leader, so a unary query finds the leader first.
   await masters.queries.getClusterStatus(create(GetClusterStatusRequestSchema), scope);
   for await (const data of masters.backup(url.searchParams.get("recipient") ?? "", scope.signal)) {
     if (!response.headersSent)

@@ -18,7 +18,7 @@ export async function getContent(
   return download(gateway, exchange, { id: idOf(entryId) });
 }
 
-/** `GET|HEAD /api/v1/content?path=<path>`: the same for a path. */
+/** `GET|HEAD /api/v1/content?path=<path>`: downloads the file at a path, like `getContent`. */
 export async function getContentByPath(gateway: Gateway, exchange: Exchange): Promise<void> {
   const path = queryText(exchange.url, "path");
   if (path === undefined) throw new HoldfastError("invalidArgument", "The query must name the file (path=/...).");

@@ -1,6 +1,6 @@
 /** The routes that only links have. docs/reference/http-api.md describes them. */
 import { create, fromJsonString, toJson } from "@bufbuild/protobuf";
-import { formatBytes, HoldfastError, ignoringKinds, isHoldfastError, must } from "@holdfast/base";
+import { formatBytes, HoldfastError, isHoldfastError, must } from "@holdfast/base";
 import type { ResolveLinkResponse } from "@holdfast/proto/master/v1/links";
 import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
 import { VisitRequestSchema, VisitResponseSchema, type VisitRequest } from "@holdfast/proto/sharing/v1/links";
@@ -19,16 +19,16 @@ import { getThumbnail } from "./thumbnail-route.ts";
 const visitBytesMax = 8192;
 const senderNameLengthMax = 100;
 
-/** What the headers of a visitor's request say. */
+/** Reads the visitor's cookie, password and origin from the headers of a request. */
 export function visitorRequestOf({ request, info }: Exchange, token: string): VisitorRequest {
   const authorization = header(request, "authorization") ?? "";
   const password = /^basic /i.test(authorization) ? (credentialOf(authorization) ?? "") : "";
-  // Also from 0: players ask for the first bytes and then for all, and download managers keep no order.
+  // Even a range from 0 may resume: players request the start and then everything, and download managers keep no order.
   const intent = header(request, "range") === undefined ? undefined : "resume";
   return { token, cookie: info.visit, password, ip: info.ip, client: info.client, intent };
 }
 
-/** Errors: unauthenticated. */
+/** Returns the visitor as a caller. Errors: unauthenticated, if the link's password has not been entered. */
 export function requireCaller({ caller }: Visit): Caller {
   if (caller === undefined) throw new HoldfastError("unauthenticated", "This link needs its password.");
   return caller;
@@ -38,9 +38,9 @@ export function requireCaller({ caller }: Visit): Caller {
 export async function postVisit(gateway: Gateway, exchange: Exchange, token: string): Promise<void> {
   const { response, info, scope } = exchange;
   const body = await readVisitRequest(exchange);
-  const usual = visitorRequestOf(exchange, token);
-  const given = { password: body.password || usual.password, senderName: validSenderName(body.senderName) };
-  const visit = await gateway.linkVisits.open({ ...usual, ...given, intent: "begin" }, scope);
+  const fromHeaders = visitorRequestOf(exchange, token);
+  const given = { password: body.password || fromHeaders.password, senderName: validSenderName(body.senderName) };
+  const visit = await gateway.linkVisits.open({ ...fromHeaders, ...given, intent: "begin" }, scope);
   const { link, caller } = visit;
   if (caller !== undefined) {
     await visit.record({ isTransfer: false });
@@ -63,7 +63,9 @@ async function readVisitRequest(exchange: Exchange): Promise<VisitRequest> {
   }
 }
 
-/** The owner reads it among their own words, so it has no characters that break lines or turn the direction of text. */
+/**
+ * Cleans a visitor's name. The owner sees it inside other text, so control and text direction characters are removed.
+ */
 function validSenderName(typed: string | undefined): string | undefined {
   if (typed === undefined) return undefined;
   const name = typed
@@ -103,33 +105,41 @@ export async function getDownload(gateway: Gateway, exchange: Exchange, opening:
   });
 }
 
-/** `GET|HEAD ADDRESS/preview`: the picture that chat programs show. It is not a visit. */
+/** `GET|HEAD ADDRESS/preview`: the image that chat apps show. It does not count as a visit. */
 export async function getPreview(gateway: Gateway, exchange: Exchange, visit: Visit): Promise<void> {
   const picture = await findPicture(gateway, exchange, visit);
   if (picture === undefined) throw new HoldfastError("notFound", "This link has no picture.");
   await getThumbnail(gateway, exchange, [String(picture.entryId)]);
 }
 
-/** `GET|HEAD ADDRESS`: the public page, which asks for everything else itself. It is not a visit. */
+/** `GET|HEAD ADDRESS`: the public page, which loads its content with further requests. It does not count as a visit. */
 export async function getLinkPage(
   gateway: Gateway,
   exchange: Exchange,
   { page, token }: { readonly page: StaticRoute; readonly token: string },
 ): Promise<void> {
-  const describe = async () => {
-    const visit = await gateway.linkVisits.open({ ...visitorRequestOf(exchange, token), password: "" }, exchange.scope);
-    const hasPicture = (await findPicture(gateway, exchange, visit)) !== undefined;
-    const address = `${exchange.info.address}s/${token}`;
-    return isOpen(visit.link) ? openGraphOf(visit.link, { address, hasPicture }) : "";
-  };
-  // Without masters the page says so itself.
-  const head = await describe()
-    .catch(ignoringKinds("notFound"))
-    .catch((thrown: unknown) => ignoringKinds("unavailable", "deadline", "tooBusy")(thrown) ?? "");
-  await page.serveWithHead(exchange, { path: "/link.html", head: head ?? "", status: head === undefined ? 404 : 200 });
+  const serve = (status: 200 | 404, head = "") => page.serveWithHead(exchange, { path: "/link.html", head, status });
+  let head: string;
+  try {
+    head = await previewTagsOf(gateway, exchange, token);
+  } catch (thrown) {
+    // During an outage the page is served without preview tags, and reports the problem itself.
+    if (!isHoldfastError(thrown, "notFound", "unavailable", "deadline", "tooBusy")) throw thrown;
+    return serve(thrown.kind === "notFound" ? 404 : 200);
+  }
+  return serve(200, head);
 }
 
-function isOpen({ passwordHash, hasVisitorLimit }: ResolveLinkResponse): boolean {
+/** Returns the HTML tags from which chat apps build a preview. A link that is not public has none. */
+async function previewTagsOf(gateway: Gateway, exchange: Exchange, token: string): Promise<string> {
+  const visit = await gateway.linkVisits.open({ ...visitorRequestOf(exchange, token), password: "" }, exchange.scope);
+  if (!isPublic(visit.link)) return "";
+  const hasPicture = (await findPicture(gateway, exchange, visit)) !== undefined;
+  return openGraphOf(visit.link, { address: `${exchange.info.address}s/${token}`, hasPicture });
+}
+
+/** Whether anybody with the URL may see the link's content, so that a preview reveals nothing. */
+function isPublic({ passwordHash, hasVisitorLimit }: ResolveLinkResponse): boolean {
   return passwordHash === "" && !hasVisitorLimit;
 }
 
@@ -137,9 +147,9 @@ function entryOf({ entry }: ResolveLinkResponse): Entry {
   return must(entry, "a link has an entry");
 }
 
-/** The file of an open link, or the first picture on the first page of its folder. */
+/** Finds the preview image of a public link: its file, or the first image on the first page of its folder. */
 async function findPicture(gateway: Gateway, { scope }: Exchange, visit: Visit): Promise<Entry | undefined> {
-  if (!isOpen(visit.link) || visit.link.isUploadOnly) return undefined;
+  if (!isPublic(visit.link) || visit.link.isUploadOnly) return undefined;
   const entry = entryOf(visit.link);
   if (entry.kind === EntryKind.FILE)
     return /^(image\/|video\/|application\/pdf$)/.test(contentTypeOf(entry.name)) ? entry : undefined;
@@ -147,7 +157,7 @@ async function findPicture(gateway: Gateway, { scope }: Exchange, visit: Visit):
   return entries.find(({ kind, name }) => kind === EntryKind.FILE && contentTypeOf(name).startsWith("image/"));
 }
 
-/** Source: https://ogp.me. */
+/** Renders the Open Graph tags of a link. Source: https://ogp.me. */
 function openGraphOf(
   link: ResolveLinkResponse,
   page: { readonly address: string; readonly hasPicture: boolean },

@@ -9,7 +9,7 @@ import { postBackup } from "./backup-route.ts";
 import { getContent, getContentByPath } from "./download-route.ts";
 import { getClusterMetrics, getMetricsToken } from "./health-routes.ts";
 import { beginSingleSignOn, endProviderSessions, finishSingleSignOn } from "./single-sign-on-routes.ts";
-import { documentRoute, getCapabilities, getTags, getThumbnail } from "./thumbnail-route.ts";
+import { documentRoute, getCapabilities, getThumbnail } from "./thumbnail-route.ts";
 import { putFile, putPart } from "./upload-routes.ts";
 
 interface Route {
@@ -17,8 +17,14 @@ interface Route {
   readonly requires: Permission;
   readonly methods: readonly string[];
   readonly pattern: RegExp;
-  /** `groups`: those of the pattern. */
+  /** `groups` are the capture groups of the pattern. */
   readonly serve: (gateway: Gateway, exchange: Exchange, groups: readonly string[]) => Promise<void>;
+}
+
+/** Returns the route that reads `/api/v1/files/<entryId>/<resource>`. */
+function fileRoute(name: string, resource: string, serve: Route["serve"]): Route {
+  const pattern = new RegExp(`^/api/v1/files/([^/]+)/${resource}$`);
+  return { name, requires: "read", methods: ["GET", "HEAD"], pattern, serve };
 }
 
 /** All plain HTTP routes. */
@@ -39,13 +45,7 @@ export const apiRoutes: readonly Route[] = [
     pattern: /^\/api\/v1\/archives\/([0-9a-f]{32})(?:\/[^/]*)?$/,
     serve: getArchive,
   },
-  {
-    name: "GetContent",
-    requires: "read",
-    methods: ["GET", "HEAD"],
-    pattern: /^\/api\/v1\/files\/([^/]+)\/content$/,
-    serve: getContent,
-  },
+  fileRoute("GetContent", "content", getContent),
   {
     name: "GetContentByPath",
     requires: "read",
@@ -53,13 +53,11 @@ export const apiRoutes: readonly Route[] = [
     pattern: /^\/api\/v1\/content$/,
     serve: getContentByPath,
   },
-  {
-    name: "GetThumbnail",
-    requires: "read",
-    methods: ["GET", "HEAD"],
-    pattern: /^\/api\/v1\/files\/([^/]+)\/thumbnail$/,
-    serve: getThumbnail,
-  },
+  fileRoute("GetThumbnail", "thumbnail", getThumbnail),
+  fileRoute("GetTags", "tags", documentRoute("tags")),
+  fileRoute("GetText", "text", documentRoute("text")),
+  fileRoute("GetPages", "pages", documentRoute("pages")),
+  fileRoute("GetZipContents", "contents", documentRoute("contents")),
   {
     name: "BeginSingleSignOn",
     requires: "nobody",
@@ -82,34 +80,6 @@ export const apiRoutes: readonly Route[] = [
     serve: endProviderSessions,
   },
   {
-    name: "GetTags",
-    requires: "read",
-    methods: ["GET", "HEAD"],
-    pattern: /^\/api\/v1\/files\/([^/]+)\/tags$/,
-    serve: getTags,
-  },
-  {
-    name: "GetText",
-    requires: "read",
-    methods: ["GET", "HEAD"],
-    pattern: /^\/api\/v1\/files\/([^/]+)\/text$/,
-    serve: documentRoute("text"),
-  },
-  {
-    name: "GetPages",
-    requires: "read",
-    methods: ["GET", "HEAD"],
-    pattern: /^\/api\/v1\/files\/([^/]+)\/pages$/,
-    serve: documentRoute("pages"),
-  },
-  {
-    name: "GetZipContents",
-    requires: "read",
-    methods: ["GET", "HEAD"],
-    pattern: /^\/api\/v1\/files\/([^/]+)\/contents$/,
-    serve: documentRoute("contents"),
-  },
-  {
     name: "GetCapabilities",
     requires: "read",
     methods: ["GET"],
@@ -123,7 +93,7 @@ export const apiRoutes: readonly Route[] = [
     pattern: /^\/api\/v1\/backups$/,
     serve: postBackup,
   },
-  // It checks a token of its own.
+  // This route checks the metrics token instead of a session.
   {
     name: "GetClusterMetrics",
     requires: "nobody",
@@ -150,10 +120,8 @@ export function createRoutesMount(gateway: Gateway): Mount {
       const route = routeAt(url.pathname);
       if (route === undefined || route.requires === "nobody" || !route.methods.includes(request.method ?? ""))
         return undefined;
-      const caller = await gateway.sessions.authorise(
-        { token: info.token, ip: info.ip, permission: route.requires },
-        scope,
-      );
+      const { token, ip } = info;
+      const caller = await gateway.sessions.authorise({ token, ip, permission: route.requires }, scope);
       info.onSignedIn(caller);
       return caller;
     },

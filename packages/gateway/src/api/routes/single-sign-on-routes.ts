@@ -18,17 +18,12 @@ export async function beginSingleSignOn(gateway: Gateway, exchange: Exchange): P
 /** `GET /api/v1/sign-in/callback`: the provider sends the browser back with its answer. */
 export async function finishSingleSignOn(gateway: Gateway, exchange: Exchange): Promise<void> {
   const { url, response, info, scope } = exchange;
+  // An empty value deletes the cookie.
   const cookies = [info.journeyCookie("")];
   try {
-    const result = await singleSignOnOf(gateway).finish(
-      {
-        ...info,
-        // The provider compares it with the address that it was given, so a proxy's inner address would not do.
-        callbackUrl: new URL(`${callbackAddress(info.address)}${url.search}`),
-        journey: info.journey ?? "",
-      },
-      scope,
-    );
+    // The provider compares this with the redirect URI, so it must be the public URL and not the one behind a proxy.
+    const callbackUrl = new URL(`${callbackAddress(info.address)}${url.search}`);
+    const result = await singleSignOnOf(gateway).finish({ ...info, callbackUrl, journey: info.journey ?? "" }, scope);
     if (result.kind === "signedIn") cookies.push(...info.cookiesFor(result.started));
     response.setHeader("Set-Cookie", cookies);
     const next = result.kind === "refused" ? `/signin?refused=${result.reason}` : result.next;
@@ -48,14 +43,14 @@ export async function endProviderSessions(gateway: Gateway, exchange: Exchange):
   exchange.response.writeHead(200, { "Cache-Control": "no-store", "Content-Length": 0 }).end();
 }
 
-/** Only pages of the Drive itself, so that a link can't send somebody elsewhere after signing in. */
+/** Accepts only paths within the web app, so that a crafted link cannot redirect a user elsewhere after signing in. */
 function ownPage(next: string | null): string {
   return next !== null && /^\/(?![/\\])[\x21-\x7e]*$/.test(next) ? next : "/";
 }
 
 /**
- * Opens a page by a document of our own. The browser sends no `SameSite=Strict` cookie along with a redirect that began at
- * the provider, so the person would seem not to be signed in.
+ * Redirects with an HTML page instead of a status code. Browsers omit `SameSite=Strict` cookies from a chain of
+ * redirects that began at the provider, so the user would appear to be signed out.
  */
 function openPage({ response, info }: Exchange, page: string): void {
   const target = `${info.address.slice(0, -1)}${page}`.replaceAll("&", "&amp;").replaceAll('"', "&quot;");

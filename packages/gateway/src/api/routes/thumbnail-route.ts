@@ -9,7 +9,7 @@ const hourS = 3600;
 const yearS = 365 * 24 * hourS;
 
 /** Messages for the user who looks at the file. */
-const wordsByReason: Readonly<Record<FailureReason, string>> = {
+const messageByReason: Readonly<Record<FailureReason, string>> = {
   locked: "The file is locked with a password or a key. Download it, and open it in its own program.",
   unknown: "The file is in a format that can’t be read here. Download it, and open it in its own program.",
   damaged: "The file is damaged: it is incomplete, or breaks the rules of its format.",
@@ -30,18 +30,13 @@ export async function getThumbnail(
   await answer(gateway, exchange, { entryId, wanted: size });
 }
 
-/** `GET|HEAD /api/v1/files/<entryId>/tags?version=<id>`: metadata of music, pictures and videos as JSON. */
-export async function getTags(gateway: Gateway, exchange: Exchange, [entryId = ""]: readonly string[]): Promise<void> {
-  await answer(gateway, exchange, { entryId, wanted: "tags" });
-}
-
-/** `GET|HEAD /api/v1/files/<entryId>/text|pages|contents?version=<id>`: docs/reference/http-api.md has the answers. */
-export function documentRoute(wanted: "text" | "pages" | "contents") {
+/** Returns the handler of `GET|HEAD /api/v1/files/<entryId>/<wanted>?version=<id>`; see docs/reference/http-api.md. */
+export function documentRoute(wanted: "tags" | "text" | "pages" | "contents") {
   return (gateway: Gateway, exchange: Exchange, [entryId = ""]: readonly string[]): Promise<void> =>
     answer(gateway, exchange, { entryId, wanted });
 }
 
-/** `GET /api/v1/capabilities`: what this gateway can make of documents. */
+/** `GET /api/v1/capabilities`: which optional document converters this gateway has. */
 export async function getCapabilities(gateway: Gateway, { response }: Exchange): Promise<void> {
   sendJson(response, 200, await gateway.thumbnails.capabilities());
 }
@@ -54,16 +49,16 @@ async function answer(
   const { response, url, scope, info, caller } = exchange;
   const versionId = idOf(queryText(url, "version") ?? "0");
   const file = await gateway.files(await caller(), scope).open({ id: idOf(entryId) }, versionId);
-  // The content of a URL with a version never changes. Without one it is the newest version.
-  const isLasting = versionId !== 0n && file.isOwn;
-  const caching = isLasting ? `private, max-age=${yearS}, immutable` : "private, no-cache";
+  // The content of a URL with a version never changes, but access to another user's file can be revoked.
+  const isImmutable = versionId !== 0n && file.isOwn;
+  const caching = isImmutable ? `private, max-age=${yearS}, immutable` : "private, no-cache";
   const missing = await answerThumbnail(gateway.thumbnails, exchange, { file, wanted, caching });
   if (missing === undefined) return;
   const { requestId } = info;
   const isNone = missing.kind === "none";
   const body = isNone
     ? { kind: "notFound", message: "Files of this kind have none.", requestId }
-    : { kind: "invalidArgument", reason: missing.reason, message: wordsByReason[missing.reason], requestId };
+    : { kind: "invalidArgument", reason: missing.reason, message: messageByReason[missing.reason], requestId };
   // Failures are cached briefly, because a new release may support more files.
   sendJson(response, isNone ? 404 : 422, body, versionId === 0n ? "no-store" : `private, max-age=${hourS}`);
 }

@@ -5,8 +5,15 @@ import { parseRequestId } from "../../fs/request-id.ts";
 import type { FileSystem } from "../../fs/file-system.ts";
 import { clusterPartOf, writeConditionOf } from "../../http/conditional.ts";
 import { sendJson } from "../../http/error-response.ts";
-import { bodyOf, bodyWhileSignedIn, contentLengthOf, header, idOf, type Exchange } from "../../http/exchange.ts";
-import { queryText } from "../../http/exchange.ts";
+import {
+  bodyOf,
+  bodyWhileSignedIn,
+  contentLengthOf,
+  header,
+  idOf,
+  queryText,
+  type Exchange,
+} from "../../http/exchange.ts";
 
 const conflictByWord: Readonly<Record<string, ConflictPolicy>> = {
   fail: ConflictPolicy.FAIL,
@@ -37,8 +44,8 @@ export async function putFile(gateway: Gateway, exchange: Exchange): Promise<voi
   const files = gateway.files(caller, { ...scope, requestId });
   await requireOwnEtag(files, header(request, "if-match") ?? "");
   const stored = await files.write(to, body, rules).catch((cause: unknown) => {
-    const isUnmet = condition !== undefined && isHoldfastError(cause, "nameTaken", "versionConflict");
-    throw isUnmet ? new HoldfastError("precondition", cause.message, { cause }) : cause;
+    const hasConditionFailed = condition !== undefined && isHoldfastError(cause, "nameTaken", "versionConflict");
+    throw hasConditionFailed ? new HoldfastError("precondition", cause.message, { cause }) : cause;
   });
   response.setHeader("ETag", `"${stored.tag}"`);
   sendJson(response, 201, {
@@ -114,7 +121,9 @@ function announcedModifiedAtMs({ request }: Exchange): bigint | undefined {
   return BigInt(keptModifiedAtMs(atMs));
 }
 
-/** A tag with only a version, such as "v12", is accepted too. Errors: precondition (another cluster issued the tag). */
+/**
+ * Refuses an ETag that another cluster issued, with precondition. A tag without a cluster, such as "v12", is accepted.
+ */
 async function requireOwnEtag(files: FileSystem, tag: string): Promise<void> {
   const stated = clusterPartOf(tag);
   if (stated === "" || stated === clusterPartOf((await files.stat({ path: "/" })).entry.tag)) return;
