@@ -10,12 +10,12 @@ import { header, type BareExchange, type Exchange } from "./exchange.ts";
 import { parseRange } from "./range.ts";
 import { endBody, sendBody } from "./send-body.ts";
 
-/** A file or a zip. */
+/** The content of a download: a file or a zip. */
 export type Content = Pick<OpenFile, "sizeBytes" | "read"> & Partial<Pick<OpenFile, "readAtOnce" | "recycle">>;
 
 /**
- * Answers `GET` and `HEAD` with conditions and ranges. The caller sets the content type before. `tag` is a strong `ETag`.
- * Source: RFC 9110.
+ * Answers `GET` and `HEAD` with conditions and ranges (RFC 9110). `tag` is a strong `ETag`. The caller must have set
+ * the content type.
  */
 export async function answerContent(exchange: Exchange, content: Content, tag: string): Promise<void> {
   const { request, response, info } = exchange;
@@ -34,21 +34,14 @@ export async function answerContent(exchange: Exchange, content: Content, tag: s
       "precondition",
       "The file has another version than the one you asked for. Nothing was read.",
     );
-  if (verdict === "notModified") {
-    response.writeHead(304).end();
-    return;
-  }
+  if (verdict === "notModified") return void response.writeHead(304).end();
   const requested = isRangeWanted(conditions, tag)
     ? parseRange(header(request, "range"), sizeBytes)
     : ({ kind: "whole" } as const);
   if (requested.kind === "unsatisfiable") {
     response.setHeader("Content-Range", `bytes */${sizeBytes}`);
-    sendJson(response, 416, {
-      kind: "invalidArgument",
-      message: "The range lies outside the file.",
-      requestId: info.requestId,
-    });
-    return;
+    const message = "The range lies outside the file.";
+    return sendJson(response, 416, { kind: "invalidArgument", message, requestId: info.requestId });
   }
   const range = requested.kind === "part" ? requested.range : { offsetBytes: 0, lengthBytes: sizeBytes };
   response.setHeader("Content-Length", range.lengthBytes);
@@ -90,10 +83,10 @@ async function* whileSignedIn(
   check: Exchange["checkCallerAgain"],
 ): AsyncGenerator<Uint8Array> {
   let refusal: Refusal | undefined;
-  let isOver = false;
+  let hasEnded = false;
   const ask = async (): Promise<void> => {
     refusal = await refusalBy(check);
-    if (!isOver && refusal === undefined) timer.refresh();
+    if (!hasEnded && refusal === undefined) timer.refresh();
   };
   const timer = setTimeout(() => void ask(), recheckIntervalMs);
   try {
@@ -102,7 +95,7 @@ async function* whileSignedIn(
       yield piece;
     }
   } finally {
-    isOver = true;
+    hasEnded = true;
     clearTimeout(timer);
   }
 }

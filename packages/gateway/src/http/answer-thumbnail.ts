@@ -1,15 +1,15 @@
 import { kindOf } from "@holdfast/base";
 import type { Outcome, Thumbnails, ThumbnailSource, Wanted } from "@holdfast/previews";
 import type { OpenFile } from "../fs/read-file.ts";
-import { clusterPartOf, evaluateConditions } from "./conditional.ts";
+import { clusterPartOf, isNotModified } from "./conditional.ts";
 import { inlinePolicyOf } from "./content-type.ts";
 import { header, type Exchange } from "./exchange.ts";
 
-/** What is wanted of a file that the caller has opened, so that their permission was checked even if it is cached. */
+/** A request for a preview. It takes an opened file, so that permissions are checked even if the preview is cached. */
 interface ThumbnailAnswer {
   readonly file: OpenFile;
   readonly wanted: Wanted;
-  /** `Cache-Control`. */
+  /** The value of the `Cache-Control` header. */
   readonly caching: string;
 }
 
@@ -23,16 +23,17 @@ const contentTypes: Readonly<Record<Wanted, string>> = {
   pages: "application/pdf",
 };
 
-/** Answers with what a worker made of a file, or with 304. If there is none, it sends nothing and returns why. Errors: as `Thumbnails.get`. */
+/**
+ * Sends a file's preview, or 304. If the file has no such preview, it sends nothing and returns the reason. Errors:
+ * those of `Thumbnails.get`.
+ */
 export async function answerThumbnail(
   thumbnails: Thumbnails,
   { request, response, scope }: Exchange,
   { file, wanted, caching }: ThumbnailAnswer,
 ): Promise<Exclude<Outcome, { kind: "made" }> | undefined> {
   const headers = { ETag: `"v${file.versionId}${clusterPartOf(file.entry.tag)}-${wanted}"`, "Cache-Control": caching };
-  const conditions = { ifMatch: undefined, ifNoneMatch: header(request, "if-none-match"), ifRange: undefined };
-  if (evaluateConditions(conditions, headers.ETag) === "notModified")
-    return void response.writeHead(304, headers).end();
+  if (isNotModified(header(request, "if-none-match"), headers.ETag)) return void response.writeHead(304, headers).end();
   const outcome = await thumbnails.get(thumbnailSourceOf(file, scope.requestId), wanted, scope.signal);
   if (outcome.kind !== "made") return outcome;
   const contentType = contentTypes[wanted];
@@ -41,13 +42,13 @@ export async function answerThumbnail(
   return void response.end(request.method === "HEAD" ? undefined : outcome.bytes);
 }
 
-/** A file as `Thumbnails` reads it. */
+/** Adapts an open file to the interface through which `Thumbnails` reads it. */
 export function thumbnailSourceOf(file: OpenFile, requestId: string): ThumbnailSource {
   const { ownerId, entryId, versionId } = file.entry;
   const origin = { ownerId: Number(ownerId), entryId: Number(entryId), versionId: Number(versionId) };
   return {
     contentKey: file.contentKey(),
-    // The change feed does not tell when an older version is deleted.
+    // Older versions get no origin and so are not kept on disk, because the change feed does not report their deletion.
     origin: file.versionId === versionId ? origin : undefined,
     owner: String(file.entry.ownerId),
     client: file.client,
@@ -57,7 +58,7 @@ export function thumbnailSourceOf(file: OpenFile, requestId: string): ThumbnailS
   };
 }
 
-/** Whether a thumbnail is likely, by the name. */
+/** Whether a file with this name is likely to have a thumbnail. */
 export function mayHaveThumbnail(name: string): boolean {
   const kind = kindOf({ kind: "file", name });
   return kind === "picture" || kind === "video" || kind === "pdf" || /\.(docx|xlsx|pptx|od[tsp])$/i.test(name);

@@ -3,13 +3,13 @@
  * there is none.
  */
 export function credentialOf(header: string | undefined): string | undefined {
-  const [, scheme = "", value = ""] = /^(Bearer|Basic) +([^\s]+)$/i.exec(header ?? "") ?? [];
-  if (scheme.toLowerCase() !== "basic") return value === "" ? undefined : value;
+  const [, scheme, value] = /^(Bearer|Basic) +([^\s]+)$/i.exec(header ?? "") ?? [];
+  if (value === undefined || scheme?.toLowerCase() === "bearer") return value;
   const text = Buffer.from(value, "base64").toString("utf8");
   return text.slice(text.indexOf(":") + 1);
 }
 
-/** The name in a `Basic` header; empty if there is none. The password alone says whose it is. */
+/** Returns the user name in a `Basic` header, or "" if there is none. The password alone identifies the account. */
 export function userNameOf(header: string | undefined): string {
   const text = Buffer.from(/^Basic +([^\s]+)$/i.exec(header ?? "")?.[1] ?? "", "base64").toString("utf8");
   return text.slice(0, Math.max(text.indexOf(":"), 0));

@@ -2,6 +2,7 @@ import { HoldfastError } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 
+/** The conditional headers of a read. */
 export interface ReadConditions {
   readonly ifMatch: string | undefined;
   readonly ifNoneMatch: string | undefined;
@@ -22,9 +23,13 @@ export function versionEtag(entry: Entry, versionId: bigint): string {
 
 /** Evaluates the conditions of a read. Source: RFC 9110 section 13.2.2. */
 export function evaluateConditions(conditions: ReadConditions, tag: string): "go" | "notModified" | "failed" {
-  if (conditions.ifMatch !== undefined && !lists(conditions.ifMatch, tag, "strong")) return "failed";
-  if (conditions.ifNoneMatch !== undefined && lists(conditions.ifNoneMatch, tag, "weak")) return "notModified";
-  return "go";
+  if (conditions.ifMatch !== undefined && !listsTag(conditions.ifMatch, tag, "strong")) return "failed";
+  return isNotModified(conditions.ifNoneMatch, tag) ? "notModified" : "go";
+}
+
+/** Whether an `If-None-Match` header says that the client already has the content with this tag. */
+export function isNotModified(ifNoneMatch: string | undefined, tag: string): boolean {
+  return ifNoneMatch !== undefined && listsTag(ifNoneMatch, tag, "weak");
 }
 
 /**
@@ -50,6 +55,7 @@ export function writeConditionOf(
       "invalidArgument",
       "A PUT takes If-Match with one tag or *, or If-None-Match: *. Nothing was stored.",
     );
+  // Version 0 stands for any existing version.
   const digits = ifMatch === "*" ? "0" : /^"v([1-9][0-9]{0,15})(?:-c[0-9a-f]{12})?(?:-t[0-9]+)?"$/.exec(ifMatch)?.[1];
   if (digits !== undefined) return { ifVersionId: BigInt(digits) };
   throw new HoldfastError(
@@ -58,7 +64,7 @@ export function writeConditionOf(
   );
 }
 
-function lists(header: string, tag: string, comparison: "strong" | "weak"): boolean {
+function listsTag(header: string, tag: string, comparison: "strong" | "weak"): boolean {
   if (header.trim() === "*") return true;
   const tags = header.match(/(?:W\/)?"[^"]*"/g) ?? [];
   return tags.some((listed) => (comparison === "weak" ? listed.replace(/^W\//, "") : listed) === tag);

@@ -1,6 +1,6 @@
 /**
- * Unary calls of the Connect protocol in their usual form. The library's general handler costs twice as much as a query of
- * the masters, with its `Headers`, signals and generators. Source: https://connectrpc.com/docs/protocol.
+ * A fast path for ordinary unary calls of the Connect protocol. The library's general handler, with its `Headers`,
+ * signals and generators, costs twice as much as a query of the masters. Source: https://connectrpc.com/docs/protocol.
  */
 import type { ServerResponse } from "node:http";
 import { promisify } from "node:util";
@@ -11,7 +11,7 @@ import { codeToHttpStatus, errorToJsonBytes } from "@connectrpc/connect/protocol
 import { linkAbort } from "@holdfast/runtime";
 import { header, readBody, type Exchange } from "./exchange.ts";
 
-/** A shorter answer takes a few packets either way. */
+/** Shorter responses are not compressed, because they take only a few packets either way. */
 export const compressedBytesMin = 4096;
 
 const compress = promisify(gzip);
@@ -20,7 +20,7 @@ const utf8 = new TextDecoder();
 /** Answers a call. Errors: only `ConnectError`. */
 export type UnaryHandler = (request: Message, signal: AbortSignal) => Promise<Message>;
 
-/** Whether `serveUnary` can answer a request: it is uncompressed, and its headers need no refusal. */
+/** Whether `serveUnary` can answer a request. Compressed requests and invalid headers are left to the library. */
 export function isPlainUnary({ request }: Exchange, method: DescMethod): boolean {
   const contentType = header(request, "content-type");
   return (
@@ -68,11 +68,11 @@ function decode({ input }: DescMethod, body: Uint8Array, isBinary: boolean): Mes
 function handleInTime({ request, scope }: Exchange, message: Message, handle: UnaryHandler): Promise<Message> {
   const timeoutMs = header(request, "connect-timeout-ms");
   if (timeoutMs === undefined) return handle(message, scope.signal);
-  const patience = linkAbort(scope.signal);
-  const limit = setTimeout(() => patience.abort(), Number(timeoutMs));
-  return handle(message, patience.signal).finally(() => {
+  const deadline = linkAbort(scope.signal);
+  const limit = setTimeout(() => deadline.abort(), Number(timeoutMs));
+  return handle(message, deadline.signal).finally(() => {
     clearTimeout(limit);
-    patience.release();
+    deadline.release();
   });
 }
 

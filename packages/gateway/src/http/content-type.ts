@@ -4,7 +4,7 @@ import mime from "mime";
 /** The media type by a file name's extension; unknown ones are `application/octet-stream`. */
 export function contentTypeOf(name: string): string {
   const extension = extensionOf(name);
-  // Registered as a kind of video, but in people's folders it is TypeScript.
+  // ".ts" is registered as MPEG transport stream, but in users' folders it is usually TypeScript.
   const type = extension === "ts" ? "text/plain" : mime.getType(extension);
   if (type === null) return "application/octet-stream";
   return type.startsWith("text/") ? `${type}; charset=utf-8` : type;

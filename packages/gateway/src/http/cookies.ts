@@ -1,41 +1,45 @@
+import { dayMs, minuteMs, secondMs } from "@holdfast/base";
+
+/** The value of a cookie. */
 export interface ReceivedToken {
   readonly token: string;
   /** The browser only sends this cookie over TLS. */
   readonly isSecure: boolean;
 }
 
+/** Reads and formats all cookies of the gateway. `header` is the request's `Cookie` header. */
 export interface SessionCookies {
-  /** Reads the token from a `Cookie` header. */
+  /** Reads the session token. */
   read(header: string | undefined): ReceivedToken | undefined;
   /** Returns a `Set-Cookie` value that stores the token. */
-  give(brought: ReceivedToken, maxAgeMs: number): string;
+  give(session: ReceivedToken, maxAgeMs: number): string;
   /**
    * Returns the `Set-Cookie` values that delete the cookies in a `Cookie` header. There can be two, one set with TLS
    * and one without.
    */
   take(header: string | undefined): readonly string[];
-  /** Reads the token that tells a browser's own attempts to sign in from others; see `issueDeviceToken`. */
+  /** Reads the token that identifies a browser which has signed in before; see `issueDeviceToken`. */
   readDevice(header: string | undefined): string | undefined;
   /** Returns the `Set-Cookie` value that stores that token. It stays when the session ends. */
   giveDevice(device: ReceivedToken): string;
-  /** Reads what a browser brings back from a sign-in provider. */
+  /** Reads the state of a sign-in with a provider; see `SingleSignOn.begin`. */
   readJourney(header: string | undefined): string | undefined;
-  /** Returns the `Set-Cookie` value that stores it; empty = delete it. */
+  /** Returns the `Set-Cookie` value that stores that state. An empty token deletes the cookie. */
   giveJourney(journey: ReceivedToken): string;
-  /** Reads what the visitor of a link brings back. */
+  /** Reads the pass of a link's visitor; see `LinkVisits`. */
   readVisit(header: string | undefined): string | undefined;
-  /** Returns the `Set-Cookie` value that stores it. */
+  /** Returns the `Set-Cookie` value that stores that pass. */
   giveVisit(visit: ReceivedToken): string;
 }
 
-/** As long as an upload can be resumed. */
-const visitCookieS = 7 * 24 * 3600;
+/** A visitor's cookie lasts as long as an upload can be resumed. */
+const visitCookieMs = 7 * dayMs;
 
-/** Somebody may have to find a second factor at the provider. */
-const journeyCookieMs = 10 * 60_000;
+/** The user may need some time to find a second factor at the provider. */
+const journeyCookieMs = 10 * minuteMs;
 
 /** Browsers keep no cookie longer than 400 days. */
-const deviceCookieMs = 400 * 24 * 3_600_000;
+const deviceCookieMs = 400 * dayMs;
 
 /**
  * Creates the session cookies for a Drive under a path. With TLS their name has a prefix, so that only this host can
@@ -51,8 +55,8 @@ export function sessionCookies(site: { readonly basePath: string; readonly isAlw
   const visitName = "holdfast-visit";
   const secureJourneyName = `${prefix}sign-in`;
   const plainJourneyName = "holdfast-sign-in";
-  const attributes = (maxAgeMs: number, isSecure: boolean): string =>
-    `Max-Age=${Math.floor(maxAgeMs / 1000)}; Path=${site.basePath}; HttpOnly; SameSite=Strict${isSecure ? "; Secure" : ""}`;
+  const attributes = (maxAgeMs: number, isSecure: boolean, sameSite: "Strict" | "Lax" = "Strict"): string =>
+    `Max-Age=${Math.floor(maxAgeMs / secondMs)}; Path=${site.basePath}; HttpOnly; SameSite=${sameSite}${isSecure ? "; Secure" : ""}`;
   const format = (value: string, maxAgeMs: number, isSecure: boolean): string =>
     `${isSecure ? secureName : plainName}=${value}; ${attributes(maxAgeMs, isSecure)}`;
   const received = (header: string | undefined, secure: string, plain: string): ReceivedToken | undefined => {
@@ -70,13 +74,13 @@ export function sessionCookies(site: { readonly basePath: string; readonly isAlw
         .map((isSecure) => format("", 0, isSecure)),
     readDevice: (header) => valueOf(header, deviceName),
     readJourney: (header) => received(header, secureJourneyName, plainJourneyName)?.token,
-    // Other sites' pages lead back here, and browsers send no `SameSite=Strict` cookie then.
+    // The provider redirects back from another site, and browsers then omit `SameSite=Strict` cookies.
     giveJourney: ({ token, isSecure }) =>
-      `${isSecure ? secureJourneyName : plainJourneyName}=${token}; ${attributes(token === "" ? 0 : journeyCookieMs, isSecure).replace("Strict", "Lax")}`,
+      `${isSecure ? secureJourneyName : plainJourneyName}=${token}; ${attributes(token === "" ? 0 : journeyCookieMs, isSecure, "Lax")}`,
     readVisit: (header) => valueOf(header, visitName),
-    // Without a path it counts for the folder of the request: the link's address, under whatever path a proxy has put it.
+    // Without `Path`, the cookie applies to the request's folder. That is the link's URL, even behind a proxy.
     giveVisit: ({ token, isSecure }) =>
-      `${visitName}=${token}; Max-Age=${visitCookieS}; HttpOnly; SameSite=Lax${isSecure ? "; Secure" : ""}`,
+      `${visitName}=${token}; Max-Age=${visitCookieMs / secondMs}; HttpOnly; SameSite=Lax${isSecure ? "; Secure" : ""}`,
     giveDevice: ({ token, isSecure }) => `${deviceName}=${token}; ${attributes(deviceCookieMs, isSecure)}`,
   };
 }

@@ -1,4 +1,4 @@
-/** Times as text, in whole seconds. `Date`'s own formats take several times as long, which shows in every listing. */
+/** Formats times in whole seconds. `Date`'s own methods are several times slower, which is noticeable in listings. */
 
 const weekdays = "Sun Mon Tue Wed Thu Fri Sat".split(" ");
 const months = "Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec".split(" ");
@@ -26,12 +26,12 @@ function timeOfDay(date: Date): string {
   return `${twoDigits[date.getUTCHours()]}:${twoDigits[date.getUTCMinutes()]}:${twoDigits[date.getUTCSeconds()]}`;
 }
 
-/** Keeps the last text, because neighbours in a folder were often stored within one second. */
+/** Caches the last result, because adjacent files in a folder were often stored within the same second. */
 function bySecond(format: (date: Date) => string): (atMs: bigint | number) => string {
-  let [lastSecond, text] = [Number.NaN, ""];
+  let last = { second: Number.NaN, text: "" };
   return (atMs) => {
     const second = Math.floor(Number(atMs) / 1000);
-    if (second !== lastSecond) [lastSecond, text] = [second, format(new Date(second * 1000))];
-    return text;
+    if (second !== last.second) last = { second, text: format(new Date(second * 1000)) };
+    return last.text;
   };
 }

@@ -1,16 +1,16 @@
-let coming: Promise<void> | undefined;
+let pending: Promise<void> | undefined;
 
 /**
- * Resolves when the event loop has taken all requests and finished reads that are there now; it waits for no further ones.
- * Whoever has waited then takes each step together with the others, so its code stays in the processor's caches, and
- * answers leave in a row. With 16 clients that saves a quarter of a small request's processor time.
+ * Resolves at the end of the current turn of the event loop, after all I/O that is ready has been handled. Requests
+ * that wait for it then run each step back to back, so the code stays in the processor's caches and responses are sent
+ * in a burst. With 16 clients, that saves a quarter of a small request's processor time.
  */
 export function endOfTurn(): Promise<void> {
-  coming ??= new Promise((resolve) => {
+  pending ??= new Promise((resolve) => {
     setImmediate(() => {
-      coming = undefined;
+      pending = undefined;
       resolve();
     });
   });
-  return coming;
+  return pending;
 }

@@ -32,16 +32,10 @@ export const statusByKind = {
 
 /** Converts any error to one for clients. Unexpected errors become `internal` without details. */
 export function outsideError(thrown: unknown): HoldfastError {
-  return thrown instanceof HoldfastError ? thrown : internalError(thrown);
-}
-
-/** The error that clients get for a bug: a request id to search for in the log. */
-function internalError(cause: unknown): HoldfastError {
-  return new HoldfastError(
-    "internal",
-    "Something went wrong on our side. What was stored is safe. Try again; if it stays, tell the request id to your administrator.",
-    { cause },
-  );
+  if (thrown instanceof HoldfastError) return thrown;
+  const message =
+    "Something went wrong on our side. What was stored is safe. Try again; if it stays, tell the request id to your administrator.";
+  return new HoldfastError("internal", message, { cause: thrown });
 }
 
 /** Logs an error unless it is an expected refusal. */
@@ -68,7 +62,9 @@ const headersOfFiles = [
   "OC-Checksum",
 ];
 
-/** Removes what was set for a file that is not sent after all. A failed condition or range still tells of the file. */
+/**
+ * Removes the headers of a file that is not sent after all. A failed condition or range keeps the file's ETag and size.
+ */
 export function removeContentHeaders(response: ServerResponse, status: number): void {
   for (const name of headersOfFiles) response.removeHeader(name);
   if (status < 400 || status === 412 || status === 416) return;

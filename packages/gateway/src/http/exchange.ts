@@ -5,7 +5,7 @@ import type { RequestScope } from "../fs/ports.ts";
 import type { RequestInfo } from "./request-info.ts";
 import type { RequestUsage } from "./request-usage.ts";
 
-/** For mounts, which reach the network only through this folder. */
+/** These types are re-exported because mounts may not import `node:http` themselves. */
 export type { IncomingMessage, ServerResponse };
 
 /** An HTTP request with its response. */
@@ -13,20 +13,20 @@ export interface Exchange {
   readonly request: IncomingMessage;
   readonly response: ServerResponse;
   readonly url: URL;
-  /** The path below the Drive's own, as the client wrote it: `url` resolves "..", and reads a backslash as a slash. */
+  /** The path below the base path, as the client sent it. In contrast, `url` resolves ".." and turns "\" into "/". */
   readonly sentPath: string;
-  /** The Drive's own path, with slashes at both ends. */
+  /** The path under which Holdfast is served, with slashes at both ends. */
   readonly basePath: string;
   readonly info: RequestInfo;
   readonly scope: RequestScope;
   readonly usage: RequestUsage;
-  /** Returns who makes the request. Not for what is open to everybody. Errors: unauthenticated (a link's password). */
+  /** Returns the caller. Routes that need no sign-in must not call it. Errors: unauthenticated (a link's password). */
   readonly caller: () => Promise<Caller>;
-  /** For a request that takes long. Errors: unauthenticated, denied, unavailable. */
+  /** Authenticates again, so that a long request notices a revocation. Errors: unauthenticated, denied, unavailable. */
   readonly checkCallerAgain: () => Promise<unknown>;
 }
 
-/** What reading a body and sending content need of it. */
+/** The parts of an `Exchange` that are needed to read a body and to send content. */
 export type BareExchange = Pick<Exchange, "request" | "response" | "scope" | "usage">;
 
 /** Returns the first value of a header. */
@@ -51,7 +51,7 @@ export async function* bodyOf(exchange: BareExchange): AsyncGenerator<Uint8Array
   if (!request.complete) throw brokenBody();
 }
 
-/** As `bodyOf`, but it fails at its end if the caller's session or app password has ended while it came. */
+/** Like `bodyOf`, but fails at the end if the caller's session or app password was revoked during the upload. */
 export async function* bodyWhileSignedIn(exchange: Exchange): AsyncGenerator<Uint8Array> {
   yield* bodyOf(exchange);
   await exchange.checkCallerAgain();
@@ -74,18 +74,23 @@ export function readBody(exchange: BareExchange, bytesMax: number): Promise<Uint
       resolve(undefined);
     });
     request.on("end", () => resolve(joinBytes(pieces.splice(0))));
-    request.on("close", () => void (request.readableEnded || reject(brokenBody())));
+    request.on("close", () => {
+      if (!request.readableEnded) reject(brokenBody());
+    });
   });
 }
 
-/** Each piece of a body is an object of about this size, which matters if a client sends one byte at a time. */
+/** The memory overhead of each piece of a body, which matters if a client sends one byte at a time. */
 export const pieceOverheadBytes = 200;
 
 /** Charges the client for a body that is being collected in memory, until it is complete or the response begins. */
 export function chargeForBody({ request, response, usage }: BareExchange): void {
   let heldBytes = 0;
-  const charge = (bytes: number): void => void (response.headersSent || usage.setBuffered(bytes));
-  request.on("data", (piece: Uint8Array) => charge((heldBytes += piece.length + pieceOverheadBytes)));
+  const charge = (bytes: number): void => {
+    heldBytes = bytes;
+    if (!response.headersSent) usage.setBuffered(bytes);
+  };
+  request.on("data", (piece: Uint8Array) => charge(heldBytes + piece.length + pieceOverheadBytes));
   request.on("end", () => charge(0));
 }
 
@@ -105,7 +110,7 @@ export async function readBodyText(exchange: Exchange, bytesMax: number, refusal
   return Buffer.from(body).toString("utf8");
 }
 
-/** Returns `Content-Length`; undefined if missing. Errors: invalidArgument. */
+/** Returns the length of the body, or undefined if it is sent in chunks. Errors: invalidArgument. */
 export function contentLengthOf(request: IncomingMessage): number | undefined {
   const encoding = header(request, "content-encoding");
   if (encoding !== undefined && encoding !== "identity") {
@@ -138,11 +143,8 @@ export function queryText(url: URL, name: string): string | undefined {
     try {
       return decodeURIComponent((equals < 0 ? "" : pair.slice(equals + 1)).replaceAll("+", " "));
     } catch (cause) {
-      throw new HoldfastError(
-        "invalidArgument",
-        `The query's ${name} is not percent-encoded UTF-8. Nothing was stored.`,
-        { cause },
-      );
+      const message = `The query's ${name} is not percent-encoded UTF-8. Nothing was stored.`;
+      throw new HoldfastError("invalidArgument", message, { cause });
     }
   }
   return undefined;
@@ -162,7 +164,7 @@ export function allowSilence({ response }: Exchange): void {
   response.setTimeout(0);
 }
 
-/** Such as "HTTP/1.1 200 OK". */
+/** Returns a status line such as "HTTP/1.1 200 OK". */
 export function statusLineOf(status: number): string {
   return `HTTP/1.1 ${status} ${STATUS_CODES[status]}`;
 }

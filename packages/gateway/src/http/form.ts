@@ -5,11 +5,11 @@ import { bodyOf, header, type BareExchange } from "./exchange.ts";
 
 /** A `multipart/form-data` body up to its field "file". What follows that is ignored. */
 export interface Form {
-  /** In their order, with names as they were sent. */
+  /** The fields before the file, in their order and with their names as they were sent. */
   readonly fields: readonly (readonly [name: string, value: string])[];
-  /** Without folders; can be empty. */
+  /** The file's name without any folders. It can be empty. */
   readonly fileName: string;
-  /** Ends only if the whole form has arrived. Errors: invalidArgument, cancelled. */
+  /** The file's content. It ends normally only if the whole form has arrived. Errors: invalidArgument, cancelled. */
   readonly file: AsyncIterable<Uint8Array>;
   /** Stops reading. Always call it. */
   readonly close: () => void;
@@ -22,10 +22,12 @@ const partsMax = 256;
 export async function openForm(exchange: BareExchange): Promise<Form> {
   const parser = await createParser(header(exchange.request, "content-type") ?? "");
   const opened = Promise.withResolvers<Form>();
+  // This resolves with the error that stopped the parser, or with undefined after a complete form.
   const ended = Promise.withResolvers<HoldfastError | undefined>();
   const fields: [string, string][] = [];
   let file: Readable | undefined;
   let isStopped = false;
+  // This ends a pending write, whose callback the parser never calls after an error.
   let wake = (): void => undefined;
   const stop = (thrown?: unknown): void => {
     const error = isHoldfastError(thrown) ? thrown : malformed();
@@ -56,12 +58,18 @@ export async function openForm(exchange: BareExchange): Promise<Form> {
   parser.on("error", stop).on("partsLimit", () => stop(tooLarge()));
   parser.on("finish", () => (file === undefined ? stop() : ended.resolve(undefined)));
   exchange.scope.signal.addEventListener("abort", () => stop());
+  const write = (piece: Uint8Array) =>
+    new Promise<void>((resolve) => {
+      wake = resolve;
+      parser.write(piece, () => resolve());
+    });
   const feed = async (): Promise<void> => {
     let sizeBytes = 0;
     for await (const piece of bodyOf(exchange)) {
-      if (!isStopped) await new Promise<void>((resolve) => parser.write(piece, (wake = () => resolve())));
+      if (!isStopped) await write(piece);
       if (isStopped) return;
-      if (file === undefined && (sizeBytes += piece.length) > fieldsBytesMax) throw tooLarge();
+      sizeBytes += piece.length;
+      if (file === undefined && sizeBytes > fieldsBytesMax) throw tooLarge();
     }
     parser.end();
   };

@@ -2,9 +2,10 @@ import type { PublicAddress } from "./public-address.ts";
 import type { HttpMemoryLimits } from "./request-usage.ts";
 import type { ServerCertificate } from "./tls/served-certificate.ts";
 
+/** The configuration of the gateway's HTTP servers. */
 export interface HttpConfig {
   readonly host: string;
-  /** 0 = any free one. */
+  /** The port to listen on, or 0 for any free port. */
   readonly port: number;
   /** URL for users, if configured. */
   readonly publicAddress: PublicAddress | undefined;

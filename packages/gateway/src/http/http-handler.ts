@@ -4,7 +4,6 @@ import type { Logger, Metrics } from "@holdfast/observability";
 import type { Clock, Random } from "@holdfast/runtime";
 import { clientOf, type Caller } from "../fs/caller.ts";
 import { withLongRetries } from "../fs/ports.ts";
-import type { Connection } from "./connections.ts";
 import { endOfTurn } from "./end-of-turn.ts";
 import { logUnexpected, outsideError, sendError, statusByKind } from "./error-response.ts";
 import { header, type BareExchange, type Exchange } from "./exchange.ts";
@@ -27,31 +26,33 @@ export interface HttpDeps {
 /** A protocol that is served below a prefix of the path. */
 export interface Mount {
   /**
-   * It never reads a cookie, so the page that a request comes from does not matter: it may be that of an app. Its requests
-   * wait out short trouble in the cluster, because programs take errors badly.
+   * Set for protocols that apps use. They never read cookies, so they need no protection against cross-site requests.
+   * Their requests are retried through short outages of the cluster, because apps handle errors badly.
    */
   readonly isForPrograms?: boolean;
-  /** What logs and metrics call a request. There must be few such names, whatever the path is. */
+  /** Returns the name of a request in logs and metrics. The set of names must be small, whatever paths clients send. */
   nameOf(path: string): string;
   /**
-   * Who makes the request; undefined if it is open to everybody. Called before `serve`, and by `Exchange.checkCallerAgain`.
-   * Errors: unauthenticated, denied, passwordNeeded, unavailable.
+   * Returns the caller, or undefined if the route needs no sign-in. It is called before `serve`, and again by
+   * `Exchange.checkCallerAgain`. Errors: unauthenticated, denied, passwordNeeded, unavailable.
    */
   authenticate(exchange: Exchange): Promise<Caller | undefined>;
   serve(exchange: Exchange): Promise<void>;
-  /** Answers with what one of the two has thrown, in the protocol's own form. No header has been sent yet. */
+  /** Sends an error of `authenticate` or `serve` in the protocol's own format. No header has been sent yet. */
   readonly sendError: (response: ServerResponse, thrown: unknown, requestId: string) => void;
 }
 
-/** The first prefix that a path begins with counts, also without its last slash. One of them is "/". */
+/**
+ * Mounts by path prefix. The first match wins, even if the path lacks the prefix's last slash. One prefix must be "/".
+ */
 export type Mounts = readonly (readonly [prefix: string, mount: Mount])[];
 
-/** A protocol for programs that has a port to itself, and reads the addresses as they were sent. */
+/** A protocol for apps that has its own port, and reads URLs exactly as they were sent. */
 export interface PortMount extends Pick<Mount, "sendError"> {
-  /** Looks at the head of a request; never throws. `name`: see `Mount.nameOf`. */
+  /** Chooses the route from the head of a request, and never throws. For `name`, see `Mount.nameOf`. */
   route(request: IncomingMessage): {
     readonly name: string;
-    /** `ip`: see `RequestInfo`. */
+    /** For `ip`, see `RequestInfo.ip`. */
     serve(exchange: BareExchange, ip: string | undefined): Promise<void>;
   };
 }
@@ -63,22 +64,22 @@ export interface Serving extends HttpDeps {
   readonly log: RequestLog;
 }
 
-/** Errors: invalidArgument (wrong configuration). */
+/** Creates the state that all ports share. Errors: invalidArgument (wrong configuration). */
 export function createServing(config: HttpConfig, deps: HttpDeps & RequestLogDeps): Serving {
   const memory = new HttpMemory(config.memory, deps);
   return { ...deps, site: new Site(config, deps.logger), memory, log: new RequestLog(deps) };
 }
 
-/** Does what all requests have in common, and hands each to its mount. */
+/** Returns a handler that does the work common to all requests, and passes each to its mount. */
 export function serveMounts(mounts: Mounts, serving: Serving): HttpHandler {
   const { site, memory, log } = serving;
   return handlerOf(serving, async (request, response, connection, requestId) => {
     setCommonHeaders(response, { isSecure: site.isAlwaysSecure, requestId });
     const { basePath } = site;
     const sentPath = pathInside(request.url?.split("?", 1)[0] ?? "", basePath);
-    const url = addressOf(request, basePath);
+    const url = normaliseUrl(request, basePath);
     const path = url?.pathname ?? "";
-    // By the path as it was sent, so that ".." does not lead from one protocol into another.
+    // The mount is chosen by the path as it was sent, so that ".." cannot lead from one protocol into another.
     const folderPath = `${sentPath}/`;
     const mount = url === undefined ? undefined : mounts.find(([prefix]) => folderPath.startsWith(prefix))?.[1];
     log.follow(response, { method: request.method ?? "", route: mount?.nameOf(path) ?? "bad", requestId });
@@ -112,7 +113,9 @@ export function serveMounts(mounts: Mounts, serving: Serving): HttpHandler {
   });
 }
 
-/** The same for a port with one protocol. Its requests wait out short trouble, and no cookie is read. */
+/**
+ * Like `serveMounts`, for a port with one protocol. Requests are retried through short outages, and no cookie is read.
+ */
 export function servePort(mount: PortMount, serving: Serving): HttpHandler {
   const { site, memory, log } = serving;
   return handlerOf(serving, async (request, response, connection, requestId) => {
@@ -134,12 +137,7 @@ export function servePort(mount: PortMount, serving: Serving): HttpHandler {
 
 function handlerOf(
   { random, logger }: Serving,
-  serve: (
-    request: IncomingMessage,
-    response: ServerResponse,
-    connection: Connection,
-    requestId: string,
-  ) => Promise<void>,
+  serve: (...parameters: [...Parameters<HttpHandler>, requestId: string]) => Promise<void>,
 ): HttpHandler {
   return (request, response, connection) => {
     const requestId = toHex(random.bytes(16));
@@ -160,7 +158,7 @@ function answerFailure(
   if (response.destroyed) return;
   logUnexpected(logger, thrown, requestId);
   if (!response.headersSent) return send(response, thrown, requestId);
-  // Too late for the client, but not for the log.
+  // The client already has its status line, but the request log reads this code.
   response.statusCode = statusByKind[outsideError(thrown).kind];
   response.destroy();
 }
@@ -174,13 +172,16 @@ function signalOf(response: ServerResponse): AbortSignal {
   return gone.signal;
 }
 
-/** Returns the URL within the Drive, without its base path. Undefined if the request has no valid path or no host. */
-function addressOf(request: IncomingMessage, basePath: string): URL | undefined {
+/**
+ * Normalises `request.url` and removes the base path from it. Returns the parsed URL, or undefined if the request has
+ * no valid path or no host.
+ */
+function normaliseUrl(request: IncomingMessage, basePath: string): URL | undefined {
   const target = request.url ?? "";
   if (!target.startsWith("/") || header(request, "host") === undefined) return undefined;
   const url = target.startsWith("//") ? null : URL.parse(target, "http://gateway");
   if (url === null) return undefined;
-  // Setting it parses the whole address again.
+  // Setting `pathname` parses the whole URL again, so it is avoided where possible.
   const inside = pathInside(url.pathname, basePath);
   if (inside !== url.pathname) url.pathname = inside;
   request.url = url.pathname + url.search;

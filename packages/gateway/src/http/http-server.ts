@@ -55,7 +55,7 @@ export async function startHttpServer(
   server.on("request", inTurn);
   // Without this listener, Node would request the body before the handler has checked the headers.
   server.on("checkContinue", inTurn);
-  // Other expectations are passed over, as RFC 9110 allows. Node would refuse even an empty one.
+  // Other expectations are ignored, as RFC 9110 allows. Node would refuse even an empty one.
   server.on("checkExpectation", inTurn);
   server.on("clientError", refuseConnection);
   await listen(server, config, portFlag);
@@ -69,12 +69,14 @@ export async function startHttpServer(
 
 /** The memory that the waiting requests of one connection may take, which is enough for about 50 without a body. */
 const pipelinedBytesMax = 128 * 1024;
+const requestOverheadBytes = 2048;
+const stringOverheadBytes = 32;
 
 /** Estimates the memory of a waiting request: Node's objects, its head, and as much of its body as Node reads ahead. */
 function waitingBytesOf({ url = "", rawHeaders, headers, readableHighWaterMark }: IncomingMessage): number {
   const bodyBytes = headers["transfer-encoding"] === undefined ? Number(headers["content-length"] ?? 0) : Infinity;
-  const headBytes = rawHeaders.reduce((sum, text) => sum + text.length + 32, url.length);
-  return 2048 + headBytes + Math.min(bodyBytes, readableHighWaterMark);
+  const headBytes = rawHeaders.reduce((sum, text) => sum + text.length + stringOverheadBytes, url.length);
+  return requestOverheadBytes + headBytes + Math.min(bodyBytes, readableHighWaterMark);
 }
 
 /**
@@ -83,7 +85,7 @@ function waitingBytesOf({ url = "", rawHeaders, headers, readableHighWaterMark }
  */
 function oneAtATime(handler: Listener): Listener {
   const waitingBytes = new WeakMap<Socket, number>();
-  const count = (socket: Socket, changeBytes: number): number => {
+  const addWaitingBytes = (socket: Socket, changeBytes: number): number => {
     const bytes = (waitingBytes.get(socket) ?? 0) + changeBytes;
     waitingBytes.set(socket, bytes);
     return bytes;
@@ -91,9 +93,9 @@ function oneAtATime(handler: Listener): Listener {
   return (request, response) => {
     if (response.socket !== null) return handler(request, response);
     const bytes = waitingBytesOf(request);
-    if (count(request.socket, bytes) > pipelinedBytesMax) return void request.socket.destroy();
+    if (addWaitingBytes(request.socket, bytes) > pipelinedBytesMax) return void request.socket.destroy();
     response.once("socket", (socket: Socket) => {
-      count(socket, -bytes);
+      addWaitingBytes(socket, -bytes);
       // Node is still setting the response up.
       process.nextTick(() => socket.destroyed || handler(request, response));
     });
@@ -132,10 +134,7 @@ const statusByParserCode: Readonly<Record<string, string>> = {
 /** Answers malformed or oversized requests and closes their connection. */
 function refuseConnection(error: NodeJS.ErrnoException, socket: Socket): void {
   // An error response must not be written into the body of a response that is being sent.
-  if (error.code === "ECONNRESET" || !socket.writable || isSendingResponse(socket)) {
-    socket.destroy();
-    return;
-  }
+  if (error.code === "ECONNRESET" || !socket.writable || isSendingResponse(socket)) return void socket.destroy();
   const status = statusByParserCode[error.code ?? ""] ?? "400 Bad Request";
   socket.end(`HTTP/1.1 ${status}\r\nContent-Length: 0\r\nConnection: close\r\n\r\n`);
 }

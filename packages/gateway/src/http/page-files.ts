@@ -1,5 +1,6 @@
 import { readdir, stat } from "node:fs/promises";
 import { join, relative } from "node:path";
+import { ignoreMissingFile } from "@holdfast/base";
 import { contentTypeOf } from "./content-type.ts";
 
 /** A file of the built page. */
@@ -29,7 +30,7 @@ const suffixes = { br: ".br", gzip: ".gz" } as const;
 
 /** Lists the files of the built page; empty if the folder does not exist yet. */
 export async function listPageFiles(directory: string): Promise<PageFiles> {
-  const found = (await unlessMissing(readdir(directory, { recursive: true, withFileTypes: true }))) ?? [];
+  const found = (await readdir(directory, { recursive: true, withFileTypes: true }).catch(ignoreMissingFile)) ?? [];
   const diskPaths = found.filter((item) => item.isFile()).map((item) => join(item.parentPath, item.name));
   return new Map(
     diskPaths
@@ -38,7 +39,9 @@ export async function listPageFiles(directory: string): Promise<PageFiles> {
   );
 }
 
-/** Undefined if the file is not listed, is gone, or is only the compressed version of another. */
+/**
+ * Looks up a URL path. Returns undefined if the file is not listed, is gone, or is the compressed version of another.
+ */
 export async function findPageFile(files: PageFiles, path: string): Promise<PageFile | undefined> {
   const diskPath = files.get(path);
   const isCompressed = Object.values(suffixes).some(
@@ -48,11 +51,11 @@ export async function findPageFile(files: PageFiles, path: string): Promise<Page
   const compressedAs = async (encoding: keyof typeof suffixes) => {
     const compressedPath = files.get(path + suffixes[encoding]);
     if (compressedPath === undefined) return [];
-    const compressed = await unlessMissing(stat(compressedPath));
+    const compressed = await stat(compressedPath).catch(ignoreMissingFile);
     return compressed === undefined ? [] : [{ encoding, diskPath: compressedPath, sizeBytes: compressed.size }];
   };
   const [plain, ...encodings] = await Promise.all([
-    unlessMissing(stat(diskPath)),
+    stat(diskPath).catch(ignoreMissingFile),
     compressedAs("br"),
     compressedAs("gzip"),
   ]);
@@ -65,13 +68,4 @@ export async function findPageFile(files: PageFiles, path: string): Promise<Page
     isHashed: path.startsWith("/assets/"),
     encodings: encodings.flat(),
   };
-}
-
-async function unlessMissing<Found>(lookup: Promise<Found>): Promise<Found | undefined> {
-  try {
-    return await lookup;
-  } catch (thrown) {
-    if ((thrown as NodeJS.ErrnoException).code !== "ENOENT") throw thrown;
-    return undefined;
-  }
 }

@@ -9,15 +9,16 @@ export interface PublicAddress {
   readonly isSecure: boolean;
 }
 
+/** The gateway's own routes, which cannot be the base path: `pathInside` could not tell the two apart. */
 const ownPaths =
   /^\/(api|assets|admin|dav|f|s|trash|signin|setup|invite|reset|forgotten|healthz|readyz|metrics|ocs|[^/]*\.php|holdfast\.[^/]*)\//;
 
 /** Parses a public URL; undefined if the text is empty. Errors: invalidArgument. */
 export function parsePublicUrl(text: string): PublicAddress | undefined {
   if (text === "") return undefined;
-  const url = URL.canParse(text) ? new URL(text) : undefined;
+  const url = URL.parse(text);
   const isWeb = url?.protocol === "https:" || url?.protocol === "http:";
-  if (url === undefined || !isWeb || url.search !== "" || url.hash !== "" || url.username !== "") {
+  if (url === null || !isWeb || url.search !== "" || url.hash !== "" || url.username !== "") {
     throw new HoldfastError(
       "invalidArgument",
       `"${text}" is not an address that people can open. Nothing was started; give one such as https://drive.example.org (--public-url).`,

@@ -2,7 +2,7 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import type { PublicAddress } from "./public-address.ts";
 import { setPageHeaders } from "./security-headers.ts";
 
-/** A short text that follows from the settings and that everybody may read. */
+/** A short public document that is derived from the settings. */
 export interface PublicDocument {
   readonly type: string;
   readonly text: string;
@@ -20,8 +20,8 @@ export function sendDocument(request: IncomingMessage, response: ServerResponse,
 }
 
 /**
- * By path: the document with which an earlier name of the Drive lets the present address use its passkeys (WebAuthn Level
- * 3, 5.11).
+ * Returns, by path, the document that lets the current origin use passkeys which are bound to an earlier domain
+ * (WebAuthn Level 3, 5.11).
  */
 export function passkeyDocuments(address: PublicAddress | undefined): ReadonlyMap<string, PublicDocument> {
   if (address === undefined) return new Map();

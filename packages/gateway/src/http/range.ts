@@ -1,5 +1,6 @@
 import type { ByteRange } from "../fs/ports.ts";
 
+/** What a `Range` header asks for. */
 export type RequestedRange =
   | { readonly kind: "whole" }
   | { readonly kind: "part"; readonly range: ByteRange }
@@ -15,7 +16,7 @@ const unsatisfiable: RequestedRange = { kind: "unsatisfiable" };
 export function parseRange(header: string | undefined, sizeBytes: number): RequestedRange {
   const match = /^bytes=\s*([0-9]*)-([0-9]*)\s*$/i.exec(header ?? "");
   if (match === null) return whole;
-  const [first, last] = [match[1] ?? "", match[2] ?? ""];
+  const [, first = "", last = ""] = match;
   if (first === "") return last === "" ? whole : suffix(Number(last), sizeBytes);
   const firstByte = Number(first);
   const lastByte = last === "" ? Infinity : Number(last);

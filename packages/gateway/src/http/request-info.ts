@@ -13,21 +13,21 @@ export interface RequestInfo {
   readonly requestId: string;
   /** A session's token or an app password, from the `Authorization` header or the cookie. */
   readonly token: string | undefined;
-  /** Address of the client; undefined if a proxy on this machine hides it. */
+  /** The client's IP address, or undefined if a proxy on this machine hides it. */
   readonly ip: string | undefined;
-  /** User agent; can be empty. */
+  /** The user agent, which can be empty. */
   readonly client: string;
-  /** The Drive's URL for this client, with a slash at the end. */
+  /** The URL at which this client reaches the web app, with a trailing slash. */
   readonly address: string;
-  /** What a browser brings back from a sign-in provider; see `SingleSignOn.begin`. */
+  /** The state of a sign-in with a provider, from its cookie; see `SingleSignOn.begin`. */
   readonly journey: string | undefined;
-  /** Returns the `Set-Cookie` value that stores it; empty = delete it. */
+  /** Returns the `Set-Cookie` value that stores `journey`. An empty string deletes the cookie. */
   readonly journeyCookie: (journey: string) => string;
-  /** What the visitor of a link brings back; see `LinkVisits`. */
+  /** The pass of a link's visitor, from its cookie; see `LinkVisits`. */
   readonly visit: string | undefined;
-  /** Returns the `Set-Cookie` value that stores it. Only for an answer directly below the link's address. */
+  /** Returns the `Set-Cookie` value that stores `visit`. Use it only for paths directly below the link's URL. */
   readonly visitCookie: (visit: string) => string;
-  /** From an earlier sign-in of the same browser; see `issueDeviceToken`. */
+  /** The token from an earlier sign-in of the same browser; see `issueDeviceToken`. */
   readonly deviceToken: string | undefined;
   /** Returns the `Set-Cookie` values that store a session in the browser. */
   readonly cookiesFor: (session: SessionToStore) => readonly string[];

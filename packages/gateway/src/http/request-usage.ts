@@ -80,7 +80,8 @@ export class HttpMemory {
   }
 
   countPaused(change: 1 | -1): void {
-    this.#pausedGauge.set((this.#pausedCount += change));
+    this.#pausedCount += change;
+    this.#pausedGauge.set(this.#pausedCount);
   }
 }
 
@@ -130,6 +131,7 @@ export class RequestUsage {
    * then, and its client can resume it with a range request.
    */
   async whilePaused(wait: () => Promise<unknown>): Promise<void> {
+    // The client has already been silent for `pauseMsMin` when this is called.
     this.#pausedAtMs = this.#memory.clock.monotonicMs() - this.pauseMsMin;
     this.#memory.countPaused(1);
     this.setBuffered(this.#response.writableLength);

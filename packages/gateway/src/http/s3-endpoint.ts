@@ -4,11 +4,11 @@ import { HoldfastError } from "@holdfast/base";
 export interface S3Listener {
   readonly port: number;
   readonly isSecure: boolean;
-  /** `--s3-public-url`, without a slash at the end; empty = none. */
+  /** The value of `--s3-public-url` without a trailing slash, or empty if it is not set. */
   readonly publicUrl: string;
 }
 
-/** The address to give to S3 clients; empty without S3. `driveAddress`: the URL at which their user reaches the page. */
+/** Returns the endpoint URL for S3 clients, or "" if S3 is off. `driveAddress` is the user's URL of the web app. */
 export function s3EndpointOf(listener: S3Listener | undefined, driveAddress: string): string {
   if (listener === undefined) return "";
   const { port, isSecure, publicUrl } = listener;
@@ -19,7 +19,7 @@ export function s3EndpointOf(listener: S3Listener | undefined, driveAddress: str
 export function parseS3PublicUrl(text: string): string {
   if (text === "") return "";
   const url = URL.parse(text);
-  // Programs sign the path, and take its first segment for the bucket.
+  // A path is not allowed, because S3 clients sign it and treat its first segment as the bucket.
   if (url !== null && /^https?:$/.test(url.protocol) && url.href === `${url.origin}/`) return url.origin;
   throw new HoldfastError(
     "invalidArgument",

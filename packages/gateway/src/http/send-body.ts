@@ -41,7 +41,7 @@ export async function sendBody(response: ServerResponse, body: RereadableBody): 
         // The loop also waits after the last piece, because the memory reservation ends when the loop does.
         const hasRoom = offsetBytes < endBytes && response.writableLength < unsentBytesMax;
         if (hasRoom || !response.writableNeedDrain) continue;
-        isPaused = !(await happensSoon(response, "drain", body));
+        isPaused = !(await happensBeforePause(response, "drain", body));
         if (isPaused) break;
       }
       if (isPaused && response.writableNeedDrain) await untilResumed(response, "drain", body);
@@ -76,19 +76,19 @@ export async function endBody(response: ServerResponse, download: Download, last
   response.end(lastPiece);
   if (response.writableFinished) return;
   response.setTimeout(0);
-  if (await happensSoon(response, "finish", download)) return;
+  if (await happensBeforePause(response, "finish", download)) return;
   if (!response.writableFinished) await untilResumed(response, "finish", download);
 }
 
 async function untilDrained(response: ServerResponse, download: Download): Promise<void> {
-  if (!(await happensSoon(response, "drain", download)) && response.writableNeedDrain)
+  if (!(await happensBeforePause(response, "drain", download)) && response.writableNeedDrain)
     await untilResumed(response, "drain", download);
 }
 
 type Progress = "drain" | "finish";
 
 /** Waits until the client reads more. Returns false if it takes so long that it counts as paused. */
-function happensSoon(response: ServerResponse, event: Progress, { usage, signal }: Download): Promise<boolean> {
+function happensBeforePause(response: ServerResponse, event: Progress, { usage, signal }: Download): Promise<boolean> {
   return happens(response, event, { signal, timeoutMs: usage.pauseMsMin });
 }
 
@@ -97,7 +97,7 @@ async function untilResumed(response: ServerResponse, event: Progress, { usage, 
   if (!signal.aborted) await usage.whilePaused(() => happens(response, event, { signal }));
 }
 
-/** Returns false if the connection is closed or the time is over first. */
+/** Waits for an event of the response. Returns false if the connection closes or the timeout expires first. */
 function happens(
   response: ServerResponse,
   event: Progress,

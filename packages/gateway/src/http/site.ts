@@ -10,9 +10,11 @@ import { linkTo, type PublicAddress } from "./public-address.ts";
 import { mayChangeState, pageMark } from "./same-origin.ts";
 import { TrustedProxies, type RequestOrigin } from "./trusted-proxies.ts";
 
-/** The Drive's public address and its proxies, and what follows from them for cookies and origins. */
+/**
+ * Knows the public URL and the trusted proxies, and derives a request's cookies, client address and origin from them.
+ */
 export class Site {
-  /** Users always use TLS. */
+  /** Whether users always connect with TLS, to the gateway itself or to a proxy. */
   readonly isAlwaysSecure: boolean;
   readonly #address: PublicAddress | undefined;
   readonly #cookies: SessionCookies;
@@ -32,7 +34,7 @@ export class Site {
     this.#proxies = new TrustedProxies(trustedProxies);
   }
 
-  /** With slashes at both ends. */
+  /** The path under which Holdfast is served, with slashes at both ends. */
   get basePath(): string {
     return this.#address?.basePath ?? "/";
   }
@@ -40,37 +42,39 @@ export class Site {
   /** Reads session, client address and origin from a request's headers. */
   infoOf(request: IncomingMessage, response: ServerResponse, requestId: string): RequestInfo {
     const credential = credentialOf(header(request, "authorization"));
-    const brought = this.#cookies.read(header(request, "cookie"));
-    const way = this.#wayOf(request);
+    const cookie = header(request, "cookie");
+    const sessionCookie = this.#cookies.read(cookie);
+    const origin = this.#originOf(request);
     // At sign-in the browser sends the origin of the page, which shows whether a proxy uses TLS.
-    const isSecure = this.isAlwaysSecure || way.isSecure || header(request, "origin")?.startsWith("https://") === true;
+    const isSecure =
+      this.isAlwaysSecure || origin.isSecure || header(request, "origin")?.startsWith("https://") === true;
     const ownAddress = `${isSecure ? "https" : "http"}://${header(request, "host") ?? ""}${this.basePath}`;
     return {
       requestId,
-      token: credential ?? brought?.token,
-      ip: way.clientAddress,
+      token: credential ?? sessionCookie?.token,
+      ip: origin.clientAddress,
       client: header(request, "user-agent") ?? "",
       address: this.#address === undefined ? ownAddress : `${linkTo(this.#address)}/`,
-      journey: this.#cookies.readJourney(header(request, "cookie")),
+      journey: this.#cookies.readJourney(cookie),
       journeyCookie: (journey) => this.#cookies.giveJourney({ token: journey, isSecure }),
-      visit: this.#cookies.readVisit(header(request, "cookie")),
+      visit: this.#cookies.readVisit(cookie),
       visitCookie: (visit) => this.#cookies.giveVisit({ token: visit, isSecure }),
-      deviceToken: this.#cookies.readDevice(header(request, "cookie")),
+      deviceToken: this.#cookies.readDevice(cookie),
       cookiesFor: ({ token, caller, deviceToken }) => [
         this.#cookies.give({ token, isSecure }, caller.idleMs),
         ...(deviceToken === undefined ? [] : [this.#cookies.giveDevice({ token: deviceToken, isSecure })]),
       ],
-      cookiesGone: () => this.#cookies.take(header(request, "cookie")),
+      cookiesGone: () => this.#cookies.take(cookie),
       onSignedIn: ({ idleMs }) => {
-        if (credential === undefined && brought !== undefined && !response.headersSent)
-          response.setHeader("Set-Cookie", this.#cookies.give(brought, idleMs));
+        if (credential === undefined && sessionCookie !== undefined && !response.headersSent)
+          response.setHeader("Set-Cookie", this.#cookies.give(sessionCookie, idleMs));
       },
     };
   }
 
-  /** Undefined if a proxy on this machine hides it. */
+  /** Returns the client's IP address, or undefined if a proxy on this machine hides it. */
   clientAddressOf(request: IncomingMessage): string | undefined {
-    return this.#wayOf(request).clientAddress;
+    return this.#originOf(request).clientAddress;
   }
 
   /** Throws denied if another site's page has sent the request, or our own page from a wrong address. */
@@ -97,20 +101,21 @@ export class Site {
     }
   }
 
-  #wayOf(request: IncomingMessage): RequestOrigin {
+  /** Reads the forwarding headers, and warns once if they come from a proxy that is not trusted. */
+  #originOf(request: IncomingMessage): RequestOrigin {
     const peerAddress = request.socket.remoteAddress ?? "";
-    const way = this.#proxies.originOf({
+    const origin = this.#proxies.originOf({
       peerAddress,
       xForwardedFor: header(request, "x-forwarded-for"),
       xForwardedProto: header(request, "x-forwarded-proto"),
       forwarded: header(request, "forwarded"),
     });
-    if (way.isUnbelieved && !this.#hasWarned) {
+    if (origin.isFromUntrustedProxy && !this.#hasWarned) {
       this.#hasWarned = true;
       const advice =
         "If this is your proxy, name it with --trusted-proxies; failed sign-ins are then counted by person.";
       this.#logger.warn("gateway.proxy_not_trusted", { peerAddress, advice });
     }
-    return way;
+    return origin;
   }
 }

@@ -4,7 +4,7 @@ import { basename } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { HoldfastError, isPagePath } from "@holdfast/base";
 import type { Clock } from "@holdfast/runtime";
-import { evaluateConditions } from "./conditional.ts";
+import { isNotModified } from "./conditional.ts";
 import { header, type Exchange } from "./exchange.ts";
 import { findPageFile, listPageFiles, type PageFile, type PageFiles } from "./page-files.ts";
 import { setFrameHeaders, setPageHeaders } from "./security-headers.ts";
@@ -12,8 +12,8 @@ import { setFrameHeaders, setPageHeaders } from "./security-headers.ts";
 const relistAfterMs = 1000;
 
 /**
- * Serves the files of the built page. All URLs of the application return the page itself. At any other URL a browser
- * gets it with status 404, and the page says so.
+ * Serves the files of the built web app. All of the app's routes return `index.html`. At any other URL, a browser gets
+ * that page with status 404, and the app shows its own error.
  */
 export class StaticRoute {
   readonly #directory: string;
@@ -26,13 +26,14 @@ export class StaticRoute {
     this.#clock = clock;
   }
 
-  /** Errors: notFound, unavailable (the page is not built). */
+  /** Answers a `GET` or `HEAD`. Errors: notFound, unavailable (the web app is not built). */
   async serve(exchange: Exchange): Promise<void> {
     const { request, url } = exchange;
     const files = await this.#list();
     const path = decodedPath(url.pathname);
     const named = await findPageFile(files, path);
     const isKnown = named !== undefined || isPagePath(url.pathname);
+    // At an unknown URL, only a client that explicitly asks for HTML gets the page.
     const wanted = isKnown ? /text\/html|\*\/\*/ : /text\/html/;
     const isPageWanted = wanted.test(header(request, "accept") || "*/*");
     const file = named ?? (isPageWanted ? await findPageFile(files, "/index.html") : undefined);
@@ -83,11 +84,8 @@ async function sendPage(exchange: Exchange, file: PageFile, status: 200 | 404): 
   else setPageHeaders(request, response);
   response.setHeader("Cache-Control", "no-cache");
   response.setHeader("ETag", file.tag);
-  const conditions = { ifMatch: undefined, ifNoneMatch: header(request, "if-none-match"), ifRange: undefined };
-  if (status === 200 && evaluateConditions(conditions, file.tag) === "notModified") {
-    response.writeHead(304).end();
-    return;
-  }
+  const isCached = status === 200 && isNotModified(header(request, "if-none-match"), file.tag);
+  if (isCached) return void response.writeHead(304).end();
   await sendHtml(exchange, file, { status, head: "" });
 }
 
@@ -111,6 +109,7 @@ async function sendHtml(
 
 async function sendFile({ request, response }: Exchange, file: PageFile): Promise<void> {
   const accepted = header(request, "accept-encoding") ?? "";
+  // An encoding is accepted if the header lists it without `q=0`.
   const compressed = file.encodings.find(({ encoding }) =>
     new RegExp(`\\b${encoding}\\b(?!\\s*;\\s*q=0(?:\\.0*)?\\b)`).test(accepted),
   );
@@ -119,11 +118,7 @@ async function sendFile({ request, response }: Exchange, file: PageFile): Promis
   // All encodings have the same tag, so it must be a weak one.
   response.setHeader("ETag", file.encodings.length > 0 ? `W/${file.tag}` : file.tag);
   if (file.encodings.length > 0) response.setHeader("Vary", "Accept-Encoding");
-  const conditions = { ifMatch: undefined, ifNoneMatch: header(request, "if-none-match"), ifRange: undefined };
-  if (evaluateConditions(conditions, file.tag) === "notModified") {
-    response.writeHead(304).end();
-    return;
-  }
+  if (isNotModified(header(request, "if-none-match"), file.tag)) return void response.writeHead(304).end();
   response.setHeader("Content-Type", file.contentType);
   if (compressed !== undefined) response.setHeader("Content-Encoding", compressed.encoding);
   response.writeHead(200, { "Content-Length": compressed?.sizeBytes ?? file.sizeBytes });

@@ -26,7 +26,7 @@ describe("the client's address", () => {
     expect(proxies.originOf({ ...silent, peerAddress: "10.0.0.1", forwarded })).toEqual({
       clientAddress: "2001:db8::7",
       isSecure: true,
-      isUnbelieved: false,
+      isFromUntrustedProxy: false,
     });
     expect(clientOf({ peerAddress: "10.0.0.1", forwarded, xForwardedFor: "203.0.113.9" })).toBe("203.0.113.9");
   });
@@ -37,7 +37,7 @@ describe("the client's address", () => {
     expect([isSecure("10.0.0.1"), isSecure("192.0.2.1")]).toEqual([true, false]);
   });
 
-  test.each(["loopback", "10.0.0.0/33", "10.0.0.0/8/8", "10.0.0.0/x", ""])("%j is no proxy", (text) => {
+  test.each(["loopback", "10.0.0.0/33", "10.0.0.0/8/8", "10.0.0.0/x", "10.0.0.0/", ""])("%j is no proxy", (text) => {
     expect(() => new TrustedProxies([text])).toThrow("--trusted-proxies");
   });
 });

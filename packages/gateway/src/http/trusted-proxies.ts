@@ -1,16 +1,20 @@
 import { BlockList, isIP } from "node:net";
 import { HoldfastError } from "@holdfast/base";
 
+/** A forwarding header can contain any text, so the address that is taken from it is truncated. */
+const addressLengthMax = 64;
+
+/** Where a request comes from, according to the connection and the trusted proxies. */
 export interface RequestOrigin {
   /** IP address of the client. Undefined if an untrusted proxy on this machine hides it. */
   readonly clientAddress: string | undefined;
   /** A trusted proxy reports that the client uses TLS. */
   readonly isSecure: boolean;
   /** An untrusted proxy has sent forwarding headers. The administrator may have forgotten to configure it. */
-  readonly isUnbelieved: boolean;
+  readonly isFromUntrustedProxy: boolean;
 }
 
-/** Headers about proxies. */
+/** What a request claims about the proxies that it has passed. */
 export interface ForwardingClaims {
   /** Address of the other end of the connection. */
   readonly peerAddress: string;
@@ -28,10 +32,11 @@ export class TrustedProxies {
   constructor(proxies: readonly string[]) {
     this.#hasAny = proxies.length > 0;
     for (const text of proxies) {
-      const [address = "", prefix, ...rest] = text.split("/");
+      const [, address = "", prefix] = /^([^/]+)(?:\/(\d+))?$/.exec(text) ?? [];
       const version = isIP(address);
-      const bits = prefix === undefined ? (version === 4 ? 32 : 128) : Number(prefix);
-      if (version === 0 || rest.length > 0 || !/^\d*$/.test(prefix ?? "") || bits > (version === 4 ? 32 : 128)) {
+      const addressBits = version === 4 ? 32 : 128;
+      const bits = Number(prefix ?? addressBits);
+      if (version === 0 || bits > addressBits) {
         throw new HoldfastError(
           "invalidArgument",
           `"${text}" is neither an address nor a network. Nothing was started; give --trusted-proxies such as 10.0.0.5 or 10.0.0.0/8.`,
@@ -45,8 +50,8 @@ export class TrustedProxies {
   originOf(claims: ForwardingClaims): RequestOrigin {
     const peer = plainAddress(claims.peerAddress);
     if (!this.#isTrusted(peer)) {
-      const isUnbelieved = claims.xForwardedFor !== undefined || claims.forwarded !== undefined;
-      return { clientAddress: isLoopback(peer) ? undefined : peer, isSecure: false, isUnbelieved };
+      const isFromUntrustedProxy = claims.xForwardedFor !== undefined || claims.forwarded !== undefined;
+      return { clientAddress: isLoopback(peer) ? undefined : peer, isSecure: false, isFromUntrustedProxy };
     }
     // Proxies pass on headers that they do not set. All common ones set X-Forwarded-For, so it has priority over
     // Forwarded.
@@ -60,7 +65,7 @@ export class TrustedProxies {
     return {
       clientAddress: this.#isTrusted(clientAddress) && isLoopback(clientAddress) ? undefined : clientAddress,
       isSecure: protocol?.split(",").at(-1)?.trim().toLowerCase() === "https",
-      isUnbelieved: false,
+      isFromUntrustedProxy: false,
     };
   }
 
@@ -80,7 +85,7 @@ function forwardedValues(header: string | undefined, name: string): string[] {
 export function plainAddress(text: string): string {
   const bare = text.trim().replaceAll('"', "");
   const inner = /^\[([^\]]+)\]/.exec(bare)?.[1] ?? (/^[^:]+:\d+$/.test(bare) ? bare.replace(/:\d+$/, "") : bare);
-  return inner.replace(/^::ffff:(?=\d+\.)/i, "").slice(0, 64);
+  return inner.replace(/^::ffff:(?=\d+\.)/i, "").slice(0, addressLengthMax);
 }
 
 function isLoopback(address: string): boolean {

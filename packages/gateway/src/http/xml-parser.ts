@@ -4,9 +4,9 @@ import { SaxesParser } from "saxes";
 
 /** The name of an element or a property. */
 export interface XmlName {
-  /** Empty = none. */
+  /** The namespace URI, or empty if there is none. */
   readonly namespace: string;
-  /** Without a prefix. */
+  /** The local name, without a prefix. */
   readonly name: string;
 }
 
@@ -15,15 +15,15 @@ export interface PrefixedName extends XmlName {
 }
 
 export interface XmlElement extends PrefixedName {
-  /** Without the declarations of namespaces. */
+  /** The attributes, without namespace declarations. */
   readonly attributes: readonly (PrefixedName & { readonly value: string })[];
-  /** Its own `xml:lang`, or the nearest above it. */
+  /** The `xml:lang` of the element or of its nearest ancestor that has one. */
   readonly language: string | undefined;
   readonly content: readonly (XmlElement | string)[];
 }
 
 const depthMax = 32;
-/** Of a name with its namespace. Answers repeat both for every entry. */
+/** The longest name, including its namespace. Responses repeat both for every entry. */
 const nameLengthMax = 512;
 
 /** Returns the root element; undefined if there is only white space. A DOCTYPE is refused. Errors: invalidArgument, tooLarge. */
@@ -42,7 +42,8 @@ export function parseXml(bytes: Uint8Array, elementsMax = 4096): XmlElement | un
   });
   parser.on("opentag", (tag) => {
     if (open.length === depthMax) throw malformed(`elements are nested more than ${depthMax} deep.`);
-    if (++elementCount > elementsMax) throw tooLarge(`more than ${elementsMax} elements`);
+    elementCount++;
+    if (elementCount > elementsMax) throw tooLarge(`more than ${elementsMax} elements`);
     const attributes = Object.values(tag.attributes)
       .filter(({ name, prefix }) => name !== "xmlns" && prefix !== "xmlns")
       .map((attribute) => ({ ...nameOf(attribute), value: attribute.value }));
@@ -65,7 +66,7 @@ function nameOf({ uri, local, prefix }: Readonly<Record<"uri" | "local" | "prefi
   return { namespace: uri, name: local, prefix };
 }
 
-/** Source: XML 1.0, appendix F. */
+/** Decodes a document in the encoding that its first bytes indicate. Source: XML 1.0, appendix F. */
 function decode(bytes: Uint8Array): string {
   const [first, second] = bytes;
   const start = Buffer.from(bytes.subarray(0, 100)).toString("latin1");

@@ -1,4 +1,4 @@
-/** Sync clients accept no other spelling. */
+/** The content type of XML responses. Sync clients accept no other spelling. */
 export const xmlContentType = "application/xml; charset=utf-8";
 
 /** The beginning of every document. */

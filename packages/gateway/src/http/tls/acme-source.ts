@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { HoldfastError } from "@holdfast/base";
+import { errorCodeOf, errorMessageOf, HoldfastError, hourMs } from "@holdfast/base";
 import { saveFile, spareCopies, writeFileDurably } from "@holdfast/runtime/node";
 import acme from "acme-client";
 import {
@@ -21,30 +21,32 @@ export interface AcmeOptions {
 }
 
 const timeoutMs = 10_000;
-// By default the package tries for 75 s, and a silent authority is waited for without end.
+// By default, `acme-client` retries for 75 s and waits forever for an authority that does not answer.
 const retries = (acme.axios.defaults as unknown as { readonly acmeSettings: object }).acmeSettings;
 Object.assign(retries, { retryMaxAttempts: 1, retryDefaultDelay: 1 });
 acme.axios.defaults.timeout = timeoutMs;
 
 /**
- * Orders certificates by ACME. At the start a stored one is used however old it is, so that the Drive does not depend on the
- * authority. Errors: invalidArgument, which no supervisor answers with a restart: authorities limit failed orders.
+ * Orders certificates with ACME. At startup, a stored certificate is used however old it is, so that starting does not
+ * depend on the authority. Errors: invalidArgument. The supervisor does not restart after that kind of error, which
+ * matters because authorities limit failed orders.
  */
 export function createAcmeSource(options: AcmeOptions, { clock, logger }: CertificatePorts): CertificateSource {
-  // A folder for each authority, so that a certificate from a trial is not kept for real use.
+  // Each authority has its own folder, so that a staging certificate is not kept for production.
   const directory = join(options.directory, new URL(options.url).hostname);
   const file = join(directory, "certificate.pem");
   const obtain = (): Promise<string> => order({ ...options, directory });
   return {
     // Let's Encrypt allows five failed validations an hour (letsencrypt.org/docs/rate-limits).
-    intervalMs: 3_600_000,
+    intervalMs: hourMs,
     async next(current) {
       if (current === undefined) {
         const stored = pairOf(await saveFile(file, obtain));
         if (checkCertificate(stored) === undefined) return stored;
       } else if (!isRenewalDue(current, clock.wallMs())) return current;
       const text = await obtain();
-      // On a full disk it is served all the same. Ordering again every hour would use up the authority's limit.
+      // On a full disk the certificate is still served. Ordering again every hour would exhaust the authority's rate
+      // limit.
       await writeFileDurably(file, text).catch(({ message }: Error) =>
         logger.warn("gateway.certificate_not_stored", { reason: message }),
       );
@@ -69,8 +71,8 @@ async function order({ url, hosts, directory, challenges }: AcmeOptions): Promis
   try {
     const [, csr] = await acme.crypto.createCsr({ altNames: [...hosts] }, key);
     const client = new acme.Client({ directoryUrl: url, accountKey, backoffMin: 500, backoffMax: 8000 });
-    // For an account that exists, `auto` would send an update without changes, which an authority may refuse.
-    // If there is none yet this question fails, and `auto` makes one.
+    // For an existing account, `auto` would send an empty update, which an authority may refuse, so look the account up
+    // first. If it does not exist, this fails and `auto` creates it. Only a network error (a `TypeError`) is fatal.
     await client.createAccount({ onlyReturnExisting: true }).catch((thrown: unknown) => {
       if (thrown instanceof TypeError) throw thrown;
     });
@@ -78,7 +80,7 @@ async function order({ url, hosts, directory, challenges }: AcmeOptions): Promis
       csr,
       termsOfServiceAgreed: true,
       challengePriority: ["http-01"],
-      // Many home routers don't lead from inside to their own public address.
+      // Many home routers cannot reach their own public address from the inside.
       skipChallengeVerification: true,
       challengeCreateFn: async (_authorization, challenge, answer) => challenges.set(pathOf(challenge), answer),
       challengeRemoveFn: async (_authorization, challenge) => challenges.delete(pathOf(challenge)),
@@ -94,12 +96,12 @@ async function order({ url, hosts, directory, challenges }: AcmeOptions): Promis
 async function explain(thrown: unknown, url: string): Promise<string> {
   if (!(thrown instanceof TypeError)) {
     const advice = "The name must lead to this machine, and port 80 to --http-port (docs/operations/https.md).";
-    return `It says: ${(thrown as Error).message}. ${advice}`;
+    return `It says: ${errorMessageOf(thrown)}. ${advice}`;
   }
   // The package turns every network error into the same TypeError, so one more request has to find the reason.
   const reason = await fetch(url, { method: "HEAD", signal: AbortSignal.timeout(timeoutMs) }).then(
     () => "the connection broke",
-    ({ cause, message }: Error) => (cause as NodeJS.ErrnoException | undefined)?.code ?? message,
+    ({ cause, message }: Error) => errorCodeOf(cause) ?? message,
   );
   return `It cannot be reached: ${reason}.`;
 }

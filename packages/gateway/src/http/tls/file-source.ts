@@ -3,8 +3,8 @@ import { HoldfastError } from "@holdfast/base";
 import { checkCertificate, type CertificateSource } from "./served-certificate.ts";
 
 /**
- * Reads a certificate that another program renews. The files are read again and again instead of being watched, because
- * certbot and Kubernetes replace links on the way to them. Errors: invalidArgument.
+ * Reads a certificate that another program renews. The files are polled instead of watched, because certbot and
+ * Kubernetes replace symbolic links in their paths. Errors: invalidArgument.
  */
 export function createFileSource(certificateFile: string, keyFile: string): CertificateSource {
   return {

@@ -64,12 +64,14 @@ async function openSource(
   if (source === "files") return createFileSource(settings.tlsCertificate, settings.tlsKey);
   const directory = join(settings.tlsDirectory, hosts.join("+"));
   if (source === "private") return openPrivateSource({ directory, hosts }, ports.clock);
-  // Other gateways are spared the memory of its packages.
+  // This is loaded lazily, so that gateways without ACME do not pay for the memory of its libraries.
   const { createAcmeSource } = await import("./acme-source.ts");
   return createAcmeSource({ url: settings.acmeUrl, directory, hosts, challenges }, ports);
 }
 
-/** Answers what has to be had before HTTPS works, and sends everybody else there. */
+/**
+ * Returns the handler for plain HTTP. It serves ACME challenges and the trust page, and redirects the rest to HTTPS.
+ */
 function plainHandler(
   { publicAddress, port }: HttpConfig,
   documents: ReadonlyMap<string, PublicDocument>,
@@ -77,16 +79,11 @@ function plainHandler(
 ): HttpHandler {
   return (request, response) => {
     const url = URL.parse(request.url ?? "", `http://${request.headers.host ?? ""}`);
-    // A program that was redirected would never notice that it sends its password in the clear.
-    if (
-      url?.protocol !== "http:" ||
-      !["GET", "HEAD"].includes(request.method ?? "") ||
-      "authorization" in request.headers
-    ) {
-      response
-        .writeHead(400, { "Content-Type": "text/plain", Connection: "close" })
-        .end("This Drive is used over HTTPS.\n");
-      return;
+    // Apps are refused instead of redirected, or they would never notice that they send their password unencrypted.
+    const isBrowsing = ["GET", "HEAD"].includes(request.method ?? "") && !("authorization" in request.headers);
+    if (url?.protocol !== "http:" || !isBrowsing) {
+      response.writeHead(400, { "Content-Type": "text/plain", Connection: "close" });
+      return void response.end("This Drive is used over HTTPS.\n");
     }
     const answer = challenges.get(url.pathname);
     if (answer !== undefined) return sendDocument(request, response, { type: "text/plain", text: answer });

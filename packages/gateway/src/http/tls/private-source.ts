@@ -1,6 +1,6 @@
 import { X509Certificate } from "node:crypto";
 import { join } from "node:path";
-import { HoldfastError } from "@holdfast/base";
+import { HoldfastError, minuteMs } from "@holdfast/base";
 import type { Clock } from "@holdfast/runtime";
 import { createSiteAuthority, isKeyOf, isSoundAuthorityCertificate, issueSiteCertificate } from "@holdfast/trust";
 import { saveFile, spareCopies } from "@holdfast/runtime/node";
@@ -15,24 +15,24 @@ export async function openPrivateSource(
   clock: Clock,
 ): Promise<CertificateSource & { readonly authority: string }> {
   const file = join(directory, "site-authority.pem");
-  const isSound = (text: string): boolean => isSoundAuthorityCertificate(text) && isKeyOf(text, text);
-  await spareCopies.repair(file, (found, spare) => (isSound(found) ? found : spare));
+  const isIntact = (text: string): boolean => isSoundAuthorityCertificate(text) && isKeyOf(text, text);
+  await spareCopies.repair(file, (found, spare) => (isIntact(found) ? found : spare));
   const text = await saveFile(file, () => createSiteAuthority(hosts, clock.wallMs()));
-  if (!isSound(text))
+  if (!isIntact(text))
     throw new HoldfastError(
       "invalidArgument",
       `${file} is damaged. Restore it, or remove it and let every device trust the new one.`,
     );
   await spareCopies.protect(file);
   const authority = new X509Certificate(text).toString();
-  const isGood = (current: ServerCertificate, nowMs: number): boolean =>
+  const isUsable = (current: ServerCertificate, nowMs: number): boolean =>
     new X509Certificate(current.certificate).validFromDate.getTime() <= nowMs && !isRenewalDue(current, nowMs);
   return {
     authority,
-    // Often, because small machines learn the time only after their start.
-    intervalMs: 60_000,
+    // The certificate is checked often, because machines without a hardware clock learn the time only after booting.
+    intervalMs: minuteMs,
     async next(current) {
-      if (current !== undefined && isGood(current, clock.wallMs())) return current;
+      if (current !== undefined && isUsable(current, clock.wallMs())) return current;
       const { certificate, key } = issueSiteCertificate(text, hosts, clock.wallMs());
       return { certificate: certificate + authority, key };
     },

@@ -1,5 +1,6 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { createSecureContext } from "node:tls";
+import { errorMessageOf, secondMs } from "@holdfast/base";
 import type { Logger, Metrics } from "@holdfast/observability";
 import type { Clock, Timers } from "@holdfast/runtime";
 
@@ -30,7 +31,7 @@ export function isRenewalDue({ certificate }: ServerCertificate, nowMs: number):
   return nowMs >= (validFromDate.getTime() + 2 * validToDate.getTime()) / 3;
 }
 
-/** Says why a server can't use the pair; undefined if it can. */
+/** Returns why a server cannot use the certificate and key, or undefined if it can. */
 export function checkCertificate({ certificate, key }: ServerCertificate): string | undefined {
   try {
     if (!new X509Certificate(certificate).checkPrivateKey(createPrivateKey(key)))
@@ -38,7 +39,7 @@ export function checkCertificate({ certificate, key }: ServerCertificate): strin
     createSecureContext({ cert: certificate, key });
     return undefined;
   } catch (thrown) {
-    return `they must be in PEM, the key without a password (${(thrown as Error).message})`;
+    return `they must be in PEM, the key without a password (${errorMessageOf(thrown)})`;
   }
 }
 
@@ -57,29 +58,31 @@ export function followCertificate(
     help: "When the certificate for HTTPS ends.",
   });
   let current = first;
-  let lastReason = "";
+  let lastReason: string | undefined;
   let running: Promise<void> | undefined;
   const announce = (): void => {
     const { validToDate, subjectAltName = "" } = new X509Certificate(current.certificate);
-    expiry.set(validToDate.getTime() / 1000);
+    expiry.set(validToDate.getTime() / secondMs);
     logger.info("gateway.certificate_in_use", { names: subjectAltName, validUntil: validToDate.toISOString() });
   };
   const check = async (): Promise<void> => {
     try {
       const next = await source.next(current);
-      lastReason = "";
+      lastReason = undefined;
       if (next.certificate === current.certificate) return;
       use(next);
       current = next;
       announce();
     } catch (thrown) {
-      const reason = (thrown as Error).message;
+      const reason = errorMessageOf(thrown);
       if (reason !== lastReason) logger.warn("gateway.certificate_not_renewed", { reason });
       lastReason = reason;
     }
   };
   announce();
-  const start = (): void => void (running ??= check().finally(() => (running = undefined)));
+  const start = (): void => {
+    running ??= check().finally(() => (running = undefined));
+  };
   start();
   const timer = timers.every(source.intervalMs, start);
   return async () => {

@@ -1,4 +1,4 @@
-import { HoldfastError } from "@holdfast/base";
+import { wrongSetting } from "../../node/settings-files.ts";
 
 /** The gateway's settings for HTTPS; texts are empty if they are not set. */
 export interface TlsSettings {
@@ -8,7 +8,7 @@ export interface TlsSettings {
   readonly tlsDirectory: string;
   readonly acmeUrl: string;
   readonly port: number;
-  /** 0 = none, or 80 with ACME. */
+  /** The port for plain HTTP. 0 means none, or port 80 with ACME. */
   readonly httpPort: number;
   readonly publicUrl: string;
   readonly passkeyDomain: string;
@@ -18,7 +18,7 @@ export interface TlsPlan {
   readonly source: "files" | "acme" | "private";
   /** Names that a new certificate must have. */
   readonly hosts: readonly string[];
-  /** Port for plain HTTP; 0 = none. */
+  /** The port for plain HTTP, or 0 for none. */
   readonly httpPort: number;
 }
 
@@ -30,10 +30,10 @@ export function planTls(settings: TlsSettings): TlsPlan | undefined {
   if (hasFiles !== (tlsKey !== "")) refuse("--tls-certificate and --tls-key go together.");
   if (passkeyDomain !== "" && (publicUrl === "" || !/^([a-z\d-]+\.)*[a-z][a-z\d-]*$/.test(passkeyDomain)))
     refuse("--passkey-domain is a name in small letters, such as old.example.org, and needs --public-url.");
-  if (https === "off" && !hasFiles)
-    return httpPort === 0
-      ? undefined
-      : refuse("--http-port leads to HTTPS, which is off. The port of the Drive is --port.");
+  if (https === "off" && !hasFiles) {
+    if (httpPort !== 0) refuse("--http-port leads to HTTPS, which is off. The port of the Drive is --port.");
+    return undefined;
+  }
   if (httpPort !== 0 && httpPort === settings.port)
     refuse(`HTTPS (--port) and HTTP (--http-port) can't share port ${httpPort}.`);
   if (publicUrl !== "" && new URL(publicUrl).protocol !== "https:")
@@ -51,11 +51,12 @@ function hostsOf({ https, publicUrl, passkeyDomain, port }: TlsSettings): readon
   const { hostname } = new URL(publicUrl);
   if (hostname.startsWith("[") || (https === "acme" && /^[\d.]+$/.test(hostname)))
     refuse(`--https ${https} needs a name instead of ${hostname}, as in ${example}.`);
-  // Browsers ask the domain of passkeys for permission, unless the Drive lies below it.
-  const isAsked = passkeyDomain !== "" && !`.${hostname}`.endsWith(`.${passkeyDomain}`);
-  return isAsked ? [hostname, passkeyDomain] : [hostname];
+  // Browsers fetch `/.well-known/webauthn` from the passkey domain, unless the host is that domain or a subdomain of
+  // it.
+  const mustServePasskeyDomain = passkeyDomain !== "" && !`.${hostname}`.endsWith(`.${passkeyDomain}`);
+  return mustServePasskeyDomain ? [hostname, passkeyDomain] : [hostname];
 }
 
 function refuse(sentence: string): never {
-  throw new HoldfastError("invalidArgument", `${sentence} Nothing was started.`);
+  throw wrongSetting(sentence);
 }

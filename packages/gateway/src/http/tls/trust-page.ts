@@ -34,8 +34,8 @@ const style = `
   a { display: inline-block; padding: 0.55rem 1.1rem; border-radius: 8px; background: #1f5fd0; color: #fff; text-decoration: none; }`;
 
 /**
- * By path: the certificate of a site authority, and a page that says how to trust it. The page needs no other file, because
- * it is also served over plain HTTP. Without an authority there is neither.
+ * Returns, by path, the certificate of the site authority and a page that explains how to trust it. The page is
+ * self-contained, because it is also served over plain HTTP. Without an authority, the map is empty.
  */
 export function trustDocuments(
   authority: string | undefined,
@@ -48,7 +48,10 @@ export function trustDocuments(
   ]);
 }
 
-/** It does not show the fingerprint: whoever could swap the file could swap that too. */
+/**
+ * Renders the page. It omits the fingerprint, because an attacker who can replace the certificate could replace that
+ * too.
+ */
 function page(address: PublicAddress): string {
   const { hostname } = new URL(address.origin);
   const devices = Object.entries(stepsByDevice).map(
