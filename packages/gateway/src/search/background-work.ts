@@ -1,12 +1,12 @@
 import { backOffMs, isHoldfastError } from "@holdfast/base";
 import type { Metrics } from "@holdfast/observability";
-import { OnDemandWork } from "@holdfast/runtime";
+import { OnDemandWork, untilWoken } from "@holdfast/runtime";
 import type { Thumbnails } from "@holdfast/previews";
 import type { FileSystemDeps } from "../fs/deps.ts";
 import type { Pace } from "./pace.ts";
 import type { SearchIndex } from "./search-index.ts";
 
-/** What the parts of the indexer work with. */
+/** The collaborators that the indexer's jobs share. */
 export interface IndexerDeps extends FileSystemDeps {
   readonly index: SearchIndex;
   readonly thumbnails: Thumbnails;
@@ -14,16 +14,19 @@ export interface IndexerDeps extends FileSystemDeps {
   readonly metrics: Metrics;
 }
 
-/** With the signal that stops them. */
+/** `IndexerDeps` with the signal that stops the jobs. */
 export type WorkDeps = IndexerDeps & { readonly signal: AbortSignal };
 
 /** While the gateway is busy, a job rests this many times as long as it has run. */
 const restFactor = 19;
+const busyRestMsMin = 1000;
+const quietRestMs = 20;
 const afterFailure = { minMs: 500, maxMs: 60_000 };
 
 /**
- * A job of the indexer; see `OnDemandWork`. While the gateway is busy it rests for a second or more after each run, up to
- * `restMsMax`. After a `HoldfastError` it is tried again later.
+ * Creates a background job of the indexer. `work` returns the time until it is due again; see `OnDemandWork`. While the
+ * gateway is busy, the job pauses for up to `restMsMax` after each run. After a `HoldfastError` it backs off and
+ * retries.
  */
 export function backgroundWork(
   { timers, clock, pace, logger, signal }: WorkDeps,
@@ -37,7 +40,7 @@ export function backgroundWork(
     clock,
     get intervalMs() {
       if (failureCount > 0) return backOffMs(afterFailure, failureCount - 1);
-      return pace.isBusy ? Math.min(restMsMax, Math.max(1000, restFactor * ranMs)) : 20;
+      return pace.isBusy ? Math.min(restMsMax, Math.max(busyRestMsMin, restFactor * ranMs)) : quietRestMs;
     },
   };
   return new OnDemandWork(options, async () => {
@@ -47,9 +50,10 @@ export function backgroundWork(
       failureCount = 0;
       return dueInMs;
     } catch (error) {
-      if (signal.aborted) return Infinity;
+      if (signal.aborted) return untilWoken;
       if (!isHoldfastError(error)) throw error;
-      if (failureCount++ === 0) logger.info("search.indexing_postponed", { reason: error.message });
+      failureCount++;
+      if (failureCount === 1) logger.info("search.indexing_postponed", { reason: error.message });
       return 0;
     } finally {
       ranMs = clock.monotonicMs() - startedAtMs;

@@ -1,18 +1,18 @@
 import type { Backlog, Step } from "./search-index.ts";
 
-/** An owner with a new file comes first, until this long after they were served. */
+/** An owner with a new file has priority ("is fresh") for this long, counted from when they are first served. */
 const freshMs = 5000;
 /**
- * Otherwise an owner's turn lasts this long, because each owner needs a worker process of their own. An owner who
- * still has a backlog cannot come first again for as long, so that constant uploads do not starve the others.
+ * Without priority, an owner's turn lasts this long, because switching owners restarts the worker process. An owner who
+ * still has a backlog cannot regain priority for the same time, so that constant uploads do not starve the others.
  */
 const turnMs = 20_000;
 
-/** The work that is left for each owner, and whose files are read next. Times are in ms since 1970. */
+/** Tracks each owner's remaining work, and chooses whose files are read next. All times are Unix times in ms. */
 export class Backlogs {
-  /** In the order of their turns. Owners without work have no entry. */
+  /** When each step is due, by owner, in the order of the owners' turns. Owners without work have no entry. */
   readonly #dueAtMs = new Map<number, Backlog["dueAtMs"]>();
-  /** Who was served last comes last. */
+  /** When each owner's priority ends, least recently served first. It is Infinity until the owner is first served. */
   readonly #freshUntilMs = new Map<number, number>();
   readonly #isPaused: (ownerId: number) => boolean;
   #turnEndMs = 0;
@@ -27,6 +27,7 @@ export class Backlogs {
     else this.#dueAtMs.set(ownerId, dueAtMs);
   }
 
+  /** Gives priority to an owner who has a new file. */
   markFresh(ownerId: number): void {
     if (!this.#freshUntilMs.has(ownerId) || !this.has(ownerId, "text")) this.#freshUntilMs.set(ownerId, Infinity);
   }
@@ -40,12 +41,12 @@ export class Backlogs {
     return [...this.#dueAtMs.keys()].filter((ownerId) => steps.some((step) => this.has(ownerId, step))).length;
   }
 
-  /** When a step is due first; Infinity = never. */
+  /** Returns the earliest time at which a step is due for any owner, or Infinity if it never is. */
   dueAtMs(step: Step, nowMs: number): number {
     return [...this.#dueAtMs.keys()].reduce((first, id) => Math.min(first, this.#dueAtMsOf(id, step, nowMs)), Infinity);
   }
 
-  /** The owner whose files get a step now; undefined if it is due for nobody. */
+  /** Chooses the owner for whom a step runs now, and advances the turns. Returns undefined if it is due for nobody. */
   next(step: Step, nowMs: number): number | undefined {
     const isDue = (ownerId: number) => this.#dueAtMsOf(ownerId, step, nowMs) <= nowMs;
     for (const [ownerId, untilMs] of this.#freshUntilMs)

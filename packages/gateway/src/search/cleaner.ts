@@ -5,21 +5,21 @@ import { untilWoken, type OnDemandWork } from "@holdfast/runtime";
 import { backgroundWork, type WorkDeps } from "./background-work.ts";
 import { firstStepOf } from "./core/first-step.ts";
 
-/** The masters' limit. */
+/** The most files that the masters look up in one query. */
 const pageFiles = 1000;
-/** After an owner's index was cleaned, it rests this many times as long as that took, so that many deletions share the work. */
+/** After cleaning an index, wait this multiple of the time it took, so that many deletions share one pass. */
 const restFactor = 9;
-/** Replaced versions are frequent, so their words wait the longer, the larger the index is that has to be rewritten. */
+/** The delay before the words of a replaced version are erased. It grows with the index, which has to be rewritten. */
 const replaced = { bytesPerMs: 100, minMs: 1000, maxMs: 600_000 };
 
 /**
- * Takes the words of files that an owner does not have any more off the disk. The change feed does not name the files in a
- * deleted folder or an emptied trash, so all of the owner's indexed files are put to the masters.
+ * Erases the words of files that an owner no longer has. The change feed does not list the files in a deleted folder or
+ * an emptied trash, so all of the owner's indexed files are looked up at the masters.
  */
 export class Cleaner {
   readonly work: OnDemandWork;
   readonly #deps: WorkDeps;
-  /** By owner, in monotonic ms. */
+  /** When each owner's index is next cleaned, in monotonic time. */
   readonly #dueAtMs = new Map<number, number>();
   readonly #restUntilMs = new Map<number, number>();
   #current: { readonly ownerId: number; afterEntryId: number; ranMs: number } | undefined;
@@ -30,7 +30,7 @@ export class Cleaner {
     this.work = backgroundWork(deps, 10_000, () => this.#run());
   }
 
-  /** Cleans an owner's index within a time, or as soon after it as the gateway's load allows. */
+  /** Schedules cleaning an owner's index after `withinMs`, or as soon after that as the gateway's load allows. */
   plan(ownerId: number, withinMs = 0): void {
     const atMs = Math.max(this.#deps.clock.monotonicMs() + withinMs, this.#restUntilMs.get(ownerId) ?? 0);
     if (atMs >= (this.#dueAtMs.get(ownerId) ?? Infinity)) return;
@@ -38,13 +38,15 @@ export class Cleaner {
     this.work.wake();
   }
 
-  /** For the words of a version that was replaced. The feed does not tell whether it was also deleted. */
+  /**
+   * Schedules cleaning after a version was replaced. The feed does not say whether the old version was also deleted.
+   */
   planForReplaced(ownerId: number): void {
     const withinMs = this.#deps.index.sizeBytesOf(ownerId) / replaced.bytesPerMs;
     this.plan(ownerId, Math.min(replaced.maxMs, Math.max(replaced.minMs, withinMs)));
   }
 
-  /** Call it with every backlog. */
+  /** Records `Backlog.needsErasing`. Call it after every change of an owner's index. */
   setNeedsErasing(ownerId: number, needsErasing: boolean): void {
     if (!needsErasing) return void this.#needsErasing.delete(ownerId);
     this.#needsErasing.add(ownerId);
@@ -55,11 +57,12 @@ export class Cleaner {
     const { index, clock } = this.#deps;
     const startedAtMs = clock.monotonicMs();
     if (this.#current === undefined) {
-      const [first] = [...this.#dueAtMs].sort((one, other) => one[1] - other[1]);
+      const [first] = [...this.#dueAtMs].sort(([, oneMs], [, otherMs]) => oneMs - otherMs);
       if (first === undefined) return untilWoken;
-      if (first[1] > startedAtMs) return first[1] - startedAtMs;
-      this.#dueAtMs.delete(first[0]);
-      this.#current = { ownerId: first[0], afterEntryId: 0, ranMs: 0 };
+      const [ownerId, dueAtMs] = first;
+      if (dueAtMs > startedAtMs) return dueAtMs - startedAtMs;
+      this.#dueAtMs.delete(ownerId);
+      this.#current = { ownerId, afterEntryId: 0, ranMs: 0 };
     }
     const current = this.#current;
     const { ownerId } = current;
@@ -77,19 +80,20 @@ export class Cleaner {
     return 0;
   }
 
-  /** For one page of the owner's files. Returns where the next begins; undefined after the last. */
+  /**
+   * Removes the deleted files in one page of an index. Returns the page's last id, or undefined after the last page.
+   */
   async #removeGone(ownerId: number, afterEntryId: number): Promise<number | undefined> {
     const { index, masters, signal } = this.#deps;
-    const entryIds = (await index.ask(systemClient, ownerId, "files", { afterEntryId, limit: pageFiles })).map(
-      (one) => one.entryId,
-    );
+    const indexed = await index.ask(systemClient, ownerId, "files", { afterEntryId, limit: pageFiles });
+    const entryIds = indexed.map(({ entryId }) => entryId);
     const request = create(ListFileVersionsRequestSchema, { entryIds: entryIds.map(BigInt) });
     const files = entryIds.length === 0 ? [] : (await masters.queries.listFileVersions(request, { signal })).files;
     const kept = files.filter(
       (file) => Number(file.ownerId) === ownerId && firstStepOf(file.name, Number(file.sizeBytes)) !== undefined,
     );
     const keptIds = new Set(kept.map(({ entryId }) => Number(entryId)));
-    // Also with nothing to remove: the backlog tells what was left to erase before a restart.
+    // Even an empty change reports the backlog, which reveals words that were left to erase before a restart.
     const goneIds = entryIds.filter((entryId) => !keptIds.has(entryId));
     await index.change(ownerId, "remove", goneIds);
     return entryIds[pageFiles - 1];

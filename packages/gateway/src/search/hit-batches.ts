@@ -3,11 +3,10 @@ import { bestFirst, type Hit, type Rank } from "./core/ranking.ts";
 /** Asks one owner's index for its best hits after a rank. */
 type AskIndex = (ownerId: number, after: Rank, limit: number) => Promise<readonly Hit[]>;
 
-/**
- * Most pages are full after the first batch. Later ones grow, because a guest may see few of the files. The last number is
- * the masters' limit.
- */
-const [firstHits, growth, hitsMax] = [250, 2, 20_000];
+/** Most pages are full after the first batch. Later batches grow, because a guest may see few of the files. */
+const batch = { firstHits: 250, growth: 2 };
+/** The most hits that the masters judge in one query. */
+const hitsMax = 20_000;
 
 /**
  * Merges the hits of several owners after a rank into batches, the best first. No hit is fetched twice, and an index is asked
@@ -15,19 +14,17 @@ const [firstHits, growth, hitsMax] = [250, 2, 20_000];
  */
 export async function* hitBatches(
   ask: AskIndex,
-  {
-    ownerIds,
-    after,
-    signal,
-  }: { readonly ownerIds: Iterable<number>; readonly after: Rank; readonly signal: AbortSignal },
+  request: { readonly ownerIds: Iterable<number>; readonly after: Rank; readonly signal: AbortSignal },
 ): AsyncGenerator<Hit[]> {
+  const { ownerIds, after, signal } = request;
   /** For each owner who may have more hits, the last one that was fetched. */
   const lastOf = new Map([...ownerIds].map((ownerId) => [ownerId, after]));
   let fetched: Hit[] = [];
-  for (let limit = firstHits; !signal.aborted; limit = Math.min(growth * limit, hitsMax)) {
+  for (let limit = batch.firstHits; !signal.aborted; limit = Math.min(batch.growth * limit, hitsMax)) {
     const end = fetched[limit - 1];
-    const short = [...lastOf].filter(([, last]) => end === undefined || bestFirst(last, end) < 0);
-    const answers = short.map(async ([ownerId, last]) => {
+    // An owner whose last fetched hit ranks before the end of the batch may have more hits that belong in it.
+    const ownersToAsk = [...lastOf].filter(([, last]) => end === undefined || bestFirst(last, end) < 0);
+    const answers = ownersToAsk.map(async ([ownerId, last]) => {
       const hits = await ask(ownerId, last, limit);
       const newLast = hits[limit - 1];
       if (newLast === undefined) lastOf.delete(ownerId);

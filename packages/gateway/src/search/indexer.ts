@@ -22,30 +22,33 @@ import { readBatch } from "./text-reader.ts";
 
 type ChangedFile = IndexedFile & { readonly ownerId: number };
 
-/** If more changed files wait, they are forgotten, and a walk finds them. */
+/** If more changed files than this are waiting, they are forgotten, and a walk finds them again. */
 const changedMax = 20_000;
-/** While files change, the room on the disk is looked at this often. */
+/** While files change, the free disk space is checked this often. */
 const roomIntervalMs = 5000;
 
 /**
- * Keeps a gateway's search index up to date (ADR 69). It follows the change feed, and walks all files after a start and
- * whenever it may have missed something. Both only note a file in its owner's index; reading it is a job of its own.
+ * Keeps a gateway's search index up to date (ADR 69). It follows the change feed, and walks through all files at
+ * startup and whenever it may have missed a change. Both only note a file in its owner's index. Separate jobs then
+ * extract its text.
  */
 export class Indexer {
   readonly index: SearchIndex;
   readonly #deps: WorkDeps;
   readonly #stopping = new AbortController();
-  readonly #backlogs = new Backlogs((ownerId) => this.#isFull(ownerId));
+  readonly #backlogs = new Backlogs((ownerId) => this.#checkFull(ownerId));
   readonly #cleaner: Cleaner;
   readonly #scrubbing: OnDemandWork;
   readonly #noting: OnDemandWork;
   readonly #reading: OnDemandWork;
-  /** These two are apart from `#reading`, so that a new file does not wait for them. One scan can take minutes. */
+  /**
+   * These two jobs are separate from `#reading`, so that a new file does not wait for them. One scan can take minutes.
+   */
   readonly #readingSlowly: OnDemandWork;
   readonly #scanning: OnDemandWork;
-  /** By entry id: what the feed has told and the index has yet to note. */
+  /** The files that the feed has reported and that are not yet noted in the index, by entry id. */
   readonly #changed = new Map<number, ChangedFile>();
-  /** See `Batch`. */
+  /** See `Batch.unchangedIds`. */
   readonly #unchangedIds = new Set<number>();
   /** The walk in progress. */
   #walk: { afterEntryId: bigint } | undefined = { afterEntryId: 0n };
@@ -56,10 +59,10 @@ export class Indexer {
   readonly #fullOwnerIds = new Set<number>();
   #hasOcr = false;
   #roomDueAtMs = 0;
-  /** How often files that wait for their text were noted. */
+  /** Counts the calls of `#note` that added files to be read, so that a running batch notices new work. */
   #notedCount = 0;
 
-  /** Starts at once. */
+  /** Starts indexing immediately. */
   constructor(deps: IndexerDeps) {
     this.index = deps.index;
     this.#deps = { ...deps, signal: this.#stopping.signal };
@@ -73,24 +76,25 @@ export class Indexer {
     );
     deps.feed.listen((message) => this.#onMessage(message));
     for (const work of this.#works()) work.start();
-    const gauge = (name: string, help: string) => deps.metrics.gauge({ name: `holdfast_search_${name}`, help });
+    const setGauge = (name: string, help: string, value: number | boolean) =>
+      deps.metrics.gauge({ name: `holdfast_search_${name}`, help }).set(Number(value));
     deps.metrics.beforeRender(() => {
-      gauge("index_full", "1 while the search index has no room for more files of its largest owners.").set(
-        Number(this.#ownerBytesMax < Infinity),
-      );
-      gauge("index_walking", "1 while the search index is compared with all files.").set(
-        Number(this.#walk !== undefined),
-      );
-      gauge("owners_waiting", "Owners with files whose text has yet to be read.").set(
-        this.#backlogs.count("text", "slow"),
-      );
+      const isFull = this.#ownerBytesMax < Infinity;
+      const waitingCount = this.#backlogs.count("text", "slow");
+      setGauge("index_full", "1 while the search index has no room for more files of its largest owners.", isFull);
+      setGauge("index_walking", "1 while the search index is compared with all files.", this.#walk !== undefined);
+      setGauge("owners_waiting", "Owners with files whose text has yet to be read.", waitingCount);
     });
   }
 
-  /** `walking`: the index may lack files of which it does not know. `full`: it does. */
+  /**
+   * Returns whether the index can be complete for these owners. While it is "walking", it may lack files that it has
+   * not seen yet. When it is "full", it skips files for lack of space. It also triggers a check of the disk if one is
+   * due.
+   */
   stateFor(ownerIds: ReadonlySet<number>): "following" | "walking" | "full" {
     this.#watchRoom();
-    if ([...ownerIds].some((ownerId) => this.#isFull(ownerId))) return "full";
+    if ([...ownerIds].some((ownerId) => this.#checkFull(ownerId))) return "full";
     return this.#walk === undefined ? "following" : "walking";
   }
 
@@ -134,9 +138,9 @@ export class Indexer {
   #onEntry({ entry, sourceParentId }: EntryChanged): void {
     if (entry === undefined) return;
     this.#unchangedIds.delete(Number(entry.entryId));
-    // An heir has adopted this folder from the trash of a removed account. Until now nobody could see its files.
+    // A new owner has inherited this folder from the trash of a removed account. Until now nobody could see its files.
     if (entry.kind === EntryKind.FOLDER && entry.trashedAtMs > 0n && sourceParentId === 0n) this.#beginWalk();
-    // It may have had text before.
+    // A file that is now empty may have had text before.
     if (entry.kind === EntryKind.FILE && entry.sizeBytes === 0n) this.#cleaner.planForReplaced(Number(entry.ownerId));
     const file = this.#changedFileOf(entry);
     if (file === undefined) return;
@@ -150,7 +154,7 @@ export class Indexer {
   #changedFileOf(file: Omit<FileVersion, "$typeName">): ChangedFile | undefined {
     const step = firstStepOf(file.name, Number(file.sizeBytes));
     if (step === undefined || (step === "scan" && !this.#hasOcr)) return undefined;
-    if (this.#isFull(Number(file.ownerId))) return undefined;
+    if (this.#checkFull(Number(file.ownerId))) return undefined;
     return {
       entryId: Number(file.entryId),
       versionId: Number(file.versionId),
@@ -178,7 +182,7 @@ export class Indexer {
   }
 
   /** Whether an owner's index takes no more files. If so, the owner is remembered until there is room again. */
-  #isFull(ownerId: number): boolean {
+  #checkFull(ownerId: number): boolean {
     if (this.index.sizeBytesOf(ownerId) >= this.#ownerBytesMax) this.#fullOwnerIds.add(ownerId);
     return this.#fullOwnerIds.has(ownerId);
   }
@@ -199,7 +203,7 @@ export class Indexer {
     const list = (afterEntryId: bigint) =>
       masters.queries.listFileVersions(create(ListFileVersionsRequestSchema, { afterEntryId }), { signal });
     if (!this.#isOpen) {
-      // What changes from here on, the feed tells.
+      // Once the feed is ready, it reports every later change.
       await feed.whenReady(signal);
       this.#hasOcr = (await thumbnails.capabilities()).ocr;
       await this.#open((await list(0n)).clusterId);
@@ -238,11 +242,11 @@ export class Indexer {
 
   async #note(files: readonly ChangedFile[]): Promise<void> {
     for (const [ownerId, own] of Map.groupBy(files, (file) => file.ownerId))
-      if (!this.#isFull(ownerId)) await this.index.change(ownerId, "note", own);
+      if (!this.#checkFull(ownerId)) await this.index.change(ownerId, "note", own);
     if (files.some(({ step }) => step === "text")) this.#notedCount++;
   }
 
-  /** One batch of the first of these steps that is due. */
+  /** Reads one batch for the first of these steps that is due. Returns the time until more work is due. */
   async #readSome(steps: readonly Step[]): Promise<number> {
     const nowMs = this.#deps.clock.wallMs();
     for (const step of steps) {

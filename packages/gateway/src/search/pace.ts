@@ -1,10 +1,10 @@
 import type { Clock } from "@holdfast/runtime";
 
-/** So many requests and changes within a second are a load. */
+/** The gateway counts as busy from this number of requests and changes within one window. */
 const busyCount = 40;
 const windowMs = 1000;
 
-/** Tells the search index whether people are moving files, so that it leaves the machine to them. */
+/** Detects whether users are transferring files, so that background work can slow down for them. */
 export class Pace {
   readonly #clock: Clock;
   readonly #isTransferring: () => boolean;
@@ -17,10 +17,13 @@ export class Pace {
     this.#isTransferring = isTransferring;
   }
 
-  /** Counts requests for files at this gateway, and changes in the cluster. Small transfers show only so. */
+  /** Counts file requests at this gateway and changes in the cluster. Small transfers are noticed only this way. */
   count(count: number): void {
     const nowMs = this.#clock.monotonicMs();
-    if (nowMs > this.#windowEndMs) [this.#windowEndMs, this.#count] = [nowMs + windowMs, 0];
+    if (nowMs > this.#windowEndMs) {
+      this.#windowEndMs = nowMs + windowMs;
+      this.#count = 0;
+    }
     this.#count += count;
     if (this.#count >= busyCount) this.#busyUntilMs = nowMs + windowMs;
   }

@@ -1,13 +1,13 @@
-import { systemClient } from "@holdfast/base";
+import { hourMs, systemClient } from "@holdfast/base";
 import { untilWoken, type OnDemandWork } from "@holdfast/runtime";
 import { backgroundWork, type WorkDeps } from "./background-work.ts";
 import type { ScrubPosition } from "./search-index.ts";
 
 /** The pause between two passes is a multiple of the duration of a pass, and has a minimum. */
-const [pauseFactor, pauseMsMin] = [3, 3_600_000];
+const pause = { factor: 3, minMs: hourMs };
 /** A pass rests this many times as long as each step took. */
 const restFactor = 19;
-/** A step that took long has mostly waited for the index process. */
+/** The rest is limited, because a long step has mostly waited for the index process. */
 const restMsMax = 2000;
 
 /**
@@ -20,28 +20,27 @@ export function createScrubber(deps: WorkDeps, isOpen: () => boolean): OnDemandW
     name: "holdfast_search_scrubs_total",
     help: "Completed checks of the whole search index.",
   });
-  let pass: { readonly ownerIds: number[]; readonly startedAtMs: number; position?: ScrubPosition } | undefined;
+  let pass:
+    | { readonly ownerIds: number[]; readonly startedAtMs: number; position?: ScrubPosition | undefined }
+    | undefined;
   let nextPassAtMs = 0;
   return backgroundWork(deps, 10_000, async () => {
     if (!isOpen()) return untilWoken;
     const startedAtMs = clock.monotonicMs();
     if (startedAtMs < nextPassAtMs) return nextPassAtMs - startedAtMs;
-    const current = (pass ??= { ownerIds: [...index.ownerIds()], startedAtMs });
+    pass ??= { ownerIds: [...index.ownerIds()], startedAtMs };
+    const current = pass;
     const ownerId = current.ownerIds.at(-1);
     if (ownerId === undefined) {
       passes.add();
       pass = undefined;
-      nextPassAtMs = startedAtMs + Math.max(pauseMsMin, pauseFactor * (startedAtMs - current.startedAtMs));
+      nextPassAtMs = startedAtMs + Math.max(pause.minMs, pause.factor * (startedAtMs - current.startedAtMs));
       return 0;
     }
-    const position = index.ownerIds().has(ownerId)
+    current.position = index.ownerIds().has(ownerId)
       ? await index.ask(systemClient, ownerId, "scrubSome", current.position)
       : undefined;
-    if (position !== undefined) current.position = position;
-    else {
-      delete current.position;
-      current.ownerIds.pop();
-    }
+    if (current.position === undefined) current.ownerIds.pop();
     return Math.min(restMsMax, restFactor * (clock.monotonicMs() - startedAtMs));
   });
 }

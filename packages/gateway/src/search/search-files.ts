@@ -1,6 +1,7 @@
 /**
- * A search by name and by text. The index only proposes: everything in an answer, also its count, its cursor and its state,
- * follows from hits that the masters have judged for this caller. No limit on the work depends on the other hits.
+ * Searches by name and by text. The index only proposes hits. Everything in a response, including its count, cursor and
+ * state, is derived from hits that the masters have authorised for this caller. No limit on the work depends on other
+ * hits, so a response reveals nothing about files that the caller cannot see.
  */
 import { create } from "@bufbuild/protobuf";
 import { compareBytes, isHoldfastError, must } from "@holdfast/base";
@@ -15,9 +16,13 @@ import { hitBatches } from "./hit-batches.ts";
 import type { Indexer } from "./indexer.ts";
 import type { Step, Version } from "./search-index.ts";
 
-/** A cursor from here on is a `Rank` among the hits, with the score in the bits above those of the id. Below, it is the masters'. */
+/**
+ * Cursors below this value are the masters' cursors for names. Cursors from this value on encode a `Rank` among the
+ * text hits, with the score in the bits above the entry id.
+ */
 const firstHitCursor = 2n ** 63n;
 const idBits = 53n;
+const defaultLimit = 50;
 const beforeAll: Rank = { score: scoreMax + 1, entryId: 0 };
 
 /** One caller's search. */
@@ -38,7 +43,7 @@ export async function searchFiles(
 ): Promise<SearchResponse & { readonly indexState: IndexState }> {
   const isForFolders = request.filter?.kinds.join() === "folder";
   const query = request.isNamesOnly || request.allowsTypos || isForFolders ? undefined : parseTextQuery(request.text);
-  // Once the names are through, the masters only check the request: no id is below 1.
+  // After the last page of names, the masters only validate the request: cursor 1 matches nothing, as no id is below 1.
   const byName = () =>
     requester.query("search", request.cursor < firstHitCursor ? request : { ...request, cursor: 1n });
   if (query === undefined) return { ...(await byName()), indexState: IndexState.UNSPECIFIED };
@@ -74,6 +79,7 @@ async function isWaiting(search: Search, step: Step): Promise<boolean> {
   return false;
 }
 
+/** Asks the masters which of these files the caller may see and the filter allows. */
 function judge({ requester, request, query }: Search, files: readonly Version[], page: Partial<JudgeHitsRequest>) {
   return requester.query("judgeHits", {
     ...page,
@@ -93,7 +99,7 @@ function hitsAfter({ indexer: { index }, ownerIds, query, requester }: Search, r
   return hitBatches(ask, { ownerIds, after: rank, signal: requester.scope.signal });
 }
 
-/** The names, and after the last of them the hits. */
+/** Returns a page in order of relevance: first the name matches, and after the last of them the text hits. */
 async function rankedPage(search: Search, names: SearchResponse): Promise<SearchResponse> {
   const { text: exceptText, cursor } = search.request;
   if (names.cursor !== 0n) return names;
@@ -113,7 +119,9 @@ async function rankedPage(search: Search, names: SearchResponse): Promise<Search
   return page;
 }
 
-/** Names and hits in one order. The masters give the first page of each batch of hits. */
+/**
+ * Returns a page of name matches and text hits in the requested order, by merging the first page of each batch of hits.
+ */
 async function sortedPage(search: Search, names: SearchResponse): Promise<SearchResponse> {
   const { text: exceptText, order, orderCursor } = search.request;
   const limit = limitOf(search.request);
@@ -131,7 +139,7 @@ async function sortedPage(search: Search, names: SearchResponse): Promise<Search
   return { ...names, entries: page.map(({ found }) => found), totalCount, orderCursor: last?.key ?? new Uint8Array() };
 }
 
-/** Each excerpt is of the very version that the masters have shown to the caller. */
+/** Adds excerpts. Each comes from exactly the version that the masters have authorised for the caller. */
 async function withExcerpts(
   { indexer: { index }, query, requester }: Search,
   entries: readonly FoundEntry[],
@@ -154,7 +162,7 @@ async function withExcerpts(
 }
 
 function limitOf({ limit }: SearchRequest): number {
-  return limit === 0 ? 50 : limit;
+  return limit === 0 ? defaultLimit : limit;
 }
 
 function cursorOf({ score, entryId }: Rank): bigint {

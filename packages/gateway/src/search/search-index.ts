@@ -3,7 +3,7 @@ import type { ExcerptPart } from "./core/excerpt.ts";
 import type { Phrase } from "./core/query.ts";
 import type { Hit, HitsRequest } from "./core/ranking.ts";
 
-/** A full index takes files again below this share of its limit. */
+/** A full index accepts files again once it is below this share of its limit. */
 export const resumeShare = 0.9;
 
 /** A version of a file. */
@@ -11,17 +11,20 @@ export type Version = Pick<Hit, "entryId" | "versionId">;
 
 /** A file that may have text. */
 export interface IndexedFile extends Version {
-  /** Of its name. It can decide how the file is read. */
+  /** The extension of the file's name, which can decide how the file is read. */
   readonly extension: string;
-  /** Empty if unknown. */
+  /** The hash of the content, or empty if it is unknown. */
   readonly sha256: Uint8Array;
-  /** The first. */
+  /** The first step for this file. */
   readonly step: Step;
 }
 
 /**
- * What is still to do with a file: read its text; read it apart from the others, because it is slow; later recognise the
- * text of its scans; or, after a failure, try once more.
+ * The next thing to do with a file.
+ * - `text`: extract its text.
+ * - `slow`: extract its text in a separate job, because it held up other files.
+ * - `scan`: recognise the text in its images (OCR).
+ * - `retry`: extract its text once more after a failure.
  */
 export type Step = "text" | "slow" | "scan" | "retry";
 
@@ -31,21 +34,21 @@ export interface DueFile extends Version {
   readonly hasTwin: boolean;
 }
 
-/** What came of a step. */
+/** The result of a step. */
 export interface Reading extends Version {
-  /** Undefined = it stays as it is. */
+  /** The extracted text. If it is undefined, the stored text is kept. */
   readonly text?: string | undefined;
-  /** The text is added to what the file has. */
+  /** Whether the text is appended to the stored text instead of replacing it. */
   readonly isAdded?: boolean;
-  /** Its owner can't open it: it was deleted, or is below a delete marker. It is removed. */
+  /** Whether the file is removed from the index, because it was deleted or is hidden by a delete marker. */
   readonly isGone?: boolean;
-  /** Undefined = nothing is left to do. */
+  /** The next step, or undefined if the file is done. */
   readonly next?: { readonly step: Step; readonly dueAtMs: number } | undefined;
 }
 
 /** The work that is left in an owner's index. */
 export interface Backlog {
-  /** When each step that some file has is due first, in ms since 1970. */
+  /** The earliest Unix time in ms at which each pending step is due. */
   readonly dueAtMs: Partial<Readonly<Record<Step, number>>>;
   /** Words of files or versions that were removed are still on the disk. */
   readonly needsErasing: boolean;
@@ -60,16 +63,19 @@ export interface ScrubPosition {
 /** The questions to one owner's index. */
 export interface IndexQueries {
   hits(request: HitsRequest): Hit[];
-  /** One for each file; empty unless this version is indexed and has all phrases. Of a hit, the latter is known. */
+  /**
+   * Returns an excerpt for each file. It is empty unless this version is indexed and contains all phrases. `isHit`
+   * skips the check for the phrases.
+   */
   excerpts(request: {
     readonly phrases: readonly Phrase[];
     readonly files: readonly (Version & { readonly isHit?: boolean })[];
   }): ExcerptPart[][];
-  /** Files by rising id: all, or those that wait for a step. */
+  /** Lists files in ascending order of id: all of them, or those that wait for `step`. */
   files(request: { readonly afterEntryId: number; readonly limit: number; readonly step?: Step }): Version[];
   /** The files for which a step is due, the newest first. */
   due(request: { readonly step: Step; readonly nowMs: number; readonly limit: number }): DueFile[];
-  /** The text of a file's twin; undefined if it has none any more. */
+  /** Returns the text of an already indexed file with the same content, or undefined if there is none any more. */
   twinText(entryId: number): string | undefined;
   /**
    * Verifies a part of the index, and fails if it is damaged. A scrub begins without a position, and is complete when none
@@ -80,9 +86,9 @@ export interface IndexQueries {
 
 /** The changes of one owner's index. Each is atomic. */
 export interface IndexChanges {
-  /** Files that are new or have changed lose their text, and wait to be read. */
+  /** Queues new or changed files to be read, and removes their old text. */
   note(files: readonly IndexedFile[]): void;
-  /** Ignores those of files that were removed or have changed meanwhile. */
+  /** Stores the results of steps, except for files that were removed or changed meanwhile. */
   store(readings: readonly Reading[]): void;
   /** Removes files by id. Their words stay on the disk until `SearchIndex.erase`. */
   remove(entryIds: readonly number[]): void;
@@ -96,15 +102,15 @@ export interface IndexListener {
   onLost(ownerId: number): void;
 }
 
-/** Port for the text of files, apart for each owner. Errors of every call: unavailable. */
+/** Port for the full-text index, which is separate for each owner. Errors of every call: unavailable. */
 export interface SearchIndex {
-  /** Call it first. Deletes what was indexed for another cluster or by another recipe. */
+  /** Opens the index, and deletes indexes of other clusters or format versions. Call it before any other method. */
   open(clusterId: string, listener: IndexListener): Promise<void>;
   /** The owners who have an index. Only these may be asked. */
   ownerIds(): ReadonlySet<number>;
-  /** On the disk; 0 if the owner has no index. */
+  /** Returns the size of an owner's index on disk, or 0 if the owner has none. */
   sizeBytesOf(ownerId: number): number;
-  /** Clients take turns. */
+  /** Queries an owner's index. Clients take turns. */
   ask<N extends keyof IndexQueries>(
     client: ClientId,
     ownerId: number,

@@ -1,4 +1,12 @@
-import { isHoldfastError, systemClient, toHex, type HoldfastError } from "@holdfast/base";
+import {
+  hourMs,
+  ignoringKinds,
+  isHoldfastError,
+  minuteMs,
+  systemClient,
+  toHex,
+  type HoldfastError,
+} from "@holdfast/base";
 import { linkAbort, type Timer } from "@holdfast/runtime";
 import { parseDocumentText, searchableText, type Outcome, type Priority } from "@holdfast/previews";
 import type { Caller } from "../fs/caller.ts";
@@ -8,33 +16,36 @@ import { thumbnailSourceOf } from "../http/answer-thumbnail.ts";
 import type { WorkDeps } from "./background-work.ts";
 import type { DueFile, Reading, Step } from "./search-index.ts";
 
-/** How long a batch begins further files, and how many at a time. The workers read one; the others are being opened. */
+/**
+ * For how long a batch starts new files, how many it opens at a time, and how many it takes at most. The workers read
+ * one file while the others are being opened.
+ */
 const batches = {
   quiet: { durationMs: 500, concurrency: 3, limit: 256 },
   busy: { durationMs: 30, concurrency: 1, limit: 32 },
 };
-/** A search waits while a batch is stored. In UTF-16 code units. */
+/** The most text in one batch, in UTF-16 code units. Searches have to wait while a batch is stored. */
 const batchLengthMax = 200_000;
-/** A file that a worker has been at for this long makes way, if others wait. From then on that is checked at intervals. */
-const [slowMs, slowIntervalMs] = [1000, 200];
-/** When a file is tried again that could not be fetched. */
-const [awayMs, lostMs] = [60_000, 3_600_000];
-/** Longer than the workers remember that they ran out of time or memory. */
-const retryMs = 25 * 3_600_000;
+/** A file that takes longer than `afterMs` is postponed if others are waiting. That is checked every `intervalMs`. */
+const slow = { afterMs: 1000, intervalMs: 200 };
+/** The delays before a file that could not be fetched is tried again. */
+const refetchMs = { unavailable: minuteMs, lost: hourMs };
+/** The workers remember for a day that a file ran out of time or memory, so the retry comes later. */
+const retryMs = 25 * hourMs;
 
 /** Whose files are read, and how. */
 export interface Batch {
   readonly ownerId: number;
   readonly step: Step;
-  /** Gets the ids of the files that are being read. The caller takes out those that change meanwhile. */
+  /** Receives the ids of the files that are being read. The caller removes those that change meanwhile. */
   readonly unchangedIds: Set<number>;
   /** Whether files that this batch does not know of wait for the step "text". */
   readonly areOthersWaiting: () => boolean;
 }
 
 /**
- * Does a step for the newest of an owner's files that are due, and stores what came of it. A text that holds up others
- * ends the batch, and gets the step "slow". Errors: those of the index, and of the files if none could be read.
+ * Runs a step for an owner's newest due files, and stores the results. A file that holds up others ends the batch, and
+ * is postponed to the step "slow". Errors: those of the index, and those of the files if none could be read.
  */
 export async function readBatch(deps: WorkDeps, batch: Batch): Promise<void> {
   const { ownerId, step, unchangedIds } = batch;
@@ -77,14 +88,17 @@ export async function readBatch(deps: WorkDeps, batch: Batch): Promise<void> {
     .counter({ name: "holdfast_search_files_read_total", help, labels: { step } })
     .add(readings.filter(({ next }) => next?.step !== "slow" || step === "slow").length - errors.length);
   for (const end of ends) if (end.status === "rejected") throw end.reason;
-  // Then the masters, the nodes or the workers are out of order, and the other files would fare no better.
+  // If every file failed, the masters, nodes or workers are down. Throwing makes the job back off.
   if (errors[0] !== undefined && errors.length === readings.length) throw errors[0];
 }
 
 type Job = DueFile & { readonly ownerId: number; readonly step: Step };
 type Result = Omit<Reading, "entryId" | "versionId"> & { readonly error?: HoldfastError };
 
-/** Undefined if the batch has ended because of another file. `makeWay` aborts the signal, or returns false. */
+/**
+ * Reads one file of a batch. Returns undefined if another file ended the batch first. `makeWay` ends the batch if
+ * others are waiting, and returns whether it did.
+ */
 async function readInTurn(
   deps: WorkDeps,
   job: Job,
@@ -92,16 +106,17 @@ async function readInTurn(
 ): Promise<Result | undefined> {
   if (job.step !== "text") return read(deps, job, "background");
   let timer: Timer | undefined;
-  let [isSlow, isOver] = [false, false];
+  let isSlow = false;
+  let isOver = false;
   const checkAfter = (ms: number): void => {
     if (isOver) return;
     timer = deps.timers.after(ms, () => {
       isSlow = makeWay();
-      if (!isSlow) checkAfter(slowIntervalMs);
+      if (!isSlow) checkAfter(slow.intervalMs);
     });
   };
   try {
-    return await read({ ...deps, signal }, job, { onStart: () => checkAfter(slowMs) });
+    return await read({ ...deps, signal }, job, { onStart: () => checkAfter(slow.afterMs) });
   } catch (error) {
     if (deps.signal.aborted || !signal.aborted) throw error;
     return isSlow ? { next: { step: "slow", dueAtMs: 0 } } : undefined;
@@ -120,10 +135,7 @@ async function read(deps: WorkDeps, job: Job, priority: Priority): Promise<Resul
   const requester = new Requester(deps.masters, ownerAsCaller(ownerId), { requestId, signal });
   try {
     const which = { entryId: BigInt(entryId), versionId: BigInt(versionId) };
-    const file = await openFile(deps, requester, which).catch((error: unknown) => {
-      if (isHoldfastError(error, "notFound")) return undefined;
-      throw error;
-    });
+    const file = await openFile(deps, requester, which).catch(ignoringKinds("notFound"));
     if (file === undefined) return { isGone: true };
     const wanted = step === "scan" ? "ocr" : "text";
     const outcome = await thumbnails.get(thumbnailSourceOf(file, requestId), wanted, signal, priority);
@@ -132,7 +144,13 @@ async function read(deps: WorkDeps, job: Job, priority: Priority): Promise<Resul
     if (signal.aborted || !isHoldfastError(error)) throw error;
     // One file that can't be read must not hold up the others.
     const isLost = error.kind === "dataLoss" && step !== "scan";
-    return { next: { step: isLost ? "retry" : step, dueAtMs: clock.wallMs() + (isLost ? lostMs : awayMs) }, error };
+    return {
+      next: {
+        step: isLost ? "retry" : step,
+        dueAtMs: clock.wallMs() + (isLost ? refetchMs.lost : refetchMs.unavailable),
+      },
+      error,
+    };
   }
 }
 
@@ -140,8 +158,8 @@ function resultOf(outcome: Outcome, step: Step, nowMs: number): Result {
   if (outcome.kind === "none") return {};
   if (outcome.kind === "failed") {
     const isFirst = step === "text" || step === "slow";
-    const mayPass = isFirst && ["tookTooLong", "tooMuchMemory", "crashed"].includes(outcome.reason);
-    return mayPass ? { next: { step: "retry", dueAtMs: nowMs + retryMs } } : {};
+    const isWorthRetrying = isFirst && ["tookTooLong", "tooMuchMemory", "crashed"].includes(outcome.reason);
+    return isWorthRetrying ? { next: { step: "retry", dueAtMs: nowMs + retryMs } } : {};
   }
   try {
     const document = parseDocumentText(outcome.bytes);
@@ -153,7 +171,10 @@ function resultOf(outcome: Outcome, step: Step, nowMs: number): Result {
   }
 }
 
-/** The masters then give only files of this owner, so no text gets into the index of another. */
+/**
+ * Returns a caller for the owner. The masters give it only that owner's files, so no text reaches another owner's
+ * index.
+ */
 function ownerAsCaller(ownerId: number): Caller {
   return {
     userId: BigInt(ownerId),

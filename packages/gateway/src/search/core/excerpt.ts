@@ -12,25 +12,29 @@ interface Match extends Pick<Word, "start" | "end"> {
 }
 
 const excerptLength = 200;
-/** Little, so that a phone shows the first match. */
+/** The context before the first match is short, so that the match is visible on a phone. */
 const leadLength = 24;
 /** A match that ends within this length from the start of the first is in its excerpt. */
 const nearLength = excerptLength - leadLength;
-/** After the first match, so much more of the text is tried for a place that has more of the phrases. */
+/** After the first match, this much more text is searched for a place that contains more of the phrases. */
 const laterLengthMax = 30_000;
 
 /**
- * The place of a text in NFC that has most of the phrases, on one line, with "…" where it is cut. Empty if it has none.
- * A form feed separates pieces that don't follow each other in the file; an excerpt stays within one.
+ * Returns the part of an NFC text that contains the most phrases, on one line and with "…" where it is cut. The result
+ * is empty if no phrase occurs. A form feed separates pieces that are not adjacent in the file, and an excerpt never
+ * spans one.
  */
 export function excerptOf(text: string, phrases: readonly Phrase[]): ExcerptPart[] {
   let best: readonly Match[] = [];
   let triedLengthMax = Infinity;
-  /** An excerpt may begin with each of these, but the matches near it are not all known yet. */
+  /** The matches that could begin an excerpt, but whose following matches are not all known yet. */
   const open: Match[] = [];
   for (const { matches, end } of matchesByPassage(text, phrases)) {
     open.push(...matches);
-    for (let [first] = open; first && Math.min(first.start + nearLength, text.length) <= end; [first] = open) {
+    while (open[0] !== undefined) {
+      const [first] = open;
+      const areNearMatchesKnown = Math.min(first.start + nearLength, text.length) <= end;
+      if (!areNearMatchesKnown) break;
       const near = nearTo(first, text, open);
       if (phraseCount(near) > phraseCount(best)) best = near;
       if (phraseCount(best) === phrases.length) return partsOf(text, best);
@@ -42,7 +46,7 @@ export function excerptOf(text: string, phrases: readonly Phrase[]): ExcerptPart
   return partsOf(text, best);
 }
 
-/** The matches that are in the excerpt that begins with one of them. */
+/** Returns the matches that fit into the excerpt which begins with `first`. */
 function nearTo(first: Match, text: string, matches: readonly Match[]): Match[] {
   const pieceEnd = first.end + `${text.slice(first.end, first.end + nearLength)}\f`.indexOf("\f");
   return matches.filter((match) => match === first || match.end <= Math.min(pieceEnd, first.start + nearLength));
@@ -74,7 +78,7 @@ function* matchesByPassage(text: string, phrases: readonly Phrase[]): Generator<
   }
 }
 
-/** Undefined unless the phrase begins with this word of the text. */
+/** Returns the last word of the phrase if it occurs in the text starting at `first`, and otherwise undefined. */
 function lastWordOf({ words, isPrefix }: Phrase, first: Word, wordAt: (offset: number) => Word | undefined) {
   let word: Word | undefined = first;
   for (let at = 0; at < words.length - 1; at++) {
@@ -85,6 +89,7 @@ function lastWordOf({ words, isPrefix }: Phrase, first: Word, wordAt: (offset: n
   return (isPrefix ? word?.form.startsWith(last) : word?.form === last) === true ? word : undefined;
 }
 
+/** Cuts the text around the matches into highlighted and plain parts, at word boundaries where possible. */
 function partsOf(text: string, matches: readonly Match[]): ExcerptPart[] {
   const [first] = matches;
   if (first === undefined) return [];
@@ -106,7 +111,7 @@ function partsOf(text: string, matches: readonly Match[]): ExcerptPart[] {
   return parts.map((part) => ({ ...part, text: printable(part.text) })).filter((part) => part.text !== "");
 }
 
-/** Without what would steer a terminal or turn the text around it, and without halves of characters. */
+/** Removes control characters, text direction marks, soft hyphens and lone surrogates, and collapses white space. */
 function printable(text: string): string {
   return text.replace(/[\p{Cs}\p{Bidi_Control}\u00ad]/gu, "").replace(/[\s\p{Cc}]+/gu, " ");
 }

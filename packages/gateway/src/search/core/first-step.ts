@@ -11,12 +11,12 @@ const documentExtensions = new Set(
 const binaryExtensions = new Set(
   "bin dat db sqlite exe dll so dylib o a class pyc wasm img pack idx parquet enc gpg tmp part lock map".split(" "),
 );
-/** How programs name their data: by a hash, a UUID or plain numbers. */
+/** Matches the names that programs give their data files: hashes, UUIDs and plain numbers. */
 const dataName = /[\da-f]{12}|^[\d.]+$/i;
 /** Up to this size a file of an unknown kind may be a text. */
 const unknownBytesMax = 4 * 1024 * 1024;
 
-/** How a file's words are found, judged without fetching it; undefined if it can't be expected to have any. */
+/** Chooses from name and size how a file's words are extracted. Returns undefined if it is unlikely to have any. */
 export function firstStepOf(name: string, sizeBytes: number): "text" | "scan" | undefined {
   const kind = kindOf({ kind: "file", name });
   const extension = extensionOf(name);
@@ -24,6 +24,6 @@ export function firstStepOf(name: string, sizeBytes: number): "text" | "scan" | 
   if (textKinds.has(kind) || documentExtensions.has(extension)) return "text";
   if (scanExtensions.has(extension)) return "scan";
   if (kind !== "other" || sizeBytes > unknownBytesMax || binaryExtensions.has(extension)) return undefined;
-  // "README", "Chapter 1" and "solver.f90" are texts.
+  // A plausible extension or a readable name suggests text, as in "solver.f90", "README" and "Chapter 1".
   return /^[a-z][a-z\d]{0,9}$/.test(extension) || !dataName.test(name) ? "text" : undefined;
 }

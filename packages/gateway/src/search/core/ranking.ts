@@ -1,16 +1,19 @@
 /**
- * What the index stores of a text, and how it is asked. A file's score depends on nothing but its own text and the query.
- * FTS5's `bm25()` would also count the owner's other files, and so tell a guest about them by the order of hits (ADR 69).
+ * Turns texts into index tokens, and ranks the hits of a query. A file's score depends only on its own text and the
+ * query. FTS5's `bm25()` also considers the owner's other files, so the order of hits would leak information about them
+ * to a guest (ADR 69).
  *
- * Beside its words, a text gets a token such as `§3budget` for each word that it repeats. The digit is the word's weight:
- * the logarithm of its count, which is corrected for the text's length as in BM25. A score is the sum of these digits.
+ * Besides its words, a text gets a token such as `§3budget` for each word that it repeats. The digit is the word's
+ * weight: the logarithm of its count, corrected for the text's length as in BM25. A score is the sum of these digits.
  */
 import type { Phrase } from "./query.ts";
 import { wordsOf } from "./words.ts";
 
 const weights = [1, 2, 3, 4, 5, 6, 7, 8, 9];
-/** BM25's b, and what stands for the mean length of all texts. */
-const [lengthShare, usualWords] = [0.75, 500];
+/** How strongly a text's length reduces the weights of its words: the parameter b of BM25. */
+const lengthShare = 0.75;
+/** This constant replaces BM25's mean text length, which would depend on other files. */
+const usualWords = 500;
 /** Further words of a query must match, but don't count for the score. */
 const rankedWordsMax = 6;
 
@@ -27,7 +30,7 @@ export interface Hit {
 /** A place in the order of hits. */
 export type Rank = Pick<Hit, "score" | "entryId">;
 
-/** Sorts by score, then what was created last first. */
+/** Compares by descending score, and then puts the newest file first. */
 export function bestFirst(one: Rank, other: Rank): number {
   return other.score - one.score || other.entryId - one.entryId;
 }
@@ -43,16 +46,16 @@ export function tokensOf(text: string): string {
   return [...words.map(({ form }) => form), ...weighted].join(" ");
 }
 
-/** The FTS5 query for texts that have all phrases. Words have no quotes in them. */
+/** Returns the FTS5 query for texts that contain all phrases. Words never contain quotes, so they need no escaping. */
 export function matchOf(phrases: readonly Phrase[]): string {
   return phrases.map(({ words, isPrefix }) => `"${words.join(" ")}"${isPrefix ? "*" : ""}`).join(" ");
 }
 
-/** The ids of the texts that match an FTS5 query. */
+/** Finds the ids of the texts that match an FTS5 query. */
 export interface Matcher {
-  /** By rising id. */
+  /** Returns all matching ids in ascending order. */
   all(match: string): readonly number[];
-  /** The highest ids below one, falling. */
+  /** Returns the highest matching ids below `belowId`, in descending order. */
   last(match: string, belowId: number, limit: number): readonly number[];
 }
 
@@ -73,7 +76,9 @@ export function bestRanks(matcher: Matcher, request: HitsRequest): Rank[] {
   return bestOfAll(matcher, words.slice(0, rankedWordsMax), request);
 }
 
-/** For one word the index has the hits of each score in order, so the work does not grow with the number of texts. */
+/**
+ * Ranks a single word. The index lists each score's hits in order, so the work does not grow with the number of texts.
+ */
 function bestOfWord(matcher: Matcher, word: Phrase, { after, limit }: HitsRequest): Rank[] {
   let ranks: Rank[] = [];
   for (let score = Math.min(after.score, weights.length); score >= 0 && ranks.length < limit; score--) {
@@ -87,7 +92,7 @@ function bestOfWord(matcher: Matcher, word: Phrase, { after, limit }: HitsReques
   return ranks;
 }
 
-/** Scores every text that matches. Of the words with a prefix, the one with the highest weight counts. */
+/** Scores every matching text. For a prefix, the matching word with the highest weight counts. */
 function bestOfAll(matcher: Matcher, words: readonly Phrase[], { phrases, after, limit }: HitsRequest): Rank[] {
   const entryIds = matcher.all(matchOf(phrases));
   if (entryIds.length === 0) return [];
@@ -95,13 +100,13 @@ function bestOfAll(matcher: Matcher, words: readonly Phrase[], { phrases, after,
   const ranksByScore = Array.from({ length: scoreMax + 1 }, (): Rank[] => []);
   for (let at = entryIds.length - 1; at >= 0; at--) {
     const rank = { entryId: entryIds[at] ?? 0, score: weightsByWord.reduce((sum, one) => sum + (one[at] ?? 0), 0) };
-    const equals = ranksByScore[rank.score] ?? [];
-    if (equals.length < limit && bestFirst(after, rank) < 0) equals.push(rank);
+    const sameScore = ranksByScore[rank.score] ?? [];
+    if (sameScore.length < limit && bestFirst(after, rank) < 0) sameScore.push(rank);
   }
   return ranksByScore.reverse().flat().slice(0, limit);
 }
 
-/** A word's weight in each of these texts, whose ids rise. */
+/** Returns a word's weight in each of these texts. `entryIds` must be in ascending order. */
 function weightsOf(matcher: Matcher, word: Phrase, entryIds: readonly number[]): Uint8Array {
   const found = new Uint8Array(entryIds.length);
   for (const weight of weights) {

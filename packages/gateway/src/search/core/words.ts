@@ -13,7 +13,10 @@ export interface Word {
 
 /** A part of a text. */
 export interface Passage extends Pick<Word, "start" | "end"> {
-  /** Contains the search form of each of its words. */
+  /**
+   * The normalised passage. Each word's search form is a substring of it, which allows a quick test for possible
+   * matches.
+   */
   readonly letters: string;
 }
 
@@ -22,25 +25,30 @@ const unspaced = String.raw`[[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Hang
 const spaced = String.raw`[[\p{L}\p{N}]--${unspaced}]`;
 /** Soft hyphens and joiners don't end a word. */
 const restOfWord = String.raw`[${spaced}\p{M}\u00ad\u200c\u200d\u2060]*`;
+/** Matches one letter of an unspaced script with its marks, or a whole word of any other script. */
 const wordPattern = new RegExp(String.raw`${unspaced}[\p{M}\uff9e\uff9f]*|${spaced}${restOfWord}`, "gv");
-/** About a line of text, and all up to the next word. */
+/** Matches up to 100 characters, the rest of the word in which they end, and the separators that follow it. */
 const passagePattern = new RegExp(String.raw`.{1,100}${restOfWord}[^\p{L}\p{N}]*`, "gsv");
 /** Vowel marks of Hebrew and Arabic, the Arabic stretching stroke, variation selectors, and all that is no part of a word. */
 const ignored = /[\u0591-\u05c7\u064b-\u065f\u0670]|\u0640|\p{Variation_Selector}|[^\p{L}\p{N}\p{M}]/gu;
 /** Persian and Urdu keyboards have their own kaf and yeh, and texts mix them with the Arabic ones. */
 const arabicLetters: Readonly<Record<string, string>> = { "\u06a9": "\u0643", "\u06cc": "\u064a", "\u0649": "\u064a" };
+/** Matches those variant letters, and digits other than 0 to 9. */
 const otherSpelling = /[\u06a9\u06cc\u0649]|[\p{Nd}--[0-9]]/gv;
 /** Longer words are compared by their beginning. */
 const wordLengthMax = 64;
 
-/** A text without case, accents, optional vowel marks and all that is between words. Its digits are 0 to 9. */
+/** Normalises a text: removes case, accents, optional vowel marks and separators, and converts all digits to 0 to 9. */
 function folded(text: string): string {
   if (/^[a-z\d]*$/i.test(text)) return text.toLowerCase();
   const usual = (character: string) => arabicLetters[character] ?? String(valueOfDigit(character));
   return searchForm(text).replace(ignored, "").replace(otherSpelling, usual).normalize("NFC");
 }
 
-/** Unicode has the digits of each script in a row, from 0 to 9. Some rows follow each other. */
+/**
+ * Returns a digit's value. Unicode encodes each script's digits consecutively from 0 to 9, and some of these runs
+ * adjoin.
+ */
 function valueOfDigit(digit: string): number {
   const code = digit.codePointAt(0) ?? 0;
   let before = 0;
@@ -57,13 +65,17 @@ export function wordsOf(text: string): Word[] {
   return words;
 }
 
-/** The first word from an offset on, which must not be within a word. `forms` remembers them by how they are written. */
+/**
+ * Returns the first word at or after `offset`, which must not be inside a word. `forms` is a cache that maps a word as
+ * it is written to its search form. Pass the same map for all calls on one text.
+ */
 export function wordFrom(text: string, offset: number, forms: Map<string, string>): Word | undefined {
   wordPattern.lastIndex = offset;
   for (let found = wordPattern.exec(text); found !== null; found = wordPattern.exec(text)) {
     const { 0: typed, index: start } = found;
-    let form = forms.get(typed);
-    if (form === undefined) forms.set(typed, (form = folded(typed).slice(0, wordLengthMax).toWellFormed()));
+    const cached = forms.get(typed);
+    const form = cached ?? folded(typed).slice(0, wordLengthMax).toWellFormed();
+    if (cached === undefined) forms.set(typed, form);
     if (form !== "") return { form, start, end: start + typed.length };
   }
   return undefined;
@@ -71,10 +83,8 @@ export function wordFrom(text: string, offset: number, forms: Map<string, string
 
 /** Cuts a text in NFC into short passages, each of whole words. That is many times cheaper than `wordsOf`. */
 export function* passagesOf(text: string): Generator<Passage, undefined> {
-  for (const { 0: typed, index: start } of text.matchAll(passagePattern))
-    yield {
-      start,
-      end: start + typed.length,
-      letters: /^\p{ASCII}*$/u.test(typed) ? typed.toLowerCase() : folded(typed),
-    };
+  for (const { 0: typed, index: start } of text.matchAll(passagePattern)) {
+    const letters = /^\p{ASCII}*$/u.test(typed) ? typed.toLowerCase() : folded(typed);
+    yield { start, end: start + typed.length, letters };
+  }
 }

@@ -5,6 +5,7 @@ import {
   ignoreMissingFile,
   ignoreSystemError,
   masterReserveBytes,
+  sumOf,
   systemClient,
   type ClientId,
 } from "@holdfast/base";
@@ -20,17 +21,22 @@ import {
 } from "../search-index.ts";
 import { IndexProcess, type IndexCall } from "./index-process.ts";
 
-/** Raise it when files are read, cut into words or stored differently. Everything is then read again. */
+/**
+ * The version of the index format. Raise it when files are read, split into words or stored differently, to rebuild all
+ * indexes.
+ */
 const recipe = 3;
-/** The index may use this share of the room that is free beyond the masters' reserve, its own included. */
+/** The index may use this share of the free space beyond the masters' reserve. Its own size counts as free. */
 const shareOfFreeMax = 0.1;
 /** One batch may go beyond the limit by this much. */
 const slackBytes = 16 * 1024 * 1024;
+/** Indexes are deleted once they exceed the limit by this factor. */
+const overshootMax = 1.25;
 
 export interface IndexFolderOptions {
-  /** The gateway's cache folder; empty = no index. */
+  /** The gateway's cache folder. If it is empty, there is no index. */
   readonly directory: string;
-  /** 0 = no index. */
+  /** The size limit. 0 turns the index off. */
   readonly bytesMax: number;
   readonly timers: Timers;
   readonly logger: Logger;
@@ -41,12 +47,12 @@ export interface IndexFolderOptions {
 export async function openSearchIndex(options: IndexFolderOptions): Promise<SearchIndex | undefined> {
   if (options.directory === "") return undefined;
   if (options.bytesMax > 0) return new IndexFolder(options);
-  await removeIndexes(options.directory, "");
+  await removeIndexes(options.directory);
   return undefined;
 }
 
-/** Only folders with our kind of name are deleted, because the cache folder has other things, too. */
-async function removeIndexes(directory: string, keptName: string): Promise<void> {
+/** Deletes all index folders except `keptName`. The cache folder also holds other data, which is left alone. */
+async function removeIndexes(directory: string, keptName?: string): Promise<void> {
   for (const name of (await readdir(directory).catch(ignoreMissingFile)) ?? [])
     if (/^search-\d+-/.test(name) && name !== keptName)
       await rm(path.join(directory, name), { recursive: true, force: true });
@@ -59,7 +65,7 @@ class IndexFolder implements SearchIndex {
   readonly #usedGauge: Gauge;
   readonly #ownerIds = new Set<number>();
   readonly #sizesBytes = new Map<number, number>();
-  /** By owner: the end of the last change. */
+  /** The latest change of each owner's index, after which the next one starts. */
   readonly #turns = new Map<number, Promise<unknown>>();
   #listener: IndexListener | undefined;
   #folder = "";
@@ -127,11 +133,9 @@ class IndexFolder implements SearchIndex {
     const disk = await statfs(this.#options.directory).catch(ignoreSystemError);
     const spareBytes = disk ? disk.bavail * disk.bsize - masterReserveBytes(disk.blocks * disk.bsize) : Infinity;
     const limitBytes = Math.min(this.#options.bytesMax, (spareBytes + this.#usedBytes()) * shareOfFreeMax);
-    const keptBytesMax = spareBytes < slackBytes ? 0 : 1.25 * limitBytes + slackBytes;
-    if (this.#usedBytes() > keptBytesMax)
-      for (const [ownerId] of [...this.#sizesBytes].sort((one, other) => other[1] - one[1]))
-        if (this.#usedBytes() > keptBytesMax) await this.#inTurn(ownerId, () => this.#lose(ownerId, "no room"));
-    // It stops well before it has to give way. Otherwise it would fill the room that its deletion has made, again and again.
+    const keptBytesMax = spareBytes < slackBytes ? 0 : overshootMax * limitBytes + slackBytes;
+    if (this.#usedBytes() > keptBytesMax) await this.#deleteLargest(keptBytesMax);
+    // The index stops growing well before anything is deleted. Otherwise it would be deleted and rebuilt in a loop.
     const isDiskFull = spareBytes < 2 * slackBytes;
     this.#isFull = isDiskFull || this.#usedBytes() >= limitBytes * (this.#isFull ? resumeShare : 1);
     if (!this.#isFull) return Infinity;
@@ -140,6 +144,11 @@ class IndexFolder implements SearchIndex {
 
   stop(): Promise<void> {
     return this.#process.stop();
+  }
+
+  async #deleteLargest(keptBytesMax: number): Promise<void> {
+    for (const [ownerId] of [...this.#sizesBytes].sort(([, oneBytes], [, otherBytes]) => otherBytes - oneBytes))
+      if (this.#usedBytes() > keptBytesMax) await this.#inTurn(ownerId, () => this.#lose(ownerId, "no room"));
   }
 
   #inTurn(ownerId: number, change: () => Promise<void>): Promise<void> {
@@ -165,7 +174,7 @@ class IndexFolder implements SearchIndex {
 
   async #lose(ownerId: number, reason: string): Promise<void> {
     this.#options.logger.warn("search.index_lost", { ownerId, reason });
-    // Nobody may take the owner's index for complete while it is being deleted.
+    // The listener is told first, so that nobody treats the index as complete while it is being deleted.
     this.#listener?.onLost(ownerId);
     await this.#delete(ownerId);
   }
@@ -187,7 +196,7 @@ class IndexFolder implements SearchIndex {
   }
 
   #usedBytes(): number {
-    return [...this.#sizesBytes.values()].reduce((sum, sizeBytes) => sum + sizeBytes, 0);
+    return sumOf(this.#sizesBytes.values(), (sizeBytes) => sizeBytes);
   }
 
   #fileOf(ownerId: number): string {

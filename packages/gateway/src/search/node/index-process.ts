@@ -7,15 +7,15 @@ import type { IndexChanges, IndexQueries } from "../search-index.ts";
 /** A call of a method of `OwnerFile`. */
 export interface IndexCall {
   readonly file: string;
-  /** The file is to be created. */
+  /** Whether the file must be created. */
   readonly isNew: boolean;
   readonly name: keyof IndexQueries | keyof IndexChanges | "eraseSome";
   readonly request: unknown;
-  /** Then the result is the backlog after the call. */
+  /** Whether the call changes the index. If so, its result is the backlog after the call. */
   readonly isChange: boolean;
 }
 
-/** `failure`: why the file can't be used. */
+/** The result of a call, or the reason why the file cannot be used. */
 export type IndexAnswer = { readonly result: unknown } | { readonly failure: string };
 
 interface PendingCall extends PromiseWithResolvers<IndexAnswer> {
@@ -30,7 +30,7 @@ const idleMsMax = 60_000;
 /** A process that has work and gives no answer for this long is killed. */
 const silenceMsMax = 120_000;
 
-/** Runs `main.ts` while it is needed. */
+/** Runs `main.ts` as a child process, which is started on demand and killed when it is idle. */
 export class IndexProcess {
   readonly #timers: Timers;
   readonly #waiting = new FairQueue<PendingCall>(waitingLimits);
@@ -45,12 +45,15 @@ export class IndexProcess {
     this.#timers = timers;
   }
 
-  /** Clients take turns. Errors: unavailable (the process has died or was stopped, or too many calls are waiting). */
+  /**
+   * Sends a call; clients take turns. Errors: unavailable (the process died or was stopped, or too many calls wait).
+   */
   async call(client: ClientId, call: IndexCall): Promise<IndexAnswer> {
-    // The process may be on its way out.
+    // A killed process must exit before a new one starts.
     if (this.#running?.child.killed === true) await this.#running.ended;
     if (this.#isStopped) throw processEnded();
-    const { child } = (this.#running ??= this.#start());
+    this.#running ??= this.#start();
+    const { child } = this.#running;
     const pending = { ...Promise.withResolvers<IndexAnswer>(), call };
     const dropped = this.#waiting.push(client, pending);
     dropped?.reject(new HoldfastError("unavailable", "Too many searches are waiting. Try again in a moment."));
@@ -58,7 +61,7 @@ export class IndexProcess {
     return pending.promise;
   }
 
-  /** A transaction that is cut off is rolled back when its file is opened again. */
+  /** Kills the process. An interrupted transaction is rolled back when its file is next opened. */
   async stop(): Promise<void> {
     this.#isStopped = true;
     this.#running?.child.kill("SIGKILL");
@@ -70,7 +73,7 @@ export class IndexProcess {
       const next = this.#waiting.shift();
       if (next === undefined) return;
       this.#calls.set(++this.#lastId, next);
-      if (this.#calls.size === 1) this.#watch(child);
+      if (this.#calls.size === 1) this.#restartKillTimer(child);
       child.send({ ...next.call, id: this.#lastId }, (error) => error !== null && child.kill("SIGKILL"));
     }
   }
@@ -82,12 +85,12 @@ export class IndexProcess {
       serialization: "advanced",
       stdio: ["ignore", "ignore", "ignore", "ipc"],
     });
-    // Where the kernel has this file, it then kills this process first when memory runs out.
+    // On Linux, this makes the kernel kill the child before the gateway when memory runs out.
     writeFile(`/proc/${child.pid}/oom_score_adj`, "900").catch(ignoreSystemError);
     child.on("message", ({ id, ...answer }: IndexAnswer & { readonly id: number }) => {
       this.#calls.get(id)?.resolve(answer);
       this.#calls.delete(id);
-      this.#watch(child);
+      this.#restartKillTimer(child);
       this.#sendWaiting(child);
     });
     const ended = new Promise<unknown>((resolve) => child.on("close", resolve).on("error", resolve)).then(() => {
@@ -100,7 +103,7 @@ export class IndexProcess {
     return { child, ended };
   }
 
-  #watch(child: ChildProcess): void {
+  #restartKillTimer(child: ChildProcess): void {
     this.#timer?.cancel();
     this.#timer = this.#timers.after(this.#calls.size === 0 ? idleMsMax : silenceMsMax, () => child.kill("SIGKILL"));
   }

@@ -1,4 +1,6 @@
-/** The process that holds the index files, because `node:sqlite` blocks its thread. It ends with its channel to the gateway. */
+/**
+ * This process holds the index files, because `node:sqlite` blocks its thread. It exits when the gateway disconnects.
+ */
 import { existsSync, mkdirSync } from "node:fs";
 import { flushCompileCache } from "node:module";
 import { getPriority, setPriority } from "node:os";
@@ -7,8 +9,9 @@ import { errorMessageOf } from "@holdfast/base";
 import type { IndexAnswer, IndexCall } from "./index-process.ts";
 import { OwnerFile } from "./owner-file.ts";
 
-/** An open file has a cache of up to 2 MB, and keeps its room on the disk if it is deleted. */
-const [openFilesMax, openMs] = [24, 5000];
+/** Few files stay open, and only briefly: each has a cache of up to 2 MB, and keeps its disk space if it is deleted. */
+const openFilesMax = 24;
+const openMs = 5000;
 const openFiles = new Map<string, { readonly index: OwnerFile; readonly timer: NodeJS.Timeout }>();
 
 // Node keeps compiled code only at a clean exit, and this process is killed.
@@ -37,7 +40,9 @@ function answer({ file, isNew, name, request, isChange }: IndexCall): IndexAnswe
   }
 }
 
-/** Opening a file and preparing its statements takes longer than most queries, and a search has several for each file. */
+/**
+ * Returns a cached connection. Opening a file takes longer than most queries, and a search sends several to each file.
+ */
 function openForQueries(file: string): OwnerFile {
   const known = openFiles.get(file);
   if (known !== undefined) return known.index;

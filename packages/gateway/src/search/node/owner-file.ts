@@ -7,7 +7,10 @@ import type { Backlog, DueFile, IndexChanges, IndexQueries, ScrubPosition, Versi
 /** No query needs this index. It is a second copy of the versions, with which the scrub compares them. */
 const versionsIndex = "CREATE INDEX IF NOT EXISTS versions ON files (entry_id, version_id);";
 
-/** `step` is null when a file is done. The rowid of `words` is the entry id. `user_version` is 1 until words are erased. */
+/**
+ * `step` is null when a file is done. The rowid of `words` is the entry id. `user_version` is 1 while the words of
+ * removed files have yet to be erased.
+ */
 const schema = `
   CREATE TABLE IF NOT EXISTS files (
     entry_id INTEGER PRIMARY KEY, version_id INTEGER NOT NULL, extension TEXT NOT NULL, sha256 BLOB, step TEXT, due_at_ms INTEGER
@@ -19,13 +22,16 @@ const schema = `
   CREATE TABLE IF NOT EXISTS texts (entry_id INTEGER PRIMARY KEY, deflated BLOB NOT NULL);
   CREATE VIRTUAL TABLE IF NOT EXISTS words USING fts5 (tokens, content = '', contentless_delete = 1, tokenize = ascii);`;
 
+/** Selects the twins of a row of `files`: the files with the same content and extension that have already been read. */
 const twinOfFile = `
   SELECT twin.entry_id FROM files twin WHERE twin.sha256 = files.sha256 AND twin.step IS NULL AND twin.extension = files.extension`;
 
 /** Pages of 4 KiB that one step of erasing writes: some tens of milliseconds. */
 const erasePages = 250;
-/** Tokens that one step of a scrub looks up, and how many of them form one query. A step takes some tens of milliseconds. */
-const [scrubStepTokens, scrubPhraseTokens] = [1000, 200];
+/** The number of tokens that one step of a scrub looks up, which takes some tens of milliseconds. */
+const scrubStepTokens = 1000;
+/** The number of tokens that a scrub looks up in one query. */
+const scrubPhraseTokens = 200;
 
 type Request<N extends keyof (IndexQueries & IndexChanges)> = Parameters<(IndexQueries & IndexChanges)[N]>[0];
 
@@ -105,7 +111,7 @@ export class OwnerFile implements IndexQueries, IndexChanges, Disposable {
     return typeof twinId === "number" ? this.#textOf(twinId) : undefined;
   }
 
-  /** Each stored text has the checksum of zlib, and must be found by all of its tokens in their order. */
+  /** Verifies that each stored text passes zlib's checksum, and is found by all of its tokens in their order. */
   scrubSome(position: Request<"scrubSome">): ScrubPosition | undefined {
     if (position === undefined) {
       this.#checkTables();
@@ -125,6 +131,7 @@ export class OwnerFile implements IndexQueries, IndexChanges, Disposable {
         const { tokens } = this.#scrubbed;
         const checked = tokens.slice(tokenOffset, tokenOffset + leftCount);
         this.#requireFound(entryId, checked);
+        // Even a short text has a fixed cost.
         leftCount -= Math.max(checked.length, scrubPhraseTokens / 10);
         tokenOffset += checked.length;
         if (tokenOffset >= tokens.length) [entryId, tokenOffset] = [entryId + 1, 0];
@@ -213,7 +220,7 @@ export class OwnerFile implements IndexQueries, IndexChanges, Disposable {
     }
   }
 
-  /** The column `value` of a query. It comes as JSON, which takes a fraction of the time of a row for each. */
+  /** Returns the column `value` of a query. It is fetched as one JSON array, which is much faster than row by row. */
   #numbers(sql: string, ...values: SQLInputValue[]): number[] {
     return JSON.parse(
       this.#value<string>(`SELECT json_group_array(value) FROM (${sql})`, ...values) ?? "[]",
@@ -246,8 +253,8 @@ export class OwnerFile implements IndexQueries, IndexChanges, Disposable {
   }
 
   /**
-   * Also for many reads: outside a transaction, each statement locks the file and looks for a journal. After an error the
-   * file is closed, which rolls back.
+   * Runs `work` in a transaction. This also speeds up reads, because otherwise each statement locks the file and looks
+   * for a journal. After an error the caller closes the file, which rolls the transaction back.
    */
   #atomically<R>(work: () => R): R {
     this.#database.exec("BEGIN");
@@ -280,7 +287,7 @@ export class OwnerFile implements IndexQueries, IndexChanges, Disposable {
   }
 }
 
-/** `node:sqlite` binds a number as a real, and FTS5 can ignore a rowid that is one. */
+/** Binds numbers as integers. `node:sqlite` would bind them as reals, and FTS5 can ignore a rowid that is a real. */
 function bound(value: SQLInputValue): SQLInputValue {
   return typeof value === "number" ? BigInt(Math.floor(value)) : value;
 }
