@@ -20,15 +20,15 @@ interface EarlyThumbnailsDeps {
   readonly logger: Logger;
 }
 
-/** Further files get their thumbnails when somebody asks. */
+/** Files beyond this number get their thumbnails on request instead. */
 const waitingMax = 10_000;
-/** Nothing is begun until no file was stored for this long. */
+/** Work starts only after no file has been stored for this long. */
 const quietMs = 1000;
 
 /**
- * Makes the small thumbnails of files that were stored through this gateway, before anybody asks: one at a time, in the
- * pauses between transfers, behind the jobs that people wait for. Clients take turns. What waits is forgotten when the
- * gateway stops.
+ * Creates the small thumbnails of files that were uploaded through this gateway, before anybody requests them. It works
+ * on one file at a time, in the pauses between transfers, and at a lower priority than requested thumbnails. Clients
+ * take turns. The queue is lost when the gateway stops.
  */
 export class EarlyThumbnails {
   readonly #deps: EarlyThumbnailsDeps;
@@ -43,7 +43,7 @@ export class EarlyThumbnails {
     this.#deps = deps;
   }
 
-  /** Notes a stored file. One whose name promises no thumbnail costs only this call. */
+  /** Queues a stored file, if its name suggests that it has a thumbnail. */
   add(caller: Caller, { entryId, name }: StoredNote): void {
     this.#isQuiet = false;
     if (!mayHaveThumbnail(name)) return;
@@ -58,7 +58,7 @@ export class EarlyThumbnails {
     await this.#working;
   }
 
-  /** Never rejects. */
+  /** Works through the queue. It never rejects. */
   async #work(): Promise<void> {
     const { timers, logger, isTransferring } = this.#deps;
     const { signal } = this.#stopping;
@@ -74,14 +74,14 @@ export class EarlyThumbnails {
         await this.#make(caller, entryId);
       } catch (thrown) {
         if (signal.aborted) return;
-        // The file may be gone, or out of reach for now. Whoever asks for its thumbnail learns why.
+        // The file may be deleted or temporarily unavailable. A later request for its thumbnail reports that.
         if (!isHoldfastError(thrown)) logger.warn("thumbnails.early_failed", { reason: String(thrown) });
       }
     }
     this.#working = undefined;
   }
 
-  /** The picture, or why there is none, stays in the cache. */
+  /** Generates a thumbnail, so that the result or the failure is in the cache. */
   async #make(caller: Caller, entryId: bigint): Promise<void> {
     const { files, thumbnails, random } = this.#deps;
     const scope = { requestId: toHex(random.bytes(16)), signal: this.#stopping.signal };
@@ -89,12 +89,14 @@ export class EarlyThumbnails {
     if (file.sizeBytes === 0) return;
     const source = thumbnailSourceOf(file, scope.requestId);
     await thumbnails.get(source, "small", scope.signal, "background");
-    // The grid shows how long a film is.
+    // The grid also shows the duration of a video.
     if (kindOf({ kind: "file", ...source }) === "video")
       await thumbnails.get(source, "tags", scope.signal, "background");
   }
 
-  /** The visitor of an upload link may not read, so the file is read as its owner. Nothing of it goes to the visitor. */
+  /**
+   * The visitor of an upload link may not read, so their file is read as its owner. The visitor receives none of it.
+   */
   async #readerOf({ visitor, ...caller }: Caller, entryId: bigint, scope: RequestScope): Promise<Caller> {
     if (visitor === undefined) return caller;
     const asCluster = create(GetEntryRequestSchema, { entryId, principal: {} });

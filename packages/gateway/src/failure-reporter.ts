@@ -4,17 +4,23 @@ import { ReportFailedRequestsRequestSchema } from "@holdfast/proto/history/v1/hi
 import type { Random, Timers } from "@holdfast/runtime";
 import type { Masters } from "./fs/ports.ts";
 
-/** Failures of this time are reported together. */
+interface FailureReporterDeps {
+  readonly masters: Pick<Masters, "history">;
+  readonly timers: Timers;
+  readonly random: Random;
+}
+
+/** The failures within this time are reported together. */
 const delayMs = 1000;
 
 /** Tells the leader how many requests failed here, for the cluster's history. While none fails, it does nothing. */
 export class FailureReporter {
-  readonly #deps: { readonly masters: Pick<Masters, "history">; readonly timers: Timers; readonly random: Random };
+  readonly #deps: FailureReporterDeps;
   readonly #stopping = new AbortController();
   #count = 0;
   #running: Promise<void> | undefined;
 
-  constructor(deps: { readonly masters: Pick<Masters, "history">; readonly timers: Timers; readonly random: Random }) {
+  constructor(deps: FailureReporterDeps) {
     this.#deps = deps;
   }
 
@@ -23,7 +29,7 @@ export class FailureReporter {
     this.#running ??= this.#report().finally(() => (this.#running = undefined));
   }
 
-  /** Resolves when nothing is running. What was not reported yet is lost. */
+  /** Stops reporting. Failures that have not been reported yet are lost. */
   async stop(): Promise<void> {
     this.#stopping.abort();
     await this.#running;
@@ -32,6 +38,7 @@ export class FailureReporter {
   async #report(): Promise<void> {
     const { masters, timers, random } = this.#deps;
     const { signal } = this.#stopping;
+    // A report is repeated with the same id and count until it is answered, so that the leader counts it once.
     let unanswered: { readonly reportId: string; readonly count: number } | undefined;
     while (this.#count > 0 && !signal.aborted) {
       try {
@@ -42,7 +49,7 @@ export class FailureReporter {
         this.#count -= unanswered.count;
         unanswered = undefined;
       } catch (error) {
-        // Requests mostly fail because there is no leader. The next one gets the report.
+        // Requests mostly fail because there is no leader. The report is retried until the next leader takes it.
         if (!isHoldfastError(error)) throw error;
       }
     }

@@ -12,20 +12,20 @@ export interface GatewayConfig {
   readonly masterAddresses: readonly string[];
   /** SHA-256 of the authority's certificate, for join tokens. Undefined in a cluster without certificates. */
   readonly authorityFingerprint?: string | undefined;
-  /** Expected cluster id; empty = accept any. */
+  /** The id of the cluster to connect to. If it is empty, any cluster is accepted. */
   readonly clusterId: string;
   readonly firstAccounts: FirstAccounts;
-  /** Address of the page for links in messages, without a slash at the end. */
+  /** The URL of the web app for links in messages, without a trailing slash. */
   readonly pageUrl: string;
-  /** Domain that passkeys belong to; empty = the host of the address at which the page was opened. */
+  /** The domain that passkeys are bound to. If it is empty, the host at which the web app was opened is used. */
   readonly passkeyDomain: string;
   /** Smaller files are stored in their event instead of in chunks. */
   readonly inlineBytesMax: number;
   /** Size of the parts of an upload; a multiple of the chunk size. */
   readonly partSizeBytes: number;
-  /** Longer whole files are stored as parts of this size; a multiple of the chunk size. */
+  /** A larger file that arrives in one request is stored in segments of this size, a multiple of the chunk size. */
   readonly segmentBytes: number;
-  /** How often the masters are asked for mostly dead packs. */
+  /** How often the masters are asked for packs that need compaction. */
   readonly compactionIntervalMs: number;
   /** Maximum memory for all uploads. */
   readonly uploadsHeldBytesMax: number;

@@ -1,7 +1,5 @@
-export { buildGateway } from "./server.ts";
-export type { GatewayPorts } from "./server.ts";
-export { assembleGateway } from "./server.ts";
-export type { GatewayDeps } from "./server.ts";
+export { assembleGateway, buildGateway } from "./server.ts";
+export type { GatewayDeps, GatewayPorts } from "./server.ts";
 export type { Gateway } from "./gateway.ts";
 export { createMemoryPasswordHasher } from "./auth/memory-password-hasher.ts";
 export type { PasswordHasher } from "./auth/password-hasher.ts";

@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { availableParallelism } from "node:os";
 import { resolve } from "node:path";
-import { HoldfastError, isHoldfastError } from "@holdfast/base";
+import { isHoldfastError } from "@holdfast/base";
 import type { Logger, Metrics } from "@holdfast/observability";
 import { createJsonLogger, createMetrics, measureEventLoopDelay } from "@holdfast/observability/node";
 import { createGrpcNetwork } from "@holdfast/rpc/node";
@@ -35,6 +35,7 @@ import { openMessageTransports } from "./messages/node/message-transports.ts";
 import { createHttpHandlers } from "./mounts.ts";
 import { openEnrolment, type Enrolment } from "./node/enrolment.ts";
 import { createOwnMachine } from "./node/own-machine.ts";
+import { wrongSetting } from "./node/settings-files.ts";
 import { openSearchIndex } from "./search/node/index-folder.ts";
 import { buildGateway } from "./server.ts";
 
@@ -73,14 +74,9 @@ function httpConfigOf(values: GatewaySettings): HttpConfig {
   };
 }
 
-function supervisorOf({ supervisor, supervisorSecretFile }: GatewaySettings): { supervisor?: Supervisor } {
-  if (supervisor === "" || supervisorSecretFile === "") return {};
-  return {
-    supervisor: {
-      address: supervisor,
-      readSecret: async () => (await readFile(supervisorSecretFile, "utf8")).trim(),
-    },
-  };
+function supervisorOf({ supervisor: address, supervisorSecretFile }: GatewaySettings): Supervisor | undefined {
+  if (address === "" || supervisorSecretFile === "") return undefined;
+  return { address, readSecret: async () => (await readFile(supervisorSecretFile, "utf8")).trim() };
 }
 
 function setupLinkOf(values: GatewaySettings, http: HttpConfig): SetupLink {
@@ -90,21 +86,17 @@ function setupLinkOf(values: GatewaySettings, http: HttpConfig): SetupLink {
 
 function recoveryOf(values: GatewaySettings, http: HttpConfig): Pick<FirstAccounts, "recovery"> {
   if (values.recoverAccount === "") return {};
-  if (values.runDirectory === "")
-    throw new HoldfastError(
-      "invalidArgument",
-      "--recover-account needs --run-directory for its link. Nothing was started.",
-    );
+  if (values.runDirectory === "") throw wrongSetting("--recover-account needs --run-directory for its link.");
   return { recovery: createFileRecovery(resolve(values.runDirectory), pageUrlOf(values, http), values.recoverAccount) };
 }
 
-/** Without a public address, links lead to this machine. */
+/** Returns the URL of the web app for links. Without a public URL, it is the address that the gateway listens on. */
 function pageUrlOf({ host, port }: GatewaySettings, { publicAddress, tls }: HttpConfig): string {
   if (publicAddress !== undefined) return linkTo(publicAddress);
   return `${tls === undefined ? "http" : "https"}://${shownHost(host)}:${port}`;
 }
 
-/** Serves S3 with the host, certificate and limits of the page. Undefined = S3 is off. Errors: precondition. */
+/** Serves S3 with the web app's host, certificate and limits. Returns undefined if S3 is off. Errors: precondition. */
 async function startS3Server(
   { s3Port: port, s3PortOptional }: GatewaySettings,
   http: HttpConfig,
@@ -153,12 +145,13 @@ export const program = defineProgram({
     const plainHttp = httpConfigOf(values);
     let s3Listener: S3Listener | undefined;
     const tls = await openTls(values, plainHttp, ports);
-    // These stop side by side, because the server waits for streams that only the gateway's stop ends.
+    // These parts stop concurrently, because a server waits for streams that end only when the gateway stops.
     const parts: { stop(): Promise<void> }[] = tls === undefined ? [] : [tls];
     cleanup.defer(async () => void (await Promise.all(parts.map((part) => part.stop()))));
     const http = { ...plainHttp, tls: tls?.config };
     const config = await gatewayConfigOf(values, http, enrolment);
     const passwordHasher = createArgon2PasswordHasher(ports.random, metrics);
+    // The gateway needs the thumbnails, which in turn ask it about uploads, so this is replaced once it exists.
     let isReceiving = (): boolean => false;
     const thumbnails =
       values.cacheDirectory === ""
@@ -174,7 +167,7 @@ export const program = defineProgram({
     const signInProvider = await openSignInProvider(values, logger);
     const gateway = await buildGateway(config, {
       ...ports,
-      ...(thumbnails === undefined ? {} : { thumbnails }),
+      thumbnails,
       searchIndex: await openSearchIndex({ ...ports, directory, bytesMax }),
       network,
       busyMs: () => performance.eventLoopUtilization().active,
@@ -182,17 +175,17 @@ export const program = defineProgram({
       s3Listener: () => s3Listener,
       passwordHasher,
       setupLink: setupLinkOf(values, http),
-      ...(values.runDirectory === "" ? {} : { outboxFile: createOutboxFile(resolve(values.runDirectory)) }),
+      outboxFile: values.runDirectory === "" ? undefined : createOutboxFile(resolve(values.runDirectory)),
       machine: createOwnMachine(),
       messageTransports: await openMessageTransports(values, ports.timers),
-      ...(signInProvider === undefined ? {} : { signInProvider }),
-      ...supervisorOf(values),
+      signInProvider,
+      supervisor: supervisorOf(values),
     });
     parts.push(gateway);
     cleanup.defer(measureEventLoopDelay(metrics));
     isReceiving = gateway.isReceiving;
     const handlers = createHttpHandlers(gateway, http, ports);
-    // S3 first, so that it listens once /readyz answers.
+    // S3 starts first, so that it is listening once /readyz answers.
     const s3 = await startS3Server(values, http, handlers.s3, ports);
     const servers = s3 === undefined ? [] : [s3];
     parts.push(...servers);

@@ -11,7 +11,7 @@ import { createS3Mount } from "./s3/mount.ts";
 import { createSyncMount, syncPrefixes } from "./sync/mount.ts";
 import { createWebDavMount, withWebDavParent } from "./webdav/mount.ts";
 
-/** Creates the handlers of both ports. Another protocol is another line here. Errors: invalidArgument (configuration). */
+/** Creates the request handlers of the main port and the S3 port. Errors: invalidArgument (wrong configuration). */
 export function createHttpHandlers(
   gateway: Gateway,
   config: HttpConfig,

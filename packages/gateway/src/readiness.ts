@@ -23,7 +23,7 @@ export class Readiness {
   #areAccountsSeeded = false;
   #hadEnoughNodes = false;
   #answer: Promise<ReadinessAnswer> | undefined;
-  #answeredAtMs = -Infinity;
+  #askedAtMs = -Infinity;
 
   constructor(masters: Masters, clock: Clock, timers: Timers) {
     this.#masters = masters;
@@ -31,15 +31,15 @@ export class Readiness {
     this.#timers = timers;
   }
 
-  /** Call it when the first accounts exist. */
+  /** Records that the first accounts exist. */
   accountsSeeded(): void {
     this.#areAccountsSeeded = true;
     for (const wake of this.#waitingForAccounts) wake();
   }
 
   /**
-   * Waits for the first accounts, but only for a few seconds: trouble with them must not lock the others out. Returns
-   * whether they exist.
+   * Waits for the first accounts, and returns whether they exist. It gives up after a few seconds, because a problem
+   * with them must not lock other users out.
    */
   async untilAccountsSeeded(): Promise<boolean> {
     if (this.#areAccountsSeeded) return true;
@@ -57,8 +57,8 @@ export class Readiness {
     if (!this.#areAccountsSeeded)
       return { isReady: false, reason: "the first accounts are not in place yet: no leader has answered" };
     const nowMs = this.#clock.monotonicMs();
-    if (this.#answer === undefined || nowMs - this.#answeredAtMs > answerKeptMs) {
-      this.#answeredAtMs = nowMs;
+    if (this.#answer === undefined || nowMs - this.#askedAtMs > answerKeptMs) {
+      this.#askedAtMs = nowMs;
       this.#answer = this.#ask();
     }
     return this.#answer;
@@ -89,9 +89,9 @@ function readinessOf(status: GetClusterStatusResponse, hadEnoughNodes: boolean):
   const mayBeEnough = writable.length + unknown.length >= neededCount;
   if (writable.length >= neededCount || (mayBeEnough && hadEnoughNodes)) return { isReady: true, reason: "ready" };
   if (mayBeEnough) return { isReady: false, reason: "The nodes have not reported to the new leader yet." };
-  const fewer = writable.length === 0 ? "" : ", or keep one replica for now: holdfast admin replication 1";
+  const alternative = writable.length === 0 ? "" : ", or keep one replica for now: holdfast admin replication 1";
   const reason =
     `Uploads need ${neededCount === 1 ? "a running node" : `${neededCount} running nodes`}, and the cluster has ${writable.length}. ` +
-    `Signing in works, and so does reading what those nodes hold. Start the missing nodes, or add a machine${fewer}`;
+    `Signing in works, and so does reading what those nodes hold. Start the missing nodes, or add a machine${alternative}`;
   return { isReady: false, reason };
 }

@@ -1,4 +1,4 @@
-import { isHoldfastError, type ContactChannel } from "@holdfast/base";
+import { errorMessageOf, isHoldfastError, type ContactChannel } from "@holdfast/base";
 import { createFileBytes, createMasterClient, type OwnMachine } from "@holdfast/client";
 import type { Logger, Metrics } from "@holdfast/observability";
 import type { Network } from "@holdfast/rpc";
@@ -73,17 +73,17 @@ export interface GatewayDeps {
   readonly metrics: Metrics;
   readonly passwordHasher: PasswordHasher;
   readonly setupLink: SetupLink;
-  /** How messages reach people. */
+  /** The transports of the configured channels. Messages for other channels go to the outbox. */
   readonly messageTransports?: Partial<Readonly<Record<ContactChannel, MessageTransport>>>;
-  /** Undefined = people only sign in here. */
-  readonly signInProvider?: SignInProvider;
-  /** Undefined = the outbox is only shown to administrators. */
-  readonly outboxFile?: OutboxFile;
+  /** Undefined if single sign-on is not configured. */
+  readonly signInProvider?: SignInProvider | undefined;
+  /** Undefined if the outbox is not also written to a file. */
+  readonly outboxFile?: OutboxFile | undefined;
   readonly localNodes: LocalNodes;
   readonly s3Listener?: Gateway["s3Listener"];
-  /** Undefined = no thumbnails. */
-  readonly thumbnails?: Thumbnails;
-  /** Undefined = only names are searched. */
+  /** Undefined if thumbnails are turned off. */
+  readonly thumbnails?: Thumbnails | undefined;
+  /** Undefined if only file names are searched. */
   readonly searchIndex?: SearchIndex | undefined;
 }
 
@@ -91,10 +91,10 @@ export interface GatewayDeps {
 export interface GatewayPorts extends Omit<GatewayDeps, "masters" | "bytes" | "addresses" | "localNodes"> {
   readonly network: Network;
   /** Undefined if the gateway was not started by `npm start`. */
-  readonly supervisor?: Supervisor;
-  /** Undefined = the masters stay those of the configuration, and no other gateways are known. */
+  readonly supervisor?: Supervisor | undefined;
+  /** If it is undefined, the masters are always those of the configuration, and no other gateways are known. */
   readonly addresses?: GatewayDeps["addresses"];
-  /** Undefined = the replicas of nodes on this machine come over the network, too. */
+  /** If it is undefined, even the replicas on this machine are read over the network. */
   readonly machine?: OwnMachine;
 }
 
@@ -177,28 +177,12 @@ export function assembleGateway(config: GatewayConfig, deps: GatewayDeps): Gatew
   };
 }
 
-/** Sessions, and how codes for them reach people. */
+/** Creates the services for authentication, and for the messages that deliver its codes and links. */
 function createSignIn(
   { pageUrl, passkeyDomain }: GatewayConfig,
   deps: GatewayDeps,
   { cache, pace, readiness }: Pick<SessionsDeps, "cache" | "pace" | "readiness">,
-): Pick<
-  Gateway,
-  | "sessions"
-  | "appPasswords"
-  | "s3Keys"
-  | "loginFlow"
-  | "authenticators"
-  | "passkeys"
-  | "accountLinks"
-  | "linkSecrets"
-  | "linkVisits"
-  | "singleSignOn"
-  | "messages"
-  | "outbox"
-> & {
-  readonly encryptor: Encryptor;
-} {
+) {
   const { masters, clock, timers, random, logger, passwordHasher: hasher, outboxFile: file } = deps;
   const encryptor = createEncryptor(masters, random);
   const outbox = createOutbox({ ...deps, encryptor, file });
@@ -214,7 +198,7 @@ function createSignIn(
     loginFlow: new LoginFlow({ ...sessionsDeps, appPasswords }),
     sessions: createSessions(sessionsDeps),
     passkeys: createPasskeys({ ...sessionsDeps, passkeyDomain }),
-    authenticators: createAuthenticators({ masters, encryptor, clock, random }),
+    authenticators: createAuthenticators(sessionsDeps),
     accountLinks: createAccountLinks({ ...sessionsDeps, logger, pageUrl, onUsed: () => outbox.refreshFile() }),
     linkSecrets: new LinkSecrets(sessionsDeps),
     linkVisits: new LinkVisits(sessionsDeps),
@@ -225,7 +209,7 @@ function createSignIn(
   };
 }
 
-/** What reads and writes files, with the limits of its memory. */
+/** Creates the services that read and write files, with their memory budgets. */
 function assembleFiles(
   config: GatewayConfig,
   gatewayDeps: GatewayDeps,
@@ -243,14 +227,6 @@ function assembleFiles(
   const downloadSlots = budgetOf("download_slots", config.downloadSlotsMax);
   const readAheadMemory = budgetOf("read_ahead_memory", config.downloadsHeldBytesMax);
   const crowdedReads = new CrowdedReads({ clock, timers, busyMs: gatewayDeps.busyMs ?? (() => 0) });
-  const held = {
-    downloadHeldBytesMax,
-    uploadMemory,
-    downloadSlots,
-    crowdedReads,
-    readAheadMemory,
-    layouts: new SharedLayouts(),
-  };
   const isTransferring = () => uploadMemory.held + readAheadMemory.held > 0;
   const files: Gateway["files"] = (caller, scope) => new FileSystem(deps, caller, scope);
   const early =
@@ -267,7 +243,12 @@ function assembleFiles(
     inlineBytesMax,
     partSizeBytes,
     segmentBytes,
-    ...held,
+    downloadHeldBytesMax,
+    uploadMemory,
+    downloadSlots,
+    crowdedReads,
+    readAheadMemory,
+    layouts: new SharedLayouts(),
   };
   const pace = new Pace(clock, isTransferring);
   // With budgets of their own, the indexer's reads don't count as transfers, and use nobody's share.
@@ -290,8 +271,8 @@ function assembleFiles(
 }
 
 /**
- * Creates the first accounts, then re-encrypts the tokens of links, the secrets of S3 keys and seeds. Never rejects: a failure
- * is logged, and without accounts the gateway is not ready.
+ * Creates the first accounts, and then re-encrypts link tokens, S3 secrets and authenticator seeds with the newest key.
+ * It never rejects: a failure is logged, and without accounts the gateway does not become ready.
  */
 async function runFirstAccounts(
   deps: FirstAccountsDeps & {
@@ -305,13 +286,11 @@ async function runFirstAccounts(
     const isSetUpNeeded = await seedFirstAccounts(deps, run.accounts, run.signal);
     run.onSeeded();
     if (isSetUpNeeded) return await followSetUp(deps, run.signal);
-    // The seeds come last, because their line in the log marks the end.
+    // The seeds come last, because their log line tells operators that re-encryption is complete.
     for (const secrets of deps.secrets) await persistently(deps, run.signal, () => secrets.reencrypt(run.signal));
     await persistently(deps, run.signal, () => reencryptSeeds(deps, run.signal));
   } catch (thrown) {
     if (run.signal.aborted && isHoldfastError(thrown, "cancelled")) return;
-    deps.logger.error("gateway.first_accounts_failed", {
-      reason: thrown instanceof Error ? thrown.message : String(thrown),
-    });
+    deps.logger.error("gateway.first_accounts_failed", { reason: errorMessageOf(thrown) });
   }
 }

@@ -9,16 +9,16 @@ import { whoMayHaveLostFiles } from "./fs/lost-files.ts";
 
 type CleanerDeps = Pick<FileSystemDeps, "masters" | "feed" | "clock" | "timers">;
 
-/** The masters' limit. */
+/** The most files that the masters look up in one query. */
 const pageFiles = 1000;
-/** If more single files wait to be checked, all are. */
+/** If more individual files than this are waiting to be checked, the whole cache is checked instead. */
 const entryIdsMax = 20_000;
-/** After a run it rests this many times as long as that took, within limits, so that many deletions share the work. */
+/** The pause after a run is a multiple of its duration, within limits, so that many deletions share one run. */
 const rest = { factor: 19, minMs: 1000, maxMs: 60_000 };
 
 /**
- * Erases cached thumbnails and tags unless the version that they were made for is still the current one of that owner's
- * file, in the trash or not. It checks all of them after a start, and later those that a change may concern.
+ * Erases the cached previews of versions that were deleted, replaced or given to another owner. Files in the trash keep
+ * theirs. It checks the whole cache at startup, and later only the entries that a change may affect.
  */
 export class ThumbnailCleaner {
   readonly #deps: CleanerDeps;
@@ -28,7 +28,7 @@ export class ThumbnailCleaner {
   #due = { isAll: true, ownerIds: new Set<number>(), entryIds: new Set<number>() };
   #ranMs = 0;
 
-  /** Starts at once. */
+  /** Starts the first check immediately. */
   constructor(deps: CleanerDeps, cached: CachedOrigins) {
     this.#deps = deps;
     this.#cached = cached;
@@ -56,7 +56,7 @@ export class ThumbnailCleaner {
     if (isReset) this.#planOwner("anybody");
     for (const one of changes) {
       const { change } = one;
-      // A file that is not new may have got another version.
+      // An entry with a source parent existed before, so it may have a new version.
       if (change.case === "entry" && change.value.sourceParentId !== 0n)
         this.#planFile(Number(change.value.entry?.entryId));
       const ownerId = whoMayHaveLostFiles(one);
@@ -79,7 +79,7 @@ export class ThumbnailCleaner {
   async #run(): Promise<number> {
     const { feed, clock } = this.#deps;
     try {
-      // What changes from here on, the feed tells.
+      // Once the feed is ready, it reports every later change.
       await feed.whenReady(this.#stopping.signal);
       // What is added to the cache after this moment is planned for the next run.
       const { isAll, ownerIds, entryIds } = this.#due;
@@ -92,6 +92,7 @@ export class ThumbnailCleaner {
       return untilWoken;
     } catch (error) {
       if (!isHoldfastError(error) && !this.#stopping.signal.aborted) throw error;
+      // The masters did not answer, so the next run checks everything.
       this.#due.isAll = true;
       return 0;
     }

@@ -1,4 +1,11 @@
-import { FairQueue, HoldfastError, isHoldfastError, type ClientId, type ContactChannel } from "@holdfast/base";
+import {
+  FairQueue,
+  HoldfastError,
+  isHoldfastError,
+  type ClientId,
+  type ContactChannel,
+  type ErrorKind,
+} from "@holdfast/base";
 import type { Logger, Metrics } from "@holdfast/observability";
 import { FairSemaphore, linkAbort, type Clock, type LinkedAbort, type Timers } from "@holdfast/runtime";
 import { retryDelayMs } from "./policy.ts";
@@ -8,18 +15,18 @@ export interface Message {
   readonly channel: ContactChannel;
   /** An e-mail address, or a telephone number such as +4915112345678. */
   readonly to: string;
-  /** Not sent by SMS, so the text must be complete without it. */
+  /** An SMS has no subject, so the text must be complete without it. */
   readonly subject: string;
   readonly text: string;
-  /** Ms since 1970. Later the message is useless and is not sent any more. */
+  /** The Unix time after which the message is useless and is no longer retried. */
   readonly expiresAtMs: number;
 }
 
 /** Sends the messages of one channel. */
 export interface MessageTransport {
   /**
-   * Resolves when the other side has taken the message. Errors: unavailable (it may work later), precondition (it will
-   * not, with the reason).
+   * Resolves when the server has accepted the message. Errors: unavailable (a retry may succeed), precondition (the
+   * message was rejected permanently).
    */
   send(message: Message): Promise<void>;
   close(): void;
@@ -28,14 +35,14 @@ export interface MessageTransport {
 /** Sends messages to people. */
 export interface Messages {
   /**
-   * Takes a message and returns at once. It is sent in the background, and again if the other side can't take it now.
-   * Never throws: what can't be sent is logged and counted, and kept in the outbox. `client` has caused the
-   * message; clients take turns.
+   * Queues a message and returns immediately. Temporary failures are retried. It never throws: a message that cannot be
+   * sent is logged, counted and, unless the queue refused it, kept in the outbox. `client` is who caused the message;
+   * clients take turns.
    */
   send(message: Message, client: ClientId): void;
   /**
-   * Sends a message and waits for the answer. "kept": it is in the outbox, because nothing is set for its channel.
-   * Errors: unavailable, precondition, both with the reason.
+   * Sends a message and waits for the result. Returns "kept" if it went to the outbox because its channel is not
+   * configured. Errors: unavailable, precondition.
    */
   sendNow(message: Message): Promise<"sent" | "kept">;
   /** Whether messages of a channel leave the cluster. Otherwise they are kept in the outbox. */
@@ -45,9 +52,9 @@ export interface Messages {
 }
 
 export interface MessagesDeps {
-  /** Of the channels that are set. */
+  /** The transports of the configured channels. */
   readonly transports: Partial<Readonly<Record<ContactChannel, MessageTransport>>>;
-  /** Takes what has no transport, and what was refused for good. */
+  /** Receives the messages that have no transport, or that could not be sent. */
   readonly outbox: MessageTransport;
   readonly clock: Clock;
   readonly timers: Timers;
@@ -96,16 +103,16 @@ export function createMessages({ transports, outbox, clock, timers, logger, metr
       const { channel } = message;
       const failed = async (thrown: unknown): Promise<void> => {
         count(channel, "failed");
-        // The other side's words are left out, because they can repeat the message, which may hold a code.
+        // The server's answer is not logged, because it can quote the message, which may contain a code.
         const advice = "`holdfast admin test-message ADDRESS` says what is wrong.";
-        logger.warn("gateway.message_not_sent", { channel, kind: kindOf(thrown), advice });
-        // Wrong settings of the mail server must not keep out the administrator who could correct them.
+        logger.warn("gateway.message_not_sent", { channel, kind: errorKindOf(thrown), advice });
+        // A misconfigured mail server must not lock out the administrator who could correct it.
         if (transportOf(message) !== outbox && clock.wallMs() < message.expiresAtMs) await outbox.send(message);
       };
       const place = linkAbort(stopping.signal);
-      const lost = waiting.push(client, place);
-      lost?.abort();
-      if (lost === place) {
+      const evicted = waiting.push(client, place);
+      evicted?.abort();
+      if (evicted === place) {
         place.release();
         count(channel, "failed");
         return logger.warn("gateway.message_not_sent", { channel, kind: "tooBusy" });
@@ -113,7 +120,7 @@ export function createMessages({ transports, outbox, clock, timers, logger, metr
       deliver(message, client, place.signal)
         .then(() => count(channel, "sent"), failed)
         .catch((thrown: unknown) => {
-          if (!stopping.signal.aborted) logger.warn("gateway.message_not_kept", { channel, kind: kindOf(thrown) });
+          if (!stopping.signal.aborted) logger.warn("gateway.message_not_kept", { channel, kind: errorKindOf(thrown) });
         })
         .finally(() => {
           waiting.delete(place);
@@ -140,6 +147,7 @@ function dropped(): HoldfastError {
   return new HoldfastError("tooBusy", "Too many messages are waiting, so this one was not sent.");
 }
 
-function kindOf(thrown: unknown): string {
+/** Returns the kind of an error for the log, which must not contain its message. */
+export function errorKindOf(thrown: unknown): ErrorKind {
   return thrown instanceof HoldfastError ? thrown.kind : "internal";
 }

@@ -1,16 +1,15 @@
 import { create } from "@bufbuild/protobuf";
-import { ignoringKinds, isHoldfastError, must, systemClient, toHex } from "@holdfast/base";
+import { dayMs, ignoringKinds, isHoldfastError, must, systemClient, toHex } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { ClaimEmailsSchema, ListDueEmailsRequestSchema, type Notification } from "@holdfast/proto/master/v1/activity";
 import type { WatchResponse } from "@holdfast/proto/master/v1/watch";
 import type { Clock, Random, Timers } from "@holdfast/runtime";
 import type { Masters } from "../fs/ports.ts";
-import type { Message, Messages } from "./messages.ts";
+import { errorKindOf, type Message, type Messages } from "./messages.ts";
 
-const dayMs = 86_400_000;
 const retryMs = 30_000;
 const listedMax = 20;
-/** Without a mail server they go to the outbox, where they must not push out invitations and codes. */
+/** Without a mail server, e-mails go to the outbox, where they must not displace invitations and codes. */
 const dailyKeptMax = 20;
 
 export interface NotificationEmailsDeps {
@@ -21,33 +20,35 @@ export interface NotificationEmailsDeps {
   readonly random: Random;
   readonly logger: Logger;
   readonly gatewayName: string;
-  /** The Drive's address, without a slash at its end. */
+  /** The URL of the web app, without a trailing slash. */
   readonly pageUrl: string;
   /** Ends the work. */
   readonly signal: AbortSignal;
 }
 
 /**
- * Sends the e-mails with notifications that the masters give to this gateway. Each is claimed first, so it is sent at most
- * once. They go one after another, and leave the queue of `Messages` to codes for signing in.
+ * Sends the notification e-mails that are due. Each is first claimed at the masters, so that at most one gateway sends
+ * it. They are sent one at a time, which keeps the queue of `Messages` free for sign-in codes.
  */
 export class NotificationEmails {
   readonly #deps: NotificationEmailsDeps;
   #running: Promise<void> | undefined;
-  #isWanted = false;
-  #hasLooked = false;
+  #isCheckDue = false;
+  #hasChecked = false;
   #keptAtMs: readonly number[] = [];
 
   constructor(deps: NotificationEmailsDeps) {
     this.#deps = deps;
   }
 
-  /** Takes every message of the change feed. Some may have fallen due before the first, or during a gap. */
+  /**
+   * Handles a message of the change feed. E-mails may also have become due before the first message, or during a gap.
+   */
   onChange({ isReset, changes }: WatchResponse): void {
     const isDue = changes.some(({ change }) => change.case === "personalList" && change.value.list === "dueEmails");
-    if (!isDue && !isReset && this.#hasLooked) return;
-    this.#hasLooked = true;
-    this.#isWanted = true;
+    if (!isDue && !isReset && this.#hasChecked) return;
+    this.#hasChecked = true;
+    this.#isCheckDue = true;
     this.#running ??= this.#run();
   }
 
@@ -59,51 +60,51 @@ export class NotificationEmails {
   async #run(): Promise<void> {
     const { timers, logger, signal } = this.#deps;
     do {
-      this.#isWanted = false;
+      this.#isCheckDue = false;
       try {
-        if (await this.#sendNext()) this.#isWanted = true;
+        if (await this.#sendNext()) this.#isCheckDue = true;
       } catch (thrown) {
         if (signal.aborted) break;
-        logger.info("gateway.emails_postponed", { kind: isHoldfastError(thrown) ? thrown.kind : "internal" });
+        logger.info("gateway.emails_postponed", { kind: errorKindOf(thrown) });
         // Only transient errors are retried.
         if (!isHoldfastError(thrown, "unavailable", "tooBusy", "notLeader", "deadline")) continue;
-        this.#isWanted = true;
+        this.#isCheckDue = true;
         await timers.sleep(retryMs, signal).catch(ignoringKinds("cancelled"));
       }
-    } while (this.#isWanted && !signal.aborted);
+    } while (this.#isCheckDue && !signal.aborted);
     this.#running = undefined;
   }
 
-  /** Returns whether any were due. */
+  /** Claims and sends one batch of e-mails. Returns whether any were due. */
   async #sendNext(): Promise<boolean> {
-    const { masters, messages, clock, timers, random, gatewayName, pageUrl, signal } = this.#deps;
-    const { emails, throughNumber } = await masters.queries.listDueEmails(create(ListDueEmailsRequestSchema), {
-      signal,
-    });
+    const { masters, messages, clock, timers, random, logger, gatewayName, pageUrl, signal } = this.#deps;
+    const request = create(ListDueEmailsRequestSchema);
+    const { emails, throughNumber } = await masters.queries.listDueEmails(request, { signal });
     if (emails.length === 0) return false;
     const value = create(ClaimEmailsSchema, { userIds: emails.map(({ userId }) => userId), throughNumber });
     const options = { requestId: toHex(random.bytes(16)), signal, actor: `gateway:${gatewayName}` };
     const { outcome } = await masters.execute({ case: "claimEmails", value }, options);
-    let isFailing = false;
+    let isServerDown = false;
     for (const { userId, address, notifications } of emails) {
-      if (outcome?.claimedUserIds.includes(userId) !== true || notifications.length === 0 || !this.#takeRoom())
-        continue;
+      const isClaimed = outcome?.claimedUserIds.includes(userId) === true;
+      if (!isClaimed || notifications.length === 0 || !this.#tryReserveOutboxRoom()) continue;
       const expiresAtMs = clock.wallMs() + dayMs;
       const message = { ...notificationMessage(notifications, pageUrl), to: address, expiresAtMs };
-      // `send` tries again later.
-      if (isFailing) messages.send(message, systemClient);
-      else
-        await messages.sendNow(message).catch((thrown: unknown) => {
-          isFailing = isHoldfastError(thrown, "unavailable");
-          if (isFailing) messages.send(message, systemClient);
-          else this.#deps.logger.warn("gateway.message_not_sent", { channel: "email", kind: "precondition" });
-        });
+      try {
+        if (!isServerDown) await messages.sendNow(message);
+      } catch (thrown) {
+        isServerDown = isHoldfastError(thrown, "unavailable");
+        if (!isServerDown) logger.warn("gateway.message_not_sent", { channel: "email", kind: errorKindOf(thrown) });
+      }
+      // The e-mail is already claimed, so it goes to the queue, which retries it.
+      if (isServerDown) messages.send(message, systemClient);
     }
-    if (isFailing) await timers.sleep(retryMs, signal);
+    if (isServerDown) await timers.sleep(retryMs, signal);
     return true;
   }
 
-  #takeRoom(): boolean {
+  /** Counts an e-mail against `dailyKeptMax` if it goes to the outbox. Returns false if the limit is reached. */
+  #tryReserveOutboxRoom(): boolean {
     const { messages, clock } = this.#deps;
     if (messages.isSet("email")) return true;
     const kept = this.#keptAtMs.filter((atMs) => clock.wallMs() - atMs < dayMs);
@@ -113,7 +114,9 @@ export class NotificationEmails {
   }
 }
 
-/** The e-mail for one or more notifications, as plain text. No name can begin a line or a header in it. */
+/**
+ * Returns the plain-text e-mail for one or more notifications. Line breaks in names are removed, to prevent injection.
+ */
 export function notificationMessage(
   notifications: readonly Notification[],
   pageUrl: string,

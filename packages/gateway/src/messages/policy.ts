@@ -3,7 +3,7 @@ import { isPhoneNumber, type ContactChannel } from "@holdfast/base";
 /** Mail servers that use greylisting take a message at the second or third attempt. */
 const retryDelaysMs = [30_000, 120_000, 300_000] as const;
 
-/** How long to wait before a message is sent again; undefined = give up. `failureCount` starts at 1. */
+/** Returns the delay before a message is retried, or undefined to give up. `failureCount` starts at 1. */
 export function retryDelayMs(failureCount: number): number | undefined {
   return retryDelaysMs[failureCount - 1];
 }
@@ -23,10 +23,9 @@ export function filledTemplate(
   message: { readonly to: string; readonly text: string },
   contentType: string,
 ): string {
-  const escape = contentType.startsWith("application/x-www-form-urlencoded")
-    ? encodeURIComponent
-    : contentType.startsWith("text/plain")
-      ? (value: string) => value
-      : (value: string) => JSON.stringify(value).slice(1, -1);
+  const escape = (value: string): string => {
+    if (contentType.startsWith("application/x-www-form-urlencoded")) return encodeURIComponent(value);
+    return contentType.startsWith("text/plain") ? value : JSON.stringify(value).slice(1, -1);
+  };
   return template.replaceAll(/\{(to|text)\}/g, (_whole, name: "to" | "text") => escape(message[name]));
 }

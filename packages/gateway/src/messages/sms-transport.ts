@@ -18,8 +18,9 @@ const tooManyRequests = 429;
 
 /** Sends SMS by calling a provider's web address. */
 export function createSmsTransport({ url, headers, body }: SmsSettings, timers: Timers): MessageTransport {
-  const contentType =
-    Object.entries(headers).find(([name]) => name.toLowerCase() === "content-type")?.[1] ?? "application/json";
+  // `fetch` would join two spellings of one header name, so all names are in lower case.
+  const given = Object.fromEntries(Object.entries(headers).map(([name, value]) => [name.toLowerCase(), value]));
+  const contentType = given["content-type"] ?? "application/json";
   const { host } = new URL(url);
   return {
     async send(message) {
@@ -28,7 +29,7 @@ export function createSmsTransport({ url, headers, body }: SmsSettings, timers: 
       try {
         const response = await fetch(url, {
           method: "POST",
-          headers: { "Content-Type": contentType, ...headers },
+          headers: { ...given, "content-type": contentType },
           body: filledTemplate(body, message, contentType),
           // A redirect would send the code and the provider's password elsewhere.
           redirect: "manual",
@@ -36,17 +37,16 @@ export function createSmsTransport({ url, headers, body }: SmsSettings, timers: 
         });
         const answer = (await response.text()).slice(0, answerCharactersMax).trim();
         if (response.ok) return;
-        const isPassing = response.status >= 500 || response.status === tooManyRequests;
+        const isTemporary = response.status >= 500 || response.status === tooManyRequests;
         throw new HoldfastError(
-          isPassing ? "unavailable" : "precondition",
+          isTemporary ? "unavailable" : "precondition",
           `The SMS provider ${host} did not take the message (HTTP ${response.status}). It says: ${answer || "nothing"}`,
         );
       } catch (thrown) {
         if (thrown instanceof HoldfastError) throw thrown;
         const reason = attempt.signal.aborted ? `no answer within ${timeoutMs / 1000} s` : reasonOf(thrown);
-        throw new HoldfastError("unavailable", `The SMS provider ${host} cannot be reached: ${reason}`, {
-          cause: thrown,
-        });
+        const text = `The SMS provider ${host} cannot be reached: ${reason}`;
+        throw new HoldfastError("unavailable", text, { cause: thrown });
       } finally {
         limit.cancel();
       }

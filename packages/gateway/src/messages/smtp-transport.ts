@@ -4,13 +4,13 @@ import type { MessageTransport } from "./messages.ts";
 
 export interface SmtpSettings {
   readonly host: string;
-  /** With 465 the connection begins with TLS; with others the server offers it. */
+  /** On port 465 the connection begins with TLS. On other ports it is upgraded if the server offers STARTTLS. */
   readonly port: number;
-  /** With a password nothing is sent without TLS. */
+  /** If a login is set, nothing is sent without TLS. */
   readonly login: { readonly user: string; readonly password: string } | undefined;
   /** Sender, such as "Holdfast <files@example.org>". */
   readonly from: string;
-  /** PEM certificate that vouches for the server; undefined = the usual authorities. */
+  /** The certificate authority of the server in PEM, or undefined to use the system's authorities. */
   readonly authority: string | undefined;
 }
 
@@ -26,7 +26,7 @@ export function createSmtpTransport({ host, port, login, from, authority }: Smtp
     secure: port === implicitTlsPort,
     requireTLS: login !== undefined,
     ...(login === undefined ? {} : { auth: { user: login.user, pass: login.password } }),
-    // Otherwise nodemailer sends as nobody to a server that offers no sign-in, and a wrong set-up goes unnoticed.
+    // Otherwise nodemailer sends anonymously if the server offers no login, and the misconfiguration goes unnoticed.
     forceAuth: login !== undefined,
     tls: authority === undefined ? {} : { ca: authority },
     // Without these a silent server holds a connection for ten minutes.
@@ -41,7 +41,7 @@ export function createSmtpTransport({ host, port, login, from, authority }: Smtp
       try {
         await transport.sendMail({
           from,
-          // As an object, because in a text a comma would begin another recipient.
+          // The recipient is an object, because in a string a comma would begin another recipient.
           to: { name: "", address: to },
           subject,
           text,
@@ -62,16 +62,12 @@ function refusalOf(error: SmtpError, server: string): HoldfastError {
   const { responseCode, response = error.message } = error;
   if (responseCode !== undefined) {
     const kind = responseCode < 500 ? "unavailable" : "precondition";
-    return new HoldfastError(kind, `The mail server ${server} did not take the message. It says: ${response}`, {
-      cause: error,
-    });
+    const message = `The mail server ${server} did not take the message. It says: ${response}`;
+    return new HoldfastError(kind, message, { cause: error });
   }
   if (/certificate|altnames/i.test(response)) {
-    return new HoldfastError(
-      "precondition",
-      `The mail server ${server} has a certificate that is not trusted (${response}). Nothing was sent; name its authority with --smtp-authority-file.`,
-      { cause: error },
-    );
+    const message = `The mail server ${server} has a certificate that is not trusted (${response}). Nothing was sent; name its authority with --smtp-authority-file.`;
+    return new HoldfastError("precondition", message, { cause: error });
   }
   return new HoldfastError("unavailable", `The mail server ${server} cannot be used: ${response}`, { cause: error });
 }

@@ -1,5 +1,5 @@
 import { readFile } from "node:fs/promises";
-import { HoldfastError } from "@holdfast/base";
+import { errorMessageOf, HoldfastError } from "@holdfast/base";
 import type { TlsCredentials } from "@holdfast/rpc/node";
 import { ClusterTrust, fingerprintOf, keepRenewed } from "@holdfast/trust";
 import { enrollWithRetries, type EnrolmentPorts } from "@holdfast/trust/node";
@@ -14,9 +14,10 @@ interface EnrolmentSettings {
   readonly trustedNetwork: boolean;
 }
 
+/** A gateway's certificate within the cluster, which is renewed until `stop` is called. */
 export interface Enrolment {
   readonly trust: ClusterTrust;
-  /** For join tokens. */
+  /** The fingerprint of the cluster's authority, which join tokens include. */
   readonly authorityFingerprint: string;
   stop(): void;
 }
@@ -46,7 +47,7 @@ export async function openEnrolment(
     enrollWithRetries({ identity, masterAddresses, credential, credentials: { authority } }, ports);
   obtain().then(
     (credentials) => trust.use(credentials),
-    (error: unknown) => ports.logger.error("gateway.refused", { reason: error instanceof Error ? error.message : "" }),
+    (error: unknown) => ports.logger.error("gateway.refused", { reason: errorMessageOf(error) }),
   );
   const stop = keepRenewed(trust, obtain, ports);
   return { trust, authorityFingerprint: fingerprintOf(authority), stop };

@@ -5,7 +5,7 @@ import type { MessageTransport } from "../messages.ts";
 import { createSmsTransport } from "../sms-transport.ts";
 import { createSmtpTransport } from "../smtp-transport.ts";
 
-/** Settings for e-mail and SMS; all texts can be empty. */
+/** The settings for e-mail and SMS. An empty string means that a setting is not set. */
 export interface MessageSettings {
   readonly smtpHost: string;
   readonly smtpPort: number;
@@ -58,8 +58,9 @@ function parseHeaders(text: string, file: string): Record<string, string> {
   const lines = text.split(/\r?\n/).filter((line) => line.trim() !== "");
   return Object.fromEntries(
     lines.map((line) => {
-      const [, name = "", value = ""] = /^([\w-]+):\s*(.+)$/.exec(line.trim()) ?? [];
-      if (name === "") throw wrongSetting(`Every line of ${file} has the form "Name: value".`);
+      const [, name, value] = /^([\w-]+):\s*(.+)$/.exec(line.trim()) ?? [];
+      if (name === undefined || value === undefined)
+        throw wrongSetting(`Every line of ${file} has the form "Name: value".`);
       return [name, value];
     }),
   );
