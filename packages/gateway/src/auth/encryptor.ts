@@ -1,6 +1,14 @@
 import { createCipheriv, createDecipheriv, createHash, createHmac } from "node:crypto";
 import { create } from "@bufbuild/protobuf";
-import { concatBytes, decodeUtf8, encodeUtf8, equalBytes, HoldfastError, ignoringPrecondition, plainBytes } from "@holdfast/base";
+import {
+  concatBytes,
+  decodeUtf8,
+  encodeUtf8,
+  equalBytes,
+  HoldfastError,
+  ignoringPrecondition,
+  plainBytes,
+} from "@holdfast/base";
 import { GetSealingKeysRequestSchema } from "@holdfast/proto/master/v1/sign_in";
 import type { Random } from "@holdfast/runtime";
 import type { Masters } from "../fs/ports.ts";

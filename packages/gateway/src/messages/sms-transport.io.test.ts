@@ -78,6 +78,13 @@ test("Twilio gets what its documentation asks for", async () => {
   });
 });
 
+test("a content type in lower case is sent only once", async () => {
+  const smsHeadersFile = path.join(folder, "lower-case-headers");
+  await writeFile(smsHeadersFile, "content-type: text/plain\n");
+  await send({ smsHeadersFile });
+  expect(requests[0]?.headers["content-type"]).toBe("text/plain");
+});
+
 test("without headers the body is JSON", async () => {
   await send();
   expect(requests[0]?.headers["content-type"]).toBe("application/json");
