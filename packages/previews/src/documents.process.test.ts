@@ -6,7 +6,7 @@ import path from "node:path";
 import sharp, { type Sharp } from "sharp";
 import { afterAll, expect, inject, onTestFinished, test, vi } from "vitest";
 import { searchableText } from "./core/document-text.ts";
-import { fileInMemory } from "./decoders/zip-archive.ts";
+import { fileInMemory } from "./decoders/source-file.ts";
 import { decodePdf } from "./decoders/pdf.ts";
 import { convertToPdf } from "./node/libreoffice.ts";
 import { runProgram } from "./node/run-program.ts";

@@ -7,8 +7,8 @@ import { receiveFrames, sendFrame, type Frame, type ToWorker } from "./node/fram
 import { isDocumentJob, type Wanted } from "./thumbnails.ts";
 
 /**
- * The worker process that decodes files, one at a time. A gateway starts it, talks to it through file descriptor 3,
- * kills it if it uses too much time or memory, and takes it along when it ends.
+ * The worker process that decodes files, one at a time. A gateway starts it, talks to it through file descriptor 3, and
+ * kills it if it uses too much time or memory. It exits when the gateway disconnects.
  */
 const channel = new Socket({ fd: 3 });
 const headBytes = 64 * 1024;

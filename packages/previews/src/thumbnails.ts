@@ -19,12 +19,12 @@ export function isDocumentJob(wanted: Wanted): wanted is DocumentJob {
   return wanted !== "small" && wanted !== "large" && wanted !== "tags";
 }
 
-/** Reads what the jobs "text" and "ocr" have made. Throws if it is no JSON. */
+/** Parses the result of a "text" or "ocr" job. Throws if it is not JSON. */
 export function parseDocumentText(bytes: Uint8Array): DocumentText {
   return JSON.parse(new TextDecoder().decode(bytes)) as DocumentText;
 }
 
-/** Which jobs this machine can do. The others give `none`. */
+/** Which jobs this machine can run. The others have the outcome "none". */
 export type Capabilities = Readonly<Record<DocumentJob, boolean>>;
 
 /** The version of a file for which a picture or tags were made. */
@@ -36,9 +36,11 @@ export interface Origin {
 
 /** The pictures and tags on a gateway's disk. They show what is in a file, so they must not outlast it. */
 export interface CachedOrigins {
-  /** One for each cached item. It waits until what earlier processes left is known. */
+  /** Returns one origin for each cached item, including the items that earlier processes left on disk. */
   list(): Promise<Origin[]>;
-  /** Deletes the items of origins that `list` gave. */
+  /**
+   * Deletes the items of these origins. They are compared by identity, so they must be objects that `list` returned.
+   */
   erase(origins: ReadonlySet<Origin>): Promise<void>;
   /** Called after an item was added. Its file may have been deleted while it was being made. */
   onAdded: ((origin: Origin) => void) | undefined;
@@ -48,7 +50,7 @@ export interface CachedOrigins {
 export interface ThumbnailSource {
   /** Hex digits that identify content and owner, used as the cache key. */
   readonly contentKey: string;
-  /** Undefined = only failures are cached. */
+  /** The version that the results belong to. If it is undefined, only failures are cached. */
   readonly origin: Origin | undefined;
   /** A worker process that has read files of one owner never gets those of another. */
   readonly owner: string;
@@ -72,20 +74,21 @@ export type Outcome =
     };
 
 /**
- * A job that nobody waits for. Such jobs start only while their client waits for no worker, and can wait without limit.
- * "background" jobs run one at a time. Those with `onStart` have one more worker, and the caller keeps them brief: it is
- * called when a worker is at the job, and aborting the job frees that worker at once.
+ * The priority of a job that no user is waiting for. Such a job starts only while its client has no other job waiting,
+ * and has no timeout in the queue. "background" jobs run one at a time. Jobs with `onStart` have a worker of their own,
+ * and the caller must keep them brief: `onStart` is called when the worker begins, and aborting the job frees that
+ * worker immediately.
  */
 export type Priority = "background" | { readonly onStart: () => void };
 
+/** Creates thumbnails, tags and document text from files, in sandboxed worker processes. */
 export interface Thumbnails {
   /** Absent if nothing is kept on disk. */
   readonly cached?: CachedOrigins;
   /**
+   * Returns the outcome of a job, from the cache if possible. "ocr" always runs in the background, after other jobs.
    * Errors: cancelled; tooBusy after a long wait in the queue (try again); notFound if this machine cannot create
    * thumbnails; dataLoss and unavailable if the file cannot be read.
-   *
-   * "ocr" is always in the background, and comes after the other jobs.
    */
   get(source: ThumbnailSource, wanted: Wanted, signal: AbortSignal, priority?: Priority): Promise<Outcome>;
   /** Looks for optional programs at most every five minutes. */

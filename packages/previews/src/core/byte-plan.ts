@@ -4,7 +4,7 @@ export interface ByteRange {
 }
 
 /**
- * A pure, synchronous computation that needs parts of a file. It yields a range and gets its bytes; fewer only at the
- * end of the file. So large files can be parsed without reading all of them.
+ * A pure, synchronous computation that needs parts of a file, so that large files can be parsed without reading all of
+ * them. It yields a range and receives its bytes, which are fewer than requested only at the end of the file.
  */
 export type BytePlan<T> = Generator<ByteRange, T, Uint8Array>;

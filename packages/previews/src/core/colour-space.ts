@@ -1,16 +1,20 @@
 /**
- * Converts colours that a film or a picture names by number instead of by a profile. ffmpeg, Sharp and libheif leave such
- * values as they are, which looks pale. Numbers: ITU-T H.273, tables 2 and 3.
+ * A colour space that a video or image names by number instead of with a profile (ITU-T H.273, tables 2 and 3). ffmpeg,
+ * Sharp and libheif do not convert such colours, so they look pale unless they are converted here.
  */
 export interface ColourSpace {
   readonly primaries: number;
   readonly transfer: number;
 }
 
+/** The numbers of colour primaries. */
 const [bt2020, displayP3] = [9, 12];
+/** The numbers of the two HDR transfer functions: perceptual quantizer and hybrid log-gamma. */
 const [pq, hlg] = [16, 18];
+/** The number of both the primaries and the transfer function of BT.709, which need no conversion. */
+const bt709 = 1;
 
-/** From linear light to linear sRGB, row by row. Source: ITU-R BT.2407, 2.2; CSS Color 4. */
+/** The matrices that convert linear light to linear sRGB, row by row. Source: ITU-R BT.2407, 2.2; CSS Color 4. */
 const matrixByPrimaries: Readonly<Record<number, readonly number[]>> = {
   [bt2020]: [1.6605, -0.5876, -0.0728, -0.1246, 1.1329, -0.0083, -0.0182, -0.1006, 1.1187],
   [displayP3]: [1.2249, -0.2249, 0, -0.0421, 1.0421, 0, -0.0196, -0.0786, 1.0983],
@@ -26,7 +30,7 @@ export function needsConversion({ primaries, transfer }: ColourSpace): boolean {
   return primaries in matrixByPrimaries || transfer === pq || transfer === hlg;
 }
 
-/** Reads the box `colr` of AVIF and HEIF, or the chunk `cICP` of PNG, from the start of a file (a character a byte). */
+/** Reads the `colr` box of AVIF and HEIF, or the `cICP` chunk of PNG. `head` is the start of the file as Latin-1. */
 export function namedColourSpace(head: string): ColourSpace | undefined {
   const [, primaries, transfer] =
     (head.startsWith("\x89PNG") ? /\0{3}.cICP(.)(.)/s : /colrnclx\0(.)\0(.)/s).exec(head) ?? [];
@@ -34,11 +38,11 @@ export function namedColourSpace(head: string): ColourSpace | undefined {
   return { primaries: primaries.charCodeAt(0), transfer: transfer.charCodeAt(0) };
 }
 
-/** The same from a line of ffmpeg's filter `showinfo`. */
+/** Reads the colour space from the log of ffmpeg's `showinfo` filter. */
 export function loggedColourSpace(log: string): ColourSpace {
   const [, primaries = "", transfer = ""] = /color_primaries:(\S+) color_trc:(\S+)/.exec(log) ?? [];
   const numbers: Readonly<Record<string, number>> = { bt2020, smpte432: displayP3, smpte2084: pq, "arib-std-b67": hlg };
-  return { primaries: numbers[primaries] ?? 1, transfer: numbers[transfer] ?? 1 };
+  return { primaries: numbers[primaries] ?? bt709, transfer: numbers[transfer] ?? bt709 };
 }
 
 /** Converts pixels of four bytes (RGBA) to sRGB, in place. */
@@ -58,7 +62,7 @@ export function convertToSrgb(pixels: Uint8Array, space: ColourSpace): void {
     const red = rr * r + rg * g + rb * b;
     const green = gr * r + gg * g + gb * b;
     const blue = br * r + bg * g + bb * b;
-    // One factor for all three keeps the hue.
+    // Scaling all three components by one factor preserves the hue.
     const excess = isHdr ? Math.max(red, green, blue) - knee : 0;
     const factor = excess > 0 ? (knee + ((1 - knee) * excess) / (excess + 1 - knee)) / (knee + excess) : 1;
     pixels[at] = valueOf(red * factor);
@@ -67,7 +71,10 @@ export function convertToSrgb(pixels: Uint8Array, space: ColourSpace): void {
   }
 }
 
-/** The light for a signal from 0 to 1; white is 1. Source: ITU-R BT.2100, tables 4 and 5; IEC 61966-2-1. */
+/**
+ * Converts a signal from 0 to 1 to linear light, where white is 1. Source: ITU-R BT.2100, tables 4 and 5; IEC
+ * 61966-2-1.
+ */
 function lightOf(signal: number, transfer: number): number {
   if (transfer === pq) {
     const root = signal ** (1 / 78.84375);

@@ -1,7 +1,7 @@
 /** A part of a document that people know by its title or number. */
 export interface TextSection {
   readonly kind: "body" | "page" | "sheet" | "slide" | "chapter" | "notes" | "attachment";
-  /** The name of a sheet or an attachment, the number of a page or a slide; else empty. */
+  /** The name of a sheet or attachment, or the number of a page or slide. It is empty for other sections. */
   readonly title: string;
   /** An empty line separates paragraphs, a tab the cells of a row. */
   readonly text: string;
@@ -10,15 +10,17 @@ export interface TextSection {
 /** The text of a document, in reading order. */
 export interface DocumentText {
   readonly sections: readonly TextSection[];
-  /** What a search should find although it is not shown so: unformatted numbers, and words that a line break divides. */
+  /**
+   * Words that a search should find but that are not displayed: unformatted numbers, and words hyphenated across lines.
+   */
   readonly hiddenWords: string;
   /** The document has more text than the limits allow, or a part of it could not be read. */
   readonly isTruncated: boolean;
-  /** It is a picture, or has pages without text: the job "ocr" may find more. */
+  /** Whether the file is an image or has pages without text, so that the "ocr" job may find more. */
   readonly needsOcr: boolean;
 }
 
-/** In UTF-16 code units, for titles, texts and hidden words together. */
+/** The most UTF-16 code units in a document's titles, texts and hidden words together. */
 export const textLengthMax = 1_000_000;
 const sectionsMax = 10_000;
 const tabsMax = 64;
@@ -28,21 +30,24 @@ export type Separator = "space" | "cell" | "line" | "paragraph";
 
 /** Collects the text of one document within the limits. Separators are written only once text follows them. */
 export class TextCollector {
-  /** Readers set these. */
+  /** Readers set these two flags of the resulting `DocumentText`. */
   isTruncated = false;
   needsOcr = false;
   readonly #isTimeUp: () => boolean;
   readonly #sections: { kind: TextSection["kind"]; title: string; text: string }[] = [];
   readonly #hiddenWords = new Set<string>();
   #leftLength = textLengthMax;
-  #pending = { lines: 0, tabs: 0, hasSpace: false };
+  #pending = noSeparators();
   #isInAttachment = false;
 
   constructor(isTimeUp: () => boolean) {
     this.#isTimeUp = isTimeUp;
   }
 
-  /** A reader asks before each further piece. If the answer is no, the text counts as truncated. */
+  /**
+   * Returns whether there is room and time for more text. If not, it marks the text as truncated, so call it only when
+   * more text follows.
+   */
   wantsMore(): boolean {
     const isFull = this.#leftLength <= 0 || this.#isTimeUp();
     this.isTruncated ||= isFull;
@@ -53,10 +58,10 @@ export class TextCollector {
     if (this.#isInAttachment || this.#sections.length >= sectionsMax) return this.separate("paragraph");
     if (this.#sections.at(-1)?.text === "" && this.#sections.at(-1)?.title === "") this.#sections.pop();
     this.#sections.push({ kind, title: this.#take(title), text: "" });
-    this.#pending = { lines: 0, tabs: 0, hasSpace: false };
+    this.#pending = noSeparators();
   }
 
-  /** While this is set, a document within the document is read, whose sections become paragraphs. */
+  /** Set this while an embedded document is read. Its sections then become paragraphs of the current section. */
   set isInAttachment(isInAttachment: boolean) {
     this.#isInAttachment = isInAttachment;
   }
@@ -70,14 +75,13 @@ export class TextCollector {
 
   write(text: string): void {
     if (text === "") return;
-    if (this.#sections.length === 0) this.#sections.push({ kind: "body", title: "", text: "" });
-    const section = this.#sections.at(-1);
-    if (section === undefined) return;
+    const section = this.#sections.at(-1) ?? { kind: "body", title: "", text: "" };
+    if (this.#sections.length === 0) this.#sections.push(section);
     const { lines, tabs, hasSpace } = this.#pending;
     const isFirst = section.text === "";
     const gap = "\n".repeat(isFirst ? 0 : lines) + "\t".repeat(tabs);
     section.text += this.#take((gap === "" && hasSpace && !isFirst ? " " : gap) + text);
-    this.#pending = { lines: 0, tabs: 0, hasSpace: false };
+    this.#pending = noSeparators();
   }
 
   addHiddenWord(word: string): void {
@@ -103,6 +107,10 @@ export class TextCollector {
   }
 }
 
+function noSeparators() {
+  return { lines: 0, tabs: 0, hasSpace: false };
+}
+
 function printable(text: string): string {
   return text
     .replaceAll(/\r\n?|[\v\f]/g, "\n")
@@ -111,8 +119,8 @@ function printable(text: string): string {
 }
 
 /**
- * All that a search should find in a document, as one text of about `textLengthMax` at most. A form feed stands before
- * each hidden word and nowhere else, so that an excerpt can end there.
+ * Returns everything that a search should find in a document, as one text of at most about `textLengthMax`. A form feed
+ * precedes each hidden word and occurs nowhere else, so that an excerpt can stop there.
  */
 export function searchableText({ sections, hiddenWords }: DocumentText): string {
   const texts = sections.flatMap(({ kind, title, text }) =>

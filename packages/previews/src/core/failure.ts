@@ -1,24 +1,24 @@
+import { dayMs, hourMs } from "@holdfast/base";
+
 /**
- * Why a file can't be read although its type is supported. `locked`: it is encrypted. `unknown`: it is in a form that no
- * decoder here knows, and may well be sound. `damaged`: it breaks the rules of its format.
+ * Why a file cannot be read although its type is supported. `locked` means that it is encrypted. `unknown` means that
+ * no decoder supports its variant of the format, so it may be intact. `damaged` means that it violates its format.
  */
 export type FailureReason = "locked" | "unknown" | "damaged" | "tooLarge" | "tookTooLong" | "tooMuchMemory" | "crashed";
-
-const hourMs = 3_600_000;
 
 /**
  * How long a failure is cached. Damage is permanent; a lack of time or memory may have been due to a busy machine. All
  * times are long, because each attempt with a malicious file can cost as much as the limits allow.
  */
 export const rememberedMsByReason: Readonly<Record<FailureReason | "none", number>> = {
-  none: 7 * 24 * hourMs,
-  locked: 7 * 24 * hourMs,
-  unknown: 7 * 24 * hourMs,
-  damaged: 7 * 24 * hourMs,
-  tooLarge: 7 * 24 * hourMs,
+  none: 7 * dayMs,
+  locked: 7 * dayMs,
+  unknown: 7 * dayMs,
+  damaged: 7 * dayMs,
+  tooLarge: 7 * dayMs,
   tookTooLong: 6 * hourMs,
-  tooMuchMemory: 24 * hourMs,
-  crashed: 24 * hourMs,
+  tooMuchMemory: dayMs,
+  crashed: dayMs,
 };
 
 /** Checks a string from a worker. */
@@ -26,7 +26,7 @@ export function isFailureReason(word: string): word is FailureReason {
   return word !== "none" && Object.hasOwn(rememberedMsByReason, word);
 }
 
-/** The first match counts. */
+/** Patterns in the error messages of libraries. The first match decides. */
 const reasonsByWords: readonly (readonly [FailureReason, RegExp])[] = [
   ["locked", /password|encrypted|security scheme/i],
   ["tooLarge", /pixel limit|too large|security limit/i],
@@ -39,7 +39,7 @@ const reasonsByWords: readonly (readonly [FailureReason, RegExp])[] = [
 
 /** Classifies a library's error message. A file is called damaged only if the message says so. */
 export function reasonOf(message: string): FailureReason {
-  // Sharp puts this before whatever a decoder says about a header, also if the file is sound.
+  // Sharp puts this phrase before every error about a header, even if the file is intact.
   const words = message.replace(/has corrupt header: (?=\S)/, "");
   return reasonsByWords.find(([, pattern]) => pattern.test(words))?.[0] ?? "unknown";
 }

@@ -38,11 +38,11 @@ export function recognise(head: Uint8Array, name: string): FileKind | undefined 
   if (isPdf(head, text, name)) return "pdf";
   if (isSvg(text)) return "svg";
   if (magickFormatOf(head, name) !== undefined) return "rarePicture";
-  // ffmpeg recognises many more. A text, such as a playlist or a TypeScript module (.mts), is no film.
-  const isFilm =
+  // ffmpeg recognises many more formats. The test for zero bytes excludes playlists and TypeScript modules (.mts).
+  const isVideo =
     kindOf({ kind: "file", name }) === "video" ||
     /\.(m?ts|swf|flc|fli|bik|smk|mjpe?g|h?26[1-6]|hevc|vc1|obu)$/i.test(name);
-  return isFilm && text.includes("\0") ? "video" : undefined;
+  return isVideo && text.includes("\0") ? "video" : undefined;
 }
 
 /** Whether the name and the bytes both say that this is a text. Many signatures are letters, such as "ID3" and "PK00". */
@@ -65,12 +65,13 @@ function isSvg(text: string): boolean {
 export function magickFormatOf(head: Uint8Array, name: string): string | undefined {
   const hex = toHex(head.subarray(0, signatureBytes));
   const extension = extensionOf(name);
-  return magickFormats.find(
-    ([, signature, extensions]) => signature.test(hex) && extensions?.test(extension) !== false,
-  )?.[0];
+  const [format] =
+    magickFormats.find(([, signature, extensions]) => signature.test(hex) && (extensions?.test(extension) ?? true)) ??
+    [];
+  return format;
 }
 
-/** Where a signature is short or missing, the extension must fit too. */
+/** The formats that ImageMagick may read. Where a signature is short or missing, the extension must match too. */
 const magickFormats: readonly (readonly [format: string, signature: RegExp, extensions?: RegExp])[] = [
   ["BMP", /^424d.{24}(0c|10|28|34|38|40|6c|7c)000000/],
   ["JP2", /^0000000c6a502020/],
@@ -86,7 +87,7 @@ const magickFormats: readonly (readonly [format: string, signature: RegExp, exte
   ["HDR", /^233f(52414449414e4345|52474245)/],
   ["QOI", /^716f6966/],
   ["XCF", /^67696d7020786366/],
-  // These have decoders of their own, which lack some of their forms.
+  // These formats have their own decoders, which do not support all of their variants.
   ["PSD", /^384250530001/],
   ["TIFF", /^(49492a00|4d4d002a)/, /^(tiff?|fax|)$/],
   ["JPEG", /^ffd8ff/],

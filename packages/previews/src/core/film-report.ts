@@ -1,7 +1,8 @@
+import { dayMs } from "@holdfast/base";
 import type { Tags } from "./tags.ts";
 import { takenAt, type TakenAt } from "./taken-at.ts";
 
-/** What ffprobe says about a film, in its own names. Times are in seconds. */
+/** ffprobe's report about a video, with its own field names. Times are in seconds. */
 export interface FilmReport {
   readonly format?: {
     readonly format_name?: string;
@@ -25,7 +26,7 @@ export interface FilmReport {
   }[];
 }
 
-/** The tags in a report. Codecs have mediabunny's names, where it has one. */
+/** Converts a report to tags. Codecs get mediabunny's names where it has them. */
 export function tagsOfReport({ format, streams = [] }: FilmReport): Tags {
   const video = streams.find((stream) => stream.codec_type === "video" && stream.disposition?.attached_pic !== 1);
   const audio = streams.find((stream) => stream.codec_type === "audio");
@@ -40,7 +41,7 @@ export function tagsOfReport({ format, streams = [] }: FilmReport): Tags {
     ...(video?.codec_name === undefined ? {} : { videoCodec: video.codec_name.replace("h264", "avc") }),
     ...(audio?.codec_name === undefined ? {} : { audioCodec: audio.codec_name.replace(/^pcm_(.+?)(le)?$/, "pcm-$1") }),
     // Cameras without a clock write the first day of 1904 or 1970.
-    ...dates.find(({ takenAtMs = 0 }) => takenAtMs > 86_400_000),
+    ...dates.find(({ takenAtMs = 0 }) => takenAtMs > dayMs),
   };
 }
 
@@ -53,12 +54,15 @@ function displayedSize(video: NonNullable<FilmReport["streams"]>[number]): Tags 
   const { width = 0, height = 0, sample_aspect_ratio: aspect = "", side_data_list: sideData = [] } = video;
   if (width === 0 || height === 0) return {};
   const [across = 0, down = 0] = aspect.split(":").map(Number);
-  const wide = across > 0 && down > 0 ? Math.round((width * across) / down) : width;
-  const isTurned = sideData.some(({ rotation = 0 }) => Math.abs(rotation) % 180 === 90);
-  return isTurned ? { widthPx: height, heightPx: wide } : { widthPx: wide, heightPx: height };
+  const stretchedWidth = across > 0 && down > 0 ? Math.round((width * across) / down) : width;
+  const isSideways = sideData.some(({ rotation = 0 }) => Math.abs(rotation) % 180 === 90);
+  return isSideways ? { widthPx: height, heightPx: stretchedWidth } : { widthPx: stretchedWidth, heightPx: height };
 }
 
-/** The length of the longest stream: from its first packet to the end of its last, or their sum if they have no times. */
+/**
+ * Returns the duration of the longest stream: from its first packet to the end of its last, or the sum of the packets'
+ * durations if they have no timestamps.
+ */
 export function durationMsOfPackets({ packets = [] }: FilmReport): number {
   const spans = new Map<number, { startS: number; endS: number; sumS: number }>();
   for (const { stream_index: stream = 0, pts_time: time, duration_time: length = "0" } of packets) {

@@ -1,5 +1,6 @@
-import { boxesOf, textAt, view, type Box } from "./boxes.ts";
+import { boxesOf, type Box } from "./boxes.ts";
 import type { BytePlan, ByteRange } from "./byte-plan.ts";
+import { textAt, viewOf } from "./bytes.ts";
 
 const metaBytesMax = 4 * 1024 * 1024;
 
@@ -9,14 +10,14 @@ const metaBytesMax = 4 * 1024 * 1024;
  */
 export function* findHeifThumbnail(): BytePlan<readonly ByteRange[] | undefined> {
   for (let offsetBytes = 0; ;) {
-    const head = view(yield { offsetBytes, lengthBytes: 16 });
+    const head = viewOf(yield { offsetBytes, lengthBytes: 16 });
     if (head.byteLength < 8) return undefined;
     const lengthBytes = head.getUint32(0);
     // The item tables are near the start, so boxes before them have ordinary lengths.
     if (lengthBytes < 8 || lengthBytes > metaBytesMax) return undefined;
     const endBytes = offsetBytes + lengthBytes;
     if (textAt(head, 4) === "meta") {
-      const meta = view(yield { offsetBytes: offsetBytes + 12, lengthBytes: lengthBytes - 12 });
+      const meta = viewOf(yield { offsetBytes: offsetBytes + 12, lengthBytes: lengthBytes - 12 });
       const extents = thumbnailExtents([...boxesOf(meta)]);
       return extents === undefined ? undefined : [{ offsetBytes: 0, lengthBytes: endBytes }, ...extents];
     }
@@ -28,13 +29,13 @@ function thumbnailExtents(boxes: readonly Box[]): readonly ByteRange[] | undefin
   const references = boxes.find(({ type }) => type === "iref")?.content;
   const locations = boxes.find(({ type }) => type === "iloc")?.content;
   if (references === undefined || locations === undefined) return undefined;
-  const isWide = references.getUint8(0) === 1;
-  const small = [...boxesOf(references, 4)].find(({ type }) => type === "thmb")?.content;
-  if (small === undefined) return undefined;
-  return extentsOf(locations, isWide ? small.getUint32(0) : small.getUint16(0));
+  const hasLongIds = references.getUint8(0) === 1;
+  const thumbnail = [...boxesOf(references, 4)].find(({ type }) => type === "thmb")?.content;
+  if (thumbnail === undefined) return undefined;
+  return extentsOf(locations, hasLongIds ? thumbnail.getUint32(0) : thumbnail.getUint16(0));
 }
 
-/** Looks up an item's location; undefined if it consists of other items or is in another file. */
+/** Looks up an item in the `iloc` table. Returns undefined if it is missing or is not stored directly in this file. */
 function extentsOf(table: DataView, wanted: number): readonly ByteRange[] | undefined {
   let at = 4;
   const take = (widthBytes: number): number => {
@@ -50,6 +51,7 @@ function extentsOf(table: DataView, wanted: number): readonly ByteRange[] | unde
   for (let left = take(idWidth); left > 0; left--) {
     const id = take(idWidth);
     const isInFile = version === 0 || (take(2) & 15) === 0;
+    // Skip the data reference index.
     at += 2;
     const baseBytes = take(baseWidth);
     const extents = Array.from({ length: take(2) }, () => {

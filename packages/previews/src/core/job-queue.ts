@@ -1,6 +1,9 @@
-import { ClientTree, must, type ClientId } from "@holdfast/base";
+import { ClientTree, must, sumOf, type ClientId } from "@holdfast/base";
 
-/** The kinds of jobs, in the order of their priority. */
+/**
+ * The kinds of jobs, in the order of their priority. "brief" is for background jobs that their caller cancels if they
+ * take long.
+ */
 const lanes = ["pictures", "documents", "conversions", "brief", "background", "ocr"] as const;
 export type Lane = (typeof lanes)[number];
 
@@ -20,11 +23,11 @@ interface Pool<T> {
 }
 
 /**
- * Decides which job starts next. Pictures and documents share the workers. Each other lane has one more worker, so that
- * its long jobs never keep a short one waiting.
+ * Decides which job starts next. Pictures and documents share the workers. Every other lane has one worker of its own,
+ * so that its long jobs never delay a short one.
  *
  * A free worker goes to the client with the fewest running jobs, and then round-robin. Each client's newest job comes
- * first, because it belongs to what the user sees now; older ones have mostly been scrolled away.
+ * first, because it belongs to what the user sees now. Older ones have mostly been scrolled out of view.
  */
 export class JobQueue<T> {
   readonly #waitingMax: number;
@@ -49,7 +52,7 @@ export class JobQueue<T> {
   }
 
   get waitingCount(): number {
-    return this.#distinctPools().reduce((sum, { waiting }) => sum + waiting.weight, 0);
+    return sumOf(this.#distinctPools(), ({ waiting }) => waiting.weight);
   }
 
   /**
@@ -77,7 +80,7 @@ export class JobQueue<T> {
     return known !== undefined && this.#pools[known.lane].waiting.delete(job) && this.#jobs.delete(job);
   }
 
-  /** The job that may start now. It counts as running until `finish`. */
+  /** Starts and returns the next job, or undefined if none may start. The job counts as running until `finish`. */
   start(sharedWorkersMax: number): T | undefined {
     for (const pool of this.#distinctPools()) {
       const job = this.#take(pool, pool === this.#pools.pictures ? sharedWorkersMax : 1);
@@ -90,7 +93,7 @@ export class JobQueue<T> {
     return undefined;
   }
 
-  /** Undefined unless the job runs. */
+  /** Returns the lane of a running job, or undefined if it is not running. */
   runningIn(job: T): Lane | undefined {
     const known = this.#jobs.get(job);
     return known?.isRunning === true ? known.lane : undefined;
@@ -107,6 +110,7 @@ export class JobQueue<T> {
       const all = [...jobs];
       return all.findLast((job) => this.#known(job).lane === "pictures") ?? all.at(-1);
     };
+    // Once the regular workers are busy, only clients without a running job may use the reserve.
     const ownCountMax = running.weight < workersMax ? running.weight : 0;
     for (let ownCount = 0; ownCount <= ownCountMax; ownCount++) {
       const job = waiting.takeInTurn((next) => {
@@ -134,7 +138,7 @@ export class JobQueue<T> {
   }
 }
 
-/** Counts the jobs of a client's top level. */
+/** Counts the jobs of a client's top level in the client tree, such as its account. */
 function shareOf<T>(jobs: ClientTree<T>, client: ClientId): number {
   return jobs.weightsOf(client)[0] ?? 0;
 }

@@ -1,11 +1,11 @@
 import type { TextCollector } from "./document-text.ts";
 
-/** Those that are absent or empty are left out. */
+/** The headers that are shown. Missing or empty ones are omitted. */
 interface MailHeaders {
   readonly from: string;
   readonly to: string;
   readonly cc: string;
-  /** In ISO 8601 and UTC; any other text is shown as it is. */
+  /** A date in ISO 8601 and UTC is reformatted. Any other text is shown as it is. */
   readonly date: string | undefined;
   readonly subject: string | undefined;
 }

@@ -1,5 +1,6 @@
-import { boxesOf, textAt, view } from "./boxes.ts";
+import { boxesOf } from "./boxes.ts";
 import type { BytePlan, ByteRange } from "./byte-plan.ts";
+import { textAt, viewOf } from "./bytes.ts";
 
 const boxesMax = 64;
 const indexBytesMax = 32 * 1024 * 1024;
@@ -7,15 +8,15 @@ const indexBytesMax = 32 * 1024 * 1024;
 /** Where an MP4 or QuickTime file has its index (the box `moov`), and where its frames begin. */
 interface MovieLayout {
   readonly index: ByteRange;
-  /** Undefined if they come after the index. */
+  /** Undefined if the frames come after the index. */
   readonly framesAtBytes: number | undefined;
 }
 
-/** Undefined for other containers, and if there is no index. */
+/** Finds the index of an MP4 or QuickTime file. Returns undefined for other containers, or if there is no index. */
 export function* findMovieIndex(): BytePlan<MovieLayout | undefined> {
   let framesAtBytes: number | undefined;
   for (let offsetBytes = 0, count = 0; count < boxesMax; count++) {
-    const head = view(yield { offsetBytes, lengthBytes: 16 });
+    const head = viewOf(yield { offsetBytes, lengthBytes: 16 });
     if (head.byteLength < 16 || !/^[\w ]{4}$/.test(textAt(head, 4))) return undefined;
     const lengthBytes = head.getUint32(0) === 1 ? Number(head.getBigUint64(8)) : head.getUint32(0);
     if (lengthBytes < 8) return undefined;
@@ -29,16 +30,17 @@ export function* findMovieIndex(): BytePlan<MovieLayout | undefined> {
 }
 
 /**
- * Cameras write the index last, but a reader that can't seek needs it first. Returns the index as it must be when it
- * stands directly before the frames. Source: ISO/IEC 14496-12, 8.7.5.
+ * Returns a copy of the index with its offsets adjusted for a position directly before the frames. Cameras write the
+ * index last, but a reader that cannot seek needs it first. Source: ISO/IEC 14496-12, 8.7.5.
  */
 export function indexBeforeFrames(index: Uint8Array): Uint8Array {
   const moved = Uint8Array.from(index);
-  let parents = [view(moved)];
+  let parents = [viewOf(moved)];
   for (const name of ["moov", "trak", "mdia", "minf", "stbl"])
     parents = parents.flatMap((parent) =>
       [...boxesOf(parent)].flatMap((box) => (box.type === name ? box.content : [])),
     );
+  // The boxes `stco` and `co64` list the file offsets of the frames, in 32 and 64 bits.
   for (const { type, content } of parents.flatMap((parent) => [...boxesOf(parent)])) {
     for (let at = 8; type === "stco" && at + 4 <= content.byteLength; at += 4)
       content.setUint32(at, Math.min(content.getUint32(at) + moved.length, 0xffff_ffff));

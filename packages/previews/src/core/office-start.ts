@@ -1,10 +1,10 @@
-/** Cuts the XML of a Word document or an Excel sheet down to its start, because the renderer lays out all that it gets. */
+/** Shortens the XML of a Word document or an Excel sheet, because the renderer lays out everything that it gets. */
 
-/** More than a page or a screen holds. */
+/** These limits are more than one page or screen can show. */
 const blocksMax = 80;
 const textLengthMax = 8000;
 
-/** The first paragraphs and rows, as well-formed XML. `xml` may itself be cut off behind them. */
+/** Returns the first paragraphs and rows as well-formed XML. `xml` itself may be cut off after them. */
 export function startOfPart(xml: string): string {
   const open: string[] = [];
   let [blockCount, textLength, lastEnd] = [0, 0, 0];
@@ -19,8 +19,9 @@ export function startOfPart(xml: string): string {
     }
     // Paragraphs in a table count with their row.
     if (!/(^|:)(p|tr|row)$/.test(name) || open.some((outer) => /(^|:)(p|tr)$/.test(outer))) continue;
-    if (++blockCount < blocksMax && textLength < textLengthMax) continue;
-    // Size, margins and headers of the pages stand at the end of their section.
+    blockCount++;
+    if (blockCount < blocksMax && textLength < textLengthMax) continue;
+    // The size, margins and headers of the pages are defined at the end of their section, so that element is kept.
     const section = /<(\w+:sectPr)[\s>][^]*?<\/\1>/.exec(xml.slice(lastEnd))?.[0] ?? "";
     const ends = open.toReversed().map((outer) => `${outer.endsWith(":body") ? section : ""}</${outer}>`);
     return xml.slice(0, lastEnd) + ends.join("");

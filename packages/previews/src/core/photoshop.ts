@@ -1,8 +1,11 @@
+import { sumOf } from "@holdfast/base";
 import type { BytePlan } from "./byte-plan.ts";
+import { bytesAt, viewOf } from "./bytes.ts";
 import type { PixelData } from "./tiff-file.ts";
 
 const coloursByMode: Readonly<Record<number, PixelData["colours"]>> = { 1: "grey", 3: "rgb", 4: "cmyk" };
 const channelsOf = { grey: 1, rgb: 3, cmyk: 4 } as const;
+const headerBytes = 26;
 const colourProfileId = 1039;
 const thumbnailId = 1036;
 /** The resource starts with this header; the JPEG follows. */
@@ -29,11 +32,12 @@ interface Header {
  * Photoshop File Formats Specification, "File Header" to "Image Data Section".
  */
 export function* findPhotoshopPicture(pixelBytesMax: number): BytePlan<PhotoshopPicture | undefined> {
-  const header = headerOf(view(yield { offsetBytes: 0, lengthBytes: 26 }));
-  const resourcesAt = 26 + 4 + (yield* readNumber(26, 4)) + 4;
+  const header = headerOf(viewOf(yield { offsetBytes: 0, lengthBytes: headerBytes }));
+  // Each section begins with its length: colour mode data, resources, layers. The merged picture comes last.
+  const resourcesAt = headerBytes + 4 + (yield* readNumber(headerBytes, 4)) + 4;
   const resourcesBytes = yield* readNumber(resourcesAt - 4, 4);
   const resources = resourcesOf(
-    view(yield { offsetBytes: resourcesAt, lengthBytes: Math.min(resourcesBytes, resourcesBytesMax) }),
+    viewOf(yield { offsetBytes: resourcesAt, lengthBytes: Math.min(resourcesBytes, resourcesBytesMax) }),
   );
   const layersAt = resourcesAt + resourcesBytes;
   const layersWidth = header.isLarge ? 8 : 4;
@@ -64,7 +68,7 @@ function resourcesOf(bytes: DataView): ReadonlyMap<number, Uint8Array> {
     if (lengthAt + 4 > bytes.byteLength) break;
     const lengthBytes = bytes.getUint32(lengthAt);
     if (lengthAt + 4 + lengthBytes > bytes.byteLength) break;
-    const content = new Uint8Array(bytes.buffer, bytes.byteOffset + lengthAt + 4, lengthBytes);
+    const content = bytesAt(bytes, lengthAt + 4, lengthBytes);
     found.set(bytes.getUint16(at + 4), content);
     at = lengthAt + 4 + evenBytes(lengthBytes);
   }
@@ -87,26 +91,16 @@ function* readMerged(
   let dataAt = mergedAt + 2;
   if (isPacked) {
     const width = isLarge ? 4 : 2;
-    const table = view(yield { offsetBytes: dataAt, lengthBytes: channels * heightPx * width });
+    const table = viewOf(yield { offsetBytes: dataAt, lengthBytes: channels * heightPx * width });
     stripLengthsBytes = Array.from({ length: Math.floor(table.byteLength / width) }, (_, row) =>
       isLarge ? table.getUint32(row * 4) : table.getUint16(row * 2),
     );
     dataAt += allChannels * heightPx * width;
   }
-  const lengthBytes = stripLengthsBytes.reduce((sum, length) => sum + length, 0);
+  const lengthBytes = sumOf(stripLengthsBytes, (length) => length);
   const data = yield { offsetBytes: dataAt, lengthBytes };
-  const isInkInverted = colours === "cmyk";
-  return {
-    widthPx,
-    heightPx,
-    bits,
-    channels,
-    colours,
-    isPlanar: true,
-    isPacked,
-    stripLengthsBytes,
-    data: isInkInverted ? inverted(data, isPacked) : data,
-  };
+  const format = { widthPx, heightPx, bits, channels, colours, isPlanar: true, isPacked } as const;
+  return { ...format, stripLengthsBytes, data: colours === "cmyk" ? inverted(data, isPacked) : data };
 }
 
 /**
@@ -118,7 +112,7 @@ function inverted(data: Uint8Array, isPacked: boolean): Uint8Array {
   const turned = Uint8Array.from(data);
   for (let at = 0; at < data.length;) {
     const count = data[at++] ?? 0;
-    // PackBits: up to 127, one more values follow; from 129 on, one value is repeated.
+    // In PackBits, a count up to 127 is followed by count + 1 values, and a count from 129 on by one value to repeat.
     const values = count === 128 ? 0 : count < 128 ? count + 1 : 1;
     for (const end = Math.min(at + values, data.length); at < end; at++) turned[at] = 255 - (data[at] ?? 0);
   }
@@ -131,8 +125,4 @@ function* readNumber(offsetBytes: number, lengthBytes: number): BytePlan<number>
 
 function evenBytes(length: number): number {
   return length + (length % 2);
-}
-
-function view(bytes: Uint8Array): DataView {
-  return new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 }

@@ -1,20 +1,24 @@
-import { textAt, view } from "./boxes.ts";
 import type { BytePlan } from "./byte-plan.ts";
+import { textAt, viewOf } from "./bytes.ts";
 import { numbersOf, readTiffDirectories } from "./tiff-directories.ts";
 
+const [xResolutionTag, yResolutionTag] = [282, 283];
+
 /**
- * The width of a picture's pixels divided by their height, which is not 1 in faxes and in stills from films. Source: TIFF
- * 6.0, "XResolution"; JFIF 1.02; PNG, "pHYs"; BMP, "biXPelsPerMeter".
+ * Returns the width of an image's pixels divided by their height. It differs from 1 in faxes and in stills from videos.
+ * Source: TIFF 6.0, "XResolution"; JFIF 1.02; PNG, "pHYs"; BMP, "biXPelsPerMeter".
  */
 export function* readPixelAspect(): BytePlan<number> {
-  const head = view(yield { offsetBytes: 0, lengthBytes: 65_536 });
+  const head = viewOf(yield { offsetBytes: 0, lengthBytes: 65_536 });
   if (head.byteLength < 46) return 1;
   if (textAt(head, 6) === "JFIF") return aspectOf(head.getUint16(14), head.getUint16(16));
   if (textAt(head, 0).startsWith("BM") && head.getUint32(14, true) >= 40)
     return aspectOf(head.getUint32(38, true), head.getUint32(42, true));
   if (/^(II|MM)/.test(textAt(head, 0))) {
     const [first] = yield* readTiffDirectories();
-    const [across, down] = [282, 283].map((tag) => (first === undefined ? undefined : numbersOf(first, tag)[0]));
+    const [across, down] = [xResolutionTag, yResolutionTag].map((tag) =>
+      first === undefined ? undefined : numbersOf(first, tag)[0],
+    );
     return aspectOf(across ?? 1, down ?? across ?? 1);
   }
   for (let at = 8; textAt(head, 0) === "\x89PNG" && at + 16 <= head.byteLength; at += 12 + head.getUint32(at))
@@ -22,7 +26,10 @@ export function* readPixelAspect(): BytePlan<number> {
   return 1;
 }
 
-/** From the pixels per unit. Programs write nonsense there too, so what no device makes counts as square. */
+/**
+ * Derives the ratio from the pixels per unit. Some programs write nonsense there, so implausible ratios count as
+ * square.
+ */
 function aspectOf(across: number, down: number): number {
   const aspect = down / across;
   return aspect >= 0.4 && aspect <= 2.5 && Math.abs(aspect - 1) > 0.02 ? aspect : 1;

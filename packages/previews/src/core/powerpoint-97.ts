@@ -1,4 +1,5 @@
-/** The slides of a PPT file. Source: MS-PPT, 2.1.2 for the way to the current records. */
+/** Reads the slides of a PPT file. MS-PPT, 2.1.2 describes how the current records are found. */
+import { viewOf } from "./bytes.ts";
 
 interface PptRecord {
   readonly type: number;
@@ -15,11 +16,14 @@ interface Sheet {
 }
 
 const types = { slideAtom: 1007, slidePersist: 1011, chars: 4000, bytes: 4008, slideList: 4080, userEdit: 4085 };
+/** The `instance` of a slide list says what it lists. */
+const listInstances = { slides: 0, notes: 2 };
 const depthMax = 32;
 
 /**
- * The paragraphs of each slide and of its notes, in the order of the show. `stream` is "PowerPoint Document", which
- * also holds what earlier saves wrote. Undefined for files older than PowerPoint 97. Throws a RangeError for short records.
+ * Returns the paragraphs of each slide and its notes, in the order of the show, or undefined for files older than
+ * PowerPoint 97. `stream` is "PowerPoint Document", which also holds the records of earlier saves. Throws a RangeError
+ * if a record is too short.
  */
 export function readSlides(stream: Uint8Array, currentUser: Uint8Array): readonly (readonly string[])[] | undefined {
   const view = viewOf(stream);
@@ -37,8 +41,8 @@ export function readSlides(stream: Uint8Array, currentUser: Uint8Array): readonl
     }
     return sheets;
   };
-  const notesById = new Map(sheetsOf(2).map((notes) => [notes.id, notes]));
-  return sheetsOf(0).map((slide) => {
+  const notesById = new Map(sheetsOf(listInstances.notes).map((notes) => [notes.id, notes]));
+  return sheetsOf(listInstances.slides).map((slide) => {
     const notesId = childrenOf(slide.container)
       .find(({ type }) => type === types.slideAtom)
       ?.body.getUint32(16, true);
@@ -49,7 +53,10 @@ export function readSlides(stream: Uint8Array, currentUser: Uint8Array): readonl
   });
 }
 
-/** Each save appends a directory of the records that it changed, and names the save before it. */
+/**
+ * Returns the offset of each record's newest version. Each save appends a directory of the records that it changed, and
+ * points to the save before it.
+ */
 function offsetsById(view: DataView, lastEdit: PptRecord): ReadonlyMap<number, number> {
   const offsets = new Map<number, number>();
   let [edit, editAt]: [PptRecord | undefined, number] = [lastEdit, Infinity];
@@ -58,7 +65,8 @@ function offsetsById(view: DataView, lastEdit: PptRecord): ReadonlyMap<number, n
     for (let at = 0; at + 4 <= directory.byteLength;) {
       const head = directory.getUint32(at, true);
       at += 4;
-      for (let id = head & 0xfffff; id < (head & 0xfffff) + (head >>> 20); id++, at += 4)
+      const [firstId, idCount] = [head & 0xfffff, head >>> 20];
+      for (let id = firstId; id < firstId + idCount; id++, at += 4)
         if (!offsets.has(id)) offsets.set(id, directory.getUint32(at, true));
     }
     const beforeAt: number = edit.body.getUint32(8, true);
@@ -98,5 +106,3 @@ function recordAt(view: DataView, at: number): PptRecord | undefined {
   const body = new DataView(view.buffer, view.byteOffset + at + 8, lengthBytes);
   return { type: view.getUint16(at + 2, true), instance: head >> 4, isContainer: (head & 15) === 15, body };
 }
-
-const viewOf = (bytes: Uint8Array): DataView => new DataView(bytes.buffer, bytes.byteOffset, bytes.length);

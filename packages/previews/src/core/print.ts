@@ -1,4 +1,4 @@
-/** Tells most photos without text from those with text, in a small share of the time that OCR takes. */
+/** Distinguishes most photos without text from those with text, in a small fraction of the time that OCR takes. */
 
 /** One byte for each pixel, row by row. */
 export interface GreyPicture {
@@ -7,17 +7,20 @@ export interface GreyPicture {
   readonly heightPx: number;
 }
 
-/** Scale a picture to this longer side first. A tile then has a few letters of a page's usual print. */
+/** Scale a picture to this longer side first. A tile then covers a few letters of ordinary print. */
 export const printSidePx = 1200;
 const tilePx = 24;
-/** Of 255. Less is noise, or a shadow. */
+/** The least difference between tones, out of 255, that can be print. Less is noise or a shadow. */
 const contrastMin = 40;
-/** A straight border through a tile has next to none in one direction. */
+/** The least number of edges in each direction. A straight border through a tile has almost none in one of them. */
 const edgesMin = 18;
-/** So many tiles with strokes, side by side or one below the other, may be a line of text. */
+/** This many tiles with strokes in a row or column may be a line of text. */
 const lineTilesMin = 4;
 
-/** Whether a picture has a line of strokes on a plain ground. Twigs against the sky have, too; very large letters have not. */
+/**
+ * Whether a picture has a line of strokes on a plain background. Twigs against the sky also match, and very large
+ * letters do not.
+ */
 export function mayShowPrint(picture: GreyPicture): boolean {
   const runsDown = new Float32Array(Math.floor(picture.widthPx / tilePx));
   for (let top = 0; top + tilePx <= picture.heightPx; top += tilePx)
@@ -31,7 +34,9 @@ export function mayShowPrint(picture: GreyPicture): boolean {
   return false;
 }
 
-/** The gap between two words does not end a line. */
+/**
+ * Extends a run of tiles. A tile without print only shortens it, because the gap between two words does not end a line.
+ */
 function continued(runTiles: number, isPrint: boolean): number {
   return isPrint ? runTiles + 1 : Math.max(0, runTiles - 0.5);
 }
@@ -43,7 +48,9 @@ function tileOf({ pixels, widthPx }: GreyPicture, left: number, top: number): Ui
   return tile;
 }
 
-/** Half of the tile has its lightest or darkest tone, and the other tone begins and ends often, both across and down. */
+/**
+ * Whether half of the tile is close to its lightest or darkest tone, and the tones alternate often in both directions.
+ */
 function hasStrokes(tile: Uint8Array): boolean {
   let [darkest, lightest] = [255, 0];
   for (const tone of tile) {
@@ -53,13 +60,14 @@ function hasStrokes(tile: Uint8Array): boolean {
   const contrast = lightest - darkest;
   if (contrast < contrastMin) return false;
   const middle = darkest + contrast / 2;
+  const isDark = (at: number): boolean => (tile[at] ?? 0) < middle;
   let [darkCount, lightCount, edgesAcross, edgesDown] = [0, 0, 0, 0];
   for (let at = 0; at < tile.length; at++) {
     const tone = tile[at] ?? 0;
     if (tone - darkest < contrast / 6) darkCount++;
     if (lightest - tone < contrast / 6) lightCount++;
-    if (at % tilePx > 0 && tone < middle !== (tile[at - 1] ?? 0) < middle) edgesAcross++;
-    if (at >= tilePx && tone < middle !== (tile[at - tilePx] ?? 0) < middle) edgesDown++;
+    if (at % tilePx > 0 && isDark(at) !== isDark(at - 1)) edgesAcross++;
+    if (at >= tilePx && isDark(at) !== isDark(at - tilePx)) edgesDown++;
   }
   return Math.max(darkCount, lightCount) >= tile.length / 2 && Math.min(edgesAcross, edgesDown) >= edgesMin;
 }

@@ -1,4 +1,5 @@
 import type { BytePlan, ByteRange } from "./byte-plan.ts";
+import { indexOfBytes } from "./bytes.ts";
 import { jpegHeadAt } from "./jpeg-head.ts";
 import { numbersOf, readTiffDirectories, type TiffDirectory } from "./tiff-directories.ts";
 
@@ -24,6 +25,11 @@ const tag = {
 const photometricOfSensors: readonly number[] = [32803, 34892];
 /** Compressions of Nikon, Sony, Pentax and Samsung. */
 const compressionsOfSensors: readonly number[] = [34713, 32767, 65535, 32770];
+/** "CMT1", the box in which Canon's CR3 files keep their first TIFF directory. */
+const canonDirectoryId = [0x43, 0x4d, 0x54, 0x31];
+/** The headers of a JPEG or a raw file are expected within this many bytes. */
+const headerBytesMax = 65_536;
+const previewWidthPxMin = 500;
 const rawNames = /\.(3fr|arw|cr2|dcr|dng|erf|iiq|kdc|mef|mos|nef|nrw|orf|pef|raw|rw2|rwl|sr2|srf|srw)$/i;
 
 /**
@@ -33,24 +39,28 @@ const rawNames = /\.(3fr|arw|cr2|dcr|dng|erf|iiq|kdc|mef|mos|nef|nrw|orf|pef|raw
 export function* findRawPreview(name: string): BytePlan<RawPreview | "notRaw" | undefined> {
   const directories = yield* readTiffDirectories();
   if (!rawNames.test(name) && !directories.some(isOfSensor)) return "notRaw";
-  const orientation = directories.flatMap((directory) => numbersOf(directory, tag.orientation))[0] ?? 1;
+  const orientation = orientationOf(directories);
   const candidates = directories.flatMap(jpegsOf).sort((left, right) => right.lengthBytes - left.lengthBytes);
   for (const range of candidates) {
-    const head = yield { offsetBytes: range.offsetBytes, lengthBytes: Math.min(range.lengthBytes, 65_536) };
+    const head = yield { offsetBytes: range.offsetBytes, lengthBytes: Math.min(range.lengthBytes, headerBytesMax) };
     if (isLargeEnough(head, 0)) return { range, orientation };
   }
   const scanned = yield* scanForJpeg();
   return scanned === undefined ? undefined : { range: scanned, orientation };
 }
 
-/** The same for raw files of Canon (CR3) and Fujifilm, which are not based on TIFF. */
+/** Finds the preview in raw files of Canon (CR3) and Fujifilm, which are not based on TIFF. */
 export function* findScannedPreview(): BytePlan<RawPreview | undefined> {
   const range = yield* scanForJpeg();
   if (range === undefined) return undefined;
-  const head = yield { offsetBytes: 0, lengthBytes: 65_536 };
-  const canonDirectory = indexOfText(head, "CMT1");
+  const head = yield { offsetBytes: 0, lengthBytes: headerBytesMax };
+  const canonDirectory = indexOfBytes(head, canonDirectoryId);
   const directories = canonDirectory < 0 ? [] : yield* readTiffDirectories(canonDirectory + 4);
-  return { range, orientation: directories.flatMap((found) => numbersOf(found, tag.orientation))[0] ?? 1 };
+  return { range, orientation: orientationOf(directories) };
+}
+
+function orientationOf(directories: readonly TiffDirectory[]): number {
+  return directories.flatMap((directory) => numbersOf(directory, tag.orientation))[0] ?? 1;
 }
 
 function isOfSensor(directory: TiffDirectory): boolean {
@@ -81,7 +91,7 @@ const previewBytesMax = 32 * scanStepBytes;
 function* scanForJpeg(): BytePlan<ByteRange | undefined> {
   for (let startBytes = 0; startBytes < scannedBytesMax; startBytes += scanStepBytes) {
     // Pieces overlap, so that a JPEG's header is never split.
-    const bytes = yield { offsetBytes: startBytes, lengthBytes: scanStepBytes + 65_536 };
+    const bytes = yield { offsetBytes: startBytes, lengthBytes: scanStepBytes + headerBytesMax };
     for (let at = bytes.indexOf(0xff); at >= 0 && at < scanStepBytes; at = bytes.indexOf(0xff, at + 1)) {
       if (bytes[at + 1] === 0xd8 && bytes[at + 2] === 0xff && isLargeEnough(bytes, at))
         return yield* upToEnd(startBytes + at);
@@ -100,7 +110,7 @@ function* upToEnd(offsetBytes: number): BytePlan<ByteRange> {
   while (lengthBytes < previewBytesMax) {
     const bytes = yield { offsetBytes: offsetBytes + lengthBytes, lengthBytes: scanStepBytes };
     for (let at = bytes.indexOf(0xff); at >= 0; at = bytes.indexOf(0xff, at + 1))
-      if (bytes[at + 1] === 0xd9 && lengthBytes + at > 65_536)
+      if (bytes[at + 1] === 0xd9 && lengthBytes + at > headerBytesMax)
         return { offsetBytes, lengthBytes: lengthBytes + at + 2 };
     if (bytes.length < scanStepBytes) return { offsetBytes, lengthBytes: lengthBytes + bytes.length };
     // The marker's two bytes may be in different pieces.
@@ -111,10 +121,5 @@ function* upToEnd(offsetBytes: number): BytePlan<ByteRange> {
 
 /** Ignores the 160 x 120 px thumbnails of EXIF. */
 function isLargeEnough(bytes: Uint8Array, offset: number): boolean {
-  return (jpegHeadAt(bytes, offset)?.widthPx ?? 0) >= 500;
-}
-
-function indexOfText(bytes: Uint8Array, text: string): number {
-  const codes = Array.from({ length: text.length }, (_, index) => text.charCodeAt(index));
-  return bytes.findIndex((_, at) => codes.every((code, index) => bytes[at + index] === code));
+  return (jpegHeadAt(bytes, offset)?.widthPx ?? 0) >= previewWidthPxMin;
 }

@@ -19,7 +19,7 @@ export interface Tags extends Partial<TakenAt> {
   readonly audioCodec?: string;
 }
 
-/** The texts that are not empty. */
+/** Returns the title, artist and album as tags, without those that are missing or empty. */
 export function textsOf(tags: { readonly title?: string; readonly artist?: string; readonly album?: string }): Tags {
   const { title, artist, album } = tags;
   return Object.fromEntries(
@@ -27,7 +27,7 @@ export function textsOf(tags: { readonly title?: string; readonly artist?: strin
   );
 }
 
-/** A field, or none if the number is unknown. */
+/** Returns tags with one numeric field, or with no field if the number is unknown. */
 export function numberOf(name: keyof Tags, value: number | null | undefined): Tags {
   return value === null || value === undefined || !Number.isFinite(value) ? {} : { [name]: value };
 }

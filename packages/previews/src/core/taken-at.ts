@@ -1,3 +1,4 @@
+/** When a photo or video was taken. */
 export interface TakenAt {
   /** Ms since 1970. Without `takenAtOffsetMinutes` it is the camera's local time, treated as UTC. */
   readonly takenAtMs: number;

@@ -1,3 +1,5 @@
+import { sumOf } from "@holdfast/base";
+
 /** Uncompressed or PackBits-compressed pixels with their format. */
 export interface PixelData {
   readonly widthPx: number;
@@ -7,7 +9,7 @@ export interface PixelData {
   /** Number of channels, including alpha. */
   readonly channels: number;
   readonly colours: "grey" | "rgb" | "cmyk";
-  /** True: one channel after another. False: pixel by pixel. */
+  /** Whether the channels are stored one after another instead of pixel by pixel. */
   readonly isPlanar: boolean;
   /** Rows are compressed with PackBits. */
   readonly isPacked: boolean;
@@ -33,35 +35,34 @@ export function tiffOf(pixels: PixelData): Uint8Array {
   const { widthPx, heightPx, channels, stripLengthsBytes, data, colourProfile } = pixels;
   const extraChannels = channels - coloursCount[pixels.colours];
   const rowsPerStrip = pixels.isPacked ? 1 : heightPx;
-  const offsets: number[] = [];
+  // The offsets depend on the size of the header, so they are filled in once that is known.
+  const offsets = stripLengthsBytes.map(() => 0);
   const fields: readonly (readonly [tag: number, type: keyof typeof typeBytes, values: ArrayLike<number>])[] = [
-    [256, "long", [widthPx]],
-    [257, "long", [heightPx]],
-    [258, "short", Array.from({ length: channels }, () => pixels.bits)],
-    [259, "short", [pixels.isPacked ? 32773 : 1]],
-    [262, "short", [photometric[pixels.colours]]],
-    [273, "long", offsets],
-    [277, "short", [channels]],
-    [278, "long", [rowsPerStrip]],
-    [279, "long", stripLengthsBytes],
-    [284, "short", [pixels.isPlanar ? 2 : 1]],
-    // Marks additional channels as unassociated alpha.
+    [256, "long", [widthPx]], // ImageWidth
+    [257, "long", [heightPx]], // ImageLength
+    [258, "short", Array.from({ length: channels }, () => pixels.bits)], // BitsPerSample
+    [259, "short", [pixels.isPacked ? 32773 : 1]], // Compression: PackBits or none
+    [262, "short", [photometric[pixels.colours]]], // PhotometricInterpretation
+    [273, "long", offsets], // StripOffsets
+    [277, "short", [channels]], // SamplesPerPixel
+    [278, "long", [rowsPerStrip]], // RowsPerStrip
+    [279, "long", stripLengthsBytes], // StripByteCounts
+    [284, "short", [pixels.isPlanar ? 2 : 1]], // PlanarConfiguration
+    // ExtraSamples marks additional channels as unassociated alpha. The last field is the ICC profile.
     ...(extraChannels > 0 ? ([[338, "short", Array.from({ length: extraChannels }, () => 2)]] as const) : []),
     ...(colourProfile === undefined ? [] : ([[34675, "undefined", colourProfile]] as const)),
   ];
-  offsets.length = stripLengthsBytes.length;
   const directoryBytes = 8 + 2 + fields.length * 12 + 4;
-  const headBytes = fields.reduce(
-    (end, [, type, { length }]) => end + outsideBytes(length * typeBytes[type]),
-    directoryBytes,
-  );
-  stripLengthsBytes.reduce((at, lengthBytes, index) => {
-    offsets[index] = at;
-    return at + lengthBytes;
-  }, headBytes);
+  const headBytes = directoryBytes + sumOf(fields, ([, type, { length }]) => outsideBytes(length * typeBytes[type]));
+  let stripAt = headBytes;
+  for (const [index, lengthBytes] of stripLengthsBytes.entries()) {
+    offsets[index] = stripAt;
+    stripAt += lengthBytes;
+  }
 
   const file = new Uint8Array(headBytes + data.length);
   const head = new DataView(file.buffer);
+  // The header says "big-endian TIFF" and that the directory starts at byte 8.
   file.set([0x4d, 0x4d, 0, 42, 0, 0, 0, 8]);
   head.setUint16(8, fields.length);
   let outside = directoryBytes;

@@ -1,4 +1,6 @@
-/** The two ways to read a film: by its index with mediabunny, or as a stream for ffmpeg, which can't seek in a pipe. */
+/**
+ * The two ways to read a video: by its index with mediabunny, or as a stream for ffmpeg, which cannot seek in a pipe.
+ */
 import { CustomSource, Input, MATROSKA, MP4, QTFF, WEBM } from "mediabunny";
 import { findMovieIndex, indexBeforeFrames } from "../core/movie-index.ts";
 import { runPlan, type SourceFile } from "./source-file.ts";
@@ -6,7 +8,7 @@ import { runPlan, type SourceFile } from "./source-file.ts";
 const pieceBytes = 1024 * 1024;
 const streamedBytesMax = 256 * pieceBytes;
 
-/** Opens a film of a container with an index. Reads only the parts that are asked for. */
+/** Opens a video whose container has an index. Only the requested parts are read. */
 export function openIndexed(file: SourceFile): Input {
   const read = (startBytes: number, endBytes: number): Promise<Uint8Array> =>
     file.read({ offsetBytes: startBytes, lengthBytes: endBytes - startBytes });
@@ -14,7 +16,7 @@ export function openIndexed(file: SourceFile): Input {
   return new Input({ source, formats: [MP4, QTFF, MATROSKA, WEBM] });
 }
 
-/** The beginning of a film, as far as it is consumed. An index at the end comes first. */
+/** Streams a video from its start, as far as it is consumed. An index at the end of the file is moved to the front. */
 export async function* streamOf(file: SourceFile): AsyncGenerator<Uint8Array> {
   const layout = await runPlan(file, findMovieIndex());
   if (layout?.framesAtBytes === undefined) return yield* piecesOf(file, 0, file.sizeBytes);
@@ -23,7 +25,7 @@ export async function* streamOf(file: SourceFile): AsyncGenerator<Uint8Array> {
   yield* piecesOf(file, layout.framesAtBytes, layout.index.offsetBytes);
 }
 
-/** A range of a file in pieces; at most 256 MiB of it. */
+/** Streams a range of a file in pieces, up to 256 MiB. */
 export async function* piecesOf(file: SourceFile, startBytes: number, endBytes: number): AsyncGenerator<Uint8Array> {
   const end = Math.min(endBytes, startBytes + streamedBytesMax);
   for (let offsetBytes = startBytes; offsetBytes < end; offsetBytes += pieceBytes)

@@ -9,10 +9,13 @@ import type { SourceFile } from "./source-file.ts";
 const reportEntries =
   "format=format_name,duration,bit_rate:format_tags:stream_disposition=attached_pic:stream_side_data=rotation:" +
   "stream=codec_type,codec_name,width,height,sample_aspect_ratio";
-/** About 2 MB, and whole packets of a transport stream, which have 188 or 192 bytes. */
+/** How much is read at each end of a video: about 2 MB, in whole transport stream packets of 188 or 192 bytes. */
 const endBytes = 188 * 192 * 56;
 
-/** What mediabunny knows of a film, completed by ffprobe where that is installed. Undefined if neither reads it. */
+/**
+ * Reads a video's tags with mediabunny, and completes them with ffprobe if it is installed. Returns undefined if
+ * neither can read the file.
+ */
 export async function readFilmTags(file: SourceFile): Promise<Tags | undefined> {
   const indexed = await indexedTags(file).catch(fallBack);
   const report = (await probe(streamOf(file), reportEntries)) as FilmReport | undefined;
@@ -39,14 +42,20 @@ async function indexedTags(file: SourceFile): Promise<Tags> {
   };
 }
 
-/** For containers that don't state their duration. 0 if it would take reading all of a large file. */
-async function measureDurationMs(file: SourceFile, format: NonNullable<FilmReport["format"]>): Promise<number> {
+/**
+ * Measures the duration if the container does not state it. Returns undefined if that requires reading a whole large
+ * file.
+ */
+async function measureDurationMs(
+  file: SourceFile,
+  format: NonNullable<FilmReport["format"]>,
+): Promise<number | undefined> {
   const { sizeBytes } = file;
   // DV has a constant bit rate.
   if (format.format_name === "dv") return Math.round((sizeBytes * 8000) / Number(format.bit_rate));
   const isShort = sizeBytes <= 2 * endBytes;
-  // In these, a reader finds the next packet from anywhere, and each has its time.
-  if (!isShort && !/^(mpeg|mpegts|ogg)$/.test(format.format_name ?? "")) return 0;
+  // Only in these formats can a reader find the next packet from any position, and each packet has a timestamp.
+  if (!isShort && !/^(mpeg|mpegts|ogg)$/.test(format.format_name ?? "")) return undefined;
   async function* bothEnds(): AsyncGenerator<Uint8Array> {
     yield* piecesOf(file, 0, isShort ? sizeBytes : endBytes);
     if (!isShort) yield* piecesOf(file, sizeBytes - endBytes, sizeBytes);

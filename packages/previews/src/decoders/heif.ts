@@ -1,4 +1,5 @@
 import libheif from "libheif-js/wasm-bundle.js";
+import type { ByteRange } from "../core/byte-plan.ts";
 import { reasonOf } from "../core/failure.ts";
 import { findHeifThumbnail } from "../core/heif-thumbnail.ts";
 import { type PixelData, tiffOf } from "../core/tiff-file.ts";
@@ -10,6 +11,8 @@ import { openPicture } from "./webp.ts";
 const rgb = 1;
 const interleavedRgba = 11;
 const interleaved = 10;
+
+const rgbaFormat = { bits: 8, channels: 4, colours: "rgb", isPlanar: false, isPacked: false } as const;
 
 /** Up to this size the embedded thumbnail is used, which costs a twentieth of decoding the photo. */
 const thumbnailSidePxMax = 512;
@@ -34,10 +37,7 @@ async function decodeThumbnail(file: SourceFile): Promise<PixelData | undefined>
 }
 
 /** Builds a file with zeros in place of the parts that were not read, because libheif checks that all offsets exist. */
-async function readSparse(
-  file: SourceFile,
-  ranges: readonly { readonly offsetBytes: number; readonly lengthBytes: number }[],
-): Promise<Uint8Array> {
+async function readSparse(file: SourceFile, ranges: readonly ByteRange[]): Promise<Uint8Array> {
   const sparse = new Uint8Array(file.sizeBytes);
   for (const range of ranges) sparse.set(await file.read(range), range.offsetBytes);
   return sparse;
@@ -45,6 +45,7 @@ async function readSparse(
 
 /** Decodes to pixels with the photo's colour profile. libheif does not convert colours, and iPhones do not use sRGB. */
 function decode(bytes: Uint8Array, which: "whole" | "thumbnail"): PixelData {
+  // libheif writes its results through pointers: a `heif_error` struct, one returned pointer, and the row stride.
   const results = libheif._malloc(32);
   const [error, result, stride] = [results, results + 16, results + 20];
   const numberAt = (pointer: number): number => new DataView(libheif.HEAPU8.buffer).getUint32(pointer, true);
@@ -56,7 +57,7 @@ function decode(bytes: Uint8Array, which: "whole" | "thumbnail"): PixelData {
   };
   const context = libheif._heif_context_alloc();
   const source = libheif._malloc(bytes.length);
-  const image = { pointer: 0 };
+  let image: number | undefined;
   try {
     libheif.HEAPU8.set(bytes, source);
     libheif._heif_context_read_from_memory_without_copy(error, context, source, bytes.length, 0);
@@ -71,31 +72,19 @@ function decode(bytes: Uint8Array, which: "whole" | "thumbnail"): PixelData {
     }
     libheif._heif_decode_image(error, numberAt(result), result, rgb, interleavedRgba, 0);
     check();
-    image.pointer = numberAt(result);
-    const pixels = libheif._heif_image_get_plane_readonly(image.pointer, interleaved, stride);
-    const widthPx = libheif._heif_image_get_width(image.pointer, interleaved);
-    const heightPx = libheif._heif_image_get_height(image.pointer, interleaved);
+    image = numberAt(result);
+    const pixels = libheif._heif_image_get_plane_readonly(image, interleaved, stride);
+    const widthPx = libheif._heif_image_get_width(image, interleaved);
+    const heightPx = libheif._heif_image_get_height(image, interleaved);
     const rowBytes = numberAt(stride);
     const data = new Uint8Array(widthPx * heightPx * 4);
-    for (let row = 0; row < heightPx; row++)
-      data.set(
-        libheif.HEAPU8.subarray(pixels + row * rowBytes, pixels + row * rowBytes + widthPx * 4),
-        row * widthPx * 4,
-      );
-    return {
-      widthPx,
-      heightPx,
-      bits: 8,
-      channels: 4,
-      colours: "rgb",
-      isPlanar: false,
-      isPacked: false,
-      stripLengthsBytes: [data.length],
-      data,
-      colourProfile,
-    };
+    for (let row = 0; row < heightPx; row++) {
+      const start = pixels + row * rowBytes;
+      data.set(libheif.HEAPU8.subarray(start, start + widthPx * 4), row * widthPx * 4);
+    }
+    return { ...rgbaFormat, widthPx, heightPx, stripLengthsBytes: [data.length], data, colourProfile };
   } finally {
-    if (image.pointer !== 0) libheif._heif_image_release(image.pointer);
+    if (image !== undefined) libheif._heif_image_release(image);
     libheif._heif_context_free(context);
     libheif._free(source);
     libheif._free(results);

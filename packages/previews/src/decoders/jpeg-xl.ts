@@ -1,7 +1,7 @@
 import decode, { init } from "@jsquash/jxl/decode.js";
 import { readInstalledFile } from "../node/installed-file.ts";
 import { readWhole, type SourceFile } from "./source-file.ts";
-import { openPicture, toWebp } from "./webp.ts";
+import { openRgba, toWebp } from "./webp.ts";
 
 /** Replaces the browser's `ImageData`, which the decoder expects. */
 class Pixels {
@@ -26,5 +26,5 @@ export async function decodeJpegXl(file: SourceFile, sidePx: number): Promise<Ui
     isReady = true;
   }
   const { data, width, height } = await decode(Uint8Array.from(await readWhole(file)).buffer);
-  return toWebp(openPicture(Buffer.from(data.buffer), { raw: { width, height, channels: 4 } }), sidePx);
+  return toWebp(openRgba(Buffer.from(data.buffer), width, height), sidePx);
 }

@@ -27,7 +27,7 @@ const decoders: Readonly<Record<FileKind, () => Promise<Decoder>>> = {
   music: async () => (await import("./music.ts")).decodeMusic,
 };
 
-/** Who gets a file that its own decoder refuses: for rare forms of a format, and animations without a still picture. */
+/** The decoder to try if a file's own one fails. It covers rare variants, and animations without a still image. */
 const secondDecoders: Readonly<Partial<Record<FileKind, FileKind>>> = {
   jpeg: "rarePicture",
   tiff: "rarePicture",
@@ -36,12 +36,11 @@ const secondDecoders: Readonly<Partial<Record<FileKind, FileKind>>> = {
   heif: "video",
 };
 
-/** Errors: those of the first decoder, which knows the format best. */
+/** Decodes a file, with a second decoder if necessary. Errors: those of the first, which knows the format best. */
 async function decode(file: SourceFile, kind: FileKind, sidePx: number): Promise<Uint8Array | undefined> {
   try {
-    return await (
-      await decoders[kind]()
-    )(file, sidePx);
+    const decoder = await decoders[kind]();
+    return await decoder(file, sidePx);
   } catch (thrown) {
     const second = secondDecoders[kind];
     const picture = second === undefined ? undefined : await decode(file, second, sidePx).catch(fallBack);

@@ -1,8 +1,11 @@
 import type { Sharp } from "sharp";
 import { convertToSrgb, namedColourSpace, needsConversion } from "../core/colour-space.ts";
-import { fitInto, openPicture, toWebp } from "./webp.ts";
+import { fitInto, openRgba, toWebp } from "./webp.ts";
 
-/** As `toWebp`, for a picture that may name its colours by number in `head`, the start of its file. A profile wins. */
+/**
+ * Like `toWebp`, but converts a colour space that `head`, the start of the file, names by number. A profile takes
+ * precedence.
+ */
 export async function toWebpInSrgb(
   picture: Sharp,
   { head, sidePx }: { readonly head: Uint8Array; readonly sidePx: number },
@@ -12,5 +15,5 @@ export async function toWebpInSrgb(
     return toWebp(picture, sidePx);
   const { data, info } = await fitInto(picture, sidePx).ensureAlpha().raw().toBuffer({ resolveWithObject: true });
   convertToSrgb(data, space);
-  return toWebp(openPicture(data, { raw: { width: info.width, height: info.height, channels: 4 } }), sidePx);
+  return toWebp(openRgba(data, info.width, info.height), sidePx);
 }

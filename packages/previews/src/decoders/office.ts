@@ -2,7 +2,7 @@ import { createCanvas, loadImage, type Canvas } from "@napi-rs/canvas";
 import { openDocxDocument, openPptxPresentation, type NodeCanvasFactory } from "@silurus/ooxml/node";
 import { startOfPart } from "../core/office-start.ts";
 import { storedZip } from "./stored-zip.ts";
-import { openPicture, toWebpUnlessBlank } from "./webp.ts";
+import { openRgba, toWebpUnlessBlank } from "./webp.ts";
 import type { ZipArchive, ZipEntry } from "./zip-archive.ts";
 
 const mebibyte = 1024 * 1024;
@@ -11,7 +11,7 @@ const partBytesMax = 64 * mebibyte;
 /** Pictures are left out once the copy has this size. */
 const copyBytesMax = 96 * mebibyte;
 const sheetStartBytes = 2 * mebibyte;
-/** Text is more even when it is drawn larger and then reduced. */
+/** Text looks smoother when it is drawn larger and then scaled down. */
 const drawnSidePxMin = 1024;
 const noStyles = '<styleSheet xmlns="http://schemas.openxmlformats.org/spreadsheetml/2006/main"/>';
 
@@ -20,7 +20,10 @@ const factory = {
   loadImage: (bytes: ArrayBuffer | Uint8Array) => loadImage(Buffer.from(new Uint8Array(bytes))),
 } as unknown as NodeCanvasFactory;
 
-/** Draws the first page, sheet or slide of an Office file; undefined if that is blank. `folder` is that of its parts. */
+/**
+ * Draws the first page, sheet or slide of an Office file, or returns undefined if it is blank. `folder` holds the main
+ * part.
+ */
 export async function decodeOffice(
   zip: ZipArchive,
   { folder, sidePx }: { readonly folder: "word" | "xl" | "ppt"; readonly sidePx: number },
@@ -30,7 +33,7 @@ export async function decodeOffice(
   if (canvas === undefined) return undefined;
   const { width, height } = canvas;
   const { data } = canvas.getContext("2d").getImageData(0, 0, width, height);
-  const picture = openPicture(Buffer.from(data.buffer), { raw: { width, height, channels: 4 } });
+  const picture = openRgba(Buffer.from(data.buffer), width, height);
   return toWebpUnlessBlank(picture.flatten({ background: "white" }), sidePx);
 }
 
@@ -61,8 +64,9 @@ async function drawSlide(bytes: Uint8Array, sidePx: number): Promise<Canvas | un
 }
 
 /**
- * The same file with only the start of its text and sheets, and without films and sound. So a long file costs little more
- * than a short one. It is also a clean zip; the renderer refuses one with a byte after its end.
+ * Returns a copy with only the start of the text and sheets, and without video and audio, so that a long file costs
+ * little more than a short one. The copy is also a clean zip, which matters because the renderer refuses trailing
+ * bytes.
  */
 async function shortCopyOf(zip: ZipArchive): Promise<Uint8Array> {
   const isMedium = ({ path }: ZipEntry): boolean => /\/(media|embeddings|fonts)\//i.test(path);
@@ -92,7 +96,8 @@ async function shortPartOf(zip: ZipArchive, entry: ZipEntry): Promise<Uint8Array
   let lengthBytes = 0;
   for await (const piece of zip.unpack(entry)) {
     pieces.push(piece);
-    if ((lengthBytes += piece.length) >= sheetStartBytes) break;
+    lengthBytes += piece.length;
+    if (lengthBytes >= sheetStartBytes) break;
   }
   return shortened(Buffer.concat(pieces));
 }

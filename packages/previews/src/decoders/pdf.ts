@@ -1,16 +1,16 @@
 import { PDFiumLibrary, type PDFiumDocument } from "@hyzyla/pdfium";
 import { readWhole, type SourceFile } from "./source-file.ts";
-import { openPicture, toWebpUnlessBlank } from "./webp.ts";
+import { openRgba, toWebpUnlessBlank } from "./webp.ts";
 
 let library: PDFiumLibrary | undefined;
 
-/** The caller destroys the document. Errors: those of PDFium. */
+/** Opens a PDF. The caller must destroy the document. Errors: those of PDFium. */
 export async function openPdf(file: SourceFile): Promise<PDFiumDocument> {
   library ??= await PDFiumLibrary.init();
   return library.loadDocument(await readWhole(file));
 }
 
-/** The number of pages. */
+/** Returns the number of pages of a PDF. */
 export async function countPdfPages(file: SourceFile): Promise<number> {
   const document = await openPdf(file);
   try {
@@ -31,7 +31,7 @@ export async function decodePdf(file: SourceFile, sidePx: number): Promise<Uint8
     const { originalWidth, originalHeight } = page.getOriginalSize();
     const scale = sidePx / Math.max(originalWidth, originalHeight);
     const { data, width, height } = await page.render({ scale, render: "bitmap", renderFormFields: true });
-    const picture = openPicture(data, { raw: { width, height, channels: 4 } });
+    const picture = openRgba(data, width, height);
     // PDFium silently omits text in Asian fonts that are not embedded. A blank page is no useful thumbnail.
     return await toWebpUnlessBlank(picture, sidePx);
   } finally {

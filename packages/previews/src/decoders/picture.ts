@@ -10,13 +10,13 @@ export async function decodeJpeg(file: SourceFile, sidePx: number): Promise<Uint
   return (await withSquarePixels(file, picture, sidePx)) ?? toWebp(picture, sidePx);
 }
 
-/** Decodes PNG, GIF, WebP and TIFF; of several frames or pages, the first. */
+/** Decodes PNG, GIF, WebP and TIFF. Only the first frame or page is used. */
 export async function decodePicture(file: SourceFile, sidePx: number): Promise<Uint8Array> {
   const picture = openPicture(await readWhole(file));
   return (await withSquarePixels(file, picture, sidePx)) ?? toWebpInSrgb(picture, { head: file.head, sidePx });
 }
 
-/** Stretches the picture to its true shape. Undefined if its pixels are square already. */
+/** Returns the thumbnail of a picture stretched to its true shape, or undefined if its pixels are already square. */
 export async function withSquarePixels(
   file: SourceFile,
   picture: Sharp,
@@ -27,6 +27,7 @@ export async function withSquarePixels(
   const { width, height, orientation = 1 } = await picture.metadata();
   const sides = [width * Math.max(aspect, 1), height / Math.min(aspect, 1)];
   const factor = Math.min(1, sidePx / Math.max(...sides));
+  // The EXIF orientations 5 to 8 swap width and height.
   const upright = orientation >= 5 ? sides.toReversed() : sides;
   const [widthPx, heightPx] = upright.map((side) => Math.max(1, Math.round(side * factor)));
   return encodeWebp(picture.autoOrient().resize(widthPx, heightPx, { fit: "fill" }));

@@ -1,6 +1,6 @@
 /**
- * Pictures that Sharp does not read, by ImageMagick. It runs in WebAssembly without access to files or network, and is
- * always told the format, so that no file is taken for one of its scripts.
+ * Uses ImageMagick to decode images that Sharp cannot read. It runs in WebAssembly without access to files or the
+ * network, and is always told the format, so that it never mistakes a file for one of its scripts.
  */
 import {
   Channels,
@@ -24,7 +24,7 @@ const pixelsMax = 64_000_000;
 
 let ready: Promise<void> | undefined;
 
-/** Decodes the first picture in a file; of an icon, the largest. */
+/** Decodes the first image in a file, or the largest one in an icon. */
 export async function decodeRarePicture(file: SourceFile, sidePx: number): Promise<Uint8Array> {
   const { bytes, settings, widthPx, heightPx } = await open(file);
   if (widthPx * heightPx > pixelsMax) throw new DecodeFailure("tooLarge", "the picture has too many pixels");
@@ -33,7 +33,8 @@ export async function decodeRarePicture(file: SourceFile, sidePx: number): Promi
   const tiff = ImageMagick.readCollection(bytes, settings, (images) => {
     const image = images.reduce((best, next) => (next.width >= best.width ? next : best));
     image.autoOrient();
-    // ImageMagick takes a set bit for black, other programs for white. The header states bits and planes.
+    // In a one-bit PCX (bytes 3 and 65 state bits and planes), ImageMagick reads a set bit as black and others as
+    // white.
     if (settings.format === MagickFormat.Pcx && bytes[3] === 1 && bytes[65] === 1) image.negate(Channels.RGB);
     if (Math.max(image.width, image.height) > sidePx) image.resize(sidePx, sidePx);
     // A profile stays with the picture, and Sharp applies it.
@@ -57,7 +58,8 @@ export async function readRarePictureTags(file: SourceFile): Promise<Tags> {
 async function open(file: SourceFile) {
   const format = magickFormatOf(file.head, file.name) as MagickFormat | undefined;
   if (format === undefined) throw new DecodeFailure("unknown", "the picture is in no format of ImageMagick");
-  await (ready ??= readInstalledFile("@imagemagick/magick-wasm/magick.wasm").then(initializeImageMagick));
+  ready ??= readInstalledFile("@imagemagick/magick-wasm/magick.wasm").then(initializeImageMagick);
+  await ready;
   const [bytes, settings] = [await readWhole(file), new MagickReadSettings({ format })];
   const { width: widthPx, height: heightPx } = MagickImageInfo.create(bytes, settings);
   return { bytes, settings, widthPx, heightPx };

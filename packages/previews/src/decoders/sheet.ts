@@ -12,9 +12,10 @@ const shown = { widthPx: 560, heightPx: 720 };
 /** Hidden rows and columns have no size, so their number is limited too. */
 const linesMax = 200;
 const sheetsTriedMax = 3;
+const indentShareByAlignment: Readonly<Record<string, number>> = { center: 0.5, right: 1 };
 const [pxPerPt, pxPerCharacter, paddingPx] = [4 / 3, 7, 3];
 
-/** Undefined if the first visible sheets have no values. */
+/** Draws the first visible sheet that has values. Returns undefined if the first few are all empty. */
 export async function drawSheet(bytes: Uint8Array, sidePx: number): Promise<Canvas | undefined> {
   const workbook = await materializeXlsxWorkbookIndex(bytes);
   const visible = workbook.workbook.sheets.flatMap(({ visibility }, index) => (visibility === undefined ? index : []));
@@ -56,27 +57,29 @@ function drawCells({ workbook, sheet, filled }: Drawn, scale: number): Canvas {
     pen.fillRect(...box);
   }
   for (const [index, cell] of filled.entries()) {
-    // A text runs on over empty cells.
+    // A text overflows into the empty cells to its right.
     const next = filled[index + 1];
     const [box, room] = [boxOf(cell), boxOf(cell, next?.row === cell.row ? next.col : Infinity)];
-    if (box !== undefined && room !== undefined && box[2] > 0) drawValue(pen, { workbook, cell, box, room });
+    if (box !== undefined && room !== undefined && hasWidth(box)) drawValue(pen, { workbook, cell, box, room });
   }
   return canvas;
 }
 
 type Box = readonly [left: number, top: number, width: number, height: number];
 
+const hasWidth = ([, , width]: Box): boolean => width > 0;
+
 /** Where each row or column begins, by its number. */
 function edgesOf(first: number, sizePxOf: (line: number) => number): ReadonlyMap<number, number> {
   const edges = new Map<number, number>();
-  for (let line = first, atPx = 0; edges.size < linesMax; atPx += sizePxOf(line++)) {
+  for (let line = first, atPx = 0; edges.size < linesMax; atPx += sizePxOf(line), line++) {
     edges.set(line, atPx);
     if (atPx > shown.heightPx) break;
   }
   return edges;
 }
 
-/** In characters. */
+/** Returns the width of a column, in characters. */
 function widthOf({ colWidths, colWidthRanges, defaultColWidth }: Sheet, col: number): number {
   return (
     colWidths[col] ?? colWidthRanges?.findLast(({ min, max }) => min <= col && col <= max)?.width ?? defaultColWidth
@@ -105,11 +108,8 @@ function drawValue(
   pen.textBaseline = "bottom";
   const align = style?.alignH ?? (cell.value.type === "number" ? "right" : "left");
   const freePx = Math.max(0, width - 2 * paddingPx - pen.measureText(text).width);
-  pen.fillText(
-    text,
-    left + paddingPx + freePx * (align === "right" ? 1 : align === "center" ? 0.5 : 0),
-    top + height - 2,
-  );
+  const indentPx = freePx * (indentShareByAlignment[align] ?? 0);
+  pen.fillText(text, left + paddingPx + indentPx, top + height - 2);
   pen.restore();
 }
 

@@ -32,6 +32,16 @@ export async function readWhole(file: SourceFile): Promise<Uint8Array> {
   return file.read({ offsetBytes: 0, lengthBytes: file.sizeBytes });
 }
 
+/** Presents bytes in memory as a file to decode. */
+export function fileInMemory(name: string, bytes: Uint8Array): SourceFile {
+  return {
+    name,
+    sizeBytes: bytes.length,
+    head: bytes.subarray(0, 64 * 1024),
+    read: async ({ offsetBytes, lengthBytes }) => bytes.subarray(offsetBytes, offsetBytes + lengthBytes),
+  };
+}
+
 /** Runs a plan and reads the ranges that it asks for. */
 export async function runPlan<T>(file: SourceFile, plan: BytePlan<T>): Promise<T> {
   let step = plan.next();

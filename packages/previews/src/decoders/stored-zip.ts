@@ -1,6 +1,9 @@
 import { crc32 } from "node:zlib";
 
-/** Packs files into a zip without compression: fewer than 65,535, and less than 4 GiB. Source: PKWARE's APPNOTE.TXT, 4.3. */
+/**
+ * Packs files into an uncompressed zip. There must be fewer than 65,535 files with less than 4 GiB in total. Source:
+ * PKWARE's APPNOTE.TXT, 4.3.
+ */
 export function storedZip(files: ReadonlyMap<string, Uint8Array>): Uint8Array {
   const [entries, directory]: [Uint8Array[], Uint8Array[]] = [[], []];
   let offsetBytes = 0;
@@ -15,6 +18,7 @@ export function storedZip(files: ReadonlyMap<string, Uint8Array>): Uint8Array {
     local.writeUInt32LE(bytes.length, 22);
     local.writeUInt16LE(name.length, 26);
     central.writeUInt32LE(0x02014b50, 0);
+    // A central record repeats the fields of the local header.
     local.copy(central, 6, 4);
     central.writeUInt32LE(offsetBytes, 42);
     entries.push(local, name, bytes);

@@ -10,13 +10,14 @@ import { asStillAvif } from "./avif.ts";
 import { fallBack } from "./decoder-fallback.ts";
 import { readFilmTags } from "./film-tags.ts";
 import { readSoundTags } from "./music.ts";
-import { runPlan, readWhole, type SourceFile } from "./source-file.ts";
+import { fileInMemory, readWhole, runPlan, type SourceFile } from "./source-file.ts";
 import { openPicture } from "./webp.ts";
 
 /** Frames and pages are counted in files up to this size: more than four hours of music at usual bitrates. */
 const countedBytesMax = 256 * 1024 * 1024;
+const exifTag = { make: 271, model: 272, dateTimeOriginal: 36867, offsetTimeOriginal: 36881 } as const;
 
-/** Undefined for files without metadata. */
+/** Reads a file's tags. Returns undefined if files of this kind have none. */
 export async function readTags(file: SourceFile, kind: FileKind): Promise<Tags | undefined> {
   switch (kind) {
     case "music":
@@ -53,8 +54,8 @@ async function musicTags(file: SourceFile): Promise<Tags> {
 }
 
 /**
- * In seconds; NaN if unknown. For an MP3 without a stated length, the library extrapolates from the first frames, which
- * is wrong for variable bitrates. In that case all frames are counted.
+ * Returns the duration in seconds, or NaN if it is unknown. For an MP3 without a stated length, the library
+ * extrapolates from the first frames, which is wrong for variable bitrates. In that case all frames are counted.
  */
 async function durationOf(
   file: SourceFile,
@@ -86,22 +87,19 @@ async function pictureTags(file: SourceFile, kind: FileKind): Promise<Tags> {
   if (exif === undefined) return size;
   // Some EXIF blocks start with a name, which must be skipped.
   const start = exif.toString("latin1", 0, 4) === "Exif" ? 6 : 0;
-  const read = async ({ offsetBytes, lengthBytes }: { readonly offsetBytes: number; readonly lengthBytes: number }) =>
-    exif.subarray(offsetBytes, offsetBytes + lengthBytes);
-  const block = { name: "", sizeBytes: exif.length, head: exif, read };
-  return { ...size, ...exifTags(await runPlan(block, readTiffDirectories(start))) };
+  return { ...size, ...exifTags(await runPlan(fileInMemory("exif", exif), readTiffDirectories(start))) };
 }
 
 function exifTags(directories: readonly TiffDirectory[]): Tags {
   const textOf = (tag: number): string => {
-    const value = directories.map((directory) => directory.get(tag)).find((found) => typeof found === "string");
-    return typeof value === "string" ? value.trim() : "";
+    const values = directories.map((directory) => directory.get(tag));
+    return values.find((value) => typeof value === "string")?.trim() ?? "";
   };
-  const [maker, model] = [textOf(271), textOf(272)];
+  const [maker, model] = [textOf(exifTag.make), textOf(exifTag.model)];
   // Many model names already start with the maker.
   const camera = model.toLowerCase().startsWith(maker.toLowerCase().split(" ")[0] ?? "") ? model : `${maker} ${model}`;
   return {
     ...(camera.trim() === "" ? {} : { camera: camera.trim() }),
-    ...takenAt({ dateTime: textOf(36867), offset: textOf(36881) }),
+    ...takenAt({ dateTime: textOf(exifTag.dateTimeOriginal), offset: textOf(exifTag.offsetTimeOriginal) }),
   };
 }

@@ -14,12 +14,16 @@ import { decodeFrames, type VideoFrame } from "../node/ffmpeg.ts";
 import { fallBack } from "./decoder-fallback.ts";
 import { openIndexed, streamOf } from "./film-source.ts";
 import { DecodeFailure, runPlan, type SourceFile } from "./source-file.ts";
-import { openPicture, toWebp } from "./webp.ts";
+import { openRgba, toWebp } from "./webp.ts";
 
-/** Many films start with black, so the poster is taken after a tenth of the film, but at most after this many seconds. */
+/**
+ * Many videos start with black, so the poster is taken after a tenth of the video, but at most after this many seconds.
+ */
 const posterAtSMax = 10;
-/** Below it a frame shows next to nothing, as before a film fades in from black or white. */
+/** A frame with less contrast than this is almost blank, as before a video fades in from black or white. */
 const contrastMin = 12;
+/** A video is still fading in while each frame has this many times the best contrast so far. */
+const fadeInFactor = 1.15;
 
 /** A frame in sRGB, and what remains to be done with it: a rotation clockwise, then mirroring. */
 interface Poster extends VideoFrame {
@@ -28,20 +32,20 @@ interface Poster extends VideoFrame {
   readonly isMirrored?: boolean;
 }
 
-/** Returns a frame of a film that is not blank, if it finds one. Undefined without ffmpeg, and for sound alone. */
+/** Returns a frame of a video, if possible one that is not blank. Returns undefined without ffmpeg or a video track. */
 export async function decodeVideo(file: SourceFile, sidePx: number): Promise<Uint8Array | undefined> {
   if (await isEncrypted(file)) throw new DecodeFailure("locked", "the film is encrypted");
-  // ffmpeg knows more codecs than mediabunny, and forgives more.
+  // If mediabunny fails, the file is streamed to ffmpeg, which knows more codecs and tolerates more errors.
   let poster = await posterByIndex(file, sidePx).catch(fallBack);
   if (poster === undefined || poster.contrast < contrastMin) {
     const streamed = await posterOf(streamOf(file), { sidePx });
     if (streamed === undefined) return undefined;
     poster = clearer(poster, streamed.poster);
     if (/DRM protected/.test(streamed.log)) throw new DecodeFailure("locked", "the film is encrypted");
-    if (poster === undefined) return explain(streamed.log);
+    if (poster === undefined) return throwUnlessAudioOnly(streamed.log);
   }
-  const { pixels, widthPx: width, heightPx: height, degrees = 0, isMirrored = false } = poster;
-  const picture = openPicture(pixels, { raw: { width, height, channels: 4 } }).removeAlpha();
+  const { pixels, widthPx, heightPx, degrees = 0, isMirrored = false } = poster;
+  const picture = openRgba(pixels, widthPx, heightPx).removeAlpha();
   // Sharp mirrors before it rotates.
   return toWebp(picture.flop(isMirrored).rotate(isMirrored ? 360 - degrees : degrees), sidePx);
 }
@@ -56,7 +60,7 @@ async function isEncrypted(file: SourceFile): Promise<boolean> {
 }
 
 /** Throws why ffmpeg gave no frame, unless the file has no video. */
-function explain(log: string): undefined {
+function throwUnlessAudioOnly(log: string): undefined {
   if (/Stream map .* matches no streams/.test(log)) return undefined;
   const lastWords = log.trim().split("\n").slice(-3).join(" ");
   throw new DecodeFailure(/moov atom not found/.test(log) ? "damaged" : "unknown", lastWords);
@@ -108,7 +112,7 @@ async function posterOf(
     onFrame(frame) {
       const [before, contrast] = [found.poster?.contrast ?? 0, contrastOf(frame)];
       found.poster = clearer(found.poster, { ...frame, contrast });
-      return before < contrastMin || contrast > before * 1.15;
+      return before < contrastMin || contrast > before * fadeInFactor;
     },
   });
   if (log === undefined) return undefined;
@@ -116,7 +120,10 @@ async function posterOf(
   return { poster: found.poster, log };
 }
 
-/** The standard deviation of the colour that varies most. Among frames of one colour, the brightest has most. */
+/**
+ * Returns the standard deviation of the channel that varies most. Its mean is added as a tie-breaker below 1, so that
+ * the brightest of several blank frames wins.
+ */
 function contrastOf({ pixels }: VideoFrame): number {
   const count = pixels.length / 4;
   const contrasts = [0, 1, 2].map((channel) => {

@@ -2,6 +2,8 @@ import sharp, { type Sharp, type SharpOptions } from "sharp";
 
 /** Larger pictures need more memory than a worker may use. */
 const pixelsMax = 268_402_689;
+/** Tones that differ by at most this much, out of 255, count as one colour. */
+const noiseMax = 8;
 
 // Several worker processes run in parallel, so threads within one would not help.
 sharp.concurrency(1);
@@ -12,10 +14,12 @@ export function openPicture(bytes: Uint8Array, options: SharpOptions = {}): Shar
   return sharp(bytes, { limitInputPixels: pixelsMax, failOn: "error", ...options });
 }
 
-/**
- * Opens a JPEG, also if it is cut off: the upper part is still useful. For other formats the result would be stripes or
- * black.
- */
+/** Opens raw pixels of four bytes each. */
+export function openRgba(pixels: Uint8Array, width: number, height: number): Sharp {
+  return openPicture(pixels, { raw: { width, height, channels: 4 } });
+}
+
+/** Opens a JPEG even if it is truncated, because its upper part is still useful. Other formats would show stripes. */
 export function openJpeg(bytes: Uint8Array): Sharp {
   return openPicture(bytes, { failOn: "none" });
 }
@@ -25,15 +29,15 @@ export function fitInto(picture: Sharp, sidePx: number): Sharp {
   return picture.autoOrient().resize({ width: sidePx, height: sidePx, fit: "inside", withoutEnlargement: true });
 }
 
-/** The thumbnail of a picture. */
+/** Encodes the thumbnail of a picture. */
 export function toWebp(picture: Sharp, sidePx: number): Promise<Uint8Array> {
   return encodeWebp(fitInto(picture, sidePx));
 }
 
-/** The same; undefined if the picture has only one colour, apart from noise. */
+/** Like `toWebp`, but returns undefined if the picture has only one colour, apart from noise. */
 export async function toWebpUnlessBlank(picture: Sharp, sidePx: number): Promise<Uint8Array | undefined> {
   const { channels } = await picture.clone().stats();
-  return channels.every(({ min, max }) => max - min <= 8) ? undefined : toWebp(picture, sidePx);
+  return channels.every(({ min, max }) => max - min <= noiseMax) ? undefined : toWebp(picture, sidePx);
 }
 
 /** Encodes as WebP in sRGB. AVIF would take thirty times as long. */

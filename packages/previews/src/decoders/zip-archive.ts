@@ -1,12 +1,11 @@
 import { Readable } from "node:stream";
-import { buffer } from "node:stream/consumers";
 import { isUtf8 } from "node:buffer";
 import { createInflateRaw } from "node:zlib";
 import { createDecoder, detectEncoding } from "@holdfast/text";
 import { findZipData, readZipDirectory, type ZipRecord } from "../core/zip-directory.ts";
-import { DecodeFailure, readWhole, runPlan, type SourceFile } from "./source-file.ts";
+import { DecodeFailure, fileInMemory, readWhole, runPlan, type SourceFile } from "./source-file.ts";
 
-/** A file or folder in a zip. Its path has "/" between the names, and a folder's at the end. */
+/** A file or folder in a zip. Its path is separated by "/", and ends with "/" for a folder. */
 export interface ZipEntry extends ZipRecord {
   readonly path: string;
 }
@@ -15,11 +14,12 @@ const entriesMax = 50_000;
 /** A zip of this size is fetched at once, which is faster than two reads for each of its entries. */
 const smallBytesMax = 2 * 1024 * 1024;
 const pieceBytes = 1024 * 1024;
+const methods = { stored: 0, deflated: 8 } as const;
 
 /** A zip of which only the directory and the wanted entries are read. */
 export class ZipArchive {
   readonly entries: readonly ZipEntry[];
-  /** It has more entries than these. */
+  /** Whether the zip has more entries than were read. */
   readonly isTruncated: boolean;
   readonly #file: SourceFile;
   readonly #byPath: ReadonlyMap<string, ZipEntry>;
@@ -31,7 +31,7 @@ export class ZipArchive {
     this.#byPath = new Map(entries.map((entry) => [entry.path.toLowerCase(), entry]));
   }
 
-  /** Errors: `DecodeFailure` if the directory is missing. */
+  /** Reads the directory of a zip. Errors: `DecodeFailure` if it is missing. */
   static async open(source: SourceFile): Promise<ZipArchive> {
     const file = source.sizeBytes > smallBytesMax ? source : fileInMemory(source.name, await readWhole(source));
     const directory = await runPlan(file, readZipDirectory(file.sizeBytes, entriesMax));
@@ -46,26 +46,29 @@ export class ZipArchive {
     return new ZipArchive(file, entries, directory.isTruncated);
   }
 
-  /** Ignores case, as Office does. */
+  /** Finds an entry by its path. Case is ignored, as in Office. */
   find(path: string): ZipEntry | undefined {
     return this.#byPath.get(path.toLowerCase());
   }
 
-  /** Unpacks piece by piece, as far as the caller goes. Errors: `DecodeFailure`. */
+  /** Unpacks an entry piece by piece, as far as the caller reads. Errors: `DecodeFailure`. */
   async *unpack(entry: ZipEntry): AsyncGenerator<Uint8Array> {
     if (entry.isEncrypted) throw new DecodeFailure("locked", "the zip is encrypted");
-    if (entry.method !== 0 && entry.method !== 8) throw new DecodeFailure("unknown", `zip method ${entry.method}`);
+    const isDeflated = entry.method === methods.deflated;
+    if (entry.method !== methods.stored && !isDeflated)
+      throw new DecodeFailure("unknown", `zip method ${entry.method}`);
     const startBytes = await runPlan(this.#file, findZipData(entry));
     if (startBytes === undefined) throw new DecodeFailure("damaged", "an entry of the zip has no header");
-    const inflate = entry.method === 8;
     const stopBytes = Math.min(startBytes + entry.packedBytes, this.#file.sizeBytes);
     const file = this.#file;
     let reading: Promise<Uint8Array> | undefined;
     const packed = (async function* () {
-      for (let offsetBytes = startBytes; offsetBytes < stopBytes; offsetBytes += pieceBytes)
-        yield await (reading = file.read({ offsetBytes, lengthBytes: Math.min(pieceBytes, stopBytes - offsetBytes) }));
+      for (let offsetBytes = startBytes; offsetBytes < stopBytes; offsetBytes += pieceBytes) {
+        reading = file.read({ offsetBytes, lengthBytes: Math.min(pieceBytes, stopBytes - offsetBytes) });
+        yield await reading;
+      }
     })();
-    if (!inflate || entry.packedBytes === 0) return yield* packed;
+    if (!isDeflated || entry.packedBytes === 0) return yield* packed;
     const input = Readable.from(packed, { highWaterMark: 1 });
     try {
       yield* input.pipe(createInflateRaw({ chunkSize: 64 * 1024 })) as AsyncIterable<Uint8Array>;
@@ -78,36 +81,27 @@ export class ZipArchive {
     }
   }
 
-  /** Errors: `DecodeFailure`, also if the entry has more than `bytesMax`, whatever the directory says. */
-  read(entry: ZipEntry, bytesMax: number): Promise<Uint8Array> {
-    const pieces = this.unpack(entry);
-    return buffer(
-      (async function* () {
-        let leftBytes = bytesMax;
-        for await (const piece of pieces) {
-          if ((leftBytes -= piece.length) < 0) throw new DecodeFailure("tooLarge", "an entry of the zip is too large");
-          yield piece;
-        }
-      })(),
-    );
+  /** Unpacks a whole entry. Errors: `DecodeFailure`, also if it has more than `bytesMax`, whatever the directory says. */
+  async read(entry: ZipEntry, bytesMax: number): Promise<Uint8Array> {
+    const pieces: Uint8Array[] = [];
+    let lengthBytes = 0;
+    for await (const piece of this.unpack(entry)) {
+      lengthBytes += piece.length;
+      if (lengthBytes > bytesMax) throw new DecodeFailure("tooLarge", "an entry of the zip is too large");
+      pieces.push(piece);
+    }
+    return Buffer.concat(pieces);
   }
-}
-
-/** Bytes as a file to decode. */
-export function fileInMemory(name: string, bytes: Uint8Array): SourceFile {
-  return {
-    name,
-    sizeBytes: bytes.length,
-    head: bytes.subarray(0, 64 * 1024),
-    read: async ({ offsetBytes, lengthBytes }) => bytes.subarray(offsetBytes, offsetBytes + lengthBytes),
-  };
 }
 
 /** The upper half of code page 850, in which Western Windows writes names. Its common letters are those of 437. */
 const codePage850 =
   "ÇüéâäàåçêëèïîìÄÅÉæÆôöòûùÿÖÜø£Ø×ƒáíóúñÑªº¿®¬½¼¡«»░▒▓│┤ÁÂÀ©╣║╗╝¢¥┐└┴┬├─┼ãÃ╚╔╩╦╠═╬¤ðÐÊËÈıÍÎÏ┘┌█▄¦Ì▀ÓßÔÒõÕµþÞÚÛÙýÝ¯´\u00ad±‗¾¶§÷¸°¨·¹³²■\u00a0";
 
-/** Older programs write names in their machine's encoding, and don't say which. All names of a zip have the same. */
+/**
+ * Guesses the encoding of a zip's names. Older programs use their machine's encoding without declaring it, but it is
+ * the same for all names.
+ */
 async function decoderOfNames(names: readonly Uint8Array[]): Promise<(name: Uint8Array) => string> {
   const dos = (name: Uint8Array): string =>
     Array.from(name, (byte) => codePage850[byte - 0x80] ?? String.fromCharCode(byte)).join("");

@@ -27,18 +27,21 @@ const pictureBytesMax = 64 * 1024 * 1024;
  */
 export async function decodeZip(file: SourceFile, sidePx: number): Promise<Uint8Array | undefined> {
   const zip = await ZipArchive.open(file);
-  const has = (pattern: RegExp) => zip.entries.find(({ path }) => pattern.test(path));
-  const stored = pictureNames.map(has).find((entry) => entry !== undefined);
+  const findEntry = (pattern: RegExp) => zip.entries.find(({ path }) => pattern.test(path));
+  const stored = pictureNames.map(findEntry).find((entry) => entry !== undefined);
   // Libraries that write Office files copy the white preview of their template.
   const preview =
     stored && (async () => toWebpUnlessBlank(openPicture(await zip.read(stored, pictureBytesMax)), sidePx));
-  const main = has(/^(word\/document|xl\/workbook|ppt\/presentation)\d*\.xml$/);
+  const main = findEntry(/^(word\/document|xl\/workbook|ppt\/presentation)\d*\.xml$/);
   if (main === undefined) return preview?.();
   const folder = main.path.split("/")[0] as "word" | "xl" | "ppt";
   return (await preview?.().catch(fallBack)) ?? (await import("./office.ts")).decodeOffice(zip, { folder, sidePx });
 }
 
-/** An Office file with a password is no zip, but a compound file with this stream. Source: MS-OFFCRYPTO, 2.3.4.4. */
+/**
+ * Reports an Office file with a password as locked. It is a compound file with this stream, not a zip (MS-OFFCRYPTO,
+ * 2.3.4.4).
+ */
 export async function refuseLockedOffice(file: SourceFile): Promise<undefined> {
   if (Buffer.from(await readWhole(file)).includes("EncryptedPackage", 0, "utf16le"))
     throw new DecodeFailure("locked", "the document is encrypted");

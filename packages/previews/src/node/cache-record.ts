@@ -2,13 +2,14 @@ import { crc32 } from "node:zlib";
 import type { Origin, Outcome } from "../thumbnails.ts";
 import type { FailureReason } from "../core/failure.ts";
 
+/** The conditions under which a cached failure still applies. */
 interface Scope {
   readonly untilMs: number;
-  /** Of the file's name, which can decide how it is read. */
+  /** The extension of the file's name, which can decide how the file is read. */
   readonly extension: string;
 }
 
-/** A cached picture, or a cached failure with what it holds for. */
+/** A cached picture, or a cached failure. */
 export type CacheRecord =
   | { readonly kind: "made"; readonly bytes: Uint8Array; readonly origin: Origin }
   | (Scope & { readonly kind: "none" })
@@ -18,12 +19,12 @@ const checksumBytes = 4;
 const typeOfPicture = 1;
 const typeOfFailure = 2;
 
-/** Three doubles. */
+/** An origin is stored as three 64-bit floats. */
 const originBytes = 24;
-/** What `originIn` needs of a record. */
+/** The number of bytes at the start of a record that `originIn` needs. */
 export const headBytes = checksumBytes + 1 + originBytes;
 
-/** Format: CRC-32 of the rest, one byte for the type, then origin and picture, or JSON. */
+/** Encodes a record: the CRC-32 of the rest, one byte for the type, and then either origin and picture or JSON. */
 export function encodeRecord(record: CacheRecord): Uint8Array {
   const isMade = record.kind === "made";
   const content = isMade
@@ -36,7 +37,10 @@ export function encodeRecord(record: CacheRecord): Uint8Array {
   return encoded;
 }
 
-/** Undefined if the record is damaged. Files are not synced, so a power cut can leave incomplete ones. */
+/**
+ * Decodes a record, or returns undefined if it is damaged. Files are not synced, so a power cut can leave incomplete
+ * ones.
+ */
 export function decodeRecord(encoded: Uint8Array): CacheRecord | undefined {
   if (encoded.length <= checksumBytes) return undefined;
   const rest = encoded.subarray(checksumBytes);
@@ -46,7 +50,7 @@ export function decodeRecord(encoded: Uint8Array): CacheRecord | undefined {
   return origin === "damaged" ? undefined : { kind: "made", bytes: encoded.subarray(headBytes), origin };
 }
 
-/** Reads the start of a record, without the checksum. A failure has no origin. */
+/** Reads the origin from the start of a record, without verifying the checksum. A cached failure has "none". */
 export function originIn(head: Uint8Array): Origin | "none" | "damaged" {
   if (head[checksumBytes] === typeOfFailure) return "none";
   if (head[checksumBytes] !== typeOfPicture || head.length < headBytes) return "damaged";
@@ -59,7 +63,7 @@ function encodeOrigin({ ownerId, entryId, versionId }: Origin): Uint8Array {
   return new Uint8Array(Float64Array.of(ownerId, entryId, versionId).buffer);
 }
 
-/** Returns the cached outcome; undefined if a cached failure has expired, or was that of another extension. */
+/** Returns the cached outcome. Returns undefined for a failure that has expired or was cached for another extension. */
 export function outcomeOfRecord(record: CacheRecord, extension: string, nowMs: number): Outcome | undefined {
   if (record.kind === "made") return { kind: "made", bytes: record.bytes };
   if (record.untilMs <= nowMs || record.extension !== extension) return undefined;

@@ -1,4 +1,4 @@
-import { mkdtemp, readdir, rm, writeFile } from "node:fs/promises";
+import { mkdir, mkdtemp, readdir, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { expect, onTestFinished, test } from "vitest";
@@ -26,6 +26,27 @@ test("pictures are erased by their origin, also after a restart; one whose origi
   expect(await second.read("aa20-small", 0)).toMatchObject({ bytes: Buffer.from("page") });
   await second.erase(new Set(listed.filter(({ entryId }) => entryId === 2)));
   expect((await files()).map((file) => path.basename(file))).toEqual([`aa${2 ** 40}0-small`]);
+});
+
+test("a picture that could not be erased is deleted by the next trim", async () => {
+  const directory = await mkdtemp(path.join(tmpdir(), "holdfast-thumbnails-"));
+  onTestFinished(() => rm(directory, { recursive: true }));
+  const pictures = async () =>
+    (await readdir(directory, { recursive: true })).filter((name) => name.endsWith("-small"));
+  const cache = new DiskCache(directory, 1e6);
+  await cache.list();
+  const origin = { ownerId: 7, entryId: 1, versionId: 1 };
+  await cache.write("aa1-small", { kind: "made", bytes: Buffer.from("page"), origin }, 0);
+  const file = path.join(directory, ...(await pictures()));
+  // A folder in the file's place makes the deletion fail, even for root.
+  await rm(file);
+  await mkdir(file);
+  await cache.erase(new Set(await cache.list()));
+  await rm(file, { recursive: true });
+  await writeFile(file, "page");
+
+  await cache.trim();
+  expect(await pictures()).toEqual([]);
 });
 
 test("an owner who fills the cache loses their own oldest pictures, not those of others", async () => {

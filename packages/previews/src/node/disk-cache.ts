@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { mkdir, open, readdir, readFile, rename, rm, statfs, utimes, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { accountClient, ClientTree, ignoreSystemError, isSystemError, systemClient } from "@holdfast/base";
+import { accountClient, ClientTree, hourMs, ignoreSystemError, isSystemError, systemClient } from "@holdfast/base";
 import type { CachedOrigins, Origin } from "../thumbnails.ts";
 import { decodeRecord, encodeRecord, headBytes, originIn, type CacheRecord } from "./cache-record.ts";
 
@@ -9,20 +9,20 @@ import { decodeRecord, encodeRecord, headBytes, originIn, type CacheRecord } fro
 const recipe = "thumbnails-7";
 /** Share of the free space (including the cache) that the cache may use. */
 const shareOfFreeMax = 0.1;
-const touchIntervalMs = 3_600_000;
+const touchIntervalMs = hourMs;
 
 interface Kept {
   readonly sizeBytes: number;
-  /** File time; updated at most once an hour. */
+  /** The file's modification time, which a read updates at most once an hour. */
   readonly usedAtMs: number;
   /** Undefined for a failure. */
   readonly origin: Origin | undefined;
 }
 
 /**
- * Caches thumbnails and failures in a folder that may be deleted at any time. It uses at most `bytesMax`, less on a
- * full disk, and deletes the least recently used files of the owner who has the most first. Errors of the disk are ignored,
- * because everything can be created again.
+ * Caches thumbnails and failures in a folder that may be deleted at any time. It uses at most `bytesMax`, and less on a
+ * full disk. To make room, it deletes the least recently used files of the owner who has the most. A failed read or
+ * write counts as a cache miss. A failed deletion is retried by `trim`, because a thumbnail must not outlast its file.
  */
 export class DiskCache implements CachedOrigins {
   onAdded: CachedOrigins["onAdded"];
@@ -32,6 +32,8 @@ export class DiskCache implements CachedOrigins {
   readonly #kept = new Map<string, Kept>();
   /** The keys, weighted by their bytes; least recently used first. */
   readonly #byOwner = new ClientTree<string>();
+  /** The keys of files that could not be deleted. */
+  readonly #undeleted = new Set<string>();
 
   constructor(directory: string, bytesMax: number) {
     this.#directory = directory;
@@ -77,7 +79,7 @@ export class DiskCache implements CachedOrigins {
     const encoded = await readFile(file).catch(ignoreSystemError);
     const record = encoded === undefined ? undefined : decodeRecord(encoded);
     if (record === undefined) {
-      // What is left of a damaged picture must not stay unnoticed.
+      // A damaged file may still show part of a picture, and `erase` could no longer find it by its origin.
       if (encoded !== undefined || this.#kept.has(key)) await this.#delete(key);
       return undefined;
     }
@@ -106,8 +108,9 @@ export class DiskCache implements CachedOrigins {
     if (this.usedBytes > this.#bytesMax) await this.trim();
   }
 
-  /** Deletes files until the rest fits. */
+  /** Retries failed deletions, and then deletes files until the rest fits. Call it periodically. */
   async trim(): Promise<void> {
+    for (const key of Array.from(this.#undeleted)) await this.#delete(key);
     const disk = await statfs(this.#directory).catch(ignoreSystemError);
     const freeBytes = disk === undefined ? Infinity : disk.bavail * disk.bsize;
     const bytesMax = Math.min(this.#bytesMax, (freeBytes + this.usedBytes) * shareOfFreeMax);
@@ -119,22 +122,16 @@ export class DiskCache implements CachedOrigins {
   }
 
   async #delete(key: string): Promise<void> {
-    this.#forget(key);
-    await rm(this.#fileOf(key), { force: true }).catch(ignoreSystemError);
+    this.#byOwner.delete(key);
+    this.#kept.delete(key);
+    this.#undeleted.add(key);
+    await rm(this.#fileOf(key), { force: true }).then(() => this.#undeleted.delete(key), ignoreSystemError);
   }
 
   #keep(key: string, kept: Kept): void {
     this.#kept.set(key, kept);
-    this.#byOwner.set(
-      key,
-      kept.origin === undefined ? systemClient : accountClient(kept.origin.ownerId),
-      kept.sizeBytes,
-    );
-  }
-
-  #forget(key: string): void {
-    this.#byOwner.delete(key);
-    this.#kept.delete(key);
+    const owner = kept.origin === undefined ? systemClient : accountClient(kept.origin.ownerId);
+    this.#byOwner.set(key, owner, kept.sizeBytes);
   }
 
   /** Uses subfolders by the first two digits, because very large folders are slow. */
@@ -151,7 +148,7 @@ function originOf(record: CacheRecord): Origin | undefined {
   return record.kind === "made" ? record.origin : undefined;
 }
 
-/** Undefined if the start of the file is damaged. Errors: those of the file system. */
+/** Reads what the cache tracks about a file, or undefined if its start is damaged. Errors: those of the file system. */
 async function keptIn(file: string): Promise<Kept | undefined> {
   await using handle = await open(file);
   const [{ size, mtimeMs }, { buffer, bytesRead }] = await Promise.all([

@@ -6,7 +6,7 @@ import { spawn } from "node:child_process";
 import { pipeline } from "node:stream/promises";
 import { handledElsewhere, parseObject } from "@holdfast/base";
 
-/** Containers and bare streams of films. ffmpeg ignores the names that it does not know. */
+/** The allowed containers and raw video streams. ffmpeg ignores names that it does not know. */
 const formats =
   "mov,matroska,avi,asf,flv,live_flv,mpeg,mpegts,ogg,rm,mxf,gxf,lxf,dv,nut,nsv,nuv,wtv,ty,pva,ivf,ivr,swf,vivo,dhav,ifv," +
   "mlv,r3d,cine,ser,mtv,smjpeg,yuv4mpegpipe,mpegvideo,m4v,h261,h263,h264,hevc,vvc,vc1,av1,obu,dirac,dnxhd,mjpeg,cavsvideo," +
@@ -36,7 +36,7 @@ export interface VideoFrame {
 
 interface FrameOptions {
   readonly sidePx: number;
-  /** Of the pixels, such as "64/45", if the bytes don't state it. */
+  /** The aspect ratio of the pixels, such as "64/45", if the stream does not state it. */
   readonly pixelAspect?: string | undefined;
   /** Returns whether another frame is wanted. */
   readonly onFrame: (frame: VideoFrame) => boolean;
@@ -55,7 +55,7 @@ export function decodeFrames(
     ...(pixelAspect === undefined ? [] : [`setsar=${pixelAspect}:max=10000`]),
     "yadif=deint=interlaced",
     "select='isnan(prev_selected_t)+gte(t-prev_selected_t,max(0.25,prev_selected_t-start_t))'",
-    // One a second, as `-r` says, so that ffmpeg neither repeats nor drops any.
+    // Renumber the frames to one per second, matching `-r`, so that ffmpeg neither repeats nor drops any.
     "setpts=N/TB",
     "showinfo=checksum=0",
     `scale=w='max(1,round(iw*sar*${factor}))':h='max(1,round(ih*${factor}))':flags=bicubic+accurate_rnd+full_chroma_int`,
@@ -63,14 +63,10 @@ export function decodeFrames(
   const input = ["-nostats", "-timelimit", "15", "-filter_threads", "1", ...inputOptions, "-i", "pipe:0"];
   // "V" is a video stream that is not a cover.
   const output = ["-map", "0:V:0", "-vf", filters.join(), "-frames:v", "9", "-pix_fmt", "rgba", "-c:v", "pam"];
-  return run(
-    "ffmpeg",
-    [...input, ...output, "-r", "1", "-threads", "1", "-f", "image2pipe", "pipe:1"],
-    film,
-    async (stdout) => {
-      for await (const frame of framesIn(stdout)) if (!onFrame(frame)) return;
-    },
-  );
+  const pipe = ["-r", "1", "-threads", "1", "-f", "image2pipe", "pipe:1"];
+  return run("ffmpeg", [...input, ...output, ...pipe], film, async (stdout) => {
+    for await (const frame of framesIn(stdout)) if (!onFrame(frame)) return;
+  });
 }
 
 /** Cuts the frames out of ffmpeg's output, each of which is a PAM header and its pixels. */
@@ -110,7 +106,7 @@ export async function probe(film: AsyncIterable<Uint8Array>, entries: string): P
   return parseObject(Buffer.concat(parts).toString());
 }
 
-/** Ends the program when `readOutput` returns. Returns its log; undefined if it is not installed. */
+/** Runs a program, and kills it when `readOutput` returns. Returns its log, or undefined if it cannot be started. */
 async function run(
   program: string,
   options: readonly string[],
@@ -123,7 +119,9 @@ async function run(
   });
   if (isMissing) return undefined;
   let log = "";
-  child.stderr.on("data", (text: Buffer) => (log += log.length < logLengthMax ? text.toString() : ""));
+  child.stderr.on("data", (text: Buffer) => {
+    if (log.length < logLengthMax) log += text.toString();
+  });
   const closed = new Promise((resolve) => child.once("close", resolve));
   // The program closes its input once it has enough. If it gets too little, its output and its log show that.
   const fed = pipeline(input, child.stdin).catch(handledElsewhere);

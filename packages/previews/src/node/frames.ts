@@ -28,7 +28,10 @@ export interface Frame<M> {
 
 const headBytes = 8;
 
-/** Writes a frame: lengths of message and data (uint32, big-endian), the message as JSON, the data. */
+/**
+ * Writes a frame: the lengths of message and data (uint32, big-endian), the message as JSON, and the data. Returns
+ * false if the caller should wait for "drain" before it sends more data.
+ */
 export function sendFrame(
   stream: Duplex,
   message: ToWorker | FromWorker,

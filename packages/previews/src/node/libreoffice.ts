@@ -2,7 +2,7 @@ import { fileURLToPath } from "node:url";
 import type { FailureReason } from "../core/failure.ts";
 import { runProgram } from "./run-program.ts";
 
-/** Larger PDFs are cut one byte after this. */
+/** The largest PDF that is accepted. The sandbox script cuts its output one byte after this. */
 export const convertedBytesMax = 48 * 1024 * 1024;
 
 /** The kernel sends SIGKILL at the limit of processor time. */
@@ -11,18 +11,23 @@ const namespaces = ["--user", "--map-root-user", "--mount", "--net", "--ipc", "-
 const script = fileURLToPath(new URL("libreoffice-sandbox.sh", import.meta.url));
 const sandbox = ["unshare", ...namespaces, "/bin/sh", script];
 
-/** Why documents can't be converted on this machine; undefined if they can. LibreOffice never runs without its sandbox. */
+/**
+ * Returns why documents cannot be converted on this machine, or undefined if they can. LibreOffice never runs without
+ * its sandbox.
+ */
 export async function findConversionObstacle(): Promise<string | undefined> {
   const { status, errors } = await runProgram(sandbox, { timeoutMs: 20_000 });
   return status === 0 ? undefined : errors;
 }
 
-/** A document as a PDF, made without network and without the machine's files; or why there is none. */
+/**
+ * Converts a document to PDF, without access to the network or the machine's files. Returns the PDF or why it failed.
+ */
 export async function convertToPdf(document: Uint8Array, extension: string): Promise<Uint8Array | FailureReason> {
   const { status, output } = await runProgram([...sandbox, extension], { input: document });
   if (output.length > convertedBytesMax) return "tooLarge";
   if (status === 0 && output.toString("latin1", 0, 5) === "%PDF-") return output;
   if (status === killedStatus) return "tookTooLong";
-  // For a file that it can't open, LibreOffice ends with 0, or with 1 in newer versions.
+  // If LibreOffice cannot open a file, it exits with 0, or with 1 in newer versions.
   return status === 0 || status === 1 ? "unknown" : "crashed";
 }

@@ -3,11 +3,14 @@ import { buffer } from "node:stream/consumers";
 
 interface Run {
   readonly input?: Uint8Array;
-  /** Besides PATH. */
+  /** The environment variables besides PATH. No others are inherited. */
   readonly environment?: Readonly<Record<string, string>>;
-  /** Then it is killed. */
+  /** The program is killed after this time. */
   readonly timeoutMs?: number;
 }
+
+/** Only the end of the standard error output is kept. */
+const errorsLengthMax = 300;
 
 /** Runs a program to its end. `status` is undefined if it is not installed, or was killed. */
 export async function runProgram(
@@ -18,10 +21,13 @@ export async function runProgram(
   const child = spawn(program, parameters, { env, timeout: timeoutMs, killSignal: "SIGKILL" });
   let errors = "";
   const ended = new Promise<number | undefined>((resolve) => {
-    child.once("error", ({ message }) => resolve(void (errors = message)));
+    child.once("error", ({ message }) => {
+      errors = message;
+      resolve(undefined);
+    });
     child.once("close", (status) => resolve(status ?? undefined));
   });
-  child.stderr.on("data", (text: Buffer) => (errors = (errors + text.toString()).slice(-300)));
+  child.stderr.on("data", (text: Buffer) => (errors = (errors + text.toString()).slice(-errorsLengthMax)));
   // A program that fails does not read all of its input.
   child.stdin.on("error", () => undefined).end(input);
   const [status, output] = await Promise.all([ended, buffer(child.stdout)]);

@@ -30,7 +30,8 @@ export function spawnWorker(limits: KernelLimits): ChildProcess {
   const installed = createRequire(import.meta.url)
     .resolve("sharp")
     .replace(/(?<=[/\\]node_modules[/\\]).*$/, "");
-  // A worker starts from its bundle if this process may (ADR 21). To see that it is fresh, it looks at these files too.
+  // If this process runs from bundles, so does the worker (ADR 21). Checking that a bundle is current reads these
+  // files.
   const loader = path.resolve(packages, "../tools/bundles.mjs");
   const usesBundles = process.env["NODE_OPTIONS"]?.includes("tools/bundles.mjs") === true && existsSync(loader);
   const forBundles = usesBundles ? [path.dirname(loader), path.resolve(packages, "../pnpm-lock.yaml")] : [];
@@ -42,7 +43,7 @@ export function spawnWorker(limits: KernelLimits): ChildProcess {
     ...[packages, installed, ...forBundles].map((place) => `--allow-fs-read=${place}`),
     "--disable-warning=SecurityWarning",
     "--max-old-space-size=512",
-    // 1 GiB. Otherwise the first library in WebAssembly reserves nearly all address space, and the next gets too little.
+    // 1 GiB. Without a limit, the first WebAssembly library reserves nearly all address space and starves the next.
     "--wasm-max-mem-pages=16384",
     script,
   ];
@@ -73,11 +74,11 @@ export async function lowerPriority(pid: number, niceness: number): Promise<void
     // With autogroups, `nice` only applies within a session, so the session's priority must be lowered too. Source:
     // sched(7).
     await writeFile(`/proc/${pid}/autogroup`, String(niceness)).catch(async () => {
-      // Other users may only change this value every 100 ms.
+      // Users other than root may change this value only once every 100 ms.
       await delay(200);
       await writeFile(`/proc/${pid}/autogroup`, String(niceness));
     });
   } catch {
-    // Optional: not every system supports this, and the process may have ended.
+    // This is optional: not every system supports it, and the process may already have ended.
   }
 }

@@ -2,18 +2,20 @@ import type { Separator } from "../core/document-text.ts";
 import { runProgram } from "./run-program.ts";
 
 export interface RecognisedWord {
-  /** What comes before it. */
+  /** What separates the word from the previous one. */
   readonly separator: Separator;
   readonly text: string;
-  /** From 0 to 100. */
+  /** How certain tesseract is, from 0 to 100. */
   readonly confidence: number;
 }
 
 /** Each further language costs time on every page. */
 const languagesMax = 4;
+/** The first column of tesseract's TSV output says what a row describes. */
+const levels = { paragraph: "3", line: "4", word: "5" } as const;
 let languages: readonly string[] | undefined;
 
-/** The installed languages that are used, English first. None if tesseract is not installed. */
+/** Returns the installed languages that are used, English first. The list is empty if tesseract is not installed. */
 export async function findOcrLanguages(): Promise<readonly string[]> {
   const { output } = await runProgram(["tesseract", "--list-langs"], { timeoutMs: 20_000 });
   // "osd" and "equ" are models for orientation and equations.
@@ -21,7 +23,7 @@ export async function findOcrLanguages(): Promise<readonly string[]> {
   return installed.toSorted((left, right) => Number(right === "eng") - Number(left === "eng")).slice(0, languagesMax);
 }
 
-/** The words in a PNG, in reading order. Undefined if tesseract fails or is killed. */
+/** Returns the words in a PNG, in reading order, or undefined if tesseract fails or is killed. */
 export async function recogniseWords(png: Uint8Array): Promise<readonly RecognisedWord[] | undefined> {
   languages ??= await findOcrLanguages();
   const command = ["tesseract", "stdin", "stdout", "-l", languages.join("+"), "-c", "tessedit_create_tsv=1"];
@@ -30,11 +32,10 @@ export async function recogniseWords(png: Uint8Array): Promise<readonly Recognis
   const words: RecognisedWord[] = [];
   let separator: Separator = "paragraph";
   for (const row of output.toString().split("\n")) {
-    // The levels 3, 4 and 5 are a paragraph, a line and a word.
     const { 0: level, 10: confidence, 11: text = "" } = row.split("\t");
-    if (level === "3") separator = "paragraph";
-    if (level === "4" && separator === "space") separator = "line";
-    if (level !== "5" || text.trim() === "") continue;
+    if (level === levels.paragraph) separator = "paragraph";
+    if (level === levels.line && separator === "space") separator = "line";
+    if (level !== levels.word || text.trim() === "") continue;
     words.push({ separator, text: text.trim(), confidence: Number(confidence) });
     separator = "space";
   }

@@ -51,12 +51,18 @@ const upkeepIntervalMs = 10_000;
 /** Pause after workers could not be started, for example because a native package does not support this machine. */
 const unavailableMs = 300_000;
 const capabilitiesMs = 300_000;
-/** Long enough for a caller who was told to ask again, and for others who open the same link. */
+/**
+ * How long a converted PDF stays in memory: long enough for a caller who has to retry, and for other visitors of a
+ * link.
+ */
 const lastPagesMs = 60_000;
 /** The last conversion is kept for this many owners, so that one owner's files do not displace those of another. */
 const lastPagesOwnersMax = 3;
 
-/** Has jobs done by worker processes. Pictures, tags and all failures are cached on disk; what documents say is not. */
+/**
+ * Runs jobs in worker processes. Pictures, tags and all failures are cached on disk, but the content of documents is
+ * not.
+ */
 export class ThumbnailMaker implements Thumbnails {
   readonly cached: DiskCache;
   readonly #deps: MakerDeps;
@@ -69,7 +75,7 @@ export class ThumbnailMaker implements Thumbnails {
   readonly #stopping = new AbortController();
   readonly #upkeep: Timer;
   #capabilities: { readonly found: Promise<Capabilities>; readonly untilMs: number } | undefined;
-  /** By owner, oldest first. */
+  /** The last converted PDF of each owner, oldest first. */
   readonly #lastPages = new Map<
     string,
     { readonly key: string; readonly outcome: Outcome; readonly untilMs: number }
@@ -81,7 +87,7 @@ export class ThumbnailMaker implements Thumbnails {
     this.cached = deps.cache;
     this.#meter = new ThumbnailMeter(deps.metrics);
     this.#queue = new JobQueue(deps.limits.waitingMax);
-    this.#upkeep = alignedInterval(deps, upkeepIntervalMs, () => this.#keepUp());
+    this.#upkeep = alignedInterval(deps, upkeepIntervalMs, () => this.#releaseUnused());
   }
 
   async get(source: ThumbnailSource, wanted: Wanted, signal: AbortSignal, priority?: Priority): Promise<Outcome> {
@@ -90,10 +96,9 @@ export class ThumbnailMaker implements Thumbnails {
     const lastPages = this.#lastPages.get(source.owner);
     if (lastPages?.key === key) return lastPages.outcome;
     const record = await this.#deps.cache.read(key, this.#deps.clock.wallMs());
-    const known =
-      record === undefined ? undefined : outcomeOfRecord(record, extensionOf(source.name), this.#deps.clock.wallMs());
+    const known = record && outcomeOfRecord(record, extensionOf(source.name), this.#deps.clock.wallMs());
     if (known !== undefined) return known;
-    if (this.#deps.clock.monotonicMs() < this.#unavailableUntilMs) throw noneHere();
+    if (this.#deps.clock.monotonicMs() < this.#unavailableUntilMs) throw workersUnavailable();
     const request =
       this.#requests.get(key) ??
       new ThumbnailRequest({ key, source, wanted, onAbandoned: () => this.#forget(request) });
@@ -140,7 +145,10 @@ export class ThumbnailMaker implements Thumbnails {
     await Promise.all(workers.map(({ ended }) => ended));
   }
 
-  /** Drops a queued request. A running one continues, so that its result or failure is kept, unless it is in the way. */
+  /**
+   * Drops a request that nobody waits for. A running one continues so that its result is cached, unless it is a brief
+   * job or OCR, which would block its lane.
+   */
   #forget(request: ThumbnailRequest): void {
     const lane = this.#queue.runningIn(request);
     if (!this.#queue.remove(request) && lane !== "brief" && lane !== "ocr") return;
@@ -162,7 +170,7 @@ export class ThumbnailMaker implements Thumbnails {
     this.#meter.waiting(this.#queue.waitingCount);
   }
 
-  /** Never rejects. */
+  /** Runs a request, caches its outcome, and settles its waiters. It never rejects. */
   async #fulfil(request: ThumbnailRequest): Promise<void> {
     const startedMs = this.#deps.clock.monotonicMs();
     try {
@@ -180,12 +188,12 @@ export class ThumbnailMaker implements Thumbnails {
       if (isHoldfastError(thrown) && thrown.reason === "WorkerUnavailable") {
         this.#deps.logger.warn("thumbnails.unavailable", { reason: thrown.message });
         this.#unavailableUntilMs = this.#deps.clock.monotonicMs() + unavailableMs;
-        request.reject(noneHere());
+        request.reject(workersUnavailable());
       } else request.reject(thrown);
     }
   }
 
-  /** What a document says must not outlast its file on this disk. */
+  /** Caches an outcome. The content of documents is never written to disk, because it must not outlast its file. */
   async #remember({ key, source, wanted }: ThumbnailRequest, outcome: Outcome): Promise<void> {
     const { cache, clock } = this.#deps;
     const record =
@@ -219,7 +227,8 @@ export class ThumbnailMaker implements Thumbnails {
   /** If too many workers are idle, an owner who has several loses one first, because starting a worker is slow. */
   #keepIdle(worker: Worker): void {
     const { clock, limits } = this.#deps;
-    if (this.#idle.push({ worker, sinceMs: clock.monotonicMs() }) <= limits.workersMax) return;
+    this.#idle.push({ worker, sinceMs: clock.monotonicMs() });
+    if (this.#idle.length <= limits.workersMax) return;
     const owners = this.#idle.map((idle) => idle.worker.owner);
     const duplicate = owners.findIndex((owner, position) => owners.lastIndexOf(owner) > position);
     if (duplicate >= 0 || owners.length > limits.workersMax + reserveWorkers)
@@ -249,7 +258,7 @@ export class ThumbnailMaker implements Thumbnails {
     return index < 0 ? undefined : this.#idle.splice(index, 1)[0]?.worker;
   }
 
-  #keepUp(): void {
+  #releaseUnused(): void {
     const { cache, clock, limits } = this.#deps;
     const unusedSinceMs = clock.monotonicMs() - limits.idleMsMax;
     while ((this.#idle[0]?.sinceMs ?? Infinity) < unusedSinceMs) this.#idle.shift()?.worker.kill();
@@ -271,11 +280,11 @@ function recordOf(outcome: Outcome, { name, origin }: ThumbnailSource, nowMs: nu
   if (outcome.kind === "made") return origin && { ...outcome, origin };
   const extension = extensionOf(name);
   if (outcome.kind === "none") return { kind: "none", extension, untilMs: nowMs + rememberedMsByReason.none };
-  // Without `detail`: a library's message may quote the file.
+  // `detail` is not stored, because a library's message may quote the file.
   const { kind, reason } = outcome;
   return { kind, reason, extension, untilMs: nowMs + rememberedMsByReason[reason] };
 }
 
-function noneHere(): HoldfastError {
+function workersUnavailable(): HoldfastError {
   return new HoldfastError("notFound", "This gateway can make no thumbnails at present; its log says why.");
 }

@@ -26,7 +26,7 @@ export class ThumbnailMeter {
     this.#waiting.set(count);
   }
 
-  /** Counts a thumbnail that was not in the cache. */
+  /** Counts the outcome of a job that was not answered from the cache. */
   outcome(wanted: Wanted, outcome: Outcome, ms: number): void {
     if (outcome.kind === "failed") {
       const { reason } = outcome;

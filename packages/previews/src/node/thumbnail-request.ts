@@ -21,9 +21,9 @@ export class ThumbnailRequest {
   readonly key: string;
   readonly source: ThumbnailSource;
   readonly wanted: Wanted;
-  /** Resolves when a worker is at it. */
+  /** Resolves when a worker starts the job. */
   readonly started = Promise.withResolvers<void>();
-  /** Aborted if nobody wants the result, and the work is not to go on. */
+  /** This is aborted when nobody wants the result any more and the work should stop. */
   readonly cancelling = new AbortController();
   readonly #onAbandoned: () => void;
   readonly #waiters = new Set<Waiter>();

@@ -20,6 +20,7 @@ export interface WorkerLimits extends KernelLimits {
 }
 
 const usageCheckIntervalMs = 200;
+const errorOutputLengthMax = 2000;
 /** A job that has used this much CPU time continues at a lower priority, so that it does not slow down short jobs. */
 const longJob = { cpuMs: 2000, addedNiceness: 7 };
 const answerBytesMax = convertedBytesMax + 1024;
@@ -32,14 +33,14 @@ export class Worker {
   readonly #channel: Duplex;
   readonly #frames: AsyncGenerator<Frame<FromWorker>>;
   /** Why this class killed the process. */
-  #verdict: FailureReason | undefined;
+  #killReason: FailureReason | undefined;
   #hasEnded = false;
   /** Settles when the process has ended. */
   readonly ended: Promise<void>;
   #isReady = false;
   /** A process cannot regain its priority, so it gets no further job. */
   #isDemoted = false;
-  #lastWords = "";
+  #errorOutput = "";
 
   /** The worker only gets files of `owner`. */
   constructor(owner: string, limits: WorkerLimits) {
@@ -57,15 +58,14 @@ export class Worker {
       };
       this.#child.once("exit", end).once("error", end);
     });
-    this.#child.stderr?.on(
-      "data",
-      (text: Buffer) => (this.#lastWords = (this.#lastWords + text.toString()).slice(-2000)),
-    );
+    this.#child.stderr?.on("data", (text: Buffer) => {
+      this.#errorOutput = (this.#errorOutput + text.toString()).slice(-errorOutputLengthMax);
+    });
   }
 
   /** Whether it can decode another file. */
   get isUsable(): boolean {
-    return !this.#hasEnded && this.#verdict === undefined && !this.#isDemoted;
+    return !this.#hasEnded && this.#killReason === undefined && !this.#isDemoted;
   }
 
   /** Waits until the process has started. Errors: precondition with its last output if it cannot start. */
@@ -75,12 +75,9 @@ export class Worker {
     clearTimeout(overtime);
     if (this.#isReady) return;
     this.kill();
-    const words = /^\w*Error.*$/m.exec(this.#lastWords)?.[0] ?? this.#lastWords.trim().split("\n").at(-1);
-    throw new HoldfastError(
-      "precondition",
-      `The process that makes thumbnails does not start: ${words ?? "no reason"}`,
-      { reason: "WorkerUnavailable" },
-    );
+    const cause = /^\w*Error.*$/m.exec(this.#errorOutput)?.[0] ?? this.#errorOutput.trim().split("\n").at(-1);
+    const message = `The process that makes thumbnails does not start: ${cause ?? "no reason"}`;
+    throw new HoldfastError("precondition", message, { reason: "WorkerUnavailable" });
   }
 
   /**
@@ -111,7 +108,7 @@ export class Worker {
     const message = frame?.message;
     if (message?.kind !== "made" && message?.kind !== "none" && message?.kind !== "failed") {
       this.kill();
-      return { kind: "failed", reason: this.#verdict ?? "crashed" };
+      return { kind: "failed", reason: this.#killReason ?? "crashed" };
     }
     if (message.isLast) this.kill();
     if (message.kind === "made") return { kind: "made", bytes: frame?.bytes ?? new Uint8Array() };
@@ -120,7 +117,7 @@ export class Worker {
     return { kind: "failed", reason, detail: String(message.detail) };
   }
 
-  /** Undefined if the process has ended or sent a malformed message. */
+  /** Returns the next frame, or undefined if the process has ended or sent a malformed one. */
   async #receive(): Promise<Frame<FromWorker> | undefined> {
     try {
       const step = await this.#frames.next();
@@ -132,6 +129,7 @@ export class Worker {
   }
 
   async #sendRange(source: ThumbnailSource, wanted: ByteRange, signal: AbortSignal): Promise<void> {
+    // A malicious file may control the worker, so the range is clamped to the file.
     const offsetBytes = Math.min(Math.max(0, Number(wanted.offsetBytes)), source.sizeBytes);
     const lengthBytes = Math.min(Math.max(0, Number(wanted.lengthBytes)), source.sizeBytes - offsetBytes);
     try {
@@ -168,9 +166,9 @@ export class Worker {
   }
 
   /** Kills the process and its children. Idempotent. */
-  kill(verdict?: FailureReason): void {
+  kill(reason?: FailureReason): void {
     if (this.#hasEnded) return;
-    this.#verdict ??= verdict ?? "crashed";
+    this.#killReason ??= reason ?? "crashed";
     const { pid } = this.#child;
     if (pid === undefined) return;
     try {
@@ -189,7 +187,7 @@ export class Worker {
 async function usageOf(pid: number | undefined): Promise<{ readonly cpuMs: number; readonly residentBytes: number }> {
   const read = (name: string) => readFile(`/proc/${pid}/${name}`, "utf8").catch(ignoreSystemError);
   const [status = "", stat = ""] = await Promise.all([read("status"), read("stat")]);
-  // The fields after the name in brackets; times are in hundredths of a second. Source: proc(5).
+  // These are the fields after the name in brackets. 11 and 12 are user and system time in 1/100 s. Source: proc(5).
   const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
   return {
     cpuMs: (Number(fields[11] ?? 0) + Number(fields[12] ?? 0)) * 10,

@@ -2,7 +2,7 @@
 import { CFB } from "@e965/xlsx";
 import { DecodeFailure } from "../decoders/source-file.ts";
 
-/** The streams of a compound file, by their paths in lower case: "name" at the top, else "storage/name". */
+/** The streams of a compound file by their lower-case paths, such as "name" or "storage/name". */
 export type Streams = ReadonlyMap<string, Uint8Array>;
 
 interface Container {
@@ -10,7 +10,10 @@ interface Container {
   readonly FileIndex: readonly { readonly content?: ArrayLike<number> }[];
 }
 
-/** What a compound file is; undefined if it is no document. Errors: `DecodeFailure` if it has a password. Source: MS-CFB. */
+/**
+ * Opens a compound file (MS-CFB), or returns undefined if it is not a document. Errors: `DecodeFailure` if it has a
+ * password.
+ */
 export function openCompoundFile(
   bytes: Uint8Array,
 ): { readonly kind: "doc" | "xls" | "ppt" | "msg"; readonly streams: Streams } | undefined {

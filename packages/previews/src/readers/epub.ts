@@ -8,11 +8,11 @@ export async function readEpub(parts: ZippedParts): Promise<void> {
   const items = await parts.elements(root, "item");
   const pathById = new Map(items.map(({ id, href = "" }) => [id, resolvePart(root, href)]));
   const chapters = new Set((await parts.elements(root, "itemref")).flatMap(({ idref }) => pathById.get(idref) ?? []));
-  // Books without DRM may list their fonts here.
+  // Books without DRM may list obfuscated fonts here, so only an encrypted chapter counts as locked.
   const encrypted = await parts.elements("META-INF/encryption.xml", "CipherReference");
   if (encrypted.some(({ URI = "" }) => chapters.has(resolvePart("", URI))))
     throw new DecodeFailure("locked", "the book is encrypted");
-  // The title of a chapter's file is not shown, and often that of the book.
+  // A chapter's `<title>` is not displayed, and often just repeats the title of the book.
   const chapter: typeof html = { ...html, isSkipped: (name, all) => name === "title" || html.isSkipped(name, all) };
   for (const path of chapters) {
     parts.collector.beginSection("chapter");

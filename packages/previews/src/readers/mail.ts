@@ -1,8 +1,7 @@
 import PostalMime, { type Address } from "postal-mime";
 import type { TextCollector } from "../core/document-text.ts";
 import { writeMailHeaders } from "../core/mail-headers.ts";
-import type { SourceFile } from "../decoders/source-file.ts";
-import { fileInMemory } from "../decoders/zip-archive.ts";
+import { fileInMemory, type SourceFile } from "../decoders/source-file.ts";
 import { readHtml } from "./markup.ts";
 
 /** Writes the text of a mail, or of those in an mbox file. `readEmbedded` gets the attachments. */
@@ -19,7 +18,7 @@ export async function readMail(
     const { from, to, cc, date, subject } = mail;
     collector.beginSection("body");
     writeMailHeaders({ from: namesOf(from && [from]), to: namesOf(to), cc: namesOf(cc), date, subject }, collector);
-    // The plain alternative is sometimes only a note that there is HTML.
+    // HTML is preferred, because the plain alternative sometimes only says that there is an HTML version.
     if (mail.html) readHtml(mail.html, collector);
     else collector.write(mail.text ?? "");
     for (const { filename, content, related } of mail.attachments) {

@@ -3,7 +3,7 @@ import type { Separator, TextCollector } from "../core/document-text.ts";
 
 export type Attributes = Readonly<Record<string, string>>;
 
-/** Is told of elements by their local names, that is, without prefix. */
+/** Receives the events of a parser. Element names are local names, without their prefix. */
 export interface MarkupHandler {
   readonly open?: (name: string, attributes: Attributes) => void;
   readonly text?: (text: string) => void;
@@ -31,12 +31,12 @@ export function prefixed(attributes: Attributes, name: string): string | undefin
   return undefined;
 }
 
-/** A set of the names in a text, which blanks separate. */
+/** Splits a space-separated list of names into a set. */
 export const names = (text: string): ReadonlySet<string> => new Set(text.split(" "));
 
 /** What the elements of a format mean for its text. */
 export interface Vocabulary {
-  /** Elements whose text counts, also deeper inside. Undefined: all text counts. */
+  /** Only text inside these elements counts, at any depth. If it is undefined, all text counts. */
   readonly texts?: ReadonlySet<string>;
   /** Elements that are left out, with all that is in them. */
   readonly isSkipped: (name: string, attributes: Attributes) => boolean;
@@ -56,6 +56,7 @@ export type TextOutput = Pick<TextCollector, "write" | "separate">;
 export function textHandler(vocabulary: Vocabulary, output: TextOutput): Required<MarkupHandler> {
   const depth = { skipped: 0, text: 0, cell: 0, pre: 0 };
   const separate = (separator: Separator): void => output.separate(depth.cell > 0 ? "space" : separator);
+  // This handles both the start (1) and the end (-1) of an element.
   const cross = (name: string, step: 1 | -1): void => {
     if (vocabulary.texts?.has(name) === true) depth.text += step;
     if (name === "pre") depth.pre += step;

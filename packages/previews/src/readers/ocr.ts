@@ -1,4 +1,5 @@
 import sharp, { type Sharp } from "sharp";
+import { sumOf } from "@holdfast/base";
 import { recogniseContainer } from "../core/document-kind.ts";
 import { TextCollector, type DocumentText } from "../core/document-text.ts";
 import { recognise } from "../core/file-kind.ts";
@@ -6,19 +7,19 @@ import { mayShowPrint, printSidePx } from "../core/print.ts";
 import { make } from "../decoders/make.ts";
 import { openPdf } from "../decoders/pdf.ts";
 import { DecodeFailure, readWhole, type SourceFile } from "../decoders/source-file.ts";
-import { fitInto, openPicture } from "../decoders/webp.ts";
+import { fitInto, openPicture, openRgba } from "../decoders/webp.ts";
 import { recogniseWords, type RecognisedWord } from "../node/tesseract.ts";
 import { closePage, mayBeScan } from "./pdf-text.ts";
 
 /** A4 at about 250 dpi. */
 const sidePxMax = 3000;
 const pdfDpi = 200;
-/** Of 100. Good pages have about 95; photos, and pages on their side, less than 45. */
+/** The least mean confidence, out of 100. Good pages have about 95, and photos and rotated pages less than 45. */
 const confidenceMin = 60;
 
 /**
- * The text in a picture, or on the pages of a PDF that have next to none of their own. Undefined for other files.
- * Once `isTimeUp`, it gives what it has. Errors: those of the decoders and of tesseract.
+ * Recognises the text in an image, or on those pages of a PDF that have almost no text of their own. Returns undefined
+ * for other files. Once `isTimeUp`, it returns what it has so far. Errors: those of the decoders and of tesseract.
  */
 export async function readScans(file: SourceFile, isTimeUp: () => boolean): Promise<DocumentText | undefined> {
   const container = recogniseContainer(file.head, file.name);
@@ -52,14 +53,16 @@ async function* scannedPages(file: SourceFile): AsyncGenerator<Scan> {
       const { originalWidth, originalHeight } = page.getOriginalSize();
       const scale = Math.min(pdfDpi / 72, sidePxMax / Math.max(originalWidth, originalHeight));
       const { data, width, height } = await page.render({ scale, render: "bitmap" });
-      yield { pageNumber: index + 1, picture: openPicture(data, { raw: { width, height, channels: 4 } }) };
+      yield { pageNumber: index + 1, picture: openRgba(data, width, height) };
     }
   } finally {
     document.destroy();
   }
 }
 
-/** A TIFF may have several pages, as faxes do. A photo in which nothing looks like print has none. */
+/**
+ * Yields the pages of an image. A TIFF, such as a fax, may have several. A photo without anything like print has none.
+ */
 async function* pictures(file: SourceFile): AsyncGenerator<Scan> {
   const kind = recognise(file.head, file.name);
   const bytes = kind === "heif" ? await make(file, "large") : await readWhole(file);
@@ -76,7 +79,10 @@ async function mayHaveText(photo: Uint8Array): Promise<boolean> {
   return mayShowPrint({ pixels: data, widthPx: info.width, heightPx: info.height });
 }
 
-/** Tries the other three turns if the words are doubtful, and gives none if they are so in each. */
+/**
+ * Recognises words, and tries the other three rotations if their confidence is low. Returns none if it is low in all
+ * four.
+ */
 async function readUpright(picture: Sharp, collector: TextCollector): Promise<readonly RecognisedWord[]> {
   const fitted = picture.resize(sidePxMax, sidePxMax, { fit: "inside", withoutEnlargement: true });
   const grey = await fitted.flatten({ background: "white" }).greyscale().png({ compressionLevel: 1 }).toBuffer();
@@ -85,10 +91,10 @@ async function readUpright(picture: Sharp, collector: TextCollector): Promise<re
     const turned = degrees === 0 ? grey : await sharp(grey).rotate(degrees).png({ compressionLevel: 1 }).toBuffer();
     const words = await recogniseWords(turned);
     if (words === undefined) throw new DecodeFailure("crashed", "tesseract has failed");
-    // Text on its side or head still looks like words. Most photos have none, and cost one try.
+    // Rotated text still yields some words. Most photos yield none, so they need only one attempt.
     if (words.length === 0 && degrees === 0) break;
-    const length = words.reduce((sum, { text }) => sum + text.length, 0);
-    const confidence = words.reduce((sum, word) => sum + word.confidence * word.text.length, 0) / length;
+    const length = sumOf(words, ({ text }) => text.length);
+    const confidence = sumOf(words, (word) => word.confidence * word.text.length) / length;
     if (confidence >= confidenceMin && length >= 3) return words;
   }
   return [];

@@ -10,7 +10,7 @@ export interface Relationship {
   readonly path: string;
 }
 
-/** The parts to which a part refers. Those of the whole document are the ones of "". */
+/** Returns the parts to which the part `from` refers. Pass "" for the relationships of the package itself. */
 export async function relationshipsOf(parts: ZippedParts, from: string): Promise<readonly Relationship[]> {
   const list = path.posix.join(path.posix.dirname(from), "_rels", `${path.posix.basename(from)}.rels`);
   return (await parts.elements(list, "Relationship"))
@@ -22,7 +22,7 @@ export async function relationshipsOf(parts: ZippedParts, from: string): Promise
     }));
 }
 
-/** Second copies for older programs, deleted and moved text, furigana, tab stops, and the formulas of charts. */
+/** Skipped elements: fallbacks for older programs, deleted and moved text, furigana, tab stops, and chart formulas. */
 const notShown = names("Fallback del moveFrom rPh rt pPr f");
 
 const office: Vocabulary = {
@@ -44,7 +44,7 @@ export function unescapeOffice(text: string): string {
 export async function readPart(parts: ZippedParts, partPath: string): Promise<void> {
   const { collector } = parts;
   const output: TextOutput = {
-    // Line breaks between elements, in XML that is indented, are no text.
+    // In indented XML, the white space between elements is not text.
     write: (text) => collector.write(text.includes("\n") && text.trim() === "" ? "" : unescapeOffice(text)),
     separate: (separator) => collector.separate(separator),
   };
@@ -52,7 +52,7 @@ export async function readPart(parts: ZippedParts, partPath: string): Promise<vo
   collector.separate("paragraph");
 }
 
-/** In the order in which they are shown. */
+/** The types of parts that belong to a body, sheet or slide, in the order in which their text is written. */
 const attachedTypes = [
   ...names("header footer footnotes endnotes drawing chart chartEx diagramData notesSlide comments threadedComment"),
 ];

@@ -1,5 +1,4 @@
-import { DecodeFailure, type SourceFile } from "../decoders/source-file.ts";
-import { fileInMemory } from "../decoders/zip-archive.ts";
+import { DecodeFailure, fileInMemory, type SourceFile } from "../decoders/source-file.ts";
 import { prefixed } from "./markup.ts";
 import { readAttachedParts, readPart, relationshipsOf } from "./office-parts.ts";
 import type { ZippedParts } from "./zipped-parts.ts";
@@ -14,6 +13,7 @@ export async function readWordDocument(
 ): Promise<void> {
   await readPart(parts, main);
   for (const { type, path } of await relationshipsOf(parts, main)) {
+    // "aFChunk" is an alternative format chunk: another file that Word shows inline.
     const entry = type === "aFChunk" ? parts.zip.find(path) : undefined;
     if (entry !== undefined && parts.collector.wantsMore())
       await readEmbedded(fileInMemory(path, await parts.zip.read(entry, embeddedBytesMax)));

@@ -6,6 +6,10 @@ import { DecodeFailure } from "../decoders/source-file.ts";
 import { readInstalledFile } from "../node/installed-file.ts";
 import type { Streams } from "./compound-file.ts";
 
+/** The first two bytes of a document in the format of Word 97 and later. */
+const word97Signature = 0xa5ec;
+const wordParts = ["getBody", "getTextboxes", "getHeaders", "getFootnotes", "getEndnotes", "getAnnotations"] as const;
+
 /** Writes the text of a DOC file, without what was deleted. Errors: `DecodeFailure`, and those of the library. */
 export async function readDoc(bytes: Uint8Array, streams: Streams, collector: TextCollector): Promise<void> {
   const writeLines = (text: string): void => {
@@ -15,17 +19,10 @@ export async function readDoc(bytes: Uint8Array, streams: Streams, collector: Te
     }
   };
   const stream = Buffer.from(streams.get("worddocument") ?? []);
-  if (stream.readUInt16LE(0) !== 0xa5ec) return writeLines(await textOfWord6(stream));
+  if (stream.readUInt16LE(0) !== word97Signature) return writeLines(await textOfWord6(stream));
   const { default: WordExtractor } = await import("word-extractor");
   const document = await new WordExtractor().extract(Buffer.from(bytes));
-  for (const part of [
-    "getBody",
-    "getTextboxes",
-    "getHeaders",
-    "getFootnotes",
-    "getEndnotes",
-    "getAnnotations",
-  ] as const) {
+  for (const part of wordParts) {
     if (part === "getHeaders") collector.beginSection("notes");
     writeLines(document[part]({ filterUnicode: false }));
   }
@@ -35,7 +32,7 @@ export async function readDoc(bytes: Uint8Array, streams: Streams, collector: Te
 async function textOfWord6(stream: Buffer): Promise<string> {
   const isFastSaved = (stream.readUInt16LE(10) & 4) !== 0;
   const raw = stream.toString("latin1", stream.readUInt32LE(24), stream.readUInt32LE(28));
-  // A field's code is between the bytes 13 and 14 or 15, hexadecimal. 7 ends a cell.
+  // A field's code runs from the byte 0x13 to 0x14 or 0x15. The byte 0x07 ends a table cell.
   // oxlint-disable-next-line no-control-regex
   const shown = raw.replaceAll(/\x13[^\x13-\x15]*|[\x01-\x06\x08\x0e-\x1f]/g, "").replaceAll("\x07", "\t");
   const text = isFastSaved ? undefined : await decodeText(Buffer.from(shown, "latin1"));
@@ -73,9 +70,10 @@ export async function readRtf(bytes: Uint8Array, collector: TextCollector): Prom
 }
 
 /**
- * anydoc skips headers, footers, and the rest of a group after the `\*` that OpenOffice wrote before character styles.
- * They become unknown control words of the same length, because binary data states its length. It does not skip what
- * was deleted with changes tracked, so such a group gets a `\*`, if all the rest of it is deleted.
+ * Corrects what anydoc skips. It wrongly skips headers, footers, and the rest of a group after the `\*` that OpenOffice
+ * wrote before character styles, so these become unknown control words. It wrongly keeps text that was deleted with
+ * tracked changes, so a group whose whole rest is deleted gets a `\*`. Every replacement keeps its length, because
+ * binary data states its own length.
  */
 function withRightSkips(rtf: Uint8Array): Uint8Array {
   const skipping = /\\\\|\\(?:header|footer)[lrf]?(?![a-z])|(?<!\{\s{0,8})\\\*(?=\\cs\d)/g;

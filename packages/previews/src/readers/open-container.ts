@@ -7,7 +7,7 @@ import { findMainPart } from "./office.ts";
 import { refuseEncryptedOpenDocument } from "./open-document.ts";
 import { ZippedParts } from "./zipped-parts.ts";
 
-/** A file whose format is known. `other`: a text, or a file that is no document. */
+/** A file whose format is known. "other" is a text file or a file that is not a document. */
 export type OpenedDocument =
   | { readonly kind: "docx" | "xlsx" | "pptx"; readonly parts: ZippedParts; readonly path: string }
   | { readonly kind: "openDocument" | "epub"; readonly parts: ZippedParts }

@@ -1,4 +1,4 @@
-/** Source: OASIS OpenDocument 1.3, part 3. */
+/** Reads the text of OpenDocument files. Source: OASIS OpenDocument 1.3, part 3. */
 import type { TextCollector } from "../core/document-text.ts";
 import { DecodeFailure } from "../decoders/source-file.ts";
 import { names, prefixed, textHandler, type MarkupHandler, type Vocabulary } from "./markup.ts";
@@ -24,13 +24,13 @@ export async function readOpenDocument(parts: ZippedParts): Promise<void> {
   // Charts and other objects are documents in folders.
   for (const { path } of parts.zip.entries.filter(({ path }) => path.endsWith("/content.xml")))
     await parts.parse(path, textHandler(openDocument, parts.collector));
-  // Headers and footers. Those of sheets and slides are mostly placeholders.
+  // `styles.xml` has the headers and footers. In sheets and slides they are mostly placeholders, so they are skipped.
   const type = parts.zip.find("mimetype");
   if (type === undefined || Buffer.from(await parts.zip.read(type, 1024)).includes(".text"))
     await parts.parse("styles.xml", textHandler(openDocument, parts.collector));
 }
 
-/** Errors: `DecodeFailure` if the file has a password. */
+/** Throws a `DecodeFailure` if the file has a password. */
 export async function refuseEncryptedOpenDocument(parts: ZippedParts): Promise<void> {
   if ((await parts.elements("META-INF/manifest.xml", "encryption-data")).length > 0)
     throw new DecodeFailure("locked", "the document is encrypted");
@@ -60,14 +60,15 @@ export function openDocumentHandler(collector: TextCollector): MarkupHandler {
         cell.value = prefixed(attributes, "value") ?? "";
         cell.repeats = Math.min(Number(prefixed(attributes, "number-columns-repeated") ?? 1), repeatsMax);
       }
-      // The time of a comment. `text:date`, a field in a text, has attributes.
+      // A `date` without attributes is the time of a comment, which is skipped like its author. A date field has
+      // attributes.
       handler.open(name === "date" && Object.keys(attributes).length === 0 ? "creator" : name, attributes);
     },
     close(name) {
       handler.close(name);
       if (!openDocument.cells.has(name)) return;
       if (cell.value !== "" && cell.value !== cell.text.trim()) collector.addHiddenWord(cell.value);
-      // Equal cells beside each other are stored once.
+      // Equal adjacent cells are stored once, with a repeat count.
       for (; cell.repeats > 1; cell.repeats--) {
         collector.write(cell.text.trim());
         collector.separate("cell");

@@ -2,8 +2,7 @@
 import { createDecoder, decodeText, detectEncoding, encodings, type Encoding } from "@holdfast/text";
 import type { TextCollector } from "../core/document-text.ts";
 import { writeMailHeaders } from "../core/mail-headers.ts";
-import type { SourceFile } from "../decoders/source-file.ts";
-import { fileInMemory } from "../decoders/zip-archive.ts";
+import { fileInMemory, type SourceFile } from "../decoders/source-file.ts";
 import type { Streams } from "./compound-file.ts";
 import { readHtml } from "./markup.ts";
 
@@ -23,13 +22,16 @@ const textIds = {
 const numberIds = { sentAt: 0x0039, attachmentFlags: 0x3714, codePage: 0x3ffd } as const;
 /** The flag of a picture that is a part of the HTML body. */
 const renderedInBody = 4n;
+/** The size of the header before a table of properties depends on what they describe. */
+const propertyHeaderBytes = { message: 32, embeddedMessage: 24, attachment: 8 } as const;
+const timeType = 0x40;
 const asianCodePages: Readonly<Record<string, Encoding>> = {
   932: "shift_jis",
   936: "gb18030",
   949: "euc-kr",
   950: "big5",
 };
-/** From 1601, where Windows begins to count, to 1970. */
+/** The time between the Windows epoch (1601) and the Unix epoch. */
 const windowsEpochMs = 11_644_473_600_000;
 /** A message within a message within the file is read, but nothing deeper. */
 const depthMax = 2;
@@ -41,7 +43,7 @@ export async function readOutlookMessage(
   readEmbedded: (file: SourceFile) => Promise<void>,
   depth = 0,
 ): Promise<void> {
-  const numbers = numbersOf(streams, depth === 0 ? 32 : 24);
+  const numbers = numbersOf(streams, propertyHeaderBytes[depth === 0 ? "message" : "embeddedMessage"]);
   const encoding = await encodingOf(streams, numbers.get(numberIds.codePage));
   const text = (name: keyof typeof textIds, from = streams): string => textOf(from, textIds[name], encoding);
   // Within Exchange, the address is a path in its directory.
@@ -57,9 +59,11 @@ export async function readOutlookMessage(
 
   for (const attachment of storagesOf(streams, "__attach_version1.0_")) {
     if (!collector.wantsMore()) return;
-    if (((numbersOf(attachment, 8).get(numberIds.attachmentFlags) ?? 0n) & renderedInBody) !== 0n) continue;
+    const flags = numbersOf(attachment, propertyHeaderBytes.attachment).get(numberIds.attachmentFlags) ?? 0n;
+    if ((flags & renderedInBody) !== 0n) continue;
     const title = text("fileName", attachment) || text("displayName", attachment) || text("shortFileName", attachment);
     collector.beginSection("attachment", title);
+    // Property 3701 is the attachment's data: either bytes (type 0102) or an embedded message (type 000d).
     const content = attachment.get("__substg1.0_37010102");
     const [message] = storagesOf(attachment, "__substg1.0_3701000d");
     if (content !== undefined) await readEmbedded(fileInMemory(title, Buffer.from(content)));
@@ -69,7 +73,7 @@ export async function readOutlookMessage(
   }
 }
 
-/** The streams of each storage whose name begins so, in the order of these names. */
+/** Returns the streams of each storage whose name begins with `prefix`, sorted by that name. */
 function storagesOf(streams: Streams, prefix: string): Streams[] {
   const storages = new Map<string, Map<string, Uint8Array>>();
   for (const [path, bytes] of streams) {
@@ -86,16 +90,17 @@ function numbersOf(streams: Streams, headerBytes: number): ReadonlyMap<number, b
   const table = Buffer.from(streams.get("__properties_version1.0") ?? []);
   const numbers = new Map<number, bigint>();
   for (let at = headerBytes; at + 16 <= table.length; at += 16) {
-    const isTime = table.readUInt16LE(at) === 0x40;
-    numbers.set(
-      table.readUInt16LE(at + 2),
-      isTime ? table.readBigUInt64LE(at + 8) : BigInt(table.readUInt32LE(at + 8)),
-    );
+    const isTime = table.readUInt16LE(at) === timeType;
+    const value = isTime ? table.readBigUInt64LE(at + 8) : BigInt(table.readUInt32LE(at + 8));
+    numbers.set(table.readUInt16LE(at + 2), value);
   }
   return numbers;
 }
 
-/** Of the texts that are not in Unicode. If none is named, it is guessed from all of them: a subject is too short. */
+/**
+ * Returns the encoding of non-Unicode texts. Without a code page it is guessed from all of them, as a subject alone is
+ * too short.
+ */
 async function encodingOf(streams: Streams, codePage: bigint | undefined): Promise<Encoding> {
   const named = asianCodePages[String(codePage)] ?? encodings.find((one) => one === `windows-${codePage}`);
   if (named !== undefined) return named;
@@ -104,6 +109,7 @@ async function encodingOf(streams: Streams, codePage: bigint | undefined): Promi
   return (await detectEncoding(joined)) ?? "windows-1252";
 }
 
+/** Reads a text property, which is stored either as UTF-16 (type 001f) or in `encoding` (type 001e). */
 function textOf(streams: Streams, id: string, encoding: Encoding): string {
   const wide = streams.get(`__substg1.0_${id}001f`);
   const bytes = wide ?? streams.get(`__substg1.0_${id}001e`) ?? new Uint8Array();
@@ -112,7 +118,7 @@ function textOf(streams: Streams, id: string, encoding: Encoding): string {
     .replaceAll("\0", "");
 }
 
-/** A time of Windows, in steps of 100 ns, in ISO 8601. */
+/** Converts a Windows time, which counts steps of 100 ns, to ISO 8601. */
 function dateOf(time: bigint | undefined): string | undefined {
   return time ? new Date(Number(time / 10_000n) - windowsEpochMs).toISOString() : undefined;
 }

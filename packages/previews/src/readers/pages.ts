@@ -6,10 +6,10 @@ import { convertToPdf } from "../node/libreoffice.ts";
 import { openDocument } from "./open-container.ts";
 
 const documentBytesMax = 100 * 1024 * 1024;
-/** LibreOffice knows many more formats. It gets only these, and tells the kinds of OpenDocument apart itself. */
+/** LibreOffice supports many more formats, but gets only these. It tells the kinds of OpenDocument apart by itself. */
 const converted = new Set(["docx", "xlsx", "xlsb", "pptx", "doc", "xls", "ppt", "rtf", "odt", "fodt"]);
 
-/** An Office, OpenDocument or RTF file as a PDF; undefined for other files. Errors: `DecodeFailure`. */
+/** Converts an Office, OpenDocument or RTF file to PDF. Returns undefined for other files. Errors: `DecodeFailure`. */
 export async function makePages(file: SourceFile): Promise<Uint8Array | undefined> {
   const document = await openDocument(file, new TextCollector(() => false));
   const isFlat =
@@ -20,7 +20,7 @@ export async function makePages(file: SourceFile): Promise<Uint8Array | undefine
   const bytes = "bytes" in document ? document.bytes : await readWhole(file);
   const pdf = await convertToPdf(bytes, extension);
   if (typeof pdf !== "string") return pdf;
-  // Only its records tell that an old workbook has a password, and SheetJS throws then.
+  // An old workbook reveals a password only in its records. SheetJS then throws an error that is reported as "locked".
   if (pdf === "unknown" && extension === "xls")
     await (await import("./workbook.ts")).readBinaryWorkbook(bytes, new TextCollector(() => true));
   throw new DecodeFailure(pdf, "LibreOffice made no PDF");

@@ -3,16 +3,22 @@ import type { TextCollector } from "../core/document-text.ts";
 import { openPdf } from "../decoders/pdf.ts";
 import type { SourceFile } from "../decoders/source-file.ts";
 
-/** PDFium puts U+FFFE for a hyphen and the line break after it. It leaves other hyphens as they are. */
+/** Matches a word that is hyphenated across lines. PDFium replaces some hyphens and their line break with U+FFFE. */
 const dividedWord = /(?<![\p{L}\p{M}])([\p{L}\p{M}]+)(?:\ufffe|[-\u00ad\u2010]\r?\n)(?=([\p{L}\p{M}]+))/gu;
-/** TeX's usual fonts have no "ü": they draw "¨", then "u" at the same place. Each accent, and its combining form. */
+/**
+ * TeX's usual fonts have no "ü", and draw "¨" and "u" in the same place. These are the accents and their combining
+ * forms.
+ */
 const [accents, marks] = ["`´ˆ˜¯˘˙¨˚˝ˇ¸", "\u0300\u0301\u0302\u0303\u0304\u0306\u0307\u0308\u030a\u030b\u030c\u0327"];
 const wordWithAccents = new RegExp(String.raw`[\p{L}\p{M}${accents}]+`, "gu");
 const accentAndLetter = new RegExp(String.raw`([${accents}])(\p{sc=Latin})`, "gu");
 const annotationsMax = 1000;
 const annotationBytesMax = 64 * 1024;
 
-/** What the wrapper keeps private. It reads no annotations, and closes a page only after rendering it. Source: fpdf_annot.h. */
+/**
+ * Private parts of the PDFium wrapper, which reads no annotations and closes a page only after rendering it. Source:
+ * fpdf_annot.h.
+ */
 interface PageInternals {
   readonly pageIdx: number;
   readonly module: {
@@ -45,13 +51,13 @@ export async function readPdf(file: SourceFile, collector: TextCollector): Promi
     for (let index = 0; index < document.getPageCount() && collector.wantsMore(); index++) {
       const page = document.getPage(index);
       const internals = page as unknown as PageInternals;
-      // A page that can't be loaded does not cost the others.
+      // A page that cannot be loaded has the handle 0. It is skipped, and the others are still read.
       collector.isTruncated ||= internals.pageIdx === 0;
       if (internals.pageIdx === 0) continue;
       const text = page.getText();
       collector.needsOcr ||= mayBeScan(text);
       collector.beginSection("page", String(index + 1));
-      // Nothing tells "hyphen-ated" from "well-known", so a search finds the halves and the whole.
+      // "hyphen-ated" cannot be told from "well-known", so both the halves and the whole word are searchable.
       for (const paragraph of [text.replaceAll("\ufffe", "-\n"), ...annotationsOf(internals)]) {
         collector.write(paragraph.trim());
         collector.separate("paragraph");
@@ -66,7 +72,7 @@ export async function readPdf(file: SourceFile, collector: TextCollector): Promi
   }
 }
 
-/** "Müller" for each word such as "M¨uller". */
+/** Returns "Müller" for each word such as "M¨uller". */
 function wordsWithJoinedAccents(text: string): string[] {
   if (text.search(accentAndLetter) < 0) return [];
   const join = (_both: string, accent: string, letter: string): string =>

@@ -2,7 +2,7 @@ import { CFB, utils, write } from "@e965/xlsx";
 import { encodeText } from "@holdfast/text";
 import { expect, test } from "vitest";
 import { searchableText, textLengthMax, type DocumentText } from "../core/document-text.ts";
-import { fileInMemory } from "../decoders/zip-archive.ts";
+import { fileInMemory } from "../decoders/source-file.ts";
 import { docxOf, pdfOf, relationships, run, zipOf } from "../testing/documents.ts";
 import { readText } from "./read-text.ts";
 

@@ -12,14 +12,14 @@ import { openDocumentHandler, readOpenDocument } from "./open-document.ts";
 import { readOutlookMessage } from "./outlook-message.ts";
 import { declaredEncoding } from "./zipped-parts.ts";
 
-/** So much of a file is read for each kind of text. */
+/** The most bytes that are read of each kind of text file. */
 const bytesMaxByKind = { plain: 4 * textLengthMax, html: 16e6, flatOpenDocument: 32e6, mail: 48e6 } as const;
 /** An attachment of an attachment is read, but nothing deeper. */
 const depthMax = 2;
 
 /**
- * The text of a document; undefined if files of this kind have none. Once `isTimeUp`, it gives what it has.
- * Errors: `DecodeFailure`, and those of the libraries.
+ * Extracts the text of a document. Returns undefined if files of this kind have none. Once `isTimeUp`, it returns what
+ * it has so far. Errors: `DecodeFailure`, and those of the libraries.
  */
 export async function readText(file: SourceFile, isTimeUp: () => boolean): Promise<DocumentText | undefined> {
   const collector = new TextCollector(isTimeUp);
@@ -50,7 +50,7 @@ async function collect(file: SourceFile, collector: TextCollector, depth: number
   return true;
 }
 
-/** A file that can't be read does not cost the text of the document that holds it. */
+/** Adds the text of an attachment or another embedded file. */
 async function collectEmbedded(file: SourceFile, collector: TextCollector, depth: number): Promise<void> {
   const { needsOcr } = collector;
   collector.isInAttachment = true;
@@ -58,7 +58,7 @@ async function collectEmbedded(file: SourceFile, collector: TextCollector, depth
     if (depth <= depthMax) await collect(file, collector, depth);
     else collector.isTruncated = true;
   } catch {
-    // An unreadable attachment does not cost the rest of the text. The result says that it is incomplete.
+    // An unreadable attachment must not lose the rest of the text, so the result is only marked as incomplete.
     collector.isTruncated = true;
   }
   collector.isInAttachment = depth > 1;
@@ -82,8 +82,9 @@ async function collectPlain(
   }
   // Many files were converted to UTF-8, and still name their old encoding.
   const declared = kind === "plain" || isUtf8(bytes) ? undefined : declaredEncoding(bytes);
-  const decoded = bytes.length === file.head.length ? async () => start : () => decodeText(bytes);
-  const text = declared === undefined ? ((await decoded()) ?? start) : new TextDecoder(declared).decode(bytes);
+  let text = start;
+  if (declared !== undefined) text = new TextDecoder(declared).decode(bytes);
+  else if (bytes.length !== file.head.length) text = (await decodeText(bytes)) ?? start;
   if (kind === "html") readHtml(text, collector);
   else if (kind === "flatOpenDocument") createParser(openDocumentHandler(collector), "xml").end(text);
   else collector.write(text);

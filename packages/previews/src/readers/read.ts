@@ -1,17 +1,20 @@
 import type { SourceFile } from "../decoders/source-file.ts";
 import type { DocumentJob } from "../thumbnails.ts";
 
-/** Readers stop after half the time for which a worker is killed, and give what they have. */
+/** Readers stop after half of the time at which a worker is killed, and return what they have so far. */
 const cpuMsMax = 10_000;
 const workMsMax = 60_000;
 
-/** Does a job; undefined if it is not for files of this kind. Errors: `DecodeFailure`, and those of the libraries. */
+/**
+ * Runs a job. Returns undefined if it does not apply to this kind of file. Errors: `DecodeFailure`, and those of the
+ * libraries.
+ */
 export async function readDocument(file: SourceFile, job: DocumentJob): Promise<Uint8Array | undefined> {
   if (job === "pages") return (await import("./pages.ts")).makePages(file);
   const [startedMs, usage] = [performance.now(), process.cpuUsage()];
   const isTimeUp = (): boolean => {
     const { user, system } = process.cpuUsage(usage);
-    // The time of tesseract is not that of this process.
+    // tesseract is another process, whose CPU time is not counted here, so OCR is also limited by the clock.
     return (user + system) / 1000 > cpuMsMax || (job === "ocr" && performance.now() - startedMs > workMsMax);
   };
   const jobs = {

@@ -9,10 +9,11 @@ const numberFormats = sheetJs.SSF as {
   format(format: string | number, value: number, options: { readonly date1904: boolean }): string;
   is_date(format: string): boolean;
 };
-/** The built-in format that follows the reader's country. It is shown in the order of ISO 8601. */
+/** The built-in date format that depends on the reader's locale. It is shown as in ISO 8601. */
 const localDate = { id: 14, code: "yyyy-mm-dd" };
 /** Shared strings need not be in the order of the cells, so more are kept than can be shown. */
 const sharedLengthMax = 16 * textLengthMax;
+const skippedCellsMax = 64;
 
 interface Workbook {
   readonly strings: readonly string[];
@@ -54,7 +55,9 @@ function valueHandler(wanted: RegExp, onEnd: (name: string, text: string) => voi
       isInFurigana ||= name === "rPh";
       isInText = !isInFurigana && isText(name);
     },
-    text: (text) => void (isInText && (value += text)),
+    text(text) {
+      if (isInText) value += text;
+    },
     close(name) {
       isInText = false;
       isInFurigana &&= name !== "rPh";
@@ -67,7 +70,8 @@ async function readSharedStrings(parts: ZippedParts, path: string): Promise<read
   const strings: string[] = [];
   let leftLength = sharedLengthMax;
   const keep = (_: string, text: string): void => {
-    if ((leftLength -= text.length + 1) > 0) strings.push(text);
+    leftLength -= text.length + 1;
+    if (leftLength > 0) strings.push(text);
     else parts.collector.isTruncated = true;
   };
   await parts.parse(path, valueHandler(/^si$/, keep));
@@ -84,7 +88,9 @@ async function readFormats(parts: ZippedParts, path: string): Promise<Workbook["
       if (name === "numFmt") codeById.set(Number(numFmtId), formatCode);
       if (name === "xf" && isInCellStyles) formats.push(codeById.get(Number(numFmtId)) ?? Number(numFmtId));
     },
-    close: (name) => void (isInCellStyles &&= name !== "cellXfs"),
+    close(name) {
+      if (name === "cellXfs") isInCellStyles = false;
+    },
   });
   return formats;
 }
@@ -95,12 +101,13 @@ function sheetHandler(workbook: Workbook, collector: TextCollector): MarkupHandl
   const values = valueHandler(/^(c|(odd|even|first)(Header|Footer))$/, (name, value) => {
     if (name !== "c") {
       collector.separate("paragraph");
-      // Codes for font, colour, size, position and fields.
+      // Headers and footers contain codes for font, colour, size, position and fields, which are removed.
       return collector.write(value.replaceAll(/&("[^"]*"|K[\w+-]{6}|\d+|[A-Z])/g, " ").trim());
     }
-    const skippedCount = Math.min(cell["r"] === undefined ? 0 : sheetJs.utils.decode_cell(cell["r"]).c - column, 64);
-    for (let count = 0; count < skippedCount; count++) collector.separate("cell");
-    column = cell["r"] === undefined ? column + 1 : sheetJs.utils.decode_cell(cell["r"]).c + 1;
+    // Empty cells are not stored, so a cell's reference says how many were skipped.
+    const ownColumn = cell["r"] === undefined ? column : sheetJs.utils.decode_cell(cell["r"]).c;
+    for (let count = 0; count < Math.min(ownColumn - column, skippedCellsMax); count++) collector.separate("cell");
+    column = ownColumn + 1;
     const type = cell["t"] ?? "n";
     if (value === "") collector.separate("cell");
     else if (type === "s") writeCell(collector, workbook.strings[Number(value)] ?? "");
@@ -158,7 +165,7 @@ export async function readBinaryWorkbook(bytes: Uint8Array, collector: TextColle
       if (!collector.wantsMore()) return;
       collector.separate("line");
       for (const cell of row) {
-        const format = cell?.z === undefined || cell.z === "m/d/yy" ? (cell?.z ? localDate.code : 0) : cell.z;
+        const format = cell?.z === "m/d/yy" ? localDate.code : (cell?.z ?? 0);
         if (cell?.t === "n") writeNumber(collector, Number(cell.v), { format, date1904 });
         else if (cell?.t === "b") writeCell(collector, cell.v === true ? "TRUE" : "FALSE");
         else writeCell(collector, cell?.t === "s" ? String(cell.v) : "");

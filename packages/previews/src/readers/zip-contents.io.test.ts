@@ -1,6 +1,6 @@
 import { encodeText, type Encoding } from "@holdfast/text";
 import { expect, test } from "vitest";
-import { fileInMemory } from "../decoders/zip-archive.ts";
+import { fileInMemory } from "../decoders/source-file.ts";
 import { zipOf } from "../testing/documents.ts";
 import { listZip } from "./zip-contents.ts";
 

@@ -5,7 +5,7 @@ import { ZipArchive } from "../decoders/zip-archive.ts";
 /** What a zip holds, in the order of its directory. */
 interface ZipContents {
   readonly entries: readonly {
-    /** As the zip has it, so it may be absolute or contain "..". Without a folder's last "/". */
+    /** The path as it is stored, so it may be absolute or contain "..". A folder's trailing "/" is removed. */
     readonly path: string;
     readonly isFolder: boolean;
     readonly sizeBytes: number;
@@ -13,7 +13,7 @@ interface ZipContents {
     /** Such as "2024-03-05T14:30:00", by the clock of whoever made the zip. Missing if the zip has no valid time. */
     readonly modifiedAt?: string;
   }[];
-  /** It holds more than these. */
+  /** Whether the zip has more entries than are listed. */
   readonly isTruncated: boolean;
 }
 
@@ -23,7 +23,7 @@ const pathLengthMax = 1024;
 /** Lists a zip by its directory; undefined for other files. Errors: `DecodeFailure`. */
 export async function listZip(file: SourceFile): Promise<ZipContents | undefined> {
   const hasSignature = recogniseContainer(file.head, file.name) === "zip";
-  // A zip that unpacks itself begins with a program, and the last part of a split zip with anything.
+  // A self-extracting zip begins with a program, and the last part of a split zip can begin with anything.
   if (!hasSignature && !/\.(zip|jar)$/i.test(file.name)) return undefined;
   const zip = await ZipArchive.open(file).catch((thrown: unknown) => {
     // The first part of a split zip has no directory.
@@ -40,6 +40,9 @@ export async function listZip(file: SourceFile): Promise<ZipContents | undefined
   return { entries, isTruncated: zip.isTruncated || zip.entries.length > entriesMax };
 }
 
+/**
+ * Decodes an MS-DOS time. Its fields, from the highest bit: years since 1980, month, day, hour, minute, seconds / 2.
+ */
 function modifiedAtOf(dosTime: number): { readonly modifiedAt?: string } {
   const bits = (shift: number, count: number): number => (dosTime >>> shift) & ((1 << count) - 1);
   if (bits(21, 4) === 0 || bits(16, 5) === 0) return {};

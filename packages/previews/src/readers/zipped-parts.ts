@@ -3,7 +3,7 @@ import type { TextCollector } from "../core/document-text.ts";
 import type { ZipArchive } from "../decoders/zip-archive.ts";
 import { createParser, type Attributes, type MarkupHandler } from "./markup.ts";
 
-/** For all parts of a document together. */
+/** The most bytes that are unpacked from all parts of a document together. */
 const unpackedBytesMax = 256 * 1024 * 1024;
 
 /** The parts of a document that is a zip of XML files. */
@@ -20,11 +20,11 @@ export class ZippedParts {
   /** Streams a part to `handler` until a limit is reached. A missing part is empty. Errors: as `ZipArchive.unpack`. */
   async parse(partPath: string, handler: MarkupHandler, syntax: "xml" | "html" = "xml"): Promise<void> {
     const entry = this.zip.find(partPath);
-    if (entry === undefined || !this.#mayGoOn()) return;
+    if (entry === undefined || !this.#wantsMore()) return;
     const parser = createParser(handler, syntax);
     let decoder: InstanceType<typeof TextDecoder> | undefined;
     for await (const piece of this.zip.unpack(entry)) {
-      if (!this.#mayGoOn()) break;
+      if (!this.#wantsMore()) break;
       this.#leftBytes -= piece.length;
       decoder ??= new TextDecoder(declaredEncoding(piece) ?? "utf-8");
       parser.write(decoder.decode(piece, { stream: true }));
@@ -35,11 +35,14 @@ export class ZippedParts {
   /** The attributes of a part's elements of this name, in their order. */
   async elements(partPath: string, wanted: string): Promise<readonly Attributes[]> {
     const found: Attributes[] = [];
-    await this.parse(partPath, { open: (name, attributes) => void (name === wanted && found.push(attributes)) });
+    const open = (name: string, attributes: Attributes): void => {
+      if (name === wanted) found.push(attributes);
+    };
+    await this.parse(partPath, { open });
     return found;
   }
 
-  #mayGoOn(): boolean {
+  #wantsMore(): boolean {
     this.collector.isTruncated ||= this.#leftBytes <= 0;
     return this.#leftBytes > 0 && this.collector.wantsMore();
   }
@@ -52,7 +55,7 @@ export function declaredEncoding(bytes: Uint8Array): string | undefined {
   if (start.startsWith("\xfe\xff") || start.startsWith("\0<")) return "utf-16be";
   const label = /<(?:\?xml|meta)\s[^>]*(?:encoding|charset)=["']?([\w-]+)/i.exec(start)?.[1];
   try {
-    // What could be read as ASCII is not UTF-16, whatever it says.
+    // A declaration that was readable as ASCII cannot be in UTF-16, whatever it says.
     return label === undefined || /^utf-?16/i.test(label) ? undefined : new TextDecoder(label).encoding;
   } catch {
     // `TextDecoder` does not know this encoding.
@@ -60,7 +63,7 @@ export function declaredEncoding(bytes: Uint8Array): string | undefined {
   }
 }
 
-/** The path in the zip to which a reference in the part `from` leads. */
+/** Resolves a reference in the part `from` to a path in the zip. */
 export function resolvePart(from: string, reference: string): string {
   const decoded = reference.replaceAll(/(%[0-9a-f]{2})+/gi, (run) =>
     Buffer.from(run.replaceAll("%", ""), "hex").toString(),
