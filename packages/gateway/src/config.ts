@@ -5,6 +5,16 @@ import { defaultHttpConfig } from "./http/http-config.ts";
 
 const mebibyte = 1024 * 1024;
 
+/** Describes a text setting that is empty unless it is set. */
+function optionalText(help: string) {
+  return { type: "text", default: "", help } as const;
+}
+
+/** Describes a port to listen on. `help` says what 0 means. */
+function listeningPort(defaultPort: number, help: string) {
+  return { type: "integer", unit: "port", default: defaultPort, min: 0, max: 65_535, help } as const;
+}
+
 /** All settings of the gateway's process. */
 export const gatewaySettings = defineSettings({
   name: {
@@ -13,100 +23,60 @@ export const gatewaySettings = defineSettings({
     help: "Name shown to people, and the actor of its own commands.",
   },
   host: { type: "text", default: defaultHttpConfig.host, help: "Address to listen on." },
-  port: {
-    type: "integer",
-    unit: "port",
-    default: defaultHttpConfig.port,
-    min: 0,
-    max: 65_535,
-    help: "Port to listen on; 0 takes a free one.",
-  },
-  s3Port: { type: "integer", unit: "port", default: 0, min: 0, max: 65_535, help: "Port for S3; 0 = none." },
+  port: listeningPort(defaultHttpConfig.port, "Port to listen on; 0 takes a free one."),
+  s3Port: listeningPort(0, "Port for S3; 0 = none."),
   s3PortOptional: { type: "boolean", default: false, help: "Go on without S3 if that port can't be used." },
-  s3PublicUrl: {
-    type: "text",
-    default: "",
-    help: "Address S3 programs use, such as https://s3.example.org behind a proxy; empty = the page's host with that port.",
-  },
+  s3PublicUrl: optionalText(
+    "Address S3 programs use, such as https://s3.example.org behind a proxy; empty = the page's host with that port.",
+  ),
   masters: { type: "list", help: "host:port of every master, with commas." },
-  addressesFile: {
-    type: "text",
-    default: "",
-    help: "The supervisor's addresses.json; it replaces --masters whenever it changes, and names the other gateways.",
-  },
+  addressesFile: optionalText(
+    "The supervisor's addresses.json; it replaces --masters whenever it changes, and names the other gateways.",
+  ),
   webDirectory: { type: "text", default: "packages/web/dist", help: "Directory of the built page." },
-  runDirectory: {
-    type: "text",
-    default: "",
-    help: "Directory for the set-up link; empty = none is handed out.",
-  },
-  clusterId: {
-    type: "text",
-    default: "",
-    help: "Refuse any other cluster; empty = whichever answers.",
-  },
+  runDirectory: optionalText("Directory for the set-up link; empty = none is handed out."),
+  clusterId: optionalText("Refuse any other cluster; empty = whichever answers."),
   preset: {
     type: "choice",
     choices: presetChoices,
     default: "auto",
     help: "Accepted like by the other processes; nothing depends on it here yet.",
   },
-  authority: {
-    type: "text",
-    default: "",
-    help: "File with the certificate of the cluster's authority: everything inside speaks TLS.",
-  },
-  joinSecretFile: {
-    type: "text",
-    default: "",
-    help: "With it: file with the cluster's join secret, for which the masters give this gateway a certificate.",
-  },
+  authority: optionalText("File with the certificate of the cluster's authority: everything inside speaks TLS."),
+  joinSecretFile: optionalText(
+    "With it: file with the cluster's join secret, for which the masters give this gateway a certificate.",
+  ),
   trustedNetwork: {
     type: "boolean",
     default: false,
     help: "Speak in the clear to masters and nodes, because nobody else is on this network and this machine.",
   },
-  publicUrl: {
-    type: "text",
-    default: "",
-    help: "Address people use, such as https://drive.example.org behind a proxy; empty = the one it listens on.",
-  },
+  publicUrl: optionalText(
+    "Address people use, such as https://drive.example.org behind a proxy; empty = the one it listens on.",
+  ),
   trustedProxies: {
     type: "list",
     default: [],
     help: "Addresses and networks of proxies that are believed about whom they ask for, with commas; docs/operations/reverse-proxy.md.",
   },
-  tlsCertificate: {
-    type: "text",
-    default: "",
-    help: "PEM file of a certificate, to serve HTTPS; it is read again when it changes.",
-  },
-  tlsKey: { type: "text", default: "", help: "PEM file of its key." },
+  tlsCertificate: optionalText("PEM file of a certificate, to serve HTTPS; it is read again when it changes."),
+  tlsKey: optionalText("PEM file of its key."),
   https: {
     type: "choice",
     choices: ["off", "acme", "private"],
     default: "off",
     help: "Without such files: get certificates from a public authority, or from an own one (docs/operations/https.md).",
   },
-  tlsDirectory: { type: "text", default: "", help: "Folder in which their keys are kept." },
+  tlsDirectory: optionalText("Folder in which their keys are kept."),
   acmeUrl: {
     type: "text",
     default: "https://acme-v02.api.letsencrypt.org/directory",
     help: "ACME directory of the public authority; using it accepts its terms.",
   },
-  httpPort: {
-    type: "integer",
-    unit: "port",
-    default: 0,
-    min: 0,
-    max: 65_535,
-    help: "Port on which plain HTTP is led to HTTPS; 0 = none, or 80 with ACME.",
-  },
-  passkeyDomain: {
-    type: "text",
-    default: "",
-    help: "Domain that passkeys belong to, such as the Drive's name before a move; empty = the present name.",
-  },
+  httpPort: listeningPort(0, "Port on which plain HTTP is led to HTTPS; 0 = none, or 80 with ACME."),
+  passkeyDomain: optionalText(
+    "Domain that passkeys belong to, such as the Drive's name before a move; empty = the present name.",
+  ),
   partSizeBytes: {
     type: "integer",
     unit: "bytes",
@@ -123,11 +93,7 @@ export const gatewaySettings = defineSettings({
     max: 64 * 1024 * mebibyte,
     help: "Memory that all uploads together may hold.",
   },
-  cacheDirectory: {
-    type: "text",
-    default: "",
-    help: "Folder for thumbnails, which may be emptied at any time; empty = none are made.",
-  },
+  cacheDirectory: optionalText("Folder for thumbnails, which may be emptied at any time; empty = none are made."),
   cacheBytes: {
     type: "integer",
     unit: "bytes",
@@ -150,11 +116,7 @@ export const gatewaySettings = defineSettings({
     default: "auto",
     help: "Whether search reads pictures and scanned pages; auto = if tesseract is installed.",
   },
-  smtpHost: {
-    type: "text",
-    default: "",
-    help: "Mail server for codes and links; empty = no e-mail is sent (docs/operations/messages.md).",
-  },
+  smtpHost: optionalText("Mail server for codes and links; empty = no e-mail is sent (docs/operations/messages.md)."),
   smtpPort: {
     type: "integer",
     unit: "port",
@@ -163,49 +125,25 @@ export const gatewaySettings = defineSettings({
     max: 65_535,
     help: "Its port; on 465 the connection begins with TLS.",
   },
-  smtpUser: { type: "text", default: "", help: "User at the mail server." },
-  smtpPasswordFile: { type: "text", default: "", help: "File with that user's password." },
-  smtpAuthorityFile: {
-    type: "text",
-    default: "",
-    help: "PEM file of the authority of the mail server's certificate; empty = the usual ones.",
-  },
-  mailFrom: {
-    type: "text",
-    default: "",
-    help: "Sender of e-mail, such as files@example.org; empty = smtpUser.",
-  },
-  smsUrl: {
-    type: "text",
-    default: "",
-    help: "Address of an SMS provider, which gets a POST for each message; empty = no SMS is sent.",
-  },
-  smsHeadersFile: {
-    type: "text",
-    default: "",
-    help: "File with headers for the provider, one a line, such as Authorization.",
-  },
+  smtpUser: optionalText("User at the mail server."),
+  smtpPasswordFile: optionalText("File with that user's password."),
+  smtpAuthorityFile: optionalText(
+    "PEM file of the authority of the mail server's certificate; empty = the usual ones.",
+  ),
+  mailFrom: optionalText("Sender of e-mail, such as files@example.org; empty = smtpUser."),
+  smsUrl: optionalText("Address of an SMS provider, which gets a POST for each message; empty = no SMS is sent."),
+  smsHeadersFile: optionalText("File with headers for the provider, one a line, such as Authorization."),
   smsBody: {
     type: "text",
     default: '{"to":"{to}","text":"{text}"}',
     help: "Body for the provider; {to} and {text} are replaced.",
   },
-  oidcIssuer: {
-    type: "text",
-    default: "",
-    help: "OpenID Connect provider with which people can sign in, as it names itself; empty = none (docs/operations/single-sign-on.md).",
-  },
-  oidcName: {
-    type: "text",
-    default: "",
-    help: "Its name on the sign-in page; empty = its host.",
-  },
-  oidcClientId: { type: "text", default: "", help: "Id of this Drive at the provider." },
-  oidcClientSecretFile: {
-    type: "text",
-    default: "",
-    help: "File with the secret that the provider gave for it.",
-  },
+  oidcIssuer: optionalText(
+    "OpenID Connect provider with which people can sign in, as it names itself; empty = none (docs/operations/single-sign-on.md).",
+  ),
+  oidcName: optionalText("Its name on the sign-in page; empty = its host."),
+  oidcClientId: optionalText("Id of this Drive at the provider."),
+  oidcClientSecretFile: optionalText("File with the secret that the provider gave for it."),
   oidcClientAuthentication: {
     type: "choice",
     choices: ["basic", "post"],
@@ -214,26 +152,20 @@ export const gatewaySettings = defineSettings({
   },
   oidcScopes: { type: "text", default: "openid email profile", help: "Scopes to ask for, with blanks between them." },
   oidcGroupsClaim: { type: "text", default: "groups", isEmptyAllowed: true, help: "Claim with a person's groups." },
-  oidcAdminGroup: {
-    type: "text",
-    default: "",
-    help: "Its members are administrators, and nobody else who signs in there; empty = roles are given here.",
-  },
-  oidcGroups: {
-    type: "text",
-    default: "",
-    help: 'Its groups that people can share with: names with commas between them, which may end in "*"; empty = none.',
-  },
+  oidcAdminGroup: optionalText(
+    "Its members are administrators, and nobody else who signs in there; empty = roles are given here.",
+  ),
+  oidcGroups: optionalText(
+    'Its groups that people can share with: names with commas between them, which may end in "*"; empty = none.',
+  ),
   oidcMakesAccounts: {
     type: "boolean",
     default: false,
     help: "A first sign-in with the provider makes the account.",
   },
-  recoverAccount: {
-    type: "text",
-    default: "",
-    help: "E-mail address of an account. A link that gives it a new password and no second factor is written to the run directory.",
-  },
+  recoverAccount: optionalText(
+    "E-mail address of an account. A link that gives it a new password and no second factor is written to the run directory.",
+  ),
   userStore: {
     type: "text",
     environment: "DFS_USER_STORE",
@@ -259,16 +191,10 @@ export const gatewaySettings = defineSettings({
     default: "",
     help: "Instead of the password: absolute path of a file that holds it.",
   },
-  supervisor: {
-    type: "text",
-    default: "",
-    help: "host:port of the supervisor of npm start, which starts and stops nodes here; empty = there is none.",
-  },
-  supervisorSecretFile: {
-    type: "text",
-    default: "",
-    help: "File that holds its secret.",
-  },
+  supervisor: optionalText(
+    "host:port of the supervisor of npm start, which starts and stops nodes here; empty = there is none.",
+  ),
+  supervisorSecretFile: optionalText("File that holds its secret."),
   logLevel: {
     type: "choice",
     choices: ["debug", "info", "warn", "error"],

@@ -1,13 +1,12 @@
 import { create } from "@bufbuild/protobuf";
 import { HoldfastError, toHex } from "@holdfast/base";
 import {
-  CreateAppPasswordSchema,
   EndAppPasswordSchema,
   ListAppPasswordsRequestSchema,
   type AppPassword,
 } from "@holdfast/proto/master/v1/app_passwords";
 import type { Random } from "@holdfast/runtime";
-import { actorOf, onBehalfOf } from "../fs/requester.ts";
+import { actorOf, Requester } from "../fs/requester.ts";
 import type { Caller } from "../fs/caller.ts";
 import type { Masters, RequestScope } from "../fs/ports.ts";
 import type { SessionCache } from "./session-cache.ts";
@@ -69,10 +68,8 @@ export function createAppPasswords(deps: {
 }): AppPasswords {
   const { masters, cache, random } = deps;
   const list: AppPasswords["list"] = async ({ userId }, scope) => {
-    const { appPasswords } = await masters.queries.listAppPasswords(
-      create(ListAppPasswordsRequestSchema, { userId }),
-      scope,
-    );
+    const request = create(ListAppPasswordsRequestSchema, { userId });
+    const { appPasswords } = await masters.queries.listAppPasswords(request, scope);
     return appPasswords.map((appPassword) => ({
       appPasswordId: toHex(appPassword.tokenSha256.subarray(0, idBytes)),
       appPassword,
@@ -90,19 +87,14 @@ export function createAppPasswords(deps: {
 
     async create(caller, request, scope) {
       const password = newAppPassword(random);
-      const value = create(CreateAppPasswordSchema, {
-        ...request,
-        userId: caller.userId,
-        tokenSha256: appPasswordSha256(password),
-      });
-      await masters.execute({ case: "createAppPassword", value }, onBehalfOf(caller, scope));
+      const tokenSha256 = appPasswordSha256(password);
+      await new Requester(masters, caller, scope).execute("createAppPassword", { ...request, tokenSha256 });
       return password;
     },
 
     async addDevice(caller, device, scope) {
       const name = await freeName(caller, device.name, scope);
-      const value = create(CreateAppPasswordSchema, { ...device, name, userId: caller.userId });
-      await masters.execute({ case: "createAppPassword", value }, onBehalfOf(caller, scope));
+      await new Requester(masters, caller, scope).execute("createAppPassword", { ...device, name });
       return name;
     },
 
@@ -118,10 +110,9 @@ export function createAppPasswords(deps: {
       const found = (await list(caller, scope)).find((own) => own.appPasswordId === appPasswordId);
       if (found === undefined)
         throw new HoldfastError("notFound", "There is no such app password or S3 key. It may have been ended already.");
-      const { tokenSha256: hash } = found.appPassword;
-      const value = create(EndAppPasswordSchema, { tokenSha256: hash, userId: caller.userId });
-      await masters.execute({ case: "endAppPassword", value }, onBehalfOf(caller, scope));
-      cache.drop(hash);
+      const { tokenSha256 } = found.appPassword;
+      await new Requester(masters, caller, scope).execute("endAppPassword", { tokenSha256 });
+      cache.drop(tokenSha256);
     },
   };
 }

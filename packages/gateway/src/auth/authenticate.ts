@@ -4,7 +4,7 @@ import { GetAppPasswordRequestSchema } from "@holdfast/proto/master/v1/app_passw
 import { GetSessionRequestSchema } from "@holdfast/proto/master/v1/sign_in";
 import type { Caller } from "../fs/caller.ts";
 import type { RequestScope } from "../fs/ports.ts";
-import { sessionIdleMs } from "./policy.ts";
+import { checkPermission, sessionIdleMs, type Permission } from "./policy.ts";
 import { callerOf, callerOfApp, type SessionsDeps } from "./session-deps.ts";
 import { isTokenShaped, plainAppPassword, tokenSha256, tokenSha256Hex } from "./token.ts";
 
@@ -15,6 +15,31 @@ interface Credential {
   /** Returns undefined, or throws notFound, if it gives no access. */
   readonly ask: (deps: SessionsDeps, hash: Uint8Array, scope: RequestScope) => Promise<Caller | undefined>;
   readonly invalidMessage: string;
+}
+
+/** The credential of a request, and the permission that it needs. */
+export interface AccessRequest {
+  /** A session's token or an app password. */
+  readonly token: string | undefined;
+  readonly permission: Exclude<Permission, "nobody">;
+  /** The client's address; undefined if a proxy hides it. */
+  readonly ip: string | undefined;
+}
+
+/** Implements `Sessions.authorise`. */
+export async function authorise(deps: SessionsDeps, request: AccessRequest, scope: RequestScope): Promise<Caller> {
+  const { token, permission, ip } = request;
+  const checkCaller = (caller: Caller) => checkPermission(permission, caller, deps.clock.wallMs());
+  let caller = await authenticate(deps, token, scope);
+  if (checkCaller(caller)?.kind === "passwordNeeded") {
+    // The user may have confirmed their password at another gateway, so the cached session may be outdated.
+    deps.cache.forget(caller.tokenSha256);
+    caller = await authenticate(deps, token, scope);
+  }
+  deps.uses.note(caller, ip);
+  const problem = checkCaller(caller);
+  if (problem !== undefined) throw new HoldfastError(problem.kind, problem.message);
+  return caller;
 }
 
 /** Implements `Sessions.authenticate`. */

@@ -1,13 +1,9 @@
 import { create } from "@bufbuild/protobuf";
 import { HoldfastError, ignoringKinds } from "@holdfast/base";
-import {
-  GetAuthenticatorRequestSchema,
-  RemoveAuthenticatorSchema,
-  SetAuthenticatorSchema,
-} from "@holdfast/proto/master/v1/sign_in";
+import { GetAuthenticatorRequestSchema } from "@holdfast/proto/master/v1/sign_in";
 import type { Caller } from "../fs/caller.ts";
 import type { RequestScope } from "../fs/ports.ts";
-import { onBehalfOf } from "../fs/requester.ts";
+import { Requester } from "../fs/requester.ts";
 import { findUser } from "./account-lookup.ts";
 import { authenticatorSeedBytes, parseSeed, shownSeed, stepOfCode } from "./authenticator-code.ts";
 import { factorsOf } from "./factors.ts";
@@ -69,19 +65,16 @@ export function createAuthenticators(
         );
       }
       const recoveryCodes = Array.from({ length: recoveryCodeCount }, () => newRecoveryCode(random));
-      const value = create(SetAuthenticatorSchema, {
-        userId: caller.userId,
+      await new Requester(masters, caller, scope).execute("setAuthenticator", {
         sealedSeed: await encryptor.encrypt(seedPurpose, seed, scope.signal),
         lastStep: BigInt(lastStep),
         recoveryCodes: recoveryCodes.map((recoveryCode) => tokenSha256(plainRecoveryCode(recoveryCode) ?? "")),
       });
-      await masters.execute({ case: "setAuthenticator", value }, onBehalfOf(caller, scope));
       return recoveryCodes;
     },
 
     async remove(caller, scope) {
-      const value = create(RemoveAuthenticatorSchema, { userId: caller.userId });
-      await masters.execute({ case: "removeAuthenticator", value }, onBehalfOf(caller, scope));
+      await new Requester(masters, caller, scope).execute("removeAuthenticator", {});
     },
   };
 }

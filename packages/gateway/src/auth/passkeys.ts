@@ -1,11 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { encodeUtf8, HoldfastError, must, parseObject } from "@holdfast/base";
-import {
-  AddPasskeySchema,
-  ListPasskeysRequestSchema,
-  RemovePasskeySchema,
-  type Passkey,
-} from "@holdfast/proto/master/v1/sign_in";
+import { ListPasskeysRequestSchema, type Passkey } from "@holdfast/proto/master/v1/sign_in";
 import {
   generateAuthenticationOptions,
   generateRegistrationOptions,
@@ -18,7 +13,7 @@ import {
 } from "@simplewebauthn/server";
 import type { Caller } from "../fs/caller.ts";
 import type { RequestScope } from "../fs/ports.ts";
-import { onBehalfOf } from "../fs/requester.ts";
+import { Requester } from "../fs/requester.ts";
 import { findUser } from "./account-lookup.ts";
 import { addressAttempts } from "./attempts.ts";
 import { challengeOf, requestOf, type PasskeyRequest } from "./passkey-challenge.ts";
@@ -94,8 +89,7 @@ export function createPasskeys(deps: PasskeysDeps): Passkeys {
 
     async add(caller, answer, scope) {
       const credential = await verifiedCredential(deps, answer, scope);
-      const value = create(AddPasskeySchema, {
-        userId: caller.userId,
+      await new Requester(deps.masters, caller, scope).execute("addPasskey", {
         credentialId: copied(Buffer.from(credential.id, "base64url")),
         publicKey: credential.publicKey,
         counter: BigInt(credential.counter),
@@ -103,12 +97,10 @@ export function createPasskeys(deps: PasskeysDeps): Passkeys {
         name: answer.name,
         transports: credential.transports ?? [],
       });
-      await deps.masters.execute({ case: "addPasskey", value }, onBehalfOf(caller, scope));
     },
 
     async remove(caller, credentialId, scope) {
-      const value = create(RemovePasskeySchema, { userId: caller.userId, credentialId });
-      await deps.masters.execute({ case: "removePasskey", value }, onBehalfOf(caller, scope));
+      await new Requester(deps.masters, caller, scope).execute("removePasskey", { credentialId });
     },
   };
 }

@@ -1,7 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { anonymousClient, encodeUtf8, HoldfastError, ignoringPrecondition, toHex } from "@holdfast/base";
 import {
-  CreateS3KeySchema,
   GetAppPasswordRequestSchema,
   ListAllS3KeysRequestSchema,
   ResealS3KeySchema,
@@ -9,7 +8,7 @@ import {
 import { FairSemaphore } from "@holdfast/runtime";
 import type { Caller } from "../fs/caller.ts";
 import type { RequestScope } from "../fs/ports.ts";
-import { onBehalfOf } from "../fs/requester.ts";
+import { Requester } from "../fs/requester.ts";
 import type { AppPasswordRequest } from "./app-passwords.ts";
 import { refreshCaller } from "./authenticate.ts";
 import { evictOldest } from "./evict-oldest.ts";
@@ -60,9 +59,8 @@ export class S3Keys {
     const key = newS3Key(random);
     const { accessKeyId } = key;
     const sealedSecret = await encryptor.encrypt(purposeOf(accessKeyId), encodeUtf8(key.secretAccessKey), scope.signal);
-    const fields = { userId: caller.userId, tokenSha256: s3KeySha256(accessKeyId), accessKeyId, sealedSecret };
-    const value = create(CreateS3KeySchema, { ...request, ...fields });
-    await masters.execute({ case: "createS3Key", value }, onBehalfOf(caller, scope));
+    const fields = { ...request, tokenSha256: s3KeySha256(accessKeyId), accessKeyId, sealedSecret };
+    await new Requester(masters, caller, scope).execute("createS3Key", fields);
     return key;
   }
 

@@ -1,25 +1,13 @@
 import { create } from "@bufbuild/protobuf";
 import { accountClient, equalBytes, HoldfastError, toHex } from "@holdfast/base";
-import {
-  ConfirmSessionSchema,
-  EndSessionSchema,
-  ListSessionsRequestSchema,
-  type AttemptKey,
-  type Session,
-} from "@holdfast/proto/master/v1/sign_in";
-import {
-  ChangePasswordSchema,
-  ChangeUserSchema,
-  ListAccountHistoryRequestSchema,
-  type AccountIncident,
-} from "@holdfast/proto/master/v1/users";
+import { ListSessionsRequestSchema, type AttemptKey, type Session } from "@holdfast/proto/master/v1/sign_in";
+import { ListAccountHistoryRequestSchema, type AccountIncident } from "@holdfast/proto/master/v1/users";
 import type { Caller } from "../fs/caller.ts";
 import type { RequestScope } from "../fs/ports.ts";
-import { onBehalfOf } from "../fs/requester.ts";
+import { Requester } from "../fs/requester.ts";
 import { findUser } from "./account-lookup.ts";
 import { keysOf } from "./attempts.ts";
-import { authenticate } from "./authenticate.ts";
-import { authorise, type AccessRequest } from "./authorise.ts";
+import { authenticate, authorise, type AccessRequest } from "./authenticate.ts";
 import { requirePassword } from "./credentials.ts";
 import { continueSignIn, sendCode, type CodeProof, type CodeRequest, type TwoFactorChallenge } from "./two-factor.ts";
 import { needsSetUp } from "./first-accounts.ts";
@@ -103,8 +91,7 @@ export function createSessions(deps: SessionsDeps): Sessions {
     }));
   };
   const end = async (caller: Caller, hash: Uint8Array, scope: RequestScope): Promise<void> => {
-    const value = create(EndSessionSchema, { tokenSha256: hash, userId: caller.userId });
-    await masters.execute({ case: "endSession", value }, onBehalfOf(caller, scope));
+    await new Requester(masters, caller, scope).execute("endSession", { tokenSha256: hash });
     cache.drop(hash);
   };
 
@@ -128,8 +115,7 @@ export function createSessions(deps: SessionsDeps): Sessions {
     },
 
     async changeName(caller, name, scope) {
-      const value = create(ChangeUserSchema, { userId: caller.userId, name });
-      await masters.execute({ case: "changeUser", value }, onBehalfOf(caller, scope));
+      await new Requester(masters, caller, scope).execute("changeUser", { name });
       cache.forget(caller.tokenSha256);
     },
 
@@ -149,9 +135,8 @@ export function createSessions(deps: SessionsDeps): Sessions {
 
     async confirm(caller, password, scope) {
       const successfulAttempts = await requireOwnPassword(deps, { caller, password }, scope);
-      const { tokenSha256, userId } = caller;
-      const value = create(ConfirmSessionSchema, { tokenSha256, userId, successfulAttempts: [...successfulAttempts] });
-      await masters.execute({ case: "confirmSession", value }, onBehalfOf(caller, scope));
+      const { tokenSha256 } = caller;
+      await new Requester(masters, caller, scope).execute("confirmSession", { tokenSha256, successfulAttempts });
       cache.forget(caller.tokenSha256);
     },
 
@@ -175,12 +160,8 @@ async function changePassword(
   requirePassword(change.newPassword, caller);
   await requireOwnPassword(deps, { caller, password: change.oldPassword }, scope);
   const passwordHash = await deps.hasher.hash(change.newPassword, accountClient(caller.userId));
-  const value = create(ChangePasswordSchema, {
-    userId: caller.userId,
-    passwordHash,
-    keepTokenSha256: caller.tokenSha256,
-  });
-  await masters.execute({ case: "changePassword", value }, onBehalfOf(caller, scope));
+  const keepTokenSha256 = caller.tokenSha256;
+  await new Requester(masters, caller, scope).execute("changePassword", { passwordHash, keepTokenSha256 });
   // The change feed will report the ended sessions; until then, ask the masters again.
   cache.clear();
 }
@@ -190,7 +171,7 @@ async function requireOwnPassword(
   deps: SessionsDeps,
   { caller, password }: { readonly caller: Caller; readonly password: string },
   scope: RequestScope,
-): Promise<readonly AttemptKey[]> {
+): Promise<AttemptKey[]> {
   // Attempts are counted per session, so that somebody who finds it open cannot lock the owner out.
   const attempts = [{ kind: "device", value: toHex(caller.tokenSha256) }] as const;
   await deps.attempts.admit(attempts, scope.signal);

@@ -18,7 +18,6 @@ declare module "libheif-js/wasm-bundle.js" {
     _heif_image_handle_get_thumbnail(error: number, handle: number, id: number, thumbnail: number): void;
     _heif_image_handle_get_raw_color_profile_size(handle: number): number;
     _heif_image_handle_get_raw_color_profile(error: number, handle: number, bytes: number): void;
-    _heif_image_handle_release(handle: number): void;
     _heif_decode_image(
       error: number,
       handle: number,
