@@ -1,7 +1,8 @@
 import { create } from "@bufbuild/protobuf";
 import { EntrySchema } from "@holdfast/proto/model/v1/model";
 import { expect, onTestFinished, test } from "vitest";
-import { applyEntry, folderPages, resetDrive, setFolderPages, storeEntries } from "./drive-store.ts";
+import { applyEntry } from "./apply-change.ts";
+import { folderPages, resetDrive, setFolderPages, storeEntries } from "./drive-store.ts";
 import { entryFromWire } from "./model/entry.ts";
 import { emptyFolderPages, idsOf, withPage } from "./model/folder-pages.ts";
 

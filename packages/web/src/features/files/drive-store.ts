@@ -1,6 +1,6 @@
 import { create } from "zustand";
-import { compareEntries, withNewerTotals, type DriveEntry } from "./model/entry.ts";
-import { emptyFolderPages, withChangeAt, withInsertedId, withoutId, type FolderPages } from "./model/folder-pages.ts";
+import { withNewerTotals, type DriveEntry } from "./model/entry.ts";
+import { emptyFolderPages, type FolderPages } from "./model/folder-pages.ts";
 import type { Failure } from "../../lib/failure.ts";
 
 /** State of the change feed. */
@@ -30,9 +30,6 @@ interface DriveState {
   /** Increases with changes that may affect the notifications. */
   readonly notificationChangeCount: number;
 }
-
-/** The `atIndex` of a change that this page shows without knowing its log index. */
-export const unconfirmedIndex = 0;
 
 function initialState(): DriveState {
   return {
@@ -106,65 +103,6 @@ export function storeTotals(folders: readonly DriveEntry[]): void {
   storeEntries(folders.flatMap((folder) => entriesOf([folder.id]).map((known) => withNewerTotals(known, folder))));
 }
 
-/**
- * Applies a changed entry to all folders that show it. `atIndex` is the log index of the change, or `unconfirmedIndex`.
- * `sourceParentId` is the entry's previous folder, or 0 if it is new.
- */
-export function applyEntry(
-  entry: DriveEntry,
-  change: { readonly sourceParentId: number; readonly atIndex: number },
-): void {
-  const { entries } = useDrive.getState();
-  const before = entries.get(entry.id);
-  if (before !== undefined && before.revision > entry.revision) return;
-  // The change feed does not say whether content can be read.
-  const isStillUnreadable = before?.unreadable !== undefined && before.versionId === entry.versionId;
-  entries.set(
-    entry.id,
-    isStillUnreadable ? { ...entry, unreadable: before.unreadable } : withNewerTotals(entry, before),
-  );
-  const isInTrash = entry.trashedAtMs > 0;
-  // A tab may have missed that the entry left, and listed its folder without it.
-  const hasArrived =
-    before === undefined || (change.sourceParentId !== entry.parentId && before.revision < entry.revision);
-  const hasMoved = hasArrived || before.name !== entry.name || before.parentId !== entry.parentId || isInTrash;
-  useDrive.setState((state) => {
-    if (!hasMoved) return { tick: state.tick + 1 };
-    if (before?.parentId !== entry.parentId && !isInTrash) {
-      if (before !== undefined) countChild(entries, before.parentId, -1);
-      countChild(entries, entry.parentId, 1);
-    }
-    const folders = new Map(state.folders);
-    for (const parentId of new Set([change.sourceParentId, before?.parentId ?? 0, entry.parentId])) {
-      const folder = folders.get(parentId);
-      if (folder === undefined) continue;
-      const without =
-        parentId === change.sourceParentId || parentId === before?.parentId ? withoutId(folder, entry.id) : folder;
-      const placed =
-        parentId === entry.parentId && !isInTrash
-          ? withInsertedId(without, entry.id, (knownId) => isBefore(entry, entries.get(knownId)))
-          : without;
-      folders.set(parentId, withChangeAt(placed, change.atIndex));
-    }
-    return { folders, tick: state.tick + 1 };
-  });
-}
-
-/** Applies the removal of an entry to all folders that show it. */
-export function applyGone(gone: { readonly id: number; readonly parentId: number; readonly atIndex: number }): void {
-  const { entries } = useDrive.getState();
-  const parentIds = new Set([gone.parentId, entries.get(gone.id)?.parentId ?? gone.parentId]);
-  if (entries.delete(gone.id)) countChild(entries, gone.parentId, -1);
-  useDrive.setState((state) => {
-    const folders = new Map(state.folders);
-    for (const parentId of parentIds) {
-      const folder = folders.get(parentId);
-      if (folder !== undefined) folders.set(parentId, withChangeAt(withoutId(folder, gone.id), gone.atIndex));
-    }
-    return { folders, tick: state.tick + 1 };
-  });
-}
-
 /** Makes all listings and access lists reload. */
 export function noteSharingChange(): void {
   useDrive.setState((state) => ({ changeCount: state.changeCount + 1, sharingCount: state.sharingCount + 1 }));
@@ -187,15 +125,4 @@ export function unmarkFresh(ids: readonly number[]): void {
     for (const id of ids) fresh.delete(id);
     return { fresh };
   });
-}
-
-/** Adjusts a folder's number of children, which the change feed does not report. */
-function countChild(entries: Map<number, DriveEntry>, parentId: number, difference: number): void {
-  const parent = entries.get(parentId);
-  if (parent !== undefined)
-    entries.set(parentId, { ...parent, childCount: Math.max(0, parent.childCount + difference) });
-}
-
-function isBefore(entry: DriveEntry, known: DriveEntry | undefined): boolean {
-  return known !== undefined && compareEntries(entry, known) < 0;
 }

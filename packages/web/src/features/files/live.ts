@@ -5,9 +5,8 @@ import { drive, fromConnect, reportSignedOut } from "../../lib/rpc.ts";
 import { randomFraction } from "../../lib/random.ts";
 import { after, delay } from "../../lib/time.ts";
 import { useAppPasswordUses } from "../security/app-password-uses.ts";
+import { applyEntry, applyGone } from "./apply-change.ts";
 import {
-  applyEntry,
-  applyGone,
   entriesOf,
   markFresh,
   noteChange,

@@ -2,16 +2,8 @@ import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { extensionOf, handledElsewhere } from "@holdfast/base";
 import { randomHex } from "../../lib/random.ts";
 import { drive } from "../../lib/rpc.ts";
-import {
-  applyEntry,
-  applyGone,
-  entriesOf,
-  folderPages,
-  noteChange,
-  setFolderPages,
-  unconfirmedIndex,
-  useDrive,
-} from "./drive-store.ts";
+import { applyEntry, applyGone, unconfirmedIndex } from "./apply-change.ts";
+import { entriesOf, folderPages, noteChange, setFolderPages, useDrive } from "./drive-store.ts";
 import { showToast } from "../../ui/toast-store.ts";
 import { expectOwnChange } from "./own-changes.ts";
 import { entryFromWire, type DriveEntry } from "./model/entry.ts";

@@ -1,0 +1,77 @@
+/** Applies the change of one entry to the drive store, and to the rows of the folders that show it. */
+import { useDrive } from "./drive-store.ts";
+import { compareEntries, withNewerTotals, type DriveEntry } from "./model/entry.ts";
+import { withChangeAt, withInsertedId, withoutId } from "./model/folder-pages.ts";
+
+/** The `atIndex` of a change that this page shows without knowing its log index. */
+export const unconfirmedIndex = 0;
+
+/**
+ * Applies a changed entry to all folders that show it. `atIndex` is the log index of the change, or `unconfirmedIndex`.
+ * `sourceParentId` is the entry's previous folder, or 0 if it is new.
+ */
+export function applyEntry(
+  entry: DriveEntry,
+  change: { readonly sourceParentId: number; readonly atIndex: number },
+): void {
+  const { entries } = useDrive.getState();
+  const before = entries.get(entry.id);
+  if (before !== undefined && before.revision > entry.revision) return;
+  // The change feed does not say whether content can be read.
+  const isStillUnreadable = before?.unreadable !== undefined && before.versionId === entry.versionId;
+  entries.set(
+    entry.id,
+    isStillUnreadable ? { ...entry, unreadable: before.unreadable } : withNewerTotals(entry, before),
+  );
+  const isInTrash = entry.trashedAtMs > 0;
+  // A tab may have missed that the entry left, and listed its folder without it.
+  const hasArrived =
+    before === undefined || (change.sourceParentId !== entry.parentId && before.revision < entry.revision);
+  const hasMoved = hasArrived || before.name !== entry.name || before.parentId !== entry.parentId || isInTrash;
+  useDrive.setState((state) => {
+    if (!hasMoved) return { tick: state.tick + 1 };
+    if (before?.parentId !== entry.parentId && !isInTrash) {
+      if (before !== undefined) countChild(entries, before.parentId, -1);
+      countChild(entries, entry.parentId, 1);
+    }
+    const folders = new Map(state.folders);
+    for (const parentId of new Set([change.sourceParentId, before?.parentId ?? 0, entry.parentId])) {
+      const folder = folders.get(parentId);
+      if (folder === undefined) continue;
+      const without =
+        parentId === change.sourceParentId || parentId === before?.parentId ? withoutId(folder, entry.id) : folder;
+      const placed =
+        parentId === entry.parentId && !isInTrash
+          ? withInsertedId(without, entry.id, (knownId) => isBefore(entry, entries.get(knownId)))
+          : without;
+      folders.set(parentId, withChangeAt(placed, change.atIndex));
+    }
+    return { folders, tick: state.tick + 1 };
+  });
+}
+
+/** Applies the removal of an entry to all folders that show it. */
+export function applyGone(gone: { readonly id: number; readonly parentId: number; readonly atIndex: number }): void {
+  const { entries } = useDrive.getState();
+  const parentIds = new Set([gone.parentId, entries.get(gone.id)?.parentId ?? gone.parentId]);
+  if (entries.delete(gone.id)) countChild(entries, gone.parentId, -1);
+  useDrive.setState((state) => {
+    const folders = new Map(state.folders);
+    for (const parentId of parentIds) {
+      const folder = folders.get(parentId);
+      if (folder !== undefined) folders.set(parentId, withChangeAt(withoutId(folder, gone.id), gone.atIndex));
+    }
+    return { folders, tick: state.tick + 1 };
+  });
+}
+
+/** Adjusts a folder's number of children, which the change feed does not report. */
+function countChild(entries: Map<number, DriveEntry>, parentId: number, difference: number): void {
+  const parent = entries.get(parentId);
+  if (parent !== undefined)
+    entries.set(parentId, { ...parent, childCount: Math.max(0, parent.childCount + difference) });
+}
+
+function isBefore(entry: DriveEntry, known: DriveEntry | undefined): boolean {
+  return known !== undefined && compareEntries(entry, known) < 0;
+}
