@@ -4,9 +4,9 @@ import { UsageError } from "./exit-code.ts";
 import type { Value } from "./values.ts";
 
 interface Parameter {
-  /** Explains it in the help: lower case, no full stop. */
+  /** The explanation in the help, in lower case and without a full stop. */
   readonly help: string;
-  /** As it would be typed. The help names it. */
+  /** The default value, written as the user would type it. The help shows it. */
   readonly default?: string;
   readonly isRepeated?: true;
 }
@@ -17,13 +17,14 @@ export interface Argument extends Parameter {
   readonly isOptional?: true;
 }
 
-/** An option. Without a `value` it is a switch. */
-export interface Option extends Parameter {
-  readonly value?: Value;
+/** An option. Without a `value` it is a switch, which cannot be required. */
+export type Option = OptionNames &
+  ({ readonly value: Value; readonly isRequired?: true } | { readonly value?: never; readonly isRequired?: never });
+
+interface OptionNames extends Parameter {
   readonly short?: string;
   /** An older name that still works, without its dashes. */
   readonly alias?: string;
-  readonly isRequired?: true;
 }
 
 /** What a command accepts. The key `readOnly` is the argument READ-ONLY, or the option `--read-only`. */
@@ -32,11 +33,11 @@ export interface Syntax {
   readonly name: string;
   readonly arguments?: Readonly<Record<string, Argument>>;
   readonly options?: Readonly<Record<string, Option>>;
-  /** The command hands its words to another program, so unknown ones are no error. */
+  /** The command forwards its words to another program, so unknown options and arguments are not errors. */
   readonly passesWordsOn?: true;
 }
 
-/** Every command takes these. */
+/** The options that every command accepts. */
 export const commonOptions = {
   json: { help: "print JSON: one document, or JSON Lines for long work" },
   help: { short: "h", help: "show this help" },
@@ -59,10 +60,12 @@ const isRequired = (argument: Argument): boolean => argument.default === undefin
 
 /** For example "Usage: holdfast put [OPTIONS] LOCAL... [REMOTE]". */
 export function usageOf({ name, options = {}, arguments: positionals = {} }: Syntax): string {
-  const required = Object.entries(options).filter(([, option]) => option.isRequired);
+  const required = Object.entries(options).flatMap(([key, option]) =>
+    option.isRequired ? [`${optionName(key)} ${option.value.name}`] : [],
+  );
   const pieces = [
     ...(required.length < Object.keys(options).length ? ["[OPTIONS]"] : []),
-    ...required.map(([key, { value }]) => `${optionName(key)} ${value?.name}`),
+    ...required,
     ...Object.entries(positionals).map(([key, argument]) => {
       const shown = argumentName(key) + (argument.isRepeated ? "..." : "");
       return isRequired(argument) ? shown : `[${shown}]`;
@@ -74,22 +77,25 @@ export function usageOf({ name, options = {}, arguments: positionals = {} }: Syn
 /** An option as it was typed. `known` is undefined if the command has no such option. */
 interface TypedOption {
   readonly typed: string;
-  readonly known: readonly [key: string, option: Option] | undefined;
+  readonly known: { readonly key: string; readonly option: Option } | undefined;
   readonly text: string | undefined;
   /** The text came after "=". */
   readonly isInline: boolean;
 }
 
-/** Sorts the words after a command's name into options and positional arguments. Refuses nothing. */
+/** Sorts the words after a command's name into options and positional arguments, without validating them. */
 export function sortWords(
   syntax: Syntax,
   words: readonly string[],
 ): { readonly options: readonly TypedOption[]; readonly positionals: readonly string[] } {
-  const byName = new Map(
-    optionsOf(syntax).flatMap((known) => [known[1].alias ?? [], dashed(known[0])].flat().map((name) => [name, known])),
-  );
-  const rules = [...byName].map(([name, [, { value, short }]]) => {
-    return [name, { type: value === undefined ? "boolean" : "string", ...(short && { short }) }] as const;
+  const byName = new Map<string, NonNullable<TypedOption["known"]>>();
+  for (const [key, option] of optionsOf(syntax)) {
+    if (option.alias !== undefined) byName.set(option.alias, { key, option });
+    byName.set(dashed(key), { key, option });
+  }
+  const rules = [...byName].map(([name, { option }]) => {
+    const type = option.value === undefined ? "boolean" : "string";
+    return [name, { type, ...(option.short && { short: option.short }) }] as const;
   });
   const { tokens, positionals } = parseArgs({
     args: [...words],
@@ -123,7 +129,7 @@ function optionValues(syntax: Syntax, typedOptions: readonly TypedOption[]): Rec
       const names = optionsOf(syntax).flatMap(([key, { short }]) => [optionName(key), ...(short ? [`-${short}`] : [])]);
       throw new UsageError(`${syntax.name} has no option ${typed}.${didYouMean(typed, names)}`);
     }
-    const { value } = known[1];
+    const { value } = known.option;
     if (value === undefined && text !== undefined) throw new UsageError(`${typed} takes no value.`);
     if (value !== undefined && text === undefined) throw new UsageError(`${typed} needs a value: ${value.name}.`);
     if (!isInline && /^-./.test(text ?? ""))
@@ -131,9 +137,9 @@ function optionValues(syntax: Syntax, typedOptions: readonly TypedOption[]): Rec
   }
   const values: Record<string, unknown> = {};
   for (const [key, option] of Object.entries(syntax.options ?? {})) {
-    const texts = typedOptions.filter(({ known }) => known?.[0] === key).map(({ text }) => text ?? "");
+    const texts = typedOptions.filter(({ known }) => known?.key === key).map(({ text }) => text ?? "");
     if (option.isRequired && texts.length === 0)
-      throw new UsageError(`${optionName(key)} ${option.value?.name} is missing: ${option.help}.`);
+      throw new UsageError(`${optionName(key)} ${option.value.name} is missing: ${option.help}.`);
     values[key] = option.value === undefined ? texts.length > 0 : valueOf(optionName(key), option, option.value, texts);
   }
   return values;
@@ -142,12 +148,15 @@ function optionValues(syntax: Syntax, typedOptions: readonly TypedOption[]): Rec
 /** Required arguments get their words first, then optional ones from the left; a repeated one gets the rest. */
 function argumentValues(syntax: Syntax, positionals: readonly string[]): Record<string, unknown> {
   const declared = Object.entries(syntax.arguments ?? {});
-  let spareCount = positionals.length - declared.filter(([, argument]) => isRequired(argument)).length;
-  const counts = declared.map(([, argument]) => Number(isRequired(argument) || (spareCount > 0 && spareCount-- > 0)));
+  const optional = declared.filter(([, argument]) => !isRequired(argument)).map(([key]) => key);
+  const spareCount = Math.max(0, positionals.length - (declared.length - optional.length));
+  const givenOptional = optional.slice(0, spareCount);
+  const repeatCount = spareCount - givenOptional.length;
   const left = [...positionals];
   const values: Record<string, unknown> = {};
-  for (const [position, [key, argument]] of declared.entries()) {
-    const texts = left.splice(0, (counts[position] ?? 0) + (argument.isRepeated ? Math.max(0, spareCount) : 0));
+  for (const [key, argument] of declared) {
+    const firstCount = isRequired(argument) || givenOptional.includes(key) ? 1 : 0;
+    const texts = left.splice(0, firstCount + (argument.isRepeated ? repeatCount : 0));
     if (isRequired(argument) && texts.length === 0)
       throw new UsageError(`${argumentName(key)} is missing: ${argument.help}.`);
     values[key] = valueOf(argumentName(key), argument, argument.value, texts);
@@ -156,12 +165,11 @@ function argumentValues(syntax: Syntax, positionals: readonly string[]): Record<
   return values;
 }
 
-/** Of an option that is given twice and is not repeated, the last value counts. */
+/** Parses the texts given for a parameter. If there are several and it is not `isRepeated`, the last one counts. */
 function valueOf(name: string, parameter: Parameter, value: Value, texts: readonly string[]): unknown {
   try {
-    const parsed = (texts.length === 0 && parameter.default !== undefined ? [parameter.default] : texts).map((text) =>
-      value.parse(text),
-    );
+    const textsOrDefault = texts.length === 0 && parameter.default !== undefined ? [parameter.default] : texts;
+    const parsed = textsOrDefault.map((text) => value.parse(text));
     return parameter.isRepeated ? parsed : parsed.at(-1);
   } catch (error) {
     throw error instanceof UsageError ? new UsageError(`${name}: ${error.message}`) : error;

@@ -3,6 +3,7 @@ import type { Output } from "./output.ts";
 import type { Terminal } from "./terminal.ts";
 import type { Value } from "./values.ts";
 
+/** What a running command uses to talk to the user. */
 export interface CommandContext {
   readonly output: Output;
   readonly terminal: Terminal;
@@ -10,7 +11,7 @@ export interface CommandContext {
   readonly signal: AbortSignal;
 }
 
-/** All that parser, help, completion and the reference page know about a command. */
+/** Everything that the parser, the help, shell completion and the reference page know about a command. */
 interface Declaration extends Syntax {
   /** Other names that work, such as older ones. */
   readonly aliases?: readonly string[];
@@ -18,20 +19,23 @@ interface Declaration extends Syntax {
   readonly summary: string;
   /** Sentences for the command's own help. */
   readonly details?: string;
-  /** Whole lines for a shell, perhaps with a "# comment". A test parses each. */
+  /** Complete shell lines, which may end with a "# comment". A test checks that each one parses. */
   readonly examples: readonly [string, ...string[]];
 }
 
 /** A command of the command line. */
 export interface Command extends Declaration {
-  /** Takes the words after the name. It fails by throwing; the error determines the exit code. */
+  /** Runs the command with the words after its name. A thrown error determines the exit code. */
   run(words: readonly string[], context: CommandContext): Promise<void>;
 }
 
-type Parsed<P, IsAlwaysThere> = P extends { readonly value: Value<infer T> }
+/**
+ * The type of the parameter `P` after parsing. It includes undefined unless `P` has a default or matches `Mandatory`.
+ */
+type Parsed<P, Mandatory> = P extends { readonly value: Value<infer T> }
   ? P extends { readonly isRepeated: true }
     ? readonly T[]
-    : P extends { readonly default: string } | IsAlwaysThere
+    : P extends { readonly default: string } | Mandatory
       ? T
       : T | undefined
   : boolean;
@@ -41,7 +45,7 @@ export type Given<Arguments, Options> = {
   readonly [Key in keyof Arguments]: Parsed<Arguments[Key], { readonly value: Value; readonly isOptional?: never }>;
 } & { readonly [Key in keyof Options]: Parsed<Options[Key], { readonly isRequired: true }> };
 
-/** Declares a command. `run` gets the parsed values, and last the words as they were typed. */
+/** Declares a command. `run` receives the parsed values, the context, and the words as they were typed. */
 export function defineCommand<
   const Arguments extends Readonly<Record<string, Argument>> = Record<never, never>,
   const Options extends Readonly<Record<string, Option>> = Record<never, never>,

@@ -1,13 +1,13 @@
 import { optionName, optionsOf, sortWords } from "./arguments.ts";
 import type { Command } from "./command.ts";
 import { lookUp, subcommandsOf } from "./find-command.ts";
-import { childrenOf, filledSharedWithMe, isFolder, remotePath } from "./remote-path.ts";
+import { childrenOf, filledSharedWithMe, isFolder, markFolder, remotePath } from "./remote-path.ts";
 import { openSession, type Session } from "./session.ts";
 import { quoteForBash, splitLine, type Shell } from "./shell-words.ts";
 import type { Value, ValueSource } from "./values.ts";
 
 /** How long a press of Tab waits for the server. */
-const patienceMs = 1_500;
+const serverTimeoutMs = 1_500;
 
 /** A whole word that could stand at the cursor. */
 interface Candidate {
@@ -15,15 +15,15 @@ interface Candidate {
   readonly description?: string;
 }
 
-/** Candidates, or the request that the shell completes local paths, which it does best. */
+/** Either candidates, or a request that the shell complete a local path itself. */
 type Completion = readonly Candidate[] | "localPath" | "localFolder";
 
 /**
  * Answers the scripts of `holdfast completion`. The first line is "localPath", "localFolder", or "words" with one
  * candidate on each further line, in the form that this shell needs. A server that is away gives no candidates.
  *
- * `line` is the command up to the cursor. Only bash gives more: the end of the line that it will replace, and its
- * COMP_TYPE.
+ * `line` is the command up to the cursor. Only bash passes two more arguments: the end of the line that it will replace,
+ * and its COMP_TYPE, which is the character code of "?" when it only lists the candidates.
  */
 export async function answerShell(
   shell: Shell,
@@ -57,19 +57,19 @@ async function complete(words: readonly string[], current: string): Promise<Comp
 
 async function completeWithin(command: Command, words: readonly string[], current: string): Promise<Completion> {
   const { options, positionals } = sortWords(command, words);
-  const waiting = options.find(({ known, text }) => known?.[1].value !== undefined && text === undefined)?.known?.[1];
-  if (waiting?.value !== undefined) return completeValue(waiting.value, current, positionals);
+  const waiting = options.find(({ known, text }) => known?.option.value && text === undefined)?.known?.option.value;
+  if (waiting !== undefined) return completeValue(waiting, current, positionals);
   if (current.startsWith("-") && !words.includes("--")) return completeOption(command, current, positionals);
 
   const values = Object.values(command.arguments ?? {});
   const repeatedAt = values.findIndex(({ isRepeated }) => isRepeated);
   const isPastRepeated = repeatedAt >= 0 && positionals.length > repeatedAt;
-  const possible = (isPastRepeated ? values.slice(repeatedAt) : values.slice(positionals.length).slice(0, 1)).map(
-    ({ value }) => value,
-  );
+  const next = isPastRepeated ? values.slice(repeatedAt) : values.slice(positionals.length).slice(0, 1);
+  const possible = next.map(({ value }) => value);
   const local = possible.find(({ source }) => source === "localPath");
   const other = possible.find((value) => value !== local);
-  // After `put a` or `get /a`, both kinds of path may follow. One that begins with "/" is remote if such a one exists.
+  // After `put a` or `get /a`, either a local or a remote path may follow. A word that begins with "/" is completed as
+  // a remote path if one matches.
   const isOtherAsked = other !== undefined && (local === undefined || current.startsWith("/"));
   const found = isOtherAsked ? await completeValue(other, current, positionals) : [];
   return local !== undefined && found.length === 0 ? "localPath" : found;
@@ -82,7 +82,7 @@ async function completeOption(command: Command, current: string, positionals: re
       optionsOf(command).map(([key, { help }]) => ({ word: optionName(key), description: help })),
       current,
     );
-  const value = sortWords(command, [current]).options[0]?.known?.[1].value;
+  const value = sortWords(command, [current]).options[0]?.known?.option.value;
   const found = value === undefined ? [] : await completeValue(value, typed, positionals);
   return typeof found === "string" ? found : found.map(({ word }) => ({ word: head + word }));
 }
@@ -106,13 +106,16 @@ function matching(candidates: readonly Candidate[], typed: string): readonly Can
 
 type ServerSource = Exclude<ValueSource, "localPath" | "localFolder">;
 
-/** Never fails, and never tries again. A part of a list is not offered: the shell would take it for the whole. */
+/**
+ * Asks the server for possible values, and returns an empty list after an error or a timeout. It never returns part of
+ * a list, because the shell would treat it as complete.
+ */
 async function askServer(
   source: ServerSource,
   typed: string,
   positionals: readonly string[],
 ): Promise<readonly string[]> {
-  const signal = AbortSignal.timeout(patienceMs);
+  const signal = AbortSignal.timeout(serverTimeoutMs);
   const late = new Promise<[]>((resolve) => signal.addEventListener("abort", () => resolve([])));
   const asked = openSession().then((session) => listers[source]({ session, typed, positionals, signal }));
   try {
@@ -131,7 +134,7 @@ interface Question {
   readonly signal: AbortSignal;
 }
 
-/** The server suggests no more than these, so there may be others. */
+/** The server returns at most this many grantees, so a list of this length may be incomplete. */
 const granteesFoundMax = 10;
 
 const nameOf = ({ name }: { readonly name: string }): string => name;
@@ -172,12 +175,11 @@ const listers: Record<ServerSource, (question: Question) => Promise<readonly str
 async function remotePaths({ session, typed, signal }: Question): Promise<readonly string[]> {
   const folder = typed === "" ? "/" : typed.slice(0, typed.lastIndexOf("/") + 1);
   const { entry } = await session.drive.getEntry({ path: remotePath(`/${folder}`) }, { signal });
-  const paths = (entry?.parentId === 0n ? await filledSharedWithMe(session) : []).map(
-    ({ name }) => `${folder}${name}/`,
-  );
-  for await (const child of childrenOf(session, entry?.entryId ?? 0n, signal))
-    paths.push(`${folder}${child.name}${isFolder(child) ? "/" : ""}`);
-  return paths;
+  if (entry === undefined) return [];
+  const isRoot = entry.parentId === 0n;
+  const children = isRoot ? [...(await filledSharedWithMe(session))] : [];
+  for await (const child of childrenOf(session, entry.entryId, signal)) children.push(child);
+  return children.map((child) => markFolder(child, folder + child.name));
 }
 
 async function receivedNames({ session, signal }: Question, isHidden: boolean): Promise<readonly string[]> {

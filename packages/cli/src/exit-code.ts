@@ -87,6 +87,7 @@ export function toHoldfastError(thrown: unknown): HoldfastError {
   const error = ConnectError.from(thrown);
   const detail = error.findDetails(ErrorDetailSchema)[0];
   if (detail !== undefined) {
+    // The protocol's enum lists the kinds in the same order, after its unspecified value 0.
     const kind = errorKinds[detail.kind - 1] ?? "internal";
     return new HoldfastError(kind, detail.message, { requestId: detail.requestId, cause: thrown });
   }

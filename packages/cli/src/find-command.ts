@@ -9,7 +9,7 @@ const byName = new Map(
   commands.flatMap((command) => [command.name, ...(command.aliases ?? [])].map((name) => [name, command])),
 );
 
-/** How far the first words of a line lead. */
+/** The result of matching the first words of a line against the names of the commands. */
 interface Lookup {
   /** The words that name a command or a family of commands, such as "admin node"; empty if none does. */
   readonly name: string;
@@ -18,7 +18,7 @@ interface Lookup {
   readonly rest: readonly string[];
 }
 
-/** Follows the words for as long as they are the beginning of a name. `--json` may stand among them. */
+/** Matches as many words as possible against the command names. `--json` may appear between them. */
 export function lookUp(words: readonly string[]): Lookup {
   let name = "";
   let count = 0;
@@ -32,7 +32,7 @@ export function lookUp(words: readonly string[]): Lookup {
   return { name, command: byName.get(name), rest: words.slice(count) };
 }
 
-/** The words that can follow a name, each with the summary of its command; "" for a family. */
+/** Maps each word that can follow a name to the summary of its command. A family of commands has an empty summary. */
 export function subcommandsOf(name: string): ReadonlyMap<string, string> {
   const prefix = name === "" ? "" : `${name} `;
   const names = commands.map((command) => command.name).filter((known) => known.startsWith(prefix));
@@ -81,7 +81,10 @@ const usualWords = new Map([
   ["empty", "purge"],
 ]);
 
-/** Suggests the usual word, or a similar one, or commands of other families that end with the word. */
+/**
+ * Returns the error for an unknown command. It suggests our name for the word, a command that ends with it, or a
+ * similar word, in that order.
+ */
 function unknownCommand(family: string, word: string): UsageError {
   const inFamily = (each: string): string => `${family} ${each}`.trimStart();
   const subcommands = [...subcommandsOf(family).keys(), ...(family === "" ? ["help"] : [])];

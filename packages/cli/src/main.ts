@@ -1,3 +1,4 @@
+import type { ErrorKind } from "@holdfast/base";
 import { answerShell } from "./completion.ts";
 import { exitCodeOf, exitCodes, ExitSignal, toHoldfastError, UsageError } from "./exit-code.ts";
 import { helpFor, requireCommand } from "./find-command.ts";
@@ -46,21 +47,16 @@ async function main(words: readonly string[]): Promise<number> {
   }
 }
 
-/** After "--" nothing is an option. */
+/** Whether the line has an option. Words after "--" are arguments, even if they look like options. */
 function hasOption(words: readonly string[], option: string): boolean {
   return words.find((word) => word === option || word === "--") === option;
 }
 
-function describe(thrown: unknown): { kind: string; message: string; requestId?: string } {
+function describe(thrown: unknown): { kind: ErrorKind | "usage" | "outcome"; message: string; requestId?: string } {
   if (thrown instanceof UsageError) return { kind: "usage", message: thrown.message };
   if (thrown instanceof ExitSignal) return { kind: "outcome", message: thrown.message };
-  const error = toHoldfastError(thrown);
-  const suffix = error.requestId === undefined || error.requestId === "" ? "" : ` [req ${error.requestId}]`;
-  return {
-    kind: error.kind,
-    message: `${error.message}${suffix}`,
-    ...(error.requestId === undefined ? {} : { requestId: error.requestId }),
-  };
+  const { kind, message, requestId } = toHoldfastError(thrown);
+  return requestId ? { kind, message: `${message} [req ${requestId}]`, requestId } : { kind, message };
 }
 
 process.stdout.on("error", (error: NodeJS.ErrnoException) => {

@@ -13,21 +13,23 @@ export interface Output {
 
 /** Writes to standard output and standard error. */
 export function createOutput(isJson: boolean): Output {
-  const print = (value: unknown): void => {
-    process.stdout.write(
-      `${JSON.stringify(value, (_key, field: unknown) => (typeof field === "bigint" ? Number(field) : field))}\n`,
-    );
+  const printJson = (value: unknown): void => {
+    if (isJson) process.stdout.write(`${JSON.stringify(value, bigIntAsNumber)}\n`);
   };
   return {
     isJson,
-    line: (text) => void (isJson || process.stdout.write(`${text}\n`)),
-    document: (value) => void (isJson && print(value)),
-    record: (value) => void (isJson && print(value)),
+    line(text) {
+      if (!isJson) process.stdout.write(`${text}\n`);
+    },
+    document: printJson,
+    record: printJson,
     note: (text) => void process.stderr.write(`${text}\n`),
   };
 }
 
-/** Standard output, for a command that does nothing but print. It ends with 0 when its reader does (`| head`). */
+const bigIntAsNumber = (_key: string, value: unknown): unknown => (typeof value === "bigint" ? Number(value) : value);
+
+/** Returns standard output for a command that only prints. The process exits with 0 when the reader closes it. */
 export function stdoutUntilClosed(): NodeJS.WriteStream {
   return process.stdout.off("error", endIfClosed).prependListener("error", endIfClosed);
 }
@@ -36,22 +38,28 @@ function endIfClosed({ code }: NodeJS.ErrnoException): void {
   if (code === "EPIPE") process.exit(0);
 }
 
+const pad = (value: number): string => String(value).padStart(2, "0");
+
 /** Formats a duration such as "0:42" or "1:02:03". */
 export function formatDuration(seconds: number): string {
   const whole = Math.max(0, Math.round(seconds));
   const minutes = Math.floor(whole / 60);
-  const pad = (value: number): string => String(value).padStart(2, "0");
   return minutes < 60
     ? `${minutes}:${pad(whole % 60)}`
     : `${Math.floor(minutes / 60)}:${pad(minutes % 60)}:${pad(whole % 60)}`;
 }
 
 /** Formats a time such as "2026-11-22 17:33", in local time. */
-export function formatTime(ms: number): string {
-  const date = new Date(ms);
-  const pad = (value: number): string => String(value).padStart(2, "0");
+export function formatTime(unixMs: number | bigint): string {
+  const date = new Date(Number(unixMs));
   return `${date.getFullYear()}-${pad(date.getMonth() + 1)}-${pad(date.getDate())} ${pad(date.getHours())}:${pad(date.getMinutes())}`;
 }
+
+/** Formats a time for `--json`, in ISO 8601. */
+export const isoTime = (unixMs: number | bigint): string => new Date(Number(unixMs)).toISOString();
+
+/** Like `isoTime`, but returns undefined for a time that is absent or 0, which means "not set" in the protocol. */
+export const isoTimeIfSet = (unixMs: number | bigint | undefined) => (unixMs ? isoTime(unixMs) : undefined);
 
 /** Formats a table; numbers are right-aligned. */
 export function formatTable(header: readonly string[], rows: readonly (readonly (string | number)[])[]): string {

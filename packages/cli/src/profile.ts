@@ -11,7 +11,7 @@ export interface Profile {
   readonly token: string;
   /** Further gateways of the same cluster. */
   readonly gateways?: readonly string[];
-  /** Set in a session, whose `server` follows it. */
+  /** Only the profile of an open session has this. Its `server` is then whichever gateway the failover has chosen. */
   readonly failover?: Failover;
 }
 
@@ -25,33 +25,33 @@ function profilePath(): string {
 }
 
 /** A sign-in that waits for a code, so that a second call can go on with it. */
-export interface HalfSignIn {
+export interface PendingSignIn {
   readonly server: string;
   readonly email: string;
-  /** A secret; see `SecondStep`. */
+  /** The secret from `SecondStep` that proves that the password was accepted. */
   readonly ticket: string;
-  /** See `CodeWay`. */
+  /** The `CodeWay.kind` by which the code is expected. */
   readonly way: string;
 }
 
-function halfSignInPath(): string {
+function pendingSignInPath(): string {
   return path.join(profileFolder(), "sign-in.json");
 }
 
 /** Returns the stored sign-in; undefined if there is none for this server and account. */
-export async function loadHalfSignIn(server: string, email: string): Promise<HalfSignIn | undefined> {
-  const stored = await readPrivate<HalfSignIn>(halfSignInPath());
+export async function loadPendingSignIn(server: string, email: string): Promise<PendingSignIn | undefined> {
+  const stored = await readPrivate<PendingSignIn>(pendingSignInPath());
   return stored?.server === server && stored.email === email ? stored : undefined;
 }
 
 /** Stores a sign-in that waits for a code. */
-export async function saveHalfSignIn(signIn: HalfSignIn): Promise<void> {
-  await writePrivate(halfSignInPath(), signIn);
+export async function savePendingSignIn(signIn: PendingSignIn): Promise<void> {
+  await writePrivate(pendingSignInPath(), signIn);
 }
 
-/** Idempotent. */
-export async function removeHalfSignIn(): Promise<void> {
-  await rm(halfSignInPath(), { force: true });
+/** Deletes the pending sign-in, if there is one. */
+export async function removePendingSignIn(): Promise<void> {
+  await rm(pendingSignInPath(), { force: true });
 }
 
 /**
@@ -87,6 +87,7 @@ export function serverAddress(server: string): string {
   );
 }
 
+/** Reads a JSON file. A damaged file counts as missing, because signing in again replaces it. */
 async function readPrivate<T>(file: string): Promise<T | undefined> {
   try {
     return JSON.parse(await readFile(file, "utf8")) as T;
@@ -117,7 +118,7 @@ async function writePrivate(file: string, value: object): Promise<void> {
   await rename(draft, file);
 }
 
-/** Idempotent. */
+/** Deletes the stored profile, if there is one. */
 export async function removeProfile(): Promise<void> {
   await rm(profilePath(), { force: true });
 }

@@ -1,6 +1,7 @@
 import { formatBytes } from "@holdfast/base";
 import { formatDuration, type Output } from "./output.ts";
 
+/** The running totals of a transfer. `--json` prints them under these names. */
 export interface ProgressCounts {
   filesTotal: number;
   filesDone: number;
@@ -76,7 +77,7 @@ export class Progress {
         this.counts.filesDone++;
       },
       failed: () => {
-        // A stored file may still report an error, for example of its modification time.
+        // A file can fail after `done`, for example when it has changed meanwhile. Its bytes then remain counted.
         if (this.#running.delete(file)) this.counts.bytesDone -= file.bytesDone;
       },
     };
@@ -122,14 +123,8 @@ export class Progress {
   }
 
   #draw(): void {
-    if (this.#output.isJson) {
-      this.#output.record({ messageType: "status", ...this.counts });
-      return;
-    }
-    if (!this.#isTerminal) {
-      this.#output.note(this.#headline());
-      return;
-    }
+    if (this.#output.isJson) return this.#output.record({ messageType: "status", ...this.counts });
+    if (!this.#isTerminal) return this.#output.note(this.#headline());
     this.#erase();
     const files = [...this.#running].slice(0, filesShownMax).map(fileLine);
     const lines = [this.#headline(), ...files].map((line) => line.slice(0, (process.stderr.columns ?? 80) - 1));

@@ -2,12 +2,12 @@ import { HoldfastError, ignoringKinds, normaliseName, sharedWithMeId, sharedWith
 import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
 import { UsageError } from "./exit-code.ts";
 import type { Session } from "./session.ts";
-import { withRetries } from "./transfer/retry.ts";
+import { pagesOf, withRetries } from "./transfer/retry.ts";
 import type { Value } from "./values.ts";
 
 /** Normalises a remote path. It begins at the root, with or without "/", and has no "." or "..". Errors: `UsageError`. */
 export function remotePath(text: string): string {
-  // An unset variable of a script must not mean all files.
+  // A script with an unset variable must not act on the root folder by accident.
   if (text === "") throw new UsageError('A remote path must not be empty; the top folder is "/".');
   const parts = text.split("/").filter((part) => part !== "");
   if (parts.some((part) => part === "." || part === ".."))
@@ -24,12 +24,12 @@ export const remoteFolderPath: Value<string> = { ...remoteEntry, source: "remote
 /** The folder of what others share with the user. The server does not list it among the children of the root. */
 export const sharedWithMePath = `/${sharedWithMeName}`;
 
-/** Whether an id is that of this folder. */
+/** Whether an id belongs to the "Shared with me" folder. */
 export function isSharedWithMe(entryId: bigint): boolean {
   return entryId === BigInt(sharedWithMeId);
 }
 
-/** That folder, if it holds something; it is shown first in the root. */
+/** Returns the "Shared with me" folder as a list of one entry, or an empty list if nothing is shared with the user. */
 export async function filledSharedWithMe(session: Session): Promise<readonly Entry[]> {
   const entry = await findEntry(session, sharedWithMePath);
   return entry !== undefined && isSharedWithMe(entry.entryId) && entry.childCount > 0 ? [entry] : [];
@@ -46,11 +46,18 @@ export function joinPath(folder: string, name: string): string {
   return folder === "/" ? `/${name}` : `${folder}/${name}`;
 }
 
-/** Errors: `notFound`. */
+/** Looks up the file or folder at a path. Errors: `notFound`. */
 export async function entryAt(session: Session, path: string): Promise<Entry> {
   const entry = await findEntry(session, path);
   if (entry === undefined) throw new HoldfastError("notFound", `${path} does not exist.`);
   return entry;
+}
+
+/** Looks up all paths before a command changes any of them, so that a typo changes nothing. Errors: `notFound`. */
+export async function entriesAt(session: Session, paths: readonly string[]) {
+  const found: { readonly path: string; readonly entryId: bigint }[] = [];
+  for (const path of paths) found.push({ path, entryId: (await entryAt(session, path)).entryId });
+  return found;
 }
 
 /** As `entryAt`, but returns undefined if nothing exists there. */
@@ -59,7 +66,7 @@ export async function findEntry(session: Session, path: string): Promise<Entry |
   return found?.entry;
 }
 
-/** Errors: `notFound`, `precondition` if it is a file. */
+/** Looks up the folder at a path. Errors: `notFound`, or `precondition` if it is a file. */
 export async function folderAt(session: Session, path: string): Promise<Entry> {
   const entry = await entryAt(session, path);
   if (!isFolder(entry)) throw new HoldfastError("precondition", `${path} is a file, not a folder.`);
@@ -71,25 +78,22 @@ export function isFolder(entry: Entry): boolean {
   return entry.kind === EntryKind.FOLDER;
 }
 
+/** Formats an entry's path for people: that of a folder ends with "/". */
+export const markFolder = (entry: Entry, path: string): string => (isFolder(entry) ? `${path}/` : path);
+
 /** Yields all children of a folder in order. */
 export async function* childrenOf(session: Session, folderId: bigint, signal?: AbortSignal): AsyncIterable<Entry> {
-  let cursor: Uint8Array = new Uint8Array();
-  do {
-    const request = { folderId, limit: 1_000, cursor };
-    const page = await withRetries(() => session.drive.listFolder(request, signal && { signal }), signal);
-    yield* page.entries;
-    cursor = page.cursor;
-  } while (cursor.length > 0);
+  const pages = pagesOf((paging) => session.drive.listFolder({ folderId, ...paging }, signal && { signal }), signal);
+  for await (const page of pages) yield* page.entries;
 }
 
 /** Yields everything below a folder, parents first. `path` is relative to the folder ("a/b.txt"). */
 export async function* walk(
   session: Session,
   folderId: bigint,
-  prefix = "",
 ): AsyncIterable<{ readonly path: string; readonly entry: Entry }> {
   const opened = (id: bigint, path: string) => ({ path, children: childrenOf(session, id)[Symbol.asyncIterator]() });
-  const open = [opened(folderId, prefix)];
+  const open = [opened(folderId, "")];
   for (let folder = open.at(-1); folder !== undefined; folder = open.at(-1)) {
     const next = await folder.children.next();
     if (next.done === true) {

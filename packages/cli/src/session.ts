@@ -18,7 +18,7 @@ import { trustSystemAuthorities } from "./system-authorities.ts";
 import { createTerminal } from "./terminal.ts";
 import { BodyLimit } from "./transfer/body-limit.ts";
 
-/** A profile, or before signing in only its server. */
+/** A profile, or only the server while the user is not signed in yet. */
 type Target = Pick<Profile, "server"> & Partial<Profile>;
 
 /** Clients for a gateway with the user's token. */
@@ -93,18 +93,18 @@ export function edgeClient<S extends DescService>(service: S, profile: Target): 
     get(target, name, receiver) {
       const call: unknown = Reflect.get(target, name, receiver);
       if (typeof call !== "function") return call;
-      const attempt = async (words: readonly unknown[]): Promise<unknown> => {
+      const attempt = async (parameters: readonly unknown[]): Promise<unknown> => {
         const left = Promise.withResolvers<never>();
         const stopWatching = profile.failover?.onLeft(left.reject);
         try {
-          return await Promise.race([Reflect.apply(call, target, words) as Promise<unknown>, left.promise]);
+          return await Promise.race([Reflect.apply(call, target, parameters) as Promise<unknown>, left.promise]);
         } catch (error) {
           throw toHoldfastError(error);
         } finally {
           stopWatching?.();
         }
       };
-      return (...words: readonly unknown[]) => withPasswordAgain(profile, () => attempt(words));
+      return (...parameters: readonly unknown[]) => withPasswordAgain(profile, () => attempt(parameters));
     },
   });
 }
@@ -126,7 +126,7 @@ function followGateways(profile: Target): Interceptor {
   };
 }
 
-/** Makes a request. If it is refused as dangerous, asks for the password and repeats it. */
+/** Makes a request. If the server wants the password confirmed first, asks for it and repeats the request. */
 export async function withPasswordAgain<T>(profile: Target, attempt: () => Promise<T>): Promise<T> {
   try {
     return await attempt();

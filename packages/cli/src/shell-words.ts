@@ -26,14 +26,20 @@ export function splitLine(line: string, shell: Shell): TypedLine {
     } else if (openQuote === "" && /[ \t\n]/.test(character)) {
       if (current !== undefined) words.push(current);
       current = undefined;
-    } else if (openQuote === "" ? /["']/.test(character) : character === openQuote) {
-      openQuote = openQuote === "" ? character : "";
+    } else if (character === openQuote) {
+      openQuote = "";
+    } else if (openQuote === "" && /["']/.test(character)) {
+      openQuote = character;
+      // Even an empty pair of quotes is a word.
       current ??= "";
     } else current = (current ?? "") + character;
   }
   return { words, current: current ?? "", openQuote };
 }
 
+/**
+ * Whether a backslash escapes this character. Inside quotes, that is true only of a few, which differ between shells.
+ */
 function canEscape(character: string, openQuote: string, shell: Shell): boolean {
   if (openQuote === "'") return shell === "fish" && /['\\]/.test(character);
   return openQuote === "" || /^["\\$`]?$/.test(character) || (shell === "zsh" && character === "!");

@@ -2,7 +2,9 @@ import { getCACertificates, setDefaultCACertificates } from "node:tls";
 
 let areTrusted = false;
 
-/** Trusts the authorities of the operating system, as browsers do. By itself Node only trusts those that it brings. */
+/**
+ * Trusts the operating system's certificate authorities, as browsers do. By default, Node trusts only its bundled list.
+ */
 export function trustSystemAuthorities(): void {
   if (!areTrusted) setDefaultCACertificates([...getCACertificates("default"), ...getCACertificates("system")]);
   areTrusted = true;

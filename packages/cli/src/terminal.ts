@@ -4,7 +4,7 @@ import { HoldfastError } from "@holdfast/base";
 import { exitCodes, ExitSignal } from "./exit-code.ts";
 
 export interface Terminal {
-  /** False if standard input or standard error is no terminal. */
+  /** Whether both standard input and standard error are terminals. */
   readonly isInteractive: boolean;
   /** Asks for a line of text. Errors: `cancelled` at Ctrl+C. */
   ask(question: string): Promise<string>;
@@ -42,8 +42,12 @@ async function readLine(question: string, { isShown }: { readonly isShown: boole
   }
 }
 
-/** Asks a question whose default answer is no. Errors: an `ExitSignal` unless the answer is yes. */
+/** Asks a question whose default answer is no, and returns whether the answer is yes. */
+export async function askYesOrNo(terminal: Terminal, question: string): Promise<boolean> {
+  return /^y(es)?$/i.test((await terminal.ask(`${question} [y/N] `)).trim());
+}
+
+/** Asks for confirmation. Errors: an `ExitSignal` unless the answer is yes. */
 export async function confirm(terminal: Terminal, question: string): Promise<void> {
-  const answer = await terminal.ask(`${question} [y/N] `);
-  if (!/^y(es)?$/i.test(answer.trim())) throw new ExitSignal(exitCodes.other, "Nothing was changed.");
+  if (!(await askYesOrNo(terminal, question))) throw new ExitSignal(exitCodes.other, "Nothing was changed.");
 }

@@ -1,5 +1,5 @@
 import { argon2, randomBytes } from "node:crypto";
-import { mkdir, open, readFile, rename } from "node:fs/promises";
+import { mkdir, readFile, rename, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { promisify } from "node:util";
 import { HoldfastError, ignoringCodes, parseObject } from "@holdfast/base";
@@ -15,18 +15,14 @@ export interface NewStoredUser {
   readonly isForced: boolean;
 }
 
-interface StoredUser {
-  readonly email: string;
+interface StoredUser extends Omit<NewStoredUser, "password" | "isForced"> {
   readonly passwordHash: string;
-  readonly phone: string;
-  readonly channels: readonly string[];
-  readonly isAdmin: boolean;
 }
 
 const passwordMinLength = 8;
 const channelsKnown = ["email", "sms"];
 /** Minimum for argon2id by the OWASP Password Storage Cheat Sheet. */
-const argon2Memory = 19_456;
+const argon2MemoryKiB = 19_456;
 const argon2Passes = 2;
 
 /**
@@ -81,10 +77,8 @@ export class UserStore {
   async #write(users: readonly StoredUser[]): Promise<void> {
     await mkdir(path.dirname(path.resolve(this.#file)), { recursive: true });
     const temporary = `${this.#file}.tmp-${randomBytes(4).toString("hex")}`;
-    const handle = await open(temporary, "wx", 0o600);
-    await handle.writeFile(`${JSON.stringify({ version: 1, users }, undefined, 2)}\n`);
-    await handle.sync();
-    await handle.close();
+    const text = `${JSON.stringify({ version: 1, users }, undefined, 2)}\n`;
+    await writeFile(temporary, text, { flag: "wx", mode: 0o600, flush: true });
     await rename(temporary, this.#file);
   }
 }
@@ -96,9 +90,9 @@ async function hashPassword(password: string): Promise<string> {
     nonce,
     parallelism: 1,
     tagLength: 32,
-    memory: argon2Memory,
+    memory: argon2MemoryKiB,
     passes: argon2Passes,
   });
   const base64 = (bytes: Buffer): string => bytes.toString("base64").replace(/=+$/, "");
-  return `$argon2id$v=19$m=${argon2Memory},t=${argon2Passes},p=1$${base64(nonce)}$${base64(tag)}`;
+  return `$argon2id$v=19$m=${argon2MemoryKiB},t=${argon2Passes},p=1$${base64(nonce)}$${base64(tag)}`;
 }

@@ -1,4 +1,4 @@
-import { didYouMean } from "@holdfast/base";
+import { dayMs, didYouMean, hourMs, minuteMs, secondMs } from "@holdfast/base";
 import { UsageError } from "./exit-code.ts";
 
 /** Where completion finds the values that exist. */
@@ -23,7 +23,7 @@ export type ValueSource =
 
 /** A kind of value that an argument or an option takes. */
 export interface Value<T = unknown> {
-  /** Stands for it in the help of an option, as in `--for DURATION`. */
+  /** The placeholder in the help of an option, as in `--for DURATION`. */
   readonly name: string;
   /** Errors: `UsageError`. */
   readonly parse: (text: string) => T;
@@ -37,7 +37,7 @@ export function anyText(name = "TEXT", source?: ValueSource): Value<string> {
   return { name, parse: (text) => text, ...(source && { source }) };
 }
 
-/** One of some words. */
+/** One word from a fixed list. */
 export function oneOf<const Word extends string>(...choices: readonly Word[]): Value<Word> {
   const parse = (text: string): Word => {
     const choice = choices.find((each) => each === text);
@@ -56,19 +56,21 @@ export function wholeNumber(max = Number.MAX_SAFE_INTEGER): Value<number> {
   return { name: "N", parse };
 }
 
-/** The value, or a word that stands for 0, such as "none". */
+/** Extends a numeric value by a word that stands for 0, such as "none". */
 export function orZero(word: string, value: Value<number>): Value<number> {
   return { name: `${value.name}|${word}`, parse: (text) => (text === word ? 0 : value.parse(text)), choices: [word] };
 }
+
+const msByUnit: Readonly<Record<string, number>> = { ms: 1, s: secondMs, m: minuteMs, h: hourMs, d: dayMs };
 
 /** "60s", "5m", "90d", "1500ms" or plain seconds, as whole milliseconds. */
 export const duration: Value<number> = {
   name: "DURATION",
   parse(text) {
-    const match = /^(\d+(?:\.\d+)?)(ms|s|m|h|d)?$/.exec(text);
-    if (match === null) throw new UsageError(`"${text}" is not a duration; give one such as 60s, 5m, 2h or 90d.`);
-    const factor = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 }[match[2] ?? "s"] ?? 1_000;
-    return Math.round(Number(match[1]) * factor);
+    const [, amount, unit = "s"] = /^(\d+(?:\.\d+)?)(ms|s|m|h|d)?$/.exec(text) ?? [];
+    const unitMs = msByUnit[unit];
+    if (amount !== undefined && unitMs !== undefined) return Math.round(Number(amount) * unitMs);
+    throw new UsageError(`"${text}" is not a duration; give one such as 60s, 5m, 2h or 90d.`);
   },
 };
 
@@ -76,13 +78,19 @@ export const duration: Value<number> = {
 export const size: Value<number> = {
   name: "SIZE",
   parse(text) {
-    const match = /^(\d+(?:\.\d+)?) ?([kmgt]?)b?$/i.exec(text);
-    const bytes = Number(match?.[1]) * 1000 ** " kmgt".indexOf((match?.[2] || " ").toLowerCase());
+    const [, amount, prefix = ""] = /^(\d+(?:\.\d+)?) ?([kmgt]?)b?$/i.exec(text) ?? [];
+    const bytes = Number(amount) * 1000 ** ["", "k", "m", "g", "t"].indexOf(prefix.toLowerCase());
     if (!Number.isSafeInteger(Math.round(bytes)) || bytes < 1)
       throw new UsageError(`"${text}" is not a size; give one such as 50GB.`);
     return Math.round(bytes);
   },
 };
+
+/** Splits a list such as "email, sms" at its commas. */
+export const commaList = (text: string): string[] => text.split(",").map((word) => word.trim());
+
+/** Converts the value of an option that may be absent for a 64-bit field of a request. */
+export const optionalBigInt = (value: number | undefined) => (value === undefined ? undefined : BigInt(value));
 
 /** A file or folder on this machine. */
 export const localEntry = anyText("FILE", "localPath");

@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
-import { HoldfastError } from "@holdfast/base";
+import { HoldfastError, hourMs } from "@holdfast/base";
 import type { ChangeFleetResponse } from "@holdfast/proto/drive/v1/drive";
 import { FleetCommandSchema, type PredictRequestSchema, type PredictResponse } from "@holdfast/proto/fleet/v1/fleet";
 import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/status";
@@ -8,18 +8,21 @@ import type { CommandContext } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
 import type { Session } from "../session.ts";
 import { confirm } from "../terminal.ts";
-import { withRetries } from "../transfer/retry.ts";
+import { sendChange, withRetries } from "../transfer/retry.ts";
 import { isLossy, predictionText } from "./prediction.ts";
 
 /** A command for a node or the cluster, as the generated types accept it. */
 export type AdminCommand = NonNullable<MessageInitShape<typeof FleetCommandSchema>["command"]>;
 
+/** Returns the question for a prediction of what a command would do. */
+export const askAbout = (command: AdminCommand) => ({ case: "command", value: { command } }) as const;
+
 /** What to predict and to ask before a command is executed. */
 export interface Consent {
   readonly question: NonNullable<MessageInitShape<typeof PredictRequestSchema>["question"]>;
-  /** For example "drain node-2"; it ends the question "Would you really ...?". */
-  readonly deed: string;
-  /** Skip the question. */
+  /** The action in words, such as "drain node-2". It completes the question "Really ...?". */
+  readonly action: string;
+  /** Whether `--yes` was given, which skips the question. */
   readonly isYes: boolean;
 }
 
@@ -30,7 +33,7 @@ export interface Consent {
  */
 export async function requireConsent(
   session: Session,
-  { question, deed, isYes }: Consent,
+  { question, action, isYes }: Consent,
   world: { readonly context: CommandContext; readonly status: GetClusterStatusResponse },
 ): Promise<PredictResponse> {
   const { output, terminal, signal } = world.context;
@@ -41,20 +44,26 @@ export async function requireConsent(
   if (!terminal.isInteractive) {
     if (!isLossy(prediction)) return prediction;
     throw new UsageError(
-      `To ${deed} would leave files without a readable replica, and there is no terminal to ask on. Nothing was changed; say --yes if it is meant.`,
+      `To ${action} would leave files without a readable replica, and there is no terminal to ask on. Nothing was changed; say --yes if it is meant.`,
     );
   }
-  await confirm(terminal, `Really ${deed}?`);
+  await confirm(terminal, `Really ${action}?`);
   return prediction;
 }
 
 /** Executes a command exactly once, also if the connection breaks. Errors: those of the command. */
-export async function sendCommand(
+export function sendCommand(
   session: Session,
   command: AdminCommand,
   { signal }: Pick<CommandContext, "signal">,
 ): Promise<ChangeFleetResponse> {
-  const requestId = randomBytes(16).toString("hex");
-  const fleetCommand = create(FleetCommandSchema, { command });
-  return withRetries(() => session.admin.changeFleet({ requestId, command: fleetCommand }, { signal }), signal);
+  return sendChange(session.admin.changeFleet, { command: create(FleetCommandSchema, { command }) }, signal);
+}
+
+/**
+ * Returns the command whose effect is predicted before a node is replaced. It is never executed: the random hash only
+ * fills a required field, and the gateway creates the actual join token.
+ */
+export function replacementCommand(replacesNodeId: number, lifetimeMs = BigInt(hourMs)): AdminCommand {
+  return { case: "issueJoinToken", value: { replacesNodeId, lifetimeMs, tokenSha256: randomBytes(32) } };
 }

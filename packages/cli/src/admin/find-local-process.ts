@@ -3,9 +3,9 @@ import type { LocalNode } from "@holdfast/proto/drive/v1/drive";
 import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/status";
 
 /**
- * Finds the local process for a name that the user typed. The cluster's name of a node comes first, because a
- * replacement node takes over the name of the old one; otherwise it is the name of the process. Errors: `notFound` (the
- * node with this name runs on another machine).
+ * Returns the name of the local process that the user means. `word` is first looked up among the cluster's node names,
+ * because a replacement node takes over the name of the old one. Otherwise it is taken as the name of a process.
+ * Errors: `notFound` if the node with this name runs on another machine.
  */
 export function findLocalProcess(
   { nodes }: Pick<GetClusterStatusResponse, "nodes">,
@@ -17,6 +17,7 @@ export function findLocalProcess(
   const own = processes.find((process) => process.nodeId === node.nodeId);
   if (own !== undefined) return own.name;
   const namesake = processes.find((process) => process.name === word);
+  // A process has the node id 0 until it has joined the cluster.
   if (namesake === undefined || namesake.nodeId === 0) return word;
   throw new HoldfastError("notFound", `${word} does not run on the machine of npm start. Nothing was changed.`);
 }

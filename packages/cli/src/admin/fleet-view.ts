@@ -1,12 +1,19 @@
 import { spanText } from "@holdfast/base";
+import { drillWord } from "@holdfast/proto/fleet-words";
 import type { GetFleetResponse } from "@holdfast/proto/fleet/v1/fleet";
 import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/status";
 import { formatTime } from "../output.ts";
+import type { Session } from "../session.ts";
+import { withRetries } from "../transfer/retry.ts";
 import { nodeName } from "./find-node.ts";
 import { taskDocument, taskSentence } from "./task-view.ts";
-import { drillWord } from "./words.ts";
 
-/** Running tasks, drills and pauses for `admin status --json`. */
+/** Requests the cluster's running tasks, drills and settings. Errors: `denied`, `unavailable`. */
+export function readFleet(session: Session): Promise<GetFleetResponse> {
+  return withRetries(() => session.fleet.getFleet({}));
+}
+
+/** Formats the running tasks, drills and pauses for `admin status --json`. */
 export function fleetDocument(fleet: GetFleetResponse, status: GetClusterStatusResponse): Record<string, unknown> {
   return {
     preset: fleet.preset,
@@ -25,17 +32,17 @@ export function fleetDocument(fleet: GetFleetResponse, status: GetClusterStatusR
   };
 }
 
-/** The same as text: the times in force, and one line for each task, drill or pause. */
+/** Describes the repair and retention times in force, followed by one line for each task, drill or pause. */
 export function fleetSentences(fleet: GetFleetResponse, status: GetClusterStatusResponse): readonly string[] {
   return [
     timesSentence(fleet),
     ...fleet.tasks.map((task) => `${nodeName(status, task.nodeId)}: ${taskSentence(task)}`),
     ...fleet.drills.map(
       (drill) =>
-        `${nodeName(status, drill.nodeId)}: drill "${drillWord(drill.kind)}" until ${formatTime(Number(drill.endsAtMs))}`,
+        `${nodeName(status, drill.nodeId)}: drill "${drillWord(drill.kind)}" until ${formatTime(drill.endsAtMs)}`,
     ),
-    fleet.isRepairPaused ? "Repair is paused." : "",
-    fleet.balance?.isPaused === true ? "Balancing is paused." : "",
+    ...(fleet.isRepairPaused ? ["Repair is paused."] : []),
+    ...(fleet.balance?.isPaused === true ? ["Balancing is paused."] : []),
   ];
 }
 

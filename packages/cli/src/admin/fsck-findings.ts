@@ -12,41 +12,45 @@ import type { CommandContext } from "../command.ts";
 import type { Session } from "../session.ts";
 import { withRetries } from "../transfer/retry.ts";
 
+const pollMs = 250;
+/** After this many polls, which take about a second, the user is told what the command waits for. */
+const pollsBeforeNote = 4;
+
 /** One run of `admin fsck`. */
 export interface FsckRun extends CommandContext {
   readonly session: Session;
   readonly includeAway: boolean;
 }
 
-/** What `fsck` has listed; only what is needed to count it and to give it up. */
+/** The ids and counts of what `fsck` has listed, which are all that is needed to give it up. */
 export interface Findings {
   readonly versionIds: Record<UnreadableReason, bigint[]>;
-  /** One chunk of each upload. */
+  /** Each unreadable upload is identified by one of its chunks. */
   readonly uploadChunkIds: Record<UnreadableReason, bigint[]>;
   /** The replicas that may be freed, by node id. */
   readonly orphans: Map<number, Orphan[]>;
   orphanChunkCount: number;
-  /** Of all their replicas. */
+  /** The total size of all replicas of the orphan chunks. */
   orphanBytes: number;
   unexplainedChunkCount: number;
 }
 
-/** Asks for the status until `isFinal` or the time is over, and returns the last one. */
+/** Polls the status until `isFinal` accepts it or the timeout expires, and returns the last status. */
 export async function awaitStatus(
   { session, signal, output, includeAway }: FsckRun,
   { timeoutMs, isFinal }: { readonly timeoutMs: number; readonly isFinal: (status: GetFsckStatusResponse) => boolean },
 ): Promise<GetFsckStatusResponse> {
   const untilMs = performance.now() + timeoutMs;
-  for (let tries = 0; ; tries++) {
+  for (let polls = 0; ; polls++) {
     const status = await withRetries(() => session.fsck.getFsckStatus({ includeAway }, { signal }), signal);
     if (isFinal(status) || performance.now() >= untilMs) return status;
-    if (tries === 4 && status.checkingNodes.length > 0)
+    if (polls === pollsBeforeNote && status.checkingNodes.length > 0)
       output.note(`Waiting until the leader has checked ${listWords(status.checkingNodes)} ...`);
-    await delay(250, undefined, { signal });
+    await delay(pollMs, undefined, { signal });
   }
 }
 
-/** Prints what can't be read, and what belongs to nothing on these nodes, page by page. */
+/** Prints the unreadable files and uploads, then the orphan chunks on `nodes`, and returns what it has printed. */
 export async function listFindings(run: FsckRun, nodes: readonly FsckNode[]): Promise<Findings> {
   const findings: Findings = {
     versionIds: { lost: [], away: [] },
@@ -66,9 +70,15 @@ async function listUnreadable(run: FsckRun, findings: Findings): Promise<void> {
   const all = listAllUnreadable((request) =>
     withRetries(() => session.fsck.listUnreadable(request, { signal }), signal),
   );
-  for await (const found of all)
-    if ("version" in found) findings.versionIds[showVersion(run, found.version)].push(found.version.versionId);
-    else findings.uploadChunkIds[showUpload(run, found.upload)].push(found.upload.chunkId);
+  for await (const found of all) {
+    if ("version" in found) {
+      showVersion(run, found.version);
+      findings.versionIds[reasonOf(found.version)].push(found.version.versionId);
+    } else {
+      showUpload(run, found.upload);
+      findings.uploadChunkIds[reasonOf(found.upload)].push(found.upload.chunkId);
+    }
+  }
 }
 
 async function listOrphans(run: FsckRun, nodes: readonly FsckNode[], findings: Findings): Promise<void> {
@@ -98,7 +108,7 @@ async function listOrphans(run: FsckRun, nodes: readonly FsckNode[], findings: F
   }
 }
 
-function showVersion({ output }: FsckRun, version: UnreadableVersion): UnreadableReason {
+function showVersion({ output }: FsckRun, version: UnreadableVersion): void {
   const { ownerEmail, path, isCurrent, isInTrash, versionId } = version;
   const state = reasonOf(version);
   const sizeBytes = Number(version.sizeBytes);
@@ -115,15 +125,13 @@ function showVersion({ output }: FsckRun, version: UnreadableVersion): Unreadabl
   });
   const notes = [formatBytes(sizeBytes), !isCurrent && `older version ${versionId}`, isInTrash && "in the trash"];
   output.line(row(unreadableWords[state].label, ownerEmail, `${path}  (${notes.filter(Boolean).join(", ")})`));
-  return state;
 }
 
-function showUpload({ output }: FsckRun, upload: UnreadableUpload): UnreadableReason {
+function showUpload({ output }: FsckRun, upload: UnreadableUpload): void {
   const { ownerEmail, path, uploadId } = upload;
   const state = reasonOf(upload);
   output.record({ messageType: "upload", state, owner: ownerEmail, path, uploadId });
   output.line(row(unreadableWords[state].label, ownerEmail, `${path}  (unfinished upload)`));
-  return state;
 }
 
 function reasonOf({ unreadable }: UnreadableVersion | UnreadableUpload): UnreadableReason {

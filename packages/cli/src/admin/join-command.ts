@@ -12,7 +12,7 @@ export function joinTokenDocument(issued: CreateJoinTokenResponse): Record<strin
 
 /** Prints the command for the new machine. Only the command goes to standard output, so that scripts can use it. */
 export function showJoinCommand(issued: CreateJoinTokenResponse, { output }: Pick<CommandContext, "output">): void {
-  const until = formatTime(Number(issued.expiresAtMs));
+  const until = formatTime(issued.expiresAtMs);
   output.note(
     `Type this on the new machine, in a checkout after \`npm run build\`; it works once, until ${until}, and is not shown again:`,
   );

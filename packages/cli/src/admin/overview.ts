@@ -8,29 +8,33 @@ import { withRetries } from "../transfer/retry.ts";
 
 const reportPollMs = 200;
 
-/** Errors: denied, unavailable. */
+/** The overview and the status of the cluster at the same moment. */
+interface Snapshot {
+  readonly overview: GetOverviewResponse;
+  readonly status: GetClusterStatusResponse;
+}
+
+/** Requests the machines and problems of the cluster. Errors: denied, unavailable. */
 export function readOverview(session: Session, signal?: AbortSignal): Promise<GetOverviewResponse> {
   return withRetries(() => session.overview.getOverview({}), signal);
 }
 
-/** The overview and the status of the same moment, as the Admin page has them. Errors: denied, unavailable. */
-export async function readSnapshot(
-  session: Session,
-  signal?: AbortSignal,
-): Promise<{ readonly overview: GetOverviewResponse; readonly status: GetClusterStatusResponse }> {
+/** Requests the overview together with the status, as the Admin page does. Errors: denied, unavailable. */
+export async function readSnapshot(session: Session, signal?: AbortSignal): Promise<Snapshot> {
   const overview = await withRetries(() => session.overview.getOverview({ withStatus: true }), signal);
   return { overview, status: must(overview.status, "the status was requested") };
 }
 
 /**
- * Like `readSnapshot`, but waits until `untilMs` (of `performance.now`) for a new leader to hear of every machine and
- * node, or to call them dead. Before that, problems may be missing. Errors: denied, unavailable.
+ * Like `readSnapshot`, but waits until a new leader has either heard from every machine and node or declared it dead.
+ * If that has not happened by `untilMs` (a `performance.now` time), `isComplete` is false and problems may be missing.
+ * Errors: denied, unavailable.
  */
 export async function readCompleteSnapshot(
   session: Session,
   untilMs: number,
   signal?: AbortSignal,
-): Promise<Awaited<ReturnType<typeof readSnapshot>> & { readonly isComplete: boolean }> {
+): Promise<Snapshot & { readonly isComplete: boolean }> {
   for (;;) {
     const snapshot = await readSnapshot(session, signal);
     const isComplete = snapshot.overview.problems.every(({ kind }) => kind !== "reports_pending");
@@ -46,7 +50,7 @@ export function deadSentence({ problems }: GetOverviewResponse): string {
   return `${listFewWords(dead.map(({ subject }) => subject))} are dead. `;
 }
 
-/** How many more files fit; empty while that is not known. */
+/** Says how much space is left for files. The result is empty while that is not known. */
 export function roomForFilesSentence({ capacity }: GetOverviewResponse): string {
   if (capacity?.roomBytes === undefined) return "";
   const room = `Room for ${formatBytes(Number(capacity.zoneRoomBytes ?? capacity.roomBytes))} more files`;
@@ -54,7 +58,10 @@ export function roomForFilesSentence({ capacity }: GetOverviewResponse): string 
   return `${room} with every replica in another zone; ${capacity.firstFullZone || "the unnamed zone"} fills first.`;
 }
 
-/** Errors: notFound, precondition (it has no supervisor that could follow a command). */
+/**
+ * Finds a machine by name. Errors: `notFound`; `precondition` if it has the id 0, which means that it has no supervisor
+ * that could execute a command.
+ */
 export function findMachine({ machines }: GetOverviewResponse, name: string): Machine {
   const machine = machines.find((each) => each.name === name);
   if (machine === undefined)
@@ -71,33 +78,28 @@ export function findMachine({ machines }: GetOverviewResponse, name: string): Ma
 }
 
 /** The overview for `--json`, with the fields of machines.proto. */
-export function overviewDocument({
-  machines,
-  tolerance,
-  problems,
-  featureLevel,
-  capacity,
-}: GetOverviewResponse): Record<string, unknown> {
-  const plain = (key: string, value: unknown): unknown =>
-    key.startsWith("$") ? undefined : typeof value === "bigint" ? Number(value) : value;
-  return JSON.parse(JSON.stringify({ machines, tolerance, problems, featureLevel, capacity }, plain)) as Record<
-    string,
-    unknown
-  >;
+export function overviewDocument(overview: GetOverviewResponse): Record<string, unknown> {
+  const { machines, tolerance, problems, featureLevel, capacity } = overview;
+  const json = JSON.stringify({ machines, tolerance, problems, featureLevel, capacity }, (key, value: unknown) => {
+    // The protobuf library adds fields such as `$typeName`.
+    if (key.startsWith("$")) return undefined;
+    return typeof value === "bigint" ? Number(value) : value;
+  });
+  return JSON.parse(json) as Record<string, unknown>;
 }
 
-/** What can fail now, with the next step. */
+/** Says which failures the cluster would survive now, and what would improve that. */
 export function toleranceText({ tolerance }: GetOverviewResponse): string {
   const { sentence = "", detail = "", nextStep = "" } = tolerance ?? {};
   return [sentence, detail, nextStep && `Next step: ${nextStep}`].filter((part) => part !== "").join(" ");
 }
 
-/** Two lines for each problem. */
+/** Formats each problem as two lines: its cause, and what to do about it. */
 export function problemLines({ problems }: GetOverviewResponse): readonly string[] {
   return problems.map(({ severity, title, cause, action }) => `${severity}: ${title}. ${cause}\n  ${action}`);
 }
 
-/** A line for each machine. */
+/** Formats all machines as a table. */
 export function machinesTable({ machines }: GetOverviewResponse): string {
   return formatTable(
     ["MACHINE", "ADDRESS", "STATE", "MASTER", "NODES", "GATEWAY", "FREE", "VERSION", "BACKUP", "MUST STAY"],
@@ -110,7 +112,7 @@ export function machinesTable({ machines }: GetOverviewResponse): string {
       gatewayUrl || "-",
       condition === undefined || liveness !== "live" ? "?" : formatBytes(Number(condition.diskFreeBytes)),
       condition?.version ?? "-",
-      condition === undefined || condition.backupAtMs === 0n ? "-" : formatTime(Number(condition.backupAtMs)),
+      condition === undefined || condition.backupAtMs === 0n ? "-" : formatTime(condition.backupAtMs),
       mustStayReason || "-",
     ]),
   );

@@ -1,8 +1,11 @@
-import { formatBytes } from "@holdfast/base";
+import { formatBytes, secondMs } from "@holdfast/base";
 import type { PredictResponse } from "@holdfast/proto/fleet/v1/fleet";
 import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/status";
 import { formatDuration } from "../output.ts";
 import { nodeName } from "./find-node.ts";
+
+/** The master stops counting lost files at this number. */
+const filesCountedMax = 10_000n;
 
 /** Whether the command would leave data without a readable replica. */
 export function isLossy({ filesLost, chunksByCopiesLeft }: PredictResponse): boolean {
@@ -41,24 +44,25 @@ export function predictionText(prediction: PredictResponse, status: GetClusterSt
     .filter(({ count }) => count > 0n)
     .map(({ count, replicaCount }) => `${count} with ${replicaCount === 0 ? "none" : replicaCount}`);
   const time = repairMs > 0n ? `, about ${timeText(Number(repairMs))}` : "";
-  const lost = filesLost === 0n ? "none" : `${filesLost >= 10_000n ? "10000 or more" : filesLost}`;
-  const rows: readonly (readonly [string, string])[] = [
-    ["files without a readable replica", lost],
+  const lostCount = filesLost >= filesCountedMax ? `${filesCountedMax} or more` : String(filesLost);
+  const rows: readonly (readonly [name: string, value: string])[] = [
     ["chunks by replicas left", byReplicaCount.join(", ")],
     ["to copy", bytesToCopy === 0n ? "nothing" : `${formatBytes(Number(bytesToCopy))}${time}`],
     ["all replicas can be restored", prediction.isRepairable ? "yes" : "NO"],
     ["writes go on", prediction.isWritable ? "yes" : "NO"],
     ["fill afterwards", fills.map((fill) => `${nodeName(status, fill.nodeId)} ${percentOf(fill)}`).join(", ")],
   ];
-  const shown = rows.filter(([, value]) => value !== "").map(([name, value]) => `  ${name.padEnd(30)} ${value}`);
-  const examples = filesLostExamples.map((path) => `    ${path}`);
-  return [prediction.summary, ...shown.slice(0, 1), ...examples, ...shown.slice(1)]
-    .filter((line) => line !== "")
-    .join("\n");
+  const formatRow = (name: string, value: string): string => `  ${name.padEnd(30)} ${value}`;
+  return [
+    ...(prediction.summary === "" ? [] : [prediction.summary]),
+    formatRow("files without a readable replica", filesLost === 0n ? "none" : lostCount),
+    ...filesLostExamples.map((path) => `    ${path}`),
+    ...rows.filter(([, value]) => value !== "").map(([name, value]) => formatRow(name, value)),
+  ].join("\n");
 }
 
 function timeText(durationMs: number): string {
-  const seconds = Math.max(1, Math.round(durationMs / 1000));
+  const seconds = Math.max(1, Math.round(durationMs / secondMs));
   return seconds < 60 ? `${seconds} s` : formatDuration(seconds);
 }
 

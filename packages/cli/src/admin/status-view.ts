@@ -1,10 +1,10 @@
-import { formatBytes, HoldfastError, measureDisks, spanText, sumDisks } from "@holdfast/base";
+import { counted, formatBytes, HoldfastError, measureDisks, secondMs, spanText, sumDisks } from "@holdfast/base";
+import { intentWord, livenessWord } from "@holdfast/proto/fleet-words";
 import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/status";
 import type { Master, Node } from "@holdfast/proto/model/v1/model";
-import { formatTable, formatTime } from "../output.ts";
+import { formatTable, formatTime, isoTimeIfSet } from "../output.ts";
 import type { Session } from "../session.ts";
 import { withRetries } from "../transfer/retry.ts";
-import { intentWords, livenessWords } from "./words.ts";
 
 /** Requests the cluster's status. Errors: `unavailable`, `denied`, `unauthenticated`. */
 export async function readStatus(session: Session): Promise<GetClusterStatusResponse> {
@@ -40,14 +40,7 @@ export function statusDocument(status: GetClusterStatusResponse): Record<string,
       clockAheadMs: Number(master.clockAheadMs),
     })),
     nodes: status.nodes.map(nodeDocument),
-    chunks: {
-      total: Number(chunks?.total ?? 0),
-      healthy: Number(chunks?.healthy ?? 0),
-      under: Number(chunks?.under ?? 0),
-      over: Number(chunks?.over ?? 0),
-      missing: Number(chunks?.missing ?? 0),
-      corrupt: Number(chunks?.corrupt ?? 0),
-    },
+    chunks: chunksDocument(status),
     chunksByReplicas: chunks?.byReplicas.map(Number) ?? [],
     files: { total: Number(files?.total ?? 0), bytes: Number(files?.bytes ?? 0) },
     disks: {
@@ -56,15 +49,34 @@ export function statusDocument(status: GetClusterStatusResponse): Record<string,
     },
     cautions: status.cautions,
     repair: {
-      waitingChunks: Number(status.repair?.waitingChunks ?? 0),
-      activeChunks: Number(status.repair?.activeChunks ?? 0),
-      bytesPerSecond: Number(status.repair?.bytesPerSecond ?? 0),
-      remainingMs: Number(status.repair?.remainingMs ?? 0),
+      ...repairDocument(status),
       leftBytes: Number(status.repair?.leftBytes ?? 0),
       doneBytes: Number(status.repair?.doneBytes ?? 0),
       limit: status.repair?.limit ?? "",
-      stoppedReason: status.repair?.stoppedReason ?? "",
     },
+  };
+}
+
+/** Formats the number of chunks in each state for `--json`. */
+export function chunksDocument({ chunks }: GetClusterStatusResponse) {
+  return {
+    total: Number(chunks?.total ?? 0),
+    healthy: Number(chunks?.healthy ?? 0),
+    under: Number(chunks?.under ?? 0),
+    over: Number(chunks?.over ?? 0),
+    missing: Number(chunks?.missing ?? 0),
+    corrupt: Number(chunks?.corrupt ?? 0),
+  };
+}
+
+/** Formats the progress of the repair for `--json`. */
+export function repairDocument({ repair }: GetClusterStatusResponse): Record<string, unknown> {
+  return {
+    waitingChunks: Number(repair?.waitingChunks ?? 0),
+    activeChunks: Number(repair?.activeChunks ?? 0),
+    bytesPerSecond: Number(repair?.bytesPerSecond ?? 0),
+    remainingMs: Number(repair?.remainingMs ?? 0),
+    stoppedReason: repair?.stoppedReason ?? "",
   };
 }
 
@@ -73,10 +85,10 @@ export function nodeDocument(node: Node): Record<string, unknown> {
   return {
     name: node.name,
     nodeId: node.nodeId,
-    liveness: livenessWords[node.liveness] ?? "unknown",
-    intent: intentWords[node.intent] ?? "unknown",
+    liveness: livenessWord(node.liveness),
+    intent: intentWord(node.intent),
     isSilent: node.isSilent,
-    deadSince: node.deadSinceMs === 0n ? null : new Date(Number(node.deadSinceMs)).toISOString(),
+    deadSince: isoTimeIfSet(node.deadSinceMs) ?? null,
     chunkCount: Number(node.chunkCount),
     usedBytes: Number(node.usedBytes),
     waitingBytes: Number(node.waitingBytes),
@@ -112,8 +124,8 @@ export function nodeLines(node: Node): readonly (readonly [string, string])[] {
   const rate = (bytes: bigint): string => `${formatBytes(Number(bytes))}/s`;
   const lines: readonly (readonly [string, string])[] = [
     ["node", `${node.name} (id ${node.nodeId})`],
-    ["liveness", `${livenessWords[node.liveness] ?? "unknown"}, ${heard}`],
-    ["intent", intentWords[node.intent] ?? "unknown"],
+    ["liveness", `${livenessWord(node.liveness)}, ${heard}`],
+    ["intent", intentWord(node.intent)],
     ["caution", node.caution],
     ["place", [node.zone, node.rack].filter((part) => part !== "").join(" / ")],
     ["chunks", known(`${node.chunkCount}, ${used}; ${formatBytes(Number(node.freeBytes))} free`)],
@@ -147,7 +159,7 @@ export function mastersTable(status: GetClusterStatusResponse): string {
   );
 }
 
-/** The snapshot's log index, or the progress of a snapshot that this master receives. */
+/** Shows the log index of the master's snapshot, or its progress while it joins or receives one. */
 function snapshotCell(master: Master): string {
   if (master.isReceivingSnapshot) return `receiving, ${master.snapshotPercent} %`;
   if (master.standing === "undecided" || master.standing === "joining") return "waits to be taken in";
@@ -161,8 +173,8 @@ export function nodesTable(status: GetClusterStatusResponse): string {
     status.nodes.map((node) => [
       node.name,
       String(node.nodeId),
-      livenessWords[node.liveness] ?? "unknown",
-      intentWords[node.intent] ?? "unknown",
+      livenessWord(node.liveness),
+      intentWord(node.intent),
       node.isSilent ? "?" : Number(node.chunkCount),
       node.isSilent ? "?" : formatBytes(Number(node.usedBytes)),
       node.isSilent ? "?" : formatBytes(Number(node.capacityBytes)),
@@ -182,20 +194,18 @@ function noteOf(node: Node): string {
 }
 
 function sinceText({ deadSinceMs }: Node): string {
-  return deadSinceMs === 0n ? "" : `since ${formatTime(Number(deadSinceMs))}`;
+  return deadSinceMs === 0n ? "" : `since ${formatTime(deadSinceMs)}`;
 }
 
 /** Summarises the state of all chunks in one sentence. */
 export function healthSentence(status: GetClusterStatusResponse): string {
-  const total = Number(status.chunks?.total ?? 0);
-  const missing = Number(status.chunks?.missing ?? 0);
-  const under = Number(status.chunks?.under ?? 0);
+  const { total, missing, under } = chunksDocument(status);
   if (missing > 0) return `${missing} of ${total} chunks have no readable replica now.`;
   if (under > 0)
     return `${under} of ${total} chunks have fewer than ${status.replication} confirmed replicas; none is lost.`;
   return total === 0
     ? "No chunks are stored yet."
-    : `All ${total} chunks have ${status.replication} confirmed ${status.replication === 1 ? "replica" : "replicas"}.`;
+    : `All ${total} chunks have ${counted(status.replication, "confirmed replica")}.`;
 }
 
 /** Summarises the disk space in one sentence. */
@@ -218,6 +228,6 @@ export function repairSentence({ repair }: GetClusterStatusResponse): string {
   if (repair.waitingChunks + repair.activeChunks === 0n) return "";
   const work = `Repair: ${repair.activeChunks} chunks are being copied, ${repair.waitingChunks} wait`;
   const amount = `${formatBytes(Number(repair.doneBytes))} of ${formatBytes(Number(repair.doneBytes + repair.leftBytes))} done`;
-  const time = `${formatBytes(Number(repair.bytesPerSecond))} a second, about ${spanText(Math.max(1000, Number(repair.remainingMs)))} left`;
+  const time = `${formatBytes(Number(repair.bytesPerSecond))} a second, about ${spanText(Math.max(secondMs, Number(repair.remainingMs)))} left`;
   return `${work}; ${amount}${repair.bytesPerSecond === 0n ? "" : `, ${time}`}. ${repair.limit}`.trimEnd();
 }

@@ -1,4 +1,4 @@
-import { formatBytes } from "@holdfast/base";
+import { formatBytes, secondMs } from "@holdfast/base";
 import type { NodeTask } from "@holdfast/proto/fleet/v1/fleet";
 import { formatDuration, formatTime } from "../output.ts";
 
@@ -19,14 +19,14 @@ export function taskDocument(task: NodeTask): Record<string, unknown> {
   };
 }
 
-/** The same as one line of text. */
+/** Describes a node's task in one line. */
 export function taskSentence(task: NodeTask): string {
   const why = task.reason === "" ? "" : ` (${task.reason})`;
   const end = task.replacedByNodeId === 0 ? "safe to switch off permanently" : "is removed in a moment";
   const safe = task.isSafeToRemove ? `; ${end}` : "";
   const blocked = task.blockedReasons.length === 0 ? "" : `; waits: ${task.blockedReasons.join(" ")}`;
   if (task.kind !== "drain") {
-    const until = task.endsAtMs === 0n ? "" : ` until ${formatTime(Number(task.endsAtMs))}`;
+    const until = task.endsAtMs === 0n ? "" : ` until ${formatTime(task.endsAtMs)}`;
     return `${task.kind}${until}${why}${safe}${blocked}`;
   }
   const done = task.copiesTotal - task.copiesLeft;
@@ -34,7 +34,7 @@ export function taskSentence(task: NodeTask): string {
   const time =
     task.remainingMs === 0n || task.copiesLeft === 0n
       ? ""
-      : `, about ${formatDuration(Number(task.remainingMs) / 1000)} left`;
+      : `, about ${formatDuration(Number(task.remainingMs) / secondMs)} left`;
   const left = `${task.copiesLeft} of ${task.copiesTotal} replicas (${formatBytes(Number(task.bytesLeft))}) left`;
   return `drain ${percent} %: ${left}${time}${why}${safe}${blocked}`;
 }

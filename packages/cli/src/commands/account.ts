@@ -5,7 +5,9 @@ import { loadProfile, removeProfile } from "../profile.ts";
 import { openSession } from "../session.ts";
 import type { Terminal } from "../terminal.ts";
 import { UserStore } from "../user-store.ts";
-import { anyText, localEntry } from "../values.ts";
+import { anyText, commaList, localEntry } from "../values.ts";
+
+const passwordInputLengthMax = 4_096;
 
 /** Reads the password from the terminal without showing it, or from standard input if there is no terminal. */
 export async function readPassword(terminal: Terminal): Promise<string> {
@@ -14,7 +16,7 @@ export async function readPassword(terminal: Terminal): Promise<string> {
   process.stdin.setEncoding("utf8");
   for await (const part of process.stdin) {
     text += part as string;
-    if (text.length > 4_096) throw new UsageError("The password on standard input is too long.");
+    if (text.length > passwordInputLengthMax) throw new UsageError("The password on standard input is too long.");
   }
   const password = text.replace(/\r?\n$/, "");
   if (password === "") throw new UsageError("No password arrived on standard input.");
@@ -78,10 +80,7 @@ export const userCreate = defineCommand({
   ],
   async run({ email, ...given }, { output, terminal }) {
     const password = given.password ?? (await readPassword(terminal));
-    const channels = (given.channels ?? "")
-      .split(",")
-      .map((channel) => channel.trim())
-      .filter((channel) => channel !== "");
+    const channels = commaList(given.channels ?? "").filter((channel) => channel !== "");
     const account = {
       email,
       password,
@@ -104,7 +103,9 @@ export const userCreate = defineCommand({
   },
 });
 
-/** Throws if the profile is unreadable or names an invalid server, because the account is then meant for a server. */
+/**
+ * Whether no profile is stored. An unreadable or invalid profile is an error, since the user probably meant a server.
+ */
 async function isSignedOut(): Promise<boolean> {
   return (await loadProfile().catch(ignoringKinds("unauthenticated"))) === undefined;
 }

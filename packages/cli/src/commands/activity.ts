@@ -1,12 +1,12 @@
 import { ActivityService } from "@holdfast/proto/sharing/v1/activity";
 import { defineCommand } from "../command.ts";
-import { formatTime } from "../output.ts";
+import { formatTime, isoTime } from "../output.ts";
 import { entryAt, remoteEntry } from "../remote-path.ts";
 import { edgeClient, openSession } from "../session.ts";
 import { sendChange, withRetries } from "../transfer/retry.ts";
 import { oneOf, wholeNumber } from "../values.ts";
 
-/** Other people chose these names, so they must not steer the terminal. */
+/** Replaces control characters, because other people chose these names and could put terminal escapes into them. */
 function sentenceOf({ who, text }: { readonly who: string; readonly text: string }): string {
   return `${who} ${text}`.replaceAll(/\p{Cc}/gu, " ");
 }
@@ -24,7 +24,7 @@ export const activity = defineCommand({
     const { lines, hasMore } = await withRetries(() => client.listActivity({ entryId, limit }, { signal }), signal);
     output.document({
       activity: lines.map((line) => ({
-        at: new Date(Number(line.atMs)).toISOString(),
+        at: isoTime(line.atMs),
         kind: line.kind,
         by: line.actorEmail,
         text: `${line.who} ${line.text}`,
@@ -33,7 +33,7 @@ export const activity = defineCommand({
       })),
       hasMore,
     });
-    for (const line of lines) output.line(`${formatTime(Number(line.atMs))}  ${sentenceOf(line)}`);
+    for (const line of lines) output.line(`${formatTime(line.atMs)}  ${sentenceOf(line)}`);
     if (lines.length === 0) output.line("No activity.");
     if (hasMore) output.line("There is older activity; --limit shows more.");
   },
@@ -49,17 +49,14 @@ export const notifications = defineCommand({
   examples: ["holdfast notifications --read", "holdfast notifications --email off"],
   async run({ read, email }, { output, signal }) {
     const client = edgeClient(ActivityService, (await openSession()).profile);
-    if (email !== undefined) {
-      await sendChange(client.setNotificationEmails, { wantsEmails: email === "on" }, signal);
-    }
+    if (email !== undefined) await sendChange(client.setNotificationEmails, { wantsEmails: email === "on" }, signal);
     const answer = await withRetries(() => client.listNotifications({}, { signal }), signal);
     const unread = answer.notifications.filter(({ isUnread }) => isUnread);
-    if (read && unread[0] !== undefined) {
-      await sendChange(client.markNotificationsRead, { throughNumber: unread[0].number }, signal);
-    }
+    const [newest] = unread;
+    if (read && newest) await sendChange(client.markNotificationsRead, { throughNumber: newest.number }, signal);
     output.document({
       notifications: answer.notifications.map((one) => ({
-        at: new Date(Number(one.atMs)).toISOString(),
+        at: isoTime(one.atMs),
         kind: one.kind,
         text: `${one.who} ${one.text}`,
         path: one.path,
@@ -71,7 +68,7 @@ export const notifications = defineCommand({
     });
     if (email !== undefined) return output.line(`Notifications by e-mail are ${email}.`);
     for (const one of answer.notifications)
-      output.line(`${one.isUnread ? "*" : " "} ${formatTime(Number(one.atMs))}  ${sentenceOf(one)}`);
+      output.line(`${one.isUnread ? "*" : " "} ${formatTime(one.atMs)}  ${sentenceOf(one)}`);
     if (answer.notifications.length === 0) output.line("No notifications.");
   },
 });

@@ -1,6 +1,6 @@
 import { existsSync, openAsBlob } from "node:fs";
 import { mkdir, readdir, readFile, rename, rm, stat, writeFile } from "node:fs/promises";
-import { formatBytes, HoldfastError, isSystemError } from "@holdfast/base";
+import { formatBytes, HoldfastError, ignoreSystemError, isSystemError } from "@holdfast/base";
 import { defineCommand } from "../command.ts";
 import { localFailure, locally } from "../local/local-failure.ts";
 import { openSession, withPasswordAgain } from "../session.ts";
@@ -9,7 +9,7 @@ import { withRetries } from "../transfer/retry.ts";
 import { localEntry } from "../values.ts";
 import path from "node:path";
 
-/** Loaded here, so that other commands start faster. */
+/** The library is loaded on demand, so that other commands start faster. */
 const age = () => import("age-encryption");
 const secretFile = { mode: 0o600, flag: "wx", flush: true } as const;
 
@@ -29,14 +29,8 @@ export const adminBackup = defineCommand({
     const target = path.resolve(given.target);
     const file = target.endsWith(".age") ? target : path.join(target, "metadata.age");
     const folder = path.dirname(file);
-    if (file === target && existsSync(file))
-      throw new HoldfastError("nameTaken", `${file} exists. Nothing was changed.`);
+    await requireUnused(target, { isFile: file === target });
     const keyFile = path.resolve(given.keyFile ?? path.join(folder, "backup.key"));
-    if (folder === target && existsSync(folder) && (await locally(folder, "read", () => readdir(folder))).length > 0)
-      throw new HoldfastError(
-        "notEmpty",
-        `${folder} is not empty. Nothing was changed; each backup gets a new folder.`,
-      );
     const isKeyNew = !existsSync(keyFile);
     const key = isKeyNew ? await (await age()).generateIdentity() : await readKey(keyFile);
     const { profile } = await openSession();
@@ -48,6 +42,7 @@ export const adminBackup = defineCommand({
     await locally(folder, "written", () => mkdir(folder, { recursive: true, mode: 0o700 }));
     try {
       await writeFile(unfinished, response, secretFile).catch((cause: unknown) => {
+        // Only the connection is read here, so every other system call belongs to the local file.
         if (isSystemError(cause) && cause.syscall !== "read") throw localFailure(cause, file, "written");
         throw new HoldfastError("unavailable", "The backup broke off, and was not kept. Try again.", { cause });
       });
@@ -55,7 +50,8 @@ export const adminBackup = defineCommand({
       if (isKeyNew) await locally(keyFile, "written", () => writeFile(keyFile, `${key}\n`, secretFile));
       await rename(unfinished, file);
     } finally {
-      await rm(unfinished, { force: true });
+      // A failed cleanup must not hide why the backup failed.
+      await rm(unfinished, { force: true }).catch(ignoreSystemError);
     }
     const { syncFolder } = await import("@holdfast/runtime/node");
     for (const changed of [folder, path.dirname(folder), path.dirname(keyFile)]) await syncFolder(changed);
@@ -74,6 +70,14 @@ export const adminBackup = defineCommand({
   },
 });
 
+/** A backup never replaces anything: its target must be a new file, or a folder that is new or empty. */
+async function requireUnused(target: string, { isFile }: { readonly isFile: boolean }): Promise<void> {
+  if (!existsSync(target)) return;
+  if (isFile) throw new HoldfastError("nameTaken", `${target} exists. Nothing was changed.`);
+  if ((await locally(target, "read", () => readdir(target))).length > 0)
+    throw new HoldfastError("notEmpty", `${target} is not empty. Nothing was changed; each backup gets a new folder.`);
+}
+
 async function readKey(keyFile: string): Promise<string> {
   const [key] = /^AGE-SECRET-KEY-\S+/m.exec(await locally(keyFile, "read", () => readFile(keyFile, "utf8"))) ?? [];
   if (key !== undefined) return key;
@@ -83,6 +87,7 @@ async function readKey(keyFile: string): Promise<string> {
   );
 }
 
+/** Decrypts the whole file, which makes age check its integrity. Errors: `checksumMismatch`. */
 async function verify(file: string, key: string): Promise<void> {
   const decrypter = new (await age()).Decrypter();
   decrypter.addIdentity(key);

@@ -24,7 +24,7 @@ export const adminNewEncryptionKey = defineCommand({
     // Imported here so that other commands start faster.
     const { writeFileDurably } = await import("@holdfast/runtime/node");
     await writeFileDurably(file, `${randomBytes(32).toString("hex")}\n${former}`);
-    // After sudo, the user of the service could not read it otherwise.
+    // Under sudo the new file belongs to root, and the service's user could not read it.
     if (process.getuid?.() === 0) await chown(file, owner.uid, owner.gid);
     output.document({ file });
     output.line(

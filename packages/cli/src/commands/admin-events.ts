@@ -1,12 +1,13 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { LoggedEvent } from "@holdfast/proto/master/v1/status";
 import { defineCommand } from "../command.ts";
-import { formatTime, stdoutUntilClosed } from "../output.ts";
+import { formatTime, isoTime, stdoutUntilClosed } from "../output.ts";
 import { withRetries } from "../transfer/retry.ts";
 import { openSession } from "../session.ts";
 import { anyText, oneOf, wholeNumber } from "../values.ts";
 
 const limitMax = 1_000;
+const pollMs = 1_000;
 
 export const adminEvents = defineCommand({
   name: "admin events",
@@ -32,22 +33,23 @@ export const adminEvents = defineCommand({
     const filter = { isClusterOnly, kinds: [...given.kind], machine, node, text };
     const limit = Math.min(limitMax, given.limit);
     if (given.follow) stdoutUntilClosed();
+    // The log index of the newest event that was printed. It is 0 until there is one.
     let shownIndex = 0n;
     for (;;) {
       const isFirst = shownIndex === 0n;
       const page = { ...filter, limit: isFirst ? limit : limitMax, afterIndex: shownIndex };
       const { events } = await withRetries(() => session.admin.listEvents(page));
-      // The server never cuts a batch in two, so there may be more.
+      // The server never splits the events of one log entry, so it may return more than the limit.
       const fresh = isFirst ? events.slice(0, limit) : events.filter(({ index }) => index > shownIndex);
       for (const event of fresh.reverse()) {
         const { index, atMs, actor, type, summary, detail, kind, severity, drillId } = event;
-        const at = new Date(Number(atMs)).toISOString();
+        const at = isoTime(atMs);
         output.record({ index, at, actor, type, summary, detail, kind, severity, drillId: drillId || undefined });
         output.line(lineOf(event));
       }
       shownIndex = events[0]?.index ?? shownIndex;
       if (!given.follow) return;
-      await delay(1_000, undefined, { signal });
+      await delay(pollMs, undefined, { signal });
     }
   },
 });
@@ -55,5 +57,5 @@ export const adminEvents = defineCommand({
 function lineOf({ atMs, severity, summary, detail, drillId }: LoggedEvent): string {
   const mark = (severity === "info" ? "" : severity).padEnd(8);
   const rest = `${detail === "" ? "" : ` (${detail})`}${drillId === 0n ? "" : "  [drill]"}`;
-  return `${formatTime(Number(atMs))}  ${mark}  ${summary}${rest}`;
+  return `${formatTime(atMs)}  ${mark}  ${summary}${rest}`;
 }

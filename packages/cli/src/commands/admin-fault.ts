@@ -1,12 +1,12 @@
+import { drillWord } from "@holdfast/proto/fleet-words";
 import { sendCommand } from "../admin/carry-out.ts";
 import { findNode, nodeName } from "../admin/find-node.ts";
+import { readFleet } from "../admin/fleet-view.ts";
 import { readStatus } from "../admin/status-view.ts";
-import { drillWord } from "../admin/words.ts";
 import { defineCommand } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
 import { formatTable, formatTime } from "../output.ts";
 import { openSession } from "../session.ts";
-import { withRetries } from "../transfer/retry.ts";
 import { anyText, nodeArgument } from "../values.ts";
 
 export const adminFaultStop = defineCommand({
@@ -19,11 +19,13 @@ export const adminFaultStop = defineCommand({
   },
   examples: ["holdfast admin fault stop node-2", "holdfast admin fault stop --all"],
   async run({ node: word, all }, context) {
-    if ((word === undefined) !== all) throw new UsageError("Name one node, or give --all.");
+    const isNodeNamed = word !== undefined;
+    if (isNodeNamed === all) throw new UsageError("Name one node, or give --all.");
     const session = await openSession();
-    const nodeId = word === undefined ? 0 : findNode(await readStatus(session), word).nodeId;
-    const { index } = await sendCommand(session, { case: "stopDrill", value: { drillId: 0n, nodeId } }, context);
-    context.output.document({ nodeId: nodeId === 0 ? undefined : nodeId, index });
+    const nodeId = isNodeNamed ? findNode(await readStatus(session), word).nodeId : undefined;
+    // Without a node id and a drill id, the command stops every drill.
+    const { index } = await sendCommand(session, { case: "stopDrill", value: { nodeId } }, context);
+    context.output.document({ nodeId, index });
     context.output.line(word === undefined ? "No drill runs any more." : `No drill runs on ${word} any more.`);
   },
 });
@@ -35,7 +37,7 @@ export const adminFaultLs = defineCommand({
   async run(_given, { output }) {
     const session = await openSession();
     const status = await readStatus(session);
-    const { drills } = await withRetries(() => session.fleet.getFleet({}));
+    const { drills } = await readFleet(session);
     const rows = drills.map((drill) => ({
       drillId: Number(drill.drillId),
       node: nodeName(status, drill.nodeId),

@@ -1,4 +1,4 @@
-import { formatBytes, HoldfastError, listWords } from "@holdfast/base";
+import { counted, formatBytes, HoldfastError, listWords, type UnreadableReason } from "@holdfast/base";
 import { freeAllOrphans, giveUpAll, statusOfListing } from "@holdfast/proto/fsck-paging";
 import type { GetFsckStatusResponse } from "@holdfast/proto/fsck/v1/fsck";
 import { awaitStatus, listFindings, type Findings, type FsckRun } from "../admin/fsck-findings.ts";
@@ -9,7 +9,7 @@ import { confirm } from "../terminal.ts";
 import { withRetries } from "../transfer/retry.ts";
 import { duration, yesOption } from "../values.ts";
 
-/** The chunks of large files that were just given up are released in steps. */
+/** How long to wait for the leader, which releases the chunks of large deleted files in several steps. */
 const releaseWaitMs = 10_000;
 
 export const adminFsck = defineCommand({
@@ -37,12 +37,8 @@ export const adminFsck = defineCommand({
   },
 });
 
-function countOf({ versionIds, uploadChunkIds }: Findings, reason: "lost" | "away"): number {
+function countOf({ versionIds, uploadChunkIds }: Findings, reason: UnreadableReason): number {
   return versionIds[reason].length + uploadChunkIds[reason].length;
-}
-
-function counted(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? "" : "s"}`;
 }
 
 function summaryDocument(findings: Findings, status: GetFsckStatusResponse): Record<string, unknown> {
@@ -78,7 +74,7 @@ function summarise(findings: Findings, { awayNodes, checkingNodes }: GetFsckStat
   return sentences;
 }
 
-/** What the administrator can do; nothing if all is well. */
+/** Lists what the administrator should do next. The list is empty if nothing is wrong. */
 function nextSteps(findings: Findings, status: GetFsckStatusResponse): readonly string[] {
   if (status.checkingNodes.length > 0) return ["Run it again in a moment, or with a longer --timeout."];
   const steps = countOf(findings, "away") > 0 ? [awayStep(status)] : [];
@@ -93,7 +89,9 @@ function awayStep({ awayNodes }: GetFsckStatusResponse): string {
   return `Bring back ${names}. What is gone permanently is given up with \`holdfast admin fsck --give-up --include-away\`.`;
 }
 
-/** Gives up what was listed, and nothing that came since. Returns what is left to do. */
+/**
+ * Deletes what this run has listed, but nothing that was lost since then. Returns the steps that remain for the user.
+ */
 async function giveUpAfterAsking(run: FsckRun, findings: Findings, isYes: boolean): Promise<readonly string[]> {
   const { output, includeAway } = run;
   const chosen = (ids: Findings["versionIds"]) => (includeAway ? [...ids.lost, ...ids.away] : ids.lost);
@@ -101,6 +99,7 @@ async function giveUpAfterAsking(run: FsckRun, findings: Findings, isYes: boolea
   const uploadChunkIds = chosen(findings.uploadChunkIds);
   const count = versionIds.length + uploadChunkIds.length;
   const isAwayLeft = !includeAway && countOf(findings, "away") > 0;
+  // Orphan chunks are kept while an unreadable file may still need them.
   const orphanCount = isAwayLeft ? 0 : findings.orphanChunkCount;
   if (count + orphanCount > 0 && !isYes)
     await ask(run, `permanently delete ${count} of the above that can't be read, and ${counted(orphanCount, "chunk")}`);
@@ -124,9 +123,9 @@ async function giveUpAfterAsking(run: FsckRun, findings: Findings, isYes: boolea
   return orphanCount > 0 && status.orphansKeptReason !== "" ? [`The chunks stay. ${status.orphansKeptReason}`] : [];
 }
 
-async function ask({ terminal }: FsckRun, deed: string): Promise<void> {
-  if (!terminal.isInteractive) throw new UsageError(`Nothing was changed. Add --yes to ${deed}.`);
-  await confirm(terminal, `Really ${deed}?`);
+async function ask({ terminal }: FsckRun, action: string): Promise<void> {
+  if (!terminal.isInteractive) throw new UsageError(`Nothing was changed. Add --yes to ${action}.`);
+  await confirm(terminal, `Really ${action}?`);
 }
 
 function giveUp({ session, signal, includeAway }: FsckRun, ids: Parameters<typeof giveUpAll>[1]) {
@@ -134,7 +133,7 @@ function giveUp({ session, signal, includeAway }: FsckRun, ids: Parameters<typeo
   return giveUpAll(async (request) => {
     const send = () => session.fsck.giveUp({ ...request, includeAway }, { signal });
     const done = await withRetries(send, signal).catch((error: unknown) => {
-      throw isFirst ? error : partly(error);
+      throw isFirst ? error : asPartialFailure(error);
     });
     isFirst = false;
     return done;
@@ -148,8 +147,10 @@ function free({ session, signal, includeAway }: FsckRun, { orphans }: Findings):
   );
 }
 
-/** A refusal says that nothing was changed, which is true only of the last request. */
-function partly(error: unknown): unknown {
+/**
+ * Rewords the error of a later request. Its message says that nothing was changed, but earlier requests have succeeded.
+ */
+function asPartialFailure(error: unknown): unknown {
   if (!(error instanceof HoldfastError)) return error;
   return new HoldfastError(error.kind, `A part was given up, and then: ${error.message} Run it again for the rest.`, {
     cause: error,

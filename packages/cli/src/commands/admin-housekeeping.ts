@@ -1,7 +1,8 @@
-import { formatBytes, trashDaysMax } from "@holdfast/base";
-import { requireConsent, sendCommand, type AdminCommand } from "../admin/carry-out.ts";
+import { formatBytes, secondMs, trashDaysMax } from "@holdfast/base";
+import { askAbout, requireConsent, sendCommand, type AdminCommand } from "../admin/carry-out.ts";
 import { nodeName } from "../admin/find-node.ts";
-import { readStatus, repairSentence } from "../admin/status-view.ts";
+import { readFleet } from "../admin/fleet-view.ts";
+import { readStatus, repairDocument, repairSentence } from "../admin/status-view.ts";
 import { defineCommand } from "../command.ts";
 import { formatDuration, formatTable, formatTime } from "../output.ts";
 import { openSession } from "../session.ts";
@@ -20,7 +21,7 @@ export const adminBalance = defineCommand({
       const isBalancePaused = action === "pause";
       await sendCommand(session, { case: "setHousekeeping", value: { isBalancePaused } }, context);
     }
-    const { balance } = await withRetries(() => session.fleet.getFleet({}));
+    const { balance } = await readFleet(session);
     const document = {
       isPaused: balance?.isPaused ?? false,
       plannedMoves: Number(balance?.plannedMoves ?? 0),
@@ -35,10 +36,9 @@ export const adminBalance = defineCommand({
     context.output.line(
       `Balancing ${document.isPaused ? "is paused" : "is on"}: the fullest and the emptiest node are ${document.spreadPercent} % apart; ${document.activeMoves} replicas move, ${document.plannedMoves} wait, ${document.doneMoves} done.`,
     );
-    if (document.bytesPerSecond > 0)
-      context.output.line(
-        `${formatBytes(document.bytesPerSecond)} a second${document.remainingMs < 1000 ? "" : `, about ${formatDuration(document.remainingMs / 1000)} left`}.`,
-      );
+    const { bytesPerSecond, remainingMs } = document;
+    const timeLeft = remainingMs < secondMs ? "" : `, about ${formatDuration(remainingMs / secondMs)} left`;
+    if (bytesPerSecond > 0) context.output.line(`${formatBytes(bytesPerSecond)} a second${timeLeft}.`);
     if (document.stoppedReason !== "") context.output.line(document.stoppedReason);
   },
 });
@@ -61,16 +61,8 @@ export const adminRepair = defineCommand({
       await sendCommand(session, { case: "setHousekeeping", value }, context);
     }
     const status = await readStatus(session);
-    const { isRepairPaused } = await withRetries(() => session.fleet.getFleet({}));
-    const { repair } = status;
-    context.output.document({
-      isPaused: isRepairPaused,
-      waitingChunks: Number(repair?.waitingChunks ?? 0),
-      activeChunks: Number(repair?.activeChunks ?? 0),
-      bytesPerSecond: Number(repair?.bytesPerSecond ?? 0),
-      remainingMs: Number(repair?.remainingMs ?? 0),
-      stoppedReason: repair?.stoppedReason ?? "",
-    });
+    const { isRepairPaused } = await readFleet(session);
+    context.output.document({ isPaused: isRepairPaused, ...repairDocument(status) });
     if (isRepairPaused) context.output.line("Repair is paused by an administrator.");
     const sentence = repairSentence(status);
     context.output.line(sentence === "" ? "There is nothing to repair." : sentence);
@@ -88,8 +80,7 @@ export const adminReplication = defineCommand({
     const session = await openSession();
     const status = await readStatus(session);
     const command: AdminCommand = { case: "setReplication", value: { replication } };
-    const question = { case: "command", value: { command } } as const;
-    const consent = { question, deed: `keep ${replication} replicas`, isYes: yes };
+    const consent = { question: askAbout(command), action: `keep ${replication} replicas`, isYes: yes };
     await requireConsent(session, consent, { context, status });
     const { index } = await sendCommand(session, command, context);
     context.output.document({ replication, index });
@@ -112,7 +103,7 @@ export const adminTrash = defineCommand({
   async run({ days }, context) {
     const session = await openSession();
     if (days !== undefined) await sendCommand(session, { case: "setTrashRetention", value: { days } }, context);
-    const { trashDays = 0 } = await withRetries(() => session.fleet.getFleet({}));
+    const { trashDays = 0 } = await readFleet(session);
     context.output.document({ days: trashDays });
     const time = trashDays === 0 ? "until it is emptied" : trashDays === 1 ? "for a day" : `for ${trashDays} days`;
     context.output.line(`Deleted files stay in the trash ${time}.`);
@@ -139,14 +130,10 @@ export const adminChunk = defineCommand({
       evidence: entry.kind === "trimOrdered" ? named(entry.evidenceNodeIds) : undefined,
       term: entry.kind === "trimOrdered" ? Number(entry.term) : undefined,
     }));
-    output.document({
-      chunkId: id,
-      placed: named(ledger.placedNodeIds),
-      confirmed: named(ledger.confirmedNodeIds),
-      entries,
-    });
-    output.line(`Placed on ${named(ledger.placedNodeIds).join(", ") || "no node"}.`);
-    output.line(`Confirmed on ${named(ledger.confirmedNodeIds).join(", ") || "no node"}.\n`);
+    const [placed, confirmed] = [named(ledger.placedNodeIds), named(ledger.confirmedNodeIds)];
+    output.document({ chunkId: id, placed, confirmed, entries });
+    output.line(`Placed on ${placed.join(", ") || "no node"}.`);
+    output.line(`Confirmed on ${confirmed.join(", ") || "no node"}.\n`);
     const rows = entries.map((entry) => [
       formatTime(entry.atMs),
       entry.index,

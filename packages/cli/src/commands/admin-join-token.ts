@@ -1,12 +1,12 @@
 import { sendCommand } from "../admin/carry-out.ts";
 import { nodeName } from "../admin/find-node.ts";
+import { readFleet } from "../admin/fleet-view.ts";
 import { joinTokenDocument, joinTokenOptions, showJoinCommand } from "../admin/join-command.ts";
 import { readStatus } from "../admin/status-view.ts";
 import { defineCommand } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
 import { formatTable, formatTime } from "../output.ts";
 import { openSession } from "../session.ts";
-import { withRetries } from "../transfer/retry.ts";
 import { anyText, wholeNumber } from "../values.ts";
 
 export const adminJoinTokenCreate = defineCommand({
@@ -21,8 +21,7 @@ export const adminJoinTokenCreate = defineCommand({
   examples: ['holdfast admin node join-token --ttl 2h --label "new NAS"'],
   async run({ ttl, label = "", nodeOnly, rotate }, context) {
     const session = await openSession();
-    if (rotate)
-      await sendCommand(session, { case: "revokeJoinToken", value: { joinTokenId: 0, isAll: true } }, context);
+    if (rotate) await sendCommand(session, { case: "revokeJoinToken", value: { isAll: true } }, context);
     const issued = await session.admin.createJoinToken({ lifetimeMs: BigInt(ttl), label, givesKeys: !nodeOnly });
     context.output.document(joinTokenDocument(issued));
     showJoinCommand(issued, context);
@@ -35,7 +34,7 @@ export const adminJoinTokenLs = defineCommand({
   examples: ["holdfast admin node join-token ls"],
   async run(_given, { output }) {
     const session = await openSession();
-    const { joinTokens } = await withRetries(() => session.fleet.getFleet({}));
+    const { joinTokens } = await readFleet(session);
     const status = await readStatus(session);
     const rows = joinTokens.map((token) => ({
       joinTokenId: token.joinTokenId,
@@ -71,7 +70,8 @@ export const adminJoinTokenRevoke = defineCommand({
   options: { all: { help: "revoke all of them" } },
   examples: ["holdfast admin node join-token revoke 3"],
   async run({ id, all }, context) {
-    if ((id === undefined) !== all) throw new UsageError("Name one token by its id, or give --all.");
+    const isTokenNamed = id !== undefined;
+    if (isTokenNamed === all) throw new UsageError("Name one token by its id, or give --all.");
     const value = { joinTokenId: id ?? 0, isAll: all };
     const { index } = await sendCommand(await openSession(), { case: "revokeJoinToken", value }, context);
     context.output.document({ ...value, index });

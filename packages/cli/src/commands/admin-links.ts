@@ -4,7 +4,7 @@ import { defineCommand } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
 import { formatTable } from "../output.ts";
 import { openSession, type Session } from "../session.ts";
-import { sendChange, withRetries } from "../transfer/retry.ts";
+import { pagesOf, sendChange, withRetries } from "../transfer/retry.ts";
 import { oneOf, orZero, wholeNumber } from "../values.ts";
 import { linkDocument, settingsLabel, stateLabel } from "./link-words.ts";
 import { linkArgument, typedLinkId } from "./share-link.ts";
@@ -17,13 +17,7 @@ export const adminLinksLs = defineCommand({
   async run(_given, { output }) {
     const session = await openSession();
     const links: Link[] = [];
-    let cursor: Uint8Array = new Uint8Array();
-    do {
-      const request = { limit: 1_000, cursor };
-      const page = await withRetries(() => session.linkAdmin.listAllLinks(request));
-      links.push(...page.links);
-      ({ cursor } = page);
-    } while (cursor.length > 0);
+    for await (const page of pagesOf((paging) => session.linkAdmin.listAllLinks(paging))) links.push(...page.links);
     output.document({ links: links.map(linkDocument) });
     const rows = links.map((link) => [
       String(link.linkId),
@@ -83,7 +77,7 @@ export const adminLinksPolicy = defineCommand({
       requiresExpiry: expiryDaysMax > 0 || (expiry === undefined ? before.requiresExpiry : expiry === "required"),
       expiryDaysMax,
     };
-    if ((links ?? password ?? expiry ?? maxDays) !== undefined)
+    if ([links, password, expiry, maxDays].some((option) => option !== undefined))
       await sendChange(session.linkAdmin.setLinkPolicy, { policy }, signal);
     output.document(policy);
     output.line(policySentence(policy));

@@ -9,6 +9,8 @@ import { openSession, type Session } from "../session.ts";
 import { confirm } from "../terminal.ts";
 import { anyText, duration, oneOf, yesOption } from "../values.ts";
 
+const pollMs = 500;
+
 const machineArgument = { machine: { value: anyText("MACHINE", "machine"), help: "the name of a machine" } } as const;
 const timeoutOption = { value: duration, default: "5m", help: "how long to wait until it is done" } as const;
 
@@ -55,7 +57,7 @@ export const adminMachineSet = defineCommand({
     const { machineId } = findMachine(await readOverview(session), given.machine);
     await sendCommand(session, { case: "setRoles", value: { machineId, master, gateway } }, context);
     await untilDone(session, given.timeout, context, (machines) =>
-      machines.every((machine) => machine.machineId !== machineId || hasItsRoles(machine)),
+      machines.every((machine) => machine.machineId !== machineId || hasSettledRoles(machine)),
     );
   },
 });
@@ -84,10 +86,15 @@ export const adminMachineRemove = defineCommand({
   },
 });
 
-function hasItsRoles({ masterRole, hasGateway, gatewayUrl }: Machine): boolean {
+/**
+ * Whether a machine has finished changing roles: its master is neither joining nor leaving, and its gateway is as
+ * requested.
+ */
+function hasSettledRoles({ masterRole, hasGateway, gatewayUrl }: Machine): boolean {
   return ["", "leader", "master", "standby"].includes(masterRole) && hasGateway === (gatewayUrl !== "");
 }
 
+/** Polls the overview until `isDone` accepts the machines, then prints it. Errors: `ExitSignal` after the timeout. */
 async function untilDone(
   session: Session,
   timeoutMs: number,
@@ -100,7 +107,7 @@ async function untilDone(
   while (performance.now() < untilMs) {
     const overview = await readOverview(session, signal);
     if (isDone(overview.machines)) return show(overview, context);
-    await delay(500, undefined, { signal });
+    await delay(pollMs, undefined, { signal });
   }
   throw new ExitSignal(exitCodes.unhealthy, "It is not done yet. See: holdfast admin health");
 }

@@ -1,5 +1,5 @@
 import { defineCommand } from "../command.ts";
-import { formatTime } from "../output.ts";
+import { formatTime, isoTime } from "../output.ts";
 import { openSession } from "../session.ts";
 import { withRetries } from "../transfer/retry.ts";
 import { anyText } from "../values.ts";
@@ -13,12 +13,10 @@ export const adminOutbox = defineCommand({
     const session = await openSession();
     const { messages } = await withRetries(() => session.admin.listOutbox({ withTexts: true }));
     output.document({
-      messages: messages.map(({ atMs, channel, to, text }) => {
-        return { at: new Date(Number(atMs)).toISOString(), channel, to, text };
-      }),
+      messages: messages.map(({ atMs, channel, to, text }) => ({ at: isoTime(atMs), channel, to, text })),
     });
     if (messages.length === 0) return output.line("Nothing is waiting in the outbox.");
-    for (const { atMs, to, text } of messages) output.line(`${formatTime(Number(atMs))}  ${to}\n${text.trim()}\n`);
+    for (const { atMs, to, text } of messages) output.line(`${formatTime(atMs)}  ${to}\n${text.trim()}\n`);
   },
 });
 

@@ -1,10 +1,9 @@
-import { must } from "@holdfast/base";
-import { requireConsent, sendCommand, type AdminCommand } from "../admin/carry-out.ts";
+import { drillKinds, drillWords } from "@holdfast/proto/fleet-words";
+import { askAbout, requireConsent, sendCommand, type AdminCommand } from "../admin/carry-out.ts";
 import { waitForDrain } from "../admin/drain-wait.ts";
 import { findNode } from "../admin/find-node.ts";
 import { predictionDocument } from "../admin/prediction.ts";
 import { readStatus } from "../admin/status-view.ts";
-import { drillKinds } from "../admin/words.ts";
 import { defineCommand, type CommandContext } from "../command.ts";
 import { openSession } from "../session.ts";
 import { anyText, duration, nodeArgument, oneOf, yesOption } from "../values.ts";
@@ -16,7 +15,7 @@ interface NodeChange {
   readonly commandFor: (nodeId: number) => AdminCommand;
 }
 
-/** Predicts the change, asks, and makes it. Returns the node, and the session for whoever goes on. */
+/** Shows the predicted effect, asks for confirmation and makes the change. Returns the node and the open session. */
 async function changeNode(
   given: { readonly node: string; readonly yes: boolean },
   { verb, commandFor }: NodeChange,
@@ -26,8 +25,7 @@ async function changeNode(
   const status = await readStatus(session);
   const { name, nodeId } = findNode(status, given.node);
   const command = commandFor(nodeId);
-  const question = { case: "command", value: { command } } as const;
-  const consent = { question, deed: `${verb} ${name}`, isYes: given.yes };
+  const consent = { question: askAbout(command), action: `${verb} ${name}`, isYes: given.yes };
   const prediction = await requireConsent(session, consent, { context, status });
   const { index, outcome } = await sendCommand(session, command, context);
   context.output.document({
@@ -133,7 +131,7 @@ export const adminFaultStart = defineCommand({
   arguments: { node: nodeArgument },
   options: {
     kind: {
-      value: { ...oneOf(...Object.keys(drillKinds)), name: "KIND" },
+      value: { ...oneOf(...drillWords), name: "KIND" },
       isRequired: true,
       help: "stop (as if its process had ended), partition (its packets are lost), slow (its disk is slow) or corrupt (one bit of one replica is flipped)",
     },
@@ -145,12 +143,7 @@ export const adminFaultStart = defineCommand({
   async run({ kind, for: durationMs, delay: delayMs, ...given }, context) {
     const commandFor = (nodeId: number): AdminCommand => ({
       case: "startDrill",
-      value: {
-        nodeId,
-        kind: must(drillKinds[kind], "the parser knows the kinds"),
-        durationMs: BigInt(durationMs),
-        delayMs,
-      },
+      value: { nodeId, kind: drillKinds[kind], durationMs: BigInt(durationMs), delayMs },
     });
     const { name } = await changeNode(given, { verb: "let fail", commandFor }, context);
     context.output.line(`The drill on ${name} runs. Stop it with: holdfast admin fault stop ${name}`);

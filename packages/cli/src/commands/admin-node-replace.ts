@@ -1,5 +1,5 @@
-import { randomBytes } from "node:crypto";
-import { requireConsent, type AdminCommand } from "../admin/carry-out.ts";
+import { hourMs } from "@holdfast/base";
+import { askAbout, replacementCommand, requireConsent } from "../admin/carry-out.ts";
 import { findNode } from "../admin/find-node.ts";
 import { joinTokenDocument, showJoinCommand } from "../admin/join-command.ts";
 import { predictionDocument } from "../admin/prediction.ts";
@@ -25,33 +25,23 @@ export const adminNodeReplace = defineCommand({
   examples: ["holdfast admin node replace node-2"],
   async run({ node, ttl, here: isHere, yes }, context) {
     if (isHere && ttl !== undefined) throw new UsageError("With --here no command is made, so --ttl says nothing.");
-    const lifetimeMs = BigInt(ttl ?? 3_600_000);
+    const lifetimeMs = BigInt(ttl ?? hourMs);
     const session = await openSession();
     const status = await readStatus(session);
     const { name, nodeId } = findNode(status, node);
-    const request = { lifetimeMs, replacesNodeId: nodeId };
-    // The prediction needs a complete command. The random hash only fills the field; the gateway creates the actual
-    // token.
-    const command: AdminCommand = { case: "issueJoinToken", value: { ...request, tokenSha256: randomBytes(32) } };
-    const question = { case: "command", value: { command } } as const;
-    const consent = { question, deed: `replace ${name}`, isYes: yes };
-    const prediction = await requireConsent(session, consent, { context, status });
+    const question = askAbout(replacementCommand(nodeId, lifetimeMs));
+    const consent = { question, action: `replace ${name}`, isYes: yes };
+    const prediction = predictionDocument(await requireConsent(session, consent, { context, status }), status);
     if (isHere) {
       const { name: process, joinTokenId } = await session.admin.startLocalNode({ replacesNodeId: nodeId });
-      const document = { node: name, nodeId, process, joinTokenId };
-      context.output.document({ ...document, prediction: predictionDocument(prediction, status) });
+      context.output.document({ node: name, nodeId, process, joinTokenId, prediction });
       context.output.line(
         `${process} was started on the machine of npm start. When it joins it is ${name}: ${whatFollows}.`,
       );
       return;
     }
-    const issued = await session.admin.createJoinToken(request);
-    context.output.document({
-      node: name,
-      nodeId,
-      ...joinTokenDocument(issued),
-      prediction: predictionDocument(prediction, status),
-    });
+    const issued = await session.admin.createJoinToken({ lifetimeMs, replacesNodeId: nodeId });
+    context.output.document({ node: name, nodeId, ...joinTokenDocument(issued), prediction });
     context.output.note(
       `Nothing has changed yet. When the new machine joins it is ${name}: ${whatFollows}. Until then this takes it back: ` +
         `holdfast admin node join-token revoke ${issued.joinTokenId}`,

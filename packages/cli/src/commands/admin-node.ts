@@ -1,7 +1,8 @@
 import { requireConsent, sendCommand } from "../admin/carry-out.ts";
 import { findLocalProcess } from "../admin/find-local-process.ts";
 import { findNode } from "../admin/find-node.ts";
-import { nodeDocument, nodeLines, nodesTable, readStatus, statusDocument } from "../admin/status-view.ts";
+import { readFleet } from "../admin/fleet-view.ts";
+import { nodeDocument, nodeLines, nodesTable, readStatus } from "../admin/status-view.ts";
 import { taskDocument, taskSentence } from "../admin/task-view.ts";
 import { defineCommand } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
@@ -15,7 +16,7 @@ export const adminNodeLs = defineCommand({
   examples: ["holdfast admin node ls"],
   async run(_given, { output }) {
     const status = await readStatus(await openSession());
-    output.document({ nodes: statusDocument(status)["nodes"] });
+    output.document({ nodes: status.nodes.map(nodeDocument) });
     output.line(nodesTable(status));
   },
 });
@@ -28,7 +29,7 @@ export const adminNodeShow = defineCommand({
   async run(given, { output }) {
     const session = await openSession();
     const node = findNode(await readStatus(session), given.node);
-    const fleet = await withRetries(() => session.fleet.getFleet({}));
+    const fleet = await readFleet(session);
     const task = fleet.tasks.find((candidate) => candidate.nodeId === node.nodeId);
     const disks = node.disks.map((disk) => ({
       path: disk.path,
@@ -36,8 +37,7 @@ export const adminNodeShow = defineCommand({
       usedBytes: Number(disk.usedBytes),
       capacityBytes: Number(disk.capacityBytes),
     }));
-    const document = nodeDocument(node);
-    output.document({ ...document, disks, task: task === undefined ? undefined : taskDocument(task) });
+    output.document({ ...nodeDocument(node), disks, task: task && taskDocument(task) });
     for (const [name, value] of nodeLines(node)) output.line(`${name.padEnd(12)} ${value}`);
     if (task !== undefined) output.line(`${"task".padEnd(12)} ${taskSentence(task)}`);
   },
@@ -79,6 +79,7 @@ export const adminNodeStart = defineCommand({
   examples: ["holdfast admin node start", "holdfast admin node start node-2"],
   async run({ node: word }, { output }) {
     const session = await openSession();
+    // An empty name asks the server for a new node.
     const wanted = word === undefined ? "" : await localProcessOf(session, word);
     const { name } = await session.admin.startLocalNode({ name: wanted });
     output.document({ node: name });
@@ -98,11 +99,12 @@ export const adminNodeStop = defineCommand({
     const status = await readStatus(session);
     const { nodes: processes } = await withRetries(() => session.admin.listLocalNodes({}));
     const name = findLocalProcess(status, processes, given.node);
-    const nodeId = processes.find((process) => process.name === name)?.nodeId ?? 0;
-    const known = status.nodes.find((node) => (nodeId === 0 ? node.name === name : node.nodeId === nodeId));
+    const nodeId = processes.find((process) => process.name === name)?.nodeId;
+    // The node id of a process is 0 until it has joined the cluster.
+    const known = status.nodes.find((node) => (nodeId ? node.nodeId === nodeId : node.name === name));
     if (known !== undefined) {
       const question = { case: "lostNodes" as const, value: { nodeIds: [known.nodeId] } };
-      const consent = { question, deed: `stop ${known.name}`, isYes: given.yes };
+      const consent = { question, action: `stop ${known.name}`, isYes: given.yes };
       await requireConsent(session, consent, { context, status });
     }
     await session.admin.stopLocalNode({ name });

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { formatBytes } from "@holdfast/base";
-import { fleetDocument, fleetSentences } from "../admin/fleet-view.ts";
+import { fleetDocument, fleetSentences, readFleet } from "../admin/fleet-view.ts";
 import {
   deadSentence,
   overviewDocument,
@@ -11,6 +11,7 @@ import {
   toleranceText,
 } from "../admin/overview.ts";
 import {
+  chunksDocument,
   healthSentence,
   mastersTable,
   nodesTable,
@@ -22,8 +23,9 @@ import { defineCommand } from "../command.ts";
 import { exitCodes, ExitSignal } from "../exit-code.ts";
 import { openSession } from "../session.ts";
 import { readAll, sendBytes } from "../transfer/http-bytes.ts";
-import { withRetries } from "../transfer/retry.ts";
 import { duration } from "../values.ts";
+
+const pollMs = 500;
 
 export const adminStatus = defineCommand({
   name: "admin status",
@@ -32,7 +34,7 @@ export const adminStatus = defineCommand({
   async run(_given, { output }) {
     const session = await openSession();
     const { status, overview } = await readSnapshot(session);
-    const fleet = await withRetries(() => session.fleet.getFleet({}));
+    const fleet = await readFleet(session);
     output.document({ ...statusDocument(status), ...overviewDocument(overview), ...fleetDocument(fleet, status) });
     const sentences = [
       deadSentence(overview) + healthSentence(status),
@@ -66,22 +68,18 @@ export const adminHealth = defineCommand({
     const untilMs = performance.now() + timeoutMs;
     for (;;) {
       const { status, overview, isComplete } = await readCompleteSnapshot(session, untilMs, signal);
-      const { chunks } = status;
-      const hasReplicas = Number(chunks?.under ?? 0) + Number(chunks?.missing ?? 0) + status.stagedFileCount === 0;
-      const isHealthy =
-        isComplete && hasReplicas && !(strict && overview.problems.some(({ severity }) => severity !== "notice"));
+      const chunks = chunksDocument(status);
+      const hasAllReplicas = chunks.under + chunks.missing + status.stagedFileCount === 0;
+      const hasWarnings = overview.problems.some(({ severity }) => severity !== "notice");
+      const isHealthy = isComplete && hasAllReplicas && !(strict && hasWarnings);
       if (isHealthy || !wait || performance.now() > untilMs) {
-        output.document({
-          isHealthy,
-          ...(statusDocument(status)["chunks"] as object),
-          problems: overviewDocument(overview)["problems"],
-        });
+        output.document({ isHealthy, ...chunks, problems: overviewDocument(overview)["problems"] });
         output.line([deadSentence(overview) + healthSentence(status), ...problemLines(overview)].join("\n"));
         if (!isHealthy && (strict || wait))
           throw new ExitSignal(exitCodes.unhealthy, "The cluster is not fully healthy.");
         return;
       }
-      await delay(500, undefined, { signal });
+      await delay(pollMs, undefined, { signal });
     }
   },
 });

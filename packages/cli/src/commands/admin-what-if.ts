@@ -1,8 +1,7 @@
-import { randomBytes } from "node:crypto";
 import { listWords } from "@holdfast/base";
 import type { WeakPoint } from "@holdfast/proto/fleet/v1/fleet";
 import type { GetClusterStatusResponse } from "@holdfast/proto/master/v1/status";
-import type { AdminCommand } from "../admin/carry-out.ts";
+import { askAbout, replacementCommand, type AdminCommand } from "../admin/carry-out.ts";
 import { findNode, nodeName } from "../admin/find-node.ts";
 import { predictionDocument, predictionText } from "../admin/prediction.ts";
 import { readStatus } from "../admin/status-view.ts";
@@ -10,7 +9,7 @@ import { defineCommand, type Given } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
 import { openSession } from "../session.ts";
 import { withRetries } from "../transfer/retry.ts";
-import { anyText, duration, nodeArgument, oneOf, wholeNumber } from "../values.ts";
+import { anyText, commaList, duration, nodeArgument, oneOf, wholeNumber } from "../values.ts";
 
 /** A number of replicas. */
 export const replicaCount = wholeNumber(9);
@@ -29,6 +28,7 @@ const whatIfOptions = {
   for: { value: duration, default: "30m", help: "how long the maintenance would last" },
 } as const;
 type WhatIf = Given<typeof whatIfArguments, typeof whatIfOptions>;
+type Action = NonNullable<WhatIf["action"]>;
 
 export const adminWhatIf = defineCommand({
   name: "admin what-if",
@@ -56,17 +56,17 @@ function questionOf({ action, subject, nodes, zone, for: durationMs }: WhatIf, s
   if ([nodes, zone, action].filter((given) => given !== undefined).length !== 1)
     throw new UsageError("Give one of --nodes, --zone and an action. See: holdfast help admin what-if");
   if (nodes !== undefined) {
-    const words = nodes.split(",").map((word) => word.trim());
-    return { case: "lostNodes", value: { nodeIds: words.map((word) => findNode(status, word).nodeId) } } as const;
+    const nodeIds = commaList(nodes).map((word) => findNode(status, word).nodeId);
+    return { case: "lostNodes", value: { nodeIds } } as const;
   }
   if (zone !== undefined) return { case: "lostZone", value: zone } as const;
   if (action === undefined || subject === undefined)
     throw new UsageError("SUBJECT is missing. See: holdfast help admin what-if");
-  return { case: "command", value: { command: commandOf({ action, subject, durationMs }, status) } } as const;
+  return askAbout(commandOf({ action, subject, durationMs }, status));
 }
 
 function commandOf(
-  { action, subject, durationMs }: { readonly action: string; readonly subject: string; readonly durationMs: number },
+  { action, subject, durationMs }: { readonly action: Action; readonly subject: string; readonly durationMs: number },
   status: GetClusterStatusResponse,
 ): AdminCommand {
   if (action === "replication") return { case: "setReplication", value: { replication: replicaCount.parse(subject) } };
@@ -74,10 +74,7 @@ function commandOf(
   if (action === "drain") return { case: "drainNode", value: { nodeId } };
   if (action === "fail") return { case: "failNode", value: { nodeId } };
   if (action === "remove") return { case: "removeNode", value: { nodeId } };
-  if (action === "replace") {
-    const value = { tokenSha256: randomBytes(32), lifetimeMs: 3_600_000n, replacesNodeId: nodeId };
-    return { case: "issueJoinToken", value };
-  }
+  if (action === "replace") return replacementCommand(nodeId);
   return { case: "startMaintenance", value: { nodeId, durationMs: BigInt(durationMs) } };
 }
 
@@ -91,15 +88,13 @@ export const adminWeakest = defineCommand({
     const weakest = await withRetries(() => session.fleet.getWeakest({}));
     const { node, pair, zone, disk } = weakest;
     const documentOf = (point: WeakPoint | undefined) =>
-      point === undefined
-        ? undefined
-        : {
-            nodes: point.nodeIds.map((nodeId) => nodeName(status, nodeId)),
-            zone: point.zone === "" ? undefined : point.zone,
-            chunksLost: Number(point.chunksLost),
-            chunksAtOne: Number(point.chunksAtOne),
-            filesLost: Number(point.filesLost),
-          };
+      point && {
+        nodes: point.nodeIds.map((nodeId) => nodeName(status, nodeId)),
+        zone: point.zone === "" ? undefined : point.zone,
+        chunksLost: Number(point.chunksLost),
+        chunksAtOne: Number(point.chunksAtOne),
+        filesLost: Number(point.filesLost),
+      };
     output.document({
       disk: documentOf(disk),
       node: documentOf(node),

@@ -8,10 +8,10 @@ import { openSession, type Session } from "../session.ts";
 import { withRetries } from "../transfer/retry.ts";
 import { anyText, duration } from "../values.ts";
 
-/** S3 programs insist on a region. Holdfast takes any. */
+/** S3 clients require a region, and Holdfast accepts any. */
 const s3Region = "us-east-1";
 
-/** What app passwords and S3 keys can be limited by. */
+/** The options that restrict an app password or an S3 key. */
 const limitOptions = {
   readOnly: { help: "the program can't change anything" },
   allowPermanentDelete: { help: "the program may delete permanently, and not only move to the trash" },
@@ -147,7 +147,7 @@ export const s3KeyRm = defineCommand({
   },
 });
 
-/** Checks the limits, signs in, and finds the folder. */
+/** Validates the restrictions, opens a session and returns it with the fields that both kinds of request share. */
 async function prepare(given: {
   readonly name: string;
   readonly readOnly: boolean;
@@ -159,10 +159,12 @@ async function prepare(given: {
   if (isReadOnly && mayDeletePermanently)
     throw new UsageError("A program that only reads can't delete: use --read-only or --allow-permanent-delete.");
   const session = await openSession();
+  // In the request, the folder id 0 means all files and the lifetime 0 means no expiry.
   const folderId = path === "/" ? 0n : (await folderAt(session, path)).entryId;
   return { session, request: { name, isReadOnly, mayDeletePermanently, folderId, lifetimeMs: BigInt(expires) } };
 }
 
+/** Lists the user's credentials by kind. An S3 key is an app password that has an access key id. */
 async function listOwn(session: Session): Promise<Record<"appPasswords" | "s3Keys", readonly AppPasswordInfo[]>> {
   const { appPasswords: all } = await withRetries(() => session.security.listAppPasswords({}));
   return {
@@ -205,7 +207,7 @@ function documentOf(appPassword: OwnCredential): object {
 function rowOf(appPassword: OwnCredential): string[] {
   const { name, isReadOnly, folderId, folderPath, expiresAtMs, lastUsedAtMs, lastAddress } = appPassword;
   const where = folderId === 0n ? "all files" : folderPath === "" ? "a deleted folder" : folderPath;
-  const used = lastUsedAtMs === 0n ? "never" : formatTime(Number(lastUsedAtMs));
+  const used = lastUsedAtMs === 0n ? "never" : formatTime(lastUsedAtMs);
   return [
     name,
     [
@@ -218,7 +220,7 @@ function rowOf(appPassword: OwnCredential): string[] {
     ]
       .filter(Boolean)
       .join(", "),
-    expiresAtMs === 0n ? "never" : formatTime(Number(expiresAtMs)),
+    expiresAtMs === 0n ? "never" : formatTime(expiresAtMs),
     lastAddress === "" ? used : `${used} from ${lastAddress}`,
   ];
 }

@@ -2,7 +2,7 @@ import { activeLocks, formatBytes, must, roleName, toHex } from "@holdfast/base"
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { defineCommand } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
-import { formatTable, formatTime } from "../output.ts";
+import { formatTable, formatTime, isoTime } from "../output.ts";
 import {
   childrenOf,
   entryAt,
@@ -10,6 +10,7 @@ import {
   folderAt,
   isFolder,
   joinPath,
+  markFolder,
   remoteEntry,
   splitPath,
   walk,
@@ -27,9 +28,9 @@ function entryDocument(entry: Entry, path: string): Record<string, unknown> {
     type: isFolder(entry) ? "folder" : "file",
     entryId: String(entry.entryId),
     sizeBytes: Number(entry.sizeBytes),
-    modifiedAt: new Date(Number(entry.modifiedAtMs)).toISOString(),
-    arrivedAt: new Date(Number(entry.arrivedAtMs)).toISOString(),
-    createdAt: new Date(Number(entry.createdAtMs)).toISOString(),
+    modifiedAt: isoTime(entry.modifiedAtMs),
+    arrivedAt: isoTime(entry.arrivedAtMs),
+    createdAt: isoTime(entry.createdAtMs),
     ...(isFolder(entry)
       ? { childCount: entry.childCount }
       : { versionId: String(entry.versionId), sha256: toHex(entry.sha256), ...unreadableField(entry) }),
@@ -42,16 +43,14 @@ function entryDocument(entry: Entry, path: string): Record<string, unknown> {
 
 const isLocked = (entry: Entry): boolean => activeLocks(entry, []).length > 0;
 
-const display = (entry: Entry, path: string): string => (isFolder(entry) ? `${path}/` : path);
-
 interface Row {
   readonly path: string;
   readonly entry: Entry;
-  /** When and why a file is among the recent ones. */
+  /** When and how the user last used the file. Only the rows of `--recent` have this. */
   readonly recent?: { readonly atMs: number; readonly reason: string };
 }
 
-/** The content of a folder, with paths relative to it; or the file itself. */
+/** Lists a folder, with paths relative to it. For a file, the only row is the file itself. */
 async function rowsAt(session: Session, path: string, isRecursive: boolean): Promise<readonly Row[]> {
   const [top, shared] = await Promise.all([
     entryAt(session, path),
@@ -83,7 +82,7 @@ function rowOf(found: { readonly entry?: Entry | undefined; readonly folderPath:
 }
 
 function rowDocument({ entry, path, recent }: Row): Record<string, unknown> {
-  const when = recent && { recentAt: new Date(recent.atMs).toISOString(), reason: recent.reason };
+  const when = recent && { recentAt: isoTime(recent.atMs), reason: recent.reason };
   return { ...entryDocument(entry, path), ...when };
 }
 
@@ -112,17 +111,19 @@ export const ls = defineCommand({
           ["SIZE", ...(mode === "recent" ? ["WHEN", "WHY"] : ["MODIFIED"]), "NAME"],
           rows.map(({ path: name, entry, recent }) => [
             isFolder(entry) ? "-" : formatBytes(Number(entry.sizeBytes)),
-            ...(recent ? [formatTime(recent.atMs), recent.reason] : [formatTime(Number(entry.modifiedAtMs))]),
-            withUnreadableLabel(display(entry, name), entry) + (isLocked(entry) ? " (locked)" : ""),
+            ...(recent ? [formatTime(recent.atMs), recent.reason] : [formatTime(entry.modifiedAtMs)]),
+            withUnreadableLabel(markFolder(entry, name), entry) + (isLocked(entry) ? " (locked)" : ""),
           ]),
         ),
       );
       return;
     }
     // Scripts read bare names from standard output.
-    for (const row of rows) output.line(display(row.entry, row.path));
-    for (const row of output.isJson ? [] : rows)
-      if (unreadableLabel(row.entry) !== "") output.note(`can't be read: ${withUnreadableLabel(row.path, row.entry)}`);
+    for (const row of rows) output.line(markFolder(row.entry, row.path));
+    if (output.isJson) return;
+    for (const row of rows)
+      if (unreadableLabel(row.entry) !== undefined)
+        output.note(`can't be read: ${withUnreadableLabel(row.path, row.entry)}`);
   },
 });
 

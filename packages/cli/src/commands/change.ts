@@ -22,20 +22,20 @@ import { placementArguments, placements } from "./placements.ts";
 export async function makeFolder(session: Session, path: string, withParents: boolean): Promise<bigint> {
   if (path === "/") return (await entryAt(session, "/")).entryId;
   const { folder, name } = splitPath(path);
-  // Nothing can be made at these places, but what is there counts as existing.
+  // Nothing can be created directly in "Shared with me", but a folder that is already there counts as existing.
   const received = [path, folder].includes(sharedWithMePath) ? await findEntry(session, path) : undefined;
   if (received !== undefined) {
     if (withParents && isFolder(received)) return received.entryId;
     throw new HoldfastError("nameTaken", `${path} exists.`);
   }
-  const parentId = withParents ? await existingOrMade(session, folder) : (await folderAt(session, folder)).entryId;
+  const parentId = withParents ? await ensureFolder(session, folder) : (await folderAt(session, folder)).entryId;
   const { entry } = await sendChange(session.drive.createFolder, { parentId, name, keepExisting: withParents });
   if (entry === undefined)
     throw new HoldfastError("internal", `The server did not say which folder it made for ${path}.`);
   return entry.entryId;
 }
 
-async function existingOrMade(session: Session, path: string): Promise<bigint> {
+async function ensureFolder(session: Session, path: string): Promise<bigint> {
   const found = await findEntry(session, path);
   if (found === undefined) return makeFolder(session, path, true);
   if (!isFolder(found))
@@ -72,7 +72,8 @@ export const rm = defineCommand({
   examples: ["holdfast rm /draft.txt", "holdfast rm -r --forever /Old"],
   async run({ path: typed, recursive, forever }, { output }) {
     const paths = typed.map(remotePath);
-    // The shell replaces a * with the names of local files.
+    // The shell expands * to the names of local files, which must not permanently delete remote files of the same
+    // names.
     const relative = forever ? typed.find((word) => !word.startsWith("/")) : undefined;
     if (relative !== undefined)
       throw new UsageError(`To delete permanently, give the whole path: /${relative}. Nothing was deleted.`);

@@ -2,7 +2,10 @@ import { defineCommand } from "../command.ts";
 import { shells, type Shell } from "../shell-words.ts";
 import { oneOf } from "../values.ts";
 
-/** Each asks `holdfast __complete` (../completion.ts) at every Tab, so it stays right after an upgrade. */
+/**
+ * Each script runs `holdfast __complete` (../completion.ts) whenever Tab is pressed, so it stays correct after an
+ * upgrade.
+ */
 const scripts: Record<Shell, string> = {
   bash: `_holdfast() {
   local -a lines

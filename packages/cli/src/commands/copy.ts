@@ -14,7 +14,10 @@ import { placementArguments, placements } from "./placements.ts";
 const pollMs = 200;
 const pollsPerNote = 25;
 
-/** Waits until the server has filled the new folder `entryId` at the path `target`. Errors: why it could not; `cancelled`. */
+/**
+ * Waits until the server has finished copying into the new folder `entryId` at the path `target`. Errors: the one that
+ * stopped the copy, or `cancelled`.
+ */
 export async function awaitCopy(
   session: Session,
   { entryId, target, source }: { readonly entryId: bigint; readonly target: string; readonly source: Entry },
@@ -58,6 +61,7 @@ export const cp = defineCommand({
       const { entryId } = must(copy.entry, "the answer names the copy");
       if (copy.isCopying) await awaitCopy(session, { entryId, target, source: entry }, { output, signal });
       output.record({ source, target, entryId: String(entryId) });
+      // The server also copies files whose content is lost, so the user is told which ones they are.
       if (!isFolder(entry)) continue;
       for await (const below of walk(session, entryId)) {
         if (signal.aborted) throw new HoldfastError("cancelled", `Interrupted. The copy ${target} is complete.`);

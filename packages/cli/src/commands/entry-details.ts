@@ -1,16 +1,20 @@
 import { describeCheck, describeReplicas, formatBytes, isHoldfastError } from "@holdfast/base";
 import type { Entry, FileReplicas } from "@holdfast/proto/model/v1/model";
+import { isoTimeIfSet } from "../output.ts";
 import { isFolder } from "../remote-path.ts";
 import type { Session } from "../session.ts";
 import { describeLock, lockDocument } from "./locks.ts";
 
-/** The same details for `--json` and for people. */
+/** Details of an entry in two forms: as fields for `--json`, and as lines for people. */
 interface Details {
   readonly document: Record<string, unknown>;
   readonly lines: readonly (readonly [name: string, value: string])[];
 }
 
-/** What `stat` says beyond a listing: the star, locks, a folder's totals, a file's replicas. `null` in the document = unknown. */
+/**
+ * Collects what `stat` shows in addition to a listing: the star, the locks, and a folder's totals or a file's replicas.
+ * A detail that the server could not provide is shown as "unknown", or as `null` in JSON.
+ */
 export async function entryDetails({ drive, locks }: Session, entry: Entry): Promise<Details> {
   const { entryId } = entry;
   const [locked, starred, found] = await Promise.all([
@@ -27,7 +31,9 @@ export async function entryDetails({ drive, locks }: Session, entry: Entry): Pro
   };
 }
 
-/** A cluster of an earlier release can't tell. The rest of the entry is still worth showing. */
+/**
+ * Turns a refused request, such as one that an older server lacks, into an unknown detail. The others are still shown.
+ */
 function asUnknown(error: unknown): undefined {
   if (!isHoldfastError(error) || error.kind === "cancelled") throw error;
   return undefined;
@@ -50,18 +56,14 @@ function replicasOf(replicas: FileReplicas | undefined): Details {
     const news = isAway ? "not running" : describeCheck(Number(verifiedAtMs), nowMs);
     const share = isPacked ? "in a chunk with other small files" : `${held} of ${chunkCount} chunks`;
     return {
-      fields: { name, zone, chunkCount: held, isAway, verifiedAt: timeOrNull(verifiedAtMs) },
+      fields: { name, zone, chunkCount: held, isAway, verifiedAt: isoTimeIfSet(verifiedAtMs) ?? null },
       line: ["node", `${name}: ${share}, ${news}`] as const,
     };
   });
   const more = nodeCount > nodes.length ? [["node", `and ${nodeCount - nodes.length} more`] as const] : [];
-  const verifiedAt = timeOrNull(replicas.verifiedAtMs);
+  const verifiedAt = isoTimeIfSet(replicas.verifiedAtMs) ?? null;
   return {
     document: { replicas: { state, ...counts, verifiedAt, nodes: nodes.map(({ fields }) => fields) } },
     lines: [["replicas", text], ...nodes.map(({ line }) => line), ...more],
   };
-}
-
-function timeOrNull(atMs: bigint): string | null {
-  return atMs === 0n ? null : new Date(Number(atMs)).toISOString();
 }

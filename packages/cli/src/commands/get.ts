@@ -60,9 +60,9 @@ export const get = defineCommand({
       const entry = await entryAt(session, remote);
       if (isFolder(entry) && !recursive)
         throw new UsageError(`${remote} is a folder; use -r to download it with all it holds.`);
-      const isItself = !isInto || remote === "/" || sources[position]?.endsWith("/.") === true;
+      const isContentOnly = remote === "/" || sources[position]?.endsWith("/.") === true;
       const top = Buffer.from(path.resolve(local));
-      const localPath = isItself ? top : await placeIn(top, session, remote, splitPath(remote).name);
+      const localPath = isInto && !isContentOnly ? await placeIn(top, session, remote, splitPath(remote).name) : top;
       if (target === undefined && existsSync(localPath))
         throw new HoldfastError(
           "nameTaken",
@@ -77,18 +77,17 @@ export const get = defineCommand({
     if (!recursive) for (const { entry } of wanted) openings.record(entry);
     const [only] = wanted;
     if (only !== undefined && wanted.length === 1 && !isFolder(only.entry)) {
-      const progress = report.file(only.path, Number(only.entry.sizeBytes));
-      await downloadFile(session, contentOf(only.entry), {
-        localPath: only.localPath,
-        progress,
-        signal: context.signal,
-      }).catch((error: unknown) => {
-        throw naming(only.path, error);
+      const content = contentOf(only.entry);
+      const progress = report.file(only.path, content.sizeBytes);
+      const download = downloadFile(session, content, { localPath: only.localPath, progress, signal: context.signal });
+      await download.catch((error: unknown) => {
+        throw withPath(only.path, error);
       });
-      report.done(only, Number(only.entry.sizeBytes));
+      report.done(only, content.sizeBytes);
     } else {
       const download = { session, report, signal: context.signal, comparesContent: checksum };
       await downloadTree(download, wanted).catch((thrown: unknown) => {
+        // The local folder exists now, so the same command would create another one inside it.
         const again = words.map((word) => (!isInto && word === sources[0] ? `${remotePath(word)}/.` : word));
         throw report.broken(thrown, ["get", ...again, ...(target === undefined ? [local] : [])]);
       });
@@ -108,7 +107,7 @@ export const cat = defineCommand({
   },
 });
 
-/** Of several files, one that can't be read is named and passed over, as cat(1) does. */
+/** Writes files to standard output. If there are several, an unreadable one is reported and skipped, as cat(1) does. */
 async function streamAll(session: Session, remotes: readonly string[], context: CommandContext): Promise<void> {
   const openings = new Openings(session);
   let errorCount = 0;
@@ -118,7 +117,7 @@ async function streamAll(session: Session, remotes: readonly string[], context: 
       openings.record(file);
       await streamFile(session, contentOf(file), stdoutUntilClosed(), context.signal);
     } catch (error) {
-      if (!isUnreadable(error) || remotes.length === 1) throw naming(remote, error);
+      if (!isUnreadable(error) || remotes.length === 1) throw withPath(remote, error);
       context.output.note(`left out: ${remote}: ${error.message}`);
       errorCount++;
     }
@@ -132,7 +131,7 @@ function isUnreadable(error: unknown): error is HoldfastError {
 }
 
 /** Puts the path before the message if the error is about that file. */
-function naming(remote: string, error: unknown): unknown {
+function withPath(remote: string, error: unknown): unknown {
   return isUnreadable(error) ? new HoldfastError(error.kind, `${remote}: ${error.message}`, { cause: error }) : error;
 }
 

@@ -11,7 +11,7 @@ import { userWith } from "./user.ts";
 
 const groupArgument = { value: anyText("GROUP", "group"), help: "the name of a group" } as const;
 const membersArgument = { value: anyText("EMAIL", "user"), isRepeated: true, help: "addresses of accounts" } as const;
-/** The server's limit. */
+/** The server accepts at most this many members in one change. */
 const changedAtOnceMax = 250;
 
 export const groupLs = defineCommand({
@@ -21,6 +21,7 @@ export const groupLs = defineCommand({
   examples: ["holdfast group ls", "holdfast group ls --user ada@example.org"],
   async run({ user }, { output }) {
     const session = await openSession();
+    // The user id 0 lists all groups.
     const [userId = 0n] = user === undefined ? [] : await userIdsOf(session, [user]);
     const { groups } = await withRetries(() => session.teamAdmin.listGroups({ userId }));
     output.document({ groups: groups.map(groupDocument) });
@@ -43,7 +44,7 @@ export const groupShow = defineCommand({
     const session = await openSession();
     const group = await findGroup(session, given.group);
     const { members } = await withRetries(() => session.teamAdmin.listGroupMembers({ groupId: group.groupId }));
-    output.document({ ...groupDocument(group), members: members.map((member) => profileDocument(member)) });
+    output.document({ ...groupDocument(group), members: members.map(profileDocument) });
     const rows = members.map(({ email, name, isDisabled }) => [email, name, isDisabled ? "disabled" : ""]);
     output.line(members.length === 0 ? `${group.name} has no members.` : formatTable(["E-MAIL", "NAME", ""], rows));
   },
@@ -98,10 +99,10 @@ function memberCommand(verb: string, summary: string, list: "addedIds" | "remove
   });
 }
 
-/** Somebody who is a member already is no error. */
+/** Adds people to a group. It is not an error if one of them is already a member. */
 export const groupAddMember = memberCommand("add-member", "put people into a group", "addedIds");
 
-/** Somebody who is no member is no error. */
+/** Removes people from a group. It is not an error if one of them is not a member. */
 export const groupRemoveMember = memberCommand("remove-member", "take people out of a group", "removedIds");
 
 export const groupRemove = defineCommand({
@@ -143,7 +144,7 @@ async function findGroup(session: Session, word: string): Promise<Group> {
   return findNamed(groups, word, "There is no group");
 }
 
-/** All are looked up before anything is changed. */
+/** Looks up all accounts at once, so that an unknown address changes nothing. Errors: `notFound`. */
 async function userIdsOf(session: Session, emails: readonly string[]): Promise<readonly bigint[]> {
   const { users } = await withRetries(() => session.admin.listUsers({}));
   return emails.map((email) => userWith(users, email).userId);

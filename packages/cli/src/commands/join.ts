@@ -32,22 +32,29 @@ export const join = defineCommand({
     "holdfast join --data /srv/holdfast  # every later start",
   ],
   async run({ data = process.env["HOLDFAST_DATA"] ?? "data" }, _context, words) {
-    // The parser can't tell the token from the value of a setting that it does not know.
+    // The parser cannot tell the token from the value of a setting that it does not know, so the token is recognised by
+    // its prefix or by being the first word.
     const given = words.find((word, position) => word.startsWith("hfj_") || (position === 0 && !word.startsWith("-")));
-    const token = given ?? process.env["HOLDFAST_JOIN"] ?? "";
+    const token = given ?? process.env["HOLDFAST_JOIN"];
     const flags = words.filter((word) => word !== given);
-    if (token === "" && !["holdfast.json", "machine.json"].some((name) => existsSync(path.join(data, name))))
+    const hasJoined = ["holdfast.json", "machine.json"].some((name) => existsSync(path.join(data, name)));
+    if (!token && !hasJoined)
       throw new UsageError(
         `${path.resolve(data)} has not joined a cluster. Name its folder with --data, or get a token with "Add a machine" on the admin page.`,
       );
-    const decoded = token === "" ? undefined : decodeJoinToken(token);
-    if (decoded?.ok === false) throw new UsageError(`${decoded.error} Nothing was changed.`);
+    if (token) requireValidJoinToken(token);
     // This process becomes the supervisor, so that signals reach it and no memory is spent on waiting for it.
     const { replaceProcess } = await import("@holdfast/runtime/node");
     replaceProcess(supervisorScript, flags, {
       ...process.env,
-      HOLDFAST_JOIN: token,
+      HOLDFAST_JOIN: token ?? "",
       HOLDFAST_CALLER_DIRECTORY: process.cwd(),
     });
   },
 });
+
+/** Checks a token before a process is started with it. Errors: `UsageError`. */
+export function requireValidJoinToken(token: string): void {
+  const decoded = decodeJoinToken(token);
+  if (!decoded.ok) throw new UsageError(`${decoded.error} Nothing was changed.`);
+}

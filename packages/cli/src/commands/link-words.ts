@@ -1,11 +1,11 @@
 import { formatBytes } from "@holdfast/base";
 import { LinkState, type Link } from "@holdfast/proto/model/v1/link";
-import { formatTable, formatTime } from "../output.ts";
+import { formatTable, formatTime, isoTimeIfSet } from "../output.ts";
 import type { Session } from "../session.ts";
 import { profileDocument } from "./share-words.ts";
 
-/** For `--json`, and for people. */
-const stateWords: ReadonlyMap<LinkState, readonly [string, string]> = new Map([
+/** The two names of each state: one for `--json`, and one for people. */
+const stateWords: ReadonlyMap<LinkState, readonly [code: string, label: string]> = new Map([
   [LinkState.ACTIVE, ["active", "works"]],
   [LinkState.EXPIRED, ["expired", "has ended"]],
   [LinkState.USED_UP, ["usedUp", "used up"]],
@@ -19,7 +19,7 @@ const stateWords: ReadonlyMap<LinkState, readonly [string, string]> = new Map([
   [LinkState.APP_PASSWORD_REVOKED, ["appPasswordRevoked", "stopped: app password revoked"]],
 ]);
 
-/** Whether a link works, for people. */
+/** Says in a few words whether a link works, or why it does not. */
 export function stateLabel({ state, expiresAtMs }: Link): string {
   if (state === LinkState.NEEDS_EXPIRY && expiresAtMs === 0n) return "needs an end date";
   return stateWords.get(state)?.[1] ?? "unknown";
@@ -31,7 +31,7 @@ export function settingsLabel(link: Link): string {
   const words = [
     link.isUploadOnly ? `upload only, ${received} of ${sizeMax}` : "view",
     link.hasPassword && "password",
-    // The last minute in which it works, as in the page: midnight would name the next day.
+    // Like the web app, show the last minute in which the link works, because midnight would name the next day.
     link.expiresAtMs !== 0n && `ends ${formatTime(Number(link.expiresAtMs) - 1)}`,
     link.visitorsMax !== 0 && `${link.visitorCount} of ${link.visitorsMax} visitors`,
   ];
@@ -42,7 +42,7 @@ export function settingsLabel(link: Link): string {
 export function linkDocument(link: Link): Record<string, unknown> {
   const { isUploadOnly, hasPassword, visitorCount, visitCount, uploadBytesMax, uploadedBytes, uploadedFileCount } =
     link;
-  const time = (ms: bigint) => (ms === 0n ? null : new Date(Number(ms)).toISOString());
+  const time = (unixMs: bigint) => isoTimeIfSet(unixMs) ?? null;
   return {
     linkId: String(link.linkId),
     address: link.address || null,
@@ -63,7 +63,7 @@ export function linkDocument(link: Link): Record<string, unknown> {
   };
 }
 
-/** Links with their addresses, for people. */
+/** Formats links as a table that includes their URLs. */
 export function linkTable(links: readonly Link[]): string {
   const rows = links.map((link) => [
     String(link.linkId),
@@ -76,7 +76,10 @@ export function linkTable(links: readonly Link[]): string {
   return formatTable(["LINK", "TO", "ADDRESS", "STATE", "VISITS", "SETTINGS"], rows);
 }
 
-/** Without `--public-url` a gateway does not know under which path a proxy has put it. The server in use has that path. */
+/**
+ * Adds the path prefix of the profile's server to a link's URL. A gateway without `--public-url` does not know under
+ * which path a reverse proxy serves it.
+ */
 export function withServerPath({ profile }: Session, link: Link): Link {
   const address = URL.parse(link.address);
   const isBare = address?.host === URL.parse(profile.server)?.host && address?.pathname.startsWith("/s/") === true;

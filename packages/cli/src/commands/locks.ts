@@ -1,8 +1,8 @@
 import { must } from "@holdfast/base";
 import type { Lock } from "@holdfast/proto/model/v1/model";
 import { defineCommand } from "../command.ts";
-import { formatTable, formatTime } from "../output.ts";
-import { entryAt, joinPath, remoteEntry } from "../remote-path.ts";
+import { formatTable, formatTime, isoTime } from "../output.ts";
+import { entriesAt, entryAt, joinPath, remoteEntry } from "../remote-path.ts";
 import { openSession } from "../session.ts";
 import { sendChange, withRetries } from "../transfer/retry.ts";
 
@@ -14,14 +14,14 @@ export function lockDocument(lock: Lock): Record<string, unknown> {
     device: lock.deviceName,
     isShared: lock.isShared,
     isDeep: lock.isDeep,
-    createdAt: new Date(Number(lock.createdAtMs)).toISOString(),
-    expiresAt: new Date(Number(lock.expiresAtMs)).toISOString(),
+    createdAt: isoTime(lock.createdAtMs),
+    expiresAt: isoTime(lock.expiresAtMs),
   };
 }
 
 /** Who holds a lock, on which device, and until when. */
 export function describeLock({ holderEmail, deviceName, expiresAtMs }: Lock): string {
-  return `${holderEmail}${deviceName === "" ? "" : ` on ${deviceName}`}, until ${formatTime(Number(expiresAtMs))}`;
+  return `${holderEmail}${deviceName === "" ? "" : ` on ${deviceName}`}, until ${formatTime(expiresAtMs)}`;
 }
 
 export const locksLs = defineCommand({
@@ -46,8 +46,8 @@ export const locksLs = defineCommand({
     const table = rows.map(({ lock, ...row }) => [
       lock.holderEmail,
       lock.deviceName || "-",
-      formatTime(Number(lock.createdAtMs)),
-      formatTime(Number(lock.expiresAtMs)),
+      formatTime(lock.createdAtMs),
+      formatTime(lock.expiresAtMs),
       row.path,
     ]);
     output.line(
@@ -64,11 +64,8 @@ export const locksBreak = defineCommand({
   examples: ["holdfast locks break /Plans/budget.ods"],
   async run({ path: paths }, { output, signal }) {
     const session = await openSession();
-    // A mistyped path changes nothing.
-    const found = [];
-    for (const path of paths) found.push({ path, entryId: (await entryAt(session, path)).entryId });
     const broken = [];
-    for (const { path, entryId } of found) {
+    for (const { path, entryId } of await entriesAt(session, paths)) {
       const { locks } = await withRetries(() => session.locks.listLocks({ entryId }), signal);
       if (locks.length === 0) output.line(`${path} is not locked.`);
       else await sendChange(session.locks.breakLocks, { entryId }, signal);

@@ -7,7 +7,7 @@ import {
 } from "@holdfast/proto/drive/v1/drive";
 import { defineCommand, type CommandContext } from "../command.ts";
 import { exitCodes, ExitSignal, UsageError } from "../exit-code.ts";
-import { loadHalfSignIn, removeHalfSignIn, saveHalfSignIn, saveProfile, serverAddress } from "../profile.ts";
+import { loadPendingSignIn, removePendingSignIn, savePendingSignIn, saveProfile, serverAddress } from "../profile.ts";
 import { edgeClient } from "../session.ts";
 import { anyText } from "../values.ts";
 import { readPassword } from "./account.ts";
@@ -38,10 +38,10 @@ export const login = defineCommand({
     }
     const email = (given.email ?? (await terminal.ask("E-mail: "))).trim();
     const account = { server, email };
-    const answer = code === undefined ? await signIn(account, context) : await goOn(account, code);
+    const answer = code === undefined ? await signIn(account, context) : await finishWithCode(account, code);
     await saveProfile({ server, token: answer.token });
-    await removeHalfSignIn();
-    // Its answer names the other gateways.
+    await removePendingSignIn();
+    // The answer to a signed-in request names the other gateways, which are then saved in the profile for failover.
     await edgeClient(SessionService, { server, token: answer.token }).whoAmI({}).catch(ignoreHoldfastError);
     output.document({ server, email: answer.account?.email, isAdmin: answer.account?.isAdmin });
     output.line(`Signed in to ${server} as ${answer.account?.email ?? email}.`);
@@ -55,6 +55,10 @@ interface AccountAtServer {
 
 type SignedIn = Pick<ContinueSignInResponse, "account" | "token">;
 
+/**
+ * Signs in with the password. If a two-factor code is needed and there is no terminal to ask on, it saves the pending
+ * sign-in and throws `ExitSignal`, so that a second run can finish it with `--code`.
+ */
 async function signIn({ server, email }: AccountAtServer, context: CommandContext): Promise<SignedIn> {
   const password = await readPassword(context.terminal);
   const client = edgeClient(SessionService, { server });
@@ -63,7 +67,7 @@ async function signIn({ server, email }: AccountAtServer, context: CommandContex
   if (secondStep === undefined) return answer;
   if (context.terminal.isInteractive) return askForCode(server, secondStep, context);
   const { kind, sentTo } = usedFactor(secondStep);
-  await saveHalfSignIn({ server, email, ticket: secondStep.ticket, way: kind });
+  await savePendingSignIn({ server, email, ticket: secondStep.ticket, way: kind });
   throw new ExitSignal(
     exitCodes.denied,
     `${whereTheCodeIs(secondStep)} Repeat this line with --code and the six digits, within 5 minutes.`,
@@ -71,17 +75,18 @@ async function signIn({ server, email }: AccountAtServer, context: CommandContex
   );
 }
 
-/** Goes on with the sign-in of an earlier call. */
-async function goOn({ server, email }: AccountAtServer, code: string): Promise<SignedIn> {
-  const half = await loadHalfSignIn(server, email);
-  if (half === undefined) throw new UsageError("No code was asked for. Run the same line without --code first.");
+/** Finishes the sign-in that an earlier run of `login` left waiting for a two-factor code. */
+async function finishWithCode({ server, email }: AccountAtServer, code: string): Promise<SignedIn> {
+  const pending = await loadPendingSignIn(server, email);
+  if (pending === undefined) throw new UsageError("No code was asked for. Run the same line without --code first.");
   return edgeClient(SessionService, { server }).continueSignIn({
-    ticket: half.ticket,
-    way: factorOf(code, half.way),
+    ticket: pending.ticket,
+    way: factorOf(code, pending.way),
     code,
   });
 }
 
+/** Asks until a code is accepted. The user can also type the name of a channel to have a new code sent there. */
 async function askForCode(
   server: string,
   secondStep: SecondStep,

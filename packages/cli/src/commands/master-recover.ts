@@ -8,7 +8,7 @@ import path from "node:path";
 
 const script = path.resolve(import.meta.dirname, "../../../master/src/recovery/main.ts");
 
-/** See `MasterKnowledge` in packages/master. */
+/** The answer of the recovery script. `MasterKnowledge` in packages/master documents the fields. */
 interface Knowledge {
   readonly id: number;
   readonly otherIds: readonly number[];
@@ -68,16 +68,8 @@ export const masterRecover = defineCommand({
   },
 });
 
-function describe({
-  id,
-  otherIds,
-  fileCount,
-  lastChangeAtMs,
-  lastTerm,
-  lastIndex,
-  unappliedCount,
-  logDamage,
-}: Knowledge): readonly string[] {
+function describe(known: Knowledge): readonly string[] {
+  const { id, otherIds, fileCount, lastChangeAtMs, lastTerm, lastIndex, unappliedCount, logDamage } = known;
   const others = new Intl.ListFormat("en").format(otherIds.map((other) => `master-${other}`));
   return [
     `master-${id} knows what happened up to ${formatTime(lastChangeAtMs)} (term ${lastTerm}, entry ${lastIndex}). Files: ${fileCount}.`,

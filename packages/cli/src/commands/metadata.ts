@@ -38,8 +38,12 @@ export const metadataClear = defineCommand({
     const session = await openSession();
     const { entryId } = await entryAt(session, path);
     let clearedCount = 0;
-    for (let entryCount = 1; entryCount > 0; clearedCount += entryCount)
-      ({ entryCount } = await sendChange(session.drive.removeProperties, { entryId }, signal));
+    // Each request clears a limited number of entries, so it is repeated until none is left.
+    for (;;) {
+      const { entryCount } = await sendChange(session.drive.removeProperties, { entryId }, signal);
+      if (entryCount === 0) break;
+      clearedCount += entryCount;
+    }
     output.document({ path, clearedCount });
     output.line(`Removed the custom properties of ${clearedCount} ${clearedCount === 1 ? "item" : "items"}.`);
   },

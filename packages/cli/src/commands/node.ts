@@ -1,12 +1,13 @@
 import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
-import { decodeJoinToken, errorKinds, HoldfastError, parseObject } from "@holdfast/base";
+import { errorKinds, HoldfastError, parseObject } from "@holdfast/base";
 import { optionName } from "../arguments.ts";
 import { defineCommand, type Given } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
 import type { Output } from "../output.ts";
 import { anyText, localFolder } from "../values.ts";
+import { requireValidJoinToken } from "./join.ts";
 import path from "node:path";
 
 const chunkserverScript = path.resolve(import.meta.dirname, "../../../chunkserver/src/main.ts");
@@ -77,9 +78,8 @@ export function chunkserverCall(values: Pick<NodeOptions, "data"> & Partial<Node
 } {
   const [data, ...moreData] = values.data.flatMap((each) => each.split(",")).filter((each) => each !== "");
   if (data === undefined) throw new UsageError("Say where the node keeps its chunks: --data DIR");
-  const join = values.join ?? process.env["HOLDFAST_JOIN"] ?? "";
-  const token = join === "" ? undefined : decodeJoinToken(join);
-  if (token?.ok === false) throw new UsageError(`${token.error} Nothing was changed.`);
+  const token = values.join ?? process.env["HOLDFAST_JOIN"];
+  if (token) requireValidJoinToken(token);
   const parameters = ["--data", path.resolve(data), "--exit-on-refusal"];
   if (moreData.length > 0) parameters.push("--more-data", moreData.map((each) => path.resolve(each)).join(","));
   for (const key of Object.keys(passedOn) as (keyof typeof passedOn)[])
@@ -91,20 +91,21 @@ export function chunkserverCall(values: Pick<NodeOptions, "data"> & Partial<Node
   }
   if (values.trustedNetwork === true) parameters.push("--trusted-network");
   // The token must not be a flag, because every user of the machine can see the flags of a process.
-  return { parameters, settings: join === "" ? {} : { HOLDFAST_JOIN: join } };
+  return { parameters, settings: token ? { HOLDFAST_JOIN: token } : {} };
 }
 
+/** Asks the node to stop at the first signal, and kills it at a later one. */
 function passOnSignals(child: ChildProcess, signals: readonly NodeJS.Signals[]): void {
   let firstAtMs: number | undefined;
   const onSignal = (): void => {
-    const nowMs = performance.now();
-    const isFirst = firstAtMs === undefined;
-    firstAtMs ??= nowMs;
-    if (isFirst) child.kill("SIGTERM");
-    else if (nowMs - firstAtMs > repeatedSignalMs) child.kill("SIGKILL");
+    if (firstAtMs === undefined) {
+      firstAtMs = performance.now();
+      child.kill("SIGTERM");
+    } else if (performance.now() - firstAtMs > repeatedSignalMs) child.kill("SIGKILL");
   };
   // By default Ctrl+C ends the command at once, but the node must stop first.
   process.removeAllListeners("SIGINT");
+  // SIGHUP must not end this process, even when it is not among the forwarded signals.
   process.on("SIGHUP", () => undefined);
   for (const signal of signals) process.on(signal, onSignal);
 }
@@ -115,7 +116,7 @@ async function follow(child: ChildProcess, output: Output): Promise<HoldfastErro
   if (child.stderr === null) throw new HoldfastError("internal", "The node's log cannot be read.");
   const ended = once(child, "exit") as Promise<[code: number | null, signal: string | null]>;
   for await (const line of createInterface({ input: child.stderr })) {
-    const entry = logEntryFrom(line);
+    const entry = parseObject(line) as LogEntry | undefined;
     if (output.isJson) output.record(entry ?? { event: "text", text: line });
     if (entry === undefined) continue;
     failure = failureFrom(entry) ?? failure;
@@ -131,10 +132,6 @@ async function follow(child: ChildProcess, output: Output): Promise<HoldfastErro
 }
 
 export type LogEntry = Readonly<Record<string, string | number | boolean | undefined>>;
-
-function logEntryFrom(line: string): LogEntry | undefined {
-  return parseObject(line) as LogEntry | undefined;
-}
 
 function failureFrom(entry: LogEntry): HoldfastError | undefined {
   const kind = errorKinds.find((each) => each === entry["kind"]) ?? "internal";

@@ -1,11 +1,12 @@
 import { retentionDaysMax } from "@holdfast/base";
 import { sendCommand } from "../admin/carry-out.ts";
+import { readFleet } from "../admin/fleet-view.ts";
 import { defineCommand } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
 import { folderAt, remoteFolderPath } from "../remote-path.ts";
 import { openSession } from "../session.ts";
 import { confirm } from "../terminal.ts";
-import { sendChange, withRetries } from "../transfer/retry.ts";
+import { sendChange } from "../transfer/retry.ts";
 import { oneOf, wholeNumber, yesOption } from "../values.ts";
 
 export const objectLockEnable = defineCommand({
@@ -49,7 +50,7 @@ export const adminMaxRetention = defineCommand({
   async run({ days }, context) {
     const session = await openSession();
     if (days !== undefined) await sendCommand(session, { case: "setRetentionLimit", value: { days } }, context);
-    const { retentionLimitDays } = await withRetries(() => session.fleet.getFleet({}));
+    const { retentionLimitDays } = await readFleet(session);
     context.output.document({ days: retentionLimitDays });
     context.output.line(`Object Lock accepts a retention of at most ${daysText(retentionLimitDays)}.`);
   },

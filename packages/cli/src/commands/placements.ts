@@ -15,6 +15,7 @@ import type { Session } from "../session.ts";
 import { newRequestId } from "../transfer/retry.ts";
 import { remoteText } from "../values.ts";
 
+/** One source of `mv` or `cp`, with its new path and the request that puts it there. */
 interface Placement {
   readonly source: string;
   readonly target: string;
@@ -28,7 +29,9 @@ export const placementArguments = {
   target: { value: remoteText, help: "the folder to put them in, or the new path of a single one" },
 } as const;
 
-/** Where each source goes: into the target if that is a folder, otherwise to its path. */
+/**
+ * Yields the destination of each source: inside the target if that is a folder, and otherwise the target path itself.
+ */
 export async function* placements(
   session: Session,
   { source: sources, target }: { readonly source: readonly string[]; readonly target: string },

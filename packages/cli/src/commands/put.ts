@@ -10,11 +10,11 @@ import { localFailure, locally } from "../local/local-failure.ts";
 import { isLocalFolder } from "../local/local-folder.ts";
 import type { LinkPolicy } from "../local/plan.ts";
 import { walkLocal, type Found } from "../local/walk-local.ts";
-import { entryAt, findEntry, folderAt, isFolder, remotePath, splitPath } from "../remote-path.ts";
+import { entryAt, findEntry, folderAt, isFolder, joinPath, remotePath, splitPath } from "../remote-path.ts";
 import { openSession, type Session } from "../session.ts";
 import { TransferReport } from "../transfer/transfer-report.ts";
 import { uploadFile, uploadStream } from "../transfer/upload-file.ts";
-import { isInterruption } from "../transfer/upload-parts.ts";
+import { isInterruption, type UploadTarget } from "../transfer/upload-parts.ts";
 import { remoteFolder, uploadTree, type NamedFile } from "../transfer/upload-tree.ts";
 import { localEntry, oneOf, remoteText } from "../values.ts";
 import { makeFolder } from "./change.ts";
@@ -52,22 +52,13 @@ export const put = defineCommand({
     "tar c work | holdfast put - /work.tar",
   ],
   async run({ local: sources, remote: target, links, recursive, checksum, noClobber }, context, words) {
-    // After `put *.jpg` or `put ./*.jpg`, the last picture must not become the target of the others.
-    if (/^\.\.?\/./.test(target) && existsSync(target))
-      throw new UsageError(
-        `${target} is on this machine. To upload it, end the line with the target /. Nothing was uploaded.`,
-      );
-    const remote = remotePath(target);
-    if (!target.startsWith("/") && existsSync(target))
-      throw new UsageError(
-        `${target} is on this machine too. If it is the target, write ${remote}; to upload it, end the line with the target /. Nothing was uploaded.`,
-      );
+    const remote = remoteTarget(target);
     const session = await openSession();
     const existing = await findEntry(session, remote);
     const isInto = target.endsWith("/") || sources.length > 1 || (existing !== undefined && isFolder(existing));
     if (isInto && existing !== undefined && !isFolder(existing))
       throw new HoldfastError("precondition", `${remote} is a file. Nothing was uploaded.`);
-    const place: Place = { remote, existing, isInto, isClobbering: !noClobber };
+    const place: Place = { remote, existing, isInto, conflict: noClobber ? "fail" : "replace" };
     const [only = ""] = sources;
     if (sources.includes("-")) {
       if (sources.length > 1 || isInto)
@@ -84,6 +75,20 @@ export const put = defineCommand({
   },
 });
 
+/**
+ * Normalises the target. It refuses a relative path that also exists locally, because after `put *.jpg` the last image
+ * would otherwise become the target of the others. Errors: `UsageError`.
+ */
+function remoteTarget(target: string): string {
+  if (target.startsWith("/") || !existsSync(target)) return remotePath(target);
+  const hasDotPrefix = /^\.\.?\/./.test(target);
+  throw new UsageError(
+    hasDotPrefix
+      ? `${target} is on this machine. To upload it, end the line with the target /. Nothing was uploaded.`
+      : `${target} is on this machine too. If it is the target, write ${remotePath(target)}; to upload it, end the line with the target /. Nothing was uploaded.`,
+  );
+}
+
 /** Tells the user once that a proxy limits the size of requests, which makes uploads slower. */
 function tellBodyLimit({ bodyLimit }: Session, { output }: CommandContext): void {
   if (Number.isFinite(bodyLimit.bytesMax))
@@ -97,10 +102,10 @@ interface Place {
   readonly remote: string;
   readonly existing: Entry | undefined;
   /**
-   * True: upload into the folder at this path, and create it if needed. False: use this path for the uploaded entry.
+   * Whether `remote` is the folder to upload into, which is created if needed, rather than the path of the new entry.
    */
   readonly isInto: boolean;
-  readonly isClobbering: boolean;
+  readonly conflict: UploadTarget["conflict"];
 }
 
 async function requireNoFolders(sources: readonly string[]): Promise<void> {
@@ -110,7 +115,7 @@ async function requireNoFolders(sources: readonly string[]): Promise<void> {
   }
 }
 
-/** The name on the server if no other was given; empty for "folder/.", which means the content of the folder. */
+/** Returns the default name on the server. It is empty for "folder/.", which means the contents of the folder. */
 function ownName(source: string): string {
   if (/(^|\/)\.\/?$/.test(source)) return "";
   return escapeName(Buffer.from(path.basename(path.resolve(source))));
@@ -123,27 +128,27 @@ async function putOne(
   context: CommandContext,
 ): Promise<void> {
   const name = place.isInto ? ownName(source) : splitPath(place.remote).name;
+  const remote = place.isInto ? joinPath(place.remote, name) : place.remote;
   // A pipe such as <(command) has no size and can be read only once.
-  if (!info.isFile()) {
-    const at = place.isInto ? { ...place, remote: `${place.remote}/${name}` } : place;
-    return putStream(session, createReadStream(source), at, context);
-  }
+  if (!info.isFile()) return putStream(session, createReadStream(source), { ...place, remote }, context);
   const parentId = place.isInto
     ? (place.existing?.entryId ?? (await makeFolder(session, place.remote, true)))
     : (await folderAt(session, splitPath(place.remote).folder)).entryId;
   const report = new TransferReport(context);
   const progress = report.file(name, info.size);
-  const conflict = place.isClobbering ? "replace" : "fail";
   const localPath = Buffer.from(source);
   try {
-    await uploadFile(session, localPath, { parentId, name, conflict, progress, signal: context.signal });
+    await uploadFile(session, localPath, {
+      parentId,
+      name,
+      conflict: place.conflict,
+      progress,
+      signal: context.signal,
+    });
   } catch (thrown) {
     throw isInterruption(thrown) ? report.broken(thrown, ["put", ...words]) : thrown;
   }
-  report.done(
-    { path: place.isInto ? `${place.remote}/${name}`.replace("//", "/") : place.remote, localPath },
-    info.size,
-  );
+  report.done({ path: remote, localPath }, info.size);
   tellBodyLimit(session, context);
   report.finish();
 }
@@ -151,8 +156,7 @@ async function putOne(
 async function putStream(session: Session, source: Readable, place: Place, context: CommandContext): Promise<void> {
   const { folder, name } = splitPath(place.remote);
   const parentId = (await folderAt(session, folder)).entryId;
-  const conflict = place.isClobbering ? "replace" : "fail";
-  await uploadStream(session, source, { parentId, name, conflict, signal: context.signal });
+  await uploadStream(session, source, { parentId, name, conflict: place.conflict, signal: context.signal });
   tellBodyLimit(session, context);
   context.output.document({ path: place.remote });
 }
@@ -180,14 +184,11 @@ async function putMany(
   if (process.stderr.isTTY) countAll(found(), report, signal).catch(handledElsewhere);
   try {
     const { comparesContent } = what;
-    await uploadTree({ session, report, signal, isClobbering: place.isClobbering, comparesContent, into }, found());
+    await uploadTree({ session, report, signal, conflict: place.conflict, comparesContent, into }, found());
   } catch (thrown) {
     // The folder exists now, so repeating the same command would create another one inside it.
-    const nextWords = [
-      "put",
-      ...what.words.map((word) => (!place.isInto && word === what.sources[0] ? `${word}/.` : word)),
-    ];
-    throw report.broken(thrown, nextWords);
+    const again = what.words.map((word) => (!place.isInto && word === what.sources[0] ? `${word}/.` : word));
+    throw report.broken(thrown, ["put", ...again]);
   }
   tellBodyLimit(session, context);
   report.finish();

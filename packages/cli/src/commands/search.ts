@@ -1,6 +1,6 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { create } from "@bufbuild/protobuf";
-import { fileKinds, HoldfastError, must } from "@holdfast/base";
+import { fileKinds, HoldfastError, ignoreHoldfastError, minuteMs, must } from "@holdfast/base";
 import { IndexState, type SearchRequest, type SearchResponse } from "@holdfast/proto/drive/v1/drive";
 import type { FoundEntry } from "@holdfast/proto/master/v1/entries";
 import { SearchFilterSchema } from "@holdfast/proto/master/v1/search";
@@ -11,14 +11,22 @@ import { isFolder, joinPath } from "../remote-path.ts";
 import { openSession, type Session } from "../session.ts";
 import { withRetries } from "../transfer/retry.ts";
 import { unreadableField } from "../transfer/unreadable.ts";
-import { anyText, duration, oneOf, size, type Value } from "../values.ts";
+import { anyText, duration, oneOf, optionalBigInt, size, type Value } from "../values.ts";
 
 const pageEntries = 200;
 const nearNamesMax = 5;
-const incompleteMsMax = 60_000;
+const incompleteMsMax = minuteMs;
+const pollMs = 500;
 
-/** Why matches inside files may be missing. */
-const indexGaps: Partial<Record<IndexState, { readonly state: string; readonly note: string }>> = {
+type Question = Pick<SearchRequest, "text" | "filter" | "isNamesOnly">;
+
+/** A reason why matches inside files may be missing, with its name for `--json` and its note for people. */
+interface IndexGap {
+  readonly state: "filling" | "scanning" | "full" | "off";
+  readonly note: string;
+}
+
+const indexGaps: Partial<Record<IndexState, IndexGap>> = {
   [IndexState.FILLING]: { state: "filling", note: "Some files are still being read, so more may be found later." },
   [IndexState.SCANNING]: {
     state: "scanning",
@@ -28,7 +36,9 @@ const indexGaps: Partial<Record<IndexState, { readonly state: string; readonly n
   [IndexState.OFF]: { state: "off", note: "Only names were searched: search inside files is turned off." },
 };
 
-/** A day's beginning in this machine's time zone, or a time before now, as ms since 1970. */
+/**
+ * A date, meaning the start of that day in the local time zone, or an age such as "7d". It is parsed to ms since 1970.
+ */
 const moment: Value<bigint> = {
   name: "WHEN",
   parse(text) {
@@ -74,9 +84,9 @@ export const search = defineCommand({
   async run(given, { output, signal }) {
     const text = given.text.join(" ");
     const { type: kinds, since: modifiedFromMs, before: modifiedBeforeMs, minSize, maxSize } = given;
-    const sizeFromBytes = minSize === undefined ? undefined : BigInt(minSize);
+    const sizeFromBytes = optionalBigInt(minSize);
     const sizeBelowBytes = maxSize === undefined ? undefined : BigInt(maxSize + 1);
-    const isFiltered = (kinds[0] ?? modifiedFromMs ?? modifiedBeforeMs ?? minSize ?? maxSize) !== undefined;
+    const isFiltered = [kinds[0], given.since, given.before, minSize, maxSize].some((option) => option !== undefined);
     if (given.text.length === 0 && !isFiltered)
       throw new UsageError("Give words to search for, or an option such as --type pdf.\nMore: holdfast help search");
     const conditions = { kinds: [...kinds], modifiedFromMs, modifiedBeforeMs, sizeFromBytes, sizeBelowBytes };
@@ -84,27 +94,31 @@ export const search = defineCommand({
     const question = { text, filter, isNamesOnly: given.namesOnly };
     const session = await openSession();
     const entries = [];
-    let gap: (typeof indexGaps)[IndexState];
+    let gap: IndexGap | undefined;
     for await (const page of findAll(session, question, signal)) {
       gap ??= indexGaps[page.indexState];
       for (const found of page.entries) {
         const result = resultOf(found);
         entries.push(result);
         output.line(result.kind === "folder" ? `${result.path}/` : result.path);
-        // As a note, so that a pipe gets nothing but paths.
+        // Excerpts go to standard error, so that a pipe receives only paths.
         if (result.excerpt !== undefined && !output.isJson) output.note(`  ${markedExcerpt(found)}`);
       }
     }
-    if (entries.length === 0 && !output.isJson) {
-      const request = { ...question, allowsTypos: true, limit: nearNamesMax };
-      const near = await withRetries(() => session.drive.search(request, { signal }), signal);
-      const paths = near.entries.map(({ folderPath, entry }) => `\n  ${joinPath(folderPath, entry?.name ?? "")}`);
-      output.note(paths.length === 0 ? "Nothing found." : `Nothing found. Similar names:${paths.join("")}`);
-    }
-    if (gap !== undefined && !output.isJson) output.note(gap.note);
     output.document({ entries, isIndexComplete: gap === undefined, ...(gap && { indexState: gap.state }) });
+    if (output.isJson) return;
+    if (entries.length === 0) output.note(await nothingFoundNote(session, question, signal));
+    if (gap !== undefined) output.note(gap.note);
   },
 });
+
+/** Suggests similar names. The search itself has succeeded, so a failure of this request only omits the suggestions. */
+async function nothingFoundNote(session: Session, question: Question, signal: AbortSignal): Promise<string> {
+  const request = { ...question, allowsTypos: true, limit: nearNamesMax };
+  const near = await session.drive.search(request, { signal }).catch(ignoreHoldfastError);
+  const paths = near?.entries.map((found) => `\n  ${resultOf(found).path}`) ?? [];
+  return paths.length === 0 ? "Nothing found." : `Nothing found. Similar names:${paths.join("")}`;
+}
 
 function resultOf({ entry: found, folderPath, excerpt }: FoundEntry) {
   const entry = must(found, "a match has its entry");
@@ -123,19 +137,18 @@ function markedExcerpt({ excerpt }: FoundEntry): string {
   return excerpt.map(({ text, isMatch }) => (isMatch ? `[${text}]` : text)).join("");
 }
 
-/** The pages. It waits while names are missing, because a script would take a part for the whole. */
-async function* findAll(
-  session: Session,
-  question: Pick<SearchRequest, "text" | "filter" | "isNamesOnly">,
-  signal: AbortSignal,
-): AsyncGenerator<SearchResponse> {
+/**
+ * Yields the pages of results. It waits while the cluster is still loading the names, because a script would mistake a
+ * partial result for a complete one. Errors: `unavailable` after a minute.
+ */
+async function* findAll(session: Session, question: Question, signal: AbortSignal): AsyncGenerator<SearchResponse> {
   let cursor = 0n;
   for (let waitedMs = 0; waitedMs < incompleteMsMax;) {
     const request = { ...question, cursor, limit: pageEntries };
     const page = await withRetries(() => session.drive.search(request, { signal }), signal);
     if (page.isIncomplete) {
-      await delay(500, undefined, { signal });
-      waitedMs += 500;
+      await delay(pollMs, undefined, { signal });
+      waitedMs += pollMs;
       continue;
     }
     yield page;

@@ -2,7 +2,7 @@ import { execFile } from "node:child_process";
 import { existsSync, statSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import { promisify } from "node:util";
-import { HoldfastError } from "@holdfast/base";
+import { errorMessageOf, HoldfastError } from "@holdfast/base";
 import { defineCommand } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
 import { locally } from "../local/local-failure.ts";
@@ -52,13 +52,14 @@ export const serviceInstall = defineCommand({
   },
 });
 
-/** The text of the unit. Relative paths in `flags` begin at `directory`. */
+/** Returns the text of the systemd unit. Relative paths in `flags` are resolved from `directory`. */
 export function unitOf(service: {
   readonly user: string;
   readonly directory: string;
   readonly searchPath: string;
   readonly flags: readonly string[];
 }): string {
+  // systemd expands "%" in these settings and "$" in the command, unless they are doubled.
   const escaped = (text: string): string => text.replaceAll("%", "%%");
   const quoted = (word: string): string => (/^[\w./:,=-]+$/.test(word) ? word : escaped(JSON.stringify(word)));
   const command = [
@@ -100,6 +101,6 @@ async function run(program: string, ...parameters: readonly string[]): Promise<s
   try {
     return (await promisify(execFile)(program, parameters)).stdout.trim();
   } catch (cause) {
-    throw new HoldfastError("precondition", cause instanceof Error ? cause.message.trim() : String(cause), { cause });
+    throw new HoldfastError("precondition", errorMessageOf(cause).trim(), { cause });
   }
 }

@@ -3,15 +3,15 @@ import type { Link, LinkVisit } from "@holdfast/proto/model/v1/link";
 import { Role } from "@holdfast/proto/model/v1/model";
 import { defineCommand } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
-import { formatTable, formatTime } from "../output.ts";
+import { formatTable, formatTime, isoTime } from "../output.ts";
 import { entryAt, remoteEntry } from "../remote-path.ts";
 import { openSession, type Session } from "../session.ts";
-import { sendChange, withRetries } from "../transfer/retry.ts";
-import { anyText, duration, orZero, size, wholeNumber, type Value } from "../values.ts";
+import { pagesOf, sendChange, withRetries } from "../transfer/retry.ts";
+import { anyText, duration, optionalBigInt, orZero, size, wholeNumber, type Value } from "../values.ts";
 import { readPassword } from "./account.ts";
 import { linkDocument, linkTable, settingsLabel, stateLabel, withServerPath } from "./link-words.ts";
 
-/** "7d" from now, or "2027-01-31" until that day ends on this machine; as ms since 1970. */
+/** An expiry in ms since 1970: a duration from now such as "7d", or the end of a local day such as "2027-01-31". */
 const endTime: Value<number> = {
   name: "DURATION|DATE",
   parse(text) {
@@ -37,12 +37,10 @@ const settingOptions = {
 /** The argument of every command for one link. */
 export const linkArgument = { value: anyText("LINK"), help: "the number of a link, or its address" } as const;
 
-/** The id if a LINK is a number. */
+/** Returns the id if the LINK argument is a number, or undefined if it is a URL. */
 export function typedLinkId(typed: string): bigint | undefined {
   return /^[0-9]{1,15}$/.test(typed) ? BigInt(typed) : undefined;
 }
-
-const wide = (value: number | undefined) => (value === undefined ? undefined : BigInt(value));
 
 export const shareLink = defineCommand({
   name: "share link",
@@ -107,9 +105,9 @@ export const shareLinksSet = defineCommand({
       linkId: await findLinkId(session, typed),
       ...(noPassword && { password: "" }),
       ...(passwordStdin && { password: await readPassword(terminal) }),
-      expiresAtMs: wide(expires),
+      expiresAtMs: optionalBigInt(expires),
       visitorsMax: count,
-      uploadBytesMax: wide(maxSize),
+      uploadBytesMax: optionalBigInt(maxSize),
     };
     const answer = await sendChange(session.links.updateLink, request, signal);
     const link = withServerPath(session, must(answer.link, "a changed link is in the answer"));
@@ -167,7 +165,7 @@ export const shareLinksVisits = defineCommand({
 
 function visitDocument(visit: LinkVisit): Record<string, unknown> {
   const { ip, client, senderName, hasDownloaded, uploadedFileCount, uploadedBytes } = visit;
-  const at = new Date(Number(visit.atMs)).toISOString();
+  const at = isoTime(visit.atMs);
   return { at, ip: ip || null, client, senderName, hasDownloaded, uploadedFileCount, uploadedBytes };
 }
 
@@ -176,7 +174,7 @@ function visitRow(visit: LinkVisit): readonly string[] {
   const sent = `sent ${count} ${count === 1 ? "file" : "files"}, ${formatBytes(Number(visit.uploadedBytes))}`;
   const looked = visit.hasDownloaded ? "downloaded" : "opened";
   const did = count > 0 ? sent : looked;
-  return [formatTime(Number(visit.atMs)), visit.ip || "unknown", visit.senderName, did, visit.client];
+  return [formatTime(visit.atMs), visit.ip || "unknown", visit.senderName, did, visit.client];
 }
 
 /** An entry's links, then those of the folders above it. Errors: `denied` if the caller may not see them. */
@@ -188,19 +186,17 @@ export async function linksReaching(session: Session, entryId: bigint): Promise<
 /** The links to the caller's own files outside the trash. */
 async function ownLinks(session: Session): Promise<readonly Link[]> {
   const all: Link[] = [];
-  let cursor: Uint8Array = new Uint8Array();
-  do {
-    const request = { limit: 1_000, cursor };
-    const page = await withRetries(() => session.shares.listSharedByMe(request));
+  for await (const page of pagesOf((paging) => session.shares.listSharedByMe(paging))) {
     for (const { entry, linkCount } of page.entries)
       if (entry !== undefined && linkCount > 0)
         all.push(...(await linksReaching(session, entry.entryId)).filter(({ entryId }) => entryId === entry.entryId));
-    ({ cursor } = page);
-  } while (cursor.length > 0);
+  }
   return all;
 }
 
-/** The links to everything that has a stopped link in the team folders and shares that the caller manages. */
+/**
+ * Lists the links of every entry that has a stopped link, within the team folders and shares that the caller manages.
+ */
 async function linksOfStoppedEntries(session: Session): Promise<readonly Link[]> {
   const all: Link[] = [];
   for (const { entry } of (await withRetries(() => session.shares.listSharedWithMe({}))).shares) {
@@ -213,6 +209,7 @@ async function linksOfStoppedEntries(session: Session): Promise<readonly Link[]>
   return all;
 }
 
+/** Resolves a link's number or URL to its id. Errors: `notFound`. */
 async function findLinkId(session: Session, typed: string): Promise<bigint> {
   const hasToken = ({ address }: Link) => address !== "" && typed.split("/").includes(address.split("/").at(-1) ?? "");
   const linkId =

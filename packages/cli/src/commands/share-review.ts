@@ -25,9 +25,8 @@ export const shareReview = defineCommand({
     const session = await openSession();
     const request = { entryId: (await entryAt(session, path)).entryId, granteeName: who };
     const review = await withRetries(() => session.links.reviewAccess(request, { signal }), signal);
-    for (const { linkId } of revokeLinks ? review.links : []) {
-      await sendChange(session.links.removeLink, { linkId }, signal);
-    }
+    if (revokeLinks)
+      for (const { linkId } of review.links) await sendChange(session.links.removeLink, { linkId }, signal);
     const withEntry = (share: Share) => ({ ...shareDocument(share), entryId: String(share.entryId) });
     output.document({
       [revokeLinks ? "revokedLinks" : "links"]: review.links.map(linkDocument),
@@ -43,8 +42,8 @@ export const shareReview = defineCommand({
 });
 
 /**
- * Runs a change of shares, and then names what those who are no longer managers have left behind. The notes go to standard
- * error, so scripts see the same output as before.
+ * Runs `change`, then lists the links and shares left behind by those in `who` who were managers before it. The lists
+ * go to standard error, so they do not affect scripts.
  */
 export async function withReview(
   { session, output }: { readonly session: Session; readonly output: Output },
@@ -56,7 +55,7 @@ export async function withReview(
   const managerNames = new Set(managers.map(({ grantee }) => (grantee?.email || grantee?.name)?.toLowerCase()));
   await change();
   for (const granteeName of who.filter((name) => managerNames.has(name.trim().toLowerCase()))) {
-    // Managers who have removed themselves may not ask any more.
+    // A manager who has just removed their own share is no longer allowed to review.
     const review = await withRetries(() => session.links.reviewAccess({ entryId, granteeName })).catch(
       ignoringKinds("denied", "notFound"),
     );

@@ -2,7 +2,7 @@ import { formatBytes, HoldfastError, roleName, roles } from "@holdfast/base";
 import type { TransferOffer } from "@holdfast/proto/master/v1/teams";
 import { Role } from "@holdfast/proto/model/v1/model";
 import { defineCommand } from "../command.ts";
-import { formatTable, formatTime } from "../output.ts";
+import { formatTable, formatTime, isoTime } from "../output.ts";
 import { entryAt, remoteEntry } from "../remote-path.ts";
 import { openSession, type Session } from "../session.ts";
 import { confirm } from "../terminal.ts";
@@ -35,9 +35,11 @@ export const shareTransfer = defineCommand({
       await confirm(terminal, `Really give ${path} to ${to}? Only the new owner can give it back.`);
     const keptRole: Role = keep === "none" ? Role.UNSPECIFIED : roles[keep];
     const { name } = await sendChange(session.teams.offerTransfer, { entryId, receiverName: to, keptRole });
-    output.document({ path, entryId: String(entryId), to, keep, state: name === "" ? "offered" : "transferred" });
+    // The answer has the entry's new name only if the transfer needed no acceptance.
+    const isOffered = name === "";
+    output.document({ path, entryId: String(entryId), to, keep, state: isOffered ? "offered" : "transferred" });
     output.line(
-      name === ""
+      isOffered
         ? `${path} is offered to ${to}. It stays yours until they accept it.`
         : `${path} belongs to ${to} now, as "${name}".`,
     );
@@ -58,7 +60,7 @@ export const shareOffers = defineCommand({
       formatBytes(Number(sizeBytes)),
       profileLabel(offeredBy),
       profileLabel(receiver),
-      formatTime(Number(expiresAtMs)),
+      formatTime(expiresAtMs),
     ]);
     output.line(rows.length === 0 ? "No offers." : formatTable(["ID", "NAME", "SIZE", "FROM", "TO", "UNTIL"], rows));
   },
@@ -104,16 +106,16 @@ function offerDocument(offer: TransferOffer) {
     from: profileDocument(offer.offeredBy),
     to: profileDocument(offer.receiver),
     keep: keptRole === Role.UNSPECIFIED ? "none" : roleName(keptRole),
-    expiresAt: new Date(Number(offer.expiresAtMs)).toISOString(),
+    expiresAt: isoTime(offer.expiresAtMs),
   };
 }
 
-/** Errors: `notFound`, `precondition` if several have the name. */
+/** Finds an offer by id or name. Errors: `notFound`, or `precondition` if several offers have the name. */
 async function findOffer(session: Session, word: string): Promise<TransferOffer> {
   const { offers } = await withRetries(() => session.teams.listTransferOffers({}));
   const byId = offers.find(({ entryId }) => String(entryId) === word);
-  const named = byId ?? findNamed(offers, word, "There is no offer");
-  if (byId !== undefined || offers.filter(({ name }) => name.toLowerCase() === named.name.toLowerCase()).length === 1)
-    return named;
+  if (byId !== undefined) return byId;
+  const named = findNamed(offers, word, "There is no offer");
+  if (offers.filter(({ name }) => name.toLowerCase() === named.name.toLowerCase()).length === 1) return named;
   throw new HoldfastError("precondition", `Several offers are named "${word}". Name one by its id.`);
 }

@@ -1,8 +1,9 @@
 import { didYouMean, HoldfastError, normaliseGranteeName, roleName } from "@holdfast/base";
 import type { Share } from "@holdfast/proto/master/v1/shares";
 import { ProfileKind, type Profile } from "@holdfast/proto/model/v1/model";
+import { isoTime } from "../output.ts";
 
-/** A person, a group or a team folder for `--json`; `null` for an account that was removed. */
+/** Formats a person, group or team folder for `--json`. A removed account becomes `null`. */
 export function profileDocument(profile: Profile | undefined): Record<string, unknown> | null {
   if (profile === undefined) return null;
   const { kind, name, email, memberCount, isDisabled } = profile;
@@ -10,7 +11,7 @@ export function profileDocument(profile: Profile | undefined): Record<string, un
   return kind === ProfileKind.GROUP ? { kind: "group", name, memberCount } : { kind: "teamFolder", name };
 }
 
-/** The same for people. It begins with the word by which commands name them. */
+/** Formats a person, group or team folder as text, beginning with the name that commands accept for it. */
 export function profileLabel(profile: Profile | undefined): string {
   if (profile === undefined) return "a removed account";
   const { kind, name, email, memberCount, isDisabled } = profile;
@@ -18,25 +19,18 @@ export function profileLabel(profile: Profile | undefined): string {
   return kind === ProfileKind.GROUP ? `${name} (group of ${memberCount})` : `${name} (team folder)`;
 }
 
-/** The group or team folder with a name in any case. `lack` begins the message of the error. Errors: `notFound`. */
-export function findNamed<T extends { readonly name: string }>(all: readonly T[], word: string, lack: string): T {
+/** Finds an item by name, ignoring case. Errors: `notFound`, with a message that begins with `errorStart`. */
+export function findNamed<T extends { readonly name: string }>(all: readonly T[], word: string, errorStart: string): T {
   const wanted = normaliseGranteeName(word).toLowerCase();
   const found = all.find(({ name }) => name.toLowerCase() === wanted);
   if (found !== undefined) return found;
   const names = all.map(({ name }) => name);
-  throw new HoldfastError("notFound", `${lack} named "${word}".${didYouMean(word, names)}`);
+  throw new HoldfastError("notFound", `${errorStart} named "${word}".${didYouMean(word, names)}`);
 }
 
-/** A share for `--json`. */
-export function shareDocument({
-  grantee,
-  role,
-  isInherited,
-  entryName,
-  sharedBy,
-  sharedAtMs,
-  isSharerGone,
-}: Share): Record<string, unknown> {
+/** Formats a share for `--json`. */
+export function shareDocument(share: Share): Record<string, unknown> {
+  const { grantee, role, isInherited, entryName, sharedBy, sharedAtMs, isSharerGone } = share;
   return {
     ...profileDocument(grantee),
     role: roleName(role),
@@ -44,6 +38,6 @@ export function shareDocument({
     ...(isInherited ? { inheritedFrom: entryName || null } : {}),
     sharedBy: profileDocument(sharedBy),
     ...(isSharerGone && { isSharerGone }),
-    sharedAt: new Date(Number(sharedAtMs)).toISOString(),
+    sharedAt: isoTime(sharedAtMs),
   };
 }

@@ -1,11 +1,11 @@
-import { HoldfastError, ignoringKinds, listWords, must, roleName, roles, sharedWithMeName } from "@holdfast/base";
+import { counted, HoldfastError, ignoringKinds, listWords, must, roleName, roles } from "@holdfast/base";
 import type { ReceivedShare, SharedEntry } from "@holdfast/proto/master/v1/shares";
 import { ProfileKind, type Entry } from "@holdfast/proto/model/v1/model";
 import { defineCommand, type Command } from "../command.ts";
 import { formatTable, type Output } from "../output.ts";
-import { entryAt, isFolder, joinPath, remoteEntry, sharedWithMePath } from "../remote-path.ts";
+import { entryAt, isFolder, joinPath, markFolder, remoteEntry, sharedWithMePath } from "../remote-path.ts";
 import { openSession, type Session } from "../session.ts";
-import { sendChange, withRetries } from "../transfer/retry.ts";
+import { pagesOf, sendChange, withRetries } from "../transfer/retry.ts";
 import { anyText, oneOf } from "../values.ts";
 import { linkDocument, linkTable } from "./link-words.ts";
 import { linksReaching } from "./share-link.ts";
@@ -105,11 +105,11 @@ async function listAll(session: Session, output: Output): Promise<void> {
     })),
   });
   const givenRows = given.flatMap(({ entry, path, shares, linkCount }) => [
-    ...shares.map(({ grantee, role }) => [shownPath(entry, path), profileLabel(grantee), roleName(role)]),
-    ...(linkCount > 0 ? [[shownPath(entry, path), linkCount === 1 ? "1 link" : `${linkCount} links`, ""]] : []),
+    ...shares.map(({ grantee, role }) => [markFolder(entry, path), profileLabel(grantee), roleName(role)]),
+    ...(linkCount > 0 ? [[markFolder(entry, path), counted(linkCount, "link"), ""]] : []),
   ]);
   const receivedRows = received.map(({ entry, path, owner, isHidden }) => [
-    shownPath(entry, path),
+    markFolder(entry, path),
     owner?.kind === ProfileKind.TEAM ? "team folder" : profileLabel(owner),
     `${roleName(entry.role)}${isHidden ? " (hidden)" : ""}`,
   ]);
@@ -122,8 +122,6 @@ async function listAll(session: Session, output: Output): Promise<void> {
   );
 }
 
-const shownPath = (entry: Entry, path: string): string => (isFolder(entry) ? `${path}/` : path);
-
 function entryFields(entry: Entry, path: string) {
   return { path, name: entry.name, type: isFolder(entry) ? "folder" : "file", entryId: String(entry.entryId) };
 }
@@ -133,26 +131,25 @@ interface Located {
   readonly path: string;
 }
 
-/** Each with all of its own shares. */
+/** Lists the entries that the user shares, each with all shares that it has not inherited. */
 async function sharedByMe(session: Session): Promise<readonly (SharedEntry & Located)[]> {
   const all: (SharedEntry & Located)[] = [];
-  let cursor: Uint8Array = new Uint8Array();
-  do {
-    const request = { limit: 1_000, cursor };
-    const page = await withRetries(() => session.shares.listSharedByMe(request));
+  for await (const page of pagesOf((paging) => session.shares.listSharedByMe(paging))) {
     for (const one of page.entries) {
       const entry = must(one.entry, "a row has its entry");
+      // A row of the listing carries only the first few shares of its entry.
       const isPart = one.shareCount > one.shares.length;
       const { shares } = isPart ? await withRetries(() => session.shares.listShares({ entryId: entry.entryId })) : one;
       const path = joinPath(one.folderPath, entry.name);
       all.push({ ...one, entry, path, shares: shares.filter(({ isInherited }) => !isInherited) });
     }
-    cursor = page.cursor;
-  } while (cursor.length > 0);
+  }
   return all;
 }
 
-/** A hidden one has the path that it gets when it is shown again. */
+/**
+ * Lists the shares that the user has received. A hidden share gets the path that it would have if it were shown again.
+ */
 async function sharedWithMe(session: Session): Promise<readonly (ReceivedShare & Located)[]> {
   const { shares } = await withRetries(() => session.shares.listSharedWithMe({}));
   return shares.map((share) => {
@@ -171,7 +168,7 @@ function hidingCommand(verb: string, summary: string, isHidden: boolean): Comman
     async run({ name: typed }, { output, signal }) {
       const session = await openSession();
       const received = await sharedWithMe(session);
-      // A mistyped name changes nothing.
+      // All names are looked up first, so that a typo changes nothing.
       const found = typed.map((word) => {
         const share = received.find(({ path }) => path === word || path === sharedWithMePath + word);
         if (share !== undefined) return share;

@@ -1,5 +1,5 @@
 import { defineCommand, type Command } from "../command.ts";
-import { entryAt, remoteEntry } from "../remote-path.ts";
+import { entriesAt, remoteEntry } from "../remote-path.ts";
 import { openSession } from "../session.ts";
 import { sendChange } from "../transfer/retry.ts";
 
@@ -11,19 +11,15 @@ function starCommand(name: string, summary: string, isStarred: boolean): Command
     examples: [`holdfast ${name} /notes.txt /Photos`],
     async run({ path: paths }, { output, signal }) {
       const session = await openSession();
-      // A mistyped path changes nothing.
-      const found = [];
-      for (const path of paths) found.push({ path, entryId: (await entryAt(session, path)).entryId });
-      for (const { entryId } of found) {
-        await sendChange(session.drive.setStar, { entryId, isStarred }, signal);
-      }
+      const found = await entriesAt(session, paths);
+      for (const { entryId } of found) await sendChange(session.drive.setStar, { entryId, isStarred }, signal);
       output.document({ entries: found.map(({ path, entryId }) => ({ path, entryId: String(entryId), isStarred })) });
     },
   });
 }
 
-/** Stars entries. One that has a star already is no error. */
+/** Stars entries. It is not an error if one is already starred. */
 export const star = starCommand("star", "star files or folders; ls --starred lists them", true);
 
-/** Removes stars. An entry without one is no error. */
+/** Removes stars. It is not an error if an entry has none. */
 export const unstar = starCommand("unstar", "remove stars", false);

@@ -52,8 +52,8 @@ export const suspendedConfirm = defineCommand({
   options: { all: { help: "confirm everything that suspended ls lists, except other people's shares" } },
   examples: ["holdfast suspended confirm link-12 3f9a1c0b7d2e4a56", "holdfast suspended confirm --all"],
   async run({ id: credentialIds, all }, { output }) {
-    if (all === credentialIds.length > 0)
-      throw new UsageError("Give either ids from `holdfast suspended ls`, or --all.");
+    const hasIds = credentialIds.length > 0;
+    if (all === hasIds) throw new UsageError("Give either ids from `holdfast suspended ls`, or --all.");
     const session = await openSession();
     const { count } = await session.security.confirmSuspended({ credentialIds: [...credentialIds], all });
     output.document({ confirmedCount: count });
@@ -62,5 +62,5 @@ export const suspendedConfirm = defineCommand({
 });
 
 function rowOf({ credentialId, kind, name, createdAtMs, detail }: SuspendedCredential): string[] {
-  return [credentialId, kindNames[kind] ?? kind, name, formatTime(Number(createdAtMs)), detail];
+  return [credentialId, kindNames[kind] ?? kind, name, formatTime(createdAtMs), detail];
 }

@@ -3,11 +3,11 @@ import type { TeamFolder } from "@holdfast/proto/master/v1/teams";
 import { Role } from "@holdfast/proto/model/v1/model";
 import { defineCommand } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
-import { formatTable, formatTime } from "../output.ts";
+import { formatTable, formatTime, isoTime } from "../output.ts";
 import { openSession, type Session } from "../session.ts";
 import { confirm } from "../terminal.ts";
 import { sendChange, withRetries } from "../transfer/retry.ts";
-import { anyText, orZero, size, wholeNumber, yesOption } from "../values.ts";
+import { anyText, optionalBigInt, orZero, size, wholeNumber, yesOption } from "../values.ts";
 import { findNamed, profileDocument, profileLabel } from "./share-words.ts";
 
 const teamArgument = { value: anyText("TEAM", "anyTeam"), help: "the name of a team folder" } as const;
@@ -31,17 +31,18 @@ export const teamLs = defineCommand({
       memberRole(team) ?? "-",
       formatBytes(Number(team.usedBytes)),
       team.quotaBytes === 0n ? "-" : formatBytes(Number(team.quotaBytes)),
-      team.managers.map((manager) => profileLabel(manager)).join(", ") || "none",
+      team.managers.map(profileLabel).join(", ") || "none",
     ]);
     output.line(rows.length === 0 ? "No team folders." : formatTable(["NAME", "ROLE", "USED", "OF", "MANAGERS"], rows));
     for (const { name, appointment } of teamFolders) {
       if (appointment === undefined) continue;
-      const [by, whom] = [appointment.administrator, appointment.manager].map((one) => profileLabel(one));
-      output.line(`${name}: the administrator ${by} appointed ${whom} on ${formatTime(Number(appointment.atMs))}.`);
+      const [by, whom] = [appointment.administrator, appointment.manager].map(profileLabel);
+      output.line(`${name}: the administrator ${by} appointed ${whom} on ${formatTime(appointment.atMs)}.`);
     }
   },
 });
 
+/** Names the user's role in a team folder, if they are a member. The server reports its managers as owners. */
 function memberRole({ role }: TeamFolder): string | undefined {
   return role === Role.UNSPECIFIED ? undefined : roleName(role === Role.OWNER ? Role.MANAGER : role);
 }
@@ -59,11 +60,11 @@ function teamDocument(team: TeamFolder) {
     entryCount,
     entriesMax,
     memberCount,
-    managers: team.managers.map((manager) => profileDocument(manager)),
+    managers: team.managers.map(profileDocument),
     appointment: appointment && {
       manager: profileDocument(appointment.manager),
       administrator: profileDocument(appointment.administrator),
-      at: new Date(Number(appointment.atMs)).toISOString(),
+      at: isoTime(appointment.atMs),
     },
   };
 }
@@ -99,9 +100,9 @@ export const teamSet = defineCommand({
   },
   examples: ["holdfast team set Design --quota 2TB"],
   async run({ team: word, name, quota, maxEntries }, { output }) {
-    if ((name ?? quota ?? maxEntries) === undefined)
+    if ([name, quota, maxEntries].every((option) => option === undefined))
       throw new UsageError("There is nothing to change. See: holdfast help team set");
-    const [quotaBytes, entriesMax] = [quota, maxEntries].map((one) => (one === undefined ? undefined : BigInt(one)));
+    const [quotaBytes, entriesMax] = [quota, maxEntries].map(optionalBigInt);
     const session = await openSession();
     const { teamId } = await findTeam(session, word);
     await withRetries(() => session.teamAdmin.changeTeamFolder({ teamId, name, quotaBytes, entriesMax }));

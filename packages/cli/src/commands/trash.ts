@@ -1,41 +1,41 @@
-import { formatBytes, HoldfastError, isHoldfastError, normaliseName } from "@holdfast/base";
+import { formatBytes, HoldfastError, ignoringKinds, normaliseName } from "@holdfast/base";
 import { Role, type Entry, type Profile } from "@holdfast/proto/model/v1/model";
 import { defineCommand } from "../command.ts";
-import { formatTable, formatTime } from "../output.ts";
-import { isFolder, joinPath } from "../remote-path.ts";
+import { formatTable, formatTime, isoTime, isoTimeIfSet } from "../output.ts";
+import { isFolder, joinPath, markFolder } from "../remote-path.ts";
 import { openSession, type Session } from "../session.ts";
 import { confirm } from "../terminal.ts";
-import { sendChange, withRetries } from "../transfer/retry.ts";
+import { pagesOf, sendChange, withRetries } from "../transfer/retry.ts";
 import { unreadableField } from "../transfer/unreadable.ts";
 import { anyText, yesOption } from "../values.ts";
 import { findNamed, profileDocument, profileLabel } from "./share-words.ts";
 
 interface Trashed {
   readonly entry: Entry;
-  /** Former path; it begins with the trashed entry's name if the folder of that does not exist any more. */
+  /** The path before the deletion. If the folder it was deleted from no longer exists, the path has no leading "/". */
   readonly path: string;
   readonly isFolderThere: boolean;
-  /** The folders in the trash that it lies in. */
+  /** The ids of the trashed folders that contain the entry. */
   readonly folderIds: readonly bigint[];
-  /** 0 = never. */
-  readonly expiresAtMs: number;
-  /** Set if that was not its owner. */
+  /** Undefined if the entry stays until the trash is emptied. */
+  readonly expiresAtMs: number | undefined;
+  /** Who deleted the entry, unless it was its owner. */
   readonly trashedBy: Profile | undefined;
-  /** Set if it is in somebody else's trash. */
+  /** The owner, if the entry is in somebody else's trash. */
   readonly owner: Profile | undefined;
 }
 
 /** A session with the trash that it works on. */
 interface TrashSession extends Session {
-  /** 0 = the account's own. */
-  readonly teamFolderId: bigint;
+  /** Undefined for the account's own trash. */
+  readonly teamFolderId: bigint | undefined;
 }
 
 const teamOption = { value: anyText("TEAM", "team"), help: "use the trash of a team folder that you manage" } as const;
 
 async function openTrash(team: string | undefined): Promise<TrashSession> {
   const session = await openSession();
-  if (team === undefined) return { ...session, teamFolderId: 0n };
+  if (team === undefined) return { ...session, teamFolderId: undefined };
   const { teamFolders } = await withRetries(() => session.teams.listTeamFolders({}));
   const { entryId, name, role } = findNamed(teamFolders, team, "You have no team folder");
   if (role !== Role.OWNER) throw new HoldfastError("denied", `Only the managers of ${name} can open its trash.`);
@@ -45,10 +45,8 @@ async function openTrash(team: string | undefined): Promise<TrashSession> {
 /** All entries of the trash, or of a folder in it. */
 async function listTrashed(session: TrashSession, folder?: Trashed): Promise<readonly Trashed[]> {
   const all: Trashed[] = [];
-  let cursor: Uint8Array = new Uint8Array();
-  do {
-    const request = { folderId: folder?.entry.entryId ?? 0n, teamFolderId: session.teamFolderId, limit: 1_000, cursor };
-    const page = await withRetries(() => session.drive.listTrash(request));
+  const request = { folderId: folder?.entry.entryId, teamFolderId: session.teamFolderId };
+  for await (const page of pagesOf((paging) => session.drive.listTrash({ ...request, ...paging }))) {
     for (const [position, entry] of page.entries.entries()) {
       const origin = page.origins[position];
       const folderPath = origin?.path || folder?.path;
@@ -57,17 +55,16 @@ async function listTrashed(session: TrashSession, folder?: Trashed): Promise<rea
         path: folderPath === undefined ? entry.name : joinPath(folderPath, entry.name),
         isFolderThere: origin?.isThere === true,
         folderIds: folder === undefined ? [] : [...folder.folderIds, folder.entry.entryId],
-        expiresAtMs: Number(page.expiresAtMs[position] ?? 0n),
+        expiresAtMs: Number(page.expiresAtMs[position] ?? 0n) || undefined,
         trashedBy: origin?.trashedBy,
-        owner: session.teamFolderId === 0n ? origin?.owner : undefined,
+        owner: session.teamFolderId === undefined ? origin?.owner : undefined,
       });
     }
-    cursor = page.cursor;
-  } while (cursor.length > 0);
+  }
   return all;
 }
 
-/** Follows names from a trashed entry down. */
+/** Finds the entry at a relative path, given as its names, below a trashed folder. */
 async function findBelow(session: TrashSession, top: Trashed, names: readonly string[]): Promise<Trashed | undefined> {
   let found: Trashed | undefined = top;
   for (const name of names) {
@@ -80,26 +77,18 @@ async function findBelow(session: TrashSession, top: Trashed, names: readonly st
 /** An entry below a trashed folder, by its id. */
 async function findById(session: TrashSession, all: readonly Trashed[], word: string): Promise<Trashed | undefined> {
   if (!/^[1-9]\d{0,14}$/.test(word)) return undefined;
-  try {
-    const { entry, ancestors } = await withRetries(() => session.drive.getEntry({ entryId: BigInt(word) }));
-    const top = all.find((one) => one.entry.entryId === ancestors[0]?.entryId);
-    return (
-      top &&
-      (await findBelow(
-        session,
-        top,
-        [...ancestors.slice(1), entry].map((one) => one?.name ?? ""),
-      ))
-    );
-  } catch (error) {
-    if (isHoldfastError(error, "notFound")) return undefined;
-    throw error;
-  }
+  const getEntry = () => session.drive.getEntry({ entryId: BigInt(word) });
+  const found = await withRetries(getEntry).catch(ignoringKinds("notFound"));
+  if (found?.entry === undefined) return undefined;
+  const [outermost, ...inner] = found.ancestors;
+  const top = all.find(({ entry }) => entry.entryId === outermost?.entryId);
+  const names = [...inner, found.entry].map(({ name }) => name);
+  return top && findBelow(session, top, names);
 }
 
 /**
- * Finds an entry in the trash by id, or by name or former path if that is unique. Both may go on into a trashed folder.
- * Errors: `notFound`, `precondition`.
+ * Finds an entry in the trash, or inside a trashed folder, by its id, its name or its former path. Errors: `notFound`,
+ * or `precondition` if several entries match.
  */
 async function chooseTrashed(session: TrashSession, all: readonly Trashed[], word: string): Promise<Trashed> {
   const byId = all.find(({ entry }) => String(entry.entryId) === word);
@@ -109,12 +98,8 @@ async function chooseTrashed(session: TrashSession, all: readonly Trashed[], wor
   for (const top of all) {
     const start = [top.entry.name, top.path].find((one) => `${wanted}/`.startsWith(`${one}/`));
     if (start === undefined) continue;
-    const names = wanted.slice(start.length).split("/");
-    const found = await findBelow(
-      session,
-      top,
-      names.filter((name) => name !== ""),
-    );
+    const names = wanted.slice(start.length).match(/[^/]+/g) ?? [];
+    const found = await findBelow(session, top, names);
     if (found !== undefined) matches.push(found);
   }
   if (matches.length > 1)
@@ -128,7 +113,9 @@ async function chooseTrashed(session: TrashSession, all: readonly Trashed[], wor
   return only;
 }
 
-/** Finds all named entries before any of them is changed. What is in another one of them goes with that. */
+/**
+ * Finds all named entries before any is changed. An entry inside another named folder is omitted, since that covers it.
+ */
 async function chosen(session: TrashSession, words: readonly string[]): Promise<readonly Trashed[]> {
   const all = await listTrashed(session);
   const named = new Map<bigint, Trashed>();
@@ -166,35 +153,32 @@ export const trashLs = defineCommand({
         isFolderThere,
         type: isFolder(entry) ? "folder" : "file",
         sizeBytes: Number(entry.sizeBytes),
-        trashedAt: new Date(Number(entry.trashedAtMs)).toISOString(),
-        expiresAt: expiresAtMs === 0 ? null : new Date(expiresAtMs).toISOString(),
+        trashedAt: isoTime(entry.trashedAtMs),
+        expiresAt: isoTimeIfSet(expiresAtMs) ?? null,
         ...(trashedBy && { trashedBy: profileDocument(trashedBy) }),
         ...(owner && { owner: profileDocument(owner) }),
       })),
     });
     if (all.length === 0) output.line(folder === undefined ? "The trash is empty." : "The folder is empty.");
-    else
-      output.line(
-        formatTable(
-          ["ID", "SIZE", "TRASHED", "EXPIRES", "WAS"],
-          all.map(({ entry, path, expiresAtMs, trashedBy, owner }) => [
-            Number(entry.entryId),
-            formatBytes(Number(entry.sizeBytes + entry.treeBytes)),
-            formatTime(Number(entry.trashedAtMs)),
-            expiresAtMs === 0 ? "never" : formatTime(expiresAtMs),
-            [
-              `${path}${isFolder(entry) ? "/" : ""}`,
-              !path.startsWith("/") && "(its folder is gone)",
-              owner && `(belongs to ${profileLabel(owner)})`,
-              trashedBy && `(deleted by ${profileLabel(trashedBy)})`,
-            ]
-              .filter(Boolean)
-              .join("  "),
-          ]),
-        ),
-      );
+    else output.line(formatTable(["ID", "SIZE", "TRASHED", "EXPIRES", "WAS"], all.map(rowOf)));
   },
 });
+
+function rowOf({ entry, path, expiresAtMs, trashedBy, owner }: Trashed): readonly (string | number)[] {
+  const origin = [
+    markFolder(entry, path),
+    !path.startsWith("/") && "(its folder is gone)",
+    owner && `(belongs to ${profileLabel(owner)})`,
+    trashedBy && `(deleted by ${profileLabel(trashedBy)})`,
+  ];
+  return [
+    Number(entry.entryId),
+    formatBytes(Number(entry.sizeBytes + entry.treeBytes)),
+    formatTime(entry.trashedAtMs),
+    expiresAtMs === undefined ? "never" : formatTime(expiresAtMs),
+    origin.filter(Boolean).join("  "),
+  ];
+}
 
 export const trashRestore = defineCommand({
   name: "trash restore",
@@ -206,7 +190,7 @@ export const trashRestore = defineCommand({
   options: { team: teamOption },
   async run({ entry: named, team }, { output }) {
     const session = await openTrash(team);
-    // A folder comes back before what was deleted from it earlier, which would otherwise make it anew.
+    // Restore the latest deletion first. Restoring an entry before its folder would create that folder a second time.
     const ordered = (await chosen(session, named)).toSorted((one, other) =>
       Number(other.entry.trashedAtMs - one.entry.trashedAtMs),
     );
@@ -239,7 +223,7 @@ export const trashPurge = defineCommand({
     if (named.length === 0) {
       if (terminal.isInteractive && !yes)
         await confirm(terminal, "Really delete all that is in the trash permanently?");
-      await sendChange(session.drive.emptyTrash, team === undefined ? {} : { teamFolderId });
+      await sendChange(session.drive.emptyTrash, { teamFolderId });
       output.record({ emptied: true });
       const { origins } = await withRetries(() => session.drive.listTrash({ teamFolderId, limit: 1 }));
       output.line(

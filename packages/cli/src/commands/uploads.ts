@@ -2,28 +2,22 @@ import { formatBytes, HoldfastError } from "@holdfast/base";
 import type { UnfinishedUpload } from "@holdfast/proto/master/v1/uploads";
 import { defineCommand } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
-import { formatTable, formatTime } from "../output.ts";
+import { formatTable, formatTime, isoTime } from "../output.ts";
 import { joinPath } from "../remote-path.ts";
 import { openSession, type Session } from "../session.ts";
 import { forEachConcurrently } from "../transfer/concurrency.ts";
-import { withRetries } from "../transfer/retry.ts";
+import { pagesOf, withRetries } from "../transfer/retry.ts";
 import { anyText } from "../values.ts";
 
 const cancelsInFlightMax = 16;
 
 async function unfinished(session: Session): Promise<readonly UnfinishedUpload[]> {
   const all: UnfinishedUpload[] = [];
-  let cursor: Uint8Array = new Uint8Array();
-  do {
-    const from = cursor;
-    const page = await withRetries(() => session.drive.listUploads({ limit: 1000, cursor: from }));
-    all.push(...page.uploads);
-    cursor = page.cursor;
-  } while (cursor.length > 0);
+  for await (const page of pagesOf((paging) => session.drive.listUploads(paging))) all.push(...page.uploads);
   return all;
 }
 
-/** Only the name if its folder does not exist any more. */
+/** Returns the upload's target path, or only its name if its folder no longer exists. */
 function pathOf({ folderPath, name }: UnfinishedUpload): string {
   return folderPath === "" ? name : joinPath(folderPath, name);
 }
@@ -47,15 +41,15 @@ export const uploadsLs = defineCommand({
         senderName: upload.senderName,
         sizeBytes: upload.sizeBytes === 0n ? undefined : Number(upload.sizeBytes),
         storedBytes: Number(upload.storedBytes),
-        startedAt: new Date(Number(upload.startedAtMs)).toISOString(),
-        expiresAt: new Date(Number(upload.expiresAtMs)).toISOString(),
+        startedAt: isoTime(upload.startedAtMs),
+        expiresAt: isoTime(upload.expiresAtMs),
       })),
     });
     const rows = all.map((upload) => [
       upload.uploadId,
       formatBytes(Number(upload.storedBytes)),
       upload.sizeBytes === 0n ? "?" : formatBytes(Number(upload.sizeBytes)),
-      formatTime(Number(upload.startedAtMs)),
+      formatTime(upload.startedAtMs),
       senderOf(upload),
       pathOf(upload),
     ]);
@@ -81,7 +75,8 @@ export const uploadsCancel = defineCommand({
   options: { all: { help: "cancel all of them" } },
   examples: ["holdfast uploads cancel /Films/holiday.mp4", "holdfast uploads cancel --all"],
   async run({ upload: named, all: isAll }, { output, signal }) {
-    if (isAll === named.length > 0) throw new UsageError("Name the uploads to cancel, or give --all.");
+    const hasNames = named.length > 0;
+    if (isAll === hasNames) throw new UsageError("Name the uploads to cancel, or give --all.");
     const session = await openSession();
     const all = await unfinished(session);
     const chosen = named.length === 0 ? all : [...new Set(named.flatMap((word) => uploadsNamed(all, word)))];
@@ -94,7 +89,7 @@ export const uploadsCancel = defineCommand({
   },
 });
 
-/** Several uploads can have one path. Errors: notFound. */
+/** Finds the uploads with an id or a path. Several uploads can have the same path. Errors: `notFound`. */
 function uploadsNamed(all: readonly UnfinishedUpload[], word: string): readonly UnfinishedUpload[] {
   const matches = all.filter((upload) => upload.uploadId === word || pathOf(upload) === word);
   if (matches.length > 0) return matches;

@@ -1,18 +1,20 @@
 import { formatBytes } from "@holdfast/base";
+import { AccountLimitsSchema } from "@holdfast/proto/master/v1/master";
 import type { AccountLimits } from "@holdfast/proto/master/v1/usage";
 import type { Entry } from "@holdfast/proto/model/v1/model";
+import { plainOf, type PlainOf } from "@holdfast/proto/plain";
 import { defineCommand } from "../command.ts";
 import { formatTable } from "../output.ts";
 import { childrenOf, entryAt, isFolder, joinPath, remoteFolderPath } from "../remote-path.ts";
 import { openSession } from "../session.ts";
 
-interface Held {
+interface Usage {
   readonly path: string;
   readonly bytes: number;
   readonly files: number;
 }
 
-function heldBy(entry: Entry, path: string): Held {
+function usageOf(entry: Entry, path: string): Usage {
   return isFolder(entry)
     ? { path, bytes: Number(entry.treeBytes), files: Number(entry.treeFileCount) }
     : { path, bytes: Number(entry.sizeBytes), files: 1 };
@@ -26,18 +28,18 @@ export const du = defineCommand({
   async run({ path }, { output }) {
     const session = await openSession();
     const top = await entryAt(session, path);
-    const folders: Held[] = [];
+    const folders: Usage[] = [];
     if (isFolder(top)) {
       for await (const entry of childrenOf(session, top.entryId)) {
-        // Folders are listed first.
+        // The server lists folders first, so the rest are files.
         if (!isFolder(entry)) break;
-        folders.push(heldBy(entry, joinPath(path, entry.name)));
+        folders.push(usageOf(entry, joinPath(path, entry.name)));
       }
     }
     folders.sort((one, other) => other.bytes - one.bytes);
-    const whole = heldBy(top, path);
+    const whole = usageOf(top, path);
     output.document({ ...whole, folders });
-    const rows = [...folders, whole].map((held) => [formatBytes(held.bytes), held.files, held.path]);
+    const rows = [...folders, whole].map((usage) => [formatBytes(usage.bytes), usage.files, usage.path]);
     output.line(formatTable(["SIZE", "FILES", "PATH"], rows));
   },
 });
@@ -78,17 +80,7 @@ export const df = defineCommand({
   },
 });
 
-/** As `--json` prints them. Undefined if the server does not tell. */
-export function limitsOf(
-  limits: AccountLimits | undefined,
-): Record<Exclude<keyof AccountLimits, "$typeName" | "$unknown">, number> | undefined {
-  if (limits === undefined) return undefined;
-  return {
-    entryCount: Number(limits.entryCount),
-    entriesMax: Number(limits.entriesMax),
-    uploadCount: Number(limits.uploadCount),
-    uploadsMax: Number(limits.uploadsMax),
-    metadataBytes: Number(limits.metadataBytes),
-    metadataBytesMax: Number(limits.metadataBytesMax),
-  };
+/** Formats an account's limits for `--json`. Returns undefined if the server did not send them. */
+export function limitsOf(limits: AccountLimits | undefined): PlainOf<AccountLimits> | undefined {
+  return limits && plainOf(AccountLimitsSchema, limits);
 }

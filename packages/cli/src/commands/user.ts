@@ -2,11 +2,11 @@ import { formatBytes, HoldfastError, must } from "@holdfast/base";
 import type { User } from "@holdfast/proto/master/v1/users";
 import { defineCommand, type CommandContext } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
-import { formatTable, formatTime } from "../output.ts";
+import { formatTable, formatTime, isoTimeIfSet } from "../output.ts";
 import { openSession, type Session } from "../session.ts";
 import { confirm } from "../terminal.ts";
 import { withRetries } from "../transfer/retry.ts";
-import { anyText, orZero, size, wholeNumber, yesOption } from "../values.ts";
+import { anyText, commaList, optionalBigInt, orZero, size, wholeNumber, yesOption } from "../values.ts";
 import { accountSharesOf, askAboutShares, describeShares, sharesOption } from "./account-shares.ts";
 import { profileDocument } from "./share-words.ts";
 import { limitsOf } from "./usage.ts";
@@ -31,8 +31,8 @@ export const userLs = defineCommand({
         isAdmin: user.isAdmin,
         isDisabled: user.isDisabled,
         isInvited: user.isInvited,
-        createdAt: isoTime(user.createdAtMs),
-        lastSignInAt: isoTime(activity?.lastSignInAtMs),
+        createdAt: isoTimeIfSet(user.createdAtMs),
+        lastSignInAt: isoTimeIfSet(activity?.lastSignInAtMs),
         sessionCount: activity?.sessionCount ?? 0,
         usedBytes: activity?.usedBytes ?? 0n,
         quotaBytes: user.quotaBytes,
@@ -42,28 +42,17 @@ export const userLs = defineCommand({
     output.document(accounts);
     const rows = users.map((user, position) => {
       const { lastSignInAtMs = 0n, usedBytes = 0n, limits } = activities[position] ?? {};
-      const seen = lastSignInAtMs === 0n ? "-" : formatTime(Number(lastSignInAtMs));
+      const seen = lastSignInAtMs === 0n ? "-" : formatTime(lastSignInAtMs);
       const counts =
         limits === undefined
           ? ["?", "?"]
           : [`${limits.entryCount}/${limits.entriesMax}`, `${limits.uploadCount}/${limits.uploadsMax}`];
-      return [
-        user.email,
-        user.name,
-        standingOf(user),
-        formatBytes(Number(usedBytes)),
-        quotaText(user),
-        ...counts,
-        seen,
-      ];
+      const used = formatBytes(Number(usedBytes));
+      return [user.email, user.name, standingOf(user), used, quotaText(user), ...counts, seen];
     });
     output.line(formatTable(["E-MAIL", "NAME", "ROLE", "USED", "OF", "ENTRIES", "UPLOADS", "LAST SIGN-IN"], rows));
   },
 });
-
-function isoTime(ms: bigint | undefined): string | undefined {
-  return ms === undefined || ms === 0n ? undefined : new Date(Number(ms)).toISOString();
-}
 
 function standingOf({ isAdmin, isDisabled, isInvited }: User): string {
   const role = isAdmin ? "administrator" : "";
@@ -95,9 +84,9 @@ export const userInvite = defineCommand({
       quotaBytes,
       pageUrl: session.profile.server,
     });
-    output.document({ email, userId, link, expiresAt: isoTime(expiresAtMs), isSent });
+    output.document({ email, userId, link, expiresAt: isoTimeIfSet(expiresAtMs), isSent });
     const next = isSent ? "An e-mail with this link is on its way" : "Send them this link";
-    output.line(`${email} is invited. ${next}; it works once, until ${formatTime(Number(expiresAtMs))}:\n${link}`);
+    output.line(`${email} is invited. ${next}; it works once, until ${formatTime(expiresAtMs)}:\n${link}`);
   },
 });
 
@@ -117,9 +106,7 @@ export const userSet = defineCommand({
   examples: ["holdfast user set ada@example.org --quota 200GB --admin"],
   async run({ email, name, quota, maxEntries, maxUploads, admin, noAdmin }, context) {
     if (admin && noAdmin) throw new UsageError("Give only one of --admin and --no-admin.");
-    const [quotaBytes, entriesMax, uploadsMax] = [quota, maxEntries, maxUploads].map((number) =>
-      number === undefined ? undefined : BigInt(number),
-    );
+    const [quotaBytes, entriesMax, uploadsMax] = [quota, maxEntries, maxUploads].map(optionalBigInt);
     const change = { name, quotaBytes, entriesMax, uploadsMax, isAdmin: admin || noAdmin ? admin : undefined };
     if (Object.values(change).every((value) => value === undefined))
       throw new UsageError("There is nothing to change. See: holdfast help user set");
@@ -158,8 +145,7 @@ export const userTwoFactor = defineCommand({
 });
 
 function channelsOf(text: string): string[] {
-  if (text === "none") return [];
-  return text.split(",").map((channel) => channel.trim());
+  return text === "none" ? [] : commaList(text);
 }
 
 export const userDisable = defineCommand({
@@ -196,7 +182,7 @@ export const userShares = defineCommand({
       shareCount,
       linkCount,
       granteeCount,
-      grantees: shares.grantees.map((grantee) => profileDocument(grantee)),
+      grantees: shares.grantees.map(profileDocument),
       soleTeamFolders: shares.soleTeamFolders.map(({ name }) => name),
     });
     output.line(describeShares(user, shares).join("\n") || `${user.email} shares nothing.`);
@@ -271,11 +257,12 @@ export const userPasswordLink = defineCommand({
     const session = await openSession();
     const { userId, email } = await findUser(session, given.email);
     const { link, expiresAtMs } = await session.admin.createPasswordLink({ userId, pageUrl: session.profile.server });
-    output.document({ email, link, expiresAt: isoTime(expiresAtMs) });
-    output.line(`This link works once, until ${formatTime(Number(expiresAtMs))}. Give it to ${email} only:\n${link}`);
+    output.document({ email, link, expiresAt: isoTimeIfSet(expiresAtMs) });
+    output.line(`This link works once, until ${formatTime(expiresAtMs)}. Give it to ${email} only:\n${link}`);
   },
 });
 
+/** Finds an account, runs `work` on it, and prints its address followed by `done`, such as "was changed". */
 async function withUser(
   email: string,
   { output }: CommandContext,
@@ -293,7 +280,7 @@ async function findUser(session: Session, email: string): Promise<User> {
   return userWith((await withRetries(() => session.admin.listUsers({}))).users, email);
 }
 
-/** The account with an address in any case. Errors: `notFound`. */
+/** Finds an account by its e-mail address, ignoring case. Errors: `notFound`. */
 export function userWith(users: readonly User[], email: string): User {
   const wanted = email.trim().toLowerCase();
   const found = users.find((user) => user.email === wanted);

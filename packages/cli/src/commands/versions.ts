@@ -1,10 +1,10 @@
-import { formatBytes, HoldfastError } from "@holdfast/base";
+import { formatBytes, HoldfastError, sumOf } from "@holdfast/base";
 import { defineCommand } from "../command.ts";
 import { UsageError } from "../exit-code.ts";
-import { unescapeName } from "../local/escaped-name.ts";
+import { safeLocalName } from "../local/escaped-name.ts";
 import { isLocalFolder } from "../local/local-folder.ts";
 import { joinLocal } from "../local/walk-local.ts";
-import { formatTable, formatTime, stdoutUntilClosed } from "../output.ts";
+import { formatTable, formatTime, isoTime, stdoutUntilClosed } from "../output.ts";
 import { entryAt, remoteEntry } from "../remote-path.ts";
 import { openSession } from "../session.ts";
 import { contentOf, downloadFile, streamFile } from "../transfer/download-file.ts";
@@ -20,6 +20,7 @@ const versionArguments = {
   id: { value: anyText("ID", "version"), help: 'the id of a version, from "holdfast versions ls"' },
 } as const;
 
+/** Opens a session, and looks up a file with its versions. */
 async function namedFile(remote: string) {
   const session = await openSession();
   const entry = await entryAt(session, remote);
@@ -27,6 +28,7 @@ async function namedFile(remote: string) {
   return { session, remote, entry, versions };
 }
 
+/** Like `namedFile`, but also finds one version and prepares a request that changes it. Errors: `notFound`. */
 async function namedVersion({ path: remote, id }: { readonly path: string; readonly id: string }) {
   const file = await namedFile(remote);
   const version = file.versions.find(({ versionId }) => String(versionId) === id);
@@ -43,24 +45,19 @@ export const versionsLs = defineCommand({
   examples: ["holdfast versions ls /notes.txt"],
   async run(given, { output }) {
     const { versions } = await namedFile(given.path);
-    const olderBytes = versions.reduce(
-      (sum, one) => sum + (one.isCurrent || one.isShared ? 0 : Number(one.sizeBytes)),
-      0,
-    );
+    const olderBytes = sumOf(versions, (one) => (one.isCurrent || one.isShared ? 0 : Number(one.sizeBytes)));
     output.document({
       versions: versions.map((version) => ({
         versionId: String(version.versionId),
         sizeBytes: Number(version.sizeBytes),
-        modifiedAt: new Date(Number(version.modifiedAtMs)).toISOString(),
-        arrivedAt: new Date(Number(version.arrivedAtMs)).toISOString(),
+        modifiedAt: isoTime(version.modifiedAtMs),
+        arrivedAt: isoTime(version.arrivedAtMs),
         by: version.authorEmail,
         ...(version.isFromLink === true && { isFromLink: true }),
         isCurrent: version.isCurrent,
         isKept: version.isKept,
         name: version.name,
-        ...(version.retainUntilMs !== undefined && {
-          lockedUntil: new Date(Number(version.retainUntilMs)).toISOString(),
-        }),
+        ...(version.retainUntilMs !== undefined && { lockedUntil: isoTime(version.retainUntilMs) }),
         ...(version.hasLegalHold === true && { hasLegalHold: true }),
         ...unreadableField(version),
       })),
@@ -69,12 +66,12 @@ export const versionsLs = defineCommand({
     const rows = versions.map((version) => [
       Number(version.versionId),
       formatBytes(Number(version.sizeBytes)),
-      formatTime(Number(version.arrivedAtMs)),
+      formatTime(version.arrivedAtMs),
       version.authorEmail || (version.isFromLink === true ? "through a link" : "a removed account"),
       [
         version.isCurrent && "current",
         version.isKept && "pinned",
-        version.retainUntilMs !== undefined && `locked until ${formatTime(Number(version.retainUntilMs))}`,
+        version.retainUntilMs !== undefined && `locked until ${formatTime(version.retainUntilMs)}`,
         version.hasLegalHold === true && "legal hold",
         unreadableLabel(version),
         version.name,
@@ -102,7 +99,7 @@ export const versionsGet = defineCommand({
     if (local === "-") return streamFile(session, content, stdoutUntilClosed(), context.signal);
     const isInto = local.endsWith("/") || (await isLocalFolder(local));
     const top = Buffer.from(path.resolve(local));
-    const localPath = isInto ? joinLocal(top, unescapeName(entry.name)) : top;
+    const localPath = isInto ? joinLocal(top, safeLocalName(entry.name)) : top;
     const report = new TransferReport(context);
     const progress = report.file(remote, content.sizeBytes);
     await downloadFile(session, content, { localPath, progress, signal: context.signal });

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { displayPath, escapeName, escapeNameWhole, unescapeName } from "./escaped-name.ts";
+import { displayPath, escapeName, escapeNameWhole, safeLocalName, unescapeName } from "./escaped-name.ts";
 
 /** Random bytes that often form escapes and invalid UTF-8, but never characters with several Unicode forms. */
 const bytes = [0x0a, 0x2e, 0x37, 0x41, 0x46, 0x7f, 0x85, 0x9b, 0xa9, 0xc2, 0xc3, 0xe2, 0xff];
@@ -54,4 +54,9 @@ describe("names that the server does not accept", () => {
   it("are printed without control characters", () => {
     expect(displayPath(Buffer.from("/home/\u001b[2J/x"))).toBe("/home/‛1B[2J/x");
   });
+});
+
+test("a name from the server cannot lead out of the target folder", () => {
+  for (const name of ["../x", "..", ".", "", "a/b"]) expect(() => safeLocalName(name)).toThrow("leaves the target");
+  expect(safeLocalName("..x").toString()).toBe("..x");
 });

@@ -1,5 +1,5 @@
 import { isUtf8 } from "node:buffer";
-import { normaliseName } from "@holdfast/base";
+import { HoldfastError, normaliseName } from "@holdfast/base";
 
 /**
  * File names on Unix are bytes; names in Holdfast are NFC text without control characters. Other bytes are escaped as
@@ -52,6 +52,15 @@ export function unescapeName(name: string): Buffer {
   const isOurs =
     !local.includes(0x2f) && !local.includes(0) && [escapeName(local), escapeNameWhole(local)].includes(name);
   return isOurs ? local : plain;
+}
+
+/**
+ * Like `unescapeName`, for a name that is about to be written to a local folder. An honest server never sends a name such
+ * as "../x", but a malicious one must not be able to write outside that folder. Errors: `invalidArgument`.
+ */
+export function safeLocalName(name: string): Buffer {
+  if (!/[/\0]/.test(name) && name !== "" && name !== "." && name !== "..") return unescapeName(name);
+  throw new HoldfastError("invalidArgument", `The name "${name}" leaves the target folder; it was not written.`);
 }
 
 /** Formats a local path for people and for JSON, with invalid bytes escaped. */

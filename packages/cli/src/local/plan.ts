@@ -1,6 +1,7 @@
 /** What to do with symbolic links inside an uploaded folder. Links named on the command line are always followed. */
 export type LinkPolicy = "report" | "follow" | "skip";
 
+/** The type of an item in a local folder. If all fields are false, it is a device. */
 export interface LocalInfo {
   readonly isFolder: boolean;
   readonly isFile: boolean;
@@ -9,6 +10,7 @@ export interface LocalInfo {
   readonly isSocket: boolean;
 }
 
+/** What an upload does with an item. "follow" means deciding again for the target of a symbolic link. */
 export type LocalChoice =
   | { readonly kind: "folder" | "file" | "follow" | "ignore" }
   | { readonly kind: "leaveOut"; readonly reason: string };

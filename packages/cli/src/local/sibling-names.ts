@@ -1,9 +1,8 @@
-import { randomBytes } from "node:crypto";
 import { mkdir, rm } from "node:fs/promises";
 import { HoldfastError, isSystemError, nameCollisionKey } from "@holdfast/base";
 import { displayPath } from "./escaped-name.ts";
 import { locally } from "./local-failure.ts";
-import { joinLocal } from "./walk-local.ts";
+import { joinLocal, temporaryPathBeside } from "./walk-local.ts";
 
 interface Claim {
   readonly localPath: Buffer;
@@ -11,11 +10,11 @@ interface Claim {
 }
 
 /**
- * The names that one download writes into one local folder. Many disks take "a.jpg" and "A.JPG" for the same name, and the
- * second file would replace the first.
+ * Tracks the names that one download writes into one local folder. Many file systems treat "a.jpg" and "A.JPG" as the
+ * same name, so the second file would replace the first.
  */
 export class SiblingNames {
-  /** By collision key. */
+  /** The claims so far, grouped by `nameCollisionKey`. */
   readonly #claims = new Map<string, readonly Claim[]>();
 
   /** Reserves a name. Errors: nameTaken if the disk takes it for an earlier one; those of the disk. */
@@ -40,11 +39,13 @@ function nameOf(localPath: Buffer): Buffer {
   return localPath.subarray(localPath.lastIndexOf("/") + 1);
 }
 
-/** Tries both names in a temporary folder beside them, because each folder can have rules of its own. */
+/**
+ * Tests whether the file system treats two names as one, by creating both in a temporary folder next to them. The test
+ * runs in that place because the rules can differ from folder to folder.
+ */
 async function areOneName(one: Buffer, other: Buffer): Promise<boolean> {
   if (one.equals(other)) return true;
-  const probeName = Buffer.from(`.holdfast-${randomBytes(6).toString("hex")}`);
-  const probe = Buffer.concat([one.subarray(0, one.lastIndexOf("/") + 1), probeName]);
+  const probe = temporaryPathBeside(one);
   await mkdir(probe);
   try {
     for (const localPath of [one, other]) await mkdir(joinLocal(probe, nameOf(localPath)));

@@ -1,3 +1,4 @@
+import { randomBytes } from "node:crypto";
 import type { BigIntStats, Dir, Dirent } from "node:fs";
 import { lstat, opendir, stat } from "node:fs/promises";
 import { HoldfastError, ignoreSystemError, isSystemError, keptModifiedAtMs, nameBytesMax } from "@holdfast/base";
@@ -19,7 +20,7 @@ export interface LocalFolder {
   isGivenUp: boolean;
 }
 
-/** Folders come before their content. */
+/** One result of walking a local folder. A folder is yielded before its contents. */
 export type Found =
   | { readonly kind: "folder"; readonly folder: LocalFolder }
   | { readonly kind: "file"; readonly folder: LocalFolder; readonly path: Buffer; readonly name: string }
@@ -54,7 +55,7 @@ export async function* walkLocal(start: WalkStart): AsyncGenerator<Found, void, 
   } catch (thrown) {
     return yield { kind: "leftOut", path, failure: localFailure(thrown, path, "read") };
   }
-  // The consumer may stop before the loop, which would close it, has begun.
+  // The loop below closes the listing, but the consumer may stop before the loop has begun.
   await using opened = listing;
   yield { kind: "folder", folder };
   try {
@@ -115,6 +116,12 @@ async function remoteNameOf(folder: Buffer, local: Buffer): Promise<string> {
 /** Joins a folder and a name, both as bytes. */
 export function joinLocal(folder: Uint8Array, name: Uint8Array): Buffer {
   return Buffer.concat([folder, Buffer.from(folder.at(-1) === 0x2f ? "" : "/"), name]);
+}
+
+/** Returns a random path in the same folder. Its name is short, because file systems limit names to 255 bytes. */
+export function temporaryPathBeside(path: Buffer): Buffer {
+  const name = Buffer.from(`.holdfast-${randomBytes(6).toString("hex")}`);
+  return Buffer.concat([path.subarray(0, path.lastIndexOf("/") + 1), name]);
 }
 
 function identityOf({ dev, ino }: BigIntStats): string {

@@ -37,20 +37,21 @@ export async function forEachConcurrently<T>(
   if (failure !== undefined) throw failure.thrown;
 }
 
-/** Runs work when it is its turn. Errors: cancelled, if the signal has aborted by then. */
+/** Runs `work` as soon as a slot is free. Errors: `cancelled` if the signal has aborted by then. */
 export type Limit = <T>(work: () => Promise<T>, signal: AbortSignal) => Promise<T>;
 
 /** Lets at most `concurrencyMax` pieces of work run at a time, in the order of their arrival. */
 export function createLimit(concurrencyMax: number): Limit {
   const waiting: (() => void)[] = [];
-  let count = 0;
+  let runningOrWaitingCount = 0;
   return async (work, signal) => {
-    if (++count > concurrencyMax) await new Promise<void>((resolve) => waiting.push(resolve));
+    runningOrWaitingCount++;
+    if (runningOrWaitingCount > concurrencyMax) await new Promise<void>((resolve) => waiting.push(resolve));
     try {
       if (signal.aborted) throw new HoldfastError("cancelled", "Interrupted.");
       return await work();
     } finally {
-      count--;
+      runningOrWaitingCount--;
       waiting.shift()?.();
     }
   };

@@ -1,10 +1,11 @@
-import { createHash, randomBytes } from "node:crypto";
+import { createHash } from "node:crypto";
 import { open, rename, rm, type FileHandle } from "node:fs/promises";
 import type { Writable } from "node:stream";
 import { equalBytes, HoldfastError, ignoreSystemError } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { fileTime } from "../local/file-time.ts";
 import { locally } from "../local/local-failure.ts";
+import { temporaryPathBeside } from "../local/walk-local.ts";
 import type { FileProgress } from "../progress.ts";
 import type { Session } from "../session.ts";
 import { sendBytes } from "./http-bytes.ts";
@@ -21,7 +22,7 @@ export interface RemoteContent {
   /** Empty if unknown. */
   readonly sha256: Uint8Array;
   readonly modifiedAtMs: number;
-  /** Absent for a zip. */
+  /** The version that has this content. It is absent for a zip. */
   readonly file?: ListedVersion;
 }
 
@@ -50,25 +51,16 @@ export interface DownloadTarget {
 export async function downloadFile(session: Session, content: RemoteContent, target: DownloadTarget): Promise<void> {
   const { localPath, progress, signal } = target;
   if (content.file !== undefined) requireWorthTrying(session, content.file);
-  // A short name, because disks limit names to 255 bytes.
-  const temporaryName = Buffer.from(`.holdfast-${randomBytes(6).toString("hex")}`);
-  const temporary = Buffer.concat([localPath.subarray(0, localPath.lastIndexOf("/") + 1), temporaryName]);
+  const temporary = temporaryPathBeside(localPath);
   const onDisk = <T>(work: () => Promise<T>): Promise<T> => locally(localPath, "written", work);
   const file = await onDisk(() => open(temporary, "wx"));
-  const size = content.sizeBytes;
   const hash = createHash("sha256");
-  let written = 0;
   try {
-    await withRetries(async () => {
-      if (written >= size) return;
-      for await (const part of readContent(session, content, written, signal)) {
-        await onDisk(() => writeFully(file, part, written));
-        hash.update(part);
-        written += part.length;
-        progress.add(part.length);
-      }
-      if (written < size) throw new HoldfastError("unavailable", "The download ended early.");
-    }, signal);
+    await readResuming(session, content, signal, async (part, offsetBytes) => {
+      await onDisk(() => writeFully(file, part, offsetBytes));
+      hash.update(part);
+      progress.add(part.length);
+    });
     if (content.sha256.length > 0 && !equalBytes(hash.digest(), content.sha256)) {
       throw new HoldfastError(
         "checksumMismatch",
@@ -82,8 +74,9 @@ export async function downloadFile(session: Session, content: RemoteContent, tar
     });
     progress.done();
   } catch (error) {
+    // A failed cleanup must not hide why the download failed.
     await file.close().catch(ignoreSystemError);
-    await rm(temporary, { force: true });
+    await rm(temporary, { force: true }).catch(ignoreSystemError);
     throw error;
   }
 }
@@ -96,18 +89,36 @@ async function writeFully(file: FileHandle, bytes: Uint8Array, position: number)
   }
 }
 
+/** Passes the whole content to `write`, part by part. After a temporary error it resumes where it stopped. */
+async function readResuming(
+  session: Session,
+  content: RemoteContent,
+  signal: AbortSignal,
+  write: (part: Buffer, offsetBytes: number) => Promise<void>,
+): Promise<void> {
+  let offsetBytes = 0;
+  await withRetries(async () => {
+    if (offsetBytes >= content.sizeBytes) return;
+    for await (const part of readContent(session, content, offsetBytes, signal)) {
+      await write(part, offsetBytes);
+      offsetBytes += part.length;
+    }
+    if (offsetBytes < content.sizeBytes) throw new HoldfastError("unavailable", "The download ended early.");
+  }, signal);
+}
+
 /** Yields the content from `offset` on. */
 async function* readContent(
   session: Session,
   content: RemoteContent,
   offset: number,
-  signal?: AbortSignal,
+  signal: AbortSignal,
 ): AsyncIterable<Buffer> {
   const response = await sendBytes(session.profile, {
     method: "GET",
     path: content.address,
     headers: offset === 0 ? {} : { Range: `bytes=${offset}-` },
-    ...(signal === undefined ? {} : { signal }),
+    signal,
   }).catch(async (error: unknown) => {
     if (content.file !== undefined) await checkAfterFailure(session, content.file, error);
     throw error;
@@ -131,17 +142,10 @@ export async function streamFile(
   session: Session,
   content: RemoteContent,
   sink: Writable,
-  signal?: AbortSignal,
+  signal: AbortSignal,
 ): Promise<void> {
   if (content.file !== undefined) requireWorthTrying(session, content.file);
-  let sent = 0;
-  const size = content.sizeBytes;
-  await withRetries(async () => {
-    if (sent >= size) return;
-    for await (const part of readContent(session, content, sent, signal)) {
-      sent += part.length;
-      if (!sink.write(part)) await new Promise<void>((resolve) => sink.once("drain", resolve));
-    }
-    if (sent < size) throw new HoldfastError("unavailable", "The download ended early.");
-  }, signal);
+  await readResuming(session, content, signal, async (part) => {
+    if (!sink.write(part)) await new Promise<void>((resolve) => sink.once("drain", resolve));
+  });
 }

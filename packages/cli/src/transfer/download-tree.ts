@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import { mkdir, stat, utimes } from "node:fs/promises";
-import { HoldfastError, ignoreMissingFile, ignoreSystemError, keptModifiedAtMs } from "@holdfast/base";
+import { ignoreMissingFile, ignoreSystemError, keptModifiedAtMs } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
-import { escapeNameWhole, unescapeName } from "../local/escaped-name.ts";
+import { escapeNameWhole, safeLocalName } from "../local/escaped-name.ts";
 import { fileTime } from "../local/file-time.ts";
 import { locally, localFailure } from "../local/local-failure.ts";
 import { isLocalFolder } from "../local/local-folder.ts";
@@ -25,6 +25,7 @@ export interface TreeDownload {
   readonly comparesContent: boolean;
 }
 
+/** A remote file or folder at `path`, which is to be written to `localPath`. */
 export interface Wanted {
   readonly entry: Entry;
   readonly path: string;
@@ -84,11 +85,8 @@ async function* filesBelow(
   try {
     for await (const child of childrenOf(download.session, entry.entryId, download.signal)) {
       const childPath = joinPath(path, child.name);
-      const found = {
-        entry: child,
-        path: childPath,
-        localPath: await placeIn(localPath, download.session, childPath, child.name),
-      };
+      const childLocalPath = await placeIn(localPath, download.session, childPath, child.name);
+      const found = { entry: child, path: childPath, localPath: childLocalPath };
       if (!(await claimName(download, names, found))) continue;
       if (isFolder(child)) yield* filesBelow(download, found, folder);
       else yield { file: found, folder: folder.hold() };
@@ -99,18 +97,15 @@ async function* filesBelow(
   await folder.release();
 }
 
-/** Where an entry goes in a local folder: to its decomposed name if only that is there, and is not another entry's. */
+/**
+ * Returns the path of an entry in a local folder. If the folder has the name only in decomposed Unicode form (NFD), as
+ * macOS writes it, that file is used, unless another remote entry maps to it.
+ */
 export async function placeIn(folder: Buffer, session: Session, path: string, name: string): Promise<Buffer> {
-  const decomposed = localName(name.normalize("NFD"));
-  const [usual, other] = [joinLocal(folder, localName(name)), joinLocal(folder, decomposed)];
+  const decomposed = safeLocalName(name.normalize("NFD"));
+  const [usual, other] = [joinLocal(folder, safeLocalName(name)), joinLocal(folder, decomposed)];
   if (usual.equals(other) || existsSync(usual) || !existsSync(other)) return usual;
   return (await findEntry(session, joinPath(splitPath(path).folder, escapeNameWhole(decomposed)))) ? usual : other;
-}
-
-/** The server refuses such names, but a malicious one must not be able to write outside the target folder. */
-function localName(name: string): Buffer {
-  if (!/[/\0]/.test(name) && name !== "" && name !== "." && name !== "..") return unescapeName(name);
-  throw new HoldfastError("invalidArgument", `The name "${name}" leaves the target folder; it was not written.`);
 }
 
 /** Creates a folder. Returns false if it existed. */
@@ -152,9 +147,10 @@ class MadeFolder {
   readonly #path: Buffer;
   readonly #modifiedAtMs: number | undefined;
   readonly #parent: MadeFolder | undefined;
+  /** Counts the unfinished files and subfolders, plus one for the listing of the folder itself. */
   #heldCount = 1;
 
-  /** `modifiedAtMs` undefined: the folder existed before and keeps its time. */
+  /** Pass no `modifiedAtMs` for a folder that existed before, so that its time is not set. */
   constructor(path: Buffer, modifiedAtMs: number | undefined, parent: MadeFolder | undefined) {
     this.#path = path;
     this.#modifiedAtMs = modifiedAtMs;

@@ -29,7 +29,7 @@ export async function downloadZip(
   const entryIds: string[] = [];
   for (const remote of remotes) {
     const { entryId } = await entryAt(session, remote);
-    // The server zips what is in that folder, not the folder itself.
+    // The server cannot zip the "Shared with me" folder itself, so its entries are named instead.
     if (isSharedWithMe(entryId))
       for await (const one of childrenOf(session, entryId)) entryIds.push(String(one.entryId));
     else entryIds.push(String(entryId));
@@ -46,7 +46,8 @@ export async function downloadZip(
     return requireNoProblems(content.leftOut.length);
   }
   const isFolder = local.endsWith("/") || (await isLocalFolder(local));
-  const target = path.resolve(isFolder ? path.join(local, content.name) : local);
+  // The server chooses the name, and a malicious one must not be able to write outside the folder.
+  const target = path.resolve(isFolder ? path.join(local, path.basename(content.name)) : local);
   const progress = new Progress(output);
   progress.setTotals(1, content.sizeBytes);
   try {

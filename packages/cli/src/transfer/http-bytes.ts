@@ -54,7 +54,10 @@ export async function sendBytes(profile: Profile, request: BytesRequest): Promis
       if (incoming !== undefined && incoming.readableLength > 0) outgoing.socket?.setTimeout(idleTimeoutMs);
       else outgoing.destroy(new Error("no bytes moved for 60 s"));
     });
-    outgoing.once("response", (response) => resolve((incoming = response)));
+    outgoing.once("response", (response) => {
+      incoming = response;
+      resolve(response);
+    });
     outgoing.once("error", fail);
     const stopWatching = profile.failover?.onLeft((error) => outgoing.destroy(error));
     outgoing.once("close", () => stopWatching?.());

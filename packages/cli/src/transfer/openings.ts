@@ -3,7 +3,7 @@ import { ignoreHoldfastError, unreadableReason } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import type { Session } from "../session.ts";
 
-/** More than these are a bulk download. */
+/** Only this many files are recorded, so that a bulk download does not flood the Recent list. */
 const filesMax = 20;
 const waitMsMax = 100;
 
@@ -22,7 +22,7 @@ export class Openings {
       this.#requests.push(this.#session.drive.recordOpening({ entryId }).catch(ignoreHoldfastError));
   }
 
-  /** After the last read: gives unanswered requests a moment, because the end of the process would cancel them. */
+  /** Waits briefly for unanswered requests, which the end of the process would cancel. Call it after the last read. */
   async finish(): Promise<void> {
     await Promise.race([Promise.all(this.#requests), delay(waitMsMax, undefined, { ref: false })]);
   }

@@ -5,15 +5,20 @@ import { setTimeout as delay } from "node:timers/promises";
 
 /** Long enough for a killed gateway or leader to be replaced. */
 const retryForMs = 120_000;
-const pauses = { minMs: 250, maxMs: 8_000 };
-
+const backOffLimits = { minMs: 250, maxMs: 8_000 };
+/** After this time, the user is told why the command waits. That happens only once in a process. */
 const silenceMsMax = 2_000;
-let hasToldOfWaiting = false;
+let hasReportedWaiting = false;
 
-/** An error about one item that is not tried again and does not end a transfer of several, whatever its kind. */
+const pageItemsMax = 1_000;
+
+/**
+ * An error that concerns only one file. Whatever its kind, it is not retried and does not end a transfer of several
+ * files.
+ */
 export class FinalError extends HoldfastError {}
 
-/** Random. Use the same id for all attempts of a request, so that it is executed once. */
+/** Creates a random request id. Use the same id for all attempts of a request, so that it is executed only once. */
 export function newRequestId(): string {
   return randomBytes(16).toString("hex");
 }
@@ -28,28 +33,45 @@ export function sendChange<Request extends { readonly requestId?: string | undef
   return withRetries(() => method(request, signal === undefined ? {} : { signal }), signal);
 }
 
-/** Repeats `attempt` after temporary errors. It must be idempotent. */
+/** Yields every page of a listing. Each request is retried after temporary errors. */
+export async function* pagesOf<Page extends { readonly cursor: Uint8Array }>(
+  list: (paging: { readonly limit: number; readonly cursor: Uint8Array }) => Promise<Page>,
+  signal?: AbortSignal,
+): AsyncIterable<Page> {
+  let cursor: Uint8Array = new Uint8Array();
+  do {
+    const paging = { limit: pageItemsMax, cursor };
+    const page: Page = await withRetries(() => list(paging), signal);
+    yield page;
+    cursor = page.cursor;
+  } while (cursor.length > 0);
+}
+
+/** Repeats `attempt`, which must be idempotent, for up to two minutes while it fails with a temporary error. */
 export async function withRetries<T>(attempt: () => Promise<T>, signal?: AbortSignal): Promise<T> {
   const startedAtMs = performance.now();
   for (let tries = 0; ; tries++) {
     try {
       return await attempt();
     } catch (error) {
-      const isPassing =
-        isHoldfastError(error, "unavailable", "tooBusy", "notLeader", "deadline") && !(error instanceof FinalError);
-      if (!isPassing || signal?.aborted === true || performance.now() - startedAtMs > retryForMs) throw error;
-      if (!hasToldOfWaiting && performance.now() - startedAtMs > silenceMsMax && !isHoldfastError(error, "tooBusy")) {
-        hasToldOfWaiting = true;
-        const reason = isHoldfastError(error, "notLeader")
-          ? "No master leads."
-          : (error as Error).message.replace(/(?<=\.) .*/, "");
-        process.stderr.write(`Trying again for up to two minutes: ${reason}\n`);
-      }
-      await delay(backOffMs(pauses, tries, Math.random()), undefined, signal === undefined ? {} : { signal }).catch(
-        (cause: unknown) => {
-          throw new HoldfastError("cancelled", "Interrupted.", { cause });
-        },
-      );
+      const elapsedMs = performance.now() - startedAtMs;
+      if (!isTemporary(error) || signal?.aborted === true || elapsedMs > retryForMs) throw error;
+      if (elapsedMs > silenceMsMax && error.kind !== "tooBusy") reportWaiting(error);
+      await delay(backOffMs(backOffLimits, tries, Math.random()), undefined, { signal }).catch((cause: unknown) => {
+        throw new HoldfastError("cancelled", "Interrupted.", { cause });
+      });
     }
   }
+}
+
+function isTemporary(error: unknown): error is HoldfastError {
+  return isHoldfastError(error, "unavailable", "tooBusy", "notLeader", "deadline") && !(error instanceof FinalError);
+}
+
+function reportWaiting({ kind, message }: HoldfastError): void {
+  if (hasReportedWaiting) return;
+  hasReportedWaiting = true;
+  const firstSentence = message.replace(/(?<=\.) .*/, "");
+  const reason = kind === "notLeader" ? "No master leads." : firstSentence;
+  process.stderr.write(`Trying again for up to two minutes: ${reason}\n`);
 }

@@ -8,7 +8,7 @@ import type { Session } from "../session.ts";
 import { readerOfFile } from "./byte-reader.ts";
 import { withRetries } from "./retry.ts";
 
-/** A run of a file's bytes. In a list, each follows the one before. */
+/** The length and hash of a range of a file's bytes. The ranges in a list are consecutive. */
 export interface HashedRange {
   readonly lengthBytes: number;
   readonly sha256: Uint8Array;
@@ -27,7 +27,10 @@ export async function beginsWith(file: FileHandle, ranges: readonly HashedRange[
   return true;
 }
 
-/** Whether a local file has the bytes of a file on the server, which is not downloaded for this. Errors: those of both. */
+/**
+ * Whether a local file has the same content as a remote one. It compares hashes, so nothing is downloaded. Errors:
+ * those of the disk and of the server.
+ */
 export async function hasSameContent(
   { session, signal }: { readonly session: Session; readonly signal: AbortSignal },
   localPath: Buffer,

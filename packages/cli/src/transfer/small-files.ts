@@ -3,15 +3,14 @@ import { closeSync, constants, fstatSync, openSync, readSync, type Stats } from 
 import type { MessageInitShape } from "@bufbuild/protobuf";
 import { ignoreSystemError, isHoldfastError, keptModifiedAtMs, must } from "@holdfast/base";
 import type { CreateFolderRequestSchema, PutFilesResponse, SmallFileSchema } from "@holdfast/proto/drive/v1/drive";
-import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import type { Session } from "../session.ts";
-import { requestIdFor, type UploadTarget } from "./upload-parts.ts";
+import { conflictPolicies, requestIdFor, type UploadTarget } from "./upload-parts.ts";
 
 /** The gateway packs files up to this size. */
 const smallFileBytesMax = 128 * 1024;
 
-/** With their names, they stay below the 1 MiB that the gateway and nginx allow. */
+/** These limits keep a request, including the names, below the 1 MiB that the gateway and nginx allow. */
 const itemsMax = 128;
 const bytesMax = 900 * 1024;
 const gatherMs = 20;
@@ -20,7 +19,7 @@ const timeoutMs = 60_000;
 type FolderRequest = MessageInitShape<typeof CreateFolderRequestSchema>;
 
 /** A request that is being filled. */
-interface Gathered {
+interface Batch {
   readonly files: MessageInitShape<typeof SmallFileSchema>[];
   readonly folders: FolderRequest[];
   sizeBytes: number;
@@ -30,16 +29,20 @@ interface Gathered {
 }
 
 /**
- * Sends the small files and folders that are found within a moment in one request. The caller sends an item that failed
- * again by itself, with the same request id: that way has retries, suits proxies and older gateways, and gives the error.
+ * Collects the small files and folders that are found within `gatherMs`, and sends them in one request. Errors are not
+ * reported here. The caller sends a failed item again on its own, with the same request id. That slower path retries,
+ * works with strict proxies and older gateways, and reports the error.
  */
 export class SmallFiles {
   readonly #session: Session;
   readonly #signal: AbortSignal;
-  #gathered: Gathered | undefined;
+  #batch: Batch | undefined;
+  /** Whether a batch has failed with an error that is not temporary. No further batches are sent then. */
   #isRefused = false;
 
-  /** Only `signal` ends a request. If the failure of another file did, files would be stored but not counted. */
+  /**
+   * Only `signal` aborts a request. If another file's failure could abort it, files would be stored but not counted.
+   */
   constructor(session: Session, signal: AbortSignal) {
     this.#signal = signal;
     this.#session = session;
@@ -47,10 +50,8 @@ export class SmallFiles {
 
   /** Returns whether the file was stored. */
   async tryPut(path: Buffer, found: Stats, target: UploadTarget): Promise<boolean> {
-    const content =
-      this.#isRefused || target.signal.aborted || !found.isFile() || found.size > smallFileBytesMax
-        ? undefined
-        : readUnchanged(path, found);
+    if (this.#isRefused || target.signal.aborted || !found.isFile() || found.size > smallFileBytesMax) return false;
+    const content = readUnchanged(path, found);
     if (content === undefined) return false;
     const { files, answer } = this.#withRoomFor(content.length);
     const position = files.length;
@@ -59,7 +60,7 @@ export class SmallFiles {
       requestId: requestIdFor(target, sha256),
       parentId: target.parentId,
       name: target.name,
-      conflict: target.conflict === "replace" ? ConflictPolicy.REPLACE : ConflictPolicy.FAIL,
+      conflict: conflictPolicies[target.conflict],
       modifiedAtMs: BigInt(keptModifiedAtMs(found.mtimeMs)),
       content,
       sha256,
@@ -76,27 +77,27 @@ export class SmallFiles {
     return (await answer.promise)?.folderResults[position]?.entry;
   }
 
-  #withRoomFor(sizeBytes: number): Gathered {
-    const open = this.#gathered;
+  #withRoomFor(sizeBytes: number): Batch {
+    const open = this.#batch;
     if (
       open !== undefined &&
       (open.files.length + open.folders.length >= itemsMax || open.sizeBytes + sizeBytes > bytesMax)
     )
       this.#send();
-    this.#gathered ??= {
+    this.#batch ??= {
       files: [],
       folders: [],
       sizeBytes: 0,
       timer: setTimeout(() => this.#send(), gatherMs),
       answer: Promise.withResolvers(),
     };
-    this.#gathered.sizeBytes += sizeBytes;
-    return this.#gathered;
+    this.#batch.sizeBytes += sizeBytes;
+    return this.#batch;
   }
 
   #send(): void {
-    const { files, folders, timer, answer } = must(this.#gathered, "only what was gathered is sent");
-    this.#gathered = undefined;
+    const { files, folders, timer, answer } = must(this.#batch, "only what was gathered is sent");
+    this.#batch = undefined;
     clearTimeout(timer);
     const sent = this.#session.drive.putFiles({ files, folders }, { signal: this.#signal, timeoutMs });
     sent.then(answer.resolve, (error: unknown) => {

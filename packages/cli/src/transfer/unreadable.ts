@@ -12,7 +12,10 @@ import { FinalError } from "./retry.ts";
 /** The version of a file that is downloaded, as it was listed. */
 export type ListedVersion = Pick<Entry, "entryId" | "versionId" | "unreadable">;
 
-/** How long a whole command waits for nodes that are away. They may be starting, or being searched after a restore. */
+/**
+ * How long a whole command waits for offline nodes. They may be starting, or the leader may be scanning them after a
+ * restore.
+ */
 const patienceMs = 20_000;
 const firstAwayAtMs = new WeakMap<Session, number>();
 
@@ -21,7 +24,10 @@ export function unreadableError(reason: UnreadableReason): FinalError {
   return new FinalError(reason === "lost" ? "dataLoss" : "unavailable", unreadableWords[reason].message);
 }
 
-/** Throws `FinalError` if a file is marked as unreadable and is not worth a try. */
+/**
+ * Throws `FinalError` if a file is lost, or if it is unavailable and the command has already waited `patienceMs` for
+ * unavailable files. The first unavailable file of a session starts that time.
+ */
 export function requireWorthTrying(session: Session, { unreadable }: Pick<ListedVersion, "unreadable">): void {
   const reason = unreadableReason(unreadable);
   if (reason === undefined) return;
@@ -30,7 +36,10 @@ export function requireWorthTrying(session: Session, { unreadable }: Pick<Listed
   firstAwayAtMs.set(session, sinceMs);
 }
 
-/** After a failed try, asks whether the file is the problem and not the server. Errors: see `requireWorthTrying`. */
+/**
+ * After a download has failed as `unavailable`, checks whether the file is at fault rather than the server. Errors:
+ * those of `requireWorthTrying`.
+ */
 export async function checkAfterFailure(session: Session, file: ListedVersion, error: unknown): Promise<void> {
   if (!isHoldfastError(error, "unavailable")) return;
   // If the server does not answer this either, it is the problem, and the download is tried again.
@@ -39,10 +48,10 @@ export async function checkAfterFailure(session: Session, file: ListedVersion, e
   if (version !== undefined) requireWorthTrying(session, version);
 }
 
-/** "lost" or "unavailable"; empty for a file that can be read. */
-export function unreadableLabel({ unreadable }: Pick<ListedVersion, "unreadable">): string {
+/** Returns "lost" or "unavailable", or undefined for a file that can be read. */
+export function unreadableLabel({ unreadable }: Pick<ListedVersion, "unreadable">): string | undefined {
   const reason = unreadableReason(unreadable);
-  return reason === undefined ? "" : unreadableWords[reason].label;
+  return reason && unreadableWords[reason].label;
 }
 
 /** The field for `--json`, which only a file that can't be read has. */
@@ -51,8 +60,8 @@ export function unreadableField({ unreadable }: Pick<ListedVersion, "unreadable"
   return reason === undefined ? {} : { unreadable: reason };
 }
 
-/** A name for people, with the label behind it if there is one. */
+/** Appends "(lost)" or "(unavailable)" to the name of a file that cannot be read. */
 export function withUnreadableLabel(name: string, file: Pick<ListedVersion, "unreadable">): string {
   const label = unreadableLabel(file);
-  return label === "" ? name : `${name}  (${label})`;
+  return label === undefined ? name : `${name}  (${label})`;
 }

@@ -27,13 +27,13 @@ export async function uploadFile(
   localPath: Buffer,
   target: UploadTarget & { readonly progress: FileProgress },
 ): Promise<void> {
-  const here = <T>(work: () => Promise<T>): Promise<T> => locally(localPath, "read", work);
+  const onDisk = <T>(work: () => Promise<T>): Promise<T> => locally(localPath, "read", work);
   // O_NONBLOCK, because opening a pipe would wait for its writer.
-  const file = await here(() => open(localPath, constants.O_RDONLY | constants.O_NONBLOCK));
+  const file = await onDisk(() => open(localPath, constants.O_RDONLY | constants.O_NONBLOCK));
   try {
     const before = await file.stat();
     const reader = readerOfFile(file, before.size);
-    const source: ByteReader = { ...reader, read: (lengthBytes) => here(() => reader.read(lengthBytes)) };
+    const source: ByteReader = { ...reader, read: (lengthBytes) => onDisk(() => reader.read(lengthBytes)) };
     const onStored = (bytes: number): void => target.progress.add(bytes);
     const modifiedAtMs = keptModifiedAtMs(before.mtimeMs);
     const memory = openUploadMemory({
@@ -47,8 +47,8 @@ export async function uploadFile(
     });
     const what = `${displayPath(localPath)} was written to while it was read.`;
     const requireUnchanged = async (ranges: readonly HashedRange[]): Promise<void> => {
-      // Programs can set the modification time back, but not this one.
-      if ((await file.stat()).ctimeMs === before.ctimeMs || (await here(() => beginsWith(file, ranges)))) return;
+      // Programs can set the modification time back, but not the ctime.
+      if ((await file.stat()).ctimeMs === before.ctimeMs || (await onDisk(() => beginsWith(file, ranges)))) return;
       throw new HoldfastError("precondition", `${what} Nothing of it was stored; upload it again when it rests.`);
     };
     await upload({ session, target, onStored, modifiedAtMs, memory, requireUnchanged }, source);

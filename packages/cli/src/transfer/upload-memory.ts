@@ -1,11 +1,11 @@
 import { createHash } from "node:crypto";
 import { mkdir, readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { ignoreMissingFile, ignoreSystemError, isSystemError } from "@holdfast/base";
+import { dayMs, ignoreMissingFile, ignoreSystemError, isSystemError } from "@holdfast/base";
 import { profileFolder } from "../profile.ts";
 
 /** The server deletes unfinished uploads after a week. */
-const lifetimeMs = 7 * 24 * 3_600_000;
+const lifetimeMs = 7 * dayMs;
 
 /** Stores the id of an unfinished upload, so that the same command can continue it. */
 export interface UploadMemory {

@@ -5,16 +5,20 @@ import type { Session } from "../session.ts";
 import type { ByteReader } from "./byte-reader.ts";
 import { forEachConcurrently } from "./concurrency.ts";
 import { readAll, sendBytes } from "./http-bytes.ts";
-import { withRetries } from "./retry.ts";
+import { newRequestId, withRetries } from "./retry.ts";
 import { hashedRange, type HashedRange } from "./same-content.ts";
 import type { UploadMemory } from "./upload-memory.ts";
 
 const partsInFlightMax = 4;
-/** What the hash of a part takes in the commit request at most, with its share of the rest. */
+/** An upper bound for the bytes that each part adds to the commit request, including a share of its other fields. */
 const listedPartBytes = 64;
 
+/** The protocol's values for what an upload does when its name is taken. */
+export const conflictPolicies = { replace: ConflictPolicy.REPLACE, fail: ConflictPolicy.FAIL } as const;
+
+/** Where a file is uploaded to. */
 export interface UploadTarget {
-  /** Of an earlier attempt that may have stored the file; see `requestIdFor`. */
+  /** The id of an earlier attempt that may already have stored the file; see `requestIdFor`. */
   readonly requestId?: string;
   readonly parentId: bigint;
   readonly name: string;
@@ -35,9 +39,12 @@ export interface Upload {
   readonly requireUnchanged?: (ranges: readonly HashedRange[]) => Promise<void>;
 }
 
-/** The request id for a file with this content. If the file has changed since an earlier attempt, it is another request. */
+/**
+ * Returns a request id of 32 hex digits, whose last 12 come from the content. A file that has changed since an earlier
+ * attempt thus gets a different id, and is not mistaken for a repetition.
+ */
 export function requestIdFor({ requestId }: UploadTarget, sha256: Uint8Array): string {
-  return (requestId ?? randomBytes(16).toString("hex")).slice(0, 20) + toHex(sha256.subarray(0, 6));
+  return (requestId ?? newRequestId()).slice(0, 20) + toHex(sha256.subarray(0, 6));
 }
 
 /** Whether an upload failed only for now, so that the same command can continue it later. */
@@ -68,12 +75,13 @@ async function start(work: Upload, source: ByteReader): Promise<BegunUpload> {
   const uploadId = randomBytes(16).toString("hex");
   await memory?.remember(uploadId);
   const { bytesMax } = session.bodyLimit;
+  // In the request, 0 stands for an unknown size, no body limit, and the time of the upload.
   const wanted = {
     uploadId,
     parentId: target.parentId,
     name: target.name,
     sizeBytes: BigInt(source.sizeBytes ?? 0),
-    conflict: target.conflict === "replace" ? ConflictPolicy.REPLACE : ConflictPolicy.FAIL,
+    conflict: conflictPolicies[target.conflict],
     bodyBytesMax: Number.isFinite(bytesMax) ? bytesMax : 0,
     modifiedAtMs: BigInt(work.modifiedAtMs ?? 0),
   };
@@ -81,7 +89,10 @@ async function start(work: Upload, source: ByteReader): Promise<BegunUpload> {
   return { uploadId, partSizeBytes, storedSha256: new Map() };
 }
 
-/** Errors: those of the server, and `BodyRefusedError`; the source can then be read again from the same position. */
+/**
+ * Uploads a source in parts, resuming an earlier upload if there is one. Errors: those of the server, and
+ * `BodyRefusedError`. If the first part is refused, the source can be read again from the same position.
+ */
 export async function putInParts(work: Upload, source: ByteReader): Promise<void> {
   const { session, target, onStored, memory } = work;
   const { uploadId, partSizeBytes, storedSha256 } = (await recall(work)) ?? (await start(work, source));
@@ -108,7 +119,8 @@ export async function putInParts(work: Upload, source: ByteReader): Promise<void
     });
     await forEachConcurrently(partsAfterFirst(source, partSizeBytes), options, putPart);
     await work.requireUnchanged?.(ranges);
-    // Another run of the same command may have continued this upload with other bytes.
+    // The hashes let the server notice if another run of the same command has replaced a part. They are omitted if a
+    // proxy would refuse a request of that size.
     const passesProxy = ranges.length * listedPartBytes <= session.bodyLimit.bytesMax;
     const partSha256s = passesProxy ? ranges.map(({ sha256 }) => sha256) : [];
     const whole = { uploadId, sizeBytes: BigInt(sizeBytes), partSha256s };

@@ -13,6 +13,7 @@ import { hasSameContent } from "./same-content.ts";
 import { SmallFiles } from "./small-files.ts";
 import type { TransferReport } from "./transfer-report.ts";
 import { uploadFile } from "./upload-file.ts";
+import type { UploadTarget } from "./upload-parts.ts";
 
 /**
  * Small files mostly wait for round trips and disk syncs, so many are sent at once. Large files have parallel parts of
@@ -20,10 +21,13 @@ import { uploadFile } from "./upload-file.ts";
  */
 export const filesInFlightMax = 16;
 
-/** Enough to fill several requests. */
+/** This many small files are enough to fill several batched requests. */
 const smallFilesInFlightMax = 512;
 
-/** Each level of folders costs a round trip. The further the walk is ahead, the more folders share one. */
+/**
+ * How far the walk may run ahead of the uploads. Each level of folders costs a round trip, and the further the walk is
+ * ahead, the more folders are created in the same one.
+ */
 const foundAheadMax = 2048;
 
 export interface RemoteFolder {
@@ -37,7 +41,7 @@ export interface TreeUpload {
   readonly session: Session;
   readonly report: TransferReport;
   readonly signal: AbortSignal;
-  readonly isClobbering: boolean;
+  readonly conflict: UploadTarget["conflict"];
   /** Compare files by their bytes instead of by size and time. */
   readonly comparesContent: boolean;
   /** The target for everything named on the command line. */
@@ -58,7 +62,7 @@ export interface NamedFile {
  */
 export async function uploadTree(upload: TreeUpload, found: AsyncIterable<Found | NamedFile>): Promise<void> {
   const { session, report, into } = upload;
-  // Files wait until their folder is created. Undefined: that failed and was reported.
+  // Files wait here until their folder has been created. The result is undefined if that failed, which was reported.
   const remotes = new WeakMap<LocalFolder, Promise<RemoteFolder | undefined>>();
   const senders: Senders = {
     smallFiles: new SmallFiles(session, upload.signal),
@@ -92,13 +96,14 @@ export async function uploadTree(upload: TreeUpload, found: AsyncIterable<Found 
 
 interface Senders {
   readonly smallFiles: SmallFiles;
-  /** For files whose content may be in memory. */
+  /** Limits the files whose content may be in memory. */
   readonly limitReadFiles: Limit;
-  /** For files and folders that need a request of their own. */
+  /** These two limit the files and the folders that need a request of their own. */
   readonly limitFileRequests: Limit;
   readonly limitFolderRequests: Limit;
 }
 
+/** Creates the remote folder for a local one, or reuses it. Returns undefined if its parent could not be created. */
 async function makeRemote(
   { session, smallFiles, limitFolderRequests, signal }: TreeUpload & Senders,
   { name, modifiedAtMs }: LocalFolder,
@@ -106,7 +111,7 @@ async function makeRemote(
 ): Promise<RemoteFolder | undefined> {
   // For "folder/." the files go directly into the target.
   if (above === undefined || name === "") return above;
-  // Nothing can be made there, but the folders that are there can be filled.
+  // No folder can be created in "Shared with me", but files can be uploaded into those that are there.
   const received = isSharedWithMe(above.id) ? await above.childNamed(name) : undefined;
   if (received?.kind === EntryKind.FOLDER)
     return remoteFolder({ session, signal }, received, joinPath(above.path, name));
@@ -117,14 +122,9 @@ async function makeRemote(
     keepExisting: true,
     modifiedAtMs: BigInt(modifiedAtMs),
   };
-  const entry =
-    (await smallFiles.tryCreateFolder(request, signal)) ??
-    (
-      await limitFolderRequests(
-        () => withRetries(() => session.drive.createFolder(request, { signal }), signal),
-        signal,
-      )
-    ).entry;
+  const createAlone = () => withRetries(() => session.drive.createFolder(request, { signal }), signal);
+  const batched = await smallFiles.tryCreateFolder(request, signal);
+  const entry = batched ?? (await limitFolderRequests(createAlone, signal)).entry;
   return remoteFolder({ session, signal }, must(entry, "the answer has the new folder"), joinPath(above.path, name));
 }
 
@@ -143,7 +143,11 @@ export function remoteFolder(
   return {
     id: entry.entryId,
     path,
-    childNamed: async (name) => (entry.childCount === 0 ? undefined : (await (listing ??= list())).get(name)),
+    async childNamed(name) {
+      if (entry.childCount === 0) return undefined;
+      listing ??= list();
+      return (await listing).get(name);
+    },
   };
 }
 
@@ -167,8 +171,7 @@ async function putFile(
         : isUnchanged(here, timesOf(there));
       if (isSame) return report.unchanged(subject, size);
     }
-    const conflict = upload.isClobbering ? "replace" : "fail";
-    const target = { parentId: folder.id, name, conflict, signal, requestId: newRequestId() } as const;
+    const target = { parentId: folder.id, name, conflict: upload.conflict, signal, requestId: newRequestId() } as const;
     if (await upload.smallFiles.tryPut(path, found, target)) {
       progress = report.file(subject.path, size);
       progress.add(size);
