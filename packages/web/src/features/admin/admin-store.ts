@@ -9,7 +9,7 @@ export type HousekeepingChange = "pauseBalance" | "resumeBalance" | "pauseRepair
 
 export type MachineChange = "addMaster" | "removeMaster" | "addGateway" | "removeGateway" | "remove";
 
-/** An action and what it is about. Its form opens as a dialog, or in a row of a machine's or node's page. */
+/** An action and its subject. Its form opens either as a dialog or in a row of a machine's or node's page. */
 export type AdminDialog =
   | { readonly kind: "machine"; readonly machine: Machine; readonly change: MachineChange }
   | {

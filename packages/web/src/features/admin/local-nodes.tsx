@@ -12,9 +12,9 @@ interface IdleLocalNodesProps {
   readonly cluster: Cluster;
 }
 
-/** Nodes on this machine that were stopped or removed, with buttons to start or stop them. They may share a process. */
+/** Lists the local nodes that are stopped, or removed but still running, with a button to start or stop each. */
 export function IdleLocalNodes({ processes, cluster }: IdleLocalNodesProps): ReactNode {
-  const [busyName, setBusyName] = useState("");
+  const [busyName, setBusyName] = useState<string>();
   const idle = idleProcesses(processes, cluster.nodes, cluster.lastNodeId);
   if (idle.length === 0) return null;
   const change = async ({ name, nodeName, kind }: IdleProcess) => {
@@ -27,7 +27,7 @@ export function IdleLocalNodes({ processes, cluster }: IdleLocalNodesProps): Rea
       const failure = explainFailure(thrown);
       showToast(failure.title, { detail: failure.advice, isError: true });
     }
-    setBusyName("");
+    setBusyName(undefined);
   };
   return (
     <ul className={styles["stopped"]} aria-label="Stopped and removed nodes">

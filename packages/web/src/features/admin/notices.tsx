@@ -1,4 +1,5 @@
-import type { DrillKind } from "@holdfast/proto/fleet/v1/fleet";
+import { secondMs } from "@holdfast/base";
+import { drillWord } from "@holdfast/proto/fleet-words";
 import { useContext, useEffect, useState, type ReactNode } from "react";
 import { useMutation } from "../../lib/query.ts";
 import { randomHex } from "../../lib/random.ts";
@@ -6,11 +7,13 @@ import { every, nowMs } from "../../lib/time.ts";
 import { Button } from "../../ui/button.tsx";
 import { showFailure } from "../../ui/failure-toast.ts";
 import { admin } from "./admin-client.ts";
-import { drillKinds, type Fleet } from "./model/fleet.ts";
+import { drillTexts, type Fleet } from "./model/fleet.ts";
 import { NodeNames } from "./node-names.ts";
 import styles from "./notices.module.css";
 import { Actions } from "./parts/admin-sheet.tsx";
 import { Shape } from "./parts/state-mark.tsx";
+
+const redrawMs = 500;
 
 /** Lists running failure drills with their remaining time and a button to stop them. */
 export function DrillNotices({ fleet }: { readonly fleet: Fleet | undefined }): ReactNode {
@@ -28,9 +31,10 @@ export function DrillNotices({ fleet }: { readonly fleet: Fleet | undefined }): 
 function DrillNotice({ drill }: { readonly drill: Fleet["drills"][number] }): ReactNode {
   const nameOf = useContext(NodeNames);
   const [now, setNow] = useState(nowMs());
-  useEffect(() => every(500, () => setNow(nowMs())), []);
-  const title = drillKinds.find(({ kind }) => kind === (drill.kind as DrillKind))?.title.toLowerCase() ?? "unknown";
-  const command = { command: { case: "stopDrill" as const, value: { drillId: BigInt(drill.drillId), nodeId: 0 } } };
+  useEffect(() => every(redrawMs, () => setNow(nowMs())), []);
+  const word = drillWord(drill.kind);
+  const title = word === "unknown" ? word : drillTexts[word].title.toLowerCase();
+  const command = { command: { case: "stopDrill" as const, value: { drillId: BigInt(drill.drillId) } } };
   const stop = useMutation({
     mutationFn: () => admin.changeFleet({ requestId: randomHex(), command }),
     onError: showFailure,
@@ -54,6 +58,6 @@ function DrillNotice({ drill }: { readonly drill: Fleet["drills"][number] }): Re
 }
 
 function countdown(leftMs: number): string {
-  const seconds = Math.max(0, Math.ceil(leftMs / 1000));
+  const seconds = Math.max(0, Math.ceil(leftMs / secondMs));
   return `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, "0")}`;
 }

@@ -7,14 +7,17 @@ import { useClusterStore } from "./frame/cluster-store.ts";
 import { fleetFromWire, weaknessesFromWire, type Fleet, type Weakness } from "./model/fleet.ts";
 import type { LocalNode } from "./model/local-nodes.ts";
 
-/** Tasks, drills, balancing and join tokens. */
+const pollMs = { fleet: 1000, weakest: 10_000, filesAtRisk: 3000, localNodes: 3000 };
+
+/** Polls the cluster's tasks, drills, balancing and join tokens. */
 export function useFleet(): Fleet | undefined {
-  return usePolled("fleet", 1000, async (signal) => fleetFromWire(await fleetQueries.getFleet({}, { signal })));
+  return usePolled("fleet", pollMs.fleet, async (signal) => fleetFromWire(await fleetQueries.getFleet({}, { signal })));
 }
 
+/** Polls the disk, node, pair and zone whose loss would be worst. The list is empty until the first answer. */
 export function useWeakest(): readonly Weakness[] {
   const load = async (signal: AbortSignal) => weaknessesFromWire(await fleetQueries.getWeakest({}, { signal }));
-  return usePolled("weakest", 10_000, load) ?? [];
+  return usePolled("weakest", pollMs.weakest, load) ?? [];
 }
 
 /** The files with the fewest replicas. It asks only while `isWanted`, and forgets the answer afterwards. */
@@ -23,19 +26,19 @@ export function useFilesAtRisk(isWanted: boolean): ReturnType<typeof useQuery<Li
     queryKey: ["admin", "filesAtRisk", isWanted],
     queryFn: ({ signal }) => fleetQueries.listFilesAtRisk({}, { signal }),
     enabled: isWanted,
-    refetchInterval: 3000,
+    refetchInterval: pollMs.filesAtRisk,
   });
 }
 
-/** Undefined if the cluster was not started by `npm start`. */
+/** Polls the local nodes. Returns undefined if the cluster was not started by `npm start`. */
 export function useLocalNodes(): readonly LocalNode[] | undefined {
-  const answer = usePolled("localNodes", 3000, (signal) => admin.listLocalNodes({}, { signal }));
+  const answer = usePolled("localNodes", pollMs.localNodes, (signal) => admin.listLocalNodes({}, { signal }));
   return answer?.isAvailable === true ? answer.nodes : undefined;
 }
 
 /**
- * Loads something every `intervalMs`. Errors are not shown, because the frame
- * reports a lost connection; only missing permission stops it.
+ * Loads data every `intervalMs`, until access is denied. Errors are not shown, because the layout already reports a
+ * lost connection.
  */
 export function usePolled<Data>(
   name: string,
@@ -50,13 +53,15 @@ export function usePolled<Data>(
 }
 
 /**
- * `useQuery` for what is asked again and again. It rests while the cluster does not answer: such requests hang, and
- * would hold the six connections that a browser opens over HTTP/1.1, which other pages need for their scripts.
+ * `useQuery` for polling. It pauses while the cluster does not answer, because hanging requests would occupy the six
+ * connections that a browser opens over HTTP/1.1, which other pages need for their scripts.
  */
 export function usePollingQuery<Data>(
   options: Parameters<typeof useQuery<Data>>[0],
 ): ReturnType<typeof useQuery<Data>> {
   const isStale = useClusterStore((state) => state.isStale);
-  useEffect(() => void (isStale && queryClient.cancelQueries({ queryKey: options.queryKey })), [isStale]);
+  useEffect(() => {
+    if (isStale) void queryClient.cancelQueries({ queryKey: options.queryKey });
+  }, [isStale]);
   return useQuery({ ...options, ...(isStale ? { enabled: false } : {}) });
 }

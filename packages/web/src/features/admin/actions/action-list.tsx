@@ -9,17 +9,18 @@ import type { Action } from "./actions.ts";
 import { InlineForm } from "./command-form.tsx";
 import { usePrediction } from "./use-prediction.ts";
 
-/** Actions as rows that state their effect. One at a time opens to its form. */
+/** Lists actions as rows that state their effect. Clicking a row opens its form and closes any other. */
 export function ActionList({ actions }: { readonly actions: readonly Action[] }): ReactNode {
   const { isStale } = useAdmin();
-  const [openTitle, setOpenTitle] = useState("");
+  const [openTitle, setOpenTitle] = useState<string>();
   const list = useRef<HTMLUListElement>(null);
   const onDone = () => {
-    setOpenTitle("");
-    // The row that had the focus may be gone in a moment: a drain gives way to its cancellation.
+    setOpenTitle(undefined);
+    // The focused row may disappear, as when "Drain" is replaced by "Cancel the drain", so the list takes the focus.
     list.current?.focus({ preventScroll: true });
   };
-  // The rows are only hidden, so that a short silence loses nothing that was typed or shown once.
+  // The rows are hidden rather than unmounted, so that a brief outage loses no input and no token that is shown only
+  // once.
   return (
     <InlineForm value={onDone}>
       {isStale && <p className={styles["withheld"]}>Actions are withheld until the cluster answers.</p>}
@@ -29,7 +30,7 @@ export function ActionList({ actions }: { readonly actions: readonly Action[] })
             key={action.title}
             action={action}
             isOpen={action.title === openTitle}
-            onToggle={() => setOpenTitle(action.title === openTitle ? "" : action.title)}
+            onToggle={() => setOpenTitle(action.title === openTitle ? undefined : action.title)}
           />
         ))}
       </ul>
@@ -47,7 +48,7 @@ function Row({ action, isOpen, onToggle }: RowProps): ReactNode {
   const effect = useEffectText(action);
   const toggle = useRef<HTMLButtonElement>(null);
   const onKeyDown = (event: KeyboardEvent) => {
-    // React also brings the keys of dialogs that the form opens.
+    // React also bubbles key events up from dialogs that the form opens in a portal, which are outside the row.
     const isInRow = event.target instanceof Node && event.currentTarget.contains(event.target);
     if (!isOpen || event.key !== "Escape" || !isInRow || isComposing(event)) return;
     onToggle();

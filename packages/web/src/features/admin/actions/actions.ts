@@ -1,4 +1,4 @@
-import { formatBytes } from "@holdfast/base";
+import { formatBytes, minuteMs, sumOf } from "@holdfast/base";
 import { DrillKind } from "@holdfast/proto/fleet/v1/fleet";
 import type { Machine } from "@holdfast/proto/machines/v1/machines";
 import {
@@ -35,32 +35,34 @@ export interface Action {
   /** Unique in its list. */
   readonly title: string;
   readonly icon: LucideIcon;
-  /** Which form carries it out. */
+  /** The form that carries out the action. */
   readonly request: AdminDialog;
-  /** Asked before the form opens, with the form's first values. A refusal takes the place of the effect. */
+  /**
+   * What to predict while the form is still closed, using its default values. A refusal is shown instead of the effect.
+   */
   readonly question?: FleetQuestion;
-  /** In a few words. A function needs a question. */
+  /** The effect in a few words. A function receives the prediction, so it requires `question`. */
   readonly effect: string | ((prediction: Prediction) => string);
 }
 
-const undoing: Readonly<Partial<Record<ClusterNode["intent"], Pick<Action, "title" | "effect">>>> = {
+const undoWords: Readonly<Partial<Record<ClusterNode["intent"], Pick<Action, "title" | "effect">>>> = {
   draining: { title: "Cancel the drain", effect: "What has moved stays where it is" },
   drained: { title: "Take replicas again", effect: "New uploads and balancing fill it again" },
   maintenance: { title: "End maintenance", effect: "If it is away, its replicas are repaired" },
   failed: { title: "Take back", effect: "Its replicas count as soon as it reports them" },
 };
 
-/** What can be done to a node, the harmless first. */
+/** Lists the actions that a node currently allows, the least dangerous first. */
 export function actionsOfNode(view: AdminView, node: ClusterNode): readonly Action[] {
   const { nodeId, intent } = node;
   const isReplaced = view.fleet?.tasks.some((task) => task.nodeId === nodeId && task.replacedByNodeId > 0) === true;
-  const undo = isReplaced ? undefined : undoing[intent];
+  const undo = isReplaced ? undefined : undoWords[intent];
   const absence = (prediction: Prediction) => absenceText(prediction, view.cluster.replication);
   // A prediction counts all that would have to be copied, also for other nodes.
   const isOtherRepairDue = view.cluster.repair.leftBytes > 0 && node.liveness !== "dead";
   const moved = (it: Prediction) => `${copyText(it)}${isOtherRepairDue ? ", including the repair that is due" : ""}`;
-  const drill = { nodeId, kind: DrillKind.STOP, durationMs: 60_000n, delayMs: 200 };
-  const maintenance = { nodeId, durationMs: 1_800_000n, reason: "", isForced: false };
+  const drill = { nodeId, kind: DrillKind.STOP, durationMs: BigInt(minuteMs), delayMs: 200 };
+  const maintenance = { nodeId, durationMs: BigInt(30 * minuteMs), reason: "", isForced: false };
   return present([
     undo !== undefined && { ...undo, icon: Undo2, request: { kind: "activate", node } },
     intent === "active" && {
@@ -116,10 +118,11 @@ export function actionsOfNode(view: AdminView, node: ClusterNode): readonly Acti
   ]);
 }
 
-/** What can be done to a machine. Those of its node are included if it has exactly one. */
+/** Lists the actions that a machine currently allows. If it has exactly one node, that node's actions are included. */
 export function actionsOfMachine(view: AdminView, machine: Machine): readonly Action[] {
   const { machineId, masterIds, masterRole, nodeIds } = machine;
   const nodes = nodesOf(view, machine);
+  // A machine without a supervisor has the id 0. Nothing could change its roles or remove it as a whole.
   const isSupervised = machineId !== 0;
   const [only] = nodes.length === 1 ? nodes : [];
   const ofNode = only === undefined ? present([scrubAction(nodes)]) : actionsOfNode(view, only);
@@ -149,11 +152,7 @@ export function actionsOfMachine(view: AdminView, machine: Machine): readonly Ac
     },
     isSupervised &&
       (machine.wantsMaster
-        ? role("removeMaster", {
-            title: "Take its master away",
-            icon: Network,
-            effect: withoutMasterText(view),
-          })
+        ? role("removeMaster", { title: "Take its master away", icon: Network, effect: withoutMasterText(view) })
         : role("addMaster", {
             title: "Make it a master",
             icon: Network,
@@ -196,12 +195,12 @@ function removalText(prediction: Prediction): string {
 
 function scrubAction(nodes: readonly ClusterNode[]): Action | false {
   const heard = nodes.filter(({ isSilent }) => !isSilent);
-  const usedBytes = heard.reduce((sum, node) => sum + node.usedBytes, 0);
+  const usedBytes = sumOf(heard, (node) => node.usedBytes);
   const effect = `Reads ${formatBytes(usedBytes)} and checks it`;
   return heard.length > 0 && { title: "Scrub", icon: ScanSearch, request: { kind: "scrub", nodes: heard }, effect };
 }
 
-/** Only for the nodes of `npm start`. */
+/** Returns the action that starts or stops a node. Only the local nodes of `npm start` have one. */
 function processAction({ localNodes }: AdminView, node: ClusterNode, absence: Action["effect"]): Action | false {
   const process = localNodes?.find(({ nodeId }) => nodeId === node.nodeId);
   if (process === undefined) return false;

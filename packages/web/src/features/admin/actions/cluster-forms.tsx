@@ -7,18 +7,11 @@ import type { ClusterNode } from "../model/cluster.ts";
 import type { Master } from "../model/masters.ts";
 import { CommandForm } from "./command-form.tsx";
 
-const housekeeping: Readonly<
-  Record<
-    HousekeepingChange,
-    {
-      readonly title: string;
-      readonly text: string;
-      readonly verb: string;
-      readonly done: string;
-      readonly value: Extract<FleetCommand, { case: "setHousekeeping" }>["value"];
-    }
-  >
-> = {
+interface Housekeeping extends Record<"title" | "text" | "verb" | "done", string> {
+  readonly value: Extract<FleetCommand, { case: "setHousekeeping" }>["value"];
+}
+
+const housekeeping: Readonly<Record<HousekeepingChange, Housekeeping>> = {
   pauseBalance: {
     title: "Pause balancing",
     text: "Nodes stay as full as they are until you resume it. Repair and drains go on.",
@@ -56,11 +49,13 @@ const housekeeping: Readonly<
   },
 };
 
+/** Pauses or resumes repair or balancing, or lets repair continue after many nodes were lost at once. */
 export function HousekeepingForm({ change }: { readonly change: HousekeepingChange }): ReactNode {
   const { value, ...words } = housekeeping[change];
   return <CommandForm {...words} command={{ case: "setHousekeeping", value }} leavesReplicas />;
 }
 
+/** Starts a scrub on some nodes. It fails only if none of them could be reached. */
 export function ScrubForm({ nodes }: { readonly nodes: readonly ClusterNode[] }): ReactNode {
   const perform = async () => {
     const { startedCount, unreachedNodes } = await fleetControl.startScrub({
@@ -82,6 +77,7 @@ export function ScrubForm({ nodes }: { readonly nodes: readonly ClusterNode[] })
   );
 }
 
+/** Transfers leadership to another master. */
 export function TransferForm({ master: { masterId, name } }: { readonly master: Master }): ReactNode {
   return (
     <CommandForm

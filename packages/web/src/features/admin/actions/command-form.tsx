@@ -8,19 +8,23 @@ import { admin, type FleetCommand, type FleetQuestion } from "../admin-client.ts
 import { closeAdminDialog, useAdminDialog } from "../admin-store.ts";
 import { useAdmin } from "../use-admin.ts";
 import styles from "./form.module.css";
+import { TextField } from "./fields.tsx";
 import { PredictionView } from "./prediction-view.tsx";
 import { Problem } from "./problem.tsx";
 import { questionOf, textOf, usePrediction } from "./use-prediction.ts";
 
-/** Forms below this context are part of the page; its value is called when one has done its work. Others are dialogs. */
+/**
+ * Forms inside this context are shown in the page instead of in a dialog. Its value is called when a form has
+ * succeeded.
+ */
 export const InlineForm = createContext<(() => void) | undefined>(undefined);
 
 interface FormFrameProps {
-  /** Only a dialog shows it. */
+  /** The heading of the dialog. An inline form has none. */
   readonly title: string;
-  /** Can be empty. */
+  /** The explanation above the fields. */
   readonly text: string;
-  /** Absent if there is nothing (more) to do. */
+  /** The submit button. It is absent when there is nothing left to do. */
   readonly button?: ReactNode;
   readonly children: ReactNode;
 }
@@ -60,11 +64,11 @@ interface CommandFormProps extends Pick<FormFrameProps, "title" | "text"> {
   readonly isDangerous?: boolean;
   /** The command to predict and execute. */
   readonly command?: FleetCommand;
-  /** Predicted instead of the command. Without either, the button works at once. */
+  /** What to predict instead of `command`. If neither is given, the button is enabled immediately. */
   readonly question?: FleetQuestion;
-  /** Executed instead of the command. */
+  /** What to execute instead of `command`. */
   readonly perform?: () => Promise<unknown>;
-  /** It moves no replica, so only a refusal is shown of the prediction. */
+  /** The command moves no replicas, so the prediction is shown only if it is a refusal. */
   readonly leavesReplicas?: boolean;
   /** Message after success. */
   readonly done: string;
@@ -75,14 +79,17 @@ interface CommandFormProps extends Pick<FormFrameProps, "title" | "text"> {
   readonly children?: ReactNode;
 }
 
-/** A form whose button works once the effect of its command is known. If that would be refused, it says why. */
+/**
+ * A form whose button is enabled once the effect of its command has been predicted. If the command would be refused,
+ * the form shows the reason instead.
+ */
 export function CommandForm(props: CommandFormProps): ReactNode {
   const { title, text, verb, command, force, children } = props;
   const close = use(InlineForm) ?? closeAdminDialog;
   const { isStale } = useAdmin();
   const [typed, setTyped] = useState("");
   const formId = useId();
-  const requestId = useRef({ command: "", id: "" });
+  const requestIdFor = useRequestId();
   const question = props.question ?? (command && questionOf(command));
   const answer = usePrediction(question);
   const isAllowed = question === undefined || (answer.isCurrent && answer.prediction?.refusal === "");
@@ -91,7 +98,7 @@ export function CommandForm(props: CommandFormProps): ReactNode {
     mutationFn: async () => {
       if (props.perform !== undefined) await props.perform();
       else if (command !== undefined)
-        await admin.changeFleet({ requestId: idFor(requestId.current, command), command: { command } });
+        await admin.changeFleet({ requestId: requestIdFor(command), command: { command } });
       await queryClient.refetchQueries({ queryKey: ["admin", "fleet"] });
       close();
       showToast(props.done);
@@ -119,16 +126,13 @@ export function CommandForm(props: CommandFormProps): ReactNode {
           </label>
         )}
         {props.wordToType !== undefined && isAllowed && (
-          <label className={styles["field"]}>
-            Type {props.wordToType} to go on
-            <input
-              className={styles["input"]}
-              value={typed}
-              spellCheck={false}
-              autoComplete="off"
-              onChange={(event) => setTyped(event.target.value)}
-            />
-          </label>
+          <TextField
+            label={`Type ${props.wordToType} to go on`}
+            value={typed}
+            spellCheck={false}
+            autoComplete="off"
+            onChange={setTyped}
+          />
         )}
         <Problem text={problemOf(error)} />
       </form>
@@ -136,9 +140,12 @@ export function CommandForm(props: CommandFormProps): ReactNode {
   );
 }
 
-/** Returns the same request id for retries of the same command, so that it is executed once. */
-function idFor(memory: { command: string; id: string }, command: FleetCommand): string {
-  const text = textOf(command);
-  if (memory.command !== text) Object.assign(memory, { command: text, id: randomHex() });
-  return memory.id;
+/** Returns a function that gives retries of the same command the same request id, so that it is executed only once. */
+function useRequestId(): (command: FleetCommand) => string {
+  const last = useRef<{ readonly text: string; readonly id: string }>(undefined);
+  return (command) => {
+    const text = textOf(command);
+    if (last.current?.text !== text) last.current = { text, id: randomHex() };
+    return last.current.id;
+  };
 }

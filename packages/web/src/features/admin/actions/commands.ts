@@ -1,4 +1,5 @@
-/** Commands that both a form and its row in a list of actions ask about. */
+/** Commands that are predicted both by their form and by their row in a list of actions. */
+import { hourMs } from "@holdfast/base";
 import type { Machine } from "@holdfast/proto/machines/v1/machines";
 import type { FleetCommand } from "../admin-client.ts";
 import type { MachineChange } from "../admin-store.ts";
@@ -12,12 +13,16 @@ const roles = {
   removeGateway: { gateway: false },
 } as const;
 
+/** Returns the command that adds or removes one role of a machine. */
 export function rolesCommand({ machineId }: Machine, change: Exclude<MachineChange, "remove">): FleetCommand {
   return { case: "setRoles", value: { machineId, ...roles[change] } };
 }
 
-/** Only for predictions, which need a complete command. The gateway creates the actual token. */
+/**
+ * Returns the command that is predicted before a replacement. It is never executed; the gateway creates the actual
+ * token.
+ */
 export function replaceCommand(replacesNodeId: number): FleetCommand {
-  const value = { tokenSha256: new Uint8Array(tokenHashBytes), lifetimeMs: 3_600_000n, replacesNodeId };
+  const value = { tokenSha256: new Uint8Array(tokenHashBytes), lifetimeMs: BigInt(hourMs), replacesNodeId };
   return { case: "issueJoinToken", value };
 }

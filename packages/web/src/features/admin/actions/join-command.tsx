@@ -1,21 +1,22 @@
-import { Check, Copy } from "lucide-react";
-import { useContext, useState, type ReactNode } from "react";
-import { copyText } from "../../../lib/copy-text.ts";
+import { dayMs, hourMs, minuteMs } from "@holdfast/base";
+import { Copy } from "lucide-react";
+import { useContext, type ReactNode } from "react";
 import { formatDuration } from "../../../lib/format.ts";
-import { after, nowMs } from "../../../lib/time.ts";
+import { nowMs } from "../../../lib/time.ts";
 import { Button } from "../../../ui/button.tsx";
 import { NodeNames } from "../node-names.ts";
 import { Shape } from "../parts/state-mark.tsx";
+import { useCopy } from "../parts/use-copy.tsx";
 import { useAdmin } from "../use-admin.ts";
 import styles from "./form.module.css";
 
-const lifetimes = [
-  [600_000, "10 minutes"],
-  [3_600_000, "1 hour"],
-  [86_400_000, "1 day"],
-  [604_800_000, "7 days"],
+/** The choices for how long a join token is valid. */
+export const tokenLifetimes = [
+  [10 * minuteMs, "10 minutes"],
+  [hourMs, "1 hour"],
+  [dayMs, "1 day"],
+  [7 * dayMs, "7 days"],
 ] as const;
-const copiedShownMs = 2000;
 
 /** A join token with the command that uses it. */
 export interface IssuedToken {
@@ -27,13 +28,10 @@ export interface IssuedToken {
 /** Shows the command to copy, and whether a node has joined with it. */
 export function JoinCommand({ issued }: { readonly issued: IssuedToken }): ReactNode {
   const { fleet } = useAdmin();
-  const [copied, setCopied] = useState("");
+  const copy = useCopy(issued.command);
   const nameOf = useContext(NodeNames);
   const token = fleet?.joinTokens.find(({ joinTokenId }) => joinTokenId === issued.joinTokenId);
-  const copy = async (button: Element) => {
-    setCopied((await copyText(issued.command, button)) ? "Copied" : "Click the text and press Ctrl+C");
-    after(copiedShownMs, () => setCopied(""));
-  };
+  // The id is 0 until a node has used the token.
   const joinedId = token?.usedByNodeId ?? 0;
   return (
     <>
@@ -44,12 +42,12 @@ export function JoinCommand({ issued }: { readonly issued: IssuedToken }): React
         {issued.command}
       </code>
       <div className={styles["row"]}>
-        <Button onClick={(event) => void copy(event.currentTarget)}>
-          {copied === "Copied" ? <Check size={16} aria-hidden /> : <Copy size={16} aria-hidden />}
+        <Button onClick={copy.onClick}>
+          {copy.icon}
           Copy the command
         </Button>
         <span className={styles["muted"]} role="status">
-          {copied}
+          {copy.message}
         </span>
       </div>
       <p className={styles["waiting"]} role="status">
@@ -59,26 +57,5 @@ export function JoinCommand({ issued }: { readonly issued: IssuedToken }): React
           : `Waiting for the node; valid for ${formatDuration(Math.max(0, issued.expiresAtMs - nowMs()))}.`}
       </p>
     </>
-  );
-}
-
-export function LifetimeField({
-  lifetimeMs,
-  onChange,
-}: {
-  readonly lifetimeMs: number;
-  readonly onChange: (lifetimeMs: number) => void;
-}): ReactNode {
-  return (
-    <label className={styles["field"]}>
-      Works for
-      <select className={styles["input"]} value={lifetimeMs} onChange={(event) => onChange(Number(event.target.value))}>
-        {lifetimes.map(([durationMs, words]) => (
-          <option key={durationMs} value={durationMs}>
-            {words}
-          </option>
-        ))}
-      </select>
-    </label>
   );
 }

@@ -6,10 +6,9 @@ import { CommandForm } from "./command-form.tsx";
 
 type RoleChange = Exclude<MachineChange, "remove">;
 
-function wordsOf({
-  name,
-  gatewayUrl,
-}: Machine): Record<RoleChange, Record<"title" | "text" | "verb" | "done", string>> {
+type FormWords = Record<"title" | "text" | "verb" | "done", string>;
+
+function wordsOf({ name, gatewayUrl }: Machine): Record<RoleChange, FormWords> {
   const keys = "Whoever controls it then controls the whole cluster.";
   return {
     addMaster: {

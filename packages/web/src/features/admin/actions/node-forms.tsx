@@ -1,30 +1,33 @@
+import { dayMs, hourMs, minuteMs, secondMs } from "@holdfast/base";
+import { drillKinds, drillWords, type DrillWord } from "@holdfast/proto/fleet-words";
 import { useState, type ReactNode } from "react";
-import type { FleetCommand } from "../admin-client.ts";
-import { admin } from "../admin-client.ts";
+import { admin, type FleetCommand } from "../admin-client.ts";
 import type { ClusterNode } from "../model/cluster.ts";
-import { drillKinds } from "../model/fleet.ts";
 import styles from "./form.module.css";
+import { drillTexts } from "../model/fleet.ts";
 import { CommandForm } from "./command-form.tsx";
+import { DurationField, TextField } from "./fields.tsx";
 
 interface NodeFormProps {
   readonly node: ClusterNode;
 }
 
-const minuteMs = 60_000;
 const maintenanceTimes = [
   [15 * minuteMs, "15 minutes"],
   [30 * minuteMs, "30 minutes"],
-  [60 * minuteMs, "1 hour"],
-  [4 * 60 * minuteMs, "4 hours"],
-  [24 * 60 * minuteMs, "24 hours"],
+  [hourMs, "1 hour"],
+  [4 * hourMs, "4 hours"],
+  [dayMs, "24 hours"],
 ] as const;
 const drillTimes = [
-  [30_000, "30 seconds"],
+  [30 * secondMs, "30 seconds"],
   [minuteMs, "1 minute"],
   [5 * minuteMs, "5 minutes"],
   [10 * minuteMs, "10 minutes"],
 ] as const;
 const reasonLengthMax = 200;
+const labelLengthMax = 64;
+const drillDelayMsMax = 10_000;
 
 export function DrainForm({ node }: NodeFormProps): ReactNode {
   const [reason, setReason] = useState("");
@@ -36,19 +39,14 @@ export function DrainForm({ node }: NodeFormProps): ReactNode {
       command={{ case: "drainNode", value: { nodeId: node.nodeId, reason } }}
       done={`${node.name} is draining`}
     >
-      <ReasonField reason={reason} onChange={setReason} />
+      <ReasonField value={reason} onChange={setReason} />
     </CommandForm>
   );
 }
 
 /** Ends a drain, a maintenance or a declared failure. */
 export function ActivateForm({ node }: NodeFormProps): ReactNode {
-  const [title, verb, text] =
-    node.intent === "maintenance"
-      ? ["End maintenance of", "End maintenance", "Its replicas are watched again."]
-      : node.intent === "failed"
-        ? ["Take back", "Take back", "It counts again as what it is; its replicas count as soon as it reports them."]
-        : ["Cancel the drain of", "Cancel drain", "It takes replicas again; what was moved away stays where it is."];
+  const [title, verb, text] = activationWords(node);
   return (
     <CommandForm
       title={`${title} ${node.name}`}
@@ -58,6 +56,13 @@ export function ActivateForm({ node }: NodeFormProps): ReactNode {
       done={`${node.name} is active`}
     />
   );
+}
+
+function activationWords({ intent }: ClusterNode): readonly [title: string, verb: string, text: string] {
+  if (intent === "maintenance") return ["End maintenance of", "End maintenance", "Its replicas are watched again."];
+  if (intent === "failed")
+    return ["Take back", "Take back", "It counts again as what it is; its replicas count as soon as it reports them."];
+  return ["Cancel the drain of", "Cancel drain", "It takes replicas again; what was moved away stays where it is."];
 }
 
 export function MaintenanceForm({ node }: NodeFormProps): ReactNode {
@@ -74,8 +79,8 @@ export function MaintenanceForm({ node }: NodeFormProps): ReactNode {
       done={`${node.name} is in maintenance`}
       force={{ label: "Do it although some files cannot be read meanwhile", isOn: isForced, onChange: setForced }}
     >
-      <TimeField label="For" times={maintenanceTimes} value={durationMs} onChange={setDurationMs} />
-      <ReasonField reason={reason} onChange={setReason} />
+      <DurationField label="For" choices={maintenanceTimes} value={durationMs} onChange={setDurationMs} />
+      <ReasonField value={reason} onChange={setReason} />
     </CommandForm>
   );
 }
@@ -93,7 +98,7 @@ export function FailForm({ node }: NodeFormProps): ReactNode {
       done={`${node.name} counts as dead`}
       force={{ label: "Do it although some files cannot be read", isOn: isForced, onChange: setForced }}
     >
-      <ReasonField reason={reason} onChange={setReason} />
+      <ReasonField value={reason} onChange={setReason} />
     </CommandForm>
   );
 }
@@ -132,24 +137,8 @@ export function LabelForm({ node }: NodeFormProps): ReactNode {
       done={`${node.name} stands in ${zone.trim() === "" ? "no zone" : `zone ${zone.trim()}`}`}
     >
       <div className={styles["pair"]}>
-        <label className={styles["field"]}>
-          Zone
-          <input
-            className={styles["input"]}
-            value={zone}
-            maxLength={64}
-            onChange={(event) => setZone(event.target.value)}
-          />
-        </label>
-        <label className={styles["field"]}>
-          Rack
-          <input
-            className={styles["input"]}
-            value={rack}
-            maxLength={64}
-            onChange={(event) => setRack(event.target.value)}
-          />
-        </label>
+        <TextField label="Zone" value={zone} maxLength={labelLengthMax} onChange={setZone} />
+        <TextField label="Rack" value={rack} maxLength={labelLengthMax} onChange={setRack} />
       </div>
     </CommandForm>
   );
@@ -157,11 +146,10 @@ export function LabelForm({ node }: NodeFormProps): ReactNode {
 
 /** Starts a failure drill. */
 export function DrillForm({ node }: NodeFormProps): ReactNode {
-  const [word, setWord] = useState("stop");
+  const [word, setWord] = useState<DrillWord>("stop");
   const [durationMs, setDurationMs] = useState<number>(minuteMs);
   const [delayMs, setDelayMs] = useState(200);
-  const drill = drillKinds.find((one) => one.word === word);
-  const value = { nodeId: node.nodeId, kind: drill?.kind ?? 0, durationMs: BigInt(durationMs), delayMs };
+  const value = { nodeId: node.nodeId, kind: drillKinds[word], durationMs: BigInt(durationMs), delayMs };
   return (
     <CommandForm
       title={`Failure drill on ${node.name}`}
@@ -173,17 +161,17 @@ export function DrillForm({ node }: NodeFormProps): ReactNode {
     >
       <fieldset className={styles["group"]}>
         <legend>What fails</legend>
-        {drillKinds.map((one) => (
-          <label key={one.word} className={styles["choice"]}>
-            <input type="radio" name="drill" checked={one.word === word} onChange={() => setWord(one.word)} />
+        {drillWords.map((one) => (
+          <label key={one} className={styles["choice"]}>
+            <input type="radio" name="drill" checked={one === word} onChange={() => setWord(one)} />
             <span>
-              {one.title} <span>{one.text}</span>
+              {drillTexts[one].title} <span>{drillTexts[one].text}</span>
             </span>
           </label>
         ))}
       </fieldset>
       <div className={styles["pair"]}>
-        <TimeField label="For" times={drillTimes} value={durationMs} onChange={setDurationMs} />
+        <DurationField label="For" choices={drillTimes} value={durationMs} onChange={setDurationMs} />
         {word === "slow" && (
           <label className={styles["field"]}>
             Added to every operation, ms
@@ -191,10 +179,10 @@ export function DrillForm({ node }: NodeFormProps): ReactNode {
               className={styles["input"]}
               type="number"
               min={1}
-              max={10_000}
+              max={drillDelayMsMax}
               value={delayMs}
               onChange={(event) =>
-                setDelayMs(Math.max(1, Math.min(10_000, Math.round(event.target.valueAsNumber) || 1)))
+                setDelayMs(Math.max(1, Math.min(drillDelayMsMax, Math.round(event.target.valueAsNumber) || 1)))
               }
             />
           </label>
@@ -230,47 +218,6 @@ export function StartLocalForm({ node, processName }: NodeFormProps & { readonly
   );
 }
 
-function ReasonField({
-  reason,
-  onChange,
-}: {
-  readonly reason: string;
-  readonly onChange: (reason: string) => void;
-}): ReactNode {
-  return (
-    <label className={styles["field"]}>
-      Why (shown to others; may stay empty)
-      <input
-        className={styles["input"]}
-        value={reason}
-        maxLength={reasonLengthMax}
-        onChange={(event) => onChange(event.target.value)}
-      />
-    </label>
-  );
-}
-
-function TimeField({
-  label,
-  times,
-  value,
-  onChange,
-}: {
-  readonly label: string;
-  readonly times: readonly (readonly [number, string])[];
-  readonly value: number;
-  readonly onChange: (durationMs: number) => void;
-}): ReactNode {
-  return (
-    <label className={styles["field"]}>
-      {label}
-      <select className={styles["input"]} value={value} onChange={(event) => onChange(Number(event.target.value))}>
-        {times.map(([durationMs, words]) => (
-          <option key={durationMs} value={durationMs}>
-            {words}
-          </option>
-        ))}
-      </select>
-    </label>
-  );
+function ReasonField(props: { readonly value: string; readonly onChange: (reason: string) => void }): ReactNode {
+  return <TextField label="Why (shown to others; may stay empty)" maxLength={reasonLengthMax} {...props} />;
 }

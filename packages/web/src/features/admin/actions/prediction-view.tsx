@@ -7,29 +7,18 @@ import { useAdmin } from "../use-admin.ts";
 import styles from "./prediction-view.module.css";
 import type { Answer } from "./use-prediction.ts";
 
+const examplesShownMax = 5;
+
 interface PredictionViewProps {
   readonly answer: Answer;
-  /** For commands that move no replica: nothing is shown unless something is in the way. */
+  /** Shows only a refusal or an error. This is meant for commands that move no replicas. */
   readonly isRefusalOnly?: boolean;
 }
 
 /** Shows a prediction: a sentence and the figures behind it. Its space is reserved while it loads. */
 export function PredictionView({ answer, isRefusalOnly = false }: PredictionViewProps): ReactNode {
   const { prediction, failure, isCurrent } = answer;
-  const obstacle =
-    failure !== undefined ? (
-      <div role="alert" className={styles["refusal"]}>
-        <p>{failure.title}</p>
-        {failure.kind !== "invalidArgument" && <Button onClick={answer.askAgain}>Try again</Button>}
-      </div>
-    ) : (
-      prediction !== undefined &&
-      prediction.refusal !== "" && (
-        <p role="alert" className={styles["refusal"]}>
-          {prediction.refusal}
-        </p>
-      )
-    );
+  const obstacle = <Obstacle answer={answer} />;
   if (isRefusalOnly) return obstacle;
   return (
     <section className={styles["prediction"]} aria-label="What would happen" aria-busy={!isCurrent}>
@@ -38,6 +27,23 @@ export function PredictionView({ answer, isRefusalOnly = false }: PredictionView
       {prediction !== undefined && <Figures prediction={prediction} />}
       {prediction === undefined && failure === undefined && <p className={styles["label"]}>Computing…</p>}
     </section>
+  );
+}
+
+/** Shows why the prediction failed or why the command would be refused. It is empty if neither is the case. */
+function Obstacle({ answer: { prediction, failure, askAgain } }: { readonly answer: Answer }): ReactNode {
+  if (failure !== undefined)
+    return (
+      <div role="alert" className={styles["refusal"]}>
+        <p>{failure.title}</p>
+        {failure.kind !== "invalidArgument" && <Button onClick={askAgain}>Try again</Button>}
+      </div>
+    );
+  if (prediction === undefined || prediction.refusal === "") return null;
+  return (
+    <p role="alert" className={styles["refusal"]}>
+      {prediction.refusal}
+    </p>
   );
 }
 
@@ -70,7 +76,7 @@ function Figures({ prediction }: { readonly prediction: Prediction }): ReactNode
       </dl>
       {filesLostExamples.length > 0 && (
         <ul className={styles["examples"]} aria-label="Some of these files">
-          {filesLostExamples.slice(0, 5).map((path) => (
+          {filesLostExamples.slice(0, examplesShownMax).map((path) => (
             <li key={path}>{path}</li>
           ))}
         </ul>
@@ -79,7 +85,10 @@ function Figures({ prediction }: { readonly prediction: Prediction }): ReactNode
   );
 }
 
-/** What a node would get. A disk that it shares gets no fuller if the replicas come from there, so that has no figure. */
+/**
+ * Shows how much a node would receive, and how full its disk would become. The latter is omitted for a disk shared with
+ * other nodes, which gets no fuller if the replicas come from one of them.
+ */
 function Receiver({ nodeId, addedBytes }: Prediction["receivers"][number]): ReactNode {
   const { nodesById, cluster } = useAdmin();
   const node = nodesById.get(nodeId);

@@ -1,3 +1,4 @@
+import { hourMs } from "@holdfast/base";
 import { useState, type ReactNode } from "react";
 import { problemOf, useMutation } from "../../../lib/query.ts";
 import { Button } from "../../../ui/button.tsx";
@@ -10,7 +11,8 @@ import { useAdmin } from "../use-admin.ts";
 import { FormFrame } from "./command-form.tsx";
 import { replaceCommand } from "./commands.ts";
 import styles from "./form.module.css";
-import { JoinCommand, LifetimeField, type IssuedToken } from "./join-command.tsx";
+import { DurationField } from "./fields.tsx";
+import { JoinCommand, tokenLifetimes, type IssuedToken } from "./join-command.tsx";
 import { PredictionView } from "./prediction-view.tsx";
 import { Problem } from "./problem.tsx";
 import { questionOf, usePrediction } from "./use-prediction.ts";
@@ -32,7 +34,7 @@ export function ReplaceForm({ node }: { readonly node: ClusterNode }): ReactNode
   const isHere = isHereWanted && isLocalPossible;
   const [issued, setIssued] = useState<IssuedToken>();
   const [started, setStarted] = useState<StartedReplacement>();
-  const [lifetimeMs, setLifetimeMs] = useState<number>(3_600_000);
+  const [lifetimeMs, setLifetimeMs] = useState(hourMs);
   const isDone = issued !== undefined || started !== undefined;
   const answer = usePrediction(isDone ? undefined : questionOf(replaceCommand(node.nodeId)));
   const { mutate, error, isPending } = useMutation({ mutationFn: () => (isHere ? start() : make()) });
@@ -73,7 +75,7 @@ export function ReplaceForm({ node }: { readonly node: ClusterNode }): ReactNode
                 {isUnreachable(cluster) && (
                   <Problem text="Other machines can’t reach this cluster yet. “Add a machine” says how to change that." />
                 )}
-                <LifetimeField lifetimeMs={lifetimeMs} onChange={setLifetimeMs} />
+                <DurationField label="Works for" choices={tokenLifetimes} value={lifetimeMs} onChange={setLifetimeMs} />
               </>
             )}
             <PredictionView answer={answer} />

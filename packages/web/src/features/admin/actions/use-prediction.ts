@@ -5,8 +5,9 @@ import { fleetQueries, type FleetCommand, type FleetQuestion } from "../admin-cl
 import { predictionFromWire, type Prediction } from "../model/prediction.ts";
 import { useAdmin } from "../use-admin.ts";
 
+/** While the user types, a prediction is requested at most this often. */
 const typingMs = 250;
-/** Uploads change the figures slowly, so this is enough while no node changes its state. */
+/** Uploads change the figures only slowly. A change of a node's state triggers a new request immediately. */
 const renewEveryMs = 30_000;
 
 export interface Answer {
@@ -48,14 +49,17 @@ export function usePrediction(question: FleetQuestion | undefined): Answer {
   };
 }
 
-/** Asks about a command. Its reason does not affect the answer and is left out, so that typing one asks nothing. */
+/**
+ * Returns the question for a command. Its reason does not affect the answer and is cleared, so that typing it sends no
+ * requests.
+ */
 export function questionOf(command: FleetCommand): FleetQuestion {
   const hasReason = command.value !== undefined && "reason" in command.value;
   const plain = hasReason ? ({ ...command, value: { ...command.value, reason: "" } } as FleetCommand) : command;
   return { case: "command", value: { command: plain } };
 }
 
-/** Equal for equal questions or commands. */
+/** Serialises a question or command, for comparisons and query keys. */
 export function textOf(message: FleetQuestion | FleetCommand): string {
   return JSON.stringify(message, (_name, value: unknown) => (typeof value === "bigint" ? String(value) : value));
 }

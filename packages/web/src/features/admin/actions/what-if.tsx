@@ -2,16 +2,17 @@ import { useState, type ReactNode } from "react";
 import type { FleetQuestion } from "../admin-client.ts";
 import { useAdmin } from "../use-admin.ts";
 import styles from "./form.module.css";
+import { TextField } from "./fields.tsx";
 import { PredictionView } from "./prediction-view.tsx";
 import { usePrediction } from "./use-prediction.ts";
 
-/** Of more nodes, the others are found by name. */
+/** In a larger cluster, a search field finds the nodes that are not listed. */
 const nodesShownMax = 24;
 
 /** The nodes, or the zone, whose loss is asked about. */
 export interface Loss {
   readonly nodeIds: readonly number[];
-  /** Empty = the nodes. */
+  /** The zone that is lost, or an empty string (as in the `select`) to ask about `nodeIds` instead. */
   readonly zone: string;
 }
 
@@ -47,15 +48,7 @@ export function WhatIf({ startWith }: { readonly startWith: Loss }): ReactNode {
         </label>
       )}
       {zone === "" && nodes.length > nodesShownMax && (
-        <label className={styles["field"]}>
-          Find a node
-          <input
-            type="search"
-            className={styles["input"]}
-            value={wanted}
-            onChange={(event) => setWanted(event.target.value)}
-          />
-        </label>
+        <TextField label="Find a node" type="search" value={wanted} onChange={setWanted} />
       )}
       {zone === "" && (
         <fieldset className={styles["group"]}>

@@ -1,14 +1,13 @@
 import type { ReactNode } from "react";
 import styles from "./form.module.css";
 
-/** Lets the user choose between this machine and another one for a new node. */
-export function WhereField({
-  isHere,
-  onChange,
-}: {
+interface WhereFieldProps {
   readonly isHere: boolean;
   readonly onChange: (isHere: boolean) => void;
-}): ReactNode {
+}
+
+/** Lets the user choose between this machine and another one for a new node. */
+export function WhereField({ isHere, onChange }: WhereFieldProps): ReactNode {
   return (
     <fieldset className={styles["group"]}>
       <legend>Where</legend>

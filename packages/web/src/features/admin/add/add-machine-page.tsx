@@ -1,3 +1,4 @@
+import { hourMs } from "@holdfast/base";
 import type { CreateJoinTokenResponse } from "@holdfast/proto/drive/v1/drive";
 import { Copy } from "lucide-react";
 import { useState, type ReactNode } from "react";
@@ -8,7 +9,8 @@ import { Button } from "../../../ui/button.tsx";
 import { Switch } from "../../../ui/switch.tsx";
 import { showToast } from "../../../ui/toast-store.ts";
 import form from "../actions/form.module.css";
-import { LifetimeField } from "../actions/join-command.tsx";
+import { DurationField, TextField } from "../actions/fields.tsx";
+import { tokenLifetimes } from "../actions/join-command.tsx";
 import { Problem } from "../actions/problem.tsx";
 import { admin } from "../admin-client.ts";
 import { guessOwnAddress, isUnreachable } from "../model/reach.ts";
@@ -26,7 +28,7 @@ import { Needs, Room } from "./needs.tsx";
 const zonesShownMax = 8;
 const ways = (["Shell", "Docker", "Compose"] as const).map((value) => ({ value, label: value }));
 
-/** `/admin/add`: what is in the way, the line for a new machine, and how far that machine is. */
+/** `/admin/add`: creates the join command for a new machine, and shows that machine's progress. */
 export function AddMachinePage(): ReactNode {
   const { cluster } = useAdmin();
   const [isHereOnly, setHereOnly] = useState(false);
@@ -55,11 +57,15 @@ export function AddMachinePage(): ReactNode {
   );
 }
 
-/** After a plain `npm start` the cluster listens on loopback, and a line for another machine would be useless. */
+/**
+ * Explains how to make the cluster reachable. After a plain `npm start` it listens on loopback only, so a join command
+ * would not work on another machine.
+ */
 function Obstacle({ onSkip }: { readonly onSkip: () => void }): ReactNode {
   const guessed = guessOwnAddress(useAdmin().cluster);
   const [typed, setTyped] = useState<string>();
-  const address = (typed ?? guessed).trim();
+  const text = typed ?? guessed ?? "";
+  const address = text.trim();
   const isValid = /^\w[\w.:-]*$/.test(address);
   return (
     <section className={styles["obstacle"]} aria-labelledby="obstacle">
@@ -70,21 +76,18 @@ function Obstacle({ onSkip }: { readonly onSkip: () => void }): ReactNode {
       <p className={pages["small"]}>
         Holdfast only talks to itself so far. One restart changes that; files and accounts stay.
       </p>
-      <label className={form["field"]}>
-        The address at which the others reach this machine
-        <input
-          className={form["input"]}
-          value={typed ?? guessed}
-          spellCheck={false}
-          onChange={(event) => setTyped(event.target.value)}
-        />
-      </label>
+      <TextField
+        label="The address at which the others reach this machine"
+        value={text}
+        spellCheck={false}
+        onChange={setTyped}
+      />
       <ol>
         <li>Stop Holdfast with Ctrl+C.</li>
         <li>
           Start it with this line, and any flags that you used before.
           {isValid ? (
-            <Line
+            <CommandLine
               text={`npm start -- --advertise-host ${address}`}
               testId="restart-line"
               note="Later starts remember the address."
@@ -111,7 +114,7 @@ function Invitation({ issued, onIssued }: InvitationProps): ReactNode {
   const { isStale } = useAdmin();
   const [zone, setZone] = useState("");
   const [isNodeOnly, setNodeOnly] = useState(false);
-  const [lifetimeMs, setLifetimeMs] = useState(3_600_000);
+  const [lifetimeMs, setLifetimeMs] = useState(hourMs);
   const isZoneValid = /^[\w.-]*$/.test(zone);
   const { mutate, error, isPending } = useMutation({
     mutationFn: async () =>
@@ -136,7 +139,7 @@ function Invitation({ issued, onIssued }: InvitationProps): ReactNode {
               </span>
             </label>
             <div className={styles["make"]}>
-              <LifetimeField lifetimeMs={lifetimeMs} onChange={setLifetimeMs} />
+              <DurationField label="Works for" choices={tokenLifetimes} value={lifetimeMs} onChange={setLifetimeMs} />
               <Button look="primary" disabled={isPending || isStale || !isZoneValid} onClick={() => mutate()}>
                 Make the line
               </Button>
@@ -156,13 +159,7 @@ function Invitation({ issued, onIssued }: InvitationProps): ReactNode {
   );
 }
 
-function ZoneField({
-  zone,
-  onChange,
-}: {
-  readonly zone: string;
-  readonly onChange: (zone: string) => void;
-}): ReactNode {
+function ZoneField({ zone, onChange }: { zone: string; onChange: (zone: string) => void }): ReactNode {
   const { machines, capacity } = useAdmin().overview;
   const zones = [...new Set(machines.map((machine) => machine.zone))]
     .filter((name) => name !== "")
@@ -202,9 +199,9 @@ function JoinLine({ issued, zone }: { readonly issued: CreateJoinTokenResponse; 
   const note = `Works once, until ${momentText(Number(expiresAtMs), nowMs())}. Whoever has it can join.`;
   return (
     <>
-      <Line text={lines[way]} testId="join-line" note={isUsed ? "It was used, and works no more." : note}>
+      <CommandLine text={lines[way]} testId="join-line" note={isUsed ? "It was used, and works no more." : note}>
         <Switch label="How it runs" value={way} options={ways} onChange={setWay} />
-      </Line>
+      </CommandLine>
       {isUnreachable(cluster) && (
         <p className={pages["small"]}>
           It only works on this machine. Add <code>--data ANOTHER-FOLDER</code> there.
@@ -214,17 +211,15 @@ function JoinLine({ issued, zone }: { readonly issued: CreateJoinTokenResponse; 
   );
 }
 
-function Line({
-  text,
-  testId,
-  note,
-  children,
-}: {
-  text: string;
-  testId: string;
-  note: string;
-  children?: ReactNode;
-}): ReactNode {
+interface CommandLineProps {
+  readonly text: string;
+  readonly testId: string;
+  readonly note: string;
+  readonly children?: ReactNode;
+}
+
+/** Shows a shell command with a button that copies it. */
+function CommandLine({ text, testId, note, children }: CommandLineProps): ReactNode {
   const copy = async (button: Element) =>
     showToast((await copyText(text, button)) ? "Copied" : "Click the line and press Ctrl+C");
   return (

@@ -1,4 +1,4 @@
-import { formatBytes } from "@holdfast/base";
+import { formatBytes, sumOf } from "@holdfast/base";
 import type { Machine } from "@holdfast/proto/machines/v1/machines";
 import { Check } from "lucide-react";
 import type { ReactNode } from "react";
@@ -37,7 +37,7 @@ function stepsOf(machine: Machine | undefined): readonly Step[] {
   ];
 }
 
-/** How far the machine is that joins with a token. */
+/** Shows the progress of the machine that joins with a token. */
 export function JoinProgress({ joinTokenId }: { readonly joinTokenId: number }): ReactNode {
   const { overview } = useAdmin();
   const machine = overview.machines.find((each) => each.joinTokenId === joinTokenId);
@@ -71,7 +71,7 @@ function Afterwards({ machine }: { readonly machine: Machine }): ReactNode {
   const view = useAdmin();
   const { plannedMoves = 0, activeMoves = 0, remainingMs = 0 } = view.fleet?.balance ?? {};
   const heard = nodesOf(view, machine).filter(({ isSilent }) => !isSilent);
-  const chunkCount = heard.reduce((sum, node) => sum + node.chunkCount, 0);
+  const chunkCount = sumOf(heard, (node) => node.chunkCount);
   const time = remainingMs === 0 ? "" : `, about ${formatDuration(remainingMs)} left`;
   return (
     <div className={pages["stack"]}>

@@ -9,7 +9,7 @@ import styles from "./add-machine.module.css";
 
 const zonesShownMax = 8;
 
-/** What the new machine must have, and what to look at if it does not join. */
+/** Lists the requirements for the new machine, and what to check if it does not join. */
 export function Needs(): ReactNode {
   const { cluster, overview } = useAdmin();
   const version = overview.machines.find(({ masterRole }) => masterRole === "leader")?.condition?.version;
@@ -36,7 +36,7 @@ export function Needs(): ReactNode {
   );
 }
 
-/** How full the zones are, and how the room for files has grown since the page was opened. */
+/** Shows how full each zone is, and how much space for files was gained since the page was opened. */
 export function Room(): ReactNode {
   const { cluster, overview } = useAdmin();
   const roomBytes = overview.capacity?.roomBytes;

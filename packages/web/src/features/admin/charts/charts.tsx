@@ -1,3 +1,4 @@
+import { sumOf } from "@holdfast/base";
 import { useNavigate, useSearch } from "@tanstack/react-router";
 import { memo, useMemo, useState, type PointerEvent, type ReactNode } from "react";
 import { formatDuration, formatItems } from "../../../lib/format.ts";
@@ -16,9 +17,12 @@ import { useHistory } from "./use-history.ts";
 const offeredRanges = ["5min", "1h", "6h", "24h"] as const satisfies readonly Range[];
 const markedKinds = ["failure", "election", "repair"];
 const markedEventsMax = 200;
+const flaggedEventsMax = 4;
+/** The space of the strips and of their axis is reserved while they load. */
+const heightsPx = { strip: 44, axis: 50 };
 
 interface ChartsProps {
-  /** The name of a machine or of a node. Without both, the charts are those of the cluster. */
+  /** The machine or the node to chart. If neither is given, the charts show the whole cluster. */
   readonly machine?: string | undefined;
   readonly node?: string | undefined;
 }
@@ -34,7 +38,7 @@ export function Charts({ machine, node }: ChartsProps): ReactNode {
     overview.machines.find(({ name }) => name === machine)?.nodeIds ??
     cluster.nodes.filter(({ name }) => name === node).map(({ nodeId }) => nodeId);
   const nodesKey = nodeIds.join();
-  // The same object until the nodes change, because the strips are drawn again with a new one.
+  // The list is memoised, because a new one would redraw every strip.
   const series = useMemo(() => (isCluster ? clusterSeries : seriesOfNodes(nodeIds)), [isCluster, nodesKey]);
   const { history, problem } = useHistory(range, nodeIds);
   const { events } = useEvents({ machine, node, kinds: isCluster ? markedKinds : [] }, markedEventsMax);
@@ -54,7 +58,7 @@ export function Charts({ machine, node }: ChartsProps): ReactNode {
       end={<Switch<Range> label="Range of the charts" value={range} options={options} onChange={choose} />}
     >
       {history === undefined ? (
-        <p className={styles["waiting"]} style={{ minHeight: 44 * series.length + 50 }}>
+        <p className={styles["waiting"]} style={{ minHeight: heightsPx.strip * series.length + heightsPx.axis }}>
           {problem}
         </p>
       ) : (
@@ -101,7 +105,7 @@ function Strips({ history, series, marks, isCurrent }: StripsProps): ReactNode {
         className={styles["overlay"]}
         onPointerDown={point}
         onPointerMove={point}
-        // A finger leaves when it is lifted, and the values should stay readable.
+        // A touch pointer also leaves when the finger is lifted, and the values should stay visible then.
         onPointerLeave={({ pointerType }) => pointerType === "mouse" && setPointedMs(undefined)}
         onPointerCancel={() => setPointedMs(undefined)}
       >
@@ -118,10 +122,12 @@ function Strips({ history, series, marks, isCurrent }: StripsProps): ReactNode {
             <span className={styles["crosshair"]} style={{ left: `${percent}%` }} />
             <p className={styles["flag"]} style={{ left: `${percent}%`, translate: `-${percent}%` }} aria-hidden>
               <b>{formatMomentIn(history, atMs)}</b>
-              {mark?.events.slice(0, 4).map(({ key, summary }) => (
+              {mark?.events.slice(0, flaggedEventsMax).map(({ key, summary }) => (
                 <span key={key}>{summary}</span>
               ))}
-              {mark !== undefined && mark.events.length > 4 && <span>and {mark.events.length - 4} more</span>}
+              {mark !== undefined && mark.events.length > flaggedEventsMax && (
+                <span>and {mark.events.length - flaggedEventsMax} more</span>
+              )}
             </p>
           </>
         )}
@@ -149,14 +155,15 @@ const CurrentValue = memo(function CurrentValue({
 }: { readonly series: Series } & Pick<StripsProps, "history" | "isCurrent">): ReactNode {
   const { chunks, nodes, repair } = useAdmin().cluster;
   const live = nodes.filter(({ liveness }) => liveness === "live");
-  // The last sample is some seconds old. What the page also shows elsewhere must be the same number here.
+  // The last sample is a few seconds old. Figures that also appear elsewhere on the page are taken from the live
+  // status, so that they agree.
   const current = history.current && {
     ...history.current,
     chunksUnder: chunks.under,
     chunksMissing: chunks.missing,
-    usedBytes: nodes.reduce((sum, { isSilent, usedBytes }) => sum + (isSilent ? 0 : usedBytes), 0),
-    readBytesPerSecond: live.reduce((sum, node) => sum + node.readBytesPerSecond, 0),
-    writeBytesPerSecond: live.reduce((sum, node) => sum + node.writeBytesPerSecond, 0),
+    usedBytes: sumOf(nodes, ({ isSilent, usedBytes }) => (isSilent ? 0 : usedBytes)),
+    readBytesPerSecond: sumOf(live, (node) => node.readBytesPerSecond),
+    writeBytesPerSecond: sumOf(live, (node) => node.writeBytesPerSecond),
     copyBytesPerSecond:
       history.current.copyBytesPerSecond - history.current.repairBytesPerSecond + repair.bytesPerSecond,
   };
@@ -170,7 +177,9 @@ const CurrentValue = memo(function CurrentValue({
   );
 });
 
-/** Each label has the room up to the next mark, and the last also that above the values. */
+/**
+ * Labels the marks. Each label may extend to the next mark, and the last one also over the column of current values.
+ */
 function MarkLabels({ marks }: { readonly marks: readonly Mark[] }): ReactNode {
   return (
     <ul className={styles["marks"]} aria-label="Events in this time">

@@ -7,20 +7,20 @@ const worstFirst = ["critical", "warning", "ok", "info"];
 
 /** Events at about the same time. */
 export interface Mark {
-  /** The worst of them; of equal ones the first. */
+  /** The most severe event, or the earliest of several that are equally severe. */
   readonly event: ClusterEvent;
   /** Oldest first. */
   readonly events: readonly ClusterEvent[];
   readonly percent: number;
 }
 
-/** The marks on a time axis, oldest first. `events`: newest first. */
+/** Groups events, given newest first, into the marks of a time axis, oldest first. */
 export function marksOf(span: Span, events: readonly ClusterEvent[]): readonly Mark[] {
   const groups: ClusterEvent[][] = [];
   for (const event of events.filter(({ atMs }) => atMs >= span.fromMs).toReversed()) {
-    const group = groups.at(-1);
-    const distance = percentOf(span, event.atMs) - percentOf(span, group?.[0]?.atMs ?? 0);
-    if (group !== undefined && distance < distancePercentMin) group.push(event);
+    const group = groups.at(-1) ?? [];
+    const [first] = group;
+    if (first && percentOf(span, event.atMs) - percentOf(span, first.atMs) < distancePercentMin) group.push(event);
     else groups.push([event]);
   }
   const rankOf = ({ severity }: ClusterEvent): number => worstFirst.indexOf(severity);

@@ -1,3 +1,4 @@
+import { dayMs, hourMs, minuteMs } from "@holdfast/base";
 import { GetHistoryResponseSchema, type GetHistoryResponse, type HistorySample } from "@holdfast/proto/fleet/v1/fleet";
 import { plainOf, type PlainOf } from "@holdfast/proto/plain";
 
@@ -10,11 +11,9 @@ export interface Span {
   readonly toMs: number;
 }
 
-const minuteMs = 60_000;
-const hourMs = 60 * minuteMs;
-const dayMs = 24 * hourMs;
-
-/** By the word in the address, shortest first. `tickMs`: the distance between the labels of the time axis. */
+/**
+ * The ranges by their names in the URL, shortest first. `tickMs` is the distance between the labels of the time axis.
+ */
 export const ranges = {
   "5min": { label: "5 min", title: "Last 5 minutes", lengthMs: 5 * minuteMs, tickMs: minuteMs },
   "30min": { label: "30 min", title: "Last 30 minutes", lengthMs: 30 * minuteMs, tickMs: 5 * minuteMs },
@@ -41,7 +40,7 @@ export interface History extends Span {
 /** Samples come every five seconds. One that is older than this is not the present any more. */
 const currentAgeMsMax = 15_000;
 
-/** Two answers without a new sample give equal histories, so nothing is drawn again. */
+/** Converts the server's answer. Two answers without a new sample give equal histories, so nothing is redrawn. */
 export function historyFromWire(wire: GetHistoryResponse, range: Range): History {
   const { intervalMs, nowMs, samples, newest } = plainOf(GetHistoryResponseSchema, wire);
   const current = newest !== undefined && nowMs - newest.atMs < currentAgeMsMax ? newest : undefined;
@@ -57,7 +56,7 @@ export function sampleAt({ samples }: Pick<History, "samples">, atMs: number): S
   return samples.find((sample) => sample.fromMs <= atMs && atMs <= sample.atMs);
 }
 
-/** Since when the samples still have every single node; undefined if all of them do. */
+/** Returns the time since which the samples include every node, or undefined if all samples do. */
 export function nodesKeptSinceMs({ samples }: Pick<History, "samples">): number | undefined {
   return samples.findLast(({ hasAllNodes }) => !hasAllNodes)?.atMs;
 }
@@ -121,12 +120,13 @@ export function placeIn(whole: Span, part: Span): { readonly left: string; reado
   return { left: `${left}%`, width: `${percentOf(whole, part.toMs) - left}%` };
 }
 
-/** The round local times in a history. */
+/** Returns the times of the axis labels, which are round numbers in the local time zone. */
 export function ticksOf({ range, fromMs, toMs }: History): readonly number[] {
   const { tickMs } = ranges[range];
   const offsetMs = new Date(toMs).getTimezoneOffset() * minuteMs;
   const firstMs = Math.floor((fromMs - offsetMs) / tickMs) * tickMs + offsetMs;
-  // Across a change of daylight saving, hours keep their distance, and longer steps their time of day.
+  // Across a daylight saving change, ticks of up to an hour keep their distance, and longer ones keep their time of
+  // day.
   const onLocalClock = (atMs: number): number =>
     new Date(new Date(atMs - offsetMs).toISOString().slice(0, -1)).getTime();
   return Array.from({ length: Math.ceil((toMs - firstMs) / tickMs) }, (_, position) => firstMs + position * tickMs)

@@ -1,4 +1,4 @@
-import { formatBytes } from "@holdfast/base";
+import { formatBytes, secondMs, sumOf } from "@holdfast/base";
 import { Liveness } from "@holdfast/proto/model/v1/model";
 import { formatCount, formatDuration, formatItems, formatRate } from "../../../lib/format.ts";
 import { ranges, type History, type Sample } from "./history.ts";
@@ -8,20 +8,20 @@ type ValueOf = (sample: Sample) => number | undefined;
 /** What one strip shows. */
 export interface Series {
   readonly title: string;
-  /** The first is blue, the second orange. With two, their names are the legend. */
+  /** The first line is blue and the second orange. Their names form the legend. */
   readonly lines: readonly { readonly name: string; readonly valueOf: ValueOf }[];
-  /** Stands below the title of a single line. */
+  /** The text below the title, which replaces the legend. */
   readonly note?: (history: History) => string;
   readonly isFilled?: boolean;
-  /** The scale reaches at least so far, so that noise stays flat. */
+  /** The minimum height of the scale, so that noise looks flat. */
   readonly topMin: number;
   /** False where a sample says nothing about this series. */
   readonly isKnown?: (sample: Sample) => boolean;
   /** The value of a known sample in words. */
   readonly read: (sample: Sample) => string;
-  /** Beside the current value: the worst now, or the highest in the range. */
+  /** The text beside the current value, such as the worst node or the maximum in the range. */
   readonly remark: (history: History) => string;
-  /** The crosshair's words; default `read`. */
+  /** The longer text at the crosshair. It defaults to `read`. */
   readonly readFully?: (sample: Sample) => string;
 }
 
@@ -36,9 +36,9 @@ export function readingOf(series: Series, sample: Sample | undefined): string {
   return (series.readFully ?? series.read)(sample);
 }
 
-/** "none in 6 h" is only said of a range without gaps. */
+/** Says that a value was always zero. A range with gaps gets "none recorded" instead of "none in 6 h". */
 function noneIn({ samples, range, fromMs, toMs }: History): string {
-  const knownMs = samples.reduce((sum, sample) => sum + sample.atMs - Math.max(fromMs, sample.fromMs), 0);
+  const knownMs = sumOf(samples, (sample) => sample.atMs - Math.max(fromMs, sample.fromMs));
   return knownMs >= toMs - fromMs ? `none in ${ranges[range].label}` : "none recorded";
 }
 
@@ -50,9 +50,8 @@ function highest(valueOf: ValueOf, format: (value: number) => string): Series["r
 }
 
 function formatLatency(tenthMs: number): string {
-  return tenthMs >= 10_000
-    ? `${(tenthMs / 10_000).toFixed(1)} s`
-    : `${(tenthMs / 10).toFixed(tenthMs < 100 ? 1 : 0)} ms`;
+  const ms = tenthMs / 10;
+  return ms >= secondMs ? `${(tenthMs / (10 * secondMs)).toFixed(1)} s` : `${ms.toFixed(ms < 10 ? 1 : 0)} ms`;
 }
 
 function formatPermille(permille: number): string {
@@ -76,7 +75,7 @@ function traffic(read: ValueOf, written: ValueOf): Series {
   };
 }
 
-/** The median node and the worst one, which is named. */
+/** Builds the lines and texts that compare the median node with the worst one. */
 function spread(
   spreadOf: (sample: Sample) => Sample["busyPermille"],
   format: (value: number) => string,
@@ -126,7 +125,8 @@ export const shortChunks: Series = {
 export const latency: Series = {
   title: "Slowest 1 % of requests",
   topMin: 100,
-  // Earlier versions had requests, but measured only another percentile.
+  // Samples of earlier versions have only `latencyTenthMs`, a different percentile. A sample with neither had no
+  // requests.
   isKnown: (sample) => sample.p99TenthMs !== undefined || sample.latencyTenthMs === undefined,
   ...spread((sample) => sample.p99TenthMs, formatLatency),
 };
@@ -163,7 +163,7 @@ export const clusterSeries: readonly Series[] = [
     read: (sample) => formatCount(sample.failedRequests ?? 0),
     remark: (history) => {
       const counted = history.samples.filter((sample) => sample.failedRequests !== undefined);
-      const total = counted.reduce((sum, sample) => sum + (sample.failedRequests ?? 0), 0);
+      const total = sumOf(counted, (sample) => sample.failedRequests ?? 0);
       return total === 0
         ? noneIn({ ...history, samples: counted })
         : `${formatCount(total)} in ${ranges[history.range].label}`;

@@ -17,7 +17,13 @@ import styles from "./strips.module.css";
 const lineColors = ["var(--chart-1)", "var(--chart-2)"] as const;
 const margin = { top: 5, right: 0, bottom: 1, left: 0 };
 
-/** A moment that is pointed at, with its sample; that is undefined in a gap. */
+/** To the right of this position, the crosshair's value is written on its left side. */
+const flipPercent = 55;
+/** Labels outside this part of the axis would be cut off, or overlap "now". */
+const labelledPercent = { from: 4, to: 88 };
+const spokenGapsMax = 3;
+
+/** The moment that the user points at. Its sample is undefined in a gap. */
 export interface Moment {
   readonly atMs: number;
   readonly sample: Sample | undefined;
@@ -26,13 +32,13 @@ export interface Moment {
 interface StripProps {
   readonly series: Series;
   readonly history: History;
-  /** Its value is written beside the crosshair. */
+  /** The moment whose value is written beside the crosshair. */
   readonly moment: Moment | undefined;
-  /** Stands at the right end. */
+  /** Content for the right end of the row. */
   readonly children?: ReactNode;
 }
 
-/** One row of an element with the class `strips`: title, legend and chart. */
+/** Shows the title, legend and chart of one series. It must be a child of an element with the class `strips`. */
 export function Strip({ series, history, moment, children }: StripProps): ReactNode {
   const percent = moment === undefined ? 0 : percentOf(history, moment.atMs);
   return (
@@ -52,7 +58,7 @@ export function Strip({ series, history, moment, children }: StripProps): ReactN
       <div className={styles["plot"]}>
         <Plot series={series} history={history} />
         {moment !== undefined && (
-          <b aria-hidden style={percent > 55 ? { right: `${100 - percent}%` } : { left: `${percent}%` }}>
+          <b aria-hidden style={percent > flipPercent ? { right: `${100 - percent}%` } : { left: `${percent}%` }}>
             {readingOf(series, moment.sample)}
           </b>
         )}
@@ -62,7 +68,7 @@ export function Strip({ series, history, moment, children }: StripProps): ReactN
   );
 }
 
-/** Is not drawn again when only the crosshair moves. */
+/** The chart itself. It is memoised, so that moving the crosshair does not redraw it. */
 const Plot = memo(function Plot({ series, history }: Pick<StripProps, "series" | "history">): ReactNode {
   const lines = series.lines
     .map(({ name, valueOf }, position) => {
@@ -70,16 +76,17 @@ const Plot = memo(function Plot({ series, history }: Pick<StripProps, "series" |
       const color = top === 0 ? "var(--rest)" : (lineColors[position] ?? "");
       return { name, top, color, points: pointsOf(history.samples, valueOf) };
     })
-    // A line that rests at zero must not cover one that leaves it.
+    // Lines that are always zero are drawn first, so that they do not cover the others.
     .sort((left, right) => Math.sign(left.top) - Math.sign(right.top));
   const top = Math.max(series.topMin, ...lines.map((line) => line.top));
   const gaps = runsOf(history, (sample) => (series.isKnown?.(sample) === false ? undefined : true)).filter(
     ({ value }) => value === undefined,
   );
   const gapWords = gaps
-    .slice(-3)
+    .slice(-spokenGapsMax)
     .map((gap) => `from ${formatMomentIn(history, gap.fromMs)} to ${formatMomentIn(history, gap.toMs)}`);
-  const unknown = gaps.length === 0 ? "" : ` Not known ${gapWords.join(", ")}${gaps.length > 3 ? " and before" : ""}.`;
+  const unknown =
+    gaps.length === 0 ? "" : ` Not known ${gapWords.join(", ")}${gaps.length > spokenGapsMax ? " and before" : ""}.`;
   return (
     <div role="img" aria-label={`Chart, ${series.remark(history) || "no values"}.${unknown}`}>
       {ticksOf(history).map((atMs) => (
@@ -109,9 +116,12 @@ const Plot = memo(function Plot({ series, history }: Pick<StripProps, "series" |
   );
 });
 
-/** The last row of an element with the class `strips`. */
+/** Shows the time labels. It must be the last child of an element with the class `strips`. */
 export function TimeAxis({ history }: { readonly history: History }): ReactNode {
-  const ticks = ticksOf(history).filter((atMs) => percentOf(history, atMs) > 4 && percentOf(history, atMs) < 88);
+  const ticks = ticksOf(history).filter((atMs) => {
+    const percent = percentOf(history, atMs);
+    return percent > labelledPercent.from && percent < labelledPercent.to;
+  });
   return (
     <div className={styles["axis"]} aria-hidden>
       {ticks.map((atMs) => (

@@ -4,7 +4,7 @@ import { useContext, useEffect, useRef, useState, type FormEvent, type ReactNode
 import { formatClock, formatDay, formatMoment } from "../../../lib/format.ts";
 import { failureOf, useQuery } from "../../../lib/query.ts";
 import { Button } from "../../../ui/button.tsx";
-import form from "../actions/form.module.css";
+import { TextField } from "../actions/fields.tsx";
 import { Problem } from "../actions/problem.tsx";
 import { fleetQueries } from "../admin-client.ts";
 import { NodeNames } from "../node-names.ts";
@@ -58,16 +58,7 @@ export function ChunkLookup({ chunkId, onChange }: ChunkLookupProps): ReactNode 
     <Section title="Look up a chunk" note="Where its replicas are, and why they came and went.">
       <div className={pages["stack"]}>
         <form className={styles["lookup"]} onSubmit={submit}>
-          <label className={form["field"]}>
-            Chunk id
-            <input
-              ref={input}
-              className={form["input"]}
-              inputMode="numeric"
-              value={text}
-              onChange={(event) => setText(event.target.value)}
-            />
-          </label>
+          <TextField label="Chunk id" ref={input} inputMode="numeric" value={text} onChange={setText} />
           <Button type="submit">Look up</Button>
         </form>
         <Problem text={isMalformed ? "A chunk’s id is a whole number." : (failureOf(error)?.title ?? "")} />

@@ -16,7 +16,7 @@ import { FilesAtRisk } from "./files-at-risk.tsx";
 import { FsckSection } from "./fsck-section.tsx";
 import { Upkeep } from "./upkeep.tsx";
 
-const nobody = { nodeIds: [], zone: "" };
+const noLoss = { nodeIds: [], zone: "" };
 
 /** `/admin/data`: which files lack replicas, what the cluster does about it, and the checks that can be run. */
 export function DataPage(): ReactNode {
@@ -29,7 +29,7 @@ export function DataPage(): ReactNode {
       <div className={pages["columns"]}>
         <Section title="What if" note="Computed from where the replicas are. Nothing is changed.">
           <WeakestPoints />
-          <WhatIf startWith={nobody} />
+          <WhatIf startWith={noLoss} />
         </Section>
         <div>
           <FsckSection />
@@ -47,7 +47,7 @@ function WeakestPoints(): ReactNode {
     const who = point.zone === "" ? listFewWords(point.nodeIds.map(nameOf)) : point.zone;
     const value = (
       <span data-weakest={point.title}>
-        Without {who}, <span className={point.chunksLost > 0 ? pages["crit"] : undefined}>{priceOf(point)}</span>.
+        Without {who}, <span className={point.chunksLost > 0 ? pages["crit"] : undefined}>{consequenceOf(point)}</span>.
       </span>
     );
     return [`Worst ${point.title.toLowerCase()}`, value] as const;
@@ -59,7 +59,7 @@ function WeakestPoints(): ReactNode {
   );
 }
 
-function priceOf({ filesLost, chunksLost, chunksAtOne }: Weakness): string {
+function consequenceOf({ filesLost, chunksLost, chunksAtOne }: Weakness): string {
   if (chunksLost > 0) return `${filesLost > 0 ? lostFilesText(filesLost) : "unfinished uploads"} could not be read`;
   return chunksAtOne > 0 ? `${formatItems(chunksAtOne, "chunk")} would have one replica` : "every file could be read";
 }

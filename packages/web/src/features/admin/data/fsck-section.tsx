@@ -6,6 +6,7 @@ import { Button } from "../../../ui/button.tsx";
 import { showFailure } from "../../../ui/failure-toast.ts";
 import { showToast } from "../../../ui/toast-store.ts";
 import form from "../actions/form.module.css";
+import { TextField } from "../actions/fields.tsx";
 import { Problem } from "../actions/problem.tsx";
 import { ActionForm, Actions, Section } from "../parts/admin-sheet.tsx";
 import pages from "../parts/pages.module.css";
@@ -15,7 +16,7 @@ import { freeOrphans, giveUp, runFsck, type Findings, type Unreadable } from "./
 
 const rowsStep = 100;
 
-/** Runs fsck on request, and shows what it found with the way out. Leaving the page ends it. */
+/** Runs fsck on request, and shows its findings with the possible remedies. Leaving the page cancels the run. */
 export function FsckSection(): ReactNode {
   const [progress, setProgress] = useState("");
   const { data, error, isFetching, refetch } = useQuery<Findings>({
@@ -46,7 +47,7 @@ export function FsckSection(): ReactNode {
         {findings !== undefined && findings.unreadable.length > 0 && (
           <UnreadableList unreadable={findings.unreadable} />
         )}
-        <ActionForm>{findings !== undefined && <WayOut findings={findings} onChanged={run} />}</ActionForm>
+        <ActionForm>{findings !== undefined && <Remedies findings={findings} onChanged={run} />}</ActionForm>
       </div>
     </Section>
   );
@@ -108,15 +109,15 @@ function UnreadableList({ unreadable }: Pick<Findings, "unreadable">): ReactNode
   );
 }
 
-/** What can be done about the findings. Only what was listed is deleted, and nothing that came since. */
-function WayOut({ findings, onChanged }: { readonly findings: Findings; readonly onChanged: () => void }): ReactNode {
+/** Offers to delete what fsck has found. Only the listed items are deleted, and nothing that was lost since the run. */
+function Remedies({ findings, onChanged }: { readonly findings: Findings; readonly onChanged: () => void }): ReactNode {
   const { unreadable, orphanChunkCount, status } = findings;
   const [includeAway, setIncludeAway] = useState(false);
   const [typed, setTyped] = useState("");
   const chosen: readonly Unreadable[] = unreadable.filter(({ reason }) => includeAway || reason === "lost");
   const keptReason = includeAway ? findings.keptReasonWithoutAway : status.orphansKeptReason;
   const away = listFewWords(status.awayNodes.map(({ name }) => name));
-  // Also after a failure, because a part may have been done.
+  // Fsck also runs again after a failure, because part of the work may have been done.
   const ending = { onError: showFailure, onSettled: onChanged };
   const deletion = useMutation({
     mutationFn: async () => showToast(`Given up: ${formatCount(await giveUp(chosen, includeAway))}`),
@@ -144,15 +145,7 @@ function WayOut({ findings, onChanged }: { readonly findings: Findings; readonly
             Giving up deletes {formatItems(chosen.length, "version or upload", "versions or uploads")} permanently. A
             file keeps its other versions, of which the newest becomes current.
           </p>
-          <label className={form["field"]}>
-            Type “give up” to go on
-            <input
-              className={form["input"]}
-              value={typed}
-              autoComplete="off"
-              onChange={(event) => setTyped(event.target.value)}
-            />
-          </label>
+          <TextField label="Type “give up” to go on" value={typed} autoComplete="off" onChange={setTyped} />
           <Button
             look="danger"
             disabled={typed.trim() !== "give up" || deletion.isPending}

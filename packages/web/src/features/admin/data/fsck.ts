@@ -1,5 +1,5 @@
 /** Runs fsck from the page, as `holdfast admin fsck` does (ADR 34). */
-import { unreadableReason, type UnreadableReason } from "@holdfast/base";
+import { minuteMs, sumOf, unreadableReason, type UnreadableReason } from "@holdfast/base";
 import {
   freeAllOrphans,
   giveUpAll,
@@ -11,12 +11,13 @@ import type { GetFsckStatusResponse, Orphan } from "@holdfast/proto/fsck/v1/fsck
 import { delay, nowMs } from "../../../lib/time.ts";
 import { fsck } from "../admin-client.ts";
 
-const checkingWaitMs = 120_000;
+const checkingWaitMs = 2 * minuteMs;
+const pollMs = 500;
 
 /** A version of a file, or an unfinished upload, that can't be read. */
 export interface Unreadable {
   readonly kind: "version" | "upload";
-  /** Of the version, or of one chunk of the upload. */
+  /** The id of the version, or of one chunk of the upload. */
   readonly id: bigint;
   readonly reason: UnreadableReason;
   readonly path: string;
@@ -28,25 +29,25 @@ export interface Unreadable {
 export interface Findings {
   readonly atMs: number;
   readonly status: GetFsckStatusResponse;
-  /** `orphansKeptReason` if the nodes that are away are taken for lost. */
+  /** What `status.orphansKeptReason` would be if the offline nodes were treated as lost. */
   readonly keptReasonWithoutAway: string;
-  /** What is lost comes first. */
+  /** Lost items come before those that are only unavailable. */
   readonly unreadable: readonly Unreadable[];
   /** The replicas that may be freed, by node id. */
   readonly orphans: ReadonlyMap<number, readonly Orphan[]>;
   readonly orphanChunkCount: number;
-  /** Of all their replicas. */
+  /** The total size of all replicas of the orphan chunks. */
   readonly orphanBytes: number;
   readonly unexplainedChunkCount: number;
 }
 
-/** Lists what can't be read and what belongs to nothing. Changes nothing. Errors: those of `FsckService`. */
+/** Lists the unreadable files and the orphan chunks, without changing anything. Errors: those of `FsckService`. */
 export async function runFsck(onProgress: (text: string) => void, signal: AbortSignal): Promise<Findings> {
   const untilMs = nowMs() + checkingWaitMs;
   let status = await fsck.getFsckStatus({}, { signal });
   while (status.checkingNodes.length > 0 && nowMs() < untilMs) {
     onProgress("Waiting until the leader has compared all nodes with its log…");
-    await delay(500, signal);
+    await delay(pollMs, signal);
     status = await fsck.getFsckStatus({}, { signal });
   }
   onProgress("Looking for files that can’t be read…");
@@ -66,7 +67,7 @@ export async function runFsck(onProgress: (text: string) => void, signal: AbortS
     unreadable,
     orphans: new Map([...byNode].map(([nodeId, some]) => [nodeId, some.filter(({ isUnexplained }) => !isUnexplained)])),
     orphanChunkCount: chunkCountOf(freeable),
-    orphanBytes: freeable.reduce((sum, { lengthBytes }) => sum + lengthBytes, 0),
+    orphanBytes: sumOf(freeable, ({ lengthBytes }) => lengthBytes),
     unexplainedChunkCount: chunkCountOf(all) - chunkCountOf(freeable),
   };
 }
@@ -85,7 +86,9 @@ async function listUnreadable(signal: AbortSignal): Promise<readonly Unreadable[
   return found.sort((left, right) => Number(right.reason === "lost") - Number(left.reason === "lost"));
 }
 
-/** Permanently deletes what is named and still can't be read. Returns how many that were. Errors: those of `GiveUp`. */
+/**
+ * Permanently deletes the chosen items that are still unreadable, and returns their number. Errors: those of `GiveUp`.
+ */
 export async function giveUp(chosen: readonly Unreadable[], includeAway: boolean): Promise<number> {
   const idsOf = (wanted: Unreadable["kind"]) => chosen.filter(({ kind }) => kind === wanted).map(({ id }) => id);
   const ids = { versionIds: idsOf("version"), uploadChunkIds: idsOf("upload") };

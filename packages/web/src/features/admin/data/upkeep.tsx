@@ -1,3 +1,4 @@
+import { minuteMs } from "@holdfast/base";
 import type { ReactNode } from "react";
 import { formatCount, formatDuration, formatItems, formatRate } from "../../../lib/format.ts";
 import { Button } from "../../../ui/button.tsx";
@@ -11,7 +12,7 @@ import { notKnown } from "../parts/properties.tsx";
 import { useAdmin } from "../use-admin.ts";
 import styles from "./data.module.css";
 
-/** What the cluster does by itself, side by side: repair, scrub and balancing. */
+/** Shows the cluster's background work side by side: repair, scrub and balancing. */
 export function Upkeep(): ReactNode {
   return (
     <div className={styles["upkeep"]}>
@@ -50,6 +51,7 @@ function Repair(): ReactNode {
     missing > 0 && `${formatCount(missing)} none`,
     corrupt > 0 && `${formatCount(corrupt)} a damaged one`,
   ];
+  const idleText = missing > 0 ? "It has no replica to copy from." : "Nothing to do.";
   const buttons = fleet !== undefined && (
     <>
       {stoppedReason !== "" && !isPaused && changeButton("Repair anyway…", "acceptLoss")}
@@ -61,9 +63,7 @@ function Repair(): ReactNode {
       <p>
         {isPaused && <span className={pages["warn"]}>Paused. </span>}
         {waitingChunks + activeChunks === 0
-          ? missing > 0
-            ? "It has no replica to copy from."
-            : "Nothing to do."
+          ? idleText
           : `${formatItems(activeChunks, "chunk")} being copied, ${formatCount(waitingChunks)} waiting.`}
       </p>
       <p className={pages["small"]}>{counts.filter(Boolean).join(", ")}.</p>
@@ -89,7 +89,7 @@ function Scrub(): ReactNode {
         <p className={pages["small"]}>
           {scrub.oldestVerifiedAtMs === 0
             ? "The first pass is not over."
-            : `The oldest check was ${formatDuration(Math.max(60_000, nowMs - scrub.oldestVerifiedAtMs))} ago at most.`}
+            : `The oldest check was ${formatDuration(Math.max(minuteMs, nowMs - scrub.oldestVerifiedAtMs))} ago at most.`}
           {scrub.unknownCount > 0 && ` Not known for ${formatItems(scrub.unknownCount, "node")}.`}
         </p>
       )}

@@ -11,7 +11,7 @@ import { useEvents, type ClusterEvent } from "./use-events.ts";
 
 const recentCount = 8;
 
-/** The section "Events" of a machine's or node's page, with a link to all of them. Both are names. */
+/** Shows the latest events of the machine or node with this name, and a link to all of them. */
 export function RecentEvents({ machine, node }: { readonly machine?: string; readonly node?: string }): ReactNode {
   const { events, problem } = useEvents({ machine, node }, recentCount);
   const all = (
@@ -36,11 +36,11 @@ export function RecentEvents({ machine, node }: { readonly machine?: string; rea
 
 interface EventLineProps {
   readonly event: ClusterEvent;
-  /** Makes its time a button. */
+  /** If this is given, the event's time is a button that calls it. */
   readonly onChoose?: ((atMs: number) => void) | undefined;
 }
 
-/** An item of a list with the class `events`. */
+/** Shows one event. It must be a child of a list with the class `events`. */
 export function EventLine({ event, onChoose }: EventLineProps): ReactNode {
   const { atMs, summary, detail, drillId } = event;
   const nowMs = useNow();
@@ -75,7 +75,7 @@ const kindIcons = new Map([
   ["account", User],
 ]);
 
-/** The shape of its severity; for events without one, that of its kind. */
+/** Shows the shape for an event's severity, or the icon for its kind if it is only informational. */
 export function EventIcon({ event: { severity, kind } }: { readonly event: ClusterEvent }): ReactNode {
   if (severity === "critical") return <Shape tone="crit" size={14} label="Critical" />;
   if (severity === "warning") return <Shape tone="warn" size={14} label="Warning" />;

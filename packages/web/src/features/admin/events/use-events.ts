@@ -5,13 +5,16 @@ import { problemOf, useInfiniteQuery, useRefetchOnChange } from "../../../lib/qu
 import { admin } from "../admin-client.ts";
 import { usePolled } from "../use-fleet.ts";
 
+const pollMs = 2000;
+const retryMs = 5000;
+
 /** An event in words; the protocol describes its fields. */
 export interface ClusterEvent extends PlainOf<LoggedEvent> {
   /** Unique among all events. */
   readonly key: string;
 }
 
-/** Which events are wanted. What is absent or empty does not filter. */
+/** Selects events. A field that is absent or empty matches everything. */
 export interface EventFilter {
   readonly machine?: string | undefined;
   readonly node?: string | undefined;
@@ -29,17 +32,18 @@ export interface Events {
   readonly loadOlder: (() => void) | undefined;
 }
 
-/** The newest events that match. While nothing happens, only the newest of all events is polled. */
+/** Loads the newest events that match. It polls only for the single newest event, and reloads when that changes. */
 export function useEvents(filter: EventFilter, pageSize: number): Events {
   const query = useInfiniteQuery<readonly ClusterEvent[], number>({
     queryKey: ["admin", "events", filter, pageSize],
     queryFn: ({ pageParam, signal }) => loadEvents(filter, { beforeIndex: pageParam, limit: pageSize }, signal),
+    // The index 0 asks for the newest page.
     initialPageParam: 0,
     getNextPageParam: (page) => (page.length < pageSize ? undefined : page.at(-1)?.index),
     placeholderData: keepPreviousData,
-    refetchInterval: ({ state }) => state.error !== null && 5000,
+    refetchInterval: ({ state }) => state.error !== null && retryMs,
   });
-  const newest = usePolled("newestEvent", 2000, async (signal) => {
+  const newest = usePolled("newestEvent", pollMs, async (signal) => {
     const [event] = await loadEvents({}, { beforeIndex: 0, limit: 1 }, signal);
     return `${event?.key} ${event?.detail}`;
   });
@@ -59,6 +63,7 @@ async function loadEvents(
   const filter = { machine, node, kinds: [...kinds], text, untilMs: BigInt(untilMs), isClusterOnly: true };
   const answer = await admin.listEvents({ ...filter, beforeIndex: BigInt(beforeIndex), limit }, { signal });
   const events = answer.events.map((event) => plainOf(LoggedEventSchema, event));
+  // Events of one log entry have the same index, so the key adds their position within that entry.
   return events.map((event, position) => ({
     ...event,
     key: `${event.index}-${position - events.findIndex(({ index }) => index === event.index)}`,

@@ -16,7 +16,10 @@ export { takeEarlyAnswer, prefetchCluster } from "./cluster-store.ts";
 
 const Dialogs = lazy(() => import("../actions/action-form.tsx").then((module) => ({ default: module.AdminDialogs })));
 
-/** Everything under `/admin`: follows the cluster, gives the page its state (`useAdmin`), and shows the open dialog. */
+/**
+ * The layout of all pages under `/admin`. It polls the cluster, provides its state to `useAdmin`, and shows the open
+ * dialog.
+ */
 export function AdminLayout(): ReactNode {
   useEffect(followCluster, []);
   useKeptFocus();

@@ -26,7 +26,13 @@ import styles from "./frame.module.css";
 
 const machinesShownMax = 8;
 
-const pages: readonly { to: string; label: string; icon: typeof Layers }[] = [
+interface Page {
+  readonly to: string;
+  readonly label: string;
+  readonly icon: typeof Layers;
+}
+
+const pages: readonly Page[] = [
   { to: "/admin/data", label: "Data", icon: Layers },
   { to: "/admin/masters", label: "Masters", icon: Network },
   { to: "/admin/timeline", label: "Timeline", icon: ChartNoAxesGantt },
@@ -66,12 +72,7 @@ export function AdminSidebar(): ReactNode {
   );
 }
 
-function PageLink({
-  to,
-  label,
-  icon: Icon,
-  count,
-}: (typeof pages)[number] & { count?: number | undefined }): ReactNode {
+function PageLink({ to, label, icon: Icon, count }: Page & { readonly count?: number | undefined }): ReactNode {
   return (
     <Link to={to} className={sidebar["place"] ?? ""} activeOptions={{ exact: true, includeSearch: false }}>
       <Icon size={20} strokeWidth={1.5} aria-hidden />
@@ -81,7 +82,7 @@ function PageLink({
   );
 }
 
-/** All machines in their usual order; of many, the worst. */
+/** Links to all machines in their usual order. If there are too many, it lists only those in the worst state. */
 function MachineLinks({ snapshot }: { readonly snapshot: Snapshot }): ReactNode {
   const { machines } = snapshot.overview;
   const shown = machines.length > machinesShownMax ? machinesWorstFirst(snapshot).slice(0, machinesShownMax) : machines;

@@ -1,5 +1,5 @@
 import { fromBinary } from "@bufbuild/protobuf";
-import { handledElsewhere } from "@holdfast/base";
+import { handledElsewhere, secondMs } from "@holdfast/base";
 import { GetOverviewResponseSchema, type GetOverviewResponse } from "@holdfast/proto/machines/v1/machines";
 import { create } from "zustand";
 import { explainFailure, type Failure } from "../../../lib/failure.ts";
@@ -17,15 +17,15 @@ interface ClusterState {
   readonly failure: Failure | undefined;
 }
 
-const nothing: ClusterState = { snapshot: undefined, seenAtMs: 0, isStale: false, failure: undefined };
+const initialState: ClusterState = { snapshot: undefined, seenAtMs: 0, isStale: false, failure: undefined };
 const overdueAfterMs = 4000;
 
-/** What the frame knows of the cluster. Pages use `useAdmin`. */
-export const useClusterStore = create<ClusterState>(() => nothing);
+/** The state of the cluster for the layout, sidebar and top bar. Pages use `useAdmin` instead. */
+export const useClusterStore = create<ClusterState>(() => initialState);
 
 let following: AbortController | undefined;
 let cancelExpiry: () => void = () => undefined;
-/** Gives undefined if the request failed. It is then repeated in the usual way, which reports why. */
+/** Resolves to undefined if the early request failed. The normal request then follows, and reports any error. */
 let earlyAnswer: Promise<GetOverviewResponse | undefined> | undefined;
 
 /** Reads the overview that public/theme.js asked for before the scripts had loaded. It is dropped if it is not used soon. */
@@ -46,9 +46,11 @@ export function takeEarlyAnswer(): void {
   });
 }
 
-/** Begins to follow before the frame is drawn, so that the leader works meanwhile. Stops if no frame takes over. */
+/** Starts polling before the layout is rendered, to save time. Polling stops if the layout does not take over soon. */
 export function prefetchCluster(): void {
-  if (following === undefined) cancelExpiry = after(overdueAfterMs, followCluster());
+  if (following !== undefined) return;
+  const stopFollowing = followCluster();
+  cancelExpiry = after(overdueAfterMs, stopFollowing);
 }
 
 /** Keeps the store up to date while the tab is visible. Returns a function that stops that and empties the store. */
@@ -61,7 +63,7 @@ export function followCluster(): () => void {
   return () => {
     following?.abort();
     following = undefined;
-    useClusterStore.setState(nothing);
+    useClusterStore.setState(initialState);
   };
 }
 
@@ -97,5 +99,6 @@ async function readSnapshot(signal: AbortSignal): Promise<Snapshot> {
 
 /** An answer grows with the nodes, so large clusters are asked less often: every 3 s with 1,000 nodes. */
 function intervalMsOf(snapshot: Snapshot | undefined): number {
-  return Math.max(1000, 3 * (snapshot?.cluster.nodes.length ?? 0));
+  const msPerNode = 3;
+  return Math.max(secondMs, msPerNode * (snapshot?.cluster.nodes.length ?? 0));
 }

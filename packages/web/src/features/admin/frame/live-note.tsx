@@ -1,3 +1,4 @@
+import { secondMs } from "@holdfast/base";
 import { useEffect, useState, type ReactNode } from "react";
 import { formatDuration } from "../../../lib/format.ts";
 import { every, nowMs } from "../../../lib/time.ts";
@@ -5,18 +6,20 @@ import { Shape } from "../parts/state-mark.tsx";
 import { useClusterStore } from "./cluster-store.ts";
 import styles from "./frame.module.css";
 
+const redrawMs = 400;
+
 /** The age of what the page shows: "live, 0.4 s ago". */
 export function LiveNote(): ReactNode {
   const seenAtMs = useClusterStore((state) => state.seenAtMs);
   const isStale = useClusterStore((state) => state.isStale);
   const [now, setNow] = useState(nowMs);
-  useEffect(() => every(400, () => setNow(nowMs())), []);
+  useEffect(() => every(redrawMs, () => setNow(nowMs())), []);
   if (seenAtMs === 0) return null;
   const ageMs = Math.max(0, now - seenAtMs);
   return (
     <p className={styles["live"]} data-testid="live" data-stale={isStale}>
       <Shape tone={isStale ? "unknown" : "ok"} size={10} />
-      {isStale ? `no answer for ${formatDuration(ageMs)}` : `live, ${(ageMs / 1000).toFixed(1)} s ago`}
+      {isStale ? `no answer for ${formatDuration(ageMs)}` : `live, ${(ageMs / secondMs).toFixed(1)} s ago`}
     </p>
   );
 }

@@ -5,8 +5,9 @@ import { isWithin, popups, useWindowEvent } from "../../../ui/use-window-event.t
 const surroundings = "section, [role=region]";
 
 /**
- * Keeps the focus from falling to the body when its control goes away or is disabled. The nearest part of the page that
- * is left gets it, so that Tab goes on from there. A control that is enabled again gets it back.
+ * Keeps the focus from falling to the body when the focused control is removed or disabled. The nearest remaining
+ * section gets the focus instead, so that Tab continues from there. If the control is enabled again, it gets the focus
+ * back.
  */
 export function useKeptFocus(): void {
   /** The control that had the focus last, outside dialogs and menus, and its ancestors, the nearest first. */
@@ -17,11 +18,11 @@ export function useKeptFocus(): void {
     trail.current = event.composedPath().filter((target) => target instanceof HTMLElement);
     standIn.current = undefined;
   });
-  // After a click on plain text, the focus is on the body by the user's will.
+  // After a click on plain text, the user has moved the focus to the body on purpose.
   useWindowEvent("pointerdown", (event) => {
     if (!isWithin(event, "button, a") && document.querySelector(popups) === null) trail.current = [];
   });
-  // So it is after Tab on the last control, which leads to the browser's own.
+  // The same is true after Tab on the last control, which moves the focus to the browser's toolbar.
   useWindowEvent("keydown", (event) => {
     if (event.key === "Tab" && document.querySelector(popups) === null) trail.current = [];
   });
@@ -42,7 +43,8 @@ export function useKeptFocus(): void {
       if (standIn.current?.hasAttribute("tabindex") === false) standIn.current.tabIndex = -1;
       standIn.current?.focus({ preventScroll: true });
     };
-    // No event tells that the focused element was removed. The frame in between lets a dialog return the focus first.
+    // No event reports that the focused element was removed. Waiting for a frame lets a closing dialog restore the
+    // focus first.
     const observer = new MutationObserver(() => {
       cancelAnimationFrame(frame);
       frame = requestAnimationFrame(keep);

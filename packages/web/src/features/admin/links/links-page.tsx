@@ -20,7 +20,7 @@ import { PolicyForm } from "./policy-form.tsx";
 
 const reload = () => queryClient.invalidateQueries({ queryKey: ["allLinks"] });
 
-/** `/admin/links`: the policy, and every link. It shows no address, so it gives no access to files. */
+/** `/admin/links`: the link policy and all links. The page never shows a link's URL, so it gives no access to files. */
 export function LinksPage(): ReactNode {
   const [typed, setTyped] = useState("");
   const address = typed.trim();
@@ -33,7 +33,7 @@ export function LinksPage(): ReactNode {
     placeholderData: (previous) => previous,
   });
   const first = data?.pages[0];
-  // It stays while a search fails.
+  // The last policy is remembered, so that its form stays visible when a search fails.
   const [policy, setPolicy] = useState<LinkPolicy>();
   if (first?.policy !== undefined && first.policy !== policy) setPolicy(first.policy);
   const links = data?.pages.flatMap((page) => page.links) ?? [];

@@ -19,7 +19,7 @@ const rules = [
 
 type Rules = Partial<Record<(typeof rules)[number]["name"], boolean>>;
 
-/** What administrators demand of all links. */
+/** Edits the policy that all links must comply with. */
 export function PolicyForm({ policy, onSaved }: { policy: LinkPolicy; onSaved: () => Promise<void> }): ReactNode {
   const [ticked, setTicked] = useState<Rules>({});
   const [typedDays, setTypedDays] = useState<string>();

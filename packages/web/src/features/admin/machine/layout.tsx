@@ -1,5 +1,5 @@
 /** What the page of a machine and that of a node have in common. */
-import { formatBytes, measureDisks } from "@holdfast/base";
+import { formatBytes, measureDisks, sumOf } from "@holdfast/base";
 import { Link } from "@tanstack/react-router";
 import { ChevronRight } from "lucide-react";
 import { lazy, Suspense, type ReactNode } from "react";
@@ -24,11 +24,11 @@ const Charts = lazy(() => import("../charts/charts.tsx").then((module) => ({ def
 
 interface LayoutProps {
   readonly name: string;
-  /** Between "Machines" and the page: a zone, or the node's machine. */
+  /** The breadcrumb after "Machines": a machine's zone, or a node's machine. */
   readonly parent: ReactNode;
   readonly state: ReactNode;
   readonly roles: readonly Role[];
-  /** Whether it can fail now; undefined while that is being computed. */
+  /** Says whether the cluster would survive its failure. It is undefined while that is being computed. */
   readonly verdict: { readonly tone: Tone; readonly text: string } | undefined;
   readonly nodes: readonly ClusterNode[];
   readonly actions: readonly Action[];
@@ -79,7 +79,7 @@ export function Layout({ name, parent, state, roles, verdict, nodes, actions, ch
   );
 }
 
-/** Its problems, drills, and what its nodes are busy with. */
+/** Shows the problems, drills and running tasks of a machine or node. */
 function Notes({ name, nodes }: Pick<LayoutProps, "name" | "nodes">): ReactNode {
   const { overview, fleet } = useAdmin();
   const nodeOf = (nodeId: number) => nodes.find((node) => node.nodeId === nodeId);
@@ -119,7 +119,7 @@ function Disks({ nodes }: Pick<LayoutProps, "nodes">): ReactNode {
   const heard = nodes.filter(({ isSilent }) => !isSilent);
   const disks = measureDisks(nodes);
   const failed = heard.flatMap((node) => node.disks.filter(({ state }) => state === "failed"));
-  const sum = (field: "chunkCount" | "usedBytes") => heard.reduce((total, node) => total + node[field], 0);
+  const sum = (field: "chunkCount" | "usedBytes") => sumOf(heard, (node) => node[field]);
   const stored = `${formatItems(sum("chunkCount"), "replica")}, ${formatBytes(sum("usedBytes"))}`;
   const rest = heard.length < nodes.length ? " on the nodes that report" : "";
   return (

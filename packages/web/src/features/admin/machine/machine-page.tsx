@@ -7,7 +7,7 @@ import { nowMs } from "../../../lib/time.ts";
 import { actionsOfMachine } from "../actions/actions.ts";
 import { RecentEvents } from "../events/event-list.tsx";
 import type { ClusterNode } from "../model/cluster.ts";
-import { nodesOf, stateOf, type State } from "../model/snapshot.ts";
+import { heartbeatTimesOf, nodesOf, stateOf, type State } from "../model/snapshot.ts";
 import { backupText, stateText } from "../model/state-words.ts";
 import { Section } from "../parts/admin-sheet.tsx";
 import { NodeLink } from "../parts/links.tsx";
@@ -27,11 +27,7 @@ export function MachinePage(): ReactNode {
   if (machine === undefined) return <Missing kind="machine" name={name} />;
   const nodes = nodesOf(view, machine);
   const state = stateOf(view, machine);
-  const agesMs = nodes.filter(({ isSilent }) => !isSilent).map(({ heartbeatAgeMs }) => heartbeatAgeMs);
-  const times = {
-    heartbeatAgeMs: agesMs.length === 0 ? 0 : Math.min(...agesMs),
-    deadSinceMs: Number(machine.deadSinceMs),
-  };
+  const times = heartbeatTimesOf(machine, nodes);
   return (
     <Layout
       name={name}
@@ -44,7 +40,7 @@ export function MachinePage(): ReactNode {
     >
       {nodes.length > 1 && <Nodes nodes={nodes} />}
       {nodes.length > 0 && <LateCharts machine={name} />}
-      <Details machine={machine} nodes={nodes} isLive={state === "live"} />
+      <Details machine={machine} nodes={nodes} />
       <RecentEvents machine={name} />
     </Layout>
   );
@@ -99,16 +95,10 @@ function Nodes({ nodes }: { readonly nodes: readonly ClusterNode[] }): ReactNode
   );
 }
 
-function Details({
-  machine,
-  nodes,
-  isLive,
-}: {
-  machine: Machine;
-  nodes: readonly ClusterNode[];
-  isLive: boolean;
-}): ReactNode {
-  const { masters } = useAdmin().cluster;
+function Details({ machine, nodes }: { readonly machine: Machine; readonly nodes: readonly ClusterNode[] }): ReactNode {
+  const view = useAdmin();
+  const { masters } = view.cluster;
+  const isLive = stateOf(view, machine) === "live";
   const { host, hasGateway, gatewayUrl, masterIds, condition } = machine;
   const own = masters.filter(({ masterId }) => masterIds.includes(masterId));
   const [only] = nodes.length === 1 ? nodes : [];

@@ -1,3 +1,4 @@
+import { sumOf } from "@holdfast/base";
 import { formatRate } from "../../../lib/format.ts";
 import type { ClusterNode } from "../model/cluster.ts";
 import { scrubOf, scrubText } from "../model/scrub.ts";
@@ -7,8 +8,7 @@ import { notKnown, type Property } from "../parts/properties.tsx";
 export function propertiesOfNodes(nodes: readonly ClusterNode[]): readonly Property[] {
   const heard = nodes.filter(({ isSilent }) => !isSilent);
   const distinct = (texts: readonly string[]) => [...new Set(texts)].filter((text) => text !== "").join(", ");
-  const rate = (field: `${"read" | "write"}BytesPerSecond`) =>
-    formatRate(heard.reduce((sum, node) => sum + node[field], 0));
+  const rate = (field: `${"read" | "write"}BytesPerSecond`) => formatRate(sumOf(heard, (node) => node[field]));
   const latency = (field: `${"read" | "write"}P95TenthMs`) => {
     const latencyMs = Math.max(...heard.map((node) => node[field])) / 10;
     return latencyMs === 0 ? "none lately" : `${latencyMs.toFixed(latencyMs < 10 ? 1 : 0)} ms`;

@@ -12,11 +12,13 @@ import { notKnown, Properties } from "../parts/properties.tsx";
 import { Shape, StateMark } from "../parts/state-mark.tsx";
 import { useAdmin } from "../use-admin.ts";
 
-/** `/admin/masters`: who leads and why, how the others keep up, and handing over. */
+/**
+ * `/admin/masters`: shows the leader, its election and the lag of the other masters, and offers to transfer leadership.
+ */
 export function MastersPage(): ReactNode {
   const { cluster, overview, isStale } = useAdmin();
   const { masters } = cluster;
-  // The answer is the leader's. A deposed one may still be in it with the role that it had a second ago.
+  // A deposed leader may still be listed with its former role, so the one with the highest term is the real one.
   const [leader] = masters.filter(({ role }) => role === "leader").toSorted((left, right) => right.term - left.term);
   const quorum = quorumOf(masters);
   const crowded = overview.machines.find(({ masterIds }) => masterIds.length > 1);
@@ -99,10 +101,7 @@ function Row({ master }: { readonly master: Master }): ReactNode {
       <td>{master.address}</td>
       {figure("Term", formatCount(master.term))}
       {figure("Log entry", formatCount(master.appliedIndex))}
-      {figure(
-        "Lag",
-        lagEntries === 0 ? "none" : lagEntries === undefined ? undefined : formatItems(lagEntries, "entry", "entries"),
-      )}
+      {figure("Lag", lagEntries === undefined ? undefined : lagText(lagEntries))}
       <td className={pages["number"]}>
         <Actions>
           {canLead(master) && (
@@ -115,6 +114,9 @@ function Row({ master }: { readonly master: Master }): ReactNode {
     </tr>
   );
 }
+
+const lagText = (entryCount: number): string =>
+  entryCount === 0 ? "none" : formatItems(entryCount, "entry", "entries");
 
 function roleText({ role, standing }: Master): string {
   if (role === "unreachable") return "does not answer";

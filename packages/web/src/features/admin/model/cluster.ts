@@ -1,4 +1,5 @@
 import { create } from "@bufbuild/protobuf";
+import { intentWord, livenessWord, type IntentWord, type LivenessWord } from "@holdfast/proto/fleet-words";
 import {
   ChunkHealthSchema,
   FileCountsSchema,
@@ -9,13 +10,13 @@ import {
   type GetClusterStatusResponse,
   type RepairStatus,
 } from "@holdfast/proto/master/v1/status";
-import { Intent, Liveness, type Node } from "@holdfast/proto/model/v1/model";
+import type { Node } from "@holdfast/proto/model/v1/model";
 import { plainOf, type PlainOf } from "@holdfast/proto/plain";
 
 /** A node of the status, with words for its states. The protocol describes the other fields. */
 export interface ClusterNode extends Omit<PlainOf<Node>, "liveness" | "intent"> {
-  readonly liveness: "live" | "suspect" | "dead" | "unknown";
-  readonly intent: "active" | "draining" | "drained" | "maintenance" | "removed" | "failed";
+  readonly liveness: LivenessWord;
+  readonly intent: Exclude<IntentWord, "unknown">;
 }
 
 /** The status of the cluster; no part of it is missing. */
@@ -26,36 +27,27 @@ export interface Cluster extends Omit<PlainOf<GetClusterStatusResponse>, "nodes"
   readonly repair: PlainOf<RepairStatus>;
 }
 
-const livenessWords: Readonly<Record<number, ClusterNode["liveness"]>> = {
-  [Liveness.LIVE]: "live",
-  [Liveness.SUSPECT]: "suspect",
-  [Liveness.DEAD]: "dead",
-};
-
-const intentWords: Readonly<Record<number, ClusterNode["intent"]>> = {
-  [Intent.ACTIVE]: "active",
-  [Intent.DRAINING]: "draining",
-  [Intent.DRAINED]: "drained",
-  [Intent.MAINTENANCE]: "maintenance",
-  [Intent.REMOVED]: "removed",
-  [Intent.FAILED]: "failed",
-};
-
-/** Converts the status from its wire format. States that this page does not know become "unknown". */
+/** Converts the status from its wire format. */
 export function clusterFromWire(wire: GetClusterStatusResponse): Cluster {
   const status = plainOf(GetClusterStatusResponseSchema, wire);
   return {
     ...status,
-    nodes: status.nodes.map((node) => ({
-      ...node,
-      liveness: livenessWords[node.liveness] ?? "unknown",
-      // A node without a known liveness has not reported to this leader.
-      isSilent: node.isSilent || node.liveness === Liveness.DEAD || node.liveness === Liveness.UNSPECIFIED,
-      intent: intentWords[node.intent] ?? "active",
-      caution: node.caution === "" && node.isGray ? "slow" : node.caution,
-    })),
+    nodes: status.nodes.map(nodeOf),
     chunks: plainOf(ChunkHealthSchema, create(ChunkHealthSchema, wire.chunks)),
     files: plainOf(FileCountsSchema, create(FileCountsSchema, wire.files)),
     repair: plainOf(RepairStatusSchema, create(RepairStatusSchema, wire.repair)),
+  };
+}
+
+function nodeOf(node: PlainOf<Node>): ClusterNode {
+  const [liveness, intent] = [livenessWord(node.liveness), intentWord(node.intent)];
+  return {
+    ...node,
+    liveness,
+    // A node without a known liveness has not reported to this leader.
+    isSilent: node.isSilent || liveness === "dead" || liveness === "unknown",
+    // An intent that only a newer version knows is treated as the ordinary one.
+    intent: intent === "unknown" ? "active" : intent,
+    caution: node.caution === "" && node.isGray ? "slow" : node.caution,
   };
 }

@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
+import type { DrillWord } from "@holdfast/proto/fleet-words";
 import {
   BalanceStatusSchema,
-  DrillKind,
   GetFleetResponseSchema,
   GetWeakestResponseSchema,
   type BalanceStatus,
@@ -11,32 +11,20 @@ import {
 } from "@holdfast/proto/fleet/v1/fleet";
 import { plainOf, type PlainOf } from "@holdfast/proto/plain";
 
-/** What is going on with the nodes. The protocol describes the fields. */
+/** The cluster's tasks, drills, balancing, join tokens and settings. The protocol describes the fields. */
 export interface Fleet extends PlainOf<GetFleetResponse> {
   readonly balance: PlainOf<BalanceStatus>;
 }
 
 export type FleetTask = Fleet["tasks"][number];
 
-export type DrillWord = "stop" | "partition" | "slow" | "corrupt";
-
-/** In the order of the menu. */
-export const drillKinds: readonly {
-  readonly word: DrillWord;
-  readonly kind: DrillKind;
-  readonly title: string;
-  readonly text: string;
-}[] = [
-  { word: "stop", kind: DrillKind.STOP, title: "Stop", text: "It answers nobody, as if its process were gone." },
-  { word: "partition", kind: DrillKind.PARTITION, title: "Cut off", text: "Its packets are lost: callers wait." },
-  { word: "slow", kind: DrillKind.SLOW, title: "Slow disk", text: "Every disk operation takes longer." },
-  {
-    word: "corrupt",
-    kind: DrillKind.CORRUPT,
-    title: "Damage a replica",
-    text: "One bit of one replica is flipped; others are left.",
-  },
-];
+/** The title and the explanation of each failure drill. */
+export const drillTexts: Readonly<Record<DrillWord, { readonly title: string; readonly text: string }>> = {
+  stop: { title: "Stop", text: "It answers nobody, as if its process were gone." },
+  partition: { title: "Cut off", text: "Its packets are lost: callers wait." },
+  slow: { title: "Slow disk", text: "Every disk operation takes longer." },
+  corrupt: { title: "Damage a replica", text: "One bit of one replica is flipped; others are left." },
+};
 
 export function fleetFromWire(wire: GetFleetResponse): Fleet {
   const balance = plainOf(BalanceStatusSchema, create(BalanceStatusSchema, wire.balance));

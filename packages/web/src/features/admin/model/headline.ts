@@ -1,4 +1,4 @@
-import { listFewWords } from "@holdfast/base";
+import { listFewWords, secondMs } from "@holdfast/base";
 import type { FileAtRisk } from "@holdfast/proto/fleet/v1/fleet";
 import { formatCount, formatDuration, formatItems } from "../../../lib/format.ts";
 import type { Cluster, ClusterNode } from "./cluster.ts";
@@ -10,9 +10,9 @@ export type Tone = "ok" | "warn" | "crit" | "unknown";
 /** The first thing that the overview says. */
 export interface Headline {
   readonly tone: Tone;
-  /** Short sentences: what is dead or silent, then how the data is. */
+  /** A few short sentences: first which processes are dead or silent, then the state of the data. */
   readonly text: string;
-  /** What that rests on, or what follows from it. */
+  /** The evidence for the headline, or its consequence. */
   readonly basis: string;
 }
 
@@ -23,8 +23,9 @@ export interface FilesAtRisk {
 }
 
 /**
- * It is "ok" only if every process answers and every chunk has its replicas. Other warnings are listed beside it.
- * What lacks a replica is counted in files if `atRisk` names some, and otherwise in chunks.
+ * Returns the headline of the overview. Its tone is "ok" only if every process answers and every chunk has all its
+ * replicas; lesser warnings are listed elsewhere. Missing replicas are counted in files if `atRisk` lists any, and
+ * otherwise in chunks.
  */
 export function headlineOf(
   { cluster, overview: { problems } }: Pick<Snapshot, "cluster" | "overview">,
@@ -36,17 +37,18 @@ export function headlineOf(
   const other =
     problems.find(({ kind, severity }) => severity === "critical" && kind !== "chunks_missing") ??
     problems.find(({ kind }) => kind === "master_away");
-  const after = (lead: string, basis = ""): Headline => ({
+  const withLead = (lead: string, basis = ""): Headline => ({
     tone: data.tone === "crit" ? "crit" : "warn",
     text: `${lead}. ${data.text}`,
     basis: `${basis} ${data.basis}`.trim(),
   });
-  if (dead.length > 1) return after(`${listFewWords(dead.map(({ subject }) => subject))} are dead`);
-  if (dead[0] !== undefined) return after(dead[0].title);
-  if (suspects.length === 1) return after(`${suspects[0]} is suspect`, "Its replicas count until it is declared dead.");
+  if (dead.length > 1) return withLead(`${listFewWords(dead.map(({ subject }) => subject))} are dead`);
+  if (dead[0] !== undefined) return withLead(dead[0].title);
+  if (suspects.length === 1)
+    return withLead(`${suspects[0]} is suspect`, "Its replicas count until it is declared dead.");
   if (suspects.length > 1)
-    return after(`${listFewWords(suspects)} are suspect`, "Their replicas count until they are declared dead.");
-  return other === undefined ? data : after(other.title);
+    return withLead(`${listFewWords(suspects)} are suspect`, "Their replicas count until they are declared dead.");
+  return other === undefined ? data : withLead(other.title);
 }
 
 function describeData({ chunks, files, nodes, replication }: Cluster, atRisk: FilesAtRisk | undefined): Headline {
@@ -96,5 +98,5 @@ function reportsText(nodes: readonly ClusterNode[]): string {
   const who =
     live.length === nodes.length ? "Every node" : `${formatCount(live.length)} of ${formatItems(nodes.length, "node")}`;
   const rest = nodes.some(({ liveness }) => liveness === "dead") ? " Replicas on dead nodes don't count." : "";
-  return `${who} reported in the last ${formatDuration(Math.ceil(ageMs / 1000) * 1000)}.${rest}`;
+  return `${who} reported in the last ${formatDuration(Math.ceil(ageMs / secondMs) * secondMs)}.${rest}`;
 }

@@ -10,7 +10,7 @@ export function canLead({ role, isLearner }: Pick<Master, "role" | "isLearner">)
   return role === "follower" && !isLearner;
 }
 
-/** The master outside `exceptIds` that is best fit to lead, if any. */
+/** Returns the first master outside `exceptIds` that leadership can be transferred to, if there is one. */
 export function successorOf(masters: readonly Master[], exceptIds: readonly number[]): Master | undefined {
   return masters.find((master) => canLead(master) && !exceptIds.includes(master.masterId));
 }
@@ -19,7 +19,8 @@ export function successorOf(masters: readonly Master[], exceptIds: readonly numb
 export function quorumOf(masters: readonly Pick<Master, "role" | "isLearner">[]): { tone: Tone; text: string } {
   const voters = masters.filter(({ isLearner }) => !isLearner);
   const answeringCount = voters.filter(({ role }) => role !== "unreachable").length;
-  const spareCount = answeringCount - Math.floor(voters.length / 2) - 1;
+  const majorityCount = Math.floor(voters.length / 2) + 1;
+  const spareCount = answeringCount - majorityCount;
   if (voters.length === 1)
     return { tone: "warn", text: "It is the only master with a vote: without it the cluster stops." };
   const answering = `${answeringCount} of ${voters.length} masters with a vote answer.`;

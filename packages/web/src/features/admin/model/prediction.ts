@@ -1,4 +1,4 @@
-import { formatBytes, safeInteger } from "@holdfast/base";
+import { formatBytes, safeInteger, sumOf } from "@holdfast/base";
 import type { PredictResponse } from "@holdfast/proto/fleet/v1/fleet";
 import { formatCount, formatDuration, formatItems } from "../../../lib/format.ts";
 import type { Tone } from "./headline.ts";
@@ -8,7 +8,7 @@ export interface Prediction {
   readonly tone: Tone;
   /** One sentence. */
   readonly summary: string;
-  /** Why the command would be refused; can be empty. */
+  /** Why the command would be refused. It is empty if the command would be accepted. */
   readonly refusal: string;
   readonly filesLost: number;
   readonly filesLostExamples: readonly string[];
@@ -24,6 +24,7 @@ export interface Prediction {
   readonly otherReceiversBytes: number;
 }
 
+/** The master stops counting lost files at this number. */
 const filesCountedMax = 10_000;
 const receiversMax = 3;
 
@@ -48,11 +49,11 @@ export function predictionFromWire(wire: PredictResponse): Prediction {
     isRepairable,
     isWritable,
     receivers: receivers.slice(0, receiversMax),
-    otherReceiversBytes: receivers.slice(receiversMax).reduce((sum, { addedBytes }) => sum + addedBytes, 0),
+    otherReceiversBytes: sumOf(receivers.slice(receiversMax), ({ addedBytes }) => addedBytes),
   };
 }
 
-/** With its full stop. Dots within names don't end it. */
+/** Returns the first sentence with its full stop. A dot within a name does not end it. */
 export function firstSentence(text: string): string {
   return text.split(/(?<=\.) /, 1)[0] ?? "";
 }
@@ -72,7 +73,7 @@ export function lostFilesText(filesLost: number): string {
 export function absenceText({ filesLost, chunksByReplicas, isWritable }: Prediction, replication: number): string {
   if (filesLost > 0) return `${lostFilesText(filesLost)} can’t be read meanwhile`;
   if (!isWritable) return "Uploads stop meanwhile";
-  const shortCount = chunksByReplicas.slice(0, replication).reduce((sum, count) => sum + count, 0);
+  const shortCount = sumOf(chunksByReplicas.slice(0, replication), (count) => count);
   if (shortCount === 0) return "No chunk lacks a replica meanwhile";
   return `${formatItems(shortCount, "chunk lacks", "chunks lack")} a replica meanwhile`;
 }

@@ -1,4 +1,4 @@
-import { isOnLoopback } from "@holdfast/base";
+import { isLoopbackUrl, isOnLoopback } from "@holdfast/base";
 import type { Cluster } from "./cluster.ts";
 
 type Addresses = {
@@ -12,9 +12,10 @@ export function isUnreachable({ masters }: Pick<Addresses, "masters">): boolean 
 }
 
 /**
- * The address at which others probably reach the cluster's only machine; empty if it has no network. The page's own host
- * is not used, because it may be a proxy's.
+ * Guesses the address at which other machines can reach the cluster's only machine. Returns undefined if it has no
+ * network. The page's own host is not used, because it may be that of a proxy.
  */
-export function guessOwnAddress({ nodes }: Pick<Addresses, "nodes">): string {
-  return nodes.map(({ ip }) => ip).find((ip) => ip !== "" && ip !== "::1" && !ip.startsWith("127.")) ?? "";
+export function guessOwnAddress({ nodes }: Pick<Addresses, "nodes">): string | undefined {
+  const reportedIps = nodes.map(({ ip }) => ip).filter((ip) => ip !== "");
+  return reportedIps.find((ip) => !isLoopbackUrl(`http://${ip.includes(":") ? `[${ip}]` : ip}`));
 }

@@ -1,32 +1,38 @@
+import { minuteMs, sumOf } from "@holdfast/base";
 import { formatDuration } from "../../../lib/format.ts";
 import type { ClusterNode } from "./cluster.ts";
 
-/** The scrubs of some nodes as one. Shares are from 0 to 1, weighted by what the nodes store. */
+/**
+ * The combined scrub progress of several nodes. Shares range from 0 to 1, and are weighted by how much each node
+ * stores.
+ */
 export interface Scrub {
   readonly periodMs: number;
-  /** Verified within the period. */
+  /** The share that was verified within the period. */
   readonly share: number;
-  /** Of a pass that an administrator asked for; undefined unless one is under way. */
+  /** The progress of a pass that an administrator has requested. It is undefined unless one is running. */
   readonly requestedShare: number | undefined;
-  /** 0 = some node has not finished its first pass. */
+  /** When the least recently verified replica was checked. It is 0 until every node has finished its first pass. */
   readonly oldestVerifiedAtMs: number;
-  /** Nodes that are silent, or too old to say. They are in no figure. */
+  /** The number of nodes that are silent, or whose version does not report scrubs. The other fields exclude them. */
   readonly unknownCount: number;
 }
 
-/** Undefined if no node reports its scrub. */
+/** Combines the scrub reports of some nodes. Returns undefined if none of them has reported. */
 export function scrubOf(nodes: readonly Pick<ClusterNode, "isSilent" | "scrub" | "usedBytes">[]): Scrub | undefined {
+  // One byte is added to each weight, so that the total is not zero when all nodes are empty.
   const reports = nodes.flatMap(({ isSilent, scrub, usedBytes }) =>
     isSilent || scrub === undefined ? [] : [{ ...scrub, weight: usedBytes + 1 }],
   );
   if (reports.length === 0) return undefined;
   const mean = (some: typeof reports, field: "verifiedPerMille" | "requestedPerMille"): number =>
-    some.reduce((sum, one) => sum + one[field] * one.weight, 0) / some.reduce((sum, one) => sum + 1000 * one.weight, 0);
+    sumOf(some, (one) => one[field] * one.weight) / sumOf(some, (one) => 1000 * one.weight);
   const running = reports.filter(
     ({ requestedAtMs, requestedPerMille }) => requestedAtMs > 0 && requestedPerMille < 1000,
   );
-  // Nodes that have finished the same pass count too, or the bar would fall back whenever one finishes.
-  const begunAtMs = Math.min(...running.map(({ requestedAtMs }) => requestedAtMs)) - 60_000;
+  // Nodes that have finished the same pass count too, or the bar would jump back whenever one finishes. Requests that
+  // arrived within a minute of each other belong to the same pass.
+  const begunAtMs = Math.min(...running.map(({ requestedAtMs }) => requestedAtMs)) - minuteMs;
   const asked = reports.filter(({ requestedAtMs }) => requestedAtMs > 0 && requestedAtMs >= begunAtMs);
   return {
     periodMs: Math.max(...reports.map(({ periodMs }) => periodMs)),

@@ -10,7 +10,7 @@ export interface Snapshot {
   readonly nodesById: ReadonlyMap<number, ClusterNode>;
 }
 
-/** Of a machine or a node. */
+/** The liveness of a machine or a node. */
 export type State = ClusterNode["liveness"];
 
 const worstFirst: readonly State[] = ["dead", "suspect", "unknown", "live"];
@@ -27,7 +27,7 @@ export function nodesOf({ nodesById }: Pick<Snapshot, "nodesById">, machine: Mac
   return machine.nodeIds.flatMap((nodeId) => nodesById.get(nodeId) ?? []);
 }
 
-/** A machine is suspect while all its nodes are silent and it has not been given up yet. */
+/** Returns a machine's state. It is "suspect" while all its nodes are, until the leader declares the machine dead. */
 export function stateOf(snapshot: Pick<Snapshot, "nodesById">, machine: Machine): State {
   if (machine.liveness === "away") return "dead";
   if (machine.liveness !== "live") return "unknown";
@@ -35,12 +35,21 @@ export function stateOf(snapshot: Pick<Snapshot, "nodesById">, machine: Machine)
   return nodes.length > 0 && nodes.every(({ liveness }) => liveness === "suspect") ? "suspect" : "live";
 }
 
+/** Returns the times that `stateText` needs for a machine. Its last heartbeat is the newest of any of its nodes. */
+export function heartbeatTimesOf(machine: Machine, nodes: readonly ClusterNode[]) {
+  const agesMs = nodes.filter(({ isSilent }) => !isSilent).map(({ heartbeatAgeMs }) => heartbeatAgeMs);
+  return { heartbeatAgeMs: agesMs.length === 0 ? 0 : Math.min(...agesMs), deadSinceMs: Number(machine.deadSinceMs) };
+}
+
 /** For sorting: 0 is the worst state. */
 export function rankOf(state: State): number {
   return worstFirst.indexOf(state);
 }
 
-/** The machines, those in the worst state first. A dead node makes a live machine rank after the dead ones. */
+/**
+ * Sorts the machines, worst state first. A live machine with a dead node comes right after the dead machines: a node's
+ * state counts half a rank less than the machine's own.
+ */
 export function machinesWorstFirst(snapshot: Pick<Snapshot, "nodesById" | "overview">): readonly Machine[] {
   const rank = (machine: Machine): number =>
     Math.min(

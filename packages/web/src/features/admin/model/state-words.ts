@@ -1,16 +1,17 @@
+import { hourMs } from "@holdfast/base";
 import type { MachineCondition } from "@holdfast/proto/machines/v1/machines";
 import { formatDay, formatDuration, formatTimeOfDay } from "../../../lib/format.ts";
 import type { State } from "./snapshot.ts";
 
-const dayMs = 86_400_000;
-
 /** "07:10" for the last 20 hours, otherwise "12 Mar, 07:10". */
 export function momentText(atMs: number, nowMs: number): string {
   const time = formatTimeOfDay(atMs);
-  return Math.abs(nowMs - atMs) < (dayMs * 5) / 6 ? time : `${formatDay(atMs)}, ${time}`;
+  return Math.abs(nowMs - atMs) < 20 * hourMs ? time : `${formatDay(atMs)}, ${time}`;
 }
 
-/** The state of a machine or node with its time: "live, 0.3 s", "dead since 07:10". 0 = the time is not known. */
+/**
+ * Formats a state with its time, such as "live, 0.3 s" or "dead since 07:10". A time of 0 is unknown and is omitted.
+ */
 export function stateText(
   state: State,
   { heartbeatAgeMs, deadSinceMs }: { readonly heartbeatAgeMs: number; readonly deadSinceMs: number },

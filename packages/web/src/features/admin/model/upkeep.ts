@@ -22,7 +22,7 @@ export function upkeepOf(
   };
 }
 
-/** How fast they agree, unless one is away: that matters more. */
+/** Shows the commit latency, or how many masters answer if one is offline, which matters more. */
 function mastersText(masters: Snapshot["cluster"]["masters"], latency: Snapshot["overview"]["commitLatency"]): string {
   const answeringCount = masters.filter(({ role }) => role !== "unreachable").length;
   if (latency === undefined || answeringCount < masters.length) return `${answeringCount} of ${masters.length} answer`;

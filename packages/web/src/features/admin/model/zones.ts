@@ -1,4 +1,4 @@
-import { measureDisks, sumDisks, type DiskUse } from "@holdfast/base";
+import { measureDisks, sumDisks, sumOf, type DiskUse } from "@holdfast/base";
 import type { Machine } from "@holdfast/proto/machines/v1/machines";
 import type { ClusterNode } from "./cluster.ts";
 import { nodesOf, rankOf, stateOf, type Snapshot, type State } from "./snapshot.ts";
@@ -22,7 +22,7 @@ export interface ZoneGroup extends Pick<TableRow, "zone" | "fill"> {
   readonly rows: readonly TableRow[];
 }
 
-/** With more, cards would not fit on a screen or two. */
+/** In a larger cluster, the cards would not fit on a screen or two, so a table is shown. */
 const cardsMax = { machines: 12, nodes: 24 };
 
 export function isTooManyForCards({ overview, cluster }: Pick<Snapshot, "overview" | "cluster">): boolean {
@@ -36,8 +36,8 @@ export function fillOf(nodes: readonly ClusterNode[]): TableRow["fill"] {
 }
 
 /**
- * Groups the worst `rowsMax` rows that contain `text` by zone, the worst zone first. Without a text, further zones
- * follow without rows, up to `rowsMax` zones. `foundCount`: all rows that contain the text.
+ * Finds the rows that contain `text`, and groups the worst `rowsMax` of them by zone, worst zone first. Without a text,
+ * the other zones follow without rows, up to `rowsMax` zones in all. `foundCount` counts all matching rows.
  */
 export function zonesWorstFirst(
   snapshot: Snapshot,
@@ -62,7 +62,7 @@ export function zonesWorstFirst(
         zone,
         states: rows.map(({ state }) => state),
         fill: fillOf(nodes),
-        chunkCount: nodes.reduce((sum, { isSilent, chunkCount }) => sum + (isSilent ? 0 : chunkCount), 0),
+        chunkCount: sumOf(nodes, ({ isSilent, chunkCount }) => (isSilent ? 0 : chunkCount)),
         rows: shownByZone.get(zone) ?? [],
       };
     });
@@ -76,7 +76,10 @@ function rowsOf(snapshot: Snapshot, machine: Machine): readonly TableRow[] {
   return nodes.map((node) => ({ machine, node, zone: node.zone, state: node.liveness, fill: fillOf([node]) }));
 }
 
-/** By state, then those with a note, then the fullest. Fill counts in tenths, so that rows don't trade places all the time. */
+/**
+ * Ranks a row for sorting: by state, then those with a note, then the fullest. Each weight exceeds the sum of the later
+ * terms. Free space counts in tenths, so that rows do not swap places constantly.
+ */
 function rankOfRow({ state, node, fill }: TableRow): number {
   const freeTenths = fill === undefined ? 10 : Math.floor((10 * fill.freeBytes) / Math.max(1, fill.sizeBytes));
   return 100 * rankOf(state) + (node !== undefined && notesOf(node).length > 0 ? 0 : 20) + freeTenths;

@@ -30,6 +30,10 @@ const capacityParts = [
   { part: "free", label: "Free" },
 ] as const;
 
+/** The space that is gained when replicas may share a zone is mentioned only if it is larger by this factor. */
+const notableRoomFactor = 1.1;
+/** Rows for fewer replicas than this are shown even when they are empty. */
+const alwaysShownBelow = 3;
 const numberWords = ["None", "One", "Two", "Three", "Four", "Five", "Six", "Seven", "Eight", "Nine"];
 
 /** Capacity, replicas and upkeep, side by side. */
@@ -83,7 +87,7 @@ function CapacityFigure({ capacity }: { readonly capacity: Capacity }): ReactNod
 function Room({ capacity: { roomBytes, zoneRoomBytes, firstFullZone } }: { readonly capacity: Capacity }): ReactNode {
   const isRepairing = useAdmin().cluster.repair.leftBytes > 0;
   if (roomBytes === undefined) return <p className={styles["room"]}>The room for files is not known yet.</p>;
-  const isMoreOtherwise = zoneRoomBytes !== undefined && Number(roomBytes) > 1.1 * Number(zoneRoomBytes);
+  const isMoreOtherwise = zoneRoomBytes !== undefined && Number(roomBytes) > notableRoomFactor * Number(zoneRoomBytes);
   return (
     <p className={styles["room"]}>
       <b>Room for {formatBytes(Number(zoneRoomBytes ?? roomBytes))} more files</b>
@@ -107,18 +111,22 @@ function Replicas(): ReactNode {
   );
 }
 
-/** Chunks by their number of replicas, for a list with the class `rows`. `hasMore`: some have more than are wanted. */
-export function ReplicaRows({
-  byReplicas,
-  hasMore,
-}: {
+interface ReplicaRowsProps {
+  /** Element n is the number of chunks with n replicas. The last element is for the wanted number. */
   readonly byReplicas: readonly number[];
+  /** Whether some chunks have more replicas than wanted. */
   readonly hasMore: boolean;
-}): ReactNode {
+}
+
+/** Shows the chunks by their number of replicas. It must be inside a list with the class `rows`. */
+export function ReplicaRows({ byReplicas, hasMore }: ReplicaRowsProps): ReactNode {
   const replication = byReplicas.length - 1;
   const rows = byReplicas.map((chunkCount, replicaCount) => ({ chunkCount, replicaCount })).toReversed();
   return rows
-    .filter(({ chunkCount, replicaCount }) => chunkCount > 0 || replicaCount < 3 || replicaCount === replication)
+    .filter(
+      ({ chunkCount, replicaCount }) =>
+        chunkCount > 0 || replicaCount < alwaysShownBelow || replicaCount === replication,
+    )
     .map(({ chunkCount, replicaCount }) => (
       <div key={replicaCount} data-empty={chunkCount === 0} data-short={replicaCount < replication}>
         <dt>

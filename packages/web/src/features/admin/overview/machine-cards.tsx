@@ -4,7 +4,7 @@ import type { ReactNode } from "react";
 import { formatRate } from "../../../lib/format.ts";
 import { nowMs } from "../../../lib/time.ts";
 import type { ClusterNode } from "../model/cluster.ts";
-import { nodesOf, stateOf } from "../model/snapshot.ts";
+import { heartbeatTimesOf, nodesOf, stateOf } from "../model/snapshot.ts";
 import { stateText } from "../model/state-words.ts";
 import { fillOf } from "../model/zones.ts";
 import { DiskBar } from "../parts/disk-bar.tsx";
@@ -53,11 +53,7 @@ function MachineCard({ machine }: { readonly machine: Machine }): ReactNode {
   const nodes = nodesOf(view, machine);
   const state = stateOf(view, machine);
   const only = nodes.length === 1 ? nodes[0] : undefined;
-  const agesMs = nodes.filter(({ isSilent }) => !isSilent).map(({ heartbeatAgeMs }) => heartbeatAgeMs);
-  const times = {
-    heartbeatAgeMs: agesMs.length === 0 ? 0 : Math.min(...agesMs),
-    deadSinceMs: Number(machine.deadSinceMs),
-  };
+  const times = heartbeatTimesOf(machine, nodes);
   return (
     <li
       className={styles["card"]}
@@ -131,7 +127,7 @@ function NodeState({ node }: { readonly node: ClusterNode }): ReactNode {
   return <StateMark state={node.liveness}>{stateText(node.liveness, node, nowMs())}</StateMark>;
 }
 
-/** Each disk has its own bar, so that a full one can't hide in a mean. */
+/** Shows a bar for each disk, because an average could hide a full one. */
 function Disks({ node }: { readonly node: ClusterNode }): ReactNode {
   const disks = measureDisks([node]);
   return (

@@ -14,7 +14,7 @@ import { Summary } from "./summary.tsx";
 
 const Charts = lazy(() => import("../charts/charts.tsx").then((module) => ({ default: module.Charts })));
 
-/** `/admin`: how the data is, what can fail, what needs somebody, and the machines. */
+/** `/admin`: the health of the data, the failures that the cluster would survive, open problems, and the machines. */
 export function OverviewPage(): ReactNode {
   const { cluster, fleet } = useAdmin();
   const isPaused = fleet?.isRepairPaused === true;

@@ -20,7 +20,7 @@ const toneWords: Readonly<Record<Tone, string>> = { ok: "Well", warn: "Warning",
 const problemsAtFirst = 3;
 const problemsAtOnce = 20;
 
-/** The top of the overview: how the data is, what can fail now, and what needs somebody. */
+/** The top of the overview: the health of the data, the failures that the cluster would survive, and open problems. */
 export function Summary(): ReactNode {
   const view = useAdmin();
   const seenAtMs = useClusterStore((state) => state.seenAtMs);
@@ -34,7 +34,7 @@ export function Summary(): ReactNode {
       }
     : known;
   const isInTrouble = tone === "warn" || tone === "crit" || (view.fleet?.drills.length ?? 0) > 0;
-  // In trouble the sidebar's button is not blue, even if there is nothing to do but wait.
+  // During trouble, `data-main-action` removes the highlight from the sidebar's "Add a machine" button.
   return (
     <div className={styles["summary"]} data-main-action={isInTrouble || undefined}>
       <section className={styles["state"]} aria-label="State of the data">
@@ -73,10 +73,13 @@ function WhatCanFail({ isInTrouble }: { readonly isInTrouble: boolean }): ReactN
       {action === "addMachine" && button("Add a machine", () => void navigate({ to: "/admin/add" }))}
       {node !== undefined &&
         action === "showNode" &&
-        button(`Open ${node.name}`, () => void navigate({ href: `/admin/nodes/${encodeURIComponent(node.name)}` }))}
+        button(`Open ${node.name}`, () => void navigate({ to: "/admin/nodes/$name", params: { name: node.name } }))}
       {machine !== undefined &&
         action === "showMachine" &&
-        button(`Open ${machine.name}`, () => void navigate({ href: `/admin/machines/${machine.name}` }))}
+        button(
+          `Open ${machine.name}`,
+          () => void navigate({ to: "/admin/machines/$name", params: { name: machine.name } }),
+        )}
       {machine !== undefined &&
         (action === "addMaster" || action === "addGateway") &&
         button("See what changes", (event) =>
@@ -140,7 +143,10 @@ function ProblemItem({ problem }: { readonly problem: Problem }): ReactNode {
   );
 }
 
-/** Leads to the page on which the problem can be seen to. A subject such as "attic:node-1" begins with its owner. */
+/**
+ * Links to the page on which a problem can be fixed. A subject such as "attic:node-1" begins with the name of its
+ * owner.
+ */
 function ProblemLink({ problem: { kind, subject } }: { readonly problem: Problem }): ReactNode {
   const { cluster, overview } = useAdmin();
   const className = parts["textButton"];

@@ -1,6 +1,7 @@
 import type { ReactNode } from "react";
 import { formatCount } from "../../../lib/format.ts";
 import { nowMs } from "../../../lib/time.ts";
+import { heartbeatTimesOf } from "../model/snapshot.ts";
 import { stateText } from "../model/state-words.ts";
 import { statesText, type TableRow, type ZoneGroup } from "../model/zones.ts";
 import { DiskBar } from "../parts/disk-bar.tsx";
@@ -45,15 +46,15 @@ export function ZoneTable({ zones }: { readonly zones: readonly ZoneGroup[] }): 
 }
 
 function Row({ machine, node, state, fill }: TableRow): ReactNode {
-  const times = node ?? { heartbeatAgeMs: 0, deadSinceMs: Number(machine.deadSinceMs) };
+  const times = node ?? heartbeatTimesOf(machine, []);
   return (
     <tr data-node={node?.name}>
       <th scope="row">
         <span className={styles["name"]}>
           <MachineLink name={machine.name} />
-          {node !== undefined && <NodeLink name={node.name} className={styles["second"]} />}
+          {node && <NodeLink name={node.name} className={styles["second"]} />}
           <MustStay machine={machine} />
-          {node !== undefined && <NodeNotes node={node} />}
+          {node && <NodeNotes node={node} />}
         </span>
       </th>
       <td>
@@ -61,7 +62,7 @@ function Row({ machine, node, state, fill }: TableRow): ReactNode {
       </td>
       <td>{node === undefined ? "no node" : <DiskBar fill={fill} />}</td>
       <td>{node !== undefined && (node.isSilent ? "?" : formatCount(node.chunkCount))}</td>
-      <td>{node !== undefined && <NodeMenu node={node} />}</td>
+      <td>{node && <NodeMenu node={node} />}</td>
     </tr>
   );
 }

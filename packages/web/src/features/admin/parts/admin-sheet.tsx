@@ -7,9 +7,9 @@ import { LiveNote } from "../frame/live-note.tsx";
 import styles from "./parts.module.css";
 
 interface AdminSheetProps {
-  /** Of the page and of the browser's tab. */
+  /** The title of the page and of the browser tab. */
   readonly title: string;
-  /** Replaces the heading. With `null` the page has no head, and says by itself when it is stale. */
+  /** Replaces the heading. With `null` the page has no header, and must itself say when its data is stale. */
   readonly lead?: ReactNode;
   /** Buttons beside the heading. They are withheld while the cluster does not answer. */
   readonly actions?: ReactNode;
@@ -50,7 +50,7 @@ export function Actions({ children }: { readonly children: ReactNode }): ReactNo
   return useClusterStore((state) => state.isStale) ? null : children;
 }
 
-/** The same for a form. It is only hidden, and so keeps what was typed. */
+/** Like `Actions`, but for a form. The form is hidden rather than unmounted, so that it keeps its input. */
 export function ActionForm({ children }: { readonly children: ReactNode }): ReactNode {
   return (
     <div className={styles["actionForm"]} hidden={useClusterStore((state) => state.isStale)}>

@@ -5,18 +5,21 @@ import styles from "./parts.module.css";
 /** How full a disk is; `measureDisks` of the base package gives this for the nodes of a machine, or for one node. */
 export interface DiskFill {
   readonly sizeBytes: number;
-  /** By replicas. */
+  /** The space used by replicas. */
   readonly usedBytes: number;
-  /** By trimmed replicas that are not deleted yet. */
+  /** The space used by trimmed replicas that are not deleted yet. */
   readonly waitingBytes?: number;
-  /** By anything else. */
+  /** The space used by anything else. */
   readonly otherBytes: number;
 }
 
-/** From here on the masters warn. */
+/** The masters warn about a disk that is fuller than this. */
 const fullShare = 0.85;
 
-/** A bar with a percentage: blue for replicas, grey for what is not ours. Without `fill` it is striped: not known. */
+/**
+ * Shows a disk's use as a bar with a percentage: blue for replicas and grey for other data. If `fill` is unknown, the
+ * bar is striped.
+ */
 export function DiskBar({ fill, label }: { readonly fill: DiskFill | undefined; readonly label?: string }): ReactNode {
   if (fill === undefined || fill.sizeBytes === 0)
     return (

@@ -1,14 +1,14 @@
 import type { ReactNode } from "react";
 import styles from "./pages.module.css";
 
-/** How far some work is. `share` is from 0 to 1; without it the bar is striped: not known. */
-export function ProgressBar({
-  label,
-  share,
-}: {
+interface ProgressBarProps {
   readonly label: string;
+  /** The progress from 0 to 1, or undefined if it is unknown. */
   readonly share: number | undefined;
-}): ReactNode {
+}
+
+/** Shows the progress of some work. The bar is striped if the progress is unknown. */
+export function ProgressBar({ label, share }: ProgressBarProps): ReactNode {
   if (share === undefined) return <span className={styles["progress"]} role="img" aria-label={`${label}: not known`} />;
   const percent = Math.floor(100 * share);
   return (

@@ -1,4 +1,4 @@
-import { formatBytes } from "@holdfast/base";
+import { formatBytes, minuteMs } from "@holdfast/base";
 import type { ReactNode } from "react";
 import { formatDuration, formatRate } from "../../../lib/format.ts";
 import { nowMs } from "../../../lib/time.ts";
@@ -7,7 +7,10 @@ import { useAdmin } from "../use-admin.ts";
 import { Actions } from "./admin-sheet.tsx";
 import styles from "./repair-bar.module.css";
 
-/** The repair under way: time left, amount, rate and what limits it. Nothing without one. `children`: its buttons. */
+/**
+ * Shows the running repair, if there is one: the time left, the amount, the rate and its limit. `children` are its
+ * buttons.
+ */
 export function RepairBar({ children }: { readonly children?: ReactNode }): ReactNode {
   const { repair } = useAdmin().cluster;
   const { waitingChunks, activeChunks, leftBytes, doneBytes, bytesPerSecond, remainingMs, stoppedReason } = repair;
@@ -30,7 +33,7 @@ export function RepairBar({ children }: { readonly children?: ReactNode }): Reac
             </span>
           )}
           {isTimed && <span>{formatRate(bytesPerSecond)}</span>}
-          {isTimed && remainingMs > 60_000 && <span>done at about {momentText(nowMs() + remainingMs, nowMs())}</span>}
+          {isTimed && remainingMs > minuteMs && <span>done at about {momentText(nowMs() + remainingMs, nowMs())}</span>}
           <span className={styles["limit"]}>{stoppedReason || repair.limit}</span>
         </p>
       </div>

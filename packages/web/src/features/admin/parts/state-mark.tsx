@@ -15,7 +15,9 @@ const shapes: Readonly<Record<Tone, ReactNode>> = {
 
 const tones: Readonly<Record<State, Tone>> = { live: "ok", suspect: "warn", dead: "crit", unknown: "unknown" };
 
-/** A dot, a triangle, a cross or a dashed ring. A word must stand beside it, or be given as `label`. */
+/**
+ * Shows a tone as a dot, triangle, cross or dashed ring. For accessibility, put a word next to it or pass a `label`.
+ */
 export function Shape({ tone, size = 12, label }: { tone: Tone; size?: number; label?: string }): ReactNode {
   const naming = label === undefined ? { "aria-hidden": true } : { role: "img", "aria-label": label };
   return (

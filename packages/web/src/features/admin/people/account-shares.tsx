@@ -11,7 +11,10 @@ import styles from "../teams/teams.module.css";
 import { closePeopleDialog } from "./people-store.ts";
 import { shownName, type Person } from "./person.ts";
 
-/** The field `shares` of its form is "end" if they are to end. `keeping`: what happens to them otherwise. */
+/**
+ * Shows what an account shares, with the form field `shares` ("keep" or "end"). `keeping` explains the effect of
+ * "keep".
+ */
 export function AccountShares({ person, keeping }: { readonly person: Person; readonly keeping: string }): ReactNode {
   const { data: shares, isError } = useQuery({
     queryKey: ["account shares", person.userId],
@@ -58,7 +61,7 @@ export function AccountShares({ person, keeping }: { readonly person: Person; re
   );
 }
 
-/** Keeps somebody out until the account is enabled again. */
+/** Disables an account, and optionally revokes its shares and links. */
 export function DisableDialog({ person }: { readonly person: Person }): ReactNode {
   const name = shownName(person);
   const userId = BigInt(person.userId);

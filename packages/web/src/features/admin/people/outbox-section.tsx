@@ -13,8 +13,8 @@ import { usePolled } from "../use-fleet.ts";
 const readEveryMs = 5000;
 
 /**
- * Messages with codes and links that could not be sent. Nothing if there are none. What they say is shown when asked for,
- * because it may need the password.
+ * Lists the messages with codes and links that could not be sent, if there are any. Their texts are loaded only on
+ * request, because the server may ask for the password first.
  */
 export function OutboxSection(): ReactNode {
   const messages = usePolled("outbox", readEveryMs, (signal) => admin.listOutbox({}, { signal }))?.messages ?? [];

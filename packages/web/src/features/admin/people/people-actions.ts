@@ -4,15 +4,17 @@ import { admin } from "../admin-client.ts";
 import { carryOut, invite, issuePasswordLink, openPeopleDialog } from "./people-store.ts";
 import { shownName, type Person } from "./person.ts";
 
-/** The menu of an account. Nobody can lock themselves out here. */
+/** Returns the menu for an account. Administrators are not offered actions that would lock themselves out. */
 export function personActions(person: Person, isSelf: boolean): readonly MenuItem[] {
   const name = shownName(person);
   const userId = BigInt(person.userId);
   const enable = () => admin.changeUser({ userId, isDisabled: false });
-  // The click that chose it would count as one outside the dialog and close it.
+  const signOutAll = () => admin.endUserSessions({ userId });
+  // The dialog opens in the next task, because the click on the menu item would count as a click outside it and close
+  // it.
   const open = (kind: "change" | "codes" | "groups" | "disable" | "remove") => () =>
     void after(0, () => openPeopleDialog({ kind, person }));
-  const items: Readonly<Record<string, MenuItem>> = {
+  const items = {
     change: { label: "Name, role and space…", onSelect: open("change") },
     codes: { label: "Codes for signing in…", onSelect: open("codes") },
     groups: { label: "Groups…", onSelect: open("groups") },
@@ -27,22 +29,13 @@ export function personActions(person: Person, isSelf: boolean): readonly MenuIte
     },
     signOut: {
       label: "Sign out everywhere",
-      onSelect: () =>
-        void carryOut({
-          work: () => admin.endUserSessions({ userId }),
-          done: `${name} is signed out everywhere`,
-        }),
+      onSelect: () => void carryOut({ work: signOutAll, done: `${name} is signed out everywhere` }),
     },
-    enable: {
-      label: "Enable",
-      onSelect: () => void carryOut({ work: enable, done: `${name} can sign in again` }),
-    },
+    enable: { label: "Enable", onSelect: () => void carryOut({ work: enable, done: `${name} can sign in again` }) },
     disable: { label: "Disable…", isDangerous: true, startsGroup: true, onSelect: open("disable") },
-  };
-  const names = {
-    active: ["change", "groups", "codes", "password", ...(isSelf ? [] : ["signOut", "disable", "remove"])],
-    invited: ["change", "groups", "codes", "invite", "disable", "remove"],
-    disabled: ["change", "groups", "enable", "remove"],
-  }[person.standing];
-  return names.flatMap((each) => items[each] ?? []);
+  } satisfies Record<string, MenuItem>;
+  const { change, groups, codes, password, signOut, disable, remove } = items;
+  if (person.standing === "disabled") return [change, groups, items.enable, remove];
+  if (person.standing === "invited") return [change, groups, codes, items.invite, disable, remove];
+  return [change, groups, codes, password, ...(isSelf ? [] : [signOut, disable, remove])];
 }

@@ -1,10 +1,8 @@
-import { Check, Copy } from "lucide-react";
+import { Copy } from "lucide-react";
 import { useId, useRef, useState, type FormEvent, type ReactNode } from "react";
-import { copyText } from "../../../lib/copy-text.ts";
 import { formText } from "../../../lib/form-text.ts";
 import { formatCount, formatDate } from "../../../lib/format.ts";
 import { problemOf, useMutation } from "../../../lib/query.ts";
-import { after } from "../../../lib/time.ts";
 import { Button } from "../../../ui/button.tsx";
 import { useChrome } from "../../../ui/chrome-store.ts";
 import { Modal } from "../../../ui/modal.tsx";
@@ -12,14 +10,13 @@ import { showToast } from "../../../ui/toast-store.ts";
 import { admin } from "../admin-client.ts";
 import { Problem } from "../actions/problem.tsx";
 import styles from "../actions/form.module.css";
+import { useCopy } from "../parts/use-copy.tsx";
 import { GroupsDialog } from "../teams/memberships.tsx";
 import { DisableDialog } from "./account-shares.tsx";
 import { CodesDialog } from "./codes-dialog.tsx";
 import { RemoveDialog } from "./remove-dialog.tsx";
 import { closePeopleDialog, invite, reloadPeople, usePeopleDialog, type IssuedLink } from "./people-store.ts";
 import { quotaFromText, quotaToText, shownName, type Person } from "./person.ts";
-
-const copiedShownMs = 2000;
 
 /** The open dialog of the page, if any. */
 export function PeopleDialogs(): ReactNode {
@@ -39,7 +36,7 @@ function InviteDialog(): ReactNode {
       title="Invite somebody"
       text="They get a link, with which they choose their own password."
       verb="Invite"
-      onSave={({ email, ...settings }) => invite({ email, ...settings })}
+      onSave={invite}
     />
   );
 }
@@ -100,7 +97,7 @@ function LimitFields({ person }: { readonly person: Person }): ReactNode {
 
 function PersonForm({ title, text, verb, person, onSave }: PersonFormProps): ReactNode {
   const { mutate, error, isPending } = useMutation({ mutationFn: onSave });
-  const [quotaProblem, setQuotaProblem] = useState("");
+  const [quotaProblem, setQuotaProblem] = useState<string>();
   const first = useRef<HTMLInputElement>(null);
   const isSelf = useChrome((chrome) => chrome.email === person?.email);
   const [formId, hintId] = [useId(), useId()];
@@ -108,10 +105,11 @@ function PersonForm({ title, text, verb, person, onSave }: PersonFormProps): Rea
     event.preventDefault();
     const form = new FormData(event.currentTarget);
     const quotaBytes = quotaFromText(formText(form, "quota"));
-    setQuotaProblem(quotaBytes === undefined ? "This is not a number of GB, such as 50." : "");
+    setQuotaProblem(quotaBytes === undefined ? "This is not a number of GB, such as 50." : undefined);
     if (quotaBytes === undefined) return;
     const email = person?.email ?? formText(form, "email");
     const isAdmin = isSelf || formText(form, "admin") === "on";
+    // An empty field becomes 0, which asks the server for the default limit.
     const entriesMax = Number(formText(form, "entriesMax"));
     const uploadsMax = Number(formText(form, "uploadsMax"));
     mutate({ email, name: formText(form, "name").trim(), isAdmin, quotaBytes, entriesMax, uploadsMax });
@@ -158,11 +156,11 @@ function PersonForm({ title, text, verb, person, onSave }: PersonFormProps): Rea
             placeholder="No limit"
             defaultValue={quotaToText(person?.quotaBytes ?? 0)}
             autoComplete="off"
-            aria-invalid={quotaProblem !== ""}
+            aria-invalid={quotaProblem !== undefined}
             aria-describedby={hintId}
           />
-          <span id={hintId} className={quotaProblem === "" ? styles["muted"] : styles["problem"]} role="status">
-            {quotaProblem === "" ? "For files, their older versions and the trash." : quotaProblem}
+          <span id={hintId} className={quotaProblem === undefined ? styles["muted"] : styles["problem"]} role="status">
+            {quotaProblem ?? "For files, their older versions and the trash."}
           </span>
         </label>
         {person !== undefined && <LimitFields person={person} />}
@@ -180,12 +178,8 @@ function PersonForm({ title, text, verb, person, onSave }: PersonFormProps): Rea
 
 function LinkDialog({ issued }: { readonly issued: IssuedLink }): ReactNode {
   const { link, expiresAtMs, email, isInvitation, isSent } = issued;
-  const [copied, setCopied] = useState("");
+  const copy = useCopy(link);
   const first = useRef<HTMLButtonElement>(null);
-  const copy = async (button: Element) => {
-    setCopied((await copyText(link, button)) ? "Copied" : "Click the text and press Ctrl+C");
-    after(copiedShownMs, () => setCopied(""));
-  };
   return (
     <Modal
       title={isInvitation ? `${email} is invited` : `A new password for ${email}`}
@@ -195,11 +189,11 @@ function LinkDialog({ issued }: { readonly issued: IssuedLink }): ReactNode {
       footer={
         <>
           <span className={styles["muted"]} role="status">
-            {copied}
+            {copy.message}
           </span>
           <Button onClick={closePeopleDialog}>Done</Button>
-          <Button ref={first} look="primary" onClick={(event) => void copy(event.currentTarget)}>
-            {copied === "Copied" ? <Check size={16} aria-hidden /> : <Copy size={16} aria-hidden />}
+          <Button ref={first} look="primary" onClick={copy.onClick}>
+            {copy.icon}
             Copy the link
           </Button>
         </>

@@ -12,7 +12,7 @@ import { PeopleTable } from "./people-table.tsx";
 import { matching, type Person } from "./person.ts";
 
 const shownAtOnce = 200;
-/** Fewer fit on a screen, and a field to find somebody would be in the way. */
+/** The search field appears from this number of accounts on. Fewer fit on one screen. */
 const findFrom = 12;
 
 /** `/admin/people`: all accounts, and what an administrator can do with them. */

@@ -48,12 +48,8 @@ export function closePeopleDialog(): void {
   usePeopleDialog.setState({ dialog: undefined });
 }
 
-/** Changes something, says so and loads the accounts again. */
-export async function carryOut(change: {
-  readonly work: () => Promise<unknown>;
-  readonly done: string;
-}): Promise<void> {
-  const { work, done } = change;
+/** Runs a change, reports its success or failure in a toast, and reloads the accounts after a success. */
+export async function carryOut({ work, done }: { work: () => Promise<unknown>; done: string }): Promise<void> {
   try {
     await work();
     showToast(done);
@@ -68,7 +64,7 @@ function pageUrl(): string {
   return `${location.origin}${basePath}`;
 }
 
-/** Invites somebody, also again, and shows the link. Errors: those of the server. */
+/** Creates or renews an invitation, and shows its link. Errors: those of the server. */
 export async function invite(invitation: Pick<Person, "email" | "name" | "isAdmin" | "quotaBytes">): Promise<void> {
   const { email, name, isAdmin, quotaBytes } = invitation;
   const issued = await admin.inviteUser({ email, name, isAdmin, quotaBytes: BigInt(quotaBytes), pageUrl: pageUrl() });

@@ -13,10 +13,10 @@ export interface Person {
   readonly usedBytes: number;
   /** 0 = no limit. */
   readonly quotaBytes: number;
-  /** As an administrator has set them; 0 = the default. */
+  /** The limits that an administrator has set. 0 means the default. */
   readonly entriesMax: number;
   readonly uploadsMax: number;
-  /** What the account has, and the limits in force. Undefined if the server does not tell. */
+  /** The account's usage and the limits in force. It is undefined if the server did not send them. */
   readonly limits: AccountLimits | undefined;
   /** 0 = never. */
   readonly lastSignInAtMs: number;
@@ -30,7 +30,7 @@ export interface Person {
   readonly invitedUntilMs: number;
 }
 
-/** Reads the answer of the server; people with a name first, in the order of the names. */
+/** Converts the server's answer, sorted by the name or address that is shown. */
 export function peopleFromWire({ users, activities }: Pick<ListUsersResponse, "users" | "activities">): Person[] {
   const people = users.map((user, position): Person => {
     const activity = activities[position];
@@ -70,18 +70,17 @@ export function matching(people: readonly Person[], text: string): readonly Pers
   });
 }
 
-/** Without case and accents. */
+/** Removes case and accents, for searching. */
 export function folded(text: string): string {
   return text.normalize("NFD").replaceAll(/\p{M}/gu, "").toLowerCase();
 }
 
 const gigabyte = 1e9;
 
-/** Reads a quota in GB; undefined if it is none. Empty = no limit. */
+/** Parses a quota in GB to bytes. An empty text gives 0, which means no limit, and an invalid one gives undefined. */
 export function quotaFromText(text: string): number | undefined {
-  const gigabytes = Number(text.trim().replace(",", "."));
-  const quotaBytes = Math.round(gigabytes * gigabyte);
   if (text.trim() === "") return 0;
+  const quotaBytes = Math.round(Number(text.trim().replace(",", ".")) * gigabyte);
   return Number.isSafeInteger(quotaBytes) && quotaBytes > 0 ? quotaBytes : undefined;
 }
 

@@ -14,7 +14,7 @@ import { shownName, type Person } from "./person.ts";
 
 const suggestedMax = 500;
 
-/** Ends an account and says who gets its files. */
+/** Removes an account, after asking who gets its files. */
 export function RemoveDialog({ person }: { readonly person: Person }): ReactNode {
   const others = (usePeople().data ?? []).filter(({ userId }) => userId !== person.userId);
   const [newOwnerEmail, setNewOwnerEmail] = useState(useChrome.getState().email);

@@ -1,5 +1,5 @@
 /** The settings that are kept in the log, and so can be changed while the cluster runs. */
-import { retentionDaysMax } from "@holdfast/base";
+import { retentionDaysMax, secondMs } from "@holdfast/base";
 import { useState, type ReactNode } from "react";
 import { formatDuration, formatItems, formatRate } from "../../../lib/format.ts";
 import { CommandForm, InlineForm } from "../actions/command-form.tsx";
@@ -10,10 +10,13 @@ import { useAdmin } from "../use-admin.ts";
 import { NumberField, Setting } from "./setting.tsx";
 import styles from "./settings.module.css";
 
+const replicaCounts = [1, 2, 3, 4, 5, 6, 7, 8, 9];
+
+/** Sets how many replicas every chunk has. */
 export function ReplicationSetting(): ReactNode {
   const { cluster } = useAdmin();
   const [chosen, setChosen] = useState<number>();
-  // The status has the new number a moment after the command.
+  // The choice is kept until the status reports it, which happens a moment after the command.
   if (chosen === cluster.replication) setChosen(undefined);
   const replication = chosen ?? cluster.replication;
   const words = formatItems(replication, "replica");
@@ -30,7 +33,7 @@ export function ReplicationSetting(): ReactNode {
             value={replication}
             onChange={(event) => setChosen(Number(event.target.value))}
           >
-            {[1, 2, 3, 4, 5, 6, 7, 8, 9].map((count) => (
+            {replicaCounts.map((count) => (
               <option key={count}>{count}</option>
             ))}
           </select>
@@ -58,11 +61,14 @@ export function ReplicationSetting(): ReactNode {
 type Tuning = NonNullable<Fleet["tuning"]>;
 
 const tuningFields = [
-  { name: "repairDelayMs", label: "Seconds before repair", scale: 1000, format: formatDuration },
+  { name: "repairDelayMs", label: "Seconds before repair", scale: secondMs, format: formatDuration },
   { name: "repairBytesPerSecond", label: "Repair, MB/s a node", scale: 1e6, format: formatRate },
   { name: "balanceBytesPerSecond", label: "Balancing, MB/s a node", scale: 1e6, format: formatRate },
 ] as const;
 
+/**
+ * Sets the delay and the rates of repair and balancing. An empty field is stored as 0, which means the preset's value.
+ */
 export function TuningSetting({ tuning, preset }: { readonly tuning: Tuning; readonly preset: Tuning }): ReactNode {
   const [typed, setTyped] = useState<Partial<Record<keyof Tuning, string>>>({});
   const fields = tuningFields.map((field) => {
@@ -115,7 +121,7 @@ export function TuningSetting({ tuning, preset }: { readonly tuning: Tuning; rea
 }
 
 function hundredGbTime(bytesPerSecond: number): string {
-  return formatDuration((1000 * 100e9) / bytesPerSecond);
+  return formatDuration((secondMs * 100e9) / bytesPerSecond);
 }
 
 /** Sets how long the trash keeps files. With 0 `days` it keeps them until it is emptied. */
@@ -157,6 +163,7 @@ export function TrashSetting({ days }: { readonly days: number }): ReactNode {
   );
 }
 
+/** Sets the longest retention that Object Lock accepts. */
 export function RetentionLimitSetting({ days }: { readonly days: number }): ReactNode {
   const [typed, setTyped] = useState<string>();
   const text = typed ?? String(days);

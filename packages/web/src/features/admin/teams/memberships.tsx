@@ -11,12 +11,12 @@ import { folded, shownName, type Person } from "../people/person.ts";
 import { Field, FormDialog } from "./parts.tsx";
 import styles from "./teams.module.css";
 
-/** The server's limit. */
+/** The server accepts at most this many members in one change. */
 const changedAtOnceMax = 250;
 const shownMax = 200;
 const findFrom = 8;
 
-/** All groups, or those of a person. */
+/** Loads the groups of one person, or all groups for the user id 0. */
 export function useGroups(userId = 0) {
   return useQuery({
     queryKey: ["admin", "groups", userId],
@@ -24,7 +24,7 @@ export function useGroups(userId = 0) {
   });
 }
 
-/** The members of a group. */
+/** Edits the members of a group. */
 export function MembersDialog({ group, onClose }: { readonly group: Group; readonly onClose: () => void }): ReactNode {
   const { groupId, name, isFromProvider } = group;
   const people = usePeople();
@@ -48,20 +48,14 @@ export function MembersDialog({ group, onClose }: { readonly group: Group; reado
     id: BigInt(userId),
     label: label || email,
     note: label && email,
-    isClosed: isFromProvider,
+    isRemoveOnly: isFromProvider,
   }));
   const checks = { choices, presentIds: members.data?.map(({ id }) => id), error: people.error ?? members.error };
   return <ChecksDialog title={`Members of ${name}`} text={text} {...checks} save={save} onClose={onClose} />;
 }
 
-/** The groups of a person. */
-export function GroupsDialog({
-  person,
-  onClose,
-}: {
-  readonly person: Person;
-  readonly onClose: () => void;
-}): ReactNode {
+/** Edits the groups of a person. */
+export function GroupsDialog({ person, onClose }: { person: Person; onClose: () => void }): ReactNode {
   const [all, own] = [useGroups(), useGroups(person.userId)];
   const name = shownName(person);
   const save = async (changes: ReadonlyMap<bigint, boolean>) => {
@@ -73,7 +67,7 @@ export function GroupsDialog({
     id: groupId,
     label,
     note: isFromProvider ? "from the sign-in provider" : "",
-    isClosed: isFromProvider,
+    isRemoveOnly: isFromProvider,
   }));
   const text =
     choices?.length === 0
@@ -86,11 +80,14 @@ export function GroupsDialog({
 interface ChecksDialogProps {
   readonly title: string;
   readonly text: string;
-  /** Both are undefined while they load. One that is closed is only listed if it is present. */
-  readonly choices: readonly { id: bigint; label: string; note: string; isClosed: boolean }[] | undefined;
+  /**
+   * The choices and the ids that are checked at first. Each is undefined while it loads. A choice that is
+   * `isRemoveOnly` is listed only if it is checked.
+   */
+  readonly choices: readonly { id: bigint; label: string; note: string; isRemoveOnly: boolean }[] | undefined;
   readonly presentIds: readonly bigint[] | undefined;
   readonly error: Error | null;
-  /** Gets only what was changed here, so that what another administrator did meanwhile stays. */
+  /** Receives only the boxes that were changed, so that another administrator's concurrent changes are kept. */
   readonly save: (changes: ReadonlyMap<bigint, boolean>) => Promise<string>;
   readonly onClose: () => void;
 }
@@ -100,7 +97,7 @@ function ChecksDialog({ choices, presentIds, error, save, ...dialog }: ChecksDia
   const [wanted, setWanted] = useState("");
   const present = new Set(presentIds);
   const listed = (presentIds === undefined ? [] : (choices ?? []))
-    .filter(({ id, isClosed }) => !isClosed || present.has(id))
+    .filter(({ id, isRemoveOnly }) => !isRemoveOnly || present.has(id))
     .toSorted((one, other) => Number(present.has(other.id)) - Number(present.has(one.id)));
   const found = listed.filter(({ label, note }) => folded(`${label} ${note}`).includes(folded(wanted.trim())));
   return (

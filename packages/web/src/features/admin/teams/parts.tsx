@@ -18,7 +18,7 @@ function reloadTeams(): Promise<void> {
   return queryClient.invalidateQueries({ queryKey: ["admin"] });
 }
 
-/** As `problemOf`, whose advice for what is not found is about files. */
+/** Like `problemOf`, but shows the server's own message where the usual advice would talk about files. */
 export function refusalOf(error: Error | null): string {
   const isPlain = error !== null && ["notFound", "nameTaken", "internal"].includes(explainFailure(error).kind);
   return isPlain ? error.message : problemOf(error);
@@ -30,7 +30,10 @@ interface FormDialogProps {
   readonly verb: string;
   readonly isDangerous?: boolean;
   readonly isDisabled?: boolean;
-  /** Gets the text of each field by its name. Returns the words for a toast; what it throws is shown in the dialog. */
+  /**
+   * Receives a function that reads a field by its name, and returns the text for a toast. Errors are shown in the
+   * dialog.
+   */
   readonly save: (field: (name: string) => string) => Promise<string>;
   readonly onClose: () => void;
   readonly children?: ReactNode;
@@ -135,7 +138,7 @@ interface NamedTableProps {
   readonly empty: string;
 }
 
-/** Things with a name and a menu; on a narrow screen one card each. */
+/** A table whose rows each have a name and a menu. On a narrow screen, each row becomes a card. */
 export function NamedTable({ label, titles, rows, error, empty }: NamedTableProps): ReactNode {
   if (rows === undefined) return <Problem text={problemOf(error)} />;
   if (rows.length === 0) return <p className={`${table["people"]} ${table["quiet"]}`}>{empty}</p>;
@@ -166,7 +169,8 @@ export function NamedTable({ label, titles, rows, error, empty }: NamedTableProp
 
 function Row({ row, titles }: { readonly row: NamedRow; readonly titles: readonly string[] }): ReactNode {
   const label = `Actions on ${row.name}`;
-  // The click that chose an item would count as one outside its dialog and close it.
+  // Each action runs in the next task, because the click on the menu item would count as a click outside its dialog and
+  // close it.
   const items = row.actions.map((item) => ({ ...item, onSelect: () => void after(0, item.onSelect) }));
   return (
     <tr role="row">

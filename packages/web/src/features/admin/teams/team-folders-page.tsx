@@ -71,7 +71,7 @@ interface TeamDialogProps {
   readonly onClose: () => void;
 }
 
-/** Without a team it makes one. */
+/** Edits a team folder, or creates one if `team` is absent. */
 function SettingsDialog({ team, onClose }: Partial<TeamDialogProps> & Pick<TeamDialogProps, "onClose">): ReactNode {
   const save = async (field: (name: string) => string) => {
     const quota = quotaFromText(field("quota"));

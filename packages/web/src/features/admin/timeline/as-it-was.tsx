@@ -10,25 +10,30 @@ import { Shape } from "../parts/state-mark.tsx";
 import { pastHeadlineOf, pastRepairOf } from "./past.ts";
 import styles from "./timeline.module.css";
 
-/** The overview of a past moment. Without `atMs` it is the newest sample; without `sample`, nothing is known. */
-export function AsItWas(props: {
+/** A sample that is longer than this was merged from several. */
+const singleSampleMsMax = 15_000;
+
+interface AsItWasProps {
+  /** The chosen moment, or undefined for the newest sample. */
   readonly atMs: number | undefined;
+  /** Undefined if nothing was recorded at that moment. */
   readonly sample: Sample | undefined;
   readonly isLoaded: boolean;
   readonly masterName: (masterId: number) => string;
   readonly onNow: () => void;
-}): ReactNode {
-  const { atMs, sample, isLoaded, masterName, onNow } = props;
+}
+
+const unknownHeadline = {
+  tone: "unknown",
+  text: "Nothing was recorded at this moment.",
+  basis: "The cluster was not running, had no leader, or its nodes had not reported yet.",
+} as const;
+
+/** Shows the overview as it was at a past moment. */
+export function AsItWas({ atMs, sample, isLoaded, masterName, onNow }: AsItWasProps): ReactNode {
   const id = useId();
   const shownMs = atMs ?? sample?.atMs;
-  const { tone, text, basis } =
-    sample === undefined
-      ? ({
-          tone: "unknown",
-          text: "Nothing was recorded at this moment.",
-          basis: "The cluster was not running, had no leader, or its nodes had not reported yet.",
-        } as const)
-      : pastHeadlineOf(sample);
+  const { tone, text, basis } = sample === undefined ? unknownHeadline : pastHeadlineOf(sample);
   return (
     <section aria-labelledby={id} className={styles["past"]}>
       <header>
@@ -72,7 +77,7 @@ export function AsItWas(props: {
               </div>
             ))}
           </dl>
-          {sample.atMs - sample.fromMs > 15_000 && (
+          {sample.atMs - sample.fromMs > singleSampleMsMax && (
             <p className={styles["basis"]}>
               Of the time from {formatClock(sample.fromMs)} to {formatClock(sample.atMs)}, only the worst moment is
               kept. These are the figures of {formatClock(sample.countedAtMs)}.

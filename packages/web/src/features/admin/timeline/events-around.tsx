@@ -9,8 +9,8 @@ import styles from "./timeline.module.css";
 import { useDraft, useTimelineSearch } from "./use-timeline-search.ts";
 
 const eventsPerPage = 100;
-/** Events that are listed after the chosen moment, and at first before it. */
-const listed = { later: 4, earlier: 12 };
+/** How many events are listed after the chosen moment, how many before it at first, and how many each click adds. */
+const listed = { later: 4, earlier: 12, step: 50 };
 
 const kindChoices = {
   cluster: { label: "All but accounts", kinds: ["failure", "election", "repair", "change"] },
@@ -24,12 +24,14 @@ const kindChoices = {
 
 type Kind = keyof typeof kindChoices;
 
-/** A search from the top bar names no kind, and looks through all. */
+/** Returns the chosen kind of events. A search from the top bar names no kind, and covers all of them. */
 function kindOf({ kind, q }: ReturnType<typeof useTimelineSearch>["search"]): Kind {
   return (Object.keys(kindChoices) as Kind[]).find((each) => each === kind) ?? (q === undefined ? "cluster" : "all");
 }
 
-/** The newest events that the address asks for; if these don't reach back to its moment, those up to that. */
+/**
+ * Loads the newest events that match the URL. If they do not reach back to the chosen moment, it loads those before it.
+ */
 export function useEventsAround(): Events {
   const { search } = useTimelineSearch();
   const { machine, node, q: text, at: atMs } = search;
@@ -45,7 +47,7 @@ function Filters(): ReactNode {
   const kind = kindOf(search);
   const [text, setText] = useDraft(search.q ?? "", (q) => change({ q: q || undefined, kind }));
   const { machine, node } = search;
-  // One that is gone, or misspelt in the address, stays visible, so that it can be taken back.
+  // A name from the URL is listed even if it was removed or misspelt, so that the user can see and clear the filter.
   const machines = new Set([...overview.machines.map(({ name }) => name), ...(machine === undefined ? [] : [machine])]);
   const ownNames = cluster.nodes.map(({ name }) => name).filter((name) => !machines.has(name));
   const nodes = new Set([...ownNames, ...(node === undefined ? [] : [node])]);
@@ -111,8 +113,8 @@ export function EventsAround(props: {
   const later = events.filter((event) => event.atMs > (atMs ?? Infinity));
   const earlier = events.filter((event) => event.atMs <= (atMs ?? Infinity));
   const showOlder = () => {
-    setEarlierCount(earlierCount + 50);
-    if (earlier.length < earlierCount + 50) loadOlder?.();
+    setEarlierCount(earlierCount + listed.step);
+    if (earlier.length < earlierCount + listed.step) loadOlder?.();
   };
   const line = (event: (typeof events)[number]) => <EventLine key={event.key} event={event} onChoose={onChoose} />;
   const marker = atMs !== undefined && (

@@ -20,18 +20,16 @@ const spokenRunsMax = 6;
 
 interface LaneProps {
   readonly history: History;
-  /** Of the chosen moment; undefined in a gap. */
+  /** The sample at the chosen moment. It is undefined in a gap. */
   readonly sample: Sample | undefined;
 }
 
-/** A node's states over time, and beside its name the one at the chosen moment. */
-export function NodeLane({
-  history,
-  sample,
-  node: { nodeId, name, zone, isAsked },
-}: LaneProps & {
+interface NodeLaneProps extends LaneProps {
   readonly node: { readonly nodeId: number; readonly name: string; readonly zone: string; readonly isAsked: boolean };
-}): ReactNode {
+}
+
+/** Shows a node's states over time, and next to its name the state at the chosen moment. */
+export function NodeLane({ history, sample, node: { nodeId, name, zone, isAsked } }: NodeLaneProps): ReactNode {
   const state = sample && nodeStateIn(sample, nodeId, isAsked);
   const { words = "not known", tone = "unknown" } = state === undefined ? {} : looks[state];
   const runs = runsOf(history, (each) => nodeStateIn(each, nodeId, isAsked));

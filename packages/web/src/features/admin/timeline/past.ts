@@ -25,19 +25,21 @@ function stateOf({ liveness, intent, isFetching }: NodeSample): LaneState {
 }
 
 /**
- * The state of a node; undefined if the sample does not say. `isAsked`: the history was loaded for this node. Others are
- * only listed while they are in trouble.
+ * Returns a node's state in a sample, or undefined if the sample does not say. `isAsked` means that the history was
+ * requested for this node. Other nodes are only listed in a sample while they are in trouble.
  */
 export function nodeStateIn(sample: Sample, nodeId: number, isAsked: boolean): LaneState | undefined {
   const node = sample.nodes.find((each) => each.nodeId === nodeId);
   if (node !== undefined) return stateOf(node);
   if (isAsked && sample.hasAllNodes) return "absent";
+  // If the sample lists every node that was not live, then a node that it omits was live.
   const silentCount = sample.nodes.filter(({ liveness }) => liveness !== Number(Liveness.LIVE)).length;
   return silentCount === sample.nodesTotal - sample.nodesLive ? "live" : undefined;
 }
 
 /** The names of the nodes that were in trouble in a history, by id; the most recent first. */
 export function troubledIn({ samples }: History): ReadonlyMap<number, string> {
+  // A sample stores the name of a node only while that node is in trouble.
   const troubled = samples.toReversed().flatMap(({ nodes }) => nodes.filter(({ name }) => name !== ""));
   return new Map(troubled.map(({ nodeId, name }) => [nodeId, name]));
 }

@@ -37,7 +37,7 @@ export function TimelinePage(): ReactNode {
   const nodeIds = asked.map(({ nodeId }) => nodeId);
   const { history, problem } = useHistory(range, nodeIds);
   const ageMs = history === undefined || chosenMs === undefined ? 0 : history.toMs - chosenMs;
-  // The masters keep recent moments more exactly than a long range shows them.
+  // The figures come from the shortest range that includes the moment, because shorter ranges have finer samples.
   const { history: closer } = useHistory(rangeFor(ageMs, Object.keys(ranges) as Range[]), nodeIds);
   const sample = closer && (chosenMs === undefined ? closer.current : sampleAt(closer, chosenMs));
   const moment = history && { atMs: chosenMs ?? history.toMs, sample };
@@ -127,7 +127,7 @@ export function TimelinePage(): ReactNode {
   );
 }
 
-/** The shortest of these ranges that reaches back so far; otherwise the longest of all. */
+/** Returns the shortest of these ranges that reaches back `ageMs`, or the longest range if none does. */
 function rangeFor(ageMs: number, among: readonly Range[]): Range {
   return among.find((range) => ranges[range].lengthMs > ageMs) ?? "30d";
 }
@@ -136,7 +136,7 @@ function Slider(props: {
   readonly history: History;
   readonly moment: Moment;
   readonly isNow: boolean;
-  /** Undefined = now. */
+  /** Receives the chosen time, or undefined for the present. */
   readonly onChange: (atMs: number | undefined) => void;
 }): ReactNode {
   const { history, moment, isNow, onChange } = props;

@@ -2,7 +2,12 @@ import { useNavigate, useSearch } from "@tanstack/react-router";
 import { useEffect, useState } from "react";
 import { after } from "../../../lib/time.ts";
 
-/** The choices in the address, and a function that changes some of them. */
+/** Later times are rejected, because `Date` could not format all of them. This one is in the year 3084. */
+const timeMsMax = 2 ** 45;
+const textLengthMax = 200;
+const draftDelayMs = 250;
+
+/** Returns the timeline's validated URL parameters, and a function that changes some of them. */
 export function useTimelineSearch() {
   const given = useSearch({ from: "/inside/admin/timeline" });
   const { q, kind, machine, node, at = 0 } = given;
@@ -12,7 +17,7 @@ export function useTimelineSearch() {
     kind: textOf(kind),
     machine: textOf(machine),
     node: textOf(node),
-    at: Number.isInteger(at) && at > 0 && at < 2 ** 45 ? at : undefined,
+    at: Number.isInteger(at) && at > 0 && at < timeMsMax ? at : undefined,
   };
   const navigate = useNavigate();
   const change = (changes: Omit<typeof search, "preview">) =>
@@ -22,10 +27,14 @@ export function useTimelineSearch() {
 
 /** The router reads `?q=2026` as a number. */
 function textOf(value: unknown): string | undefined {
-  return typeof value === "string" || typeof value === "number" ? String(value).slice(0, 200) || undefined : undefined;
+  if (typeof value !== "string" && typeof value !== "number") return undefined;
+  return String(value).slice(0, textLengthMax) || undefined;
 }
 
-/** A value of the address that changes quickly. The address follows after a pause, because browsers limit its changes. */
+/**
+ * Holds a URL parameter that changes quickly. The URL is updated after a pause, because browsers limit how often it may
+ * change.
+ */
 export function useDraft<Value>(
   stored: Value,
   store: (value: Value) => Promise<void>,
@@ -33,7 +42,10 @@ export function useDraft<Value>(
   const [draft, setDraft] = useState<{ readonly value: Value }>();
   useEffect(() => {
     if (draft === undefined) return undefined;
-    return after(250, () => void store(draft.value).then(() => setDraft((now) => (now === draft ? undefined : now))));
+    return after(
+      draftDelayMs,
+      () => void store(draft.value).then(() => setDraft((now) => (now === draft ? undefined : now))),
+    );
   }, [draft]);
   return [draft === undefined ? stored : draft.value, (value) => setDraft({ value })];
 }

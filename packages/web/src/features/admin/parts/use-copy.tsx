@@ -1,0 +1,21 @@
+import { Check, Copy } from "lucide-react";
+import { useState, type MouseEvent } from "react";
+import { copyText } from "../../../lib/copy-text.ts";
+import { after } from "../../../lib/time.ts";
+
+const resultShownMs = 2000;
+const messages = { copied: "Copied", failed: "Click the text and press Ctrl+C" } as const;
+
+/** Returns the click handler and the icon of a button that copies `text`, and a message that briefly reports the result. */
+export function useCopy(text: string) {
+  const [result, setResult] = useState<keyof typeof messages>();
+  const copy = async (button: Element) => {
+    setResult((await copyText(text, button)) ? "copied" : "failed");
+    after(resultShownMs, () => setResult(undefined));
+  };
+  return {
+    onClick: (event: MouseEvent) => void copy(event.currentTarget),
+    icon: result === "copied" ? <Check size={16} aria-hidden /> : <Copy size={16} aria-hidden />,
+    message: result && messages[result],
+  };
+}
