@@ -19,17 +19,18 @@ const intentWords = {
   [Intent.FAILED]: "failed",
 } as const satisfies Record<Intent, string>;
 
-export type LivenessWord = (typeof livenessWords)[Liveness];
-export type IntentWord = (typeof intentWords)[Intent];
+export type LivenessWord = (typeof livenessWords)[keyof typeof livenessWords];
+export type IntentWord = (typeof intentWords)[keyof typeof intentWords];
 
-/** Names the state that the leader observes of a node. A value that only a newer version knows is "unknown". */
-export function livenessWord(liveness: Liveness): LivenessWord {
-  return liveness in livenessWords ? livenessWords[liveness] : "unknown";
-}
+/** Names a `Liveness`, which is the state that the leader observes of a node. */
+export const livenessWord = (liveness: number): LivenessWord => wordFor(livenessWords, liveness);
 
-/** Names the state that an administrator has chosen for a node. A value that only a newer version knows is "unknown". */
-export function intentWord(intent: Intent): IntentWord {
-  return intent in intentWords ? intentWords[intent] : "unknown";
+/** Names an `Intent`, which is the state that an administrator has chosen for a node. */
+export const intentWord = (intent: number): IntentWord => wordFor(intentWords, intent);
+
+/** Looks up the value of an enum. A value that only a newer version knows is "unknown". */
+function wordFor<Word>(words: Readonly<Partial<Record<number, Word>>>, value: number): Word | "unknown" {
+  return words[value] ?? "unknown";
 }
 
 /** The names of the failure drills, in the order in which they are offered. */
@@ -45,7 +46,7 @@ export const drillKinds: Readonly<Record<DrillWord, DrillKind>> = {
   corrupt: DrillKind.CORRUPT,
 };
 
-/** Names a kind of drill. A value that only a newer version knows is "unknown". */
-export function drillWord(kind: DrillKind): DrillWord | "unknown" {
+/** Names a `DrillKind`. A value that only a newer version knows is "unknown". */
+export function drillWord(kind: number): DrillWord | "unknown" {
   return drillWords.find((word) => drillKinds[word] === kind) ?? "unknown";
 }

@@ -24,7 +24,11 @@ export const adminFaultStop = defineCommand({
     const session = await openSession();
     const nodeId = isNodeNamed ? findNode(await readStatus(session), word).nodeId : undefined;
     // Without a node id and a drill id, the command stops every drill.
-    const { index } = await sendCommand(session, { case: "stopDrill", value: { nodeId } }, context);
+    const { index } = await sendCommand(
+      session,
+      { case: "stopDrill", value: nodeId === undefined ? {} : { nodeId } },
+      context,
+    );
     context.output.document({ nodeId, index });
     context.output.line(word === undefined ? "No drill runs any more." : `No drill runs on ${word} any more.`);
   },

@@ -113,7 +113,7 @@ export const search = defineCommand({
 });
 
 /** Suggests similar names. The search itself has succeeded, so a failure of this request only omits the suggestions. */
-async function nothingFoundNote(session: Session, question: Question, signal: AbortSignal): Promise<string> {
+export async function nothingFoundNote(session: Session, question: Question, signal: AbortSignal): Promise<string> {
   const request = { ...question, allowsTypos: true, limit: nearNamesMax };
   const near = await session.drive.search(request, { signal }).catch(ignoreHoldfastError);
   const paths = near?.entries.map((found) => `\n  ${resultOf(found).path}`) ?? [];

@@ -1,4 +1,13 @@
-import { counted, HoldfastError, ignoringKinds, listWords, must, roleName, roles } from "@holdfast/base";
+import {
+  counted,
+  HoldfastError,
+  ignoringKinds,
+  listWords,
+  must,
+  roleName,
+  roles,
+  sharedWithMeName,
+} from "@holdfast/base";
 import type { ReceivedShare, SharedEntry } from "@holdfast/proto/master/v1/shares";
 import { ProfileKind, type Entry } from "@holdfast/proto/model/v1/model";
 import { defineCommand, type Command } from "../command.ts";

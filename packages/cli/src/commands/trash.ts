@@ -27,25 +27,25 @@ interface Trashed {
 
 /** A session with the trash that it works on. */
 interface TrashSession extends Session {
-  /** Undefined for the account's own trash. */
-  readonly teamFolderId: bigint | undefined;
+  /** Selects the trash in a request. It has no field for the account's own trash. */
+  readonly trash: { readonly teamFolderId?: bigint };
 }
 
 const teamOption = { value: anyText("TEAM", "team"), help: "use the trash of a team folder that you manage" } as const;
 
 async function openTrash(team: string | undefined): Promise<TrashSession> {
   const session = await openSession();
-  if (team === undefined) return { ...session, teamFolderId: undefined };
+  if (team === undefined) return { ...session, trash: {} };
   const { teamFolders } = await withRetries(() => session.teams.listTeamFolders({}));
   const { entryId, name, role } = findNamed(teamFolders, team, "You have no team folder");
   if (role !== Role.OWNER) throw new HoldfastError("denied", `Only the managers of ${name} can open its trash.`);
-  return { ...session, teamFolderId: entryId };
+  return { ...session, trash: { teamFolderId: entryId } };
 }
 
 /** All entries of the trash, or of a folder in it. */
 async function listTrashed(session: TrashSession, folder?: Trashed): Promise<readonly Trashed[]> {
   const all: Trashed[] = [];
-  const request = { folderId: folder?.entry.entryId, teamFolderId: session.teamFolderId };
+  const request = { ...session.trash, ...(folder && { folderId: folder.entry.entryId }) };
   for await (const page of pagesOf((paging) => session.drive.listTrash({ ...request, ...paging }))) {
     for (const [position, entry] of page.entries.entries()) {
       const origin = page.origins[position];
@@ -57,7 +57,7 @@ async function listTrashed(session: TrashSession, folder?: Trashed): Promise<rea
         folderIds: folder === undefined ? [] : [...folder.folderIds, folder.entry.entryId],
         expiresAtMs: Number(page.expiresAtMs[position] ?? 0n) || undefined,
         trashedBy: origin?.trashedBy,
-        owner: session.teamFolderId === undefined ? origin?.owner : undefined,
+        owner: session.trash.teamFolderId === undefined ? origin?.owner : undefined,
       });
     }
   }
@@ -219,13 +219,12 @@ export const trashPurge = defineCommand({
   examples: ["holdfast trash purge draft.txt", "holdfast trash purge  # empties the trash; asks first on a terminal"],
   async run({ entry: named, team, yes }, { output, terminal }) {
     const session = await openTrash(team);
-    const { teamFolderId } = session;
     if (named.length === 0) {
       if (terminal.isInteractive && !yes)
         await confirm(terminal, "Really delete all that is in the trash permanently?");
-      await sendChange(session.drive.emptyTrash, { teamFolderId });
+      await sendChange(session.drive.emptyTrash, session.trash);
       output.record({ emptied: true });
-      const { origins } = await withRetries(() => session.drive.listTrash({ teamFolderId, limit: 1 }));
+      const { origins } = await withRetries(() => session.drive.listTrash({ ...session.trash, limit: 1 }));
       output.line(
         origins[0]?.owner === undefined
           ? "The trash is empty."

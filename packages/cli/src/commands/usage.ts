@@ -1,6 +1,5 @@
 import { formatBytes } from "@holdfast/base";
-import { AccountLimitsSchema } from "@holdfast/proto/master/v1/master";
-import type { AccountLimits } from "@holdfast/proto/master/v1/usage";
+import { AccountLimitsSchema, type AccountLimits } from "@holdfast/proto/master/v1/usage";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { plainOf, type PlainOf } from "@holdfast/proto/plain";
 import { defineCommand } from "../command.ts";

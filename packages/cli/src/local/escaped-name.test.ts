@@ -56,7 +56,7 @@ describe("names that the server does not accept", () => {
   });
 });
 
-test("a name from the server cannot lead out of the target folder", () => {
+it("a name from the server cannot lead out of the target folder", () => {
   for (const name of ["../x", "..", ".", "", "a/b"]) expect(() => safeLocalName(name)).toThrow("leaves the target");
   expect(safeLocalName("..x").toString()).toBe("..x");
 });

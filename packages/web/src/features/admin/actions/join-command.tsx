@@ -1,5 +1,4 @@
 import { dayMs, hourMs, minuteMs } from "@holdfast/base";
-import { Copy } from "lucide-react";
 import { useContext, type ReactNode } from "react";
 import { formatDuration } from "../../../lib/format.ts";
 import { nowMs } from "../../../lib/time.ts";

@@ -1,5 +1,7 @@
-import { isLoopbackUrl, isOnLoopback } from "@holdfast/base";
+import { isLoopbackUrl, isOnLoopback, joinAddress } from "@holdfast/base";
 import type { Cluster } from "./cluster.ts";
+
+const anyPort = 80;
 
 type Addresses = {
   readonly masters: readonly Pick<Cluster["masters"][number], "address">[];
@@ -17,5 +19,5 @@ export function isUnreachable({ masters }: Pick<Addresses, "masters">): boolean 
  */
 export function guessOwnAddress({ nodes }: Pick<Addresses, "nodes">): string | undefined {
   const reportedIps = nodes.map(({ ip }) => ip).filter((ip) => ip !== "");
-  return reportedIps.find((ip) => !isLoopbackUrl(`http://${ip.includes(":") ? `[${ip}]` : ip}`));
+  return reportedIps.find((ip) => !isLoopbackUrl(`http://${joinAddress(ip, anyPort)}`));
 }

@@ -1,4 +1,3 @@
-import { Copy } from "lucide-react";
 import { useId, useRef, useState, type FormEvent, type ReactNode } from "react";
 import { formText } from "../../../lib/form-text.ts";
 import { formatCount, formatDate } from "../../../lib/format.ts";
