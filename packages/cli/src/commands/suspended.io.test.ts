@@ -57,7 +57,7 @@ test("after a restore without recovery records, access works only once it is con
     { kind: "share", name: "/plan.txt", detail: "Shared with bob@example.org as viewer" },
     { kind: "account", name: bob.email },
   ]);
-  expect((await run(token, "suspended", "ls")).lines.at(-1)).toContain("copy its synced folder");
+  expect((await run(token, "suspended", "ls")).lines.at(-1)).toContain("remove its account and add it again");
   for (const kind of ["app-password", "s3-key"])
     expect((await run(token, kind, "ls")).lines.join()).toContain("suspended");
   const [linkId = "", shareId = "", accountId = ""] = suspended.slice(2).map(({ id }) => id);
