@@ -1,8 +1,11 @@
+import { fromBinary } from "@bufbuild/protobuf";
+import { PrincipalSchema } from "@holdfast/proto/master/v1/principal";
 import { expect, test } from "vitest";
 import { callService } from "../testing/call-service.ts";
 import { queryServiceOf } from "../testing/query-service-of.ts";
 import { TestMaster } from "../testing/test-master.ts";
 import { queryRequestOf } from "../testing/wire-principal.ts";
+import { principalFromWire } from "./principal.ts";
 
 test("a query about files that names an account but no principal is denied, not answered for the cluster", async () => {
   const master = new TestMaster();
@@ -13,4 +16,10 @@ test("a query about files that names an account but no principal is denied, not 
   };
   await expect(ask(undefined)).rejects.toThrow("does not say who sends it");
   await expect(ask({})).resolves.toBeDefined();
+});
+
+test("a principal of a kind that this version does not know is denied", () => {
+  const emptyMessageInField3 = Uint8Array.of(0x1a, 0);
+  const wire = fromBinary(PrincipalSchema, emptyMessageInField3);
+  expect(() => principalFromWire(wire, {}, () => ({}))).toThrow("does not know the kind of sender");
 });

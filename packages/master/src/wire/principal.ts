@@ -26,5 +26,8 @@ export function principalFromWire(wire: WirePrincipal | undefined, fields: objec
     const { client: _client, ...link } = kind.value;
     return { kind: "link", ...link, role: link.isUploadOnly ? "uploader" : "viewer" };
   }
+  // A kind from a later version must not be mistaken for the cluster.
+  if (wire.$unknown !== undefined && wire.$unknown.length > 0)
+    throw new HoldfastError("denied", "This master does not know the kind of sender, so nothing was done. Upgrade it.");
   return { kind: "cluster" };
 }
