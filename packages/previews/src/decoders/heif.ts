@@ -57,6 +57,8 @@ function decode(bytes: Uint8Array, which: "whole" | "thumbnail"): PixelData {
   };
   const context = libheif._heif_context_alloc();
   const source = libheif._malloc(bytes.length);
+  // Each handle keeps the whole context in memory until it is released.
+  const handles: number[] = [];
   let image: number | undefined;
   try {
     libheif.HEAPU8.set(bytes, source);
@@ -65,10 +67,12 @@ function decode(bytes: Uint8Array, which: "whole" | "thumbnail"): PixelData {
     libheif._heif_context_get_primary_image_handle(error, context, result);
     check();
     const whole = numberAt(result);
+    handles.push(whole);
     const colourProfile = colourProfileOf(whole, error);
     if (which === "thumbnail" && libheif._heif_image_handle_get_list_of_thumbnail_IDs(whole, result, 1) === 1) {
       libheif._heif_image_handle_get_thumbnail(error, whole, numberAt(result), result);
       check();
+      handles.push(numberAt(result));
     }
     libheif._heif_decode_image(error, numberAt(result), result, rgb, interleavedRgba, 0);
     check();
@@ -85,6 +89,7 @@ function decode(bytes: Uint8Array, which: "whole" | "thumbnail"): PixelData {
     return { ...rgbaFormat, widthPx, heightPx, stripLengthsBytes: [data.length], data, colourProfile };
   } finally {
     if (image !== undefined) libheif._heif_image_release(image);
+    for (const handle of handles) libheif._heif_image_handle_release(handle);
     libheif._heif_context_free(context);
     libheif._free(source);
     libheif._free(results);

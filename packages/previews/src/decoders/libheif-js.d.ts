@@ -30,6 +30,7 @@ declare module "libheif-js/wasm-bundle.js" {
     _heif_image_get_width(image: number, channel: number): number;
     _heif_image_get_height(image: number, channel: number): number;
     _heif_image_release(image: number): void;
+    _heif_image_handle_release(handle: number): void;
   }
   const libheif: LibHeif;
   export default libheif;
