@@ -112,3 +112,12 @@ test("a page that is not built gives an error, and is served once it is built", 
   while (text !== "built") text = await (await fetch(`${later.origin}/`)).text();
   await later.stop();
 });
+
+test.each([
+  ["gzip;q=0.5", "gzip"],
+  ["gzip;q=0", null],
+  ["gzip; q=0.0, identity", null],
+])("Accept-Encoding: %s gets the encoding %s", async (accepted, encoding) => {
+  const { headers } = await get("/assets/app-1a2b.js", { "Accept-Encoding": accepted });
+  expect(headers.get("content-encoding")).toBe(encoding);
+});

@@ -111,7 +111,7 @@ async function sendFile({ request, response }: Exchange, file: PageFile): Promis
   const accepted = header(request, "accept-encoding") ?? "";
   // An encoding is accepted if the header lists it without `q=0`.
   const compressed = file.encodings.find(({ encoding }) =>
-    new RegExp(`\\b${encoding}\\b(?!\\s*;\\s*q=0(?:\\.0*)?\\b)`).test(accepted),
+    new RegExp(`\\b${encoding}\\b(?!\\s*;\\s*q=0(?:\\.0*)?(?![.\\d]))`).test(accepted),
   );
   setPageHeaders(request, response);
   response.setHeader("Cache-Control", file.isHashed ? "public, max-age=31536000, immutable" : "no-cache");
