@@ -104,7 +104,7 @@ const featureEvents = features.flatMap((declaration) => (declaration.role === "e
 const activityKinds = kindsByName(featureEvents.flatMap(({ activity }) => activity));
 const notificationKinds = kindsByName(featureEvents.flatMap(({ notifications }) => notifications));
 
-/** Activity and notifications serve the other features, and get from here the kinds that those declare. */
+/** Activity and notifications are built last, because they need the kinds that all other features declare. */
 const declarations = complete([
   ...features,
   ...activityFeature(activityKinds),
@@ -137,17 +137,17 @@ export type DeclaredQuery = KindsOf<(typeof declarations)[number], "query">;
 /** The rules of the controllers that features declare, by name. */
 export const controllerRules = rulesByKind("controller");
 
-/** What the feature of a command has declared about it. */
+/** Returns the rules that a command's feature has declared for it. */
 export function rulesOfCommand({ kind }: DomainCommand): RulesByRole["command"] {
   return must(commandRules.get(kind), "every command is declared");
 }
 
-/** What the feature of an event has declared about it. */
+/** Returns the rules that an event's feature has declared for it. */
 export function rulesOfEvent({ kind }: DomainEvent): RulesByRole["event"] {
   return must(eventRules.get(kind), "every event is declared");
 }
 
-/** What follows from a principal's command as the tables stand: events, or a refusal. Changes nothing. */
+/** Decides a principal's command against the current tables, and returns events or a refusal. It changes nothing. */
 export function decide(
   tables: TableReader,
   command: DomainCommand,
@@ -164,17 +164,17 @@ export function decide(
       ? decideForVisitor(tables, command, { principal, atMs: context.atMs }, byRules)
       : byRules(command);
   if (!decided.ok) return refused(refusalFor(principal, decided.error));
-  const retained = checkObjectLock(tables, decided.value.events, { atMs: context.atMs, evolve });
-  if (retained !== undefined) return retained;
-  const tooMuch = judgeMetadata(tables, decided.value.events, { evolve, rulesOfEvent });
-  if (tooMuch !== undefined) return refused(refusalFor(principal, tooMuch.error));
+  const objectLockRefusal = checkObjectLock(tables, decided.value.events, { atMs: context.atMs, evolve });
+  if (objectLockRefusal !== undefined) return objectLockRefusal;
+  const metadataRefusal = judgeMetadata(tables, decided.value.events, { evolve, rulesOfEvent });
+  if (metadataRefusal !== undefined) return refused(refusalFor(principal, metadataRefusal.error));
   const judged = hasLocks(tables)
     ? judgeLocks(tables, decided.value, { principal, atMs: context.atMs, rulesOfEvent })
     : decided;
   return judged.ok ? applyEventRules(tables, withDueStops(tables, judged.value, context.atMs, changesAccess)) : judged;
 }
 
-/** The answer to a principal's query, in slices. Errors: those of its resources and of its `answer`. */
+/** Computes the answer to a principal's query, in slices. Errors: those of its resources and of its `answer`. */
 export function* answerQuery(
   tables: TableReader,
   { method, request }: { readonly method: string; readonly request: object },
@@ -204,7 +204,10 @@ function checkSince(tables: TableReader, since: Since): Refused | undefined {
   return since === "first" ? undefined : checkFeatureLevel(tables, featureLevels[since]);
 }
 
-/** A decision after the rules that hold for events, whichever request leads to them. They may refuse it, or add to it. */
+/**
+ * Applies the rules that hold for events, whichever request led to them. It refuses events above the cluster's feature
+ * level, and handles running copies of the folders that an entry leaves.
+ */
 export function applyEventRules(tables: TableReader, decision: Decision): DecideResult {
   const endedCopies = new Map<number, DomainEvent>();
   for (const event of decision.events) {
@@ -220,7 +223,7 @@ export function applyEventRules(tables: TableReader, decision: Decision): Decide
   return ok(endedCopies.size === 0 ? decision : { ...decision, events: [...endedCopies.values(), ...decision.events] });
 }
 
-/** What watchers of the change feed are told of an event. */
+/** Returns what the change feed reports about an event. */
 export function changesOfEvent(event: DomainEvent, tables: TableReader): readonly FeedChange[] {
   const { changes } = rulesOfEvent(event);
   return changes === "none" ? [] : changes(event, tables);
@@ -239,8 +242,9 @@ export function isRefusedOnFullDisk(tables: TableReader, command: DomainCommand)
 }
 
 /**
- * Folds a committed batch into the tables: the only way in which they change. The same batch on the same tables gives
- * the same changes on every master; it can't be refused, so what contradicts the tables is a bug and asserts.
+ * Applies a committed batch to the tables, which is the only way in which they change. The same batch on the same
+ * tables gives the same changes on every master. It cannot be refused, so a contradiction with the tables is a bug and
+ * fails an assertion.
  */
 export function evolveBatch(tables: Tables, batch: EventBatch, context: EvolveContext): void {
   const { datedAtMs } = batch;
@@ -249,7 +253,7 @@ export function evolveBatch(tables: Tables, batch: EventBatch, context: EvolveCo
   evolveDedup(tables, batch, context);
 }
 
-/** Folds one event. */
+/** Applies one event, together with the activity, notifications and journal rows that it causes. */
 export function evolve(tables: Tables, event: DomainEvent, context: EvolveContext): void {
   const rules = rulesOfEvent(event);
   recordActivity(tables, event, context, { activityKinds, controllerRules, rulesOfEvent });

@@ -6,7 +6,10 @@ import { orderedPage } from "./store/ordered-index.ts";
 import type { TableReader } from "./store/tables.ts";
 import { restOfTimeKey } from "./store/time-key.ts";
 
-/** The folders that an account's unfinished uploads and app passwords point at. Cost: a row for each; both are limited. */
+/**
+ * Returns the folders that an account's unfinished uploads and app passwords refer to. It reads one row for each, and
+ * both are limited in number.
+ */
 export function foldersInUse(tables: TableReader, userId: number): ReadonlySet<number> {
   const uploads = orderedPage(tables, uploadsOfUserSet(userId), { offset: 0, limit: Infinity });
   const folderIds = [

@@ -1,5 +1,5 @@
 /**
- * The rows that recovery records hold as they are (ADR 80). Every write to one of them is added to the change journal,
+ * The rows that recovery records store verbatim (ADR 80). Every write to one of them is added to the change journal,
  * whichever event makes it, so new events and new fields are recorded without further work.
  */
 import { must } from "@holdfast/base";
@@ -118,13 +118,13 @@ const tablesByTag = new Map(
   [...copiedTables, ...replayedTables, ...setTables].map((table) => [table.tag, table as unknown as AnyTable]),
 );
 
-/** How the keys of the rows begin that a restore copies. */
+/** The key prefixes of the rows that a restore copies. */
 export const copiedPrefixes = prefixesOf(copiedTables, copiedFamilies);
 
-/** How the keys of all recorded rows begin. */
+/** The key prefixes of all recorded rows. */
 export const recordedPrefixes = prefixesOf([...copiedTables, ...replayedTables], [...recordedFamilies]);
 
-/** How the keys of the rows begin of which only one property is kept up to date. */
+/** The key prefixes of the rows of which only one property is kept up to date. */
 export const watchedPrefixes = [...watchedProperties.keys()].map((tag) => Uint8Array.of(tag));
 
 function prefixesOf(tables: readonly { readonly tag: number }[], families: readonly number[]): readonly Uint8Array[] {
@@ -132,7 +132,10 @@ function prefixesOf(tables: readonly { readonly tag: number }[], families: reado
   return [...tables.map(({ tag }) => Uint8Array.of(tag)), ...ofSets];
 }
 
-/** The same tables, but writes to recorded rows, and to versions that a bucket lists, are added to the change journal. */
+/**
+ * Wraps the tables so that writes to recorded rows, and to versions that a bucket lists, are added to the change
+ * journal.
+ */
 export function journalling(tables: Tables, context: EvolveContext): Tables {
   return {
     get: (table, key) => tables.get(table, key),

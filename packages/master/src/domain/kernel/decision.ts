@@ -2,7 +2,7 @@ import type { ErrorKind, ErrorReason, Result } from "@holdfast/base";
 import type { CommandOutcome } from "./commands.ts";
 import type { DomainEvent } from "./events.ts";
 
-/** Why a command is not carried out: the kind a caller sees and one sentence without secrets. */
+/** Why a command is not carried out. The caller sees the kind and the message, which must not contain secrets. */
 export interface Refusal {
   readonly kind: ErrorKind;
   readonly message: string;
@@ -11,7 +11,7 @@ export interface Refusal {
   readonly accountId?: number;
 }
 
-/** What a command leads to. No events: everything is as wanted already. */
+/** The result of an accepted command. It has no events if everything is already as requested. */
 export interface Decision {
   readonly events: readonly DomainEvent[];
   readonly outcome: CommandOutcome;
@@ -19,7 +19,7 @@ export interface Decision {
 
 /** What a decision may know besides the tables; the same context and tables give the same decision. */
 export interface DecideContext {
-  /** Leader time of the batch; never less than that of any earlier one. */
+  /** The leader time of the batch. It is never less than that of an earlier batch. */
   readonly atMs: number;
   /** The term in which the leader decides. */
   readonly term: number;
@@ -29,35 +29,37 @@ export interface DecideContext {
   readonly comparison?: CommandOutcome["comparison"];
   /** Whether the leader can move staged content on to the nodes now. Default false. */
   readonly mayStage?: boolean | undefined;
-  /** Replicas that must be durable before a write counts. */
+  /** The number of replicas that must be durable before a write counts. */
   readonly writeCopiesMin: number;
-  /** What the leader observes of the nodes now, by node id; nodes it has not heard of in its term are absent. */
+  /**
+   * What the leader currently observes of the nodes, by node id. Nodes that have not reported in its term are absent.
+   */
   readonly nodes: ReadonlyMap<number, ObservedNode>;
 }
 
 /** A node as the leader's heartbeats show it. */
 export interface ObservedNode {
   readonly nodeId: number;
-  /** This leader has seen that the node holds every replica that the tables expect of it. */
+  /** Whether this leader has verified that the node has every replica that the tables expect of it. */
   readonly isCompared?: boolean;
-  /** Unknown until it was heard in this term. */
+  /** It is "unknown" until the node has reported in this term. */
   readonly liveness: "unknown" | "live" | "suspect" | "dead";
   readonly usedBytes: number;
-  /** Of a disk that nodes share, this node's part (`shareDisks`). */
+  /** If several nodes share a disk, this is the node's part of its free space (see `shareDisks`). */
   readonly freeBytes: number;
-  /** Used, waiting and free. */
+  /** The sum of the used, waiting and free bytes. */
   readonly capacityBytes: number;
-  /** Of replicas that were marked for removal and are still on its disks. */
+  /** The size of trimmed replicas that are still on the node's disks. */
   readonly waitingBytes: number;
   /** See `RoomShare`. */
   readonly diskGroup: number;
   readonly chunkCount: number;
   readonly diskState: "ok" | "full" | "failed";
-  /** The node asks for packs with dead bytes to be compacted. */
+  /** Whether the node asks for packs with dead bytes to be compacted. */
   readonly isLowOnSpace?: boolean;
   readonly activeWriteCount: number;
   readonly activeReadCount: number;
-  /** Why it is used only when no other node can be; absent for most. */
+  /** Why the node is used only when no other node can be. Healthy nodes have no warning. */
   readonly warning?: { readonly isGray: boolean; readonly reason: string };
 }
 

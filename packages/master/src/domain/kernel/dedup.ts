@@ -1,3 +1,4 @@
+import { dayMs } from "@holdfast/base";
 import { idPart, textPart } from "../store/key-codec.ts";
 import { blob, later, optionalText, record, text, uint } from "../store/value-codec.ts";
 import type { EventBatch } from "./events.ts";
@@ -8,12 +9,13 @@ import { defineTable, type TableReader, type Tables } from "../store/tables.ts";
 /** Maximum number of stored outcomes, give or take those of one batch. */
 export const dedupOutcomesMax = 100_000;
 /**
- * While there are fewer, outcomes are kept at least this long, so that a retry within this time gets the first answer.
+ * Below `dedupOutcomesMax`, outcomes are kept at least this long, so that a retry within this time gets the first
+ * answer.
  */
-export const dedupAgeMsMax = 24 * 3_600_000;
+export const dedupAgeMsMax = dayMs;
 /**
- * So many of the newest outcomes are kept whatever their age. Otherwise a jump of the leader's clock could make a retry
- * execute twice.
+ * This many of the newest outcomes are kept whatever their age. Otherwise a jump of the leader's clock could make a
+ * retry execute twice.
  */
 export const dedupOutcomesMin = 10_000;
 /** Maximum number of outcomes deleted for each new one. More than one, so that the table shrinks when it is too large. */
@@ -59,31 +61,27 @@ export function findOutcome(tables: TableReader, requestId: string): DedupRecord
 export function evolveDedup(tables: Tables, batch: EventBatch, context: EvolveContext): void {
   if (batch.requestId === "") return;
   const { atMs } = batch;
-  const kept = [batch, ...(batch.furtherOutcomes ?? [])];
-  const start = readCounter(tables, "dedup:next");
-  const isOneRow = kept.length > 1;
-  for (const [position, { requestId, outcome }] of kept.entries()) {
+  const further = batch.furtherOutcomes ?? [];
+  const outcomes = [batch, ...further];
+  for (const { requestId, outcome } of outcomes)
     tables.set(dedupTable, [requestId], { index: context.index, atMs, outcome });
-    if (!isOneRow) tables.set(dedupRingTable, [start + position], { requestId, atMs });
-  }
-  if (isOneRow) {
-    const furtherIds = kept
-      .slice(1)
-      .map(({ requestId }) => requestId)
-      .join(" ");
-    tables.set(dedupRingTable, [start], { requestId: batch.requestId, atMs, furtherIds });
-  }
-  addToCounter(tables, "dedup:next", kept.length);
-  prune(tables, start + kept.length, atMs, prunedMax * kept.length);
+  const start = readCounter(tables, "dedup:next");
+  const furtherIds = further.length === 0 ? undefined : further.map(({ requestId }) => requestId).join(" ");
+  tables.set(dedupRingTable, [start], { requestId: batch.requestId, atMs, furtherIds });
+  addToCounter(tables, "dedup:next", outcomes.length);
+  prune(tables, start + outcomes.length, atMs, prunedMax * outcomes.length);
 }
 
+/**
+ * Deletes about `countMax` of the oldest outcomes, if they are too old or too many. `next` is the next running number.
+ */
 function prune(tables: Tables, next: number, atMs: number, countMax: number): void {
   const first = readCounter(tables, "dedup:first");
   let at = first;
   while (at < next && at - first < countMax) {
     const oldest = tables.get(dedupRingTable, [at]);
     const furtherIds = oldest?.furtherIds?.split(" ") ?? [];
-    // Counted from the last request of the row, because all of them go together.
+    // This is counted from the row's last request, because all of its requests are deleted together.
     const keptCount = next - at - furtherIds.length;
     const isOld = oldest !== undefined && keptCount > dedupOutcomesMin && oldest.atMs + dedupAgeMsMax < atMs;
     if (oldest !== undefined && !isOld && keptCount <= dedupOutcomesMax) break;

@@ -3,19 +3,19 @@ import type { TableReader } from "../store/tables.ts";
 import type { DomainEvent } from "./events.ts";
 import type { MayDraft } from "./feature.ts";
 
-/** A decision in the making, whose later events depend on its earlier ones. */
+/** A decision under construction, whose later events depend on its earlier ones. */
 export interface Draft {
-  /** As they will be after `events`, except for times and revisions. */
+  /** The tables as they will be after `events`, except for times and revisions. */
   readonly tables: TableReader;
   readonly events: readonly DomainEvent[];
   add(events: readonly DomainEvent[]): void;
-  /** Rows that `events` change. */
+  /** Returns the number of rows that `events` change. */
   rowCount(): number;
-  /** Rows of the base that were read so far. */
+  /** Returns the number of rows that have been read from the base tables. */
   readCount(): number;
 }
 
-/** An empty draft. It never changes `base`, and `base` must not change while the draft is in use. */
+/** Creates an empty draft. It never changes `base`, and `base` must not change while the draft is in use. */
 export function createDraft(base: TableReader, { evolve }: MayDraft): Draft {
   const tables = new DecodedRows(readOnly(base));
   const events: DomainEvent[] = [];

@@ -1,12 +1,12 @@
 import type { Event } from "@holdfast/proto/events/v1/events";
 import type { CasesOf } from "@holdfast/proto/plain";
 
-/** Everything that ever happened: the cases of `holdfast.events.v1.Event` as plain data. Fields are explained in the proto. */
+/** An event: a case of `holdfast.events.v1.Event` as plain data. The proto file documents the fields. */
 export type DomainEvent = CasesOf<Event["event"]>;
 
 /** The names of all events. */
 export type EventKind = DomainEvent["kind"];
-/** The event of a name. */
+/** The event of a given kind. */
 export type EventOf<K extends EventKind> = Extract<DomainEvent, { readonly kind: K }>;
 
 /** The events that one command led to, as one log entry holds them. */
@@ -14,15 +14,15 @@ export interface EventBatch {
   /** Empty when no retry will ask for the outcome. */
   readonly requestId: string;
   readonly actor: string;
-  /** Leader time, monotonic over the log: what lasts is measured by it. */
+  /** The leader time, which never decreases within the log. Durations and expiry are measured with it. */
   readonly atMs: number;
-  /** The date that people are shown, where `atMs` is ahead of it: most masters' clocks were wrong before. */
+  /** The date that users see. It is set only if `atMs` is ahead of it, because most masters' clocks were once wrong. */
   readonly datedAtMs?: number;
   readonly events: readonly DomainEvent[];
-  /** Encoded CommandOutcome, kept under `requestId`. */
+  /** The encoded `CommandOutcome`, which is stored under `requestId`. */
   readonly outcome: Uint8Array;
-  /** Of the other commands, if several share the batch. */
+  /** The outcomes of the other commands, if several share the batch. */
   readonly furtherOutcomes?: readonly Pick<EventBatch, "requestId" | "outcome">[];
-  /** Place among the batches of one leader in one term, from 1. */
+  /** The position among the batches of one leader in one term, starting at 1. */
   readonly sequence: number;
 }

@@ -1,16 +1,16 @@
-/** Where in the log an event stands; the same for all events of a batch. */
+/** The position of an event in the log. It is the same for all events of a batch. */
 export interface EvolveContext {
-  /** Log index. In the leader's overlay it is a forecast: no decision may put it into an event. */
+  /** The log index. In the leader's overlay it is only a prediction, so no decision may put it into an event. */
   readonly index: number;
-  /** Leader time of the batch: what lasts is measured by it. */
+  /** The leader time of the batch. Durations and expiry are measured with it. */
   readonly atMs: number;
-  /** See EventBatch. */
+  /** See `EventBatch.datedAtMs`. */
   readonly datedAtMs?: number;
   /** See EventBatch.actor. */
   readonly actor: string;
 }
 
-/** When it happened, as people are shown it. */
+/** Returns the date of an event as users see it. */
 export function dateOf({ atMs, datedAtMs = atMs }: Pick<EvolveContext, "atMs" | "datedAtMs">): number {
   return datedAtMs;
 }

@@ -1,7 +1,7 @@
-import { featureLevels, refused } from "@holdfast/base";
-import type { Refusal } from "./decision.ts";
+import { featureLevels } from "@holdfast/base";
 import type { EventOf } from "./events.ts";
-import { counterTable, readCounter } from "./state.ts";
+import { refuse, type Refused } from "./refusals.ts";
+import { readCounter, setCounter } from "./state.ts";
 import type { TableReader, Tables } from "../store/tables.ts";
 
 export { featureLevels, newestFeatureLevel, oldestFeatureLevel } from "@holdfast/base";
@@ -14,7 +14,7 @@ export function readLevel(tables: TableReader): number {
   return readCounter(tables, counter);
 }
 
-/** The event that leads to a level; none if the cluster has it, because the level never falls. */
+/** Returns the event that raises the cluster to a level, or no event if it already has that level or a higher one. */
 export function eventsToReach(tables: TableReader, level: number): readonly EventOf<"featureLevelRaised">[] {
   return hasLevel(tables, level) ? [] : [{ kind: "featureLevelRaised", level }];
 }
@@ -24,16 +24,10 @@ export function hasLevel(tables: TableReader, level: number): boolean {
   return readLevel(tables) >= level;
 }
 
-/** The refusal of a command that needs a level which the cluster has not reached; otherwise undefined. */
-export function checkFeatureLevel(
-  tables: TableReader,
-  level: number,
-): { readonly ok: false; readonly error: Refusal } | undefined {
+/** Refuses a command that needs a level which the cluster has not reached. Returns undefined otherwise. */
+export function checkFeatureLevel(tables: TableReader, level: number): Refused | undefined {
   if (hasLevel(tables, level)) return undefined;
-  return refused({
-    kind: "precondition",
-    message: "This works once every machine of the cluster has been upgraded. Nothing was changed.",
-  });
+  return refuse("precondition", "This works once every machine of the cluster has been upgraded.");
 }
 
 /** The last entry id that was issued below feature level 10, or 0 until then. Indexes of that level lack these entries at first. */
@@ -44,6 +38,6 @@ export function lastEntryIdBeforeIsolation(tables: TableReader): number {
 /** Stores the level. */
 export function evolveFeatureLevelRaised(tables: Tables, { level }: EventOf<"featureLevelRaised">): void {
   if (level >= featureLevels.isolation && !hasLevel(tables, featureLevels.isolation))
-    tables.set(counterTable, [isolationCounter], { value: readCounter(tables, "id:entry") });
-  tables.set(counterTable, [counter], { value: level });
+    setCounter(tables, isolationCounter, readCounter(tables, "id:entry"));
+  setCounter(tables, counter, level);
 }

@@ -12,7 +12,7 @@ import type { DomainEvent, EventKind, EventOf } from "./events.ts";
 import type { EvolveContext } from "./evolve-context.ts";
 import type { NotificationRule } from "./notifications.ts";
 
-/** The feature level from which something may be used (ADR 26). "first": every supported release knows it. */
+/** The feature level from which something may be used (ADR 26). "first" means that every supported release knows it. */
 export type Since = "first" | keyof typeof featureLevels;
 
 /**
@@ -25,47 +25,50 @@ export type Resource<T> = (tables: TableReader, principal: Principal) => Result<
 export type Resources = Readonly<Record<string, Resource<unknown>>>;
 
 /**
- * What the dispatcher found for each resource. The compiler checks `decide` once before it knows what `access` returns;
- * `never` lets it pass that round.
+ * The resolved value of each resource. The compiler checks `decide` once before it has inferred what `access` returns,
+ * and `never` lets that first check pass.
  */
 export type Granted<R extends Resources> = string extends keyof R
   ? never
   : { readonly [K in keyof R]: R[K] extends Resource<infer T> ? T : never };
 
-/** For a decision whose later events depend on its earlier ones: see `createDraft`. */
+/** The context of a decision whose later events depend on its earlier ones. See `createDraft`. */
 export interface MayDraft {
   readonly evolve: (tables: Tables, event: DomainEvent, context: EvolveContext) => void;
 }
 
-/** For a check that applies to the events of all features, and so needs their declarations. */
+/** The context of a check that applies to the events of all features, and so needs their declarations. */
 export interface ReadsDeclarations {
   readonly rulesOfEvent: (event: DomainEvent) => EventRules<DomainEvent>;
 }
 
-/** For a decision that deletes a folder which nobody asked to delete. */
+/** The context of a decision that deletes an implied folder automatically. */
 export interface SparesFolders {
-  /** The folders whose ids other features keep for an account. */
+  /** Returns the folders that other features still refer to for an account. */
   readonly foldersInUse: (tables: TableReader, userId: number) => ReadonlySet<number>;
 }
 
 /**
- * What the caller wants, which tells a retry from another request with the same request id (ADR 36). Leave out what may
- * differ in a retry, such as chunk ids, times and salts. Every release must give the same, so add values at the end.
- * With `aspects`, each is compared by itself, and only if both requests state it.
+ * The values that distinguish a retry from a different request with the same request id (ADR 36). Leave out whatever
+ * may differ in a retry, such as chunk ids, times and salts. Every release must produce the same values, so add new
+ * ones at the end. With `aspects`, each aspect is compared separately, and only if both requests state it.
  */
 export type RequestIdentity = readonly unknown[] | { readonly aspects: readonly (readonly unknown[] | undefined)[] };
 
-/** "allow" is for commands that free space, or without which none can be freed, and for those that take access away. */
+/** Use "allow" for commands that free space, that are needed in order to free space, or that revoke access. */
 type OnFullDisk = "allow" | "refuse";
 
 /** Everything that the master has to know about a command. */
 export interface CommandRules<C, R extends Resources> {
   readonly since: Since;
-  /** While the disk of the leading master is nearly full. */
+  /** Whether the command is accepted while the disk of the leading master is nearly full. */
   readonly onFullDisk: OnFullDisk | ((command: C, tables: TableReader) => OnFullDisk);
   readonly identify: (command: C) => RequestIdentity;
   readonly access: (command: C, tables: TableReader) => R;
-  /** Gets what `access` named. It never learns the principal, so it can't judge access in a way of its own. */
+  /**
+   * Receives the resources that `access` named. It does not get the principal, so it cannot bypass the shared access
+   * rules.
+   */
   readonly decide: (
     tables: TableReader,
     command: C,
@@ -73,9 +76,12 @@ export interface CommandRules<C, R extends Resources> {
   ) => DecideResult;
 }
 
-/** What those who watch the change feed are told of. */
+/** A change that the change feed reports to its watchers. */
 export type FeedChange =
-  /** `sourceParentId`: the folder that it left; 0 = it is new, or comes from the trash; absent = it stayed. */
+  /**
+   * `sourceParentId` is the folder that the entry left. It is 0 for a new or restored entry, and absent if the entry
+   * did not move.
+   */
   | { readonly kind: "entry"; readonly entryId: number; readonly sourceParentId?: number }
   | { readonly kind: "entryGone"; readonly entryId: number; readonly ownerId: number }
   | { readonly kind: "trashGone"; readonly ownerId: number }
@@ -84,7 +90,7 @@ export type FeedChange =
       readonly userId: number;
       readonly list: "starred" | "recent" | "notifications" | "dueEmails" | "appPasswords";
     }
-  /** What is shared with a person or a group has changed; 0 = with anybody. */
+  /** The items that are shared with a person or a group have changed. The id 0 stands for everyone. */
   | { readonly kind: "access"; readonly granteeId: number }
   | { readonly kind: "node"; readonly nodeId: number }
   | { readonly kind: "account"; readonly userId: number }
@@ -107,14 +113,16 @@ export const timelineKinds = ["failure", "election", "repair", "change", "accoun
 /** What the timeline needs to know about an event besides its summary. */
 export interface TimelineInfo {
   readonly kind: (typeof timelineKinds)[number];
-  /** Default "info". "ok": something is well again. */
+  /** The default is "info". "ok" means that a problem has been resolved. */
   readonly severity?: "info" | "ok" | "warning" | "critical";
-  /** A second line, without a capital and a full stop. */
+  /** A second line of text, which starts in lower case and has no full stop. */
   readonly detail?: string;
-  /** What it is about; 0 = none. An event about a node is also listed for the node's machine. */
+  /**
+   * The node and machine that the event concerns; 0 means none. An event about a node is also listed for its machine.
+   */
   readonly nodeId?: number;
   readonly machineId?: number;
-  /** It can come in floods, so further ones about the same node are only counted for a while. */
+  /** Whether the event can occur in bursts. Repetitions for the same node are then only counted for a while. */
   readonly isRepetitive?: boolean;
 }
 
@@ -123,29 +131,40 @@ export interface TimelineInfo {
  * tables as they are before the event. The other keys that describe it read them as they are afterwards.
  */
 export interface EventRules<E> {
-  /** A decision that has the event below this level is refused. */
+  /** A decision that contains the event is refused below this feature level. */
   readonly since: Since;
-  /** Applies it to the tables. It can't refuse. */
+  /** Applies the event to the tables. It cannot refuse. */
   readonly evolve: (tables: Tables, event: E, context: EvolveContext) => void;
   /** One line for administrators in plain words: names instead of ids, durations instead of times, and no secrets. */
   readonly describe: (event: E, tables: TableReader) => string;
-  /** For open pages and the gateways' caches. An entry can't leave a folder while that is being copied. */
+  /**
+   * What the web app and the gateways' caches are told. A reported move is also checked against running folder copies.
+   */
   readonly changes: "none" | ((event: E, tables: TableReader) => readonly FeedChange[]);
-  /** Locks refuse every event that `changes` an entry, unless it has this: it leaves names and content as they are. */
+  /**
+   * Locks refuse every event that `changes` an entry. Set this to exempt an event that changes neither names nor
+   * content.
+   */
   readonly passesLocks?: true;
-  /** For an event that stores more about its entry. It is refused when the owner has reached the metadata limit. */
+  /**
+   * Set this for an event that stores more about its entry. It is refused when the owner has reached the metadata
+   * limit.
+   */
   readonly addsMetadata?: true;
-  /** For an event that may change who can share or edit something. It starts the reviews of links and carried shares. */
+  /**
+   * Set this for an event that may change who can share or edit something. It starts the reviews of links and carried
+   * shares.
+   */
   readonly changesAccess?: true | ((event: E, tables: TableReader) => boolean);
-  /** For what moves or deletes entries; otherwise a restore would undo it. */
+  /** Required for events that move or delete entries, which a restore would otherwise undo. */
   readonly journal: "none" | ((event: E, tables: TableReader) => JournalChange);
-  /** The page needs a sentence for each event that has one. */
+  /** The line in an account's recent activity. The web app needs a sentence for every event that has one. */
   readonly incident: "none" | ((event: E) => Incident);
-  /** For what administrators see without asking for all events; undefined leaves this one out. */
+  /** How the event appears in the administrators' default timeline. Returning undefined hides this occurrence. */
   readonly timeline: "none" | ((event: E, tables: TableReader) => TimelineInfo | undefined);
   /** What users see in the activity of a file or folder. The rules are applied in this order. */
   readonly activity: readonly ActivityRule<E>[];
-  /** Who is notified, in the web app and by e-mail. `changes` has to tell their open pages. */
+  /** Who is notified, in the web app and by e-mail. `changes` must report the event to the recipients' web apps. */
   readonly notifications: readonly NotificationRule<E>[];
 }
 
@@ -169,15 +188,15 @@ export const aboutEntry = {
   journal: "none",
 } as const;
 
-/** What holds for every event about chunks, nodes and machines. */
+/** The defaults for an event about chunks, nodes or machines. */
 export const aboutCluster = { journal: "none", incident: "none", activity: [], notifications: [] } as const;
 
-/** What holds for an event that only its own feature cares about. */
+/** The defaults for an event that concerns only its own feature. */
 export const unannounced = { ...aboutFiles, changes: "none", journal: "none", activity: [] } as const;
 
 type QueryMethods = (typeof QueryService)["method"];
 
-/** Live nodes among these, best first, with their addresses. */
+/** Returns the live nodes among the given ones, best first, with their addresses. */
 export type RankPlaces = (tables: TableReader, nodeIds: readonly number[]) => readonly PlainOf<ChunkPlace>[];
 
 /** What a query may know besides the tables. */
@@ -214,13 +233,13 @@ export type Slices<T> = Generator<undefined, T, undefined>;
 
 /** Background work of the leader that a pure function finds and decides. */
 export interface ControllerRules {
-  /** How soon new work is noticed: in ms, or the name of a setting of the preset. */
+  /** How often the controller checks for work, in milliseconds or as the name of a setting of the preset. */
   readonly interval: number | "purgeIntervalMs" | "expiryIntervalMs";
-  /** The next limited batch of work; without events when nothing is left. */
+  /** Returns the next batch of work, which must be bounded. It has no events when nothing is left. */
   readonly decide: (tables: TableReader, context: ControllerContext) => Decision;
   /**
-   * `decide` is asked again when the tables have changed, and at this leader time: the earliest at which it finds work in
-   * the tables as they are, or Infinity. "never": time alone brings no work.
+   * `decide` runs again when the tables have changed, and at the leader time that this returns: the earliest at which
+   * the current tables will have work, or Infinity. Use "never" if the passing of time creates no work.
    */
   readonly dueAtMs: "never" | ((tables: TableReader) => number);
   /**
@@ -237,10 +256,13 @@ export interface ControllerContext extends MayDraft, ReadsDeclarations {
   readonly isDiskLow: boolean;
 }
 
-/** Events, and chunks that become garbage by them, of one batch of a controller. */
+/** The limit for one batch of a controller, counting its events and the chunks that they turn into garbage. */
 export const batchCostMax = 200;
 
-/** Rules whose types are forgotten once the compiler has checked them. `features.ts` applies them to their own kind. */
+/**
+ * The rules with their specific types erased after the compiler has checked them. `features.ts` applies each only to
+ * its own kind.
+ */
 export interface RulesByRole {
   readonly command: CommandRules<DomainCommand, Record<never, never>>;
   readonly event: EventRules<DomainEvent>;
@@ -286,7 +308,7 @@ export type KindsOf<D, R extends keyof RulesByRole> = D extends Declaration<R, i
 
 type Undeclared<D> = Exclude<DomainCommand["kind"], KindsOf<D, "command">> | Exclude<EventKind, KindsOf<D, "event">>;
 
-/** Returns the declarations. It is a type error, which names them, if commands or events of the protocol have none. */
+/** Returns the declarations unchanged. If a command or event of the protocol has none, a type error names it. */
 export function complete<D extends Declaration>(
   declarations: readonly D[] & ([Undeclared<D>] extends [never] ? unknown : { readonly undeclared: Undeclared<D> }),
 ): readonly D[] {

@@ -2,16 +2,15 @@ import { normaliseGranteeName } from "@holdfast/base";
 import { ProfileKind, type Profile } from "@holdfast/proto/model/v1/model";
 import type { PlainOf } from "@holdfast/proto/plain";
 import { idPart } from "../store/key-codec.ts";
-import { orderedCount, orderedFamily, orderedPage, type OrderedSet } from "../store/ordered-index.ts";
+import { orderedCount, orderedFamily, orderedIds, type OrderedSet } from "../store/ordered-index.ts";
 import { defineTable, type TableReader } from "../store/tables.ts";
-import { idAtEnd } from "../store/time-key.ts";
 import { later, listOf, nested, optionalFlag, record, text, uint } from "../store/value-codec.ts";
 import { teamOf, teamsSet, usersTable } from "./users.ts";
 
 /** A named set of people. */
 export interface GroupRecord {
   readonly name: string;
-  /** The sign-in provider says who is in it. */
+  /** Whether the sign-in provider manages the members. */
   readonly isFromProvider?: boolean | undefined;
 }
 
@@ -52,9 +51,9 @@ export function membershipsOf(tables: TableReader, userId: number): readonly Mem
   return tables.get(membershipsTable, [userId])?.memberships ?? [];
 }
 
-/** The ids in a set whose keys end with one. */
+/** Returns the ids in an ordered set whose keys end with an id. */
 export function idsIn(tables: TableReader, set: OrderedSet): readonly number[] {
-  return orderedPage(tables, set, { offset: 0, limit: Infinity }).map(idAtEnd);
+  return orderedIds(tables, set, { offset: 0, limit: Infinity });
 }
 
 /** The ids of all groups, by their names in lower case. */
@@ -62,7 +61,7 @@ export function groupIdsByName(tables: TableReader): ReadonlyMap<string, number>
   return new Map(idsIn(tables, groupsSet).map((id) => [tables.get(groupTable, [id])?.name.toLowerCase() ?? "", id]));
 }
 
-/** The id of the team folder with a name in any case. */
+/** Returns the id of the team folder with this name, ignoring case. */
 export function teamIdNamed(tables: TableReader, name: string): number | undefined {
   const wanted = normaliseGranteeName(name).toLowerCase();
   return idsIn(tables, teamsSet).find((teamId) => teamOf(tables, teamId)?.name.toLowerCase() === wanted);
@@ -78,14 +77,8 @@ export function profileOf(tables: TableReader, id: number): PlainOf<Profile> | u
   const user = tables.get(usersTable, [id]);
   if (user !== undefined) {
     const { name, email, isDisabled } = user;
-    return {
-      id,
-      kind: user.isTeam === true ? ProfileKind.TEAM : ProfileKind.PERSON,
-      name,
-      email,
-      isDisabled,
-      memberCount: 0,
-    };
+    const kind = user.isTeam === true ? ProfileKind.TEAM : ProfileKind.PERSON;
+    return { id, kind, name, email, isDisabled, memberCount: 0 };
   }
   const name = tables.get(groupTable, [id])?.name;
   if (name === undefined) return undefined;
@@ -93,7 +86,7 @@ export function profileOf(tables: TableReader, id: number): PlainOf<Profile> | u
   return { id, kind: ProfileKind.GROUP, name, email: "", isDisabled: false, memberCount };
 }
 
-/** A person, a group or a team folder in words: the e-mail address, or else the name. */
+/** Names a person by their e-mail address, and a group or team folder by its name. */
 export function profileName(tables: TableReader, id: number): string {
   const profile = profileOf(tables, id);
   return profile === undefined ? "somebody who was removed" : profile.email || profile.name;

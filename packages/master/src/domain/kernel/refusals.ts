@@ -7,7 +7,12 @@ export type Refused = { readonly ok: false; readonly error: Refusal };
 
 /** Refuses a command. `message` says why and what to do, and ends with a full stop. */
 export function refuse(kind: ErrorKind, message: string, reason?: ErrorReason): Refused {
-  return refused({ kind, message: `${message} Nothing was changed.`, ...(reason && { reason }) });
+  return refuseVerbatim(kind, `${message} Nothing was changed.`, reason);
+}
+
+/** Refuses a command with exactly this message, whereas `refuse` appends "Nothing was changed." */
+export function refuseVerbatim(kind: ErrorKind, message: string, reason?: ErrorReason): Refused {
+  return refused({ kind, message, ...(reason && { reason }) });
 }
 
 /** The refusal when something does not exist, or the principal must not learn that it does. */
@@ -20,7 +25,7 @@ export function invalid(message: string): Refused {
   return refuse("invalidArgument", `${message}.`);
 }
 
-/** A refusal as the error of a query, which need not say that it changed nothing. */
+/** Converts a refusal to the error of a query, which need not say that nothing was changed. */
 export function queryError({ kind, message, reason }: Refusal): HoldfastError {
   return new HoldfastError(kind, message.replace(" Nothing was changed.", ""), { reason });
 }
@@ -38,14 +43,14 @@ export function decided(event: DomainEvent): { readonly ok: true; readonly value
   return ok({ events: [event], outcome: {} });
 }
 
-/** A refusal as a principal may read it: without the figures of somebody else's account. */
+/** Returns the refusal that a principal may see, which never reveals the quota or limits of another account. */
 export function refusalFor(principal: Principal, refusal: Refusal): Refusal {
   const { kind, accountId } = refusal;
   if (accountId === undefined || (principal.kind === "account" && principal.userId === accountId)) return refusal;
   return { kind, message: "There is no room for this in the folder. It was not stored. Ask its owner to make room." };
 }
 
-/** The refusal before the first event. */
+/** The refusal while the log does not contain its first event yet. */
 export function notInitialised(): Refused {
   return refused({
     kind: "unavailable",

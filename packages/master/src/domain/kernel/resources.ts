@@ -8,16 +8,16 @@ const limitedToFolder = refuse("denied", "This app password is limited to one fo
 const mayNotPurge = refuse("denied", "This app password is not allowed to delete files permanently.");
 const needsAccount = refuse("denied", "Only somebody with an account can do this.");
 
-/** The account that asks, with the limits of its app password. Errors: `denied`. */
+/** Resolves to the calling account, with the limits of its app password. Errors: `denied`. */
 export const ownAccount: Resource<AccountPrincipal> = (_tables, principal) =>
   principal.kind === "account" ? ok(principal) : needsAccount;
 
-/** Above the ids of app passwords, and those of guests (`withWriterIn`). */
+/** The first writer id of link visitors. It is above the ids of app passwords and of guests (see `withWriterIn`). */
 export const firstVisitorWriterId = 2 ** 50;
 
 /**
- * Whose new versions, unfinished uploads and zips a principal's are. A link counts like an account of its own, and each of
- * its visitors like a restricted app password of that. Undefined for the cluster.
+ * Returns the writer to whom a principal's new versions, unfinished uploads and zip files are attributed. A link acts
+ * as an account of its own, and each visitor as a restricted app password of that account. The cluster has no writer.
  */
 export function writerOf(principal: Principal): AccountPrincipal | undefined {
   if (principal.kind !== "link") return principal.kind === "account" ? principal : undefined;
@@ -29,17 +29,17 @@ export function writerOf(principal: Principal): AccountPrincipal | undefined {
   };
 }
 
-/** See `writerOf`. Errors: `denied`. */
+/** Resolves to the caller's writer (see `writerOf`). Errors: `denied`. */
 export const ownWriter: Resource<AccountPrincipal> = (_tables, principal) => {
   const writer = writerOf(principal);
   return writer === undefined ? needsAccount : ok(writer);
 };
 
-/** As `ownAccount`, for what concerns all of its files, such as the trash. */
+/** Like `ownAccount`, for requests that concern all of an account's files. It refuses app passwords for one folder. */
 export const wholeAccount: Resource<AccountPrincipal> = (tables, principal) =>
   principal.kind === "account" && principal.folderId !== 0 ? limitedToFolder : ownAccount(tables, principal);
 
-/** As `wholeAccount`, for a request that deletes data permanently. Restricted app passwords are refused too. */
+/** Like `wholeAccount`, for a request that deletes data permanently. Restricted app passwords are refused too. */
 export const purgingAccount: Resource<AccountPrincipal> = (tables, principal) =>
   principal.kind === "account" && principal.appPasswordId !== undefined ? mayNotPurge : wholeAccount(tables, principal);
 
@@ -47,8 +47,8 @@ const unlimited: Resource<unknown> = (tables, principal) =>
   principal.kind === "cluster" ? ok(undefined) : wholeAccount(tables, principal);
 
 /**
- * The `access` of what is not about files. The gateway has checked the permission (signed in, administrator); the
- * masters refuse only links and app passwords for one folder.
+ * The `access` of requests that are not about files. The gateway has already checked that the caller is signed in or an
+ * administrator, so the masters refuse only links and app passwords for one folder.
  */
 export function permittedByGateway() {
   return { unlimited };
@@ -59,7 +59,7 @@ export function isPermittedByGateway(resources: Resources): boolean {
   return Object.keys(resources).length === 1 && resources["unlimited"] === unlimited;
 }
 
-/** Undefined instead of a refusal, or of a resource that the request does not name. */
+/** Makes a resource optional: it resolves to undefined if it is refused, or if the request does not name one. */
 export function optional<T>(resource: Resource<T> | undefined): Resource<T | undefined> {
   return (tables, principal) => {
     const found = resource?.(tables, principal);

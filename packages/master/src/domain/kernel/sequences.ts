@@ -1,9 +1,13 @@
-/** Reading no more of a lazy sequence than is needed. Node 20 has no iterator helpers. */
+/** Helpers that read no more of a lazy sequence than they need. Node 20 has no iterator helpers. */
 
 /** The first items, at most `count`. */
 export function takeFirst<T>(items: Iterable<T>, count: number): T[] {
   const taken: T[] = [];
-  if (count > 0) for (const item of items) if (taken.push(item) === count) break;
+  if (count <= 0) return taken;
+  for (const item of items) {
+    taken.push(item);
+    if (taken.length === count) break;
+  }
   return taken;
 }
 

@@ -12,7 +12,7 @@ export interface ClusterRecord {
   readonly etagSuffix?: string | undefined;
 }
 
-/** Up to where the tables contain the log. */
+/** How much of the log has been applied to the tables. */
 export interface ProgressRecord {
   /** Index of the last applied entry. */
   readonly appliedIndex: number;
@@ -37,6 +37,11 @@ export const clusterTable = defineTable({
     etagSuffix: later(optionalText),
   }),
 });
+
+/** Returns the wanted number of replicas, or 1 before the cluster has been initialised. */
+export function replicationOf(tables: TableReader): number {
+  return tables.get(clusterTable, [])?.replication ?? 1;
+}
 
 /** One row. The state machine writes it with every entry; `evolve` does not. */
 export const progressTable = defineTable({
@@ -87,7 +92,7 @@ export interface UsageRecord {
   readonly fileCount: number;
   readonly bytes: number;
 }
-/** By account; account 0 has the total of the cluster. */
+/** Usage by account. The row of account 0 is the total of the cluster. */
 export const usageTable = defineTable({
   name: "usage",
   tag: 0x04,
@@ -95,7 +100,7 @@ export const usageTable = defineTable({
   value: record<UsageRecord>({ fileCount: uint, bytes: uint }),
 });
 
-/** Counter with `ClusterRecovered.idFloor` of the last recovery; 0 = there was none. */
+/** The counter that stores `ClusterRecovered.idFloor` of the last recovery. It is 0 if there has been none. */
 export const idFloorCounter = "recovery:idFloor";
 
 /** Kinds of ids that the log issues. Each kind starts at 1. */
@@ -117,22 +122,32 @@ export function readCounter(tables: TableReader, name: string): number {
   return tables.get(counterTable, [name])?.value ?? 0;
 }
 
+/** Sets a counter. */
+export function setCounter(tables: Tables, name: string, value: number): void {
+  tables.set(counterTable, [name], { value });
+}
+
 /** Adds to a counter. */
 export function addToCounter(tables: Tables, name: string, amount: number): void {
   const value = readCounter(tables, name) + amount;
   assert(value >= 0, `the count of ${name} is never negative`);
-  tables.set(counterTable, [name], { value });
+  setCounter(tables, name, value);
 }
 
-/** The next free ids of a kind. Used by `decide`, which puts them into events; `evolve` records them with `noteId`. */
+/** Returns the next free id of a kind. `decide` puts it into an event, and `evolve` records it with `noteId`. */
+export function nextId(tables: TableReader, kind: IdKind): number {
+  return readCounter(tables, `id:${kind}`) + 1;
+}
+
+/** Returns `count` consecutive free ids, starting with `nextId`. */
 export function nextIds(tables: TableReader, kind: IdKind, count = 1): readonly number[] {
-  const last = readCounter(tables, `id:${kind}`);
-  return Array.from({ length: count }, (_, index) => last + 1 + index);
+  const first = nextId(tables, kind);
+  return Array.from({ length: count }, (_, index) => first + index);
 }
 
 /** Records that an id is used, so that it is never issued again. Called by `evolve`. */
 export function noteId(tables: Tables, kind: IdKind, id: number): void {
-  if (id > readCounter(tables, `id:${kind}`)) tables.set(counterTable, [`id:${kind}`], { value: id });
+  if (id > readCounter(tables, `id:${kind}`)) setCounter(tables, `id:${kind}`, id);
 }
 
 /** Adds to the usage of an account and of the cluster. */

@@ -13,7 +13,7 @@ export interface Suspension {
   readonly validFromEpoch: number;
   /** The value of `validFromEpoch` before the last suspension. */
   readonly formerValidFromEpoch: number;
-  /** Of the last suspension; undefined if it was lifted. */
+  /** The reason for the last suspension; undefined if it was lifted. */
   readonly reason: SuspensionReason | undefined;
   /** The date of the last suspension, since 1970. */
   readonly sinceMs: number;

@@ -1,15 +1,16 @@
-import { encodeUtf8 } from "@holdfast/base";
+import { concatBytes, encodeUtf8 } from "@holdfast/base";
 import { idPart, textPart } from "../store/key-codec.ts";
 import { orderedFamily, type OrderedSet } from "../store/ordered-index.ts";
 import { defineTable, type TableReader } from "../store/tables.ts";
+import { idKey } from "../store/time-key.ts";
 import { flag, later, listOf, optionalFlag, optionalUint, record, text, uint } from "../store/value-codec.ts";
 import { accessEpochField, isSuspended, type Credential } from "./suspension.ts";
 
 export interface UserRecord extends Credential {
   readonly email: string;
   /**
-   * PHC string. The masters send it only to gateways that check a password. Empty until an invited person has chosen
-   * one.
+   * A PHC string, which is empty until an invited person has set a password. The masters send it only to gateways that
+   * check a password.
    */
   readonly passwordHash: string;
   readonly isAdmin: boolean;
@@ -18,18 +19,18 @@ export interface UserRecord extends Credential {
   readonly channels: readonly string[];
   readonly isDisabled: boolean;
   readonly createdAtMs: number;
-  /** Of the person; can be empty. */
+  /** The display name, which can be empty. */
   readonly name: string;
-  /** See `quotaFault`; 0 = none. */
+  /** The storage quota (see `quotaFault`); 0 means unlimited. */
   readonly quotaBytes: number;
-  /** 0 = never. */
+  /** 0 if the person has never signed in. */
   readonly lastSignInAtMs: number;
-  /** See `limitsOf`; 0 = the default. */
+  /** For both limits, 0 means the default (see `limitsOf`). */
   readonly entriesMax: number;
   readonly uploadsMax: number;
-  /** It owns a team folder, which is its root folder. It has no address, can't sign in, and is not in `usersSet`. */
+  /** Whether the row is a team folder. It then has no e-mail address, cannot sign in, and is not in `usersSet`. */
   readonly isTeam?: boolean | undefined;
-  /** Of a team folder: the manager whom an administrator appointed last, that administrator, and the leader time. */
+  /** The last appointment for a team folder: the manager, the administrator who appointed them, and the leader time. */
   readonly appointedId?: number | undefined;
   readonly appointedById?: number | undefined;
   readonly appointedAtMs?: number | undefined;
@@ -74,7 +75,7 @@ export function teamOf(tables: TableReader, teamId: number): UserRecord | undefi
   return team?.isTeam === true ? team : undefined;
 }
 
-/** An account or a team folder in words for administrators. */
+/** Names an account or a team folder in messages for administrators. */
 export function userName(tables: TableReader, userId: number): string {
   const user = tables.get(usersTable, [userId]);
   return user?.isTeam === true ? `team folder "${user.name}"` : (user?.email ?? `user ${userId}`);
@@ -91,20 +92,26 @@ export const userByEmailTable = defineTable({
   value: record<{ readonly userId: number }>({ userId: uint }),
 });
 
+/** An account with its id. */
+export interface Account {
+  readonly userId: number;
+  readonly user: UserRecord;
+}
+
+/** Returns the account with a normalised e-mail address. */
+export function accountByEmail(tables: TableReader, email: string): Account | undefined {
+  const userId = tables.get(userByEmailTable, [email])?.userId;
+  if (userId === undefined) return undefined;
+  const user = tables.get(usersTable, [userId]);
+  return user === undefined ? undefined : { userId, user };
+}
+
 /** All accounts ordered by e-mail address; keys: address, NUL, id. */
 export const usersSet: OrderedSet = { family: orderedFamily.users, group: 0 };
 
 /** An account's key in `usersSet`. */
 export function userKey(email: string, userId: number): Uint8Array {
-  const name = encodeUtf8(email);
-  const key = new Uint8Array(name.length + 9);
-  key.set(name);
-  let rest = userId;
-  for (let at = key.length - 1; rest > 0; at--) {
-    key[at] = rest % 0x100;
-    rest = Math.floor(rest / 0x100);
-  }
-  return key;
+  return concatBytes([encodeUtf8(`${email}\0`), idKey(userId)]);
 }
 
 /** Whether an account exists and is not disabled. */

@@ -13,8 +13,9 @@ type AnyRow = Row<readonly unknown[], unknown>;
 type RowsByPart = Map<unknown, AnyRow | RowsByPart>;
 
 /**
- * Keeps the rows that were read or written as values until `flush`. A batch of many files changes the same counters and
- * folders hundreds of times; each is decoded and encoded only once. The tables below must not change meanwhile.
+ * Caches decoded rows, and delays writing them until `flush`. A batch of many files changes the same counters and
+ * folders hundreds of times, but each is decoded and encoded only once. The underlying tables must not change
+ * meanwhile.
  */
 export class DecodedRows implements Tables {
   readonly #below: Tables;
@@ -60,7 +61,8 @@ export class DecodedRows implements Tables {
   }
 
   #row<K extends readonly unknown[], V>(table: Table<K, V>, key: K, isRead: boolean): AnyRow {
-    let rows = (this.#rowsByTag[table.tag] ??= new Map() as RowsByPart);
+    let rows = this.#rowsByTag[table.tag] ?? (new Map() as RowsByPart);
+    this.#rowsByTag[table.tag] = rows;
     for (let position = 0; position < key.length - 1; position++) {
       const part = comparable(key[position]);
       if (!rows.has(part)) rows.set(part, new Map());
@@ -81,7 +83,7 @@ export function decodingOnce(tables: TableReader): TableReader {
   return new DecodedRows(readOnly(tables));
 }
 
-/** Tables below `DecodedRows` that are never flushed. */
+/** Adapts a reader for use under `DecodedRows` that are never flushed. Writing to it fails an assertion. */
 export function readOnly(tables: TableReader): Tables {
   return { get: (table, key) => tables.get(table, key), set: neverWritten, delete: neverWritten };
 }
@@ -90,7 +92,7 @@ function neverWritten(): void {
   assert(false, "a reader writes nothing");
 }
 
-/** A map compares byte arrays by identity, so they become texts. */
+/** A map compares byte arrays by identity, so they are converted to strings. */
 function comparable(part: unknown): unknown {
   return part instanceof Uint8Array ? part.join() : part;
 }

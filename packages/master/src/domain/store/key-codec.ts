@@ -34,6 +34,16 @@ export const textPart: KeyPart<string> = {
   read: (reader) => reader.textUntilNul(),
 };
 
+const sha256Bytes = 32;
+
+/** A SHA-256 hash. Check untrusted bytes with `isSha256` first, because another length fails an assertion. */
+export const sha256Part = blobPart(sha256Bytes);
+
+/** Whether bytes have the length of a SHA-256 hash. */
+export function isSha256(bytes: Uint8Array): boolean {
+  return bytes.length === sha256Bytes;
+}
+
 /** A fixed number of bytes. */
 export function blobPart(lengthBytes: number): KeyPart<Uint8Array> {
   return {

@@ -143,8 +143,9 @@ export function orderedInsert(tables: Tables, set: OrderedSet, key: Uint8Array):
   const change = insertBelow(tables, set, { number: rootNumber, node: root, key });
   if (change === undefined) return false;
   if (change.right === undefined) return true;
+  // The root was split. It must remain node 0, so its left half moves to a new node.
   const left = must(readNode(tables, set, rootNumber), "a root that was split is there");
-  const leftNumber = takeNumber(tables, set);
+  const leftNumber = allocateNodeNumber(tables, set);
   writeNode(tables, set, { number: leftNumber, node: left });
   const leftItem = childItem({ node: leftNumber, count: keyCount(left), lowest: noBytes });
   const above = withItem(withItem(emptyNode("inner"), 0, leftItem), 1, childItem(change.right));
@@ -216,12 +217,12 @@ export function orderedPage(tables: TableReader, set: OrderedSet, { offset, limi
   return items;
 }
 
-/** A view would keep the whole node in memory. */
+/** Copies the key, because a view would keep the whole node in memory. */
 function copyOfKey(leaf: NodeBytes, position: number): Uint8Array {
   return leafKey(leaf, position).slice();
 }
 
-/** The same as the ids with which the keys end, at a fraction of the cost. */
+/** Like `orderedPage`, but returns only the id at the end of each key, which is much cheaper. */
 export function orderedIds(tables: TableReader, set: OrderedSet, { offset, limit }: Page): readonly number[] {
   const items: number[] = [];
   collect(tables, set, { number: rootNumber, skip: offset, limit, items, read: leafId });
@@ -283,7 +284,9 @@ interface NewChild {
   readonly lowest: Uint8Array;
 }
 
-/** Undefined if the key already existed. `right`: the new node, if the node was split. */
+/**
+ * The result of an insertion: undefined if the key already existed. `right` is the new sibling if the node was split.
+ */
 type InsertChange = { readonly right: NewChild | undefined } | undefined;
 
 function insertBelow(tables: Tables, set: OrderedSet, visit: Visit): InsertChange {
@@ -308,7 +311,7 @@ function insertBelow(tables: Tables, set: OrderedSet, visit: Visit): InsertChang
 function storeNodes(tables: Tables, set: OrderedSet, number: number, { left, right }: NodeParts): InsertChange {
   writeNode(tables, set, { number, node: left });
   if (right === undefined) return { right };
-  const rightNumber = takeNumber(tables, set);
+  const rightNumber = allocateNodeNumber(tables, set);
   writeNode(tables, set, { number: rightNumber, node: right });
   const lowest = (isLeaf(right) ? leafKey(right, 0) : childLowest(right, 0)).slice();
   return { right: { node: rightNumber, count: keyCount(right), lowest } };
@@ -339,7 +342,7 @@ function shrink(tables: Tables, set: OrderedSet, change: { number: number; node:
   return "emptied";
 }
 
-function takeNumber(tables: Tables, set: OrderedSet): number {
+function allocateNodeNumber(tables: Tables, set: OrderedSet): number {
   const number = (tables.get(orderedCursorTable, [set.family, set.group]) ?? 0) + 1;
   tables.set(orderedCursorTable, [set.family, set.group], number);
   return number;

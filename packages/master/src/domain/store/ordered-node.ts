@@ -12,6 +12,7 @@ export type NodeBytes = Uint8Array;
 /** Nodes with more items are split. */
 const nodeItemsMax = 64;
 const headerBytes = 3;
+const offsetBytes = 2;
 const childHeaderBytes = 8;
 /** Maximum size of all items that two-byte offsets allow. */
 const itemsBytesMax = 0xffff;
@@ -117,18 +118,17 @@ function hasRoomFor(node: NodeBytes, item: Uint8Array): boolean {
 export function withItem(node: NodeBytes, position: number, item: Uint8Array): NodeBytes {
   const count = itemCount(node);
   const start = itemStart(node, position);
-  const next = new Uint8Array(node.length + 2 + item.length);
-  const shift = 2;
+  const next = new Uint8Array(node.length + offsetBytes + item.length);
   next[0] = node[0] ?? 0;
   write16(next, 1, count + 1);
-  next.set(node.subarray(headerBytes, headerBytes + 2 * position), headerBytes);
+  next.set(node.subarray(headerBytes, offsetAt(position)), headerBytes);
   const end = start - itemsStart(count) + item.length;
-  write16(next, headerBytes + 2 * position, end);
+  write16(next, offsetAt(position), end);
   for (let at = position; at < count; at++)
-    write16(next, headerBytes + 2 * (at + 1), itemEnd(node, at) - itemsStart(count) + item.length);
-  next.set(node.subarray(itemsStart(count), start), itemsStart(count) + shift);
-  next.set(item, start + shift);
-  next.set(node.subarray(start), start + shift + item.length);
+    write16(next, offsetAt(at + 1), itemEnd(node, at) - itemsStart(count) + item.length);
+  next.set(node.subarray(itemsStart(count), start), itemsStart(count) + offsetBytes);
+  next.set(item, start + offsetBytes);
+  next.set(node.subarray(start), start + offsetBytes + item.length);
   assert(next.length - itemsStart(count + 1) <= itemsBytesMax, "a node's items fit two-byte ends");
   return next;
 }
@@ -138,14 +138,14 @@ export function withoutItem(node: NodeBytes, position: number): NodeBytes {
   const count = itemCount(node);
   const start = itemStart(node, position);
   const end = itemEnd(node, position);
-  const next = new Uint8Array(node.length - 2 - (end - start));
+  const next = new Uint8Array(node.length - offsetBytes - (end - start));
   next[0] = node[0] ?? 0;
   write16(next, 1, count - 1);
-  next.set(node.subarray(headerBytes, headerBytes + 2 * position), headerBytes);
+  next.set(node.subarray(headerBytes, offsetAt(position)), headerBytes);
   for (let at = position + 1; at < count; at++)
-    write16(next, headerBytes + 2 * (at - 1), itemEnd(node, at) - itemsStart(count) - (end - start));
+    write16(next, offsetAt(at - 1), itemEnd(node, at) - itemsStart(count) - (end - start));
   next.set(node.subarray(itemsStart(count), start), itemsStart(count - 1));
-  next.set(node.subarray(end), start - 2);
+  next.set(node.subarray(end), start - offsetBytes);
   return next;
 }
 
@@ -180,24 +180,28 @@ export function withItemOrSplit(node: NodeBytes, position: number, item: Uint8Ar
 
 /** Splits a node before a position. */
 function splitNode(node: NodeBytes, position: number): { readonly left: NodeBytes; readonly right: NodeBytes } {
-  return { left: part(node, 0, position), right: part(node, position, itemCount(node)) };
+  return { left: sliceNode(node, 0, position), right: sliceNode(node, position, itemCount(node)) };
 }
 
-function part(node: NodeBytes, first: number, limit: number): NodeBytes {
-  const count = itemCount(node);
+/** Returns a node with the items from `first` up to, but not including, `limit`. */
+function sliceNode(node: NodeBytes, first: number, limit: number): NodeBytes {
   const start = itemStart(node, first);
   const end = limit === 0 ? start : itemEnd(node, limit - 1);
   const next = new Uint8Array(itemsStart(limit - first) + end - start);
   next[0] = node[0] ?? 0;
   write16(next, 1, limit - first);
-  for (let at = first; at < limit; at++)
-    write16(next, headerBytes + 2 * (at - first), itemEnd(node, at) - itemsStart(count) - (start - itemsStart(count)));
+  for (let at = first; at < limit; at++) write16(next, offsetAt(at - first), itemEnd(node, at) - start);
   next.set(node.subarray(start, end), itemsStart(limit - first));
   return next;
 }
 
+/** Returns where in a node the end offset of an item is stored. */
+function offsetAt(position: number): number {
+  return headerBytes + offsetBytes * position;
+}
+
 function itemsStart(count: number): number {
-  return headerBytes + 2 * count;
+  return offsetAt(count);
 }
 
 function itemStart(node: NodeBytes, position: number): number {
@@ -205,7 +209,7 @@ function itemStart(node: NodeBytes, position: number): number {
 }
 
 function itemEnd(node: NodeBytes, position: number): number {
-  return itemsStart(itemCount(node)) + read16(node, headerBytes + 2 * position);
+  return itemsStart(itemCount(node)) + read16(node, offsetAt(position));
 }
 
 function compareAt(node: NodeBytes, range: { readonly start: number; readonly end: number }, key: Uint8Array): number {

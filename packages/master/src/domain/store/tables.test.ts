@@ -8,7 +8,7 @@ import { dedupTable } from "../kernel/dedup.ts";
 import { clusterTable } from "../kernel/state.ts";
 import { blobPart, idPart, textPart, uint32Part, uint8Part } from "./key-codec.ts";
 import { defineTable, parseTableKey, readerOf, tableKey, tablesOf } from "./tables.ts";
-import { blob, flag, listOf, nested, record, text, uint } from "./value-codec.ts";
+import { blob, flag, later, listOf, nested, record, text, uint } from "./value-codec.ts";
 import fc from "fast-check";
 
 describe("tables", () => {
@@ -98,6 +98,11 @@ describe("records", () => {
       pairs: [],
       bytes: new Uint8Array(0),
     });
+  });
+
+  it("refuse a later field whose empty value could be encoded in two ways", () => {
+    expect(() => later(blob)).toThrowError(/later field/);
+    expect(() => later(listOf(uint))).toThrowError(/later field/);
   });
 
   it("that end inside a field fail an assertion", () => {

@@ -57,7 +57,7 @@ export function defineTable<const K extends readonly unknown[], V>(table: Table<
   return table;
 }
 
-// One buffer for all keys, because millions of them are created.
+// All keys are written in one reused buffer, because millions of them are created.
 const keyWriter = new ByteWriter(1024);
 
 /** The key of a row. With fewer parts, the common prefix of all matching rows. */

@@ -11,7 +11,7 @@ export function oldestFirstKey(atMs: number, rest: number | Uint8Array): Uint8Ar
   return writer.take();
 }
 
-/** The same, newest first. */
+/** Like `oldestFirstKey`, but sorts the newest first. */
 export function newestFirstKey(atMs: number, rest: number | Uint8Array): Uint8Array {
   return oldestFirstKey(Number.MAX_SAFE_INTEGER - atMs, rest);
 }
@@ -22,7 +22,7 @@ export function earliestTimeMs(tables: TableReader, set: OrderedSet): number {
   return key === undefined ? Infinity : idAtEnd(key.subarray(0, 8));
 }
 
-/** The part after the time. */
+/** Returns the part of a key that follows the time. */
 export function restOfTimeKey(key: Uint8Array): Uint8Array {
   return key.slice(8);
 }
@@ -30,7 +30,7 @@ export function restOfTimeKey(key: Uint8Array): Uint8Array {
 /** Decodes the eight-byte id at the end of a key. */
 export function idAtEnd(key: Uint8Array): number {
   let id = 0;
-  // Not by `subarray`, which has to move a small array out of V8's heap.
+  // `subarray` is avoided, because it makes V8 move a small array off its heap.
   for (let at = key.length - 8; at < key.length; at++) id = id * 0x100 + (key[at] ?? 0);
   return id;
 }

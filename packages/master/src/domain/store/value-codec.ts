@@ -1,4 +1,5 @@
-import { assert, ByteReader, ByteWriter, compile, inlineContentBytesMax } from "@holdfast/base";
+import { assert, ByteReader, ByteWriter, inlineContentBytesMax } from "@holdfast/base";
+import { compileNested, compileRecord, type CompiledRecord, type FieldsOf } from "./compile-record.ts";
 
 /** Encodes one field of a stored record. */
 export interface Field<T> {
@@ -51,14 +52,14 @@ export const optionalText: Field<string | undefined> = {
 
 /** Any bytes. */
 export const blob: Field<Uint8Array> = {
-  write: (value, writer) => {
-    writer.sized(value);
-  },
+  write: (value, writer) => writer.sized(value),
   read: (reader) => reader.copy(reader.varint()),
   absent: noBytes,
 };
 
-/** A `blob` with the bytes of a file. Those of a staged file share the row's memory: most readers never look at them. */
+/**
+ * A `blob` with the content of a file. The content of a staged file is not copied, because most readers never use it.
+ */
 export const contentBlob: Field<Uint8Array> = {
   ...blob,
   read: (reader) => {
@@ -92,12 +93,12 @@ export const optionalFlag: Field<boolean | undefined> = {
 };
 
 /**
- * A field that was added in a later version. Trailing fields without a value are not written, so old and new versions
- * write the same bytes for the same events. Masters compare these bytes.
+ * Marks a field that was added in a later release. Trailing fields whose value is `absent` are not written, so old and
+ * new releases write the same bytes for the same events, which masters compare. The comparison with `absent` is by
+ * identity, so lists and bytes must use their optional form, such as `optionalIds`.
  */
-export function later<T extends number | string | boolean | readonly number[] | Uint8Array | undefined>(
-  field: Field<T>,
-): Field<T> {
+export function later<T>(field: Field<T>): Field<T> {
+  assert(typeof field.absent !== "object", "the absent value of a later field is not an object");
   return { ...field, isLater: true };
 }
 
@@ -130,10 +131,8 @@ export const optionalIds: Field<readonly number[] | undefined> = {
 
 const idList = listOf(uint);
 
-// One buffer for all records.
+// All records are written in one reused buffer.
 const recordWriter = new ByteWriter(4096);
-
-type FieldsOf<V> = { readonly [K in keyof V]: Field<V[K]> };
 
 /**
  * Encodes a record as its field values in the listed order, without names. New fields may only be added at the end;
@@ -141,51 +140,27 @@ type FieldsOf<V> = { readonly [K in keyof V]: Field<V[K]> };
  */
 export function record<V extends object>(fields: FieldsOf<V>): ValueCodec<V> {
   let compiled: CompiledRecord<V> | undefined;
+  // Compiling on first use keeps the start fast for processes that use few tables.
+  const codec = () => (compiled ??= compileRecord(fields));
   return {
     encode: (value) => {
       recordWriter.restart();
-      (compiled ??= compileRecord(fields)).write(value, recordWriter);
+      codec().write(value, recordWriter);
       return recordWriter.take();
     },
     decode: (bytes) => {
       const reader = new ByteReader(bytes);
-      const value = (compiled ??= compileRecord(fields)).read(reader);
+      const value = codec().read(reader);
       assert(!reader.isFailed, "a stored record is as long as its fields say");
       return value;
     },
   };
 }
 
-type CompiledRecord<V> = Pick<Field<V>, "read" | "write">;
-
-/** Gives each kind of record code of its own. A loop over the fields, shared by all kinds, is several times slower. */
-function compileRecord<V extends object>(fields: FieldsOf<V>): CompiledRecord<V> {
-  const names = Object.keys(fields) as (keyof V & string)[];
-  const reads = names.map(
-    (name) => `${name}: reader.remaining > 0 ? fields.${name}.read(reader) : fields.${name}.absent`,
-  );
-  const writes = names.map((name, position) => {
-    const rest = names.slice(position);
-    const write = `fields.${name}.write(value.${name}, writer);`;
-    if (!rest.every((one) => fields[one].isLater === true)) return write;
-    return `if (${rest.map((one) => `value.${one} === fields.${one}.absent`).join(" && ")}) return; ${write}`;
-  });
-  return compileFields(fields, reads, writes);
-}
-
-function compileFields<V>(fields: FieldsOf<V>, reads: readonly string[], writes: readonly string[]): CompiledRecord<V> {
-  const source = `{ read: (reader) => ({ ${reads.join(", ")} }), write(value, writer) { ${writes.join(" ")} } }`;
-  return compile(source, { fields }) as CompiledRecord<V>;
-}
-
 /** A record inside a record. Unlike the outer one it can't get new fields. */
 export function nested<V extends object>(fields: FieldsOf<V>): Field<V> {
-  const names = Object.keys(fields) as (keyof V & string)[];
-  const absent: Partial<V> = {};
-  for (const name of names) absent[name] = fields[name].absent;
-  const reads = names.map((name) => `${name}: fields.${name}.read(reader)`);
-  const writes = names.map((name) => `fields.${name}.write(value.${name}, writer);`);
-  return { ...compileFields(fields, reads, writes), absent: absent as V };
+  const absent = (Object.keys(fields) as (keyof V)[]).map((name) => [name, fields[name].absent]);
+  return { ...compileNested(fields), absent: Object.fromEntries(absent) as V };
 }
 
 /**

@@ -1,43 +1,45 @@
-import { ok, refused, utf8Length, type Result } from "@holdfast/base";
+import { dayMs, ok, utf8Length, type Result } from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Refusal } from "../../kernel/decision.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { checkFeatureLevel, featureLevels } from "../../kernel/feature-level.ts";
-import { invalid, notFound } from "../../kernel/refusals.ts";
+import { decided, invalid, notFound, refuse, refuseVerbatim, unchanged } from "../../kernel/refusals.ts";
 import { personOf } from "../../kernel/users.ts";
+import { isSha256 } from "../../store/key-codec.ts";
 import { orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { restOfTimeKey } from "../../store/time-key.ts";
 import { checkToken } from "../users/checks.ts";
 import { appPasswordsSet, appPasswordTable, s3KeyTable } from "../../kernel/app-passwords.ts";
 
-type End = EventOf<"appPasswordEnded" | "s3KeyEnded">;
+type Revocation = EventOf<"appPasswordEnded" | "s3KeyEnded">;
 
-/** App passwords that one account may have, with S3 keys and expired ones. */
+/** The maximum number of app passwords per account, including S3 keys and expired ones. */
 export const appPasswordsOfUserMax = 100;
 const nameBytesMax = 100;
 const sealedSecretBytesMax = 256;
-const lifetimeMsMax = 10 * 366 * 24 * 3_600_000;
+const lifetimeMsMax = 10 * 366 * dayMs;
 
-/** A new password for a program. */
+/** Creates an app password. Errors: `invalidArgument`, `notFound`, `denied`, `precondition`, `nameTaken`. */
 export function decideCreateAppPassword(
   tables: TableReader,
   command: CommandOf<"createAppPassword">,
   context: DecideContext,
 ): DecideResult {
-  const permission = command.mayDeletePermanently === true ? { mayDeletePermanently: true } : undefined;
-  const fields = admit(tables, command, context, "app password");
+  const fields = checkNewCredential(tables, command, context, "app password");
   if (!fields.ok) return fields;
-  const bypass = command.bypassesTrash === true ? { bypassesTrash: true } : undefined;
-  if (bypass !== undefined && permission === undefined)
-    return invalid("An app password can only bypass the trash if it may delete permanently");
-  const tooEarly = bypass && checkFeatureLevel(tables, featureLevels.isolation);
-  return (
-    tooEarly ?? ok({ events: [{ kind: "appPasswordCreated", ...fields.value, ...permission, ...bypass }], outcome: {} })
-  );
+  const { mayDeletePermanently = false, bypassesTrash = false } = command;
+  const event = {
+    kind: "appPasswordCreated",
+    ...fields.value,
+    ...(mayDeletePermanently && { mayDeletePermanently }),
+  } as const;
+  if (!bypassesTrash) return decided(event);
+  if (!mayDeletePermanently) return invalid("An app password can only bypass the trash if it may delete permanently");
+  return checkFeatureLevel(tables, featureLevels.isolation) ?? decided({ ...event, bypassesTrash });
 }
 
-/** A new app password that signs S3 requests. */
+/** Creates an S3 key, which is an app password that signs S3 requests. Errors: as `decideCreateAppPassword`. */
 export function decideCreateS3Key(
   tables: TableReader,
   command: CommandOf<"createS3Key">,
@@ -46,26 +48,25 @@ export function decideCreateS3Key(
   const { accessKeyId, sealedSecret, mayDeletePermanently } = command;
   if (!/^[A-Z0-9]{20}$/.test(accessKeyId) || sealedSecret.length === 0 || sealedSecret.length > sealedSecretBytesMax)
     return invalid("The S3 key can't be made: its id or its encrypted secret is not valid");
-  const fields = admit(tables, command, context, "S3 key");
+  const fields = checkNewCredential(tables, command, context, "S3 key");
   if (!fields.ok) return fields;
   const event = { kind: "s3KeyCreated", ...fields.value, mayDeletePermanently, accessKeyId, sealedSecret } as const;
-  if (command.mayLockObjects !== true) return ok({ events: [event], outcome: {} });
+  if (command.mayLockObjects !== true) return decided(event);
   if (command.isReadOnly) return invalid("A read-only S3 key can't have the Object Lock permission");
-  const tooEarly = checkFeatureLevel(tables, featureLevels.isolation);
-  return tooEarly ?? ok({ events: [{ ...event, mayLockObjects: true }], outcome: {} });
+  return checkFeatureLevel(tables, featureLevels.isolation) ?? decided({ ...event, mayLockObjects: true });
 }
 
-/** The same secret under a newer encryption key. */
+/** Stores the secret of an S3 key encrypted with a newer key. Does nothing if the S3 key has been revoked. */
 export function decideResealS3Key(tables: TableReader, command: CommandOf<"resealS3Key">): DecideResult {
   const { tokenSha256, sealedSecret } = command;
-  const present = checkToken(tokenSha256) === undefined ? tables.get(s3KeyTable, [tokenSha256]) : undefined;
-  if (present === undefined) return ok({ events: [], outcome: {} });
+  const present = isSha256(tokenSha256) ? tables.get(s3KeyTable, [tokenSha256]) : undefined;
+  if (present === undefined) return unchanged;
   if (sealedSecret.length !== present.sealedSecret.length) return invalid("The encrypted secret is not valid");
-  return ok({ events: [{ kind: "s3KeyResealed", tokenSha256, sealedSecret }], outcome: {} });
+  return decided({ kind: "s3KeyResealed", tokenSha256, sealedSecret });
 }
 
-/** The rules that both kinds share. Returns the fields that their events share. */
-function admit(
+/** Checks the rules for both app passwords and S3 keys, and returns the fields that their events have in common. */
+function checkNewCredential(
   tables: TableReader,
   command: CommandOf<"createAppPassword" | "createS3Key">,
   context: DecideContext,
@@ -79,23 +80,24 @@ function admit(
     return invalid(`An ${noun} that can only read can't delete permanently`);
   const user = personOf(tables, userId);
   if (user === undefined) return notFound("The account");
-  if (user.isDisabled) return refused({ kind: "denied", message: "This account is disabled. Ask an administrator." });
+  if (user.isDisabled) return refuseVerbatim("denied", "This account is disabled. Ask an administrator.");
   if (tables.get(appPasswordTable, [tokenSha256]) !== undefined)
-    return refused({ kind: "precondition", message: `This ${noun} exists already. Nothing was changed.` });
+    return refuse("precondition", `This ${noun} exists already.`);
   const present = appPasswordsOf(tables, userId);
   if (present.length >= appPasswordsOfUserMax) {
-    return refused({
-      kind: "precondition",
-      message: `An account has at most ${appPasswordsOfUserMax} app passwords and S3 keys. Nothing was changed; end one first.`,
-    });
+    return refuseVerbatim(
+      "precondition",
+      `An account has at most ${appPasswordsOfUserMax} app passwords and S3 keys. Nothing was changed; end one first.`,
+    );
   }
   const namesake = present.find((hash) => tables.get(appPasswordTable, [hash])?.name === name);
   if (namesake !== undefined) {
-    return refused({
-      kind: "nameTaken",
-      message: `There is already an ${isS3Key(tables, namesake) ? "S3 key" : "app password"} "${name}". Nothing was changed; choose another name, or end that one.`,
-    });
+    return refuseVerbatim(
+      "nameTaken",
+      `There is already an ${isS3Key(tables, namesake) ? "S3 key" : "app password"} "${name}". Nothing was changed; choose another name, or end that one.`,
+    );
   }
+  // In the event, folder 0 stands for the whole account, and the expiry time 0 for "never".
   const folderId = command.folderId === user.rootEntryId ? 0 : command.folderId;
   const expiresAtMs = lifetimeMs === 0 ? 0 : context.atMs + lifetimeMs;
   return ok({ tokenSha256, userId, name, isReadOnly, folderId, expiresAtMs });
@@ -112,27 +114,27 @@ function checkName(name: string): string | undefined {
   return utf8Length(name) > nameBytesMax ? `its name is longer than ${nameBytesMax} bytes` : undefined;
 }
 
-/** Hashes of an account's app passwords, newest first. */
+/** Returns the hashes of an account's app passwords, newest first. */
 export function appPasswordsOf(tables: TableReader, userId: number): readonly Uint8Array[] {
   return orderedPage(tables, appPasswordsSet(userId), { offset: 0, limit: appPasswordsOfUserMax }).map(restOfTimeKey);
 }
 
-/** No more access with it. */
+/** Revokes an app password or an S3 key. Errors: `invalidArgument`, `notFound`. */
 export function decideEndAppPassword(tables: TableReader, command: CommandOf<"endAppPassword">): DecideResult {
   const { tokenSha256, userId } = command;
   const problem = checkToken(tokenSha256);
   if (problem !== undefined) return invalid(`The app password can't be ended: ${problem}`);
   const present = tables.get(appPasswordTable, [tokenSha256]);
   if (present?.userId !== userId) return notFound("The app password");
-  return ok({ events: endOf(tables, tokenSha256), outcome: {} });
+  return ok({ events: revocationOf(tables, tokenSha256), outcome: {} });
 }
 
-/** The end of every app password and S3 key of an account. */
-export function endAppPasswords(tables: TableReader, userId: number): readonly End[] {
-  return appPasswordsOf(tables, userId).flatMap((tokenSha256) => endOf(tables, tokenSha256));
+/** Returns the events that revoke every app password and S3 key of an account. */
+export function endAppPasswords(tables: TableReader, userId: number): readonly Revocation[] {
+  return appPasswordsOf(tables, userId).flatMap((tokenSha256) => revocationOf(tables, tokenSha256));
 }
 
-function endOf(tables: TableReader, tokenSha256: Uint8Array): readonly End[] {
+function revocationOf(tables: TableReader, tokenSha256: Uint8Array): readonly Revocation[] {
   const present = tables.get(appPasswordTable, [tokenSha256]);
   if (present === undefined) return [];
   const kind = isS3Key(tables, tokenSha256) ? "s3KeyEnded" : "appPasswordEnded";

@@ -11,7 +11,7 @@ import type { Tables } from "../../store/tables.ts";
 import { newestFirstKey } from "../../store/time-key.ts";
 import { lastRecoveryIdFloor } from "../suspension/suspend.ts";
 import { accountCommand } from "../users/declarations.ts";
-import { getAppPassword, listAllS3Keys, listAppPasswords } from "../users/queries.ts";
+import { getAppPassword, listAllS3Keys, listAppPasswords } from "./queries.ts";
 import {
   decideCreateAppPassword,
   decideCreateS3Key,
@@ -21,7 +21,7 @@ import {
 } from "./decide.ts";
 import { decideRecordFirstSync, evolveFirstSyncRecorded } from "./first-sync.ts";
 
-/** Passwords for programs, and S3 keys. */
+/** App passwords and S3 keys, with which apps sign in instead of using the account's password. */
 export const appPasswordsFeature = [
   defineCommand("createAppPassword", {
     ...accountCommand,
@@ -55,8 +55,10 @@ export const appPasswordsFeature = [
       if (present === undefined) return;
       tables.set(appPasswordTable, [tokenSha256], { ...present, lastUsedAtMs: dateOf(context), lastAddress: address });
     },
-    describe: ({ tokenSha256 }, tables) =>
-      `${isS3Key(tables, tokenSha256) ? "S3 key" : "App password"} "${tables.get(appPasswordTable, [tokenSha256])?.name ?? ""}" used`,
+    describe: ({ tokenSha256 }, tables) => {
+      const name = tables.get(appPasswordTable, [tokenSha256])?.name ?? "";
+      return `${isS3Key(tables, tokenSha256) ? "S3 key" : "App password"} "${name}" used`;
+    },
     changes: ({ tokenSha256 }, tables) => {
       const userId = tables.get(appPasswordTable, [tokenSha256])?.userId;
       return userId === undefined ? [] : [{ kind: "personalList", userId, list: "appPasswords" }];
@@ -121,6 +123,7 @@ export const appPasswordsFeature = [
   defineQuery("listAppPasswords", { access: permittedByGateway, answer: listAppPasswords, files: "none" }),
 ];
 
+/** The caller must be able to reach the folder that the password is limited to. Folder 0 means the root folder. */
 function accountAndFolder({ folderId }: { readonly folderId: number }) {
   return { account: wholeAccount, folder: destination(folderId || { path: "/" }) };
 }

@@ -11,47 +11,50 @@ import {
   type GroupRecord,
 } from "../../kernel/groups.ts";
 import { decided, invalid, notFound, refuse, unchanged, type Refused } from "../../kernel/refusals.ts";
-import { nextIds } from "../../kernel/state.ts";
+import { nextId, nextIds } from "../../kernel/state.ts";
 import { personOf } from "../../kernel/users.ts";
 import { orderedCount, orderedHas, orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd, idKey } from "../../store/time-key.ts";
 import { checkPersonName } from "../users/checks.ts";
 
-/** A name is looked up by reading all groups. */
+/** The number of groups is limited because looking up a name reads all of them. */
 const groupsMax = 2000;
 const membersMax = 5000;
-/** Every access to somebody else's entry reads a row for each of a person's groups. */
+/** The maximum number of groups per person. Every access to someone else's entry reads a row for each of them. */
 export const membershipsMax = 100;
-/** People who join or leave in one batch. */
+/** The maximum number of people who join or leave a group in one batch. */
 export const changedAtOnceMax = 250;
 const nameLengthMax = 100;
 
 const absentGroup = notFound("The group");
 
-/** An empty group that administrators keep. */
+/** Creates an empty group that administrators manage. The outcome's `userId` is the id of the group. */
 export function decideCreateGroup(tables: TableReader, command: CommandOf<"createGroup">): DecideResult {
-  const name = chooseGroupName(tables, command.name, 0);
+  const name = chooseGroupName(tables, command.name);
   if (!name.ok) return name;
   if (orderedCount(tables, groupsSet) >= groupsMax)
     return refuse("precondition", `There can be ${groupsMax} groups. Remove one first.`);
-  const [groupId = 0] = nextIds(tables, "user");
+  const groupId = nextId(tables, "user");
   const created = { kind: "groupCreated", groupId, name: name.value, isFromProvider: false } as const;
   return ok({ events: [created], outcome: { userId: groupId } });
 }
 
-/** Another name. Its shares stay. */
+/** Renames a group. Its shares are not affected. */
 export function decideRenameGroup(tables: TableReader, command: CommandOf<"renameGroup">): DecideResult {
   const { groupId } = command;
   const group = tables.get(groupTable, [groupId]);
   if (group === undefined) return absentGroup;
-  if (group.isFromProvider === true) return keptByProvider(group);
+  if (group.isFromProvider === true) return managedByProvider(group);
   const name = chooseGroupName(tables, command.name, groupId);
   if (!name.ok) return name;
   return name.value === group.name ? unchanged : decided({ kind: "groupRenamed", groupId, name: name.value });
 }
 
-/** People can also be taken out of a provider's group, which would otherwise hear of it only at their next sign-in. */
+/**
+ * Adds and removes members. Members can also be removed from a group that the sign-in provider manages, because a
+ * removal at the provider only takes effect at the person's next sign-in.
+ */
 export function decideChangeGroupMembers(tables: TableReader, command: CommandOf<"changeGroupMembers">): DecideResult {
   const { groupId } = command;
   const group = tables.get(groupTable, [groupId]);
@@ -63,7 +66,7 @@ export function decideChangeGroupMembers(tables: TableReader, command: CommandOf
   const isMember = (userId: number) => orderedHas(tables, membersSet(groupId), idKey(userId));
   const addedIds = [...new Set(command.addedIds)].filter((userId) => !isMember(userId));
   const removedIds = [...new Set(command.removedIds)].filter(isMember);
-  if (addedIds.length > 0 && group.isFromProvider === true) return keptByProvider(group);
+  if (addedIds.length > 0 && group.isFromProvider === true) return managedByProvider(group);
   for (const userId of addedIds) {
     const person = personOf(tables, userId);
     if (person === undefined) return notFound("One of the accounts");
@@ -76,7 +79,7 @@ export function decideChangeGroupMembers(tables: TableReader, command: CommandOf
   return decided({ kind: "groupMembersChanged", groupId, addedIds, removedIds });
 }
 
-/** One batch of members leaves; with the last, the group ends. */
+/** Removes one batch of members, and with the last batch the group. The caller repeats it until `purgedCount` is 0. */
 export function decideRemoveGroup(tables: TableReader, { groupId }: CommandOf<"removeGroup">): DecideResult {
   const group = tables.get(groupTable, [groupId]);
   if (group === undefined) return absentGroup;
@@ -88,7 +91,10 @@ export function decideRemoveGroup(tables: TableReader, { groupId }: CommandOf<"r
   return ok({ events, outcome: { purgedCount: isLast ? 0 : removedIds.length } });
 }
 
-/** Follows what the provider says at a sign-in. What does not fit is left out, so that nobody is kept from signing in. */
+/**
+ * Updates a person's groups to those that the provider names at sign-in. Invalid names and groups beyond a limit are
+ * skipped, so that they never prevent a sign-in.
+ */
 export function decideSetProviderGroups(
   tables: TableReader,
   { userId, names }: CommandOf<"setProviderGroups">,
@@ -101,22 +107,24 @@ export function decideSetProviderGroups(
       .map((name) => [name.toLowerCase(), name]),
   );
   const events: DomainEvent[] = [];
-  let room = membershipsMax;
+  let freeSlots = membershipsMax;
   for (const { groupId } of membershipsOf(tables, userId)) {
     const group = must(tables.get(groupTable, [groupId]), "a group with a member is there");
-    if (wanted.delete(group.name.toLowerCase()) || group.isFromProvider !== true) room--;
+    // Afterwards, `wanted` contains only the groups that the person still has to join.
+    const isStillWanted = wanted.delete(group.name.toLowerCase());
+    if (isStillWanted || group.isFromProvider !== true) freeSlots--;
     else events.push({ kind: "groupMembersChanged", groupId, addedIds: [], removedIds: [userId] });
   }
   const groupIds = wanted.size === 0 ? new Map<string, number>() : groupIdsByName(tables);
-  const newIds = [...nextIds(tables, "user", Math.min(room, groupsMax - groupIds.size))];
+  const newIds = [...nextIds(tables, "user", Math.min(freeSlots, groupsMax - groupIds.size))];
   for (const [key, name] of wanted) {
-    if (room === 0) break;
+    if (freeSlots === 0) break;
     const presentId = groupIds.get(key);
     const groupId = presentId ?? newIds.shift();
     if (groupId === undefined || (presentId !== undefined && !isOpenToProvider(tables, presentId))) continue;
     if (presentId === undefined) events.push({ kind: "groupCreated", groupId, name, isFromProvider: true });
     events.push({ kind: "groupMembersChanged", groupId, addedIds: [userId], removedIds: [] });
-    room--;
+    freeSlots--;
   }
   return ok({ events, outcome: {} });
 }
@@ -126,15 +134,17 @@ function isOpenToProvider(tables: TableReader, groupId: number): boolean {
   return tables.get(groupTable, [groupId])?.isFromProvider === true && !isFull;
 }
 
-function keptByProvider({ name }: GroupRecord): Refused {
+function managedByProvider({ name }: GroupRecord): Refused {
   return refuse("precondition", `The sign-in provider keeps the group "${name}". Change it there.`);
 }
 
-function chooseGroupName(tables: TableReader, wanted: string, groupId: number): Result<string, Refusal> {
+/** Returns the normalised name if it is valid and no group other than `ownId` has it. */
+function chooseGroupName(tables: TableReader, wanted: string, ownId?: number): Result<string, Refusal> {
   const name = normaliseGranteeName(wanted);
   const problem = checkGroupName(name);
   if (problem !== undefined) return invalid(`The name can't be used: ${problem}`);
-  const isFree = (groupIdsByName(tables).get(name.toLowerCase()) ?? groupId) === groupId;
+  const namesakeId = groupIdsByName(tables).get(name.toLowerCase());
+  const isFree = namesakeId === undefined || namesakeId === ownId;
   return isFree ? ok(name) : refuse("nameTaken", `There is already a group named "${name}".`);
 }
 
@@ -142,7 +152,7 @@ function chooseGroupName(tables: TableReader, wanted: string, groupId: number): 
 export function checkGroupName(name: string): string | undefined {
   if (/^[\s\p{Default_Ignorable_Code_Point}]*$/u.test(name)) return "a name can't be empty";
   if (name.length > nameLengthMax) return `it has more than ${nameLengthMax} characters`;
-  // Also the signs that only look like one.
+  // Normalising also catches characters that only look like "@".
   if (name.normalize("NFKC").includes("@")) return 'with "@" it could be taken for an e-mail address';
   return checkPersonName(name);
 }

@@ -27,10 +27,10 @@ import { evolveGroupMembersChanged } from "./memberships.ts";
 
 const groupCommand = { since: "first", onFullDisk: "allow", access: permittedByGateway } as const;
 const groupEvent = { ...unannounced, since: "first", timeline: accountEvent } as const;
-/** Rows that are read before other work gets a turn. */
+/** A query yields to other work after reading this many rows. */
 const sliceRows = 500;
 
-/** Groups, kept by administrators or by the sign-in provider (ADR 48). */
+/** Groups of people, managed by administrators or by the sign-in provider (ADR 48). */
 export const groupsFeature = [
   defineCommand("createGroup", { ...groupCommand, identify: ({ name }) => [name], decide: decideCreateGroup }),
   defineCommand("renameGroup", {
@@ -95,7 +95,8 @@ export const groupsFeature = [
         const { name, isFromProvider = false } = must(tables.get(groupTable, [groupId]), "a listed group is there");
         const memberCount = orderedCount(tables, membersSet(groupId));
         const shareCount = orderedCount(tables, receivedSet(groupId));
-        if (groups.push({ groupId, name, isFromProvider, memberCount, shareCount }) % sliceRows === 0) yield;
+        groups.push({ groupId, name, isFromProvider, memberCount, shareCount });
+        if (groups.length % sliceRows === 0) yield;
       }
       return messageOf(ListGroupsResponseSchema, { groups: sortedByText(groups, ({ name }) => name) });
     },
@@ -107,8 +108,10 @@ export const groupsFeature = [
       const groupId = requestInteger(request.groupId, "group_id");
       if (tables.get(groupTable, [groupId]) === undefined) throw absent("The group");
       const members = [];
-      for (const userId of idsIn(tables, membersSet(groupId)))
-        if (members.push(must(profileOf(tables, userId), "a member has an account")) % sliceRows === 0) yield;
+      for (const userId of idsIn(tables, membersSet(groupId))) {
+        members.push(must(profileOf(tables, userId), "a member has an account"));
+        if (members.length % sliceRows === 0) yield;
+      }
       return messageOf(ListGroupMembersResponseSchema, { members: sortedByText(members, ({ email }) => email) });
     },
     files: "none",

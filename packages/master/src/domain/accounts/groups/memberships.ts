@@ -6,9 +6,9 @@ import { orderedInsert, orderedRemove } from "../../store/ordered-index.ts";
 import type { Tables } from "../../store/tables.ts";
 import { idKey } from "../../store/time-key.ts";
 
-/** Keeps the members of groups and the groups of people in step. */
+/** Updates the two indexes of membership together: the members of each group, and the groups of each person. */
 
-/** People join and leave. Access follows at once, because it is judged by these rows. */
+/** Adds and removes members. This takes effect immediately, because access checks read these rows. */
 export function evolveGroupMembersChanged(
   tables: Tables,
   { groupId, addedIds, removedIds }: EventOf<"groupMembersChanged">,
@@ -26,7 +26,10 @@ export function evolveGroupMembersChanged(
   }
 }
 
-/** For an account that is removed. Without groups it writes nothing, so that old logs keep their state hash. */
+/**
+ * Takes a removed account out of all its groups. It writes nothing for an account without groups, so that replaying an
+ * old log gives the same state hash.
+ */
 export function leaveGroups(tables: Tables, userId: number): void {
   for (const { groupId } of membershipsOf(tables, userId)) leave(tables, groupId, userId);
 }

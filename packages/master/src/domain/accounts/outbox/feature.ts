@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { ok } from "@holdfast/base";
+import { dayMs } from "@holdfast/base";
 import {
   KeptMessageSchema,
   ListKeptMessagesResponseSchema,
@@ -10,17 +10,17 @@ import type { DecideContext, DecideResult } from "../../kernel/decision.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
 import { defineCommand, defineEvent, defineQuery, unannounced, type QueryContext } from "../../kernel/feature.ts";
-import { invalid } from "../../kernel/refusals.ts";
+import { decided, invalid } from "../../kernel/refusals.ts";
 import { permittedByGateway } from "../../kernel/resources.ts";
-import { nextIds, noteId, readCounter } from "../../kernel/state.ts";
+import { nextId, noteId, readCounter } from "../../kernel/state.ts";
 import { idPart } from "../../store/key-codec.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { blob, record, uint } from "../../store/value-codec.ts";
 import { accountCommand } from "../users/declarations.ts";
 
-/** A message that could not leave the cluster. */
+/** An e-mail or SMS that could not be sent. */
 export interface KeptMessage {
-  /** See `holdfast.events.v1.MessageKept`. */
+  /** The encrypted message; see `holdfast.events.v1.MessageKept`. */
   readonly sealed: Uint8Array;
   readonly keptAtMs: number;
   readonly expiresAtMs: number;
@@ -34,12 +34,12 @@ export const outboxTable = defineTable({
   value: record<KeptMessage>({ sealed: blob, keptAtMs: uint, expiresAtMs: uint }),
 });
 
-/** Messages in the outbox; one more deletes the oldest. */
+/** The capacity of the outbox. Saving another message deletes the oldest one. */
 export const outboxMessagesMax = 100;
 const encryptedBytesMax = 16_384;
-const lifetimeMsMax = 30 * 24 * 3_600_000;
+const lifetimeMsMax = 30 * dayMs;
 
-/** Keeps a message for administrators. */
+/** Saves a message for administrators to read, and deletes expired and surplus ones. Errors: `invalidArgument`. */
 export function decideSaveMessage(
   tables: TableReader,
   { sealed, lifetimeMs }: CommandOf<"keepMessage">,
@@ -47,12 +47,12 @@ export function decideSaveMessage(
 ): DecideResult {
   if (sealed.length === 0 || sealed.length > encryptedBytesMax) return invalid("The message is empty or too long");
   if (lifetimeMs < 1 || lifetimeMs > lifetimeMsMax) return invalid("A message is kept for 1 ms to 30 days");
-  const [messageId = 0] = nextIds(tables, "message");
-  const dropped = outboxMessageIds(tables).filter(
+  const messageId = nextId(tables, "message");
+  const droppedIds = outboxMessageIds(tables).filter(
     (id) => id <= messageId - outboxMessagesMax || (tables.get(outboxTable, [id])?.expiresAtMs ?? 0) <= atMs,
   );
   const expiresAtMs = atMs + lifetimeMs;
-  return ok({ events: [{ kind: "messageKept", messageId, sealed, expiresAtMs, droppedIds: dropped }], outcome: {} });
+  return decided({ kind: "messageKept", messageId, sealed, expiresAtMs, droppedIds });
 }
 
 /** Stores the message, and deletes those that it replaces. */
@@ -63,7 +63,7 @@ export function evolveMessageSaved(tables: Tables, event: EventOf<"messageKept">
   tables.set(outboxTable, [messageId], { sealed, keptAtMs: dateOf(context), expiresAtMs });
 }
 
-/** Ids in the outbox, oldest first. */
+/** Returns the ids of the messages in the outbox, oldest first. */
 export function outboxMessageIds(tables: TableReader): readonly number[] {
   const last = readCounter(tables, "id:message");
   const first = Math.max(1, last - outboxMessagesMax + 1);
@@ -72,7 +72,7 @@ export function outboxMessageIds(tables: TableReader): readonly number[] {
   );
 }
 
-/** Messages that could not leave the cluster, newest first. */
+/** Lists the messages that have not expired, newest first. */
 function listKeptMessages(tables: TableReader, _request: unknown, read: QueryContext): ListKeptMessagesResponse {
   const messages = outboxMessageIds(tables).flatMap((id) => {
     const kept = tables.get(outboxTable, [id]);
@@ -83,7 +83,7 @@ function listKeptMessages(tables: TableReader, _request: unknown, read: QueryCon
   return create(ListKeptMessagesResponseSchema, { messages: messages.toReversed() });
 }
 
-/** Messages that could not be sent. */
+/** The outbox, which keeps messages that could not be sent so that an administrator can pass them on. */
 export const outboxFeature = [
   defineCommand("keepMessage", { ...accountCommand, since: "first", decide: decideSaveMessage }),
 

@@ -1,19 +1,19 @@
-import { equalBytes, ok } from "@holdfast/base";
+import { equalBytes } from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
-import { invalid, notFound } from "../../kernel/refusals.ts";
+import { decided, invalid, notFound, unchanged } from "../../kernel/refusals.ts";
 import { personOf } from "../../kernel/users.ts";
-import { idPart } from "../../store/key-codec.ts";
+import { idPart, isSha256 } from "../../store/key-codec.ts";
 import { defineTable, type TableReader } from "../../store/tables.ts";
 import { blob, listOf, record, uint } from "../../store/value-codec.ts";
 
-/** An account's authenticator app, with the recovery codes for the day on which it is lost. */
+/** An account's authenticator app, and the recovery codes that replace it if it is lost. */
 export interface AuthenticatorRecord {
-  /** See `holdfast.events.v1.AuthenticatorSet`. */
+  /** The encrypted TOTP seed; see `holdfast.events.v1.AuthenticatorSet`. */
   readonly sealedSeed: Uint8Array;
-  /** The step of the newest code that was used. Older ones are refused, so that no code works twice. */
+  /** The time step of the last accepted code. Only later steps are accepted, so that no code works twice. */
   readonly lastStep: number;
-  /** SHA-256 of those that are left. */
+  /** The SHA-256 hashes of the unused recovery codes. */
   readonly recoveryCodes: readonly Uint8Array[];
 }
 
@@ -34,9 +34,9 @@ export function decideSetAuthenticator(tables: TableReader, command: CommandOf<"
   if (personOf(tables, userId) === undefined) return notFound("The account");
   if (sealedSeed.length === 0 || sealedSeed.length > encryptedBytesMax)
     return invalid("The encrypted seed is not valid");
-  if (recoveryCodes.length > recoveryCodesMax || recoveryCodes.some(({ length }) => length !== 32))
+  if (recoveryCodes.length > recoveryCodesMax || !recoveryCodes.every(isSha256))
     return invalid(`There are at most ${recoveryCodesMax} recovery codes, as SHA-256`);
-  return ok({ events: [{ kind: "authenticatorSet", userId, sealedSeed, lastStep, recoveryCodes }], outcome: {} });
+  return decided({ kind: "authenticatorSet", userId, sealedSeed, lastStep, recoveryCodes });
 }
 
 /** Stores the seed encrypted with a newer key, unless it was changed meanwhile. */
@@ -48,14 +48,14 @@ export function decideResealAuthenticator(
   if (sealedSeed.length !== formerSealedSeed.length) return invalid("The encrypted seed is not valid");
   const present = tables.get(authenticatorTable, [userId]);
   const isSame = present !== undefined && equalBytes(present.sealedSeed, formerSealedSeed);
-  return ok({ events: isSame ? [{ kind: "authenticatorResealed", userId, sealedSeed }] : [], outcome: {} });
+  return isSame ? decided({ kind: "authenticatorResealed", userId, sealedSeed }) : unchanged;
 }
 
-/** The account has no authenticator app any more. */
+/** Removes the account's authenticator app, if it has one. */
 export function decideRemoveAuthenticator(
   tables: TableReader,
   { userId }: CommandOf<"removeAuthenticator">,
 ): DecideResult {
   const isSet = tables.get(authenticatorTable, [userId]) !== undefined;
-  return ok({ events: isSet ? [{ kind: "authenticatorRemoved", userId }] : [], outcome: {} });
+  return isSet ? decided({ kind: "authenticatorRemoved", userId }) : unchanged;
 }

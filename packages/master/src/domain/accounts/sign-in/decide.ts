@@ -1,8 +1,9 @@
-import { equalBytes, ok, refused } from "@holdfast/base";
+import { equalBytes, ok, secondMs } from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
-import type { DecideContext, DecideResult, Refusal } from "../../kernel/decision.ts";
+import type { DecideContext, DecideResult } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
-import { invalid } from "../../kernel/refusals.ts";
+import { invalid, refuseVerbatim, type Refused } from "../../kernel/refusals.ts";
+import { isSha256 } from "../../store/key-codec.ts";
 import { orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { restOfTimeKey } from "../../store/time-key.ts";
@@ -15,16 +16,16 @@ import {
   nextCodeDelayMs,
   signInLifetimeMs,
   triesMax,
-  type Step,
+  type Proof,
   type Verdict,
 } from "./next-step.ts";
 import { signInExpirySet, signInTable } from "./state.ts";
 
-/** Deleted with each new one, so that they don't pile up. */
+/** Each new sign-in deletes up to this many expired ones, so that they do not accumulate. */
 const expiredMax = 4;
 const macBytes = 32;
 
-/** The password was right; a second proof is needed. */
+/** Begins a sign-in that waits for a second factor, after the gateway has checked the password. */
 export function decideBeginSignIn(
   tables: TableReader,
   command: CommandOf<"beginSignIn">,
@@ -32,30 +33,30 @@ export function decideBeginSignIn(
 ): DecideResult {
   const { ticketSha256, userId, channel, lifetimeMs } = command;
   const client = cutText(command.client, clientBytesMax);
-  if (ticketSha256.length !== 32) return invalid("The SHA-256 of a ticket has 32 bytes");
+  if (!isSha256(ticketSha256)) return invalid("The SHA-256 of a ticket has 32 bytes");
   if (tables.get(signInTable, [ticketSha256]) !== undefined) return invalid("The ticket is in use");
-  // Whoever can't have a session is told now, not after the code.
+  // Someone who cannot start a session is refused now rather than after entering the code.
   const session = { ...command, kind: "startSession", tokenSha256: ticketSha256 } as const;
   const started = decideStartSession(tables, { ...session, successfulAttempts: [], address: "" }, context);
   if (!started.ok) return started;
   const expiresAtMs = context.atMs + signInLifetimeMs;
   return ok({
     events: [
-      ...expired(tables, context.atMs),
+      ...endExpired(tables, context.atMs),
       { kind: "signInBegun", ticketSha256, userId, channel, lifetimeMs, client, expiresAtMs, triesLeft: triesMax },
     ],
     outcome: {},
   });
 }
 
-function expired(tables: TableReader, atMs: number): readonly EventOf<"signInEnded">[] {
+function endExpired(tables: TableReader, atMs: number): readonly EventOf<"signInEnded">[] {
   return orderedPage(tables, signInExpirySet, { offset: 0, limit: expiredMax })
     .map(restOfTimeKey)
     .filter((ticketSha256) => (tables.get(signInTable, [ticketSha256])?.expiresAtMs ?? 0) <= atMs)
     .map((ticketSha256) => ({ kind: "signInEnded", ticketSha256 }));
 }
 
-/** A code is about to be sent. It replaces the one before. */
+/** Records a code that the gateway is about to send. It replaces the previous code. */
 export function decideIssueCode(
   tables: TableReader,
   command: CommandOf<"issueCode">,
@@ -64,9 +65,9 @@ export function decideIssueCode(
   const { ticketSha256, way, codeMac } = command;
   if (way !== "email" && way !== "sms") return invalid('A code is sent by "email" or "sms"');
   if (codeMac.length !== macBytes) return invalid(`A code's MAC has ${macBytes} bytes`);
-  const signIn = ticketSha256.length === 32 ? tables.get(signInTable, [ticketSha256]) : undefined;
+  const signIn = isSha256(ticketSha256) ? tables.get(signInTable, [ticketSha256]) : undefined;
   const verdict = judge({ signIn, authenticator: undefined }, { kind: "sendCode", way }, atMs);
-  if (signIn === undefined || verdict.kind !== "right") return refused(refusalOf(verdict));
+  if (signIn === undefined || verdict.kind !== "right") return refusalOf(verdict);
   const codeCount = signIn.codeCount + 1;
   const issued = {
     kind: "codeIssued",
@@ -81,7 +82,10 @@ export function decideIssueCode(
   return ok({ events: [issued], outcome: { waitMs: issued.nextCodeAtMs - atMs } });
 }
 
-/** A proof. A right one starts the session; a wrong one is counted and succeeds without a user id. */
+/**
+ * Checks the second factor, and starts the session if it is correct. A wrong code is not refused, because the attempt
+ * has to be counted; the outcome then has `triesLeft` instead of `userId`.
+ */
 export function decideContinueSignIn(
   tables: TableReader,
   command: CommandOf<"continueSignIn">,
@@ -98,7 +102,7 @@ export function decideContinueSignIn(
     const { triesLeft } = verdict;
     return ok({ events: [{ kind: "proofRefused", ticketSha256, triesLeft }], outcome: { triesLeft } });
   }
-  if (signIn === undefined || verdict.kind !== "right") return refused(refusalOf(verdict));
+  if (signIn === undefined || verdict.kind !== "right") return refusalOf(verdict);
   const { userId, channel, lifetimeMs, client } = signIn;
   const session = { kind: "startSession", tokenSha256, userId, channel, lifetimeMs, client } as const;
   const started = decideStartSession(tables, { ...session, successfulAttempts, address }, context);
@@ -109,37 +113,31 @@ export function decideContinueSignIn(
   return ok({ events, outcome: started.value.outcome });
 }
 
-type Proof = Exclude<Step, { readonly kind: "sendCode" }>;
-
 function proofOf({ codeMac, authenticatorStep, recoverySha256 }: CommandOf<"continueSignIn">): Proof {
   if (authenticatorStep !== undefined) return { kind: "useAuthenticator", step: authenticatorStep };
   if (recoverySha256.length > 0) return { kind: "useRecoveryCode", sha256: recoverySha256 };
   return { kind: "enterCode", codeMac };
 }
 
-/** What is left after a proof that works once. */
+/** Returns the authenticator's state after a single-use code has been consumed. */
 function withoutUsed(
   { lastStep, recoveryCodes }: AuthenticatorRecord,
-  proof: Proof,
+  proof: Exclude<Proof, { readonly kind: "enterCode" }>,
 ): Pick<AuthenticatorRecord, "lastStep" | "recoveryCodes"> {
   if (proof.kind === "useAuthenticator") return { lastStep: proof.step, recoveryCodes };
-  if (proof.kind === "enterCode") return { lastStep, recoveryCodes };
   return { lastStep, recoveryCodes: recoveryCodes.filter((sha256) => !equalBytes(sha256, proof.sha256)) };
 }
 
-function refusalOf(verdict: Verdict): Refusal {
+function refusalOf(verdict: Verdict): Refused {
   switch (verdict.kind) {
     case "tooEarly": {
-      const seconds = Math.ceil(verdict.waitMs / 1000);
-      // Not tooBusy, which callers would try again by themselves.
-      return {
-        kind: "precondition",
-        message: `Another code can be sent in ${seconds} s. The one that was sent works.`,
-      };
+      const seconds = Math.ceil(verdict.waitMs / secondMs);
+      // The kind is not `tooBusy`, because callers would retry that automatically.
+      return refuseVerbatim("precondition", `Another code can be sent in ${seconds} s. The one that was sent works.`);
     }
     case "needsCode":
-      return { kind: "precondition", message: "This code does not work any more. Ask for another one." };
+      return refuseVerbatim("precondition", "This code does not work any more. Ask for another one.");
     default:
-      return { kind: "notFound", message: "This sign-in is over. Begin again with your password." };
+      return refuseVerbatim("notFound", "This sign-in is over. Begin again with your password.");
   }
 }

@@ -6,7 +6,7 @@ import { signInExpirySet, signInTable, type SignInRecord } from "./state.ts";
 
 const noBytes = new Uint8Array(0);
 
-/** A sign-in waits for its second factor. */
+/** Stores a sign-in that waits for its second factor. */
 export function evolveSignInBegun(tables: Tables, event: EventOf<"signInBegun">): void {
   const { kind: _kind, ticketSha256, ...fields } = event;
   const noCode = { codeWay: "", codeMac: noBytes, codeExpiresAtMs: 0, codeCount: 0, nextCodeAtMs: 0 };
@@ -18,15 +18,15 @@ export function evolveSignInBegun(tables: Tables, event: EventOf<"signInBegun">)
 export function evolveCodeIssued(tables: Tables, event: EventOf<"codeIssued">): void {
   const { ticketSha256, way, codeMac, codeCount, expiresAtMs, nextCodeAtMs, triesLeft } = event;
   const code = { codeWay: way, codeMac, codeExpiresAtMs: expiresAtMs, codeCount, nextCodeAtMs, triesLeft };
-  change(tables, ticketSha256, code);
+  changeSignIn(tables, ticketSha256, code);
 }
 
 /** Counts a wrong code. */
 export function evolveProofRefused(tables: Tables, { ticketSha256, triesLeft }: EventOf<"proofRefused">): void {
-  change(tables, ticketSha256, { triesLeft });
+  changeSignIn(tables, ticketSha256, { triesLeft });
 }
 
-/** A sign-in no longer waits. */
+/** Deletes a sign-in that has succeeded, expired or been cancelled. */
 export function evolveSignInEnded(tables: Tables, { ticketSha256 }: EventOf<"signInEnded">): void {
   const signIn = tables.get(signInTable, [ticketSha256]);
   if (signIn === undefined) return;
@@ -34,7 +34,7 @@ export function evolveSignInEnded(tables: Tables, { ticketSha256 }: EventOf<"sig
   orderedRemove(tables, signInExpirySet, oldestFirstKey(signIn.expiresAtMs, ticketSha256));
 }
 
-function change(tables: Tables, ticketSha256: Uint8Array, fields: Partial<SignInRecord>): void {
+function changeSignIn(tables: Tables, ticketSha256: Uint8Array, fields: Partial<SignInRecord>): void {
   const signIn = tables.get(signInTable, [ticketSha256]);
   if (signIn !== undefined) tables.set(signInTable, [ticketSha256], { ...signIn, ...fields });
 }

@@ -1,25 +1,27 @@
-import { must, ok, refused } from "@holdfast/base";
+import { must, ok } from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
-import { invalid, notFound } from "../../kernel/refusals.ts";
+import { invalid, notFound, refuse } from "../../kernel/refusals.ts";
 import { personOf, usersTable } from "../../kernel/users.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { checkContact } from "../users/checks.ts";
 import { authenticatorTable } from "./authenticator.ts";
 
-/** An administrator says how an account gets its codes, or helps somebody who lost their phone. */
+/**
+ * Sets the channels by which an account receives codes, and can remove the authenticator app of someone who has lost
+ * their phone. Only administrators use it. Errors: `notFound`, `invalidArgument`.
+ */
 export function decideSetFactors(tables: TableReader, command: CommandOf<"setCodeWays">): DecideResult {
   const { userId, phone, channels } = command;
   if (personOf(tables, userId) === undefined) return notFound("The account");
   const problem = checkContact(phone, channels);
   if (problem !== undefined) return invalid(`The account can't be changed: ${problem}`);
-  if (channels.includes("sms") && phone === "")
-    return refused({ kind: "invalidArgument", message: "SMS need a telephone number. Nothing was changed." });
+  if (channels.includes("sms") && phone === "") return refuse("invalidArgument", "SMS need a telephone number.");
   return ok({ events: changesTo(tables, command), outcome: { userId } });
 }
 
-/** The events after which the password alone opens an account. */
+/** Returns the events that turn off two-factor authentication for an account. */
 export function endTwoFactor(tables: TableReader, userId: number): readonly DomainEvent[] {
   return changesTo(tables, { userId, phone: "", channels: [], isAuthenticatorRemoved: true });
 }
@@ -35,7 +37,7 @@ function changesTo(tables: TableReader, wanted: Omit<CommandOf<"setCodeWays">, "
   return events;
 }
 
-/** Codes go by another factor from now on. */
+/** Stores the account's phone number and the channels for its codes. */
 export function evolveFactorsSet(tables: Tables, { userId, phone, channels }: EventOf<"codeWaysSet">): void {
   const user = personOf(tables, userId);
   if (user !== undefined) tables.set(usersTable, [userId], { ...user, phone, channels });

@@ -3,7 +3,7 @@ import { accountEvent, defineCommand, defineEvent, defineQuery, unannounced } fr
 import { permittedByGateway } from "../../kernel/resources.ts";
 import { userName } from "../../kernel/users.ts";
 import { accountCommand, ofAccount } from "../users/declarations.ts";
-import { getAuthenticator, getSignIn, listPasskeys } from "../users/queries.ts";
+import { getAuthenticator, getSignIn, listPasskeys } from "./queries.ts";
 import {
   authenticatorTable,
   decideRemoveAuthenticator,

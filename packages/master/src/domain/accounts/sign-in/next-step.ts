@@ -1,36 +1,36 @@
-import { equalBytes } from "@holdfast/base";
+import { equalBytes, minuteMs, secondMs } from "@holdfast/base";
 import type { AuthenticatorRecord } from "./authenticator.ts";
 import type { SignInRecord } from "./state.ts";
 
-const secondMs = 1000;
-const minuteMs = 60 * secondMs;
-
-/** Time for everything after the password. */
+/** How long a sign-in may take after the password has been accepted. */
 export const signInLifetimeMs = 10 * minuteMs;
-/** Time to type a code. */
+/** How long a code is valid. */
 export const codeLifetimeMs = 5 * minuteMs;
-/** Wrong proofs, after which another code is needed. So a guesser succeeds once in 200,000 codes. */
+/** A new code is needed after this many wrong attempts, so guessing succeeds for one code in 200,000. */
 export const triesMax = 5;
 const nextCodeAfterMs = [30 * secondMs, 60 * secondMs, 120 * secondMs] as const;
 
-/** Time until the same factor may be used again after so many codes. */
+/** Returns how long to wait before the same channel sends another code, after `codeCount` codes have been sent. */
 export function nextCodeDelayMs(codeCount: number): number {
   return nextCodeAfterMs[codeCount - 1] ?? 120 * secondMs;
 }
 
-/** What somebody wants to do with a half-finished sign-in. */
+/** An action in a sign-in that waits for its second factor. */
 export type Step =
   | { readonly kind: "sendCode"; readonly way: string }
   | { readonly kind: "enterCode"; readonly codeMac: Uint8Array }
-  /** `step`: of the code that was typed; 0 = it is wrong. */
+  /** `step` is the time step that the entered code belongs to, or 0 if the gateway found no match. */
   | { readonly kind: "useAuthenticator"; readonly step: number }
   | { readonly kind: "useRecoveryCode"; readonly sha256: Uint8Array };
 
-/** Whether the step is allowed and, for a proof, right. */
+/** An action that presents a second factor. */
+export type Proof = Exclude<Step, { readonly kind: "sendCode" }>;
+
+/** Whether an action is allowed and, if it is a proof, whether that is correct. */
 export type Verdict =
   | { readonly kind: "right" }
   | { readonly kind: "wrong"; readonly triesLeft: number }
-  /** Too late, too many tries, or the ticket is not known: begin with the password. */
+  /** The sign-in has expired, has no attempts left or is unknown. The user must start again with the password. */
   | { readonly kind: "over" }
   /** Another code is needed first: none was sent, it expired, or it was tried too often. */
   | { readonly kind: "needsCode" }
@@ -38,11 +38,11 @@ export type Verdict =
 
 export interface SignInState {
   readonly signIn: SignInRecord | undefined;
-  /** Of its account. */
+  /** The authenticator app of the account that is signing in. */
   readonly authenticator: AuthenticatorRecord | undefined;
 }
 
-/** Everything that can happen next in a half-finished sign-in. */
+/** Judges an action in a sign-in that waits for its second factor. `atMs` is leader time. */
 export function judge({ signIn, authenticator }: SignInState, step: Step, atMs: number): Verdict {
   if (signIn === undefined || signIn.expiresAtMs <= atMs) return { kind: "over" };
   if (step.kind === "sendCode") {
@@ -50,17 +50,13 @@ export function judge({ signIn, authenticator }: SignInState, step: Step, atMs: 
     return waitMs > 0 ? { kind: "tooEarly", waitMs } : { kind: "right" };
   }
   if (step.kind === "enterCode") {
-    const isVoid = signIn.codeMac.length === 0 || signIn.codeExpiresAtMs <= atMs || signIn.triesLeft === 0;
-    if (isVoid) return { kind: "needsCode" };
+    const isUnusable = signIn.codeMac.length === 0 || signIn.codeExpiresAtMs <= atMs || signIn.triesLeft === 0;
+    if (isUnusable) return { kind: "needsCode" };
   } else if (signIn.triesLeft === 0) return { kind: "over" };
   return isRight(signIn, step, authenticator) ? { kind: "right" } : { kind: "wrong", triesLeft: signIn.triesLeft - 1 };
 }
 
-function isRight(
-  signIn: SignInRecord,
-  proof: Exclude<Step, { readonly kind: "sendCode" }>,
-  authenticator: AuthenticatorRecord | undefined,
-): boolean {
+function isRight(signIn: SignInRecord, proof: Proof, authenticator: AuthenticatorRecord | undefined): boolean {
   if (proof.kind === "enterCode") return equalBytes(proof.codeMac, signIn.codeMac);
   if (authenticator === undefined) return false;
   if (proof.kind === "useAuthenticator") return proof.step > authenticator.lastStep;

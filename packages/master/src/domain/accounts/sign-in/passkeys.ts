@@ -1,16 +1,16 @@
-import { ok, refused, toHex } from "@holdfast/base";
+import { ok, toHex } from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { dateOf, type EvolveContext } from "../../kernel/evolve-context.ts";
-import { invalid, notFound } from "../../kernel/refusals.ts";
+import { invalid, notFound, refuse, refuseVerbatim } from "../../kernel/refusals.ts";
 import { personOf } from "../../kernel/users.ts";
 import { idPart, textPart } from "../../store/key-codec.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { blob, listOf, record, text, uint } from "../../store/value-codec.ts";
 import { cutText } from "../users/checks.ts";
 
-/** See `holdfast.events.v1.PasskeyAdded`. */
+/** A WebAuthn credential. The fields are explained at `holdfast.events.v1.PasskeyAdded`. */
 export interface PasskeyRecord {
   readonly userId: number;
   readonly credentialId: Uint8Array;
@@ -20,9 +20,9 @@ export interface PasskeyRecord {
   readonly name: string;
   readonly transports: readonly string[];
   readonly createdAtMs: number;
-  /** 0 = never. */
+  /** 0 if it has never been used. */
   readonly lastUsedAtMs: number;
-  /** When the newest challenge that it signed was made. Older ones are refused, so that no answer works twice. */
+  /** When the last signed challenge was created. Only later ones are accepted, which prevents replays. */
   readonly challengeAtMs: number;
 }
 
@@ -58,6 +58,7 @@ const passkeysMax = 20;
 const credentialIdBytesMax = 1023;
 const publicKeyBytesMax = 4096;
 const nameBytesMax = 100;
+const transportsMax = 10;
 
 /** The passkey with a credential id. */
 export function passkeyOf(tables: TableReader, credentialId: Uint8Array): PasskeyRecord | undefined {
@@ -70,7 +71,7 @@ export function passkeysOf(tables: TableReader, userId: number): readonly Passke
   return credentialIds.flatMap((credentialId) => passkeyOf(tables, credentialId) ?? []);
 }
 
-/** Lets an account be used with a passkey. */
+/** Adds a passkey to an account. Errors: `invalidArgument`, `notFound`, `precondition`. */
 export function decideAddPasskey(tables: TableReader, command: CommandOf<"addPasskey">): DecideResult {
   const { kind: _kind, ...fields } = command;
   const { userId, credentialId, publicKey, rpId, transports } = fields;
@@ -80,21 +81,17 @@ export function decideAddPasskey(tables: TableReader, command: CommandOf<"addPas
     publicKey.length > 0 &&
     publicKey.length <= publicKeyBytesMax &&
     rpId !== "" &&
-    transports.length <= 10;
+    transports.length <= transportsMax;
   if (!isValid) return invalid("The passkey is not valid");
   if (personOf(tables, userId) === undefined) return notFound("The account");
-  if (passkeyOf(tables, credentialId) !== undefined)
-    return refused({ kind: "precondition", message: "This passkey is known already. Nothing was changed." });
+  if (passkeyOf(tables, credentialId) !== undefined) return refuse("precondition", "This passkey is known already.");
   if (passkeysOf(tables, userId).length >= passkeysMax)
-    return refused({
-      kind: "precondition",
-      message: `An account has at most ${passkeysMax} passkeys. Remove one first.`,
-    });
+    return refuseVerbatim("precondition", `An account has at most ${passkeysMax} passkeys. Remove one first.`);
   const name = cutText(fields.name.trim(), nameBytesMax);
   return ok({ events: [{ kind: "passkeyAdded", ...fields, name }], outcome: { userId } });
 }
 
-/** The account can't be used with the passkey any more. */
+/** Removes a passkey from an account. Errors: `notFound`. */
 export function decideRemovePasskey(tables: TableReader, command: CommandOf<"removePasskey">): DecideResult {
   const { userId, credentialId } = command;
   const passkey = passkeyOf(tables, credentialId);
@@ -102,7 +99,10 @@ export function decideRemovePasskey(tables: TableReader, command: CommandOf<"rem
   return ok({ events: [{ kind: "passkeyRemoved", userId, credentialId, name: passkey.name }], outcome: { userId } });
 }
 
-/** The use of a passkey for a new session. Undefined if it proves nothing. */
+/**
+ * Returns the event for a sign-in with a passkey, or undefined if the passkey is not the account's, was cloned, or
+ * signed an old challenge. The gateway has verified the signature.
+ */
 export function usePasskey(
   tables: TableReader,
   userId: number,
@@ -110,13 +110,13 @@ export function usePasskey(
 ): EventOf<"passkeyUsed"> | undefined {
   const { credentialId, counter, challengeAtMs } = proof;
   const passkey = passkeyOf(tables, credentialId);
-  // A counter that does not rise means that the passkey was cloned.
-  const isCopied = passkey !== undefined && counter <= passkey.counter && Math.max(counter, passkey.counter) > 0;
-  if (passkey?.userId !== userId || isCopied || challengeAtMs <= passkey.challengeAtMs) return undefined;
+  if (passkey?.userId !== userId || challengeAtMs <= passkey.challengeAtMs) return undefined;
+  // A counter that does not increase reveals a cloned passkey. Authenticators without a counter always report 0.
+  if (passkey.counter > 0 && counter <= passkey.counter) return undefined;
   return { kind: "passkeyUsed", credentialId, counter, challengeAtMs };
 }
 
-/** The end of all passkeys of an account. */
+/** Returns the events that remove all passkeys of an account. */
 export function removePasskeys(tables: TableReader, userId: number): readonly EventOf<"passkeyRemoved">[] {
   return passkeysOf(tables, userId).map(({ credentialId, name }) => ({
     kind: "passkeyRemoved",
@@ -136,7 +136,7 @@ export function evolvePasskeyAdded(tables: Tables, event: EventOf<"passkeyAdded"
   tables.set(passkeysOfUserTable, [userId], { credentialIds });
 }
 
-/** Notes a passkey's use and its counter. */
+/** Records the use of a passkey and its new counter. */
 export function evolvePasskeyUsed(tables: Tables, event: EventOf<"passkeyUsed">, context: EvolveContext): void {
   const { credentialId, counter, challengeAtMs } = event;
   const passkey = passkeyOf(tables, credentialId);

@@ -1,33 +1,33 @@
-import { blobPart } from "../../store/key-codec.ts";
+import { sha256Part } from "../../store/key-codec.ts";
 import { blob, record, text, uint } from "../../store/value-codec.ts";
 import { orderedFamily, type OrderedSet } from "../../store/ordered-index.ts";
 import { defineTable } from "../../store/tables.ts";
 
-/** Somebody gave the right password, and has yet to prove who they are with a second factor. */
+/** A pending sign-in: the password was correct, and the second factor is still missing. */
 export interface SignInRecord {
   readonly userId: number;
-  /** Of the session that follows: see `SessionRecord`. */
+  /** `channel`, `lifetimeMs` and `client` describe the session that a successful sign-in starts. */
   readonly channel: string;
   readonly lifetimeMs: number;
   readonly client: string;
   readonly expiresAtMs: number;
-  /** Wrong proofs that are still allowed. */
+  /** The number of wrong attempts that are still allowed. */
   readonly triesLeft: number;
-  /** Where the newest code was sent: "email" or "sms"; empty = none was sent. */
+  /** How the latest code was sent: "email" or "sms". Empty if no code has been sent. */
   readonly codeWay: string;
-  /** See `holdfast.master.v1.Code`; empty = none was sent. */
+  /** The MAC of the latest code (see `holdfast.master.v1.Code`). Empty if no code has been sent. */
   readonly codeMac: Uint8Array;
   readonly codeExpiresAtMs: number;
   readonly codeCount: number;
-  /** When the same factor may be used for another code. */
+  /** The leader time from which `codeWay` may send another code. */
   readonly nextCodeAtMs: number;
 }
 
-/** Half-finished sign-ins; key: SHA-256 of the ticket. */
+/** Pending sign-ins; key: SHA-256 of the ticket. */
 export const signInTable = defineTable({
   name: "signIn",
   tag: 0x51,
-  keyParts: [blobPart(32)],
+  keyParts: [sha256Part],
   value: record<SignInRecord>({
     userId: uint,
     channel: text,
@@ -43,5 +43,5 @@ export const signInTable = defineTable({
   }),
 });
 
-/** All half-finished sign-ins by expiry time; keys: time, hash of the ticket. */
+/** All pending sign-ins by expiry time; keys: time, hash of the ticket. */
 export const signInExpirySet: OrderedSet = { family: orderedFamily.signInExpiry, group: 0 };

@@ -14,7 +14,7 @@ import { linkIdsOf, linkTable } from "../../files/tree/links.ts";
 import { locate } from "../../files/tree/locate.ts";
 import { receivedSet, shareTable } from "../../files/tree/shares.ts";
 import { entryWithFolderPath } from "../../files/tree/shown.ts";
-import { appPasswordTable } from "../../kernel/app-passwords.ts";
+import { appPasswordTable, isAppPasswordValid } from "../../kernel/app-passwords.ts";
 import type { Slices } from "../../kernel/feature.ts";
 import { groupsSet, idsIn, membershipsOf, profileName } from "../../kernel/groups.ts";
 import { hasSuspension, isSuspended } from "../../kernel/suspension.ts";
@@ -23,7 +23,7 @@ import type { TableReader } from "../../store/tables.ts";
 import { appPasswordsOf, isS3Key } from "../app-passwords/decide.ts";
 import { appPasswordIdOf, formatCredentialId } from "./credential-id.ts";
 
-/** Rows that are checked before other work gets a turn. */
+/** The query yields to other work after checking this many rows. */
 const sliceRows = 200;
 
 type Item = Partial<PlainOf<SuspendedCredential>>;
@@ -33,7 +33,10 @@ type Checked = Generator<Item | undefined>;
 
 const roleNames = new Map<number, string>(Object.entries(roles).map(([name, role]) => [role, name]));
 
-/** Leaves out what would not work anyway, such as expired keys, disabled accounts and anything in the trash. */
+/**
+ * Lists what the account can confirm. Skips anything that would not work anyway, such as expired keys, disabled
+ * accounts and items in the trash.
+ */
 export function* listSuspended(
   tables: TableReader,
   account: AccountPrincipal,
@@ -52,7 +55,8 @@ export function* listSuspended(
   for (const source of sources)
     for (const item of source) {
       if (item !== undefined) credentials.push(item);
-      if (++checkedCount % sliceRows === 0) yield;
+      checkedCount += 1;
+      if (checkedCount % sliceRows === 0) yield;
     }
   return messageOf(ListSuspendedResponseSchema, { credentials });
 }
@@ -60,9 +64,9 @@ export function* listSuspended(
 function* checkAppPasswords(tables: TableReader, { userId }: AccountPrincipal, nowMs: number): Checked {
   for (const hash of appPasswordsOf(tables, userId)) {
     const found = must(tables.get(appPasswordTable, [hash]), "a listed app password exists");
-    const { name, createdAtMs, expiresAtMs } = found;
+    const { name, createdAtMs } = found;
     const kind = isS3Key(tables, hash) ? "s3Key" : "appPassword";
-    const isListed = isSuspended(tables, found) && (expiresAtMs === 0 || expiresAtMs > nowMs);
+    const isListed = isSuspended(tables, found) && isAppPasswordValid(tables, hash, nowMs);
     yield isListed ? { credentialId: appPasswordIdOf(hash), kind, name, createdAtMs } : undefined;
   }
 }

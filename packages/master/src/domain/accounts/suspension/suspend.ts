@@ -22,13 +22,16 @@ export interface LogPosition {
 interface Ancestry {
   /** The positions from which recoveries have continued, oldest first. */
   readonly positions: readonly LogPosition[];
-  /** See `RecoveryNoted`. Emptied when a machine has shown newer records. */
+  /**
+   * The hashed secrets of the machines that had masters (see `RecoveryNoted`). Emptied when a machine has shown newer
+   * records.
+   */
   readonly witnesses: readonly Uint8Array[];
   /** The witnesses whose records are not newer. */
   readonly agreeing: readonly Uint8Array[];
 }
 
-/** Part of `evolve`: never change it. */
+/** How many positions are kept. `evolve` depends on this value, so it must never change. */
 const positionsMax = 100;
 
 /** One row; absent before the first recovery at feature level 10. */

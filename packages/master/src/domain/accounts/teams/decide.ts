@@ -14,14 +14,14 @@ import type { DomainEvent } from "../../kernel/events.ts";
 import type { MayDraft } from "../../kernel/feature.ts";
 import { profileName, teamIdNamed } from "../../kernel/groups.ts";
 import { decided, invalid, notFound, refuse, unchanged } from "../../kernel/refusals.ts";
-import { nextIds } from "../../kernel/state.ts";
+import { nextId } from "../../kernel/state.ts";
 import { personOf, teamOf, teamsSet } from "../../kernel/users.ts";
 import { orderedCount } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { checkGroupName } from "../groups/decide.ts";
 import { hasFiles } from "../users/decide-people.ts";
 
-/** They are listed all at once. */
+/** The number of team folders is limited because they are listed without paging. */
 const teamsMax = 1000;
 
 interface ByAdministrator extends MayDraft {
@@ -30,25 +30,25 @@ interface ByAdministrator extends MayDraft {
 
 const absentTeam = notFound("The team folder");
 
-/** An empty team folder with its first manager. */
+/** Creates an empty team folder and appoints its first manager. The outcome's `userId` is the id of the team folder. */
 export function decideCreateTeamFolder(
   tables: TableReader,
   command: CommandOf<"createTeamFolder">,
   context: ByAdministrator,
 ): DecideResult {
-  const name = chooseTeamName(tables, command.name, 0);
+  const name = chooseTeamName(tables, command.name);
   if (!name.ok) return name;
   if (orderedCount(tables, teamsSet) >= teamsMax)
     return refuse("precondition", `There can be ${teamsMax} team folders. Remove one first.`);
-  const [teamId = 0] = nextIds(tables, "user");
-  const [rootEntryId = 0] = nextIds(tables, "entry");
+  const teamId = nextId(tables, "user");
+  const rootEntryId = nextId(tables, "entry");
   const draft = createDraft(tables, context);
   draft.add([{ kind: "teamFolderCreated", teamId, rootEntryId, name: name.value, quotaBytes: command.quotaBytes }]);
   const manager = addManager(draft, rootEntryId, command.managerName, context.account);
   return manager.ok ? ok({ events: draft.events, outcome: { userId: teamId, entryId: rootEntryId } }) : manager;
 }
 
-/** Another name, or other limits. */
+/** Changes the name or the limits of a team folder. */
 export function decideChangeTeamFolder(tables: TableReader, command: CommandOf<"changeTeamFolder">): DecideResult {
   const { teamId } = command;
   const team = teamOf(tables, teamId);
@@ -60,7 +60,10 @@ export function decideChangeTeamFolder(tables: TableReader, command: CommandOf<"
   return decided({ kind: "teamFolderChanged", teamId, name: name.value, quotaBytes, entriesMax });
 }
 
-/** Only while no manager is left, since an administrator could otherwise take any team's files. */
+/**
+ * Appoints a manager for a team folder that has none. Without that condition, an administrator could take any team's
+ * files.
+ */
 export function decideAppointManager(
   tables: TableReader,
   { teamId, managerName }: CommandOf<"appointManager">,
@@ -79,7 +82,7 @@ export function decideAppointManager(
   return ok({ events: draft.events, outcome: {} });
 }
 
-/** Returns the id of the person or the group. */
+/** Adds the manager's share to the draft, and returns the id of the person or group. */
 function addManager(
   draft: Draft,
   rootEntryId: number,
@@ -97,7 +100,10 @@ function addManager(
   return refuse("precondition", `Nobody can sign in as ${profileName(tables, manager.value)}. Choose another manager.`);
 }
 
-/** It becomes a folder of one of its managers, as the files of a removed account do. So nothing is deleted. */
+/**
+ * Removes a team folder without deleting anything: unless it is empty, it becomes a folder of the manager whom
+ * `heirEmail` names.
+ */
 export function decideRemoveTeamFolder(
   tables: TableReader,
   { teamId, heirEmail }: CommandOf<"removeTeamFolder">,
@@ -126,10 +132,12 @@ export function decideRemoveTeamFolder(
   return ok({ events, outcome: { name: folderName.value } });
 }
 
-function chooseTeamName(tables: TableReader, wanted: string, teamId: number): Result<string, Refusal> {
+/** Returns the normalised name if it is valid and no team folder other than `ownId` has it. */
+function chooseTeamName(tables: TableReader, wanted: string, ownId?: number): Result<string, Refusal> {
   const name = normaliseGranteeName(wanted);
   const problem = checkGroupName(name) ?? checkName(name);
   if (problem !== undefined) return invalid(`The name can't be used: ${problem}`);
-  const isFree = (teamIdNamed(tables, name) ?? teamId) === teamId;
+  const namesakeId = teamIdNamed(tables, name);
+  const isFree = namesakeId === undefined || namesakeId === ownId;
   return isFree ? ok(name) : refuse("nameTaken", `There is already a team folder named "${name}".`);
 }

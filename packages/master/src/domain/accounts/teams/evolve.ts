@@ -12,7 +12,7 @@ import type { Tables } from "../../store/tables.ts";
 import { idKey } from "../../store/time-key.ts";
 import { passFilesToHeir } from "../users/remove-user.ts";
 
-/** An owner that nobody signs in as, with a root folder that has its name. */
+/** Stores a team folder as an owner that nobody can sign in as, with a root folder of the same name. */
 export function evolveTeamFolderCreated(
   tables: Tables,
   { teamId, rootEntryId, name, quotaBytes }: EventOf<"teamFolderCreated">,
@@ -20,16 +20,16 @@ export function evolveTeamFolderCreated(
 ): void {
   noteId(tables, "user", teamId);
   noteId(tables, "entry", rootEntryId);
-  const ofPeople = { email: "", passwordHash: "", phone: "", channels: [], isAdmin: false, isDisabled: false };
+  const unusedFields = { email: "", passwordHash: "", phone: "", channels: [], isAdmin: false, isDisabled: false };
   const times = { createdAtMs: dateOf(context), lastSignInAtMs: 0 };
   const limits = { quotaBytes, entriesMax: 0, uploadsMax: 0 };
-  tables.set(usersTable, [teamId], { ...ofPeople, ...times, ...limits, name, rootEntryId, isTeam: true });
+  tables.set(usersTable, [teamId], { ...unusedFields, ...times, ...limits, name, rootEntryId, isTeam: true });
   orderedInsert(tables, teamsSet, idKey(teamId));
   const root = newRecord({ parentId: 0, name, kind: entryKind.folder, ownerId: teamId }, context);
   tables.set(entryTable, [rootEntryId], root);
 }
 
-/** Another name, also of the folder, or other limits. */
+/** Stores the new name and limits, and renames the root folder to match. */
 export function evolveTeamFolderChanged(
   tables: Tables,
   { teamId, name, quotaBytes, entriesMax }: EventOf<"teamFolderChanged">,
@@ -43,7 +43,7 @@ export function evolveTeamFolderChanged(
   reindexName(tables, rootEntryId, { before, after }, context);
 }
 
-/** Keeps the appointment where no manager can remove it. */
+/** Records the appointment in the team folder's row, where no manager can remove it. */
 export function evolveManagerAppointed(
   tables: Tables,
   { teamId, managerId, userId }: EventOf<"managerAppointed">,
@@ -52,7 +52,7 @@ export function evolveManagerAppointed(
   changeTeam(tables, teamId, { appointedId: managerId, appointedById: userId, appointedAtMs: atMs });
 }
 
-/** No team folder any more. Its members' shares stay on the heir's folder. */
+/** Deletes the team folder and gives its files to the new owner. The members keep their shares. */
 export function evolveTeamFolderRemoved(
   tables: Tables,
   event: EventOf<"teamFolderRemoved">,

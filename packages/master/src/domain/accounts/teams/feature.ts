@@ -32,7 +32,7 @@ import {
 const teamCommand = { since: "first", onFullDisk: "allow", access: () => ({ account: wholeAccount }) } as const;
 const teamEvent = { ...unannounced, since: "first", timeline: accountEvent } as const;
 const managersShownMax = 20;
-/** Team folders that are read before other work gets a turn. */
+/** The query yields to other work after reading this many team folders. */
 const sliceTeams = 20;
 
 /** Folders that belong to no person (ADR 48). Their members are the shares of their root folders. */

@@ -1,4 +1,4 @@
-/** What an account shares, for the administrator who is about to disable or remove it. */
+/** Counts and revokes what an account shares, for an administrator who is about to disable or remove it. */
 import { ok } from "@holdfast/base";
 import {
   GetAccountSharesResponseSchema,
@@ -26,12 +26,15 @@ import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
 
 const granteesShownMax = 20;
-/** Each changes about ten rows. */
+/** The number of revocations in one batch. Each changes about ten rows. */
 const endedAtOnceMax = 100;
-/** Rows that are read before other work gets a turn. */
+/** The query yields to other work after reading this many rows. */
 const sliceRows = 500;
 
-/** Counts, and with whom; no names of files. */
+/**
+ * Counts an account's shares and links, and names the main grantees and the team folders that only this account
+ * manages. The answer contains no file names. Errors: `notFound`.
+ */
 export function* getAccountShares(
   tables: TableReader,
   request: GetAccountSharesRequest,
@@ -47,7 +50,8 @@ export function* getAccountShares(
     counts.entryCount += granteeIds.length > 0 || entry.linkCount !== undefined ? 1 : 0;
     counts.shareCount += granteeIds.length;
     counts.linkCount += entry.linkCount ?? 0;
-    if (++rowCount % sliceRows === 0) yield;
+    rowCount += 1;
+    if (rowCount % sliceRows === 0) yield;
   }
   const soleTeamIds: number[] = [];
   for (const teamId of idsIn(tables, teamsSet)) {
@@ -56,14 +60,17 @@ export function* getAccountShares(
     if (managersOf(tables, rootId, userId).length === 0) soleTeamIds.push(teamId);
     yield;
   }
-  const most = [...shareCounts].sort((one, other) => other[1] - one[1]).slice(0, granteesShownMax);
-  const grantees = most.flatMap(([id]) => profileOf(tables, id) ?? []);
+  const mainGrantees = [...shareCounts].sort((one, other) => other[1] - one[1]).slice(0, granteesShownMax);
+  const grantees = mainGrantees.flatMap(([id]) => profileOf(tables, id) ?? []);
   const soleTeamFolders = soleTeamIds.flatMap((id) => profileOf(tables, id) ?? []);
   const shares = { ...counts, grantees, granteeCount: shareCounts.size, soleTeamFolders };
   return messageOf(GetAccountSharesResponseSchema, { shares });
 }
 
-/** Ends one batch of the shares and links of an account's own files. What it has shared in others' folders stays. */
+/**
+ * Revokes one batch of the shares and links on an account's own files. Those it created in other people's folders
+ * remain.
+ */
 export function decideEndAccountShares(
   tables: TableReader,
   { accountId }: CommandOf<"endAccountShares">,
@@ -72,18 +79,19 @@ export function decideEndAccountShares(
   return ok(nextEndings(tables, accountId));
 }
 
-/** That batch, with the number of its shares and links; no events if nothing is left. */
+/** Returns the next batch of revocations, with their number as `purgedCount`. It has no events if nothing is left. */
 export function nextEndings(tables: TableReader, userId: number): Decision {
   const events: DomainEvent[] = [];
   let purgedCount = 0;
   for (const ending of endingsOf(tables, userId)) {
     purgedCount++;
-    if (events.push(...ending) >= endedAtOnceMax) break;
+    events.push(...ending);
+    if (events.length >= endedAtOnceMax) break;
   }
   return { events, outcome: { purgedCount } };
 }
 
-/** The events for each link and each share. */
+/** Yields the events that revoke one link or one share at a time. */
 function* endingsOf(tables: TableReader, userId: number): Generator<readonly DomainEvent[]> {
   for (const { entryId } of sharedEntriesOf(tables, userId)) {
     for (const linkId of linkIdsOf(tables, entryId)) yield linkEnding(tables, { linkId, entryId }, 0);
@@ -92,7 +100,7 @@ function* endingsOf(tables: TableReader, userId: number): Generator<readonly Dom
   }
 }
 
-/** Also those in the trash, whose shares would wake with them. */
+/** Includes entries in the trash, because their shares work again when they are restored. */
 function* sharedEntriesOf(tables: TableReader, userId: number): Generator<LocatedEntry> {
   for (const ownerId of ownersOf(tables, userId))
     for (let key: Uint8Array | undefined = new Uint8Array(0); key !== undefined;) {

@@ -1,10 +1,10 @@
-import { backOffMs, ok } from "@holdfast/base";
+import { backOffMs, dayMs, hourMs, minuteMs, ok, type BackOff } from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult } from "../../kernel/decision.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import type { EvolveContext } from "../../kernel/evolve-context.ts";
-import { invalid } from "../../kernel/refusals.ts";
-import { blobPart } from "../../store/key-codec.ts";
+import { decided, invalid } from "../../kernel/refusals.ts";
+import { isSha256, sha256Part } from "../../store/key-codec.ts";
 import {
   orderedCount,
   orderedFamily,
@@ -17,16 +17,19 @@ import { defineTable, type TableReader, type Tables } from "../../store/tables.t
 import { oldestFirstKey, restOfTimeKey } from "../../store/time-key.ts";
 import { record, uint } from "../../store/value-codec.ts";
 
-/** Under what attempts are counted together. */
+/** What attempts are counted by, such as an account or an IP address. */
 export type AttemptKey = CommandOf<"countAttempts">["keys"][number];
 
-/** Attempts under one key. */
+/** The attempts that were counted for one key. */
 export interface AttemptsRecord {
-  /** In a row without success. */
+  /** The number of consecutive failures. */
   readonly count: number;
-  /** With growing waits: when the next attempt is allowed. With a steady rate: when all that was used up is free again. */
+  /**
+   * For a back-off, the time at which the next attempt is allowed. For a rate, the time at which the full allowance is
+   * available again.
+   */
   readonly untilMs: number;
-  /** The row is deleted then. */
+  /** The row can be deleted from this time on. */
   readonly expiresAtMs: number;
 }
 
@@ -34,59 +37,71 @@ export interface AttemptsRecord {
 export const attemptsTable = defineTable({
   name: "attempts",
   tag: 0x50,
-  keyParts: [blobPart(32)],
+  keyParts: [sha256Part],
   value: record<AttemptsRecord>({ count: uint, untilMs: uint, expiresAtMs: uint }),
 });
 
 /** All attempts by expiry; keys: time, key of the row. */
 export const attemptExpirySet: OrderedSet = { family: orderedFamily.attemptExpiry, group: 0 };
 
-const minuteMs = 60_000;
-const hourMs = 60 * minuteMs;
+/** After `freeCount` consecutive attempts, each further one has to wait longer. */
+interface BackOffLimit {
+  readonly freeCount: number;
+  readonly waits: BackOff;
+}
 
-/** `code` is part of the keys of rows: never change it. */
-type Limit = { readonly code: number } &
-  /** The wait gets longer with every attempt in a row after the free ones. */
-  (
-    | { readonly freeCount: number; readonly waits: { readonly minMs: number; readonly maxMs: number } }
-    /** A steady number of attempts in a time. */
-    | { readonly countMax: number; readonly perMs: number }
-  );
+/** Allows `countMax` attempts in every period of `perMs`. */
+interface RateLimit {
+  readonly countMax: number;
+  readonly perMs: number;
+}
+
+/** `code` is part of the stored keys, so it must never change. */
+type Limit = { readonly code: number } & (BackOffLimit | RateLimit);
 
 const accountLimit: Limit = { code: 1, freeCount: 3, waits: { minMs: 1000, maxMs: minuteMs } };
 
 /**
- * What may be tried how often; nothing is ever locked permanently. A browser that signed in to an account before has its own
- * "device" key, so that guessers elsewhere can't keep the owner out. Source: OWASP Authentication Cheat Sheet.
+ * The limit for each kind of key. Nothing is ever locked permanently. A browser that signed in to an account before has
+ * its own "device" key, so that guessers elsewhere can't keep the owner out. Source: OWASP Authentication Cheat Sheet.
  */
 const limits: Readonly<Record<string, Limit | undefined>> = {
   account: accountLimit,
-  device: { code: 2, freeCount: 3, waits: { minMs: 1000, maxMs: minuteMs } },
+  device: { ...accountLimit, code: 2 },
   address: { code: 3, countMax: 10, perMs: minuteMs },
   // Codes and links that are sent to somebody.
   message: { code: 4, countMax: 5, perMs: hourMs },
-  // Only somebody who has the password gets this far, and three of a million codes are right at any time.
+  // This limit is strict because three of a million codes are valid at any time. Only someone who knows the password
+  // can trigger it.
   authenticator: { code: 5, freeCount: 5, waits: { minMs: 2000, maxMs: 4 * hourMs } },
   // The password of a link.
   link: { ...accountLimit, code: 6 },
 };
 
-/** A day without attempts, and the count starts again. */
-const forgottenAfterMs = 24 * hourMs;
+/** The count restarts after this long without an attempt. */
+const forgottenAfterMs = dayMs;
 const keysMax = 4;
-/** Maximum number of rows. Beyond it those that expire first are deleted. Part of `evolve`: never change it. */
+/** Beyond this many rows, those that expire first are deleted. `evolve` depends on it, so it must never change. */
 export const attemptRowsMax = 100_000;
-/** Rows deleted per counted key. More than one, so that the table shrinks when it is too large. Never change it either. */
+/**
+ * How many rows are deleted for each counted key: more than one, so that an oversized table shrinks. `evolve` depends
+ * on it, so it must never change.
+ */
 const prunedMax = 4;
 
-/** Ms until an attempt is allowed; `before` undefined = there was none yet. */
+/** Returns how long to wait until an attempt is allowed. `before` is undefined if there has been no attempt yet. */
 export function attemptWaitMs(limit: Limit, before: AttemptsRecord | undefined, atMs: number): number {
   if (before === undefined) return 0;
   if ("waits" in limit) return Math.max(0, before.untilMs - atMs);
   return Math.max(0, before.untilMs + intervalMs(limit) - atMs - limit.perMs);
 }
 
-function intervalMs({ perMs, countMax }: Extract<Limit, { readonly countMax: number }>): number {
+/** Returns undefined if the key is malformed. */
+function limitOf({ kind, valueSha256 }: AttemptKey): Limit | undefined {
+  return isSha256(valueSha256) && Object.hasOwn(limits, kind) ? limits[kind] : undefined;
+}
+
+function intervalMs({ perMs, countMax }: RateLimit): number {
   return Math.ceil(perMs / countMax);
 }
 
@@ -101,15 +116,17 @@ function withOneMore(limit: Limit, before: AttemptsRecord | undefined, atMs: num
   return { count, untilMs, expiresAtMs: untilMs + forgottenAfterMs };
 }
 
-const nothing: AttemptsRecord = { count: 0, untilMs: 0, expiresAtMs: 0 };
+const noAttempts: AttemptsRecord = { count: 0, untilMs: 0, expiresAtMs: 0 };
 
 function afterSuccess(limit: Limit, before: AttemptsRecord, atMs: number): AttemptsRecord {
-  if ("waits" in limit) return nothing;
+  if ("waits" in limit) return noAttempts;
   const untilMs = before.untilMs - intervalMs(limit);
-  return untilMs <= atMs ? nothing : { count: Math.max(1, before.count - 1), untilMs, expiresAtMs: untilMs };
+  return untilMs <= atMs ? noAttempts : { count: Math.max(1, before.count - 1), untilMs, expiresAtMs: untilMs };
 }
 
-/** Counts an attempt before its check, or says how long to wait. */
+/**
+ * Counts an attempt before its secret is checked, or returns `waitMs` if it comes too early. Errors: `invalidArgument`.
+ */
 export function decideCountAttempts(
   tables: TableReader,
   { keys }: CommandOf<"countAttempts">,
@@ -119,29 +136,29 @@ export function decideCountAttempts(
   const counts: EventOf<"attemptsCounted">["counts"][number][] = [];
   let waitMs = 0;
   for (const key of keys) {
-    const limit = limits[key.kind];
-    if (limit === undefined || key.valueSha256.length !== 32) return invalid("The attempt's key is not valid");
+    const limit = limitOf(key);
+    if (limit === undefined) return invalid("The attempt's key is not valid");
     const row = rowKey(limit, key);
     const before = tables.get(attemptsTable, [row]);
     waitMs = Math.max(waitMs, attemptWaitMs(limit, before, atMs));
     counts.push({ key: row, ...withOneMore(limit, before, atMs) });
   }
   if (waitMs > 0) return ok({ events: [], outcome: { waitMs } });
-  return ok({ events: [{ kind: "attemptsCounted", counts }], outcome: {} });
+  return decided({ kind: "attemptsCounted", counts });
 }
 
-/** How many attempts failed in a row before one that succeeded. */
+/** Returns the number of consecutive failures before the successful attempt, which has already been counted. */
 export function countFailed(tables: TableReader, keys: readonly AttemptKey[]): number {
   const counts = keys.map((key) => {
-    const limit = limits[key.kind];
-    // From one address many people may sign in.
-    if (limit === undefined || !("waits" in limit) || key.valueSha256.length !== 32) return 0;
+    const limit = limitOf(key);
+    // Rate limits are ignored, because many people may sign in from one address.
+    if (limit === undefined || !("waits" in limit)) return 0;
     return (tables.get(attemptsTable, [rowKey(limit, key)])?.count ?? 0) - 1;
   });
   return Math.max(0, ...counts);
 }
 
-/** Attempts at an account in a row without success, and when the last one was; undefined if there are none. */
+/** Returns the number of consecutive failed sign-ins to an account and the time of the last one, if there are any. */
 export function outstandingAttempts(
   tables: TableReader,
   emailSha256: Uint8Array,
@@ -152,15 +169,15 @@ export function outstandingAttempts(
   return { count: row.count, atMs: Math.min(nowMs, row.expiresAtMs - forgottenAfterMs) };
 }
 
-/** The event after which attempts that succeeded are not counted any more; none if there is nothing to forget. */
+/** Returns the event that takes a successful attempt out of the counts, or no event if nothing was counted. */
 export function forgetAttempts(
   tables: TableReader,
   keys: readonly AttemptKey[],
   { atMs }: Pick<DecideContext, "atMs">,
 ): readonly EventOf<"attemptsCounted">[] {
   const counts = keys.flatMap((key) => {
-    const limit = limits[key.kind];
-    if (limit === undefined || key.valueSha256.length !== 32) return [];
+    const limit = limitOf(key);
+    if (limit === undefined) return [];
     const row = rowKey(limit, key);
     const before = tables.get(attemptsTable, [row]);
     return before === undefined ? [] : [{ key: row, ...afterSuccess(limit, before, atMs) }];
@@ -193,11 +210,14 @@ function prune(tables: Tables, atMs: number): void {
     const record = tables.get(attemptsTable, [row]);
     const isExpired = record === undefined || record.expiresAtMs <= atMs;
     if (!isExpired && orderedCount(tables, attemptExpirySet) <= attemptRowsMax) return;
-    store(tables, row, nothing);
+    store(tables, row, noAttempts);
   }
 }
 
-/** The hash with its first byte replaced by the kind's code, so that equal values of two kinds are counted apart. */
+/**
+ * Returns the hash with its first byte replaced by the limit's code, so that equal values of two kinds count
+ * separately.
+ */
 function rowKey({ code }: Limit, { valueSha256 }: AttemptKey): Uint8Array {
   const row = valueSha256.slice();
   row[0] = code;

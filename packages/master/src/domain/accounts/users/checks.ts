@@ -1,18 +1,19 @@
 import { isContactChannel, isPhoneNumber, utf8Length } from "@holdfast/base";
+import { isSha256 } from "../../store/key-codec.ts";
 
 /** The stored form of an e-mail address: trimmed, lower case. */
 export function normaliseEmail(email: string): string {
   return email.trim().toLowerCase();
 }
 
-/** Control characters, and those that would turn around the rest of a line in a list of events. */
+/** Matches control characters, and the bidirectional overrides that would reverse the rest of a line in a list. */
 const unshowable = /[\p{Cc}\u202a-\u202e\u2066-\u2069]/u;
 
 /** Describes what is wrong with a normalised e-mail address; undefined if it is valid. */
 export function checkEmail(email: string): string | undefined {
   if (!email.isWellFormed()) return "the e-mail address is not valid Unicode";
   if (utf8Length(email) > 254) return "the e-mail address is longer than 254 bytes";
-  // Exactly one "@" with something on both sides. The mail server checks the rest.
+  // Requires exactly one "@" with text on both sides. The mail server checks the rest.
   return /^[^@\s]+@[^@\s]+$/u.test(email) && !unshowable.test(email) ? undefined : "the e-mail address is not one";
 }
 
@@ -40,7 +41,7 @@ export function checkContact(phone: string, channels: readonly string[]): string
 
 /** Describes what is wrong with the hash of a token. */
 export function checkToken(tokenSha256: Uint8Array): string | undefined {
-  return tokenSha256.length === 32 ? undefined : "the SHA-256 of a token has 32 bytes";
+  return isSha256(tokenSha256) ? undefined : "the SHA-256 of a token has 32 bytes";
 }
 
 /** The longest prefix of a text that fits into `bytesMax` bytes of UTF-8. Control characters become spaces. */
@@ -55,7 +56,7 @@ export function cutText(text: string, bytesMax: number): string {
   return cut;
 }
 
-/** Whether a text from outside can be a part of a table's key. */
+/** Whether untrusted text can be stored as part of a table's key. */
 export function isKeyText(text: string): boolean {
   return text !== "" && text.isWellFormed() && !text.includes("\0");
 }

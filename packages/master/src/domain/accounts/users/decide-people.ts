@@ -1,20 +1,22 @@
-import { ok, refused } from "@holdfast/base";
+import { ok } from "@holdfast/base";
 import { trashCount } from "../../files/changes/purge.ts";
 import { entryTable } from "../../files/tree/entries.ts";
 import type { CommandOf } from "../../kernel/commands.ts";
-import type { DecideContext, DecideResult, Refusal } from "../../kernel/decision.ts";
+import type { DecideContext, DecideResult } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
-import { notInitialised, invalid, notFound } from "../../kernel/refusals.ts";
-import { clusterTable, nextIds } from "../../kernel/state.ts";
-import { personOf, userByEmailTable, usersSet, usersTable, type UserRecord } from "../../kernel/users.ts";
-import { orderedCount, orderedPage } from "../../store/ordered-index.ts";
+import { invalid, notFound, notInitialised, refuse, refuseVerbatim, type Refused } from "../../kernel/refusals.ts";
+import { clusterTable, nextId } from "../../kernel/state.ts";
+import { accountByEmail, personOf, usersSet, usersTable, type UserRecord } from "../../kernel/users.ts";
+import { orderedIds } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { idAtEnd } from "../../store/time-key.ts";
 import { checkEmail, checkPersonName, normaliseEmail } from "./checks.ts";
 import { endSessions } from "./decide-sessions.ts";
 import { checkLink } from "./links.ts";
 
-/** An account whose owner chooses the password by a link. */
+/**
+ * Creates an account whose owner sets the password through a link, or renews an unused invitation. Errors:
+ * `invalidArgument`, `nameTaken`, `unavailable`.
+ */
 export function decideInviteUser(
   tables: TableReader,
   command: CommandOf<"inviteUser">,
@@ -25,16 +27,10 @@ export function decideInviteUser(
   const name = command.name.trim();
   const problem = checkEmail(email) ?? checkPersonName(name) ?? checkLink(command);
   if (problem !== undefined) return invalid(`The person can't be invited: ${problem}`);
-  const present = tables.get(userByEmailTable, [email]);
-  const user = present === undefined ? undefined : tables.get(usersTable, [present.userId]);
-  if (present !== undefined && user !== undefined && isInUse(tables, present.userId, user)) {
-    return refused({
-      kind: "nameTaken",
-      message: "There is already an account with this e-mail address. Nothing was changed.",
-    });
-  }
-  const [newUserId = 0] = nextIds(tables, "user");
-  const userId = present?.userId ?? newUserId;
+  const present = accountByEmail(tables, email);
+  if (present !== undefined && isInUse(tables, present.userId, present.user))
+    return refuse("nameTaken", "There is already an account with this e-mail address.");
+  const userId = present?.userId ?? nextId(tables, "user");
   const { isAdmin, quotaBytes, tokenSha256, lifetimeMs } = command;
   const expiresAtMs = context.atMs + lifetimeMs;
   return ok({
@@ -48,14 +44,14 @@ export function decideInviteUser(
 }
 
 /**
- * Whether an account is more than an invitation. It may have no password all the same: it signs in with a provider, it
- * was restored without a backup, or it got the files of a removed account.
+ * Whether an account is more than an unused invitation. It can be in use without a password: it may sign in through a
+ * provider, have been restored without a backup, or have received the files of a removed account.
  */
 export function isInUse(tables: TableReader, userId: number, user: UserRecord): boolean {
   return user.passwordHash !== "" || user.lastSignInAtMs > 0 || hasFiles(tables, userId, user);
 }
 
-/** Whether anything lies in an account's root folder or in its trash. */
+/** Whether an account has anything in its root folder or its trash. */
 export function hasFiles(tables: TableReader, userId: number, user: UserRecord): boolean {
   return tables.get(entryTable, [user.rootEntryId])?.childCount !== 0 || trashCount(tables, userId) > 0;
 }
@@ -64,11 +60,11 @@ function withoutPassword(
   tables: TableReader,
   account: Pick<EventOf<"userCreated">, "userId" | "email" | "isAdmin">,
 ): DomainEvent {
-  const [rootEntryId = 0] = nextIds(tables, "entry");
+  const rootEntryId = nextId(tables, "entry");
   return { kind: "userCreated", ...account, passwordHash: "", rootEntryId, phone: "", channels: [] };
 }
 
-/** Another name, role, state or quota, or other limits. */
+/** Changes an account's name, role, state, quota or limits. A change of role or state signs the account out. */
 export function decideChangeUser(tables: TableReader, command: CommandOf<"changeUser">): DecideResult {
   const { userId } = command;
   const user = personOf(tables, userId);
@@ -77,8 +73,8 @@ export function decideChangeUser(tables: TableReader, command: CommandOf<"change
   const problem = checkPersonName(name);
   if (problem !== undefined) return invalid(`The account can't be changed: ${problem}`);
   const { isAdmin = user.isAdmin, isDisabled = user.isDisabled, quotaBytes = user.quotaBytes } = command;
-  const lastOne = checkLastAdministrator(tables, userId, { isAdmin, isDisabled });
-  if (lastOne !== undefined) return lastOne;
+  const lastAdminRefusal = checkLastAdministrator(tables, userId, { isAdmin, isDisabled });
+  if (lastAdminRefusal !== undefined) return lastAdminRefusal;
   const hasOtherRights = isAdmin !== user.isAdmin || isDisabled !== user.isDisabled;
   const events: DomainEvent[] = [];
   const { entriesMax = user.entriesMax, uploadsMax = user.uploadsMax } = command;
@@ -90,46 +86,41 @@ export function decideChangeUser(tables: TableReader, command: CommandOf<"change
   return ok({ events, outcome: { userId } });
 }
 
-/** No more signing in; all sessions end. */
+/** Disables an account and ends its sessions. */
 export function decideDisableUser(tables: TableReader, { userId }: CommandOf<"disableUser">): DecideResult {
   return decideChangeUser(tables, { kind: "changeUser", userId, isDisabled: true });
 }
 
-/** Signed out everywhere. */
+/** Signs an account out everywhere. */
 export function decideEndUserSessions(tables: TableReader, { userId }: CommandOf<"endUserSessions">): DecideResult {
   if (personOf(tables, userId) === undefined) return notFound("The account");
   return ok({ events: endSessions(tables, userId), outcome: { userId } });
 }
 
-/** The refusal when nobody could administer the cluster after a change of this account; otherwise undefined. */
+/** Refuses a change that would leave the cluster without an administrator. Returns undefined otherwise. */
 export function checkLastAdministrator(
   tables: TableReader,
   userId: number,
   change: Pick<UserRecord, "isAdmin" | "isDisabled">,
-): { readonly ok: false; readonly error: Refusal } | undefined {
+): Refused | undefined {
   const user = personOf(tables, userId);
-  const isOne = user !== undefined && canAdminister(user);
-  if (!isOne || canAdminister({ ...user, ...change }) || hasOtherAdministrator(tables, userId)) return undefined;
-  return refused({
-    kind: "precondition",
-    reason: "LastAdministrator",
-    message: "Nobody else is an administrator. Nothing was changed; make somebody else one first.",
-  });
+  const isAdministrator = user !== undefined && canAdminister(user);
+  if (!isAdministrator || canAdminister({ ...user, ...change }) || hasOtherAdministrator(tables, userId))
+    return undefined;
+  return refuseVerbatim(
+    "precondition",
+    "Nobody else is an administrator. Nothing was changed; make somebody else one first.",
+    "LastAdministrator",
+  );
 }
 
 function canAdminister(user: UserRecord): boolean {
   return user.isAdmin && !user.isDisabled && user.passwordHash !== "";
 }
 
-const pageUsers = 100;
-
 function hasOtherAdministrator(tables: TableReader, userId: number): boolean {
-  const count = orderedCount(tables, usersSet);
-  for (let offset = 0; offset < count; offset += pageUsers)
-    for (const key of orderedPage(tables, usersSet, { offset, limit: pageUsers })) {
-      const otherId = idAtEnd(key);
-      const other = tables.get(usersTable, [otherId]);
-      if (otherId !== userId && other !== undefined && canAdminister(other)) return true;
-    }
-  return false;
+  return orderedIds(tables, usersSet, { offset: 0, limit: Infinity }).some((otherId) => {
+    const other = tables.get(usersTable, [otherId]);
+    return otherId !== userId && other !== undefined && canAdminister(other);
+  });
 }

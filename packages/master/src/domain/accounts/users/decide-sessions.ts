@@ -1,10 +1,10 @@
-import { ok, refused } from "@holdfast/base";
+import { dayMs, minuteMs, ok } from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Decision } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
-import { invalid, notFound, refuse } from "../../kernel/refusals.ts";
+import { decided, invalid, notFound, refuse, refuseVerbatim, unchanged } from "../../kernel/refusals.ts";
 import { isAccountSuspended, personOf } from "../../kernel/users.ts";
-import { orderedCount, orderedPage } from "../../store/ordered-index.ts";
+import { orderedPage } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { restOfTimeKey } from "../../store/time-key.ts";
 import { appPasswordTable } from "../../kernel/app-passwords.ts";
@@ -14,16 +14,22 @@ import { countFailed, forgetAttempts } from "./attempts.ts";
 import { checkToken, cutText } from "./checks.ts";
 import { sessionExpirySet, sessionsSet, sessionTable, type SessionRecord } from "./state.ts";
 
-/** Sessions that one account may have; one more ends the oldest. */
+/** The maximum number of sessions per account. Starting another one ends the oldest. */
 export const sessionsOfUserMax = 1000;
-const sessionLifetimeMsMax = 400 * 24 * 3_600_000;
-/** Bytes that are kept of a user agent. */
+const sessionLifetimeMsMax = 400 * dayMs;
+/** A user agent is truncated to this length. */
 export const clientBytesMax = 200;
 const addressBytesMax = 64;
-/** Limits what a client that keeps changing its address or its gateway adds to the log. */
-const useIntervalMsMin = 60_000;
+/**
+ * A use is recorded at most this often, so that a client that keeps changing its address or gateway cannot flood the
+ * log.
+ */
+const useIntervalMsMin = minuteMs;
 
-/** Somebody signed in; the gateway has checked the password. */
+/**
+ * Starts a session after the gateway has checked the credentials. Errors: `invalidArgument`, `notFound`, `denied`,
+ * `precondition`.
+ */
 export function decideStartSession(
   tables: TableReader,
   command: CommandOf<"startSession">,
@@ -36,29 +42,22 @@ export function decideStartSession(
   if (lifetimeMs < 1 || lifetimeMs > sessionLifetimeMsMax) return invalid("The life of a session is 1 ms to 400 days");
   const user = personOf(tables, userId);
   if (user === undefined) return notFound("The account");
-  if (user.isDisabled) return refused({ kind: "denied", message: "This account is disabled. Ask an administrator." });
+  if (user.isDisabled) return refuseVerbatim("denied", "This account is disabled. Ask an administrator.");
   if (isAccountSuspended(tables, user))
     return refuse(
       "denied",
       "This account is suspended because the server was restored from an earlier state. Ask an administrator to confirm it.",
     );
   if (command.passwordHash !== undefined && command.passwordHash !== user.passwordHash)
-    return refused({ kind: "denied", message: "The password was changed a moment ago. Sign in with the new one." });
-  if (tables.get(sessionTable, [tokenSha256]) !== undefined) {
-    return refused({
-      kind: "precondition",
-      message: "This session token is in use. Nothing was changed; make a new token.",
-    });
-  }
+    return refuseVerbatim("denied", "The password was changed a moment ago. Sign in with the new one.");
+  if (tables.get(sessionTable, [tokenSha256]) !== undefined)
+    return refuseVerbatim("precondition", "This session token is in use. Nothing was changed; make a new token.");
   const passkeyUsed = command.passkey === undefined ? undefined : usePasskey(tables, userId, command.passkey);
   if (command.passkey !== undefined && passkeyUsed === undefined)
-    return refused({
-      kind: "denied",
-      message: "This passkey does not open the account. Try again, or use your password.",
-    });
+    return refuseVerbatim("denied", "This passkey does not open the account. Try again, or use your password.");
   const events: DomainEvent[] = [
     ...(passkeyUsed === undefined ? [] : [passkeyUsed]),
-    ...oldestBeyond(tables, userId),
+    ...endSurplusSessions(tables, userId),
     ...forgetAttempts(tables, command.successfulAttempts, context),
   ];
   const client = cutText(command.client, clientBytesMax);
@@ -81,15 +80,13 @@ export function decideStartSession(
   return ok({ events, outcome: { userId } });
 }
 
-function oldestBeyond(tables: TableReader, userId: number): DomainEvent[] {
-  const count = orderedCount(tables, sessionsSet(userId));
-  if (count < sessionsOfUserMax) return [];
-  return orderedPage(tables, sessionsSet(userId), { offset: sessionsOfUserMax - 1, limit: sessionsOfUserMax }).map(
-    endedOf,
-  );
+/** Returns the events that end the oldest sessions, so that the account can have one more. */
+function endSurplusSessions(tables: TableReader, userId: number): DomainEvent[] {
+  const surplus = orderedPage(tables, sessionsSet(userId), { offset: sessionsOfUserMax - 1, limit: sessionsOfUserMax });
+  return surplus.map(sessionEndedEvent);
 }
 
-/** The user gave the password again; the gateway has checked it. */
+/** Records that the user has entered the password again. The gateway has checked it. */
 export function decideConfirmSession(
   tables: TableReader,
   command: CommandOf<"confirmSession">,
@@ -116,34 +113,38 @@ export function decideRecordUse(
   const used = session ?? tables.get(appPasswordTable, [tokenSha256]);
   if (command.mustBeFirst === true && (session !== undefined || used?.lastUsedAtMs !== 0))
     return notFound("The unused app password");
-  if (used === undefined || atMs - used.lastUsedAtMs < useIntervalMsMin) return ok({ events: [], outcome: {} });
+  if (used === undefined || atMs - used.lastUsedAtMs < useIntervalMsMin) return unchanged;
   const kind = session === undefined ? "appPasswordUsed" : "sessionUsed";
-  return ok({ events: [{ kind, tokenSha256, address: cutText(command.address, addressBytesMax) }], outcome: {} });
+  return decided({ kind, tokenSha256, address: cutText(command.address, addressBytesMax) });
 }
 
-/** Signed out or revoked. */
+/** Ends a session. With the `userId` 0 it may be anyone's, and a session that does not exist is not an error. */
 export function decideEndSession(tables: TableReader, command: CommandOf<"endSession">): DecideResult {
   const { tokenSha256, userId } = command;
   const problem = checkToken(tokenSha256);
   if (problem !== undefined) return invalid(`The session can't be ended: ${problem}`);
   const session = tables.get(sessionTable, [tokenSha256]);
   if (userId !== 0 && session?.userId !== userId) return notFound("The session");
-  if (session === undefined) return ok({ events: [], outcome: {} });
+  if (session === undefined) return unchanged;
   return ok({ events: [{ kind: "sessionEnded", tokenSha256 }], outcome: { userId: session.userId } });
 }
 
-/** The end of every session of an account, and of sign-ins that only lack their second proof. */
+/** Returns the events that end an account's sessions and its sign-ins that wait for a second factor. */
 export function endSessions(
   tables: TableReader,
   userId: number,
 ): readonly (EventOf<"sessionEnded"> | EventOf<"signInEnded">)[] {
-  const sessions = orderedPage(tables, sessionsSet(userId), { offset: 0, limit: sessionsOfUserMax }).map(endedOf);
+  const sessions = orderedPage(tables, sessionsSet(userId), { offset: 0, limit: sessionsOfUserMax }).map(
+    sessionEndedEvent,
+  );
   return [...sessions, ...endSignIns(tables, userId)];
 }
 
-/** Looks at those of all accounts: there are few, because each needed a right password in the last ten minutes. */
+/**
+ * Scans the sign-ins of all accounts. There are few, because each needed a correct password in the last ten minutes.
+ */
 function endSignIns(tables: TableReader, userId: number): readonly EventOf<"signInEnded">[] {
-  return orderedPage(tables, signInExpirySet, { offset: 0, limit: orderedCount(tables, signInExpirySet) })
+  return orderedPage(tables, signInExpirySet, { offset: 0, limit: Infinity })
     .map(restOfTimeKey)
     .filter((ticketSha256) => tables.get(signInTable, [ticketSha256])?.userId === userId)
     .map((ticketSha256) => ({ kind: "signInEnded", ticketSha256 }));
@@ -161,14 +162,14 @@ export function sessionsOf(
   });
 }
 
-/** The end of sessions whose time is over, at most so many. For a controller. */
+/** Ends up to `eventsMax` expired sessions. A controller calls it. */
 export function decideExpireSessions(
   tables: TableReader,
   options: { readonly atMs: number; readonly eventsMax: number },
 ): Decision {
   const events: DomainEvent[] = [];
   for (const key of orderedPage(tables, sessionExpirySet, { offset: 0, limit: options.eventsMax })) {
-    const ended = endedOf(key);
+    const ended = sessionEndedEvent(key);
     const session = tables.get(sessionTable, [ended.tokenSha256]);
     if (session === undefined || session.expiresAtMs > options.atMs) break;
     events.push(ended);
@@ -176,6 +177,6 @@ export function decideExpireSessions(
   return { events, outcome: {} };
 }
 
-function endedOf(key: Uint8Array): EventOf<"sessionEnded"> {
+function sessionEndedEvent(key: Uint8Array): EventOf<"sessionEnded"> {
   return { kind: "sessionEnded", tokenSha256: restOfTimeKey(key) };
 }

@@ -1,10 +1,10 @@
-import { equalBytes, ok, refused, type Result } from "@holdfast/base";
+import { dayMs, equalBytes, ok } from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
-import type { DecideContext, DecideResult, Refusal } from "../../kernel/decision.ts";
+import type { DecideContext, DecideResult } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
-import { notInitialised, invalid, notFound } from "../../kernel/refusals.ts";
-import { clusterTable, nextIds } from "../../kernel/state.ts";
-import { personOf, userByEmailTable, usersSet, usersTable, type UserRecord } from "../../kernel/users.ts";
+import { decided, invalid, notFound, notInitialised, refuse, refuseVerbatim } from "../../kernel/refusals.ts";
+import { clusterTable, nextId } from "../../kernel/state.ts";
+import { accountByEmail, personOf, usersSet, type Account } from "../../kernel/users.ts";
 import { orderedCount } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { checkContact, checkEmail, checkPasswordHash, checkPersonName, checkToken, normaliseEmail } from "./checks.ts";
@@ -13,7 +13,10 @@ import { endSessions } from "./decide-sessions.ts";
 import { endLinks } from "./links.ts";
 import { setupTable } from "./state.ts";
 
-/** An account; by an administrator, by the set-up link, or at the cluster's start. */
+/**
+ * Creates an account, for an administrator, through the set-up link, or when the cluster starts. Errors:
+ * `invalidArgument`, `denied`, `nameTaken`, `precondition`, `unavailable`.
+ */
 export function decideCreateUser(
   tables: TableReader,
   command: CommandOf<"createUser">,
@@ -29,14 +32,15 @@ export function decideCreateUser(
     checkContact(command.phone, command.channels);
   if (problem !== undefined) return invalid(`The account can't be made: ${problem}`);
   const isSetup = command.setupTokenSha256.length > 0;
-  const allowed = isSetup ? checkSetupToken(tables, command.setupTokenSha256, context) : ok(undefined);
-  if (!allowed.ok) return allowed;
-  const present = tables.get(userByEmailTable, [email]);
-  const user = present === undefined ? undefined : tables.get(usersTable, [present.userId]);
-  if (present !== undefined && user !== undefined)
-    return decidePresentUser(tables, command, { userId: present.userId, user });
-  const [userId = 0] = nextIds(tables, "user");
-  const [rootEntryId = 0] = nextIds(tables, "entry");
+  if (isSetup && !isValidSetupToken(tables, command.setupTokenSha256, context))
+    return refuseVerbatim(
+      "denied",
+      "The set-up link is wrong, was used or has expired. Nothing was changed; restart the gateway for a new one.",
+    );
+  const present = accountByEmail(tables, email);
+  if (present !== undefined) return decidePresentUser(tables, command, present);
+  const userId = nextId(tables, "user");
+  const rootEntryId = nextId(tables, "entry");
   const { passwordHash, phone, channels } = command;
   const isAdmin = command.isAdmin || isSetup;
   const events: DomainEvent[] = [
@@ -46,47 +50,29 @@ export function decideCreateUser(
   return ok({ events, outcome: { userId, entryId: rootEntryId } });
 }
 
+/** Handles an e-mail address that already has an account, which the command may keep or overwrite. */
 function decidePresentUser(
   tables: TableReader,
   command: CommandOf<"createUser">,
-  present: { readonly userId: number; readonly user: UserRecord },
+  { userId, user }: Account,
 ): DecideResult {
-  const { userId, user } = present;
   const outcome = { userId, entryId: user.rootEntryId };
   if (command.keepExisting) return ok({ events: [], outcome });
-  if (!command.isForced) {
-    return refused({
-      kind: "nameTaken",
-      message: "There is already an account with this e-mail address. Nothing was changed.",
-    });
-  }
+  if (!command.isForced) return refuse("nameTaken", "There is already an account with this e-mail address.");
   const { passwordHash, isAdmin, phone, channels } = command;
-  const lastOne = checkLastAdministrator(tables, userId, { isAdmin, isDisabled: false });
-  if (lastOne !== undefined) return lastOne;
+  const lastAdminRefusal = checkLastAdministrator(tables, userId, { isAdmin, isDisabled: false });
+  if (lastAdminRefusal !== undefined) return lastAdminRefusal;
   const replaced = { kind: "userReplaced", userId, passwordHash, isAdmin, phone, channels } as const;
   return ok({ events: [replaced, ...endLinks(tables, userId), ...endSessions(tables, userId)], outcome });
 }
 
-function checkSetupToken(
-  tables: TableReader,
-  tokenSha256: Uint8Array,
-  context: DecideContext,
-): Result<undefined, Refusal> {
+function isValidSetupToken(tables: TableReader, tokenSha256: Uint8Array, { atMs }: DecideContext): boolean {
   const setup = tables.get(setupTable, []);
-  const isValid =
-    setup !== undefined &&
-    orderedCount(tables, usersSet) === 0 &&
-    setup.expiresAtMs > context.atMs &&
-    equalBytes(setup.tokenSha256, tokenSha256);
-  if (isValid) return ok(undefined);
-  return refused({
-    kind: "denied",
-    message:
-      "The set-up link is wrong, was used or has expired. Nothing was changed; restart the gateway for a new one.",
-  });
+  if (setup === undefined || setup.expiresAtMs <= atMs) return false;
+  return orderedCount(tables, usersSet) === 0 && equalBytes(setup.tokenSha256, tokenSha256);
 }
 
-/** Another password; other sessions of the account end. */
+/** Changes a password, revokes the account's password links, and ends all its sessions except the caller's. */
 export function decideChangePassword(tables: TableReader, command: CommandOf<"changePassword">): DecideResult {
   const { userId, passwordHash, keepTokenSha256 } = command;
   const problem = checkPasswordHash(passwordHash);
@@ -99,10 +85,9 @@ export function decideChangePassword(tables: TableReader, command: CommandOf<"ch
   return ok({ events, outcome: { userId } });
 }
 
-/** Life of a set-up link, at most. */
-const setupLifetimeMsMax = 30 * 24 * 3_600_000;
+const setupLifetimeMsMax = 30 * dayMs;
 
-/** The link with which the first account is made; replaces the one that is out. */
+/** Issues the link with which the first account is created. It replaces the previous link. */
 export function decideIssueSetupToken(
   tables: TableReader,
   command: CommandOf<"issueSetupToken">,
@@ -114,14 +99,11 @@ export function decideIssueSetupToken(
   if (problem !== undefined) return invalid(`The set-up link can't be made: ${problem}`);
   if (lifetimeMs < 1 || lifetimeMs > setupLifetimeMsMax) return invalid("The life of a set-up link is 1 ms to 30 days");
   if (orderedCount(tables, usersSet) > 0) {
-    return refused({
-      kind: "precondition",
-      reason: "AlreadySetUp",
-      message: "There is already an account. Nothing was changed; sign in instead.",
-    });
+    return refuseVerbatim(
+      "precondition",
+      "There is already an account. Nothing was changed; sign in instead.",
+      "AlreadySetUp",
+    );
   }
-  return ok({
-    events: [{ kind: "setupTokenIssued", tokenSha256, expiresAtMs: context.atMs + lifetimeMs }],
-    outcome: {},
-  });
+  return decided({ kind: "setupTokenIssued", tokenSha256, expiresAtMs: context.atMs + lifetimeMs });
 }

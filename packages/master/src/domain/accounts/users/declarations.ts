@@ -1,10 +1,12 @@
 import type { Incident } from "../../kernel/feature.ts";
 import { permittedByGateway } from "../../kernel/resources.ts";
 
-/** What commands about accounts have in common. Nobody could make room on a full disk without signing in. */
+/**
+ * The defaults for commands about accounts. They are allowed on a full disk, because freeing space requires signing in.
+ */
 export const accountCommand = {
   onFullDisk: "allow",
-  // Hashes and tokens may differ in a retry.
+  // Hashes and tokens are left out, because they may differ in a retry.
   identify: (command: {
     readonly kind: string;
     readonly userId?: number;

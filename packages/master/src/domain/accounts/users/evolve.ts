@@ -12,7 +12,7 @@ import { newestFirstKey, oldestFirstKey } from "../../store/time-key.ts";
 import { indexProviderSession, unindexProviderSession } from "./provider-sessions.ts";
 import { sessionExpirySet, sessionsSet, sessionTable, setupTable, type SessionRecord } from "./state.ts";
 
-/** An account with its root folder; the set-up link is void from now on. */
+/** Stores an account with its root folder, and invalidates the set-up link. */
 export function evolveUserCreated(tables: Tables, event: EventOf<"userCreated">, context: EvolveContext): void {
   const { kind: _kind, userId, ...fields } = event;
   noteId(tables, "user", userId);
@@ -27,24 +27,24 @@ export function evolveUserCreated(tables: Tables, event: EventOf<"userCreated">,
   tables.delete(setupTable, []);
 }
 
-/** Password and flags anew. */
+/** Overwrites an account's password, role and contact details, and enables it. */
 export function evolveUserReplaced(tables: Tables, event: EventOf<"userReplaced">): void {
   const { passwordHash, isAdmin, phone, channels } = event;
   changeUser(tables, event.userId, { passwordHash, isAdmin, phone, channels, isDisabled: false });
 }
 
-/** Another password. */
+/** Stores a new password hash. */
 export function evolveUserPasswordChanged(tables: Tables, event: EventOf<"userPasswordChanged">): void {
   changeUser(tables, event.userId, { passwordHash: event.passwordHash });
 }
 
-/** Another name, role, state or quota, or other limits. */
+/** Stores an account's new name, role, state, quota or limits. */
 export function evolveUserChanged(tables: Tables, event: EventOf<"userChanged" | "userLimitsChanged">): void {
   const { kind: _kind, userId, ...settings } = event;
   changeUser(tables, userId, settings);
 }
 
-/** No more signing in. */
+/** Disables an account. */
 export function evolveUserDisabled(tables: Tables, event: EventOf<"userDisabled">): void {
   changeUser(tables, event.userId, { isDisabled: true });
 }
@@ -56,12 +56,12 @@ function changeUser(tables: Tables, userId: number, change: Partial<UserRecord>)
   tables.set(usersTable, [userId], { ...user, ...change, accessEpoch });
 }
 
-/** The link that makes the first account. */
+/** Stores the link with which the first account is created. */
 export function evolveSetupTokenIssued(tables: Tables, event: EventOf<"setupTokenIssued">): void {
   tables.set(setupTable, [], { tokenSha256: event.tokenSha256, expiresAtMs: event.expiresAtMs });
 }
 
-/** A session. */
+/** Stores a session and adds it to its indexes. */
 export function evolveSessionStarted(tables: Tables, event: EventOf<"sessionStarted">, context: EvolveContext): void {
   const { kind: _kind, tokenSha256, providerSession, ...fields } = event;
   const { userId, expiresAtMs } = fields;
@@ -82,7 +82,7 @@ export function evolveSessionStarted(tables: Tables, event: EventOf<"sessionStar
   orderedInsert(tables, sessionExpirySet, oldestFirstKey(expiresAtMs, tokenSha256));
 }
 
-/** The password was given again. */
+/** Records when the password was last entered in a session. */
 export function evolveSessionConfirmed(
   tables: Tables,
   { tokenSha256 }: EventOf<"sessionConfirmed">,
@@ -92,7 +92,7 @@ export function evolveSessionConfirmed(
   if (session !== undefined) tables.set(sessionTable, [tokenSha256], { ...session, confirmedAtMs: context.atMs });
 }
 
-/** Notes when and from where a session was last used. */
+/** Records when and from where a session was last used. */
 export function evolveSessionUsed(
   tables: Tables,
   { tokenSha256, address }: EventOf<"sessionUsed">,
@@ -103,7 +103,7 @@ export function evolveSessionUsed(
   tables.set(sessionTable, [tokenSha256], { ...session, lastUsedAtMs: dateOf(context), lastAddress: address });
 }
 
-/** The end of a session; of one that is not there, nothing. */
+/** Deletes a session, if it exists. */
 export function evolveSessionEnded(tables: Tables, event: EventOf<"sessionEnded">): void {
   const session = tables.get(sessionTable, [event.tokenSha256]);
   if (session === undefined) return;

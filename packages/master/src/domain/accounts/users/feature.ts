@@ -63,7 +63,7 @@ import {
 } from "./remove-user.ts";
 import { sessionExpirySet } from "./state.ts";
 
-/** Entries of one batch that go to another trash. Each changes about ten rows. */
+/** How many entries one batch moves to the trash of their new owner. Each changes about ten rows. */
 const adoptedAtOnceMax = 100;
 
 /** Accounts, their sessions and links, and their identities at providers. */

@@ -1,8 +1,8 @@
-import { equalBytes, ok, refused, utf8Length } from "@holdfast/base";
+import { equalBytes, ok, utf8Length } from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
 import type { EventOf } from "../../kernel/events.ts";
-import { invalid, notFound } from "../../kernel/refusals.ts";
+import { invalid, notFound, refuse, unchanged } from "../../kernel/refusals.ts";
 import { personOf } from "../../kernel/users.ts";
 import { idPart, textPart } from "../../store/key-codec.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
@@ -13,9 +13,9 @@ import { sessionsStartedBy } from "./provider-sessions.ts";
 
 /** A person at an OpenID Connect provider. */
 export interface Identity {
-  /** Address of the provider. */
+  /** The URL of the provider. */
   readonly issuer: string;
-  /** The person's constant id there. */
+  /** The person's permanent id at the provider. */
   readonly subject: string;
 }
 
@@ -43,8 +43,8 @@ const subjectBytesMax = 255;
 const issuerBytesMax = 1000;
 
 /** The account that is connected with an identity. */
-export function userOfIdentity(tables: TableReader, { issuer, subject }: Identity): number | undefined {
-  return isUsable({ issuer, subject }) ? tables.get(identityTable, [issuer, subject])?.userId : undefined;
+export function userOfIdentity(tables: TableReader, identity: Identity): number | undefined {
+  return isUsable(identity) ? tables.get(identityTable, [identity.issuer, identity.subject])?.userId : undefined;
 }
 
 /** The identities with which an account can be used. */
@@ -67,17 +67,16 @@ export function decideConnectIdentity(tables: TableReader, command: CommandOf<"c
   if (personOf(tables, userId) === undefined) return notFound("The account");
   const owner = userOfIdentity(tables, identity);
   if (owner === userId) return ok({ events: [], outcome: { userId } });
-  if (owner !== undefined)
-    return refused({ kind: "precondition", message: "This identity belongs to another account. Nothing was changed." });
+  if (owner !== undefined) return refuse("precondition", "This identity belongs to another account.");
   if (identitiesOf(tables, userId).length >= identitiesMax)
-    return refused({ kind: "precondition", message: "This account has too many identities. Nothing was changed." });
+    return refuse("precondition", "This account has too many identities.");
   return ok({ events: [{ kind: "identityConnected", userId, issuer, subject }], outcome: { userId } });
 }
 
-/** Disconnects an identity, and signs out whoever came in by its provider. */
+/** Disconnects an identity, and ends the account's sessions from that provider except the caller's. */
 export function decideDisconnectIdentity(tables: TableReader, command: CommandOf<"disconnectIdentity">): DecideResult {
   const { userId, identity } = command;
-  if (identity === undefined || userOfIdentity(tables, identity) !== userId) return ok({ events: [], outcome: {} });
+  if (identity === undefined || userOfIdentity(tables, identity) !== userId) return unchanged;
   const { issuer, subject } = identity;
   const { keepTokenSha256 = new Uint8Array() } = command;
   const ended = endSessionsOfIssuer(tables, userId, issuer).filter(
@@ -92,17 +91,20 @@ function endSessionsOfIssuer(tables: TableReader, userId: number, issuer: string
     .map(({ tokenSha256 }) => ({ kind: "sessionEnded", tokenSha256 }));
 }
 
-/** The end of all connections of an account. */
+/** Returns the events that disconnect all identities of an account. */
 export function disconnectIdentities(tables: TableReader, userId: number): readonly EventOf<"identityDisconnected">[] {
   return identitiesOf(tables, userId).map((identity) => ({ kind: "identityDisconnected", userId, ...identity }));
 }
 
-/** Ends what one session at a provider has started, or all that the provider has started for a person. */
+/**
+ * Ends the sessions that one session at the provider started or, if none is named, all of the person's sessions from
+ * that provider.
+ */
 export function decideEndProviderSessions(
   tables: TableReader,
   { identity, providerSession }: CommandOf<"endProviderSessions">,
 ): DecideResult {
-  if (identity === undefined) return ok({ events: [], outcome: {} });
+  if (identity === undefined) return unchanged;
   const { issuer } = identity;
   if (providerSession !== "") {
     const hashes = sessionsStartedBy(tables, { issuer, providerSessionId: providerSession });
@@ -112,7 +114,7 @@ export function decideEndProviderSessions(
   return ok({ events: userId === undefined ? [] : endSessionsOfIssuer(tables, userId, issuer), outcome: {} });
 }
 
-/** The identity signs in to the account from now on. */
+/** Connects an identity with an account. */
 export function evolveIdentityConnected(
   tables: Tables,
   { userId, issuer, subject }: EventOf<"identityConnected">,
@@ -122,7 +124,7 @@ export function evolveIdentityConnected(
   tables.set(identitiesOfUserTable, [userId], { identities });
 }
 
-/** The identity no longer signs in to the account. */
+/** Disconnects an identity from an account. */
 export function evolveIdentityDisconnected(tables: Tables, event: EventOf<"identityDisconnected">): void {
   const { userId, issuer, subject } = event;
   tables.delete(identityTable, [issuer, subject]);

@@ -1,33 +1,33 @@
-import { must, ok, refused } from "@holdfast/base";
+import { dayMs, must, ok } from "@holdfast/base";
 import type { CommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
-import { invalid, notFound } from "../../kernel/refusals.ts";
+import { invalid, notFound, refuseVerbatim } from "../../kernel/refusals.ts";
 import { accessEpochField, currentEpoch, isSuspended, type Credential } from "../../kernel/suspension.ts";
 import { personOf, usersTable } from "../../kernel/users.ts";
-import { blobPart, idPart, textPart } from "../../store/key-codec.ts";
+import { idPart, isSha256, sha256Part, textPart } from "../../store/key-codec.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { blob, record, text, uint } from "../../store/value-codec.ts";
 import { endTwoFactor } from "../sign-in/factors.ts";
 import { checkPasswordHash, checkPersonName, checkToken } from "./checks.ts";
 import { endSessions } from "./decide-sessions.ts";
 
-/** A link with which somebody can set the password of an account, once. */
+/** A single-use link for setting the password of an account. */
 export interface AccountLinkRecord extends Credential {
   readonly userId: number;
   readonly linkKind: string;
   readonly expiresAtMs: number;
 }
 
-/** Links that were not used; key: SHA-256 of the token. */
+/** Links that have not been used; key: SHA-256 of the token. */
 export const accountLinkTable = defineTable({
   name: "accountLink",
   tag: 0x56,
-  keyParts: [blobPart(32)],
+  keyParts: [sha256Part],
   value: record<AccountLinkRecord>({ userId: uint, linkKind: text, expiresAtMs: uint, accessEpoch: accessEpochField }),
 });
 
-/** An account's link of each kind; key: user id, kind. There is one at most, so expired ones need no cleaning up. */
+/** An account's link of each kind; key: user id, kind. There is at most one, so expired links need no cleanup. */
 export const linkOfUserTable = defineTable({
   name: "linkOfUser",
   tag: 0x57,
@@ -35,8 +35,12 @@ export const linkOfUserTable = defineTable({
   value: record<{ readonly tokenSha256: Uint8Array }>({ tokenSha256: blob }),
 });
 
+/**
+ * A "reset" link is sent to the account's owner, and a "handed" link is passed on by an administrator. A "recovery"
+ * link also turns off two-factor authentication.
+ */
 const linkKinds = ["invitation", "reset", "handed", "recovery"] as const;
-const lifetimeMsMax = 30 * 24 * 3_600_000;
+const lifetimeMsMax = 30 * dayMs;
 
 /** The account's link of a kind, if there is one; it may have expired. */
 export function linkOfUser(
@@ -53,12 +57,12 @@ export function userOfLink(
   tables: TableReader,
   link: { readonly tokenSha256: Uint8Array; readonly atMs: number },
 ): number | undefined {
-  if (checkToken(link.tokenSha256) !== undefined) return undefined;
+  if (!isSha256(link.tokenSha256)) return undefined;
   const found = tables.get(accountLinkTable, [link.tokenSha256]);
   if (found === undefined || found.expiresAtMs <= link.atMs || isSuspended(tables, found)) return undefined;
   const user = tables.get(usersTable, [found.userId]);
   if (user === undefined || user.isDisabled) return undefined;
-  // The person came in by a provider instead. Whoever invited them has seen the link.
+  // An invitation is void once the person has signed in through a provider, because the inviter has seen the link.
   return found.linkKind === "invitation" && user.lastSignInAtMs > 0 ? undefined : found.userId;
 }
 
@@ -68,7 +72,7 @@ export function checkLink(link: { readonly tokenSha256: Uint8Array; readonly lif
   return checkToken(link.tokenSha256);
 }
 
-/** A link for a new password. */
+/** Issues a link for setting a new password. Errors: `invalidArgument`, `notFound`, `denied`. */
 export function decideIssuePasswordLink(
   tables: TableReader,
   command: CommandOf<"issuePasswordLink">,
@@ -80,7 +84,7 @@ export function decideIssuePasswordLink(
   const user = personOf(tables, userId);
   if (user === undefined) return notFound("The account");
   if (user.isDisabled)
-    return refused({ kind: "denied", message: "This account is disabled. Nothing was changed; enable it first." });
+    return refuseVerbatim("denied", "This account is disabled. Nothing was changed; enable it first.");
   const expiresAtMs = context.atMs + lifetimeMs;
   const linkKind = command.isRecovery === true ? "recovery" : command.isHanded ? "handed" : "reset";
   return ok({
@@ -89,7 +93,10 @@ export function decideIssuePasswordLink(
   });
 }
 
-/** The password that the holder of a link chose, and perhaps a name. */
+/**
+ * Sets the password, and optionally the name, through a link. It signs the account out everywhere. Errors:
+ * `invalidArgument`, `denied`.
+ */
 export function decideSetPasswordByLink(
   tables: TableReader,
   command: CommandOf<"setPasswordByLink">,
@@ -100,10 +107,10 @@ export function decideSetPasswordByLink(
   if (problem !== undefined) return invalid(`The password can't be set: ${problem}`);
   const userId = userOfLink(tables, { tokenSha256, atMs: context.atMs });
   if (userId === undefined) {
-    return refused({
-      kind: "denied",
-      message: "This link is wrong, was used or has expired. Nothing was changed; ask for a new one.",
-    });
+    return refuseVerbatim(
+      "denied",
+      "This link is wrong, was used or has expired. Nothing was changed; ask for a new one.",
+    );
   }
   const isRecovery = tables.get(accountLinkTable, [tokenSha256])?.linkKind === "recovery";
   const user = must(personOf(tables, userId), "a valid link has an account");
@@ -121,7 +128,7 @@ export function decideSetPasswordByLink(
   });
 }
 
-/** The end of all links of an account: whoever holds one can't change its new password. */
+/** Returns the events that revoke all password links of an account. */
 export function endLinks(tables: TableReader, userId: number): readonly DomainEvent[] {
   const events: DomainEvent[] = [];
   for (const linkKind of linkKinds) {
@@ -131,7 +138,7 @@ export function endLinks(tables: TableReader, userId: number): readonly DomainEv
   return events;
 }
 
-/** A link, in place of the account's earlier one of that kind. */
+/** Stores a link, replacing the account's previous link of that kind. */
 export function evolveAccountLinkIssued(tables: Tables, event: EventOf<"accountLinkIssued">): void {
   const { userId, linkKind, tokenSha256, expiresAtMs } = event;
   const former = tables.get(linkOfUserTable, [userId, linkKind]);
@@ -140,7 +147,7 @@ export function evolveAccountLinkIssued(tables: Tables, event: EventOf<"accountL
   tables.set(linkOfUserTable, [userId, linkKind], { tokenSha256 });
 }
 
-/** The end of a link. */
+/** Deletes a link. */
 export function evolveAccountLinkEnded(tables: Tables, { tokenSha256 }: EventOf<"accountLinkEnded">): void {
   const link = tables.get(accountLinkTable, [tokenSha256]);
   if (link === undefined) return;

@@ -1,4 +1,4 @@
-import { must, ok, refused, type Result } from "@holdfast/base";
+import { must, ok, type Result } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import { checkInheritedDepth } from "../../files/changes/depth.ts";
 import { chooseName } from "../../files/changes/new-entries.ts";
@@ -24,7 +24,7 @@ import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import type { EvolveContext } from "../../kernel/evolve-context.ts";
 import type { FeedChange } from "../../kernel/feature.ts";
 import type { NotificationRule } from "../../kernel/notifications.ts";
-import { invalid, notFound } from "../../kernel/refusals.ts";
+import { invalid, notFound, refuseVerbatim } from "../../kernel/refusals.ts";
 import { personOf, userByEmailTable, userKey, usersSet, usersTable, type UserRecord } from "../../kernel/users.ts";
 import { orderedInsert, orderedPage, orderedRemove } from "../../store/ordered-index.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
@@ -43,17 +43,20 @@ import { endLinks } from "./links.ts";
 const folderNameBytesMax = 200;
 
 /**
- * The end of an account. However many files it has, one small event hands them to somebody else; only its trash follows in
- * steps of `decideAdoptTrash`.
+ * Removes an account. However many files it has, one small event gives them to the new owner; only its trash follows in
+ * batches, through `decideAdoptTrash`. With `endsShares`, it first revokes one batch of shares for each call.
  */
 export function decideRemoveUser(tables: TableReader, command: CommandOf<"removeUser">): DecideResult {
   const { userId, heirId } = command;
   const user = personOf(tables, userId);
   if (user === undefined) return notFound("The account");
   if (heirId === userId) return invalid("Somebody else must get the files");
-  const lastOne = checkLastAdministrator(tables, userId, { isAdmin: false, isDisabled: true });
-  if (lastOne !== undefined) return lastOne;
-  const folder = heirId === 0 ? withoutFiles(tables, userId, user) : folderFor(tables, user, heirId);
+  const lastAdminRefusal = checkLastAdministrator(tables, userId, { isAdmin: false, isDisabled: true });
+  if (lastAdminRefusal !== undefined) return lastAdminRefusal;
+  if (heirId === 0 && hasFiles(tables, userId, user))
+    return refuseVerbatim("precondition", "This account has files. Nothing was changed; say who gets them.");
+  // An account without files needs no heir, which the event expresses as the id 0 and an empty folder name.
+  const folder = heirId === 0 ? ok("") : inheritedFolderName(tables, user, heirId);
   if (!folder.ok) return folder;
   const endings = command.endsShares === true ? nextEndings(tables, userId) : undefined;
   if (endings !== undefined && endings.events.length > 0) return ok(endings);
@@ -69,15 +72,7 @@ export function decideRemoveUser(tables: TableReader, command: CommandOf<"remove
   return ok({ events: [...ended, removed], outcome: heirId === 0 ? {} : { entryId: rootEntryId, name: folder.value } });
 }
 
-function withoutFiles(tables: TableReader, userId: number, user: UserRecord): Result<string, Refusal> {
-  if (!hasFiles(tables, userId, user)) return ok("");
-  return refused({
-    kind: "precondition",
-    message: "This account has files. Nothing was changed; say who gets them.",
-  });
-}
-
-function folderFor(tables: TableReader, user: UserRecord, heirId: number): Result<string, Refusal> {
+function inheritedFolderName(tables: TableReader, user: UserRecord, heirId: number): Result<string, Refusal> {
   const newOwner = personOf(tables, heirId);
   if (newOwner === undefined) return notFound("The account that should get the files");
   const tooDeep = checkInheritedDepth(tables, locateFolder(tables, user.rootEntryId));
@@ -93,8 +88,8 @@ function folderFor(tables: TableReader, user: UserRecord, heirId: number): Resul
 }
 
 /**
- * The next step of moving what lay in the trash of removed accounts to the trash of their new owners. No events: nothing is left.
- * Cost, which `costMax` bounds: one for each entry and older version. For a controller.
+ * Moves the next batch from the trash of removed accounts to the trash of the new owners. Each entry and each older
+ * version costs 1 towards `costMax`. There are no events when nothing is left. A controller calls it.
  */
 export function decideAdoptTrash(tables: TableReader, costMax: number): Decision {
   const events: DomainEvent[] = [];
@@ -113,7 +108,7 @@ export function decideAdoptTrash(tables: TableReader, costMax: number): Decision
   return { events, outcome: {} };
 }
 
-/** No account any more; its files are a folder of the new owner's. */
+/** Deletes an account, and turns its files into a folder of the new owner. */
 export function evolveUserRemoved(tables: Tables, event: EventOf<"userRemoved">, context: EvolveContext): void {
   const { userId } = event;
   const { email } = must(personOf(tables, userId), "an event removes an account that is there");
@@ -153,7 +148,7 @@ export function passFilesToHeir(tables: Tables, inheritance: Inheritance, contex
   if (trashCount(tables, userId) > 0) orderedInsert(tables, adoptingSet, idKey(userId));
 }
 
-/** Whoever holds a share may see another owner now, or a folder as their own. */
+/** The feed changes after an inheritance. Any grantee may now see a different owner, or own the folder themselves. */
 export function changesOfInheritance({ rootEntryId }: Pick<Inheritance, "rootEntryId">): readonly FeedChange[] {
   return [
     { kind: "entry", entryId: rootEntryId, sourceParentId: 0 },
@@ -161,7 +156,10 @@ export function changesOfInheritance({ rootEntryId }: Pick<Inheritance, "rootEnt
   ];
 }
 
-/** From the trash of a removed account to that of its new owner, where it is visible whatever was emptied before. */
+/**
+ * Moves an entry from the trash of a removed account to that of the new owner. It stays visible there even if the new
+ * owner emptied their trash after it was deleted.
+ */
 export function evolveEntryAdopted(tables: Tables, event: EventOf<"entryAdopted">, context: EvolveContext): void {
   const { entryId, ownerId } = event;
   const entry = entryOf(tables, entryId);

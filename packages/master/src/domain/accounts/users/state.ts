@@ -1,5 +1,5 @@
 import { accessEpochField, type Credential } from "../../kernel/suspension.ts";
-import { blobPart } from "../../store/key-codec.ts";
+import { sha256Part } from "../../store/key-codec.ts";
 import { orderedFamily, type OrderedSet } from "../../store/ordered-index.ts";
 import { defineTable } from "../../store/tables.ts";
 import { blob, later, record, text, uint } from "../../store/value-codec.ts";
@@ -13,12 +13,12 @@ export interface SessionRecord extends Credential {
   readonly client: string;
   /** IP address at sign-in; empty if unknown. */
   readonly address: string;
-  /** Leader time at which the password was given last; 0 in sessions of an earlier version. */
+  /** The leader time at which the password was last entered. It is 0 in sessions from an earlier release. */
   readonly confirmedAtMs: number;
-  /** The OpenID Connect provider with which it was started, and the id of its session there; empty = none. */
+  /** The OpenID Connect provider that started the session, and its own id for it. Both are empty without a provider. */
   readonly issuer: string;
   readonly providerSessionId: string;
-  /** The last use that was recorded; 0 and empty = none after the sign-in. */
+  /** The last recorded use. The fields are 0 and empty if there has been none since the sign-in. */
   readonly lastUsedAtMs: number;
   readonly lastAddress: string;
 }
@@ -27,7 +27,7 @@ export interface SessionRecord extends Credential {
 export const sessionTable = defineTable({
   name: "session",
   tag: 0x0c,
-  keyParts: [blobPart(32)],
+  keyParts: [sha256Part],
   value: record<SessionRecord>({
     userId: uint,
     channel: text,

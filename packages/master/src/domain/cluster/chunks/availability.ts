@@ -1,17 +1,18 @@
+import type { Slices } from "../../kernel/feature.ts";
 import { replicasCount, readStandings, standingsIn } from "../nodes/standing.ts";
 import { nodeIntent, nodeTable, type NodeRow } from "../nodes/tables.ts";
-import { counterTable, idFloorCounter, readCounter } from "../../kernel/state.ts";
+import { idFloorCounter, readCounter, setCounter } from "../../kernel/state.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import type { CountedSet } from "./counted-set.ts";
 import { chunkTable, type ChunkRow } from "./tables.ts";
 
-/** "away": no node that counts has it, but one that does not may have it. "lost": no node is known or left to have it. */
+/** A chunk is "away" if only nodes that are down or declared failed may have it, and "lost" if no node can have it. */
 export type Availability = "readable" | "away" | "lost";
 
 const searchedCounter = "recovery:searchedFloor";
 
-/** Whether a chunk can be read, going by the log. */
+/** Returns whether a chunk can be read, according to the log. */
 export function chunkAvailability(tables: TableReader, chunkId: number, row: ChunkRow): Availability {
   if (row.confirmedNodeIds.some(standingsIn(tables).counts)) return "readable";
   const mayHaveIt = (nodeId: number): boolean => {
@@ -19,15 +20,12 @@ export function chunkAvailability(tables: TableReader, chunkId: number, row: Chu
     return node !== undefined && isAway(node) && !row.corruptNodeIds.includes(nodeId);
   };
   if (row.confirmedNodeIds.some(mayHaveIt) || row.placedNodeIds.some(mayHaveIt)) return "away";
-  // After a recovery the log does not know where the lost masters had put things.
+  // After a recovery, the log does not know where the lost masters had placed replicas.
   return isSearchPending(tables) && chunkId <= readCounter(tables, idFloorCounter) ? "away" : "lost";
 }
 
 /** The worst availability among chunks. Yields after each one, so that the caller can pause. */
-export function* worstAvailability(
-  tables: TableReader,
-  chunkIds: readonly number[],
-): Generator<undefined, Availability, undefined> {
+export function* worstAvailability(tables: TableReader, chunkIds: readonly number[]): Slices<Availability> {
   let worst: Availability = "readable";
   for (const chunkId of chunkIds) {
     const row = tables.get(chunkTable, [chunkId]);
@@ -45,7 +43,7 @@ export function isAway(node: NodeRow): boolean {
   return !replicasCount(node) && node.intent !== nodeIntent.removed;
 }
 
-/** The copy sets with needed chunks that can't be read. */
+/** Returns the copy sets whose needed chunks cannot be read. */
 export function unreadableSets(tables: TableReader, sets: readonly CountedSet[]): readonly CountedSet[] {
   const { counts } = readStandings(tables);
   return sets.filter(({ heldCount, nodeIds }) => heldCount > 0 && !nodeIds.some(counts));
@@ -56,7 +54,7 @@ export function isSearchPending(tables: TableReader): boolean {
   return readCounter(tables, searchedCounter) < readCounter(tables, idFloorCounter);
 }
 
-/** Ends `isSearchPending`. */
+/** Records that all nodes have been searched since the last recovery. */
 export function evolveReplicaSearchEnded(tables: Tables, { idFloor }: EventOf<"replicaSearchEnded">): void {
-  tables.set(counterTable, [searchedCounter], { value: idFloor });
+  setCounter(tables, searchedCounter, idFloor);
 }

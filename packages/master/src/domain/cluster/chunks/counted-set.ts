@@ -2,9 +2,10 @@
 export interface CountedSet {
   /** The set's key in `copySetTable`. */
   readonly key: string;
+  /** In ascending order. */
   readonly nodeIds: readonly number[];
-  /** Number of needed chunks. */
+  /** The number of chunks that an upload or a file needs. */
   readonly heldCount: number;
-  /** Their size, counting each chunk once. */
+  /** The total size of those chunks, counting each chunk once. */
   readonly heldBytes: number;
 }

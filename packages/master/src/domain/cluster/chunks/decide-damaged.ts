@@ -3,11 +3,11 @@ import type { DomainEvent } from "../../kernel/events.ts";
 import { clusterTable } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { reliableReplicas, trimOf } from "./decide-replicas.ts";
-import { chunkTable, isHeld, trimTable } from "./tables.ts";
+import { chunkTable, isHeld, isTrimPending } from "./tables.ts";
 
 /**
- * Removes the places of damaged replicas of chunks that have enough replicas on other nodes. These must be confirmed on
- * active, live nodes that stay, as for every removal of a needed replica. Idempotent.
+ * Trims the damaged replicas of chunks that have enough replicas on other nodes. As for every trim of a needed chunk,
+ * only reliable replicas count. Idempotent.
  */
 export function decideDropDamaged(
   tables: TableReader,
@@ -21,14 +21,10 @@ export function decideDropDamaged(
     if (row === undefined || !isHeld(row)) return [];
     const confirmedNodeIds = reliableReplicas(tables, row, context);
     if (confirmedNodeIds.length < replication) return [];
+    const { generation } = row;
+    const trim = { chunkId, generation, term: context.term, reason: "damaged", confirmedNodeIds };
     return row.corruptNodeIds
-      .filter((nodeId) => !row.confirmedNodeIds.includes(nodeId))
-      .filter((nodeId) => tables.get(trimTable, [nodeId, chunkId]) === undefined)
-      .flatMap((nodeId) => {
-        const { generation } = row;
-        const { term } = context;
-        const trim = { chunkId, generation, nodeId, term, reason: "damaged", confirmedNodeIds };
-        return trimOf(tables, { kind: "trimOrdered", ...trim });
-      });
+      .filter((nodeId) => !row.confirmedNodeIds.includes(nodeId) && !isTrimPending(tables, nodeId, chunkId))
+      .flatMap((nodeId) => trimOf(tables, { kind: "trimOrdered", ...trim, nodeId }));
   });
 }

@@ -1,7 +1,7 @@
 import type { DomainEvent } from "../../kernel/events.ts";
 import { nodeIntent, nodeTable } from "../nodes/tables.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { chunkTable, isHeld, trimTable } from "./tables.ts";
+import { chunkTable, isHeld, isTrimPending } from "./tables.ts";
 
 /** What the tables still expect from a node. */
 export interface ExpectedOfNode {
@@ -19,14 +19,14 @@ export interface ExpectedOfNode {
 export function decideForgetReplicas(tables: TableReader, expected: ExpectedOfNode): readonly DomainEvent[] {
   const { nodeId, trimChunkIds, confirmedChunkIds } = expected;
   if (tables.get(nodeTable, [nodeId])?.intent !== nodeIntent.removed) return [];
-  const gone = trimChunkIds.filter((chunkId) => tables.get(trimTable, [nodeId, chunkId]) !== undefined);
+  const trimmed = trimChunkIds.filter((chunkId) => isTrimPending(tables, nodeId, chunkId));
   const lost: number[] = [];
   for (const chunkId of confirmedChunkIds) {
     const row = tables.get(chunkTable, [chunkId]);
-    if (row === undefined || !row.confirmedNodeIds.includes(nodeId) || gone.includes(chunkId)) continue;
-    (isHeld(row) ? lost : gone).push(chunkId);
+    if (row === undefined || !row.confirmedNodeIds.includes(nodeId) || trimmed.includes(chunkId)) continue;
+    (isHeld(row) ? lost : trimmed).push(chunkId);
   }
-  const events: DomainEvent[] = gone.map((chunkId) => ({ kind: "replicaTrimmed", chunkId, nodeId }));
+  const events: DomainEvent[] = trimmed.map((chunkId) => ({ kind: "replicaTrimmed", chunkId, nodeId }));
   if (lost.length > 0) events.push({ kind: "replicaLost", chunkIds: lost, nodeId, reason: "removed", drillId: 0 });
   return events;
 }

@@ -1,7 +1,7 @@
 import type { DecideContext } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
+import { replicationOf } from "../../kernel/state.ts";
 import { standingsIn } from "../nodes/standing.ts";
-import { clusterTable } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { reliableReplicas } from "./decide-replicas.ts";
 import { decidePlaceReplicas, type WantedReplica } from "./decide-placed.ts";
@@ -9,15 +9,14 @@ import { chunkTable, isHeld, moveTable } from "./tables.ts";
 
 /** Begins balancing moves by adding places, for chunks that have all their replicas and no move in progress. */
 export function decideBeginMoves(tables: TableReader, wanted: readonly WantedReplica[]): readonly DomainEvent[] {
-  const replication = tables.get(clusterTable, [])?.replication;
-  if (replication === undefined) return [];
+  const replication = replicationOf(tables);
   const { stays } = standingsIn(tables);
-  const fit = wanted.filter(({ chunkId }) => {
+  const movable = wanted.filter(({ chunkId }) => {
     const row = tables.get(chunkTable, [chunkId]);
     if (row === undefined || tables.get(moveTable, [chunkId]) !== undefined) return false;
     return row.confirmedNodeIds.filter(stays).length >= replication;
   });
-  return decidePlaceReplicas(tables, fit, "balance");
+  return decidePlaceReplicas(tables, movable, "balance");
 }
 
 /**
@@ -29,7 +28,7 @@ export function decideCancelMoves(
   chunkIds: readonly number[],
   context: DecideContext,
 ): readonly DomainEvent[] {
-  const replication = tables.get(clusterTable, [])?.replication ?? 1;
+  const replication = replicationOf(tables);
   return chunkIds.flatMap((chunkId) => {
     const move = tables.get(moveTable, [chunkId]);
     const row = tables.get(chunkTable, [chunkId]);

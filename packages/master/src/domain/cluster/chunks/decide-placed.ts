@@ -1,8 +1,9 @@
 import type { DomainEvent } from "../../kernel/events.ts";
 import { nodeIntent, nodeTable } from "../nodes/tables.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { chunkTable, isHeld, trimTable } from "./tables.ts";
+import { chunkTable, isHeld, isTrimPending } from "./tables.ts";
 
+/** A replica that a controller wants a node to fetch. */
 export interface WantedReplica {
   readonly chunkId: number;
   readonly nodeId: number;
@@ -32,5 +33,5 @@ function mayPlace(tables: TableReader, { chunkId, nodeId }: WantedReplica): bool
   const node = tables.get(nodeTable, [nodeId]);
   if (row === undefined || !isHeld(row) || row.placedNodeIds.includes(nodeId)) return false;
   if (node === undefined || node.isDown || node.intent !== nodeIntent.active) return false;
-  return tables.get(trimTable, [nodeId, chunkId]) === undefined;
+  return !isTrimPending(tables, nodeId, chunkId);
 }

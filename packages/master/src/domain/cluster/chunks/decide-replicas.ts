@@ -3,9 +3,9 @@ import type { DomainEvent, EventOf } from "../../kernel/events.ts";
 import { drillBehindDamage } from "../nodes/drills.ts";
 import { standingsIn } from "../nodes/standing.ts";
 import { nodeIntent, nodeTable } from "../nodes/tables.ts";
-import { clusterTable, idFloorCounter, readCounter } from "../../kernel/state.ts";
+import { idFloorCounter, readCounter, replicationOf } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { chunkTable, grantedTable, isHeld, trimTable, type ChunkRow } from "./tables.ts";
+import { chunkTable, grantedTable, isHeld, isTrimPending, type ChunkRow } from "./tables.ts";
 
 /** A replica as a node reports it. */
 export interface HeldReplica {
@@ -14,24 +14,25 @@ export interface HeldReplica {
   readonly lengthBytes: number;
 }
 
+/** What a node reports about its replicas. */
 export interface ReplicaReport {
   readonly nodeId: number;
-  /** Durable and verified since the last report. */
+  /** Replicas that were written durably and verified since the last report. */
   readonly added: readonly HeldReplica[];
-  /** Found damaged and put aside. */
+  /** Replicas that the node found damaged and set aside. */
   readonly corrupt: readonly HeldReplica[];
-  /** Trim commands carried out (or without anything to carry out). */
+  /** Trim commands that the node has carried out, including those for replicas that it did not have. */
   readonly trimmed: readonly HeldReplica[];
-  /** Seen in a full listing; proves that a replica is there, not that it was verified anew. */
+  /** Replicas in a full listing. This proves that they exist, but not that they were verified again. */
   readonly listed: readonly HeldReplica[];
-  /** Expected, and not in a full listing. */
+  /** Chunks that the log expects on the node, but that a full listing lacks. */
   readonly missingChunkIds: readonly number[];
 }
 
 /**
- * The events for a node's report: only what differs from the tables, so a repeated report gives no events. Replicas of
- * chunks the log never gave out are left alone, replicas of chunks that are over are marked for removal; replicas that
- * were requested away do not count again; a removed node's do not at all.
+ * Returns the events for whatever in a node's report differs from the tables, so a repeated report has no events.
+ * Replicas of chunks that the log never issued are left alone, and those of deleted chunks are trimmed. A replica with
+ * a pending trim command does not count again. The reports of a removed node are ignored.
  */
 export function decideReplicaReport(
   tables: TableReader,
@@ -43,18 +44,18 @@ export function decideReplicaReport(
   const events: DomainEvent[] = [];
   const confirmed = new Set<number>();
   const leftOver = new Map<number, number>();
-  const take = (replica: HeldReplica, wasRewritten: boolean): void => {
+  const noteReplica = (replica: HeldReplica, wasRewritten: boolean): void => {
     const row = tables.get(chunkTable, [replica.chunkId]);
     if (row === undefined) {
       if (isLeftOver(tables, nodeId, replica.chunkId)) leftOver.set(replica.chunkId, replica.generation);
       return;
     }
-    // A replica called damaged counts again only when the node wrote it anew, which comes as `added`.
+    // A damaged replica counts again only after the node has rewritten it, which it reports as `added`.
     if (!wasRewritten && row.corruptNodeIds.includes(nodeId)) return;
     if (isNewReplica(tables, row, { nodeId, replica })) confirmed.add(replica.chunkId);
   };
-  for (const replica of report.added) take(replica, true);
-  for (const replica of report.listed) take(replica, false);
+  for (const replica of report.added) noteReplica(replica, true);
+  for (const replica of report.listed) noteReplica(replica, false);
   const corrupt = report.corrupt
     .map((replica) => replica.chunkId)
     .filter((chunkId) => !isKnownDamaged(tables, { nodeId, chunkId }));
@@ -67,7 +68,7 @@ export function decideReplicaReport(
   if (missing.length > 0)
     events.push({ kind: "replicaLost", chunkIds: missing, nodeId, reason: "missing", drillId: 0 });
   for (const replica of report.trimmed) {
-    if (tables.get(trimTable, [nodeId, replica.chunkId]) === undefined) continue;
+    if (!isTrimPending(tables, nodeId, replica.chunkId)) continue;
     events.push({ kind: "replicaTrimmed", chunkId: replica.chunkId, nodeId });
   }
   for (const [chunkId, generation] of leftOver) {
@@ -78,29 +79,36 @@ export function decideReplicaReport(
 }
 
 /**
- * Whether a replica whose chunk has no row came after its chunk was over: its bytes were held up on the way to the node while
- * the chunk was committed elsewhere, purged and trimmed everywhere. Ids are given once, so nobody can ever want it. An id
- * that this log did not give out proves nothing: the log may be the one that is wrong.
+ * Whether a replica without a chunk row arrived after its chunk was deleted. This happens if its bytes were delayed
+ * while the chunk was committed on other nodes, purged and trimmed. Ids are never reused, so nobody can need it. An id
+ * that this log did not issue proves nothing, because the log itself may be out of date.
  */
 function isLeftOver(tables: TableReader, nodeId: number, chunkId: number): boolean {
   if (chunkId > readCounter(tables, "id:chunk") || chunkId <= readCounter(tables, idFloorCounter)) return false;
   if (tables.get(grantedTable, [chunkId]) !== undefined) return false;
-  return tables.get(trimTable, [nodeId, chunkId]) === undefined;
+  return !isTrimPending(tables, nodeId, chunkId);
 }
 
-/** ReplicaLost for damaged replicas; those that a drill damaged are an event of their own, which names it. */
+/**
+ * Returns `replicaLost` events for damaged replicas. Those that a drill damaged get a separate event that names the
+ * drill.
+ */
 export function damagedReplicas(
   tables: TableReader,
   nodeId: number,
   chunkIds: readonly number[],
 ): readonly DomainEvent[] {
   const byDrill = Map.groupBy(chunkIds, (chunkId) => drillBehindDamage(tables, nodeId, chunkId));
-  return [...byDrill].map(([drillId, ids]) => {
-    return { kind: "replicaLost", chunkIds: ids, nodeId, reason: "corrupt", drillId };
-  });
+  return [...byDrill].map(([drillId, ids]) => ({
+    kind: "replicaLost",
+    chunkIds: ids,
+    nodeId,
+    reason: "corrupt",
+    drillId,
+  }));
 }
 
-/** Issues trim commands for every replica of chunks that nobody needs: garbage, and granted ids whose time ran out. */
+/** Issues trim commands for all replicas of chunks that nobody needs: garbage, and chunks whose grant has expired. */
 export function decideTrimGarbage(
   tables: TableReader,
   chunkIds: readonly number[],
@@ -115,7 +123,10 @@ export function decideTrimGarbage(
   });
 }
 
-/** Issues trim commands for what may have been written of a granted chunk; nothing when it was committed or is over. */
+/**
+ * Issues trim commands for all nodes of a granted chunk. Does nothing if the chunk was committed or its grant has
+ * ended.
+ */
 export function trimGranted(
   tables: TableReader,
   { chunkId, reason }: { readonly chunkId: number; readonly reason: "grant-expired" | "grant-released" },
@@ -126,7 +137,10 @@ export function trimGranted(
   return nodeIds.flatMap((nodeId) => trimOf(tables, { ...trim, nodeId }));
 }
 
-/** A command; for a node that was removed also that it is carried out: its replicas went with it. */
+/**
+ * Returns the events for a trim command. A removed node will never report back, so its command also counts as carried
+ * out.
+ */
 export function trimOf(tables: TableReader, trim: EventOf<"trimOrdered">): readonly DomainEvent[] {
   const { chunkId, nodeId } = trim;
   if (tables.get(nodeTable, [nodeId])?.intent !== nodeIntent.removed) return [trim];
@@ -134,36 +148,26 @@ export function trimOf(tables: TableReader, trim: EventOf<"trimOrdered">): reado
 }
 
 /**
- * Issues a trim command for one replica of a chunk that is needed, or nothing when that is not safe: as many other
- * replicas as the cluster keeps must be confirmed on nodes that are heard now and shall stay, and not be marked for
- * removal themselves. `reason` is that of the event: "extra" (the default), "drained", "balanced", "replication".
+ * Issues a trim command for one replica of a needed chunk, but only if the wanted number of reliable replicas remains
+ * on other nodes. The event's `reason` is "extra" (the default), "drained", "balanced" or "replication".
  */
 export function decideTrimExtra(
   tables: TableReader,
   replica: { readonly chunkId: number; readonly nodeId: number; readonly reason?: string },
   context: DecideContext,
 ): readonly DomainEvent[] {
-  const { chunkId, nodeId } = replica;
+  const { chunkId, nodeId, reason = "extra" } = replica;
   const row = tables.get(chunkTable, [chunkId]);
-  const replication = tables.get(clusterTable, [])?.replication;
-  if (row === undefined || replication === undefined || !isHeld(row) || !row.confirmedNodeIds.includes(nodeId))
-    return [];
+  if (row === undefined || !isHeld(row) || !row.confirmedNodeIds.includes(nodeId)) return [];
   const confirmedNodeIds = reliableReplicas(tables, row, context).filter((other) => other !== nodeId);
-  if (confirmedNodeIds.length < replication) return [];
-  return [
-    {
-      kind: "trimOrdered",
-      chunkId,
-      generation: row.generation,
-      nodeId,
-      term: context.term,
-      reason: replica.reason ?? "extra",
-      confirmedNodeIds,
-    },
-  ];
+  if (confirmedNodeIds.length < replicationOf(tables)) return [];
+  const { generation } = row;
+  return [{ kind: "trimOrdered", chunkId, generation, nodeId, term: context.term, reason, confirmedNodeIds }];
 }
 
-/** Nodes whose replica is proof enough to remove another one: up and active in the log, and heard at this moment. */
+/**
+ * Returns the nodes whose replica is sufficient to trim another one: they are up and active in the log, and live now.
+ */
 export function reliableReplicas(tables: TableReader, row: ChunkRow, context: DecideContext): readonly number[] {
   const { isSolid } = standingsIn(tables);
   // The lost masters may have removed replicas that these tables still count.
@@ -181,11 +185,11 @@ function trimEverywhere(
 ): DomainEvent[] {
   const { chunkId, row } = chunk;
   const nodeIds = [...new Set([...row.placedNodeIds, ...row.confirmedNodeIds])].sort((left, right) => left - right);
-  // A chunk from a restore that no node has reported. Node 0 does not exist, so the event only removes the row.
+  // This is a restored chunk that no node has reported. Node 0 does not exist, so the event only deletes the row.
   if (nodeIds.length === 0) return [{ kind: "replicaTrimmed", chunkId, nodeId: 0 }];
   const reason = row.placedNodeIds.length === 0 ? "extra" : "purged";
   return nodeIds
-    .filter((nodeId) => tables.get(trimTable, [nodeId, chunkId]) === undefined)
+    .filter((nodeId) => !isTrimPending(tables, nodeId, chunkId))
     .flatMap((nodeId) => {
       const { generation, confirmedNodeIds } = row;
       const { term } = context;
@@ -199,7 +203,7 @@ function isNewReplica(
   { nodeId, replica }: { readonly nodeId: number; readonly replica: HeldReplica },
 ): boolean {
   if (row.generation !== replica.generation || row.lengthBytes !== replica.lengthBytes) return false;
-  return !row.confirmedNodeIds.includes(nodeId) && tables.get(trimTable, [nodeId, replica.chunkId]) === undefined;
+  return !row.confirmedNodeIds.includes(nodeId) && !isTrimPending(tables, nodeId, replica.chunkId);
 }
 
 function isKnownDamaged(

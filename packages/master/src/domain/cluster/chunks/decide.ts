@@ -1,8 +1,10 @@
-import { must, ok, refused, type Result } from "@holdfast/base";
+import { minuteMs, must, ok, refused, type Result } from "@holdfast/base";
 import type { CommandOf, WrittenChunk } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent, EventOf } from "../../kernel/events.ts";
-import { clusterTable, nextIds, type ClusterRecord } from "../../kernel/state.ts";
+import { decided, refuseVerbatim, unchanged, type Refused } from "../../kernel/refusals.ts";
+import { clusterTable, nextId, nextIds, type ClusterRecord } from "../../kernel/state.ts";
+import { isSha256 } from "../../store/key-codec.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { drillBehindDamage } from "../nodes/drills.ts";
 import { placementNodes } from "../nodes/placement-nodes.ts";
@@ -12,16 +14,16 @@ import { trimGranted } from "./decide-replicas.ts";
 import { planPlacement } from "./placement/plan.ts";
 import { chunkTable, deadBytesOf, grantedTable } from "./tables.ts";
 
-/** Granted chunks that are not committed after so long become garbage. */
-export const grantLifetimeMs = 15 * 60_000;
+/** Granted chunks that have not been committed after this time become garbage. */
+export const grantLifetimeMs = 15 * minuteMs;
 
-/** Chunks of one grant. */
+/** The maximum number of chunks in one grant. */
 export const grantChunksMax = 256;
 
 /**
- * Proves that written chunks may be committed: each one granted and not expired by leader time, of a sound length and
- * hash, on known nodes, with the minimum of durable replicas on different nodes, and not in use by anybody. Gives one
- * ChunkPlaced each; who holds them is said by the events that follow. Errors: `invalidArgument`, `precondition`.
+ * Checks that written chunks may be committed, and returns a `chunkPlaced` event for each. A chunk must have a valid
+ * grant, length and hash, must not be in use, and needs the minimum number of durable replicas on known nodes. The
+ * caller adds the events that give the chunks their holders. Errors: `invalidArgument`, `precondition`, `unavailable`.
  */
 export function decideChunksWritten(
   tables: TableReader,
@@ -29,27 +31,26 @@ export function decideChunksWritten(
   context: DecideContext,
 ): Result<readonly DomainEvent[], Refusal> {
   const cluster = tables.get(clusterTable, []);
-  if (cluster === undefined) return refuse("unavailable", "The cluster is not initialised yet. Try again in a moment.");
+  if (cluster === undefined)
+    return refuseVerbatim("unavailable", "The cluster is not initialised yet. Try again in a moment.");
   const events: EventOf<"chunkPlaced">[] = [];
   const seen = new Set<number>();
   for (const chunk of chunks) {
-    if (seen.has(chunk.chunkId)) return refuse("invalidArgument", `Chunk ${chunk.chunkId} is named twice.`);
+    if (seen.has(chunk.chunkId)) return refuseVerbatim("invalidArgument", `Chunk ${chunk.chunkId} is named twice.`);
     seen.add(chunk.chunkId);
-    const flaw = flawOf(tables, chunk, {
-      chunkSizeBytes: cluster.chunkSizeBytes,
-      writeCopiesMin: context.writeCopiesMin,
-    });
-    if (flaw !== undefined) return refused(flaw);
-    const obstacle = grantObstacle(tables, chunk, context);
-    if (obstacle !== undefined) return refused(obstacle);
+    const refusal =
+      checkChunk(tables, chunk, cluster) ??
+      checkDurability(tables, chunk, replicasNeeded(cluster, context)) ??
+      checkGrant(tables, chunk, context);
+    if (refusal !== undefined) return refusal;
     events.push(placedEvent(tables, chunk));
   }
   return ok(events);
 }
 
 /**
- * Ids and places to write to. Errors: `invalidArgument` (count), `noSpace`, `unavailable` (too few live nodes); both say
- * which nodes stand in the way and why. `precondition` if the pack to replace can't be compacted.
+ * Grants chunk ids and the nodes to write them to. Errors: `invalidArgument` (count); `noSpace` or `unavailable`, which
+ * name the nodes that cannot take a replica; `precondition` if the pack to replace cannot be compacted.
  */
 export function decideGrantChunks(
   tables: TableReader,
@@ -57,10 +58,10 @@ export function decideGrantChunks(
   context: DecideContext,
 ): DecideResult {
   const cluster = tables.get(clusterTable, []);
-  if (cluster === undefined) return refuse("unavailable", "The cluster is not initialised yet. Try again in a moment.");
-  if (!Number.isInteger(command.count) || command.count < 1 || command.count > grantChunksMax) {
-    return refuse("invalidArgument", `A grant is for 1 to ${grantChunksMax} chunks.`);
-  }
+  if (cluster === undefined)
+    return refuseVerbatim("unavailable", "The cluster is not initialised yet. Try again in a moment.");
+  if (!Number.isInteger(command.count) || command.count < 1 || command.count > grantChunksMax)
+    return refuseVerbatim("invalidArgument", `A grant is for 1 to ${grantChunksMax} chunks.`);
   const nodes = placementNodes(tables, context);
   const chunkIds = nextIds(tables, "chunk", command.count);
   const replicasMin = replicasNeeded(cluster, context);
@@ -77,7 +78,7 @@ export function decideGrantChunks(
       : placesOfPack(tables, command.replacedPackId, { count: command.count, replicasMin });
   if (!planned.ok) return refused(planned.error);
   const addressById = new Map(nodes.map((node) => [node.nodeId, node.address]));
-  const [grantId = 1] = nextIds(tables, "grant");
+  const grantId = nextId(tables, "grant");
   const expiresAtMs = context.atMs + grantLifetimeMs;
   const chunks = chunkIds.map((chunkId, index) => ({
     chunkId,
@@ -96,18 +97,21 @@ export function decideGrantChunks(
   });
 }
 
-/** The nodes for a pack that replaces another: the same, so that each gets back more space than it lends. */
+/**
+ * A compacted pack goes to the nodes of the pack that it replaces, so that each of them ends up with more free space.
+ */
 function placesOfPack(
   tables: TableReader,
   packId: number,
   { count, replicasMin }: { readonly count: number; readonly replicasMin: number },
 ): Result<readonly (readonly number[])[], Refusal> {
-  if (count !== 1) return refuse("invalidArgument", "One chunk replaces a pack.");
+  if (count !== 1) return refuseVerbatim("invalidArgument", "One chunk replaces a pack.");
   const row = tables.get(chunkTable, [packId]);
-  if (row === undefined || deadBytesOf(row) === 0) return refuse("precondition", `Pack ${packId} needs no compaction.`);
+  if (row === undefined || deadBytesOf(row) === 0)
+    return refuseVerbatim("precondition", `Pack ${packId} needs no compaction.`);
   const nodeIds = row.confirmedNodeIds.filter(standingsIn(tables).counts);
   if (nodeIds.length < replicasMin)
-    return refuse("precondition", `Pack ${packId} has too few replicas to be compacted.`);
+    return refuseVerbatim("precondition", `Pack ${packId} has too few replicas to be compacted.`);
   return ok([nodeIds]);
 }
 
@@ -118,7 +122,7 @@ export function decideReleaseChunks(
   context: DecideContext,
 ): DecideResult {
   if (chunkIds.length > grantChunksMax)
-    return refuse("invalidArgument", `At most ${grantChunksMax} chunks are released at once.`);
+    return refuseVerbatim("invalidArgument", `At most ${grantChunksMax} chunks are released at once.`);
   const events = [...new Set(chunkIds)].flatMap((chunkId) =>
     trimGranted(tables, { chunkId, reason: "grant-released" }, context),
   );
@@ -126,8 +130,8 @@ export function decideReleaseChunks(
 }
 
 /**
- * A reader found a replica missing or damaged. Nothing to do when the replica does not count anyway. A reader's word alone
- * does not take away the last replica that counts: its node has to say so itself. Errors: `notFound`, `invalidArgument`.
+ * Handles a reader's report of a missing or damaged replica. The report is ignored if the replica is not confirmed, or
+ * if it is the last one that counts: only its own node can give that one up. Errors: `notFound`, `invalidArgument`.
  */
 export function decideReportBadReplica(
   tables: TableReader,
@@ -136,57 +140,48 @@ export function decideReportBadReplica(
 ): DecideResult {
   const { chunkId, nodeId, reason } = command;
   if (reason !== "missing" && reason !== "corrupt")
-    return refuse("invalidArgument", 'The reason is "missing" or "corrupt".');
+    return refuseVerbatim("invalidArgument", 'The reason is "missing" or "corrupt".');
   const row = tables.get(chunkTable, [chunkId]);
-  if (row === undefined) return refuse("notFound", `There is no chunk ${chunkId}.`);
+  if (row === undefined) return refuseVerbatim("notFound", `There is no chunk ${chunkId}.`);
   const others = row.confirmedNodeIds.filter((other) => other !== nodeId);
   if (others.length === row.confirmedNodeIds.length || !others.some(standingsIn(tables).counts)) {
-    return ok({ events: [], outcome: {} });
+    return unchanged;
   }
   const drillId = reason === "corrupt" ? drillBehindDamage(tables, nodeId, chunkId) : 0;
-  return ok({ events: [{ kind: "replicaLost", chunkIds: [chunkId], nodeId, reason, drillId }], outcome: {} });
+  return decided({ kind: "replicaLost", chunkIds: [chunkId], nodeId, reason, drillId });
 }
 
-/** Durable replicas a write needs; never more than the cluster keeps. */
+/** Returns how many durable replicas a write needs, which is never more than the cluster keeps. */
 export function replicasNeeded(cluster: ClusterRecord, context: Pick<DecideContext, "writeCopiesMin">): number {
   return Math.max(1, Math.min(context.writeCopiesMin, cluster.replication));
 }
 
-function flawOf(
-  tables: TableReader,
-  chunk: WrittenChunk,
-  limits: { readonly chunkSizeBytes: number; readonly writeCopiesMin: number },
-): Refusal | undefined {
-  const name = `Chunk ${chunk.chunkId}`;
-  if (chunk.generation !== 1)
-    return { kind: "invalidArgument", message: `${name} has generation ${chunk.generation}; a new chunk has 1.` };
-  if (chunk.lengthBytes < 1 || chunk.lengthBytes > limits.chunkSizeBytes) {
-    return {
-      kind: "invalidArgument",
-      message: `${name} has ${chunk.lengthBytes} bytes; a chunk has 1 to ${limits.chunkSizeBytes}.`,
-    };
-  }
-  if (chunk.sha256.length !== 32) return { kind: "invalidArgument", message: `${name} lacks its SHA-256.` };
-  const stranger = chunk.nodeIds.find((nodeId) => tables.get(nodeTable, [nodeId]) === undefined);
-  if (stranger !== undefined)
-    return { kind: "invalidArgument", message: `${name} is said to be on node ${stranger}, which does not exist.` };
-  if (chunk.confirmedNodeIds.some((nodeId) => !chunk.nodeIds.includes(nodeId))) {
-    return { kind: "invalidArgument", message: `${name} is confirmed by a node it was not placed on.` };
-  }
-  // A node that was declared failed or removed while the bytes were on their way proves nothing.
-  const confirmed = new Set(chunk.confirmedNodeIds.filter((nodeId) => isTrusted(tables, nodeId)));
-  const replication = tables.get(clusterTable, [])?.replication ?? 1;
-  // A grant has fewer places if it was made before the number of replicas was raised.
-  const placeCount = tables.get(grantedTable, [chunk.chunkId])?.nodeIds.length ?? replication;
-  const needed = Math.max(1, Math.min(limits.writeCopiesMin, replication, placeCount));
-  if (confirmed.size < needed) {
-    const message = `${name} has ${confirmed.size} durable replicas of the ${needed} needed. Nothing was committed; write it again.`;
-    return chunkRejected(message);
-  }
+function checkChunk(tables: TableReader, chunk: WrittenChunk, { chunkSizeBytes }: ClusterRecord): Refused | undefined {
+  const malformed = (problem: string) => refuseVerbatim("invalidArgument", `Chunk ${chunk.chunkId} ${problem}.`);
+  if (chunk.generation !== 1) return malformed(`has generation ${chunk.generation}; a new chunk has 1`);
+  if (chunk.lengthBytes < 1 || chunk.lengthBytes > chunkSizeBytes)
+    return malformed(`has ${chunk.lengthBytes} bytes; a chunk has 1 to ${chunkSizeBytes}`);
+  if (!isSha256(chunk.sha256)) return malformed("lacks its SHA-256");
+  const unknownNodeId = chunk.nodeIds.find((nodeId) => tables.get(nodeTable, [nodeId]) === undefined);
+  if (unknownNodeId !== undefined) return malformed(`is said to be on node ${unknownNodeId}, which does not exist`);
+  if (chunk.confirmedNodeIds.some((nodeId) => !chunk.nodeIds.includes(nodeId)))
+    return malformed("is confirmed by a node it was not placed on");
   return undefined;
 }
 
-function grantObstacle(tables: TableReader, chunk: WrittenChunk, context: DecideContext): Refusal | undefined {
+function checkDurability(tables: TableReader, chunk: WrittenChunk, replicasMin: number): Refused | undefined {
+  // A replica does not count if its node was declared failed or removed during the write.
+  const confirmed = new Set(chunk.confirmedNodeIds.filter((nodeId) => isTrusted(tables, nodeId)));
+  // A grant has fewer places if it was made before the number of replicas was raised.
+  const placeCount = tables.get(grantedTable, [chunk.chunkId])?.nodeIds.length ?? replicasMin;
+  const needed = Math.max(1, Math.min(replicasMin, placeCount));
+  if (confirmed.size >= needed) return undefined;
+  return chunkRejected(
+    `Chunk ${chunk.chunkId} has ${confirmed.size} durable replicas of the ${needed} needed. Nothing was committed; write it again.`,
+  );
+}
+
+function checkGrant(tables: TableReader, chunk: WrittenChunk, context: DecideContext): Refused | undefined {
   if (tables.get(chunkTable, [chunk.chunkId]) !== undefined)
     return chunkRejected(`Chunk ${chunk.chunkId} is in use already. Write the bytes again under a new grant.`);
   const granted = tables.get(grantedTable, [chunk.chunkId]);
@@ -199,8 +194,8 @@ function grantObstacle(tables: TableReader, chunk: WrittenChunk, context: Decide
   return undefined;
 }
 
-function chunkRejected(message: string): Refusal {
-  return { kind: "precondition", reason: "ChunksRejected", message };
+function chunkRejected(message: string): Refused {
+  return refuseVerbatim("precondition", message, "ChunksRejected");
 }
 
 function isTrusted(tables: TableReader, nodeId: number): boolean {
@@ -210,9 +205,9 @@ function isTrusted(tables: TableReader, nodeId: number): boolean {
 
 function placedEvent(tables: TableReader, chunk: WrittenChunk): EventOf<"chunkPlaced"> {
   const { chunkId, generation, lengthBytes, sha256 } = chunk;
-  const isThere = (nodeId: number): boolean => tables.get(nodeTable, [nodeId])?.intent !== nodeIntent.removed;
-  const nodeIds = chunk.nodeIds.filter(isThere);
-  const confirmedNodeIds = chunk.confirmedNodeIds.filter(isThere);
+  const isMember = (nodeId: number): boolean => tables.get(nodeTable, [nodeId])?.intent !== nodeIntent.removed;
+  const nodeIds = chunk.nodeIds.filter(isMember);
+  const confirmedNodeIds = chunk.confirmedNodeIds.filter(isMember);
   return {
     kind: "chunkPlaced",
     chunkId,
@@ -223,8 +218,4 @@ function placedEvent(tables: TableReader, chunk: WrittenChunk): EventOf<"chunkPl
     confirmedNodeIds: [...new Set(confirmedNodeIds)],
     crc32: chunk.crc32,
   };
-}
-
-function refuse(kind: Refusal["kind"], message: string): { readonly ok: false; readonly error: Refusal } {
-  return refused({ kind, message });
 }

@@ -9,12 +9,13 @@ import {
   grantedTable,
   grantExpiryTable,
   isHeld,
+  isTrimPending,
   moveTable,
   trimTable,
   type ChunkRow,
 } from "./tables.ts";
 
-/** Chunk ids are given out, with their nodes. */
+/** Stores granted chunk ids with the nodes that they may be written to. */
 export function onGranted(tables: Tables, event: EventOf<"chunksGranted">): void {
   const { grantId, expiresAtMs } = event;
   noteId(tables, "grant", grantId);
@@ -25,10 +26,10 @@ export function onGranted(tables: Tables, event: EventOf<"chunksGranted">): void
   }
 }
 
-/** The chunk is held by an event that follows in the same batch. */
+/** Stores a committed chunk. A later event in the same batch gives it a holder. */
 export function onPlaced(tables: Tables, event: EventOf<"chunkPlaced">): void {
   endGrant(tables, event.chunkId);
-  // Ids are placed once; a second event of the same kind could only be an echo of the first.
+  // A chunk id is placed only once, so a second event could only repeat the first.
   if (tables.get(chunkTable, [event.chunkId]) !== undefined) return;
   const ascending = (nodeIds: readonly number[]): readonly number[] =>
     [...new Set(nodeIds)].sort((left, right) => left - right);
@@ -47,8 +48,8 @@ export function onPlaced(tables: Tables, event: EventOf<"chunkPlaced">): void {
 }
 
 /**
- * A place more. Not for a chunk that nobody needs: its replicas are being marked for removal, and this place would be
- * forgotten.
+ * Adds a place to a chunk. Garbage is skipped, because its replicas are being trimmed and the new place would be
+ * missed.
  */
 export function onReplicaPlaced(
   tables: Tables,
@@ -63,16 +64,15 @@ export function onReplicaPlaced(
   tables.set(moveTable, [replica.chunkId], { targetNodeId: replica.nodeId, sinceMs: context.atMs });
 }
 
-/** A node has a durable, verified replica. */
+/** Records that a node has a durable, verified replica. */
 export function onConfirmed(
   tables: Tables,
   replica: { chunkId: number; nodeId: number },
   context: EvolveContext,
 ): void {
   const row = tables.get(chunkTable, [replica.chunkId]);
-  // A replica that was marked for removal does not count again, whatever the node says before it carries the command out.
-  const isTrimPending = tables.get(trimTable, [replica.nodeId, replica.chunkId]) !== undefined;
-  if (row === undefined || isTrimPending) return;
+  // A replica with a pending trim command never counts again, whatever its node reports in the meantime.
+  if (row === undefined || isTrimPending(tables, replica.nodeId, replica.chunkId)) return;
   changeChunk(tables, replica.chunkId, {
     ...row,
     confirmedNodeIds: withNode(row.confirmedNodeIds, replica.nodeId),
@@ -81,13 +81,13 @@ export function onConfirmed(
   if (!isHeld(row)) tables.set(garbageTable, [replica.chunkId], { reason: "extra", sinceMs: context.atMs });
 }
 
-/** A node no longer has a replica that it had confirmed. */
+/** Records that a node no longer has a replica that it had confirmed. */
 export function onLost(tables: Tables, replica: { chunkId: number; nodeId: number; reason: string }): void {
   const row = tables.get(chunkTable, [replica.chunkId]);
   if (row === undefined) return;
   tables.delete(moveTable, [replica.chunkId]);
   const isDamaged = replica.reason === "corrupt";
-  // A node that was removed is no place for the chunk any more.
+  // A removed node also stops being a place of the chunk.
   const isRemoved = replica.reason === "removed";
   changeChunk(tables, replica.chunkId, {
     ...row,
@@ -97,7 +97,7 @@ export function onLost(tables: Tables, replica: { chunkId: number; nodeId: numbe
   });
 }
 
-/** The replica stops counting when its removal is requested, not when it is carried out. */
+/** Stores a trim command. The replica stops counting now, before its node has deleted it. */
 export function onTrimOrdered(tables: Tables, event: EventOf<"trimOrdered">, context: EvolveContext): void {
   const { generation, term, reason } = event;
   tables.set(trimTable, [event.nodeId, event.chunkId], { generation, term, reason, orderedAtMs: context.atMs });
@@ -110,7 +110,7 @@ export function onTrimOrdered(tables: Tables, event: EventOf<"trimOrdered">, con
   changeChunk(tables, event.chunkId, { ...row, confirmedNodeIds });
 }
 
-/** A node has deleted a replica. */
+/** Records that a node has deleted a replica. The row of a garbage chunk is deleted with its last replica. */
 export function onTrimmed(tables: Tables, event: EventOf<"replicaTrimmed">): void {
   tables.delete(trimTable, [event.nodeId, event.chunkId]);
   const row = tables.get(chunkTable, [event.chunkId]);

@@ -48,7 +48,7 @@ export const chunksFeature = [
       for (const chunkId of chunkIds) onReplicaPlaced(tables, { chunkId, nodeId, reason }, context);
     },
     describe: (event, tables) =>
-      `${namesOf(tables, [event.nodeId])} to fetch ${chunkCount(event.chunkIds)} (${event.reason})`,
+      `${namesOf(tables, [event.nodeId])} to fetch ${describeChunks(event.chunkIds)} (${event.reason})`,
   }),
   defineEvent("replicaConfirmed", {
     ...unannounced,
@@ -56,7 +56,7 @@ export const chunksFeature = [
     evolve: (tables, { chunkIds, nodeId }, context) => {
       for (const chunkId of chunkIds) onConfirmed(tables, { chunkId, nodeId }, context);
     },
-    describe: (event, tables) => `${namesOf(tables, [event.nodeId])} holds ${chunkCount(event.chunkIds)}`,
+    describe: (event, tables) => `${namesOf(tables, [event.nodeId])} holds ${describeChunks(event.chunkIds)}`,
   }),
   defineEvent("replicaLost", {
     ...unannounced,
@@ -69,7 +69,7 @@ export const chunksFeature = [
       const state = lossWords.get(reason) ?? reason;
       return `${replicas} on ${namesOf(tables, [nodeId])} ${chunkIds.length === 1 ? "is" : "are"} ${state}`;
     },
-    // The removal of a node is an event of its own.
+    // The removal of a node has its own line in the timeline.
     timeline: ({ nodeId, reason }) =>
       reason === "removed" ? undefined : { kind: "failure", severity: "warning", nodeId, isRepetitive: true },
   }),
@@ -99,6 +99,6 @@ const lossWords = new Map([
   ["removed", "gone with that node"],
 ]);
 
-function chunkCount(chunkIds: readonly number[]): string {
+function describeChunks(chunkIds: readonly number[]): string {
   return chunkIds.length === 1 ? `chunk ${chunkIds[0]}` : `${chunkIds.length} chunks`;
 }

@@ -1,6 +1,6 @@
 import { parseCopySetKey } from "./tables.ts";
 
-/** Needed chunks by state, computed from confirmed replicas on nodes that are up. */
+/** The number of needed chunks in each state. Only confirmed replicas on nodes that are up count. */
 export interface ChunkHealthCounts {
   readonly total: number;
   readonly healthy: number;
@@ -23,6 +23,7 @@ export interface HealthView {
   readonly isUp: (nodeId: number) => boolean;
 }
 
+/** Counts without allocating an array, because it runs for every copy set. */
 function countUp(nodeIds: readonly number[], isUp: (nodeId: number) => boolean): number {
   let count = 0;
   for (const nodeId of nodeIds) if (isUp(nodeId)) count += 1;

@@ -29,7 +29,7 @@ export function replicaDigest(replica: {
   readonly lengthBytes: number;
 }): number {
   const { chunkId, generation, lengthBytes } = replica;
-  // All places of a chunk are recorded one after another and have the same digest.
+  // The replicas of a chunk are recorded one after another and have the same digest, so the last one is cached.
   if (chunkId === latest.chunkId && generation === latest.generation && lengthBytes === latest.lengthBytes)
     return latest.digest;
   const digest = computeDigest(replica);
@@ -37,7 +37,6 @@ export function replicaDigest(replica: {
   return digest;
 }
 
-// A cache of a pure function, so it does not affect results.
 let latest = { chunkId: -1, generation: 0, lengthBytes: 0, digest: 0 };
 
 function computeDigest(replica: Parameters<typeof replicaDigest>[0]): number {
@@ -46,6 +45,7 @@ function computeDigest(replica: Parameters<typeof replicaDigest>[0]): number {
   words[1] = replica.chunkId % 0x1_0000_0000;
   words[2] = replica.generation;
   words[3] = replica.lengthBytes;
+  // The padding is one set bit, zeros, and the length of the input in bits.
   words[4] = 0x8000_0000;
   words[15] = 128;
   for (let t = 16; t < 64; t++) {
@@ -84,7 +84,7 @@ function rotate(word: number, bits: number): number {
   return (word >>> bits) | (word << (32 - bits));
 }
 
-// Working memory of one call.
+// The message schedule, reused between calls to avoid an allocation.
 const words = new Uint32Array(64);
 
 const initialState: readonly [number, number, number, number, number, number, number, number] = [

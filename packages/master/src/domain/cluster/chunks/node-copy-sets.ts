@@ -1,4 +1,11 @@
-import { orderedCount, orderedInsert, orderedPage, orderedRemove, orderedFamily } from "../../store/ordered-index.ts";
+import { sumOf } from "@holdfast/base";
+import {
+  orderedFamily,
+  orderedInsert,
+  orderedPage,
+  orderedRemove,
+  type OrderedSet,
+} from "../../store/ordered-index.ts";
 import type { TableReader, Tables } from "../../store/tables.ts";
 import { copySetTable, parseCopySetKey } from "./tables.ts";
 
@@ -13,8 +20,7 @@ export interface NodeCopySet {
 
 /** The copy sets that contain a node. Uses only single reads, so decisions also see changes in flight. */
 export function copySetsOfNode(tables: TableReader, nodeId: number): readonly NodeCopySet[] {
-  const set = { family: orderedFamily.copySetsOfNode, group: nodeId };
-  return orderedPage(tables, set, { offset: 0, limit: orderedCount(tables, set) }).map((bytes) => {
+  return orderedPage(tables, copySetKeysOf(nodeId), { offset: 0, limit: Infinity }).map((bytes) => {
     const key = String.fromCharCode(...bytes);
     return { key, nodeIds: parseCopySetKey(key), heldCount: tables.get(copySetTable, [key])?.heldCount ?? 0 };
   });
@@ -22,22 +28,24 @@ export function copySetsOfNode(tables: TableReader, nodeId: number): readonly No
 
 /** Number of needed chunks with a confirmed replica on the node. */
 export function countHeldReplicas(tables: TableReader, nodeId: number): number {
-  return copySetsOfNode(tables, nodeId).reduce((sum, set) => sum + set.heldCount, 0);
+  return sumOf(copySetsOfNode(tables, nodeId), (set) => set.heldCount);
 }
 
 /** Records a new copy set. Called by `changeChunk`. */
 export function noteCopySet(tables: Tables, key: string): void {
-  for (const nodeId of parseCopySetKey(key))
-    orderedInsert(tables, { family: orderedFamily.copySetsOfNode, group: nodeId }, bytesOf(key));
+  for (const nodeId of parseCopySetKey(key)) orderedInsert(tables, copySetKeysOf(nodeId), bytesOf(key));
 }
 
 /** Removes an empty copy set. Called by `changeChunk`. */
 export function forgetCopySet(tables: Tables, key: string): void {
-  for (const nodeId of parseCopySetKey(key))
-    orderedRemove(tables, { family: orderedFamily.copySetsOfNode, group: nodeId }, bytesOf(key));
+  for (const nodeId of parseCopySetKey(key)) orderedRemove(tables, copySetKeysOf(nodeId), bytesOf(key));
 }
 
-/** Keys consist of digits and commas. */
+function copySetKeysOf(nodeId: number): OrderedSet {
+  return { family: orderedFamily.copySetsOfNode, group: nodeId };
+}
+
+/** Keys consist of digits and commas, so each character is one byte. */
 function bytesOf(key: string): Uint8Array {
   return Uint8Array.from(key, (character) => character.charCodeAt(0));
 }

@@ -3,7 +3,7 @@ import type { DomainEvent } from "../../kernel/events.ts";
 import { idFloorCounter, readCounter } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { trimOf } from "./decide-replicas.ts";
-import { chunkTable, grantedTable, trimTable } from "./tables.ts";
+import { chunkTable, grantedTable, isTrimPending } from "./tables.ts";
 
 /**
  * Whether a node's replica is of a chunk that only the masters before the last recovery knew. No upload in flight has such
@@ -11,7 +11,7 @@ import { chunkTable, grantedTable, trimTable } from "./tables.ts";
  */
 export function isOrphan(tables: TableReader, nodeId: number, chunkId: number): boolean {
   if (chunkId > readCounter(tables, idFloorCounter) || tables.get(chunkTable, [chunkId]) !== undefined) return false;
-  return tables.get(grantedTable, [chunkId]) === undefined && tables.get(trimTable, [nodeId, chunkId]) === undefined;
+  return tables.get(grantedTable, [chunkId]) === undefined && !isTrimPending(tables, nodeId, chunkId);
 }
 
 /** Whether a chunk has an id that this log never issued. */
@@ -30,17 +30,8 @@ export function decideFreeOrphans(
 ): readonly DomainEvent[] {
   const { nodeId, orphans } = wanted;
   const generations = new Map(orphans.map(({ chunkId, generation }) => [chunkId, generation]));
+  const trim = { kind: "trimOrdered", nodeId, term, reason: "orphan", confirmedNodeIds: [] } as const;
   return [...generations]
     .filter(([chunkId]) => isOrphan(tables, nodeId, chunkId))
-    .flatMap(([chunkId, generation]) =>
-      trimOf(tables, {
-        kind: "trimOrdered",
-        chunkId,
-        generation,
-        nodeId,
-        term,
-        reason: "orphan",
-        confirmedNodeIds: [],
-      }),
-    );
+    .flatMap(([chunkId, generation]) => trimOf(tables, { ...trim, chunkId, generation }));
 }

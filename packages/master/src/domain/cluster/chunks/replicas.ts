@@ -23,12 +23,12 @@ export function changeChunk(tables: Tables, chunkId: number, after: ChunkRow | u
   const before = tables.get(chunkTable, [chunkId]);
   assert(before !== undefined || after !== undefined, "a chunk that is removed was there");
   moveBetweenSets(tables, { chunkId, before, after });
-  const had = before?.confirmedNodeIds ?? [];
-  const has = after?.confirmedNodeIds ?? [];
-  for (const nodeId of had)
-    if (before !== undefined && !has.includes(nodeId)) takeFromBucket(tables, { nodeId, chunkId, row: before });
-  for (const nodeId of has)
-    if (after !== undefined && !had.includes(nodeId)) addToBucket(tables, { nodeId, chunkId, row: after });
+  const nodesBefore = before?.confirmedNodeIds ?? [];
+  const nodesAfter = after?.confirmedNodeIds ?? [];
+  for (const nodeId of nodesBefore)
+    if (before !== undefined && !nodesAfter.includes(nodeId)) takeFromBucket(tables, { nodeId, chunkId, row: before });
+  for (const nodeId of nodesAfter)
+    if (after !== undefined && !nodesBefore.includes(nodeId)) addToBucket(tables, { nodeId, chunkId, row: after });
   noteCorruption(tables, { chunkId, before, after });
   if (after === undefined) tables.delete(chunkTable, [chunkId]);
   else tables.set(chunkTable, [chunkId], after);
@@ -101,10 +101,7 @@ interface Replica {
 function addToBucket(tables: Tables, { nodeId, chunkId, row }: Replica): void {
   const key: [number, number] = [nodeId, bucketOf(chunkId)];
   const bucket = tables.get(nodeBucketTable, key) ?? { digest: 0, chunkCount: 0 };
-  const digest = addDigests(
-    bucket.digest,
-    replicaDigest({ chunkId, generation: row.generation, lengthBytes: row.lengthBytes }),
-  );
+  const digest = addDigests(bucket.digest, digestOf(chunkId, row));
   tables.set(nodeBucketTable, key, { digest, chunkCount: bucket.chunkCount + 1 });
 }
 
@@ -112,20 +109,21 @@ function takeFromBucket(tables: Tables, { nodeId, chunkId, row }: Replica): void
   const key: [number, number] = [nodeId, bucketOf(chunkId)];
   const bucket = tables.get(nodeBucketTable, key);
   assert(bucket !== undefined && bucket.chunkCount > 0, "a confirmed replica is in its node's expected inventory");
-  const digest = subtractDigest(
-    bucket.digest,
-    replicaDigest({ chunkId, generation: row.generation, lengthBytes: row.lengthBytes }),
-  );
+  const digest = subtractDigest(bucket.digest, digestOf(chunkId, row));
   if (bucket.chunkCount === 1) tables.delete(nodeBucketTable, key);
   else tables.set(nodeBucketTable, key, { digest, chunkCount: bucket.chunkCount - 1 });
 }
 
+function digestOf(chunkId: number, { generation, lengthBytes }: ChunkRow): number {
+  return replicaDigest({ chunkId, generation, lengthBytes });
+}
+
 function noteCorruption(tables: Tables, { chunkId, before, after }: Change): void {
-  const was = before !== undefined && isCorrupt(before);
-  const is = after !== undefined && isCorrupt(after);
-  if (was === is) return;
-  addToCounter(tables, corruptCounter, is ? 1 : -1);
-  if (is) tables.set(corruptTable, [chunkId], {});
+  const wasCorrupt = before !== undefined && isCorrupt(before);
+  const isCorruptNow = after !== undefined && isCorrupt(after);
+  if (wasCorrupt === isCorruptNow) return;
+  addToCounter(tables, corruptCounter, isCorruptNow ? 1 : -1);
+  if (isCorruptNow) tables.set(corruptTable, [chunkId], {});
   else tables.delete(corruptTable, [chunkId]);
 }
 

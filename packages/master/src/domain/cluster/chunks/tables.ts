@@ -1,6 +1,6 @@
 import { idPart, textPart, uint32Part, uint8Part } from "../../store/key-codec.ts";
 import { blob, later, listOf, optionalIds, optionalUint, record, text, uint } from "../../store/value-codec.ts";
-import { defineTable } from "../../store/tables.ts";
+import { defineTable, type TableReader } from "../../store/tables.ts";
 
 /**
  * A committed chunk. Replicas in `confirmedNodeIds` count if the node is not down; `placedNodeIds` are the nodes that
@@ -17,18 +17,18 @@ export interface ChunkRow {
   readonly confirmedNodeIds: readonly number[];
   /** Nodes whose replica is damaged and was not replaced yet, in ascending order. */
   readonly corruptNodeIds: readonly number[];
-  /** The upload that needs it, or "". */
+  /** The upload that needs the chunk; empty if there is none. */
   readonly holderUploadId: string;
-  /** The file of `holderVersionId`. */
+  /** The file that `holderVersionId` belongs to. */
   readonly holderEntryId: number;
-  /** One of the versions that need it, or 0. `holdersOf` lists all. */
+  /** One of the versions that need the chunk; 0 if there is none. `holdersOf` lists all of them. */
   readonly holderVersionId: number;
   readonly crc32?: number | undefined;
   /** Only for a pack: the sum of its holders' sizes, and of its index if it has one. */
   readonly packedBytes?: number | undefined;
   /** Only for a pack that was made by compaction: its key in `compactedTable`. */
   readonly compactionId?: number | undefined;
-  /** More versions that need it. Never empty. */
+  /** Additional versions that need the chunk. The list is undefined rather than empty. */
   readonly moreHolderIds?: readonly number[] | undefined;
 }
 
@@ -93,7 +93,7 @@ export interface CopySetRow {
   readonly chunkCount: number;
   /** Chunks that an upload or a file needs. */
   readonly heldCount: number;
-  /** Their size, counting each chunk once. */
+  /** The total size of the needed chunks, counting each chunk once. */
   readonly heldBytes: number;
 }
 
@@ -152,6 +152,11 @@ export const trimTable = defineTable({
   keyParts: [uint32Part, idPart],
   value: record<TrimRow>({ generation: uint, term: uint, reason: text, orderedAtMs: uint }),
 });
+
+/** Whether a node has been told to delete its replica of a chunk and has not confirmed that yet. */
+export function isTrimPending(tables: TableReader, nodeId: number, chunkId: number): boolean {
+  return tables.get(trimTable, [nodeId, chunkId]) !== undefined;
+}
 
 /** Garbage chunks whose replicas have no trim commands yet. */
 export const garbageTable = defineTable({

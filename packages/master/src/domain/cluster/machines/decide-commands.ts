@@ -2,8 +2,8 @@ import { listWords, ok, type Result } from "@holdfast/base";
 import type { AdminCommandOf } from "../../kernel/commands.ts";
 import type { DecideResult, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
-import { refuse, unchanged } from "../../kernel/refusals.ts";
-import { nextIds } from "../../kernel/state.ts";
+import { decided, refuse, unchanged } from "../../kernel/refusals.ts";
+import { nextId } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { decideRemove, lastReplicasAdvice } from "../nodes/decide-intents.ts";
 import { countLosses } from "../nodes/losses.ts";
@@ -11,7 +11,7 @@ import { standingsIn } from "../nodes/standing.ts";
 import { nodeTable } from "../nodes/tables.ts";
 import { foundingMasterIdMax, listAllMachines, listMachines, machineChanged, type MachineRow } from "./state.ts";
 
-/** Errors: `notFound`, `precondition`. */
+/** Gives a machine the role of master or gateway, or removes it. Errors: `notFound`, `precondition`. */
 export function decideSetRoles(tables: TableReader, request: AdminCommandOf<"setRoles">): DecideResult {
   const changed = withRoles(tables, request);
   if (!changed.ok) return changed;
@@ -20,10 +20,10 @@ export function decideSetRoles(tables: TableReader, request: AdminCommandOf<"set
     ...(before.wantsMaster === after.wantsMaster ? [] : [after.wantsMaster ? "gets a master" : "gives up its master"]),
     ...(before.hasGateway === after.hasGateway ? [] : [after.hasGateway ? "gets a gateway" : "gives up its gateway"]),
   ];
-  return changes.length === 0 ? unchanged : ok({ events: [machineChanged(after, listWords(changes))], outcome: {} });
+  return changes.length === 0 ? unchanged : decided(machineChanged(after, listWords(changes)));
 }
 
-/** Errors: `notFound`, `precondition`. */
+/** Removes a machine and its nodes permanently. Errors: `notFound`, `precondition`. */
 export function decideRemoveMachine(
   tables: TableReader,
   { machineId, isForced }: AdminCommandOf<"removeMachine">,
@@ -50,6 +50,7 @@ export function decideRemoveMachine(
   });
 }
 
+/** Returns the machine before and after a change of its roles. Refuses to remove the last master or gateway. */
 function withRoles(
   tables: TableReader,
   { machineId, master, gateway }: AdminCommandOf<"setRoles">,
@@ -78,7 +79,10 @@ export type MasterAssignment =
   | { readonly kind: "assign"; readonly machineId: number }
   | { readonly kind: "retire" | "release"; readonly machineId: number; readonly masterId: number };
 
-/** Never refused; a step that a command has overtaken leads to no event. `memberIds`: Raft's members. */
+/**
+ * Records a step of the leader. It is never refused; a step that a command has made obsolete has no event. `memberIds`
+ * are the members of the Raft group.
+ */
 export function decideAssignment(
   tables: TableReader,
   step: MasterAssignment,
@@ -86,21 +90,18 @@ export function decideAssignment(
 ): DecideResult {
   const row = listAllMachines(tables).find(({ machineId }) => machineId === step.machineId);
   if (row === undefined) return unchanged;
-  const decided = (masters: MachineRow["masters"], change: string): DecideResult =>
-    ok({ events: [machineChanged({ ...row, masters }, change)], outcome: {} });
+  const withMasters = (masters: MachineRow["masters"], change: string) =>
+    decided(machineChanged({ ...row, masters }, change));
   if (step.kind === "assign") {
     if (!row.wantsMaster || row.masters.some(({ isLeaving }) => !isLeaving)) return unchanged;
-    const id = Math.max(...nextIds(tables, "master"), Math.max(foundingMasterIdMax, ...memberIds) + 1);
-    return decided([...row.masters, { id, address: "", isLeaving: false }], `starts master-${id}`);
+    const id = Math.max(nextId(tables, "master"), Math.max(foundingMasterIdMax, ...memberIds) + 1);
+    return withMasters([...row.masters, { id, address: "", isLeaving: false }], `starts master-${id}`);
   }
   const { kind, masterId } = step;
-  if (kind === "release")
-    return decided(
-      row.masters.filter(({ id }) => id !== masterId),
-      `stops master-${masterId}, which is no member any more`,
-    );
-  return decided(
-    row.masters.map((master) => (master.id === masterId ? { ...master, isLeaving: true } : master)),
-    `gives up master-${masterId}, because it has another`,
-  );
+  if (kind === "release") {
+    const remaining = row.masters.filter(({ id }) => id !== masterId);
+    return withMasters(remaining, `stops master-${masterId}, which is no member any more`);
+  }
+  const masters = row.masters.map((master) => (master.id === masterId ? { ...master, isLeaving: true } : master));
+  return withMasters(masters, `gives up master-${masterId}, because it has another`);
 }

@@ -4,12 +4,11 @@ import { plainOf } from "@holdfast/proto/plain";
 import type { DecideResult, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
 import { refuse, unchanged } from "../../kernel/refusals.ts";
-import { clusterTable, nextIds } from "../../kernel/state.ts";
+import { clusterTable, nextId } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { admitByToken, type JoinProof } from "../nodes/decide-admission.ts";
-import { nodeNamePattern } from "../nodes/decide.ts";
 import { joinTokenTable } from "../nodes/join-tokens.ts";
-import { nodeByNameTable, nodeByUuidTable } from "../nodes/tables.ts";
+import { nodeByNameTable, nodeByUuidTable, nodeNamePattern, nodeUuidPattern } from "../nodes/tables.ts";
 import { eventsOfCrashes } from "../operations/feature.ts";
 import {
   backupKeyTable,
@@ -25,15 +24,15 @@ export const machinesWanted = { master: 3, gateway: 2 } as const;
 
 export interface ReportContext {
   readonly secretSha256: Uint8Array;
-  /** Of the report's credential. */
+  /** The result of checking the credential that came with the report. */
   readonly proof: JoinProof;
   readonly atMs: number;
-  /** Raft's members. */
+  /** The ids of the masters in the Raft group. */
   readonly memberIds: readonly number[];
   readonly isAway: (machineId: number) => boolean;
 }
 
-/** The machine with this secret, also if it was removed. */
+/** Returns the machine with this secret, even if it has been removed. */
 export function findMachine(tables: TableReader, secretSha256: Uint8Array): MachineRow | undefined {
   return listAllMachines(tables).find((row) => equalBytes(row.secretSha256, secretSha256));
 }
@@ -53,10 +52,11 @@ export function decideReport(tables: TableReader, report: ReportRequest, context
   const row = withReport(tables, before.value, report, context);
   if (row.isRemoved) return unchanged;
   const change = known === undefined ? `joined at ${row.host}` : describeChange(known, row);
-  const events: DomainEvent[] = change === "" ? [] : [machineChanged(row, change)];
+  const events: DomainEvent[] = change === undefined ? [] : [machineChanged(row, change)];
   const crashes = report.crashes.map((crash) => plainOf(CrashSchema, crash));
   events.push(...eventsOfCrashes(tables, row.machineId, crashes));
 
+  // A cluster that keeps one replica on each node adds replicas as nodes join, until it reaches its goal.
   const machines = listMachines(tables);
   const nodeCount = machines.flatMap(({ nodeIds }) => nodeIds).length;
   const goal = Math.max(0, ...machines.map(({ replicationGoal }) => replicationGoal));
@@ -74,7 +74,7 @@ function admit(tables: TableReader, report: ReportRequest, context: ReportContex
   const { proof, secretSha256, isAway } = context;
   if (!proof.isAdmitted && proof.credentialSha256 === undefined)
     return refuse("denied", "The cluster does not know this machine. Run `holdfast join` with a new token.");
-  // Its folders of nodes were moved to a new data folder, for a restore.
+  // A known node identifies a machine whose node folders were moved to a new data folder for a restore.
   const former = listMachines(tables).find(({ nodeIds }) =>
     nodeIdsOf(tables, report).some((nodeId) => nodeIds.includes(nodeId)),
   );
@@ -82,10 +82,10 @@ function admit(tables: TableReader, report: ReportRequest, context: ReportContex
   const admission = proof.isAdmitted ? ok(0) : admitByToken(tables, { clusterId: "" }, context);
   if (!admission.ok) return admission;
   const joinTokenId = admission.value;
-  // The token itself ends a moment later, when the machine's node joins with it.
-  const user = listAllMachines(tables).find((row) => joinTokenId !== 0 && row.joinTokenId === joinTokenId);
-  if (user !== undefined)
-    return refuse("denied", `This join token was used by ${user.name}; each lets one machine in.`);
+  // The token is only marked as used a moment later, when the machine's node joins with it.
+  const usedBy = listAllMachines(tables).find((row) => joinTokenId !== 0 && row.joinTokenId === joinTokenId);
+  if (usedBy !== undefined)
+    return refuse("denied", `This join token was used by ${usedBy.name}; each lets one machine in.`);
   const givesKeys = proof.isAdmitted || tables.get(joinTokenTable, [joinTokenId])?.givesKeys === true;
   if (!givesKeys && (report.wantsMaster === true || report.wantsGateway === true))
     return refuse("denied", "This join token is for a node alone, not for a master or a gateway.");
@@ -94,7 +94,7 @@ function admit(tables: TableReader, report: ReportRequest, context: ReportContex
   const lacksGateway = present.filter((row) => row.hasGateway).length < machinesWanted.gateway;
   // After a restore, a machine that the backup does not know keeps the roles that it has.
   const hasRun = report.condition !== undefined;
-  const [machineId = 1] = nextIds(tables, "machine");
+  const machineId = nextId(tables, "machine");
   return ok({
     machineId,
     name: freeName(tables, report),
@@ -111,7 +111,7 @@ function admit(tables: TableReader, report: ReportRequest, context: ReportContex
   });
 }
 
-/** The machine's node gets the same name. */
+/** Returns a name that no other machine or node has, because the machine's node gets the same name. */
 function freeName(tables: TableReader, report: ReportRequest): string {
   const requestedName = report.name;
   const nodeIds = nodeIdsOf(tables, report);
@@ -155,8 +155,8 @@ function nodeIdsOf(tables: TableReader, { nodeUuids }: ReportRequest): readonly 
   return [...new Set(nodeUuids)].flatMap((nodeUuid) => tables.get(nodeByUuidTable, [nodeUuid])?.nodeId ?? []);
 }
 
-/** Empty if nothing changed. */
-function describeChange(before: MachineRow, after: MachineRow): string {
+/** Describes the most important change, or returns undefined if nothing has changed. */
+function describeChange(before: MachineRow, after: MachineRow): string | undefined {
   if (before.host !== after.host) return `moved to ${after.host}`;
   if (before.hasGateway !== after.hasGateway) return "gets a gateway";
   const started = after.masters.filter(
@@ -165,12 +165,12 @@ function describeChange(before: MachineRow, after: MachineRow): string {
   if (started.length > 0) return `runs ${listWords(started.map(({ id, address }) => `master-${id} at ${address}`))}`;
   if (before.gatewayUrl !== after.gatewayUrl)
     return after.gatewayUrl === "" ? "runs no gateway" : `serves at ${after.gatewayUrl}`;
-  if (before.nodeIds.length === after.nodeIds.length) return "";
+  if (before.nodeIds.length === after.nodeIds.length) return undefined;
   return after.nodeIds.length === 1 ? "runs a node" : `runs ${after.nodeIds.length} nodes`;
 }
 
 function flawOf({ name, host, masters, nodeUuids, gatewayUrl, backupRecipient }: ReportRequest): string | undefined {
-  if (nodeUuids.length > 256 || !nodeUuids.every((uuid) => /^[0-9a-f]{32}$/.test(uuid)))
+  if (nodeUuids.length > 256 || !nodeUuids.every((uuid) => nodeUuidPattern.test(uuid)))
     return "A machine has up to 256 nodes, each named by 32 hex digits.";
   if (!nodeNamePattern.test(name)) return "A machine's name is 1 to 63 letters, digits, dots, dashes and underscores.";
   if (!/^[\w.:-]{1,253}$/.test(host)) return "A machine's address is a host name or an IP address.";

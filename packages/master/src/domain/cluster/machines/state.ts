@@ -3,14 +3,14 @@ import type { EventOf } from "../../kernel/events.ts";
 import { defineTable, type TableReader } from "../../store/tables.ts";
 import { blob, flag, listOf, nested, record, remembered, text, uint } from "../../store/value-codec.ts";
 
-/** See `MachineChanged` in events.proto. */
+/** A machine. The fields are explained at `MachineChanged` in events.proto. */
 export type MachineRow = Omit<EventOf<"machineChanged">, "kind" | "change">;
 export type MachineMaster = MachineRow["masters"][number];
 
 /** `npm start` numbers its masters from 1, also after a restore. Masters that the leader adds get higher ids than this. */
 export const foundingMasterIdMax = 5;
 
-/** One row with all machines in the order of their ids. Removed ones stay, so that they are told so. */
+/** One row with all machines, ordered by id. Removed machines are kept, so that they can be told of their removal. */
 export const machinesTable = defineTable({
   name: "machines",
   tag: 0x3c,
@@ -50,7 +50,7 @@ export function listAllMachines(tables: TableReader): readonly MachineRow[] {
   return tables.get(machinesTable, [])?.rows ?? [];
 }
 
-/** Without removed ones. */
+/** Returns the machines that have not been removed. */
 export function listMachines(tables: TableReader): readonly MachineRow[] {
   return listAllMachines(tables).filter(({ isRemoved }) => !isRemoved);
 }

@@ -1,15 +1,15 @@
-import { ok, type Result } from "@holdfast/base";
+import { minuteMs, ok, type Result } from "@holdfast/base";
 import type { Refusal } from "../../kernel/decision.ts";
 import { refuse } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { findJoinToken, joinTokenState, type JoinTokenRow } from "./join-tokens.ts";
-import { nodeTable } from "./tables.ts";
+import { nodeName } from "./tables.ts";
 
 /** What a node presents in order to join, after the join gate has checked it. */
 export interface JoinProof {
-  /** It presented the join secret, or the cluster accepts every node. */
+  /** Whether the node presented the join secret, or the cluster accepts every node. */
   readonly isAdmitted: boolean;
-  /** The cluster's authority vouches for it. */
+  /** Whether the node has a certificate from the cluster's authority. */
   readonly hasCertificate?: boolean;
   /** SHA-256 of the presented secret or token; undefined when there was none. */
   readonly credentialSha256: Uint8Array | undefined;
@@ -17,7 +17,7 @@ export interface JoinProof {
 
 /** The properties of a node in its first report. */
 export interface NodeIntroduction {
-  /** From the node's identity file, 32 hex digits. */
+  /** The 32 hex digits from the node's identity file. */
   readonly nodeUuid: string;
   /** The cluster recorded in the node's data folder; empty before it joined. */
   readonly clusterId: string;
@@ -63,8 +63,7 @@ function flawOf(tables: TableReader, token: JoinTokenRow, atMs: number): string 
   const { joinTokenId, label, expiresAtMs, endedAtMs, usedByNodeId, state } = token;
   const name = label === "" ? `Join token ${joinTokenId}` : `Join token ${joinTokenId} ("${label}")`;
   if (state === joinTokenState.used) {
-    const node = tables.get(nodeTable, [usedByNodeId])?.name ?? `node ${usedByNodeId}`;
-    return `${name} was used by ${node} ${agoText(atMs - endedAtMs)}; each lets one node in.`;
+    return `${name} was used by ${nodeName(tables, usedByNodeId)} ${agoText(atMs - endedAtMs)}; each lets one node in.`;
   }
   if (state === joinTokenState.revoked) return `${name} was revoked ${agoText(atMs - endedAtMs)}.`;
   if (state === joinTokenState.expired || expiresAtMs <= atMs) return `${name} expired ${agoText(atMs - expiresAtMs)}.`;
@@ -72,7 +71,7 @@ function flawOf(tables: TableReader, token: JoinTokenRow, atMs: number): string 
 }
 
 function agoText(ms: number): string {
-  const minutes = Math.floor(ms / 60_000);
+  const minutes = Math.floor(ms / minuteMs);
   if (minutes < 1) return "less than a minute ago";
   if (minutes < 120) return minutes === 1 ? "a minute ago" : `${minutes} minutes ago`;
   return `${Math.floor(minutes / 60)} hours ago`;

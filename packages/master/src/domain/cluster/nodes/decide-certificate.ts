@@ -4,19 +4,16 @@ import { refuse } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { admitByToken, type JoinProof } from "./decide-admission.ts";
 import { explainRemoval } from "./replacements.ts";
-import { nodeByUuidTable, nodeIntent, nodeTable } from "./tables.ts";
+import { nodeIntent, nodeNamePattern, nodeUuidPattern, nodeWithUuid } from "./tables.ts";
 
 export interface CertificateInput {
   /** "node" or "gateway". */
   readonly role: string;
   /** A node's uuid, or a gateway's name. */
   readonly id: string;
-  /** The identity in the certificate that it already has; undefined if it has none. */
+  /** The identity in the caller's current certificate; undefined if it has none. */
   readonly caller: { readonly role: string; readonly id: string } | undefined;
 }
-
-const uuidPattern = /^[0-9a-f]{32}$/;
-const gatewayNamePattern = /^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/;
 
 /**
  * Decides whether a node or gateway gets a certificate. Whoever has one can renew it. The join secret is sufficient for
@@ -28,11 +25,10 @@ export function decideCertificate(
   { role, id, caller }: CertificateInput,
   { proof, atMs }: { readonly proof: JoinProof; readonly atMs: number },
 ): Result<undefined, Refusal> {
-  const isNamed = role === "node" ? uuidPattern.test(id) : role === "gateway" && gatewayNamePattern.test(id);
+  const isNamed = role === "node" ? nodeUuidPattern.test(id) : role === "gateway" && nodeNamePattern.test(id);
   if (!isNamed)
     return refuse("invalidArgument", "A certificate is for a node by its uuid, or for a gateway by its name.");
-  const known = role === "node" ? tables.get(nodeByUuidTable, [id]) : undefined;
-  const row = known === undefined ? undefined : tables.get(nodeTable, [known.nodeId]);
+  const row = role === "node" ? nodeWithUuid(tables, id) : undefined;
   if (row?.intent === nodeIntent.removed) return refuse("precondition", explainRemoval(tables, row));
   if (caller?.role === role && caller.id === id) return ok(undefined);
   if (proof.isAdmitted) return ok(undefined);

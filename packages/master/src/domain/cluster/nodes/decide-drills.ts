@@ -1,8 +1,9 @@
-import { ok } from "@holdfast/base";
+import { hourMs, ok } from "@holdfast/base";
+import { DrillKind } from "@holdfast/proto/fleet/v1/fleet";
 import type { AdminCommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Decision } from "../../kernel/decision.ts";
-import { refuse, unchanged, type Refused } from "../../kernel/refusals.ts";
-import { clusterTable, nextIds } from "../../kernel/state.ts";
+import { refuse, type Refused } from "../../kernel/refusals.ts";
+import { nextId, replicationOf } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { chunkTable, isHeld } from "../chunks/tables.ts";
 import { cutsOff, drillsOf, listDrills } from "./drills.ts";
@@ -11,27 +12,27 @@ import { chunksText, findNode, namesOf } from "./refusals.ts";
 import { standingsIn } from "./standing.ts";
 import { listNodes, nodeIntent } from "./tables.ts";
 
-/** Words of `holdfast.fleet.v1.DrillKind`. */
-const drillKinds = new Map([
-  [1, "stop"],
-  [2, "partition"],
-  [3, "slow"],
-  [4, "corrupt"],
+/** The stored name of each `holdfast.fleet.v1.DrillKind`. */
+const drillKinds = new Map<DrillKind, string>([
+  [DrillKind.STOP, "stop"],
+  [DrillKind.PARTITION, "partition"],
+  [DrillKind.SLOW, "slow"],
+  [DrillKind.CORRUPT, "corrupt"],
 ]);
 const durationMsMin = 5000;
-const durationMsMax = 3_600_000;
+const durationMsMax = hourMs;
 const delayMsMax = 10_000;
 
 type StartDrill = AdminCommandOf<"startDrill">;
 
-/** A drill to start, with chunks that looked fit to be damaged. */
+/** A request to start a drill, with chunks whose replica on the node could be damaged. */
 export interface WantedDrill extends StartDrill {
   readonly candidateChunkIds: readonly number[];
 }
 
 /**
- * Errors: `notFound`, `invalidArgument`, `precondition`: another drill runs there or cuts off another node, chunks would
- * be without a live replica, writes would stop, or no replica can be damaged without harm.
+ * Starts a drill. Errors: `notFound`, `invalidArgument`; `precondition` if another drill runs on the node or has cut
+ * off another node, if chunks would have no live replica, if writes would stop, or if no replica can be damaged safely.
  */
 export function decideStartDrill(tables: TableReader, wanted: WantedDrill, context: DecideContext): DecideResult {
   const { nodeId, durationMs, delayMs } = wanted;
@@ -54,7 +55,7 @@ export function decideStartDrill(tables: TableReader, wanted: WantedDrill, conte
       `${found.value.name} has no replica of a chunk that has another live replica elsewhere.`,
     );
   }
-  const [drillId = 1] = nextIds(tables, "drill");
+  const drillId = nextId(tables, "drill");
   const endsAtMs = context.atMs + durationMs;
   return ok({
     events: [{ kind: "drillStarted", drillId, nodeId, drillKind, endsAtMs, delayMs: isSlow ? delayMs : 0, chunkId }],
@@ -62,7 +63,7 @@ export function decideStartDrill(tables: TableReader, wanted: WantedDrill, conte
   });
 }
 
-/** Ends one drill, those of a node, or all. Never refused. */
+/** Ends the drill with `drillId`. If that is 0, it ends the drills of `nodeId`, and if both are 0, all drills. */
 export function decideStopDrill(
   tables: TableReader,
   request: { readonly drillId: number; readonly nodeId: number },
@@ -70,12 +71,11 @@ export function decideStopDrill(
   const running = listDrills(tables).filter((drill) =>
     request.drillId === 0 ? request.nodeId === 0 || drill.nodeId === request.nodeId : drill.drillId === request.drillId,
   );
-  if (running.length === 0) return unchanged;
   const events = running.map(({ drillId }) => ({ kind: "drillEnded" as const, drillId, reason: "stopped" }));
   return ok({ events, outcome: {} });
 }
 
-/** Drills whose time is over; for the controller. */
+/** Ends the drills that have expired. A controller calls it. */
 export function decideExpireDrills(tables: TableReader, atMs: number): Decision {
   const over = listDrills(tables).filter((drill) => drill.endsAtMs <= atMs);
   const events = over.map(({ drillId }) => ({ kind: "drillEnded" as const, drillId, reason: "expired" }));
@@ -88,16 +88,15 @@ function obstacleOf(
   context: DecideContext,
 ): Refused | undefined {
   const { nodeId, name, drillKind } = drill;
-  const [here] = drillsOf(tables, nodeId);
-  if (here !== undefined) {
+  const [running] = drillsOf(tables, nodeId);
+  if (running !== undefined) {
     return refuse(
       "precondition",
-      `Drill ${here.drillId} (${here.drillKind}) runs on ${name} already. Stop it, or wait for its end.`,
+      `Drill ${running.drillId} (${running.drillKind}) runs on ${name} already. Stop it, or wait for its end.`,
     );
   }
-  if (context.nodes.get(nodeId)?.liveness !== "live") {
+  if (context.nodes.get(nodeId)?.liveness !== "live")
     return refuse("precondition", `${name} is not heard now, so no drill can reach it. Wait until it is live.`);
-  }
   if (drillKind !== "stop" && drillKind !== "partition") return undefined;
   const other = listDrills(tables).find(cutsOff);
   if (other !== undefined) {
@@ -106,7 +105,7 @@ function obstacleOf(
       `Drill ${other.drillId} (${other.drillKind}) has cut off ${namesOf(tables, [other.nodeId])}; two nodes at once are not drilled. Stop it first.`,
     );
   }
-  const losses = countLosses(tables, nodeId, { isLeft: (id) => isHeardAndCounts(tables, id, context), wanted: 1 });
+  const losses = countLosses(tables, nodeId, { isLeft: (id) => isReadable(tables, id, context), wanted: 1 });
   if (losses.lastReplicasCount > 0) {
     return refuse(
       "precondition",
@@ -114,9 +113,9 @@ function obstacleOf(
     );
   }
   const writable = listNodes(tables).filter(
-    (row) => row.nodeId !== nodeId && row.intent === nodeIntent.active && isHeardAndCounts(tables, row.nodeId, context),
+    (row) => row.nodeId !== nodeId && row.intent === nodeIntent.active && isReadable(tables, row.nodeId, context),
   );
-  const needed = Math.min(context.writeCopiesMin, tables.get(clusterTable, [])?.replication ?? 1);
+  const needed = Math.min(context.writeCopiesMin, replicationOf(tables));
   if (writable.length >= needed) return undefined;
   return refuse(
     "precondition",
@@ -124,22 +123,22 @@ function obstacleOf(
   );
 }
 
-/** The candidate with most other live replicas; undefined when none has one. */
+/** Returns the candidate with the most live replicas on other nodes, or undefined if no candidate has any. */
 function pickVictim(tables: TableReader, wanted: WantedDrill, context: DecideContext): number | undefined {
   let best: { readonly chunkId: number; readonly others: number } | undefined;
   for (const chunkId of wanted.candidateChunkIds) {
     const row = tables.get(chunkTable, [chunkId]);
     if (row === undefined || !isHeld(row) || !row.confirmedNodeIds.includes(wanted.nodeId)) continue;
     const others = row.confirmedNodeIds.filter(
-      (other) => other !== wanted.nodeId && isHeardAndCounts(tables, other, context),
+      (other) => other !== wanted.nodeId && isReadable(tables, other, context),
     ).length;
     if (others > (best?.others ?? 0)) best = { chunkId, others };
   }
   return best?.chunkId;
 }
 
-/** A replica there can be read now and will be while the drill runs. */
-function isHeardAndCounts(tables: TableReader, nodeId: number, context: DecideContext): boolean {
+/** Whether the node's replicas can be read now, and no drill cuts it off. */
+function isReadable(tables: TableReader, nodeId: number, context: DecideContext): boolean {
   if (!standingsIn(tables).counts(nodeId) || context.nodes.get(nodeId)?.liveness !== "live") return false;
   return !drillsOf(tables, nodeId).some(cutsOff);
 }

@@ -19,7 +19,7 @@ export function decideFleet(tables: TableReader, command: FleetCommand, context:
   const { request } = command;
   switch (request.case) {
     case "drainNode":
-      return decideDrain(tables, request.value, context);
+      return decideDrain(tables, request.value);
     case "activateNode":
       return decideActivate(tables, request.value);
     case "startMaintenance":

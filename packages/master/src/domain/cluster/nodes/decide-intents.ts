@@ -1,7 +1,8 @@
+import { dayMs } from "@holdfast/base";
 import type { AdminCommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Decision } from "../../kernel/decision.ts";
 import { decided, refuse, unchanged } from "../../kernel/refusals.ts";
-import { clusterTable } from "../../kernel/state.ts";
+import { replicationOf } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { countHeldReplicas } from "../chunks/node-copy-sets.ts";
 import { countLosses, type NodeLosses } from "./losses.ts";
@@ -10,16 +11,10 @@ import { replacementTable } from "./replacements.ts";
 import { replicasAreReliable, replicasCount, standingsIn } from "./standing.ts";
 import { listNodes, nodeIntent, intentDetailsTable, nodeTable, type NodeRow } from "./tables.ts";
 
-const minuteMs = 60_000;
-/** Maximum duration of maintenance. */
-const maintenanceMsMax = 24 * 60 * minuteMs;
+const maintenanceMsMax = dayMs;
 
 /** Starts draining a node. Errors: `notFound`, `invalidArgument`, `precondition` (removed, or too few other nodes). */
-export function decideDrain(
-  tables: TableReader,
-  request: AdminCommandOf<"drainNode">,
-  _context: DecideContext,
-): DecideResult {
+export function decideDrain(tables: TableReader, request: AdminCommandOf<"drainNode">): DecideResult {
   const found = findNode(tables, request.nodeId);
   if (!found.ok) return found;
   const row = found.value;
@@ -59,9 +54,12 @@ export function decideActivate(tables: TableReader, request: AdminCommandOf<"act
       `${name} was replaced by ${namesOf(tables, [replacement.byNodeId])} and only gives its replicas away. It can't work again.`,
     );
   }
-  const reason =
-    intent === nodeIntent.maintenance ? "maintenance-over" : intent === nodeIntent.failed ? "readmitted" : "cancelled";
-  return decided({ kind: "nodeActivated", nodeId, reason });
+  return decided({ kind: "nodeActivated", nodeId, reason: activationReason(intent) });
+}
+
+function activationReason(formerIntent: number): string {
+  if (formerIntent === nodeIntent.maintenance) return "maintenance-over";
+  return formerIntent === nodeIntent.failed ? "readmitted" : "cancelled";
 }
 
 /**
@@ -81,13 +79,12 @@ export function decideMaintenance(
   if (flaw !== undefined) return refuse("invalidArgument", flaw);
   if (durationMs < 1 || durationMs > maintenanceMsMax)
     return refuse("invalidArgument", "Maintenance lasts at most 24 hours.");
-  if (row.intent === nodeIntent.failed) {
+  if (row.intent === nodeIntent.failed)
     return refuse("precondition", `${row.name} is declared failed. Activate it first, or replace it.`);
-  }
   if (row.intent === nodeIntent.draining || row.intent === nodeIntent.drained) {
     return refuse("precondition", `${row.name} is being drained, which maintenance would end. Cancel the drain first.`);
   }
-  const isLeft = (other: number): boolean => isReliable(tables, other, context);
+  const isLeft = (other: number): boolean => staysReadable(tables, other, context);
   const losses = countLosses(tables, nodeId, { isLeft, wanted: 1 });
   if (losses.lastReplicasCount > 0 && !request.isForced) {
     return refuse(
@@ -165,7 +162,7 @@ export function decideEndMaintenance(tables: TableReader, atMs: number): Decisio
 }
 
 /** Whether replicas on this node are readable now and will be for a while: it is up, live, and not in maintenance. */
-function isReliable(tables: TableReader, nodeId: number, context: DecideContext): boolean {
+function staysReadable(tables: TableReader, nodeId: number, context: DecideContext): boolean {
   const row = tables.get(nodeTable, [nodeId]);
   if (row === undefined || !replicasCount(row) || row.intent === nodeIntent.maintenance) return false;
   const liveness = context.nodes.get(nodeId)?.liveness;
@@ -178,8 +175,4 @@ function explainLast(tables: TableReader, row: NodeRow, { lastReplicasCount, unu
       ? "no other node has a replica of them"
       : `the other replicas are on ${namesOf(tables, unusableNodeIds)}, which can't be counted on now`;
   return `${row.name} holds the last replica of ${chunksText(lastReplicasCount)}: ${others}.`;
-}
-
-function replicationOf(tables: TableReader): number {
-  return tables.get(clusterTable, [])?.replication ?? 1;
 }

@@ -1,20 +1,20 @@
-import { ok } from "@holdfast/base";
+import { dayMs, minuteMs, ok } from "@holdfast/base";
 import type { AdminCommandOf } from "../../kernel/commands.ts";
 import type { DecideContext, DecideResult, Decision } from "../../kernel/decision.ts";
-import { refuse, unchanged } from "../../kernel/refusals.ts";
-import { nextIds } from "../../kernel/state.ts";
+import { refuse } from "../../kernel/refusals.ts";
+import { nextId } from "../../kernel/state.ts";
+import { isSha256 } from "../../store/key-codec.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { checkReplaceable, revokeTokensFor } from "./decide-replacement.ts";
 import { findJoinToken, joinTokensOutMax, joinTokenState, joinTokenTable, outJoinTokenIds } from "./join-tokens.ts";
 import { flawOfText } from "./refusals.ts";
 
-const minuteMs = 60_000;
 const lifetimeMsMin = minuteMs;
-const lifetimeMsMax = 7 * 24 * 60 * minuteMs;
+const lifetimeMsMax = 7 * dayMs;
 
 /**
- * Errors: `invalidArgument`, `tooBusy` (100 are out), `notFound` and `precondition` (of the node to be replaced). The same
- * token again is the same token.
+ * Issues a join token. Repeating the request with the same hash returns the same token id. Errors: `invalidArgument`,
+ * `tooBusy` (too many valid tokens), and `notFound` or `precondition` for the node to be replaced.
  */
 export function decideIssueJoinToken(
   tables: TableReader,
@@ -22,10 +22,9 @@ export function decideIssueJoinToken(
   context: DecideContext,
 ): DecideResult {
   const { tokenSha256, lifetimeMs, label, replacesNodeId, givesKeys } = request;
-  if (tokenSha256.length !== 32) return refuse("invalidArgument", "A join token is named by its SHA-256.");
-  if (lifetimeMs < lifetimeMsMin || lifetimeMs > lifetimeMsMax) {
+  if (!isSha256(tokenSha256)) return refuse("invalidArgument", "A join token is named by its SHA-256.");
+  if (lifetimeMs < lifetimeMsMin || lifetimeMs > lifetimeMsMax)
     return refuse("invalidArgument", "A join token works for 1 minute to 7 days.");
-  }
   const flaw = flawOfText(label, "The label");
   if (flaw !== undefined) return refuse("invalidArgument", flaw);
   const replaced = replacesNodeId === 0 ? undefined : checkReplaceable(tables, replacesNodeId);
@@ -41,7 +40,7 @@ export function decideIssueJoinToken(
       `${joinTokensOutMax} join tokens are out already. Revoke some, or wait until they are used or expire.`,
     );
   }
-  const [joinTokenId = 1] = nextIds(tables, "joinToken");
+  const joinTokenId = nextId(tables, "joinToken");
   const expiresAtMs = context.atMs + lifetimeMs;
   return ok({
     events: [
@@ -52,16 +51,15 @@ export function decideIssueJoinToken(
   });
 }
 
-/** Never refused: what is unknown, used or over stays so. */
+/** Revokes one join token or all of them. Tokens that are unknown, used or expired are ignored. */
 export function decideRevokeJoinToken(tables: TableReader, request: AdminCommandOf<"revokeJoinToken">): DecideResult {
   const outIds = outJoinTokenIds(tables);
   const ids = request.isAll ? outIds : outIds.filter((id) => id === request.joinTokenId);
-  if (ids.length === 0) return unchanged;
   const events = ids.map((joinTokenId) => ({ kind: "joinTokenRevoked" as const, joinTokenId, reason: "revoked" }));
   return ok({ events, outcome: {} });
 }
 
-/** Tokens whose time is over; for the controller. */
+/** Ends the join tokens that have expired. A controller calls it. */
 export function decideExpireJoinTokens(tables: TableReader, atMs: number): Decision {
   const over = outJoinTokenIds(tables).filter((id) => (tables.get(joinTokenTable, [id])?.expiresAtMs ?? 0) <= atMs);
   const events = over.map((joinTokenId) => ({ kind: "joinTokenRevoked" as const, joinTokenId, reason: "expired" }));

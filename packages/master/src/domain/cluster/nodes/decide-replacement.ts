@@ -2,7 +2,7 @@ import type { Result } from "@holdfast/base";
 import type { Decision, Refusal } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
 import { refuse } from "../../kernel/refusals.ts";
-import { clusterTable } from "../../kernel/state.ts";
+import { replicationOf } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { countHeldReplicas } from "../chunks/node-copy-sets.ts";
 import { outJoinTokenIds } from "./join-tokens.ts";
@@ -10,7 +10,7 @@ import { countLosses } from "./losses.ts";
 import { findNode } from "./refusals.ts";
 import { replacementTable, tokenReplacesTable } from "./replacements.ts";
 import { standingsIn } from "./standing.ts";
-import { listNodes, nodeByNameTable, nodeIntent, nodeTable, type NodeRow } from "./tables.ts";
+import { listNodes, nodeByNameTable, nodeIntent, nodeName, nodeTable, type NodeRow } from "./tables.ts";
 
 /** The name and labels of a new node: its own, or those of the node that it replaces. */
 export interface Place {
@@ -25,7 +25,7 @@ export function checkReplaceable(tables: TableReader, nodeId: number): Result<No
   if (!found.ok) return found;
   const replacement = tables.get(replacementTable, [nodeId]);
   if (replacement === undefined) return found;
-  const successor = tables.get(nodeTable, [replacement.byNodeId])?.name ?? `node ${replacement.byNodeId}`;
+  const successor = nodeName(tables, replacement.byNodeId);
   return refuse(
     "precondition",
     `${found.value.name} was replaced by ${successor} already and gives its replicas to it. To replace ${successor}, name that one.`,
@@ -54,7 +54,7 @@ export function takePlace(
   const place = { name, zone, rack };
   const isGone = row.intent === nodeIntent.removed || tables.get(replacementTable, [nodeId]) !== undefined;
   if (isGone) return { place, events: [] };
-  const retiredName = freeNameAfter(tables, name);
+  const retiredName = retiredNameOf(tables, name);
   const copiesTotal = countHeldReplicas(tables, nodeId);
   return { place, events: [{ kind: "nodeReplaced", nodeId, byNodeId, retiredName, copiesTotal }] };
 }
@@ -75,7 +75,7 @@ function isSuperfluous(tables: TableReader, row: NodeRow): boolean {
   if (row.intent === nodeIntent.drained) return true;
   if (!row.isDown && row.intent !== nodeIntent.failed) return false;
   const standings = standingsIn(tables);
-  const wanted = tables.get(clusterTable, [])?.replication ?? 1;
+  const wanted = replicationOf(tables);
   const short = countLosses(tables, row.nodeId, { isLeft: standings.stays, wanted });
   const last = countLosses(tables, row.nodeId, { isLeft: standings.counts, wanted: 1 });
   return short.shortCount === 0 && last.lastReplicasCount === 0;
@@ -83,7 +83,7 @@ function isSuperfluous(tables: TableReader, row: NodeRow): boolean {
 
 const nameLengthMax = 63;
 
-function freeNameAfter(tables: TableReader, name: string): string {
+function retiredNameOf(tables: TableReader, name: string): string {
   for (let number = 1; ; number++) {
     const ending = number === 1 ? ".old" : `.old${number}`;
     const candidate = `${name.slice(0, nameLengthMax - ending.length)}${ending}`;

@@ -43,15 +43,15 @@ export function decideReplication(tables: TableReader, request: AdminCommandOf<"
 
 /** Pauses or resumes balancing and repair. Changes only the given settings. */
 export function decideHousekeeping(tables: TableReader, request: AdminCommandOf<"setHousekeeping">): DecideResult {
-  const now = readHousekeeping(tables);
+  const current = readHousekeeping(tables);
   const wanted = {
-    isBalancePaused: request.isBalancePaused ?? now.isBalancePaused,
-    isRepairPaused: request.isRepairPaused ?? now.isRepairPaused,
-    isMassLossAccepted: request.isMassLossAccepted ?? now.isMassLossAccepted,
+    isBalancePaused: request.isBalancePaused ?? current.isBalancePaused,
+    isRepairPaused: request.isRepairPaused ?? current.isRepairPaused,
+    isMassLossAccepted: request.isMassLossAccepted ?? current.isMassLossAccepted,
   };
   const isSame =
-    wanted.isBalancePaused === now.isBalancePaused &&
-    wanted.isRepairPaused === now.isRepairPaused &&
-    wanted.isMassLossAccepted === now.isMassLossAccepted;
+    wanted.isBalancePaused === current.isBalancePaused &&
+    wanted.isRepairPaused === current.isRepairPaused &&
+    wanted.isMassLossAccepted === current.isMassLossAccepted;
   return isSame ? unchanged : decided({ kind: "housekeepingChanged", ...wanted });
 }

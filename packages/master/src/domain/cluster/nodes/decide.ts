@@ -1,23 +1,29 @@
-import { ok, refused } from "@holdfast/base";
+import { ok } from "@holdfast/base";
 import type { DecideResult } from "../../kernel/decision.ts";
 import type { DomainEvent } from "../../kernel/events.ts";
-import { clusterTable, nextIds } from "../../kernel/state.ts";
+import { decided, refuseVerbatim, unchanged } from "../../kernel/refusals.ts";
+import { clusterTable, nextId } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { mayNodesReturn } from "../setup/recovery.ts";
 import { admitByToken, type JoinProof, type NodeIntroduction } from "./decide-admission.ts";
 import { takePlace } from "./decide-replacement.ts";
 import { drillBehindSilence } from "./drills.ts";
 import { explainRemoval } from "./replacements.ts";
-import { nodeByNameTable, nodeByUuidTable, nodeIntent, nodeTable, type NodeRow } from "./tables.ts";
+import {
+  nodeByNameTable,
+  nodeIntent,
+  nodeNamePattern,
+  nodeTable,
+  nodeUuidPattern,
+  nodeWithUuid,
+  type NodeRow,
+} from "./tables.ts";
 
 /**
  * Smaller relative changes of the capacity cause no event. The stored capacity is only shown while the leader has no
  * heartbeat of the node, and on a disk with other users it changes all the time.
  */
 const capacityChangeShareMin = 0.25;
-
-/** Names of nodes and machines. */
-export const nodeNamePattern = /^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/;
 
 /**
  * Lets a new node join, or records changed properties of a known one. Idempotent: without changes there are no events.
@@ -30,22 +36,22 @@ export function decideIntroduction(
   entry: { readonly proof: JoinProof; readonly atMs: number },
 ): DecideResult {
   const cluster = tables.get(clusterTable, []);
-  if (cluster === undefined) return refuse("unavailable", "The cluster is not initialised yet. Try again in a moment.");
+  if (cluster === undefined)
+    return refuseVerbatim("unavailable", "The cluster is not initialised yet. Try again in a moment.");
   if (introduction.clusterId !== "" && introduction.clusterId !== cluster.clusterId) {
-    return refuse(
+    return refuseVerbatim(
       "wrongCluster",
       `This node's directory belongs to cluster ${introduction.clusterId}, this is cluster ${cluster.clusterId}. ` +
         "Nothing in it was touched. Start it with an empty directory, or against its own cluster.",
     );
   }
   const flaw = flawOf(introduction);
-  if (flaw !== undefined) return refuse("invalidArgument", flaw);
-  const known = tables.get(nodeByUuidTable, [introduction.nodeUuid]);
-  const row = known === undefined ? undefined : tables.get(nodeTable, [known.nodeId]);
+  if (flaw !== undefined) return refuseVerbatim("invalidArgument", flaw);
+  const row = nodeWithUuid(tables, introduction.nodeUuid);
   return row === undefined ? decideJoin(tables, introduction, entry) : decideReturn(tables, row, introduction);
 }
 
-/** NodeDown events for nodes that are not down yet. Each names the drill that caused it, if there is one. */
+/** Returns `nodeDown` events for nodes that are not down yet. Each names the drill that caused it, if there is one. */
 export function decideNodesDown(
   tables: TableReader,
   nodes: readonly { readonly nodeId: number; readonly reason: string }[],
@@ -58,7 +64,7 @@ export function decideNodesDown(
     });
 }
 
-/** NodeUp events for nodes that are down. */
+/** Returns `nodeUp` events for nodes that are down. */
 export function decideNodesUp(tables: TableReader, nodeIds: readonly number[]): DomainEvent[] {
   return nodeIds
     .filter((nodeId) => tables.get(nodeTable, [nodeId])?.isDown === true)
@@ -77,11 +83,11 @@ function decideJoin(
     own.name = `${own.name.slice(0, 56)}.${own.nodeUuid.slice(0, 6)}`;
   const admission = proof.isAdmitted || isReturning ? ok(0) : admitByToken(tables, introduction, { proof, atMs });
   if (!admission.ok) return admission;
-  const [nodeId = 1] = nextIds(tables, "node");
+  const nodeId = nextId(tables, "node");
   const joinTokenId = admission.value;
   const { place, events } = takePlace(tables, { joinTokenId, byNodeId: nodeId, own });
   if (events.length === 0 && tables.get(nodeByNameTable, [place.name]) !== undefined) {
-    return refuse(
+    return refuseVerbatim(
       "nameTaken",
       `Another node is called "${place.name}". Give this one a name of its own, or start it with that node's directory.`,
     );
@@ -90,12 +96,10 @@ function decideJoin(
 }
 
 function decideReturn(tables: TableReader, row: NodeRow, introduction: NodeIntroduction): DecideResult {
-  if (row.intent === nodeIntent.removed) {
-    return refuse("precondition", explainRemoval(tables, row));
-  }
-  if (!isChanged(row, introduction)) return ok({ events: [], outcome: {} });
+  if (row.intent === nodeIntent.removed) return refuseVerbatim("precondition", explainRemoval(tables, row));
+  if (!isChanged(row, introduction)) return unchanged;
   const { address, ip, mac, capacityBytes } = introduction;
-  return ok({ events: [{ kind: "nodeReported", nodeId: row.nodeId, address, ip, mac, capacityBytes }], outcome: {} });
+  return decided({ kind: "nodeReported", nodeId: row.nodeId, address, ip, mac, capacityBytes });
 }
 
 function isChanged(row: NodeRow, introduction: NodeIntroduction): boolean {
@@ -105,18 +109,11 @@ function isChanged(row: NodeRow, introduction: NodeIntroduction): boolean {
 }
 
 function flawOf(introduction: NodeIntroduction): string | undefined {
-  if (!/^[0-9a-f]{32}$/.test(introduction.nodeUuid)) return "A node's identity is 32 hex digits.";
+  if (!nodeUuidPattern.test(introduction.nodeUuid)) return "A node's identity is 32 hex digits.";
   if (!nodeNamePattern.test(introduction.name))
     return "A node's name is 1 to 63 letters, digits, dots, dashes and underscores.";
   if (!/^.+:\d{1,5}$/.test(introduction.address)) return "A node's address is host:port.";
   if (introduction.zone.length > 63 || introduction.rack.length > 63)
     return "The names of zones and racks have at most 63 characters.";
   return undefined;
-}
-
-function refuse(
-  kind: "wrongCluster" | "nameTaken" | "precondition" | "invalidArgument" | "unavailable",
-  message: string,
-): DecideResult {
-  return refused({ kind, message });
 }

@@ -11,17 +11,17 @@ export interface DrillRow {
   readonly startedAtMs: number;
   readonly endsAtMs: number;
   readonly delayMs: number;
-  /** For "corrupt"; otherwise 0. */
+  /** The chunk that a "corrupt" drill damages; 0 for other drills. */
   readonly chunkId: number;
   readonly actor: string;
-  /** 0 = still running. */
+  /** 0 while the drill is running. */
   readonly endedAtMs: number;
 }
 
-/** Ended drills are kept, because their effects may show later. */
+/** This many ended drills are kept, because their effects may show later. */
 const drillsEndedMax = 100;
 /** A failure this long after the end of a drill is still attributed to it, because a node needs time to come back. */
-const echoMs = 15_000;
+const aftermathMs = 15_000;
 
 /** Drills by id. */
 export const drillTable = defineTable({
@@ -69,20 +69,21 @@ export function cutsOff(drill: DrillRow): boolean {
   return drill.drillKind === "stop" || drill.drillKind === "partition";
 }
 
-/** The drill that explains why a node is silent at this time; 0 = none. */
+/** Returns the id of the drill that explains why a node is silent at this time, or 0 if there is none. */
 export function drillBehindSilence(tables: TableReader, nodeId: number, atMs: number): number {
-  const { runningIds, endedIds } = drillList(tables);
-  const drills = rowsOf(tables, [...runningIds, ...endedIds.toReversed()]);
-  const cause = drills.find(
-    (drill) => drill.nodeId === nodeId && cutsOff(drill) && (drill.endedAtMs === 0 || atMs < drill.endedAtMs + echoMs),
+  const cause = recentDrills(tables).find(
+    (drill) =>
+      drill.nodeId === nodeId && cutsOff(drill) && (drill.endedAtMs === 0 || atMs < drill.endedAtMs + aftermathMs),
   );
   return cause?.drillId ?? 0;
 }
 
-/** The drill that damaged this replica; 0 = none. It may have ended, because damage shows only when the replica is read. */
+/**
+ * Returns the id of the drill that damaged this replica, or 0 if there is none. The drill may have ended, because
+ * damage is only noticed when the replica is read.
+ */
 export function drillBehindDamage(tables: TableReader, nodeId: number, chunkId: number): number {
-  const { runningIds, endedIds } = drillList(tables);
-  const cause = rowsOf(tables, [...runningIds, ...endedIds.toReversed()]).find(
+  const cause = recentDrills(tables).find(
     (drill) => drill.drillKind === "corrupt" && drill.nodeId === nodeId && drill.chunkId === chunkId,
   );
   return cause?.drillId ?? 0;
@@ -105,6 +106,12 @@ export function endDrill(tables: Tables, drillId: number, endedAtMs: number): vo
   const forgotten = endedIds.length > drillsEndedMax ? endedIds.shift() : undefined;
   tables.set(drillListTable, [], { runningIds: list.runningIds.filter((id) => id !== drillId), endedIds });
   if (forgotten !== undefined) tables.delete(drillTable, [forgotten]);
+}
+
+/** Returns the running drills, followed by the ended ones, most recent first. */
+function recentDrills(tables: TableReader): readonly DrillRow[] {
+  const { runningIds, endedIds } = drillList(tables);
+  return rowsOf(tables, [...runningIds, ...endedIds.toReversed()]);
 }
 
 function drillList(tables: TableReader): DrillList {

@@ -25,6 +25,7 @@ import {
   nodeByNameTable,
   nodeByUuidTable,
   nodeIntent,
+  nodeName,
   nodeTable,
   type IntentDetailsRow,
   type NodeRow,
@@ -38,7 +39,7 @@ function detailsOf(
   return { sinceMs: atMs, actor, endsAtMs: 0, copiesTotal: 0, ...details };
 }
 
-/** Its name goes to the newcomer, which joins in the same batch; it gives its replicas away under another one. */
+/** Renames the replaced node and starts draining it. Its name goes to the new node, which joins in the same batch. */
 function onReplaced(tables: Tables, event: EventOf<"nodeReplaced">, { atMs, actor }: EvolveContext): void {
   const { nodeId, byNodeId, retiredName, copiesTotal } = event;
   const { name, intent } = nodeOf(tables, nodeId);
@@ -102,8 +103,8 @@ const aboutNode = {
 };
 
 /**
- * Nodes, and what administrators tell them to do. No event touches chunks: which replicas count follows from the node's
- * row when it is asked (`standing.ts`), so the death of a node costs one row however much it holds.
+ * Nodes, and what administrators tell them to do. No event here changes a chunk: whether a replica counts is derived
+ * from its node's row (`standing.ts`), so the failure of a node changes one row, however much it stores.
  */
 export const nodesFeature = [
   defineCommand("fleet", {
@@ -128,12 +129,9 @@ export const nodesFeature = [
   defineEvent("nodeReported", {
     ...aboutNode,
     since: "first",
-    evolve: (tables, event) => {
-      const { kind: _, nodeId, ...fields } = event;
-      changeNode(tables, nodeId, fields);
-    },
+    evolve: (tables, { kind: _, nodeId, ...fields }) => changeNode(tables, nodeId, fields),
     describe: (event, tables) =>
-      `Node ${nodeName(tables, event)} is at ${event.address}, with room for ${formatBytes(event.capacityBytes)}`,
+      `Node ${nodeName(tables, event.nodeId)} is at ${event.address}, with room for ${formatBytes(event.capacityBytes)}`,
   }),
   defineEvent("nodeDown", {
     ...aboutNode,
@@ -143,7 +141,7 @@ export const nodesFeature = [
       if (drillId === 0 && nodeOf(tables, nodeId).intent !== nodeIntent.maintenance) noteFlap(tables, nodeId, atMs);
       changeNode(tables, nodeId, { isDown: true, downReason: reason, changedAtMs: atMs });
     },
-    describe: (event, tables) => `${nodeName(tables, event)} stopped answering`,
+    describe: (event, tables) => `${nodeName(tables, event.nodeId)} stopped answering`,
     timeline: ({ nodeId, reason }, tables) => {
       const isExpected = tables.get(nodeTable, [nodeId])?.intent === nodeIntent.maintenance;
       return { kind: "failure", severity: isExpected ? "info" : "critical", nodeId, detail: reason };
@@ -154,14 +152,15 @@ export const nodesFeature = [
     since: "first",
     evolve: (tables, { nodeId }, { atMs }) =>
       changeNode(tables, nodeId, { isDown: false, downReason: "", changedAtMs: atMs }),
-    describe: (event, tables) => `${nodeName(tables, event)} is back`,
+    describe: (event, tables) => `${nodeName(tables, event.nodeId)} is back`,
     timeline: ({ nodeId }) => ({ kind: "failure", severity: "ok", nodeId }),
   }),
   defineEvent("nodeLabelled", {
     ...aboutNode,
     since: "first",
     evolve: (tables, { nodeId, zone, rack }) => changeNode(tables, nodeId, { zone, rack }),
-    describe: (event, tables) => `Node ${nodeName(tables, event)} is in zone "${event.zone}", rack "${event.rack}"`,
+    describe: (event, tables) =>
+      `Node ${nodeName(tables, event.nodeId)} is in zone "${event.zone}", rack "${event.rack}"`,
   }),
   defineEvent("nodeDraining", {
     ...aboutNode,
@@ -172,21 +171,21 @@ export const nodesFeature = [
         details: detailsOf(context, { reason, copiesTotal }),
       }),
     describe: (event, tables) =>
-      `Node ${nodeName(tables, event)} began to drain its ${replicasText(event.copiesTotal)}${because(event.reason)}`,
+      `Node ${nodeName(tables, event.nodeId)} began to drain its ${replicasText(event.copiesTotal)}${because(event.reason)}`,
   }),
   defineEvent("nodeDrained", {
     ...aboutNode,
     since: "first",
     evolve: (tables, { nodeId }) =>
       changeIntent(tables, nodeId, { intent: nodeIntent.drained, details: tables.get(intentDetailsTable, [nodeId]) }),
-    describe: (event, tables) => `Node ${nodeName(tables, event)} is drained: nothing on it is needed any more`,
+    describe: (event, tables) => `Node ${nodeName(tables, event.nodeId)} is drained: nothing on it is needed any more`,
   }),
   defineEvent("nodeActivated", {
     ...aboutNode,
     since: "first",
     evolve: (tables, { nodeId }) => changeIntent(tables, nodeId, { intent: nodeIntent.active, details: undefined }),
     describe: (event, tables) =>
-      `Node ${nodeName(tables, event)} is active again (${activatedWords.get(event.reason) ?? event.reason})`,
+      `Node ${nodeName(tables, event.nodeId)} is active again (${activatedWords.get(event.reason) ?? event.reason})`,
   }),
   defineEvent("maintenanceStarted", {
     ...aboutNode,
@@ -196,34 +195,35 @@ export const nodesFeature = [
         intent: nodeIntent.maintenance,
         details: detailsOf(context, { reason, endsAtMs }),
       }),
-    describe: (event, tables) =>
-      `Node ${nodeName(tables, event)} is in maintenance${lasting(tables.get(intentDetailsTable, [event.nodeId])?.sinceMs, event.endsAtMs)}${because(event.reason)}`,
+    describe: ({ nodeId, endsAtMs, reason }, tables) => {
+      const span = lasting(tables.get(intentDetailsTable, [nodeId])?.sinceMs, endsAtMs);
+      return `Node ${nodeName(tables, nodeId)} is in maintenance${span}${because(reason)}`;
+    },
   }),
   defineEvent("nodeFailed", {
     ...aboutNode,
     since: "first",
     evolve: (tables, { nodeId, reason }, context) =>
       changeIntent(tables, nodeId, { intent: nodeIntent.failed, details: detailsOf(context, { reason }) }),
-    describe: (event, tables) => `Node ${nodeName(tables, event)} was declared failed${because(event.reason)}`,
+    describe: (event, tables) => `Node ${nodeName(tables, event.nodeId)} was declared failed${because(event.reason)}`,
     timeline: ({ nodeId }) => ({ kind: "failure", severity: "warning", nodeId, detail: "its replicas do not count" }),
   }),
   defineEvent("nodeRemoved", {
     ...aboutNode,
     since: "first",
     evolve: (tables, { nodeId }) => {
-      // Its name is free for the node that replaces it; its identity is kept, to be refused.
+      // The name becomes available for another node. The uuid is kept, so that this node is refused if it returns.
       tables.delete(nodeByNameTable, [nodeOf(tables, nodeId).name]);
       changeIntent(tables, nodeId, { intent: nodeIntent.removed, details: undefined });
     },
     describe: (event, tables) =>
-      `Node ${nodeName(tables, event)} was removed permanently${event.copiesLeft === 0 ? "" : `, with ${replicasText(event.copiesLeft)} on it`}`,
+      `Node ${nodeName(tables, event.nodeId)} was removed permanently${event.copiesLeft === 0 ? "" : `, with ${replicasText(event.copiesLeft)} on it`}`,
   }),
   defineEvent("nodeReplaced", {
     ...aboutNode,
     since: "first",
     evolve: onReplaced,
-    describe: (event, tables) =>
-      `Node ${event.retiredName} is being replaced by ${nodeName(tables, { nodeId: event.byNodeId })}`,
+    describe: (event, tables) => `Node ${event.retiredName} is being replaced by ${nodeName(tables, event.byNodeId)}`,
     timeline: (event) =>
       nodeChange(event, `it hands over ${replicasText(event.copiesTotal)}, and is removed afterwards`),
   }),
@@ -235,8 +235,7 @@ export const nodesFeature = [
       noteId(tables, "drill", fields.drillId);
       addDrill(tables, { ...fields, startedAtMs: atMs, actor, endedAtMs: 0 });
     },
-    describe: (event, tables) =>
-      `A drill ${drillWords(event, nodeName(tables, event), lasting(tables.get(drillTable, [event.drillId])?.startedAtMs, event.endsAtMs))}`,
+    describe: describeDrill,
   }),
 
   defineEvent("drillEnded", {
@@ -245,7 +244,7 @@ export const nodesFeature = [
     evolve: (tables, { drillId }, { atMs }) => endDrill(tables, drillId, atMs),
     describe: (event, tables) => {
       const drill = tables.get(drillTable, [event.drillId]);
-      const where = drill === undefined ? "" : ` on ${nodeName(tables, drill)}`;
+      const where = drill === undefined ? "" : ` on ${nodeName(tables, drill.nodeId)}`;
       return `The drill${where} ${event.reason === "stopped" ? "was stopped" : "is over"}`;
     },
     timeline: ({ drillId }, tables) => nodeChange({ nodeId: tables.get(drillTable, [drillId])?.nodeId ?? 0 }),
@@ -293,7 +292,7 @@ export const nodesFeature = [
     },
     describe: (event, tables) => {
       const label = event.label === "" ? "" : ` for "${event.label}"`;
-      const use = event.replacesNodeId === 0 ? "" : ` to replace ${nodeName(tables, { nodeId: event.replacesNodeId })}`;
+      const use = event.replacesNodeId === 0 ? "" : ` to replace ${nodeName(tables, event.replacesNodeId)}`;
       const span = lasting(tables.get(joinTokenTable, [event.joinTokenId])?.issuedAtMs, event.expiresAtMs);
       return `Join token ${event.joinTokenId}${label}${use} is valid${span}`;
     },
@@ -315,7 +314,7 @@ export const nodesFeature = [
     changes: "none",
   }),
 
-  // Replaced nodes that nothing depends on any more are removed.
+  // Removes replaced nodes once nothing depends on them.
   defineController("replacement", { interval: 1000, dueAtMs: "never", decide: decideRetire }),
   defineController("fleet-expiry", {
     interval: 500,
@@ -330,21 +329,22 @@ const activatedWords = new Map([
   ["readmitted", "the declared failure was taken back"],
 ]);
 
-function drillWords({ drillKind, delayMs, chunkId }: EventOf<"drillStarted">, name: string, span: string): string {
-  if (drillKind === "slow") return `slows the disk of ${name} by ${delayMs} ms${span}`;
-  if (drillKind === "corrupt") return `damages the replica of chunk ${chunkId} on ${name}`;
-  return drillKind === "partition" ? `cuts ${name} off from the network${span}` : `stops ${name}${span}`;
+function describeDrill(drill: EventOf<"drillStarted">, tables: TableReader): string {
+  const { drillKind, delayMs, chunkId } = drill;
+  const name = nodeName(tables, drill.nodeId);
+  const span = lasting(tables.get(drillTable, [drill.drillId])?.startedAtMs, drill.endsAtMs);
+  if (drillKind === "slow") return `A drill slows the disk of ${name} by ${delayMs} ms${span}`;
+  if (drillKind === "corrupt") return `A drill damages the replica of chunk ${chunkId} on ${name}`;
+  return drillKind === "partition"
+    ? `A drill cuts ${name} off from the network${span}`
+    : `A drill stops ${name}${span}`;
 }
 
-/** " for 2 hours". The reader's time zone is not known here, so the end is not named. */
+/** Returns text such as " for 2 hours". It gives a duration because the reader's time zone is not known here. */
 function lasting(fromMs: number | undefined, untilMs: number): string {
   return fromMs === undefined ? "" : ` for ${spanText(untilMs - fromMs)}`;
 }
 
 function because(reason: string): string {
   return reason === "" ? "" : `: ${reason}`;
-}
-
-function nodeName(tables: TableReader, { nodeId }: { readonly nodeId: number }): string {
-  return tables.get(nodeTable, [nodeId])?.name ?? `node ${nodeId}`;
 }

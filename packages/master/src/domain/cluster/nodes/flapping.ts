@@ -1,3 +1,4 @@
+import { minuteMs, secondMs } from "@holdfast/base";
 import { uint32Part } from "../../store/key-codec.ts";
 import { record, uint } from "../../store/value-codec.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
@@ -5,7 +6,7 @@ import type { NodeRow } from "./tables.ts";
 
 /** How often a node went down recently. Stored in the log, so that a new leader knows it. */
 export interface FlapRow {
-  /** Counted since the last ten minutes without a failure. */
+  /** The number of consecutive failures that were at most `windowMs` apart. */
   readonly downCount: number;
   /** Leader time of the last failure. */
   readonly lastDownMs: number;
@@ -20,12 +21,12 @@ export const flapTable = defineTable({
 });
 
 /** After this time without a failure the count restarts. Not a setting, because all masters must count the same. */
-const windowMs = 10 * 60_000;
+const windowMs = 10 * minuteMs;
 /** When a flapping node gets no new replicas, and for how long. */
 export interface FlapLimits {
-  /** Number of failures, each within ten minutes of the previous one. */
+  /** A node is flapping after this many failures, each within ten minutes of the previous one. */
   readonly flapsMin: number;
-  /** Duration after the node is up again. Doubled with every further failure. */
+  /** How long it is avoided after it is up again. Each further failure doubles this, up to `flapHoldMsMax`. */
   readonly flapHoldMsMin: number;
   readonly flapHoldMsMax: number;
 }
@@ -37,10 +38,7 @@ export function noteFlap(tables: Tables, nodeId: number, atMs: number): void {
   tables.set(flapTable, [nodeId], { downCount: isNew ? 1 : before.downCount + 1, lastDownMs: atMs });
 }
 
-/**
- * Why a node that is up again gets no new replicas yet; empty when it does. The duration doubles with every further
- * failure.
- */
+/** Explains why a node that is up again is still avoided for new replicas. Returns an empty string if it is not. */
 export function explainFlapping(
   tables: TableReader,
   row: NodeRow,
@@ -54,5 +52,5 @@ export function explainFlapping(
   const holdMs = Math.min(flapHoldMsMax, flapHoldMsMin * 2 ** (flap.downCount - flapsMin));
   const leftMs = row.changedAtMs + holdMs - atMs;
   if (leftMs <= 0) return "";
-  return `went down ${flap.downCount} times in short order: for ${Math.ceil(leftMs / 1000)} s more it gets new replicas only when no other node can take them`;
+  return `went down ${flap.downCount} times in short order: for ${Math.ceil(leftMs / secondMs)} s more it gets new replicas only when no other node can take them`;
 }

@@ -1,9 +1,9 @@
-import { blobPart, uint32Part } from "../../store/key-codec.ts";
+import { isSha256, sha256Part, uint32Part } from "../../store/key-codec.ts";
 import { blob, flag, later, listOf, record, text, uint } from "../../store/value-codec.ts";
 import { defineTable, type TableReader, type Tables } from "../../store/tables.ts";
 import { tokenReplacesTable } from "./replacements.ts";
 
-/** States of a join token; `out` = issued and still valid. */
+/** The stored states of a join token. `out` means that it was issued and has not ended yet. */
 export const joinTokenState = { out: 1, used: 2, revoked: 3, expired: 4 } as const;
 
 /** A single-use token with which a new node may join. */
@@ -16,18 +16,18 @@ export interface JoinTokenRow {
   readonly expiresAtMs: number;
   /** One of `joinTokenState`. */
   readonly state: number;
-  /** Leader time at which it was used or revoked, or found expired; 0 = still valid. */
+  /** The leader time at which the token was used, revoked or found expired; 0 while it is valid. */
   readonly endedAtMs: number;
-  /** 0 = unused. */
+  /** 0 if the token has not been used. */
   readonly usedByNodeId: number;
   readonly actor: string;
-  /** The machine may become a master or a gateway. */
+  /** Whether the joining machine gets the keys that it needs to run a master or a gateway. */
   readonly givesKeys: boolean;
 }
 
 /** Maximum number of valid tokens. */
 export const joinTokensOutMax = 100;
-/** Ended tokens are kept, so that a node that presents one gets an explanation. */
+/** This many ended tokens are kept, so that a node that presents one gets an explanation. */
 const joinTokensEndedMax = 200;
 
 /** Join tokens by id. */
@@ -53,7 +53,7 @@ export const joinTokenTable = defineTable({
 export const joinTokenByHashTable = defineTable({
   name: "joinTokenByHash",
   tag: 0x35,
-  keyParts: [blobPart(32)],
+  keyParts: [sha256Part],
   value: record<{ readonly joinTokenId: number }>({ joinTokenId: uint }),
 });
 
@@ -88,7 +88,7 @@ export function listJoinTokens(tables: TableReader): readonly JoinTokenRow[] {
 
 /** Finds a token by its hash. Undefined when it was never issued, or ended long ago. */
 export function findJoinToken(tables: TableReader, tokenSha256: Uint8Array): JoinTokenRow | undefined {
-  if (tokenSha256.length !== 32) return undefined;
+  if (!isSha256(tokenSha256)) return undefined;
   const found = tables.get(joinTokenByHashTable, [tokenSha256]);
   return found === undefined ? undefined : tables.get(joinTokenTable, [found.joinTokenId]);
 }

@@ -5,9 +5,9 @@ import type { TableReader } from "../../store/tables.ts";
 export interface NodeLosses {
   /** Needed chunks with a confirmed replica on the node. */
   readonly replicasCount: number;
-  /** Those without another replica on a node that `isLeft` accepts. */
+  /** How many of those chunks have no other replica on a node that `isLeft` accepts. */
   readonly lastReplicasCount: number;
-  /** Those with too few such replicas. */
+  /** How many of those chunks have fewer such replicas than wanted. */
   readonly shortCount: number;
   /** Nodes with other replicas of the chunks in `lastReplicasCount`, which `isLeft` did not accept; in ascending order. */
   readonly unusableNodeIds: readonly number[];

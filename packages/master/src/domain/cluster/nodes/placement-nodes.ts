@@ -9,7 +9,7 @@ export interface PlacementNode {
   readonly name: string;
   readonly address: string;
   readonly zone: string;
-  /** Failure domain inside the zone; without a label, its machine. */
+  /** The failure domain within the zone. A node without a rack label uses the name of its machine. */
   readonly rack: string;
   /** Undefined on a host without a supervisor. */
   readonly machineId?: number | undefined;
@@ -20,10 +20,10 @@ export interface PlacementNode {
   readonly capacityBytes: number;
   /** 0 when the node reports a full disk. */
   readonly freeBytes: number;
-  /** The node does not report a failed disk. */
+  /** Whether the node has sent a heartbeat that does not report a failed disk. */
   readonly isWritable: boolean;
   readonly activeWriteCount: number;
-  /** Slow, or just recovered. Gets replicas only when no other node can take them. */
+  /** Whether the node is slow or has just recovered. It then gets replicas only when no other node can take them. */
   readonly hasWarning: boolean;
 }
 

@@ -2,34 +2,33 @@ import { ok, type Result } from "@holdfast/base";
 import type { Refusal } from "../../kernel/decision.ts";
 import { refuse } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
-import { nodeIntent, nodeTable, type NodeRow } from "./tables.ts";
+import { nodeIntent, nodeName, nodeTable, type NodeRow } from "./tables.ts";
 
-/** A node of the cluster. Errors: `notFound`, `precondition` (removed). */
+/** Returns a node of the cluster. Errors: `notFound`, `precondition` (removed). */
 export function findNode(tables: TableReader, nodeId: number): Result<NodeRow, Refusal> {
   const row = tables.get(nodeTable, [nodeId]);
   if (row === undefined) return refuse("notFound", `There is no node ${nodeId}.`);
-  if (row.intent === nodeIntent.removed) {
+  if (row.intent === nodeIntent.removed)
     return refuse("precondition", `${row.name} was removed from the cluster permanently.`);
-  }
   return ok(row);
 }
 
 /** The names of nodes, for messages. */
 export function namesOf(tables: TableReader, nodeIds: readonly number[]): string {
-  return nodeIds.map((nodeId) => tables.get(nodeTable, [nodeId])?.name ?? `node ${nodeId}`).join(", ");
+  return nodeIds.map((nodeId) => nodeName(tables, nodeId)).join(", ");
 }
 
-/** "1 chunk", "12 chunks". */
+/** Formats a number of chunks, such as "1 chunk" or "12 chunks". */
 export function chunksText(count: number): string {
   return count === 1 ? "1 chunk" : `${groupDigits(count)} chunks`;
 }
 
-/** "1 replica", "3 replicas". */
+/** Formats a number of replicas, such as "1 replica" or "3 replicas". */
 export function replicasText(count: number): string {
   return count === 1 ? "1 replica" : `${groupDigits(count)} replicas`;
 }
 
-/** As the page does: with thin spaces. */
+/** Separates thousands with narrow spaces, as the web app does. */
 function groupDigits(count: number): string {
   return String(count).replaceAll(/\B(?=(\d{3})+$)/g, "\u202f");
 }

@@ -1,11 +1,13 @@
+import { sumOf } from "@holdfast/base";
+
 /**
- * How many bytes of files can still be stored with this number of replicas on different nodes. If no node has more free
- * space than all free space divided by the replicas, that quotient is the result. Free space of a node beyond that can't
- * be used.
+ * Returns how many bytes of files can still be stored with each replica on a different node. This is the total free
+ * space divided by the number of replicas, unless one node has more than that. Such a node takes one replica of
+ * everything, and the calculation is repeated for the other nodes with one replica fewer.
  */
 export function roomForFiles(freeBytesOfNodes: readonly number[], replicaCount: number): number {
   const largestFirst = freeBytesOfNodes.toSorted((left, right) => right - left);
-  let freeBytes = largestFirst.reduce((sum, free) => sum + free, 0);
+  let freeBytes = sumOf(largestFirst, (bytes) => bytes);
   let replicasLeft = replicaCount;
   for (const largest of largestFirst) {
     if (replicasLeft <= 0) return 0;
@@ -16,7 +18,10 @@ export function roomForFiles(freeBytesOfNodes: readonly number[], replicaCount: 
   return 0;
 }
 
-/** As `roomForFiles`. While nodes are away or full, uploads go on with fewer replicas, down to `writeCopiesMin`. */
+/**
+ * Like `roomForFiles`, but while nodes are offline or full, uploads continue with fewer replicas, down to
+ * `writeCopiesMin`.
+ */
 export function roomForUploads(
   freeBytesOfNodes: readonly number[],
   { replication, writeCopiesMin }: { readonly replication: number; readonly writeCopiesMin: number },

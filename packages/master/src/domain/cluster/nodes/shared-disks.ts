@@ -1,6 +1,8 @@
+import { sumOf } from "@holdfast/base";
+
 /** A disk as a node reports it. */
 export interface ToldDisk {
-  /** Empty = unknown; the disk then counts as not shared. */
+  /** Empty if it is unknown. The disk then counts as not shared. */
   readonly fileSystemId: string;
   readonly freeBytes: number;
 }
@@ -11,7 +13,7 @@ export interface ToldRoom {
   /** Dead nodes get no share of the free space. */
   readonly isAlive: boolean;
   readonly disks: readonly ToldDisk[];
-  /** Total of all its disks. */
+  /** The total over all of the node's disks. */
   readonly freeBytes: number;
   readonly capacityBytes: number;
 }
@@ -53,7 +55,7 @@ export function shareDisks(nodes: readonly ToldRoom[]): ReadonlyMap<number, Room
 
 /** The storage of a node that takes new replicas. */
 interface UsableRoom {
-  /** Counts only if the node names no file system, and so shares none. */
+  /** This is used only if the node names no file system, and therefore shares no disk. */
   readonly freeBytes: number | bigint;
   readonly disks: readonly { fileSystemId: string; state: string; freeBytes: number | bigint }[];
 }
@@ -63,17 +65,18 @@ interface UsableRoom {
  * of a shared disk to the rest.
  */
 export function freeBytesAmong(nodes: readonly UsableRoom[]): readonly number[] {
-  const told = nodes.map((node, nodeId) => {
+  const reported = nodes.map((node, nodeId) => {
     const disks = node.disks
       .filter(({ state }) => state !== "failed")
       .map(({ fileSystemId, freeBytes }) => ({ fileSystemId, freeBytes: Number(freeBytes) }));
     const mayShare = disks.some(({ fileSystemId }) => fileSystemId !== "");
-    const freeBytes = mayShare ? disks.reduce((sum, disk) => sum + disk.freeBytes, 0) : Number(node.freeBytes);
+    const freeBytes = mayShare ? sumOf(disks, (disk) => disk.freeBytes) : Number(node.freeBytes);
     return { nodeId, isAlive: true, disks, freeBytes, capacityBytes: freeBytes };
   });
-  return [...shareDisks(told).values()].map(({ freeBytes }) => freeBytes);
+  return [...shareDisks(reported).values()].map(({ freeBytes }) => freeBytes);
 }
 
+/** Deducts from a node's storage the free space that belongs to the other nodes on its disks. */
 function shareOf(node: ToldRoom, shared: ReadonlyMap<string, SharedDisk>): RoomShare {
   let diskGroup = node.nodeId;
   let othersBytes = 0;
@@ -81,9 +84,10 @@ function shareOf(node: ToldRoom, shared: ReadonlyMap<string, SharedDisk>): RoomS
     const disk = shared.get(fileSystemId);
     if (disk === undefined) continue;
     diskGroup = Math.min(diskGroup, disk.lowestId);
-    const partBytes = node.isAlive ? disk.freeBytes / disk.aliveCount : 0;
-    if (disk.aliveCount > Number(node.isAlive)) othersBytes += Math.max(0, freeBytes - partBytes);
+    const ownBytes = node.isAlive ? disk.freeBytes / disk.aliveCount : 0;
+    const otherNodeCount = disk.aliveCount - (node.isAlive ? 1 : 0);
+    if (otherNodeCount > 0) othersBytes += Math.max(0, freeBytes - ownBytes);
   }
-  const partBytes = Math.min(node.freeBytes, Math.floor(othersBytes));
-  return { diskGroup, freeBytes: node.freeBytes - partBytes, capacityBytes: node.capacityBytes - partBytes };
+  const deductedBytes = Math.min(node.freeBytes, Math.floor(othersBytes));
+  return { diskGroup, freeBytes: node.freeBytes - deductedBytes, capacityBytes: node.capacityBytes - deductedBytes };
 }

@@ -21,7 +21,7 @@ export function isExcused(row: NodeRow): boolean {
   return row.isDown && row.intent === nodeIntent.maintenance;
 }
 
-/** The same checks by node id. They are false for unknown nodes. */
+/** `replicasCount`, `replicasStay` and `replicasAreReliable` by node id. They are false for unknown nodes. */
 export interface Standings {
   readonly counts: (nodeId: number) => boolean;
   readonly stays: (nodeId: number) => boolean;

@@ -6,6 +6,12 @@ import { defineTable, type TableReader } from "../../store/tables.ts";
 /** What an administrator wants a node to do; the numbers of `holdfast.model.v1.Intent`. */
 export const nodeIntent = { active: 1, draining: 2, drained: 3, maintenance: 4, removed: 5, failed: 6 } as const;
 
+/** Matches the valid names of nodes, machines and gateways. */
+export const nodeNamePattern = /^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/;
+
+/** Matches the random identity that a node keeps in its data folder. */
+export const nodeUuidPattern = /^[0-9a-f]{32}$/;
+
 /** A chunkserver as recorded in the log. Observed properties (liveness, load, free space) are not stored. */
 export interface NodeRow {
   readonly nodeId: number;
@@ -18,13 +24,13 @@ export interface NodeRow {
   readonly zone: string;
   /** One of `nodeIntent`. */
   readonly intent: number;
-  /** The last event was NodeDown, not NodeUp. Its replicas don't count. */
+  /** Whether the log considers the node down, in which case its replicas do not count. */
   readonly isDown: boolean;
   readonly downReason: string;
   /** Leader time of the last NodeJoined, NodeDown or NodeUp. */
   readonly changedAtMs: number;
   readonly rack: string;
-  /** The join token with which it joined; 0 = none. */
+  /** The join token with which the node joined; 0 if it needed none. */
   readonly joinTokenId: number;
 }
 
@@ -69,6 +75,17 @@ export const nodeByNameTable = defineTable({
   value: record<{ readonly nodeId: number }>({ nodeId: uint }),
 });
 
+/** Returns the node with this identity, even if it has been removed. */
+export function nodeWithUuid(tables: TableReader, nodeUuid: string): NodeRow | undefined {
+  const known = tables.get(nodeByUuidTable, [nodeUuid]);
+  return known === undefined ? undefined : tables.get(nodeTable, [known.nodeId]);
+}
+
+/** Returns the name of a node for messages, or "node 7" if it is unknown. */
+export function nodeName(tables: TableReader, nodeId: number): string {
+  return tables.get(nodeTable, [nodeId])?.name ?? `node ${nodeId}`;
+}
+
 /** All nodes that joined and were not removed, by id. */
 export function listNodes(tables: TableReader): readonly NodeRow[] {
   return listAllNodes(tables).filter((row) => row.intent !== nodeIntent.removed);
@@ -87,7 +104,7 @@ export function listAllNodes(tables: TableReader): readonly NodeRow[] {
 
 /** Why and since when a node has its intent. Exists while the intent is not `active`. */
 export interface IntentDetailsRow {
-  /** In the administrator's words. */
+  /** The reason in the administrator's own words. */
   readonly reason: string;
   /** Leader time. */
   readonly sinceMs: number;
@@ -98,7 +115,7 @@ export interface IntentDetailsRow {
   readonly actor: string;
 }
 
-/** By node id. Active nodes have none. */
+/** Intent details by node id. Active nodes have no row. */
 export const intentDetailsTable = defineTable({
   name: "nodeOrder",
   tag: 0x33,

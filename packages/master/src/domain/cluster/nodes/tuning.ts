@@ -1,4 +1,4 @@
-import { formatBytes } from "@holdfast/base";
+import { dayMs, formatBytes } from "@holdfast/base";
 import type { AdminCommandOf } from "../../kernel/commands.ts";
 import type { DecideResult } from "../../kernel/decision.ts";
 import { decided, refuse, unchanged } from "../../kernel/refusals.ts";
@@ -17,35 +17,35 @@ export const tuningTable = defineTable({
 });
 
 const delayMsMin = 1000;
-const delayMsMax = 30 * 86_400_000;
+const delayMsMax = 30 * dayMs;
 const bytesPerSecondMin = 100_000;
 const bytesPerSecondMax = 100_000_000_000;
 
-/** 0 in a field = as the preset says. */
+/** Returns the current tuning. A field that is 0 leaves the preset's value in effect. */
 export function readTuning(tables: TableReader): Tuning {
   return tables.get(tuningTable, []) ?? { repairDelayMs: 0, repairBytesPerSecond: 0, balanceBytesPerSecond: 0 };
 }
 
-/** Errors: `invalidArgument`. */
+/** Replaces the tuning. Errors: `invalidArgument`. */
 export function decideTuning(tables: TableReader, wanted: Tuning): DecideResult {
   const { repairDelayMs, repairBytesPerSecond, balanceBytesPerSecond } = wanted;
   const isOutside = (value: number, min: number, max: number): boolean => value !== 0 && (value < min || value > max);
   if (isOutside(repairDelayMs, delayMsMin, delayMsMax))
-    return refuse("invalidArgument", "Repair waits between 1 second and 30 days. Nothing was changed.");
+    return refuse("invalidArgument", "Repair waits between 1 second and 30 days.");
   if (
     [repairBytesPerSecond, balanceBytesPerSecond].some((rate) => isOutside(rate, bytesPerSecondMin, bytesPerSecondMax))
   )
-    return refuse("invalidArgument", "A rate is between 100 kB/s and 100 GB/s. Nothing was changed.");
-  const now = readTuning(tables);
+    return refuse("invalidArgument", "A rate is between 100 kB/s and 100 GB/s.");
+  const current = readTuning(tables);
   const isSame =
-    repairDelayMs === now.repairDelayMs &&
-    repairBytesPerSecond === now.repairBytesPerSecond &&
-    balanceBytesPerSecond === now.balanceBytesPerSecond;
+    repairDelayMs === current.repairDelayMs &&
+    repairBytesPerSecond === current.repairBytesPerSecond &&
+    balanceBytesPerSecond === current.balanceBytesPerSecond;
   if (isSame) return unchanged;
   return decided({ kind: "tuningChanged", repairDelayMs, repairBytesPerSecond, balanceBytesPerSecond });
 }
 
-/** For the event log. */
+/** Describes a change of the tuning for the event log. */
 export function describeTuning({ repairDelayMs, repairBytesPerSecond, balanceBytesPerSecond }: Tuning): string {
   const parts = [
     repairDelayMs > 0 && `repair waits ${Math.round(repairDelayMs / 1000)} s`,

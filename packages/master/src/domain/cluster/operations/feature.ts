@@ -1,29 +1,32 @@
-import { ok, spanText } from "@holdfast/base";
+import { minuteMs, spanText } from "@holdfast/base";
 import type { DecideResult } from "../../kernel/decision.ts";
 import type { EventOf } from "../../kernel/events.ts";
 import { defineEvent, unannounced } from "../../kernel/feature.ts";
-import { unchanged } from "../../kernel/refusals.ts";
-import { clusterTable, counterTable, readCounter } from "../../kernel/state.ts";
-import type { TableReader, Tables } from "../../store/tables.ts";
+import { decided, unchanged } from "../../kernel/refusals.ts";
+import { clusterTable, readCounter, replicationOf, setCounter } from "../../kernel/state.ts";
+import type { TableReader } from "../../store/tables.ts";
 import { listMachines, type MachineRow } from "../machines/state.ts";
 import { chunksText, replicasText } from "../nodes/refusals.ts";
 import { listNodes } from "../nodes/tables.ts";
 
 const counters = {
   term: "election:term",
-  /** Leader time; 0 = no repair is going on. */
+  /** This is a leader time, or 0 while no repair is in progress. */
   repairBeganAtMs: "repair:beganAtMs",
   repairEndedAtMs: "repair:endedAtMs",
   lastCrashId: (machineId: number) => `crash:${machineId}`,
 } as const;
 
-/** A slow node can make every upload need a repair. Without a failure, at most one repair in this time is an event. */
-const repairPauseMs = 600_000;
-/** A crash that is reported later than this says when it happened. */
+/**
+ * A slow node can make every upload need a repair. Unless a node has failed, at most one repair is recorded in this
+ * time.
+ */
+const repairPauseMs = 10 * minuteMs;
+/** If a crash is reported later than this, the timeline says when it happened. */
 const crashDelayMs = 15_000;
 const crashesPerReportMax = 32;
 
-/** What happens while the cluster runs and changes none of its data: elections, repairs and crashes. */
+/** Operational events that change no user data: elections, repairs and crashes. */
 export const operationsFeature = [
   defineEvent("leaderElected", {
     ...unannounced,
@@ -52,7 +55,7 @@ export const operationsFeature = [
     },
     describe: ({ missingCount }, tables) =>
       missingCount === 0
-        ? `Repair ended: every chunk has ${replicasText(tables.get(clusterTable, [])?.replication ?? 1)}`
+        ? `Repair ended: every chunk has ${replicasText(replicationOf(tables))}`
         : `Repair ended, but no replica can be read of ${chunksText(missingCount)}`,
     timeline: ({ durationMs, missingCount }) => ({
       kind: "repair",
@@ -66,7 +69,7 @@ export const operationsFeature = [
     evolve: (tables, { machineId, crashId }) => setCounter(tables, counters.lastCrashId(machineId), crashId),
     describe: (event, tables) => {
       const name = `${event.name}${onMachine(tables, machineOf(tables, event.machineId), event.name)}`;
-      // A process ends with 0 after SIGTERM.
+      // A process exits with code 0 after SIGTERM.
       const what = event.reason === "exit code 0" ? "was stopped from outside" : "crashed";
       const times = event.count > 1 ? ` ${event.count} times` : "";
       return `${name} ${what}${times} and was ${event.isRestarted ? "" : "not "}started again`;
@@ -89,10 +92,10 @@ export function decideLeaderElected(
   // The first election precedes the cluster's first event, and is recorded after it.
   if (tables.get(clusterTable, []) === undefined) return unchanged;
   if (readCounter(tables, counters.term) === election.term) return unchanged;
-  return ok({ events: [{ ...election, kind: "leaderElected" }], outcome: {} });
+  return decided({ ...election, kind: "leaderElected" });
 }
 
-/** Whether the last event about repair said that it began. */
+/** Whether the log says that a repair is in progress. */
 export function isRepairAnnounced(tables: TableReader): boolean {
   return readCounter(tables, counters.repairBeganAtMs) !== 0;
 }
@@ -105,14 +108,14 @@ export function decideRepairBegan(tables: TableReader, chunkCount: number, atMs:
     endedAtMs === 0 ||
     atMs - endedAtMs >= repairPauseMs ||
     listNodes(tables).some(({ changedAtMs }) => changedAtMs > endedAtMs);
-  return isDue ? ok({ events: [{ kind: "repairBegan", chunkCount }], outcome: {} }) : unchanged;
+  return isDue ? decided({ kind: "repairBegan", chunkCount }) : unchanged;
 }
 
 /** Records the end of a repair whose beginning was recorded. Never refused. */
 export function decideRepairEnded(tables: TableReader, missingCount: number, atMs: number): DecideResult {
   if (!isRepairAnnounced(tables)) return unchanged;
   const durationMs = Math.max(0, atMs - readCounter(tables, counters.repairBeganAtMs));
-  return ok({ events: [{ kind: "repairEnded", durationMs, missingCount }], outcome: {} });
+  return decided({ kind: "repairEnded", durationMs, missingCount });
 }
 
 type Crash = Omit<EventOf<"processCrashed">, "kind" | "machineId">;
@@ -161,7 +164,10 @@ function machineOfMaster(tables: TableReader, masterId: number): MachineRow | un
   return listMachines(tables).find(({ masters }) => masters.some(({ id }) => id === masterId));
 }
 
-/** On a machine that joined, the process "node-1" is the node with the machine's name. 0 = it is no node. */
+/**
+ * Returns the id of the node that a process runs, or 0 if it runs none. On a machine that joined, the process "node-1"
+ * runs the node that is named after the machine.
+ */
 function nodeOfProcess(tables: TableReader, machineId: number, processName: string): number {
   if (!processName.startsWith("node-")) return 0;
   const nodeIds = machineOf(tables, machineId)?.nodeIds ?? [];
@@ -171,8 +177,4 @@ function nodeOfProcess(tables: TableReader, machineId: number, processName: stri
 
 function oneLine(text: string, lengthMax: number): string {
   return text.slice(0, lengthMax).replaceAll(/[\p{Cc}\p{Cs}]/gu, " ");
-}
-
-function setCounter(tables: Tables, name: string, value: number): void {
-  tables.set(counterTable, [name], { value });
 }

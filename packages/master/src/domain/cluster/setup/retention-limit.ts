@@ -14,7 +14,7 @@ export const retentionLimitTable = defineTable({
   value: record<{ readonly days: number }>({ days: uint }),
 });
 
-/** One year, also a leap year. */
+/** The default allows one full year, including a leap year. */
 const daysDefault = 366;
 
 /** The longest retention that Object Lock accepts, in days. */
@@ -22,7 +22,7 @@ export function readRetentionLimitDays(tables: TableReader): number {
   return tables.get(retentionLimitTable, [])?.days ?? daysDefault;
 }
 
-/** Errors: `invalidArgument`. */
+/** Sets the longest retention that Object Lock accepts. Errors: `invalidArgument`. */
 export function decideRetentionLimit(tables: TableReader, { days }: AdminCommandOf<"setRetentionLimit">): DecideResult {
   if (days < 1 || days > retentionDaysMax)
     return invalid(`The maximum retention must be 1 to ${retentionDaysMax} days`);

@@ -11,7 +11,7 @@ export interface Rollback {
   readonly evidence: number;
   /** The log index at which it was recorded. */
   readonly index: number;
-  /** Since 1970. */
+  /** The date at which it was recorded, in milliseconds since 1970. */
   readonly atMs: number;
 }
 

@@ -13,15 +13,15 @@ const daysDefault = 30;
 
 /** How long deleted files stay in their owners' trash (ADR 44). All times are leader time. */
 export interface TrashRetention {
-  /** 0 = until their owner deletes them. */
+  /** 0 keeps files until their owner empties the trash. */
   readonly days: number;
-  /** What was trashed earlier counts as trashed at this time. */
+  /** Files that were trashed earlier count as trashed at this time. */
   readonly sinceMs: number;
-  /** When the log last showed that the cluster was running with this retention; 0 = not yet. */
+  /** When the log last showed that the cluster was running with this retention; 0 if it has not yet. */
   readonly notedAtMs: number;
 }
 
-/** One row; absent at first. `idFloor` tells after which recovery it was written. */
+/** One row, which is absent at first. `idFloor` identifies the recovery after which it was written. */
 export const trashRetentionTable = defineTable({
   name: "trashRetention",
   tag: 0x1e,
@@ -35,8 +35,8 @@ export const trashRetentionTable = defineTable({
 });
 
 /**
- * Returns the retention at a moment. The days start again after a recovery, and after a gap in time that the cluster did
- * not see pass, because the clock may be wrong.
+ * Returns the retention that applies at `nowMs`. The period restarts after a recovery, and after a gap in which the
+ * cluster did not see time pass, because the clock may be wrong.
  */
 export function readTrashRetention(tables: TableReader, nowMs: number): TrashRetention {
   const row = tables.get(trashRetentionTable, []);
@@ -46,7 +46,10 @@ export function readTrashRetention(tables: TableReader, nowMs: number): TrashRet
   return isUnbroken ? row : { days: row.days, sinceMs: nowMs, notedAtMs: 0 };
 }
 
-/** A shorter time counts from now, so that a typing error deletes nothing at once. Errors: `invalidArgument`. */
+/**
+ * Sets the retention. A shorter period counts from now, so that a typing error deletes nothing immediately. Errors:
+ * `invalidArgument`.
+ */
 export function decideTrashRetention(
   tables: TableReader,
   { days }: AdminCommandOf<"setTrashRetention">,

@@ -9,7 +9,7 @@ export interface OneMoreRequest {
   readonly holderNodeIds: readonly number[];
   /** Nodes that can't be used: they have or will have a replica, failed to fetch it, or are busy. */
   readonly isExcluded: (nodeId: number) => boolean;
-  /** Only these zones are allowed; absent = all. */
+  /** Restricts the zones that may be used. By default, all are allowed. */
   readonly isZoneAllowed?: ((zone: string) => boolean) | undefined;
 }
 
@@ -21,8 +21,8 @@ export interface OneMoreView {
 }
 
 /**
- * Chooses places for additional replicas of many chunks, given one state of the nodes. Each chunk costs a look at a few
- * nodes.
+ * Chooses places for additional replicas of many chunks, given one state of the nodes. Only a few nodes are examined
+ * for each chunk.
  */
 export class OneMorePlan {
   readonly #order: PartnerOrder;
@@ -68,7 +68,7 @@ export class OneMorePlan {
     return fit.map((nodeId) => this.#usable.get(nodeId)).filter((node) => node !== undefined);
   }
 
-  /** In the order of ids. */
+  /** Returns the nodes with a readable replica, ordered by id. */
   #holdersOf({ holderNodeIds }: OneMoreRequest): readonly PlacementNode[] {
     return holderNodeIds
       .map((nodeId) => this.#byId.get(nodeId))

@@ -6,11 +6,8 @@ export type OrderedNode = Pick<PlacementNode, "nodeId" | "zone" | "diskGroup">;
 
 /** Number of partners found in one pass. If more are needed, all nodes are sorted. */
 const shortListMax = 32;
-/**
- * Added to the rank of nodes in the same zone, and twice for those on the same disk, to sort them last. Ranks are
- * smaller.
- */
-const nearKey = 2 ** 32;
+/** The weight of nearness in a sort key. It exceeds every rank, so nearness is compared first. */
+const nearnessWeight = 2 ** 32;
 
 /**
  * For every node, the order in which the others become its partners: nodes in other zones first, those on the same disk
@@ -20,8 +17,8 @@ const nearKey = 2 ** 32;
  */
 export class PartnerOrder {
   readonly #nodes: readonly OrderedNode[];
-  readonly #short = new Map<number, readonly number[]>();
-  readonly #whole = new Map<number, readonly number[]>();
+  readonly #shortLists = new Map<number, readonly number[]>();
+  readonly #fullLists = new Map<number, readonly number[]>();
   /** Number of nodes whose lists were precomputed. */
   #warmCount = 0;
 
@@ -41,14 +38,14 @@ export class PartnerOrder {
     for (let count = 0; count < countMax && this.#warmCount < this.#nodes.length; count++) {
       const first = this.#nodes[this.#warmCount];
       this.#warmCount += 1;
-      if (first !== undefined) this.#shortOf(first);
+      if (first !== undefined) this.#shortListOf(first);
     }
   }
 
   /** The first partners of a node that pass the test, at most `countMax`. */
   *partnersOf(first: OrderedNode, isFit: (nodeId: number) => boolean, countMax: number): Generator<number> {
     let count = 0;
-    const short = this.#shortOf(first);
+    const short = this.#shortListOf(first);
     for (const nodeId of short) {
       if (count === countMax) return;
       if (!isFit(nodeId)) continue;
@@ -56,9 +53,9 @@ export class PartnerOrder {
       yield nodeId;
     }
     if (count === countMax || short.length < shortListMax) return;
-    const whole = this.#wholeOf(first);
-    for (let at = short.length; at < whole.length && count < countMax; at++) {
-      const nodeId = whole[at] ?? 0;
+    const full = this.#fullListOf(first);
+    for (let at = short.length; at < full.length && count < countMax; at++) {
+      const nodeId = full[at] ?? 0;
       if (!isFit(nodeId)) continue;
       count += 1;
       yield nodeId;
@@ -76,20 +73,22 @@ export class PartnerOrder {
     );
   }
 
-  #shortOf(first: OrderedNode): readonly number[] {
-    let short = this.#short.get(first.nodeId);
-    if (short === undefined) this.#short.set(first.nodeId, (short = this.#firstOf(first)));
+  #shortListOf(first: OrderedNode): readonly number[] {
+    const known = this.#shortLists.get(first.nodeId);
+    if (known !== undefined) return known;
+    const short = this.#computeShortList(first);
+    this.#shortLists.set(first.nodeId, short);
     return short;
   }
 
-  /** Like `leastOf`, but without creating an object per node: a thousand nodes have a million pairs. */
-  #firstOf(first: OrderedNode): readonly number[] {
+  /** Works like `leastOf`, but without creating an object per node, because a thousand nodes have a million pairs. */
+  #computeShortList(first: OrderedNode): readonly number[] {
     const ids: number[] = [];
     const keys: number[] = [];
     for (const node of this.#nodes) {
       const { nodeId } = node;
       if (nodeId === first.nodeId) continue;
-      const key = mix(first.nodeId, nodeId) + nearnessOf(first, node) * nearKey;
+      const key = mix(first.nodeId, nodeId) + nearnessOf(first, node) * nearnessWeight;
       if (ids.length === shortListMax && key >= (keys[shortListMax - 1] ?? 0)) continue;
       let at = Math.min(ids.length, shortListMax - 1);
       // Nodes with equal keys stay in the order of ids.
@@ -103,17 +102,13 @@ export class PartnerOrder {
     return ids;
   }
 
-  #wholeOf(first: OrderedNode): readonly number[] {
-    let whole = this.#whole.get(first.nodeId);
-    if (whole === undefined) {
-      const ranked = [...this.#ranked(first)].sort((left, right) => (isBefore(left, right) ? -1 : 1));
-      this.#whole.set(first.nodeId, (whole = ranked.map(({ nodeId }) => nodeId)));
-    }
-    return whole;
-  }
-
-  #ranked(first: OrderedNode): readonly PartnerRank[] {
-    return this.#nodes.filter((node) => node.nodeId !== first.nodeId).map((node) => rankOf(first, node));
+  #fullListOf(first: OrderedNode): readonly number[] {
+    const known = this.#fullLists.get(first.nodeId);
+    if (known !== undefined) return known;
+    const ranked = this.#nodes.filter((node) => node.nodeId !== first.nodeId).map((node) => rankOf(first, node));
+    const full = ranked.sort((left, right) => (isBefore(left, right) ? -1 : 1)).map(({ nodeId }) => nodeId);
+    this.#fullLists.set(first.nodeId, full);
+    return full;
   }
 }
 
@@ -132,7 +127,8 @@ export function rankOf(first: OrderedNode, node: OrderedNode): PartnerRank {
 
 /** 2 on the same disk, 1 in the same zone, otherwise 0. */
 function nearnessOf(first: OrderedNode, { zone, diskGroup }: OrderedNode): number {
-  return diskGroup === first.diskGroup ? 2 : Number(zone === first.zone);
+  if (diskGroup === first.diskGroup) return 2;
+  return zone === first.zone ? 1 : 0;
 }
 
 function isBefore(left: PartnerRank, right: PartnerRank): boolean {

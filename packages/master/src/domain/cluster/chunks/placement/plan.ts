@@ -8,11 +8,11 @@ export interface PlacementRequest {
   /** Each chunk gets a set of places. The choice depends only on the id and the nodes, not on randomness. */
   readonly chunkIds: readonly number[];
   readonly replicaCount: number;
-  /** Fewer places are refused. */
+  /** The request is refused if fewer nodes than this can take a replica. */
   readonly replicasMin: number;
   /** Maximum size of a replica. */
   readonly chunkSizeBytes: number;
-  /** Used only when there are fewer than `replicasMin` others. */
+  /** These nodes are used only when there are fewer than `replicasMin` others. */
   readonly avoidNodeIds: readonly number[];
 }
 
@@ -60,16 +60,16 @@ export function planPlacement(request: PlacementRequest): Result<readonly (reado
   const partners = new Map<number, readonly PlacementNode[]>();
   const sets = request.chunkIds.map((chunkId) => {
     const first = drawOne(eligible, chunkId);
-    let others = partners.get(first.nodeId);
-    if (others === undefined) partners.set(first.nodeId, (others = partnersOf(first, eligible, request.replicaCount)));
+    const others = partners.get(first.nodeId) ?? partnersOf(first, eligible, request.replicaCount);
+    partners.set(first.nodeId, others);
     return drawPlaces({ first, others, chunkId, replicaCount: request.replicaCount });
   });
   return ok(sets);
 }
 
 /**
- * The nodes that are farthest from the chosen ones: in other zones; if there are none, in other racks; if there are
- * none, all. Of these, those on other disks if there are any.
+ * Returns the nodes that are farthest from the chosen ones: those in other zones, or else those in other racks, or else
+ * all. Among these, nodes on other disks are preferred.
  */
 export function farthest(nodes: readonly PlacementNode[], chosen: readonly PlacementNode[]): readonly PlacementNode[] {
   const far = inOtherDomains(nodes, chosen);
@@ -143,6 +143,7 @@ export function drawOne(nodes: readonly PlacementNode[], chunkId: number): Place
   return best;
 }
 
+/** Prefers nodes with more free space. Eight writes in progress halve a node's weight. */
 function weightOf(node: PlacementNode): number {
   return Math.max(1, node.freeBytes) / (1 + node.activeWriteCount / 8);
 }
@@ -161,14 +162,16 @@ function fillPercent(node: PlacementNode): number {
   return Math.floor((100 * (node.capacityBytes - node.freeBytes)) / node.capacityBytes);
 }
 
+const namedNodesMax = 8;
+
 function explainRefusal(request: PlacementRequest): PlacementRefusal {
   const obstacles = request.nodes
     .map((node) => ({ node, obstacle: placementObstacle(node, request.chunkSizeBytes) }))
     .filter((entry) => entry.obstacle !== undefined);
   const fullCount = obstacles.filter(({ node }) => isOnlyFull(node, request.chunkSizeBytes)).length;
   const usableCount = request.nodes.length - obstacles.length;
-  const words = obstacles.slice(0, 8).map(({ node, obstacle }) => `${node.name} ${obstacle}`);
-  const more = obstacles.length > 8 ? `, and ${obstacles.length - 8} more` : "";
+  const words = obstacles.slice(0, namedNodesMax).map(({ node, obstacle }) => `${node.name} ${obstacle}`);
+  const more = obstacles.length > namedNodesMax ? `, and ${obstacles.length - namedNodesMax} more` : "";
   const nodes = obstacles.length === 0 ? "no other node has joined" : words.join(", ") + more;
   const isFull = usableCount + fullCount >= request.replicasMin;
   if (isFull)

@@ -1,0 +1,45 @@
+import { create } from "@bufbuild/protobuf";
+import { GetAuthenticatorResponseSchema, GetSignInResponseSchema, ListPasskeysResponseSchema, PasskeySchema, type GetAuthenticatorRequest, type GetAuthenticatorResponse, type GetSignInRequest, type GetSignInResponse, type ListPasskeysRequest, type ListPasskeysResponse } from "@holdfast/proto/master/v1/sign_in";
+import { messageOf } from "@holdfast/proto/plain";
+import type { QueryContext } from "../../kernel/feature.ts";
+import { absent } from "../../kernel/refusals.ts";
+import { requestInteger } from "../../kernel/request.ts";
+import { usersTable } from "../../kernel/users.ts";
+import { isSha256 } from "../../store/key-codec.ts";
+import type { TableReader } from "../../store/tables.ts";
+import { authenticatorTable } from "./authenticator.ts";
+import { passkeyOf, passkeysOf } from "./passkeys.ts";
+import { signInTable } from "./state.ts";
+import { userToWire, withAuthenticatorFlag } from "../users/queries.ts";
+
+/** Returns a sign-in that waits for its second factor. Errors: `notFound`. */
+export function getSignIn(tables: TableReader, request: GetSignInRequest, read: QueryContext): GetSignInResponse {
+  const { ticketSha256 } = request;
+  const signIn = isSha256(ticketSha256) ? tables.get(signInTable, [ticketSha256]) : undefined;
+  const user = signIn === undefined ? undefined : tables.get(usersTable, [signIn.userId]);
+  if (signIn === undefined || user === undefined || user.isDisabled || signIn.expiresAtMs <= read.nowMs)
+    throw absent("The sign-in");
+  return create(GetSignInResponseSchema, {
+    user: withAuthenticatorFlag(tables, userToWire(signIn.userId, user, { withHash: true })),
+    channel: signIn.channel,
+    lifetimeMs: BigInt(signIn.lifetimeMs),
+  });
+}
+
+/** Lists an account's passkeys, or only the one with the given credential id. */
+export function listPasskeys(tables: TableReader, request: ListPasskeysRequest): ListPasskeysResponse {
+  const { credentialId } = request;
+  const found =
+    credentialId.length > 0
+      ? [passkeyOf(tables, credentialId)].filter((passkey) => passkey !== undefined)
+      : passkeysOf(tables, requestInteger(request.userId, "user_id"));
+  return create(ListPasskeysResponseSchema, { passkeys: found.map((passkey) => messageOf(PasskeySchema, passkey)) });
+}
+
+/** Returns an account's authenticator app. Errors: `notFound`. */
+export function getAuthenticator(tables: TableReader, request: GetAuthenticatorRequest): GetAuthenticatorResponse {
+  const authenticator = tables.get(authenticatorTable, [requestInteger(request.userId, "user_id")]);
+  if (authenticator === undefined) throw absent("The authenticator app");
+  const { sealedSeed, recoveryCodes } = authenticator;
+  return create(GetAuthenticatorResponseSchema, { sealedSeed, recoveryCodesLeft: recoveryCodes.length });
+}

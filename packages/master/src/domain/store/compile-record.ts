@@ -1,0 +1,38 @@
+/** Generates the code that reads and writes one kind of record. A shared loop over the fields is several times slower. */
+import { compile } from "@holdfast/base";
+import type { Field } from "./value-codec.ts";
+
+/** The encoding of each property of a record, in stored order. */
+export type FieldsOf<V> = { readonly [K in keyof V]: Field<V[K]> };
+
+/** The generated reader and writer of a record. */
+export type CompiledRecord<V> = Pick<Field<V>, "read" | "write">;
+
+/** Compiles a row's record. Its reader accepts a shorter record, and its writer omits trailing absent `later` fields. */
+export function compileRecord<V extends object>(fields: FieldsOf<V>): CompiledRecord<V> {
+  const names = Object.keys(fields) as (keyof V & string)[];
+  const reads = names.map(
+    (name) => `${name}: reader.remaining > 0 ? fields.${name}.read(reader) : fields.${name}.absent`,
+  );
+  const writes = names.map((name, position) => {
+    const rest = names.slice(position);
+    const write = `fields.${name}.write(value.${name}, writer);`;
+    if (!rest.every((one) => fields[one].isLater === true)) return write;
+    const isRestAbsent = rest.map((one) => `value.${one} === fields.${one}.absent`).join(" && ");
+    return `if (${isRestAbsent}) return; ${write}`;
+  });
+  return compileFields(fields, reads, writes);
+}
+
+/** Compiles a nested record, which always contains all of its fields. */
+export function compileNested<V extends object>(fields: FieldsOf<V>): CompiledRecord<V> {
+  const names = Object.keys(fields);
+  const reads = names.map((name) => `${name}: fields.${name}.read(reader)`);
+  const writes = names.map((name) => `fields.${name}.write(value.${name}, writer);`);
+  return compileFields(fields, reads, writes);
+}
+
+function compileFields<V>(fields: FieldsOf<V>, reads: readonly string[], writes: readonly string[]): CompiledRecord<V> {
+  const source = `{ read: (reader) => ({ ${reads.join(", ")} }), write(value, writer) { ${writes.join(" ")} } }`;
+  return compile(source, { fields }) as CompiledRecord<V>;
+}
