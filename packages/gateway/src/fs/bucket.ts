@@ -1,4 +1,3 @@
-import { hash } from "node:crypto";
 import { create, fromBinary, toBinary, type MessageInitShape } from "@bufbuild/protobuf";
 import {
   checkKey,
@@ -37,6 +36,7 @@ import { unpackObjects, type ListedObject } from "@holdfast/proto/packed-objects
 import { messageOf, plainOf, type PlainOf } from "@holdfast/proto/plain";
 import type { FileSystemDeps } from "./deps.ts";
 import { openLayout, type OpenFile } from "./read-file.ts";
+import { derivedRequestId } from "./request-id.ts";
 import type { Requester } from "./requester.ts";
 import { MultipartUpload } from "./uploads/multipart-upload.ts";
 import type { FileBody, StoredFile } from "./write/file-commit.ts";
@@ -54,13 +54,13 @@ export type Versioning = PlainOf<WireVersioning>;
 
 export interface ObjectInfo extends Omit<ListedObject, "key"> {
   readonly metadata: ObjectMetadata;
-  /** As S3 writes it: digits, or "null". Undefined if the bucket never had versioning. */
+  /** The version id as S3 writes it: digits, or "null". It is undefined if the bucket has never had versioning. */
   readonly versionId: string | undefined;
-  /** It has only `versionId` and `storedAtMs`. */
+  /** A delete marker has only `versionId` and `storedAtMs`. */
   readonly isDeleteMarker: boolean;
   /** Undefined if the bucket does not have Object Lock. */
   readonly lock: ObjectLock | undefined;
-  /** Only of a file that came another way than S3. */
+  /** The modification time. It is set only for a file that was not stored through S3. */
   readonly modifiedAtMs?: number | undefined;
 }
 
@@ -86,13 +86,13 @@ export interface CopyRules extends Partial<Pick<StatedMetadata, "headers" | "tag
   readonly conditions?: ObjectConditions | undefined;
   readonly sourceConditions?: ObjectConditions | undefined;
   readonly lock?: ObjectLock | undefined;
-  /** With `headers`: the modification time in the Drive. */
+  /** The file's new modification time. It is used only together with `headers`. */
   readonly modifiedAtMs?: bigint | undefined;
 }
 
 export interface CopiedObject extends Pick<ListedObject, "etag" | "storedAtMs"> {
   readonly versionId: bigint;
-  /** See `StoredFile`. */
+  /** Whether versioning was enabled, so that S3 shows `versionId`. */
   readonly isVersioned: boolean;
   /** See `ObjectInfo.versionId`. */
   readonly sourceVersionId: string | undefined;
@@ -110,29 +110,29 @@ export interface ObjectToDelete {
 export type Deletion = HoldfastError | { readonly markerId: string | undefined };
 
 export interface DeleteOptions {
-  /** Obeyed only for the owner, with a key that may delete permanently. */
+  /** It takes effect only for the owner, with a key that may delete permanently. */
   readonly bypassesGovernance?: boolean | undefined;
 }
 
 export interface ListOptions {
   readonly prefix?: string;
   readonly delimiter?: string;
-  /** Only keys and common prefixes after this text. */
+  /** Lists only the keys and common prefixes that sort after this text. */
   readonly after?: string;
-  /** Keys and common prefixes together. Default and maximum: 1,000. */
+  /** The limit for keys and common prefixes together. The default and maximum is 1,000. */
   readonly limit?: number;
 }
 
 export interface ObjectPage {
   readonly objects: readonly ListedObject[];
   readonly commonPrefixes: readonly string[];
-  /** Set if there is more: the last key or common prefix of this page. */
+  /** The last key or common prefix of this page, if another page follows. */
   readonly nextAfter: string | undefined;
   readonly ownerId: bigint;
 }
 
 const pageKeysMax = 1000;
-/** The masters take no more in one command. */
+/** The masters accept no more deletions in one command. */
 const deletedAtOnceMax = 250;
 
 /** Implements `FileSystem.listBuckets`. */
@@ -155,7 +155,10 @@ export class Bucket {
     this.#name = name;
   }
 
-  /** Errors: invalidArgument (InvalidBucketName), nameTaken (BucketAlreadyOwnedByYou, BucketAlreadyExists). */
+  /**
+   * Creates the bucket. Errors: invalidArgument (InvalidBucketName), nameTaken (BucketAlreadyOwnedByYou,
+   * BucketAlreadyExists).
+   */
   async create({ hasObjectLock = false } = {}): Promise<void> {
     await this.#requester.execute("createBucket", { bucket: this.#name, hasObjectLock });
   }
@@ -172,7 +175,7 @@ export class Bucket {
     };
   }
 
-  /** Errors: notEmpty (BucketNotEmpty), denied (the folder to which the caller is limited). */
+  /** Deletes the bucket. Errors: notEmpty (BucketNotEmpty), denied (the caller is limited to this folder). */
   async remove(): Promise<void> {
     await this.#requester.execute("deleteBucket", { bucket: this.#name });
   }
@@ -187,7 +190,10 @@ export class Bucket {
     });
   }
 
-  /** A page in the order of the keys' UTF-8 bytes. The first listing of a large folder waits until that is indexed. */
+  /**
+   * Lists a page of objects in the order of the keys' UTF-8 bytes. The first listing of a large folder waits until that
+   * is indexed.
+   */
   async list({ limit = pageKeysMax, ...options }: ListOptions = {}): Promise<ObjectPage> {
     const request = { ...options, bucket: this.#name, limit: Math.min(limit, pageKeysMax) };
     for (;;) {
@@ -212,11 +218,14 @@ export class Bucket {
   }
 
   async #index(entryId: bigint): Promise<void> {
-    const step = this.#requester.with({ requestId: toHex(this.#deps.random.bytes(16)) });
+    const step = this.#requester.withNewId(this.#deps.random);
     await step.execute("indexKeys", { entryId }).catch(ignoringKinds("notFound"));
   }
 
-  /** With `hasObjectLock` it sets Object Lock, and otherwise versioning. Errors: denied, precondition (InvalidBucketState). */
+  /**
+   * Sets Object Lock if `hasObjectLock` is true, and otherwise versioning. Errors: denied, precondition
+   * (InvalidBucketState).
+   */
   async setVersioning(versioning: Versioning): Promise<void> {
     await this.#requester.execute("setVersioning", {
       bucket: this.#name,
@@ -224,9 +233,12 @@ export class Bucket {
     });
   }
 
-  /** With `hasLegalHold` it sets the legal hold, and otherwise the retention. Errors: those of `setTags`, invalidArgument. */
+  /**
+   * Sets the legal hold if `hasLegalHold` is defined, and otherwise the retention. Errors: those of `setTags`,
+   * invalidArgument.
+   */
   async setLock(
-    { key, versionId }: ObjectToDelete,
+    { key, versionId }: Pick<ObjectToDelete, "key" | "versionId">,
     lock: ObjectLock,
     { bypassesGovernance = false }: DeleteOptions = {},
   ): Promise<void> {
@@ -236,20 +248,21 @@ export class Bucket {
 
   /** An object's metadata, with its tags; or a delete marker. Errors: notFound (NoSuchKey, NoSuchVersion). */
   head(key: string, versionId?: string): Promise<ObjectInfo> {
-    return this.#get({ key, versionId }, false);
+    return this.#get(key, versionId, { withLayout: false });
   }
 
   /** As `head`, with the content. Errors: notFound (NoSuchKey), dataLoss. */
   open(key: string, versionId?: string): Promise<OpenObject> {
-    return this.#get({ key, versionId }, true);
+    return this.#get(key, versionId, { withLayout: true });
   }
 
-  async #get({ key, versionId: wanted }: ObjectToDelete, withLayout: boolean): Promise<OpenObject> {
+  async #get(key: string, wanted: string | undefined, { withLayout }: { withLayout: boolean }): Promise<OpenObject> {
     const answer = await this.#requester.query("getObject", { bucket: this.#name, key, versionId: wanted, withLayout });
     const { versionId, layout } = answer;
     // The file may be below a delete marker, where only S3 finds it.
     const recheck = (requester: Requester) =>
       requester.query("getObject", { bucket: this.#name, key, versionId, isContinuing: wanted === undefined });
+    const options = layout && versionId !== undefined ? { versionId: layout.versionId, recheck } : {};
     return {
       etag: answer.etag,
       sizeBytes: Number(answer.sizeBytes),
@@ -259,14 +272,7 @@ export class Bucket {
       versionId,
       isDeleteMarker: answer.isDeleteMarker === true,
       lock: answer.lock && plainOf(ObjectLockSchema, answer.lock),
-      file:
-        layout &&
-        openLayout(
-          this.#deps,
-          this.#requester,
-          layout,
-          versionId === undefined ? {} : { versionId: layout.versionId, recheck },
-        ),
+      file: layout && openLayout(this.#deps, this.#requester, layout, options),
     };
   }
 
@@ -285,7 +291,7 @@ export class Bucket {
     return writeFile(this.#deps, this.#requester, { object, conflict: ConflictPolicy.REPLACE }, { ...body, complete });
   }
 
-  /** Copies an object to a key of this bucket, without moving a byte. Errors: those of `put` and `head`. */
+  /** Copies an object to a key of this bucket by sharing its content. Errors: those of `put` and `head`. */
   async copy(
     source: { readonly bucket: string; readonly key: string; readonly versionId?: string | undefined },
     key: string,
@@ -345,13 +351,16 @@ export class Bucket {
     return (await this.#requester.execute("setObjectTags", fields)).outcome?.objectResults[0]?.taggedVersionId;
   }
 
-  /** A missing object counts as deleted, whatever the conditions are. Errors: versionConflict (PreconditionFailed), denied. */
+  /**
+   * Deletes an object. A missing one counts as deleted, whatever the conditions are. Errors: versionConflict
+   * (PreconditionFailed), denied.
+   */
   async delete(key: string, conditions?: ObjectConditions): Promise<void> {
     const [result] = await this.deleteMany([{ key, conditions }]);
     if (result instanceof HoldfastError) throw result;
   }
 
-  /** As `delete` for each, in order and in few log entries. */
+  /** Deletes objects in order, using few log entries, and returns a result for each. */
   async deleteMany(objects: readonly ObjectToDelete[], options: DeleteOptions = {}): Promise<readonly Deletion[]> {
     const results: Deletion[] = [];
     for (let count = deletedAtOnceMax; results.length < objects.length;) {
@@ -374,7 +383,7 @@ export class Bucket {
     offset: number,
     options: DeleteOptions,
   ): Promise<readonly Deletion[]> {
-    const requestId = hash("sha256", `${this.#requester.scope.requestId}:${offset}:${some.length}`).slice(0, 32);
+    const requestId = derivedRequestId(`${this.#requester.scope.requestId}:${offset}:${some.length}`);
     const objects = some.map((object) => messageOf(ObjectToDeleteSchema, object));
     const done = await this.#requester
       .with({ requestId })

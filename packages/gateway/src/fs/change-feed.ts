@@ -9,7 +9,7 @@ import { Mailbox } from "./mailbox.ts";
 import type { Masters } from "./ports.ts";
 
 export interface ChangeFeedLimits {
-  /** Recent messages that are kept for watchers that reconnect. */
+  /** The number of recent messages that are kept for watchers that reconnect. */
   readonly replayMessagesMax: number;
   /** If a watcher is further behind, it is told to reload everything. */
   readonly behindMessagesMax: number;
@@ -28,7 +28,7 @@ export interface ChangeFeedDeps {
   readonly limits: ChangeFeedLimits;
 }
 
-const resubscribing = { minMs: 100, maxMs: 2000 };
+const resubscribeBackOff = { minMs: 100, maxMs: 2000 };
 
 /**
  * Shares one subscription to the masters' changes among all watchers of this gateway. After a change of leader it
@@ -38,7 +38,7 @@ export class ChangeFeed {
   readonly #deps: ChangeFeedDeps;
   readonly #stop = new AbortController();
   readonly #watchers = new Map<Mailbox<WatchResponse>, (message: WatchResponse) => boolean>();
-  readonly #places: FairQueue<Mailbox<WatchResponse>>;
+  readonly #watchersByClient: FairQueue<Mailbox<WatchResponse>>;
   readonly #counters: LimitCounters;
   readonly #listeners = new Set<(message: WatchResponse) => void>();
   readonly #waitingForIndex = new Set<() => void>();
@@ -49,7 +49,7 @@ export class ChangeFeed {
 
   constructor(deps: ChangeFeedDeps) {
     this.#deps = deps;
-    this.#places = new FairQueue({ perClientMax: deps.limits.watchersMax, totalMax: deps.limits.watchersMax });
+    this.#watchersByClient = new FairQueue({ perClientMax: deps.limits.watchersMax, totalMax: deps.limits.watchersMax });
     this.#counters = limitCounters(deps.metrics, "watches");
   }
 
@@ -114,7 +114,7 @@ export class ChangeFeed {
     else if (fromIndex !== 0n)
       for (const message of this.#replay) if (message.index > fromIndex && isWanted(message)) mailbox.push(message);
     this.#watchers.set(mailbox, isWanted);
-    const dropped = this.#places.push(client, mailbox);
+    const dropped = this.#watchersByClient.push(client, mailbox);
     if (dropped !== undefined) {
       this.#counters[dropped === mailbox ? "refused" : "reclaimed"].add();
       dropped.fail(tooManyWatchers());
@@ -125,62 +125,64 @@ export class ChangeFeed {
     return mailbox;
   }
 
-  /** Idempotent. */
+  /** Removes a watcher and closes its mailbox. Idempotent. */
   leave(mailbox: Mailbox<WatchResponse>): void {
     mailbox.close();
     this.#watchers.delete(mailbox);
-    this.#places.delete(mailbox);
+    this.#watchersByClient.delete(mailbox);
   }
 
   async #run(): Promise<void> {
     let failureCount = 0;
     while (!this.#stop.signal.aborted) {
       try {
-        if ((await this.#follow(() => (failureCount = 0))) === "renewed") continue;
-      } catch (thrown) {
-        this.#deps.logger.warn("gateway.watch_broke", {
-          reason: errorMessageOf(thrown),
+        const outcome = await this.#follow(() => {
+          failureCount = 0;
         });
+        if (outcome === "silent") continue;
+      } catch (thrown) {
+        this.#deps.logger.warn("gateway.watch_broke", { reason: errorMessageOf(thrown) });
       }
       // A change of leader ends the streams of all gateways at once. They must not all reconnect at the same moment.
-      const pauseMs = backOffMs(resubscribing, failureCount++, this.#deps.random.fraction());
+      const pauseMs = backOffMs(resubscribeBackOff, failureCount++, this.#deps.random.fraction());
       await this.#deps.timers.sleep(pauseMs, this.#stop.signal).catch((thrown: unknown) => {
         assert(this.#stop.signal.aborted, `only a stop ends the pause between two subscriptions: ${String(thrown)}`);
       });
     }
   }
 
-  async #follow(onLife: () => void): Promise<"renewed" | "ended"> {
+  /** Runs one subscription until the masters end it, or until it has been silent for too long. */
+  async #follow(onMessage: () => void): Promise<"silent" | "ended"> {
     const subscription = linkAbort(this.#stop.signal);
     try {
-      return await this.#subscribe(subscription, onLife);
+      return await this.#subscribe(subscription, onMessage);
     } finally {
       subscription.release();
     }
   }
 
-  async #subscribe({ signal, abort }: LinkedAbort, onLife: () => void): Promise<"renewed" | "ended"> {
+  async #subscribe({ signal, abort }: LinkedAbort, onMessage: () => void): Promise<"silent" | "ended"> {
     const { masters, timers, limits } = this.#deps;
     if (this.#lastIndex === undefined) await this.#begin(signal);
     let isSilent = true;
-    let isRenewed = false;
+    let wasAbortedForSilence = false;
     const watchdog = timers.every(limits.silenceMsMax, () => {
-      isRenewed ||= isSilent;
+      wasAbortedForSilence ||= isSilent;
       if (isSilent) abort();
       isSilent = true;
     });
     try {
       for await (const message of masters.watch(this.#lastIndex ?? 0n, signal)) {
         isSilent = false;
-        onLife();
-        this.#onMessage(message);
+        onMessage();
+        this.#dispatch(message);
       }
     } catch (thrown) {
       if (!signal.aborted) throw thrown;
     } finally {
       watchdog.cancel();
     }
-    return isRenewed ? "renewed" : "ended";
+    return wasAbortedForSilence ? "silent" : "ended";
   }
 
   /** Gets the current index first, so that no change between it and the subscription is missed. */
@@ -192,7 +194,7 @@ export class ChangeFeed {
     for (const wake of this.#waitingForIndex) wake();
   }
 
-  #onMessage(message: WatchResponse): void {
+  #dispatch(message: WatchResponse): void {
     if (message.isReset) {
       this.#replay = [];
       this.#replayAfterIndex = message.index;

@@ -1,29 +1,27 @@
 import { isHoldfastError } from "@holdfast/base";
-import type { Logger } from "@holdfast/observability";
-import { RecurringWork, type Clock, type Timers } from "@holdfast/runtime";
-import type { FileBytes } from "./ports.ts";
+import { RecurringWork } from "@holdfast/runtime";
+import type { FileSystemDeps } from "./deps.ts";
 
-/** Pause between two runs while a node is low on space, when somebody may be waiting for what was deleted. */
+/**
+ * The pause between two runs while a node is low on space, because someone may be waiting for the space of deleted
+ * files.
+ */
 const lowOnSpacePauseMs = 1000;
 
 /** Rewrites damaged packs and packs with dead bytes from time to time. The signal ends a run; `stop` waits for it. */
 export function startCompaction(
-  {
-    bytes,
-    timers,
-    clock,
-    logger,
-  }: { readonly bytes: FileBytes; readonly timers: Timers; readonly clock: Clock; readonly logger: Logger },
+  { bytes, timers, clock, logger }: Pick<FileSystemDeps, "bytes" | "timers" | "clock" | "logger">,
   intervalMs: number,
   signal: AbortSignal,
 ): Pick<RecurringWork, "stop"> {
-  // Each has its own timer, so that neither waits for the other or fails with it.
+  // Compaction and salvage have separate timers, so that neither waits for the other or fails with it. A repeated
+  // reason for postponing is logged only once.
   const repeat = (run: () => Promise<void>, logPostponed: (reason: string) => void): RecurringWork => {
-    let lastReason = "";
+    let lastReason: string | undefined;
     const work = new RecurringWork({ timers, clock }, intervalMs, async () => {
       try {
         await run();
-        lastReason = "";
+        lastReason = undefined;
       } catch (error) {
         if (signal.aborted) return;
         if (!isHoldfastError(error)) throw error;

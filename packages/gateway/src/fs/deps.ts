@@ -34,7 +34,7 @@ export interface FileSystemDeps {
   readonly layouts: SharedLayouts;
   /** The memory of one download at full speed. */
   readonly downloadHeldBytesMax: number;
-  /** Smaller files are stored in their event instead of in chunks. */
+  /** Files up to this size are stored in their event instead of in chunks. */
   readonly inlineBytesMax: number;
   /** Largest size of a part of an upload; a multiple of the chunk size. */
   readonly partSizeBytes: number;

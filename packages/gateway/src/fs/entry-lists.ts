@@ -12,9 +12,9 @@ export interface ListedEntry {
   readonly folderPath: string;
 }
 
-/** What `EntryLists.newest` looks for. What is left out holds for everything. */
+/** The filter of `EntryLists.newest`. An omitted field matches everything. */
 export interface NewestQuery {
-  /** As typed into the page's search. */
+  /** A query in the syntax of the web app's search field. */
   readonly text?: string | undefined;
   readonly kinds?: readonly FileKind[] | undefined;
   readonly modifiedFromMs?: number | undefined;
@@ -22,10 +22,13 @@ export interface NewestQuery {
   readonly belowFolderId?: bigint | undefined;
 }
 
-/** The masters' limit. */
+/** The largest page that the masters return. */
 const pageEntriesMax = 1000;
 
-/** A caller's entries other than by folder: stars, search, the trash and versions. Errors: as for `FileSystem`. */
+/**
+ * The lists of a caller's entries that are not folders: stars, search results, the trash and versions. Errors: as for
+ * `FileSystem`.
+ */
 export class EntryLists {
   readonly #requester: Requester;
 
@@ -33,23 +36,29 @@ export class EntryLists {
     this.#requester = requester;
   }
 
-  /** The last one first, without those in the trash. */
+  /** Lists the starred entries that are not in the trash, most recently starred first. */
   async starred(): Promise<readonly ListedEntry[]> {
     return (await this.#requester.query("listStarred", {})).entries.map(listed);
   }
 
-  /** For marking entries. Never show the ids: some may be out of the caller's reach. */
+  /**
+   * Returns the ids of all starred entries, for marking a listing. Never reveal them, because the caller may have lost
+   * access to some.
+   */
   async starredIds(): Promise<ReadonlySet<bigint>> {
     const { entryIds } = await this.#requester.query("listStarred", { isIdsOnly: true });
     return new Set(entryIds);
   }
 
-  /** Errors: invalidArgument (the top folder), precondition (too many stars). */
+  /** Adds or removes a star. Errors: invalidArgument (the top folder), precondition (too many stars). */
   async setStar(entryId: bigint, isStarred: boolean): Promise<void> {
     await this.#requester.execute("setStar", { entryId, isStarred });
   }
 
-  /** All matches, those that were modified last first. None is left out: while the leader can't tell, it is unavailable. */
+  /**
+   * Yields all matches, most recently modified first. It throws `unavailable` rather than omit any while the leader's
+   * index is incomplete.
+   */
   async *newest(query: NewestQuery, pageEntries: number): AsyncGenerator<ListedEntry> {
     const { text = "", kinds = [], modifiedFromMs = 0, modifiedBeforeMs = Infinity, belowFolderId = 0n } = query;
     const filter = create(SearchFilterSchema, {
@@ -71,7 +80,10 @@ export class EntryLists {
     }
   }
 
-  /** Pages of the trash (0), or of a folder in it. `folderPath` is empty if that folder is gone. */
+  /**
+   * Yields pages of a trashed folder, or of the trash itself for the id 0. `folderPath` is empty if the original folder
+   * is gone.
+   */
   async *trash(folderId: bigint): AsyncGenerator<readonly ListedEntry[]> {
     let cursor: Uint8Array = new Uint8Array(0);
     do {
@@ -86,12 +98,12 @@ export class EntryLists {
     return entryAfter(await this.#requester.execute("restoreEntry", { entryId }));
   }
 
-  /** Deletes all in the caller's own trash permanently. */
+  /** Permanently deletes everything in the caller's own trash. */
   async emptyTrash(): Promise<void> {
     await this.#requester.execute("emptyTrash", {});
   }
 
-  /** Newest first, with the current one. */
+  /** Lists a file's versions, newest first, including the current one. */
   async versions(entryId: bigint): Promise<readonly Version[]> {
     return (await this.#requester.query("listVersions", { entryId })).versions;
   }
@@ -102,12 +114,12 @@ export function pathOf({ entry, folderPath }: ListedEntry): string {
   return `${folderPath === "/" ? "" : folderPath}/${entry.name}`;
 }
 
-/** The path of the folder below these, which begin with the caller's top folder as in `FileSystem.stat`. */
+/**
+ * Returns the path of the last of these ancestors. They begin with the caller's top folder, as in `FileSystem.stat`.
+ */
 export function folderPathOf(ancestors: readonly Entry[]): string {
-  return `/${ancestors
-    .slice(1)
-    .map(({ name }) => name)
-    .join("/")}`;
+  const names = ancestors.slice(1).map(({ name }) => name);
+  return `/${names.join("/")}`;
 }
 
 function listed({ entry, folderPath }: FoundEntry): ListedEntry {

@@ -1,4 +1,4 @@
-import { assert, ClientTree, FairQueue, HoldfastError, type ClientId } from "@holdfast/base";
+import { assert, ClientTree, FairQueue, HoldfastError, sumOf, type ClientId } from "@holdfast/base";
 import type { Clock, Timer, Timers } from "@holdfast/runtime";
 import type { LimitCounters } from "./limit-metrics.ts";
 
@@ -19,7 +19,7 @@ export interface FairBudgetDeps {
 
 /** A part of a budget that one request holds. */
 export interface Lease {
-  /** Idempotent. */
+  /** Returns the amount to the budget. Idempotent. */
   readonly release: () => void;
   /** Changes the amount without waiting, even if that exceeds the client's share. */
   readonly resize: (amount: number) => void;
@@ -35,7 +35,7 @@ export interface Reclaimable {
 
 interface Claim {
   readonly client: ClientId;
-  amount: number;
+  readonly amount: number;
   readonly reclaimable: Reclaimable | undefined;
 }
 
@@ -126,7 +126,7 @@ export class FairBudget {
       },
       resize: (newAmount) => {
         if (!this.#held.delete(holding)) return;
-        this.#held.set(holding, client, (holding.amount = newAmount));
+        this.#held.set(holding, client, newAmount);
         this.#admit();
       },
     };
@@ -177,7 +177,7 @@ export class FairBudget {
       .sort((left, right) => right.stalledMs - left.stalledMs);
     const overdue = [...this.#waiting.items()].filter(({ sinceMs }) => nowMs - sinceMs >= reclaimIntervalMs);
     const clients = [...Map.groupBy(overdue, ({ client }) => client)]
-      .map(([client, requests]) => ({ requests, weight: sum(this.#held.weightsOf(client)) }))
+      .map(([client, requests]) => ({ requests, weight: sumOf(this.#held.weightsOf(client), (held) => held) }))
       .sort((left, right) => left.weight - right.weight)
       .slice(0, roundMax.clients);
     let reclaimsLeft: number = roundMax.reclaims;
@@ -212,9 +212,6 @@ export class FairBudget {
   }
 }
 
-function sum(amounts: readonly number[]): number {
-  return amounts.reduce((total, amount) => total + amount, 0);
-}
 
 function cancelled(): HoldfastError {
   return new HoldfastError("cancelled", "The request was cancelled while it was waiting. Nothing was changed.");

@@ -10,7 +10,7 @@ import type { Caller } from "./caller.ts";
 import type { RequestScope } from "./ports.ts";
 import type { OpenFile } from "./read-file.ts";
 
-/** An account reads this much of a file, and then the other accounts have their turn. */
+/** After this many bytes of one account's file, the other accounts get their turn. */
 const sliceBytes = 8 * 2 ** 20;
 const slicesAtOnceMax = 2;
 /** Additional files are skipped until a client lists them again. */
@@ -54,7 +54,7 @@ export function hasChecksum({ sha256, clientChecksums = "" }: Checksums, algorit
  */
 export class FileHasher {
   readonly #deps: FileHasherDeps;
-  /** The jobs of each account, by version. */
+  /** The queued jobs by account id and then by version id. */
   readonly #queues = new Map<bigint, Map<bigint, Job>>();
   readonly #slots = new Semaphore(slicesAtOnceMax);
   readonly #running = new Set<Promise<void>>();

@@ -1,4 +1,3 @@
-import { hash } from "node:crypto";
 import { create } from "@bufbuild/protobuf";
 import { backOffMs, HoldfastError, must } from "@holdfast/base";
 import type { WatchResponse } from "@holdfast/proto/drive/v1/drive";
@@ -30,6 +29,7 @@ import {
   type TransferRules,
   type WriteRules,
 } from "./refs.ts";
+import { derivedRequestId } from "./request-id.ts";
 import { onBehalfOf, Requester } from "./requester.ts";
 import { NamedUpload } from "./uploads/named-upload.ts";
 import { Uploads } from "./uploads/uploads.ts";
@@ -48,27 +48,28 @@ export interface EntryInPlace {
 
 export interface MkdirOptions extends SavingRules {
   readonly createParents?: boolean;
-  /** A folder of this name is returned instead of nameTaken. */
+  /** Returns an existing folder with this name instead of throwing nameTaken. */
   readonly keepExisting?: boolean;
   /** Modification time of the original folder; 0 = unknown. */
   readonly modifiedAtMs?: bigint;
 }
 
 /**
- * `isPermanent`: instead of moving it to the trash. That can't be limited to empty folders; state their ETag.
- * `bypassesTrash`: delete it permanently if the caller may do that, and move it to the trash otherwise.
+ * `isPermanent` deletes the entry instead of moving it to the trash. It cannot be combined with `onlyIfEmpty`; pass the
+ * ETag of the empty folder instead. `bypassesTrash` deletes it permanently if the caller may do so, and otherwise
+ * trashes it.
  */
 export type RemoveOptions = SavingRules & { readonly ifEtag?: string | undefined; readonly bypassesTrash?: boolean } & (
     | { readonly isPermanent?: false; readonly onlyIfEmpty?: boolean; readonly onlyIfTrashed?: never }
     | { readonly isPermanent: true; readonly onlyIfEmpty?: never; readonly onlyIfTrashed?: boolean }
   );
 
-/** What clients state about an entry. What is left out stays as it is. Times are in ms since 1970. */
+/** The attributes that clients can set. Omitted ones do not change. Times are in milliseconds since 1970. */
 export interface Attributes {
   readonly modifiedAtMs?: bigint | undefined;
   /** Its creation time. */
   readonly birthAtMs?: bigint | undefined;
-  /** Of a file: "SHA1:value MD5:value". */
+  /** The checksums of a file, such as "SHA1:value MD5:value". */
   readonly clientChecksums?: string | undefined;
   /** Dead properties, which are set in this order. One without a value is removed. */
   readonly properties?: readonly {
@@ -81,24 +82,23 @@ export interface Attributes {
 /** The result of a move or a copy. */
 export interface Transferred {
   readonly entry: Entry;
-  /** The name was taken. */
+  /** Whether it replaced an entry at the destination. */
   readonly isReplaced: boolean;
-  /** The leader goes on filling the new folder; see `untilCopied`. A move to another owner can be a copy too. */
+  /**
+   * Whether the leader is still filling the new folder; see `untilCopied`. A move to another owner can also be a copy.
+   */
   readonly isCopying: boolean;
 }
 
-/** Between questions about a running copy, which takes milliseconds or many minutes. */
+/** The pauses between polls of a running copy, which can take milliseconds or many minutes. */
 const copyPauses = { minMs: 20, maxMs: 500 };
 
 /**
- * The files of one caller, for one request, under every protocol. Each call is one atomic request to the leader, apart
- * from large writes and copies. What the caller may not reach is `notFound`; whether they may write at all is checked by
- * the mount.
- *
- * A change settles when it is committed, and is idempotent by the scope's request id. So one object makes one change,
- * and `next` gives another.
- * Errors of every call: notFound, invalidArgument (a name or a path), unavailable, cancelled. Of every change: locked,
- * unless the scope has the token.
+ * The files of one caller for one request, shared by all protocols. Each call is one atomic request to the leader,
+ * except for large writes and copies. An entry that the caller may not access is `notFound`. The mount checks whether
+ * the caller may write at all. A change resolves when it is committed, and is idempotent by the scope's request id, so
+ * one object makes only one change; use `next` for another. Every call can fail with notFound, invalidArgument (a name
+ * or path), unavailable or cancelled. Every change can fail with locked, unless the scope has the lock's token.
  */
 export class FileSystem {
   readonly #deps: FileSystemDeps;
@@ -111,14 +111,18 @@ export class FileSystem {
     this.#requester = new Requester(deps.masters, caller, scope);
   }
 
-  /** The same files for one more change. Its request id follows from this one's, so a retry of the request has it again. */
+  /**
+   * Returns an object for one more change. Its request id is derived from this one's, so a retry of the request gets
+   * the same id.
+   */
   next(): FileSystem {
     const { caller, scope } = this.#requester;
-    const requestId = hash("sha256", `${scope.requestId}:${++this.#nextCount}`).slice(0, 32);
+    this.#nextCount += 1;
+    const requestId = derivedRequestId(`${scope.requestId}:${this.#nextCount}`);
     return new FileSystem(this.#deps, caller, { ...scope, requestId });
   }
 
-  /** By id it also finds what is in the trash. */
+  /** Returns an entry with its ancestors. A lookup by id also finds entries in the trash. */
   async stat(at: Ref): Promise<EntryInPlace> {
     const { query } = this.#requester;
     const answer = await ("id" in at
@@ -128,7 +132,7 @@ export class FileSystem {
     return { entry, ancestors: answer.ancestors, index: answer.index };
   }
 
-  /** One page of a folder, by offset or after a cursor. `limit`: at most 16,000; 0 = 200. */
+  /** Lists one page of a folder, by offset or after a cursor. `limit` is at most 16,000, and 0 means 200. */
   async listPage(
     folder: Ref,
     page: Partial<Pick<ListFolderRequest, "offset" | "limit" | "cursor">> = {},
@@ -138,15 +142,15 @@ export class FileSystem {
   }
 
   /**
-   * All entries of a folder at one moment, however it changes meanwhile, in one page or more. A root folder has "Shared with
-   * me" among them, unless that is empty. Errors: notFound (also for a file, by default), unavailable. They come before the first page,
-   * except in a folder of more than 100,000 entries or while the gateway is short of memory.
+   * Lists a consistent snapshot of a folder in one or more pages. A root folder includes "Shared with me" unless that
+   * is empty. Errors: notFound (by default also for a file), unavailable. They are thrown before the first page, except
+   * for a folder with more than 100,000 entries or while the gateway is short of memory.
    */
   list(folder: Ref, options: ListOptions = {}): AsyncGenerator<ListingPage> {
     return listFolder(this.#deps, this.#requester, folder, options);
   }
 
-  /** The dead properties of an entry. Without any it takes no request. */
+  /** Returns the dead properties of an entry. It sends no query if the entry has none. */
   async properties({ entryId, hasProperties }: Entry): Promise<readonly DeadProperty[]> {
     if (hasProperties !== true) return [];
     return (await this.#requester.query("getEntry", { entryId, withProperties: true })).properties;
@@ -178,8 +182,8 @@ export class FileSystem {
   }
 
   /**
-   * Opens a version; 0 = the current one, which is the only one that viewers and links get. Errors: invalidArgument (a
-   * folder), dataLoss.
+   * Opens a version of a file. The default, 0, is the current version, which is the only one that viewers and links may
+   * read. Errors: invalidArgument (a folder), dataLoss.
    */
   async open(file: Ref, versionId = 0n): Promise<OpenFile> {
     const opened = await openFile(this.#deps, this.#requester, { ...entryFields(file), versionId });
@@ -197,7 +201,7 @@ export class FileSystem {
     return writeFile(this.#deps, this.#requester, writeFields(this.#requester.caller, to, rules), body);
   }
 
-  /** Errors: nameTaken, quotaExceeded. */
+  /** Creates a folder. Errors: nameTaken, quotaExceeded. */
   async mkdir(to: Target, options: MkdirOptions = {}): Promise<Entry> {
     const requester = this.#requester;
     const { caller, scope } = requester;
@@ -210,8 +214,9 @@ export class FileSystem {
   }
 
   /**
-   * Moves, renames, or both. With REPLACE, a move onto a file makes a new version of that file, which is returned.
-   * `ifRevision`: 0 = any. Errors: nameTaken, wouldCycle, versionConflict, quotaExceeded (to another owner).
+   * Moves or renames an entry. With REPLACE, a move onto a file creates a new version of that file, which is returned.
+   * An `ifRevision` of 0 matches any revision. Errors: nameTaken, wouldCycle, versionConflict, quotaExceeded (of
+   * another owner).
    */
   async move(
     from: Ref,
@@ -224,8 +229,8 @@ export class FileSystem {
   }
 
   /**
-   * A copy shares the bytes of its original, and has its times and dead properties. `isShallow`: a folder without what is in
-   * it. Errors: nameTaken, wouldCycle, versionConflict, quotaExceeded.
+   * Copies an entry with its times and dead properties. The copy shares the original's bytes. `isShallow` copies a
+   * folder without its content. Errors: nameTaken, wouldCycle, versionConflict, quotaExceeded.
    */
   async copy(
     from: Ref,
@@ -252,24 +257,20 @@ export class FileSystem {
     const { execute, caller } = this.#requester;
     const isBypassWanted = options.bypassesTrash === true || caller.access.bypassesTrash === true;
     const bypassesTrash = (isBypassWanted && caller.access.mayDeletePermanently) || undefined;
+    const clientId = clientIdOf(caller, options);
     if (isPermanent === true) await execute("purgeEntry", { ...entryFields(at), ifTag, onlyIfTrashed });
-    else
-      await execute("trashEntry", {
-        ...entryFields(at),
-        ifTag,
-        onlyIfEmpty,
-        bypassesTrash,
-        clientId: clientIdOf(caller, options),
-      });
+    else await execute("trashEntry", { ...entryFields(at), ifTag, onlyIfEmpty, bypassesTrash, clientId });
   }
 
   /** Stores the content of an older version as a new version. Errors: quotaExceeded. */
   async restoreVersion(entryId: bigint, versionId: bigint): Promise<Entry> {
-    const requester = this.#requester;
-    return entryAfter(await saveContent(this.#deps, requester, "restoreVersion", { entryId, versionId }));
+    return entryAfter(await saveContent(this.#deps, this.#requester, "restoreVersion", { entryId, versionId }));
   }
 
-  /** How many replicas a file has, where, and when they were verified. Errors: invalidArgument (a folder). */
+  /**
+   * Returns how many replicas a file has, where they are, and when they were verified. Errors: invalidArgument (a
+   * folder).
+   */
   async replicas(entryId: bigint): Promise<FileReplicas> {
     const { query, scope } = this.#requester;
     return this.#deps.bytes.withVerificationTimes(await query("getFileReplicas", { entryId }), scope);

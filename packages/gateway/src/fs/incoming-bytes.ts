@@ -9,7 +9,7 @@ export interface PeekedBytes {
   readonly source: AsyncIterable<Uint8Array>;
 }
 
-/** Reads the start of a stream to find out whether it has at most `bytesMax` bytes. Closes the stream on errors. */
+/** Reads the start of a stream to find out whether it has at most `bytesMax` bytes. Errors: those of the stream. */
 export async function peekBytes(source: AsyncIterable<Uint8Array>, bytesMax: number): Promise<PeekedBytes> {
   const iterator = source[Symbol.asyncIterator]();
   const head: Uint8Array[] = [];
@@ -51,6 +51,28 @@ export async function* atMost(source: AsyncIterable<Uint8Array>, bytesMax: numbe
   }
 }
 
+/** Passes a stream through, and throws the result of `wrongLength` if it is longer or shorter than `lengthBytes`. */
+export async function* exactly(
+  source: AsyncIterable<Uint8Array>,
+  lengthBytes: number,
+  wrongLength: () => HoldfastError,
+): AsyncGenerator<Uint8Array> {
+  let leftBytes = lengthBytes;
+  for await (const bytes of source) {
+    leftBytes -= bytes.length;
+    if (leftBytes < 0) break;
+    yield bytes;
+  }
+  if (leftBytes !== 0) throw wrongLength();
+}
+
+/** Reads a stream to its end, and returns its pieces. */
+export async function collect(source: AsyncIterable<Uint8Array>): Promise<readonly Uint8Array[]> {
+  const pieces: Uint8Array[] = [];
+  for await (const piece of source) pieces.push(piece);
+  return pieces;
+}
+
 /** SHA-256 of the bytes. */
 export function sha256Of(bytes: Uint8Array): Uint8Array {
   return new Uint8Array(hash("sha256", bytes, "buffer"));
@@ -65,7 +87,7 @@ export function requireSha256(announced: Uint8Array | undefined, actual: Uint8Ar
   );
 }
 
-/** Throws cancelled if the client has gone, so that nothing is changed for it. */
+/** Throws cancelled if the client has disconnected, so that nothing is committed for it. */
 export function requireCaller(signal: AbortSignal): void {
   if (signal.aborted) throw new HoldfastError("cancelled", "The caller ended the request. Nothing was stored.");
 }

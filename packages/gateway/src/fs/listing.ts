@@ -1,4 +1,4 @@
-import { HoldfastError, isHoldfastError, must } from "@holdfast/base";
+import { HoldfastError, isHoldfastError, must, sumOf } from "@holdfast/base";
 import type { DeadProperty, ListFolderResponse } from "@holdfast/proto/master/v1/entries";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { unpackEntries } from "@holdfast/proto/packed-entries";
@@ -23,28 +23,31 @@ export interface ListOptions {
 
 /** A part of a listing. */
 export interface ListingPage {
-  /** The same on every page, with the folders above it. */
+  /** The listed folder and its ancestors are the same on every page. */
   readonly folder: Entry;
   readonly ancestors: readonly Entry[];
-  /** A few hundred at most. */
+  /** A page has at most a few hundred entries. */
   readonly entries: readonly Entry[];
-  /** With `withProperties`: by id, at least of those among the entries that have any; on the first page also of the folder. */
+  /**
+   * With `withProperties`, the dead properties by entry id. It covers at least this page's entries, and on the first
+   * page also the folder.
+   */
   readonly properties: ReadonlyMap<bigint, readonly DeadProperty[]>;
   /** See `holdfast.master.v1.ListFolderResponse`. They may be repeated on later pages. */
   readonly absentFolderNames: readonly string[];
 }
 
-/** So much is fetched before the first page is handed on: more than 100,000 entries, packed. */
+/** Up to this many bytes are fetched before the first page is yielded. That is more than 100,000 packed entries. */
 const aheadBytesMax = 16 * 2 ** 20;
-/** What a packed entry takes, with a usual name and a checksum. */
+/** The typical size of a packed entry with a checksum. */
 const entryBytes = 160;
 const attemptsMax = 3;
-/** Entries are unpacked only as they are needed: V8's collector has to copy all that are still in use. */
+/** Entries are unpacked in small batches, because V8's garbage collector copies all that are still in use. */
 const unpackedEntriesMax = 200;
 
 /**
- * Implements `FileSystem.list`. The leader reads all pages from one snapshot. Fetching ahead keeps that short however slow
- * the client is, and lets a listing begin again unnoticed if the leader changes.
+ * Implements `FileSystem.list`. The leader reads all pages from one snapshot. Fetching ahead releases that snapshot
+ * early however slow the client is, and lets a listing restart unnoticed if the leader changes.
  */
 export async function* listFolder(
   deps: FileSystemDeps,
@@ -53,7 +56,7 @@ export async function* listFolder(
   { pageEntries: limit = 16_000, ...options }: ListOptions,
 ): AsyncGenerator<ListingPage> {
   const request = { ...folderFields(caller, at), ...options, isListing: true, limit };
-  const after = async (page: ListFolderResponse): Promise<ListFolderResponse> => {
+  const pageAfter = async (page: ListFolderResponse): Promise<ListFolderResponse> => {
     const next = await query("listFolder", { ...request, cursor: page.cursor, snapshotId: page.snapshotId });
     if (next.index === page.index || (next.folder?.tag && next.folder.tag === page.folder?.tag)) return next;
     throw new HoldfastError("unavailable", "The folder changed while it was listed. List it again.", {
@@ -68,7 +71,8 @@ export async function* listFolder(
     const wantedBytes = Math.min(aheadBytesMax, last.totalCount * entryBytes + 2 * sizeOf(last));
     release ??= deps.readAheadMemory.tryAcquire(clientOf(caller), wantedBytes)?.release;
     for (let leftBytes = release ? wantedBytes - sizeOf(last) : 0; last.cursor.length > 0 && leftBytes > 0;) {
-      pages.push((last = await after(last)));
+      last = await pageAfter(last);
+      pages.push(last);
       leftBytes -= sizeOf(last);
     }
     return pages;
@@ -77,7 +81,7 @@ export async function* listFolder(
     const pages = await untilUninterrupted(fetchAhead);
     for (let page = pages.shift(); page !== undefined;) {
       yield* unpacked(page);
-      page = pages.shift() ?? (page.cursor.length > 0 ? await after(page) : undefined);
+      page = pages.shift() ?? (page.cursor.length > 0 ? await pageAfter(page) : undefined);
     }
   } finally {
     release?.();
@@ -99,10 +103,7 @@ async function untilUninterrupted<T>(fetch: () => Promise<T>): Promise<T> {
 
 function sizeOf({ packedEntries, properties }: ListFolderResponse): number {
   const texts = properties.flatMap((one) => one.properties);
-  const textBytes = texts.reduce(
-    (sum, { namespace, name, value }) => sum + namespace.length + name.length + value.length,
-    0,
-  );
+  const textBytes = sumOf(texts, ({ namespace, name, value }) => namespace.length + name.length + value.length);
   return (packedEntries?.length ?? 0) + textBytes;
 }
 

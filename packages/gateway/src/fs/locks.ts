@@ -10,19 +10,19 @@ import { ownRequestId, type Requester } from "./requester.ts";
 
 export interface LockRequest {
   readonly isShared?: boolean;
-  /** Depth infinity. */
+  /** Whether the lock also covers everything below a folder (Depth: infinity). */
   readonly isDeep?: boolean;
-  /** Kept and given back as it is; at most `lockOwnerBytesMax` bytes. */
+  /** It is stored and returned verbatim, and has at most `lockOwnerBytesMax` bytes. */
   readonly ownerXml?: string;
-  /** Absent = as long as possible. Half as much again is granted, and at most 90 minutes. */
+  /** The masters grant 1.5 times this duration, but at most 90 minutes, which is also the default. */
   readonly timeoutSeconds?: number | undefined;
 }
 
 export interface GrantedLock {
   readonly lock: Lock;
-  /** What is left of it. */
+  /** The remaining duration of the lock. */
   readonly timeoutSeconds: number;
-  /** The name was free, and is an empty file now. */
+  /** Whether the name was unused, so that an empty file was created. */
   readonly isCreated: boolean;
 }
 
@@ -33,11 +33,10 @@ const nominalPrefix = "opaquelocktoken:00000000-0000-";
 const nominalSeconds = 3600;
 
 /**
- * Write locks (RFC 4918, sections 6 and 7). A request presents its tokens in `RequestScope.lockTokens`. Entries come with
- * their locks: ask `activeLocks` which protect one, and `coveringLocks` which tokens count for it.
- *
- * Windows Explorer locks what it only reads. So who may not write gets a nominal lock, which is not stored and blocks nobody.
- * A mount asks only for the permission to read before `lock`, `refresh` and `unlock`.
+ * Write locks (RFC 4918, sections 6 and 7). A request presents its tokens in `RequestScope.lockTokens`. Entries include
+ * their locks: `activeLocks` returns those that protect an entry, and `coveringLocks` those whose tokens count for it.
+ * Windows Explorer also locks files that it only reads. A caller who may not write therefore gets a nominal lock, which
+ * is not stored and blocks nobody, and a mount requires only the permission to read for `lock`, `refresh` and `unlock`.
  */
 export class Locks {
   readonly #deps: FileSystemDeps;
@@ -66,7 +65,7 @@ export class Locks {
       isDeep,
       ownerXml,
       appPasswordSha256: caller.access.isApp ? caller.tokenSha256 : new Uint8Array(0),
-      // Only mounts lock.
+      // Only mounts use locks, so the request may be a step of a save.
       clientId: clientIdOf(caller, { isSaving: true }),
     };
     const done = caller.access.isReadOnly
@@ -126,14 +125,8 @@ export class Locks {
     const { userId: holderId, email } = this.#requester.caller;
     const createdAtMs = BigInt(Math.floor(this.#deps.clock.wallMs()));
     const times = { createdAtMs, expiresAtMs: createdAtMs + BigInt(1000 * nominalSeconds) };
-    const lock = create(LockSchema, {
-      ...fields,
-      ...times,
-      entryId: found.entry.entryId,
-      holderId,
-      holderName: email,
-      holderEmail: email,
-    });
+    const holder = { holderId, holderName: email, holderEmail: email };
+    const lock = create(LockSchema, { ...fields, ...times, ...holder, entryId: found.entry.entryId });
     return { lock, isCreated: false, timeoutSeconds: nominalSeconds };
   }
 
@@ -148,7 +141,7 @@ export function isNominalToken(token: string): boolean {
   return token.startsWith(nominalPrefix);
 }
 
-/** A UUID of version 8 (RFC 9562). It follows from the request id, so a retry asks for the same lock. */
+/** Returns a version 8 UUID (RFC 9562). It is derived from the request id, so a retry asks for the same lock. */
 function tokenOf(requestId: string): string {
   const hex = hash("sha256", `lock:${requestId}`);
   return `opaquelocktoken:${hex.slice(0, 8)}-${hex.slice(8, 12)}-8${hex.slice(12, 15)}-a${hex.slice(15, 18)}-${hex.slice(18, 30)}`;

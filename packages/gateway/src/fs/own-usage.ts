@@ -6,8 +6,8 @@ import type { Requester } from "./requester.ts";
 export type OwnUsage = Omit<GetUsageResponse, "$typeName" | "$unknown" | "index"> & { readonly usedBytes: bigint };
 
 /**
- * Space used by the caller's files, and what is left for more: in the cluster, or of the caller's quota. For access to one
- * folder: only what is in it.
+ * Returns the space that the caller's files use, and the free space within both the cluster and the caller's quota. A
+ * caller who is limited to one folder is told only that folder's usage.
  */
 export async function readOwnUsage({ query, caller }: Requester): Promise<OwnUsage> {
   const usage = await query("getUsage", {});

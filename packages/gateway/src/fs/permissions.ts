@@ -4,15 +4,15 @@ import type { Caller } from "./caller.ts";
 
 /** What a caller may do with an entry that they can read. */
 export interface Permissions {
-  /** Of a folder: make files and folders in it. */
+  /** Whether files and folders can be created in this folder. */
   readonly mayAdd: boolean;
-  /** Store new content of a file, and set attributes. */
+  /** Whether new content can be stored and attributes can be set. */
   readonly mayEdit: boolean;
-  /** Rename it, or move it. */
+  /** Whether the entry can be renamed or moved. */
   readonly mayMove: boolean;
-  /** For an entry of "Shared with me" this only hides it. */
+  /** Whether the entry can be deleted. For an entry in "Shared with me", that only hides it. */
   readonly mayRemove: boolean;
-  /** Change its shares and links, as far as the role goes. */
+  /** Whether the caller's role allows changing the entry's shares and links. */
   readonly mayShare: boolean;
 }
 
@@ -20,17 +20,19 @@ const none: Permissions = { mayAdd: false, mayEdit: false, mayMove: false, mayRe
 const sharedFolderId = BigInt(sharedWithMeId);
 
 /**
- * Tells what the masters would let a caller do with the entries of one folder, by their own rule and without a request.
- * `parent` is the last of an entry's ancestors, or the folder of a listing; undefined for the caller's top folder.
+ * Predicts what the masters would let a caller do with the entries of one folder, using their rule without sending a
+ * request. `parent` is the last of an entry's ancestors, or the folder of a listing; undefined for the caller's top
+ * folder.
  */
 export function permissionsIn(caller: Caller, parent: Entry | undefined): (entry: Entry) => Permissions {
   if (caller.access.isReadOnly || caller.visitor !== undefined) return () => none;
-  // In one folder they depend only on the kind and the role.
-  const known: (Permissions | undefined)[] = [];
-  return (entry) =>
-    entry.entryId === sharedFolderId
-      ? none
-      : (known[2 * (entry.role ?? 0) + (entry.kind === EntryKind.FOLDER ? 1 : 0)] ??= judge(caller, parent, entry));
+  // Within one folder, permissions depend only on an entry's kind and role, so they are cached by those.
+  const byRole = { folder: [] as Permissions[], file: [] as Permissions[] };
+  return (entry) => {
+    if (entry.entryId === sharedFolderId) return none;
+    const known = entry.kind === EntryKind.FOLDER ? byRole.folder : byRole.file;
+    return (known[entry.role ?? 0] ??= judge(caller, parent, entry));
+  };
 }
 
 function judge({ userId, access }: Caller, parent: Entry | undefined, entry: Entry): Permissions {

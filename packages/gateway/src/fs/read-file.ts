@@ -1,12 +1,12 @@
 import { createHash } from "node:crypto";
-import { assert, equalBytes, HoldfastError, must, systemClient, type ClientId } from "@holdfast/base";
+import { assert, equalBytes, HoldfastError, must, sumOf, systemClient, type ClientId } from "@holdfast/base";
 import { smallExtentBytesMax } from "@holdfast/client";
 import type { GetFileLayoutResponse } from "@holdfast/proto/master/v1/content";
 import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
 import { clientOf } from "./caller.ts";
 import type { FileSystemDeps } from "./deps.ts";
 import type { Lease } from "./fair-budget.ts";
-import { once } from "./incoming-bytes.ts";
+import { collect, once, sha256Of } from "./incoming-bytes.ts";
 import type { ByteRange, LocatedFile, RequestScope } from "./ports.ts";
 import type { Requester } from "./requester.ts";
 import { checkOfOwner, isCheckDue, whileAllowed } from "./while-allowed.ts";
@@ -14,7 +14,9 @@ import { checkOfOwner, isCheckDue, whileAllowed } from "./while-allowed.ts";
 /** A version of a file. Its content does not change, even if the file gets a new version. */
 export interface OpenFile {
   readonly entry: Entry;
-  /** Otherwise the caller's access can end at any moment, so nothing of it may be cached. */
+  /**
+   * Whether the caller owns the file. Anyone else's access can end at any moment, so nothing may be cached for them.
+   */
   readonly isOwn: boolean;
   /** The client that has opened it. */
   readonly client: ClientId;
@@ -34,11 +36,11 @@ export interface OpenFile {
    * tooBusy, unavailable, cancelled.
    */
   read(range: ByteRange, scope: RequestScope): AsyncIterable<Uint8Array>;
-  /** The same for a worker that others wait for. It does not queue behind the caller's own downloads. */
+  /** Like `read`, for a worker that other requests wait for. It does not queue behind the caller's own downloads. */
   readForWorker(range: ByteRange, scope: RequestScope): AsyncIterable<Uint8Array>;
-  /** The same in one piece, for a short range. */
+  /** Like `read`, but returns a short range in one piece. */
   readAtOnce(range: ByteRange, scope: RequestScope): Promise<Uint8Array>;
-  /** Lets later reads overwrite a piece that `read` has given. Optional; it saves new memory. */
+  /** Lets later reads reuse the memory of a piece that `read` has yielded. Calling it is optional. */
   readonly recycle: (piece: Uint8Array) => void;
 }
 
@@ -61,13 +63,13 @@ export async function openFile(
 }
 
 interface LayoutOptions {
-  /** Default: the current one. */
+  /** The version of the layout. The default is the current one. */
   readonly versionId?: bigint;
-  /** Asks whether the caller may still read the file. Default: by its entry. */
+  /** Asks whether the caller may still read the file. The default queries its entry. */
   readonly recheck?: (requester: Requester) => Promise<unknown>;
 }
 
-/** The file of a layout that the masters have just given. Errors: dataLoss. */
+/** Opens a file from a layout that the masters have just returned. Errors: invalidArgument (a folder), dataLoss. */
 export function openLayout(
   deps: FileSystemDeps,
   requester: Requester,
@@ -109,7 +111,7 @@ export function openLayout(
     contentKey: () => contentKeyOf(entry.ownerId, layout),
     hashedRanges: () =>
       layout.chunks.length === 0
-        ? [{ lengthBytes: sizeBytes, sha256: createHash("sha256").update(layout.inlineContent).digest() }]
+        ? [{ lengthBytes: sizeBytes, sha256: sha256Of(layout.inlineContent) }]
         : layout.chunks.map(({ lengthBytes, sha256 }) => ({ lengthBytes, sha256 })),
     read: (range, readScope) => readAs(client, range, readScope),
     readForWorker: (range, readScope) => readAs(systemClient, range, readScope),
@@ -183,11 +185,6 @@ function downloadCountOf({ downloadSlots }: FileSystemDeps, client: ClientId): n
   return downloadSlots.heldBy(client) + downloadSlots.waitingCountOf(client);
 }
 
-async function collect(source: AsyncIterable<Uint8Array>): Promise<readonly Uint8Array[]> {
-  const pieces = [];
-  for await (const piece of source) pieces.push(piece);
-  return pieces;
-}
 
 /** Chooses the longest read for which there is memory: all the rest, the rest of one chunk, or one small piece. */
 function nextRead(
@@ -207,13 +204,16 @@ function nextRead(
   const lean = { lengthBytes: Math.min(leftBytes, leanPieceBytes) };
   if (downloadCount > chunkwiseDownloadsMax) return lean;
   let chunkEndBytes = 0;
-  for (const { lengthBytes } of chunks) if ((chunkEndBytes += lengthBytes) > offsetBytes) break;
+  for (const { lengthBytes } of chunks) {
+    chunkEndBytes += lengthBytes;
+    if (chunkEndBytes > offsetBytes) break;
+  }
   return reserve(Math.min(leftBytes, chunkEndBytes - offsetBytes)) ?? lean;
 }
 
 /** Chunks are verified by whoever reads them. A very small file has none, and comes with the master's answer. */
 function verifyInlineContent({ inlineContent, inlineSha256 }: GetFileLayoutResponse): void {
-  if (inlineSha256.length === 0 || equalBytes(createHash("sha256").update(inlineContent).digest(), inlineSha256))
+  if (inlineSha256.length === 0 || equalBytes(sha256Of(inlineContent), inlineSha256))
     return;
   throw new HoldfastError(
     "dataLoss",
@@ -229,7 +229,7 @@ function contentKeyOf(ownerId: bigint, { chunks, inlineContent }: GetFileLayoutR
 
 function layoutSizeBytes(layout: GetFileLayoutResponse): number {
   if (layout.chunks.length === 0) return layout.inlineContent.length;
-  return layout.chunks.reduce((total, chunk) => total + chunk.lengthBytes, 0);
+  return sumOf(layout.chunks, (chunk) => chunk.lengthBytes);
 }
 
 function inlineRange({ inlineContent }: GetFileLayoutResponse, { offsetBytes, lengthBytes }: ByteRange): Uint8Array {

@@ -8,7 +8,7 @@ import type { Caller } from "./caller.ts";
  */
 export type Ref = { readonly id: bigint } | { readonly path: string };
 
-/** Where something goes. The name is stored in NFC. */
+/** The destination of a new, moved or copied entry. The name is stored in NFC. */
 export interface Target {
   readonly parent: Ref;
   readonly name: string;
@@ -16,8 +16,8 @@ export interface Target {
 
 export interface SavingRules {
   /**
-   * For mounts, where a change may be one step of a program's save (ADR 57). A file that is removed or renamed to a backup,
-   * and stored again within moments, keeps its identity. What programs make for themselves leaves no trace.
+   * Set by mounts, where a change may be one step of an application's save (ADR 57). A file that is removed or renamed
+   * to a backup, and stored again within moments, keeps its identity. Temporary files leave no trace.
    */
   readonly isSaving?: boolean;
 }
@@ -30,14 +30,20 @@ export interface TargetRules extends SavingRules {
 }
 
 export interface WriteRules extends TargetRules {
-  /** Replace the file only if this is its version, which is what its ETag names; 0 = any. Overrides `onConflict`. */
+  /**
+   * Replaces the file only if it has this version, which its ETag names; 0 matches any version. It overrides
+   * `onConflict`.
+   */
   readonly ifVersionId?: bigint | undefined;
 }
 
 export interface TransferRules extends WriteRules {
-  /** Otherwise versionConflict. It is the ETag of the source. */
+  /** The ETag that the source must have. A mismatch fails with versionConflict. */
   readonly ifEtag?: string | undefined;
-  /** As REPLACE, whatever `onConflict` says. If one of the two is a folder, the target goes to the trash in the same step. */
+  /**
+   * Acts as REPLACE, whatever `onConflict` says. If the source or the target is a folder, the target goes to the trash
+   * in the same step.
+   */
   readonly overwrites?: boolean;
   /** The modification time and the creation time that it gets, in ms since 1970. */
   readonly modifiedAtMs?: bigint | undefined;
@@ -52,7 +58,7 @@ export function entryFields(at: Ref): { readonly entryId: bigint; readonly path?
   return "id" in at ? { entryId: at.id } : { entryId: 0n, path: validPath(at.path) };
 }
 
-/** The same for a folder. */
+/** The fields of a request that name a folder. Errors: invalidArgument. */
 export function folderFields(caller: Caller, at: Ref): { readonly folderId: bigint; readonly path?: string } {
   return "id" in at ? { folderId: at.id || caller.rootEntryId } : { folderId: 0n, path: validPath(at.path) };
 }
@@ -98,7 +104,10 @@ export function transferFields(caller: Caller, from: Ref, to: Partial<Target>, r
   };
 }
 
-/** Checked here too, so that the masters do not refuse it after a long upload. */
+/**
+ * Returns the normalised name. It is checked here so that the masters do not refuse it after a long upload. Errors:
+ * invalidArgument.
+ */
 export function validName(typed: string): string {
   const name = normaliseName(typed);
   const reason = checkName(name);
@@ -106,7 +115,7 @@ export function validName(typed: string): string {
   throw new HoldfastError("invalidArgument", `The name can't be used: ${reason}. Nothing was changed.`);
 }
 
-/** Returns the path. Errors: invalidArgument. */
+/** Returns the path if it is valid. Errors: invalidArgument. */
 export function validPath(path: string): string {
   const reason = checkPath(path);
   if (reason === undefined) return path;

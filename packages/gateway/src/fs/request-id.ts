@@ -1,3 +1,4 @@
+import { hash } from "node:crypto";
 import { HoldfastError } from "@holdfast/base";
 
 /**
@@ -9,4 +10,9 @@ export function parseRequestId(text: string): string | undefined {
   const digits = text.replaceAll("-", "").toLowerCase();
   if (/^[0-9a-f]{32}$/.test(digits)) return digits;
   throw new HoldfastError("invalidArgument", "A request id is 32 random hex digits or a UUID. Nothing was changed.");
+}
+
+/** Derives a request id from a text, so that every attempt with the same text has the same id on every gateway. */
+export function derivedRequestId(text: string): string {
+  return hash("sha256", text).slice(0, 32);
 }

@@ -1,14 +1,15 @@
-import { hash } from "node:crypto";
 import { create, type DescMessage, type Message } from "@bufbuild/protobuf";
-import { must } from "@holdfast/base";
+import { must, toHex } from "@holdfast/base";
 import { CommandSchema, type ExecuteResponse } from "@holdfast/proto/master/v1/commands";
 import { PrincipalSchema, type Principal } from "@holdfast/proto/master/v1/principal";
 import { QueryService } from "@holdfast/proto/master/v1/queries";
 import { messageOf } from "@holdfast/proto/plain";
+import type { Random } from "@holdfast/runtime";
 import type { Caller } from "./caller.ts";
 import type { CommandCase, CommandOptions, LocatedFile, Masters, RequestScope } from "./ports.ts";
+import { derivedRequestId } from "./request-id.ts";
 
-/** Another message with fields of the same names will do, such as a request of the public API. */
+/** The fields of a message. Any object with fields of the same names fits, such as a request of the public API. */
 type Fields<M> = Partial<Omit<M, "$typeName" | "$unknown">>;
 
 export type CommandKind = CommandCase["case"];
@@ -17,7 +18,7 @@ export type CommandFields<K extends CommandKind> = Fields<CommandOf<K>["value"]>
 
 type Queries = Masters["queries"];
 type RequestOf<N extends keyof Queries> = Parameters<Queries[N]>[0];
-/** The queries that say who asks. */
+/** The queries that carry a principal. */
 type FileQuery = { [N in keyof Queries]: "principal" extends keyof RequestOf<N> ? N : never }[keyof Queries];
 
 const commandSchemas = new Map(CommandSchema.fields.map(({ localName, message }) => [localName, message]));
@@ -34,12 +35,17 @@ export class Requester {
     this.scope = scope;
   }
 
-  /** The same caller with another request id or signal. */
+  /** Returns a requester for the same caller with another request id or signal. */
   with(changes: Partial<RequestScope>): Requester {
     return new Requester(this.#masters, this.caller, { ...this.scope, ...changes });
   }
 
-  /** A layout with what is needed to ask for it again, if its replicas fail. */
+  /** Returns a requester with a random request id, for a command that a retry of the request must execute again. */
+  withNewId(random: Random): Requester {
+    return this.with({ requestId: toHex(random.bytes(16)) });
+  }
+
+  /** Adds to a layout what is needed to query it again if its replicas fail. */
   located(layout: LocatedFile["layout"]): LocatedFile {
     const { userId, visitor } = this.caller;
     return { layout, userId, visitor: visitor && principalOf(this.caller, this.scope) };
@@ -48,17 +54,17 @@ export class Requester {
   /** Builds a command. Its `userId` is the caller's, unless `fields` names the account that the command is about. */
   command<K extends CommandKind>(kind: K, fields: CommandFields<K>): CommandOf<K> {
     const schema = must(commandSchemas.get(kind), "every command is a message");
-    return {
-      case: kind,
-      value: messageOf(schema, { userId: this.caller.userId, ...fields }),
-    } as unknown as CommandOf<K>;
+    const value = messageOf(schema, { userId: this.caller.userId, ...fields });
+    return { case: kind, value } as unknown as CommandOf<K>;
   }
 
-  /** Settles when the command is committed. Idempotent by the request id. Errors: those of the command. */
+  /**
+   * Executes a command, and resolves when it is committed. Idempotent by the request id. Errors: those of the command.
+   */
   readonly execute = <K extends CommandKind>(kind: K, fields: CommandFields<K>): Promise<ExecuteResponse> =>
     this.#masters.execute(this.command(kind, fields), onBehalfOf(this.caller, this.scope));
 
-  /** Asks about files. What the caller may not see is `notFound`. */
+  /** Sends a query about files. Anything that the caller may not see is `notFound`. */
   readonly query = <N extends FileQuery>(name: N, fields: Fields<RequestOf<N>>): ReturnType<Queries[N]> => {
     const schema: DescMessage = QueryService.method[name as FileQuery].input;
     const request = messageOf(schema, { ...fields, principal: principalOf(this.caller, this.scope) });
@@ -85,14 +91,14 @@ export function actorOf({ userId, visitor }: Caller): string {
 }
 
 /**
- * The masters answer a known request id with its first outcome. Ids are no secrets, so each caller has their own: nobody
- * learns the outcome of somebody else's request.
+ * Scopes a request id to a caller. The masters answer a known id with its first outcome, and ids are not secret, so
+ * without this someone could learn the outcome of another caller's request.
  */
 export function ownRequestId({ userId, access, visitor }: Caller, requestId: string): string {
-  return hash("sha256", `${userId}:${visitor?.visitorId ?? access.folderId}:${requestId}`).slice(0, 32);
+  return derivedRequestId(`${userId}:${visitor?.visitorId ?? access.folderId}:${requestId}`);
 }
 
-/** A caller makes many requests while its session is cached. */
+/** Caches each caller's principal, because a caller makes many requests while its session is cached. */
 const principals = new WeakMap<Caller, Principal>();
 
 function principalOf(caller: Caller, { lockTokens }: RequestScope): Principal {

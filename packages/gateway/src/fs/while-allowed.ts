@@ -1,17 +1,17 @@
 import { isHoldfastError } from "@holdfast/base";
 import type { Clock, Timers } from "@holdfast/runtime";
 
-/** How long bytes are sent on the strength of one answer of the masters. Access ends within a second of its revocation. */
+/** How long one permission check of the masters stays valid. A revocation therefore takes effect within a second. */
 export const recheckIntervalMs = 500;
-/** How long the download of an owner waits for the masters. */
+/** How long an owner's download waits for a permission check before it continues. */
 const ownerWaitMs = 250;
 
-/** The last answer of the masters that the caller may have a file. */
+/** The masters' last confirmation that the caller may read a file. */
 export interface Allowance {
   readonly clock: Clock;
-  /** Asks the masters again, and throws if not. */
+  /** Asks the masters again, and throws if access has ended. */
   readonly check: () => Promise<unknown>;
-  /** By the monotonic clock. */
+  /** The time of the last check, on the monotonic clock. */
   readonly checkedAtMs: number;
 }
 
@@ -20,7 +20,7 @@ export function isCheckDue({ clock, checkedAtMs }: Omit<Allowance, "check">): bo
   return clock.monotonicMs() >= checkedAtMs + recheckIntervalMs;
 }
 
-/** Passes on content for as long as the caller may have it. */
+/** Passes content through for as long as the caller may read it. Errors: those of `check`. */
 export async function* whileAllowed(
   source: AsyncIterable<Uint8Array>,
   { clock, check, checkedAtMs: firstAtMs }: Allowance,
@@ -40,8 +40,8 @@ export interface Refusal {
 }
 
 /**
- * Runs the check of a download that is to outlast an election. Returns the error that ends the download: any, unless it only
- * says that the masters gave no answer.
+ * Runs the check of a download that should survive an election. Returns the error that must end the download, or
+ * undefined if access was confirmed or the masters did not answer.
  */
 export async function refusalBy(check: () => Promise<unknown>): Promise<Refusal | undefined> {
   try {
@@ -53,8 +53,8 @@ export async function refusalBy(check: () => Promise<unknown>): Promise<Refusal 
 }
 
 /**
- * The check for a download that began as the owner's, who can lose the file by a transfer. It throws only once the masters
- * have refused: while they are slow or away, the download goes on and has one question open.
+ * Wraps the check for an owner's download; an owner can lose a file through a transfer. It throws only after the
+ * masters have refused. While they are slow or unreachable, the download continues with one check pending.
  */
 export function checkOfOwner(check: () => Promise<unknown>, timers: Timers): () => Promise<void> {
   let refusal: Refusal | undefined;

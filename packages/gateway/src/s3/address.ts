@@ -1,26 +1,26 @@
-/** What the address of a request names. Paths are never normalised: `a//b` and `a/../b` are keys of their own. */
+/** Parses the URL of an S3 request. Paths are never normalised: `a//b` and `a/../b` are distinct keys. */
 import { S3Error } from "./errors.ts";
 
 export interface Address {
-  /** With its port, as the client wrote it. */
+  /** The host with its port, as the client wrote it. */
   readonly host: string;
-  /** As it was sent, without the query. */
+  /** The path as it was sent, without the query. */
   readonly sentPath: string;
-  /** The host names the bucket, and the whole path is the key. */
+  /** Whether the host names the bucket, so that the whole path is the key. */
   readonly isHostStyle: boolean;
-  /** Empty = the service. */
+  /** Empty if the request addresses the service itself. */
   readonly bucket: string;
-  /** Empty = the bucket. */
+  /** Empty if the request addresses a bucket or the service. */
   readonly key: string;
-  /** Decoded. A word without a value has the empty one. */
+  /** The decoded query. A parameter without a value maps to the empty string. */
   readonly query: ReadonlyMap<string, string>;
 }
 
 const noQuery: ReadonlyMap<string, string> = new Map();
 
 /**
- * The names below which a host names a bucket, longest first. `s3.NAME` is the usual name for a proxy, and too short for a
- * bucket.
+ * Returns the domains whose subdomains name buckets, longest first. `s3.NAME` is included because it is the usual name
+ * of a proxy, and "s3" is too short to be a bucket.
  */
 export function serviceNamesOf(ownNames: readonly string[]): readonly string[] {
   return [...ownNames, "localhost"].flatMap((name) => [`s3.${name}`, name]).sort((a, b) => b.length - a.length);
@@ -30,12 +30,12 @@ export function serviceNamesOf(ownNames: readonly string[]): readonly string[] {
 export function parseAddress(host: string, target: string, serviceNames: readonly string[]): Address {
   const mark = target.indexOf("?");
   const sentPath = mark < 0 ? target : target.slice(0, mark);
-  if (!sentPath.startsWith("/")) throw unreadable();
+  if (!sentPath.startsWith("/")) throw invalidUri();
   const query = mark < 0 ? noQuery : parseQuery(target.slice(mark + 1));
   const path = percentDecoded(sentPath.slice(1));
   const hostBucket = bucketOfHost(host, serviceNames);
-  if (hostBucket !== "") return { host, sentPath, isHostStyle: true, bucket: hostBucket, key: path, query };
-  if (path.startsWith("/")) throw unreadable();
+  if (hostBucket !== undefined) return { host, sentPath, isHostStyle: true, bucket: hostBucket, key: path, query };
+  if (path.startsWith("/")) throw invalidUri();
   return { host, sentPath, isHostStyle: false, ...splitPath(path), query };
 }
 
@@ -50,13 +50,13 @@ export function hostNameOf(host: string): string {
   return host.replace(/:\d*$/, "");
 }
 
-function bucketOfHost(host: string, serviceNames: readonly string[]): string {
+function bucketOfHost(host: string, serviceNames: readonly string[]): string | undefined {
   const name = hostNameOf(host).toLowerCase();
   for (const service of serviceNames) {
-    if (name === service) return "";
+    if (name === service) return undefined;
     if (name.endsWith(service) && name.at(-service.length - 1) === ".") return name.slice(0, -service.length - 1);
   }
-  return "";
+  return undefined;
 }
 
 /** Parses `a=1&b`. Errors: InvalidURI; InvalidArgument for a name that comes twice. */
@@ -72,13 +72,13 @@ export function parseQuery(text: string): ReadonlyMap<string, string> {
   return query;
 }
 
-/** Decodes text of a request, in which each character is a byte. Errors: InvalidURI unless it is UTF-8. */
+/** Percent-decodes text from a request, in which each character is one byte. Errors: InvalidURI unless it is UTF-8. */
 export function percentDecoded(text: string): string {
   if (!/[%\u0080-\u00ff]/.test(text)) return text;
   try {
     return decodeURIComponent(text.replace(/[\u0080-\u00ff]/g, escaped));
   } catch {
-    throw unreadable();
+    throw invalidUri();
   }
 }
 
@@ -87,7 +87,7 @@ export function percentEncoded(text: string): string {
   return /^[\w.~-]*$/.test(text) ? text : encodeURIComponent(text).replace(/[!'()*]/g, escaped);
 }
 
-/** The same, but slashes stay. */
+/** Like `percentEncoded`, but keeps slashes. */
 export function percentEncodedPath(path: string): string {
   return /^[\w.~/-]*$/.test(path) ? path : percentEncoded(path).replaceAll("%2F", "/");
 }
@@ -96,6 +96,6 @@ function escaped(character: string): string {
   return `%${character.charCodeAt(0).toString(16).toUpperCase()}`;
 }
 
-function unreadable(): S3Error {
+function invalidUri(): S3Error {
   return new S3Error("InvalidURI", "The address is not /bucket/key in percent-encoded UTF-8. Nothing was changed.");
 }

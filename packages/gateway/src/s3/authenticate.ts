@@ -1,7 +1,10 @@
-/** Who sends a request. Only a signature counts: no cookie, session or app password, and nothing is public. */
-import { hash } from "node:crypto";
+/**
+ * Authenticates S3 requests. Only signatures are accepted: cookies, sessions and app passwords are not, and nothing is
+ * public.
+ */
 import type { S3Key } from "../auth/s3-keys.ts";
 import { clientOf } from "../fs/caller.ts";
+import { derivedRequestId } from "../fs/request-id.ts";
 import { S3Error } from "./errors.ts";
 import type { S3Exchange, S3Request } from "./request.ts";
 import { isReading } from "./routing.ts";
@@ -9,14 +12,17 @@ import { headerClaimV2, queryClaimV2 } from "./signature-v2.ts";
 import { algorithmV4, headerClaimV4, queryClaimV4 } from "./signature-v4.ts";
 import type { Claim, Payload } from "./signature.ts";
 
-/** Reads the signature in a request's head. Errors: AccessDenied (there is none), and those of its version. */
+/**
+ * Reads the signature from a request's headers or query. Errors: AccessDenied (there is none), InvalidArgument (there
+ * are several), and those of its signature version.
+ */
 export function claimOf(exchange: S3Exchange): Claim {
   const { query } = exchange.address;
   const { authorization = "" } = exchange.headers;
   const nowMs = exchange.gateway.clock.wallMs();
   const isV4InQuery = query.has("X-Amz-Algorithm") || query.has("X-Amz-Signature");
   const isV2InQuery = query.has("AWSAccessKeyId");
-  if (Number(authorization.startsWith("AWS")) + Number(isV4InQuery) + Number(isV2InQuery) > 1)
+  if ([authorization.startsWith("AWS"), isV4InQuery, isV2InQuery].filter(Boolean).length > 1)
     throw new S3Error("InvalidArgument", "A request has one signature, in its header or in its address.");
   if (authorization.startsWith(`${algorithmV4} `)) return headerClaimV4(exchange, authorization, nowMs);
   if (authorization.startsWith("AWS ")) return headerClaimV2(exchange, authorization, nowMs);
@@ -25,7 +31,7 @@ export function claimOf(exchange: S3Exchange): Claim {
   throw new S3Error("AccessDenied", "This is Holdfast's S3 address. Sign requests with an S3 key (Signature V4).");
 }
 
-/** Errors: InvalidAccessKeyId, tooBusy, unavailable. */
+/** Looks up a valid S3 key. Errors: InvalidAccessKeyId, tooBusy, unavailable. */
 export async function findKey({ gateway, ip, scope }: S3Exchange, accessKeyId: string): Promise<S3Key> {
   const key = await gateway.s3Keys.find(accessKeyId, ip, scope);
   if (key !== undefined) return key;
@@ -48,13 +54,14 @@ export function authenticate(exchange: S3Exchange, claim: Claim, key: S3Key): S3
 }
 
 /**
- * AWS's SDKs send the same invocation id with each attempt, so a repeat gets the first outcome from any gateway. Without one
- * a request is always new: two equal PUTs with a DELETE between them are two writes.
+ * Derives a request id from the invocation id that AWS SDKs send with every attempt, so that a retry gets the first
+ * outcome from any gateway. Without that header a request is always new: two equal PUTs with a DELETE between them are
+ * two writes.
  */
 function repeatableIdOf(exchange: S3Exchange, accessKeyId: string, payload: Payload): string | undefined {
   const { request, address, headers } = exchange;
   const invocationId = headers["amz-sdk-invocation-id"];
   if (invocationId === undefined || invocationId === "") return undefined;
   const what = [request.method, address.bucket, request.url, headers["x-amz-copy-source"], payload.contentSha256];
-  return hash("sha256", JSON.stringify([invocationId, accessKeyId, ...what])).slice(0, 32);
+  return derivedRequestId(JSON.stringify([invocationId, accessKeyId, ...what]));
 }

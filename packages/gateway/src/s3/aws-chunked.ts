@@ -7,20 +7,20 @@ const trailerBytesMax = 1024;
 const lineFeed = 0x0a;
 
 /**
- * Takes the frames off a body in `aws-chunked` encoding. Data is handed on before its chunk's signature is verified, so that
- * a chunk may have any length: nothing may be stored until `end` has returned.
- * Source: Amazon S3 API Reference, "Transferring Payload in Multiple Chunks" and "Including Trailing Headers".
+ * Decodes a body in `aws-chunked` encoding. Data is passed on before its chunk's signature is verified, so that a chunk
+ * may have any length. The caller must therefore store nothing until `end` has returned. Source: Amazon S3 API
+ * Reference, "Transferring Payload in Multiple Chunks" and "Including Trailing Headers".
  */
 export class AwsChunkedDecoder {
   readonly #chain: SignatureChain | undefined;
   #state: "size" | "data" | "endOfData" | "trailer" = "size";
-  /** The line, or the trailer, so far. */
+  /** The part of the current line or trailer that has arrived. */
   #text = "";
   #leftBytes = 0;
   #signature = "";
   #hash: Hash | undefined;
 
-  /** `chain`: undefined if the chunks are not signed. */
+  /** `chain` is undefined if the chunks are not signed. */
   constructor(chain: SignatureChain | undefined) {
     this.#chain = chain;
   }

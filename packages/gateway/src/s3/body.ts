@@ -1,4 +1,6 @@
-/** The body of a request: without its frames, and held to its signature, its length and its checksums. */
+/**
+ * Reads the body of a request. It removes the `aws-chunked` framing, and verifies the signature, length and checksums.
+ */
 import { createHash } from "node:crypto";
 import { concatBytes, must, plainBytes } from "@holdfast/base";
 import { requireSha256, sha256Of } from "../fs/incoming-bytes.ts";
@@ -19,31 +21,31 @@ import type { S3Request } from "./request.ts";
 import { unsignedPayload, type Payload } from "./signature.ts";
 
 export interface Digests {
-  /** In hex. */
+  /** The MD5 in hex. */
   readonly md5: string;
   /** Undefined if the client named no algorithm. */
   readonly checksum: Checksum | undefined;
 }
 
-/** Fits `FileBody`. */
+/** A body that is verified while it is read. It can be used as a `FileBody`. */
 export interface VerifiedBody {
-  /** Throws instead of ending if anything is wrong, so whoever reads it to its end may store it. */
+  /** Throws instead of ending if a check fails, so a reader that reaches the end may store the data. */
   readonly source: AsyncIterable<Uint8Array>;
   readonly lengthBytes: number | undefined;
-  /** The signed hash. It is NOT verified by `source`: pass it to the `FileSystem`, which hashes the bytes anyway. */
+  /** The signed hash. `source` does not verify it: pass it to the `FileSystem`, which hashes the bytes anyway. */
   readonly sha256: Uint8Array | undefined;
-  /** Only after `source` has ended. */
+  /** Call this only after `source` has ended. */
   readonly digests: () => Digests;
 }
 
 export interface BodyOptions {
   /** The checksum to compute if the request names none. */
   readonly algorithm?: ChecksumAlgorithm | undefined;
-  /** The headers `x-amz-checksum-*` describe something else than the body, as in CompleteMultipartUpload. */
+  /** Set this if the `x-amz-checksum-*` headers do not describe the body, as in CompleteMultipartUpload. */
   readonly ignoresChecksums?: boolean;
 }
 
-/** Read in one piece, which costs less than a stream. */
+/** A body up to this size is read in one piece, which is cheaper than a stream. */
 const shortBodyBytesMax = 64 * 1024;
 
 /**
@@ -62,7 +64,7 @@ export function openBody(request: S3Request, options: BodyOptions = {}): Verifie
   return { ...verified, sha256: isHashed ? plainBytes(Buffer.from(payload.contentSha256, "hex")) : undefined };
 }
 
-/** The same for the file of a form, whose fields are the headers. */
+/** Like `openBody`, for the file of a form or of a copy. `headers` state what it is checked against. */
 export function verifiedFile(
   file: AsyncIterable<Uint8Array>,
   headers: S3Headers,
@@ -82,7 +84,8 @@ export async function readWholeBody(request: S3Request, bytesMax: number, option
   const pieces: Uint8Array[] = [];
   let sizeBytes = 0;
   for await (const piece of source) {
-    requireShort((sizeBytes += piece.length));
+    sizeBytes += piece.length;
+    requireShort(sizeBytes);
     pieces.push(piece);
     request.usage.setBuffered(sizeBytes + pieces.length * pieceOverheadBytes);
   }
@@ -92,7 +95,10 @@ export async function readWholeBody(request: S3Request, bytesMax: number, option
   return whole;
 }
 
-/** `Content-Encoding` does not tell: restic and mc send frames without it. */
+/**
+ * Returns a decoder if the body is framed. `Content-Encoding` is no guide, because restic and mc send frames without
+ * it.
+ */
 function decoderOf({ contentSha256, chain }: Payload): AwsChunkedDecoder | undefined {
   if (contentSha256 === unsignedPayload || /^[\da-f]{64}$/i.test(contentSha256)) return undefined;
   if (contentSha256 === "STREAMING-UNSIGNED-PAYLOAD-TRAILER") return new AwsChunkedDecoder(undefined);
@@ -141,17 +147,17 @@ function verify(
       }
     }
     const trailers = decoder?.end();
-    if (sizeBytes !== (lengthBytes ?? sizeBytes)) throw wrongLength();
+    if (lengthBytes !== undefined && sizeBytes !== lengthBytes) throw wrongLength();
     const md5 = md5Hash.digest("hex");
-    if (md5 !== (statedMd5 ?? md5)) throw badDigest("Content-MD5");
+    if (statedMd5 !== undefined && md5 !== statedMd5) throw badDigest("Content-MD5");
     const checksum = algorithm && hasher && { algorithm, value: hasher.digest() };
     for (const value of stated === undefined ? [] : valuesOf(stated, trailers)) {
       if (checksum === undefined || value === checksum.value) continue;
-      // The JavaScript SDK presigns an upload with the checksum of nothing.
-      const isOfNothing = value === (await checksumOf(checksum.algorithm, new Uint8Array()));
-      if (expected.isPresigned !== true || !isOfNothing) throw badDigest(checksum.algorithm);
+      // The JavaScript SDK presigns an upload with the checksum of an empty body.
+      const isOfEmptyBody = value === (await checksumOf(checksum.algorithm, new Uint8Array()));
+      if (expected.isPresigned !== true || !isOfEmptyBody) throw badDigest(checksum.algorithm);
     }
-    // A sender can hold a body back until after their key has ended.
+    // A sender can delay a body until after their key has been revoked.
     await expected.checkCallerAgain();
     digests = { md5, checksum };
   }
@@ -168,12 +174,12 @@ function statedMd5Of(headers: S3Headers): string | undefined {
 /** The checksum that a request names. */
 export interface StatedChecksum {
   readonly algorithm: ChecksumAlgorithm;
-  /** That of the header. */
+  /** The value from the header; undefined if it comes in the trailer or is not stated. */
   readonly value?: string | undefined;
   readonly isInTrailer?: boolean;
 }
 
-/** Undefined if the headers name no checksum. Errors: InvalidRequest (an unknown algorithm, or several). */
+/** Returns the checksum that the headers name, if any. Errors: InvalidRequest (an unknown algorithm, or several). */
 export function statedChecksumOf(headers: S3Headers): StatedChecksum | undefined {
   const found: StatedChecksum[] = [];
   for (const [name, algorithm] of algorithmByHeader)
@@ -188,7 +194,7 @@ export function statedChecksumOf(headers: S3Headers): StatedChecksum | undefined
   return found[0] ?? (named === undefined ? undefined : { algorithm: parseAlgorithm(named) });
 }
 
-/** What header and trailer say the checksum is. */
+/** Returns the values that the header and the trailer state for the checksum. */
 function valuesOf(stated: StatedChecksum, trailers: ReadonlyMap<string, string> | undefined): string[] {
   const values = [stated.value, trailers?.get(checksumHeaderOf(stated.algorithm))].filter((one) => one !== undefined);
   if (values.length > 0 || stated.isInTrailer !== true) return values;

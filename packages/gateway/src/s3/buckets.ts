@@ -1,4 +1,4 @@
-/** Listing, making and deleting buckets. */
+/** The operations that list, create and delete buckets. */
 import { isHoldfastError } from "@holdfast/base";
 import { readWholeBody } from "./body.ts";
 import { notImplemented } from "./errors.ts";
@@ -6,14 +6,15 @@ import { afterOfToken, countOf, ownerXml, tokenOf } from "./listing.ts";
 import type { S3Request } from "./request.ts";
 import { element, field, parseDocument, sendDocument, sendEmpty, timeField } from "./xml.ts";
 
-/** What clients assume without a setting. Signatures for every other region are accepted too. */
+/** The default region of clients. Signatures for any other region are accepted too. */
 const region = "us-east-1";
 const pageBucketsMax = 10_000;
+const configurationBytesMax = 16_384;
 
-/** For `Operation.obeys`. */
+/** The header with which CreateBucket enables Object Lock. */
 export const objectLockHeader = "x-amz-bucket-object-lock-enabled";
 
-/** In pages only if the request asks for them. */
+/** Serves ListBuckets. The answer is paged only if the request asks for that. */
 export async function listBuckets({ address: { query }, files, caller, response }: S3Request): Promise<void> {
   const prefix = query.get("prefix");
   const after = afterOfToken(query.get("continuation-token") ?? "");
@@ -33,11 +34,11 @@ export async function listBuckets({ address: { query }, files, caller, response 
   );
 }
 
-/** Succeeds for a bucket that the caller has already, as Amazon does in its first region. */
+/** Serves CreateBucket. Like Amazon in us-east-1, it succeeds for a bucket that the caller already owns. */
 export async function createBucket(request: S3Request): Promise<void> {
   const { address, files, response } = request;
   const hasObjectLock = request.headers[objectLockHeader]?.toLowerCase() === "true";
-  const body = await readWholeBody(request, 16_384);
+  const body = await readWholeBody(request, configurationBytesMax);
   const settings = body.length === 0 ? [] : parseDocument(body, "CreateBucketConfiguration").content;
   for (const setting of settings) {
     if (typeof setting !== "string" && setting.name !== "LocationConstraint" && setting.content.length > 0)
@@ -54,7 +55,7 @@ export async function createBucket(request: S3Request): Promise<void> {
   sendEmpty(response, 200);
 }
 
-/** Errors: NoSuchBucket. */
+/** Serves HeadBucket. Errors: NoSuchBucket. */
 export async function headBucket({ address, files, response }: S3Request): Promise<void> {
   await files.bucket(address.bucket).stat();
   response.setHeader("x-amz-bucket-region", region);
@@ -62,13 +63,13 @@ export async function headBucket({ address, files, response }: S3Request): Promi
   sendEmpty(response, 200);
 }
 
-/** An empty location means us-east-1. */
+/** Serves GetBucketLocation. The empty location means us-east-1. */
 export async function getBucketLocation({ address, files, response }: S3Request): Promise<void> {
   await files.bucket(address.bucket).stat();
   sendDocument(response, "LocationConstraint");
 }
 
-/** Errors: BucketNotEmpty. */
+/** Serves DeleteBucket. Errors: BucketNotEmpty. */
 export async function deleteBucket({ address, files, response }: S3Request): Promise<void> {
   await files.bucket(address.bucket).remove();
   sendEmpty(response, 204);

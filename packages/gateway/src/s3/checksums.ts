@@ -7,11 +7,11 @@ import { S3Error } from "./errors.ts";
 /** Computes one checksum. */
 export interface Hasher {
   update(bytes: Uint8Array): unknown;
-  /** In base64, most significant byte first. Call it once. */
+  /** Returns the checksum in base64, most significant byte first. Call it once. */
   digest(): string;
 }
 
-/** With their bits reflected. */
+/** The CRC polynomials, in reflected bit order. */
 const polynomials = { CRC32: 0xedb88320n, CRC32C: 0x82f63b78n, CRC64NVME: 0x9a6c9329ac4bc9b5n };
 
 const hashers = {
@@ -27,7 +27,7 @@ const hashers = {
   XXHASH128: wasmHashers((library) => library.createXXHash128()),
 } as const satisfies Record<string, () => Hasher | Promise<Hasher>>;
 
-/** As S3 writes it in `x-amz-checksum-algorithm`, and after "Checksum" in the names of elements. */
+/** An algorithm as S3 names it in `x-amz-checksum-algorithm`, and after "Checksum" in XML elements. */
 export type ChecksumAlgorithm = keyof typeof hashers;
 
 export interface Checksum {
@@ -41,7 +41,7 @@ export const algorithmByHeader: ReadonlyMap<string, ChecksumAlgorithm> = new Map
   (Object.keys(hashers) as ChecksumAlgorithm[]).map((algorithm) => [checksumHeaderOf(algorithm), algorithm]),
 );
 
-/** Such as "x-amz-checksum-crc32". */
+/** Returns the header of an algorithm, such as "x-amz-checksum-crc32". */
 export function checksumHeaderOf(algorithm: string): string {
   return `x-amz-checksum-${algorithm.toLowerCase()}`;
 }
@@ -65,7 +65,7 @@ export async function checksumOf(algorithm: ChecksumAlgorithm, bytes: Uint8Array
   return hasher.digest();
 }
 
-/** The checksum of all that a source gives. */
+/** Computes the checksum of a stream. */
 export async function checksumOfStream(
   algorithm: ChecksumAlgorithm,
   source: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
@@ -87,7 +87,10 @@ function crcHasher(next: (bytes: Uint8Array, before: number) => number): Hasher 
 
 const idleInstancesMax = 16;
 
-/** The library is loaded with the first use. Instances are used again, because making one costs more than a small body. */
+/**
+ * Returns a factory of hashers that loads the library on first use. Instances are reused, because creating one costs
+ * more than hashing a small body.
+ */
 function wasmHashers(create: (library: typeof HashWasm) => Promise<HashWasm.IHasher>): () => Promise<Hasher> {
   const idle: HashWasm.IHasher[] = [];
   return async () => {
@@ -103,23 +106,27 @@ function wasmHashers(create: (library: typeof HashWasm) => Promise<HashWasm.IHas
   };
 }
 
-/** The checksum of type COMPOSITE: that of the parts' checksums, then "-" and their number. */
+/** Computes a COMPOSITE checksum: the checksum of the parts' checksums, followed by "-" and the number of parts. */
 export async function compositeChecksum(algorithm: ChecksumAlgorithm, values: readonly string[]): Promise<string> {
   const joined = Buffer.concat(values.map((value) => Buffer.from(value, "base64")));
   return `${await checksumOf(algorithm, joined)}-${values.length}`;
 }
 
-/** Whether `combineCrcs` works for it. */
+/** Whether an algorithm is a CRC, which `combineCrcs` can combine. */
 export function isCrc(algorithm: string): algorithm is keyof typeof polynomials {
   return Object.hasOwn(polynomials, algorithm);
 }
 
-/** The checksum of type FULL_OBJECT: the CRC of joined parts, without their bytes. Source: crc32_combine of zlib. */
+/**
+ * Computes a FULL_OBJECT checksum from the CRCs of the parts, without reading their bytes. Source: crc32_combine of
+ * zlib.
+ */
 export function combineCrcs(
   algorithm: keyof typeof polynomials,
   parts: Iterable<{ readonly value: string; readonly lengthBytes: number }>,
 ): string {
   const bitCount = algorithm === "CRC64NVME" ? 64 : 32;
+  // The numbers are polynomials over GF(2) in reflected bit order, so the highest bit stands for 1.
   const one = 1n << BigInt(bitCount - 1);
   const multiply = (factor: bigint, other: bigint): bigint => {
     let product = 0n;

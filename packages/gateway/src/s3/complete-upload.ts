@@ -1,4 +1,4 @@
-/** CompleteMultipartUpload: which parts make the object, and its ETag and checksum. */
+/** CompleteMultipartUpload: chooses the parts of the object, and computes its ETag and checksum. */
 import { hash } from "node:crypto";
 import type { UploadedPart } from "@holdfast/proto/model/v1/multipart";
 import { partsMax, type JoinedParts, type UploadedParts } from "../fs/uploads/multipart-upload.ts";
@@ -13,9 +13,9 @@ import type { S3Request } from "./request.ts";
 import { uploadOf } from "./upload-id.ts";
 import { partNumberOf } from "./upload-part.ts";
 import { setNewVersionHeader } from "./versions.ts";
-import { childrenNamed, field, malformedXml, readDocument, sendDocument, textOf } from "./xml.ts";
+import { checksumField, childrenNamed, field, malformedXml, readDocument, sendDocument, textOf } from "./xml.ts";
 
-/** Of every part but the last. */
+/** The minimum size of every part but the last. */
 const partBytesMin = 5 * 2 ** 20;
 const documentLimits = { bytesMax: 4 * 2 ** 20, elementsMax: 8 * partsMax, ignoresChecksums: true };
 
@@ -26,7 +26,7 @@ interface StatedPart {
   readonly checksums: readonly { readonly algorithm: string; readonly value: string }[];
 }
 
-/** Makes the object. Conditions are judged at the commit, and a repeat gets the same answer. */
+/** Creates the object. Conditions are checked at the commit, and a retry gets the same answer. */
 export async function completeMultipartUpload(request: S3Request): Promise<void> {
   const { address, headers, response } = request;
   const { upload } = uploadOf(request);
@@ -44,12 +44,15 @@ export async function completeMultipartUpload(request: S3Request): Promise<void>
     field("Bucket", address.bucket),
     field("Key", address.key),
     field("ETag", `"${etag}"`),
-    field(`Checksum${checksum?.algorithm}`, checksum?.value),
+    checksumField(checksum),
     field("ChecksumType", checksum?.type),
   );
 }
 
-/** A client that has sent a part again may name it again; then the later entry counts. Errors: MalformedXML, InvalidPartOrder. */
+/**
+ * Parses the list of parts. A client that has sent a part twice may list it twice, and the later entry wins. Errors:
+ * MalformedXML, InvalidPartOrder.
+ */
 function statedPartsOf(root: XmlElement): StatedPart[] {
   const parts: StatedPart[] = [];
   for (const part of childrenNamed(root, "Part")) {
@@ -71,14 +74,14 @@ function statedPartsOf(root: XmlElement): StatedPart[] {
   return parts;
 }
 
-/** Errors: InvalidPart, EntityTooSmall, InvalidRequest, BadDigest. */
+/** Matches the listed parts with the uploaded ones. Errors: InvalidPart, EntityTooSmall, InvalidRequest, BadDigest. */
 async function join(uploaded: UploadedParts, stated: readonly StatedPart[], headers: S3Headers): Promise<JoinedParts> {
   const byNumber = new Map(uploaded.parts.map((part) => [part.number, part]));
   const parts = stated.map(({ number, etag, checksums }) => {
     const part = byNumber.get(number);
-    const isOther = (one: StatedPart["checksums"][number]) =>
+    const isMismatch = (one: StatedPart["checksums"][number]) =>
       one.algorithm === part?.checksum?.algorithm && one.value !== part.checksum.value;
-    if (part?.etag === etag && !checksums.some(isOther)) return part;
+    if (part?.etag === etag && !checksums.some(isMismatch)) return part;
     throw new S3Error(
       "InvalidPart",
       `Part ${number} is missing, or has another ETag or checksum. Nothing was changed.`,
@@ -91,7 +94,8 @@ async function join(uploaded: UploadedParts, stated: readonly StatedPart[], head
       `Part ${short.number} has less than 5 MiB and is not the last. Nothing was changed.`,
     );
   const sizeBytes = String(parts.reduce((sum, { lengthBytes }) => sum + lengthBytes, 0n));
-  if (sizeBytes !== (headers["x-amz-mp-object-size"] ?? sizeBytes))
+  const statedBytes = headers["x-amz-mp-object-size"];
+  if (statedBytes !== undefined && statedBytes !== sizeBytes)
     throw new S3Error(
       "InvalidRequest",
       `The parts have ${sizeBytes} bytes, not x-amz-mp-object-size. Nothing was changed.`,
@@ -100,17 +104,21 @@ async function join(uploaded: UploadedParts, stated: readonly StatedPart[], head
   return { parts, etag: `${hash("md5", md5s)}-${parts.length}`, checksum: await checksumOf(parts, uploaded, headers) };
 }
 
-/** The checksum that the upload was created with, or else the one that this request states. */
+/**
+ * Computes the object's checksum with the algorithm that the upload was created with, or else the one that this request
+ * states.
+ */
 async function checksumOf(parts: readonly UploadedPart[], { metadata }: UploadedParts, headers: S3Headers) {
   const stated = statedChecksumOf(headers);
-  const { value: statedValue } = stated ?? {};
+  const statedValue = stated?.value;
   const name = metadata.checksum?.algorithm ?? (statedValue === undefined ? undefined : stated?.algorithm);
   if (name === undefined) return undefined;
   const algorithm = parseAlgorithm(name);
   const statedType = headers["x-amz-checksum-type"]?.toUpperCase();
   const impliedType = isCrc(algorithm) && statedValue?.includes("-") === false ? "FULL_OBJECT" : undefined;
   const type = metadata.checksum?.type ?? checksumTypeOf(algorithm, statedType ?? impliedType);
-  if (type !== (statedType ?? type) || (statedValue !== undefined && stated?.algorithm !== algorithm))
+  const isOtherType = statedType !== undefined && statedType !== type;
+  if (isOtherType || (statedValue !== undefined && stated?.algorithm !== algorithm))
     throw new S3Error("BadDigest", `The upload was created for a ${type} ${algorithm} checksum. Nothing was changed.`);
   const values = parts.map(({ number, checksum, lengthBytes }) => {
     if (checksum?.algorithm === algorithm) return { value: checksum.value, lengthBytes: Number(lengthBytes) };
@@ -119,20 +127,17 @@ async function checksumOf(parts: readonly UploadedPart[], { metadata }: Uploaded
       `Part ${number} was sent without a ${algorithm} checksum. Nothing was changed.`,
     );
   });
-  const value =
-    type === "FULL_OBJECT" && isCrc(algorithm)
-      ? combineCrcs(algorithm, values)
-      : await compositeChecksum(
-          algorithm,
-          values.map((part) => part.value),
-        );
+  const value = type === "FULL_OBJECT" && isCrc(algorithm) ? combineCrcs(algorithm, values) : await compositeChecksum(algorithm, values.map((part) => part.value));
   // A composite checksum may be stated without the number of its parts.
   if (statedValue === undefined || [value, value.split("-")[0]].includes(statedValue))
     return { algorithm, value, type };
   throw new S3Error("BadDigest", `The parts do not match the object's ${algorithm}. Nothing was changed.`);
 }
 
-/** The type of a multipart object's checksum, by default S3's. Only a CRC can be combined. Errors: InvalidRequest. */
+/**
+ * Validates the type of a multipart object's checksum, or returns S3's default. Only a CRC can be FULL_OBJECT. Errors:
+ * InvalidRequest.
+ */
 export function checksumTypeOf(algorithm: ChecksumAlgorithm, stated: string | undefined): string {
   const type = stated?.toUpperCase() ?? (algorithm === "CRC64NVME" ? "FULL_OBJECT" : "COMPOSITE");
   if (type === "FULL_OBJECT" ? isCrc(algorithm) : type === "COMPOSITE" && algorithm !== "CRC64NVME") return type;

@@ -1,12 +1,13 @@
-/** The conditions of requests. Those of writes are judged by the masters, at the commit. */
+/** Parses conditional requests. The masters check the conditions of a write when they commit it. */
+import { secondMs } from "@holdfast/base";
 import type { ObjectConditions, ObjectInfo } from "../fs/bucket.ts";
 import { S3Error } from "./errors.ts";
 import type { S3Headers } from "./headers.ts";
 
-/** For `Operation.obeys`. */
+/** The conditional headers that writes support. */
 export const writeConditionHeaders = ["if-match", "if-none-match"];
 
-/** The ETags in a header, which may lack their quotes. Errors: InvalidArgument (there is none). */
+/** Parses the ETags in a header, with or without quotes. Errors: InvalidArgument (the header names none). */
 export function etagsOf(text: string | undefined): string[] {
   if (text === undefined) return [];
   const etags = text.replaceAll("W/", "").match(/[^", ]+/g);
@@ -14,7 +15,7 @@ export function etagsOf(text: string | undefined): string[] {
   throw new S3Error("InvalidArgument", "A condition names no ETag. Nothing was changed.");
 }
 
-/** Undefined if a write has none. */
+/** Returns the conditions of a write, or undefined if it has none. */
 export function writeConditionsOf(headers: S3Headers): ObjectConditions | undefined {
   const { "if-match": ifMatch, "if-none-match": ifNoneMatch } = headers;
   if (ifMatch === undefined && ifNoneMatch === undefined) return undefined;
@@ -31,23 +32,28 @@ export function readConditionsOf(headers: S3Headers, prefix = "") {
   } satisfies ObjectConditions;
 }
 
-/** In ms since 1970; undefined if the text is no time. */
+/** Parses a date to milliseconds since 1970. Returns undefined if the text is not a date. */
 export function timeOf(text: string | undefined): number | undefined {
   const atMs = text === undefined ? Number.NaN : Date.parse(text);
   return Number.isNaN(atMs) ? undefined : Math.max(atMs, 0);
 }
 
-/** Whether the reader has this object already. Errors: PreconditionFailed. Source: RFC 9110 section 13.2.2. */
+/**
+ * Whether the conditions say that the client already has this object. Errors: PreconditionFailed. Source: RFC 9110
+ * section 13.2.2.
+ */
 export function isNotModified(headers: S3Headers, { etag, storedAtMs }: ObjectInfo, prefix = ""): boolean {
-  const {
-    ifMatch,
-    ifNoneMatch,
-    ifModifiedSinceMs = -1,
-    ifUnmodifiedSinceMs = Infinity,
-  } = readConditionsOf(headers, prefix);
+  const { ifMatch, ifNoneMatch, ifModifiedSinceMs, ifUnmodifiedSinceMs } = readConditionsOf(headers, prefix);
   const isAmong = (etags: readonly string[]): boolean => etags.includes(etag) || etags.includes("*");
-  const shownMs = storedAtMs - (storedAtMs % 1000);
-  if (ifMatch.length > 0 ? !isAmong(ifMatch) : shownMs > ifUnmodifiedSinceMs)
+  // HTTP dates have whole seconds.
+  const shownMs = storedAtMs - (storedAtMs % secondMs);
+  if (ifMatch.length > 0 ? !isAmong(ifMatch) : shownMs > (ifUnmodifiedSinceMs ?? Infinity))
     throw new S3Error("PreconditionFailed", "The object does not meet a condition of the request.");
-  return ifNoneMatch.length > 0 ? isAmong(ifNoneMatch) : shownMs <= ifModifiedSinceMs;
+  return ifNoneMatch.length > 0 ? isAmong(ifNoneMatch) : shownMs <= (ifModifiedSinceMs ?? -Infinity);
+}
+
+/** Checks the `x-amz-copy-source-if-*` conditions against the source of a copy. Errors: PreconditionFailed. */
+export function requireSourceConditions(headers: S3Headers, source: ObjectInfo): void {
+  if (isNotModified(headers, source, "x-amz-copy-source-"))
+    throw new S3Error("PreconditionFailed", "The source does not meet a condition of the request.");
 }

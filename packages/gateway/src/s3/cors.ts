@@ -1,4 +1,7 @@
-/** Which pages of other origins may use a bucket. Source: Amazon S3 User Guide, "Using cross-origin resource sharing". */
+/**
+ * CORS rules, which let web pages of other origins use a bucket. Source: Amazon S3 User Guide, "Using cross-origin
+ * resource sharing".
+ */
 import { ignoringKinds } from "@holdfast/base";
 import type { CorsRule } from "@holdfast/proto/model/v1/objects";
 import type { PlainOf } from "@holdfast/proto/plain";
@@ -22,7 +25,7 @@ type Rule = PlainOf<CorsRule>;
 
 const rulesMax = 100;
 const methods = ["GET", "HEAD", "PUT", "POST", "DELETE"];
-const everything: Rule = {
+const allowAll: Rule = {
   id: "",
   allowedOrigins: ["*"],
   allowedMethods: methods,
@@ -31,7 +34,7 @@ const everything: Rule = {
   maxAgeSeconds: 600,
 };
 
-/** Errors: NoSuchCORSConfiguration. */
+/** Serves GetBucketCors. Errors: NoSuchCORSConfiguration. */
 export async function getBucketCors({ address, files, response }: S3Request): Promise<void> {
   const { corsRules } = (await files.bucket(address.bucket).stat()).settings;
   if (corsRules.length === 0) throw new S3Error("NoSuchCORSConfiguration", "The bucket has no CORS rules.");
@@ -49,7 +52,7 @@ export async function getBucketCors({ address, files, response }: S3Request): Pr
   sendDocument(response, "CORSConfiguration", ...rules);
 }
 
-/** Replaces all rules. */
+/** Serves PutBucketCors, which replaces all rules. */
 export async function putBucketCors(request: S3Request): Promise<void> {
   const corsRules = childrenNamed(await readDocument(request, "CORSConfiguration"), "CORSRule").map(ruleOf);
   if (corsRules.length === 0 || corsRules.length > rulesMax) throw malformedXml(`it has 1 to ${rulesMax} rules.`);
@@ -57,7 +60,7 @@ export async function putBucketCors(request: S3Request): Promise<void> {
   sendEmpty(request.response, 200);
 }
 
-/** Removes all rules. */
+/** Serves DeleteBucketCors. */
 export async function deleteBucketCors({ address, files, response }: S3Request): Promise<void> {
   await files.bucket(address.bucket).configure({ corsRules: [] });
   sendEmpty(response, 204);
@@ -85,16 +88,16 @@ function ruleOf(rule: XmlElement): Rule {
   };
 }
 
-/** Lets the page that has sent a request read the answer, if a rule of the bucket says so. */
+/** Sets the CORS headers of an answer, if a rule of the bucket allows the request's origin. */
 export async function allowOrigin(request: S3Request): Promise<void> {
   const rules = await rulesOf(request.files, request.address.bucket);
   applyRules(request, rules, request.request.method ?? "", []);
 }
 
 /**
- * Answers a browser's question before a request. Bucket names are per account, so only a presigned address says whose rules
- * count. Any other question is granted, which gives nothing away: the request itself needs a signature, and only its
- * bucket's rules let the page read the answer.
+ * Answers a browser's preflight request. Bucket names are per account, so only a presigned URL identifies whose rules
+ * apply. Any other preflight is granted. That reveals nothing, because the request itself needs a signature, and only
+ * its bucket's rules let the page read the answer.
  */
 export async function preflight(exchange: S3Exchange): Promise<void> {
   const { address, headers, gateway, ip, scope } = exchange;
@@ -102,7 +105,7 @@ export async function preflight(exchange: S3Exchange): Promise<void> {
   if (headers["origin"] === undefined || method === undefined)
     throw new S3Error("BadRequest", "OPTIONS needs the headers Origin and Access-Control-Request-Method.");
   const accessKeyId = address.query.get("X-Amz-Credential")?.split("/", 1)[0] ?? address.query.get("AWSAccessKeyId");
-  let rules: readonly Rule[] = [everything];
+  let rules: readonly Rule[] = [allowAll];
   if (accessKeyId !== undefined) {
     const key = await gateway.s3Keys.find(accessKeyId, ip, scope);
     rules = key === undefined ? [] : await rulesOf(gateway.files(key.caller, scope), address.bucket);
@@ -118,7 +121,10 @@ async function rulesOf(files: FileSystem, bucket: string): Promise<readonly Rule
   return found?.settings.corsRules ?? [];
 }
 
-/** Sets the headers of the first rule that fits; false if none does. Credentials are never allowed: they mean nothing here. */
+/**
+ * Sets the headers of the first matching rule, and returns whether there is one. Credentials are never allowed, because
+ * S3 does not use cookies.
+ */
 function applyRules(
   { headers, response }: S3Exchange,
   rules: readonly Rule[],

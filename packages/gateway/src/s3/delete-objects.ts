@@ -10,14 +10,14 @@ import type { S3Request } from "./request.ts";
 import { versionIdOf } from "./versions.ts";
 import { childrenNamed, element, field, malformedXml, readDocument, sendDocument, sendEmpty, textOf } from "./xml.ts";
 
-/** For `Operation.obeys`. */
+/** The conditional headers of DeleteObject: the ETag, the size and the modification time, in this order. */
 export const deleteConditionHeaders = ["if-match", "x-amz-if-match-size", "x-amz-if-match-last-modified-time"];
 
 const objectsMax = 1000;
 const objectFields = new Set(["Key", "VersionId", "ETag", "Size", "LastModifiedTime"]);
 const documentLimits = { bytesMax: 2 * 1024 * 1024, elementsMax: 8 * objectsMax };
 
-/** A missing object or version counts as deleted. */
+/** Serves DeleteObject. A missing object or version counts as deleted. */
 export async function deleteObject(request: S3Request): Promise<void> {
   const { address, headers, files, response } = request;
   const [etag, size, time] = deleteConditionHeaders.map((name) => headers[name]);
@@ -30,7 +30,7 @@ export async function deleteObject(request: S3Request): Promise<void> {
   sendEmpty(response, 204);
 }
 
-/** Answers 200, with a result for each object. */
+/** Serves DeleteObjects. The status is 200 even if deletions fail, because each object has its own result. */
 export async function deleteObjects(request: S3Request): Promise<void> {
   const root = await readDocument(request, "Delete", documentLimits);
   const objects = childrenNamed(root, "Object").map(objectOf);
@@ -51,7 +51,7 @@ export async function deleteObjects(request: S3Request): Promise<void> {
 }
 
 function objectOf(object: XmlElement) {
-  // It could be a condition.
+  // An unknown element is refused, because it could be a condition.
   for (const child of object.content)
     if (typeof child !== "string" && !objectFields.has(child.name)) throw notImplemented(`${child.name} in a deletion`);
   const key = textOf(object, "Key");

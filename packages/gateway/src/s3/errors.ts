@@ -63,7 +63,7 @@ export type S3ErrorCode = keyof typeof statusByCode;
 export class S3Error extends HoldfastError {
   readonly code: S3ErrorCode;
   readonly status: number;
-  /** Belong to the answer, such as `Content-Range`. */
+  /** Additional headers of the answer, such as `Content-Range`. */
   readonly headers: Readonly<Record<string, string>>;
 
   constructor(code: S3ErrorCode, message: string, headers: Readonly<Record<string, string>> = {}) {
@@ -74,7 +74,7 @@ export class S3Error extends HoldfastError {
   }
 }
 
-/** Trouble that passes is always SlowDown, which every SDK retries. */
+/** Temporary failures always become SlowDown, which every SDK retries. */
 const codeByKind = {
   invalidArgument: "InvalidArgument",
   notFound: "NoSuchKey",
@@ -102,7 +102,7 @@ const codeByKind = {
   locked: "OperationAborted",
 } as const satisfies Record<ErrorKind, S3ErrorCode>;
 
-/** Without the first, in ms, AWS's SDKs use up their attempts within 0.1 s. */
+/** Without `x-amz-retry-after`, which is in milliseconds, AWS SDKs use up their attempts within 0.1 s. */
 const retryHeaders = { "x-amz-retry-after": "1000", "Retry-After": "1" };
 
 /** Converts anything that was thrown. Unexpected errors become InternalError without details. */

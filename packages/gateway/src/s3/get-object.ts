@@ -1,4 +1,5 @@
 /** GetObject, HeadObject and GetObjectAttributes. */
+import { sumOf } from "@holdfast/base";
 import type { ObjectInfo, OpenObject } from "../fs/bucket.ts";
 import type { ByteRange } from "../fs/ports.ts";
 import { sendRange } from "../http/answer-content.ts";
@@ -13,9 +14,9 @@ import { contentHeaders, mtimeHeader, setChecksumHeaders } from "./metadata.ts";
 import { setLockHeaders } from "./object-lock.ts";
 import type { S3Request } from "./request.ts";
 import { acceptVersion, headVersion, versionIdOf } from "./versions.ts";
-import { element, field, sendDocument } from "./xml.ts";
+import { checksumField, element, field, sendDocument } from "./xml.ts";
 
-/** Browsers' viewers for these don't work in a sandbox, and run no script of the file in our origin. */
+/** Browsers cannot show these types in a sandbox, and their viewers do not run scripts from the file in our origin. */
 const shownWithoutSandbox = /^(application\/pdf|(audio|video)\/[\w.-]+)$/;
 const unbufferedBytesMin = 1024 * 1024;
 const pagePartsMax = 1000;
@@ -38,18 +39,17 @@ export async function getObject(request: S3Request): Promise<void> {
   const { checksum } = metadata;
   if (headers["x-amz-checksum-mode"]?.toUpperCase() === "ENABLED")
     setChecksumHeaders(response, checksum && { ...checksum, value: piece?.checksum ?? checksum.value });
+  if (piece?.partCount !== undefined) response.setHeader("x-amz-mp-parts-count", piece.partCount);
   const range = piece ?? { offsetBytes: 0, lengthBytes: sizeBytes };
   if (piece !== undefined && piece.lengthBytes > 0) {
     response.statusCode = 206;
-    response.setHeader(
-      "Content-Range",
-      `bytes ${piece.offsetBytes}-${piece.offsetBytes + piece.lengthBytes - 1}/${sizeBytes}`,
-    );
+    const lastByte = piece.offsetBytes + piece.lengthBytes - 1;
+    response.setHeader("Content-Range", `bytes ${piece.offsetBytes}-${lastByte}/${sizeBytes}`);
   }
-  // Otherwise nginx reads it faster than its client does, onto its disk.
+  // Without this header, nginx reads faster than its client does, and buffers the difference on its disk.
   if (range.lengthBytes >= unbufferedBytesMin) response.setHeader("X-Accel-Buffering", "no");
   response.setHeader("Content-Length", range.lengthBytes);
-  // Node spoils the bytes of this one header if it writes the head together with a whole body.
+  // Node corrupts non-ASCII bytes in this one header if it writes the headers together with the whole body.
   if (/[^ -~]/.test(String(response.getHeader("content-disposition")))) response.writeHead(response.statusCode);
   if (file === undefined || range.lengthBytes === 0) response.end();
   else await sendRange(request, file, range);
@@ -65,7 +65,8 @@ function setObjectHeaders({ address: { key, query }, response }: S3Request, obje
   if (tags.length > 0) response.setHeader("x-amz-tagging-count", tags.length);
   if (object.lock !== undefined) setLockHeaders(response, object.lock);
   if (query.size > 0) {
-    // A page may show a presigned address first and fetch it later.
+    // A page may display a presigned URL first and fetch it with CORS later, so the two answers must be cached
+    // separately.
     if (!response.hasHeader("vary")) response.setHeader("Vary", "Origin");
     for (const name of contentHeaders) {
       const value = query.get(`response-${name}`);
@@ -78,16 +79,16 @@ function setObjectHeaders({ address: { key, query }, response }: S3Request, obje
     response.removeHeader("Content-Security-Policy");
 }
 
-/** `checksum`: of exactly these bytes; empty if it is not known. */
-type Piece = ByteRange & { readonly checksum: string };
+/** A range or part of an object. `checksum` covers exactly these bytes, and is empty if it is unknown. */
+type Piece = ByteRange & { readonly checksum: string; readonly partCount?: number };
 
-/** The range or the part that is asked for; undefined = the whole object. Errors: InvalidRange, InvalidPart. */
+/** Returns the requested range or part, or undefined for the whole object. Errors: InvalidRange, InvalidPart. */
 function pieceOf(request: S3Request, object: ObjectInfo): Piece | undefined {
   const { range, "if-range": ifRange } = request.headers;
   const partNumber = request.address.query.get("partNumber");
   if (partNumber !== undefined) {
     if (range !== undefined) throw new S3Error("InvalidRequest", "Ask for a range or for a part, not for both.");
-    return partOf(request, object, Number(partNumber));
+    return partOf(object, Number(partNumber));
   }
   if (range === undefined) return undefined;
   if (ifRange !== undefined && ifRange !== `"${object.etag}"`) return undefined;
@@ -98,9 +99,8 @@ function pieceOf(request: S3Request, object: ObjectInfo): Piece | undefined {
   throw new S3Error("InvalidRange", "The range lies outside the object.", headers);
 }
 
-/** Parts count from 1 here, whatever numbers they were uploaded with. */
+/** Returns a part of the object. Parts are numbered consecutively from 1, whatever numbers they were uploaded with. */
 function partOf(
-  { response }: S3Request,
   { metadata: { parts, checksum }, sizeBytes }: ObjectInfo,
   number: number,
 ): Piece {
@@ -108,9 +108,8 @@ function partOf(
     return { offsetBytes: 0, lengthBytes: sizeBytes, checksum: checksum?.value ?? "" };
   const part = parts[number - 1];
   if (part === undefined) throw new S3Error("InvalidPart", "The object has no part with this number.");
-  response.setHeader("x-amz-mp-parts-count", parts.length);
-  const offsetBytes = parts.slice(0, number - 1).reduce((sum, before) => sum + Number(before.sizeBytes), 0);
-  return { offsetBytes, lengthBytes: Number(part.sizeBytes), checksum: part.checksum };
+  const offsetBytes = sumOf(parts.slice(0, number - 1), (before) => Number(before.sizeBytes));
+  return { offsetBytes, lengthBytes: Number(part.sizeBytes), checksum: part.checksum, partCount: parts.length };
 }
 
 /** Answers with the attributes that `x-amz-object-attributes` names. */
@@ -118,11 +117,9 @@ export async function getObjectAttributes(request: S3Request): Promise<void> {
   const { headers, response } = request;
   const object = await headVersion(request);
   const { checksum } = object.metadata;
-  const checksumXml =
-    checksum && field(`Checksum${checksum.algorithm}`, checksum.value) + field("ChecksumType", checksum.type);
-  const attributes = new Map([
+    const attributes = new Map([
     ["ETag", field("ETag", object.etag)],
-    ["Checksum", checksumXml === undefined ? "" : element("Checksum", checksumXml)],
+    ["Checksum", checksum ? element("Checksum", checksumField(checksum), field("ChecksumType", checksum.type)) : ""],
     ["ObjectParts", partsXml(request, object)],
     ["StorageClass", field("StorageClass", "STANDARD")],
     ["ObjectSize", field("ObjectSize", object.sizeBytes)],
@@ -152,7 +149,7 @@ function partsXml({ headers }: S3Request, { metadata: { parts, checksum } }: Obj
         "Part",
         field("PartNumber", part.partNumber),
         field("Size", part.sizeBytes),
-        checksum === undefined || part.checksum === "" ? "" : field(`Checksum${checksum.algorithm}`, part.checksum),
+        part.checksum === "" ? "" : checksumField(checksum && { ...checksum, value: part.checksum }),
       ),
     ),
   );

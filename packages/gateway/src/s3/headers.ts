@@ -2,22 +2,24 @@
 import type { IncomingMessage } from "../http/exchange.ts";
 import { notImplemented, S3Error } from "./errors.ts";
 
-/** By names in small letters. Each character of a value is a byte. */
+/** Headers by their lower-case names. Each character of a value is one byte. */
 export type S3Headers = Readonly<Record<string, string | undefined>>;
 
-/** Whether a presigned address may carry this header in its query. `name` is in small letters. */
+/** Whether a presigned URL may carry this header in its query. `name` is in lower case. */
 export function isHeaderInQuery(name: string): boolean {
   return name.startsWith("x-amz-") || name === "content-type" || name === "content-md5";
 }
 
-/** The request's headers with those in its query, which win because they are signed. Errors: InvalidArgument. */
+/** Merges the request's headers with those in its query, which win because they are signed. Errors: InvalidArgument. */
 export function headersOf(request: IncomingMessage, query: ReadonlyMap<string, string>): S3Headers {
-  // Only Set-Cookie is a list.
+  // The cast is safe because Node represents only Set-Cookie as a list.
   const sent = request.headers as S3Headers;
   let merged: Record<string, string | undefined> | undefined;
   for (const [word, value] of query) {
     const name = word.toLowerCase();
-    if (isHeaderInQuery(name)) (merged ??= { ...sent })[name] = headerValueOf(name, value);
+    if (!isHeaderInQuery(name)) continue;
+    merged ??= { ...sent };
+    merged[name] = headerValueOf(name, value);
   }
   return merged ?? sent;
 }
@@ -29,7 +31,7 @@ export function headerValueOf(name: string, text: string): string {
   throw new S3Error("InvalidArgument", `"${name}" has characters that a header can't have. Nothing was changed.`);
 }
 
-/** Every operation for which they mean something obeys them, or they only describe the client. */
+/** These headers either only describe the client, or are supported by every operation to which they apply. */
 const alwaysAllowed = new RegExp(
   `^x-amz-(?:${[
     "date|content-sha256|algorithm|credential|expires|signedheaders|signature|security-token",
@@ -52,8 +54,9 @@ const allowedValues = new Map([
 const meaningfulInHttp = new Set(["if-match", "if-none-match", "if-unmodified-since", "content-range"]);
 
 /**
- * Refuses a write with a header that could change its meaning, unless the operation obeys it. The list is closed, because
- * S3 gets new headers: a server that passes over the one for appending keeps only the last piece. Errors: NotImplemented.
+ * Refuses a write with a header that could change its meaning, unless the operation supports it. Unknown headers are
+ * refused because S3 keeps adding new ones: a server that ignored the header for appending would keep only the last
+ * piece. Errors: NotImplemented.
  */
 export function requireObeyed(headers: S3Headers, obeyed: readonly string[] = []): void {
   for (const name in headers) {

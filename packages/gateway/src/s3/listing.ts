@@ -1,4 +1,4 @@
-/** The two ways to list a bucket's objects. */
+/** ListObjects and ListObjectsV2, and the parts that all listings share. */
 import type { ObjectPage } from "../fs/bucket.ts";
 import type { Caller } from "../fs/caller.ts";
 import { percentEncoded, percentEncodedPath } from "./address.ts";
@@ -8,14 +8,14 @@ import { element, field, sendDocument, timeField } from "./xml.ts";
 
 const pageKeysMax = 1000;
 
-/** Parses a count, which is at most `countMax`, and that if it is absent. Errors: InvalidArgument. */
+/** Parses a count and caps it at `countMax`, which is also the default. Errors: InvalidArgument. */
 export function countOf(name: string, text: string | undefined, countMax: number): number {
   if (text === undefined || text === "") return countMax;
   if (/^\d+$/.test(text)) return Math.min(Number(text), countMax);
   throw new S3Error("InvalidArgument", `${name} must be a whole number, 0 or more.`);
 }
 
-/** The continuation token for what comes after a name. */
+/** Returns the continuation token for the page that follows a name. */
 export function tokenOf(after: string | undefined): string | undefined {
   return after === undefined ? undefined : Buffer.from(after).toString("base64url");
 }
@@ -27,7 +27,7 @@ export function afterOfToken(token: string): string {
   throw new S3Error("InvalidArgument", "The continuation token is not one that this server has given.");
 }
 
-/** Only the caller's own address is shown. */
+/** Returns the `Owner` element. It contains an e-mail address only if the owner is the caller. */
 export function ownerXml(caller: Caller, ownerId: bigint): string {
   return element("Owner", field("ID", ownerId), field("DisplayName", ownerId === caller.userId ? caller.email : ""));
 }
@@ -38,11 +38,11 @@ export interface ListingQuery {
   readonly delimiter: string;
   readonly limit: number;
   readonly encodingType: "url" | undefined;
-  /** An element with a key, or a piece of one, in the encoding that was asked for. */
+  /** Formats an element that contains a key or part of one, in the requested encoding. */
   readonly keyField: (name: string, key: string | undefined) => string;
 }
 
-/** `limitName`: such as "max-keys". Errors: InvalidArgument. */
+/** Parses a listing's query. `limitName` is the parameter with the page size. Errors: InvalidArgument. */
 export function listingQueryOf({ address: { query } }: S3Request, limitName = "max-keys"): ListingQuery {
   const encodingType = query.get("encoding-type");
   if (encodingType !== undefined && encodingType !== "url")
@@ -60,7 +60,7 @@ function pageOf({ address, files }: S3Request, { prefix, delimiter, limit }: Lis
   return files.bucket(address.bucket).list({ prefix, delimiter, limit, after });
 }
 
-/** What the two answers have in common. The element of each object ends with `moreXml`. */
+/** Returns the XML that both versions have in common. `moreXml` is appended to the element of each object. */
 function pageXml(page: ObjectPage, asked: ListingQuery, moreXml: string): string {
   const { keyField } = asked;
   let xml =
@@ -77,7 +77,7 @@ function pageXml(page: ObjectPage, asked: ListingQuery, moreXml: string): string
   return xml;
 }
 
-/** The first version, with markers. */
+/** Serves ListObjects, which pages with markers. */
 export async function listObjects(request: S3Request): Promise<void> {
   const { address, caller, response } = request;
   const asked = listingQueryOf(request);
@@ -96,7 +96,7 @@ export async function listObjects(request: S3Request): Promise<void> {
   );
 }
 
-/** The second version, with continuation tokens. */
+/** Serves ListObjectsV2, which pages with continuation tokens. */
 export async function listObjectsV2(request: S3Request): Promise<void> {
   const { address, caller, response } = request;
   const asked = listingQueryOf(request);

@@ -1,4 +1,4 @@
-/** The headers that are kept with an object. */
+/** The headers that are stored with an object. */
 import type { ServerResponse } from "../http/exchange.ts";
 import { checksumHeaderOf } from "./checksums.ts";
 import { S3Error } from "./errors.ts";
@@ -10,7 +10,10 @@ export interface NamedText {
   readonly value: string;
 }
 
-/** Those that are kept beside `x-amz-meta-*`. A read can replace each by `response-NAME` in its query. */
+/**
+ * The standard headers that are stored in addition to `x-amz-meta-*`. A read can override each with `response-NAME` in
+ * its query.
+ */
 export const contentHeaders = [
   "cache-control",
   "content-disposition",
@@ -20,10 +23,10 @@ export const contentHeaders = [
   "expires",
 ];
 
-/** In seconds since 1970, with a fraction. rclone and s3fs keep a file's modification time in it. */
+/** The header in which rclone and s3fs store a file's modification time, in fractional seconds since 1970. */
 export const mtimeHeader = "x-amz-meta-mtime";
 
-/** Four times what Amazon allows. Clients read 16 KiB of headers. */
+/** This is four times Amazon's limit, and fits into the 16 KiB of headers that clients accept. */
 const keptBytesMax = 8192;
 
 /** The headers of a write that its object keeps. Errors: MetadataTooLarge. */
@@ -31,11 +34,11 @@ export function keptHeadersOf(headers: S3Headers): NamedText[] {
   const kept: NamedText[] = [];
   let sizeBytes = 0;
   for (const name in headers) {
-    const isOfUser = name.startsWith("x-amz-meta-");
-    if (!isOfUser && !contentHeaders.includes(name)) continue;
+    const isUserDefined = name.startsWith("x-amz-meta-");
+    if (!isUserDefined && !contentHeaders.includes(name)) continue;
     const sent = headers[name] ?? "";
     const value = name === "content-encoding" ? withoutFraming(sent) : sent;
-    if (isOfUser || value !== "") kept.push({ name, value });
+    if (isUserDefined || value !== "") kept.push({ name, value });
     sizeBytes += name.length + value.length;
   }
   if (sizeBytes <= keptBytesMax) return kept;

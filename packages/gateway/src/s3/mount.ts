@@ -12,12 +12,12 @@ import { createRouter, isReading } from "./routing.ts";
 import { sendS3Error } from "./xml.ts";
 
 /**
- * Browsers send the Drive's cookies to every port of its host, and let pages here set them. So nothing that is served here
- * may run a script or send a form.
+ * Browsers send the web app's cookies to every port of its host, and let pages on this port set them. Nothing that is
+ * served here may therefore run a script or submit a form.
  */
 const sandboxPolicy = "sandbox; default-src 'none'; style-src 'unsafe-inline'; img-src 'self' data:";
 
-/** Serves S3 (ADR 64). `hostNames`: the gateway's own, below which a host names a bucket. */
+/** Serves S3 (ADR 64). `hostNames` are the gateway's own names, whose subdomains name buckets. */
 export function createS3Mount(gateway: Gateway, hostNames: readonly string[]): PortMount {
   const serviceNames = serviceNamesOf(hostNames);
   const findOperation = createRouter(operations);
@@ -29,13 +29,16 @@ export function createS3Mount(gateway: Gateway, hostNames: readonly string[]): P
         const operation = findOperation(request.method ?? "", address, headers);
         return {
           name: `S3 ${operation?.name ?? "unknown"}`,
-          serve: (exchange, ip) => serve({ ...withOwnHeaders(exchange), gateway, address, headers, ip }, operation),
+          serve(exchange, ip) {
+            setCommonHeaders(exchange);
+            return serve({ ...exchange, gateway, address, headers, ip }, operation);
+          },
         };
       } catch (thrown) {
         return {
           name: "S3 bad",
           serve(exchange) {
-            withOwnHeaders(exchange);
+            setCommonHeaders(exchange);
             throw thrown;
           },
         };
@@ -50,13 +53,11 @@ function hostOf(request: IncomingMessage): string {
   return header(request, "x-forwarded-host")?.split(",", 1)[0] ?? header(request, "host") ?? "";
 }
 
-function withOwnHeaders(exchange: BareExchange): BareExchange {
-  const { response, scope } = exchange;
+function setCommonHeaders({ response, scope }: BareExchange): void {
   response.setHeader("x-amz-request-id", scope.requestId);
   response.setHeader("X-Content-Type-Options", "nosniff");
   response.setHeader("Content-Security-Policy", sandboxPolicy);
-  return exchange;
-}
+  }
 
 async function serve(exchange: S3Exchange, operation: Operation | undefined): Promise<void> {
   if (operation !== undefined && "serveUnsigned" in operation) return operation.serveUnsigned(exchange);

@@ -10,7 +10,7 @@ import { lockOfHeaders } from "./object-lock.ts";
 import type { S3Request } from "./request.ts";
 import { tagsOfHeader } from "./tagging.ts";
 import { parseUploadId, shownUploadId, uploadOf } from "./upload-id.ts";
-import { element, field, sendDocument, sendEmpty, timeField } from "./xml.ts";
+import { checksumField, element, field, sendDocument, sendEmpty, timeField } from "./xml.ts";
 
 const pagePartsMax = 1000;
 
@@ -50,7 +50,7 @@ export async function abortMultipartUpload(request: S3Request): Promise<void> {
   sendEmpty(request.response, 204);
 }
 
-/** A page of an upload's parts. */
+/** Serves ListParts. */
 export async function listParts(request: S3Request): Promise<void> {
   const { bucket, key, query } = request.address;
   const limit = countOf("max-parts", query.get("max-parts"), pagePartsMax);
@@ -75,13 +75,13 @@ export async function listParts(request: S3Request): Promise<void> {
         timeField("LastModified", storedAtMs),
         field("ETag", `"${etag}"`),
         field("Size", lengthBytes),
-        field(`Checksum${checksum?.algorithm}`, checksum?.value),
+        checksumField(checksum),
       ),
     ),
   );
 }
 
-/** What both listings say of an upload. Callers see only their own. */
+/** Returns the XML that describes an upload in both listings. Callers see only their own uploads. */
 function uploadXml({ caller }: S3Request, checksum: { algorithm: string; type: string } | undefined): string {
   return (
     element("Initiator", field("ID", caller.userId), field("DisplayName", caller.email)) +
@@ -92,11 +92,12 @@ function uploadXml({ caller }: S3Request, checksum: { algorithm: string; type: s
   );
 }
 
-/** A page of the caller's uploads in a bucket, by key and then oldest first. */
+/** Serves ListMultipartUploads: the caller's uploads in a bucket, ordered by key and then by age. */
 export async function listMultipartUploads(request: S3Request): Promise<void> {
   const { bucket, query } = request.address;
   const { prefix, delimiter, limit, encodingType, keyField } = listingQueryOf(request, "max-uploads");
-  const [after = "", idMarker = ""] = [query.get("key-marker"), query.get("upload-id-marker")];
+  const after = query.get("key-marker") ?? "";
+  const idMarker = query.get("upload-id-marker") ?? "";
   const asked = { prefix, delimiter, limit, after, afterUploadId: parseUploadId(idMarker).uploadId };
   const { uploads, commonPrefixes, nextAfter } = await request.files.bucket(bucket).listUploads(asked);
   const last = uploads.at(-1);

@@ -1,7 +1,8 @@
-/** Object Lock: a bucket's configuration, and the retention and legal hold of versions. The masters judge them. */
+/** Object Lock: a bucket's configuration, and the retention and legal hold of versions. The masters enforce them. */
 import type { DeleteOptions, ObjectLock, Versioning } from "../fs/bucket.ts";
 import type { ServerResponse } from "../http/exchange.ts";
 import type { XmlElement } from "../http/xml-parser.ts";
+import { timeOf } from "./conditions.ts";
 import { notImplemented, S3Error } from "./errors.ts";
 import type { S3Headers } from "./headers.ts";
 import type { S3Request } from "./request.ts";
@@ -12,23 +13,20 @@ const modeHeader = "x-amz-object-lock-mode";
 const dateHeader = "x-amz-object-lock-retain-until-date";
 const holdHeader = "x-amz-object-lock-legal-hold";
 
-/** For `Operation.obeys`. */
+/** The headers with which a write locks the new version. */
 export const lockHeaders = [modeHeader, dateHeader, holdHeader];
 
-/** The lock that a write asks for; undefined if none. Errors: InvalidArgument. */
+/** Returns the lock that a write asks for, if any. Errors: InvalidArgument. */
 export function lockOfHeaders(headers: S3Headers): ObjectLock | undefined {
   const { [modeHeader]: retentionMode, [dateHeader]: date, [holdHeader]: hold = "OFF" } = headers;
   if (retentionMode === undefined && date === undefined && hold === "OFF") return undefined;
-  const retainUntilMs = dateOf(date);
-  const isRetentionValid =
-    (retentionMode ?? date) === undefined || (isMode(retentionMode) && retainUntilMs !== undefined);
-  if (isRetentionValid && (hold === "ON" || hold === "OFF"))
-    return { retentionMode, retainUntilMs, hasLegalHold: hold === "ON" };
+  const retention = parseRetention(retentionMode, date);
+  if (retention !== undefined && (hold === "ON" || hold === "OFF")) return { ...retention, hasLegalHold: hold === "ON" };
   const rule = "A retention has the mode GOVERNANCE or COMPLIANCE and a date in ISO 8601; a legal hold is ON or OFF.";
   throw new S3Error("InvalidArgument", `${rule} Nothing was changed.`);
 }
 
-/** Tells a version's lock in the answer. */
+/** Sets the headers that describe a version's lock. */
 export function setLockHeaders(
   response: ServerResponse,
   { retentionMode, retainUntilMs = 0, hasLegalHold }: ObjectLock,
@@ -44,23 +42,29 @@ export function bypassOf(headers: S3Headers): DeleteOptions {
   return { bypassesGovernance: headers["x-amz-bypass-governance-retention"]?.toLowerCase() === "true" };
 }
 
+/** A retention has both a mode and a date, or neither. Returns undefined if it is malformed. */
+function parseRetention(retentionMode: string | undefined, date: string | undefined): ObjectLock | undefined {
+  if (retentionMode === undefined && date === undefined) return {};
+  const retainUntilMs = dateOf(date);
+  return isMode(retentionMode) && retainUntilMs !== undefined ? { retentionMode, retainUntilMs } : undefined;
+}
+
 function isMode(text: string | undefined): boolean {
   return text === "GOVERNANCE" || text === "COMPLIANCE";
 }
 
-/** Without a zone, JavaScript would take the gateway's. */
+/** Parses an ISO 8601 date. It must have a time zone, because JavaScript would otherwise assume the gateway's. */
 function dateOf(text = ""): number | undefined {
-  const atMs = /^\d{4}-\d\d-\d\dT[\d:.]+(Z|[+-]\d\d:?\d\d)$/.test(text) ? Date.parse(text) : Number.NaN;
-  return Number.isNaN(atMs) ? undefined : Math.max(0, atMs);
+  return /^\d{4}-\d\d-\d\dT[\d:.]+(Z|[+-]\d\d:?\d\d)$/.test(text) ? timeOf(text) : undefined;
 }
 
-/** An element that is not known could ask for more protection than it would get. Errors: NotImplemented. */
+/** Refuses unknown elements, which could ask for more protection than they would get. Errors: NotImplemented. */
 function requireOnly(parent: XmlElement | undefined, ...names: readonly string[]): void {
   for (const child of parent?.content ?? [])
     if (typeof child !== "string" && !names.includes(child.name)) throw notImplemented(`${child.name} in Object Lock`);
 }
 
-/** Errors: ObjectLockConfigurationNotFoundError. */
+/** Serves GetObjectLockConfiguration. Errors: ObjectLockConfigurationNotFoundError. */
 export async function getObjectLockConfiguration({ address, files, response }: S3Request): Promise<void> {
   const { versioning } = await files.bucket(address.bucket).stat();
   if (versioning?.hasObjectLock !== true)
@@ -71,7 +75,7 @@ export async function getObjectLockConfiguration({ address, files, response }: S
   sendDocument(response, "ObjectLockConfiguration", field("ObjectLockEnabled", "Enabled"), rule);
 }
 
-/** Errors: InvalidBucketState, InvalidRetentionPeriod. */
+/** Enables Object Lock and sets the default retention. Errors: InvalidBucketState, InvalidRetentionPeriod. */
 export async function putObjectLockConfiguration(request: S3Request): Promise<void> {
   const root = await readDocument(request, "ObjectLockConfiguration");
   if (textOf(root, "ObjectLockEnabled") !== "Enabled") throw malformedXml("ObjectLockEnabled must be Enabled.");
@@ -110,7 +114,7 @@ async function setLock(request: S3Request, lock: ObjectLock): Promise<void> {
   sendEmpty(response, 200);
 }
 
-/** Errors: NoSuchObjectLockConfiguration. */
+/** Serves GetObjectRetention. Errors: NoSuchObjectLockConfiguration. */
 export async function getObjectRetention(request: S3Request): Promise<void> {
   const { retentionMode, retainUntilMs = 0 } = await lockOfVersion(request);
   if (retentionMode === undefined) throw new S3Error("NoSuchObjectLockConfiguration", "The version has no retention.");
@@ -118,24 +122,24 @@ export async function getObjectRetention(request: S3Request): Promise<void> {
   sendDocument(request.response, "Retention", field("Mode", retentionMode), date);
 }
 
-/** An empty document removes the retention. */
+/** Serves PutObjectRetention. An empty document removes the retention. */
 export async function putObjectRetention(request: S3Request): Promise<void> {
   const root = await readDocument(request, "Retention");
   requireOnly(root, "Mode", "RetainUntilDate");
   const [retentionMode, date] = ["Mode", "RetainUntilDate"].map((name) => textOf(root, name) || undefined);
-  const retainUntilMs = dateOf(date);
-  if ((retentionMode ?? date) !== undefined && (!isMode(retentionMode) || retainUntilMs === undefined))
+  const retention = parseRetention(retentionMode, date);
+  if (retention === undefined)
     throw malformedXml("a retention has the mode GOVERNANCE or COMPLIANCE, and a date in ISO 8601.");
-  await setLock(request, { retentionMode, retainUntilMs });
+  await setLock(request, retention);
 }
 
-/** OFF also if it was never set. */
+/** Serves GetObjectLegalHold. A legal hold that was never set is OFF. */
 export async function getObjectLegalHold(request: S3Request): Promise<void> {
   const { hasLegalHold = false } = await lockOfVersion(request);
   sendDocument(request.response, "LegalHold", field("Status", hasLegalHold ? "ON" : "OFF"));
 }
 
-/** Errors: AccessDenied (this key may not lift it). */
+/** Serves PutObjectLegalHold. Errors: AccessDenied (this key may not lift the hold). */
 export async function putObjectLegalHold(request: S3Request): Promise<void> {
   const status = textOf(await readDocument(request, "LegalHold"), "Status");
   if (status !== "ON" && status !== "OFF") throw malformedXml("Status must be ON or OFF.");

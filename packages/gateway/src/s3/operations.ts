@@ -36,11 +36,11 @@ const onVersion = { on: "object", parameters: ["versionId"] } as const;
 const onPart = { on: "object", parameters: ["versionId", "partNumber"] } as const;
 const onUpload = { on: "object", word: "uploadId" } as const;
 const toPart = { method: "PUT", ...onUpload, parameters: ["partNumber"] } as const;
-const ofPartCopies = [...copySourceHeaders, "x-amz-copy-source-range"];
-const ofWrites = [...writeConditionHeaders, ...lockHeaders];
-const ofCopies = [...ofWrites, ...copySourceHeaders];
+const partCopyHeaders = [...copySourceHeaders, "x-amz-copy-source-range"];
+const writeHeaders = [...writeConditionHeaders, ...lockHeaders];
+const copyHeaders = [...writeHeaders, ...copySourceHeaders];
 
-/** All of S3 that is served. Any other request gets 501 and changes nothing. */
+/** Every S3 operation that is served. Any other request gets 501 and changes nothing. */
 export const operations: readonly Operation[] = [
   { name: "ListBuckets", method: "GET", on: "service", serve: listBuckets },
 
@@ -64,9 +64,9 @@ export const operations: readonly Operation[] = [
   { name: "GetObject", method: "GET", ...onPart, serve: getObject },
   { name: "HeadObject", method: "HEAD", ...onPart, serve: getObject },
   { name: "GetObjectAttributes", method: "GET", ...onVersion, word: "attributes", serve: getObjectAttributes },
-  { name: "PutObject", method: "PUT", ...onObject, obeys: ofWrites, serve: putObject },
+  { name: "PutObject", method: "PUT", ...onObject, obeys: writeHeaders, serve: putObject },
   { name: "PostObject", method: "POST", ...onBucket, serveUnsigned: postObject },
-  { name: "CopyObject", method: "PUT", ...onObject, isCopy: true, obeys: ofCopies, serve: copyObject },
+  { name: "CopyObject", method: "PUT", ...onObject, isCopy: true, obeys: copyHeaders, serve: copyObject },
   { name: "DeleteObject", method: "DELETE", ...onVersion, obeys: deleteConditionHeaders, serve: deleteObject },
   { name: "DeleteObjects", method: "POST", ...onBucket, word: "delete", serve: deleteObjects },
   { name: "GetObjectTagging", method: "GET", ...onVersion, word: "tagging", serve: getObjectTagging },
@@ -82,7 +82,7 @@ export const operations: readonly Operation[] = [
     serve: createMultipartUpload,
   },
   { name: "UploadPart", ...toPart, serve: uploadPart },
-  { name: "UploadPartCopy", ...toPart, isCopy: true, obeys: ofPartCopies, serve: uploadPartCopy },
+  { name: "UploadPartCopy", ...toPart, isCopy: true, obeys: partCopyHeaders, serve: uploadPartCopy },
   {
     name: "CompleteMultipartUpload",
     method: "POST",

@@ -18,7 +18,7 @@ import { field, parseDocument, sendDocument, sendEmpty } from "./xml.ts";
 
 type Fields = ReadonlyMap<string, string>;
 
-/** The file is streamed, and only after the fields before it were found right. */
+/** Serves PostObject. The file is streamed, and is read only after the fields before it have been verified. */
 export async function postObject(exchange: S3Exchange): Promise<void> {
   const form = await openForm(exchange);
   try {
@@ -33,7 +33,7 @@ export async function postObject(exchange: S3Exchange): Promise<void> {
     const tagging = fields.get("tagging");
     const tags =
       tagging === undefined ? tagsOfHeader(headers) : tagsOfDocument(parseDocument(Buffer.from(tagging), "Tagging"));
-    const body = verifiedFile(within(limits, form.file), headers, request);
+    const body = verifiedFile(withinLimits(limits, form.file), headers, request);
     const etag = await storeObject({ ...request, headers, address: { ...request.address, key } }, body, tags);
     answer(exchange, fields, { key, etag });
   } finally {
@@ -74,7 +74,10 @@ function claimOf(fields: Fields): Claim {
   });
 }
 
-/** The headers that a PUT would have. Those of the POST itself are not signed, and count for nothing. */
+/**
+ * Converts the fields to the headers that a PUT would have. The headers of the POST itself are unsigned, and are
+ * ignored.
+ */
 function headersOfFields(fields: Fields): S3Headers {
   const headers: Record<string, string> = {};
   for (const [fieldName, value] of fields) {
@@ -85,7 +88,7 @@ function headersOfFields(fields: Fields): S3Headers {
   return headers;
 }
 
-async function* within(limits: SizeLimits, file: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+async function* withinLimits(limits: SizeLimits, file: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   let sizeBytes = 0;
   for await (const piece of file) {
     sizeBytes += piece.length;

@@ -1,4 +1,6 @@
-/** What the signer of a form allows. Source: Amazon S3 API Reference, "POST Policy". */
+/**
+ * The policy of an upload form, which states what its signer allows. Source: Amazon S3 API Reference, "POST Policy".
+ */
 import { S3Error } from "./errors.ts";
 
 export interface SizeLimits {
@@ -7,39 +9,39 @@ export interface SizeLimits {
 }
 
 interface FieldCondition {
-  /** In small letters. */
+  /** The field's name in lower case. */
   readonly name: string;
   readonly value: string;
   readonly isPrefix: boolean;
 }
 
-/** They are the signature, or can only make an upload fail. */
+/** These fields need no condition, because they are the signature or can only make an upload fail. */
 const needNoCondition = /^(policy|signature|awsaccesskeyid|x-amz-signature|x-amz-checksum-.*|x-ignore-.*)$/;
 
 /**
- * Holds a form's fields, by names in small letters and with "bucket", to its policy in base64. Returns the sizes that the
- * file may have. Errors: InvalidPolicyDocument, AccessDenied.
+ * Checks a form's fields against its base64 policy, and returns the sizes that the file may have. `fields` has
+ * lower-case names and includes "bucket". Errors: InvalidPolicyDocument, AccessDenied.
  */
 export function judgePolicy(policy: string, fields: ReadonlyMap<string, string>, nowMs: number): SizeLimits {
   const { expiresAtMs, conditions } = parsePolicy(policy);
-  const ofFields = conditions.filter((condition) => "name" in condition);
-  const ofSize = conditions.filter((condition) => "bytesMin" in condition);
+  const fieldConditions = conditions.filter((condition) => "name" in condition);
+  const sizeLimits = conditions.filter((condition) => "bytesMin" in condition);
   if (nowMs >= expiresAtMs) throw denied("it has expired");
-  for (const condition of ofFields)
+  for (const condition of fieldConditions)
     if (!isMet(condition, fields.get(condition.name) ?? "")) throw denied(`"${condition.name}" fails its condition`);
   for (const name of fields.keys()) {
-    if (!needNoCondition.test(name) && !ofFields.some((condition) => condition.name === name))
+    if (!needNoCondition.test(name) && !fieldConditions.some((condition) => condition.name === name))
       throw denied(`it has no condition for "${name}"`);
   }
   return {
-    bytesMin: Math.max(0, ...ofSize.map(({ bytesMin }) => bytesMin)),
-    bytesMax: Math.min(...ofSize.map(({ bytesMax }) => bytesMax)),
+    bytesMin: Math.max(0, ...sizeLimits.map(({ bytesMin }) => bytesMin)),
+    bytesMax: Math.min(...sizeLimits.map(({ bytesMax }) => bytesMax)),
   };
 }
 
 function isMet({ name, value, isPrefix }: FieldCondition, sent: string): boolean {
   if (!isPrefix) return sent === value;
-  // Browsers take the last of several types.
+  // Every type in a list must match, because browsers use the last one.
   return (name === "content-type" ? sent.split(/ *, */) : [sent]).every((one) => one.startsWith(value));
 }
 
@@ -65,11 +67,8 @@ function parseCondition(condition: unknown): FieldCondition | SizeLimits {
   if (kind === "content-length-range" && isSize(first) && isSize(second))
     return { bytesMin: Number(first), bytesMax: Number(second) };
   const isOfField = typeof first === "string" && first.startsWith("$");
-  if (
-    (kind === "eq" || kind === "starts-with") &&
-    isOfField &&
-    (typeof second === "string" || typeof second === "number")
-  )
+  const hasValue = typeof second === "string" || typeof second === "number";
+  if ((kind === "eq" || kind === "starts-with") && isOfField && hasValue)
     return { name: first.slice(1).toLowerCase(), value: String(second), isPrefix: kind === "starts-with" };
   throw invalid("one of its conditions is none of eq, starts-with and content-length-range");
 }

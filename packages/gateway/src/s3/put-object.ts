@@ -4,7 +4,7 @@ import type { CopyRules } from "../fs/bucket.ts";
 import { parseQuery, percentDecoded, percentEncodedPath, splitPath } from "./address.ts";
 import { openBody, type VerifiedBody } from "./body.ts";
 import { checksumOfStream, parseAlgorithm } from "./checksums.ts";
-import { isNotModified, readConditionsOf, writeConditionsOf } from "./conditions.ts";
+import { readConditionsOf, requireSourceConditions, writeConditionsOf } from "./conditions.ts";
 import { S3Error } from "./errors.ts";
 import type { S3Headers } from "./headers.ts";
 import { keptHeadersOf, modifiedAtMsOf, setChecksumHeaders, type NamedText } from "./metadata.ts";
@@ -12,9 +12,9 @@ import { lockOfHeaders } from "./object-lock.ts";
 import type { S3Exchange, S3Request } from "./request.ts";
 import { tagsOfHeader } from "./tagging.ts";
 import { setNewVersionHeader } from "./versions.ts";
-import { field, sendDocument, sendEmpty, timeField } from "./xml.ts";
+import { checksumField, field, sendDocument, sendEmpty, timeField } from "./xml.ts";
 
-/** For `Operation.obeys`. */
+/** The headers that name the source of a copy and state conditions on it. */
 export const copySourceHeaders = ["", "-if-match", "-if-none-match", "-if-modified-since", "-if-unmodified-since"].map(
   (ending) => `x-amz-copy-source${ending}`,
 );
@@ -25,7 +25,7 @@ export async function putObject(request: S3Request): Promise<void> {
   sendEmpty(request.response, 200);
 }
 
-/** Stores a body at the request's key with its headers, and sets those of the answer. Returns the ETag in quotes. */
+/** Stores a body at the request's key, and sets the headers of the answer. Returns the ETag in quotes. */
 export async function storeObject(request: S3Request, body: VerifiedBody, tags: NamedText[]): Promise<string> {
   const { address, headers, files, response } = request;
   const kept = keptHeadersOf(headers);
@@ -43,7 +43,7 @@ export async function storeObject(request: S3Request, body: VerifiedBody, tags: 
   return etag;
 }
 
-/** The address of an object in the request's bucket, in the style of the request. */
+/** Returns the URL of an object in the request's bucket, in the same style (path or host) as the request. */
 export function locationOf({ address, request, headers }: S3Exchange, key: string): string {
   const scheme = "encrypted" in request.socket || headers["x-forwarded-proto"] === "https" ? "https" : "http";
   return `${scheme}://${address.host}/${percentEncodedPath(address.isHostStyle ? key : `${address.bucket}/${key}`)}`;
@@ -56,8 +56,8 @@ interface CopySource {
 }
 
 /**
- * The object that `x-amz-copy-source` names. Amazon reads "+" as a space, and MinIO as a plus. There are clients for each, so
- * it is a space if such an object exists. Errors: InvalidArgument, InvalidURI.
+ * Parses `x-amz-copy-source`. Amazon reads "+" as a space and MinIO as a plus, and there are clients for each, so it is
+ * a space if such an object exists. Errors: InvalidArgument, InvalidURI.
  */
 export async function copySourceOf({ headers, files }: S3Request): Promise<CopySource> {
   const text = headers["x-amz-copy-source"] ?? "";
@@ -96,6 +96,7 @@ export async function copyObject(request: S3Request): Promise<void> {
     .bucket(address.bucket)
     .copy(source, address.key, rules)
     .catch((thrown: unknown) => {
+      // Without conditions from the client, only the one that `newChecksumRulesOf` added can have failed.
       const isOutdated =
         rules.checksum !== undefined && rules.conditions === undefined && isHoldfastError(thrown, "versionConflict");
       throw isOutdated
@@ -110,7 +111,7 @@ export async function copyObject(request: S3Request): Promise<void> {
     "CopyObjectResult",
     field("ETag", `"${etag}"`),
     timeField("LastModified", storedAtMs),
-    checksum === undefined ? "" : field(`Checksum${checksum.algorithm}`, checksum.value),
+    checksumField(checksum),
     field("ChecksumType", checksum?.type),
   );
 }
@@ -124,10 +125,9 @@ async function newChecksumRulesOf({ headers, files, scope }: S3Request, source: 
   if (name === undefined) return {};
   const algorithm = parseAlgorithm(name);
   const object = await files.bucket(source.bucket).open(source.key, source.versionId);
-  // The masters refuse to copy it.
+  // The masters will refuse to copy a delete marker.
   if (object.isDeleteMarker) return {};
-  if (isNotModified(headers, object, "x-amz-copy-source-"))
-    throw new S3Error("PreconditionFailed", "The source does not meet a condition of the request.");
+  requireSourceConditions(headers, object);
   const { checksum: own } = object.metadata;
   const type = "FULL_OBJECT";
   if (own?.algorithm === algorithm && own.type === type) return {};

@@ -11,30 +11,30 @@ import type { Payload } from "./signature.ts";
 export interface S3Exchange extends BareExchange {
   readonly gateway: Gateway;
   readonly address: Address;
-  /** Read these, not the request's own: a presigned address carries some in its query. */
+  /** Use these instead of the request's own headers, because a presigned URL carries some in its query. */
   readonly headers: S3Headers;
-  /** Of the client; undefined if a proxy hides it. */
+  /** The client's IP address; undefined if a proxy hides it. */
   readonly ip: string | undefined;
 }
 
 /** A request with a valid signature, whose key may do what the method says. Its body is read through `body.ts`. */
 export interface S3Request extends S3Exchange {
   readonly caller: Caller;
-  /** For one change; see `FileSystem.next`. */
+  /** The caller's files. Each object makes one change; see `FileSystem.next`. */
   readonly files: FileSystem;
   readonly payload: Payload;
-  /** For a request that takes long. Errors: InvalidAccessKeyId, unavailable. */
+  /** Checks that the key is still valid, for a request that takes long. Errors: InvalidAccessKeyId, unavailable. */
   readonly checkCallerAgain: () => Promise<unknown>;
 }
 
-/** A line of the table of operations. Handlers throw what `sendS3Error` answers. */
+/** An entry in the table of operations. `sendS3Error` answers whatever a handler throws. */
 export type Operation = Route & {
-  /** As in S3's reference; logs and metrics show it. */
+  /** The name in S3's API reference, which logs and metrics show. */
   readonly name: string;
-  /** Of a write: the headers that it obeys beyond those of `requireObeyed`, such as conditions. */
+  /** The headers that a write supports beyond those that `requireObeyed` always allows, such as conditions. */
   readonly obeys?: readonly string[];
 } & (
     | { readonly serve: (request: S3Request) => Promise<void> }
-    /** Its signature is not in the head, or it has none. */
+    /** For an operation that has no signature, or has it in the body. */
     | { readonly serveUnsigned: (exchange: S3Exchange) => Promise<void> }
   );

@@ -1,20 +1,26 @@
-/** Finds the operation that a request asks for. What is not exactly in the table is never taken for something that is. */
+/**
+ * Finds the operation that a request asks for. Only exact matches count, so an unsupported request is never mistaken
+ * for a similar one.
+ */
 import type { Address } from "./address.ts";
 import { isHeaderInQuery, type S3Headers } from "./headers.ts";
 
-/** How a request for an operation looks. */
+/** The properties by which the request for an operation is recognised. */
 export interface Route {
   readonly method: string;
   readonly on: "service" | "bucket" | "object";
-  /** The word of the query that selects it; without one it is the plain operation. */
+  /** The query parameter that selects the operation. A route without one is the default for its method and target. */
   readonly word?: string;
-  /** It has the header `x-amz-copy-source`. */
+  /** Whether the request has the header `x-amz-copy-source`. */
   readonly isCopy?: boolean;
-  /** Other words that its query may have. */
+  /** Other parameters that the query may have. */
   readonly parameters?: readonly string[];
 }
 
-/** The words with which S3 selects an operation or a part of an object. Source: the S3 model of botocore 1.45. */
+/**
+ * The query parameters with which S3 selects an operation or a part of an object. Source: the S3 model of botocore
+ * 1.45.
+ */
 export const subresources: ReadonlySet<string> = new Set(
   `abac accelerate acl analytics annotation attributes cors default-storage-class delete encryption intelligent-tiering
   inventory legal-hold lifecycle location logging metadataAnnotationTable metadataConfiguration metadataInventoryTable
@@ -23,7 +29,7 @@ export const subresources: ReadonlySet<string> = new Set(
   tagging torrent uploadId uploads versionId versioning versions website`.split(/\s+/),
 );
 
-const ofEveryOperation = new Set(["x-id", "AWSAccessKeyId", "Expires", "Signature"]);
+const commonParameters = new Set(["x-id", "AWSAccessKeyId", "Expires", "Signature"]);
 
 /** Whether a method only reads. */
 export function isReading(method: string): boolean {
@@ -49,10 +55,10 @@ export function createRouter<R extends Route>(
 }
 
 function allows(route: Route, word: string): boolean {
-  // A preflight has the address of the request that it asks about.
+  // A preflight has the same URL as the request that it asks about.
   if (route.method === "OPTIONS") return true;
   if (word === route.word || route.parameters?.includes(word) === true) return true;
-  // Browsers and caches add words of their own to what they read.
+  // Browsers and caches add their own parameters to reads.
   if (isReading(route.method)) return !subresources.has(word);
-  return ofEveryOperation.has(word) || word.startsWith("response-") || isHeaderInQuery(word.toLowerCase());
+  return commonParameters.has(word) || word.startsWith("response-") || isHeaderInQuery(word.toLowerCase());
 }

@@ -1,4 +1,7 @@
-/** Source: Amazon S3 User Guide, "Signing and authenticating REST requests (AWS signature version 2)". */
+/**
+ * AWS Signature Version 2. Source: Amazon S3 User Guide, "Signing and authenticating REST requests (AWS signature
+ * version 2)".
+ */
 import { createHmac } from "node:crypto";
 import { S3Error } from "./errors.ts";
 import { subresources } from "./routing.ts";
@@ -64,7 +67,10 @@ function claimOf(parts: SignedParts, stated: Readonly<Record<"accessKeyId" | "si
   };
 }
 
-/** Every word that selects an operation is signed, also those that are younger than this version. */
+/**
+ * Returns the canonical resources that the client may have signed. They include every subresource, even those that are
+ * newer than this signature version.
+ */
 function resourcesOf({ address: { isHostStyle, bucket, key, sentPath, query } }: SignedParts): string[] {
   const words = [...query]
     .filter(([name]) => subresources.has(name) || name.startsWith("response-"))

@@ -1,4 +1,7 @@
-/** Source: Amazon S3 API Reference, "Authenticating Requests (AWS Signature Version 4)". Every region is accepted. */
+/**
+ * AWS Signature Version 4. Source: Amazon S3 API Reference, "Authenticating Requests (AWS Signature Version 4)". Every
+ * region is accepted.
+ */
 import { createHmac, hash } from "node:crypto";
 import type { S3Key } from "../auth/s3-keys.ts";
 import { hostNameOf, percentDecoded, percentEncoded, percentEncodedPath } from "./address.ts";
@@ -19,18 +22,18 @@ import {
 /** How requests name this version. */
 export const algorithmV4 = "AWS4-HMAC-SHA256";
 
-const sha256OfNothing = hash("sha256", "");
-const expiresSMax = 7 * 24 * 3600;
+const emptySha256 = hash("sha256", "");
+const expiresSecondsMax = 7 * 24 * 3600;
 
 interface Credential {
   readonly accessKeyId: string;
-  /** "20130524/us-east-1/s3/aws4_request". */
+  /** For example "20130524/us-east-1/s3/aws4_request". */
   readonly scope: string;
 }
 
-interface Stated {
+interface StatedSignature {
   readonly credential: Credential;
-  /** "20130524T000000Z". */
+  /** For example "20130524T000000Z". */
   readonly time: string;
   readonly signedHeaders: string;
   readonly signature: string;
@@ -48,7 +51,7 @@ export function headerClaimV4(parts: SignedParts, authorization: string, nowMs: 
   const time = basicTimeOf(headers["x-amz-date"] ?? headers["date"] ?? "");
   requireRecent(parseBasicTime(time), nowMs);
   const hasBody = Number(headers["content-length"] ?? 0) > 0 || headers["transfer-encoding"] !== undefined;
-  const contentSha256 = headers["x-amz-content-sha256"] ?? (hasBody ? undefined : sha256OfNothing);
+  const contentSha256 = headers["x-amz-content-sha256"] ?? (hasBody ? undefined : emptySha256);
   if (contentSha256 === undefined)
     throw new S3Error("InvalidRequest", "A request with a body needs the header x-amz-content-sha256.");
   const parsed = parseCredential(credential, time, "AuthorizationHeaderMalformed");
@@ -69,8 +72,8 @@ export function queryClaimV4(parts: SignedParts, nowMs: number): Claim {
   const signedAtMs = parseBasicTime(time);
   const expires = required("X-Amz-Expires");
   if (Number.isNaN(signedAtMs)) throw new S3Error(code, "X-Amz-Date must look like 20130524T000000Z.");
-  if (!/^\d+$/.test(expires) || Number(expires) > expiresSMax)
-    throw new S3Error(code, `X-Amz-Expires must be from 0 to ${expiresSMax} seconds.`);
+  if (!/^\d+$/.test(expires) || Number(expires) > expiresSecondsMax)
+    throw new S3Error(code, `X-Amz-Expires must be from 0 to ${expiresSecondsMax} seconds.`);
   if (signedAtMs > nowMs + skewMsMax) throw new S3Error("AccessDenied", "Request is not valid yet.");
   requireUnexpired(signedAtMs + Number(expires) * 1000, nowMs);
   const signedHeaders = required("X-Amz-SignedHeaders");
@@ -111,7 +114,7 @@ function basicTimeOf(text: string): string {
   return Number.isNaN(ms) ? "" : new Date(ms).toISOString().replace(/[-:]|\.\d+/g, "");
 }
 
-/** All requests of one second have the same time. */
+/** Caches the last parsed time, which all requests within one second share. */
 let lastParsed = { time: "", atMs: Number.NaN };
 
 function parseBasicTime(time: string): number {
@@ -122,7 +125,7 @@ function parseBasicTime(time: string): number {
   return lastParsed.atMs;
 }
 
-function claimOf(parts: SignedParts, stated: Stated): Claim {
+function claimOf(parts: SignedParts, stated: StatedSignature): Claim {
   const { credential, time, signature, contentSha256 } = stated;
   const names = stated.signedHeaders.split(";");
   requireSigned(parts, names);
@@ -152,18 +155,21 @@ function claimOf(parts: SignedParts, stated: Stated): Claim {
   };
 }
 
-/** Otherwise whoever has a presigned address for an upload could make it a copy of any object. */
+/**
+ * Requires all `x-amz-*` headers to be signed. Otherwise anyone with a presigned upload URL could turn it into a copy
+ * of any object.
+ */
 function requireSigned({ request }: SignedParts, names: readonly string[]): void {
   if (!names.includes("host")) throw new S3Error("AccessDenied", "The header Host must be signed.");
   for (const name in request.headers) {
-    // The first is signed in a line of its own; CloudFront adds the second.
+    // The content hash has its own line in the canonical request, and CloudFront adds `x-amz-cf-id` after signing.
     if (!name.startsWith("x-amz-") || name === "x-amz-content-sha256" || name === "x-amz-cf-id") continue;
     if (!names.includes(name))
       throw new S3Error("AccessDenied", `The header ${name} is not signed. Nothing was changed.`);
   }
 }
 
-/** Proxies remove these. */
+/** Proxies remove these headers. If one is signed but missing, it is assumed to have had this value. */
 const hopByHopValues = new Map([
   ["expect", "100-continue"],
   ["transfer-encoding", "chunked"],
@@ -173,7 +179,10 @@ function valueOf(parts: SignedParts, name: string): string {
   return joinedValueOf(parts, name)?.replace(/[ \t]+/g, " ") ?? hopByHopValues.get(name) ?? "";
 }
 
-/** Proxies drop the port, and clients differ on whether they sign 80 and 443. The name says the bucket, so it stays. */
+/**
+ * Returns the other forms of the host that the client may have signed. Proxies drop the port, and clients differ on
+ * whether they sign 80 and 443. The name is never varied, because it can identify the bucket.
+ */
 function otherSpellingsOfHost({ address: { host }, headers }: SignedParts): string[] {
   const name = hostNameOf(host);
   if (name !== host) return /:(80|443)$/.test(host) ? [name] : [];
@@ -196,7 +205,7 @@ function chainOf(signingKey: Uint8Array, context: string, seed: string): Signatu
   return (of, sha256Hex, signature) => {
     const text =
       of === "chunk"
-        ? `${algorithmV4}-PAYLOAD\n${context}\n${previous}\n${sha256OfNothing}\n${sha256Hex}`
+        ? `${algorithmV4}-PAYLOAD\n${context}\n${previous}\n${emptySha256}\n${sha256Hex}`
         : `${algorithmV4}-TRAILER\n${context}\n${previous}\n${sha256Hex}`;
     if (!isSameSignature(sign(signingKey, text), signature)) throw wrongSignature();
     previous = signature;

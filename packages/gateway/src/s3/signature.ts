@@ -1,5 +1,6 @@
 /** What both versions of S3's signatures have in common. */
 import { timingSafeEqual } from "node:crypto";
+import { minuteMs } from "@holdfast/base";
 import type { S3Key } from "../auth/s3-keys.ts";
 import type { IncomingMessage } from "../http/exchange.ts";
 import type { Address } from "./address.ts";
@@ -24,18 +25,18 @@ export interface Claim {
 export interface Payload {
   /** The SHA-256 in hex, or a word such as `UNSIGNED-PAYLOAD`. */
   readonly contentSha256: string;
-  /** Only Signature V4 has it. */
+  /** Verifies the signatures of chunks. Only Signature V4 has them. */
   readonly chain?: SignatureChain;
 }
 
 /** Verifies the next signature within a body, each of which covers the one before. Errors: SignatureDoesNotMatch. */
 export type SignatureChain = (of: "chunk" | "trailer", sha256Hex: string, signature: string) => void;
 
-/** In place of the hash of a body that is not signed. */
+/** The value that replaces the hash of an unsigned body. */
 export const unsignedPayload = "UNSIGNED-PAYLOAD";
 
 /** How far the clock of a client may be from ours. */
-export const skewMsMax = 15 * 60_000;
+export const skewMsMax = 15 * minuteMs;
 
 /** Compares in constant time. */
 export function isSameSignature(expected: string, stated: string): boolean {
@@ -58,12 +59,14 @@ export function requireRecent(signedAtMs: number, nowMs: number): void {
   throw new S3Error("RequestTimeTooSkewed", message);
 }
 
-/** Errors: AccessDenied, also for NaN. */
+/** Checks the expiry time of a presigned URL. Errors: AccessDenied, also if the time is NaN. */
 export function requireUnexpired(expiresAtMs: number, nowMs: number): void {
   if (!(nowMs < expiresAtMs)) throw new S3Error("AccessDenied", "Request has expired.");
 }
 
-/** A header as it is signed: Node joins repeated ones with ", ", and signatures with ",". */
+/**
+ * Returns a header's value as it is signed. Node joins repeated headers with ", ", but signatures join them with ",".
+ */
 export function joinedValueOf({ request }: SignedParts, name: string): string | undefined {
   const value = Object.hasOwn(request.headers, name) ? String(request.headers[name]) : undefined;
   return value?.includes(", ") === true ? request.headersDistinct[name]?.join(",") : value;

@@ -43,18 +43,18 @@ function sendTags({ response }: S3Request, tags: readonly NamedText[]): void {
   sendDocument(response, "Tagging", element("TagSet", ...elements));
 }
 
-/** An object without tags has an empty set. */
+/** Serves GetObjectTagging. An object without tags has an empty set. */
 export async function getObjectTagging(request: S3Request): Promise<void> {
   sendTags(request, (await headVersion(request)).metadata.tags);
 }
 
-/** Replaces all tags. */
+/** Replaces all tags of an object. */
 export async function putObjectTagging(request: S3Request): Promise<void> {
   await setObjectTags(request, tagsOfDocument(await readDocument(request, "Tagging")));
   sendEmpty(request.response, 200);
 }
 
-/** Removes all tags. */
+/** Removes all tags of an object. */
 export async function deleteObjectTagging(request: S3Request): Promise<void> {
   await setObjectTags(request, []);
   sendEmpty(request.response, 204);
@@ -66,21 +66,21 @@ async function setObjectTags(request: S3Request, tags: NamedText[]): Promise<voi
   if (versionId !== undefined) request.response.setHeader("x-amz-version-id", versionId);
 }
 
-/** Errors: NoSuchTagSet. */
+/** Serves GetBucketTagging. Errors: NoSuchTagSet. */
 export async function getBucketTagging(request: S3Request): Promise<void> {
   const { tags } = (await request.files.bucket(request.address.bucket).stat()).settings;
   if (tags.length === 0) throw new S3Error("NoSuchTagSet", "The bucket has no tags.");
   sendTags(request, tags);
 }
 
-/** Replaces all tags. */
+/** Replaces all tags of a bucket. */
 export async function putBucketTagging(request: S3Request): Promise<void> {
   const tags = tagsOfDocument(await readDocument(request, "Tagging"), bucketTagsMax);
   await request.files.bucket(request.address.bucket).configure({ tags });
   sendEmpty(request.response, 204);
 }
 
-/** Removes all tags. */
+/** Removes all tags of a bucket. */
 export async function deleteBucketTagging({ address, files, response }: S3Request): Promise<void> {
   await files.bucket(address.bucket).configure({ tags: [] });
   sendEmpty(response, 204);

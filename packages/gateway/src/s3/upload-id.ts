@@ -1,4 +1,7 @@
-/** The id that clients get ends with the upload's checksum algorithm, so a part can be hashed without asking the masters. */
+/**
+ * The upload id that clients get ends with the checksum algorithm, so that a part can be hashed without asking the
+ * masters.
+ */
 import type { MultipartUpload } from "../fs/uploads/multipart-upload.ts";
 import { parseAlgorithm, type ChecksumAlgorithm } from "./checksums.ts";
 import type { S3Request } from "./request.ts";

@@ -1,14 +1,15 @@
 /** UploadPart and UploadPartCopy. */
+import type { OpenObject } from "../fs/bucket.ts";
 import type { ByteRange } from "../fs/ports.ts";
 import { partsMax, type PartDigests } from "../fs/uploads/multipart-upload.ts";
 import { openBody, statedChecksumOf, verifiedFile, type VerifiedBody } from "./body.ts";
 import { checksumHeaderOf, checksumOfStream } from "./checksums.ts";
-import { isNotModified } from "./conditions.ts";
+import { requireSourceConditions } from "./conditions.ts";
 import { S3Error } from "./errors.ts";
 import { copySourceOf } from "./put-object.ts";
 import type { S3Request } from "./request.ts";
 import { uploadOf } from "./upload-id.ts";
-import { field, sendDocument, sendEmpty, timeField } from "./xml.ts";
+import { checksumField, field, sendDocument, sendEmpty, timeField } from "./xml.ts";
 
 /** Parses the number of a part. Errors: InvalidArgument. */
 export function partNumberOf(text = ""): number {
@@ -38,49 +39,54 @@ function digestsOf(body: Pick<VerifiedBody, "digests">): PartDigests {
   return { etag: md5, checksum };
 }
 
-/** Stores an object, or a range of it, as a part. Whole chunks are shared; other ranges are read and written. */
+/** Stores an object, or a range of it, as a part. */
 export async function uploadPartCopy(request: S3Request): Promise<void> {
-  const { address, headers, files, response, scope, gateway } = request;
+  const { address, headers, files, response, gateway } = request;
   const number = partNumberOf(address.query.get("partNumber"));
-  const { upload, algorithm } = uploadOf(request);
+  const target = { number, ...uploadOf(request) };
   const named = await copySourceOf(request);
   const object = await files.bucket(named.bucket).open(named.key, named.versionId);
   if (object.isDeleteMarker)
     throw new S3Error(named.versionId === undefined ? "NoSuchKey" : "InvalidRequest", "The source is a delete marker.");
   if (object.versionId !== undefined) response.setHeader("x-amz-copy-source-version-id", object.versionId);
-  if (isNotModified(headers, object, "x-amz-copy-source-"))
-    throw new S3Error("PreconditionFailed", "The source does not meet a condition of the request.");
+  requireSourceConditions(headers, object);
   const range = copiedRangeOf(headers["x-amz-copy-source-range"], object.sizeBytes);
-  const { file } = object;
-  async function* read(): AsyncGenerator<Uint8Array> {
-    if (file !== undefined) yield* file.read(range, scope);
-  }
-  const isWholeWithMd5 = range.lengthBytes === object.sizeBytes && !object.etag.includes("-");
-  const describeShared = async (standIn: string) => ({
-    etag: isWholeWithMd5 ? object.etag : standIn,
-    checksum: algorithm && (await checksumOfStream(algorithm, read())),
-  });
-  let digests = file && (await upload.sharePart(number, { file, range }, describeShared));
-  if (digests === undefined) {
-    const body = verifiedFile(read(), { "x-amz-checksum-algorithm": algorithm }, request);
-    await upload.storePart(number, { ...body, lengthBytes: range.lengthBytes, describe: () => digestsOf(body) });
-    digests = digestsOf(body);
-  }
-  const { etag, checksum } = digests;
-  sendDocument(
-    response,
-    "CopyPartResult",
-    field("ETag", `"${etag}"`),
-    timeField("LastModified", gateway.clock.wallMs()),
-    field(`Checksum${checksum?.algorithm}`, checksum?.value),
-  );
+  const { etag, checksum } = await copyRange(request, { object, range }, target);
+  const time = timeField("LastModified", gateway.clock.wallMs());
+  sendDocument(response, "CopyPartResult", field("ETag", `"${etag}"`), time, checksumField(checksum));
 }
 
-/** Unlike that of a read, it names both ends and must lie within the object. Errors: InvalidArgument, InvalidRange. */
+/** Shares the source's chunks if the range consists of whole ones, and otherwise reads and writes the bytes. */
+async function copyRange(
+  request: S3Request,
+  { object, range }: { readonly object: OpenObject; readonly range: ByteRange },
+  { number, upload, algorithm }: ReturnType<typeof uploadOf> & { readonly number: number },
+): Promise<PartDigests> {
+  const { file } = object;
+  async function* read(): AsyncGenerator<Uint8Array> {
+    if (file !== undefined) yield* file.read(range, request.scope);
+  }
+  // Only an ETag that is not the MD5 of the content, such as that of a multipart object, contains a hyphen.
+  const isEtagMd5 = !object.etag.includes("-");
+  const describeShared = async (standIn: string) => ({
+    etag: isEtagMd5 && range.lengthBytes === object.sizeBytes ? object.etag : standIn,
+    checksum: algorithm && (await checksumOfStream(algorithm, read())),
+  });
+  const shared = file && (await upload.sharePart(number, { file, range }, describeShared));
+  if (shared !== undefined) return shared;
+  const body = verifiedFile(read(), { "x-amz-checksum-algorithm": algorithm }, request);
+  await upload.storePart(number, { ...body, lengthBytes: range.lengthBytes, describe: () => digestsOf(body) });
+  return digestsOf(body);
+}
+
+/**
+ * Parses the range of a copy. Unlike that of a read, it must name both ends and be within the object. Errors:
+ * InvalidArgument, InvalidRange.
+ */
 function copiedRangeOf(text: string | undefined, sizeBytes: number): ByteRange {
   if (text === undefined) return { offsetBytes: 0, lengthBytes: sizeBytes };
-  const [first = 1, last = 0] = /^bytes=(\d{1,15})-(\d{1,15})$/.exec(text)?.slice(1).map(Number) ?? [];
-  if (first > last)
+  const [first, last] = /^bytes=(\d{1,15})-(\d{1,15})$/.exec(text)?.slice(1).map(Number) ?? [];
+  if (first === undefined || last === undefined || first > last)
     throw new S3Error("InvalidArgument", "x-amz-copy-source-range must be bytes=first-last. Nothing was stored.");
   if (last >= sizeBytes)
     throw new S3Error("InvalidRange", `The source has only ${sizeBytes} bytes. Nothing was stored.`);

@@ -8,7 +8,7 @@ import { listingQueryOf, ownerXml } from "./listing.ts";
 import type { S3Request } from "./request.ts";
 import { element, field, malformedXml, readDocument, sendDocument, sendEmpty, textOf, timeField } from "./xml.ts";
 
-/** The version that a request names; undefined = the current one. Errors: InvalidArgument. */
+/** Returns the version that a request names, or undefined for the current one. Errors: InvalidArgument. */
 export function versionIdOf({ address }: S3Request): string | undefined {
   const versionId = address.query.get("versionId");
   if (versionId === "") throw new S3Error("InvalidArgument", "A version id can't be empty. Nothing was changed.");
@@ -23,7 +23,10 @@ export function setNewVersionHeader(
   if (stored.isVersioned === true) response.setHeader("x-amz-version-id", String(stored.versionId));
 }
 
-/** Names a found version in the answer. Errors, for a delete marker: NoSuchKey, MethodNotAllowed (it was asked for by id). */
+/**
+ * Sets the version header for an object that is being read, and refuses a delete marker. Errors: NoSuchKey, or
+ * MethodNotAllowed if the marker was requested by its id.
+ */
 export function acceptVersion<T extends ObjectInfo>(request: S3Request, object: T): T {
   if (object.versionId !== undefined) request.response.setHeader("x-amz-version-id", object.versionId);
   if (!object.isDeleteMarker) return object;
@@ -39,14 +42,14 @@ export async function headVersion(request: S3Request): Promise<ObjectInfo> {
   return acceptVersion(request, await request.files.bucket(bucket).head(key, versionIdOf(request)));
 }
 
-/** Without a status if versioning was never set. */
+/** Serves GetBucketVersioning. The answer has no status if versioning was never set. */
 export async function getBucketVersioning({ address, files, response }: S3Request): Promise<void> {
   const { versioning } = await files.bucket(address.bucket).stat();
   const status = versioning && (versioning.isSuspended === true ? "Suspended" : "Enabled");
   sendDocument(response, "VersioningConfiguration", field("Status", status));
 }
 
-/** Errors: InvalidBucketState. */
+/** Enables or suspends versioning. Errors: InvalidBucketState. */
 export async function putBucketVersioning(request: S3Request): Promise<void> {
   const root = await readDocument(request, "VersioningConfiguration");
   for (const { name, content } of root.content.filter((item) => typeof item !== "string"))
@@ -58,7 +61,7 @@ export async function putBucketVersioning(request: S3Request): Promise<void> {
   sendEmpty(request.response, 200);
 }
 
-/** Without versioning, every object has one version, whose id is "null". */
+/** Serves ListObjectVersions. Without versioning, every object has one version with the id "null". */
 export async function listObjectVersions(request: S3Request): Promise<void> {
   const { address, caller, files, response } = request;
   const { prefix, delimiter, limit, encodingType, keyField } = listingQueryOf(request);

@@ -1,5 +1,5 @@
-/** S3's documents, in and out. Elements are found by their names alone: clients differ in the namespace. */
-import { isHoldfastError } from "@holdfast/base";
+/** Parses and writes S3's XML documents. Elements are matched by name only, because clients differ in the namespace. */
+import { isHoldfastError, must } from "@holdfast/base";
 import { isoDateTimeOf } from "../http/date-text.ts";
 import type { ServerResponse } from "../http/exchange.ts";
 import { parseXml, type XmlElement } from "../http/xml-parser.ts";
@@ -13,19 +13,19 @@ export interface DocumentLimits {
   readonly elementsMax: number;
 }
 
-const ofSettings: DocumentLimits = { bytesMax: 64 * 1024, elementsMax: 4096 };
+const defaultLimits: DocumentLimits = { bytesMax: 64 * 1024, elementsMax: 4096 };
 
 /** Reads a request's verified body as a document with this root. Errors: MalformedXML, those of `readWholeBody`. */
 export async function readDocument(
   request: S3Request,
   rootName: string,
-  options: DocumentLimits & BodyOptions = ofSettings,
+  options: DocumentLimits & BodyOptions = defaultLimits,
 ): Promise<XmlElement> {
   return parseDocument(await readWholeBody(request, options.bytesMax, options), rootName, options);
 }
 
-/** Errors: MalformedXML. */
-export function parseDocument(bytes: Uint8Array, rootName: string, { elementsMax } = ofSettings): XmlElement {
+/** Parses a document that must have this root. Errors: MalformedXML. */
+export function parseDocument(bytes: Uint8Array, rootName: string, { elementsMax } = defaultLimits): XmlElement {
   let root: XmlElement | undefined;
   try {
     root = parseXml(bytes, elementsMax);
@@ -36,39 +36,46 @@ export function parseDocument(bytes: Uint8Array, rootName: string, { elementsMax
   return root;
 }
 
-/** `reason` ends with a full stop. */
+/** Returns the error for a document that cannot be used. `reason` ends with a full stop. */
 export function malformedXml(reason: string): S3Error {
   return new S3Error("MalformedXML", `The request's XML can't be used: ${reason} Nothing was changed.`);
 }
 
-/** The children of a name. */
+/** Returns the children with this name. */
 export function childrenNamed(parent: XmlElement | undefined, name: string): XmlElement[] {
   return parent?.content.filter((item): item is XmlElement => typeof item !== "string" && item.name === name) ?? [];
 }
 
-/** The text of each child of a name. It is never trimmed: blanks belong to a key. */
+/** Returns the text of each child with this name. It is not trimmed, because spaces can be part of a key. */
 export function textsOf(parent: XmlElement | undefined, name: string): string[] {
   return childrenNamed(parent, name).map(({ content }) => content.filter((item) => typeof item === "string").join(""));
 }
 
-/** The text of the only child of a name; undefined if there is none. Errors: MalformedXML (there are several). */
+/** Returns the text of the only child with this name, if there is one. Errors: MalformedXML (there are several). */
 export function textOf(parent: XmlElement | undefined, name: string): string | undefined {
   const texts = textsOf(parent, name);
   if (texts.length > 1) throw malformedXml(`${name} comes twice.`);
   return texts[0];
 }
 
-/** An element with a value, which is escaped; nothing if it is undefined. */
+/** Formats an element with an escaped value. An undefined value gives the empty string. */
 export function field(name: string, value: string | number | bigint | boolean | undefined): string {
   return value === undefined ? "" : `<${name}>${typeof value === "string" ? escapeXml(value) : value}</${name}>`;
 }
 
-/** An element with other elements. */
+/** Formats an element such as `ChecksumCRC32`, or returns the empty string if there is no checksum. */
+export function checksumField(checksum: Readonly<Record<"algorithm" | "value", string>> | undefined): string {
+  return checksum === undefined ? "" : field(`Checksum${checksum.algorithm}`, checksum.value);
+}
+
+/** Formats an element that contains other elements. */
 export function element(name: string, ...children: readonly string[]): string {
   return `<${name}>${children.join("")}</${name}>`;
 }
 
-/** An element with a time, given in ms since 1970. Whole seconds, so that it equals the header `Last-Modified`. */
+/**
+ * Formats a time in milliseconds since 1970. It is cut to whole seconds, so that it equals the `Last-Modified` header.
+ */
 export function timeField(name: string, atMs: number | bigint): string {
   return `<${name}>${isoDateTimeOf(atMs)}.000Z</${name}>`;
 }
@@ -84,13 +91,13 @@ export function sendEmpty(response: ServerResponse, status: 200 | 204): void {
   response.end();
 }
 
-/** Set for an object that is not sent after all. */
-const ofObjects = /^(content-(?!security)|x-amz-(meta|checksum|tagging|mp)-|etag|expires|last-modified|cache-control)/;
+/** Matches the headers that were set for an object, and must be removed if an error is sent instead. */
+const objectHeaderPattern = /^(content-(?!security)|x-amz-(meta|checksum|tagging|mp)-|etag|expires|last-modified|cache-control)/;
 
-/** Answers with an error. No header has been sent yet. */
+/** Answers with an error. The headers must not have been sent yet. */
 export function sendS3Error(response: ServerResponse, thrown: unknown, requestId: string): void {
   const { status, code, message, headers } = s3ErrorOf(thrown);
-  for (const name of response.getHeaderNames()) if (ofObjects.test(name)) response.removeHeader(name);
+  for (const name of response.getHeaderNames()) if (objectHeaderPattern.test(name)) response.removeHeader(name);
   for (const [name, value] of Object.entries(headers)) response.setHeader(name, value);
   response.statusCode = status;
   send(response, element("Error", field("Code", code), field("Message", message), field("RequestId", requestId)));

@@ -7,13 +7,13 @@ import { isTrue } from "./parameters.ts";
 import { hasPreview, photoSizeProperty } from "./pictures.ts";
 import { permissionsOfRole, shareTypes } from "./share-settings.ts";
 
-/** A favourite is a star. To take it away, iOS sets it to 0 and Android removes the property. */
+/** A favourite is a star. To remove it, iOS sets the property to 0 and Android removes the property. */
 export const writableFavourite: WritableProperty = {
   name: "oc:favorite",
   parse: (text) => async (files, at) => files.lists.setStar((await files.stat(at)).entry.entryId, isTrue(text)),
 };
 
-/** See `Dialect`. */
+/** The live properties that only the graphical apps use. */
 export const appProperties: readonly LiveProperty<Resource>[] = [
   {
     name: "oc:favorite",

@@ -38,7 +38,9 @@ export const checksumsProperty: LiveProperty<Resource> = {
   },
 };
 
-/** Has the missing checksums of a listing computed, if the request asks for them. See `Dialect`. */
+/**
+ * Implements `Dialect.prepareEntries`: computes the missing checksums of a listing, if the request asks for checksums.
+ */
 export function prepareEntries(
   { hasher, caller, clock, exchange }: DavRequest,
   names: readonly XmlName[],

@@ -8,22 +8,24 @@ export interface StoredChunk {
   readonly lengthBytes: bigint;
 }
 
-/** The number by which a chunk is sorted; undefined if the name is of none of the three kinds. */
+/** Returns the number by which a chunk is sorted, or undefined if the name has none of the three forms. */
 export function chunkNumberOf(name: string): number | undefined {
   const number = Number(/^([0-9]{1,30})(?:-[0-9]{1,30})?$/.exec(name)?.[1]);
   return number < Number.MAX_SAFE_INTEGER ? number : undefined;
 }
 
 /**
- * Throws 400 unless chunks, sorted by number, make up a whole file. If its size is stated, plain numbers may have gaps.
- * Otherwise a gap is a missing chunk.
+ * Throws 400 unless the chunks, sorted by number, make up a whole file. If the total size is stated, plain numbers may
+ * have gaps. Otherwise a gap means that a chunk is missing.
  */
 export function requireWholeFile(chunks: readonly StoredChunk[], totalBytes: number | undefined): void {
   let offsetBytes = 0n;
-  let [areOffsets, areConsecutive] = [true, (chunks[0]?.number ?? 0n) <= 1n];
+  const firstNumber = chunks[0]?.number ?? 0n;
+  let areOffsets = true;
+  let areConsecutive = firstNumber <= 1n;
   for (const [position, { number, lengthBytes }] of chunks.entries()) {
     areOffsets &&= number === offsetBytes;
-    areConsecutive &&= number === (chunks[0]?.number ?? 0n) + BigInt(position);
+    areConsecutive &&= number === firstNumber + BigInt(position);
     offsetBytes += lengthBytes;
   }
   if (totalBytes !== undefined && BigInt(totalBytes) !== offsetBytes)

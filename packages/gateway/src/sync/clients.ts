@@ -1,51 +1,52 @@
-/** Where the apps need different answers. They are told apart by `User-Agent`. */
+/** The differences between sync clients that need different answers. Clients are recognised by their `User-Agent`. */
 import { header, type IncomingMessage } from "../http/exchange.ts";
 
-/** The release of a desktop program, such as [3, 16]. All of them, also ownCloud's, call themselves "mirall". */
-function desktopReleaseOf(request: IncomingMessage): readonly [major: number, minor: number] | undefined {
-  const [, major, minor] = /\bmirall\/([0-9]+)\.([0-9]+)/.exec(header(request, "user-agent") ?? "") ?? [];
-  return major === undefined ? undefined : [Number(major), Number(minor)];
+type Client =
+  | { readonly kind: "nextcloudDesktop"; readonly major: number; readonly minor: number }
+  | { readonly kind: "owncloudDesktop" | "phone" | "rclone" | "other" };
+
+function identify(request: IncomingMessage): Client {
+  const userAgent = header(request, "user-agent") ?? "";
+  // The desktop clients of both Nextcloud and ownCloud call themselves "mirall".
+  const [, major, minor] = /\bmirall\/([0-9]+)\.([0-9]+)/.exec(userAgent) ?? [];
+  if (major !== undefined && /owncloud/i.test(userAgent)) return { kind: "owncloudDesktop" };
+  if (major !== undefined) return { kind: "nextcloudDesktop", major: Number(major), minor: Number(minor) };
+  if (/-(android|ios)\//i.test(userAgent)) return { kind: "phone" };
+  return { kind: /\brclone\//.test(userAgent) ? "rclone" : "other" };
 }
 
 /** Whether the request comes from the desktop sync client of Nextcloud or ownCloud. */
 export function isDesktopClient(request: IncomingMessage): boolean {
-  return desktopReleaseOf(request) !== undefined;
-}
-
-function isOwncloudDesktop(request: IncomingMessage): boolean {
-  return isDesktopClient(request) && /owncloud/i.test(header(request, "user-agent") ?? "");
+  const { kind } = identify(request);
+  return kind === "nextcloudDesktop" || kind === "owncloudDesktop";
 }
 
 /** Whether the request comes from rclone, which reads only SHA-1 checksums. */
 export function isRclone(request: IncomingMessage): boolean {
-  return /\brclone\//.test(header(request, "user-agent") ?? "");
-}
-
-function isPhone(request: IncomingMessage): boolean {
-  return /-(android|ios)\//i.test(header(request, "user-agent") ?? "");
+  return identify(request).kind === "rclone";
 }
 
 /**
- * The status that makes this client try again soon, if `status` is that of trouble in the cluster. A desktop program
- * repeats a request in the same run only after 423. A phone sends a photo again only after 503.
+ * Adapts an error status so that this client retries soon after a temporary failure. A desktop client retries within the
+ * same run only after 423, and a phone uploads a photo again only after 503.
  *
  * A refused DELETE becomes 404 for ownCloud's client, which then forgets the folder and later downloads it again. After 403
  * it would keep trying, and would delete the contents one by one as soon as one of them changed.
  */
 export function statusForClient(status: number, request: IncomingMessage): number {
-  // For a listing they all do the same, whatever the status is.
+  // Clients treat a failed listing the same way whatever its status is.
   if (request.method === "PROPFIND") return status;
   if (status === 403 && request.method === "DELETE" && emptiesWhatItMayNotDelete(request)) return 404;
-  if (desktopReleaseOf(request) !== undefined) return status === 503 ? 423 : status;
-  return isPhone(request) && status === 500 && request.method !== "GET" ? 503 : status;
+  if (isDesktopClient(request)) return status === 503 ? 423 : status;
+  return identify(request).kind === "phone" && status === 500 && request.method !== "GET" ? 503 : status;
 }
 
 /**
- * Whether the client sends only the results of saves, never their steps. A file such as "notes.tmp" is then its user's, and
- * needs versions and the trash. And what it deletes, its user has deleted.
+ * Whether the client uploads only finished files, never the intermediate steps of an application's save. A file such as
+ * "notes.tmp" then belongs to the user and needs versions and the trash, and every deletion is the user's own.
  */
 export function sendsOnlyResults(request: IncomingMessage): boolean {
-  return desktopReleaseOf(request) !== undefined || isPhone(request);
+  return isDesktopClient(request) || identify(request).kind === "phone";
 }
 
 /**
@@ -53,15 +54,18 @@ export function sendsOnlyResults(request: IncomingMessage): boolean {
  * whenever they replace a file, but no condition for a new one.
  */
 export function expectsFreeName(request: IncomingMessage): boolean {
-  return desktopReleaseOf(request) !== undefined;
+  return isDesktopClient(request);
 }
 
-/** Desktop programs refuse to download a file whose time is outside these, in ms since 1970. */
-const [earliestMs, latestMs] = [1000n, 0xff_ff_ff_fen * 1000n];
+/**
+ * Desktop clients refuse to download a file whose modification time is outside this range, in milliseconds since 1970.
+ */
+const earliestMs = 1000n;
+const latestMs = 0xff_ff_ff_fen * 1000n;
 
-/** Returns what gives the modification time that this client is shown: the nearest one that it can sync. */
+/** Returns a function that clamps a modification time to the range that this client can sync. */
 export function modifiedAtMsFor(request: IncomingMessage): (atMs: bigint) => bigint {
-  if (desktopReleaseOf(request) === undefined) return (atMs) => atMs;
+  if (!isDesktopClient(request)) return (atMs) => atMs;
   return (atMs) => {
     if (atMs < earliestMs) return earliestMs;
     return atMs > latestMs ? latestMs : atMs;
@@ -73,8 +77,8 @@ export function modifiedAtMsFor(request: IncomingMessage): (atMs: bigint) => big
  * 3.16 does (nextcloud/desktop #10099); 3.7 and ownCloud's don't. Releases that were not tried count as if they did.
  */
 export function deletesWhatItMayNotUpload(request: IncomingMessage): boolean {
-  const [major, minor] = desktopReleaseOf(request) ?? [0, 0];
-  return (major > 3 || (major === 3 && minor > 7)) && !isOwncloudDesktop(request);
+  const client = identify(request);
+  return client.kind === "nextcloudDesktop" && (client.major > 3 || (client.major === 3 && client.minor > 7));
 }
 
 /**
@@ -82,7 +86,7 @@ export function deletesWhatItMayNotUpload(request: IncomingMessage): boolean {
  * `D`. ownCloud's desktop client does. Nextcloud's restores the folder with its contents.
  */
 export function emptiesWhatItMayNotDelete(request: IncomingMessage): boolean {
-  return isOwncloudDesktop(request);
+  return identify(request).kind === "owncloudDesktop";
 }
 
 /**
@@ -90,5 +94,5 @@ export function emptiesWhatItMayNotDelete(request: IncomingMessage): boolean {
  * desktop client does. It leaves the folder alone if that is still listed, but cannot be opened.
  */
 export function deletesUnsentFiles(request: IncomingMessage): boolean {
-  return isOwncloudDesktop(request);
+  return identify(request).kind === "owncloudDesktop";
 }

@@ -4,9 +4,9 @@ import { checksumAlgorithms } from "../fs/uploads/client-checksums.ts";
 import type { Gateway } from "../gateway.ts";
 import { header, type Exchange } from "../http/exchange.ts";
 import { hrefOf, namesOf, placeOf, sentPathOf } from "../webdav/addresses.ts";
-import type { DavRequest, Dialect, LiveProperty } from "../webdav/dialect.ts";
+import type { DavRequest, Dialect } from "../webdav/dialect.ts";
 import { DavError } from "../webdav/errors.ts";
-import { readPropfind, responderFor, sendMultistatus } from "../webdav/multistatus.ts";
+import { collectionProperties, readPropfind, responderFor, sendMultistatus } from "../webdav/multistatus.ts";
 import { depthOf } from "../webdav/propfind.ts";
 import { davRequestOf, sendOptions } from "../webdav/serve.ts";
 import { appProperties, writableFavourite } from "./app-properties.ts";
@@ -25,7 +25,7 @@ export const syncDialect: Dialect = {
     requireOwnId(user, caller);
     return 4;
   },
-  // iOS finds the properties by these very prefixes.
+  // The iOS app finds the properties only under exactly these prefixes.
   namespaces: {
     oc: "http://owncloud.org/ns",
     nc: "http://nextcloud.org/ns",
@@ -49,7 +49,10 @@ export function syncRequestOf(gateway: Gateway, exchange: Exchange): Promise<Dav
   return davRequestOf(gateway, exchange, syncDialect);
 }
 
-/** PATCH with `X-Recalculate-Hash`: reads a file, and answers with its checksum. rclone asks if a listing lacks one. */
+/**
+ * Serves PATCH with `X-Recalculate-Hash`, which reads a file and returns its checksum. rclone sends it if a listing
+ * lacks one.
+ */
 export async function recalculateHash(request: DavRequest): Promise<void> {
   const { request: incoming, response, scope } = request.exchange;
   const name = header(incoming, "x-recalculate-hash")?.toUpperCase() ?? "";
@@ -67,32 +70,28 @@ export async function recalculateHash(request: DavRequest): Promise<void> {
   response.writeHead(204, { "OC-Checksum": `${name}:${hash.digest("hex")}` }).end();
 }
 
-/** The properties of a collection that is no folder. */
-export const ofCollections: readonly LiveProperty<undefined>[] = [
-  { name: "d:resourcetype", isInAllprop: true, read: () => "<d:collection/>" },
-];
 
 /** The methods of `serveCollection`. */
 export const collectionMethods: readonly string[] = ["OPTIONS", "GET", "HEAD", "PROPFIND"];
 
-/** Serves a collection that is no folder and has only such collections in it. */
+/** Serves a virtual collection, which is not a folder and contains only other virtual collections. */
 export async function serveCollection(request: DavRequest, childNames: readonly string[]): Promise<void> {
   const { exchange } = request;
   const { request: incoming, response } = exchange;
   if (incoming.method === "OPTIONS") return sendOptions(response, collectionMethods);
   if (incoming.method !== "PROPFIND") return void response.writeHead(200, { "Content-Length": 0 }).end();
-  const respond = await responderFor(request, await readPropfind(request), ofCollections);
+  const respond = await responderFor(request, await readPropfind(request), collectionProperties);
   const names = namesOf(exchange.sentPath);
   const listed = [names, ...(depthOf(exchange) === 0 ? [] : childNames.map((child) => [...names, child]))];
   await sendMultistatus(request, [listed.map((one) => respond(`${hrefOf(exchange, one)}/`, undefined))]);
 }
 
-/** Serves `/remote.php/dav`, and `files` or `uploads` in it. Apps ask there how to sign in. */
+/** Serves `/remote.php/dav` and its children `files` and `uploads`. Apps probe them to learn how to sign in. */
 export async function serveParent(request: DavRequest, [kind]: readonly string[]): Promise<void> {
   const { request: incoming, response } = request.exchange;
   if (kind !== undefined) return serveCollection(request, [appUserIdOf(request.caller)]);
   if (incoming.method !== "OPTIONS") return serveCollection(request, ["files", "uploads"]);
-  // Android searches only if it is allowed here.
+  // The Android app searches only if this answer lists SEARCH.
   response.setHeader("DASL", "<DAV:basicsearch>");
   sendOptions(response, [...collectionMethods, "SEARCH"]);
 }
@@ -100,7 +99,7 @@ export async function serveParent(request: DavRequest, [kind]: readonly string[]
 /** Throws unless `Destination` is in the caller's collection `restore` of the trash or the versions. Errors: 400, denied. */
 export function requireRestoreDestination({ exchange, caller }: DavRequest, kind: "trashbin" | "versions"): void {
   const sentPath = sentPathOf(exchange, header(exchange.request, "destination") ?? "");
-  // Some apps don't encode the name at its end, which does not matter.
+  // Some apps do not encode the name at the end, so only the start of the path is parsed.
   const [, user] = new RegExp(`^/remote\\.php/+dav/+${kind}/+([^/]+)/+restore(?:/|$)`).exec(sentPath ?? "") ?? [];
   if (user === undefined) throw new DavError(400, `The only destination is ${kind}/USER/restore. Nothing was changed.`);
   requireOwnId(namesOf(user).join("/"), caller);

@@ -13,7 +13,7 @@ import { checksumsOf } from "./checksums.ts";
 import { expectsFreeName, modifiedAtMsFor } from "./clients.ts";
 import { globalIdOf } from "./properties.ts";
 
-/** What a request says about the file that it stores. Errors: 400. */
+/** Returns the times and checksums that a request states for the file that it stores. Errors: 400. */
 export function attributesOf(request: IncomingMessage): Pick<FileBody, keyof Times | "clientChecksums"> {
   return { ...timesOf(request), clientChecksums: verifiableChecksums(header(request, "oc-checksum")) };
 }
@@ -24,13 +24,16 @@ function timesOf(request: IncomingMessage): Times {
   return { modifiedAtMs: timeMsOf(request, "x-oc-mtime"), birthAtMs: timeMsOf(request, "x-oc-ctime") };
 }
 
-/** A time in seconds, perhaps with decimals. One in the first second of 1970 or before is dropped: apps can't sync it. */
+/**
+ * Parses a header with a time in seconds, which may have decimals. Times before 1970-01-01 00:00:01 are ignored,
+ * because apps cannot sync them.
+ */
 function timeMsOf(request: IncomingMessage, name: string): bigint | undefined {
   const text = header(request, name);
   if (text === undefined) return undefined;
   if (!/^-?[0-9]+(\.[0-9]+)?(e\+?[0-9]+)?$/i.test(text))
     throw new DavError(400, `${name} is not a number of seconds. Nothing was changed.`);
-  // Never into the next second, which is what the client compares.
+  // The small addend corrects floating-point errors. Rounding could reach the next second, and clients compare seconds.
   const atMs = Math.floor(Number(text) * 1000 + 0.001);
   return atMs >= 1000 && checkModifiedAt(atMs) === undefined ? BigInt(atMs) : undefined;
 }
@@ -38,11 +41,12 @@ function timeMsOf(request: IncomingMessage, name: string): bigint | undefined {
 /** The size of the whole file, if the request states it. Errors: 400. */
 export function totalBytesOf(request: IncomingMessage): number | undefined {
   const text = header(request, "oc-total-length");
-  if (text === undefined || /^[0-9]{1,15}$/.test(text)) return text === undefined ? undefined : Number(text);
+  if (text === undefined) return undefined;
+  if (/^[0-9]{1,15}$/.test(text)) return Number(text);
   throw new DavError(400, "OC-Total-Length is not a number of bytes. Nothing was stored.");
 }
 
-/** Adds what the request says to the rules: whether missing folders are made. */
+/** Adds `createParents` to the rules if the request asks for missing folders to be created. */
 function rulesOfClient<Rules extends WriteRules>({ exchange: { request } }: DavRequest, rules: Rules): Rules {
   const isAsked = ["x-nc-webdav-auto-mkcol", "x-nc-webdav-automkcol"].some((name) => header(request, name) === "1");
   return isAsked ? { ...rules, createParents: true } : rules;
@@ -58,10 +62,11 @@ export function uploadRulesOfClient(request: DavRequest, rules: WriteRules): Wri
   return rulesOfClient(request, isNewFile ? { ...rules, onConflict: ConflictPolicy.FAIL_IF_DIFFERENT } : rules);
 }
 
-/** See `Dialect`. */
+
+/** Implements `Dialect.prepareWrite`: applies the stated times, and verifies the stated checksums. Errors: 400. */
 export function prepareWrite(request: DavRequest, { body, rules }: Write): Write {
   const { request: incoming } = request.exchange;
-  // Otherwise each chunk would become a file.
+  // The old chunking protocol is refused, because each of its chunks would become a file.
   if (header(incoming, "oc-chunked") !== undefined)
     throw new DavError(400, "Chunks are taken only below remote.php/dav/uploads. Nothing was stored.");
   const attributes = attributesOf(incoming);
@@ -70,15 +75,17 @@ export function prepareWrite(request: DavRequest, { body, rules }: Write): Write
   return { body: { ...body, ...attributes, source }, rules: uploadRulesOfClient(request, rules) };
 }
 
-/** See `Dialect`. */
+
+/** Implements `Dialect.prepareTransfer`: applies the stated times to the moved or copied entry. */
 export function prepareTransfer(request: DavRequest, rules: TransferRules): TransferRules {
   return { ...rulesOfClient(request, rules), ...timesOf(request.exchange.request) };
 }
 
-/** See `Dialect`. */
+
+/** Implements `Dialect.setHeaders`: adds the file's id, ETag and checksum, and confirms the stated times. */
 export function setHeaders({ exchange: { request, response } }: DavRequest, { entryId, etag, entry }: Answered): void {
   response.setHeader("OC-FileId", globalIdOf(entryId));
-  // Proxies that compress change ETag, and leave this one alone.
+  // Compressing proxies change `ETag`, but not this header.
   response.setHeader("OC-ETag", etag);
   if (request.method === "GET" || request.method === "HEAD") {
     setChecksum(response, entry);
@@ -92,7 +99,7 @@ export function setHeaders({ exchange: { request, response } }: DavRequest, { en
 }
 
 function setChecksum(response: ServerResponse, entry: Entry | undefined): void {
-  // ownCloud's programs read only one.
+  // ownCloud's clients read only one checksum.
   const [first] = (entry && checksumsOf(entry))?.split(" ") ?? [];
   if (first !== undefined) response.setHeader("OC-Checksum", first);
 }

@@ -13,7 +13,9 @@ import { RestoreGuard } from "./restore-guard.ts";
 import { syncRoutes, type SyncRoute } from "./routes.ts";
 import { appUserIdOf } from "./user-id.ts";
 
-/** Also what the apps only probe. They must get a plain 404 there, and never the page. */
+/**
+ * The paths of this mount. They include those that apps only probe, which must get a plain 404 instead of the web app.
+ */
 export const syncPrefixes: readonly string[] = [
   "/remote.php/",
   "/ocs/",
@@ -29,14 +31,14 @@ export const syncPrefixes: readonly string[] = [
   "/.well-known/carddav/",
 ];
 
-function withoutLastSlashes(path: string): string {
+function withoutTrailingSlashes(path: string): string {
   let end = path.length;
   while (path[end - 1] === "/") end--;
   return path.slice(0, end);
 }
 
 function routesAt(path: string): readonly SyncRoute[] {
-  const bare = withoutLastSlashes(path);
+  const bare = withoutTrailingSlashes(path);
   return syncRoutes.filter(({ pattern }) => pattern.test(bare));
 }
 
@@ -45,8 +47,8 @@ function routeOf({ sentPath, request: { method = "" } }: Exchange): SyncRoute | 
 }
 
 /**
- * A browser remembers a password that was typed into its prompt, and also sends it with a form of another site. For any
- * other method that changes something, or for a header of its own, that site would need our permission (CORS).
+ * Prevents cross-site request forgery. A browser remembers a password that was typed into its prompt, and also sends it
+ * with another site's form. Any other method that changes something, or a custom header, would need CORS permission.
  */
 function refuseForms({ request }: Exchange): void {
   const isFromPage = request.method === "POST" && header(request, "origin") !== undefined;
@@ -73,6 +75,7 @@ export function createSyncMount(gateway: Gateway, logger: Logger): Mount {
       refuseForms(exchange);
       const caller = await authenticateApp(gateway.sessions, exchange, requires === "byMethod" ? undefined : requires);
       const name = userNameOf(header(exchange.request, "authorization"));
+      // `authenticateApp` has compared an e-mail address with the account. An id in the apps' form is compared here.
       if (!/^u[0-9]+$/.test(name) || name === appUserIdOf(caller)) return caller;
       throw new HoldfastError("unauthenticated", "This app password belongs to another account.");
     },
@@ -81,12 +84,9 @@ export function createSyncMount(gateway: Gateway, logger: Logger): Mount {
       const route = routeOf(exchange);
       if (route !== undefined) {
         if (exchange.sentPath.startsWith("/remote.php/")) restoreGuard.admit(exchange, await exchange.caller());
-        const groups = route.pattern.exec(withoutLastSlashes(exchange.sentPath))?.slice(1) ?? [];
-        return route.serve(
-          gateway,
-          exchange,
-          groups.map((group) => group && namesOf(group).join("/")),
-        );
+        const groups = route.pattern.exec(withoutTrailingSlashes(exchange.sentPath))?.slice(1) ?? [];
+        const decoded = groups.map((group) => group && namesOf(group).join("/"));
+        return route.serve(gateway, exchange, decoded);
       }
       const methods = routesAt(exchange.sentPath).flatMap((one) => one.methods ?? []);
       if (methods.length === 0) throw new HoldfastError("notFound", "There is nothing at this address.");

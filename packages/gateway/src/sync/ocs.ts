@@ -3,7 +3,7 @@ import { outsideError } from "../http/error-response.ts";
 import { header, type IncomingMessage, type ServerResponse } from "../http/exchange.ts";
 import { escapeXml, xmlContentType, xmlDeclaration } from "../http/xml-text.ts";
 
-/** In XML a key is the name of an element. What is undefined is left out. */
+/** The data of an answer. In XML, each key becomes an element. Undefined values are omitted. */
 export type OcsValue =
   | string
   | number
@@ -19,10 +19,11 @@ export function sendOcs(response: ServerResponse, data: OcsValue): void {
 }
 
 /**
- * Answers with an error. Unlike Nextcloud, also version 1 gives it as the HTTP status: apps take any 200 from an address
- * that they probe for a feature that is there.
+ * Answers with an error. Unlike in Nextcloud, version 1 also uses it as the HTTP status, because apps take a 200 from a
+ * probed URL to mean that the feature exists.
  */
 export function sendOcsError(response: ServerResponse, status: number, thrown: unknown): void {
+  // 997 is the code of OCS for "not signed in".
   const statuscode = status === 401 ? 997 : status;
   send(response, status, { meta: { status: "failure", statuscode, message: outsideError(thrown).message }, data: [] });
 }

@@ -16,7 +16,7 @@ export async function readParameters(exchange: Exchange): Promise<ReadonlyMap<st
   return new Map([...url.searchParams, ...inBody]);
 }
 
-/** How apps write "yes". */
+/** Whether a parameter has one of the values with which apps write "true". */
 export function isTrue(text: string | undefined): boolean {
   return text === "true" || text === "1";
 }

@@ -6,23 +6,24 @@ import { isFolder } from "../webdav/properties.ts";
 import { deletesWhatItMayNotUpload, emptiesWhatItMayNotDelete, isDesktopClient } from "./clients.ts";
 
 /**
- * Returns what gives `oc:permissions`, which is never empty. S: it is somebody else's. R: share. G: read. D, N, V: delete,
- * rename, move. W: change a file. C, K: add files, add folders.
+ * Returns the reader of `oc:permissions`, whose value is never empty. Its letters are S (shared with the caller), R
+ * (share), G (read), D, N, V (delete, rename, move), W (change a file), and C, K (add files, add folders).
  */
 export async function preparePermissionLetters({ caller, exchange }: DavRequest): Promise<ValueOf<Resource>> {
-  // Such a client then tries the upload, gets 403, and keeps the file.
+  // If such a client is told that it may add files, it tries the upload, gets 403, and keeps its local file.
   const isAlwaysAddable = deletesWhatItMayNotUpload(exchange.request);
   const lettersOfShare = lettersOfEditableShare(exchange.request);
-  let parent: Entry | undefined;
-  let permissionsOf = permissionsIn(caller, parent);
+  // The entries of a listing share their parent, so its permissions are computed once.
+  let cached = { parent: undefined as Entry | undefined, permissionsOf: permissionsIn(caller, undefined) };
   return ({ entry, ancestors }) => {
-    if (ancestors.at(-1) !== parent) permissionsOf = permissionsIn(caller, (parent = ancestors.at(-1)));
-    const { mayAdd, mayEdit, mayMove, mayShare } = permissionsOf(entry);
-    const whose = entry.ownerId === caller.userId ? "" : "S";
-    // The shares of an app password for one folder are refused by the gateway.
+    const parent = ancestors.at(-1);
+    if (parent !== cached.parent) cached = { parent, permissionsOf: permissionsIn(caller, parent) };
+    const { mayAdd, mayEdit, mayMove, mayShare } = cached.permissionsOf(entry);
+    const received = entry.ownerId === caller.userId ? "" : "S";
+    // An app password that is limited to one folder may not share.
     const share = mayShare && caller.access.folderId === 0n ? "R" : "";
-    const unmovable = mayAdd && parent !== undefined ? lettersOfShare : "";
-    const common = `${whose}${share}G${mayMove ? "DNV" : unmovable}`;
+    const editableShare = mayAdd && parent !== undefined ? lettersOfShare : "";
+    const common = `${received}${share}G${mayMove ? "DNV" : editableShare}`;
     if (isFolder(entry)) return mayAdd || isAlwaysAddable ? `${common}CK` : common;
     return mayEdit ? `${common}W` : common;
   };

@@ -13,7 +13,7 @@ import { entryIdOf } from "./properties.ts";
 
 const smallSidePx = 512;
 
-/** iOS asks for no thumbnail unless this is true. */
+/** Whether a file may have a thumbnail. The iOS app requests one only if this is true. */
 export function hasPreview(entry: Entry): boolean {
   return !isFolder(entry) && mayHaveThumbnail(entry.name);
 }
@@ -27,7 +27,7 @@ export async function previewByParameter(request: DavRequest): Promise<void> {
   });
 }
 
-/** The same for an address that ends with width, height and path. */
+/** Answers with the thumbnail for a URL that ends with the width, the height and the path. Errors: notFound. */
 export function previewByPath(request: DavRequest, [width = "", height = "", path]: readonly string[]): Promise<void> {
   return sendPreview(request, { at: { path: `/${path}` }, sidesPx: [width, height] });
 }
@@ -38,7 +38,10 @@ export function getFileOrPreview(request: DavRequest): Promise<void> {
   return isPreview ? sendPreview(request, { at: { path: placeOf(request).path } }) : serveFiles(request);
 }
 
-/** Answers with the smaller of our two sizes that covers `sidesPx`. Apps scale and crop it. Errors: notFound (there is none). */
+/**
+ * Answers with the smaller of the two thumbnail sizes that covers `sidesPx`. Apps scale and crop it. Errors: notFound
+ * (there is none).
+ */
 async function sendPreview(
   { exchange, files, thumbnails }: DavRequest,
   { at, sidesPx }: { readonly at: Ref; readonly sidesPx?: readonly string[] },
@@ -54,8 +57,8 @@ async function sendPreview(
 }
 
 /**
- * `nc:metadata-photos-size`. Without it, a new Android phone reports a conflict for each photo that it finds uploaded
- * already. It asks about that one file, so listings leave it out and read no picture.
+ * The property `nc:metadata-photos-size`. Without it, a new Android phone reports a conflict for every photo that is
+ * already uploaded. The app asks about one file at a time, so listings omit the property and read no images.
  */
 export const photoSizeProperty: LiveProperty<Resource> = {
   name: "nc:metadata-photos-size",
@@ -69,7 +72,9 @@ export const photoSizeProperty: LiveProperty<Resource> = {
   },
 };
 
-/** After turning the picture upright, as Android measures it. */
+/**
+ * Reads the size of an image after rotating it upright, as Android measures it. Returns undefined if it cannot be read.
+ */
 async function readSize({ files, thumbnails, exchange: { scope } }: DavRequest, path: string) {
   try {
     const file = await files.open({ path });
@@ -78,7 +83,7 @@ async function readSize({ files, thumbnails, exchange: { scope } }: DavRequest, 
     if (typeof widthPx !== "number" || typeof heightPx !== "number") return undefined;
     return { versionId: file.versionId, xml: `<width>${widthPx}</width><height>${heightPx}</height>` };
   } catch (thrown) {
-    // The other properties are known all the same.
+    // The other properties can still be answered.
     if (isHoldfastError(thrown)) return undefined;
     throw thrown;
   }

@@ -1,4 +1,7 @@
-/** The properties that Nextcloud and ownCloud have added to WebDAV. What has no value is answered with 404, never empty. */
+/**
+ * The properties that Nextcloud and ownCloud add to WebDAV. A property without a value gets 404, never an empty
+ * element.
+ */
 import { HoldfastError, sharedWithMeId } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { clusterPartOf } from "../http/conditional.ts";
@@ -23,10 +26,18 @@ export function entryIdOf(text: string): bigint {
   return BigInt(digits);
 }
 
-/** Where the page shows a folder, or the folder of a file. `address`: the Drive's, with a slash at the end. */
+/**
+ * Returns the URL at which the web app shows a folder, or a file's folder. `address` is the web app's URL with a
+ * trailing slash.
+ */
 export function pageAddressOf(entry: Entry, address: string): string {
   const folderId = isFolder(entry) ? entry.entryId : entry.parentId;
   return folderId === BigInt(sharedWithMeId) ? `${address}shared` : `${address}f/${folderId}`;
+}
+
+/** Returns the media type that apps expect: without parameters, and with a special type for folders. */
+export function appContentTypeOf(entry: Entry): string {
+  return isFolder(entry) ? "httpd/unix-directory" : contentTypeOf(entry.name).replace(/;.*/, "");
 }
 
 const secondsOf = (atMs: bigint): string => String(atMs / 1000n);
@@ -40,7 +51,7 @@ function inAllprop(property: LiveProperty<Resource>): LiveProperty<Resource> {
   return { ...property, isInAllprop: true };
 }
 
-/** See `Dialect`. */
+/** The live properties that all sync clients use. */
 export const fileProperties: readonly LiveProperty<Resource>[] = [
   inAllprop(ofEntry("oc:id", ({ entryId }) => globalIdOf(entryId))),
   inAllprop(ofEntry("oc:fileid", ({ entryId }) => String(entryId))),
@@ -54,7 +65,8 @@ export const fileProperties: readonly LiveProperty<Resource>[] = [
     },
   }),
   {
-    // When it changes, desktop programs upload what the server lacks instead of deleting it. They need an earlier value.
+    // When this value changes, desktop clients upload the files that the server lacks instead of deleting them. This
+    // works only if they have stored an earlier value.
     name: "oc:data-fingerprint",
     async prepare({ usage }) {
       const { idFloor = 0n } = await usage();

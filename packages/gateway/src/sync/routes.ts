@@ -1,4 +1,4 @@
-/** Every address that the apps of Nextcloud and ownCloud are served at. docs/reference/sync-api.md describes them. */
+/** The routes for the apps of Nextcloud and ownCloud. docs/reference/sync-api.md describes them. */
 import type { Permission } from "../auth/policy.ts";
 import type { Gateway } from "../gateway.ts";
 import { sendJson } from "../http/error-response.ts";
@@ -8,7 +8,7 @@ import { serveFiles } from "../webdav/serve.ts";
 import { collectionMethods, recalculateHash, serveParent, syncRequestOf } from "./files.ts";
 import { sendOcs, type OcsValue } from "./ocs.ts";
 import { getFileOrPreview, previewByParameter, previewByPath } from "./pictures.ts";
-import { searchNames, searchProviders } from "./search-provider.ts";
+import { listSearchProviders, searchNames } from "./search-provider.ts";
 import { reportFavourites, search } from "./search.ts";
 import { describeCapabilities, describeUser, serverStatus } from "./server-info.ts";
 import { aboutShares, createShare, deleteShare, findSharees, getShare, listShares, updateShare } from "./shares.ts";
@@ -17,17 +17,20 @@ import { deleteFromTrash, listTrash, restoreFromTrash } from "./trash.ts";
 import { serveUploads } from "./uploads.ts";
 import { getVersion, listVersions, restoreVersion } from "./versions.ts";
 
-/** `groups`: those of the route's pattern, decoded. One that took no part is undefined. */
+/** `groups` are the decoded capture groups of the route's pattern. A group that did not match is undefined. */
 type Handler<Result> = (gateway: Gateway, exchange: Exchange, groups: readonly string[]) => Promise<Result>;
 
 export interface SyncRoute {
-  /** For logs and metrics. */
+  /** The name in logs and metrics. */
   readonly name: string;
-  /** `byMethod`: "read" for the methods that only read, otherwise "write". Only an app password counts. */
+  /**
+   * The permission that the app password needs. "byMethod" means "read" for methods that only read, and otherwise
+   * "write".
+   */
   readonly requires: Permission | "byMethod";
-  /** Undefined = any. */
+  /** A route without this list accepts every method. */
   readonly methods?: readonly string[];
-  /** For the path as it was sent, without slashes at its end. */
+  /** Matches the path as it was sent, without trailing slashes. */
   readonly pattern: RegExp;
   readonly serve: Handler<void>;
 }
@@ -57,6 +60,8 @@ const versionsPattern = /^\/remote\.php\/+dav\/+versions\/+([^/]+)\/+versions\/+
 const sharesPattern = ocsPath(/apps\/files_sharing\/api\/v1\/shares/);
 const sharePattern = ocsPath(/apps\/files_sharing\/api\/v1\/shares\/([0-9]+)/);
 
+const shareesPattern = ocsPath(/apps\/files_sharing\/api\/v1\/sharees/);
+
 function route(
   name: string,
   [methods, pattern]: readonly [methods: readonly string[], pattern: RegExp],
@@ -66,7 +71,10 @@ function route(
   return { name, requires, methods, pattern, serve };
 }
 
-/** What only apps with windows use (ADR 61). Each needs what the same thing needs in the Drive's own API. */
+/**
+ * The routes that only graphical apps use (ADR 61). Each requires the same permission as its counterpart in the public
+ * API.
+ */
 const appRoutes: readonly SyncRoute[] = [
   route("AppLogin", [["POST"], /^\/index\.php\/login\/v2$/], "nobody", startLogin),
   route("AppLoginPoll", [["POST"], /^\/index\.php\/login\/v2\/poll$/], "nobody", pollLogin),
@@ -79,12 +87,7 @@ const appRoutes: readonly SyncRoute[] = [
 
   route("SyncFiles", [["REPORT"], filesPattern], "read", dav(reportFavourites)),
   route("AppSearch", [["SEARCH"], /^\/remote\.php\/+dav$/], "read", dav(search)),
-  route(
-    "AppSearch",
-    [reading, ocsPath(/search\/providers/)],
-    "read",
-    ocs(async () => searchProviders),
-  ),
+  route("AppSearch", [reading, ocsPath(/search\/providers/)], "read", ocs(listSearchProviders)),
   route("AppSearch", [reading, ocsPath(/search\/providers\/files\/search/)], "read", ocs(searchNames)),
 
   route("AppTrash", [["PROPFIND"], trashPattern], "readAll", dav(listTrash)),
@@ -100,15 +103,10 @@ const appRoutes: readonly SyncRoute[] = [
   route("AppShares", [["GET"], sharePattern], "writeAll", ocs(aboutShares(getShare))),
   route("AppShares", [["PUT"], sharePattern], "writeAll", ocs(aboutShares(updateShare))),
   route("AppShares", [["DELETE"], sharePattern], "writeAll", ocs(aboutShares(deleteShare))),
-  route(
-    "AppShares",
-    [["GET"], ocsPath(/apps\/files_sharing\/api\/v1\/sharees/)],
-    "writeAll",
-    ocs(aboutShares(findSharees)),
-  ),
+  route("AppShares", [["GET"], shareesPattern], "writeAll", ocs(aboutShares(findSharees))),
 ];
 
-/** The first route with a request's path and method counts. */
+/** All routes. The first one that matches a request's path and method serves it. */
 export const syncRoutes: readonly SyncRoute[] = [
   ...appRoutes,
   { name: "SyncHash", requires: "read", methods: ["PATCH"], pattern: filesPattern, serve: dav(recalculateHash) },
@@ -133,7 +131,7 @@ export const syncRoutes: readonly SyncRoute[] = [
     pattern: /^\/status\.php$/,
     serve: async (_gateway, { response }) => sendJson(response, 200, serverStatus),
   },
-  // Android uploads no photo on Wi-Fi unless it gets exactly this.
+  // The Android app uploads photos on Wi-Fi only if it gets exactly this answer.
   {
     name: "SyncConnectivity",
     requires: "nobody",

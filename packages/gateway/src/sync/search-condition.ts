@@ -1,13 +1,15 @@
-/** The `where` of a SEARCH: which entries it accepts, and where the leader has to look for them. Source: RFC 5323 section 5. */
+/**
+ * Parses the `where` of a SEARCH into a filter, and into a narrower query for the leader. Source: RFC 5323 section 5.
+ */
 import type { FileKind } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import type { NewestQuery } from "../fs/entry-lists.ts";
-import { contentTypeOf } from "../http/content-type.ts";
 import { malformed, type XmlElement } from "../http/xml-parser.ts";
 import { isFolder } from "../webdav/properties.ts";
 import { childOf, childrenOf, textOf } from "../webdav/xml.ts";
+import { appContentTypeOf } from "./properties.ts";
 
-/** What holds for every match. It may hold for other entries too. */
+/** Conditions that every match meets, and that the leader can search by. Other entries may meet them too. */
 export interface Narrowing extends Omit<NewestQuery, "belowFolderId"> {
   readonly entryId?: bigint | undefined;
   readonly isStarred?: true | undefined;
@@ -28,7 +30,7 @@ type Value = string | number;
 /** A property by which one can search and sort. */
 interface Field {
   readonly of: (candidate: Candidate) => Value;
-  /** NaN if the text is not of its type. */
+  /** Returns NaN if the literal does not have the field's type. */
   readonly parse: (literal: string) => Value;
 }
 
@@ -43,18 +45,16 @@ const numberField = (read: (entry: Entry) => bigint): Field => ({
   of: ({ entry }) => Number(read(entry)),
   parse: (literal) => (/^\s*\d{1,15}\s*$/.test(literal) ? Number(literal) : Number.NaN),
 });
-/** In seconds since 1970, which is how Android writes them. Others write ISO 8601. */
+/** Dates are compared in seconds since 1970, which is how Android writes them. Other clients write ISO 8601. */
 const dateField = (read: (entry: Entry) => bigint): Field => ({
   of: ({ entry }) => Number(read(entry) / 1000n),
   parse: (literal) => Math.floor(/^\s*-?[\d.]+\s*$/.test(literal) ? Number(literal) : Date.parse(literal) / 1000),
 });
 
 const name = textField((entry) => entry.name);
-const type = textField((entry) =>
-  isFolder(entry) ? "httpd/unix-directory" : contentTypeOf(entry.name).replace(/;.*/, ""),
-);
+const type = textField(appContentTypeOf);
 const size = numberField((entry) => entry.sizeBytes + entry.treeBytes);
-/** Some clients search for it with `oc:id`, which begins with the same number. */
+/** Some clients search with the value of `oc:id`, which begins with the same number. */
 const fileId: Field = {
   of: ({ entry }) => Number(entry.entryId),
   parse: (literal) => Number(/^\s*(\d{1,15})(?:oc\w*)?\s*$/.exec(literal)?.[1]),
@@ -63,10 +63,10 @@ const favourite: Field = {
   of: ({ isStarred }) => Number(isStarred),
   parse: (literal) => Number(/^\s*(1|yes|true)\s*$/i.test(literal)),
 };
-/** The order in which the leader finds entries. */
+/** The modification time, which is also the order in which the leader returns entries. */
 export const modified = dateField((entry) => entry.modifiedAtMs);
 
-/** By name without the namespace, which Android gets wrong for some. */
+/** The fields by name. The namespace is ignored, because Android gets it wrong for some. */
 const fields = new Map<string, Field>([
   ["displayname", name],
   ["getcontenttype", type],
@@ -75,7 +75,7 @@ const fields = new Map<string, Field>([
   ["fileid", fileId],
   ["favorite", favourite],
   ["getlastmodified", modified],
-  // Phones send the time at which a photo was taken as that of its modification.
+  // Phones upload a photo with the time at which it was taken as its modification time.
   ["metadata-photos-original_date_time", modified],
   ["creationdate", dateField((entry) => entry.birthAtMs ?? entry.createdAtMs)],
   ["creation_time", dateField((entry) => entry.birthAtMs ?? entry.createdAtMs)],
@@ -94,7 +94,8 @@ export function fieldIn(element: XmlElement): Field {
 export function parseWhere(where: XmlElement | undefined): SearchCondition {
   let operatorCount = 0;
   const parse = (element: XmlElement): SearchCondition => {
-    if (++operatorCount > operatorsMax) throw malformed(`a search has at most ${operatorsMax} operators.`);
+    operatorCount += 1;
+    if (operatorCount > operatorsMax) throw malformed(`a search has at most ${operatorsMax} operators.`);
     if (element.name === "is-collection")
       return { accepts: ({ entry }) => isFolder(entry), narrowing: { kinds: ["folder"] } };
     if (!["and", "or", "not"].includes(element.name)) return comparisonOf(element);
@@ -168,26 +169,35 @@ function narrowingOf(operator: string, field: Field, literal: Value): Narrowing 
   if (field === favourite) return literal === 1 ? { isStarred: true } : {};
   const kind = field === type ? kindByType.find(([prefix]) => String(literal).startsWith(prefix))?.[1] : undefined;
   if (kind !== undefined) return { kinds: [kind] };
-  // Wildcards of both languages, and the quotes of ours, only part the words.
-  return field === name
-    ? {
-        text: String(literal)
-          .replaceAll(/[%_\\*?"“”„«»]/g, " ")
-          .trim(),
-      }
-    : {};
+  if (field !== name) return {};
+  // The wildcards of LIKE, and the wildcards and quotes of the leader's search, become word separators.
+  const text = String(literal).replaceAll(/[%_\\*?"“”„«»]/g, " ");
+  return { text: text.trim() };
 }
 
-/** `%` is any text, `_` one character, and `\` quotes. It goes back only to the last `%`, so no pattern takes long. */
+/**
+ * Matches a LIKE pattern: `%` is any text, `_` is one character, and `\` escapes. It backtracks only to the last `%`,
+ * so no pattern takes exponential time.
+ */
 function isLike(text: string, pattern: string): boolean {
-  const [symbols, wanted] = [Array.from(text), pattern.match(/\\?[^]/gu) ?? []];
-  let [position, resume] = [0, { position: -1, at: 0 }];
+  const symbols = Array.from(text);
+  const wanted = pattern.match(/\\?[^]/gu) ?? [];
+  let position = 0;
+  let afterPercent: { readonly position: number; at: number } | undefined;
   for (let at = 0; at < symbols.length;) {
     const next = wanted[position];
-    if (next === "%") resume = { position: ++position, at };
-    else if (next === "_" || next?.replace(/^\\(?=[^])/, "") === symbols[at]) [position, at] = [position + 1, at + 1];
-    else if (resume.position < 0) return false;
-    else [position, at] = [resume.position, ++resume.at];
+    if (next === "%") {
+      position += 1;
+      afterPercent = { position, at };
+    } else if (next === "_" || next?.replace(/^\\(?=[^])/, "") === symbols[at]) {
+      position += 1;
+      at += 1;
+    } else if (afterPercent === undefined) return false;
+    else {
+      // Let the last `%` match one more character.
+      afterPercent.at += 1;
+      ({ position, at } = afterPercent);
+    }
   }
   return wanted.slice(position).every((symbol) => symbol === "%");
 }

@@ -9,11 +9,13 @@ import { pageAddressOf } from "./properties.ts";
 
 const limitDefault = 5;
 const limitMax = 200;
-/** The apps' cursor must be a number, so it counts the results before a page. */
+/** The apps' cursor must be a number, so it is the offset of a page. This limits how far they can page. */
 const cursorMax = 5000;
 
-/** The answer of `search/providers`. */
-export const searchProviders: OcsValue = [{ id: "files", appId: "files", name: "Files", icon: "", order: 0 }];
+/** Answers `search/providers`. */
+export async function listSearchProviders(): Promise<OcsValue> {
+  return [{ id: "files", appId: "files", name: "Files", icon: "", order: 0 }];
+}
 
 /** A page of the entries whose names match `term`, the newest first. */
 export async function searchNames(gateway: Gateway, exchange: Exchange): Promise<OcsValue> {
@@ -25,14 +27,17 @@ export async function searchNames(gateway: Gateway, exchange: Exchange): Promise
   const text = url.searchParams.get("term")?.trim() ?? "";
   const found: ListedEntry[] = [];
   const { lists } = gateway.files(await exchange.caller(), scope);
-  // One more than the page tells whether another follows.
-  if (text !== "") for await (const one of lists.newest({ text }, end + 1)) if (found.push(one) > end) break;
+  // Reading one result beyond the page shows whether another page follows.
+  for await (const one of text === "" ? [] : lists.newest({ text }, end + 1)) {
+    found.push(one);
+    if (found.length > end) break;
+  }
   const hasMore = found.length > end && end <= cursorMax;
   const entries = found.slice(start, end).map((one) => resultOf(one, info.address));
   return { name: "Files", isPaginated: hasMore, cursor: hasMore ? end : null, entries };
 }
 
-/** iOS drops a result that lacks any of these. */
+/** The iOS app ignores a result that lacks any of these fields. */
 function resultOf(found: ListedEntry, address: string): OcsValue {
   const { entry, folderPath } = found;
   return {

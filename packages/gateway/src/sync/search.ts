@@ -1,4 +1,7 @@
-/** SEARCH, and the REPORT that lists favourites. Apps delete their copies of what an answer lacks, so it has no gaps. */
+/**
+ * SEARCH, and the REPORT that lists favourites. Answers must be complete, because apps delete their copies of missing
+ * entries.
+ */
 import { HoldfastError, ignoringKinds, sharedWithMeId } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { folderPathOf, pathOf, type ListedEntry } from "../fs/entry-lists.ts";
@@ -14,7 +17,7 @@ import { fieldIn, modified, parseWhere, type Candidate, type Narrowing } from ".
 const ownCloud = "http://owncloud.org/ns";
 const resultsDefault = 1000;
 const resultsMax = 5000;
-/** Entries that the leader suggests for one search. */
+/** The maximum number of candidates from the leader that one search examines. */
 const candidatesMax = 20_000;
 
 type Match = ListedEntry & Candidate;
@@ -36,17 +39,19 @@ export async function search(request: DavRequest): Promise<void> {
   const limit = childOf(query, "limit");
   const firstCount = countIn(limit, "firstresult");
   const endCount = firstCount + (Math.min(countIn(limit, "nresults"), resultsMax) || resultsDefault);
-  // In any other order, the first results are known only when all are.
+  // The leader returns the newest entries first. For any other order, all matches must be read before sorting.
   const isInOrder = orders[0] === undefined || (orders[0].field === modified && orders[0].sign < 0);
   const starredIds = await request.files.lists.starredIds();
   const matches: Match[] = [];
   let candidateCount = 0;
   for await (const found of await candidatesOf(request, place, { narrowing, pageEntries: endCount })) {
-    if (++candidateCount > candidatesMax)
+    candidateCount += 1;
+    if (candidateCount > candidatesMax)
       throw new HoldfastError("tooLarge", "This search takes too long. Limit it by name, type, date or folder.");
     const match = { ...found, isStarred: starredIds.has(found.entry.entryId) };
-    if (!(isFlat ? found.folderPath === place.path : isBelow(found, place)) || !accepts(match)) continue;
-    if (matches.push(match) === endCount && isInOrder) break;
+    const isInScope = isFlat ? found.folderPath === place.path : isBelow(found, place);
+    if (isInScope && accepts(match)) matches.push(match);
+    if (isInOrder && matches.length === endCount) break;
   }
   const compare = (one: Match, other: Match): number => {
     const order = orders.find(({ field }) => field.of(one) !== field.of(other));
@@ -55,7 +60,7 @@ export async function search(request: DavRequest): Promise<void> {
   await sendEntries(request, place, { asked, entries: matches.sort(compare).slice(firstCount, endCount) });
 }
 
-/** Apps give the scope from `/remote.php/dav` on, and most of them don't percent-encode it. */
+/** Resolves the scope of a search. Apps state it relative to `/remote.php/dav`, and most do not percent-encode it. */
 function scopeAt(request: DavRequest, href: string): Place {
   const names = href
     .replace(/^.*?\/remote\.php\/dav\//, "")
@@ -75,7 +80,7 @@ function decodedIfValid(name: string): string {
   }
 }
 
-/** 0 if it is missing. */
+/** Reads a count from the `limit` element. Returns 0 if it is missing. */
 function countIn(limit: XmlElement | undefined, name: string): number {
   const element = childrenOf(limit).find((child) => child.name === name);
   if (element === undefined) return 0;
@@ -83,7 +88,7 @@ function countIn(limit: XmlElement | undefined, name: string): number {
   throw malformed(`${name} is a whole number.`);
 }
 
-/** Every match and perhaps more, those that were modified last first. */
+/** Returns a superset of the matches, most recently modified first. */
 async function candidatesOf(
   { files }: DavRequest,
   place: Place,
@@ -100,7 +105,7 @@ async function candidatesOf(
     return (await files.lists.starred()).toSorted((one, other) =>
       Number(other.entry.modifiedAtMs - one.entry.modifiedAtMs),
     );
-  // "Shared with me" is above nothing in the masters' tables.
+  // "Shared with me" is a virtual folder that the masters cannot search below, so they search everything.
   const belowFolderId = scopeId === BigInt(sharedWithMeId) ? 0n : scopeId;
   return files.lists.newest({ ...narrowing, belowFolderId }, pageEntries);
 }

@@ -11,10 +11,13 @@ import { deletesUnsentFiles } from "./clients.ts";
 import type { OcsValue } from "./ocs.ts";
 import { appUserIdOf, requireOwnId } from "./user-id.ts";
 
-/** The release of Nextcloud whose protocol is served. Apps warn of older ones, or pause. */
+/** The Nextcloud release whose protocol is served. Apps show a warning or pause if it is too old. */
 const major = 32;
 
-/** The answer of `/status.php`. Each family of apps refuses the other's product name, and takes a third. */
+/**
+ * The answer of `/status.php`. Nextcloud's and ownCloud's apps each refuse the other's product name, but accept a third
+ * one.
+ */
 export const serverStatus = {
   installed: true,
   maintenance: false,
@@ -28,7 +31,10 @@ export const serverStatus = {
   extendedSupport: false,
 } as const;
 
-/** What the app that asks can use. Without a valid password: what one for all files could. */
+/**
+ * Describes the features that the calling app may use. Without a valid password, it describes those of an unrestricted
+ * one.
+ */
 export async function describeCapabilities(gateway: Gateway, exchange: Exchange): Promise<OcsValue> {
   const { scope, info } = exchange;
   const caller = await authenticateApp(gateway.sessions, exchange).catch(ignoringKinds("unauthenticated"));
@@ -76,7 +82,7 @@ function sharingCapabilitiesOf(policy: LinkPolicy | undefined): OcsValue {
     supports_upload_only: true,
     send_mail: false,
     password: { enforced: requiresPassword, askForOptionalPassword: false },
-    // Apps propose this many days.
+    // Apps use this many days as the default expiry.
     expire_date: requiresExpiry ? { enabled: true, enforced: true, days: expiryDaysMax || 30 } : { enabled: false },
   };
   return {
@@ -90,7 +96,7 @@ function sharingCapabilitiesOf(policy: LinkPolicy | undefined): OcsValue {
   };
 }
 
-/** A group may be missing. But Nextcloud's Android app drops all of them if one lacks a key that it expects. */
+/** A whole group may be omitted, but Nextcloud's Android app ignores all groups if one lacks a key that it expects. */
 const capabilitiesOf = ({ hasTrash, mayPurge, mayShare, linkPolicy, ignoredPathPattern }: Abilities): OcsValue => ({
   version: { major, minor: 0, micro: 0, string: serverStatus.versionstring, edition: "", extendedSupport: false },
   capabilities: {
@@ -121,24 +127,17 @@ const capabilitiesOf = ({ hasTrash, mayPurge, mayShare, linkPolicy, ignoredPathP
 /** What the apps write for "no quota". */
 const unlimited = -3;
 
-/** The caller's account. If the address names one, it must be that. Errors: denied. */
+/** Describes the caller's account. Errors: denied, if the URL names another account. */
 export async function describeUser(gateway: Gateway, exchange: Exchange, [name]: readonly string[]): Promise<OcsValue> {
   const caller = await exchange.caller();
   if (name !== undefined) requireOwnId(name, caller);
   const usage = await gateway.files(caller, exchange.scope).usage();
   const [free, used] = [Number(usage.freeBytes), Number(usage.usedBytes)];
   const total = free + used;
-  // Android takes only whole numbers. After a 507, iOS waits until `free` is enough.
+  // Android accepts only whole numbers. After a 507, iOS waits until `free` is large enough.
   const relative = total === 0 ? 0 : Math.floor((100 * used) / total);
   const quota = { free, used, total, relative, quota: Number(usage.quotaBytes) || unlimited };
   const { email } = caller;
-  return {
-    id: appUserIdOf(caller),
-    enabled: true,
-    email,
-    displayname: email,
-    "display-name": email,
-    quota,
-    groups: [],
-  };
+  const id = appUserIdOf(caller);
+  return { id, enabled: true, email, displayname: email, "display-name": email, quota, groups: [] };
 }

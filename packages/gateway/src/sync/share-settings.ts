@@ -1,8 +1,8 @@
 /**
- * From what an app asks of a share or a link to our roles and settings, and back. Nobody ever gets more than was asked:
- * what Holdfast can't do is refused.
+ * Converts between the apps' share settings and Holdfast's roles and link settings. Nobody ever gets more access than
+ * was requested: a setting that Holdfast cannot express is refused.
  */
-import { HoldfastError, roles } from "@holdfast/base";
+import { dayMs, HoldfastError, roles } from "@holdfast/base";
 import type { Link } from "@holdfast/proto/model/v1/link";
 import { Role } from "@holdfast/proto/model/v1/model";
 import { isTrue } from "./parameters.ts";
@@ -13,16 +13,20 @@ type Parameters = ReadonlyMap<string, string>;
 export const shareTypes = { person: 0, group: 1, link: 3 } as const;
 
 const bits = { read: 1, update: 2, create: 4, delete: 8, share: 16 } as const;
-const editBits = bits.update | bits.create | bits.delete;
-const dayMs = 24 * 3_600_000;
 
-/** Stands for a link's password in answers. iOS sends it back with every change, and then means "as it is". */
+/**
+ * The placeholder for a link's password in answers. The iOS app sends it back with every change, meaning "unchanged".
+ */
 export const hiddenPassword = "(unchanged password)";
 
 /** The apps' permission bits for a role. */
 export function permissionsOfRole(role: number, isFolder: boolean): number {
-  const edit = role < roles.editor ? 0 : isFolder ? editBits : bits.update;
+  const edit = role >= roles.editor ? editBitsOf(isFolder) : 0;
   return bits.read | edit | (role >= roles.manager ? bits.share : 0);
+}
+
+function editBitsOf(isFolder: boolean): number {
+  return isFolder ? bits.update | bits.create | bits.delete : bits.update;
 }
 
 /** The apps' permission bits for a link. */
@@ -36,15 +40,19 @@ export function roleAsked(parameters: Parameters, isFolder: boolean): Role | und
   if (parameters.get("expireDate")) throw refusal("Only links can have an end date.");
   const asked = permissionsIn(parameters);
   if (asked === undefined) return undefined;
+  // This is the highest role that grants nothing beyond the request. Editing is granted completely or not at all.
   const role = [Role.MANAGER, Role.EDITOR, Role.VIEWER].find(
     (one) => (permissionsOfRole(one, isFolder) & ~asked) === 0,
   );
-  if (role === undefined || (role === Role.VIEWER && (asked & (isFolder ? editBits : bits.update)) !== 0))
+  if (role === undefined || (role === Role.VIEWER && (asked & editBitsOf(isFolder)) !== 0))
     throw refusal("People can either view, or edit with all that belongs to it, or also share.");
   return role;
 }
 
-/** What a request says about a link. What is undefined is not mentioned, or is as in `present`. Errors: invalidArgument. */
+/**
+ * Returns the link settings that a request states. A setting is undefined if the request omits it or, for the password
+ * and the expiry date, repeats the current value. Errors: invalidArgument.
+ */
 export function linkSettingsAsked(
   parameters: Parameters,
   present?: Link,
@@ -60,10 +68,11 @@ export function linkSettingsAsked(
     throw refusal("An upload-only link never shows its folder. Make another link for viewing.");
   const password = parameters.get("password");
   const day = parameters.get("expireDate")?.slice(0, 10);
+  const isSameDay = present !== undefined && day === (lastDayOf(present) ?? "");
   return {
     isUploadOnly: access === undefined ? undefined : access === bits.create,
     password: password === hiddenPassword ? undefined : password,
-    expiresAtMs: day === undefined || day === (present && (lastDayOf(present) ?? "")) ? undefined : endOfDayMs(day),
+    expiresAtMs: day === undefined || isSameDay ? undefined : endOfDayMs(day),
   };
 }
 
@@ -72,7 +81,7 @@ export function lastDayOf({ expiresAtMs }: Link): string | undefined {
   return expiresAtMs === 0n ? undefined : new Date(Number(expiresAtMs) - 1).toISOString().slice(0, 10);
 }
 
-/** Empty = no end. */
+/** Returns the end of a day in UTC. An empty day gives 0, which means that the link never expires. */
 function endOfDayMs(day: string): bigint {
   if (day === "") return 0n;
   const startMs = /^[2-9]\d{3}-\d\d-\d\d$/.test(day) ? Date.parse(day) : Number.NaN;
@@ -94,7 +103,7 @@ function refuseLimitOnDownloads(parameters: Parameters): void {
   if (isLimited || isTrue(parameters.get("hideDownload"))) throw refusal("Whoever can view a file can download it.");
 }
 
-/** The error for what can't be done. `reason` ends with a full stop. */
+/** Returns the error for an unsupported request. `reason` ends with a full stop. */
 export function refusal(reason: string): HoldfastError {
   return new HoldfastError("invalidArgument", `${reason} Nothing was changed.`);
 }

@@ -9,12 +9,12 @@ import { folderPathOf, pathOf, type ListedEntry } from "../fs/entry-lists.ts";
 import type { FileSystem } from "../fs/file-system.ts";
 import type { Caller } from "../fs/caller.ts";
 import type { Ref } from "../fs/refs.ts";
-import { contentTypeOf } from "../http/content-type.ts";
 import type { Exchange } from "../http/exchange.ts";
 import { isFolder } from "../webdav/properties.ts";
 import type { OcsValue } from "./ocs.ts";
 import { isTrue, readParameters } from "./parameters.ts";
 import { hasPreview } from "./pictures.ts";
+import { appContentTypeOf } from "./properties.ts";
 import {
   hiddenPassword,
   lastDayOf,
@@ -27,7 +27,7 @@ import {
 } from "./share-settings.ts";
 import { appUserIdOf } from "./user-id.ts";
 
-/** Each costs a request or two to the masters. */
+/** The maximum number of shared entries in a listing. Each costs one or two requests to the masters. */
 const listedEntriesMax = 10_000;
 
 interface ShareRequest {
@@ -35,7 +35,7 @@ interface ShareRequest {
   readonly files: FileSystem;
   readonly sharing: Sharing;
   readonly parameters: ReadonlyMap<string, string>;
-  /** The share's id in the address; 0 = there is none. */
+  /** The share's id from the URL. It is 0, which no share has, if the URL has none or it is out of range. */
   readonly shareNumber: number;
 }
 
@@ -51,23 +51,22 @@ export function aboutShares(answer: (request: ShareRequest) => Promise<OcsValue>
   };
 }
 
-/** Those of `path`, or with `subfiles` of the entries in it, or else of all own files; with `shared_with_me` the received ones. */
+/**
+ * Lists the shares of `path`, or with `subfiles` those of its children. Without a path it lists the shares of all the
+ * caller's files, and with `shared_with_me` the shares that the caller has received.
+ */
 export async function listShares(request: ShareRequest): Promise<OcsValue> {
-  const { files, sharing, parameters } = request;
+  const { sharing, parameters } = request;
   const path = pathIn(request);
   if (isTrue(parameters.get("shared_with_me"))) return listReceived(request, path);
-  const entries =
-    path === undefined
-      ? sharing.sharedByMe()
-      : isTrue(parameters.get("subfiles"))
-        ? entriesIn(files, path)
-        : [await locate(files, { path })];
+  const entries = path === undefined ? sharing.sharedByMe() : entriesAt(request, path);
   const shares: OcsValue[] = [];
   let entryCount = 0;
   for await (const found of entries) {
     const { entryId, isShared, hasLink, role = roles.owner } = found.entry;
     if (role < roles.manager || !(isShared === true || hasLink === true)) continue;
-    if (++entryCount > listedEntriesMax) throw new HoldfastError("tooLarge", "There are too many shares to list.");
+    entryCount += 1;
+    if (entryCount > listedEntriesMax) throw new HoldfastError("tooLarge", "There are too many shares to list.");
     if (hasLink === true) shares.push(...(await sharing.links(entryId)).links.map((link) => describeLink(found, link)));
     if (isShared !== true) continue;
     const own = await sharing.shares(entryId);
@@ -76,9 +75,9 @@ export async function listShares(request: ShareRequest): Promise<OcsValue> {
   return shares;
 }
 
-async function* entriesIn(files: FileSystem, folderPath: string): AsyncGenerator<ListedEntry> {
-  for await (const { entries } of files.list({ path: folderPath }))
-    for (const entry of entries) yield { entry, folderPath };
+async function* entriesAt({ files, parameters }: ShareRequest, path: string): AsyncGenerator<ListedEntry> {
+  if (!isTrue(parameters.get("subfiles"))) yield await locate(files, { path });
+  else for await (const { entries } of files.list({ path })) yield* entries.map((entry) => ({ entry, folderPath: path }));
 }
 
 async function listReceived({ caller, sharing }: ShareRequest, path: string | undefined): Promise<OcsValue> {
@@ -98,7 +97,8 @@ async function listReceived({ caller, sharing }: ShareRequest, path: string | un
   });
 }
 
-/** Errors: notFound. */
+
+/** Describes one share or link. Errors: notFound. */
 export async function getShare(request: ShareRequest): Promise<OcsValue> {
   const { files, sharing, shareNumber } = request;
   const { entryId, granteeId, linkId } = await sharing.find(shareNumber);
@@ -106,7 +106,7 @@ export async function getShare(request: ShareRequest): Promise<OcsValue> {
   return [linkId === 0n ? await readShare(sharing, found, granteeId) : describeLink(found, await sharing.link(linkId))];
 }
 
-/** Errors: notFound (path or grantee), denied, invalidArgument. */
+/** Creates a share or a link. Errors: notFound (path or grantee), denied, invalidArgument. */
 export async function createShare(request: ShareRequest): Promise<OcsValue> {
   const { files, sharing, parameters } = request;
   const path = pathIn(request);
@@ -121,7 +121,7 @@ export async function createShare(request: ShareRequest): Promise<OcsValue> {
   if (shareType !== shareTypes.person && shareType !== shareTypes.group)
     throw refusal("You can share with a person or a group that has an account here, or by a link.");
   const role = roleAsked(parameters, isFolder(found.entry)) ?? roles.viewer;
-  // Not by a person's id: whoever counts through those would learn every address.
+  // Ids are not accepted here, because someone could count through them and learn every e-mail address.
   const granteeId = (await sharing.granteeNamed(parameters.get("shareWith") ?? ""))?.id;
   if (granteeId === undefined)
     throw new HoldfastError("notFound", "Nobody else has an account with this address, and no group has this name.");
@@ -129,7 +129,7 @@ export async function createShare(request: ShareRequest): Promise<OcsValue> {
   return readShare(sharing, found, granteeId);
 }
 
-/** Errors: notFound, denied, invalidArgument. */
+/** Changes the role of a share, or the settings of a link. Errors: notFound, denied, invalidArgument. */
 export async function updateShare(request: ShareRequest): Promise<OcsValue> {
   const { files, sharing, parameters, shareNumber } = request;
   const { entryId, granteeId, linkId } = await sharing.find(shareNumber);
@@ -143,14 +143,15 @@ export async function updateShare(request: ShareRequest): Promise<OcsValue> {
   return readShare(sharing, found, granteeId);
 }
 
-/** Errors: notFound. */
+
+/** Revokes a share or a link. Errors: notFound. */
 export async function deleteShare({ sharing, shareNumber }: ShareRequest): Promise<OcsValue> {
   const { entryId, granteeId, linkId } = await sharing.find(shareNumber);
   await (linkId === 0n ? sharing.removeShare(entryId, granteeId) : sharing.removeLink(linkId));
   return [];
 }
 
-/** Who can be shared with. It finds only a whole e-mail address or name of a group. Android needs every list. */
+/** Finds a grantee by their complete e-mail address or group name. The Android app needs every list to be present. */
 export async function findSharees({ sharing, parameters }: ShareRequest): Promise<OcsValue> {
   const grantee = await sharing.granteeNamed(parameters.get("search") ?? "");
   const none = { users: [], groups: [], remotes: [], remote_groups: [], emails: [], circles: [], rooms: [] };
@@ -201,7 +202,7 @@ function describeGrantee(grantee: Profile) {
 
 const stoppedStates: ReadonlySet<LinkState> = new Set([LinkState.CREATOR_LOST_ACCESS, LinkState.APP_PASSWORD_REVOKED]);
 
-/** Android takes whatever has a `url` for a link, and ownCloud's apps read the password from `share_with`. */
+/** The Android app treats any share with a `url` as a link, and ownCloud's apps read the password from `share_with`. */
 function describeLink(found: ListedEntry, link: Numbered<Link>): OcsValue {
   const { shareNumber, owner, creator, address } = link;
   const password = link.hasPassword ? hiddenPassword : null;
@@ -221,7 +222,7 @@ function describeLink(found: ListedEntry, link: Numbered<Link>): OcsValue {
 
 type Origin = Readonly<{ shareNumber: number; owner: Profile | undefined; creator: Profile | undefined; atMs: bigint }>;
 
-/** Android needs `id` before `token` and `url`. */
+/** Returns the fields that shares and links have in common. The Android app needs `id` to precede `token` and `url`. */
 function describeCommon(found: ListedEntry, { shareNumber, owner, creator = owner, atMs }: Origin) {
   const { entry } = found;
   return {
@@ -245,7 +246,7 @@ function describeCommon(found: ListedEntry, { shareNumber, owner, creator = owne
 function describeEntry(entry: Entry) {
   return {
     item_type: isFolder(entry) ? "folder" : "file",
-    mimetype: isFolder(entry) ? "httpd/unix-directory" : contentTypeOf(entry.name).replace(/;.*/, ""),
+    mimetype: appContentTypeOf(entry),
     has_preview: hasPreview(entry),
     item_source: Number(entry.entryId),
     file_source: Number(entry.entryId),

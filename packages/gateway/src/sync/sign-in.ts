@@ -1,4 +1,7 @@
-/** How an app gets its app password (login flow v2), and gives it up. Source: Nextcloud's developer manual, "Login Flow". */
+/**
+ * How an app obtains its app password (login flow v2) and revokes it. Source: Nextcloud's developer manual, "Login
+ * Flow".
+ */
 import { HoldfastError, ignoringKinds } from "@holdfast/base";
 import type { Gateway } from "../gateway.ts";
 import { sendJson } from "../http/error-response.ts";
@@ -15,7 +18,10 @@ export async function startLogin({ loginFlow }: Gateway, { response, info, scope
   });
 }
 
-/** Answers with the password, once. Apps stop polling at any other answer than an empty 404, so trouble is that too. */
+/**
+ * Answers with the password, once. Apps stop polling after any answer other than an empty 404, so temporary failures
+ * get that too.
+ */
 export async function pollLogin({ loginFlow }: Gateway, exchange: Exchange): Promise<void> {
   const { response, info, scope } = exchange;
   const pollToken = (await readParameters(exchange)).get("token") ?? "";
@@ -28,15 +34,15 @@ export async function pollLogin({ loginFlow }: Gateway, exchange: Exchange): Pro
   sendJson(response, 200, { server: info.address.slice(0, -1), loginName: appUserIdOf(caller), appPassword: password });
 }
 
-/** Ends the caller's app password: the app has removed the account. */
+/** Revokes the caller's app password. An app calls this when its user removes the account. */
 export async function endOwnPassword({ appPasswords }: Gateway, exchange: Exchange): Promise<[]> {
   await appPasswords.endOwn(await exchange.caller(), exchange.scope);
   return [];
 }
 
 /**
- * Apps ask to exchange whatever they were given for an app password, and keep it after 403. The account's own password
- * gets 401 as everywhere here, because it would get around two-factor authentication.
+ * Apps try to exchange their password for an app password, and keep it if they get 403. The account's own password gets
+ * 401, as on all these routes, because it would bypass two-factor authentication.
  */
 export async function refuseAnotherPassword(): Promise<never> {
   throw new HoldfastError("denied", "This is an app password already. Go on using it.");

@@ -1,14 +1,17 @@
-/** The trash below `/remote.php/dav/trashbin/ID/trash`. Names need not be unique there, so each has ".d" and its id. */
+/**
+ * The trash below `/remote.php/dav/trashbin/ID/trash`. Names need not be unique there, so each ends with ".d" and its
+ * entry id.
+ */
 import { HoldfastError } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { pathOf } from "../fs/entry-lists.ts";
 import { escapeXml } from "../http/xml-text.ts";
 import { hrefOf, namesOf } from "../webdav/addresses.ts";
 import type { DavRequest, LiveProperty, Resource } from "../webdav/dialect.ts";
-import { readPropfind, responderFor, sendMultistatus } from "../webdav/multistatus.ts";
+import { collectionProperties, readPropfind, responderFor, sendMultistatus } from "../webdav/multistatus.ts";
 import { isFolder, resourceResponderFor } from "../webdav/properties.ts";
 import { depthOf } from "../webdav/propfind.ts";
-import { ofCollections, requireRestoreDestination } from "./files.ts";
+import { requireRestoreDestination } from "./files.ts";
 import { requireOwnId } from "./user-id.ts";
 
 const trashProperties: readonly LiveProperty<Resource>[] = [
@@ -35,7 +38,7 @@ export async function listTrash(request: DavRequest, groups: readonly string[]):
   };
   const first =
     top === undefined
-      ? (await responderFor(request, asked, ofCollections))(`${own}/`, undefined)
+      ? (await responderFor(request, asked, collectionProperties))(`${own}/`, undefined)
       : describe(top, { at: own, folderPath: "" });
   async function* pages(): AsyncGenerator<readonly string[]> {
     yield [first];
@@ -48,7 +51,10 @@ export async function listTrash(request: DavRequest, groups: readonly string[]):
   await sendMultistatus(request, pages());
 }
 
-/** Answers MOVE to `restore`: back to its former place, whatever name the destination has. Errors: notFound, 400. */
+/**
+ * Answers MOVE to `restore`. The item returns to its former place, whatever the destination names. Errors: notFound,
+ * 400.
+ */
 export async function restoreFromTrash(request: DavRequest, groups: readonly string[]): Promise<void> {
   requireRestoreDestination(request, "trashbin");
   const entry = await trashedEntryAt(request, groups);
@@ -66,7 +72,10 @@ export async function deleteFromTrash(request: DavRequest, groups: readonly stri
   exchange.response.writeHead(204).end();
 }
 
-/** Undefined for the trash itself. Errors: notFound, denied (another account's address). */
+/**
+ * Returns the trashed entry that the URL names, or undefined for the trash itself. Errors: notFound, denied (the URL is
+ * another account's).
+ */
 async function trashedEntryAt(
   { files, caller }: DavRequest,
   [user = "", below = ""]: readonly string[],

@@ -2,16 +2,17 @@
  * Chunked uploads below `/remote.php/dav/uploads/ID`: MKCOL of a folder, PUT of chunks into it, and MOVE of its `.file` to
  * where the file goes. The folder is a `NamedUpload`, and a chunk one of its pieces (ADR 60).
  */
-import { HoldfastError, isHoldfastError } from "@holdfast/base";
+import { HoldfastError, ignoringKinds, isHoldfastError, must } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
 import type { StoredPiece } from "@holdfast/proto/master/v1/uploads";
 import type { Entry } from "@holdfast/proto/model/v1/model";
+import type { Target } from "../fs/refs.ts";
 import type { NamedUpload } from "../fs/uploads/named-upload.ts";
 import { header, refuseMethod } from "../http/exchange.ts";
 import { destinationOf, hrefOf, namesOf } from "../webdav/addresses.ts";
 import { checkConditions, entryAt, rulesAsSeen } from "../webdav/conditions.ts";
 import { drainIfFull, uploadOf } from "../webdav/content.ts";
-import type { DavRequest, LiveProperty } from "../webdav/dialect.ts";
+import type { DavRequest, LiveProperty, Place } from "../webdav/dialect.ts";
 import { conditionFailed, DavError } from "../webdav/errors.ts";
 import { readPropfind, responderFor, sendMultistatus } from "../webdav/multistatus.ts";
 import { etagOf, isFolder } from "../webdav/properties.ts";
@@ -23,35 +24,34 @@ import { collectionMethods, serveCollection } from "./files.ts";
 import { attributesOf, setHeaders, totalBytesOf, uploadRulesOfClient } from "./headers.ts";
 import { requireOwnId } from "./user-id.ts";
 
-/** `chunkName` is empty for the folder itself. */
-type Handlers = Readonly<
-  Record<string, (request: DavRequest, upload: NamedUpload, chunkName: string) => Promise<void>>
->;
+/** The handlers by method. `chunkName` is undefined for the upload's folder. */
+type Handlers = Readonly<Record<string, (request: DavRequest, upload: NamedUpload, chunkName?: string) => Promise<void>>>;
 
-const ofFolder: Handlers = { MKCOL: start, PROPFIND: list, HEAD: head, DELETE: abort };
-const ofChunk: Handlers = { PUT: store, PROPFIND: list, HEAD: head, DELETE: remove };
-const ofWholeFile: Handlers = { MOVE: finish };
+const folderHandlers: Handlers = { MKCOL: start, PROPFIND: list, HEAD: head, DELETE: abort };
+const chunkHandlers: Handlers = { PUT: store, PROPFIND: list, HEAD: head, DELETE: remove };
+const wholeFileHandlers: Handlers = { MOVE: finish };
 
 /** Serves every address below `/remote.php/dav/uploads/ID`. */
 export async function serveUploads(request: DavRequest): Promise<void> {
   const { exchange, caller, files } = request;
   const { method = "" } = exchange.request;
-  const [user = "", name, chunkName = "", deeper] = namesOf(exchange.sentPath).slice(3);
+  const [user = "", name, chunkName, deeper] = namesOf(exchange.sentPath).slice(3);
   requireOwnId(user, caller);
   if (deeper !== undefined) throw new HoldfastError("notFound", "There is nothing at this address.");
   if (name === undefined) {
     if (!collectionMethods.includes(method)) return refuseMethod(exchange, collectionMethods);
     return serveCollection(request, await uploadNames(request));
   }
-  const handlers = chunkName === "" ? ofFolder : handlersWithin(chunkName);
+  const handlers = handlersFor(chunkName);
   const methods = ["OPTIONS", ...Object.keys(handlers)];
   if (method === "OPTIONS") return sendOptions(exchange.response, methods);
   const handle = handlers[method];
   return handle === undefined ? refuseMethod(exchange, methods) : handle(request, files.namedUpload(name), chunkName);
 }
 
-function handlersWithin(name: string): Handlers {
-  return name === ".file" ? ofWholeFile : ofChunk;
+function handlersFor(chunkName: string | undefined): Handlers {
+  if (chunkName === undefined) return folderHandlers;
+  return chunkName === ".file" ? wholeFileHandlers : chunkHandlers;
 }
 
 async function uploadNames({ files }: DavRequest): Promise<readonly string[]> {
@@ -75,7 +75,8 @@ async function start(request: DavRequest, upload: NamedUpload): Promise<void> {
   response.writeHead(201, { "Content-Length": 0 }).end();
 }
 
-async function store({ exchange }: DavRequest, upload: NamedUpload, name: string): Promise<void> {
+async function store({ exchange }: DavRequest, upload: NamedUpload, chunkName?: string): Promise<void> {
+  const name = must(chunkName, "only chunks are stored");
   const number = chunkNumberOf(name);
   if (number === undefined)
     throw new DavError(400, 'The name of a chunk is a number, or two of them as "FROM-TO". Nothing was stored.');
@@ -86,7 +87,7 @@ async function store({ exchange }: DavRequest, upload: NamedUpload, name: string
   exchange.response.writeHead(201, { "Content-Length": 0 }).end();
 }
 
-/** Undefined is the folder. */
+/** The properties of a chunk, or of the upload's folder if the subject is undefined. */
 const properties: readonly LiveProperty<StoredPiece | undefined>[] = [
   { name: "d:resourcetype", isInAllprop: true, read: (piece) => (piece === undefined ? "<d:collection/>" : "") },
   { name: "d:getcontentlength", isInAllprop: true, read: (piece) => piece && String(piece.lengthBytes) },
@@ -94,29 +95,29 @@ const properties: readonly LiveProperty<StoredPiece | undefined>[] = [
 ];
 
 /** Tells a client that resumes which chunks are there, under the names that it gave them. */
-async function list(request: DavRequest, upload: NamedUpload, chunkName: string): Promise<void> {
+async function list(request: DavRequest, upload: NamedUpload, chunkName?: string): Promise<void> {
   const { exchange } = request;
   const respond = await responderFor(request, await readPropfind(request), properties);
   const { pieces } = await upload.get();
   const href = hrefOf(exchange, namesOf(exchange.sentPath));
-  if (chunkName !== "") return sendMultistatus(request, [[respond(href, pieceNamed(pieces, chunkName))]]);
+  if (chunkName !== undefined) return sendMultistatus(request, [[respond(href, pieceNamed(pieces, chunkName))]]);
   const chunks = depthOf(exchange) === 0 ? [] : pieces.map((piece) => respond(`${href}/${piece.name}`, piece));
   await sendMultistatus(request, [[respond(`${href}/`, undefined), ...chunks]]);
 }
 
-async function head({ exchange }: DavRequest, upload: NamedUpload, chunkName: string): Promise<void> {
+async function head({ exchange }: DavRequest, upload: NamedUpload, chunkName?: string): Promise<void> {
   const { pieces } = await upload.get();
-  const lengthBytes = chunkName === "" ? 0n : pieceNamed(pieces, chunkName).lengthBytes;
+  const lengthBytes = chunkName === undefined ? 0n : pieceNamed(pieces, chunkName).lengthBytes;
   exchange.response.writeHead(200, { "Content-Length": String(lengthBytes) }).end();
 }
 
-function pieceNamed(pieces: readonly StoredPiece[], name: string): StoredPiece {
+function pieceNamed(pieces: readonly StoredPiece[], name: string | undefined): StoredPiece {
   const piece = pieces.find((one) => one.name === name);
   if (piece === undefined) throw new HoldfastError("notFound", "The upload has no chunk of this name.");
   return piece;
 }
 
-async function remove({ exchange }: DavRequest, upload: NamedUpload, chunkName: string): Promise<void> {
+async function remove({ exchange }: DavRequest, upload: NamedUpload, chunkName?: string): Promise<void> {
   await upload.deletePiece(Number(pieceNamed((await upload.get()).pieces, chunkName).number));
   exchange.response.writeHead(204).end();
 }
@@ -126,7 +127,9 @@ async function abort({ exchange }: DavRequest, upload: NamedUpload): Promise<voi
   exchange.response.writeHead(204).end();
 }
 
-/** Makes the file. All conditions are about the destination, and the masters judge them again at the commit. */
+/**
+ * Joins the chunks to a file. All conditions refer to the destination, and the masters check them again at the commit.
+ */
 async function finish(request: DavRequest, upload: NamedUpload): Promise<void> {
   const { request: incoming, response } = request.exchange;
   const place = destinationOf(request);
@@ -144,20 +147,39 @@ async function finish(request: DavRequest, upload: NamedUpload): Promise<void> {
     const rules = mayOverwriteOf(request) ? asSeen : { onConflict: ConflictPolicy.FAIL };
     return upload.commit(target, file, uploadRulesOfClient(request, rules));
   };
-  const entry = await commit().catch(async (thrown: unknown) => {
-    // A client that resumed would find nothing missing, and fail again.
-    if (isHoldfastError(thrown, "checksumMismatch")) await request.files.next().namedUpload(upload.name).abort();
-    if (!isHoldfastError(thrown, "notFound", "versionConflict", "nameTaken")) throw thrown;
-    if (await upload.exists())
-      throw thrown.kind === "notFound" ? await explainMissingFolder(request, target, thrown) : conditionFailed();
-    // The answer to an earlier MOVE was lost, if the file is just what this one describes.
-    const { clientChecksums } = file;
-    const stored = await entryAt(request, place);
-    if (clientChecksums !== undefined && stored?.clientChecksums === clientChecksums) return stored;
-    throw new HoldfastError("notFound", "The upload does not exist (any more). No file was stored.");
-  });
+  const entry = await commit().catch((thrown: unknown) =>
+    recoverFromCommit(request, { upload, place, target, clientChecksums: file.clientChecksums }, thrown),
+  );
   response.setHeader("ETag", etagOf(entry));
   setHeaders(request, { entryId: entry.entryId, etag: etagOf(entry), entry });
   response.statusCode = present === undefined ? 201 : 204;
   response.end();
+}
+
+interface FailedCommit {
+  readonly upload: NamedUpload;
+  readonly place: Place;
+  readonly target: Target;
+  readonly clientChecksums: string | undefined;
+}
+
+/** Returns the file if an earlier MOVE, whose answer was lost, has stored it. Otherwise throws the error for the client. */
+async function recoverFromCommit(request: DavRequest, failed: FailedCommit, thrown: unknown): Promise<Entry> {
+  const { upload, place, target, clientChecksums } = failed;
+  if (isHoldfastError(thrown, "checksumMismatch")) await discardDamaged(request, upload);
+  if (!isHoldfastError(thrown, "notFound", "versionConflict", "nameTaken")) throw thrown;
+  if (await upload.exists())
+    throw thrown.kind === "notFound" ? await explainMissingFolder(request, target, thrown) : conditionFailed();
+  const stored = await entryAt(request, place);
+  if (clientChecksums !== undefined && stored?.clientChecksums === clientChecksums) return stored;
+  throw new HoldfastError("notFound", "The upload does not exist (any more). No file was stored.");
+}
+
+/**
+ * Deletes an upload with a damaged chunk. Otherwise a resuming client would find every chunk present and send none again.
+ * If the masters cannot delete it now, the client still learns of the mismatch, and its next MOVE tries again.
+ */
+async function discardDamaged({ files }: DavRequest, { name }: NamedUpload): Promise<void> {
+  const aborting = files.next().namedUpload(name).abort();
+  await aborting.catch(ignoringKinds("notFound", "unavailable", "deadline", "notLeader", "tooBusy"));
 }

@@ -2,12 +2,15 @@ import { HoldfastError } from "@holdfast/base";
 import { normalisedEmail } from "../auth/policy.ts";
 import type { Caller } from "../fs/caller.ts";
 
-/** What the apps call an account. It never changes, and has no character that they would spell differently. */
+/**
+ * Returns the id by which apps know an account. It never changes, and has no characters that they would encode
+ * differently.
+ */
 export function appUserIdOf({ userId }: Pick<Caller, "userId">): string {
   return `u${userId}`;
 }
 
-/** Throws denied unless a decoded name in an address is the caller's id or e-mail address. */
+/** Throws `denied` unless a decoded name from a URL is the caller's id or e-mail address. */
 export function requireOwnId(name: string, caller: Caller): void {
   const ownId = appUserIdOf(caller);
   if ([ownId, caller.email].includes(normalisedEmail(name))) return;

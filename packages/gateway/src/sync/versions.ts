@@ -9,27 +9,29 @@ import { escapeXml } from "../http/xml-text.ts";
 import { hrefOf, namesOf } from "../webdav/addresses.ts";
 import { setDownloadHeaders } from "../webdav/content.ts";
 import type { DavRequest, LiveProperty } from "../webdav/dialect.ts";
-import { readPropfind, responderFor, sendMultistatus } from "../webdav/multistatus.ts";
+import { collectionProperties, readPropfind, responderFor, sendMultistatus } from "../webdav/multistatus.ts";
 import { depthOf } from "../webdav/propfind.ts";
-import { ofCollections, requireRestoreDestination } from "./files.ts";
+import { requireRestoreDestination } from "./files.ts";
 import { entryIdOf } from "./properties.ts";
 import { requireOwnId } from "./user-id.ts";
 
 interface NamedVersion extends Version {
-  /** Its name in addresses, and its date. */
+  /** The version's date in seconds since 1970, which is also its name in URLs. */
   readonly second: number;
 }
 
 /**
- * Oldest first, without the current one. Android takes a version's date in seconds for its name, so of several that were
- * stored within a second, each later one is dated a second later.
+ * Returns the versions other than the current one, oldest first. The Android app uses a version's date in seconds as
+ * its name, so versions that were stored within one second get consecutive dates.
  */
 function olderVersionsOf(newestFirst: readonly Version[]): readonly NamedVersion[] {
+  const older: NamedVersion[] = [];
   let second = 0;
-  return newestFirst
-    .toReversed()
-    .map((version) => ({ ...version, second: (second = Math.max(second + 1, Number(version.arrivedAtMs / 1000n))) }))
-    .filter(({ isCurrent }) => !isCurrent);
+  for (const version of newestFirst.toReversed()) {
+    second = Math.max(second + 1, Number(version.arrivedAtMs / 1000n));
+    if (!version.isCurrent) older.push({ ...version, second });
+  }
+  return older;
 }
 
 function propertiesOf(entry: Entry): readonly LiveProperty<NamedVersion>[] {
@@ -53,7 +55,7 @@ export async function listVersions(request: DavRequest, groups: readonly string[
   const respond = await responderFor(request, asked, propertiesOf((await files.stat({ id: entryId })).entry));
   const own = hrefOf(exchange, namesOf(exchange.sentPath));
   if (named !== undefined) return sendMultistatus(request, [[respond(own, named)]]);
-  const first = (await responderFor(request, asked, ofCollections))(`${own}/`, undefined);
+  const first = (await responderFor(request, asked, collectionProperties))(`${own}/`, undefined);
   const listed = depthOf(exchange) === 0 ? [] : versions;
   await sendMultistatus(request, [[first, ...listed.map((version) => respond(`${own}/${version.second}`, version))]]);
 }
@@ -75,7 +77,7 @@ export async function restoreVersion(request: DavRequest, groups: readonly strin
   request.exchange.response.writeHead(204).end();
 }
 
-/** `named`: the version that the address names, if it names one. */
+/** Loads the versions of the file in the URL. `named` is the version that the URL names, if it names one. */
 async function versionsAt({ files, caller }: DavRequest, [user = "", fileId = "", name]: readonly string[]) {
   requireOwnId(user, caller);
   const entryId = entryIdOf(fileId);

@@ -1,4 +1,4 @@
-/** From the addresses in a request to paths of files, and from names to the addresses in an answer. */
+/** Converts the URLs in requests to file paths, and names to the URLs in answers. */
 import { HoldfastError, normaliseName } from "@holdfast/base";
 import { header, type Exchange } from "../http/exchange.ts";
 import { pathInside } from "../http/public-address.ts";
@@ -35,7 +35,7 @@ function badAddress(reason: string): HoldfastError {
   return new HoldfastError("invalidArgument", `The address can't be used: ${reason}. Nothing was changed.`);
 }
 
-/** Where the request's own address leads. Errors: notFound, and those of `namesOf`. */
+/** Resolves the request's own URL. Errors: notFound, and those of `namesOf`. */
 export function placeOf(request: DavRequest): Place {
   const place = placeAt(request, request.exchange.sentPath);
   if (place === undefined) throw new HoldfastError("notFound", "There is nothing at this address.");
@@ -54,26 +54,31 @@ function placeAt({ exchange, dialect, caller }: DavRequest, sentPath: string): P
   return {
     path,
     target: name === undefined ? undefined : { parent: { path: `/${names.join("/")}` }, name },
-    // In the client's own spelling, by which it recognises the folder in a listing.
+    // The href keeps the client's own spelling, by which it recognises the folder in a listing.
     href: [rootHref, ...below.map(encodeURIComponent)].join("/"),
     rootHref,
   };
 }
 
-/** The address of these names below the Drive's own, as `Place.href`. */
+/** Returns the path of the folder that contains a path. The top folder is its own parent. */
+export function parentPathOf(path: string): string {
+  return path.slice(0, path.lastIndexOf("/")) || "/";
+}
+
+/** Returns the href of a path below the gateway's base path, in the form of `Place.href`. */
 export function hrefOf({ basePath }: Exchange, names: readonly string[]): string {
   // Nextcloud's Android app does not recognise its user name with "%40".
   return basePath.replaceAll("&", "%26") + names.map(encodeURIComponent).join("/").replaceAll("%40", "@");
 }
 
-/** Returns how the name of a file or folder is written in an address for this client. */
+/** Returns the function that encodes a file or folder name in a URL for this client. */
 export function nameEncoderFor(exchange: Exchange): (name: string) => string {
   return isExplorer(exchange) ? (name) => encodeURIComponent(toExplorerName(name)) : encodeURIComponent;
 }
 
 /**
- * The path of a URL or an absolute path in a header, as `Exchange.sentPath`. Undefined if it is on another server.
- * Errors: invalidArgument.
+ * Converts a URL or an absolute path from a header to the form of `Exchange.sentPath`. Returns undefined if it is on
+ * another server. Errors: invalidArgument.
  */
 export function sentPathOf(exchange: Exchange, reference: string): string | undefined {
   const [, scheme, authority = "", path] = /^(?:([a-z][a-z0-9+.-]*):\/\/([^/]*))?(\/.*)?$/is.exec(reference) ?? [];
@@ -83,7 +88,10 @@ export function sentPathOf(exchange: Exchange, reference: string): string | unde
   return pathInside(path ?? "/", exchange.basePath);
 }
 
-/** A proxy may end TLS, leave the port out of `Host`, or put its own there. */
+/**
+ * The comparison is lenient, because a proxy may terminate TLS, drop the port from `Host`, or replace `Host` with its
+ * own.
+ */
 function isThisServer({ request, info }: Exchange, url: URL | null): boolean {
   if (url === null || !/^https?:$/.test(url.protocol)) return false;
   const hosts = [header(request, "host"), header(request, "x-forwarded-host"), URL.parse(info.address)?.host];
@@ -93,13 +101,18 @@ function isThisServer({ request, info }: Exchange, url: URL | null): boolean {
   });
 }
 
-/** Where a URL or an absolute path leads; undefined if it is not among the caller's files. Errors: invalidArgument. */
+/**
+ * Resolves a URL or an absolute path. Returns undefined if it is outside the caller's files. Errors: invalidArgument.
+ */
 export function placeNamed(request: DavRequest, reference: string): Place | undefined {
   const sentPath = sentPathOf(request.exchange, reference);
   return sentPath === undefined ? undefined : placeAt(request, sentPath);
 }
 
-/** Where `Destination` leads. Errors: invalidArgument, denied, 502 (another server). Source: RFC 4918 section 10.3. */
+/**
+ * Resolves the `Destination` header. Errors: invalidArgument, denied, 502 (another server). Source: RFC 4918 section
+ * 10.3.
+ */
 export function destinationOf(request: DavRequest): Place {
   const reference = header(request.exchange.request, "destination");
   if (reference === undefined) throw new DavError(400, "The request needs a Destination. Nothing was changed.");

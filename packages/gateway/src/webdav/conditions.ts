@@ -1,6 +1,6 @@
 /**
- * The conditions of a request. They are judged on what the masters say now, and the change is then made only if the
- * resource is still as it was seen. Sources: RFC 9110 section 13, RFC 4918 section 10.4.
+ * Conditional requests. The conditions are checked against the masters' current state, and the change is then made only
+ * if the resource is still in that state. Sources: RFC 9110 section 13, RFC 4918 section 10.4.
  */
 import { coveringLocks, ignoringKinds, isHoldfastError } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
@@ -10,13 +10,13 @@ import { isNominalToken } from "../fs/locks.ts";
 import type { WriteRules } from "../fs/refs.ts";
 import { evaluateConditions } from "../http/conditional.ts";
 import { header } from "../http/exchange.ts";
-import { placeNamed } from "./addresses.ts";
+import { parentPathOf, placeNamed } from "./addresses.ts";
 import type { DavRequest, Place, Resource } from "./dialect.ts";
 import { conditionFailed } from "./errors.ts";
 import { holds, tokensIn, type ResourceState } from "./if-header.ts";
 import { etagOf, resourceAt } from "./properties.ts";
 
-/** What was at the places that conditions are about, by path. Undefined = nothing. */
+/** The entries that the conditions were checked against, by path. The value is undefined if nothing was at the path. */
 export type Seen = ReadonlyMap<string, EntryInPlace | undefined>;
 
 function find({ files }: DavRequest, path: string): Promise<EntryInPlace | undefined> {
@@ -28,18 +28,21 @@ export async function entryAt(request: DavRequest, { path }: Pick<Place, "path">
   return (await find(request, path))?.entry;
 }
 
-/** What is at a place, or else the folder that it would be in. Errors: notFound. */
+/** Returns the resource at a place or, if there is none, its parent folder. Errors: notFound. */
 export async function nearestResource({ files }: DavRequest, place: Pick<Place, "path" | "href">): Promise<Resource> {
   try {
     return resourceAt(place, await files.stat({ path: place.path }));
   } catch (thrown) {
     if (!isHoldfastError(thrown, "notFound")) throw thrown;
-    const [path = "", href = ""] = [place.path, place.href].map((text) => text.slice(0, text.lastIndexOf("/")));
-    return resourceAt({ path: path || "/", href }, await files.stat({ path: path || "/" }));
+    const path = parentPathOf(place.path);
+    const href = place.href.slice(0, place.href.lastIndexOf("/"));
+    return resourceAt({ path, href }, await files.stat({ path }));
   }
 }
 
-/** Judges all conditions of a request. Without any, it asks nothing. Errors: versionConflict, invalidArgument. */
+/**
+ * Checks all conditions of a request. Without conditions, it sends no query. Errors: versionConflict, invalidArgument.
+ */
 export async function checkConditions(request: DavRequest, place: Place): Promise<Seen> {
   const { exchange, ifLists } = request;
   const seen = new Map<string, EntryInPlace | undefined>();
@@ -52,12 +55,7 @@ export async function checkConditions(request: DavRequest, place: Place): Promis
   );
   if ((ifMatch ?? ifNoneMatch ?? since) !== undefined) {
     const entry = (await look(place))?.entry;
-    const isMet =
-      entry === undefined
-        ? ifMatch === undefined
-        : evaluateConditions({ ifMatch, ifNoneMatch, ifRange: undefined }, etagOf(entry)) === "go" &&
-          !(ifMatch === undefined && isLater(entry.modifiedAtMs, since));
-    if (!isMet) throw conditionFailed();
+    if (!meetsHttpConditions(entry, { ifMatch, ifNoneMatch, since })) throw conditionFailed();
   }
   if (ifLists.length === 0) return seen;
   for (const [resource, lists] of Map.groupBy(ifLists, (list) => list.resource)) {
@@ -68,11 +66,20 @@ export async function checkConditions(request: DavRequest, place: Place): Promis
   throw conditionFailed();
 }
 
+function meetsHttpConditions(
+  entry: Entry | undefined,
+  { ifMatch, ifNoneMatch, since }: Readonly<Record<"ifMatch" | "ifNoneMatch" | "since", string | undefined>>,
+): boolean {
+  if (entry === undefined) return ifMatch === undefined;
+  if (ifMatch === undefined && isLater(entry.modifiedAtMs, since)) return false;
+  return evaluateConditions({ ifMatch, ifNoneMatch, ifRange: undefined }, etagOf(entry)) === "go";
+}
+
 const noState: ResourceState = { etag: undefined, tokens: [] };
 
-/** A free name is covered by the locks of its folder. */
+/** Returns the ETag and lock tokens of a place. An unused name is covered by the locks of its folder. */
 async function stateOf(request: DavRequest, place: Place, found: EntryInPlace | undefined): Promise<ResourceState> {
-  const covered = found ?? (await find(request, place.path.slice(0, place.path.lastIndexOf("/")) || "/"));
+  const covered = found ?? (await find(request, parentPathOf(place.path)));
   const tokens = covered === undefined ? [] : coveringLocks(covered.entry, covered.ancestors).map(({ token }) => token);
   return {
     etag: found && etagOf(found.entry),
@@ -80,12 +87,12 @@ async function stateOf(request: DavRequest, place: Place, found: EntryInPlace | 
   };
 }
 
-/** Whether a time is in a later second than an HTTP date. Not if there is no valid date. */
+/** Whether a time is in a later second than an HTTP date. Returns false if the date is missing or invalid. */
 export function isLater(atMs: bigint | number, httpDate: string | undefined): boolean {
   return Number(atMs) >= Date.parse(httpDate ?? "") + 1000;
 }
 
-/** The rules for storing a file at a place, such that it fails unless the place is as it was seen. */
+/** Returns rules that store a file only if its place is still in the state that the conditions were checked against. */
 export function rulesAsSeen(seen: Seen, { path }: Place): WriteRules {
   if (!seen.has(path)) return { onConflict: ConflictPolicy.REPLACE };
   const entry = seen.get(path)?.entry;

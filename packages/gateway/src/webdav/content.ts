@@ -1,6 +1,7 @@
 /** GET, HEAD and PUT. */
 import { HoldfastError, isHoldfastError } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import { exactly } from "../fs/incoming-bytes.ts";
 import type { OpenFile } from "../fs/read-file.ts";
 import type { WriteRules } from "../fs/refs.ts";
 import type { FileBody } from "../fs/write/file-commit.ts";
@@ -17,7 +18,7 @@ import { explainMissingFolder } from "./tree.ts";
 
 const folderText = "This is a folder. Open this address in a program that speaks WebDAV.\n";
 
-/** Answers GET and HEAD. A folder is 200 too: several programs ask for it before they save. */
+/** Answers GET and HEAD. A folder also gets 200, because several applications request it before they save. */
 export async function get(request: DavRequest, place: Place): Promise<void> {
   const { exchange, files, dialect } = request;
   const { response } = exchange;
@@ -26,19 +27,10 @@ export async function get(request: DavRequest, place: Place): Promise<void> {
   try {
     file = await files.open({ path: place.path });
   } catch (thrown) {
-    const entry = isHoldfastError(thrown, "invalidArgument", "denied", "notFound")
-      ? await entryAt(request, place)
-      : undefined;
+    if (!isHoldfastError(thrown, "invalidArgument", "denied", "notFound")) throw thrown;
+    const entry = await entryAt(request, place);
     if (entry === undefined || !isFolder(entry)) throw thrown;
-    dialect.setHeaders?.(request, { entryId: entry.entryId, etag: etagOf(entry), entry });
-    response.writeHead(200, {
-      "Content-Type": "text/plain; charset=utf-8",
-      "Content-Length": folderText.length,
-      "Cache-Control": "no-store",
-      "Last-Modified": httpDateOf(entry.modifiedAtMs),
-      ETag: etagOf(entry),
-    });
-    return void response.end(folderText);
+    return sendFolderNotice(request, entry);
   }
   const { entry } = file;
   const etag = versionEtag(file.entry, file.versionId);
@@ -48,16 +40,32 @@ export async function get(request: DavRequest, place: Place): Promise<void> {
   await answerContent(exchange, file, etag);
 }
 
+function sendFolderNotice(request: DavRequest, entry: Entry): void {
+  const { response } = request.exchange;
+  request.dialect.setHeaders?.(request, { entryId: entry.entryId, etag: etagOf(entry), entry });
+  response.writeHead(200, {
+    "Content-Type": "text/plain; charset=utf-8",
+    "Content-Length": folderText.length,
+    "Cache-Control": "no-store",
+    "Last-Modified": httpDateOf(entry.modifiedAtMs),
+    ETag: etagOf(entry),
+  });
+  response.end(folderText);
+}
+
 /** Sets the headers that describe a file's content, apart from its ETag and length. */
 export function setDownloadHeaders({ response }: Exchange, { entry, modifiedAtMs }: OpenFile): void {
   response.setHeader("Content-Type", contentTypeOf(entry.name));
-  // The file comes from the Drive's own origin, so a browser must not run it.
+  // The file has the same origin as the web app, so a browser must not run it.
   response.setHeader("Content-Disposition", "attachment");
   response.setHeader("Content-Security-Policy", "sandbox; default-src 'none'");
   response.setHeader("Last-Modified", httpDateOf(modifiedAtMs));
 }
 
-/** Judges the conditions with dates, which count only without those on ETags. Errors: versionConflict. */
+/**
+ * Checks the date conditions, which apply only without ETag conditions, and returns whether the client's copy is
+ * current. Errors: versionConflict.
+ */
 function isCachedByDate({ request }: Exchange, { entry, modifiedAtMs }: OpenFile): boolean {
   if (header(request, "if-match") !== undefined) return false;
   if (isLater(modifiedAtMs, header(request, "if-unmodified-since"))) throw conditionFailed();
@@ -91,7 +99,10 @@ function notAFile(): DavError {
   return new DavError(405, "This is the address of a folder. Nothing was stored.");
 }
 
-/** The condition `*` goes to the masters with the file. An ETag is looked up first, because it may be another cluster's. */
+/**
+ * The masters check the condition `*` at the commit. An ETag is looked up first, because it may be from another
+ * cluster.
+ */
 async function writeRulesOf(request: DavRequest, place: Place): Promise<WriteRules> {
   const { if: ifHeader, "if-match": ifMatch, "if-none-match": ifNoneMatch } = request.exchange.request.headers;
   if (ifHeader === undefined && ifMatch === undefined && ifNoneMatch === "*")
@@ -103,29 +114,23 @@ async function writeRulesOf(request: DavRequest, place: Place): Promise<WriteRul
 /** The body of a PUT, with or without a length. Errors: invalidArgument, also while it is read. */
 export function uploadOf(exchange: Exchange): FileBody {
   const { request } = exchange;
-  // By RFC 9110, 14.5. Otherwise the piece would replace the file.
+  // RFC 9110 section 14.5 requires this refusal. Otherwise the piece would replace the whole file.
   if (header(request, "content-range") !== undefined)
     throw new DavError(400, "A piece of a file (Content-Range) is not taken. Nothing was stored. Send the whole file.");
   const lengthBytes = contentLengthOf(request);
   // Finder sends no Content-Length, and some proxies then drop the body.
   const expected = header(request, "x-expected-entity-length") ?? "";
   if (!/^[0-9]{1,15}$/.test(expected)) return { lengthBytes, source: bodyWhileSignedIn(exchange) };
-  return { lengthBytes: Number(expected), source: exactly(bodyWhileSignedIn(exchange), Number(expected)) };
+  const expectedBytes = Number(expected);
+  const message = `The body does not have the ${expectedBytes} bytes of X-Expected-Entity-Length. Nothing was stored.`;
+  const wrongLength = () => new HoldfastError("invalidArgument", message);
+  return { lengthBytes: expectedBytes, source: exactly(bodyWhileSignedIn(exchange), expectedBytes, wrongLength) };
 }
 
-async function* exactly(source: AsyncIterable<Uint8Array>, lengthBytes: number): AsyncGenerator<Uint8Array> {
-  let leftBytes = lengthBytes;
-  for await (const piece of source) {
-    leftBytes -= piece.length;
-    if (leftBytes < 0) break;
-    yield piece;
-  }
-  if (leftBytes === 0) return;
-  const message = `The body does not have the ${lengthBytes} bytes of X-Expected-Entity-Length. Nothing was stored.`;
-  throw new HoldfastError("invalidArgument", message);
-}
-
-/** If the error is a lack of space, reads the rest of the body: most programs show no answer that comes earlier. */
+/**
+ * Reads the rest of the body if the error is a lack of space, because most clients do not show an answer that arrives
+ * earlier.
+ */
 export async function drainIfFull({ request }: Exchange, thrown: unknown): Promise<void> {
   const isSending = request.readableDidRead || header(request, "expect") === undefined;
   if (!isHoldfastError(thrown, "quotaExceeded", "noSpace") || !isSending) return;

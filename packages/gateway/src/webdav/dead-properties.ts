@@ -1,4 +1,4 @@
-/** A dead property is stored as the XML within its element. Its `xml:lang`, if any, stands before that as `<?lang de?>`. */
+/** A dead property is stored as the XML inside its element. Its `xml:lang`, if any, precedes that as `<?lang de?>`. */
 import type { XmlElement } from "../http/xml-parser.ts";
 import { escapeXml } from "../http/xml-text.ts";
 import { contentXmlOf } from "./xml.ts";
@@ -8,7 +8,7 @@ export function storedValueOf(element: XmlElement): string {
   return (element.language === undefined ? "" : `<?lang ${escapeXml(element.language)}?>`) + contentXmlOf(element);
 }
 
-/** The element of a stored value, with what `tagsOf` gives. */
+/** Rebuilds the element of a stored value. `head` and `name` come from `tagsOf`. */
 export function deadPropertyXml(
   { head, name }: { readonly head: string; readonly name: string },
   value: string,

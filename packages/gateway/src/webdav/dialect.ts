@@ -1,4 +1,4 @@
-/** What another protocol on top of WebDAV adds to it. `serve.ts` serves the methods for any dialect (ADR 59). */
+/** The extension points for protocols that build on WebDAV. `serve.ts` serves the methods for any dialect (ADR 59). */
 import type { HoldfastError } from "@holdfast/base";
 import type { DeadProperty } from "@holdfast/proto/master/v1/entries";
 import type { Entry } from "@holdfast/proto/model/v1/model";
@@ -14,71 +14,71 @@ import type { Exchange, IncomingMessage } from "../http/exchange.ts";
 import type { XmlName } from "../http/xml-parser.ts";
 import type { ConditionList } from "./if-header.ts";
 
-/** The hooks may throw any `HoldfastError`, and a `DavError` for a status of their own. */
+/** A protocol's additions to WebDAV. Its hooks may throw any `HoldfastError`, or a `DavError` to choose the status. */
 export interface Dialect {
   /**
-   * How many of the first names of an address lead to the caller's top folder: 1 for ["dav", "a.txt"]. Undefined if the
-   * address is not among the caller's files. It is also asked about `Destination` and the addresses in `If`.
+   * Returns how many leading names of a URL path lead to the caller's top folder: 1 for ["dav", "a.txt"]. Returns
+   * undefined if the path is outside the caller's files. It is also called for `Destination` and for the URLs in `If`.
    */
   rootDepthOf(names: readonly string[], caller: Caller): number | undefined;
   /** The namespaces of `properties` by their prefixes. "d" is always that of WebDAV, and "w" that of Windows. */
   readonly namespaces?: Namespaces;
-  /** More live properties, or other values for those of WebDAV. */
+  /** Additional live properties, which may override those of WebDAV. */
   readonly properties?: readonly LiveProperty<Resource>[];
-  /** What PROPPATCH can set besides. All other live properties are protected. */
+  /** Additional properties that PROPPATCH can set. All other live properties are protected. */
   readonly writableProperties?: readonly WritableProperty[];
   /** Returns a function that PROPFIND awaits for each page of entries before it writes their properties, if one is needed. */
   prepareEntries?(request: DavRequest, names: readonly XmlName[]): PrepareEntries | undefined;
-  /** Whether none of this client's requests is a step of a save. */
+  /** Whether this client uploads only finished files, never the intermediate steps of a save. */
   sendsOnlyResults?(request: IncomingMessage): boolean;
   /** Whether this client is still shown "Shared with me" after its last share has ended. */
   keepsSharedFolder?(request: IncomingMessage): boolean;
   /** Whether "Shared with me" shows this client a placeholder for each folder that has disappeared from it. */
   keepsAbsentShares?(request: IncomingMessage): boolean;
-  /** Adds what further headers of a PUT say. Nothing of the body has been read yet. */
+  /** Applies the dialect's headers to a PUT. The body has not been read yet. */
   prepareWrite?(request: DavRequest, write: Write): Write;
-  /** The same for COPY and MOVE. */
+  /** Applies the dialect's headers to a COPY or MOVE. */
   prepareTransfer?(request: DavRequest, rules: TransferRules): TransferRules;
-  /** Sets further headers of a successful GET, HEAD, PUT, MKCOL, COPY or MOVE. */
+  /** Sets additional headers of a successful GET, HEAD, PUT, MKCOL, COPY or MOVE. */
   setHeaders?(request: DavRequest, subject: Answered): void;
   /** Changes how an error is answered. */
   adjustError?(answer: ErrorAnswer, error: HoldfastError, request: IncomingMessage): ErrorAnswer;
 }
 
-/** May add values to the entries. */
+/** Prepares a page of entries for a listing. It may set fields of the entries, such as their checksums. */
 export type PrepareEntries = (entries: readonly Entry[]) => Promise<void>;
 
 export type Namespaces = Readonly<Record<string, string>>;
 
-/** A request of somebody who has signed in. */
+/** An authenticated request. */
 export interface DavRequest {
   readonly exchange: Exchange;
   readonly caller: Caller;
   readonly dialect: Dialect;
-  /** When it came, in ms since 1970. */
+  /** When the request arrived, in milliseconds since 1970. */
   readonly nowMs: number;
   /** Whether it may be a step of a save (ADR 57). */
   readonly isSaving: boolean;
-  /** Those of its `If` header. `files` presents their lock tokens. */
+  /** The condition lists of the `If` header. `files` presents their lock tokens to the masters. */
   readonly ifLists: readonly ConditionList[];
-  /** For all reads, and for one change; `next` gives another. */
+  /** The caller's files, for any number of reads and one change. Use `next` for another change. */
   readonly files: FileSystem;
-  /** Asks the masters once, however often it is called. */
+  /** Returns the caller's storage usage. It queries the masters only once. */
   readonly usage: () => Promise<OwnUsage>;
   readonly thumbnails: Thumbnails;
   readonly hasher: FileHasher;
   readonly clock: Clock;
 }
 
-/** Where an address leads among the caller's files. Nothing needs to be there. */
+/** A location among the caller's files. It need not exist. */
 export interface Place {
-  /** For `FileSystem`, in NFC. */
+  /** The path for `FileSystem`, in NFC. */
   readonly path: string;
   /** Undefined for the top folder. */
   readonly target: Target | undefined;
-  /** The address as a path with the Drive's base path, without a slash at the end. It needs no escaping in XML. */
+  /** The URL path, including the base path and without a trailing slash. It needs no escaping in XML. */
   readonly href: string;
-  /** The same of the top folder. */
+  /** The `href` of the top folder. */
   readonly rootHref: string;
 }
 
@@ -87,7 +87,7 @@ export interface Resource {
   readonly entry: Entry;
   /** The folders above it, the top first. */
   readonly ancestors: readonly Entry[];
-  /** As `Place.href`, with a slash at the end of a folder's. */
+  /** Like `Place.href`, but with a trailing slash for a folder. */
   readonly href: string;
   /** The path of the folder that it is in; undefined for the top folder. */
   readonly folderPath: string | undefined;
@@ -99,9 +99,9 @@ export type ValueOf<Subject> = (subject: Subject) => string | undefined;
 
 /** A property that the server computes. */
 export type LiveProperty<Subject> = {
-  /** With its prefix, such as "d:getetag". */
+  /** The name with its prefix, such as "d:getetag". */
   readonly name: string;
-  /** Otherwise it has to be asked for by name. */
+  /** Whether `allprop` includes it. Otherwise it must be requested by name. */
   readonly isInAllprop?: boolean;
 } & (
   | { readonly read: ValueOf<Subject> }
@@ -111,11 +111,11 @@ export type LiveProperty<Subject> = {
 
 /** A live property that PROPPATCH can set. */
 export interface WritableProperty {
-  /** With its prefix. */
+  /** The name with its prefix. */
   readonly name: string;
   /**
-   * What a value does; `text` is undefined for a removal. Returns attributes, which are set together with all others of the
-   * request; or a change of its own, which follows them; or undefined for a value that can't be used.
+   * Converts a value to its effect; `text` is undefined for a removal. The effect is either attributes, which are set
+   * together with the request's other attributes, or a function that runs afterwards. Undefined rejects the value.
    */
   parse(text: string | undefined): Attributes | ((files: FileSystem, at: Ref) => Promise<unknown>) | undefined;
 }
@@ -126,12 +126,12 @@ export interface Write {
   readonly rules: WriteRules;
 }
 
-/** What was read, stored or made. */
+/** The entry that a successful request has read, stored or created. */
 export interface Answered {
   readonly entryId: bigint;
-  /** With its quotes. */
+  /** The ETag with its quotes. */
   readonly etag: string;
-  /** After a PUT it is not known. */
+  /** It is absent after a PUT. */
   readonly entry?: Entry;
 }
 

@@ -8,14 +8,14 @@ import type { Dialect, ErrorAnswer } from "./dialect.ts";
 export class DavError extends HoldfastError {
   readonly answer: ErrorAnswer;
 
-  /** `detail`: see `ErrorAnswer`. */
+  /** See `ErrorAnswer` for `detail`. */
   constructor(status: number, message: string, detail = "") {
     super("invalidArgument", message);
     this.answer = { status, detail };
   }
 }
 
-/** Trouble that passes is always 503: after any other status a phone may never send the file again. */
+/** Temporary failures always get 503, because after any other status a phone may never upload the file again. */
 const statuses: Readonly<Record<ErrorKind, number>> = {
   ...statusByKind,
   versionConflict: 412,

@@ -5,7 +5,7 @@
 import { header, type Exchange } from "../http/exchange.ts";
 
 const privateUseBase = 0xf000;
-/** Precedes a character of this range that really is in the name. */
+/** The escape character. It precedes a character of the private range that is really part of the name. */
 const quote = "\uf000";
 
 /** Whether the request comes from the WebDAV client of Windows. */
@@ -13,7 +13,7 @@ export function isExplorer({ request }: Exchange): boolean {
   return header(request, "user-agent")?.startsWith("Microsoft-WebDAV-MiniRedir") === true;
 }
 
-/** A name as Explorer is shown it. */
+/** Converts a name to the form that Explorer is shown. */
 export function toExplorerName(name: string): string {
   return name
     .replace(/[\uf000-\uf07f]/g, `${quote}$&`)

@@ -3,14 +3,14 @@ import { HoldfastError } from "@holdfast/base";
 
 export type Condition = { readonly isNegated: boolean } & ({ readonly token: string } | { readonly etag: string });
 
-/** It holds if all its conditions do. The header holds if one of its lists does. */
+/** A list holds if all its conditions do. The header holds if any of its lists does. */
 export interface ConditionList {
-  /** The URL or path that it is about; undefined = the request's own. */
+  /** The URL or path that the list is about; undefined for the request's own URL. */
   readonly resource: string | undefined;
   readonly conditions: readonly Condition[];
 }
 
-/** Each costs a request to the masters. */
+/** The number of resources is limited because each costs a request to the masters. */
 const resourcesMax = 32;
 
 /** Whether the header is a lock token without any brackets. The npm package "webdav" refreshes a lock that way. */
@@ -18,36 +18,54 @@ export function isBareToken(text: string | undefined): boolean {
   return /^opaquelocktoken:[0-9a-f-]+$/.test(text ?? "");
 }
 
-/** Errors: invalidArgument. */
+/** Parses the `If` header. Errors: invalidArgument. */
 export function parseIfHeader(text: string): readonly ConditionList[] {
   if (isBareToken(text)) return parseIfHeader(`(<${text}>)`);
-  // Some programs send an ETag without its quotes.
-  const words = /\s*(?:<([^<>]*)>|\[\s*((?:W\/)?"[^"]*"|[^\]\s"]+)\s*\]|(\(|\)|not\b|,)|$)/iy;
+  const words = wordsOf(text);
   const lists: ConditionList[] = [];
   let resource: string | undefined;
-  let conditions: Condition[] | undefined;
-  let [isNegated, isListDue] = [false, true];
-  for (;;) {
-    const [, url, etag, sign] = words.exec(text) ?? refuse();
-    if (url === undefined && etag === undefined && sign === undefined) break;
-    if (conditions === undefined) {
-      if (url !== undefined && (resource === undefined || !isListDue)) [resource, isListDue] = [url, true];
-      else if (sign === "(") conditions = [];
-      // Node joins repeated headers with a comma.
-      else if (sign !== ",") refuse();
-    } else if (url !== undefined || etag !== undefined) {
-      conditions.push(etag === undefined ? { isNegated, token: url ?? "" } : { isNegated, etag: quoted(etag) });
-      isNegated = false;
-    } else if (sign?.toLowerCase() === "not" && !isNegated) isNegated = true;
-    else if (sign === ")" && !isNegated && conditions.length > 0) {
-      lists.push({ resource, conditions });
-      [conditions, isListDue] = [undefined, false];
-    } else refuse();
+  // The header needs at least one list, and so does each resource that it names.
+  let isListDue = true;
+  for (const { url, sign } of words) {
+    if (url !== undefined && (resource === undefined || !isListDue)) {
+      resource = url;
+      isListDue = true;
+    } else if (sign === "(") {
+      lists.push({ resource, conditions: readConditions(words) });
+      isListDue = false;
+    }
+    // Node joins repeated headers with a comma.
+    else if (sign !== ",") refuse();
   }
-  if (conditions !== undefined || isListDue) refuse();
+  if (isListDue) refuse();
   if (new Set(lists.map((list) => list.resource)).size > resourcesMax)
     refuse(`names more than ${resourcesMax} resources`);
   return lists;
+}
+
+/** Exactly one field is set: `<url>`, `[etag]`, or a parenthesis, a comma or "Not". */
+type Word = Readonly<Record<"url" | "etag" | "sign", string | undefined>>;
+
+function* wordsOf(text: string): Generator<Word, undefined> {
+  // Some clients send an ETag without its quotes.
+  const pattern = /\s*(?:<([^<>]*)>|\[\s*((?:W\/)?"[^"]*"|[^\]\s"]+)\s*\]|(\(|\)|not\b|,)|$)/iy;
+  for (;;) {
+    const [, url, etag, sign] = pattern.exec(text) ?? refuse();
+    if ((url ?? etag ?? sign) === undefined) return;
+    yield { url, etag, sign };
+  }
+}
+
+/** Consumes the words of one list, including its closing parenthesis. */
+function readConditions(words: Iterator<Word, undefined>): readonly Condition[] {
+  const conditions: Condition[] = [];
+  const next = (): Word => words.next().value ?? refuse();
+  for (let word = next(); word.sign !== ")" || conditions.length === 0; word = next()) {
+    const isNegated = word.sign?.toLowerCase() === "not";
+    const { url, etag } = isNegated ? next() : word;
+    conditions.push(url === undefined ? { isNegated, etag: quoted(etag ?? refuse()) } : { isNegated, token: url });
+  }
+  return conditions;
 }
 
 function quoted(etag: string): string {
@@ -62,7 +80,7 @@ function refuse(reason = "is malformed"): never {
 export interface ResourceState {
   /** Undefined if nothing is there. */
   readonly etag: string | undefined;
-  /** Those of the locks that cover it. */
+  /** The tokens of the locks that cover the resource. */
   readonly tokens: readonly string[];
 }
 
@@ -71,9 +89,8 @@ export function holds({ conditions }: ConditionList, { etag, tokens }: ResourceS
   return conditions.every((one) => ("token" in one ? tokens.includes(one.token) : one.etag === etag) !== one.isNegated);
 }
 
-/** The lock tokens that a request presents: all that it names, whether their lists hold or not. */
+/** Returns the lock tokens that a request presents. These are all that it names, whether or not their lists hold. */
 export function tokensIn(lists: readonly ConditionList[]): string[] {
-  return [
-    ...new Set(lists.flatMap(({ conditions }) => conditions.flatMap((one) => ("token" in one ? one.token : [])))),
-  ];
+  const conditions = lists.flatMap((list) => list.conditions);
+  return [...new Set(conditions.flatMap((one) => ("token" in one ? one.token : [])))];
 }

@@ -7,7 +7,10 @@ import type { LiveProperty, Resource } from "./dialect.ts";
 const kindXml = (isShared: boolean): string =>
   `<d:lockscope><d:${isShared ? "shared" : "exclusive"}/></d:lockscope><d:locktype><d:write/></d:locktype>`;
 
-/** The `activelock` element. Where the client has not said who it is, office programs get the holder's name to show. */
+/**
+ * Formats the `activelock` element. If the client named no owner, the holder's name is used, which office applications
+ * show.
+ */
 export function activeLockXml(lock: Lock, rootHref: string, timeoutSeconds: number): string {
   return (
     `<d:activelock>${kindXml(lock.isShared)}<d:depth>${lock.isDeep ? "infinity" : 0}</d:depth>` +
@@ -17,15 +20,13 @@ export function activeLockXml(lock: Lock, rootHref: string, timeoutSeconds: numb
   );
 }
 
-/** The address of the resource itself, or of the folder above it that has the lock. */
+/** Returns the href of the entry that has the lock: the resource itself, or a folder above it. */
 export function lockRootOf({ href, ancestors }: Resource, { token }: Lock): string {
   const at = ancestors.findLastIndex(({ locks }) => locks.some((one) => one.token === token));
   if (at < 0) return href;
-  return `${href
-    .replace(/\/$/, "")
-    .split("/")
-    .slice(0, at - ancestors.length)
-    .join("/")}/`;
+  const names = href.replace(/\/$/, "").split("/");
+  const levelsUp = ancestors.length - at;
+  return `${names.slice(0, -levelsUp).join("/")}/`;
 }
 
 /** The property `lockdiscovery`. */

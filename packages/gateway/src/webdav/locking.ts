@@ -15,7 +15,10 @@ import { childOf, contentXmlOf, isNamed, readXml } from "./xml.ts";
 
 const wrongToken = "<d:lock-token-matches-request-uri/>";
 
-/** Takes a lock, or refreshes one if there is no body or a bare token. A free name becomes an empty file. */
+/**
+ * Creates a lock, or refreshes one if the request has no body or a bare token. Locking an unused name creates an empty
+ * file.
+ */
 export async function lock(request: DavRequest, place: Place): Promise<void> {
   const { exchange, files } = request;
   const info = await readXml(exchange);
@@ -50,7 +53,7 @@ async function refresh(request: DavRequest, place: Place): Promise<void> {
   sendLock(request, granted, lockRootOf(await nearestResource(request, place), granted.lock));
 }
 
-/** The first choice in `Timeout`; undefined = as long as possible. */
+/** Returns the first choice in the `Timeout` header, or undefined for "as long as possible". */
 function timeoutSecondsOf({ exchange }: DavRequest): number | undefined {
   const digits = /^\s*second-([0-9]+)/i.exec(header(exchange.request, "timeout") ?? "")?.[1];
   return digits === undefined ? undefined : Number(digits);
@@ -62,7 +65,7 @@ function sendLock({ exchange }: DavRequest, granted: GrantedLock, rootHref: stri
   sendXml(exchange.response, granted.isCreated ? 201 : 200, answer);
 }
 
-/** Ends a lock. Some programs leave out the angle brackets around its token. */
+/** Removes a lock. Some clients omit the angle brackets around its token. */
 export async function unlock({ exchange, files }: DavRequest, { path }: Place): Promise<void> {
   const token = header(exchange.request, "lock-token")?.replace(/^<(.*)>$/, "$1") ?? "";
   if (token === "") throw new DavError(400, "UNLOCK needs a Lock-Token. Nothing was changed.");
@@ -72,7 +75,10 @@ export async function unlock({ exchange, files }: DavRequest, { path }: Place): 
   exchange.response.writeHead(204).end();
 }
 
-/** The answer to a change that a lock has refused. It names the lock's root, or else the folder that holds what is locked. */
+/**
+ * Returns the error for a change that a lock has refused. It names the lock's root, or else the folder that contains
+ * the locked entry.
+ */
 export async function explainLocked(request: DavRequest, place: Place, { message }: HoldfastError): Promise<DavError> {
   const { method } = request.exchange.request;
   const changed = method === "COPY" ? [] : [place];

@@ -12,18 +12,26 @@ import { childOf, childrenOf, isNamed, readXml } from "./xml.ts";
 
 /** The properties that a request asks for. */
 export interface Asked {
-  /** `default`: the request has no body. */
+  /** "default" means that the request has no body. */
   readonly kind: "prop" | "allprop" | "propname" | "default";
-  /** For `allprop`: those of `include`. */
+  /** The requested names. For `allprop`, these are the names in `include`. */
   readonly names: readonly XmlName[];
 }
 
-/** Of the properties that Explorer and Office set. */
+/** The namespace of the properties that Explorer and Office set. */
 export const windowsNamespace = "urn:schemas-microsoft-com:";
 const ownNamespaces = { d: "DAV:", w: windowsNamespace };
 
+/** The properties of a virtual collection, which is part of a URL but is not a folder. */
+export const collectionProperties: readonly LiveProperty<undefined>[] = [
+  { name: "d:resourcetype", isInAllprop: true, read: () => "<d:collection/>" },
+];
+
 const askedNamesMax = 256;
-/** Characters in one write. A shorter answer gets a Content-Length, and a proper status if it fails. */
+/**
+ * An answer is written in batches of this many characters. A shorter one gets a Content-Length, and a proper status if
+ * it fails.
+ */
 const batchLengthMin = 128 * 1024;
 
 /** Reads the body of a PROPFIND. Errors: invalidArgument, tooLarge. */
@@ -51,15 +59,18 @@ interface Column<Subject> {
   readonly open: string;
   readonly close: string;
   readonly empty: string;
-  /** What goes into the part with status 404 if there is no value. */
+  /**
+   * The element for the `propstat` with status 404, if the subject has no value. It is empty if nothing is to be
+   * reported.
+   */
   readonly missing: string;
-  /** Undefined if it is no live property. */
+  /** Undefined if the property is not a live one. */
   readonly read: ValueOf<Subject> | undefined;
 }
 
 /**
- * Does once what is the same for all subjects of an answer. Of two properties with one name the later counts. Obeys
- * `Prefer: return=minimal` (RFC 8144).
+ * Prepares a responder, doing the work that is the same for all subjects only once. If two properties have the same
+ * name, the later one wins. Supports `Prefer: return=minimal` (RFC 8144).
  */
 export async function responderFor<Subject>(
   request: DavRequest,
@@ -68,7 +79,7 @@ export async function responderFor<Subject>(
   deadPropertiesOf?: (subject: Subject) => readonly DeadProperty[] | undefined,
 ): Promise<Responder<Subject>> {
   const { namespaces } = request.dialect;
-  const isMinimal = takeMinimalPreference(request);
+  const isMinimal = acknowledgeMinimalPreference(request);
   const live = new Map(properties.map((property) => [property.name, property]));
   const named = new Map(asked.names.map((name) => tagsOf(name, namespaces)).map((tags) => [tags.head, tags]));
   const implied = [...live.values()]
@@ -79,9 +90,9 @@ export async function responderFor<Subject>(
   for (const { head, name } of [...implied, ...named.values()]) {
     const property = live.get(head);
     const read = property && ("read" in property ? property.read : await property.prepare(request));
-    const empty = inOnePiece("<", head, "/>");
+    const empty = flatString("<", head, "/>");
     const missing = named.has(head) && !isMinimal ? empty : "";
-    columns.push({ head, open: inOnePiece("<", head, ">"), close: inOnePiece("</", name, ">"), empty, missing, read });
+    columns.push({ head, open: flatString("<", head, ">"), close: flatString("</", name, ">"), empty, missing, read });
   }
   const hasValues = asked.kind !== "propname";
   const wantedAmong = (dead: readonly DeadProperty[]): ReadonlyMap<string, string> => {
@@ -111,15 +122,18 @@ export async function responderFor<Subject>(
   };
 }
 
-const endOfFound = inOnePiece("</d:prop>", statusXml(200), "</d:propstat>");
-const endOfMissing = inOnePiece("</d:prop>", statusXml(404), "</d:propstat>");
+const endOfFound = flatString("</d:prop>", statusXml(200), "</d:propstat>");
+const endOfMissing = flatString("</d:prop>", statusXml(404), "</d:propstat>");
 
-/** For what every response repeats. V8 keeps the text of a template as a tree of its pieces, and walks it at each use. */
-function inOnePiece(...pieces: readonly string[]): string {
+/**
+ * Builds a flat string for text that every response repeats. V8 stores a template literal as a tree of its pieces, and
+ * walks that at each use.
+ */
+function flatString(...pieces: readonly string[]): string {
   return pieces.join("");
 }
 
-function takeMinimalPreference({ exchange: { request, response } }: DavRequest): boolean {
+function acknowledgeMinimalPreference({ exchange: { request, response } }: DavRequest): boolean {
   const isPreferred = /\breturn\s*=\s*"?minimal\b/i.test(header(request, "prefer") ?? "");
   if (isPreferred) response.setHeader("Preference-Applied", "return=minimal");
   return isPreferred || header(request, "brief") === "t";
@@ -130,7 +144,7 @@ export function statusXml(status: number): string {
   return `<d:status>${statusLineOf(status)}</d:status>`;
 }
 
-/** What stands in the start tag and the end tag of an element within a multistatus answer. */
+/** Returns the text of an element's start tag (`head`) and end tag (`name`) within a multistatus answer. */
 export function tagsOf(
   { namespace, name }: XmlName,
   namespaces: Namespaces = {},

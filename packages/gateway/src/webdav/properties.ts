@@ -3,6 +3,7 @@ import { EntryKind, type Entry } from "@holdfast/proto/model/v1/model";
 import { contentTypeOf } from "../http/content-type.ts";
 import { httpDateOf, isoDateTimeOf } from "../http/date-text.ts";
 import { escapeXml } from "../http/xml-text.ts";
+import { parentPathOf } from "./addresses.ts";
 import type { DavRequest, Dialect, LiveProperty, Place, Resource } from "./dialect.ts";
 import { isExplorer } from "./explorer.ts";
 import { lockDiscovery, supportedLock } from "./lock-discovery.ts";
@@ -18,7 +19,7 @@ export function resourceAt(
   { href, path }: Pick<Place, "href" | "path">,
   { entry, ancestors }: Pick<Resource, "entry" | "ancestors">,
 ): Resource {
-  const folderPath = path === "/" ? undefined : path.slice(0, path.lastIndexOf("/")) || "/";
+  const folderPath = path === "/" ? undefined : parentPathOf(path);
   return { entry, ancestors, href: isFolder(entry) ? `${href}/` : href, folderPath };
 }
 
@@ -67,12 +68,12 @@ const standard: readonly LiveProperty<Resource>[] = [
   },
 ];
 
-/** Those of WebDAV and of a dialect. */
+/** Returns the live properties of WebDAV, followed by those of a dialect. */
 export function livePropertiesOf({ properties = [] }: Dialect): readonly LiveProperty<Resource>[] {
   return [...standard, ...properties];
 }
 
-/** Explorer takes 1,000,000 bytes for a folder. */
+/** Explorer gets only the essential properties, because it accepts at most 1,000,000 bytes for a listing. */
 function wantsFew({ exchange }: DavRequest, { kind }: Asked): boolean {
   return kind === "default" && isExplorer(exchange);
 }
@@ -85,10 +86,11 @@ export function wantsDeadProperties(request: DavRequest, asked: Asked): boolean 
   return asked.names.some((name) => !live.has(tagsOf(name, dialect.namespaces).head));
 }
 
-/** Returns what writes the `response` element of a file or folder. */
+/** Returns the responder that writes the `response` element of a file or folder. */
 export function resourceResponderFor(request: DavRequest, asked: Asked): Promise<Responder<Resource>> {
   if (wantsFew(request, asked)) return responderFor(request, asked, essential);
-  // It is longer than all others together, and the same for every entry.
+  // `supportedlock` is omitted by default, because it is longer than all other properties together and the same for
+  // every entry.
   const live = livePropertiesOf(request.dialect).filter((one) => one !== supportedLock || asked.kind !== "default");
   return responderFor(request, asked, live, ({ deadProperties }) => deadProperties);
 }

@@ -1,4 +1,4 @@
-/** PROPFIND. A listing is complete and of one moment, or it is an error. Source: RFC 4918 section 9.1. */
+/** PROPFIND. A listing is either a complete, consistent snapshot or an error. Source: RFC 4918 section 9.1. */
 import { create } from "@bufbuild/protobuf";
 import { HoldfastError, isHoldfastError } from "@holdfast/base";
 import { EntryKind, EntrySchema, Role, type Entry } from "@holdfast/proto/model/v1/model";
@@ -18,7 +18,7 @@ const attemptsMax = 3;
  */
 const levelsMax = 300;
 
-/** The header `Depth`; without it, infinity. Errors: 400. */
+/** Parses the `Depth` header, which defaults to infinity. Errors: 400. */
 export function depthOf({ request }: Exchange): number {
   const text = header(request, "depth")?.toLowerCase() ?? "infinity";
   if (text === "0" || text === "1") return Number(text);
@@ -83,10 +83,9 @@ async function* walk(
   const keepsSharedFolder = dialect.keepsSharedFolder?.(exchange.request) ?? false;
   const withAbsentFolders = dialect.keepsAbsentShares?.(exchange.request) ?? false;
   let top: Pending | undefined;
-  // rclone asks about every file that it has stored, with Depth 1.
-  for await (const page of depth === 0
-    ? []
-    : files.list({ path }, { withProperties, keepsSharedFolder, withAbsentFolders, acceptsFile: true })) {
+  // Accepting a file here saves a query, because rclone sends Depth 1 for every file that it has stored.
+  const options = { withProperties, keepsSharedFolder, withAbsentFolders, acceptsFile: true };
+  for await (const page of depth === 0 ? [] : files.list({ path }, options)) {
     await prepare?.([page.folder, ...page.entries]);
     if (top === undefined) {
       const { folder: entry, ancestors, properties } = page;
@@ -107,7 +106,7 @@ async function* walk(
     await exchange.checkCallerAgain();
     try {
       for await (const page of files.list({ id: folder.entry.entryId }, { withProperties, omitsAncestors: true })) {
-        // Otherwise something may have moved from here to a folder that is listed already.
+        // If the folder has changed, something may have moved from it into a folder that was already listed.
         if (page.folder.tag !== folder.entry.tag) throw changed();
         await prepare?.(page.entries);
         yield responses(folder, page);
@@ -118,7 +117,7 @@ async function* walk(
   }
 }
 
-/** A folder that is only listed. Every request for it gets 404. */
+/** Returns a folder that appears only in listings. Every request for it gets 404. */
 function placeholderIn({ entryId: parentId, modifiedAtMs }: Entry, name: string): Entry {
   return create(EntrySchema, {
     parentId,

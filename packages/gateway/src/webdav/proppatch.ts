@@ -1,4 +1,4 @@
-/** PROPPATCH: all changes or none. Source: RFC 4918 section 9.2. */
+/** PROPPATCH, which makes either all of its changes or none. Source: RFC 4918 section 9.2. */
 import { checkModifiedAt, HoldfastError, isHoldfastError } from "@holdfast/base";
 import { checkPermission } from "../auth/policy.ts";
 import type { Attributes } from "../fs/file-system.ts";
@@ -10,7 +10,7 @@ import { sendMultistatus, statusXml, tagsOf, windowsNamespace } from "./multista
 import { livePropertiesOf, resourceAt } from "./properties.ts";
 import { childOf, childrenOf, isNamed, readXml, textOf } from "./xml.ts";
 
-/** Takes seconds since 1970, or a date as text. */
+/** Defines a writable time, which accepts seconds since 1970 or a date as text. */
 function timeProperty(name: string, attribute: "modifiedAtMs" | "birthAtMs"): WritableProperty {
   return {
     name,
@@ -28,6 +28,8 @@ const times = [
   timeProperty("w:Win32CreationTime", "birthAtMs"),
 ];
 
+const failedDependency = 424;
+
 type Effect = NonNullable<ReturnType<WritableProperty["parse"]>>;
 
 /** One property of a request, with what it does or why it can't be changed. */
@@ -41,21 +43,27 @@ export async function proppatch(request: DavRequest, place: Place): Promise<void
   const ifEtag = etagAsSeen(await checkConditions(request, place), place);
   const effects = changes.flatMap((change) => ("effect" in change ? [change.effect] : []));
   const isOfWindows = instructions.every(({ element }) => element.namespace === windowsNamespace);
-  const applied = () =>
-    apply(request, place, effects, ifEtag).catch((thrown: unknown) => {
-      if (isHoldfastError(thrown, "quotaExceeded")) return 507;
-      // Windows can't open a file after any answer but 207.
-      if (isOfWindows && isHoldfastError(thrown, "denied", "locked")) return 403;
-      throw thrown;
-    });
-  const status = effects.length === changes.length ? await applied() : 424;
+  const statusOfFailure = (thrown: unknown): number => {
+    if (isHoldfastError(thrown, "quotaExceeded")) return 507;
+    // Windows cannot open a file after any answer other than 207.
+    if (isOfWindows && isHoldfastError(thrown, "denied", "locked")) return 403;
+    throw thrown;
+  };
+  const isAllValid = effects.length === changes.length;
+  const status = isAllValid ? await apply(request, place, effects, ifEtag).then(() => 200, statusOfFailure) : failedDependency;
+  const propstats = propstatsXml(changes, status);
+  await sendMultistatus(request, [[`<d:response><d:href>${href}</d:href>${propstats}</d:response>\n`]]);
+}
+
+/** Groups the properties by status. `status` applies to those that were valid. */
+function propstatsXml(changes: readonly Change[], status: number): string {
   const statuses = new Map<string, number>(changes.map(({ head }) => [head, status]));
   for (const change of changes) if ("status" in change) statuses.set(change.head, change.status);
   const parts = [...Map.groupBy(statuses, ([, one]) => one)].map(([one, group]) => {
-    const error = one === 403 && status === 424 ? "<d:error><d:cannot-modify-protected-property/></d:error>" : "";
+    const error = one === 403 && status === failedDependency ? "<d:error><d:cannot-modify-protected-property/></d:error>" : "";
     return `<d:propstat><d:prop>${group.map(([head]) => `<${head}/>`).join("")}</d:prop>${statusXml(one)}${error}</d:propstat>`;
   });
-  await sendMultistatus(request, [[`<d:response><d:href>${href}</d:href>${parts.join("")}</d:response>\n`]]);
+  return parts.join("");
 }
 
 interface Instruction {
@@ -85,20 +93,18 @@ function changeReaderFor({ dialect }: DavRequest): (instruction: Instruction) =>
     }
     if (live.has(head)) return { head, status: 403 };
     const { namespace, name } = element;
-    return {
-      head,
-      effect: { properties: [{ namespace, name, value: isRemoval ? undefined : storedValueOf(element) }] },
-    };
+    const value = isRemoval ? undefined : storedValueOf(element);
+    return { head, effect: { properties: [{ namespace, name, value }] } };
   };
 }
 
-/** Returns the status of all properties. */
+/** Checks the permission to write and applies the effects. Errors: denied, and those of the effects. */
 async function apply(
   request: DavRequest,
   { path }: Place,
   effects: readonly Effect[],
   ifEtag?: string,
-): Promise<number> {
+): Promise<void> {
   const problem = checkPermission("write", request.caller, request.nowMs);
   if (problem !== undefined) throw new HoldfastError(problem.kind, problem.message);
   const stated = effects.filter((effect) => typeof effect !== "function");
@@ -106,5 +112,4 @@ async function apply(
   const attributes = Object.assign({}, ...stated, { properties }) as Attributes;
   if (stated.length > 0) await request.files.setAttributes({ path }, attributes, { ifEtag });
   for (const effect of effects) if (typeof effect === "function") await effect(request.files.next(), { path });
-  return 200;
-}
+  }

@@ -55,7 +55,7 @@ export async function davRequestOf(gateway: Gateway, exchange: Exchange, dialect
   };
 }
 
-/** Serves a request for a file or folder. Errors: all, for `sendDavError`. */
+/** Serves a request for a file or folder. The caller passes any error to `sendDavError`. */
 export async function serveFiles(request: DavRequest): Promise<void> {
   const { request: incoming, response } = request.exchange;
   const place = placeOf(request);

@@ -6,7 +6,11 @@ import type { Caller } from "../fs/caller.ts";
 import { credentialOf, userNameOf } from "../http/authorization.ts";
 import { header, type Exchange } from "../http/exchange.ts";
 
-/** Explorer also locks and patches what it may only read, so the last three ask for the permission to write themselves. */
+/**
+ * The methods that need only the permission to read. LOCK, UNLOCK and PROPPATCH are included because Explorer also
+ * sends them for files that it only reads, and cannot open a file if they are refused here. They change nothing for a
+ * read-only caller: `Locks` and `proppatch` check the permission to write before they store anything.
+ */
 const readingMethods = new Set([
   "OPTIONS",
   "GET",
@@ -20,8 +24,8 @@ const readingMethods = new Set([
 ]);
 
 /**
- * Who sends a request, by the app password in its `Authorization` header. Sessions and cookies count for nothing. By
- * default the method says which permission is needed. Errors: unauthenticated, denied, unavailable.
+ * Authenticates a request by the app password in its `Authorization` header. Sessions and cookies are ignored. By
+ * default, the method determines the required permission. Errors: unauthenticated, denied, unavailable.
  */
 export async function authenticateApp(
   sessions: Sessions,

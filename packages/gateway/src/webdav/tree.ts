@@ -11,17 +11,18 @@ import { etagOf, isFolder } from "./properties.ts";
 import { depthOf } from "./propfind.ts";
 import { hasBody } from "./xml.ts";
 
-/** Made once: rclone gets it for every file, and an error takes long to note its stack. */
+/** This error is created once, because rclone causes it for every file and capturing a stack trace is slow. */
 const existsAlready = new DavError(405, "There is a file or folder at this address already. Nothing was changed.");
 
-/** Makes a folder. */
+/** Answers MKCOL by creating a folder. */
 export async function mkcol(request: DavRequest, place: Place): Promise<void> {
   const { exchange, files, isSaving } = request;
   const { target } = place;
   if (hasBody(exchange) && (await readBody(exchange, 0)) === undefined)
     throw new DavError(415, "MKCOL takes no body here. Nothing was made.");
   await checkConditions(request, place);
-  // rclone makes the folder of every file, also one that it may write in but could not have made. A read costs less.
+  // rclone sends MKCOL for the folder of every file, even one that it could not have created. A read is cheaper than a
+  // refused command.
   if (target === undefined || (await entryAt(request, place)) !== undefined) throw existsAlready;
   const entry = await files.mkdir(target, { isSaving }).catch(async (thrown: unknown) => {
     throw isHoldfastError(thrown, "nameTaken") ? existsAlready : await explainMissingFolder(request, target, thrown);
@@ -29,7 +30,7 @@ export async function mkcol(request: DavRequest, place: Place): Promise<void> {
   answerWith(request, entry, 201);
 }
 
-/** Returns 409 for an error that comes of a missing folder, or of a file in its place. Otherwise the error itself. */
+/** Returns a 409 error if the parent folder is missing or is a file. Otherwise returns the original error. */
 export async function explainMissingFolder({ files }: DavRequest, to: Target, thrown: unknown): Promise<unknown> {
   if (thrown instanceof DavError || !isHoldfastError(thrown, "notFound", "invalidArgument")) return thrown;
   const parent = await files.stat(to.parent).catch(ignoringKinds("notFound"));
@@ -41,7 +42,7 @@ export async function explainMissingFolder({ files }: DavRequest, to: Target, th
 export async function remove(request: DavRequest, place: Place): Promise<void> {
   const { exchange, files, isSaving } = request;
   if (place.target === undefined) throw refusal("The top folder can't be deleted.");
-  if (depthOf(exchange) !== Infinity) requireWholeFolder(await entryAt(request, place));
+  if (depthOf(exchange) !== Infinity) refuseDepthForFolder(await entryAt(request, place));
   const seen = await checkConditions(request, place);
   const bypassesTrash = header(exchange.request, "x-nc-skip-trashbin")?.toLowerCase() === "true";
   await files
@@ -52,27 +53,31 @@ export async function remove(request: DavRequest, place: Place): Promise<void> {
   exchange.response.writeHead(204).end();
 }
 
-function requireWholeFolder(entry: Entry | undefined): void {
+function refuseDepthForFolder(entry: Entry | undefined): void {
   if (entry !== undefined && isFolder(entry))
     throw new DavError(400, "For a folder this method does not take that Depth. Nothing was changed.");
 }
 
-/** A running copy that is in the way, or one that has ended incomplete, is no matter of the request's conditions. */
+/**
+ * Converts the refusals that involve a running or incomplete copy to 409. The default, 412, would blame the request's
+ * conditions.
+ */
 function explainCopying(thrown: unknown): unknown {
   return isHoldfastError(thrown, "precondition") ? new DavError(409, thrown.message) : thrown;
 }
 
-/** Answers COPY and MOVE, when all is at the destination. */
+/** Answers COPY and MOVE, but only after everything has arrived at the destination. */
 export async function transfer(request: DavRequest, from: Place): Promise<void> {
   const { exchange, files, dialect, isSaving } = request;
   const isMove = exchange.request.method === "MOVE";
   const to = destinationOf(request);
   const { target } = to;
-  const [depth, overwrites] = [depthOf(exchange), mayOverwriteOf(request)];
+  const depth = depthOf(exchange);
+  const overwrites = mayOverwriteOf(request);
   const source = { path: from.path };
   const { entry } = await files.stat(source);
   if (from.target === undefined || target === undefined) throw refusal("The top folder stays where it is.");
-  if (depth === 1 || (depth === 0 && isMove)) requireWholeFolder(entry);
+  if (depth === 1 || (depth === 0 && isMove)) refuseDepthForFolder(entry);
   if (from.path === to.path) throw refusal("Source and destination are the same.");
   if (overwrites && from.path.startsWith(`${to.path}/`)) throw refusal("The destination holds the source.");
   const seen = await checkConditions(request, from);
@@ -93,14 +98,17 @@ export async function transfer(request: DavRequest, from: Place): Promise<void> 
   }
 }
 
-/** The masters know no condition on a folder that is overwritten. */
+/**
+ * Returns rules that overwrite the destination only in the state that the conditions were checked against. The masters
+ * support no such condition for a folder.
+ */
 function overwritingAsSeen(seen: Seen, to: Place): TransferRules {
   const present = seen.get(to.path)?.entry;
   if (present === undefined) return { overwrites: !seen.has(to.path) };
   return { overwrites: true, ifVersionId: isFolder(present) ? undefined : present.versionId };
 }
 
-/** The header `Overwrite`; without it, true. Errors: 400. */
+/** Parses the `Overwrite` header, which defaults to true. Errors: 400. */
 export function mayOverwriteOf({ exchange }: DavRequest): boolean {
   const text = header(exchange.request, "overwrite")?.toUpperCase() ?? "T";
   if (text !== "T" && text !== "F") throw new DavError(400, "Overwrite is T or F. Nothing was changed.");

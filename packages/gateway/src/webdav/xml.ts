@@ -18,7 +18,7 @@ export function hasBody({ request }: Exchange): boolean {
   return Number(header(request, "content-length") ?? 0) > 0 || header(request, "transfer-encoding") !== undefined;
 }
 
-/** Whether it has this name, by default in the namespace of WebDAV. */
+/** Whether an element has this name, by default in WebDAV's namespace. */
 export function isNamed(element: XmlName, name: string, namespace = "DAV:"): boolean {
   return element.name === name && element.namespace === namespace;
 }
@@ -28,7 +28,7 @@ export function childrenOf(element: XmlElement | undefined): XmlElement[] {
   return element?.content.filter((item) => typeof item !== "string") ?? [];
 }
 
-/** The first child of a name, by default in the namespace of WebDAV. */
+/** Returns the first child with this name, by default in WebDAV's namespace. */
 export function childOf(element: XmlElement | undefined, name: string, namespace = "DAV:"): XmlElement | undefined {
   return childrenOf(element).find((child) => isNamed(child, name, namespace));
 }
@@ -39,8 +39,8 @@ export function textOf(element: XmlElement | undefined): string {
 }
 
 /**
- * What is within an element, as XML that declares the namespaces that it uses. It must be put where there is no default
- * namespace. Source: RFC 4918 section 4.3.
+ * Serialises the content of an element as XML that declares the namespaces that it uses. The result must be inserted
+ * where there is no default namespace. Source: RFC 4918 section 4.3.
  */
 export function contentXmlOf(element: XmlElement, declared: ReadonlyMap<string, string> = predeclared): string {
   return element.content.map((item) => (typeof item === "string" ? escapeXml(item) : xmlOf(item, declared))).join("");

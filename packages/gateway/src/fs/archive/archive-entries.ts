@@ -20,9 +20,9 @@ interface OpenFolder {
 }
 
 /**
- * Converts a tree to the entries of a zip that can be unpacked on Windows and macOS too. Names that they refuse are
- * changed. A name that they would take for an earlier one of its folder gets a number, or one file would overwrite the
- * other. Errors: `tooLarge` if the paths are too long.
+ * Converts a tree to zip entries that can also be unpacked on Windows and macOS. Names that those systems refuse are
+ * changed. A name that they would confuse with an earlier one in the same folder gets a number, so that no file
+ * overwrites another. Errors: `tooLarge` if the paths are too long.
  */
 export function archiveEntries(tree: readonly TreeEntry[]): ArchiveEntry[] {
   const folders: OpenFolder[] = [{ path: "", pathBytes: 0, names: new FolderNames() }];
@@ -48,23 +48,14 @@ export function archiveEntries(tree: readonly TreeEntry[]): ArchiveEntry[] {
       );
     if (isFolder) folders.push({ path, pathBytes, names: new FolderNames() });
     const modifiedAtS = item.modifiedAtMs / 1000n;
-    entries.push(
-      isFolder
-        ? create(ArchiveEntrySchema, { path, modifiedAtS })
-        : create(ArchiveEntrySchema, {
-            path,
-            modifiedAtS,
-            entryId: item.entryId,
-            versionId: item.versionId,
-            sizeBytes: item.sizeBytes,
-            crc32: must(item.crc32, "checksums are known before a zip is planned"),
-          }),
-    );
+    const { entryId, versionId, sizeBytes } = item;
+    const content = isFolder ? {} : { entryId, versionId, sizeBytes, crc32: must(item.crc32, "checksums are known before a zip is planned") };
+    entries.push(create(ArchiveEntrySchema, { path, modifiedAtS, ...content }));
   }
   return entries;
 }
 
-/** Hands out the names of one folder's files and subfolders. */
+/** Assigns unique names to the files and subfolders of one folder. */
 class FolderNames {
   /** By collision key: the last number that was tried for this name, so that many equal names stay cheap. */
   readonly #lastNumbers = new Map<string, number>();
@@ -75,16 +66,17 @@ class FolderNames {
     const key = nameCollisionKey(name);
     const mayBeAlias = shortAlias.test(key) && this.#initials.has(key.charAt(0));
     this.#initials.add(key.replace(/^[. ]+/, "").charAt(0));
-    let number = this.#lastNumbers.get(key) ?? (mayBeAlias ? 1 : 0);
-    let free: string;
-    do free = numbered(name, ++number, isFolder);
-    while (this.#lastNumbers.has(nameCollisionKey(free)));
+    let number = (this.#lastNumbers.get(key) ?? (mayBeAlias ? 1 : 0)) + 1;
+    while (this.#lastNumbers.has(nameCollisionKey(numbered(name, number, isFolder)))) number += 1;
+    const free = numbered(name, number, isFolder);
     this.#lastNumbers.set(nameCollisionKey(free), 1).set(key, number);
     return free;
   }
 }
 
-/** "a (2).txt"; number 1 is not shown. The name is shortened if it would be too long for a disk. */
+/**
+ * Adds a number, as in "a (2).txt", unless it is 1 and the name fits. A name that is too long for a disk is shortened.
+ */
 function numbered(name: string, number: number, isFolder: boolean): string {
   if (number === 1 && utf8Length(name) <= nameBytesMax) return name;
   const dot = isFolder ? -1 : name.lastIndexOf(".");

@@ -24,14 +24,14 @@ import { readZip } from "./read-zip.ts";
 import { ZipLayout } from "./zip-layout.ts";
 
 /**
- * Up to this size, zlib is done sooner than the thread pool would answer. Virtual time does not wait for that pool, so
- * tests on it keep their zips this small.
+ * Up to this size, synchronous zlib is faster than the thread pool. Virtual time does not wait for that pool, so
+ * simulated tests keep their manifests this small.
  */
-const atOnceBytesMax = 4096;
+const synchronousBytesMax = 4096;
 const deflate = async (bytes: Uint8Array): Promise<Buffer> =>
-  bytes.length <= atOnceBytesMax ? deflateRawSync(bytes) : promisify(deflateRaw)(bytes);
+  bytes.length <= synchronousBytesMax ? deflateRawSync(bytes) : promisify(deflateRaw)(bytes);
 const inflate = async (bytes: Uint8Array, limit: { readonly maxOutputLength: number }): Promise<Buffer> =>
-  bytes.length <= atOnceBytesMax ? inflateRawSync(bytes, limit) : promisify(inflateRaw)(bytes, limit);
+  bytes.length <= synchronousBytesMax ? inflateRawSync(bytes, limit) : promisify(inflateRaw)(bytes, limit);
 /** Maximum number of entries selected for a zip, without their content. */
 const chosenMax = 10_000;
 /** Maximum size of a manifest, which is enough for about 200,000 files. */
@@ -44,20 +44,20 @@ const entryBytes = 1024;
 
 export interface Archive {
   readonly archiveId: string;
-  /** Without ".zip". */
+  /** The file name without ".zip". */
   readonly name: string;
   readonly sizeBytes: number;
 }
 
 export interface Selection {
   readonly entryIds: readonly bigint[];
-  /** Empty = that of the only entry. */
+  /** If it is empty, a single entry gives the zip its name, and several are named "Files". */
   readonly name: string;
   /** Leave out files that can't be read, instead of refusing. */
   readonly skipUnreadable?: boolean;
 }
 
-/** A file that is not in a zip, with its path from the selected entry on. */
+/** A file that was skipped. Its path starts at the selected entry. */
 export interface LeftOut {
   readonly path: string;
   readonly reason: UnreadableReason;
@@ -78,15 +78,24 @@ export interface OpenArchive extends Omit<Archive, "archiveId"> {
  * day, so that every gateway returns the same bytes.
  */
 export interface Archives {
-  /** Errors: notFound, invalidArgument, tooLarge, dataLoss and unavailable (a file can't be read). */
+  /**
+   * Fixes the list of files and stores it. Errors: notFound, invalidArgument, tooLarge; dataLoss or unavailable if a
+   * file cannot be read.
+   */
   make(
     caller: Caller,
     selection: Selection,
     scope: RequestScope,
   ): Promise<Archive & { readonly leftOut: readonly LeftOut[] }>;
-  /** Errors: notFound (it has expired, or something in it is no longer shared or, for a viewer, has changed). */
+  /**
+   * Opens a stored zip. Errors: notFound, if it has expired, if something in it is no longer shared, or if a viewer's
+   * file has changed.
+   */
   open(caller: Caller, archiveId: string, scope: RequestScope): Promise<OpenArchive>;
-  /** The zip of a folder as it is now. Nothing is kept: it has the same tag as long as the folder is the same. */
+  /**
+   * Returns the zip of a folder's current content without storing it. Its tag is the same as long as the folder does
+   * not change.
+   */
   current(caller: Caller, entryId: bigint, scope: RequestScope): Promise<OpenArchive>;
 }
 
@@ -120,7 +129,7 @@ export function createArchives(deps: FileSystemDeps): Archives {
       const known = opened.get(archiveId);
       const isOwn = known !== undefined && mayUseOwn(Number(caller.userId), "read", Number(known.ownerId));
       const archive = remember(archiveId, isOwn ? known : await load(caller, archiveId, scope));
-      // The names in it may come from all of the account's files.
+      // An app password for one folder may open only zips that were created for that folder.
       if (caller.access.folderId !== 0n && caller.access.folderId !== archive.manifest.folderId)
         throw new HoldfastError("notFound", "There is no such download (any more). Start it again.");
       const requester = new Requester(deps.masters, caller, scope);
@@ -146,7 +155,7 @@ async function layOut(deps: FileSystemDeps, requester: Requester, selection: Sel
     throw new HoldfastError("invalidArgument", `Choose 1 to ${chosenMax} files and folders. Nothing was made.`);
   const tree = await requester.query("getTree", { entryIds: [...entryIds] });
   const leftOut = unreadableIn(tree.entries);
-  if (!skipUnreadable) requireNone(leftOut);
+  if (!skipUnreadable) refuseUnreadable(leftOut);
   const readable = tree.entries.filter(({ unreadable }) => unreadableReason(unreadable) === undefined);
   const entries = archiveEntries(await fillChecksums(deps, requester, readable));
   const manifest = create(ArchiveManifestSchema, {
@@ -215,7 +224,7 @@ function unreadableIn(tree: readonly TreeEntry[]): readonly LeftOut[] {
   });
 }
 
-function requireNone(unreadable: readonly LeftOut[]): void {
+function refuseUnreadable(unreadable: readonly LeftOut[]): void {
   const example = unreadable.find(({ reason }) => reason === "lost") ?? unreadable[0];
   if (example === undefined) return;
   const { path, reason } = example;

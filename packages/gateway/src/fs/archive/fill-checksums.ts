@@ -1,12 +1,11 @@
-import { toHex } from "@holdfast/base";
 import type { TreeEntry, VersionChecksum } from "@holdfast/proto/master/v1/archives";
 import { EntryKind } from "@holdfast/proto/model/v1/model";
 import type { FileSystemDeps } from "../deps.ts";
 import type { Requester } from "../requester.ts";
 
-/** Checksums computed at the same time. */
+/** The number of checksums that are computed concurrently. */
 const filesAtOnce = 8;
-/** Checksums stored by one command. */
+/** The number of checksums that one command stores. */
 const keptAtOnce = 500;
 
 /**
@@ -33,7 +32,7 @@ export async function fillChecksums(
       }
     };
     await Promise.all(Array.from({ length: filesAtOnce }, work));
-    await requester.with({ requestId: toHex(random.bytes(16)) }).execute("keepChecksums", { versions });
+    await requester.withNewId(random).execute("keepChecksums", { versions });
   }
   return tree;
 }

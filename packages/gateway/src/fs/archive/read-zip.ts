@@ -1,8 +1,9 @@
 import { handledElsewhere, HoldfastError, must } from "@holdfast/base";
+import { collect, exactly } from "../incoming-bytes.ts";
 import type { ByteRange, RequestScope } from "../ports.ts";
 import type { ZipLayout, ZipPiece } from "./zip-layout.ts";
 
-/** Pieces that are prepared in advance. Otherwise many small files would be read one after another. */
+/** This many pieces are prepared in advance. Otherwise many small files would be read one after another. */
 const piecesAheadMax = 24;
 const readAheadBytesMax = 128 * 1024;
 /** Small pieces are joined to at least this size. */
@@ -64,26 +65,11 @@ async function prepare(
 ): Promise<AsyncIterable<Uint8Array> | readonly Uint8Array[]> {
   if (piece.kind === "bytes") return [piece.bytes];
   const entry = await open(piece.entryIndex, scope);
-  const content = exactly(entry.read(piece.range, scope), piece.range.lengthBytes);
-  return piece.range.lengthBytes <= readAheadBytesMax ? collected(content) : content;
+  const content = exactly(entry.read(piece.range, scope), piece.range.lengthBytes, wrongLength);
+  return piece.range.lengthBytes <= readAheadBytesMax ? collect(content) : content;
 }
 
-async function collected(source: AsyncIterable<Uint8Array>): Promise<readonly Uint8Array[]> {
-  const parts: Uint8Array[] = [];
-  for await (const part of source) parts.push(part);
-  return parts;
-}
-
-/**
- * Checks the length of a file. The zip's layout is already fixed, so a wrong length would corrupt everything after it.
- */
-async function* exactly(source: AsyncIterable<Uint8Array>, lengthBytes: number): AsyncGenerator<Uint8Array> {
-  let leftBytes = lengthBytes;
-  for await (const bytes of source) {
-    leftBytes -= bytes.length;
-    if (leftBytes < 0) break;
-    yield bytes;
-  }
-  if (leftBytes !== 0)
-    throw new HoldfastError("dataLoss", "A file has not the length that was promised. The download ends here.");
+/** The zip's layout is already fixed, so a file with another length would corrupt everything after it. */
+function wrongLength(): HoldfastError {
+  return new HoldfastError("dataLoss", "A file has not the length that was promised. The download ends here.");
 }

@@ -1,3 +1,4 @@
+import { must } from "@holdfast/base";
 import type { ByteRange } from "../ports.ts";
 
 /** A folder's path ends in "/"; its size and CRC-32 are 0. */
@@ -14,9 +15,13 @@ export type ZipPiece =
   | { readonly kind: "bytes"; readonly bytes: Uint8Array }
   | { readonly kind: "content"; readonly entryIndex: number; readonly range: ByteRange };
 
-/** Larger values are stored in Zip64 fields, and the normal field is set to all ones. */
-const wide = 0xffffffff;
-const wideCount = 0xffff;
+/** From these values on, a Zip64 field holds the number, and the normal field is set to all ones. */
+const zip64BytesMin = 0xffffffff;
+const zip64CountMin = 0xffff;
+const signature = { localHeader: 0x04034b50, centralHeader: 0x02014b50, zip64End: 0x06064b50, zip64Locator: 0x07064b50, end: 0x06054b50 };
+/** The upper byte of "version made by". It makes readers interpret the external attributes as Unix permissions. */
+const madeOnUnix = 3 << 8;
+const zip64Version = 45;
 const timeSecondsMax = 0x7fffffff;
 const localBytes = 30;
 const centralBytes = 46;
@@ -78,8 +83,7 @@ export class ZipLayout {
   }
 
   *#file(index: number, range: Span): Generator<ZipPiece, void, undefined> {
-    const entry = this.#entries[index];
-    if (entry === undefined) return;
+    const entry = must(this.#entries[index], "the index is that of an entry");
     const start = this.#startOf(index);
     const contentStart = start + localHeaderBytes(entry);
     if (range.from < contentStart) yield* cut(localHeader(entry), start, range);
@@ -93,23 +97,21 @@ export class ZipLayout {
   }
 
   #centralHeader(index: number): Uint8Array {
-    const entry = this.#entries[index];
-    if (entry === undefined) return new Uint8Array(0);
+    const entry = must(this.#entries[index], "the index is that of an entry");
     const start = this.#startOf(index);
-    const isFar = start >= wide;
+    const hasZip64Offset = start >= zip64BytesMin;
     const isFolder = entry.path.endsWith("/");
     const name = Buffer.from(entry.path);
     const header = Buffer.alloc(centralBytes + name.length + centralExtraBytes(entry, start));
-    header.writeUInt32LE(0x02014b50, 0);
-    // "Made on Unix", so that the attributes below are Unix permissions.
-    header.writeUInt16LE((3 << 8) | versionNeeded(entry, isFar), 4);
-    writeCommon(header, 6, entry, versionNeeded(entry, isFar));
+    header.writeUInt32LE(signature.centralHeader, 0);
+    header.writeUInt16LE(madeOnUnix | versionNeeded(entry, hasZip64Offset), 4);
+    writeCommon(header, 6, entry, versionNeeded(entry, hasZip64Offset));
     header.writeUInt16LE(header.length - centralBytes - name.length, 30);
     header.writeUInt32LE((isFolder ? 0o40755 : 0o100644) * 0x10000 + (isFolder ? 0x10 : 0), 38);
-    header.writeUInt32LE(isFar ? wide : start, 42);
+    header.writeUInt32LE(hasZip64Offset ? zip64BytesMin : start, 42);
     name.copy(header, centralBytes);
-    const sizes = entry.sizeBytes >= wide ? [entry.sizeBytes, entry.sizeBytes] : [];
-    writeExtra(header, centralBytes + name.length, { entry, wideNumbers: isFar ? [...sizes, start] : sizes });
+    const sizes = entry.sizeBytes >= zip64BytesMin ? [entry.sizeBytes, entry.sizeBytes] : [];
+    writeExtra(header, centralBytes + name.length, { entry, zip64Values: hasZip64Offset ? [...sizes, start] : sizes });
     return header;
   }
 
@@ -119,25 +121,25 @@ export class ZipLayout {
     const directoryStart = this.#startOf(count);
     const directoryEnd = this.#centralStarts[count] ?? 0;
     const directoryBytes = directoryEnd - directoryStart;
-    const isWide = count >= wideCount || directoryStart >= wide || directoryBytes >= wide;
-    const bytes = Buffer.alloc((isWide ? zip64EndBytes : 0) + endBytes);
-    if (isWide) {
-      bytes.writeUInt32LE(0x06064b50, 0);
+    const isZip64 = count >= zip64CountMin || directoryStart >= zip64BytesMin || directoryBytes >= zip64BytesMin;
+    const bytes = Buffer.alloc((isZip64 ? zip64EndBytes : 0) + endBytes);
+    if (isZip64) {
+      bytes.writeUInt32LE(signature.zip64End, 0);
       bytes.writeBigUInt64LE(44n, 4);
-      bytes.writeUInt16LE((3 << 8) | 45, 12);
-      bytes.writeUInt16LE(45, 14);
+      bytes.writeUInt16LE(madeOnUnix | zip64Version, 12);
+      bytes.writeUInt16LE(zip64Version, 14);
       for (const [position, value] of [count, count, directoryBytes, directoryStart].entries())
         bytes.writeBigUInt64LE(BigInt(value), 24 + 8 * position);
-      bytes.writeUInt32LE(0x07064b50, 56);
+      bytes.writeUInt32LE(signature.zip64Locator, 56);
       bytes.writeBigUInt64LE(BigInt(directoryEnd), 64);
       bytes.writeUInt32LE(1, 72);
     }
     const plain = bytes.subarray(bytes.length - endBytes);
-    plain.writeUInt32LE(0x06054b50, 0);
-    plain.writeUInt16LE(Math.min(count, wideCount), 8);
-    plain.writeUInt16LE(Math.min(count, wideCount), 10);
-    plain.writeUInt32LE(Math.min(directoryBytes, wide), 12);
-    plain.writeUInt32LE(Math.min(directoryStart, wide), 16);
+    plain.writeUInt32LE(signature.end, 0);
+    plain.writeUInt16LE(Math.min(count, zip64CountMin), 8);
+    plain.writeUInt16LE(Math.min(count, zip64CountMin), 10);
+    plain.writeUInt32LE(Math.min(directoryBytes, zip64BytesMin), 12);
+    plain.writeUInt32LE(Math.min(directoryStart, zip64BytesMin), 16);
     return bytes;
   }
 }
@@ -167,18 +169,18 @@ function lastNotAfter(starts: Float64Array, position: number): number {
 }
 
 function localHeaderBytes(entry: ZipEntry): number {
-  return localBytes + Buffer.byteLength(entry.path) + (entry.sizeBytes >= wide ? 20 : 0) + timeBytes(entry);
+  return localBytes + Buffer.byteLength(entry.path) + (entry.sizeBytes >= zip64BytesMin ? 20 : 0) + timeBytes(entry);
 }
 
 function localHeader(entry: ZipEntry): Uint8Array {
   const name = Buffer.from(entry.path);
   const header = Buffer.alloc(localHeaderBytes(entry));
-  header.writeUInt32LE(0x04034b50, 0);
+  header.writeUInt32LE(signature.localHeader, 0);
   writeCommon(header, 4, entry, versionNeeded(entry, false));
   header.writeUInt16LE(header.length - localBytes - name.length, 28);
   name.copy(header, localBytes);
-  const wideNumbers = entry.sizeBytes >= wide ? [entry.sizeBytes, entry.sizeBytes] : [];
-  writeExtra(header, localBytes + name.length, { entry, wideNumbers });
+  const zip64Values = entry.sizeBytes >= zip64BytesMin ? [entry.sizeBytes, entry.sizeBytes] : [];
+  writeExtra(header, localBytes + name.length, { entry, zip64Values });
   return header;
 }
 
@@ -191,8 +193,8 @@ function writeCommon(header: Buffer, at: number, entry: ZipEntry, version: numbe
   header.writeUInt16LE(time, at + 6);
   header.writeUInt16LE(date, at + 8);
   header.writeUInt32LE(entry.crc32, at + 10);
-  header.writeUInt32LE(Math.min(entry.sizeBytes, wide), at + 14);
-  header.writeUInt32LE(Math.min(entry.sizeBytes, wide), at + 18);
+  header.writeUInt32LE(Math.min(entry.sizeBytes, zip64BytesMin), at + 14);
+  header.writeUInt32LE(Math.min(entry.sizeBytes, zip64BytesMin), at + 18);
   header.writeUInt16LE(Buffer.byteLength(entry.path), at + 22);
 }
 
@@ -200,15 +202,15 @@ function writeCommon(header: Buffer, at: number, entry: ZipEntry, version: numbe
 function writeExtra(
   header: Buffer,
   start: number,
-  { entry, wideNumbers }: { readonly entry: ZipEntry; readonly wideNumbers: readonly number[] },
+  { entry, zip64Values }: { readonly entry: ZipEntry; readonly zip64Values: readonly number[] },
 ): void {
   let at = start;
-  if (wideNumbers.length > 0) {
+  if (zip64Values.length > 0) {
     header.writeUInt16LE(0x0001, at);
-    header.writeUInt16LE(8 * wideNumbers.length, at + 2);
-    for (const [position, value] of wideNumbers.entries())
+    header.writeUInt16LE(8 * zip64Values.length, at + 2);
+    for (const [position, value] of zip64Values.entries())
       header.writeBigUInt64LE(BigInt(value), at + 4 + 8 * position);
-    at += 4 + 8 * wideNumbers.length;
+    at += 4 + 8 * zip64Values.length;
   }
   if (timeBytes(entry) === 0) return;
   header.writeUInt16LE(0x5455, at);
@@ -222,12 +224,12 @@ function timeBytes(entry: ZipEntry): number {
 }
 
 function centralExtraBytes(entry: ZipEntry, start: number): number {
-  const wideBytes = (entry.sizeBytes >= wide ? 16 : 0) + (start >= wide ? 8 : 0);
-  return (wideBytes === 0 ? 0 : 4 + wideBytes) + timeBytes(entry);
+  const zip64Bytes = (entry.sizeBytes >= zip64BytesMin ? 16 : 0) + (start >= zip64BytesMin ? 8 : 0);
+  return (zip64Bytes === 0 ? 0 : 4 + zip64Bytes) + timeBytes(entry);
 }
 
-function versionNeeded(entry: ZipEntry, isFar: boolean): number {
-  if (entry.sizeBytes >= wide || isFar) return 45;
+function versionNeeded(entry: ZipEntry, hasZip64Offset: boolean): number {
+  if (entry.sizeBytes >= zip64BytesMin || hasZip64Offset) return zip64Version;
   return entry.path.endsWith("/") ? 20 : 10;
 }
 

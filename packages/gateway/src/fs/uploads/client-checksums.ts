@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
-import { HoldfastError } from "@holdfast/base";
+import { HoldfastError, must } from "@holdfast/base";
 
-/** The algorithms that are verified, as clients and as `node:crypto` call them. */
+/** Maps the clients' names of the verified algorithms to those of `node:crypto`. */
 export const checksumAlgorithms: ReadonlyMap<string, string> = new Map([
   ["SHA1", "sha1"],
   ["MD5", "md5"],
@@ -10,19 +10,21 @@ export const checksumAlgorithms: ReadonlyMap<string, string> = new Map([
 ]);
 
 /**
- * Of a text such as "SHA1:2fd4 ADLER32:11e6", the checksums that `verifying` knows: each algorithm once, in capitals, with
- * its value in small letters. Undefined if there is none.
+ * Normalises a text such as "SHA1:2fd4 ADLER32:11e6" to the checksums that `verifying` supports: each algorithm once in
+ * upper case, with its value in lower case. Returns undefined if none is supported.
  */
 export function verifiableChecksums(stated: string | undefined): string | undefined {
   return [...parse(stated)].map(([name, value]) => `${name}:${value}`).join(" ") || undefined;
 }
 
-/** Passes a stream on, and fails instead of ending if it has other checksums than these. Errors: checksumMismatch. */
+/**
+ * Passes a stream through, and throws at its end if it does not have the stated checksums. Errors: checksumMismatch.
+ */
 export async function* verifying(source: AsyncIterable<Uint8Array>, stated: string): AsyncGenerator<Uint8Array> {
   const checks = [...parse(stated)].map(([name, value]) => ({
     name,
     value,
-    hash: createHash(checksumAlgorithms.get(name) ?? ""),
+    hash: createHash(must(checksumAlgorithms.get(name), "only known algorithms are parsed")),
   }));
   for await (const bytes of source) {
     for (const { hash } of checks) hash.update(bytes);

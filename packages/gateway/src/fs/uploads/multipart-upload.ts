@@ -1,6 +1,6 @@
-import { createHash, hash } from "node:crypto";
+import { createHash } from "node:crypto";
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
-import { HoldfastError, isFailedPrecondition, must, toHex } from "@holdfast/base";
+import { HoldfastError, isFailedPrecondition, must, sumOf } from "@holdfast/base";
 import { StoredPieceSchema } from "@holdfast/proto/master/v1/uploads";
 import {
   MultipartUploadNameSchema,
@@ -23,20 +23,24 @@ import type { FileSystemDeps } from "../deps.ts";
 import { peekBytes, requireSha256, sha256Of } from "../incoming-bytes.ts";
 import type { ByteRange } from "../ports.ts";
 import type { OpenFile } from "../read-file.ts";
+import { derivedRequestId } from "../request-id.ts";
 import type { CommandFields, Requester } from "../requester.ts";
 import type { FileBody } from "../write/file-commit.ts";
 import { saveContent } from "../write/save-content.ts";
 import { newWriteId, writePiece } from "../write/write-piece.ts";
 
-/** Parts of one upload, and their highest number. */
+/** The maximum number of parts in an upload, which is also the highest part number. */
 export const partsMax = 10_000;
-/** Of one command. Chunks have at most 64 MiB, so the length of a segment fits 32 bits. */
+/**
+ * The maximum number of chunks that one command shares. A chunk has at most 64 MiB, so a segment's length fits into 32
+ * bits.
+ */
 const sharedChunksMax = 32;
 const completionAttemptsMax = 3;
 
 /** What is kept of a part besides its bytes. */
 export interface PartDigests {
-  /** Without quotes. */
+  /** The ETag without quotes. */
   readonly etag: string;
   readonly checksum: Pick<ObjectChecksum, "algorithm" | "value"> | undefined;
 }
@@ -47,9 +51,9 @@ export interface PartBody extends Pick<FileBody, "source" | "lengthBytes" | "sha
 }
 
 export interface UploadedParts {
-  /** As given when the upload was created. Its checksum has no value. */
+  /** The metadata from the creation of the upload. Its checksum has no value yet. */
   readonly metadata: ObjectMetadata;
-  /** By ascending number. */
+  /** The parts in ascending order of their numbers. */
   readonly parts: readonly UploadedPart[];
 }
 
@@ -61,7 +65,9 @@ export interface JoinedParts {
 }
 
 export interface Completion {
-  /** What the client has asked for. A call with the same text and conditions is a repeat, and gets the first answer. */
+  /**
+   * A text that describes the request. A call with the same text and conditions is a retry, and gets the first answer.
+   */
   readonly identity: string;
   readonly conditions: Partial<PlainOf<ObjectConditions>> | undefined;
   /** Chooses among the stored parts. If it throws, the upload stays as it is. */
@@ -70,7 +76,7 @@ export interface Completion {
 
 export interface CompletedObject extends Omit<JoinedParts, "parts"> {
   readonly versionId: bigint;
-  /** See `StoredFile`. */
+  /** Whether versioning was enabled, so that S3 shows `versionId`. */
   readonly isVersioned: boolean;
 }
 
@@ -89,7 +95,7 @@ export class MultipartUpload {
     this.#name = create(MultipartUploadNameSchema, name);
   }
 
-  /** The complete parts with higher numbers than `afterNumber`. */
+  /** Lists the complete parts whose numbers are higher than `afterNumber`. */
   async listParts({ afterNumber = 0, limit = partsMax } = {}): Promise<UploadedParts> {
     const { object, parts } = await this.#requester.query("getMultipartUpload", {
       upload: this.#name,
@@ -100,28 +106,29 @@ export class MultipartUpload {
   }
 
   /**
-   * Stores a part, with one command for each segment. It replaces one of its number only once all of it is durable and
-   * verified. Errors: those of the source, checksumMismatch, quotaExceeded, tooLarge, noSpace, tooBusy.
+   * Stores a part, with one command for each segment. It replaces an earlier part with the same number only when all of
+   * it is durable and verified. Errors: those of the source, checksumMismatch, quotaExceeded, tooLarge, noSpace,
+   * tooBusy.
    */
   async storePart(number: number, body: PartBody): Promise<void> {
     const deps = this.#deps;
     // Only a first part can be the whole object, and only a whole file can be inline.
     const mayBeInline = number === 1 && (body.lengthBytes ?? 0) <= deps.inlineBytesMax;
-    const { whole, source } = mayBeInline
-      ? await peekBytes(body.source, deps.inlineBytesMax)
-      : { ...body, whole: undefined };
+    const peeked = mayBeInline ? await peekBytes(body.source, deps.inlineBytesMax) : undefined;
+    const { whole, source = body.source } = peeked ?? {};
     if (whole === undefined)
-      return writePiece(deps, this.#requester, { ...body, source }, (once, segment, isLast) =>
-        this.#store(once, { ...segment, number }, isLast ? body.describe() : undefined),
+      return writePiece(deps, this.#requester, { ...body, source }, (requester, segment, isLast) =>
+        this.#store(requester, { ...segment, number }, isLast ? body.describe() : undefined),
       );
     const content = { inlineContent: whole, inlineSha256: sha256Of(whole), lengthBytes: whole.length };
     requireSha256(body.sha256, content.inlineSha256);
-    await this.#store(this.#once(), { ...content, number, writeId: newWriteId(deps) }, body.describe());
+    await this.#store(this.#requester.withNewId(this.#deps.random), { ...content, number, writeId: newWriteId(deps) }, body.describe());
   }
 
   /**
-   * Stores a range of a file as a part without writing a byte, and keeps these bytes whatever becomes of the file. Returns
-   * undefined if the range is not whole chunks that can be shared. `describe` is given a stand-in for the MD5 of the bytes.
+   * Stores a range of a file as a part by sharing its chunks, which the part keeps even if the file is deleted. Returns
+   * undefined if the range does not consist of whole chunks, or if the masters refuse to share them; the caller must
+   * then copy the bytes. `describe` receives a substitute for the MD5 of the bytes.
    */
   async sharePart(
     number: number,
@@ -140,9 +147,9 @@ export class MultipartUpload {
       for (let segment = 0, offset = 0; offset < chunks.length; segment++, offset += sharedChunksMax) {
         const some = chunks.slice(offset, offset + sharedChunksMax);
         const shared = create(SharedChunksSchema, { ...version, first: first + offset, count: some.length });
-        const lengthBytes = some.reduce((sum, chunk) => sum + chunk.lengthBytes, 0);
+        const lengthBytes = sumOf(some, (chunk) => chunk.lengthBytes);
         const isLast = offset + some.length === chunks.length;
-        await this.#store(this.#once(), { ...part, segment, shared, lengthBytes }, isLast ? digests : undefined);
+        await this.#store(this.#requester.withNewId(this.#deps.random), { ...part, segment, shared, lengthBytes }, isLast ? digests : undefined);
       }
       return digests;
     } catch (thrown) {
@@ -151,21 +158,18 @@ export class MultipartUpload {
     }
   }
 
-  #store({ execute }: Requester, segment: CommandFields<"storeMultipartSegment">, ofPart: PartDigests | undefined) {
-    const checksum = ofPart?.checksum && create(ObjectChecksumSchema, ofPart.checksum);
-    return execute("storeMultipartSegment", { ...segment, upload: this.#name, etag: ofPart?.etag, checksum });
+  /** Stores one segment. `requester` needs a new request id, because each attempt to store a part replaces the previous one. */
+  #store({ execute }: Requester, segment: CommandFields<"storeMultipartSegment">, digests: PartDigests | undefined) {
+    const checksum = digests?.checksum && create(ObjectChecksumSchema, digests.checksum);
+    return execute("storeMultipartSegment", { ...segment, upload: this.#name, etag: digests?.etag, checksum });
   }
 
-  /** With a new request id: each attempt to store a part replaces the one before. */
-  #once(): Requester {
-    return this.#requester.with({ requestId: toHex(this.#deps.random.bytes(16)) });
-  }
-
+  
   /** Joins parts to an object without copying them, and ends the upload. Errors: those of `join` and of `Bucket.put`. */
   async complete(completion: Completion): Promise<CompletedObject> {
     const { bucket, key, uploadId } = this.#name;
     const asked = JSON.stringify([bucket, key, uploadId, completion.identity, completion.conditions]);
-    const requester = this.#requester.with({ requestId: hash("sha256", asked).slice(0, 32) });
+    const requester = this.#requester.with({ requestId: derivedRequestId(asked) });
     for (let attempt = 1; ; attempt++) {
       const fields = { ...(await this.#planCompletion(completion)), uploadId };
       try {
@@ -187,7 +191,8 @@ export class MultipartUpload {
       .catch((thrown: unknown) => {
         if (!(thrown instanceof HoldfastError) || thrown.reason !== "NoSuchUpload") throw thrown;
       });
-    // Without an upload, the command succeeds only if its request id has an outcome.
+    // If the upload is gone, the command succeeds only as the retry of a completion whose outcome the masters still
+    // have.
     if (found?.object === undefined) return { object: create(ObjectWriteSchema, { bucket, key }) };
     const metadata = fromBinary(ObjectMetadataSchema, found.object.metadata);
     const { parts, etag, checksum } = await join({ metadata, parts: found.parts });
@@ -208,13 +213,16 @@ export class MultipartUpload {
     };
   }
 
-  /** Deletes it with all parts. */
+  /** Deletes the upload with all its parts. */
   async abort(): Promise<void> {
     await this.#requester.execute("abortMultipartUpload", { upload: this.#name });
   }
 }
 
-/** The chunks that make up a range, with the position of the first; undefined if it begins or ends within one. */
+/**
+ * Returns the chunks that make up a range and the position of the first, or undefined if the range begins or ends
+ * inside a chunk.
+ */
 function wholeChunksOf(file: OpenFile, { offsetBytes, lengthBytes }: ByteRange) {
   const all = file.hashedRanges();
   const borders = [0];

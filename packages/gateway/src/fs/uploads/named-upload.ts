@@ -18,21 +18,21 @@ import { verifiedBytesMax } from "./verify-upload.ts";
 
 /** What a client sends under one number. */
 export interface IncomingPiece extends Pick<FileBody, "source" | "lengthBytes"> {
-  /** Below 2^53 - 1. Pieces are joined in the order of their numbers, which may have gaps. */
+  /** A number below 2^53 - 1. Pieces are joined in the order of their numbers, which may have gaps. */
   readonly number: number;
   /** How the client spells the number; 1 to 64 characters. */
   readonly name: string;
 }
 
-/** What is said of the whole file at the end. */
+/** What the client states about the whole file when it commits the upload. */
 export interface JoinedFile extends Omit<FileBody, "source" | "lengthBytes" | "sha256"> {
   /** Gets the stored pieces, and throws if it can tell that one is missing. */
   readonly requireComplete: (pieces: readonly StoredPiece[]) => void;
 }
 
 /**
- * An upload that its client names, and fills with pieces of any size, in any order and through any gateway (ADR 60). It is
- * listed, limited and expires like those of `Uploads`. Errors of the calls that need it: notFound.
+ * An upload that its client names and fills with pieces of any size, in any order and through any gateway (ADR 60). It
+ * is listed, limited and expired like those of `Uploads`. Calls that need an existing upload fail with notFound.
  */
 export class NamedUpload {
   readonly #deps: FileSystemDeps;
@@ -45,7 +45,10 @@ export class NamedUpload {
     this.name = validName(clientName);
   }
 
-  /** What is known of the file lets a refusal come early. Errors: nameTaken (it exists), denied, quotaExceeded, tooLarge. */
+  /**
+   * Starts the upload. Anything that `planned` states about the file lets the masters refuse it early. Errors:
+   * nameTaken (the upload exists), denied, quotaExceeded, tooLarge.
+   */
   async start(planned: {
     readonly to?: Target | undefined;
     readonly rules?: WriteRules;
@@ -61,7 +64,7 @@ export class NamedUpload {
     });
   }
 
-  /** Whether it was started, and has not ended or expired. */
+  /** Whether the upload was started and has not ended or expired. */
   async exists(): Promise<boolean> {
     return (await this.#id().catch(ignoringKinds("notFound"))) !== undefined;
   }
@@ -72,8 +75,8 @@ export class NamedUpload {
   }
 
   /**
-   * Stores a piece, which may be empty. It is listed, and replaces one of its number, only once all of it is durable.
-   * Errors: quotaExceeded, tooLarge, noSpace, tooBusy.
+   * Stores a piece, which may be empty. It is listed, and replaces an earlier piece with the same number, only when all
+   * of it is durable. Errors: quotaExceeded, tooLarge, noSpace, tooBusy.
    */
   async storePiece({ number, name, ...body }: IncomingPiece): Promise<void> {
     const piece = { uploadId: await this.#id(), number: BigInt(number) };
@@ -92,7 +95,8 @@ export class NamedUpload {
    * told), precondition (a piece changed meanwhile).
    */
   async commit(to: Target, { requireComplete, ...attributes }: JoinedFile, rules: WriteRules): Promise<Entry> {
-    const [deps, requester] = [this.#deps, this.#requester];
+    const deps = this.#deps;
+    const requester = this.#requester;
     const { caller, scope } = requester;
     const { clientChecksums } = attributes;
     const place = writeFields(caller, to, rules);
@@ -101,10 +105,7 @@ export class NamedUpload {
     requireComplete(pieces);
     const sizeBytes = pieces.reduce((sum, piece) => sum + piece.lengthBytes, 0n);
     if (clientChecksums !== undefined && layout !== undefined && sizeBytes <= verifiedBytesMax) {
-      const whole = {
-        file: requester.located(layout),
-        range: { offsetBytes: 0, lengthBytes: Number(sizeBytes) },
-      };
+      const whole = { file: requester.located(layout), range: { offsetBytes: 0, lengthBytes: Number(sizeBytes) } };
       const content = boundedRead(deps, clientOf(caller), whole, scope);
       for await (const bytes of verifying(content, clientChecksums)) deps.bytes.recycle(bytes);
     }
@@ -114,7 +115,7 @@ export class NamedUpload {
     return asCommitted(entryAfter(done), done, sizeBytes);
   }
 
-  /** Deletes it with all pieces. Its name is free at once. */
+  /** Deletes the upload with all its pieces. Its name can be reused immediately. */
   async abort(): Promise<void> {
     await this.#requester.execute("abortUpload", { uploadId: await this.#id() });
   }

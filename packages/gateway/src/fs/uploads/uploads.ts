@@ -1,4 +1,3 @@
-import { createHash } from "node:crypto";
 import { create } from "@bufbuild/protobuf";
 import { HoldfastError, must } from "@holdfast/base";
 import type { ExecuteResponse } from "@holdfast/proto/master/v1/commands";
@@ -9,6 +8,7 @@ import { entryAfter } from "../entry-after.ts";
 import { atMost, requireCaller, requireSha256 } from "../incoming-bytes.ts";
 import type { RequestScope, WrittenBytes } from "../ports.ts";
 import { clientIdOf, writeFields, type SavingRules, type Target, type WriteRules } from "../refs.ts";
+import { derivedRequestId } from "../request-id.ts";
 import type { Requester } from "../requester.ts";
 import { commitPart } from "../write/file-commit.ts";
 import { writeGuarded } from "../write/guarded-write.ts";
@@ -18,7 +18,7 @@ import { verifyUpload, type WholeUpload } from "./verify-upload.ts";
 
 export interface IncomingPart {
   readonly uploadId: string;
-  /** 0-based. */
+  /** The number of the part, starting at 0. */
   readonly part: number;
   readonly source: AsyncIterable<Uint8Array>;
   /** Length stated by the client, if any. */
@@ -36,7 +36,7 @@ export interface StoredUploadPart {
 export interface UploadStart {
   /** 32 random hex digits; also used as the request id. */
   readonly uploadId: string;
-  /** 0 = unknown. */
+  /** The size of the file; 0 if it is unknown. */
   readonly sizeBytes: bigint;
   /** The largest request body that proxies accept; 0 = unlimited. */
   readonly bodyBytesMax?: number;
@@ -67,8 +67,8 @@ export class Uploads {
   }
 
   /**
-   * Returns the largest size of a part, which an earlier attempt may have set. Errors: notFound, nameTaken,
-   * invalidArgument.
+   * Starts an upload, and returns its maximum part size, which an earlier attempt may have set. Errors: notFound,
+   * nameTaken, invalidArgument.
    */
   async start(to: Target, upload: UploadStart, rules: WriteRules = {}): Promise<number> {
     const { sizeBytes, modifiedAtMs = 0n, bodyBytesMax = 0 } = upload;
@@ -92,7 +92,9 @@ export class Uploads {
 
   /** Stores a part, or replaces it. Errors: notFound, tooLarge, checksumMismatch, tooBusy, cancelled, unavailable. */
   async storePart({ part, source, lengthBytes, sha256, ...upload }: IncomingPart): Promise<StoredUploadPart> {
-    const [deps, requester, uploadId] = [this.#deps, this.#requester, checkedId(upload.uploadId)];
+    const deps = this.#deps;
+    const requester = this.#requester;
+    const uploadId = checkedId(upload.uploadId);
     const check = async (inner: RequestScope): Promise<void> => {
       await requester.with(inner).query("getUpload", { uploadId });
     };
@@ -116,7 +118,10 @@ export class Uploads {
     }
   }
 
-  /** Idempotent. Errors: notFound, precondition (parts missing), checksumMismatch, nameTaken, invalidArgument. */
+  /**
+   * Joins the parts to a file. Idempotent. Errors: notFound, precondition (parts missing), checksumMismatch, nameTaken,
+   * invalidArgument.
+   */
   async commit(whole: WholeUpload, rules: SavingRules = {}): Promise<Entry> {
     const requester = this.#requester.with({ requestId: commitRequestId(checkedId(whole.uploadId)) });
     const verified = await verifyUpload(this.#deps, this.#requester, whole);
@@ -134,8 +139,8 @@ export class Uploads {
 }
 
 /**
- * Describes the version that a commit made, also if the file was replaced or deleted since. With a newer tag the client
- * would overwrite content that it never saw.
+ * Describes the version that a commit created, even if the file has since been replaced or deleted. With a newer ETag,
+ * the client would overwrite content that it has never seen.
  */
 export function asCommitted(entry: Entry, done: ExecuteResponse, sizeBytes: bigint): Entry {
   const { versionId } = must(done.outcome, "a committed upload has an outcome");
@@ -159,5 +164,5 @@ function checkedId(uploadId: string): string {
 
 /** Clients use the same id to start and to commit an upload, but the masters need a different request id for each. */
 function commitRequestId(uploadId: string): string {
-  return createHash("sha256").update(`commit:${uploadId}`).digest("hex").slice(0, 32);
+  return derivedRequestId(`commit:${uploadId}`);
 }

@@ -1,12 +1,14 @@
 import { createHash } from "node:crypto";
-import { equalBytes, HoldfastError, ignoringKinds } from "@holdfast/base";
+import { equalBytes, HoldfastError, ignoringKinds, sumOf } from "@holdfast/base";
 import type { CommitUpload, GetUploadResponse } from "@holdfast/proto/master/v1/uploads";
 import { clientOf } from "../caller.ts";
 import type { FileSystemDeps } from "../deps.ts";
 import { boundedRead } from "../read-file.ts";
 import type { Requester } from "../requester.ts";
 
-/** Reading more would take longer than clients and proxies wait for the answer to a commit. */
+/**
+ * Larger uploads are not verified, because reading them would take longer than clients and proxies wait for a commit.
+ */
 export const verifiedBytesMax = 2n ** 30n;
 
 /** What is only known when all parts were sent. */
@@ -14,14 +16,15 @@ export interface WholeUpload extends Pick<
   CommitUpload,
   "uploadId" | "sizeBytes" | "sha256" | "clientChecksums" | "birthAtMs"
 > {
-  /** See `CommitUpload`. */
+  /** The SHA-256 of each part as the client sent it; see `CommitUpload`. */
   readonly partSha256s?: Uint8Array[];
 }
 
 /**
  * Reads the stored parts back and compares them with the SHA-256 that the client states for the whole file. Returns the
- * fields that tell the masters so; they name the parts, so that none can be replaced before the commit. Undefined if
- * nothing was verified: the masters then drop the SHA-256, or refuse the commit. Errors: checksumMismatch, unavailable.
+ * fields that report this to the masters. They name the parts' hashes, so that no part can be replaced before the
+ * commit. Returns undefined if nothing was verified; the masters then drop the SHA-256 or refuse the commit. Errors:
+ * checksumMismatch, unavailable.
  */
 export async function verifyUpload(
   deps: FileSystemDeps,
@@ -30,7 +33,7 @@ export async function verifyUpload(
 ): Promise<Pick<CommitUpload, "isSha256Verified" | "partSha256s"> | undefined> {
   if (stated.sha256.length !== 32 || stated.sizeBytes > verifiedBytesMax) return undefined;
   const { parts = [], layout } = (await findUpload(requester, stated.uploadId)) ?? {};
-  const lengthBytes = parts.reduce((sum, part) => sum + part.lengthBytes, 0);
+  const lengthBytes = sumOf(parts, (part) => part.lengthBytes);
   const isComplete = BigInt(lengthBytes) === stated.sizeBytes && parts.every(({ part }, number) => part === number);
   if (layout === undefined || !isComplete) return undefined;
   const hash = createHash("sha256");
@@ -48,7 +51,7 @@ export async function verifyUpload(
   return isAgreed ? { isSha256Verified: true, partSha256s } : undefined;
 }
 
-/** Undefined if it is unknown, as it is when an earlier attempt has committed it. */
+/** Returns undefined if the upload does not exist, for example because an earlier attempt has committed it. */
 async function findUpload({ query }: Requester, uploadId: string): Promise<GetUploadResponse | undefined> {
   return query("getUpload", { uploadId, withLayout: true }).catch(ignoringKinds("notFound"));
 }

@@ -10,8 +10,9 @@ const knownMax = 10_000;
 export type FeedMessage = Pick<WatchResponse, "index" | "isReset" | "changes">;
 
 /**
- * Shows an account's changes to a caller who is limited to one folder: only what is in the folder, and what leaves it as
- * gone. One object serves one watch, and must get all of the account's messages in order.
+ * Filters an account's changes for a caller who is limited to one folder. Changes within the folder are shown, and an
+ * entry that leaves it is reported as gone. One object serves one watch, and must get all of the account's messages in
+ * order.
  *
  * The masters only know where a folder is now, and a change may be old. So a change is shown only if its folder has not
  * been moved since.
@@ -19,7 +20,7 @@ export type FeedMessage = Pick<WatchResponse, "index" | "isReset" | "changes">;
 export class ChangesWithin {
   readonly #requester: Requester;
   readonly #folderId: bigint;
-  /** The results of `#insideSince`. Asked again after any folder was moved. */
+  /** Caches the results of `#insideSince`. It is cleared whenever a folder moves. */
   readonly #known = new Map<bigint, bigint | undefined>();
 
   constructor(requester: Requester) {
@@ -28,8 +29,8 @@ export class ChangesWithin {
   }
 
   /**
-   * The part of a message that the caller may see; a reset if it is unknown where a change happened. Errors: unavailable,
-   * cancelled.
+   * Returns the part of a message that the caller may see, or a reset if it is unknown where a change happened. Errors:
+   * unavailable, cancelled.
    */
   async visible({ index, isReset, changes }: FeedMessage): Promise<FeedMessage> {
     if (isReset || changes.some(movesFolder)) this.#known.clear();
@@ -64,7 +65,7 @@ export class ChangesWithin {
     return create(ChangeSchema, { change: { case: "entryGone", value } });
   }
 
-  /** A log index since which a folder has been in the caller's folder; undefined if it is not there. */
+  /** Returns a log index since which a folder has been within the caller's folder, or undefined if it is outside. */
   async #insideSince(folderId: bigint, atLeastIndex: bigint): Promise<bigint | undefined> {
     if (folderId === 0n) return undefined;
     if (this.#known.has(folderId)) return this.#known.get(folderId);
@@ -89,7 +90,7 @@ function movesFolder({ change }: Change): boolean {
   return entry?.kind === EntryKind.FOLDER && entry.parentId !== sourceParentId;
 }
 
-/** The folders in which a change happened; 0 = none. */
+/** Returns the folders in which a change happened. The id 0 stands for no folder. */
 function foldersOf({ change }: Change): readonly bigint[] {
   if (change.case === "entry") return [change.value.sourceParentId, change.value.entry?.parentId ?? 0n];
   return change.case === "entryGone" ? [change.value.parentId] : [];

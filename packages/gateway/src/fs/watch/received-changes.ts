@@ -6,8 +6,8 @@ import type { Entry } from "@holdfast/proto/model/v1/model";
 import type { Requester } from "../requester.ts";
 
 /**
- * The changes of other people's entries that an account may see, by the shares that it held at one log index. The masters
- * say with each change which shared entries it happened in, so no change needs a question to them.
+ * Filters the changes of other people's entries for one account, using the shares that it held at one log index. Each
+ * change names the shared entries that it happened in, so filtering needs no query.
  */
 export class ReceivedChanges {
   readonly #userId: bigint;
@@ -17,36 +17,43 @@ export class ReceivedChanges {
 
   private constructor(userId: bigint, groupIds: readonly bigint[], shares: readonly HeldShare[]) {
     this.#userId = userId;
+    // The id 0 announces a change for all grantees, which matters only to an account that holds shares.
     this.#granteeIds = new Set([userId, ...groupIds, ...(shares.length > 0 ? [0n] : [])]);
     this.#shares = new Map(shares.map((share) => [share.entryId, share]));
     this.#ancestorIds = new Set(shares.flatMap(({ ancestorIds }) => ancestorIds));
   }
 
-  /** By the shares that the caller holds now, or at least at an index. Errors: unavailable, cancelled. */
+  /** Loads the shares that the caller holds at `atLeastIndex` or later. Errors: unavailable, cancelled. */
   static async of({ query, caller }: Requester, atLeastIndex: bigint): Promise<ReceivedChanges> {
     const held = await query("listHeldShares", { atLeastIndex });
     return new ReceivedChanges(caller.userId, held.groupIds, held.shares);
   }
 
-  /** Whether a message changes the shares, their names, or whether they sleep. This object is of no use after it. */
+  /**
+   * Whether a message adds, removes, renames or moves one of the shares, including into the trash. This object must
+   * then be replaced.
+   */
   isOutdatedBy({ isReset, changes }: WatchResponse): boolean {
     return isReset || changes.some((change) => this.#changesShares(change));
   }
 
   #changesShares({ change }: Change): boolean {
     if (change.case === "access") return this.#granteeIds.has(change.value.granteeId);
-    if (change.case === "entryGone") return this.#isOnTheWay(change.value.entryId);
+    if (change.case === "entryGone") return this.#isShareOrAncestor(change.value.entryId);
     if (change.case !== "entry" || change.value.entry === undefined) return false;
     const { entry, sourceParentId } = change.value;
     const isRenamed = (this.#shares.get(entry.entryId)?.name ?? entry.name) !== entry.name;
-    return isRenamed || (entry.parentId !== sourceParentId && this.#isOnTheWay(entry.entryId));
+    return isRenamed || (entry.parentId !== sourceParentId && this.#isShareOrAncestor(entry.entryId));
   }
 
-  #isOnTheWay(entryId: bigint): boolean {
+  #isShareOrAncestor(entryId: bigint): boolean {
     return this.#shares.has(entryId) || this.#ancestorIds.has(entryId);
   }
 
-  /** A change of somebody else's entry as the account is shown it; undefined if not at all. What leaves its reach is gone. */
+  /**
+   * Returns a change of someone else's entry as the account sees it, or undefined if it is hidden. An entry that the
+   * account can no longer access is reported as gone.
+   */
   shown({ change }: Change, atMs: bigint): Change | undefined {
     if (this.#shares.size === 0) return undefined;
     // A replay may reach back to before a share.
@@ -61,7 +68,8 @@ export class ReceivedChanges {
     if (shares.length === 0) return wasInside ? gone({ ...entry, parentId: sourceParentId }) : undefined;
     const shown = this.#entryIn(entry, shares);
     const isTop = shown.parentId !== entry.parentId;
-    const value = { entry: shown, sourceParentId: isTop ? shown.parentId : wasInside ? sourceParentId : 0n };
+    const visibleSourceId = wasInside ? sourceParentId : 0n;
+    const value = { entry: shown, sourceParentId: isTop ? shown.parentId : visibleSourceId };
     return create(ChangeSchema, { change: { case: "entry", value } });
   }
 

@@ -33,7 +33,10 @@ export async function* watchChanges(
 /** The first message of a watch, or of a part of it. */
 type Start = Pick<WatchResponse, "index" | "isReset">;
 
-/** The part of a watch during which the caller's shares stay the same. Returns where the next begins; undefined at the end. */
+/**
+ * Runs a watch for as long as the caller's shares stay the same. Returns where to continue, or undefined when the watch
+ * has ended.
+ */
 async function* watchFrom(
   { feed, timers }: FileSystemDeps,
   requester: Requester,
@@ -74,7 +77,10 @@ async function* watchFrom(
   }
 }
 
-/** An app password is not told what happened before it was made: those files may be deleted by now. */
+/**
+ * Returns the caller's part of a message. Changes from before an app password was created become a reset, because they
+ * may name files that have since been deleted.
+ */
 function partFor(caller: Caller, received: ReceivedChanges, message: WatchResponse): FeedMessage {
   const { index, atMs } = message;
   const changes = changesFor(caller, received, message);
@@ -97,7 +103,7 @@ function isOwn({ userId, access }: Caller, { change }: Change): boolean {
       return mayRead(change.value.ownerId);
     case "personalList":
       return change.value.userId === userId && !(access.isApp && change.value.list === "appPasswords");
-    // These are for gateways. A change of a later release has no case.
+    // These changes are only for gateways. A kind of change from a later release has no case.
     case "access":
     case "node":
     case "sessionGone":

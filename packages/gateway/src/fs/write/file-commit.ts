@@ -15,7 +15,7 @@ export interface FileBody {
   readonly modifiedAtMs?: bigint | undefined;
   /** Creation time on the client, if known. */
   readonly birthAtMs?: bigint | undefined;
-  /** See `CommitFile`. */
+  /** Checksums that the client has stated, such as "SHA1:value MD5:value". */
   readonly clientChecksums?: string | undefined;
   /** Called when `source` has ended, before the commit is sent. It may add to the commit, or throw to prevent it. */
   readonly complete?: (commit: CommitFile) => void;
@@ -32,15 +32,18 @@ export interface StoredFile {
   readonly name: string;
   readonly sizeBytes: number;
   readonly sha256: Uint8Array;
-  /** A file had the name before. */
+  /** Whether the file replaced an existing one. */
   readonly isReplaced: boolean;
-  /** It was stored as an S3 object while versioning was enabled, so S3 shows `versionId`. */
+  /** Whether it was stored as an S3 object while versioning was enabled, so that S3 shows `versionId`. */
   readonly isVersioned?: boolean | undefined;
   /** Log index of the commit. */
   readonly index: bigint;
 }
 
-/** Builds the result from a commit and its outcome. The masters give an earlier outcome only to the same file. */
+/**
+ * Builds the result from a commit and its outcome. This also holds for a retry, because the masters return an earlier
+ * outcome only for the same file.
+ */
 export function storedFileOf(commit: CommitFile, done: ExecuteResponse): StoredFile {
   const outcome = must(done.outcome, "a committed file has an outcome");
   return {

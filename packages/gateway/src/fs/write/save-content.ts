@@ -13,11 +13,14 @@ import type { CommandOptions } from "../ports.ts";
 import { openFile } from "../read-file.ts";
 import { onBehalfOf, type CommandFields, type CommandKind, type Requester } from "../requester.ts";
 
-/** The page waits 15 s for a copy or a restore. After this time the content counts as different, and becomes a version. */
+/**
+ * After this time, the content counts as different and becomes a new version. The web app waits 15 s for a copy or a
+ * restore.
+ */
 const comparisonMsMax = 12_000;
 const questionsMax = 3;
 
-/** Says that this gateway answers questions. */
+/** An empty comparison tells the masters that this gateway can compare content for them. */
 const noAnswerYet = create(ContentComparisonSchema);
 
 /**
@@ -35,8 +38,9 @@ export function saveContent<K extends CommandKind>(
 }
 
 /**
- * As `saveContent`, with another way to send the command. Where the masters can't tell by their checksums whether content
- * is equal they ask, and get the command again with the answer.
+ * Like `saveContent`, with a custom way to send the command. If the masters cannot tell from their checksums whether
+ * the content is equal, they return a question. The gateway then compares the bytes, and sends the command again with
+ * the answer.
  */
 export async function answerComparisons(
   deps: FileSystemDeps,
@@ -64,7 +68,7 @@ async function isEqual(deps: FileSystemDeps, requester: Requester, question: Con
     const file = await openFile(deps, inner, { entryId: question.entryId, versionId: question.versionId });
     return await hasPieces(file.read({ offsetBytes: 0, lengthBytes: file.sizeBytes }, inner.scope), question.pieces);
   } catch (thrown) {
-    // A version that can't be read does not stand in for the new bytes.
+    // An unreadable version counts as different, so that the new bytes are stored.
     if (requester.scope.signal.aborted || !isHoldfastError(thrown)) throw thrown;
     return false;
   } finally {
@@ -88,7 +92,9 @@ async function hasPieces(source: AsyncIterable<Uint8Array>, pieces: readonly Has
       rest = rest.subarray(taken.length);
       if (hashedBytes < piece.lengthBytes) continue;
       if (!equalBytes(hash.digest(), piece.sha256)) return false;
-      [position, hashedBytes, hash] = [position + 1, 0, createHash("sha256")];
+      position += 1;
+      hashedBytes = 0;
+      hash = createHash("sha256");
     }
   return position === pieces.length;
 }

@@ -11,12 +11,12 @@ export interface Segment {
 export class SegmentedSource {
   readonly #pieces: AsyncIterator<Uint8Array>;
   readonly #segmentBytes: number;
-  readonly #whole: Hash | undefined;
+  readonly #hash: Hash | undefined;
   #carry: Uint8Array | undefined;
   #isExhausted = false;
   #sizeBytes = 0;
 
-  /** `isHashed`: compute the SHA-256 of the whole stream. */
+  /** With `isHashed`, it computes the SHA-256 of the whole stream. */
   constructor(
     source: AsyncIterable<Uint8Array>,
     options: { readonly segmentBytes: number; readonly isHashed: boolean },
@@ -24,11 +24,11 @@ export class SegmentedSource {
     assert(options.segmentBytes > 0, "a segment has bytes");
     this.#pieces = source[Symbol.asyncIterator]();
     this.#segmentBytes = options.segmentBytes;
-    this.#whole = options.isHashed ? createHash("sha256") : undefined;
+    this.#hash = options.isHashed ? createHash("sha256") : undefined;
   }
 
   get isHashed(): boolean {
-    return this.#whole !== undefined;
+    return this.#hash !== undefined;
   }
 
   /** Whether the last segment was read. Valid after a segment has ended. */
@@ -44,7 +44,7 @@ export class SegmentedSource {
   /** SHA-256 of the whole stream; undefined if `isHashed` was false. Call it once, at the end. */
   sha256(): Uint8Array | undefined {
     assert(this.#isExhausted, "the hash of all bytes is known when all were read");
-    return this.#whole === undefined ? undefined : new Uint8Array(this.#whole.digest());
+    return this.#hash === undefined ? undefined : new Uint8Array(this.#hash.digest());
   }
 
   /** Returns the next segment. The previous one must have ended. */
@@ -66,7 +66,7 @@ export class SegmentedSource {
         const taken = piece.subarray(0, leftBytes);
         this.#carry = taken.length < piece.length ? piece.subarray(taken.length) : undefined;
         leftBytes -= taken.length;
-        this.#whole?.update(taken);
+        this.#hash?.update(taken);
         this.#sizeBytes += taken.length;
         yield taken;
       }

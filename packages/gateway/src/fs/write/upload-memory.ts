@@ -21,7 +21,7 @@ export class UploadMemory {
   #isReleased = false;
   /** Set while the upload waits for its client. */
   #waiting: { readonly sinceMs: number; readonly fail: (error: HoldfastError) => void } | undefined;
-  /** Since the upload last made noticeable progress. */
+  /** The time waited and the bytes received since the upload last made noticeable progress. */
   #recent = { waitedMs: 0, bytes: 0 };
 
   constructor(deps: FileSystemDeps, requester: Requester, body: Pick<FileBody, "source" | "lengthBytes">) {
@@ -34,7 +34,7 @@ export class UploadMemory {
   readonly tryReserve = (bytes: number): (() => void) | undefined =>
     this.#deps.uploadMemory.tryAcquire(clientOf(this.#requester.caller), bytes)?.release;
 
-  /** Idempotent. */
+  /** Returns the upload's memory to the budget. Idempotent. */
   release(): void {
     this.#isReleased = true;
     this.#lease?.release();

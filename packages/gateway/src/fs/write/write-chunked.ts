@@ -35,7 +35,7 @@ export async function writeChunked(
     commit.chunks = [...written.chunks];
     commit.sha256 = written.sha256;
   };
-  // A large object of known length was checked before its body was asked for.
+  // `writeFile` has already checked a large S3 object of known length.
   const isWorthACheck = lengthBytes === undefined || (lengthBytes >= earlyCheckBytesMin && commit.object === undefined);
   const check = (inner: RequestScope) =>
     requireAcceptable(requester.with(inner), { ...commit, sizeBytes: statedBytes });
@@ -58,7 +58,10 @@ export async function writeChunked(
   }
 }
 
-/** Refuses a file that the masters would refuse after it was sent. Errors: notFound (its folder), quotaExceeded, locked, and those of `ObjectWrite`. */
+/**
+ * Refuses a file early if the masters would refuse it after the upload. Errors: notFound (its folder), quotaExceeded,
+ * locked, and those of `ObjectWrite`.
+ */
 export async function requireAcceptable({ query, caller, scope }: Requester, plannedFile: CommitFile): Promise<void> {
   const { parentId, parentPath, createParents } = plannedFile;
   // A visitor may ask nothing about the folder or its owner.
@@ -80,11 +83,11 @@ class LongUpload {
   readonly #deps: FileSystemDeps;
   readonly #requester: Requester;
   readonly #file: CommitFile;
-  /** 0 = unknown. */
+  /** The length that the client has stated; 0 if it is unknown. */
   readonly #statedBytes: bigint;
   readonly #uploadId: string;
   #begun: Promise<void> | undefined;
-  /** An earlier attempt of this request has committed the file. */
+  /** Whether an earlier attempt of this request has committed the file. */
   #isRepeated = false;
 
   constructor(deps: FileSystemDeps, requester: Requester, file: CommitFile, statedBytes: bigint) {
@@ -102,8 +105,9 @@ class LongUpload {
   /** Stores a segment; the first one creates the upload. */
   async store(part: number, written: WrittenBytes): Promise<void> {
     try {
-      await (this.#begun ??= this.#begin());
-      if (!this.#isRepeated) await commitPart(this.#once(), { uploadId: this.#uploadId, part }, written);
+      this.#begun ??= this.#begin();
+      await this.#begun;
+      if (!this.#isRepeated) await commitPart(this.#forThisAttempt(), { uploadId: this.#uploadId, part }, written);
     } finally {
       this.#deps.bytes.release(written.chunks);
     }
@@ -122,7 +126,7 @@ class LongUpload {
   forget(): void {
     if (this.#begun === undefined) return;
     // The request may have ended already. The masters' client has its own deadline.
-    const { execute } = this.#once().with({ signal: new AbortController().signal });
+    const { execute } = this.#forThisAttempt().with({ signal: new AbortController().signal });
     execute("abortUpload", { uploadId: this.#uploadId }).catch((thrown: unknown) => {
       const { requestId } = this.#requester.scope;
       this.#deps.logger.warn("gateway.upload_not_forgotten", { requestId, reason: String(thrown) });
@@ -132,11 +136,12 @@ class LongUpload {
   async #begin(): Promise<void> {
     const upload = { uploadId: this.#uploadId, partSizeBytes: this.#deps.segmentBytes, sizeBytes: this.#statedBytes };
     try {
-      await this.#once().execute("startUpload", { ...this.#file, ...upload });
+      await this.#forThisAttempt().execute("startUpload", { ...this.#file, ...upload });
     } catch (refusal) {
       if (!isHoldfastError(refusal, "nameTaken", "versionConflict", "quotaExceeded", "notFound", "locked"))
         throw refusal;
-      // The file in the way may be this one. Without an upload, a commit only succeeds if its request id has an outcome.
+      // The conflicting file may be this one, from an earlier attempt. Without an upload, the commit succeeds only if
+      // the masters have an outcome for its request id.
       await this.commit().catch((thrown: unknown) => {
         throw isHoldfastError(thrown, "notFound") ? refusal : thrown;
       });
@@ -144,8 +149,8 @@ class LongUpload {
     }
   }
 
-  /** With a new request id, for a command of this attempt only. */
-  #once(): Requester {
-    return this.#requester.with({ requestId: toHex(this.#deps.random.bytes(16)) });
+  /** Returns a requester for a command that belongs to this attempt only. */
+  #forThisAttempt(): Requester {
+    return this.#requester.withNewId(this.#deps.random);
   }
 }

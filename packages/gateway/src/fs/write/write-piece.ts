@@ -17,10 +17,10 @@ interface WrittenSegment {
   readonly lengthBytes: number;
 }
 
-/** Sends the command, through a requester with an id of its own. With the last segment the piece counts. */
-type StoreSegment = (once: Requester, segment: WrittenSegment, isLast: boolean) => ReturnType<Requester["execute"]>;
+/** Sends the command for one segment. `requester` has a new request id. The last segment completes the piece. */
+type StoreSegment = (requester: Requester, segment: WrittenSegment, isLast: boolean) => ReturnType<Requester["execute"]>;
 
-/** Identifies one attempt to store a piece. */
+/** Returns a random id for one attempt to store a piece. Its leading 1 ensures that it is never 0. */
 export function newWriteId({ random }: FileSystemDeps): bigint {
   return BigInt(`0x1${toHex(random.bytes(6))}`);
 }
@@ -40,13 +40,12 @@ export async function writePiece(
   const memory = new UploadMemory(deps, requester, { ...body, lengthBytes });
   const source = new SegmentedSource(memory.source, { segmentBytes: deps.segmentBytes, isHashed });
   const storeWritten = async (segment: number, written: WrittenBytes, isLast: boolean): Promise<void> => {
-    const once = requester.with({ requestId: toHex(deps.random.bytes(16)) });
+    const sender = requester.withNewId(deps.random);
     try {
       if (isLast) requireSha256(sha256, source.sha256() ?? written.sha256);
       requireCaller(requester.scope.signal);
-      await placing(
-        store(once, { writeId, segment, chunks: [...written.chunks], lengthBytes: written.sizeBytes }, isLast),
-      );
+      const fields = { writeId, segment, chunks: [...written.chunks], lengthBytes: written.sizeBytes };
+      await placing(store(sender, fields, isLast));
     } finally {
       deps.bytes.release(written.chunks);
     }

@@ -3,7 +3,7 @@ import type { FileBytes, RequestScope, WrittenBytes } from "../ports.ts";
 import type { Segment, SegmentedSource } from "./segmented-source.ts";
 import type { UploadMemory } from "./upload-memory.ts";
 
-/** Called when a segment is durable. Calls are in the order of the segments. */
+/** Called when a segment is durable. Two segments can be in progress, so calls may be out of order. */
 export type OnSegment = (segment: {
   readonly number: number;
   readonly isOnly: boolean;
@@ -20,7 +20,7 @@ export async function writeSegments(
     readonly source: SegmentedSource;
     readonly memory: UploadMemory;
     readonly onSegment: OnSegment;
-    /** Nobody needs the SHA-256 of a segment. */
+    /** Set this if the SHA-256 of a segment is not needed. */
     readonly skipsHash?: boolean;
   },
   scope: RequestScope,
@@ -30,7 +30,8 @@ export async function writeSegments(
   const inner: RequestScope = { ...scope, signal: stop.signal };
   let failure: { readonly thrown: unknown } | undefined;
   const run = async (number: number, segment: Segment): Promise<void> => {
-    // Asked when it ends: once it is durable, the next one may have been read to its end.
+    // This is read when the segment ends, because by the time it is durable, the next one may have exhausted the
+    // source.
     const isLast = segment.ended.then(() => source.isExhausted);
     try {
       const options = { isHashedByCaller: skipsHash || source.isHashed, tryReserve: memory.tryReserve };
