@@ -65,7 +65,7 @@ export const defectBank: readonly PlantedDefect[] = [
     name: "commitBelowMinimum",
     what: "a file is committed with one durable replica",
     patches: [
-      inDomain("cluster/chunks/decide.ts", "confirmed.size < needed", "false"),
+      inDomain("cluster/chunks/decide.ts", "confirmed.size >= needed", "true"),
       inFolder("packages/client/src")(
         "chunk-writer.ts",
         "this.writeCopiesMin = granted.copiesMin || defaultReplicasMin",
@@ -90,14 +90,10 @@ export const defectBank: readonly PlantedDefect[] = [
     patches: [
       inDomain(
         "cluster/chunks/decide-replicas.ts",
-        "!row.confirmedNodeIds.includes(nodeId) && tables.get(trimTable, [nodeId, replica.chunkId]) === undefined",
+        "!row.confirmedNodeIds.includes(nodeId) && !isTrimPending(tables, nodeId, replica.chunkId)",
         "!row.confirmedNodeIds.includes(nodeId)",
       ),
-      inDomain(
-        "cluster/chunks/evolve.ts",
-        "tables.get(trimTable, [replica.nodeId, replica.chunkId]) !== undefined",
-        "false",
-      ),
+      inDomain("cluster/chunks/evolve.ts", "isTrimPending(tables, replica.nodeId, replica.chunkId)", "false"),
     ],
   },
   {

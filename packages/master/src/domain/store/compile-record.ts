@@ -1,6 +1,15 @@
 /** Generates the code that reads and writes one kind of record. A shared loop over the fields is several times slower. */
-import { compile } from "@holdfast/base";
-import type { Field } from "./value-codec.ts";
+import { compile, type ByteReader, type ByteWriter } from "@holdfast/base";
+
+/** Encodes one field of a stored record. */
+export interface Field<T> {
+  readonly write: (value: T, writer: ByteWriter) => void;
+  readonly read: (reader: ByteReader) => T;
+  /** The value when an older, shorter record lacks the field. */
+  readonly absent: T;
+  /** Whether the field was added in a later release; see `later` in `value-codec.ts`. */
+  readonly isLater?: boolean;
+}
 
 /** The encoding of each property of a record, in stored order. */
 export type FieldsOf<V> = { readonly [K in keyof V]: Field<V[K]> };

@@ -1,15 +1,7 @@
 import { assert, ByteReader, ByteWriter, inlineContentBytesMax } from "@holdfast/base";
-import { compileNested, compileRecord, type CompiledRecord, type FieldsOf } from "./compile-record.ts";
+import { compileNested, compileRecord, type CompiledRecord, type Field, type FieldsOf } from "./compile-record.ts";
 
-/** Encodes one field of a stored record. */
-export interface Field<T> {
-  readonly write: (value: T, writer: ByteWriter) => void;
-  readonly read: (reader: ByteReader) => T;
-  /** The value when an older, shorter record lacks the field. */
-  readonly absent: T;
-  /** See `later`. */
-  readonly isLater?: boolean;
-}
+export type { Field };
 
 /** Encodes the value of a table's rows. */
 export interface ValueCodec<V> {

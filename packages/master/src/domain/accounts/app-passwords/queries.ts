@@ -17,7 +17,13 @@ import { messageOf } from "@holdfast/proto/plain";
 import { viewOf } from "../../files/tree/access.ts";
 import { ownerOfSuspendedShare } from "../../files/tree/held-shares.ts";
 import { shownFormerPath } from "../../files/tree/shown.ts";
-import { appPasswordTable, isAppPasswordValid, s3KeysSet, s3KeyTable, type AppPasswordRecord } from "../../kernel/app-passwords.ts";
+import {
+  appPasswordTable,
+  isAppPasswordValid,
+  s3KeysSet,
+  s3KeyTable,
+  type AppPasswordRecord,
+} from "../../kernel/app-passwords.ts";
 import type { QueryContext } from "../../kernel/feature.ts";
 import { profileName } from "../../kernel/groups.ts";
 import { absent } from "../../kernel/refusals.ts";

@@ -1,5 +1,16 @@
 import { create } from "@bufbuild/protobuf";
-import { GetAuthenticatorResponseSchema, GetSignInResponseSchema, ListPasskeysResponseSchema, PasskeySchema, type GetAuthenticatorRequest, type GetAuthenticatorResponse, type GetSignInRequest, type GetSignInResponse, type ListPasskeysRequest, type ListPasskeysResponse } from "@holdfast/proto/master/v1/sign_in";
+import {
+  GetAuthenticatorResponseSchema,
+  GetSignInResponseSchema,
+  ListPasskeysResponseSchema,
+  PasskeySchema,
+  type GetAuthenticatorRequest,
+  type GetAuthenticatorResponse,
+  type GetSignInRequest,
+  type GetSignInResponse,
+  type ListPasskeysRequest,
+  type ListPasskeysResponse,
+} from "@holdfast/proto/master/v1/sign_in";
 import { messageOf } from "@holdfast/proto/plain";
 import type { QueryContext } from "../../kernel/feature.ts";
 import { absent } from "../../kernel/refusals.ts";

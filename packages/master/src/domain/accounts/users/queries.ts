@@ -1,6 +1,15 @@
 import { create } from "@bufbuild/protobuf";
 import { HoldfastError } from "@holdfast/base";
-import { GetSessionResponseSchema, ListSessionsResponseSchema, SessionSchema, type GetSessionRequest, type GetSessionResponse, type ListSessionsRequest, type ListSessionsResponse, type Session } from "@holdfast/proto/master/v1/sign_in";
+import {
+  GetSessionResponseSchema,
+  ListSessionsResponseSchema,
+  SessionSchema,
+  type GetSessionRequest,
+  type GetSessionResponse,
+  type ListSessionsRequest,
+  type ListSessionsResponse,
+  type Session,
+} from "@holdfast/proto/master/v1/sign_in";
 import { AccountLimitsSchema } from "@holdfast/proto/master/v1/usage";
 import {
   GetUserResponseSchema,

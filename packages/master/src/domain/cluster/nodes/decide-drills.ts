@@ -13,7 +13,7 @@ import { standingsIn } from "./standing.ts";
 import { listNodes, nodeIntent } from "./tables.ts";
 
 /** The stored name of each `holdfast.fleet.v1.DrillKind`. */
-const drillKinds = new Map<DrillKind, string>([
+const drillKinds = new Map<number, string>([
   [DrillKind.STOP, "stop"],
   [DrillKind.PARTITION, "partition"],
   [DrillKind.SLOW, "slow"],

@@ -129,7 +129,7 @@ export const nodesFeature = [
   defineEvent("nodeReported", {
     ...aboutNode,
     since: "first",
-    evolve: (tables, { kind: _, nodeId, ...fields }) => changeNode(tables, nodeId, fields),
+    evolve: (tables, { kind: _kind, nodeId, ...fields }) => changeNode(tables, nodeId, fields),
     describe: (event, tables) =>
       `Node ${nodeName(tables, event.nodeId)} is at ${event.address}, with room for ${formatBytes(event.capacityBytes)}`,
   }),
