@@ -155,10 +155,7 @@ export class Bucket {
     this.#name = name;
   }
 
-  /**
-   * Creates the bucket. Errors: invalidArgument (InvalidBucketName), nameTaken (BucketAlreadyOwnedByYou,
-   * BucketAlreadyExists).
-   */
+  /** Errors: invalidArgument (InvalidBucketName), nameTaken (BucketAlreadyOwnedByYou, BucketAlreadyExists). */
   async create({ hasObjectLock = false } = {}): Promise<void> {
     await this.#requester.execute("createBucket", { bucket: this.#name, hasObjectLock });
   }
@@ -190,10 +187,7 @@ export class Bucket {
     });
   }
 
-  /**
-   * Lists a page of objects in the order of the keys' UTF-8 bytes. The first listing of a large folder waits until that
-   * is indexed.
-   */
+  /** Lists a page in the order of the keys' UTF-8 bytes. A large folder is indexed before its first listing. */
   async list({ limit = pageKeysMax, ...options }: ListOptions = {}): Promise<ObjectPage> {
     const request = { ...options, bucket: this.#name, limit: Math.min(limit, pageKeysMax) };
     for (;;) {
@@ -222,10 +216,7 @@ export class Bucket {
     await step.execute("indexKeys", { entryId }).catch(ignoringKinds("notFound"));
   }
 
-  /**
-   * Sets Object Lock if `hasObjectLock` is true, and otherwise versioning. Errors: denied, precondition
-   * (InvalidBucketState).
-   */
+  /** Sets Object Lock if `hasObjectLock`, or else versioning. Errors: denied, precondition (InvalidBucketState). */
   async setVersioning(versioning: Versioning): Promise<void> {
     await this.#requester.execute("setVersioning", {
       bucket: this.#name,
@@ -233,10 +224,7 @@ export class Bucket {
     });
   }
 
-  /**
-   * Sets the legal hold if `hasLegalHold` is defined, and otherwise the retention. Errors: those of `setTags`,
-   * invalidArgument.
-   */
+  /** Sets the legal hold if one is given, or else the retention. Errors: those of `setTags`, invalidArgument. */
   async setLock(
     { key, versionId }: Pick<ObjectToDelete, "key" | "versionId">,
     lock: ObjectLock,
@@ -351,10 +339,7 @@ export class Bucket {
     return (await this.#requester.execute("setObjectTags", fields)).outcome?.objectResults[0]?.taggedVersionId;
   }
 
-  /**
-   * Deletes an object. A missing one counts as deleted, whatever the conditions are. Errors: versionConflict
-   * (PreconditionFailed), denied.
-   */
+  /** Deletes an object. A missing one counts as deleted despite any conditions. Errors: versionConflict, denied. */
   async delete(key: string, conditions?: ObjectConditions): Promise<void> {
     const [result] = await this.deleteMany([{ key, conditions }]);
     if (result instanceof HoldfastError) throw result;

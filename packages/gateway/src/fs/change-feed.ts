@@ -49,7 +49,10 @@ export class ChangeFeed {
 
   constructor(deps: ChangeFeedDeps) {
     this.#deps = deps;
-    this.#watchersByClient = new FairQueue({ perClientMax: deps.limits.watchersMax, totalMax: deps.limits.watchersMax });
+    this.#watchersByClient = new FairQueue({
+      perClientMax: deps.limits.watchersMax,
+      totalMax: deps.limits.watchersMax,
+    });
     this.#counters = limitCounters(deps.metrics, "watches");
   }
 

@@ -212,7 +212,6 @@ export class FairBudget {
   }
 }
 
-
 function cancelled(): HoldfastError {
   return new HoldfastError("cancelled", "The request was cancelled while it was waiting. Nothing was changed.");
 }

@@ -185,7 +185,6 @@ function downloadCountOf({ downloadSlots }: FileSystemDeps, client: ClientId): n
   return downloadSlots.heldBy(client) + downloadSlots.waitingCountOf(client);
 }
 
-
 /** Chooses the longest read for which there is memory: all the rest, the rest of one chunk, or one small piece. */
 function nextRead(
   deps: FileSystemDeps,
@@ -213,8 +212,7 @@ function nextRead(
 
 /** Chunks are verified by whoever reads them. A very small file has none, and comes with the master's answer. */
 function verifyInlineContent({ inlineContent, inlineSha256 }: GetFileLayoutResponse): void {
-  if (inlineSha256.length === 0 || equalBytes(sha256Of(inlineContent), inlineSha256))
-    return;
+  if (inlineSha256.length === 0 || equalBytes(sha256Of(inlineContent), inlineSha256)) return;
   throw new HoldfastError(
     "dataLoss",
     "This file is damaged, so it is not sent. Restore an earlier version or upload it again, and tell your administrator.",

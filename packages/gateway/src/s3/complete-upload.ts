@@ -127,7 +127,13 @@ async function checksumOf(parts: readonly UploadedPart[], { metadata }: Uploaded
       `Part ${number} was sent without a ${algorithm} checksum. Nothing was changed.`,
     );
   });
-  const value = type === "FULL_OBJECT" && isCrc(algorithm) ? combineCrcs(algorithm, values) : await compositeChecksum(algorithm, values.map((part) => part.value));
+  const value =
+    type === "FULL_OBJECT" && isCrc(algorithm)
+      ? combineCrcs(algorithm, values)
+      : await compositeChecksum(
+          algorithm,
+          values.map((part) => part.value),
+        );
   // A composite checksum may be stated without the number of its parts.
   if (statedValue === undefined || [value, value.split("-")[0]].includes(statedValue))
     return { algorithm, value, type };

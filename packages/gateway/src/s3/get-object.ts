@@ -100,10 +100,7 @@ function pieceOf(request: S3Request, object: ObjectInfo): Piece | undefined {
 }
 
 /** Returns a part of the object. Parts are numbered consecutively from 1, whatever numbers they were uploaded with. */
-function partOf(
-  { metadata: { parts, checksum }, sizeBytes }: ObjectInfo,
-  number: number,
-): Piece {
+function partOf({ metadata: { parts, checksum }, sizeBytes }: ObjectInfo, number: number): Piece {
   if (parts.length === 0 && number === 1)
     return { offsetBytes: 0, lengthBytes: sizeBytes, checksum: checksum?.value ?? "" };
   const part = parts[number - 1];
@@ -117,7 +114,7 @@ export async function getObjectAttributes(request: S3Request): Promise<void> {
   const { headers, response } = request;
   const object = await headVersion(request);
   const { checksum } = object.metadata;
-    const attributes = new Map([
+  const attributes = new Map([
     ["ETag", field("ETag", object.etag)],
     ["Checksum", checksum ? element("Checksum", checksumField(checksum), field("ChecksumType", checksum.type)) : ""],
     ["ObjectParts", partsXml(request, object)],

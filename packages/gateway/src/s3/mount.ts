@@ -57,7 +57,7 @@ function setCommonHeaders({ response, scope }: BareExchange): void {
   response.setHeader("x-amz-request-id", scope.requestId);
   response.setHeader("X-Content-Type-Options", "nosniff");
   response.setHeader("Content-Security-Policy", sandboxPolicy);
-  }
+}
 
 async function serve(exchange: S3Exchange, operation: Operation | undefined): Promise<void> {
   if (operation !== undefined && "serveUnsigned" in operation) return operation.serveUnsigned(exchange);

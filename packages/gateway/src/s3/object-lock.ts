@@ -21,7 +21,8 @@ export function lockOfHeaders(headers: S3Headers): ObjectLock | undefined {
   const { [modeHeader]: retentionMode, [dateHeader]: date, [holdHeader]: hold = "OFF" } = headers;
   if (retentionMode === undefined && date === undefined && hold === "OFF") return undefined;
   const retention = parseRetention(retentionMode, date);
-  if (retention !== undefined && (hold === "ON" || hold === "OFF")) return { ...retention, hasLegalHold: hold === "ON" };
+  if (retention !== undefined && (hold === "ON" || hold === "OFF"))
+    return { ...retention, hasLegalHold: hold === "ON" };
   const rule = "A retention has the mode GOVERNANCE or COMPLIANCE and a date in ISO 8601; a legal hold is ON or OFF.";
   throw new S3Error("InvalidArgument", `${rule} Nothing was changed.`);
 }

@@ -1,5 +1,5 @@
 /** Parses and writes S3's XML documents. Elements are matched by name only, because clients differ in the namespace. */
-import { isHoldfastError, must } from "@holdfast/base";
+import { isHoldfastError } from "@holdfast/base";
 import { isoDateTimeOf } from "../http/date-text.ts";
 import type { ServerResponse } from "../http/exchange.ts";
 import { parseXml, type XmlElement } from "../http/xml-parser.ts";
@@ -92,7 +92,8 @@ export function sendEmpty(response: ServerResponse, status: 200 | 204): void {
 }
 
 /** Matches the headers that were set for an object, and must be removed if an error is sent instead. */
-const objectHeaderPattern = /^(content-(?!security)|x-amz-(meta|checksum|tagging|mp)-|etag|expires|last-modified|cache-control)/;
+const objectHeaderPattern =
+  /^(content-(?!security)|x-amz-(meta|checksum|tagging|mp)-|etag|expires|last-modified|cache-control)/;
 
 /** Answers with an error. The headers must not have been sent yet. */
 export function sendS3Error(response: ServerResponse, thrown: unknown, requestId: string): void {

@@ -70,7 +70,6 @@ export async function recalculateHash(request: DavRequest): Promise<void> {
   response.writeHead(204, { "OC-Checksum": `${name}:${hash.digest("hex")}` }).end();
 }
 
-
 /** The methods of `serveCollection`. */
 export const collectionMethods: readonly string[] = ["OPTIONS", "GET", "HEAD", "PROPFIND"];
 

@@ -62,7 +62,6 @@ export function uploadRulesOfClient(request: DavRequest, rules: WriteRules): Wri
   return rulesOfClient(request, isNewFile ? { ...rules, onConflict: ConflictPolicy.FAIL_IF_DIFFERENT } : rules);
 }
 
-
 /** Implements `Dialect.prepareWrite`: applies the stated times, and verifies the stated checksums. Errors: 400. */
 export function prepareWrite(request: DavRequest, { body, rules }: Write): Write {
   const { request: incoming } = request.exchange;
@@ -75,12 +74,10 @@ export function prepareWrite(request: DavRequest, { body, rules }: Write): Write
   return { body: { ...body, ...attributes, source }, rules: uploadRulesOfClient(request, rules) };
 }
 
-
 /** Implements `Dialect.prepareTransfer`: applies the stated times to the moved or copied entry. */
 export function prepareTransfer(request: DavRequest, rules: TransferRules): TransferRules {
   return { ...rulesOfClient(request, rules), ...timesOf(request.exchange.request) };
 }
-
 
 /** Implements `Dialect.setHeaders`: adds the file's id, ETag and checksum, and confirms the stated times. */
 export function setHeaders({ exchange: { request, response } }: DavRequest, { entryId, etag, entry }: Answered): void {

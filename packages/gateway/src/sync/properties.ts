@@ -5,6 +5,7 @@
 import { HoldfastError, sharedWithMeId } from "@holdfast/base";
 import type { Entry } from "@holdfast/proto/model/v1/model";
 import { clusterPartOf } from "../http/conditional.ts";
+import { contentTypeOf } from "../http/content-type.ts";
 import { httpDateOf } from "../http/date-text.ts";
 import { escapeXml } from "../http/xml-text.ts";
 import type { LiveProperty, Resource } from "../webdav/dialect.ts";

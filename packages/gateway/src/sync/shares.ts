@@ -77,7 +77,8 @@ export async function listShares(request: ShareRequest): Promise<OcsValue> {
 
 async function* entriesAt({ files, parameters }: ShareRequest, path: string): AsyncGenerator<ListedEntry> {
   if (!isTrue(parameters.get("subfiles"))) yield await locate(files, { path });
-  else for await (const { entries } of files.list({ path })) yield* entries.map((entry) => ({ entry, folderPath: path }));
+  else
+    for await (const { entries } of files.list({ path })) yield* entries.map((entry) => ({ entry, folderPath: path }));
 }
 
 async function listReceived({ caller, sharing }: ShareRequest, path: string | undefined): Promise<OcsValue> {
@@ -96,7 +97,6 @@ async function listReceived({ caller, sharing }: ShareRequest, path: string | un
     };
   });
 }
-
 
 /** Describes one share or link. Errors: notFound. */
 export async function getShare(request: ShareRequest): Promise<OcsValue> {
@@ -142,7 +142,6 @@ export async function updateShare(request: ShareRequest): Promise<OcsValue> {
   if (role !== undefined) await sharing.setShare(entryId, granteeId, role);
   return readShare(sharing, found, granteeId);
 }
-
 
 /** Revokes a share or a link. Errors: notFound. */
 export async function deleteShare({ sharing, shareNumber }: ShareRequest): Promise<OcsValue> {

@@ -25,7 +25,9 @@ import { attributesOf, setHeaders, totalBytesOf, uploadRulesOfClient } from "./h
 import { requireOwnId } from "./user-id.ts";
 
 /** The handlers by method. `chunkName` is undefined for the upload's folder. */
-type Handlers = Readonly<Record<string, (request: DavRequest, upload: NamedUpload, chunkName?: string) => Promise<void>>>;
+type Handlers = Readonly<
+  Record<string, (request: DavRequest, upload: NamedUpload, chunkName?: string) => Promise<void>>
+>;
 
 const folderHandlers: Handlers = { MKCOL: start, PROPFIND: list, HEAD: head, DELETE: abort };
 const chunkHandlers: Handlers = { PUT: store, PROPFIND: list, HEAD: head, DELETE: remove };

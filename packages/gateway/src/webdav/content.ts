@@ -1,6 +1,7 @@
 /** GET, HEAD and PUT. */
 import { HoldfastError, isHoldfastError } from "@holdfast/base";
 import { ConflictPolicy } from "@holdfast/proto/events/v1/events";
+import type { Entry } from "@holdfast/proto/model/v1/model";
 import { exactly } from "../fs/incoming-bytes.ts";
 import type { OpenFile } from "../fs/read-file.ts";
 import type { WriteRules } from "../fs/refs.ts";

@@ -21,7 +21,6 @@ export function createWebDavMount(gateway: Gateway): Mount {
   };
 }
 
-
 /**
  * Wraps the web app's mount so that it also answers OPTIONS and PROPFIND for the folders above `/dav/`, which Explorer
  * requests.

@@ -50,7 +50,9 @@ export async function proppatch(request: DavRequest, place: Place): Promise<void
     throw thrown;
   };
   const isAllValid = effects.length === changes.length;
-  const status = isAllValid ? await apply(request, place, effects, ifEtag).then(() => 200, statusOfFailure) : failedDependency;
+  const status = isAllValid
+    ? await apply(request, place, effects, ifEtag).then(() => 200, statusOfFailure)
+    : failedDependency;
   const propstats = propstatsXml(changes, status);
   await sendMultistatus(request, [[`<d:response><d:href>${href}</d:href>${propstats}</d:response>\n`]]);
 }
@@ -60,7 +62,8 @@ function propstatsXml(changes: readonly Change[], status: number): string {
   const statuses = new Map<string, number>(changes.map(({ head }) => [head, status]));
   for (const change of changes) if ("status" in change) statuses.set(change.head, change.status);
   const parts = [...Map.groupBy(statuses, ([, one]) => one)].map(([one, group]) => {
-    const error = one === 403 && status === failedDependency ? "<d:error><d:cannot-modify-protected-property/></d:error>" : "";
+    const error =
+      one === 403 && status === failedDependency ? "<d:error><d:cannot-modify-protected-property/></d:error>" : "";
     return `<d:propstat><d:prop>${group.map(([head]) => `<${head}/>`).join("")}</d:prop>${statusXml(one)}${error}</d:propstat>`;
   });
   return parts.join("");
@@ -99,12 +102,7 @@ function changeReaderFor({ dialect }: DavRequest): (instruction: Instruction) =>
 }
 
 /** Checks the permission to write and applies the effects. Errors: denied, and those of the effects. */
-async function apply(
-  request: DavRequest,
-  { path }: Place,
-  effects: readonly Effect[],
-  ifEtag?: string,
-): Promise<void> {
+async function apply(request: DavRequest, { path }: Place, effects: readonly Effect[], ifEtag?: string): Promise<void> {
   const problem = checkPermission("write", request.caller, request.nowMs);
   if (problem !== undefined) throw new HoldfastError(problem.kind, problem.message);
   const stated = effects.filter((effect) => typeof effect !== "function");
@@ -112,4 +110,4 @@ async function apply(
   const attributes = Object.assign({}, ...stated, { properties }) as Attributes;
   if (stated.length > 0) await request.files.setAttributes({ path }, attributes, { ifEtag });
   for (const effect of effects) if (typeof effect === "function") await effect(request.files.next(), { path });
-  }
+}

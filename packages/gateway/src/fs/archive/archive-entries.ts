@@ -49,7 +49,9 @@ export function archiveEntries(tree: readonly TreeEntry[]): ArchiveEntry[] {
     if (isFolder) folders.push({ path, pathBytes, names: new FolderNames() });
     const modifiedAtS = item.modifiedAtMs / 1000n;
     const { entryId, versionId, sizeBytes } = item;
-    const content = isFolder ? {} : { entryId, versionId, sizeBytes, crc32: must(item.crc32, "checksums are known before a zip is planned") };
+    const content = isFolder
+      ? {}
+      : { entryId, versionId, sizeBytes, crc32: must(item.crc32, "checksums are known before a zip is planned") };
     entries.push(create(ArchiveEntrySchema, { path, modifiedAtS, ...content }));
   }
   return entries;

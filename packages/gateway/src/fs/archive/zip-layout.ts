@@ -18,7 +18,13 @@ export type ZipPiece =
 /** From these values on, a Zip64 field holds the number, and the normal field is set to all ones. */
 const zip64BytesMin = 0xffffffff;
 const zip64CountMin = 0xffff;
-const signature = { localHeader: 0x04034b50, centralHeader: 0x02014b50, zip64End: 0x06064b50, zip64Locator: 0x07064b50, end: 0x06054b50 };
+const signature = {
+  localHeader: 0x04034b50,
+  centralHeader: 0x02014b50,
+  zip64End: 0x06064b50,
+  zip64Locator: 0x07064b50,
+  end: 0x06054b50,
+};
 /** The upper byte of "version made by". It makes readers interpret the external attributes as Unix permissions. */
 const madeOnUnix = 3 << 8;
 const zip64Version = 45;

@@ -122,7 +122,11 @@ export class MultipartUpload {
       );
     const content = { inlineContent: whole, inlineSha256: sha256Of(whole), lengthBytes: whole.length };
     requireSha256(body.sha256, content.inlineSha256);
-    await this.#store(this.#requester.withNewId(this.#deps.random), { ...content, number, writeId: newWriteId(deps) }, body.describe());
+    await this.#store(
+      this.#requester.withNewId(this.#deps.random),
+      { ...content, number, writeId: newWriteId(deps) },
+      body.describe(),
+    );
   }
 
   /**
@@ -149,7 +153,11 @@ export class MultipartUpload {
         const shared = create(SharedChunksSchema, { ...version, first: first + offset, count: some.length });
         const lengthBytes = sumOf(some, (chunk) => chunk.lengthBytes);
         const isLast = offset + some.length === chunks.length;
-        await this.#store(this.#requester.withNewId(this.#deps.random), { ...part, segment, shared, lengthBytes }, isLast ? digests : undefined);
+        await this.#store(
+          this.#requester.withNewId(this.#deps.random),
+          { ...part, segment, shared, lengthBytes },
+          isLast ? digests : undefined,
+        );
       }
       return digests;
     } catch (thrown) {
@@ -164,7 +172,6 @@ export class MultipartUpload {
     return execute("storeMultipartSegment", { ...segment, upload: this.#name, etag: digests?.etag, checksum });
   }
 
-  
   /** Joins parts to an object without copying them, and ends the upload. Errors: those of `join` and of `Bucket.put`. */
   async complete(completion: Completion): Promise<CompletedObject> {
     const { bucket, key, uploadId } = this.#name;

@@ -18,7 +18,11 @@ interface WrittenSegment {
 }
 
 /** Sends the command for one segment. `requester` has a new request id. The last segment completes the piece. */
-type StoreSegment = (requester: Requester, segment: WrittenSegment, isLast: boolean) => ReturnType<Requester["execute"]>;
+type StoreSegment = (
+  requester: Requester,
+  segment: WrittenSegment,
+  isLast: boolean,
+) => ReturnType<Requester["execute"]>;
 
 /** Returns a random id for one attempt to store a piece. Its leading 1 ensures that it is never 0. */
 export function newWriteId({ random }: FileSystemDeps): bigint {
