@@ -35,7 +35,7 @@ const roleNames = new Map<number, string>(Object.entries(roles).map(([name, role
 
 /**
  * Lists what the account can confirm. Skips anything that would not work anyway, such as expired keys, disabled
- * accounts and items in the trash.
+ * accounts and links in the trash.
  */
 export function* listSuspended(
   tables: TableReader,
@@ -85,17 +85,21 @@ function* checkLinks(tables: TableReader, account: AccountPrincipal, nowMs: numb
   }
 }
 
-/** An administrator also gets the shares of other people, without the names of their files. */
+/**
+ * An administrator also gets the shares of other people, without the names of their files. That includes shares in the
+ * trash, because their owner could otherwise pause the grantee's app passwords at any time by restoring them.
+ */
 function* checkShares(tables: TableReader, account: AccountPrincipal, { isAdmin }: { isAdmin: boolean }): Checked {
   const describe = (entryId: number, granteeId: number): Item | undefined => {
     const share = must(tables.get(shareTable, [entryId, granteeId]), "a received share exists");
     const found = isShareSuspended(tables, entryId, share) ? locate(tables, entryId) : undefined;
-    if (found?.isInTrash !== false) return undefined;
+    if (found === undefined) return undefined;
+    const place = found.isInTrash ? "; in the trash" : "";
     const item = {
       credentialId: formatCredentialId("share", entryId, granteeId),
       createdAtMs: share.atMs,
       granteeId,
-      detail: `Shared with ${profileName(tables, granteeId)} as ${roleNames.get(share.role)}`,
+      detail: `Shared with ${profileName(tables, granteeId)} as ${roleNames.get(share.role)}${place}`,
     };
     if (aliveEntry("share", entryId)(tables, account).ok)
       return { ...item, kind: "share", name: pathOf(tables, account, entryId), entryId };

@@ -4,6 +4,7 @@ import { DomainWorld } from "../../../testing/domain-world.ts";
 import { decide } from "../../features.ts";
 import { decideReviewLinks } from "../../files/links/review.ts";
 import { findFor } from "../../files/tree/access.ts";
+import { ownerOfSuspendedShare } from "../../files/tree/held-shares.ts";
 import { suspendAccess } from "./suspend.ts";
 
 const [ann, bob, cy] = [1, 2, 3] as const;
@@ -78,6 +79,26 @@ test("an administrator sees what each account manages, but not the names of othe
     ["account", "cy@example.org", ""],
   ]);
   expect([bob, cy].map((id) => listOf(id).map(({ name }) => name))).toEqual([["/Shared with me/Design", "/Plans"], []]);
+});
+
+test("an administrator can confirm a share in the trash, so that restoring it does not pause app passwords", () => {
+  world.must({ kind: "trashEntry", userId: bob, entryId: folderId, onlyIfEmpty: false });
+  suspend();
+  const shares = listOf(ann).filter(({ kind }) => kind === "otherShare");
+  expect(shares.map(({ detail }) => detail)).toEqual([
+    "Shared with cy@example.org as editor",
+    "Shared with cy@example.org as manager; in the trash",
+  ]);
+  for (const { credentialId } of shares) confirm(ann, credentialId);
+  world.must({ kind: "restoreEntry", userId: bob, entryId: folderId, targetParentId: 0 });
+  expect(ownerOfSuspendedShare(world.tables, cy)).toBeUndefined();
+});
+
+test("a suspended share does not pause the app passwords of a person who has hidden it", () => {
+  world.must({ kind: "setShareHidden", userId: cy, entryId: folderId, isHidden: true });
+  suspend();
+  confirm(bob, `share-${teamRootId}-${cy}`);
+  expect(ownerOfSuspendedShare(world.tables, cy)).toBeUndefined();
 });
 
 test("a manager's link is not stopped permanently while their share is suspended", () => {

@@ -32,12 +32,14 @@ export function isShareSuspended(tables: TableReader, entryId: number, share: Sh
   return !(isTeamFolder && share.role === roles.manager);
 }
 
-/** Returns the owner of one suspended share that a person has received outside the trash; undefined if there is none. */
+/** Returns the owner of one suspended share that a person would otherwise see; undefined if there is none. */
 export function ownerOfSuspendedShare(tables: TableReader, userId: number): number | undefined {
   if (!hasSuspension(tables)) return undefined;
   const holder = holderOf(tables, userId);
+  const isHidden = hiddenFor(tables, userId);
   for (const entryId of receivedIds(tables, holder)) {
-    const found = shareOf(tables, holder, entryId) === undefined ? locate(tables, entryId) : undefined;
+    if (isHidden(entryId) || shareOf(tables, holder, entryId) !== undefined) continue;
+    const found = locate(tables, entryId);
     if (found?.isInTrash === false && found.ownerId !== userId) return found.ownerId;
   }
   return undefined;
