@@ -37,6 +37,24 @@ test.each([
   expect(await outcomesOf(requests)).toEqual(outcomes);
 });
 
+test.each([
+  ["the name is taken", 412, "/folder/file"],
+  ["the folder is locked", 423, "/locked/file"],
+])("a first sync has failed if an upload is refused because %s", async (_why, status, path) => {
+  const account = await SyncAccount.create(edge);
+  await account.store("/folder/file", "a");
+  await account.store("/locked/other", "a");
+  const body = '<lockinfo xmlns="DAV:"><lockscope><exclusive/></lockscope><locktype><write/></locktype></lockinfo>';
+  await account.status("LOCK", `${account.root}/locked`, { body });
+  using execute = vi.spyOn(edge.gateway.masters, "execute");
+  expect(await account.status("PUT", account.root + path, { headers: desktop, body: "b" })).toBe(status);
+  await expect.poll(() => edge.requests.size).toBe(0);
+  expect(execute.mock.calls.map(([command]) => command)).toContainEqual({
+    case: "recordFirstSync",
+    value: expect.objectContaining({ state: FAILED }),
+  });
+});
+
 test("a paused app password is refused for desktop clients only, with the reason in the status line", async () => {
   const account = await SyncAccount.create(edge);
   const { sessions } = edge.gateway;

@@ -36,7 +36,7 @@ const observationsMax = 10_000;
 const briefRequestsMax = 50;
 const multiStatus = 207;
 /** After these statuses a client skips the file for a while, and all its runs count as failed in the meantime. */
-const lastingErrorStatuses: ReadonlySet<number> = new Set([400, 403, 409, 413, 415, 507]);
+const lastingErrorStatuses: ReadonlySet<number> = new Set([400, 403, 409, 412, 413, 415, 423, 507]);
 
 /** Clients show the status line of a failed listing, but not its body. */
 const pausedMessage =
