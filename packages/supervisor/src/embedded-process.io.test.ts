@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { mkdtemp, readFile, rm } from "node:fs/promises";
+import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { createServer, type AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import path from "node:path";
@@ -51,4 +51,37 @@ test("a master that gives up at the end of its start releases its folder, and is
     ...["starting", "failed"],
     ...["starting", "started", "stopped"],
   ]);
+});
+
+test("a role whose slow start was abandoned counts as running until that start has ended", async () => {
+  const runPath = await mkdtemp(path.join(tmpdir(), "holdfast-embedded-"));
+  onTestFinished(() => rm(runPath, { recursive: true }));
+  const script = path.join(runPath, "slow.mjs");
+  const source = `
+    export const starting = Promise.withResolvers();
+    export const program = {
+      name: "slow",
+      settings: { parse: () => ({ kind: "values", values: {} }), printable: () => ({}) },
+      createLogger: () => ({ info() {}, error() {} }),
+      start: () => starting.promise,
+    };`;
+  await writeFile(script, source);
+  const { starting } = (await import(script)) as { starting: PromiseWithResolvers<object> };
+  const ending = new AbortController().signal;
+  const role = new EmbeddedProcess(
+    { name: "slow", script, parameters: [], settings: {} },
+    {
+      runPath,
+      nodePath: process.execPath,
+      isRestarted: true,
+      ending,
+      report: () => undefined,
+      onCrash: () => undefined,
+    },
+  );
+  role.start();
+  await role.stop(10_000);
+  expect(role.state).toBe("running");
+  starting.resolve({ stop: async () => undefined });
+  await expect.poll(() => role.state).toBe("stopped");
 });

@@ -22,6 +22,8 @@ export class EmbeddedProcess implements Supervised {
   /** Whether a failed run could not be stopped, and so may still hold its folder or its ports. */
   #hasLeftovers = false;
   #ended: Promise<void> = Promise.resolve();
+  /** A start that was abandoned, but still runs in this process and uses the role's folder. */
+  #abandonedStart: Promise<void> | undefined;
 
   constructor(plan: ProcessPlan, options: SupervisionOptions) {
     this.plan = plan;
@@ -33,7 +35,10 @@ export class EmbeddedProcess implements Supervised {
   }
 
   start(): void {
-    this.#ended = this.#supervise().finally(() => (this.state = "stopped"));
+    this.#ended = this.#supervise().finally(() => {
+      if (this.#abandonedStart === undefined) this.state = "stopped";
+      else void this.#abandonedStart.then(() => (this.state = "stopped"));
+    });
   }
 
   /** Stops the role. It is abandoned after `graceMs`, which is safe because the next start can recover from a crash. */
@@ -89,8 +94,12 @@ export class EmbeddedProcess implements Supervised {
       stop = stopStarted;
       this.#hasLeftovers = false;
     };
+    const onAbandoned = (ended: Promise<void>): void => {
+      this.#abandonedStart = ended;
+    };
+    const stopWanted = this.#stopWanted.promise;
     try {
-      await runProgram(program, parsed.values, { logger, stopWanted: this.#stopWanted.promise, onStarted });
+      await runProgram(program, parsed.values, { logger, stopWanted, onStarted, onAbandoned });
     } catch (error) {
       await stop().catch((thrown: unknown) => {
         this.#hasLeftovers = true;

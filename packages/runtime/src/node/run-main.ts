@@ -110,6 +110,8 @@ export interface ProgramRun<L extends MainLogger> {
    * later, the caller is responsible for stopping it.
    */
   readonly onStarted?: (stop: () => Promise<void>) => void;
+  /** Is called if a start is abandoned. It continues, and the promise resolves when it has failed or has been stopped. */
+  readonly onAbandoned?: (ended: Promise<void>) => void;
 }
 
 /**
@@ -119,7 +121,7 @@ export interface ProgramRun<L extends MainLogger> {
 export async function runProgram<T extends SettingsTable, L extends MainLogger>(
   program: MainProgram<T, L>,
   values: SettingsOf<T>,
-  { logger, stopWanted, onStarted }: ProgramRun<L>,
+  { logger, stopWanted, onStarted, onAbandoned }: ProgramRun<L>,
 ): Promise<void> {
   logger.info("process.starting", { ...program.settings.printable(values), pid: process.pid });
   try {
@@ -130,9 +132,10 @@ export async function runProgram<T extends SettingsTable, L extends MainLogger>(
     const starting = program.start(values, logger);
     const running = await Promise.race([starting, stopWanted.then(() => startedInTime(starting))]);
     if (running === undefined) {
-      starting
+      const ended = starting
         .then((late) => late.stop())
         .catch((error: unknown) => logger.error("process.failed", logFieldsOf(error)));
+      onAbandoned?.(ended);
       return logger.info("process.stopped_while_starting", { name: program.name });
     }
     const stop = (): Promise<void> => stopInTime(running, program.stopTimeoutMs ?? stopTimeoutMsDefault);

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { mkdir, rename } from "node:fs/promises";
 import path from "node:path";
-import { joinAddress } from "@holdfast/base";
+import { HoldfastError, joinAddress, must } from "@holdfast/base";
 import type { ClusterAddresses } from "@holdfast/runtime/node";
 import { planGateway, planMaster, portNamesOf, type ClusterShape } from "../plan.ts";
 import type { PortRegistry } from "../port-registry.ts";
@@ -117,7 +117,10 @@ export class Roles {
    */
   async #retire(id: number): Promise<void> {
     const { fixed, report } = this.#options;
-    await this.masters.get(id)?.stop(stopGraceMs);
+    const master = must(this.masters.get(id), "only a master of this machine is retired");
+    await master.stop(stopGraceMs);
+    if (master.state !== "stopped")
+      throw new HoldfastError("unavailable", `master-${id} is still running, so its folder will be moved aside later.`);
     const folder = path.join(fixed.dataPath, `master-${id}`);
     const retired = path.join(fixed.dataPath, "retired");
     await mkdir(retired, { recursive: true });
