@@ -343,7 +343,7 @@ function* ofRollback({ rollback, nowMs }: OverviewInput): Found {
     title,
     cause: `${cause}. Sync clients keep their newer files and upload them again.`,
     action: isProven
-      ? "Run `holdfast admin fsck`, and see docs/operations/losses.md for what to tell your users."
+      ? "Confirm the suspended accounts on your Security page, so that people can sign in again. Then run `holdfast admin fsck`, and see docs/operations/losses.md for what to tell your users."
       : "If you only moved the data, do nothing. If you restored a snapshot, start once with --rolled-back.",
   };
 }

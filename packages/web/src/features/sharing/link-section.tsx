@@ -61,6 +61,10 @@ export function CarriedLinks({ entryId, popup }: CarriedLinksProps): ReactNode {
     <section className={styles["section"]} aria-label="Your links">
       {data?.links.map((link) => (
         <div key={link.linkId} className={styles["card"]}>
+          <p>
+            {titleOf(link)}
+            {link.hasPassword && ", with a password"}
+          </p>
           <p className={styles["note"]}>
             You created this link before you moved the item here. It stops working if you lose the right to edit the
             item.
@@ -75,6 +79,10 @@ export function CarriedLinks({ entryId, popup }: CarriedLinksProps): ReactNode {
       <Problem error={error ?? revoke.error} />
     </section>
   );
+}
+
+function titleOf({ isUploadOnly }: Link): string {
+  return `Anyone with the link can ${isUploadOnly ? "send files here" : "view and download"}`;
 }
 
 function useLinks(entryId: number) {
@@ -129,10 +137,7 @@ function LinkCard({ entry, link, policy }: LinkCardProps): ReactNode {
   const [isEnding, setEnding] = useState(false);
   const newLink = useNewLink(entry, policy);
   const Icon = link?.isUploadOnly === true ? Inbox : Link2;
-  const title =
-    link === undefined
-      ? "Share by link"
-      : `Anyone with the link can ${link.isUploadOnly ? "send files here" : "view and download"}`;
+  const title = link === undefined ? "Share by link" : titleOf(link);
   const closeQuestion = () => {
     setEnding(false);
     toggle.current?.focus();

@@ -10,7 +10,7 @@ import { messageOf, type PlainOf } from "@holdfast/proto/plain";
 import { managedLink, stateOf } from "../../files/changes/link-access.ts";
 import { aliveEntry, viewOf } from "../../files/tree/access.ts";
 import { holderOf, isShareSuspended, shareOf } from "../../files/tree/held-shares.ts";
-import { linkIdsOf, linkTable } from "../../files/tree/links.ts";
+import { linkIdsOf, linkTable, type LinkRecord } from "../../files/tree/links.ts";
 import { locate } from "../../files/tree/locate.ts";
 import { receivedSet, shareTable } from "../../files/tree/shares.ts";
 import { entryWithFolderPath } from "../../files/tree/shown.ts";
@@ -78,11 +78,24 @@ function* checkLinks(tables: TableReader, account: AccountPrincipal, nowMs: numb
       isSuspended(tables, link) &&
       managedLink(linkId)(tables, account).ok &&
       stateOf(tables, link, nowMs) === LinkState.SUSPENDED;
-    const item = { credentialId: formatCredentialId("link", linkId), kind: "link", linkId };
+    const item = {
+      credentialId: formatCredentialId("link", linkId),
+      kind: "link",
+      linkId,
+      createdAtMs: link.createdAtMs,
+    };
     yield isListed
-      ? { ...item, name: pathOf(tables, account, link.entryId), createdAtMs: link.createdAtMs }
+      ? { ...item, name: pathOf(tables, account, link.entryId), detail: linkDetail(tables, account, link) }
       : undefined;
   }
+}
+
+/** Says what a link allows. It also names the creator of someone else's link, who may have revoked it after the backup. */
+function linkDetail(tables: TableReader, account: AccountPrincipal, link: LinkRecord): string {
+  const purpose = link.isUploadOnly ? "Upload only" : "View and download";
+  const access = link.passwordHash === "" ? purpose : `${purpose}, with a password`;
+  if (link.userId === account.userId) return access;
+  return `${access}; ask its creator ${profileName(tables, link.userId)} whether it was revoked`;
 }
 
 /**

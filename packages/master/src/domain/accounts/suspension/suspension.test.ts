@@ -36,6 +36,13 @@ function confirm(userId: number, credentialId: string): boolean {
   return result.ok;
 }
 
+function createLink(userId: number, { isUploadOnly = false, passwordHash = "" } = {}): void {
+  const settings = { isUploadOnly, passwordHash, expiresAtMs: 0, visitorsMax: 0, uploadBytesMax: 0 };
+  const tokens = { tokenSha256: world.token(), sealedToken: Uint8Array.of(1) };
+  const command = { kind: "createLink", userId, entryId: folderId, ...settings, ...tokens } as const;
+  world.must(command);
+}
+
 function maySignIn(userId: number): boolean {
   const client = { channel: "cli", lifetimeMs: 1000, client: "", successfulAttempts: [], address: "" };
   return world.decide({ kind: "startSession", tokenSha256: world.token(), userId, ...client }).ok;
@@ -101,11 +108,18 @@ test("a suspended share does not pause the app passwords of a person who has hid
   expect(ownerOfSuspendedShare(world.tables, cy)).toBeUndefined();
 });
 
+test("a suspended link says what it allows, and names its creator to the other people who can confirm it", () => {
+  createLink(bob, { isUploadOnly: true });
+  createLink(cy, { passwordHash: "hash" });
+  suspend();
+  expect(listOf(bob).flatMap(({ kind, detail }) => (kind === "link" ? detail : []))).toEqual([
+    "Upload only",
+    "View and download, with a password; ask its creator cy@example.org whether it was revoked",
+  ]);
+});
+
 test("a manager's link is not stopped permanently while their share is suspended", () => {
-  const settings = { isUploadOnly: false, passwordHash: "", expiresAtMs: 0, visitorsMax: 0, uploadBytesMax: 0 };
-  const tokens = { tokenSha256: world.token(), sealedToken: Uint8Array.of(1) };
-  const command = { kind: "createLink", userId: cy, entryId: folderId, ...settings, ...tokens } as const;
-  world.must(command);
+  createLink(cy);
   suspend();
   world.must({ kind: "changeUser", userId: bob, name: "Bob" });
   expect(decideReviewLinks(world.tables, world.atMs).events.map(({ kind }) => kind)).toEqual(["linkReviewAdvanced"]);

@@ -178,7 +178,11 @@ export function RetentionLimitSetting({ days }: { readonly days: number }): Reac
         <NumberField
           label="Maximum retention in days"
           text={text}
-          hint={isValid ? "Existing locks keep their dates." : `Enter a whole number from 1 to ${retentionDaysMax}.`}
+          hint={
+            isValid
+              ? "Existing locks keep their dates. Longer default retentions are shortened for new files."
+              : `Enter a whole number from 1 to ${retentionDaysMax}.`
+          }
           isValid={isValid}
           onChange={setTyped}
         />

@@ -333,7 +333,7 @@ export type SuspendedCredential = Message<"holdfast.master.v1.SuspendedCredentia
   granteeId: bigint;
 
   /**
-   * For a share or an account, the access that confirming it gives, in words.
+   * For a link, a share or an account, the access that confirming it gives, in words.
    *
    * @generated from field: string detail = 8;
    */
