@@ -191,14 +191,18 @@ export const owncloudcmd: Client = { ...desktopClient("owncloudcmd"), isCostly: 
 function asVendor(vendor: "nextcloud" | "owncloud") {
   return async (workplace: Workplace): Promise<void> => {
     await configureRclone(workplace);
-    Object.assign(workplace.environment, {
+    const overrides = {
       ...(vendor === "owncloud" && {
         RCLONE_CONFIG_DRIVE_VENDOR: vendor,
         RCLONE_CONFIG_DRIVE_URL: `${workplace.drive.url}/remote.php/webdav`,
       }),
       // From release 1.63 on.
       RCLONE_CONFIG_DRIVE_NEXTCLOUD_CHUNK_SIZE: "100k",
-    });
+    };
+    Object.assign(workplace.environment, overrides);
+    // Later checks share the workplace, and must run with the guide's settings.
+    using cleanup = new DisposableStack();
+    for (const name of Object.keys(overrides)) cleanup.defer(() => void delete workplace.environment[name]);
     const tree = { [awkwardName]: Buffer.from("text"), "a/large": randomBytes(250_000) };
     for (const [name, content] of Object.entries(tree))
       await utimes(await workplace.write(`${vendor}/${name}`, content), 1_600_000_000, 1_600_000_000);
