@@ -34,8 +34,9 @@ export class DrillGate {
 
   /** Registers a call. The caller must call `end` on the result. */
   begin(limits: CallLimits, timers: Timers): GatedCall {
-    const call = new GatedCall(this, limits, { timers, onEnd: () => this.#calls.delete(call) });
-    this.#calls.add(call);
+    const call = new GatedCall(this, limits, { timers, onEnd: (ended) => this.#calls.delete(ended) });
+    // A call with an aborted signal has ended already.
+    if (limits.signal?.aborted !== true) this.#calls.add(call);
     return call;
   }
 }
@@ -43,7 +44,7 @@ export class DrillGate {
 /** One call that passes through the gate. */
 export class GatedCall {
   readonly #gate: DrillGate;
-  readonly #onEnd: () => void;
+  readonly #onEnd: (call: GatedCall) => void;
   readonly #callerSignal: AbortSignal | undefined;
   readonly #inner = new AbortController();
   readonly #rejects = new Set<(error: HoldfastError) => void>();
@@ -54,7 +55,7 @@ export class GatedCall {
   constructor(
     gate: DrillGate,
     { signal, timeoutMs }: CallLimits,
-    { timers, onEnd }: { readonly timers: Timers; readonly onEnd: () => void },
+    { timers, onEnd }: { readonly timers: Timers; readonly onEnd: (call: GatedCall) => void },
   ) {
     this.#gate = gate;
     this.#onEnd = onEnd;
@@ -112,7 +113,7 @@ export class GatedCall {
   end(): void {
     this.#deadline?.cancel();
     this.#callerSignal?.removeEventListener("abort", this.#onCallerAbort);
-    this.#onEnd();
+    this.#onEnd(this);
     this.#gate.whenNotPartitioned(() => this.#inner.abort(callEnded));
   }
 }
