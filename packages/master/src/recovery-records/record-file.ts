@@ -22,7 +22,10 @@ export function encryptRecoveryRecords(labels: Label[], joinSecret: string, rand
   return record;
 }
 
-/** Reads a file of recovery records. Yields undefined for a record that is damaged or cut short, and continues after it. */
+/**
+ * Reads a file of recovery records. Yields undefined for a record that is damaged or cut short, and continues after it.
+ * If the damage is in a record's length, the rest of the file counts as damaged too.
+ */
 export async function* decryptRecoveryRecords(
   file: AsyncIterable<Uint8Array>,
   joinSecret: string,
