@@ -61,7 +61,12 @@ function refuseForms({ request }: Exchange): void {
 
 /** Serves the apps of Nextcloud and ownCloud at the Drive's own address. */
 export function createSyncMount(gateway: Gateway, logger: Logger): Mount {
-  const restoreGuard = new RestoreGuard({ masters: gateway.masters, random: gateway.random, logger });
+  const restoreGuard = new RestoreGuard({
+    masters: gateway.masters,
+    clock: gateway.clock,
+    random: gateway.random,
+    logger,
+  });
   return {
     isForPrograms: true,
     nameOf(path) {

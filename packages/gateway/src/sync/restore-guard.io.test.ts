@@ -1,3 +1,4 @@
+import { HoldfastError } from "@holdfast/base";
 import { FirstSyncState } from "@holdfast/proto/events/v1/events";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { startHttpGateway, type HttpGateway } from "../testing/http-gateway.ts";
@@ -64,4 +65,19 @@ test("a paused app password is refused for desktop clients only, with the reason
   const { status, statusText } = await account.send("PROPFIND", account.root, { headers: desktop });
   expect([status, statusText]).toEqual([403, expect.stringContaining("Sync is paused")]);
   expect(await account.status("PROPFIND", account.root)).toBe(207);
+});
+
+test("a report that the masters refuse during an upgrade is not repeated for every request", async () => {
+  const account = await SyncAccount.create(edge);
+  const { masters } = edge.gateway;
+  const execute = masters.execute.bind(masters);
+  let reportCount = 0;
+  using _refusing = vi.spyOn(masters, "execute").mockImplementation(async (command, options) => {
+    if (command.case !== "recordFirstSync") return execute(command, options);
+    reportCount++;
+    throw new HoldfastError("precondition", "Not every machine has been upgraded.");
+  });
+  for (const name of ["a", "b", "c"]) await account.status("MKCOL", `${account.root}/${name}`, { headers: desktop });
+  await expect.poll(() => edge.requests.size).toBe(0);
+  expect(reportCount).toBe(1);
 });

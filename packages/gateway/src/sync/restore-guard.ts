@@ -4,11 +4,11 @@
  * server has lost, so it must not be served after a restore (ADR 81).
  */
 import { create } from "@bufbuild/protobuf";
-import { HoldfastError, isHoldfastError, toHex } from "@holdfast/base";
+import { HoldfastError, isHoldfastError, minuteMs, toHex } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { FirstSyncState } from "@holdfast/proto/events/v1/events";
 import { RecordFirstSyncSchema } from "@holdfast/proto/master/v1/app_passwords";
-import type { Random } from "@holdfast/runtime";
+import type { Clock, Random } from "@holdfast/runtime";
 import type { Caller } from "../fs/caller.ts";
 import type { Masters } from "../fs/ports.ts";
 import { actorOf } from "../fs/requester.ts";
@@ -17,6 +17,7 @@ import { isDesktopClient } from "./clients.ts";
 
 export interface RestoreGuardDeps {
   readonly masters: Masters;
+  readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
 }
@@ -29,7 +30,17 @@ interface Observation {
   state: FirstSyncState;
   /** The state that the masters have, or that is on its way to them. */
   reportedState: FirstSyncState;
+  /** After a report has failed, no other is sent before this monotonic time. */
+  retryAtMs: number;
 }
+
+const nothingObserved: Readonly<Observation> = {
+  listedPath: undefined,
+  requestCount: 0,
+  state: FirstSyncState.UNSPECIFIED,
+  reportedState: FirstSyncState.UNSPECIFIED,
+  retryAtMs: -Infinity,
+};
 
 const observationsMax = 10_000;
 /** A first sync with more requests may be far from finished, so the client has to show that it has succeeded. */
@@ -46,7 +57,7 @@ const pausedMessage =
 /** Finds out which desktop clients have synced without errors, and refuses the others after a restore. */
 export class RestoreGuard {
   readonly #deps: RestoreGuardDeps;
-  /** By the hash of the app password. */
+  /** By the hash of the app password, least recently used first. */
   readonly #observations = new Map<string, Observation>();
 
   constructor(deps: RestoreGuardDeps) {
@@ -75,23 +86,24 @@ export class RestoreGuard {
       observation.listedPath = listedPathOf(exchange);
       observation.requestCount++;
     }
-    if (observation.state !== observation.reportedState) void this.#report(caller, observation);
+    const isDue = observation.retryAtMs <= this.#deps.clock.monotonicMs();
+    if (isDue && observation.state !== observation.reportedState) void this.#report(caller, observation);
   }
 
   #observationOf({ tokenSha256 }: Caller): Observation {
     const key = toHex(tokenSha256);
-    const known = this.#observations.get(key);
-    if (known !== undefined) return known;
-    if (this.#observations.size >= observationsMax) this.#observations.clear();
-    const unseen = FirstSyncState.UNSPECIFIED;
-    const observation = { listedPath: undefined, requestCount: 0, state: unseen, reportedState: unseen };
+    const observation = this.#observations.get(key) ?? { ...nothingObserved };
+    // Dropping more than the oldest would let one account reset the request counts of everybody's active clients.
+    this.#observations.delete(key);
+    const [oldestKey] = this.#observations.keys();
+    if (oldestKey !== undefined && this.#observations.size >= observationsMax) this.#observations.delete(oldestKey);
     this.#observations.set(key, observation);
     return observation;
   }
 
-  /** Never rejects. If the masters do not record the state, a later request reports it again. */
+  /** Never rejects. If the masters do not record the state, a request reports it again after a minute. */
   async #report(caller: Caller, observation: Observation): Promise<void> {
-    const { masters, random, logger } = this.#deps;
+    const { masters, clock, random, logger } = this.#deps;
     const value = create(RecordFirstSyncSchema, { tokenSha256: caller.tokenSha256, state: observation.state });
     // The request has ended already. The masters' client has its own deadline.
     const scope = { requestId: toHex(random.bytes(16)), signal: new AbortController().signal };
@@ -100,6 +112,7 @@ export class RestoreGuard {
       await masters.execute({ case: "recordFirstSync", value }, { ...scope, actor: actorOf(caller) });
     } catch (thrown) {
       observation.reportedState = FirstSyncState.UNSPECIFIED;
+      observation.retryAtMs = clock.monotonicMs() + minuteMs;
       // The masters refuse the command until the whole cluster has been upgraded.
       if (!isHoldfastError(thrown, "precondition"))
         logger.warn("gateway.first_sync_not_recorded", { reason: String(thrown) });
