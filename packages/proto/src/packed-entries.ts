@@ -1,8 +1,8 @@
 /**
  * Encodes the entries of a listing as one byte array, which is several times faster than protobuf messages.
  *
- * Each entry begins with a byte of `flags`. The usual fields follow in the order of `packUsual`. An entry that has any
- * other field is stored as a length-prefixed protobuf message instead, so new fields need no change here.
+ * Each entry begins with a byte of `flags`, followed by the common fields in the order in which `packUsual` writes them.
+ * An entry with any other field is stored as a length-prefixed protobuf message, so new fields need no change here.
  */
 import { fromBinary, toBinary } from "@bufbuild/protobuf";
 import { assert, ByteReader, wireInteger, type ByteWriter } from "@holdfast/base";

@@ -208,7 +208,7 @@ export const userRemove = defineCommand({
   options: {
     filesTo: {
       value: anyText("EMAIL", "user"),
-      help: "the account that gets its files, as a folder; needed if it has any",
+      help: "the account that receives the files in a new folder; required if there are files",
     },
     shares: sharesOption,
     yes: yesOption,

@@ -16,7 +16,7 @@ export type ListedVersion = Pick<Entry, "entryId" | "versionId" | "unreadable">;
  * How long a whole command waits for offline nodes. They may be starting, or the leader may be scanning them after a
  * restore.
  */
-const patienceMs = 20_000;
+const retryForMs = 20_000;
 const firstAwayAtMs = new WeakMap<Session, number>();
 
 /** The error for one file that can't be read while the server works. */
@@ -25,14 +25,14 @@ export function unreadableError(reason: UnreadableReason): FinalError {
 }
 
 /**
- * Throws `FinalError` if a file is lost, or if it is unavailable and the command has already waited `patienceMs` for
+ * Throws `FinalError` if a file is lost, or if it is unavailable and the command has already waited `retryForMs` for
  * unavailable files. The first unavailable file of a session starts that time.
  */
 export function requireWorthTrying(session: Session, { unreadable }: Pick<ListedVersion, "unreadable">): void {
   const reason = unreadableReason(unreadable);
   if (reason === undefined) return;
   const sinceMs = firstAwayAtMs.get(session) ?? performance.now();
-  if (reason === "lost" || performance.now() - sinceMs > patienceMs) throw unreadableError(reason);
+  if (reason === "lost" || performance.now() - sinceMs > retryForMs) throw unreadableError(reason);
   firstAwayAtMs.set(session, sinceMs);
 }
 

@@ -14,11 +14,11 @@ const event = { ...aboutFiles, since: "first", evolve() {}, describe: () => "", 
 // `npm run check` compiles this file, and fails if one of these errors is gone.
 it("wrong declarations do not compile", () => {
   const wrong = [
-    // @ts-expect-error -- it does not say what happens on a full disk.
+    // @ts-expect-error -- the command lacks `onFullDisk`.
     defineCommand("emptyTrash", { ...rules, access: () => ({}) }),
-    // @ts-expect-error -- it does not say what open pages are told.
+    // @ts-expect-error -- the event lacks `changes`.
     defineEvent("trashEmptied", { ...event, activity: [] }),
-    // @ts-expect-error -- it does not say whether it has activity.
+    // @ts-expect-error -- the event lacks `activity`.
     defineEvent("trashEmptied", { ...event, changes: "none" }),
     // @ts-expect-error -- the protocol has no such command.
     defineCommand("polishEntry", { ...rules, onFullDisk: "allow", access: () => ({}) }),
@@ -26,14 +26,14 @@ it("wrong declarations do not compile", () => {
       ...rules,
       onFullDisk: "allow",
       access: ({ entryId }) => ({ folder: destination(entryId) }),
-      // @ts-expect-error -- it uses an entry for which it asked no access.
+      // @ts-expect-error -- the decision uses an entry that `access` does not name.
       decide: decideTrashEntry,
     }),
     defineCommand("emptyTrash", {
       ...rules,
       onFullDisk: "allow",
       access: () => ({}),
-      // @ts-expect-error -- a decision does not learn the principal.
+      // @ts-expect-error -- a decision cannot read the principal.
       decide: (_tables, _command, context) => ok({ events: [], outcome: { userId: context.principal.userId } }),
     }),
   ];

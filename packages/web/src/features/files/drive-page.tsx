@@ -6,7 +6,7 @@ import { Breadcrumbs } from "./breadcrumbs.tsx";
 import { useDrive } from "./drive-store.ts";
 import { FileList, ViewButtons } from "./file-list.tsx";
 import { useFolderSource } from "./folder-source.tsx";
-import { patienceMs } from "./list-states.tsx";
+import { loadingDelayMs } from "./list-states.tsx";
 import { ensureRows } from "./load-folder.ts";
 
 const ShareButton = lazy(() =>
@@ -59,7 +59,7 @@ export function FolderList({ folderId, rootId }: DrivePageProps): ReactNode {
   return <FileList source={{ ...useFolderSource(folderId), onUp }} />;
 }
 
-/** Returns the folder to show: the previous one until the wanted one has loaded, but for at most `patienceMs`. */
+/** Returns the folder to show: the previous one until the wanted one has loaded, but for at most `loadingDelayMs`. */
 export function useShownFolder(wantedId: number): number {
   const [shownId, setShownId] = useState(wantedId);
   const isReady = useDrive(
@@ -69,7 +69,7 @@ export function useShownFolder(wantedId: number): number {
   useEffect(() => {
     if (shownId === wantedId) return undefined;
     if (isReady) return setShownId(wantedId);
-    return after(patienceMs, () => setShownId(wantedId));
+    return after(loadingDelayMs, () => setShownId(wantedId));
   }, [isReady, shownId, wantedId]);
   return isReady ? wantedId : shownId;
 }

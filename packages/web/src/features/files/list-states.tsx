@@ -9,7 +9,7 @@ import { accessLost } from "./load-folder.ts";
 import styles from "./state-note.module.css";
 
 /** What loads faster than this appears without a placeholder. */
-export const patienceMs = 150;
+export const loadingDelayMs = 150;
 
 /** The masters do not distinguish deleted entries from those of other users, so one message covers both. */
 const absent: Failure = {
@@ -53,7 +53,7 @@ export function ListFailure({ failure: given, onRetry }: ListFailureProps): Reac
 /** Placeholder rows while a list is loading. */
 export function ListSkeleton(): ReactNode {
   const [isShown, setShown] = useState(false);
-  useEffect(() => after(patienceMs, () => setShown(true)), []);
+  useEffect(() => after(loadingDelayMs, () => setShown(true)), []);
   if (!isShown) return null;
   return (
     <div className={gridStyles["skeleton"]} role="status" aria-label="Loading the list">

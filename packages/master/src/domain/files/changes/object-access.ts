@@ -1,15 +1,5 @@
 /** From the name of a bucket and a key to an entry. */
-import {
-  checkKey,
-  checkName,
-  keyNames,
-  normaliseName,
-  ok,
-  refused,
-  type Action,
-  type ErrorKind,
-  type ErrorReason,
-} from "@holdfast/base";
+import { checkKey, checkName, keyNames, normaliseName, ok, type Action } from "@holdfast/base";
 import type { Resource } from "../../kernel/feature.ts";
 import { refuse, type Refused } from "../../kernel/refusals.ts";
 import { ownAccount } from "../../kernel/resources.ts";
@@ -32,16 +22,11 @@ interface ObjectName {
 /** An entry with its id. */
 export type Child = Pick<LocatedEntry, "entryId" | "entry">;
 
-/** As `refuse`, with the reason from which S3's error code follows. */
-export function refuseFor(kind: ErrorKind, reason: ErrorReason | undefined, message: string): Refused {
-  return refused({ ...refuse(kind, message).error, reason });
-}
-
 /** The refusal when there is no object at a key. */
-export const noSuchKey = refuseFor("notFound", "NoSuchKey", "The key does not exist.");
+export const noSuchKey = refuse("notFound", "The key does not exist.", "NoSuchKey");
 /** The refusal of a retention or a legal hold in a bucket that can't have any. */
-export const noObjectLock = refuseFor("invalidArgument", "InvalidRequest", "The bucket does not have Object Lock.");
-const noSuchBucket = refuseFor("notFound", "NoSuchBucket", "The bucket does not exist.");
+export const noObjectLock = refuse("invalidArgument", "The bucket does not have Object Lock.", "InvalidRequest");
+const noSuchBucket = refuse("notFound", "The bucket does not exist.", "NoSuchBucket");
 
 /** The folder whose folders are an account's buckets. `ownName` is set if it is a bucket itself. */
 export interface TopFolder {
@@ -122,7 +107,7 @@ function objectDestination({ bucket, key, lock }: ObjectName): Resource<Destinat
     if (!found.ok) return found;
     if (lock !== undefined && versioningIn(tables, found.value.entryId)?.hasObjectLock !== true) return noObjectLock;
     const malformed = checkKey(key);
-    if (malformed !== undefined) return refuseFor("invalidArgument", malformed.reason, `${malformed.message}.`);
+    if (malformed !== undefined) return refuse("invalidArgument", `${malformed.message}.`, malformed.reason);
     const path = followKey(tables, found.value.entryId, key);
     const target = destination(path.folderId)(tables, principal);
     if (!target.ok) return target;
@@ -136,12 +121,12 @@ function checkWay({ names, child }: KeyPath, key: string): Refused | undefined {
   if (child === undefined) return undefined;
   const { name, kind } = child.entry;
   if (spellingOf(child.entry) !== names[0])
-    return refuseFor("nameTaken", "KeySpellingConflict", `"${name}" exists with another Unicode spelling.`);
+    return refuse("nameTaken", `"${name}" exists with another Unicode spelling.`, "KeySpellingConflict");
   const needsFolder = names.length > 1 || key.endsWith("/");
   if (needsFolder === (kind === entryKind.folder)) return undefined;
   return needsFolder
-    ? refuseFor("nameTaken", "ObjectParentIsFile", `"${name}" is a file, so no key can be below it.`)
-    : refuseFor("nameTaken", "ExistingObjectIsDirectory", `"${name}" is a folder, so it can't be a file too.`);
+    ? refuse("nameTaken", `"${name}" is a file, so no key can be below it.`, "ObjectParentIsFile")
+    : refuse("nameTaken", `"${name}" is a folder, so it can't be a file too.`, "ExistingObjectIsDirectory");
 }
 
 /** The `access` of a command that uses `decideStoreObject`. Errors: those of `bucketNamed`, `invalidArgument`, `nameTaken`. */

@@ -1,11 +1,11 @@
 import type { ObjectConditions, ObjectWrite } from "@holdfast/proto/model/v1/objects";
 import type { PlainOf } from "@holdfast/proto/plain";
-import type { Refused } from "../../kernel/refusals.ts";
+import { refuse, type Refused } from "../../kernel/refusals.ts";
 import type { TableReader } from "../../store/tables.ts";
 import type { Destination } from "../tree/access.ts";
 import { childNamed } from "../tree/children.ts";
 import type { EntryRecord } from "../tree/entry-record.ts";
-import { noSuchKey, refuseFor } from "./object-access.ts";
+import { noSuchKey } from "./object-access.ts";
 import { summaryOf } from "./object-metadata.ts";
 
 type Conditions = PlainOf<ObjectConditions>;
@@ -19,7 +19,7 @@ export function checkConditions(
   if (conditions === undefined) return undefined;
   if (object === undefined) return conditions.ifMatch.length > 0 ? noSuchKey : undefined;
   if (areMet(tables, object, conditions)) return undefined;
-  return refuseFor("versionConflict", "PreconditionFailed", "The object does not meet a condition of the request.");
+  return refuse("versionConflict", "The object does not meet a condition of the request.", "PreconditionFailed");
 }
 
 /** The same for the `target` of `accessToPut`. */

@@ -6,6 +6,7 @@ import { checkKey, encodeUtf8, must, ok, type Action } from "@holdfast/base";
 import type { ListedObject } from "@holdfast/proto/packed-objects";
 import type { Resource } from "../../kernel/feature.ts";
 import { findFirst, takeFirst } from "../../kernel/sequences.ts";
+import { refuse } from "../../kernel/refusals.ts";
 import { orderedFirstWithPrefix } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { aliveEntry, mayReadHistory } from "../tree/access.ts";
@@ -14,7 +15,7 @@ import { entryTable } from "../tree/entries.ts";
 import { entryKind, listedAs, type EntryRecord } from "../tree/entry-record.ts";
 import { hiddenIn, type LocatedEntry } from "../tree/locate.ts";
 import { objectFieldsInEntry, readVersion, versionBefore, versionWithId, type Version } from "../tree/versions.ts";
-import { bucketNamed, noSuchKey, objectAt, refuseFor, type Child } from "./object-access.ts";
+import { bucketNamed, noSuchKey, objectAt, type Child } from "./object-access.ts";
 import { summaryOf } from "./object-metadata.ts";
 
 /** A version, or a kept folder, which has none. */
@@ -41,7 +42,7 @@ export interface KeyInBucket {
   readonly object: Child | undefined;
 }
 
-const noSuchVersion = refuseFor("notFound", "NoSuchVersion", "The object has no such version.");
+const noSuchVersion = refuse("notFound", "The object has no such version.", "NoSuchVersion");
 
 /** Looks up the object. */
 export function keyIn(tables: TableReader, bucket: Child, key: string): KeyInBucket {
@@ -209,6 +210,6 @@ export function objectNamed(action: Action, name: VersionName): Resource<Located
     if (found !== undefined) return ok({ ...found, item });
     if (name.versionId === undefined) return noSuchKey;
     const reason = action === "read" ? "InvalidRequest" : "MethodNotAllowed";
-    return refuseFor("invalidArgument", reason, "This version is a delete marker.");
+    return refuse("invalidArgument", "This version is a delete marker.", reason);
   };
 }

@@ -16,7 +16,7 @@ import {
 import { entryKind, type ObjectLock } from "../tree/entry-record.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
 import { defaultRetention } from "../tree/version-protection.ts";
-import { noObjectLock, refuseFor } from "./object-access.ts";
+import { noObjectLock } from "./object-access.ts";
 import type { StoredItem } from "./object-history.ts";
 
 const modes: ReadonlySet<string | undefined> = new Set(["GOVERNANCE", "COMPLIANCE"]);
@@ -58,7 +58,7 @@ interface BucketRequest {
   readonly writer: AccountPrincipal;
 }
 
-const wrongState = (message: string) => refuseFor("precondition", "InvalidBucketState", message);
+const wrongState = (message: string) => refuse("precondition", message, "InvalidBucketState");
 /** The refusal of settings for a folder that has those of a folder above it. */
 export const versioningIsInherited = wrongState(
   "A folder above this bucket has versioning, and its settings hold here too.",

@@ -10,7 +10,7 @@ import { decided, refuse } from "../../kernel/refusals.ts";
 import { orderedPage, orderedRank } from "../../store/ordered-index.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { idAtEnd } from "../../store/time-key.ts";
-import { refuseFor, type TopFolder } from "../changes/object-access.ts";
+import { type TopFolder } from "../changes/object-access.ts";
 import { checkConsent, versioningIsInherited } from "../changes/object-lock.ts";
 import { decideNewFolder } from "../changes/store-object.ts";
 import type { Destination, View } from "../tree/access.ts";
@@ -35,14 +35,13 @@ export function decideCreateBucket(
   // Before the name is judged: rclone creates its bucket before each upload.
   const present = childNamed(tables, top.entryId, bucket)?.entry;
   if (bucket === top.ownName || present?.kind === entryKind.folder)
-    return refuseFor("nameTaken", "BucketAlreadyOwnedByYou", "You have this bucket already.");
+    return refuse("nameTaken", "You have this bucket already.", "BucketAlreadyOwnedByYou");
   if (!isBucketName(bucket)) {
     const rule =
       "3 to 63 small letters, digits, dots and hyphens, with a letter or digit at each end and beside each dot";
-    return refuseFor("invalidArgument", "InvalidBucketName", `The name of a bucket has ${rule}, and is no IP address.`);
+    return refuse("invalidArgument", `The name of a bucket has ${rule}, and is no IP address.`, "InvalidBucketName");
   }
-  if (present !== undefined)
-    return refuseFor("nameTaken", "BucketAlreadyExists", "A file has the name of this bucket.");
+  if (present !== undefined) return refuse("nameTaken", "A file has the name of this bucket.", "BucketAlreadyExists");
   const created = decideNewFolder(tables, target.folder, bucket, {});
   if (!created.ok || hasObjectLock !== true) return created;
   if (versioningIn(tables, top.entryId) !== undefined) return versioningIsInherited;

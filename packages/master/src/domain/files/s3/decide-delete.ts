@@ -11,7 +11,7 @@ import { nextIds } from "../../kernel/state.ts";
 import type { TableReader } from "../../store/tables.ts";
 import { checkDepth } from "../changes/depth.ts";
 import { createNestedFolders } from "../changes/new-entries.ts";
-import { freeWayTo, refuseFor } from "../changes/object-access.ts";
+import { freeWayTo } from "../changes/object-access.ts";
 import { checkConditions } from "../changes/object-conditions.ts";
 import {
   entryAt,
@@ -254,7 +254,7 @@ function rowOf(tables: TableReader, folderId: number): EntryRecord {
 /** Removes an empty bucket. */
 export function decideDeleteBucket(tables: TableReader, _command: unknown, context: DeleteContext): DecideResult {
   const { writer, bucket } = context;
-  if (holdsAnything(bucket.entry)) return refuseFor("notEmpty", "BucketNotEmpty", "The bucket is not empty.");
+  if (holdsAnything(bucket.entry)) return refuse("notEmpty", "The bucket is not empty.", "BucketNotEmpty");
   const isUsed = usesOf(tables, context)(bucket.entryId);
   return ok({ events: removalEvents(tables, bucket, { writer, isUsed }), outcome: {} });
 }

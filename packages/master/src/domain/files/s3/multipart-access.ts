@@ -2,7 +2,8 @@ import { ok } from "@holdfast/base";
 import type { MultipartUploadName } from "@holdfast/proto/model/v1/multipart";
 import type { PlainOf } from "@holdfast/proto/plain";
 import type { Resource } from "../../kernel/feature.ts";
-import { bucketNamed, refuseFor } from "../changes/object-access.ts";
+import { refuse } from "../../kernel/refusals.ts";
+import { bucketNamed } from "../changes/object-access.ts";
 import type { LocatedEntry } from "../tree/locate.ts";
 import { ownUpload, type FoundUpload } from "../uploads/access.ts";
 
@@ -10,10 +11,10 @@ import { ownUpload, type FoundUpload } from "../uploads/access.ts";
 export type MultipartUpload = FoundUpload & { readonly bucket: LocatedEntry };
 
 /** The refusal when an upload is not there, or not the caller's. */
-export const noSuchUpload = refuseFor(
+export const noSuchUpload = refuse(
   "notFound",
-  "NoSuchUpload",
   "The upload does not exist. It may have been completed or aborted, or have expired.",
+  "NoSuchUpload",
 );
 
 const noName = { bucket: "", key: "", uploadId: "" };

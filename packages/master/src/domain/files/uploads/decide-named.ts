@@ -60,7 +60,7 @@ export function decideStartNamedUpload(
   const problem = checkName(clientName) ?? (name === undefined ? undefined : checkName(name));
   if (problem !== undefined) return invalid(`The upload can't be started: ${problem}`);
   if (context.namesakes.some((upload) => isOpen(upload, context)))
-    return refuse("nameTaken", `There is an upload named "${clientName}" already. Nothing was changed.`);
+    return refuse("nameTaken", `There is an upload named "${clientName}" already.`);
   const { folder } = target ?? context.top;
   const file = { parentId: folder.entryId, name: name ?? "", conflict: ConflictPolicy.REPLACE, sizeBytes };
   const refusal =
