@@ -3,7 +3,7 @@
 #        under that name.
 # Seen:  nextcloudcmd 3.7.3 and owncloudcmd 2.11.0 keep it if the server has an older file of that name. If the server has a
 #        folder of that name, both delete the newer file and make no conflicted copy.
-# So:    a file that replaced a folder after the backup can be lost in a restore. docs/guide/devices.md warns of it.
+# So:    a file that replaced a folder after the backup can be lost in a restore. docs/how-to/connect-devices.md warns of it.
 set -euo pipefail
 folder=$(mktemp -d)
 trap 'kill $(jobs -p); rm -rf "$folder"' EXIT

@@ -20,7 +20,7 @@ export function describeOneDisk(replicaCount: number): Advice {
     title: "One disk holds every replica and every backup",
     cause: `${protection} If the disk is lost, everything is.`,
     action:
-      'To keep files for real, add two machines (docs/operations/machines.md). Until then, each user should copy their files elsewhere. `npx holdfast get -r / ./copy` copies only your own files; to copy team folders and other shares too, run `npx holdfast get -r "/Shared with me" ./shared`.',
+      'To keep files for real, add two machines (docs/administration/add-machines.md). Until then, each user should copy their files elsewhere. `npx holdfast get -r / ./copy` copies only your own files; to copy team folders and other shares too, run `npx holdfast get -r "/Shared with me" ./shared`.',
   };
 }
 
@@ -57,6 +57,6 @@ export function describeSuspension(reason: SuspensionReason): Advice {
   return {
     title: "Accounts, shares, links, app passwords and S3 keys were suspended, and everyone was signed out",
     cause: `${suspensionCauses[reason]}, so revoked access could have returned. Only administrators can sign in. Recent changes to administrators, groups and passwords may be undone.`,
-    action: `${automatic}Check on the People page who is an administrator, then confirm the other accounts on your Security page or with \`holdfast suspended confirm\`. Each user then confirms their own shares, links and keys in the same way (docs/operations/losses.md).`,
+    action: `${automatic}Check on the People page who is an administrator, then confirm the other accounts on your Security page or with \`holdfast suspended confirm\`. Each user then confirms their own shares, links and keys in the same way (docs/administration/recover-from-a-failure.md).`,
   };
 }

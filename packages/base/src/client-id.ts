@@ -1,4 +1,4 @@
-/** Defines who counts as one client when a shared resource is divided (docs/operations/limits.md). */
+/** Defines who counts as one client when a shared resource is divided (docs/reference/limits.md). */
 import type { Brand } from "./ids.ts";
 
 /**

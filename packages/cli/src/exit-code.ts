@@ -95,7 +95,7 @@ export function toHoldfastError(thrown: unknown): HoldfastError {
   const code = errorCodeOf(cause) ?? "";
   if (/CERT|LEAF_SIGNATURE/.test(code)) {
     const advice =
-      "If the Drive has its own authority, its page /trust says how to install it (docs/operations/https.md).";
+      "If the Drive has its own authority, its page /trust says how to install it (docs/administration/set-up-https.md).";
     const message = `The server's certificate is not trusted: ${errorMessageOf(cause).replace(/;.*/, "")}. Nothing was sent. ${advice}`;
     return new HoldfastError("denied", message, { cause });
   }

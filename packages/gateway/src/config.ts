@@ -57,7 +57,7 @@ export const gatewaySettings = defineSettings({
   trustedProxies: {
     type: "list",
     default: [],
-    help: "Addresses and networks of proxies that are believed about whom they ask for, with commas; docs/operations/reverse-proxy.md.",
+    help: "Addresses and networks of proxies that are believed about whom they ask for, with commas; docs/administration/use-a-reverse-proxy.md.",
   },
   tlsCertificate: optionalText("PEM file of a certificate, to serve HTTPS; it is read again when it changes."),
   tlsKey: optionalText("PEM file of its key."),
@@ -65,7 +65,7 @@ export const gatewaySettings = defineSettings({
     type: "choice",
     choices: ["off", "acme", "private"],
     default: "off",
-    help: "Without such files: get certificates from a public authority, or from an own one (docs/operations/https.md).",
+    help: "Without such files: get certificates from a public authority, or from an own one (docs/administration/set-up-https.md).",
   },
   tlsDirectory: optionalText("Folder in which their keys are kept."),
   acmeUrl: {
@@ -116,7 +116,9 @@ export const gatewaySettings = defineSettings({
     default: "auto",
     help: "Whether search reads pictures and scanned pages; auto = if tesseract is installed.",
   },
-  smtpHost: optionalText("Mail server for codes and links; empty = no e-mail is sent (docs/operations/messages.md)."),
+  smtpHost: optionalText(
+    "Mail server for codes and links; empty = no e-mail is sent (docs/administration/set-up-email.md).",
+  ),
   smtpPort: {
     type: "integer",
     unit: "port",
@@ -139,7 +141,7 @@ export const gatewaySettings = defineSettings({
     help: "Body for the provider; {to} and {text} are replaced.",
   },
   oidcIssuer: optionalText(
-    "OpenID Connect provider with which people can sign in, as it names itself; empty = none (docs/operations/single-sign-on.md).",
+    "OpenID Connect provider with which people can sign in, as it names itself; empty = none (docs/administration/set-up-single-sign-on.md).",
   ),
   oidcName: optionalText("Its name on the sign-in page; empty = its host."),
   oidcClientId: optionalText("Id of this Drive at the provider."),

@@ -164,7 +164,7 @@ async function waitUntilReady(
     if (isStandalone && performance.now() > untilMs)
       throw new HoldfastError(
         "unavailable",
-        `The cluster was not ready within ${readyTimeoutMs / secondMs} s and was stopped. Data that was there is safe. ${reason} If folders were lost, see docs/operations/losses.md.`,
+        `The cluster was not ready within ${readyTimeoutMs / secondMs} s and was stopped. Data that was there is safe. ${reason} If folders were lost, see docs/administration/recover-from-a-failure.md.`,
       );
     if (reason !== reported.reason && performance.now() - reported.atMs > notReadyPauseMs) {
       reported = { reason, atMs: performance.now() };

@@ -191,7 +191,7 @@ async function refuseOlder(dataPath: string): Promise<void> {
   if (format >= formatOldest) return;
   throw new HoldfastError(
     "precondition",
-    `The data in ${dataPath} is from a version of Holdfast before 0.1.0 (data format ${format}), which this version can't read. Nothing was changed. Start it with version 0.1.0 first, wait until \`holdfast admin status\` shows feature level 9, and then upgrade (docs/operations/upgrade.md).`,
+    `The data in ${dataPath} is from a version of Holdfast before 0.1.0 (data format ${format}), which this version can't read. Nothing was changed. Start it with version 0.1.0 first, wait until \`holdfast admin status\` shows feature level 9, and then upgrade (docs/administration/upgrade.md).`,
   );
 }
 

@@ -121,7 +121,7 @@ async function main(): Promise<number> {
   const missing = missingTransports(values);
   if (missing !== "" && cluster.origin !== undefined) {
     report(
-      `No way to send ${missing} is set (docs/operations/messages.md): codes and links wait in the outbox, npx holdfast admin outbox.`,
+      `No way to send ${missing} is set (docs/administration/set-up-email.md): codes and links wait in the outbox, npx holdfast admin outbox.`,
     );
   }
   if (cluster.s3Endpoint !== undefined)

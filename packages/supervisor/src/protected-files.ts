@@ -60,7 +60,7 @@ export async function requireSoundKeys(dataPath: string, required: readonly stri
     if (exists ? isSound(await readFile(file, "utf8")) : !required.includes(name)) continue;
     throw new HoldfastError(
       "dataLoss",
-      `${file} is ${exists ? "damaged" : "missing"}, and has no sound spare copy. Nothing was changed. Copy it from another machine with a master. If there is none, move it and the masters' folders away, and start with --restore BACKUP: backups hold the keys (docs/operations/losses.md).`,
+      `${file} is ${exists ? "damaged" : "missing"}, and has no sound spare copy. Nothing was changed. Copy it from another machine with a master. If there is none, move it and the masters' folders away, and start with --restore BACKUP: backups hold the keys (docs/administration/recover-from-a-failure.md).`,
     );
   }
 }

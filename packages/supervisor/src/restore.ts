@@ -90,7 +90,7 @@ export async function restoreBackup(dataPath: string, options: RestoreOptions): 
     report(describeAccess(header));
     if (records.length === 0)
       report(
-        "This machine has no recovery records, so new files, moves and deletions from after the backup are lacking. Other machines may have them (docs/operations/losses.md).",
+        "This machine has no recovery records, so new files, moves and deletions from after the backup are lacking. Other machines may have them (docs/administration/recover-from-a-failure.md).",
       );
     if ((await joinedNodesIn(dataPath)).length === 0)
       report(
@@ -112,7 +112,7 @@ export async function markRolledBack(dataPath: string, report: (line: string) =>
   report(
     masters.length === 0
       ? "This machine has no master, so --rolled-back has no effect here."
-      : "Continuing from the rolled-back data. Sync clients will keep their newer files. Everyone will be signed out, and accounts, shares, links, app passwords and S3 keys will be suspended until they are confirmed. Administrators can still sign in (docs/operations/losses.md). Omit --rolled-back from now on.",
+      : "Continuing from the rolled-back data. Sync clients will keep their newer files. Everyone will be signed out, and accounts, shares, links, app passwords and S3 keys will be suspended until they are confirmed. Administrators can still sign in (docs/administration/recover-from-a-failure.md). Omit --rolled-back from now on.",
   );
 }
 
@@ -126,7 +126,7 @@ export async function refuseLostMasters(dataPath: string): Promise<void> {
   if ((await readKnownAddresses(dataPath, [])).masters.some(({ id }) => !masterIds.includes(id))) return;
   if ((await mastersIn(dataPath)).length > 0 || (await joinedNodesIn(dataPath)).length === 0) return;
   refuse(
-    `The nodes in ${dataPath} are there, but none of their masters. Bring their folders back, or start with --restore BACKUP; without one, --restore ${path.join(dataPath, "node-1")} (docs/operations/losses.md).`,
+    `The nodes in ${dataPath} are there, but none of their masters. Bring their folders back, or start with --restore BACKUP; without one, --restore ${path.join(dataPath, "node-1")} (docs/administration/recover-from-a-failure.md).`,
   );
 }
 

@@ -9,7 +9,7 @@ const gatewaySettings = {
     type: "choice",
     choices: ["off", "acme", "private"],
     default: "off",
-    help: "serve HTTPS with certificates from Let's Encrypt, or from an own authority (docs/operations/https.md)",
+    help: "serve HTTPS with certificates from Let's Encrypt, or from an own authority (docs/administration/set-up-https.md)",
   },
   tlsCertificate: {
     type: "text",
@@ -51,7 +51,7 @@ const gatewaySettings = {
     heading: "E-mail and SMS",
     type: "text",
     default: "",
-    help: "mail server for codes and links (docs/operations/messages.md)",
+    help: "mail server for codes and links (docs/administration/set-up-email.md)",
   },
   smtpPort: { type: "integer", unit: "TCP port", min: 1, max: 65_535, default: 587, help: "port of the mail server" },
   smtpUser: { type: "text", default: "", help: "user at the mail server" },
@@ -75,7 +75,7 @@ const gatewaySettings = {
     type: "text",
     default: "",
     valueName: "URL",
-    help: "OpenID Connect provider with which people can sign in (docs/operations/single-sign-on.md)",
+    help: "OpenID Connect provider with which people can sign in (docs/administration/set-up-single-sign-on.md)",
   },
   oidcName: { type: "text", default: "", help: "its name on the sign-in page" },
   oidcClientId: { type: "text", default: "", help: "id of this Drive there" },
@@ -134,7 +134,7 @@ export const clusterSettings = defineSettings({
   publicUrl: {
     type: "text",
     default: "",
-    help: "address people use, such as https://drive.example.org behind a proxy (docs/operations/reverse-proxy.md)",
+    help: "address people use, such as https://drive.example.org behind a proxy (docs/administration/use-a-reverse-proxy.md)",
   },
   s3PublicUrl: {
     type: "text",
@@ -250,7 +250,7 @@ export const clusterSettings = defineSettings({
     type: "text",
     default: "",
     valueName: "BACKUP",
-    help: "begin new masters from this backup (docs/operations/losses.md)",
+    help: "begin new masters from this backup (docs/administration/recover-from-a-failure.md)",
   },
   restoreKeyFile: {
     type: "text",

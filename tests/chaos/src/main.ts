@@ -19,7 +19,7 @@ Starts a cluster of real processes, hurts it under load for so long, and checks 
 Every role has a process or a container of its own; with "machine" all share one, as in npm start.
 Exit code 1 when something was lost, wrong, resurrected, or out of order.
 
-npm run chaos -- --month                 an administrator's month on five machines, by the lines of docs/operations
+npm run chaos -- --month                 an administrator's month on five machines, by the lines of docs/administration
 npm run chaos -- --bit-rot [--cases PATTERN] [--seed N]
                every kind of file with a flipped bit, cut short, and missing; a case is named like leveldb-journal/flip/3
 npm run chaos -- --month --short         four of its days, on machines with --small --processes

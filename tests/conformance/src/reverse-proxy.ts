@@ -7,7 +7,7 @@ import path from "node:path";
 import { freePort } from "./free-port.ts";
 import { waitFor } from "./wait-for.ts";
 
-/** The tested proxies, named like the language of their snippet in docs/operations/reverse-proxy.md. */
+/** The tested proxies, named like the language of their snippet in docs/administration/use-a-reverse-proxy.md. */
 export const proxyKinds = ["nginx", "caddyfile", "haproxy"] as const;
 export type ProxyKind = (typeof proxyKinds)[number];
 
@@ -29,9 +29,13 @@ export function mustSkipProxy(kind: ProxyKind): boolean {
 
 /** Reads the documented configuration. */
 export async function documentedConfiguration(kind: ProxyKind): Promise<string> {
-  const text = await readFile(path.resolve(import.meta.dirname, "../../../docs/operations/reverse-proxy.md"), "utf8");
+  const text = await readFile(
+    path.resolve(import.meta.dirname, "../../../docs/administration/use-a-reverse-proxy.md"),
+    "utf8",
+  );
   const snippet = new RegExp(`\`\`\`${kind}\n(.*?)\n\`\`\``, "s").exec(text)?.[1];
-  if (snippet === undefined) throw new Error(`docs/operations/reverse-proxy.md has no configuration for ${kind}`);
+  if (snippet === undefined)
+    throw new Error(`docs/administration/use-a-reverse-proxy.md has no configuration for ${kind}`);
   return snippet;
 }
 

@@ -16,7 +16,8 @@ const secretFile = { mode: 0o600, flag: "wx", flush: true } as const;
 export const adminBackup = defineCommand({
   name: "admin backup",
   summary: "save what the masters know, encrypted",
-  details: "A backup holds names, accounts and keys, and not the contents of files. See docs/operations/backup.md.",
+  details:
+    "A backup holds names, accounts and keys, and not the contents of files. See docs/administration/back-up-and-restore.md.",
   arguments: { target: { value: localEntry, help: "a new folder, or a new file whose name ends in .age" } },
   options: {
     keyFile: {

@@ -15,7 +15,7 @@ const releaseWaitMs = 10_000;
 export const adminFsck = defineCommand({
   name: "admin fsck",
   summary: "find unreadable files, and chunks that nothing holds",
-  details: "It ends with 12 if something is left to do. See docs/operations/losses.md.",
+  details: "It ends with 12 if something is left to do. See docs/administration/recover-from-a-failure.md.",
   options: {
     giveUp: { help: "permanently delete what is lost or left over" },
     includeAway: { help: "with --give-up: also what a node that is away may still have" },
@@ -66,7 +66,7 @@ function summarise(findings: Findings, { awayNodes, checkingNodes }: GetFsckStat
   ];
   if (unexplainedChunkCount > 0)
     sentences.push(
-      `The masters never issued the ids of ${counted(unexplainedChunkCount, "chunk")}. These stay: the masters' folders may be older than the nodes' (docs/operations/losses.md).`,
+      `The masters never issued the ids of ${counted(unexplainedChunkCount, "chunk")}. These stay: the masters' folders may be older than the nodes' (docs/administration/recover-from-a-failure.md).`,
     );
   if (awayNodes.length > 0)
     sentences.push(`Away, and so not checked: ${listWords(awayNodes.map(({ name }) => name))}.`);

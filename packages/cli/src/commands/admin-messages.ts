@@ -31,7 +31,7 @@ export const adminTestMessage = defineCommand({
     output.document({ address, isSent: !isKept });
     output.line(
       isKept
-        ? "No way to send this is set (docs/operations/messages.md), so the message is in the outbox: holdfast admin outbox"
+        ? "No way to send this is set (docs/administration/set-up-email.md), so the message is in the outbox: holdfast admin outbox"
         : `The message to ${address} was taken.`,
     );
   },

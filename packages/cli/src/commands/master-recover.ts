@@ -25,7 +25,7 @@ export const masterRecover = defineCommand({
   name: "master recover",
   summary: "let a master that survived lead alone",
   details:
-    "Use it after most masters, or the log of the only one, were lost permanently. Stop all masters first. See docs/operations/losses.md.",
+    "Use it after most masters, or the log of the only one, were lost permanently. Stop all masters first. See docs/administration/recover-from-a-failure.md.",
   options: {
     data: {
       value: localFolder,

@@ -37,7 +37,7 @@ export const serviceInstall = defineCommand({
       .filter((folder) => path.isAbsolute(folder) && !folder.includes("node_modules"));
     const unit = unitOf({ user, flags, directory: process.cwd(), searchPath: searchPath.join(":") });
     if (user === "root")
-      output.note("The service would run as root. docs/operations/service.md gives it a user of its own.");
+      output.note("The service would run as root. docs/administration/run-as-a-service.md gives it a user of its own.");
     if (given.print) return void process.stdout.write(unit);
     if (!existsSync("/run/systemd/system"))
       throw new HoldfastError(

@@ -24,7 +24,7 @@ export const suspendedLs = defineCommand({
   name: "suspended ls",
   summary: "list your shares, links and keys that a restore has suspended",
   details:
-    "A restore suspends them when it can't tell whether they were revoked. Administrators also see suspended accounts and other people's shares. See docs/operations/losses.md.",
+    "A restore suspends them when it can't tell whether they were revoked. Administrators also see suspended accounts and other people's shares. See docs/administration/recover-from-a-failure.md.",
   examples: ["holdfast suspended ls"],
   async run(_given, { output }) {
     const session = await openSession();

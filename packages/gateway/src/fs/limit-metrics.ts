@@ -1,6 +1,6 @@
 import type { Counter, Metrics } from "@holdfast/observability";
 
-/** The limited resources of a gateway, as metrics name them. docs/operations/limits.md describes each one. */
+/** The limited resources of a gateway, as metrics name them. docs/reference/limits.md describes each one. */
 export type LimitedResource =
   | "upload_memory"
   | "download_slots"

@@ -1,4 +1,4 @@
-/** Charges the connection and the buffers of each request to its client (docs/operations/limits.md). */
+/** Charges the connection and the buffers of each request to its client (docs/reference/limits.md). */
 import type { ServerResponse } from "node:http";
 import { ClientTree, type ClientId } from "@holdfast/base";
 import type { Counter, Gauge, Metrics } from "@holdfast/observability";

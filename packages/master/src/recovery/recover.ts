@@ -173,7 +173,7 @@ export async function repairLoneMaster(
 }
 
 function restoreSteps({ data }: RecoveryOptions): string {
-  return `move ${data} away, and start with --restore BACKUP, the newest folder in backups (docs/operations/losses.md).`;
+  return `move ${data} away, and start with --restore BACKUP, the newest folder in backups (docs/administration/recover-from-a-failure.md).`;
 }
 
 function onlyRestoreHelps(options: RecoveryOptions, cause: Error): HoldfastError {

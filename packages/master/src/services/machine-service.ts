@@ -203,7 +203,7 @@ function rollbackNoticeOf(tables: TableReader, nowMs: number): RollbackNotice | 
   const consequence = isCertain(evidence)
     ? describeSuspension("rolledBack").title
     : "If you restored a snapshot, start once with --rolled-back";
-  const message = `${title}. ${cause}. ${consequence} (docs/operations/losses.md).`;
+  const message = `${title}. ${cause}. ${consequence} (docs/administration/recover-from-a-failure.md).`;
   return messageOf(RollbackNoticeSchema, { index, ageMs: Math.max(0, Math.floor(nowMs - atMs)), message });
 }
 

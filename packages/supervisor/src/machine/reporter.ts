@@ -140,7 +140,7 @@ export class Reporter {
   #explain(error: unknown): string {
     if (!isHoldfastError(error, "unavailable", "notLeader", "deadline")) return errorMessageOf(error);
     const addresses = this.#options.roles.masterAddresses.join(", ");
-    return `No master leads at ${addresses}. Waiting for most of them; if they are lost or have moved, see docs/operations/losses.md.`;
+    return `No master leads at ${addresses}. Waiting for most of them; if they are lost or have moved, see docs/administration/recover-from-a-failure.md.`;
   }
 
   #setTrouble(trouble: string): void {

@@ -32,7 +32,7 @@ const days: readonly Day[] = [
 ];
 
 /**
- * An administrator's first month, by the lines of docs/operations. After each day every acknowledged file is compared.
+ * An administrator's first month, by the lines of docs/administration. After each day every acknowledged file is compared.
  * The short form has fewer days, on machines with `--small --processes`. Needs root; throws at the first thing that is wrong.
  */
 export async function runMonth(form: "short" | "whole", report: (line: string) => void): Promise<void> {

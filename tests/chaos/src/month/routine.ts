@@ -187,7 +187,7 @@ export async function monitor(site: Site): Promise<undefined> {
   const texts = [ofCluster, await (await ask("/metrics", "")).text()];
   for (const host of site.servers) texts.push(...(await host.readInnerMetrics()));
   for (const text of texts) await runCommand(["promtool", "check", "metrics"], text);
-  await cp(`${repository}/docs/operations/monitoring`, laptop.disk.path, { recursive: true });
+  await cp(`${repository}/docs/administration/monitoring`, laptop.disk.path, { recursive: true });
   await writeFile(laptop.path("holdfast.token"), token);
   await runCommand(["promtool", "check", "config", laptop.path("prometheus.yml")]);
   assert.match(await site.admin("npx holdfast admin events --cluster"), /Machine slip joined/);

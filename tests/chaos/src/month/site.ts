@@ -16,13 +16,20 @@ import { Users } from "./users.ts";
 const names = ["cellar", "attic", "slip", "loft", "shelf", "laptop"] as const;
 type Hosts = Readonly<Record<(typeof names)[number], Host>>;
 
-/** The pages of docs/operations about the life of a cluster of several machines. */
-const pages = ["machines", "service", "health", "backup", "upgrade", "losses"];
+/** The pages of docs/administration about the life of a cluster of several machines. */
+const pages = [
+  "add-machines",
+  "run-as-a-service",
+  "monitor-the-cluster",
+  "back-up-and-restore",
+  "upgrade",
+  "recover-from-a-failure",
+];
 
 /** The commands on these pages, without those for sudo and git. */
 export const documentedLines: readonly string[] = pages.flatMap(
   (page) =>
-    readFileSync(path.join(repository, `docs/operations/${page}.md`), "utf8").match(/(?<=^ *)np[mx] .*$/gm) ?? [],
+    readFileSync(path.join(repository, `docs/administration/${page}.md`), "utf8").match(/(?<=^ *)np[mx] .*$/gm) ?? [],
 );
 
 /** Five servers, the administrator's laptop, and the people who use them. */
@@ -52,9 +59,9 @@ export class Site {
     return new Site(hosts as Hosts);
   }
 
-  /** A line of docs/operations, with these words replaced. Throws if the documents don't have it. */
+  /** A line of docs/administration, with these words replaced. Throws if the documents don't have it. */
   line(documented: string, replacements: Readonly<Record<string, string>> = {}): string {
-    assert(documentedLines.includes(documented), `docs/operations lacks: ${documented}`);
+    assert(documentedLines.includes(documented), `docs/administration lacks: ${documented}`);
     this.typedLines.add(documented);
     return Object.entries(replacements).reduce((line, [from, to]) => line.replace(from, to), documented);
   }

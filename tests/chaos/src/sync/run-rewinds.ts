@@ -181,7 +181,7 @@ class Scenario {
 
   /**
    * Each computer syncs first, because owncloudcmd loses unsent files below an ordinary folder that another computer has
-   * deleted (docs/guide/devices.md). Shares end without such a sync; see `#changeShare`.
+   * deleted (docs/how-to/connect-devices.md). Shares end without such a sync; see `#changeShare`.
    */
   async #workEverywhere(): Promise<void> {
     for (const computer of this.#chance.shuffle(this.#everyone)) {

@@ -32,5 +32,5 @@ export const s3Clients: readonly Client[] = [
   deltalake,
 ];
 
-/** Every real client, by the page of docs/guide whose table has it, in its order. After a change, rewrite that: see CONTRIBUTING.md. */
-export const clientsByGuide = { "devices.md": davClients, "s3.md": s3Clients } as const;
+/** Every real client, by the page of docs/how-to whose table has it, in its order. After a change, rewrite that: see CONTRIBUTING.md. */
+export const clientsByGuide = { "connect-devices.md": davClients, "use-s3.md": s3Clients } as const;

@@ -1,11 +1,11 @@
-/** The tables of clients in docs/guide. */
+/** The tables of clients in docs/how-to. */
 import { readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { clientsByGuide } from "./all-clients.ts";
 
 export type Guide = keyof typeof clientsByGuide;
 
-const fileOf = (guide: Guide): string => path.resolve(import.meta.dirname, "../../../../docs/guide", guide);
+const fileOf = (guide: Guide): string => path.resolve(import.meta.dirname, "../../../../docs/how-to", guide);
 const table = /(?<=^\| client \| version \| what works \|\n\|---\|---\|---\|\n)(?:\|.*\n)*/m;
 
 export interface ClientRow {

@@ -122,7 +122,7 @@ describe("over HTTPS", () => {
 afterAll(async () => {
   if (process.env["HOLDFAST_WRITE_CLIENT_TABLE"] !== "1") return;
   for (const guide of Object.keys(clientsByGuide) as Guide[]) {
-    const wayCount = guide === "s3.md" ? 3 : 2;
+    const wayCount = guide === "use-s3.md" ? 3 : 2;
     const ofGuide = passed.filter(({ client }) => clientsByGuide[guide].includes(client));
     const rows = [...Map.groupBy(ofGuide, ({ client }) => client)].map(([client, runs]) => {
       const works = Object.keys(allChecksOf(client)).filter(

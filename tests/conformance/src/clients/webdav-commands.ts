@@ -35,7 +35,7 @@ export function runRclone(workplace: Workplace, ...words: readonly string[]): Pr
 
 /** Makes the remote `drive` with the command in the guide, as a reader does. */
 export async function configureRclone(workplace: Workplace): Promise<void> {
-  const guide = await readFile(path.resolve(import.meta.dirname, "../../../../docs/guide/devices.md"), "utf8");
+  const guide = await readFile(path.resolve(import.meta.dirname, "../../../../docs/how-to/connect-devices.md"), "utf8");
   const section = guide.split("### rclone\n")[1] ?? "";
   const command = /^rclone (config create .*)/m.exec(section.replaceAll("\\\n", ""))?.[1];
   if (command === undefined) throw new Error('The guide has no "rclone config create" under "rclone".');

@@ -95,7 +95,8 @@ async function order({ url, hosts, directory, challenges }: AcmeOptions): Promis
 
 async function explain(thrown: unknown, url: string): Promise<string> {
   if (!(thrown instanceof TypeError)) {
-    const advice = "The name must lead to this machine, and port 80 to --http-port (docs/operations/https.md).";
+    const advice =
+      "The name must lead to this machine, and port 80 to --http-port (docs/administration/set-up-https.md).";
     return `It says: ${errorMessageOf(thrown)}. ${advice}`;
   }
   // The package turns every network error into the same TypeError, so one more request has to find the reason.

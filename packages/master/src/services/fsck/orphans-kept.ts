@@ -31,7 +31,7 @@ export function whyOrphansAreKept(view: OrphansView, includeAway: boolean): stri
     if (earlierLabelsVersionId === undefined)
       return `${name} has not said yet which files it knew before the restore. Try again in a moment.`;
     if (earlierLabelsVersionId > view.knownVersionId)
-      return `${name} knows files that the restore lacks. Restore again with its node-1/labels-before-TIME, or delete these folders there to do without them (docs/operations/losses.md).`;
+      return `${name} knows files that the restore lacks. Restore again with its node-1/labels-before-TIME, or delete these folders there to do without them (docs/administration/recover-from-a-failure.md).`;
   }
   return "";
 }

@@ -34,7 +34,7 @@ type Found = Generator<
   }
 >;
 
-/** Everything that needs an administrator, the most urgent first. docs/operations/health.md lists the kinds. */
+/** Everything that needs an administrator, the most urgent first. docs/administration/monitor-the-cluster.md lists the kinds. */
 export function findProblems(view: OverviewInput, suspension?: Suspension): Problem[] {
   const found = [
     ...ofPendingReports(view),
@@ -183,7 +183,7 @@ function* ofTables({ status, nowMs }: OverviewInput, machine: Machine): Found {
         subject: name,
         title: `The tables of ${name} differ from another master's`,
         cause: "No majority shows which are right, so some answers may be wrong.",
-        action: "Start all masters. If this stays, see docs/operations/losses.md.",
+        action: "Start all masters. If this stays, see docs/administration/recover-from-a-failure.md.",
       };
     const ageMs = nowMs - Number(repairedAtMs);
     if (repairedAtMs > 0n && ageMs < incidentShownMs)
@@ -220,7 +220,7 @@ function* ofNodes(nodes: readonly Node[], machine: Machine): Found {
           subject,
           title: `A disk of ${name} has failed`,
           cause: `${path} takes no writes.`,
-          action: "Replace it (docs/operations/nodes.md).",
+          action: "Replace it (docs/administration/manage-nodes-and-disks.md).",
         };
       // If the supervisor reports a full disk, that problem already covers this one.
       else if (!isFilled(machine.condition?.diskUsedBytes ?? 0n, machine.condition?.diskFreeBytes ?? 0n))
@@ -343,7 +343,7 @@ function* ofRollback({ rollback, nowMs }: OverviewInput): Found {
     title,
     cause: `${cause}. Sync clients keep their newer files and upload them again.`,
     action: isProven
-      ? "Confirm the suspended accounts on your Security page, so that people can sign in again. Then run `holdfast admin fsck`, and see docs/operations/losses.md for what to tell your users."
+      ? "Confirm the suspended accounts on your Security page, so that people can sign in again. Then run `holdfast admin fsck`, and see docs/administration/recover-from-a-failure.md for what to tell your users."
       : "If you only moved the data, do nothing. If you restored a snapshot, start once with --rolled-back.",
   };
 }
@@ -374,7 +374,7 @@ function* ofDifferences({ machines }: OverviewInput): Found {
       cause: [...versions]
         .map(([version, list]) => `${listFewWords(list.map(({ name }) => name))}: ${version}.`)
         .join(" "),
-      action: "Upgrade the rest, one at a time (docs/operations/upgrade.md).",
+      action: "Upgrade the rest, one at a time (docs/administration/upgrade.md).",
     };
   const features = [...new Set(live.flatMap(({ condition }) => condition.gatewayFeatures))];
   for (const { name, condition } of live) {

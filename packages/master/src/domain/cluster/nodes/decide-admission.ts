@@ -44,7 +44,7 @@ export function admitByToken(
     return refuse(
       "denied",
       "This directory says that it belongs to this cluster, and the cluster does not know it: it is from another time, or a copy. " +
-        "Keep it if masters were lost: it may hold the last replicas of files (docs/operations/losses.md). " +
+        "Keep it if masters were lost: it may hold the last replicas of files (docs/administration/recover-from-a-failure.md). " +
         `Otherwise start with an empty directory. ${howToJoin}`,
     );
   }

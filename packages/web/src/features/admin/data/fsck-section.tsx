@@ -75,7 +75,7 @@ function Summary({ findings }: { readonly findings: Findings }): ReactNode {
         {status.checkingNodes.length > 0 &&
           `This is not final: still checking ${listFewWords(status.checkingNodes)}. Run it again. `}
         {unexplainedChunkCount > 0 &&
-          `The masters never issued the ids of ${formatItems(unexplainedChunkCount, "chunk")}. These stay: the masters’ folders may be older than the nodes’ (docs/operations/losses.md).`}
+          `The masters never issued the ids of ${formatItems(unexplainedChunkCount, "chunk")}. These stay: the masters’ folders may be older than the nodes’ (docs/administration/recover-from-a-failure.md).`}
       </p>
     </>
   );

@@ -48,8 +48,8 @@ export function SettingsPage(): ReactNode {
         title="E-mail, SMS and single sign-on"
         text={
           <>
-            Given to each gateway at its start, such as <code>--smtp-host</code>. See docs/operations/messages.md and
-            single-sign-on.md.
+            Given to each gateway at its start, such as <code>--smtp-host</code>. See
+            docs/administration/set-up-email.md and single-sign-on.md.
           </>
         }
       >
@@ -155,7 +155,10 @@ function Version(): ReactNode {
     </p>
   ));
   return (
-    <Setting title="Version" text="New features begin once every machine knows them. See docs/operations/upgrade.md.">
+    <Setting
+      title="Version"
+      text="New features begin once every machine knows them. See docs/administration/upgrade.md."
+    >
       <Properties
         lines={[
           ["Holdfast", versions],
