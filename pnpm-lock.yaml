@@ -54,6 +54,9 @@ catalogs:
     '@firecrawl/anydoc-wasm':
       specifier: 0.2.4
       version: 0.2.4
+    '@formatjs/icu-messageformat-parser':
+      specifier: 3.5.23
+      version: 3.5.23
     '@grpc/grpc-js':
       specifier: 1.14.7
       version: 1.14.7
@@ -132,6 +135,9 @@ catalogs:
     fast-check:
       specifier: 4.10.2
       version: 4.10.2
+    github-slugger:
+      specifier: 2.0.0
+      version: 2.0.0
     hash-wasm:
       specifier: 4.13.0
       version: 4.13.0
@@ -147,6 +153,9 @@ catalogs:
     immer:
       specifier: 11.2.10
       version: 11.2.10
+    intl-messageformat:
+      specifier: 12.2.1
+      version: 12.2.1
     jose:
       specifier: 6.3.1
       version: 6.3.1
@@ -174,6 +183,9 @@ catalogs:
     mime:
       specifier: 4.1.2
       version: 4.1.2
+    minisearch:
+      specifier: 7.2.0
+      version: 7.2.0
     mpegts.js:
       specifier: 1.8.2
       version: 1.8.2
@@ -210,6 +222,9 @@ catalogs:
     playwright-core:
       specifier: 1.65.1
       version: 1.65.1
+    pofile-ts:
+      specifier: 4.0.3
+      version: 4.0.3
     postal-mime:
       specifier: 4.2.1
       version: 4.2.1
@@ -436,6 +451,9 @@ importers:
       '@holdfast/client':
         specifier: workspace:*
         version: link:../client
+      '@holdfast/i18n':
+        specifier: workspace:*
+        version: link:../i18n
       '@holdfast/observability':
         specifier: workspace:*
         version: link:../observability
@@ -494,6 +512,42 @@ importers:
       smtp-server:
         specifier: 'catalog:'
         version: 3.21.7
+
+  packages/help:
+    dependencies:
+      '@holdfast/base':
+        specifier: workspace:*
+        version: link:../base
+      github-slugger:
+        specifier: 'catalog:'
+        version: 2.0.0
+      marked:
+        specifier: 'catalog:'
+        version: 18.4.2
+      minisearch:
+        specifier: 'catalog:'
+        version: 7.2.0
+      rolldown:
+        specifier: 'catalog:'
+        version: 1.2.19
+
+  packages/i18n:
+    dependencies:
+      '@formatjs/icu-messageformat-parser':
+        specifier: 'catalog:'
+        version: 3.5.23
+      '@holdfast/base':
+        specifier: workspace:*
+        version: link:../base
+      intl-messageformat:
+        specifier: 'catalog:'
+        version: 12.2.1
+      pofile-ts:
+        specifier: 'catalog:'
+        version: 4.0.3
+      rolldown:
+        specifier: 'catalog:'
+        version: 1.2.19
 
   packages/master:
     dependencies:
@@ -764,6 +818,9 @@ importers:
       '@holdfast/base':
         specifier: workspace:*
         version: link:../base
+      '@holdfast/i18n':
+        specifier: workspace:*
+        version: link:../i18n
       '@holdfast/proto':
         specifier: workspace:*
         version: link:../proto
@@ -800,6 +857,9 @@ importers:
       immer:
         specifier: 'catalog:'
         version: 11.2.10
+      intl-messageformat:
+        specifier: 'catalog:'
+        version: 12.2.1
       lucide-react:
         specifier: 'catalog:'
         version: 1.75.0(@types/react@19.3.0)(react@19.3.1)
@@ -1200,6 +1260,15 @@ packages:
 
   '@floating-ui/utils@0.2.12':
     resolution: {integrity: sha512-HpCo8tmWzLVad5s2d19EhAz5zqrrQ6s69qd6moPMQvkOuSwDT1YgRfWSVuc4ennqrgv3OHppiOGMQ7oC13yIww==}
+
+  '@formatjs/fast-memoize@3.1.8':
+    resolution: {integrity: sha512-Y9YFFfeBDkAWmLWD3LVNHbHlyELsP2lYRNoY6+QhtPh1/ujCiX5QYBzAqe0cWdkCxKVezHLt0qjWz1veEUV7UA==}
+
+  '@formatjs/icu-messageformat-parser@3.5.23':
+    resolution: {integrity: sha512-iB1fYfhtSGd8uH9A8b1m01Ujcv6QtQnJasefP3jPApmz72L/zNipzf3BdoinTMd1xuviVChjUJWL60iTwjUQ+w==}
+
+  '@formatjs/icu-skeleton-parser@2.1.13':
+    resolution: {integrity: sha512-IdAJ9NrHn7AF0zqncD9UpxQozTYyJtbwwrZnJMEKVxTcOOXtVkUb2XYTpNOGTAv58NCsk0rjRB9G+i2SvBmGAQ==}
 
   '@grpc/grpc-js@1.14.7':
     resolution: {integrity: sha512-W4W/fcBMGRVtG6dW2c7cw2mnpS3hvbBd+oQXjh2iYFTZDk1JJmcNqkM5KSaPubQpamlUUurrlb7G1s9NJeERmQ==}
@@ -3188,6 +3257,9 @@ packages:
   get-tsconfig@4.14.3:
     resolution: {integrity: sha512-++QEw4DIY7WGoukz+/+A/8dGYPT9l9yIadnmSgZ8Rjr3YVSVDipQSO9CdnJo9ePqFqUUqh+wk9uIaoiAwsiPkA==}
 
+  github-slugger@2.0.0:
+    resolution: {integrity: sha512-IaOQ9puYtjrkq7Y0Ygl9KDZnrf/aiUJYUpVf89y8kyaxbRG7Y1SrX/jaumrv81vc61+kiMempujsM3Yw7w5qcw==}
+
   glob@10.5.0:
     resolution: {integrity: sha512-DfXN8DfhJ7NH3Oe7cFmu3NCu1wKbkReJ8TorzSAFbSKrlNaQSKfIzqYqVY8zlbs2NLBbWpRiU52GX2PbaBVNkg==}
     hasBin: true
@@ -3253,6 +3325,9 @@ packages:
   internmap@2.0.3:
     resolution: {integrity: sha512-5Hh7Y1wQbvY5ooGgPbDaL5iYLAPzMTUrjMulskHLH6wnv/A+1q5rgEaiuqEjB+oxGXIVZs1FF+R/KPN3ZSQYYg==}
     engines: {node: '>=12'}
+
+  intl-messageformat@12.2.1:
+    resolution: {integrity: sha512-GvlBHj5Blu0ro39QT/QEbX3I23GAYvDh9/B+l33NnXjmYe/UoqFgZjNZoqPa6QdWwAliP/i27y5JeKjFkqlbRA==}
 
   is-buffer@2.0.5:
     resolution: {integrity: sha512-i2R6zNFDwgEHJyQUtJEk0XFi1i0dPFn/oqjK3/vPCcDeJvW5NQ83V8QbicfF1SupOaB0h8ntgBC2YiE7dfyctQ==}
@@ -3486,6 +3561,9 @@ packages:
     resolution: {integrity: sha512-tEBHqDnIoM/1rXME1zgka9g6Q2lcoCkxHLuc7ODJ5BxbP5d4c2Z5cGgtXAku59200Cx7diuHTOYfSBD8n6mm8A==}
     engines: {node: '>=16 || 14 >=14.17'}
 
+  minisearch@7.2.0:
+    resolution: {integrity: sha512-dqT2XBYUOZOiC5t2HRnwADjhNS2cecp9u+TJRiJ1Qp/f5qjkeT5APcGPjHw+bz89Ms8Jp+cG4AlE+QZ/QnDglg==}
+
   mkdirp-classic@0.5.3:
     resolution: {integrity: sha512-gKLcREMhtuZRwRAfqP3RFW+TK4JqApVBtOIftVgjuABpAtpxhPGaDcfvbhNvD0B8iD1oUr/txX35NjcaY6Ns/A==}
 
@@ -3674,6 +3752,10 @@ packages:
   pngjs@5.0.0:
     resolution: {integrity: sha512-40QW5YalBNfQo5yRYmiw7Yz6TKKVr3h6970B2YE+3fQpsWcrbj1PzJgxeJ19DRQjhMbKPIuMY8rFaXc8moolVw==}
     engines: {node: '>=10.13.0'}
+
+  pofile-ts@4.0.3:
+    resolution: {integrity: sha512-sz1pnjgEfPyZ+QvaeX3NtCmbYnEvG01LZRLoN/uXoLtPZtxCIH5IctL7yXXc0fFyk/fqV6K8g3hlNfr6IJwupA==}
+    engines: {node: '>=20'}
 
   postal-mime@4.2.1:
     resolution: {integrity: sha512-uFQnu6TPJe5IGzj3ZIjzAYCk7qnVYM3KFvo0JpRFftJKtxJcUSMgTaWsIXDakTKfN71fUULhjNNVbNonim5f0Q==}
@@ -4599,6 +4681,14 @@ snapshots:
       react-dom: 19.3.1(react@19.3.1)
 
   '@floating-ui/utils@0.2.12': {}
+
+  '@formatjs/fast-memoize@3.1.8': {}
+
+  '@formatjs/icu-messageformat-parser@3.5.23':
+    dependencies:
+      '@formatjs/icu-skeleton-parser': 2.1.13
+
+  '@formatjs/icu-skeleton-parser@2.1.13': {}
 
   '@grpc/grpc-js@1.14.7':
     dependencies:
@@ -6251,6 +6341,8 @@ snapshots:
     dependencies:
       resolve-pkg-maps: 1.0.0
 
+  github-slugger@2.0.0: {}
+
   glob@10.5.0:
     dependencies:
       foreground-child: 3.3.1
@@ -6322,6 +6414,11 @@ snapshots:
   inherits@2.0.4: {}
 
   internmap@2.0.3: {}
+
+  intl-messageformat@12.2.1:
+    dependencies:
+      '@formatjs/fast-memoize': 3.1.8
+      '@formatjs/icu-messageformat-parser': 3.5.23
 
   is-buffer@2.0.5: {}
 
@@ -6517,6 +6614,8 @@ snapshots:
       brace-expansion: 2.1.8
 
   minipass@7.1.3: {}
+
+  minisearch@7.2.0: {}
 
   mkdirp-classic@0.5.3: {}
 
@@ -6721,6 +6820,8 @@ snapshots:
   playwright-core@1.65.1: {}
 
   pngjs@5.0.0: {}
+
+  pofile-ts@4.0.3: {}
 
   postal-mime@4.2.1: {}
 

@@ -35,6 +35,7 @@ catalog:
   "@e965/xlsx": 0.20.3
   "@firecrawl/anydoc-wasm": 0.2.4
   "@grpc/grpc-js": 1.14.7
+  "@formatjs/icu-messageformat-parser": 3.5.23
   "@hyzyla/pdfium": 2.1.13
   "@imagemagick/magick-wasm": 0.0.43
   "@jsquash/jxl": 1.3.0
@@ -59,11 +60,13 @@ catalog:
   diff: 10.0.1
   dompurify: 3.5.1
   fast-check: 4.10.2
+  github-slugger: 2.0.0
   hash-wasm: 4.13.0
   highlight.js: 11.12.0
   htmlparser2: 12.0.0
   idb-keyval: 6.3.0
   immer: 11.2.10
+  intl-messageformat: 12.2.1
   knip: 6.44.2
   jose: 6.3.1
   jschardet: 4.1.0
@@ -73,6 +76,7 @@ catalog:
   marked: 18.4.2
   mediabunny: 1.64.0
   mime: 4.1.2
+  minisearch: 7.2.0
   mpegts.js: 1.8.2
   music-metadata: 12.1.0
   nodemailer: 10.6.7
@@ -85,6 +89,7 @@ catalog:
   papaparse: 5.7.2
   pdfjs-dist: 6.5.438
   playwright-core: 1.65.1
+  pofile-ts: 4.0.3
   postal-mime: 4.2.1
   qrcode: 1.5.4
   react: 19.3.1

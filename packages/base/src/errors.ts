@@ -1,3 +1,5 @@
+import { englishOf, type Phrase } from "./phrase.ts";
+
 /**
  * All error kinds that may be sent between processes. They correspond to `holdfast.errors.v1.ErrorKind`, where each is
  * explained. Only append to this list.
@@ -115,8 +117,8 @@ export class HoldfastError extends Error {
   readonly leaderAddress: string | undefined;
   readonly requestId: string | undefined;
 
-  constructor(kind: ErrorKind, message: string, detail: HoldfastErrorDetail = {}) {
-    super(message, detail.cause === undefined ? undefined : { cause: detail.cause });
+  constructor(kind: ErrorKind, message: Phrase | string, detail: HoldfastErrorDetail = {}) {
+    super(englishOf(message), detail.cause === undefined ? undefined : { cause: detail.cause });
     this.kind = kind;
     this.reason = detail.reason;
     this.leaderAddress = detail.leaderAddress;

@@ -95,6 +95,7 @@ export { decodeJoinToken, encodeJoinToken, joinTokenPrefix, isOnLoopback } from 
 export type { JoinToken } from "./join-token.ts";
 export { measureDisks, sumDisks, type DiskUse } from "./disk-use.ts";
 export { listFewWords, listWords } from "./list-words.ts";
+export { englishOf, phrase, type Phrase } from "./phrase.ts";
 export { activeLocks, coveringLocks, lockOwnerBytesMax } from "./locks.ts";
 export { isLoopbackUrl } from "./loopback-url.ts";
 export { keptModifiedAtMs, checkModifiedAt } from "./modification-time.ts";

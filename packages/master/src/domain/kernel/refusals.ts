@@ -1,4 +1,13 @@
-import { HoldfastError, ok, refused, type ErrorKind, type ErrorReason, type Principal } from "@holdfast/base";
+import {
+  englishOf,
+  type Phrase,
+  HoldfastError,
+  ok,
+  refused,
+  type ErrorKind,
+  type ErrorReason,
+  type Principal,
+} from "@holdfast/base";
 import type { Decision, Refusal } from "./decision.ts";
 import type { DomainEvent } from "./events.ts";
 
@@ -6,13 +15,13 @@ import type { DomainEvent } from "./events.ts";
 export type Refused = { readonly ok: false; readonly error: Refusal };
 
 /** Refuses a command. `message` says why and what to do, and ends with a full stop. */
-export function refuse(kind: ErrorKind, message: string, reason?: ErrorReason): Refused {
-  return refuseVerbatim(kind, `${message} Nothing was changed.`, reason);
+export function refuse(kind: ErrorKind, message: Phrase | string, reason?: ErrorReason): Refused {
+  return refuseVerbatim(kind, `${englishOf(message)} Nothing was changed.`, reason);
 }
 
 /** Refuses a command with exactly this message, whereas `refuse` appends "Nothing was changed." */
-export function refuseVerbatim(kind: ErrorKind, message: string, reason?: ErrorReason): Refused {
-  return refused({ kind, message, ...(reason && { reason }) });
+export function refuseVerbatim(kind: ErrorKind, message: Phrase | string, reason?: ErrorReason): Refused {
+  return refused({ kind, message: englishOf(message), ...(reason && { reason }) });
 }
 
 /** The refusal when something does not exist, or the principal must not learn that it does. */
