@@ -1,4 +1,15 @@
 import { dayMs, formatBytes, hourMs, minuteMs } from "@holdfast/base";
+import { locale } from "./i18n.ts";
+
+/** Formats a file size: "1.5 MB". */
+export function formatSize(sizeBytes: number | bigint): string {
+  return formatBytes(Number(sizeBytes));
+}
+
+/** Joins names for use in a sentence: "Ada, Ben and Cleo". */
+export function formatList(names: readonly string[]): string {
+  return new Intl.ListFormat(locale).format(names);
+}
 
 /** Groups the digits of a whole number with thin spaces: "12 480". */
 export function formatCount(count: number): string {
