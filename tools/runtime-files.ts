@@ -62,6 +62,7 @@ for (const name of existsSync(bundles) ? readdirSync(bundles) : []) {
   const { files } = JSON.parse(readFileSync(manifest, "utf8")) as { readonly files: readonly string[] };
   for (const file of ["manifest.json", ...files]) found.add(relative(path.join(bundles, name, file)));
 }
+found.add("packages/i18n/locales");
 found.add("tools/bundles.mjs");
 found.add("package.json");
 found.add("LICENSE");

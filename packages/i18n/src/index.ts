@@ -1,1 +1,2 @@
-export {};
+export * from "./languages.ts";
+export { translatePhrase } from "./node/translate-phrase.ts";
