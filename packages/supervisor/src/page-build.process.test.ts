@@ -1,4 +1,4 @@
-import { cp, mkdir, mkdtemp, readFile, rm, symlink, writeFile } from "node:fs/promises";
+import { cp, mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, expect, inject, test } from "vitest";
@@ -17,9 +17,10 @@ const smallPage = {
 /** A checkout of its own, with what is installed in this one. Only a soak builds the real page. */
 beforeAll(async () => {
   root = await mkdtemp(path.join(tmpdir(), "holdfast-page-"));
-  for (const name of ["pnpm-lock.yaml", "tsconfig.base.json", "tsconfig.web.json"])
-    await cp(path.join(checkout, name), path.join(root, name));
-  for (const name of ["web", "proto", "base", "text"]) {
+  const documents = (await readdir(checkout)).filter((name) => name.endsWith(".md"));
+  for (const name of ["pnpm-lock.yaml", "tsconfig.base.json", "tsconfig.web.json", "compose", "docs", ...documents])
+    await cp(path.join(checkout, name), path.join(root, name), { recursive: true });
+  for (const name of ["web", "proto", "base", "text", "help"]) {
     const [from, to] = [checkout, root].map((place) => path.join(place, "packages", name)) as [string, string];
     const isSource = (file: string): boolean => !/\/(node_modules|dist|\.holdfast)$/.test(file);
     await cp(from, to, { recursive: true, filter: isSource });
@@ -49,4 +50,5 @@ test("whoever builds the page beside others has a whole one, and so has everybod
   expect(reports).toHaveLength(2);
   await build();
   expect(reports).toHaveLength(2);
+  expect(await readFile(path.join(root, "packages/web/dist/help/index.html"), "utf8")).toContain("Holdfast Help");
 });

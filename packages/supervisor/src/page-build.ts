@@ -19,11 +19,17 @@ async function pageFingerprint(root: string): Promise<string> {
   const sources = names.filter((name) => !["node_modules", "dist", ".holdfast"].includes(name)).sort();
   const imported = ["base", "proto", "text"].map((name) => `packages/${name}/src`);
   const folders = [...sources.map((name) => `packages/web/${name}`), ...imported];
-  for (const folder of [...folders, "pnpm-lock.yaml"]) {
+  for (const folder of [...folders, ...(await helpSources(root)), "pnpm-lock.yaml"]) {
     for (const file of await filesIn(path.join(root, folder)))
       hash.update(path.relative(root, file)).update(readFileSync(file));
   }
   return hash.digest("hex");
+}
+
+/** Lists what the documentation site is built from, relative to the repository. */
+async function helpSources(root: string): Promise<readonly string[]> {
+  const topDocuments = (await readdir(root)).filter((name) => name.endsWith(".md")).sort();
+  return [...topDocuments, "compose/README.md", "docs", "packages/help/src", "packages/help/browser"];
 }
 
 /** Returns the sorted files below a folder, or the path itself if it is a file. */
@@ -57,7 +63,8 @@ export async function ensurePageBuilt(root: string, nodePath: string, report: (l
   try {
     const draft = path.join(scratch, "new");
     await mkdir(scratch, { recursive: true });
-    await runBuild(web, nodePath, draft);
+    await runBuild(web, nodePath, ["node_modules/vite/bin/vite.js", "build", "--logLevel", "warn", "--outDir", draft]);
+    await runBuild(root, nodePath, ["packages/help/src/main.ts", path.join(draft, "help")]);
     await writeFile(path.join(draft, stampName), fingerprint);
     await replaceFolder(output, draft, path.join(scratch, "old"));
   } finally {
@@ -79,10 +86,9 @@ async function replaceFolder(folder: string, next: string, previous: string): Pr
   }
 }
 
-async function runBuild(web: string, nodePath: string, outputFolder: string): Promise<void> {
-  const vite = path.join(web, "node_modules/vite/bin/vite.js");
-  const parameters = [vite, "build", "--logLevel", "warn", "--outDir", outputFolder];
-  const child = spawn(nodePath, parameters, { cwd: web, stdio: ["ignore", "pipe", "pipe"] });
+/** Runs a Node.js script in the folder `cwd`, and throws an error with its output if it fails. */
+async function runBuild(cwd: string, nodePath: string, parameters: readonly string[]): Promise<void> {
+  const child = spawn(nodePath, parameters, { cwd, stdio: ["ignore", "pipe", "pipe"] });
   let output = "";
   const collect = (part: Buffer): void => {
     output = (output + part.toString()).slice(-outputLengthMax);

@@ -16,6 +16,9 @@ beforeAll(async () => {
   await writeFile(join(directory, "page/assets/app-1a2b.js"), "script()");
   await writeFile(join(directory, "page/assets/app-1a2b.js.gz"), gzipSync("script()"));
   await writeFile(join(directory, "page/assets/frame.html"), "<!doctype html>frame");
+  await mkdir(join(directory, "page/help/how-to"), { recursive: true });
+  await writeFile(join(directory, "page/help/index.html"), "contents");
+  await writeFile(join(directory, "page/help/how-to/share.html"), '<a href="/help/">');
   edge = await startHttpGateway({ http: { webDirectory: join(directory, "page") } });
 });
 afterAll(async () => {
@@ -58,6 +61,14 @@ test("an unknown address is 404: with the page for a browser, with an error for 
   }
   for (const response of [await get("/nowhere"), await get("/api/v1/nowhere", { ...browser, ...edge.bearer })])
     expect([response.status, await response.json()]).toMatchObject([404, { kind: "notFound" }]);
+});
+
+test("serves the documentation without a sign-in, with links that work below any path", async () => {
+  const redirect = await fetch(`${edge.origin}/help`, { redirect: "manual" });
+  expect([redirect.status, redirect.headers.get("location")]).toEqual([308, "help/"]);
+  expect(await (await get("/help/")).text()).toBe("contents");
+  expect(await (await get("/help/how-to/share")).text()).toBe('<a href="../../help/">');
+  expect((await get("/help/how-to/missing")).status).toBe(404);
 });
 
 test("hashed assets are cached forever and sent compressed", async () => {

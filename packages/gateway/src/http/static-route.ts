@@ -31,7 +31,10 @@ export class StaticRoute {
     const { request, url } = exchange;
     const files = await this.#list();
     const path = decodedPath(url.pathname);
-    const named = await findPageFile(files, path);
+    // Documentation pages have relative links, which depend on the slash at the end of a folder's URL.
+    if (files.has(`${path}/index.html`))
+      return void exchange.response.writeHead(308, { Location: `${basename(path)}/`, "Content-Length": 0 }).end();
+    const named = await findPageFile(files, helpPageOf(files, path) ?? path);
     const isKnown = named !== undefined || isPagePath(url.pathname);
     // At an unknown URL, only a client that explicitly asks for HTML gets the page.
     const wanted = isKnown ? /text\/html|\*\/\*/ : /text\/html/;
@@ -64,6 +67,12 @@ export class StaticRoute {
     }
     return this.#files;
   }
+}
+
+/** Returns the HTML file of the documentation page at this URL path, which has no extension, if there is such a page. */
+function helpPageOf(files: PageFiles, path: string): string | undefined {
+  const htmlPath = path.endsWith("/") ? `${path}index.html` : `${path}.html`;
+  return path.startsWith("/help/") && files.has(htmlPath) ? htmlPath : undefined;
 }
 
 function notBuilt(): HoldfastError {
