@@ -76,7 +76,7 @@ describe("tidy: each rule bites", () => {
     const imports = (file: string, target: string): readonly string[] =>
       messages(`packages/master/src/${file}`, `import type { A } from "${target}";`);
     expect(imports("observed/a.ts", "../services/fleet/b.ts")).toEqual([
-      "observed may not import services, which is above it (layers in tools/tidy.ts)",
+      "observed may not import services, which is above it (layers in tools/import-rules.ts)",
     ]);
     expect(imports("controllers/repair/a.ts", "../../server.ts")[0]).toContain("controllers may not import .,");
     expect(imports("controllers/a.ts", "../new/b.ts")[0]).toContain("new has no place in the layers of master");

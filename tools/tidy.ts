@@ -1,5 +1,6 @@
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import path from "node:path";
+import { arrows, layers } from "./import-rules.ts";
 
 /** A broken rule: where, and what to do instead. */
 export interface Finding {
@@ -7,118 +8,6 @@ export interface Finding {
   readonly line: number;
   readonly message: string;
 }
-
-/** Who may import whom among `packages/`. */
-const arrows: Readonly<Record<string, readonly string[]>> = {
-  base: [],
-  proto: ["base"],
-  text: [],
-  i18n: ["base"],
-  help: ["base"],
-  runtime: ["base"],
-  observability: ["base", "runtime"],
-  rpc: ["base", "proto", "runtime", "observability"],
-  trust: ["base", "proto", "runtime", "observability", "rpc"],
-  raft: ["base", "proto", "runtime", "observability", "rpc"],
-  master: ["base", "proto", "runtime", "observability", "rpc", "raft", "trust", "client"],
-  chunkserver: ["base", "proto", "runtime", "observability", "rpc", "trust"],
-  client: ["base", "proto", "runtime", "observability", "rpc"],
-  previews: ["base", "runtime", "observability", "text"],
-  gateway: ["base", "proto", "runtime", "observability", "rpc", "client", "trust", "previews", "i18n"],
-  web: ["base", "proto", "text", "i18n"],
-  cli: ["base", "proto", "runtime"],
-  supervisor: ["base", "proto", "runtime", "observability", "rpc", "trust"],
-};
-
-/**
- * The folders of a package's `src/`, or of a folder in it, lowest first. Each may import only those before it, so no
- * imports can form a circle between them. A single file can be listed like a folder. "." stands for all other files next
- * to the folders; if it is not listed, imports from and to those files are not checked.
- */
-const layers: Readonly<Record<string, readonly string[]>> = {
-  master: [
-    "domain",
-    "clocks",
-    "data-format",
-    "wire",
-    "event-codec",
-    "application",
-    "projections",
-    "observed",
-    "audit",
-    "controllers",
-    "history",
-    "recovery-records",
-    "services",
-    "node",
-    "recovery",
-    ".",
-  ],
-  "master/domain": ["store", "kernel", "cluster", "files", "accounts", "."],
-  "master/domain/files": [
-    // The rows and what is read from them, then the rules that several commands share, then the features.
-    "tree",
-    "changes",
-    "activity",
-    "attributes",
-    "content",
-    "recent",
-    "saving",
-    "stars",
-    "copy",
-    "notifications",
-    "shares",
-    "uploads",
-    "zip",
-    "entries",
-    "links",
-    "locks",
-    "s3",
-    "transfers",
-    "versions",
-    "usage",
-  ],
-  chunkserver: [
-    "store",
-    "measure",
-    "identity",
-    "wire",
-    "replicate",
-    "scrub",
-    "services",
-    "drills",
-    "heartbeat",
-    "node",
-  ],
-  raft: ["core", "transport", "log-store", "node"],
-  runtime: ["ports", "contract", "ballast", "node", "sim"],
-  rpc: ["errors", "contract", "binding", "node", "sim"],
-  gateway: [
-    "fs",
-    "node",
-    "messages",
-    "readiness.ts",
-    "failure-reporter.ts",
-    "http",
-    "auth",
-    "search",
-    "admin",
-    "gateway-config.ts",
-    "gateway.ts",
-    "webdav",
-    "sync",
-    "s3",
-    "api",
-    ".",
-  ],
-  "gateway/fs": [".", "write", "uploads", "watch", "archive", "bucket.ts", "file-system.ts", "file-hasher.ts"],
-  "gateway/auth": [".", "single-sign-on", "node"],
-  "gateway/search": ["core", ".", "node"],
-  supervisor: ["backups", "machine"],
-  previews: ["core", "node", "decoders", "readers"],
-  web: ["lib", "ui", "features", "app"],
-  cli: ["local", "transfer", "admin", "commands"],
-};
 
 /** Folders in which decisions live: no time, no chance, no waiting. */
 const isPure = (file: string): boolean =>
@@ -286,7 +175,7 @@ function checkArrow(file: string, line: string): string | undefined {
   const to = /from "@holdfast\/([^/"]+)/.exec(line)?.[1];
   if (from === undefined || to === undefined || from === to || isTest(file)) return undefined;
   if (arrows[from]?.includes(to) === true) return undefined;
-  return `${from} may not import ${to}; they meet in proto/ (arrows in tools/tidy.ts)`;
+  return `${from} may not import ${to}; they meet in proto/ (arrows in tools/import-rules.ts)`;
 }
 
 /** An import between folders of one package that does not go down. */
@@ -304,9 +193,9 @@ function checkLayerIn(place: string, fromPath: readonly string[], toPath: readon
   if (!order.includes(".") && (from === "." || to === ".")) return undefined;
   if (from === to) return checkLayerIn(`${place}/${from}`, fromPath.slice(1), toPath.slice(1));
   const unknown = [from, to].find((folder) => !order.includes(folder));
-  if (unknown !== undefined) return `${unknown} has no place in the layers of ${place} (tools/tidy.ts)`;
+  if (unknown !== undefined) return `${unknown} has no place in the layers of ${place} (tools/import-rules.ts)`;
   if (order.indexOf(to) < order.indexOf(from)) return undefined;
-  return `${from} may not import ${to}, which is above it (layers in tools/tidy.ts)`;
+  return `${from} may not import ${to}, which is above it (layers in tools/import-rules.ts)`;
 }
 
 /** Returns the name under which a file is looked up in an order of layers: its folder, its own name, or ".". */
@@ -380,7 +269,7 @@ export function checkPackages(root: string): readonly Finding[] {
       findings.push({ file: folder, line: 1, message: "has neither README.md nor DESIGN.md" });
     }
     if (arrows[name] === undefined)
-      findings.push({ file: folder, line: 1, message: "is not in the table of arrows in tools/tidy.ts" });
+      findings.push({ file: folder, line: 1, message: "is not in the table of arrows in tools/import-rules.ts" });
   }
   return findings;
 }

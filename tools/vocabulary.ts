@@ -18,7 +18,10 @@ const replacements: readonly (readonly [pattern: RegExp, replacement: string])[]
   [/\bfurther (?!than\b)\w+/i, "additional"],
   [/\b(make|makes|made|no|enough|more|needs?) room\b/i, "free space"],
   [/\b(end date|has ended|have ended)\b/i, "expiry date, or has expired"],
-  [/\b(make|makes|made|making) (an?|the|your|one) (new )?(account|link|key|app password|folder|token)(?! \w)/i, "create"],
+  [
+    /\b(make|makes|made|making) (an?|the|your|one) (new )?(account|link|key|app password|folder|token)(?! \w)/i,
+    "create",
+  ],
   [/\bsecond step\b/i, "two-factor authentication"],
   [/\b(lie|lies) (on|in|under|below|beside)\b/i, "is stored, or is located"],
   [/\bsound (replica|copy|disk|one)/i, "healthy, or intact"],

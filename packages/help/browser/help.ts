@@ -41,7 +41,7 @@ async function showResults(): Promise<void> {
     list.replaceChildren(...hits.map(renderHit));
     status.textContent = hits.length === 0 ? "No page matches your search. Try other words." : "Best matches";
   } catch (error) {
-    console.error(error);
+    reportError(error);
     loadingSearch = undefined;
     status.textContent = "The search could not be loaded. Check your connection and type again.";
   }

@@ -60,5 +60,9 @@ test.each([
   ["undelete a file", "how-to/restore-deleted-files"],
   ["SMTP", "administration/set-up-email"],
 ])("a search for %j finds %s among the first three results", (query, sitePath) => {
-  expect(search(query).slice(0, 3).map((hit) => hit.sitePath)).toContain(sitePath);
+  expect(
+    search(query)
+      .slice(0, 3)
+      .map((hit) => hit.sitePath),
+  ).toContain(sitePath);
 });
