@@ -79,7 +79,15 @@ const preconditionReasons = [
   "Other",
 ] as const;
 
-const errorReasons = [...s3Reasons, ...preconditionReasons];
+/** The reasons that the web app receives, so that it never has to inspect the wording of a translated message. */
+const webReasons = [
+  /** A public link was suspended after the cluster was restored. */
+  "LinkSuspended",
+  /** Object Lock protects a version that the request would delete or change. */
+  "ObjectLock",
+] as const;
+
+const errorReasons = [...s3Reasons, ...preconditionReasons, ...webReasons];
 
 export type PreconditionReason = (typeof preconditionReasons)[number];
 /** Tells errors of one kind apart. */
@@ -88,6 +96,11 @@ export type ErrorReason = (typeof errorReasons)[number];
 /** Returns the reason if S3 clients may see it as an error code, and undefined otherwise. */
 export function s3ReasonOf(reason: ErrorReason | undefined): (typeof s3Reasons)[number] | undefined {
   return s3Reasons.find((each) => each === reason);
+}
+
+/** Returns the reason if the web app may see it, and undefined otherwise. */
+export function webReasonOf(reason: ErrorReason | undefined): (typeof webReasons)[number] | undefined {
+  return webReasons.find((each) => each === reason);
 }
 
 /** The reason that another process has sent; undefined if it is empty or unknown. */
@@ -113,6 +126,8 @@ export interface HoldfastErrorDetail {
 export class HoldfastError extends Error {
   override readonly name = "HoldfastError";
   readonly kind: ErrorKind;
+  /** The translatable form of `message`. An error without a phrase is always shown in English. */
+  readonly phrase: Phrase | undefined;
   readonly reason: ErrorReason | undefined;
   readonly leaderAddress: string | undefined;
   readonly requestId: string | undefined;
@@ -120,6 +135,7 @@ export class HoldfastError extends Error {
   constructor(kind: ErrorKind, message: Phrase | string, detail: HoldfastErrorDetail = {}) {
     super(englishOf(message), detail.cause === undefined ? undefined : { cause: detail.cause });
     this.kind = kind;
+    this.phrase = typeof message === "string" ? undefined : message;
     this.reason = detail.reason;
     this.leaderAddress = detail.leaderAddress;
     this.requestId = detail.requestId;

@@ -1,8 +1,14 @@
+import { parseObject } from "./json-object.ts";
+
 /** A message for users that keeps its values apart from its wording, so that it can be translated. */
 export interface Phrase {
-  /** The English wording, with a `{name}` placeholder for each value. It is also the key in the message catalogue. */
+  /**
+   * The English wording, which is also the key in the message catalogue. It can contain `{name}` placeholders and
+   * plurals of the form `{count, plural, one {# file} other {# files}}`.
+   */
   readonly template: string;
-  readonly values: Readonly<Record<string, string | number>>;
+  /** A value that is itself a phrase is translated too. */
+  readonly values: Readonly<Record<string, string | number | Phrase>>;
 }
 
 /** Marks a message for translation. `template` must be a string literal, because a tool extracts it from the source. */
@@ -10,10 +16,42 @@ export function phrase(template: string, values: Phrase["values"] = {}): Phrase 
   return { template, values };
 }
 
+/** Joins two messages with a space. Each of them is translated separately. */
+export function joinSentences(first: Phrase | string, second: Phrase | string): Phrase {
+  return { template: "{first} {second}", values: { first, second } };
+}
+
+const pluralBranch = String.raw`\{((?:[^{}]|\{\w+\})*)\}`;
+const pluralPattern = new RegExp(String.raw`\{(\w+), plural, one ${pluralBranch} other ${pluralBranch}\}`, "g");
+
 /** Returns the English text of a message. */
 export function englishOf(message: Phrase | string): string {
   if (typeof message === "string") return message;
-  return message.template.replaceAll(/\{(\w+)\}/g, (placeholder, name: string) =>
-    String(message.values[name] ?? placeholder),
-  );
+  const { template, values } = message;
+  return template
+    .replaceAll(pluralPattern, (_plural, name: string, one: string, other: string) =>
+      (values[name] === 1 ? one : other).replaceAll("#", `{${name}}`),
+    )
+    .replaceAll(/\{(\w+)\}/g, (placeholder, name: string) => {
+      const value = values[name] ?? placeholder;
+      return typeof value === "number" ? String(value) : englishOf(value);
+    });
+}
+
+/** Encodes a phrase for a `phrase_json` field of a protobuf message. Without a phrase, the field is empty. */
+export function encodePhrase(message: Phrase | undefined): string {
+  return message === undefined ? "" : JSON.stringify(message);
+}
+
+/** Decodes a `phrase_json` field. Returns undefined if the field is empty or malformed. */
+export function decodePhrase(json: string): Phrase | undefined {
+  const parsed = json === "" ? undefined : parseObject(json);
+  return isPhrase(parsed) ? parsed : undefined;
+}
+
+function isPhrase(value: unknown): value is Phrase {
+  if (typeof value !== "object" || value === null || !("template" in value) || !("values" in value)) return false;
+  const { template, values } = value;
+  if (typeof template !== "string" || typeof values !== "object" || values === null) return false;
+  return Object.values(values).every((each) => typeof each === "string" || typeof each === "number" || isPhrase(each));
 }

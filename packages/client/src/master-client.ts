@@ -1,6 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import type { DescMethodUnary, DescService, Message } from "@bufbuild/protobuf";
-import { errorReasonOf, HoldfastError, must } from "@holdfast/base";
+import { decodePhrase, errorReasonOf, HoldfastError, must } from "@holdfast/base";
 import { FleetControlService, FleetQueryService } from "@holdfast/proto/fleet/v1/fleet";
 import { FsckService } from "@holdfast/proto/fsck/v1/fsck";
 import { HistoryService } from "@holdfast/proto/history/v1/history";
@@ -141,8 +141,8 @@ function requestOf(command: CommandCase, options: CommandOptions): ExecuteReques
 
 function resultOf({ answer }: GroupedAnswer): ExecuteResponse | HoldfastError {
   if (answer.case === "done") return answer.value;
-  const { kind, message, reason } = must(answer.value, "a command is done or refused");
-  return new HoldfastError(errorKindFromWire(kind), message, { reason: errorReasonOf(reason) });
+  const { kind, message, phraseJson, reason } = must(answer.value, "a command is done or refused");
+  return new HoldfastError(errorKindFromWire(kind), decodePhrase(phraseJson) ?? message, { reason: errorReasonOf(reason) });
 }
 
 type UnaryCall = (request: Message, options?: CallOptions & Pick<RequestScope, "retryForMs">) => Promise<Message>;

@@ -1,5 +1,5 @@
 import { Code, ConnectError } from "@connectrpc/connect";
-import { errorKinds, type HoldfastError, type ErrorKind } from "@holdfast/base";
+import { errorKinds, webReasonOf, type ErrorKind, type HoldfastError } from "@holdfast/base";
 import { ErrorDetailSchema, type ErrorDetail, type ErrorKind as WireErrorKind } from "@holdfast/proto/errors/v1/errors";
 import { outsideError } from "../http/error-response.ts";
 
@@ -33,11 +33,11 @@ export const connectCodeByKind = {
 
 /** The kind and the message of an error as clients get them. */
 export function errorDetailOf(
-  { kind, message }: HoldfastError,
+  { kind, message, reason }: HoldfastError,
   requestId: string,
-): Pick<ErrorDetail, "kind" | "message" | "requestId"> {
+): Pick<ErrorDetail, "kind" | "message" | "reason" | "requestId"> {
   // `errorKinds` has the same order as the enum, whose 0 means "unspecified".
-  return { kind: (errorKinds.indexOf(kind) + 1) as WireErrorKind, message, requestId };
+  return { kind: (errorKinds.indexOf(kind) + 1) as WireErrorKind, message, reason: webReasonOf(reason) ?? "", requestId };
 }
 
 /** Converts an error for clients: a status code, the message, and the kind in an `ErrorDetail`. */

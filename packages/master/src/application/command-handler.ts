@@ -237,8 +237,8 @@ export class CommandHandler implements Submitter {
     if (decided.ok) return { index, outcome: decided.value.outcome, events: [] };
     this.counts.refused.add();
     // Callers assume that a `precondition` without a reason comes from an older master; see `isFailedPrecondition`.
-    const { kind, message, reason = kind === "precondition" ? "Other" : undefined } = decided.error;
-    throw new HoldfastError(kind, message, { reason });
+    const { kind, message, phrase, reason = kind === "precondition" ? "Other" : undefined } = decided.error;
+    throw new HoldfastError(kind, phrase ?? message, { reason });
   }
 
   private propose(batch: EventBatch): Promise<number> {

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { HoldfastError, isDeepKey, isHoldfastError } from "@holdfast/base";
+import { encodePhrase, HoldfastError, isDeepKey, isHoldfastError } from "@holdfast/base";
 import type { ErrorKind as WireErrorKind } from "@holdfast/proto/errors/v1/errors";
 import {
   ExecuteGroupResponseSchema,
@@ -52,7 +52,7 @@ export function answerOfGroup(results: readonly PromiseSettledResult<ExecuteResp
     const error: unknown = result.reason;
     if (!isHoldfastError(error) || error.kind === "internal" || retryClassOf(error.kind) !== "never") throw error;
     const kind = errorKindToWire(error.kind) as WireErrorKind;
-    const value = { kind, message: error.message, reason: error.reason ?? "" };
+    const value = { kind, message: error.message, phraseJson: encodePhrase(error.phrase), reason: error.reason ?? "" };
     return { answer: { case: "refusal", value } } as const;
   });
   return create(ExecuteGroupResponseSchema, { answers });

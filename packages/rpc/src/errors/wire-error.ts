@@ -1,5 +1,5 @@
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
-import { errorReasonOf, HoldfastError, stackOf, toHex } from "@holdfast/base";
+import { decodePhrase, encodePhrase, errorReasonOf, HoldfastError, stackOf, toHex } from "@holdfast/base";
 import type { Logger } from "@holdfast/observability";
 import { ErrorDetailSchema, type ErrorKind as WireErrorKind } from "@holdfast/proto/errors/v1/errors";
 import type { Random } from "@holdfast/runtime";
@@ -11,6 +11,8 @@ export const requestIdHeader = "holdfast-request-id";
 export const errorTrailer = "holdfast-error-bin";
 /** Longer error messages are truncated, because HTTP/2 limits the size of trailers. */
 const messageLengthMax = 2048;
+/** A longer phrase is not sent, for the same reason. The error is then shown in English. */
+const phraseLengthMax = 2048;
 
 export interface WireError {
   readonly status: number;
@@ -22,6 +24,7 @@ export interface WireError {
 /** Encodes an error without its cause. */
 export function toWireError(error: HoldfastError, requestId: string): WireError {
   const message = error.message.slice(0, messageLengthMax).toWellFormed();
+  const phraseJson = encodePhrase(error.phrase);
   const detail = create(ErrorDetailSchema, {
     // The cast is safe: a test compares the numbers in `codeByKind` with the protobuf enum.
     kind: errorKindToWire(error.kind) as WireErrorKind,
@@ -29,25 +32,28 @@ export function toWireError(error: HoldfastError, requestId: string): WireError 
     requestId,
     leaderAddress: error.leaderAddress ?? "",
     reason: error.reason ?? "",
+    phraseJson: phraseJson.length > phraseLengthMax ? "" : phraseJson,
   });
   return { status: codeByKind[error.kind].status, message, detail: toBinary(ErrorDetailSchema, detail) };
 }
 
 /** Returns an error as a caller in another process would receive it, without encoding it. Direct calls use this. */
 export function asReceived(
-  { kind, message, reason, leaderAddress = "" }: HoldfastError,
+  { kind, message, phrase, reason, leaderAddress = "" }: HoldfastError,
   requestId: string,
 ): HoldfastError {
   const detail = leaderAddress === "" ? { requestId, reason } : { requestId, reason, leaderAddress };
-  return new HoldfastError(kind, message.slice(0, messageLengthMax).toWellFormed(), detail);
+  const wording = message.length > messageLengthMax ? message.slice(0, messageLengthMax) : (phrase ?? message);
+  return new HoldfastError(kind, typeof wording === "string" ? wording.toWellFormed() : wording, detail);
 }
 
 /** Decodes the error of a failed call. Without a detail, for example from a proxy, it is derived from the status. */
 export function fromWireError(status: number, message: string, detail: Uint8Array | undefined): HoldfastError {
   if (detail !== undefined) {
     try {
-      const { kind, message: sentence, requestId, leaderAddress, reason } = fromBinary(ErrorDetailSchema, detail);
-      return new HoldfastError(errorKindFromWire(kind), sentence, {
+      const sent = fromBinary(ErrorDetailSchema, detail);
+      const { kind, phraseJson, requestId, leaderAddress, reason } = sent;
+      return new HoldfastError(errorKindFromWire(kind), decodePhrase(phraseJson) ?? sent.message, {
         requestId,
         reason: errorReasonOf(reason),
         ...(leaderAddress === "" ? {} : { leaderAddress }),

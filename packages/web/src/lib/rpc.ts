@@ -1,6 +1,6 @@
 import { Code, ConnectError, createClient } from "@connectrpc/connect";
 import { createConnectTransport } from "@connectrpc/connect-web";
-import { errorKindOfStatusCode, errorKinds, HoldfastError } from "@holdfast/base";
+import { errorKindOfStatusCode, errorKinds, errorReasonOf, HoldfastError } from "@holdfast/base";
 import { DriveService, SessionService } from "@holdfast/proto/drive/v1/drive";
 import { basePath, pageMark } from "./base-path.ts";
 import { ErrorDetailSchema } from "@holdfast/proto/errors/v1/errors";
@@ -36,7 +36,7 @@ export function fromConnect(thrown: unknown): HoldfastError {
   // `fetch` reports `Unknown` if the server cannot be reached.
   const nearest = error.code === Code.Unknown ? "unavailable" : errorKindOfStatusCode(error.code);
   return new HoldfastError(kind ?? nearest ?? "internal", detail?.message ?? error.rawMessage, {
-    ...(detail === undefined ? {} : { requestId: detail.requestId }),
+    ...(detail === undefined ? {} : { requestId: detail.requestId, reason: errorReasonOf(detail.reason) }),
     cause: thrown,
   });
 }

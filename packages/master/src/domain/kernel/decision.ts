@@ -1,11 +1,16 @@
-import type { ErrorKind, ErrorReason, Result } from "@holdfast/base";
+import { type ErrorKind, type ErrorReason, type Phrase, type Result } from "@holdfast/base";
 import type { CommandOutcome } from "./commands.ts";
 import type { DomainEvent } from "./events.ts";
 
 /** Why a command is not carried out. The caller sees the kind and the message, which must not contain secrets. */
 export interface Refusal {
   readonly kind: ErrorKind;
+  /** The English text. */
   readonly message: string;
+  /** The translatable form of `message`. Replace both together, because callers prefer the phrase. */
+  readonly phrase?: Phrase;
+  /** The message without "Nothing was changed.", for use in the error of a query. */
+  readonly explanation?: Phrase | string;
   readonly reason?: ErrorReason | undefined;
   /** Set if the message states this account's quota or limits, which nobody else is told. */
   readonly accountId?: number;

@@ -1,47 +1,79 @@
-import {
-  englishOf,
-  type Phrase,
-  HoldfastError,
-  ok,
-  refused,
-  type ErrorKind,
-  type ErrorReason,
-  type Principal,
-} from "@holdfast/base";
+import { englishOf, HoldfastError, joinSentences, ok, phrase, refused, type ErrorKind, type ErrorReason, type Phrase, type Principal } from "@holdfast/base";
 import type { Decision, Refusal } from "./decision.ts";
 import type { DomainEvent } from "./events.ts";
 
 /** The result of a check that failed. */
 export type Refused = { readonly ok: false; readonly error: Refusal };
 
-/** Refuses a command. `message` says why and what to do, and ends with a full stop. */
-export function refuse(kind: ErrorKind, message: Phrase | string, reason?: ErrorReason): Refused {
-  return refuseVerbatim(kind, `${englishOf(message)} Nothing was changed.`, reason);
+const nothingChanged = phrase("Nothing was changed.");
+
+/** Refuses a command, and appends "Nothing was changed." to the message. The message says why, and what to do next. */
+export function refuse(kind: ErrorKind, explanation: Phrase | string, reason?: ErrorReason): Refused {
+  const message =
+    typeof explanation === "string"
+      ? `${explanation} ${englishOf(nothingChanged)}`
+      : joinSentences(explanation, nothingChanged);
+  return refused({ ...refuseVerbatim(kind, message, reason).error, explanation });
 }
 
 /** Refuses a command with exactly this message, whereas `refuse` appends "Nothing was changed." */
 export function refuseVerbatim(kind: ErrorKind, message: Phrase | string, reason?: ErrorReason): Refused {
-  return refused({ kind, message: englishOf(message), ...(reason && { reason }) });
+  const wording = typeof message === "string" ? { message } : { message: englishOf(message), phrase: message };
+  return refused({ kind, ...wording, ...(reason && { reason }) });
 }
 
-/** The refusal when something does not exist, or the principal must not learn that it does. */
-export function notFound(what: string): Refused {
-  return refuse("notFound", `${what} does not exist (any more).`);
+const notFoundMessages = {
+  account: phrase("The account does not exist."),
+  appPassword: phrase("The app password does not exist."),
+  archive: phrase("The zip file does not exist or has expired."),
+  authenticator: phrase("No authenticator app is set up."),
+  copy: phrase("The copy operation does not exist or has already finished."),
+  credential: phrase("The link, key, share or account does not exist."),
+  file: phrase("The file does not exist."),
+  folder: phrase("The folder does not exist."),
+  group: phrase("The group does not exist."),
+  item: phrase("The file or folder does not exist."),
+  link: phrase("The public link does not exist."),
+  newOwner: phrase("The account that was chosen to receive the files does not exist."),
+  offer: phrase("The transfer request does not exist."),
+  oneOfAccounts: phrase("One of the accounts does not exist."),
+  oneOfItems: phrase("One of the files or folders does not exist."),
+  passkey: phrase("The passkey does not exist."),
+  path: phrase("The path does not exist."),
+  piece: phrase("The piece of the upload does not exist."),
+  session: phrase("The session does not exist."),
+  share: phrase("The share does not exist."),
+  signIn: phrase("The sign-in attempt does not exist or has expired."),
+  teamFolder: phrase("The team folder does not exist."),
+  trashedFolder: phrase("The folder in the trash does not exist."),
+  trashedItem: phrase("The file or folder does not exist in the trash."),
+  unusedAppPassword: phrase("The app password does not exist or has already been used."),
+  upload: phrase("The upload does not exist or has expired."),
+  version: phrase("The version does not exist."),
+} satisfies Record<string, Phrase>;
+
+type Subject = keyof typeof notFoundMessages;
+
+/** Refuses a command because its subject does not exist, or because the caller must not learn that it exists. */
+export function notFound(subject: Subject): Refused {
+  return refuse("notFound", notFoundMessages[subject]);
 }
 
-/** The refusal of an invalid command. `message` has no full stop. */
-export function invalid(message: string): Refused {
-  return refuse("invalidArgument", `${message}.`);
+/** Returns the error of a query whose subject does not exist. `notFound` is the equivalent for commands. */
+export function absent(subject: Subject): HoldfastError {
+  return queryError(notFound(subject).error);
 }
 
-/** Converts a refusal to the error of a query, which need not say that nothing was changed. */
-export function queryError({ kind, message, reason }: Refusal): HoldfastError {
-  return new HoldfastError(kind, message.replace(" Nothing was changed.", ""), { reason });
+/** Refuses an invalid command. A phrase must be a complete sentence; a plain string gets a full stop if it has none. */
+export function invalid(message: Phrase | string): Refused {
+  const lacksFullStop = typeof message === "string" && !message.endsWith(".");
+  return refuse("invalidArgument", lacksFullStop ? `${message}.` : message);
 }
 
-/** `notFound` as the error of a query. */
-export function absent(what: string): HoldfastError {
-  return queryError(notFound(what).error);
+/** Converts a refusal to the error of a query, which does not need to say that nothing was changed. */
+export function queryError(refusal: Refusal): HoldfastError {
+  const { kind, reason } = refusal;
+  return new HoldfastError(kind, refusal.explanation ?? refusal.phrase ?? refusal.message, { reason });
 }
 
 /** The result of a command that changes nothing. */
@@ -56,13 +88,11 @@ export function decided(event: DomainEvent): { readonly ok: true; readonly value
 export function refusalFor(principal: Principal, refusal: Refusal): Refusal {
   const { kind, accountId } = refusal;
   if (accountId === undefined || (principal.kind === "account" && principal.userId === accountId)) return refusal;
-  return { kind, message: "There is no room for this in the folder. It was not stored. Ask its owner to make room." };
+  const message = phrase("There is not enough space in this folder, so nothing was stored. Ask its owner to free up space.");
+  return refuseVerbatim(kind, message).error;
 }
 
-/** The refusal while the log does not contain its first event yet. */
+/** Refuses a command because the log does not contain its first event yet. */
 export function notInitialised(): Refused {
-  return refused({
-    kind: "unavailable",
-    message: "The cluster is just being set up. Nothing was changed; retry in a moment.",
-  });
+  return refuse("unavailable", phrase("The cluster is still being set up. Try again in a moment."));
 }

@@ -79,7 +79,7 @@ function checkNewCredential(
   if (command.mayDeletePermanently === true && isReadOnly)
     return invalid(`An ${noun} that can only read can't delete permanently`);
   const user = personOf(tables, userId);
-  if (user === undefined) return notFound("The account");
+  if (user === undefined) return notFound("account");
   if (user.isDisabled) return refuseVerbatim("denied", "This account is disabled. Ask an administrator.");
   if (tables.get(appPasswordTable, [tokenSha256]) !== undefined)
     return refuse("precondition", `This ${noun} exists already.`);
@@ -125,7 +125,7 @@ export function decideEndAppPassword(tables: TableReader, command: CommandOf<"en
   const problem = checkToken(tokenSha256);
   if (problem !== undefined) return invalid(`The app password can't be ended: ${problem}`);
   const present = tables.get(appPasswordTable, [tokenSha256]);
-  if (present?.userId !== userId) return notFound("The app password");
+  if (present?.userId !== userId) return notFound("appPassword");
   return ok({ events: revocationOf(tables, tokenSha256), outcome: {} });
 }
 

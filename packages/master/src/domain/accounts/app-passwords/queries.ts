@@ -49,7 +49,7 @@ export function getAppPassword(
   const found = isSha256(tokenSha256) ? tables.get(appPasswordTable, [tokenSha256]) : undefined;
   const user = found === undefined ? undefined : tables.get(usersTable, [found.userId]);
   if (found === undefined || user?.isDisabled !== false || !isAppPasswordValid(tables, tokenSha256, read.nowMs))
-    throw absent("The app password");
+    throw absent("appPassword");
   // The kind is not "unauthenticated", because sync apps would discard a password that will work again.
   if (isSuspended(tables, found))
     throw new HoldfastError(

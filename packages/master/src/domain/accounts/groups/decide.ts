@@ -27,7 +27,7 @@ export const membershipsMax = 100;
 export const changedAtOnceMax = 250;
 const nameLengthMax = 100;
 
-const absentGroup = notFound("The group");
+const absentGroup = notFound("group");
 
 /** Creates an empty group that administrators manage. The outcome's `userId` is the id of the group. */
 export function decideCreateGroup(tables: TableReader, command: CommandOf<"createGroup">): DecideResult {
@@ -69,7 +69,7 @@ export function decideChangeGroupMembers(tables: TableReader, command: CommandOf
   if (addedIds.length > 0 && group.isFromProvider === true) return managedByProvider(group);
   for (const userId of addedIds) {
     const person = personOf(tables, userId);
-    if (person === undefined) return notFound("One of the accounts");
+    if (person === undefined) return notFound("oneOfAccounts");
     if (membershipsOf(tables, userId).length >= membershipsMax)
       return refuse("precondition", `${person.email} is in ${membershipsMax} groups, and can't join more.`);
   }
@@ -99,7 +99,7 @@ export function decideSetProviderGroups(
   tables: TableReader,
   { userId, names }: CommandOf<"setProviderGroups">,
 ): DecideResult {
-  if (personOf(tables, userId) === undefined) return notFound("The account");
+  if (personOf(tables, userId) === undefined) return notFound("account");
   const wanted = new Map(
     names
       .map(normaliseGranteeName)

@@ -106,7 +106,7 @@ export const groupsFeature = [
     access: permittedByGateway,
     *answer(tables, request) {
       const groupId = requestInteger(request.groupId, "group_id");
-      if (tables.get(groupTable, [groupId]) === undefined) throw absent("The group");
+      if (tables.get(groupTable, [groupId]) === undefined) throw absent("group");
       const members = [];
       for (const userId of idsIn(tables, membersSet(groupId))) {
         members.push(must(profileOf(tables, userId), "a member has an account"));

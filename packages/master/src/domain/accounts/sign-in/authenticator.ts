@@ -31,7 +31,7 @@ const recoveryCodesMax = 20;
 /** Replaces the account's authenticator app and its recovery codes. */
 export function decideSetAuthenticator(tables: TableReader, command: CommandOf<"setAuthenticator">): DecideResult {
   const { userId, sealedSeed, lastStep, recoveryCodes } = command;
-  if (personOf(tables, userId) === undefined) return notFound("The account");
+  if (personOf(tables, userId) === undefined) return notFound("account");
   if (sealedSeed.length === 0 || sealedSeed.length > encryptedBytesMax)
     return invalid("The encrypted seed is not valid");
   if (recoveryCodes.length > recoveryCodesMax || !recoveryCodes.every(isSha256))

@@ -14,7 +14,7 @@ import { authenticatorTable } from "./authenticator.ts";
  */
 export function decideSetFactors(tables: TableReader, command: CommandOf<"setCodeWays">): DecideResult {
   const { userId, phone, channels } = command;
-  if (personOf(tables, userId) === undefined) return notFound("The account");
+  if (personOf(tables, userId) === undefined) return notFound("account");
   const problem = checkContact(phone, channels);
   if (problem !== undefined) return invalid(`The account can't be changed: ${problem}`);
   if (channels.includes("sms") && phone === "") return refuse("invalidArgument", "SMS need a telephone number.");

@@ -83,7 +83,7 @@ export function decideAddPasskey(tables: TableReader, command: CommandOf<"addPas
     rpId !== "" &&
     transports.length <= transportsMax;
   if (!isValid) return invalid("The passkey is not valid");
-  if (personOf(tables, userId) === undefined) return notFound("The account");
+  if (personOf(tables, userId) === undefined) return notFound("account");
   if (passkeyOf(tables, credentialId) !== undefined) return refuse("precondition", "This passkey is known already.");
   if (passkeysOf(tables, userId).length >= passkeysMax)
     return refuseVerbatim("precondition", `An account has at most ${passkeysMax} passkeys. Remove one first.`);
@@ -95,7 +95,7 @@ export function decideAddPasskey(tables: TableReader, command: CommandOf<"addPas
 export function decideRemovePasskey(tables: TableReader, command: CommandOf<"removePasskey">): DecideResult {
   const { userId, credentialId } = command;
   const passkey = passkeyOf(tables, credentialId);
-  if (passkey?.userId !== userId) return notFound("The passkey");
+  if (passkey?.userId !== userId) return notFound("passkey");
   return ok({ events: [{ kind: "passkeyRemoved", userId, credentialId, name: passkey.name }], outcome: { userId } });
 }
 

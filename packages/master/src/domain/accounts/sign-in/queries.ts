@@ -29,7 +29,7 @@ export function getSignIn(tables: TableReader, request: GetSignInRequest, read: 
   const signIn = isSha256(ticketSha256) ? tables.get(signInTable, [ticketSha256]) : undefined;
   const user = signIn === undefined ? undefined : tables.get(usersTable, [signIn.userId]);
   if (signIn === undefined || user === undefined || user.isDisabled || signIn.expiresAtMs <= read.nowMs)
-    throw absent("The sign-in");
+    throw absent("signIn");
   return create(GetSignInResponseSchema, {
     user: withAuthenticatorFlag(tables, userToWire(signIn.userId, user, { withHash: true })),
     channel: signIn.channel,
@@ -50,7 +50,7 @@ export function listPasskeys(tables: TableReader, request: ListPasskeysRequest):
 /** Returns an account's authenticator app. Errors: `notFound`. */
 export function getAuthenticator(tables: TableReader, request: GetAuthenticatorRequest): GetAuthenticatorResponse {
   const authenticator = tables.get(authenticatorTable, [requestInteger(request.userId, "user_id")]);
-  if (authenticator === undefined) throw absent("The authenticator app");
+  if (authenticator === undefined) throw absent("authenticator");
   const { sealedSeed, recoveryCodes } = authenticator;
   return create(GetAuthenticatorResponseSchema, { sealedSeed, recoveryCodesLeft: recoveryCodes.length });
 }

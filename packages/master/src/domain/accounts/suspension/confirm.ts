@@ -31,7 +31,7 @@ export function confirmation(credentialIds: readonly string[]): Resource<Confirm
     const items = credentialIds.map(parseCredentialId);
     const isAllowed = (item: Confirmable) =>
       item.kind === "appPassword" ? ownHashes.has(item.hashPrefixHex) : mayConfirm(tables, account.value, item);
-    if (!items.every(isAllowed)) return notFound("The link, key, share or account");
+    if (!items.every(isAllowed)) return notFound("credential");
     return ok({
       userId,
       tokenHashes: items.flatMap((item) => (item.kind === "appPassword" && ownHashes.get(item.hashPrefixHex)) || []),

@@ -28,7 +28,7 @@ interface ByAdministrator extends MayDraft {
   readonly account: AccountPrincipal;
 }
 
-const absentTeam = notFound("The team folder");
+const absentTeam = notFound("teamFolder");
 
 /** Creates an empty team folder and appoints its first manager. The outcome's `userId` is the id of the team folder. */
 export function decideCreateTeamFolder(

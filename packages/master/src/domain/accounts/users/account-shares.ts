@@ -40,7 +40,7 @@ export function* getAccountShares(
   request: GetAccountSharesRequest,
 ): Slices<GetAccountSharesResponse> {
   const userId = requestInteger(request.accountId, "account_id");
-  if (personOf(tables, userId) === undefined) throw absent("The account");
+  if (personOf(tables, userId) === undefined) throw absent("account");
   const counts = { entryCount: 0, shareCount: 0, linkCount: 0 };
   const shareCounts = new Map<number, number>();
   let rowCount = 0;
@@ -75,7 +75,7 @@ export function decideEndAccountShares(
   tables: TableReader,
   { accountId }: CommandOf<"endAccountShares">,
 ): DecideResult {
-  if (personOf(tables, accountId) === undefined) return notFound("The account");
+  if (personOf(tables, accountId) === undefined) return notFound("account");
   return ok(nextEndings(tables, accountId));
 }
 

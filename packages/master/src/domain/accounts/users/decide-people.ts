@@ -68,7 +68,7 @@ function withoutPassword(
 export function decideChangeUser(tables: TableReader, command: CommandOf<"changeUser">): DecideResult {
   const { userId } = command;
   const user = personOf(tables, userId);
-  if (user === undefined) return notFound("The account");
+  if (user === undefined) return notFound("account");
   const name = command.name?.trim() ?? user.name;
   const problem = checkPersonName(name);
   if (problem !== undefined) return invalid(`The account can't be changed: ${problem}`);
@@ -93,7 +93,7 @@ export function decideDisableUser(tables: TableReader, { userId }: CommandOf<"di
 
 /** Signs an account out everywhere. */
 export function decideEndUserSessions(tables: TableReader, { userId }: CommandOf<"endUserSessions">): DecideResult {
-  if (personOf(tables, userId) === undefined) return notFound("The account");
+  if (personOf(tables, userId) === undefined) return notFound("account");
   return ok({ events: endSessions(tables, userId), outcome: { userId } });
 }
 

@@ -41,7 +41,7 @@ export function decideStartSession(
   if (channel !== "browser" && channel !== "cli") return invalid('A session\'s channel is "browser" or "cli"');
   if (lifetimeMs < 1 || lifetimeMs > sessionLifetimeMsMax) return invalid("The life of a session is 1 ms to 400 days");
   const user = personOf(tables, userId);
-  if (user === undefined) return notFound("The account");
+  if (user === undefined) return notFound("account");
   if (user.isDisabled) return refuseVerbatim("denied", "This account is disabled. Ask an administrator.");
   if (isAccountSuspended(tables, user))
     return refuse(
@@ -95,7 +95,7 @@ export function decideConfirmSession(
   const { tokenSha256, userId } = command;
   const problem = checkToken(tokenSha256);
   if (problem !== undefined) return invalid(`The session can't be confirmed: ${problem}`);
-  if (tables.get(sessionTable, [tokenSha256])?.userId !== userId) return notFound("The session");
+  if (tables.get(sessionTable, [tokenSha256])?.userId !== userId) return notFound("session");
   const forgotten = forgetAttempts(tables, command.successfulAttempts, context);
   return ok({ events: [{ kind: "sessionConfirmed", tokenSha256 }, ...forgotten], outcome: { userId } });
 }
@@ -112,7 +112,7 @@ export function decideRecordUse(
   const session = tables.get(sessionTable, [tokenSha256]);
   const used = session ?? tables.get(appPasswordTable, [tokenSha256]);
   if (command.mustBeFirst === true && (session !== undefined || used?.lastUsedAtMs !== 0))
-    return notFound("The unused app password");
+    return notFound("unusedAppPassword");
   if (used === undefined || atMs - used.lastUsedAtMs < useIntervalMsMin) return unchanged;
   const kind = session === undefined ? "appPasswordUsed" : "sessionUsed";
   return decided({ kind, tokenSha256, address: cutText(command.address, addressBytesMax) });
@@ -124,7 +124,7 @@ export function decideEndSession(tables: TableReader, command: CommandOf<"endSes
   const problem = checkToken(tokenSha256);
   if (problem !== undefined) return invalid(`The session can't be ended: ${problem}`);
   const session = tables.get(sessionTable, [tokenSha256]);
-  if (userId !== 0 && session?.userId !== userId) return notFound("The session");
+  if (userId !== 0 && session?.userId !== userId) return notFound("session");
   if (session === undefined) return unchanged;
   return ok({ events: [{ kind: "sessionEnded", tokenSha256 }], outcome: { userId: session.userId } });
 }

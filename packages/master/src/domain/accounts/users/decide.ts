@@ -77,7 +77,7 @@ export function decideChangePassword(tables: TableReader, command: CommandOf<"ch
   const { userId, passwordHash, keepTokenSha256 } = command;
   const problem = checkPasswordHash(passwordHash);
   if (problem !== undefined) return invalid(`The password can't be changed: ${problem}`);
-  if (personOf(tables, userId) === undefined) return notFound("The account");
+  if (personOf(tables, userId) === undefined) return notFound("account");
   const events: DomainEvent[] = [{ kind: "userPasswordChanged", userId, passwordHash }, ...endLinks(tables, userId)];
   for (const event of endSessions(tables, userId)) {
     if (event.kind === "signInEnded" || !equalBytes(event.tokenSha256, keepTokenSha256)) events.push(event);

@@ -64,7 +64,7 @@ export function decideConnectIdentity(tables: TableReader, command: CommandOf<"c
   const { issuer, subject } = identity;
   if (utf8Length(subject) > subjectBytesMax || utf8Length(issuer) > issuerBytesMax)
     return invalid("The account can't be connected: the identity is too long");
-  if (personOf(tables, userId) === undefined) return notFound("The account");
+  if (personOf(tables, userId) === undefined) return notFound("account");
   const owner = userOfIdentity(tables, identity);
   if (owner === userId) return ok({ events: [], outcome: { userId } });
   if (owner !== undefined) return refuse("precondition", "This identity belongs to another account.");

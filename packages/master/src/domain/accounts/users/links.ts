@@ -82,7 +82,7 @@ export function decideIssuePasswordLink(
   const problem = checkLink(command);
   if (problem !== undefined) return invalid(`The link can't be made: ${problem}`);
   const user = personOf(tables, userId);
-  if (user === undefined) return notFound("The account");
+  if (user === undefined) return notFound("account");
   if (user.isDisabled)
     return refuseVerbatim("denied", "This account is disabled. Nothing was changed; enable it first.");
   const expiresAtMs = context.atMs + lifetimeMs;

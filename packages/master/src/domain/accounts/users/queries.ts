@@ -52,7 +52,7 @@ const sliceUsers = 500;
 export function getUser(tables: TableReader, request: GetUserRequest, read: QueryContext): GetUserResponse {
   const userId = wantedUserId(tables, request, read);
   const user = userId === undefined ? undefined : personOf(tables, userId);
-  if (userId === undefined || user === undefined) throw absent("The account");
+  if (userId === undefined || user === undefined) throw absent("account");
   return create(GetUserResponseSchema, {
     user: withAuthenticatorFlag(tables, userToWire(userId, user, { withHash: true })),
     index: read.index,
@@ -112,7 +112,7 @@ export function getSession(tables: TableReader, request: GetSessionRequest, read
   const session = isSha256(tokenSha256) ? tables.get(sessionTable, [tokenSha256]) : undefined;
   const user = session === undefined ? undefined : tables.get(usersTable, [session.userId]);
   if (session === undefined || user === undefined || user.isDisabled || session.expiresAtMs <= read.nowMs) {
-    throw absent("The session");
+    throw absent("session");
   }
   if (isSuspended(tables, session))
     throw new HoldfastError(

@@ -49,7 +49,7 @@ const folderNameBytesMax = 200;
 export function decideRemoveUser(tables: TableReader, command: CommandOf<"removeUser">): DecideResult {
   const { userId, heirId } = command;
   const user = personOf(tables, userId);
-  if (user === undefined) return notFound("The account");
+  if (user === undefined) return notFound("account");
   if (heirId === userId) return invalid("Somebody else must get the files");
   const lastAdminRefusal = checkLastAdministrator(tables, userId, { isAdmin: false, isDisabled: true });
   if (lastAdminRefusal !== undefined) return lastAdminRefusal;
@@ -74,7 +74,7 @@ export function decideRemoveUser(tables: TableReader, command: CommandOf<"remove
 
 function inheritedFolderName(tables: TableReader, user: UserRecord, heirId: number): Result<string, Refusal> {
   const newOwner = personOf(tables, heirId);
-  if (newOwner === undefined) return notFound("The account that should get the files");
+  if (newOwner === undefined) return notFound("newOwner");
   const tooDeep = checkInheritedDepth(tables, locateFolder(tables, user.rootEntryId));
   if (tooDeep !== undefined) return tooDeep;
   const who = user.name === "" ? user.email : user.name;

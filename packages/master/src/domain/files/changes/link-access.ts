@@ -135,7 +135,7 @@ export function managedLink(linkId: number): Resource<FoundLink> {
     const link = readLink(tables, linkId);
     return link !== undefined && anyEntry("share", link.entryId)(tables, principal).ok
       ? ok(link)
-      : notFound("The link");
+      : notFound("link");
   };
 }
 

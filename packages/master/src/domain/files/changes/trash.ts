@@ -63,7 +63,7 @@ export function decideRestoreEntry(
   context: RestoreContext,
 ): DecideResult {
   const { entryId, entry, isInTrash } = context.found;
-  if (!isInTrash) return notFound("The trashed file or folder");
+  if (!isInTrash) return notFound("trashedItem");
   if (context.target.folder.ownerId !== context.found.ownerId)
     return invalid("It can only be restored among its owner's files. Restore it, and then move it");
   const place = restoredPlace(tables, context, { isChosen: targetParentId !== 0 });

@@ -31,7 +31,7 @@ export function fileToRead(
       const isCurrent = versionId === BigInt(found.value.entry.versionId);
       return isCurrent || isContinuing === true || mayReadHistory(principal, found.value)
         ? found
-        : notFound("The version");
+        : notFound("version");
     }
     if (typeof ref !== "number" || principal.kind !== "account") return found;
     const entry = tables.get(entryTable, [ref]);
@@ -68,11 +68,11 @@ export function getFileLayout(
   options: QueryContext & SeenEntry,
 ): GetFileLayoutResponse {
   const { entryId, entry } = options.found;
-  if (entry.kind !== entryKind.file) throw absent("The file");
+  if (entry.kind !== entryKind.file) throw absent("file");
   const wanted = requestInteger(request.versionId, "version_id");
   const versionId = wanted === 0 ? entry.versionId : wanted;
   const version = readVersion(tables, versionId);
-  if (version === undefined || version.entryId !== entryId) throw absent("The version");
+  if (version === undefined || version.entryId !== entryId) throw absent("version");
   // A gateway from before packs would send the wrong bytes without noticing.
   if (version.offsetBytes !== undefined && !request.readsExtents)
     throw new HoldfastError(

@@ -139,7 +139,7 @@ export function decideContinueCopy(tables: TableReader, context: Omit<Controller
       outcome: {},
     };
   const draft = createDraft(tables, context);
-  const refusal = mayFill(tables, copy, entryId) ? copyStep(draft, copy) : notFound("The copy").error;
+  const refusal = mayFill(tables, copy, entryId) ? copyStep(draft, copy) : notFound("copy").error;
   if (judgeMetadata(tables, draft.events, context) !== undefined)
     return {
       events: [{ kind: "copyEnded", entryId, failure: "the account has reached its limit of metadata" }],

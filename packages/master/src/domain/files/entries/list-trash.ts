@@ -52,7 +52,7 @@ export function* listTrash(
   { account, ownerId, view, folder, index, nowMs }: TrashContext,
 ): Slices<ListTrashResponse> {
   if (request.folderId !== 0n && (folder?.isInTrash !== true || folder.entry.kind !== entryKind.folder))
-    throw absent("The folder in the trash");
+    throw absent("trashedFolder");
   const set = folder === undefined ? trashSet(ownerId) : childrenSet(folder.entryId);
   const keyCount = folder?.entry.childCount ?? trashCount(tables, ownerId);
   const guestIds = folder === undefined && ownerId === account.userId ? yield* trashedAsGuest(tables, account) : [];

@@ -77,7 +77,7 @@ export function* listingPage(
   const limit = pageLimit(request.limit, pageLimits);
   if ("kind" in found) return packed(tables, request, yield* listFolder(tables, { ...request, limit }, context));
   const { entryId, entry } = found;
-  if (entry.kind !== entryKind.folder && request.acceptsFile !== true) throw absent("The folder");
+  if (entry.kind !== entryKind.folder && request.acceptsFile !== true) throw absent("folder");
   // What is read before the first turn is read again from a snapshot.
   if (entry.childCount > sliceEntries) yield;
   const place: Place =

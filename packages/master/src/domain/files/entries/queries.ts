@@ -70,7 +70,7 @@ export function* listFolder(
   if ("kind" in found)
     return create(ListFolderResponseSchema, { ...(yield* listReceived(tables, found.userId, request, limit)), index });
   const { entryId, entry } = found;
-  if (entry.kind !== entryKind.folder) throw absent("The folder");
+  if (entry.kind !== entryKind.folder) throw absent("folder");
   const { entry: folder, ancestors } = yield* getEntry(tables, { found, view });
   const page = yield* readPage(tables, childrenSet(entryId), { ...request, markAbove: found.restoreMark }, limit);
   showChildren(tables, { found, view }, page.entries);

@@ -98,7 +98,7 @@ export const linksFeature = [
     access: () => ({ account: wholeAccount }),
     decide(tables, { linkId }, { account }) {
       const link = readLink(tables, linkId);
-      return link === undefined ? notFound("The link") : decideRemoveLink(tables, link, account.userId);
+      return link === undefined ? notFound("link") : decideRemoveLink(tables, link, account.userId);
     },
   }),
   defineCommand("setLinkPolicy", {

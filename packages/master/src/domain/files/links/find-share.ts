@@ -50,7 +50,7 @@ export function* findShare(
       matches.push(...shares, ...links);
   }
   const [match] = matches;
-  if (match === undefined) throw absent("The share");
+  if (match === undefined) throw absent("share");
   if (matches.length > 1)
     throw new HoldfastError("precondition", "Two shares have this number. Change this one in the browser.");
   return messageOf(FindShareResponseSchema, match);

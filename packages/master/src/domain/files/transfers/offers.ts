@@ -96,7 +96,7 @@ export function offerOf(purpose: "accept" | "end", entryId: number): Resource<Op
     const seen = aliveEntry("read", entryId)(tables, principal);
     return seen.ok
       ? refuse("notFound", `There is no offer of "${seen.value.entry.name}" for you.`)
-      : notFound("The offer");
+      : notFound("offer");
   };
 }
 
@@ -142,7 +142,7 @@ export function decideAccept(
   { offer, found }: OpenOffer,
   context: DecideContext & MayDraft,
 ): DecideResult {
-  if (offer.expiresAtMs <= context.atMs) return notFound("The offer");
+  if (offer.expiresAtMs <= context.atMs) return notFound("offer");
   const transfer = decideTransfer(tables, found, offer, context);
   if (!transfer.ok) return transfer;
   return ok({ ...transfer.value, events: [...endOffer(tables, found.entryId), ...transfer.value.events] });

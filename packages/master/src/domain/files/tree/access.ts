@@ -41,7 +41,7 @@ export function anyEntry(action: Action, ref: EntryRef): Resource<LocatedEntry> 
   return (tables, principal) => {
     const found = follow(tables, principal, ref);
     if (!found.ok) return found;
-    if (found.value.missingNames.length > 0) return notFound("The path");
+    if (found.value.missingNames.length > 0) return notFound("path");
     return judge(tables, principal, action, found.value.entryId);
   };
 }
@@ -52,7 +52,7 @@ export function listedEntry(ref: EntryRef): Resource<LocatedEntry | AccountPrinc
     const found = follow(tables, principal, ref);
     if (!found.ok) return found;
     const { entryId, missingNames } = found.value;
-    if (missingNames.length > 0) return notFound("The path");
+    if (missingNames.length > 0) return notFound("path");
     const receiver = entryId === sharedWithMeId ? receiverOf(principal) : undefined;
     return receiver !== undefined ? ok(receiver) : judge(tables, principal, "read", entryId);
   };
@@ -105,8 +105,8 @@ export function destination(ref: EntryRef, createParents = false): Resource<Dest
     if (!found.ok) return found;
     const { entryId, missingNames } = found.value;
     const folder = withoutTrash(judge(tables, principal, "add", entryId));
-    if (!folder.ok) return folder.error.kind === "notFound" ? notFound("The folder") : folder;
-    if (missingNames.length > 0 && !createParents) return notFound("The folder");
+    if (!folder.ok) return folder.error.kind === "notFound" ? notFound("folder") : folder;
+    if (missingNames.length > 0 && !createParents) return notFound("folder");
     if (folder.value.entry.kind !== entryKind.folder) return invalid("The target is a file, not a folder");
     return ok({ folder: folder.value, missingNames });
   };
@@ -183,13 +183,13 @@ function judge(
       `"${sharedWithMeName}" itself can't be changed, copied or added to. Choose something in it.`,
     );
   const located = locate(tables, entryId);
-  if (located === undefined) return notFound("The file or folder");
+  if (located === undefined) return notFound("item");
   const isGuest = principal.kind === "account" && principal.userId !== located.ownerId;
   const found = isGuest
     ? { ...located, shares: sharesReaching(tables, holderOf(tables, principal.userId), located) }
     : located;
   const verdict = judgeAccess(principal, action, found);
-  if (verdict === "absent") return notFound("The file or folder");
+  if (verdict === "absent") return notFound("item");
   if (verdict === "allowed") return ok(found);
   return refuse("denied", `You may not do this to "${located.entry.name}".${isGuest ? whoMay[action] : ""}`);
 }
@@ -206,7 +206,7 @@ const whoMay: Readonly<Record<Action, string>> = {
 };
 
 function withoutTrash(found: Result<LocatedEntry, Refusal>): Result<LocatedEntry, Refusal> {
-  return found.ok && found.value.isInTrash ? notFound("The file or folder") : found;
+  return found.ok && found.value.isInTrash ? notFound("item") : found;
 }
 
 /** The last entry that a reference leads to, and the names of a path from there on. Empty names are ignored. */

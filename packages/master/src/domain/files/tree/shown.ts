@@ -125,7 +125,7 @@ export function entryWithAncestors(tables: TableReader, seen: SeenEntry): { entr
   const [entry, ...above] = (top.entryId === 0 ? ids : ids.slice(0, ids.indexOf(top.entryId) + 1)).map((entryId) => {
     const message = readWireEntry(tables, entryId, entryId === seen.found.entryId ? seen.found.restoreMark : 0);
     // A purged folder hides the entries that are still below it.
-    if (message === undefined) throw absent("The file or folder");
+    if (message === undefined) throw absent("item");
     present(tables, presented, message);
     presented.belowIds.add(entryId);
     return message;
@@ -138,7 +138,7 @@ export function entryWithAncestors(tables: TableReader, seen: SeenEntry): { entr
 /** The message of an account's root folder. Errors: `notFound`. */
 export function rootOf(tables: TableReader, userId: number): Entry {
   const root = readWireEntry(tables, tables.get(usersTable, [userId])?.rootEntryId ?? 0);
-  if (root === undefined) throw absent("The account");
+  if (root === undefined) throw absent("account");
   return root;
 }
 

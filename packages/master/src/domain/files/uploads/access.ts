@@ -29,7 +29,7 @@ export function ownUpload(uploadId: string): Resource<UploadRecord | undefined> 
     if (upload === undefined || writer === undefined || !mayUseOwn(writer.userId, "change", upload.ownerId))
       return ok(undefined);
     const isOutside = writer.folderId !== 0 && !destination(upload.parentId)(tables, principal).ok;
-    return isOutside || isOthers(writer, upload) ? notFound("The upload") : ok(upload);
+    return isOutside || isOthers(writer, upload) ? notFound("upload") : ok(upload);
   };
 }
 

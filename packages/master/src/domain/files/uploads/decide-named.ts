@@ -108,7 +108,7 @@ export function decideStoreUploadPiece(
   context: UploadContext,
 ): DecideResult {
   const { upload } = context;
-  if (!isOpen(upload, context) || upload.clientName === undefined) return notFound("The upload");
+  if (!isOpen(upload, context) || upload.clientName === undefined) return notFound("upload");
   return checkSegmentChunks(tables, command) ?? decideSegment(tables, command, { ...context, upload });
 }
 
@@ -206,9 +206,9 @@ export function decideDeleteUploadPiece(
   { uploadId, number }: CommandOf<"deleteUploadPiece">,
   context: DecideContext & Pick<UploadContext, "upload">,
 ): DecideResult {
-  if (!isOpen(context.upload, context)) return notFound("The upload");
+  if (!isOpen(context.upload, context)) return notFound("upload");
   const stored = segmentsOf(tables, uploadId, number);
-  return stored.length === 0 ? notFound("The piece") : ok({ events: dropping(uploadId, stored), outcome: {} });
+  return stored.length === 0 ? notFound("piece") : ok({ events: dropping(uploadId, stored), outcome: {} });
 }
 
 /** The file of a commit. Without one it names no folder, and is refused for that. */
@@ -226,7 +226,7 @@ export function decideCommitNamedUpload(
 ): DecideResult {
   const { uploadId } = command;
   const { upload } = context;
-  if (!isOpen(upload, context) || upload.clientName === undefined) return notFound("The upload");
+  if (!isOpen(upload, context) || upload.clientName === undefined) return notFound("upload");
   const file = named(fileOf(command), context.target);
   const timeError = checkModifiedAt(file.modifiedAtMs);
   if (timeError !== undefined) return invalid(timeError);

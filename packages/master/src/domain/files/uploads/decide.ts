@@ -164,10 +164,10 @@ export function decideStoreUploadPart(
 ): DecideResult {
   const { uploadId, part, chunks, lengthBytes, sha256 } = command;
   const { upload, target } = context;
-  if (!isOpen(upload, context) || hasPieces(upload)) return notFound("The upload");
+  if (!isOpen(upload, context) || hasPieces(upload)) return notFound("upload");
   // One's own folder may come back from the trash before the commit.
   if (target === undefined && locate(tables, upload.parentId)?.ownerId !== upload.ownerId)
-    return notFound("The folder");
+    return notFound("folder");
   if (part >= uploadPartsMax) return invalid(`An upload has at most ${uploadPartsMax} parts`);
   if (sha256.length !== 32) return invalid("A part's SHA-256 has 32 bytes");
   if (lengthBytes > upload.partSizeBytes) return invalid("The part is longer than the upload's part size");
@@ -211,8 +211,8 @@ export function decideCommitUpload(
 ): DecideResult {
   const { uploadId, sizeBytes, sha256 } = command;
   const { upload, target } = context;
-  if (!isOpen(upload, context) || hasPieces(upload)) return notFound("The upload");
-  if (target === undefined) return notFound("The folder");
+  if (!isOpen(upload, context) || hasPieces(upload)) return notFound("upload");
+  if (target === undefined) return notFound("folder");
   if (sha256.length !== 0 && sha256.length !== 32) return invalid("A SHA-256 has 32 bytes");
   const parts = collectParts(tables, command, upload);
   if (!parts.ok) return parts;

@@ -57,7 +57,7 @@ export function getUpload(
 ): GetUploadResponse {
   const candidates = options.namesakes ?? [options.upload && { ...options.upload, uploadId: request.uploadId }];
   const upload = candidates.find((one) => isOpen(one, { atMs: options.nowMs }));
-  if (upload === undefined || upload.isMultipart === true) throw absent("The upload");
+  if (upload === undefined || upload.isMultipart === true) throw absent("upload");
   const { uploadId } = upload;
   const isNamed = upload.clientName !== undefined;
   const pieces = isNamed && request.withPieces === true ? completePieces(tables, upload) : [];

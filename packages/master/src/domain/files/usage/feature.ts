@@ -111,7 +111,7 @@ function listLargest(
 
 function userOf(tables: TableReader, userId: number): UserRecord {
   const user = tables.get(usersTable, [userId]);
-  if (user === undefined) throw absent("The account");
+  if (user === undefined) throw absent("account");
   return user;
 }
 

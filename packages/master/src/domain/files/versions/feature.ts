@@ -69,7 +69,7 @@ function fileVersion(
     const found = aliveEntry(action, entryId)(tables, principal);
     if (!found.ok) return found;
     const version = readVersion(tables, versionId);
-    if (version?.entryId !== entryId) return notFound("The version");
+    if (version?.entryId !== entryId) return notFound("version");
     return ok({ entry: found.value.entry, version: { ...version, versionId } });
   };
 }

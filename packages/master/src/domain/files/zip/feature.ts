@@ -47,7 +47,7 @@ export function decideSaveArchive(
   if (!/^[0-9a-f]{32}$/.test(archiveId)) return invalid("An archive id is 32 hex digits");
   if (tables.get(archiveTable, [archiveId]) !== undefined) return invalid("The archive id is in use");
   if ((tables.get(usersTable, [ownerId]) ?? tables.get(linkTable, [ownerId])) === undefined)
-    return notFound("The account");
+    return notFound("account");
   if (manifest.length > manifestBytesMax) return invalid("The archive has too many files; choose fewer");
   const events: DomainEvent[] = [];
   const own = archivesSet(ownerId);
@@ -88,7 +88,7 @@ function ownArchive(archiveId: string): Resource<ArchiveRecord> {
   return (tables, principal) => {
     const archive = /^[0-9a-f]{32}$/.test(archiveId) ? tables.get(archiveTable, [archiveId]) : undefined;
     const isOwn = archive !== undefined && mayUseOwn(writerOf(principal)?.userId ?? 0, "read", archive.ownerId);
-    return isOwn ? ok(archive) : notFound("The archive");
+    return isOwn ? ok(archive) : notFound("archive");
   };
 }
 
@@ -143,7 +143,7 @@ export const zipFeature = [
   defineQuery("getArchive", {
     access: ({ archiveId }) => ({ archive: ownArchive(archiveId) }),
     answer: (_tables, _request, { archive, nowMs }) => {
-      if (archive.expiresAtMs <= nowMs) throw absent("The archive");
+      if (archive.expiresAtMs <= nowMs) throw absent("archive");
       return messageOf(GetArchiveResponseSchema, archive);
     },
     files: "none",

@@ -38,7 +38,7 @@ export function* getTree(
     if (position > 0 && position % sliceEntries === 0) yield;
     const entryId = requestInteger(wanted, "entry_ids");
     const found = view.find(entryId);
-    if (found === undefined) throw absent("One of the files or folders");
+    if (found === undefined) throw absent("oneOfItems");
     if (principal.kind !== "account" || principal.userId !== found.ownerId) guestEntryIds.push(wanted);
     if (request.isCheck === true) continue;
     for (const entry of walk(tables, entryId)) {
